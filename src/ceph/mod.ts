@@ -1,4 +1,4 @@
-// Ceph's own protocol, for its stock clients.
+// The Ceph wire protocol, which serves unmodified Ceph clients.
 
 export { authenticateByKey, type KeyHost } from './auth/by-key.ts'
 export { authenticateByTicket } from './auth/by-ticket.ts'

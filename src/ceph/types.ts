@@ -1,15 +1,15 @@
-// The contract between messenger v2 and a daemon that serves Ceph's own clients. Sessions are lossy: each ends with its connection.
+// The interface between messenger v2 and a daemon that serves Ceph clients. Sessions are lossy: a session ends with its connection.
 import type { Chunks, EntityName } from '../base/mod.ts'
 import type { Endpoint } from '../env/mod.ts'
 
-/** The numbers of a kind of message in its header. */
+/** The header fields that identify a message type. */
 export interface MessageKind {
   readonly type: number
   readonly version: number
   readonly compat: number
 }
 
-/** `front` may be a view into a receive buffer: copy what is kept for long. `data` is the receiver's to keep. */
+/** `front` may be a view into a receive buffer, so copy anything that is retained. The receiver owns `data`. */
 export interface CephMessage {
   readonly type: number
   readonly version: number
@@ -18,41 +18,41 @@ export interface CephMessage {
   readonly data: Uint8Array
 }
 
-/** A client that has proved who it is. */
+/** An authenticated client. */
 export interface CephPeer {
-  /** As in its keyring: client.admin. */
+  /** The entity name from the client's keyring, such as client.admin. */
   readonly name: EntityName
-  /** Given by a monitor, and the same on all connections in this life of the client. */
+  /** The id assigned by a monitor. It is the same on all connections of one client instance. */
   readonly globalId: number
-  /** Of its own address: by it the blocklist knows the client. */
+  /** The nonce of the client's address, by which the blocklist identifies the client. */
   readonly nonce: number
   readonly remote: Endpoint
   readonly features: bigint
   readonly caps: Readonly<Record<string, string>>
-  /** The entity's secret whose key it has proved; undefined where it showed a ticket, or nothing. */
+  /** The secret with which the client authenticated. Undefined if it presented a ticket or authentication is off. */
   readonly secret: Uint8Array | undefined
 }
 
 export interface CephSession {
   readonly peer: CephPeer
   readonly closed: boolean
-  /** Bytes that wait to be sent. */
+  /** The number of bytes waiting to be sent. */
   readonly pendingBytes: number
-  /** Does nothing once it is closed. Nothing is copied at once; `sent` may be called when `data` is not needed any more. */
+  /** Queues a message without copying it. Does nothing if the session is closed. `sent` may be called when `data` is no longer needed. */
   send(kind: MessageKind, tid: number, front: Uint8Array, data?: Chunks, sent?: () => void): void
-  /** Sends what waits, then ends. The handler does not hear of it. */
+  /** Flushes queued messages and closes the session. The handler is not notified. */
   close(): void
-  /** Back-pressure: a message may still come in the turn of the call. */
+  /** Applies back-pressure. A message may still arrive in the same event-loop turn. */
   pause(): void
   resume(): void
 }
 
 export interface CephSessionHandler {
-  /** In the order of arrival. A throw ends this session alone. */
+  /** Called in order of arrival. An exception closes only this session. */
   onMessage(message: CephMessage): void
-  /** Once, unless `close` was called. */
+  /** Called once, unless `close` was called. */
   onEnd(reason: 'lost' | 'queue-full' | 'bad-frame' | 'expired', error: Error | undefined): void
 }
 
-/** Takes a session whose handshake is done. It may send on it or close it at once. */
+/** Accepts a session after its handshake. The function may send on the session or close it immediately. */
 export type ServeCeph = (session: CephSession) => CephSessionHandler

@@ -1,4 +1,5 @@
-// The OSD: mkfsOsd makes one's data directory, startOsd runs it; registerClass adds an object class.
+// The object storage daemon (OSD). `mkfsOsd` creates a data directory, `startOsd` runs an OSD on it, and `registerClass` adds an object
+// class.
 export { OsdDaemon } from './daemon/daemon.ts'
 export { initializeStore, type MkfsOsdOptions, mkfsOsd } from './daemon/data-dir.ts'
 export type { MonLink } from './daemon/mon-link.ts'

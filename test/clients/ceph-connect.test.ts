@@ -57,7 +57,7 @@ describe.skipIf(await lacks('ceph', 'rados'))("Ceph's programs", () => {
         'handle_auth_bad_method',
       )
       expect(await refusal(cluster.dir, '--auth-client-required', 'none')).toContain('handle_auth_bad_method')
-      expect(warnings).toContain('a Ceph client is turned away: client.admin is unknown, or its key is wrong')
+      expect(warnings).toContain('rejected a Ceph client: client.admin does not exist, or its key is wrong')
     })
 
     test("share ceph.conf, keys and capabilities with Sepiola's own", async () => {
@@ -92,7 +92,7 @@ describe.skipIf(await lacks('ceph', 'rados'))("Ceph's programs", () => {
 
   test('need no key where the cluster asks for none', async () => {
     await using cluster = await start({ options: { auth_service_required: 'none' } })
-    expect(cluster.notes.join()).toContain('may do everything')
+    expect(cluster.notes.join()).toContain('has full access')
     rmSync(cluster.ceph.keyring)
     await putAndGet(cluster.dir)
   })

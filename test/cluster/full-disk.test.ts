@@ -116,7 +116,7 @@ describe.for<{ kind: DiskKind; osds: number; diskMib: number; usableMib: number;
     await objects.remove(1)
     await untilFull(rados, false)
     expect(await cluster.processes()).toEqual(processes)
-    for (let osd = 0; osd < osds; osd++) expect(cluster.log(`osd.${osd}`)).not.toContain('the OSD restarts')
+    for (let osd = 0; osd < osds; osd++) expect(cluster.log(`osd.${osd}`)).not.toContain('the OSD is restarting')
   })
 })
 

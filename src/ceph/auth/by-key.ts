@@ -1,5 +1,6 @@
-// Authentication at a monitor: the client proves its entity's key against a challenge, and gets a global id and tickets, which it renews
-// on the same session. With the monitors' own ticket it keeps its global id, and so its locks and watches, at the next monitor.
+// cephx authentication at a monitor. The client answers a challenge with its entity's key and receives a global id and tickets, which it
+// renews on the same session. The auth ticket lets the client keep its global id, and therefore its locks and watches, when it moves to
+// another monitor.
 import { createHmac, timingSafeEqual } from 'node:crypto'
 import { drawGlobalId, EMPTY_BYTES, type EntityName, parseEntity, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
@@ -15,16 +16,19 @@ const AUTH_REPLY: MessageKind = { type: 18, version: 1, compat: 1 }
 const authMessage = struct({ paxos: raw(18), method: u32, payload: bytes })
 const authReply = struct({ method: u32, result: s32, globalId: u64, payload: bytes, text: str })
 
-/** The monitors' own ticket is of no use without the entity's key, so it need not run out soon. */
+/** The lifetime of the auth ticket. The ticket is useless without the entity's key, so it can be long-lived. */
 const OWN_TICKET_MS = 365 * 86_400_000
-/** A client asks several monitors and stays with the first that answers: those in quorum get this much of a start. */
+/**
+ * The delay before a monitor that is out of quorum replies. A client contacts several monitors and uses the first to reply, so the delay
+ * favours monitors in quorum.
+ */
 const HEAD_START_MS = 1000
 
 export interface KeyHost extends Pick<AuthServer, 'lookupKey'> {
   readonly env: Env
-  /** The same on all monitors. */
+  /** A secret that all monitors share. */
   readonly monSecret: Uint8Array
-  /** Whether it is in quorum, so that its keys and service secrets are the newest. */
+  /** Whether this monitor is in quorum, and therefore has the latest keys and service secrets. */
   isCurrent(): boolean
   ticketLifeMs(): number
   sealForOsds(contents: TicketContents): Uint8Array
@@ -46,8 +50,9 @@ const challengeClient =
   (payload) => {
     const { kind, id, globalId } = decode(cephx.introduction, payload)
     const name = parseEntity(`client.${id}`)?.name
-    if (kind !== EntityKind.client || !name) return { refused: "its name is not a client's: Ceph's daemons cannot join" }
-    // An unknown entity gets as far as one with a wrong key, so that names cannot be probed.
+    if (kind !== EntityKind.client || !name)
+      return { refused: 'the entity name is not a client name; Ceph daemons cannot join this cluster' }
+    // An unknown entity fails at the same stage as a wrong key, so that entity names cannot be probed.
     const value = decode(bits64, host.env.random.bytes(8))
     return { challenge: encode(cephx.challenge, { value }), next: checkProof(host, { name, globalId }, value, connectionSecret) }
   }
@@ -61,14 +66,14 @@ const checkProof =
     const secret = [known?.secret, known?.pendingSecret].find(
       (key) => key && cephx.proofOf(cephx.aesKeyOf(key), asked, challenge) === proof,
     )
-    // Out of quorum a key may be newer than we know, and a ticket stale; a client keeps even one that OSDs refuse.
+    // A monitor that is out of quorum may lack a new key or issue a stale ticket. A client keeps its ticket even if OSDs reject it.
     if (!host.isCurrent() && (!secret || (services & EntityKind.osd) !== 0)) return 'later'
-    if (!known || !secret) return { refused: `${name} is unknown, or its key is wrong` }
+    if (!known || !secret) return { refused: `${name} does not exist, or its key is wrong` }
     const { random } = host.env
     const globalId = claimed.globalId || drawGlobalId(random)
     const own = ownTicket(host, name, globalId)
     if (claimed.globalId !== 0 && !(oldTicket.blob.length === own.length && timingSafeEqual(oldTicket.blob, own))) {
-      return { refused: `${name} claims a global id without its ticket` }
+      return { refused: `${name} tried to reuse a global id without the matching ticket` }
     }
     const holder = { name, globalId, caps: known.caps, secret, sessionKey: random.bytes(cephx.SESSION_KEY_BYTES) }
     const all = [grantTicket(EntityKind.auth, cephx.aesKeyOf(secret), holder.sessionKey, OWN_TICKET_MS, own)]
@@ -89,7 +94,7 @@ const grantTicket = (service: number, boxKey: Uint8Array, sessionKey: Uint8Array
   ticket: encode(cephx.ticket, { secretId: 1, blob }),
 })
 
-/** A client insists on a ticket for each service that it names. Only OSDs and managers take one from it, so the others are empty. */
+/** A client requires a ticket for every service that it requests. Only OSDs and managers check tickets, so the other tickets are empty. */
 function serviceTickets(host: KeyHost, holder: TicketHolder, wanted: number): Input<typeof cephx.tickets> {
   const { name, globalId, caps } = holder
   const lifeMs = host.ticketLifeMs()
@@ -112,19 +117,19 @@ const withTicketRenewal =
       onEnd: (reason, error) => handler.onEnd(reason, error),
       onMessage(message) {
         if (message.type !== AUTH_TYPE) handler.onMessage(message)
-        // The client asks again until it is answered.
+        // The client repeats the request until it receives a reply.
         else if (host.isCurrent())
           session.send(AUTH_REPLY, message.tid, renewTickets(host, holder, decode(authMessage, message.front).payload))
       },
     }
   }
 
-/** With the capabilities of today. @throws SepiolaError EACCES, which ends the session. */
+/** Issues new tickets with the entity's current capabilities. @throws SepiolaError EACCES, which closes the session. */
 function renewTickets(host: KeyHost, holder: TicketHolder, request: Uint8Array): Uint8Array {
   const known = host.lookupKey(holder.name)
   const keyCounts = known && (isFormOf(known.secret, holder.secret) || isFormOf(known.pendingSecret, holder.secret))
   if (!keyCounts || decode(u16, request) !== cephx.Request.tickets)
-    throw new SepiolaError('EACCES', `${holder.name} has to prove its key anew`)
+    throw new SepiolaError('EACCES', `${holder.name} must authenticate again with its key`)
   const tickets = serviceTickets(host, { ...holder, caps: known.caps }, decode(cephx.ticketsRequest, request).services)
   const payload = encode(cephx.ticketsReply, { request: cephx.Request.tickets, tickets })
   return encode(authReply, { method: AuthMethod.cephx, globalId: holder.globalId, payload })

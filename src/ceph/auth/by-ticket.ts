@@ -1,4 +1,4 @@
-// Authentication at an OSD: the client shows one of Sepiola's tickets, and proves against a challenge that it has its session key.
+// cephx authentication at an OSD. The client presents a Sepiola ticket and answers a challenge to prove that it has the session key.
 import { isDrawnGlobalId, SepiolaError } from '../../base/mod.ts'
 import type { Random } from '../../env/mod.ts'
 import type { AuthServer, OpenedTicket } from '../../msg/mod.ts'
@@ -22,7 +22,8 @@ export function authenticateByTicket(server: Pick<AuthServer, 'openTicket'>, ran
       const shown = decode(authorizer, payload)
       const ticket = open(shown.ticket.blob)
       if (ticket === 'later') return ticket
-      if (ticket?.globalId !== shown.globalId || !isDrawnGlobalId(shown.globalId)) return { refused: 'its ticket is not valid here' }
+      if (ticket?.globalId !== shown.globalId || !isDrawnGlobalId(shown.globalId))
+        return { refused: 'the ticket is not valid for this daemon' }
       const value = decode(bits64, random.bytes(8))
       return { challenge: box(ticket.sessionKey, challenge, { value }), next: checkClaim(ticket, shown.globalId, value, connectionSecret) }
     }
@@ -33,7 +34,8 @@ const checkClaim =
   ({ name, caps, sessionKey, isGood }: OpenedTicket, globalId: number, asked: bigint, connectionSecret: Uint8Array): AuthStep =>
   (payload) => {
     const claimed = unbox(sessionKey, claim, decode(authorizer, payload).claim)
-    if (claimed?.challengePlusOne !== BigInt.asUintN(64, asked + 1n)) return { refused: `it lacks the key of the ticket of ${name}` }
+    if (claimed?.challengePlusOne !== BigInt.asUintN(64, asked + 1n))
+      return { refused: `the client does not have the session key for the ticket of ${name}` }
     const reply = encode(bytes, box(sessionKey, claimReply, { noncePlusOne: claimed.nonce + 1n, connectionSecret }))
     return { name, globalId, caps, secret: undefined, sessionKey, isGood, reply }
   }

@@ -1,4 +1,4 @@
-// The method `none`: whoever connects may do everything, as client.admin.
+// The authentication method `none`. Every client is accepted as client.admin with full permissions.
 import { drawGlobalId, EMPTY_BYTES, entity, isDrawnGlobalId } from '../../base/mod.ts'
 import type { Random } from '../../env/mod.ts'
 import { decode } from '../encoding/mod.ts'

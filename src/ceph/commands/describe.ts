@@ -1,12 +1,12 @@
-// The answer to `get_command_descriptions`: by it the `ceph` program checks the words that were typed, and names them.
+// The reply to `get_command_descriptions`, which the `ceph` tool uses to validate and name the arguments of a command.
 
 export interface Signature {
   readonly prefix: string
   readonly description: string
   readonly permission: 'r' | 'rw'
-  /** Each `NAME[?*][:TYPE]`, where TYPE is one of Ceph's (`Int`, `Poolname`; `String` if left out), or choices: `plain|tree`. */
+  /** Each argument is `NAME[?*][:TYPE]`. TYPE is a Ceph type (`Int`, `Poolname`; default `String`) or a list of choices (`plain|tree`). */
   readonly args: readonly string[]
-  /** Left out of `ceph --help`. */
+  /** Whether `ceph --help` omits the command. */
   readonly isHidden?: boolean
 }
 

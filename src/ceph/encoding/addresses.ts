@@ -7,7 +7,7 @@ import { Writer } from './writer.ts'
 export const AddrKind = { none: 0, v1: 1, v2: 2, any: 3, cidr: 4 } as const
 export interface EntityAddr {
   readonly kind: number
-  /** An IP address, or '' for none. A host's name cannot be written: `localhost` goes as 127.0.0.1, any other as none. */
+  /** An IP address, or '' for none. Host names cannot be encoded: `localhost` becomes 127.0.0.1, and any other name becomes none. */
   readonly host: string
   readonly port: number
   readonly nonce: number
@@ -15,7 +15,7 @@ export interface EntityAddr {
 
 const IPV4 = 2
 const IPV6 = 10
-/** The first byte tells the form. */
+/** The first byte, which identifies the encoding. */
 const Marker = { legacy: 0, single: 1, vector: 2 } as const
 const LEGACY_SOCKET_BYTES = 128
 
@@ -27,7 +27,7 @@ function readSocket(reader: Reader, family: number): { host: string; port: numbe
   if (family === IPV4) return { host: reader.raw(4).join('.'), port }
   reader.skip(4)
   const groups = Array.from({ length: 8 }, () => bigEndian16(reader).toString(16))
-  // The parser of URLs shortens it as everybody does.
+  // The URL parser produces the usual compressed IPv6 form.
   return { host: new URL(`http://[${groups.join(':')}]`).hostname.slice(1, -1), port }
 }
 
@@ -48,7 +48,7 @@ function readAfterMarker(marker: number, reader: Reader): EntityAddr {
   if (marker === Marker.single) {
     return reader.section(1, () => ({ kind: reader.u32(), nonce: reader.u32(), ...readSocket(reader, reader.u32() && reader.u16()) }))
   }
-  if (marker !== Marker.legacy) throw new BadEncoding(`no address begins with ${marker}`)
+  if (marker !== Marker.legacy) throw new BadEncoding(`invalid address: unknown marker byte ${marker}`)
   reader.skip(3)
   const nonce = reader.u32()
   const end = reader.offset + LEGACY_SOCKET_BYTES
@@ -63,7 +63,7 @@ export const addr: Codec<EntityAddr> = {
   write: (w, value) => w.u8(Marker.single).section(1, 1, () => writeSocket(w.u32(value.kind).u32(value.nonce), value)),
 }
 
-/** The form of messenger v1, with nonce 0: the family is big-endian there. */
+/** Writes an address in the messenger v1 format, with nonce 0. The address family is big-endian in this format. */
 export function writeLegacyAddr(writer: Writer, at: Pick<EntityAddr, 'host' | 'port'>): void {
   const socket = writeSocket(new Writer(), at).zeros(LEGACY_SOCKET_BYTES).finish(4)
   socket.subarray(0, 2).reverse()

@@ -1,13 +1,13 @@
-// Codecs: the words of Ceph's encoding, and ways to join them, so that one table both reads and writes a structure.
+// Codecs for the primitive types of Ceph's encoding, and combinators for them. One table both reads and writes a structure.
 import { EMPTY_BYTES } from '../../base/mod.ts'
 import { Reader } from './reader.ts'
 import { Writer } from './writer.ts'
 
-/** Reads a `T`, and writes an `In`: a `T` of which fields may be left out. */
+/** Reads a `T` and writes an `In`, which is a `T` whose fields may be omitted. */
 export interface Codec<T, In = T> {
-  /** Stands for a field that is left out, or that an older version lacks. Shared: never change it. */
+  /** The default for a field that is omitted or that an older version lacks. The value is shared, so never modify it. */
   readonly absent: T
-  /** The version of its section that brought the field. */
+  /** The section version that introduced the field. */
   readonly since?: number
   read(reader: Reader): T
   write(writer: Writer, value: In): unknown
@@ -21,7 +21,7 @@ export function encode<In>(codec: Codec<unknown, In>, value: NoInfer<In>): Uint8
   codec.write(writer, value)
   return writer.finish()
 }
-/** Bytes behind the value are passed over, as Ceph does. @throws BadEncoding. */
+/** Decodes a value and ignores trailing bytes, as Ceph does. @throws BadEncoding. */
 export const decode = <T>(codec: Codec<T, never>, input: Uint8Array): T => codec.read(new Reader(input))
 
 export const u8: Codec<number> = { absent: 0, read: (r) => r.u8(), write: (w, value) => w.u8(value) }
@@ -35,7 +35,7 @@ export const bool: Codec<boolean> = { absent: false, read: (r) => r.bool(), writ
 export const str: Codec<string> = { absent: '', read: (r) => r.str(), write: (w, value) => w.str(value) }
 export const bytes: Codec<Uint8Array> = { absent: EMPTY_BYTES, read: (r) => r.bytes(), write: (w, value) => w.bytes(value) }
 
-/** So many bytes, without a length before them. */
+/** A fixed number of bytes without a length prefix. */
 export const raw = (length: number): Codec<Uint8Array> => ({
   absent: new Uint8Array(length),
   read: (r) => r.raw(length),
@@ -43,12 +43,12 @@ export const raw = (length: number): Codec<Uint8Array> => ({
 })
 /** All bytes up to the end of the section, or of the input. */
 export const rest: Codec<Uint8Array> = { absent: EMPTY_BYTES, read: (r) => r.raw(r.left), write: (w, value) => w.raw(value) }
-/** A last field outside of any section, which older writers leave out. */
+/** An optional last field outside any section. Older writers omit it. */
 export const trailing = <T, In>(codec: Codec<T, In>): Codec<T, In> => ({
   ...codec,
   read: (r) => (r.left > 0 ? codec.read(r) : codec.absent),
 })
-/** The same bytes, seen as another type. */
+/** A codec that exposes the same bytes as another type. */
 export const converted = <T, In, U>(codec: Codec<T, In>, from: (value: T) => U, to: (value: U) => NoInfer<In>): Codec<U> => ({
   absent: from(codec.absent),
   read: (r) => from(codec.read(r)),
@@ -75,7 +75,7 @@ export const pair = <A, InA, B, InB>(first: Codec<A, InA>, second: Codec<B, InB>
     second.write(w, b)
   },
 })
-/** As a list of pairs, in the order given: keys may be structures. */
+/** A map, represented as a list of pairs in the given order because keys may be structures. */
 export const map = <K, InK, V, InV>(
   key: Codec<K, InK>,
   value: Codec<V, InV>,
@@ -90,7 +90,7 @@ function readFields<T>(reader: Reader, fields: readonly [string, AnyCodec][], ve
   return value as T
 }
 
-/** Fields, one after the other. */
+/** A sequence of fields without a header. */
 export function struct<F extends Fields>(table: F): Structure<F> {
   const fields = Object.entries(table)
   return {
@@ -101,7 +101,7 @@ export function struct<F extends Fields>(table: F): Structure<F> {
     },
   }
 }
-/** Fields behind a version and a length. Older and newer versions are read; this one is written. */
+/** Fields preceded by a version and a length. The codec reads older and newer versions and writes `version`. */
 export function section<F extends Fields>(version: number, oldest: number, table: F): Structure<F> {
   const fields = Object.entries(table)
   const { absent, write } = struct(table)

@@ -1,11 +1,11 @@
-// Identifiers and times that many of Ceph's structures hold.
+// Identifiers and times that many Ceph structures contain.
 import { type Codec, converted, raw, s32, s64, struct, u8, u32, u64, type Value, withDefault } from './codecs.ts'
 
 export const time = struct({ seconds: u32, nanoseconds: u32 })
 export type Time = Value<typeof time>
 export const timeOf = (ms: number): Time => ({ seconds: Math.floor(ms / 1000), nanoseconds: Math.floor(ms % 1000) * 1e6 })
 export const msOf = ({ seconds, nanoseconds }: Time): number => seconds * 1000 + Math.floor(nanoseconds / 1e6)
-/** A time or a duration, seen in milliseconds. */
+/** A time or a duration, exposed in milliseconds. */
 export const milliseconds: Codec<number> = converted(time, msOf, timeOf)
 
 export const uuid: Codec<string> = converted(
@@ -18,7 +18,7 @@ export const uuid: Codec<string> = converted(
 )
 
 export const EntityKind = { mon: 1, mds: 2, osd: 4, client: 8, mgr: 16, auth: 32 } as const
-/** entity_name_t; the number of a client is its global id. */
+/** entity_name_t. A client's number is its global id. */
 export const entity = struct({ kind: u8, number: s64 })
 
 export const eversion = struct({ version: u64, epoch: u32 })
@@ -29,6 +29,6 @@ export const pg: Codec<{ readonly pool: number; readonly seed: number }> = conve
   ({ pool, seed }) => ({ pool, seed }),
 )
 
-/** Snapshot ids, read as s64: the object itself (CEPH_NOSNAP), and all its snapshots (CEPH_SNAPDIR). */
+/** Special snapshot ids, read as s64: the head object (CEPH_NOSNAP) and the set of all its snapshots (CEPH_SNAPDIR). */
 export const SNAP_HEAD = -2
 export const SNAP_DIR = -1

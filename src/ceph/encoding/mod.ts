@@ -1,4 +1,4 @@
-// Ceph's binary encoding. It is public by itself, since object classes and images need it and nothing else of the protocol.
+// Ceph's binary encoding. This module has its own entry point because object classes and RBD need it without the rest of the protocol.
 export * from './addresses.ts'
 export * from './codecs.ts'
 export * from './identifiers.ts'

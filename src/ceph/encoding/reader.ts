@@ -1,14 +1,14 @@
-// Reads Ceph's encoding: little-endian numbers, bytes behind their length, and sections with a version.
+// The reader for Ceph's encoding: little-endian numbers, length-prefixed bytes and versioned sections.
 import { decodeNameAt, MESSAGE_ITEMS_MAX, SepiolaError } from '../../base/mod.ts'
 
-/** Bytes that are not what they should encode. */
+/** The error for input that is not a valid encoding. */
 export class BadEncoding extends SepiolaError {
   constructor(message: string) {
     super('EINVAL', message)
   }
 }
 
-/** Bytes that it gives are views into its input. Every method throws BadEncoding where the input ends too early. */
+/** Returned byte arrays are views into the input. Every method throws BadEncoding if the input is truncated. */
 export class Reader {
   readonly #bytes: Uint8Array
   #at = 0
@@ -23,14 +23,15 @@ export class Reader {
   get offset(): number {
     return this.#at
   }
-  /** Bytes up to the end of the section that is being read, or of all. */
+  /** The number of bytes left in the current section, or in the input outside a section. */
   get left(): number {
     return this.#end - this.#at
   }
-  /** @returns where the skipped bytes begin. */
+  /** @returns the offset of the skipped bytes. */
   skip(length: number): number {
     const at = this.#at
-    if (length > this.#end - at) throw new BadEncoding(`${length} bytes are wanted at offset ${at}, where ${this.left} are left`)
+    if (length > this.#end - at)
+      throw new BadEncoding(`truncated input: expected ${length} bytes at offset ${at}, but only ${this.left} are left`)
     this.#at = at + length
     return at
   }
@@ -53,19 +54,19 @@ export class Reader {
   u32(): number {
     return this.s32() >>> 0
   }
-  /** Rounded from 2^53 on, which is beyond every limit: for sizes and counts. */
+  /** For sizes and counts. Values from 2^53 are rounded, but they exceed every limit anyway. */
   u64(): number {
     const low = this.u32()
     const high = this.u32()
     return high === 0 ? low : high * 2 ** 32 + low
   }
-  /** Rounded beyond ±2^53. Also for snapshots, whose special values lie just below 2^64. */
+  /** Values beyond ±2^53 are rounded. Also used for snapshot ids, whose special values are just below 2^64. */
   s64(): number {
     const low = this.u32()
     const high = this.s32()
     return high === 0 ? low : high * 2 ** 32 + low
   }
-  /** Exact: for features, cookies and challenges. */
+  /** An exact 64-bit value, for features, cookies and challenges. */
   bits64(): bigint {
     return BigInt(this.u32()) | (BigInt(this.u32()) << 32n)
   }
@@ -82,21 +83,22 @@ export class Reader {
     const at = this.skip(length)
     return decodeNameAt(this.#bytes, at, at + length)
   }
-  /** An item takes at least one byte, and the items of all lists together are limited. */
+  /** Reads a list. Each item occupies at least one byte, and the total number of items in all lists is limited. */
   list<T>(item: (reader: Reader) => T): T[] {
     const count = this.u32()
-    if (count > this.left) throw new BadEncoding(`a list of ${count} does not fit into ${this.left} bytes`)
+    if (count > this.left) throw new BadEncoding(`a list of ${count} items does not fit into the remaining ${this.left} bytes`)
     this.#items += count
     if (this.#items > MESSAGE_ITEMS_MAX) throw new BadEncoding(`a message has more than ${MESSAGE_ITEMS_MAX} items in its lists`)
     const items: T[] = []
     for (let i = 0; i < count; i++) items.push(item(this))
     return items
   }
-  /** Skips the fields of later versions than `known`, unless the section says that it cannot be read without them. */
+  /** Reads a section. Fields of versions later than `known` are skipped, unless the section's compat version requires them. */
   section<T>(known: number, fields: (version: number) => T): T {
     const version = this.u8()
     const oldest = this.u8()
-    if (oldest > known) throw new BadEncoding(`a section asks for a reader of version ${oldest}, and this one knows ${known}`)
+    if (oldest > known)
+      throw new BadEncoding(`a section requires decoder version ${oldest}, but this decoder supports only version ${known}`)
     const start = this.skip(this.u32())
     const outer = this.#end
     this.#end = this.#at

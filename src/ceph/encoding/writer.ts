@@ -1,4 +1,4 @@
-// Writes Ceph's encoding into a buffer that grows; the counterpart of reader.ts.
+// The writer for Ceph's encoding, with a growing buffer. It is the counterpart of reader.ts.
 import { allocateBytes, nameBytes } from '../../base/mod.ts'
 
 export class Writer {
@@ -12,11 +12,11 @@ export class Writer {
   get length(): number {
     return this.#length
   }
-  /** A view of what was written. */
+  /** Returns a view of the written bytes. */
   finish(from = 0): Uint8Array {
     return from === 0 && this.#length === this.#bytes.length ? this.#bytes : this.#bytes.subarray(from, this.#length)
   }
-  /** Begins anew in the same memory: earlier views change. */
+  /** Empties the writer and reuses its buffer. Later writes overwrite earlier views. */
   clear(): this {
     this.#length = 0
     return this
@@ -43,11 +43,11 @@ export class Writer {
   u16(value: number): this {
     return this.u8(value).u8(value >>> 8)
   }
-  /** Signed or not. */
+  /** Accepts signed and unsigned values. */
   u32(value: number): this {
     return this.setU32(this.#extend(4), value)
   }
-  /** In place of four bytes that were written before. */
+  /** Overwrites four bytes that were written earlier. */
   setU32(at: number, value: number): this {
     const bytes = this.#bytes
     bytes[at] = value
@@ -56,7 +56,7 @@ export class Writer {
     bytes[at + 3] = value >>> 24
     return this
   }
-  /** Signed or not. 2^64, to which the largest value is rounded when it is read, is written as that value. */
+  /** Accepts signed and unsigned values. The largest u64 is rounded to 2^64 when it is read, so 2^64 is written as the largest u64. */
   u64(value: number): this {
     return value >= 2 ** 64 ? this.u32(-1).u32(-1) : this.u32(value >>> 0).u32(Math.floor(value / 2 ** 32))
   }
@@ -77,7 +77,7 @@ export class Writer {
     return this.u32(bytes.length).raw(bytes)
   }
   str(text: string): this {
-    // Most names are ASCII, for which a call of the encoder costs more than the loop.
+    // Most names are ASCII, and for those this loop is faster than a call to the encoder.
     const at = this.u32(text.length).#extend(text.length)
     for (let i = 0; i < text.length; i++) {
       const code = text.charCodeAt(i)
@@ -94,7 +94,7 @@ export class Writer {
     for (const value of items) item(value)
     return this
   }
-  /** `oldest`: the lowest version whose readers can make sense of it. */
+  /** Writes a section. `oldest` is the compat version: the lowest decoder version that can read it. */
   section(version: number, oldest: number, fields: (writer: Writer) => unknown): this {
     const at = this.u8(version).u8(oldest).#extend(4)
     fields(this)

@@ -1,9 +1,9 @@
-// Reads a map back before anybody gets it. A client of Ceph that cannot decode a map aborts its process, and one that decodes other numbers
-// than were meant sends its operations to the wrong OSDs.
+// Map encoding with a round-trip check. A Ceph client aborts if it cannot decode a map, and sends operations to the wrong OSDs if it
+// decodes wrong values.
 import { equalBytes, isBytes, SepiolaError } from '../../base/mod.ts'
 import { type Codec, decode, encode, Reader } from '../encoding/mod.ts'
 
-/** The path of the first field of `meant` that `read` has otherwise. */
+/** Returns the path of the first field of `meant` that differs in `read`. */
 function difference(meant: unknown, read: unknown): string | undefined {
   if (meant === undefined || meant === read) return undefined
   if (typeof meant !== 'object' || typeof read !== 'object' || !meant || !read) return ''
@@ -15,14 +15,15 @@ function difference(meant: unknown, read: unknown): string | undefined {
   return undefined
 }
 
-/** @throws SepiolaError where the bytes would not say what `value` says. */
+/** @throws SepiolaError if the bytes do not decode to `value`. */
 export function encodeChecked<In>(name: string, codec: Codec<unknown, In>, value: NoInfer<In>): Uint8Array {
   const bytes = encode(codec, value)
   const reader = new Reader(bytes)
   const path = difference(value, codec.read(reader))
-  if (path !== undefined || reader.left > 0) throw new SepiolaError('ERANGE', `${name}${path ?? ''} cannot be written in Ceph's form`)
+  if (path !== undefined || reader.left > 0)
+    throw new SepiolaError('ERANGE', `${name}${path ?? ''} cannot be represented in Ceph's encoding`)
   return bytes
 }
 
-/** The one spelling that the encoding has for a value with several: an address, a UUID. */
+/** Returns the canonical form of a value that has several spellings, such as an address or a UUID. */
 export const canonical = <T>(codec: Codec<T>, value: T): T => decode(codec, encode(codec, value))

@@ -1,4 +1,4 @@
-// Floating-point numbers, which only maps hold.
+// Codecs for floating-point numbers, which occur only in maps.
 import { type Codec, converted, raw } from '../encoding/mod.ts'
 
 const float = (Floats: Float32ArrayConstructor | Float64ArrayConstructor): Codec<number> =>

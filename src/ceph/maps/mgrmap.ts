@@ -1,9 +1,9 @@
-// Ceph's MgrMap, as far as clients need it.
+// The parts of Ceph's MgrMap that clients need.
 import type { MapAddr } from '../../maps/mod.ts'
 import { AddrKind, addr, addrs, bits64, bool, list, map, section, str, time, u32, u64 } from '../encoding/mod.ts'
 import { canonical, encodeChecked } from './checked-encoding.ts'
 
-/** Standbys and modules: read past, and never written. */
+/** Standbys and modules are skipped when read and are never written. */
 const ofManagers = section(4, 1, {})
 
 export const mgrMapTable = section(12, 6, {
@@ -24,7 +24,10 @@ export const mgrMapTable = section(12, 6, {
   clientNames: list(str),
 })
 
-/** Clients take whichever map comes last, so its epoch need not count. To a manager without features they send commands as to any daemon. */
+/**
+ * Clients use the last map that they receive, so the epoch can be constant. Because the manager has no features, clients send it commands
+ * as they do to any other daemon.
+ */
 export const cephMgrMap = (name: string, at: MapAddr): Uint8Array =>
   encodeChecked('mgrmap', mgrMapTable, {
     epoch: 1,

@@ -1,11 +1,11 @@
-// Ceph's MonMap, and Sepiola's in that form.
+// Ceph's MonMap, and the conversion of Sepiola's monitor map to it.
 import { compareUtf8 } from '../../base/mod.ts'
 import type { MonMap } from '../../maps/mod.ts'
 import { AddrKind, addr, addrs, bool, list, map, section, str, time, timeOf, u8, u16, u32, u64, uuid } from '../encoding/mod.ts'
 import { canonical, encodeChecked } from './checked-encoding.ts'
 import { RELEASE } from './release.ts'
 
-/** From Kraken to Pacific. By these a client knows what it may ask, and in which words. */
+/** The monitor features from Kraken to Pacific. A client uses them to decide which commands and syntax are available. */
 const MON_FEATURES = 0xff
 const CLASSIC_ELECTIONS = 1
 
@@ -28,7 +28,7 @@ export const monMapTable = section(9, 6, {
   markedDown: list(str),
 })
 
-/** Clients dial monitors without a nonce, so the map has none. */
+/** Clients connect to monitors without a nonce, so the map contains none. */
 export const cephMonMap = ({ fsid, epoch, modifiedMs, createdMs, mons }: MonMap): Uint8Array =>
   encodeChecked('monmap', monMapTable, {
     fsid: canonical(uuid, fsid),

@@ -27,14 +27,16 @@ import {
 import { f32 } from './floats.ts'
 import { poolTable, snapIntervals } from './pool-table.ts'
 
-/** A section with a checksum of all its other bytes, `fromEnd` bytes before its end. It is all that is left of its input. */
+/**
+ * A section that contains a checksum of all its other bytes, `fromEnd` bytes before its end. The section extends to the end of the input.
+ */
 function withChecksum<T, In>(codec: Codec<T, In>, fromEnd: number): Codec<T, In> {
   const sumOf = (all: Uint8Array): number => ~crc32c(all.subarray(all.length - fromEnd + 4), crc32c(all.subarray(0, -fromEnd))) >>> 0
   return {
     absent: codec.absent,
     read(r) {
       const all = r.raw(r.left)
-      if (decode(u32, all.subarray(-fromEnd)) !== sumOf(all)) throw new BadEncoding('the checksum of a map is wrong')
+      if (decode(u32, all.subarray(-fromEnd)) !== sumOf(all)) throw new BadEncoding('checksum mismatch in an OSD map')
       return decode(codec, all)
     },
     write(w, value) {

@@ -1,4 +1,4 @@
-// Sepiola's OSDMap in Ceph's form.
+// The conversion of Sepiola's OSDMap to Ceph's encoding.
 import { applicationMetadata, compareUtf8 } from '../../base/mod.ts'
 import {
   MAX_PRIMARY_AFFINITY,
@@ -20,9 +20,9 @@ import { RELEASE } from './release.ts'
 const EXISTS = 1
 const UP = 2
 const AUTO_OUT = 4
-/** The one flag of pools that has another bit in Ceph. */
+/** The only pool flag whose bit differs in Ceph. */
 const EC_OVERWRITES = 1 << 2
-/** What every cluster of Ceph has set. Clients list objects in another order without the first. */
+/** Flags that every Ceph cluster sets. Without `sortbitwise`, clients list objects in a different order. */
 const ALWAYS = MapFlag.sortbitwise | MapFlag.recovery_deletes | MapFlag.purged_snapdirs | MapFlag.pglog_hardlimit
 const AUTOSCALE_MODES = ['off', 'warn', 'on']
 const LAST_MS = (2 ** 32 - 1) * 1000
@@ -65,7 +65,7 @@ const removedSnapsOf = (map: OSDMap): [number, [number, number][]][] =>
     .filter(({ removedSnaps }) => removedSnaps.length > 0)
     .map(({ id, removedSnaps: all }) => [id, Array.from({ length: all.length / 2 }, (_, i) => [all[2 * i]!, all[2 * i + 1]!])])
 
-/** By id, with gaps. */
+/** Indexed by OSD id, with gaps. */
 type Osds = readonly (OsdInfo | undefined)[]
 
 function forClients(map: OSDMap, osds: Osds): Input<typeof clientPart> {
@@ -86,7 +86,7 @@ function forClients(map: OSDMap, osds: Osds): Input<typeof clientPart> {
     primaryAffinities: osds.map((osd) => osd?.primaryAffinity ?? MAX_PRIMARY_AFFINITY),
     erasureProfiles: byName(map.erasureProfiles).map(([name, profile]) => [name, byName(Object.entries(profile))]),
     crushVersion: map.crushVersion,
-    // Clients take these out of the writes that they send again. Hearing of one in several epochs does no harm.
+    // Clients remove these snapshots from the writes that they resend. Repeating a snapshot in several epochs is harmless.
     newRemovedSnaps: removedSnapsOf(map),
     ...placementOf(map),
   }
@@ -104,7 +104,7 @@ function forOsds(map: OSDMap, osds: Osds): Input<typeof osdPart> {
     }),
     uuids: osds.map((osd) => canonical(uuid, osd?.uuid ?? '')),
     extras: osds.map((osd) => ({ downStamp: timeOf(osd?.downStampMs ?? 0), oldWeight: osd?.oldWeight, deadEpoch: osd?.deadEpoch })),
-    // This version has no place for networks. OSDs fence by Sepiola's own map.
+    // This map version cannot hold network ranges. OSDs enforce the blocklist from Sepiola's own map.
     blocklist: [...map.blocklist].flatMap(([entry, untilMs]) => {
       const instance = parseInstance(entry)
       return instance ? [[canonical(addr, { ...instance, kind: AddrKind.any }), timeOf(Math.min(untilMs, LAST_MS))] as const] : []
@@ -120,12 +120,12 @@ function forOsds(map: OSDMap, osds: Osds): Input<typeof osdPart> {
 
 const written = new WeakMap<OSDMap, Uint8Array>()
 
-/** Made once for each map. @throws SepiolaError for a map that would be read as another. */
+/** Encodes a map and caches the result. @throws SepiolaError if the encoding would not decode to the same map. */
 export function cephOsdMap(map: OSDMap): Uint8Array {
   let bytes = written.get(map)
   if (!bytes) {
     const osds = Array.from({ length: map.maxOsd }, (_, id) => map.osd(id))
-    // A copy, since the writer's buffer may be twice as large.
+    // Copy the bytes, because the writer's buffer may be twice as large.
     bytes = encodeChecked('osdmap', osdMapTable, { forClients: forClients(map, osds), forOsds: forOsds(map, osds) }).slice()
     written.set(map, bytes)
   }

@@ -1,8 +1,8 @@
-// The fields of Ceph's OSDMap by which clients place PGs. The arithmetic is Sepiola's too, but Ceph reads three things differently:
-// - Up to release 16 it finds a rule by its ruleset, and uses it only for the sizes that the rule names. Later releases abort on a ruleset that
-//   is not the rule's id. So the rules are mended.
-// - Up to release 16 it places nothing by a rule for the other type of pool. The PGs of such a pool are listed one by one.
-// - It follows a primary_temp that is no member of the PG. Such an entry is left out.
+// The fields of Ceph's OSDMap that clients use to place PGs. Sepiola uses the same algorithm, but Ceph interprets three things differently:
+// - Up to release 16, Ceph finds a rule by its ruleset and uses it only for the pool sizes that the rule lists. Later releases abort if
+//   the ruleset is not the rule's id. The rules are therefore adjusted.
+// - Up to release 16, Ceph places nothing with a rule for the other pool type. The PGs of such a pool are listed explicitly.
+// - Ceph honours a primary_temp that is not in the PG's acting set. Such an entry is omitted.
 import type { PgId } from '../../base/mod.ts'
 import { encodeCrushMap, type OSDMap, type Pool, pgKey, pgOfKey } from '../../maps/mod.ts'
 import type { Input } from '../encoding/mod.ts'

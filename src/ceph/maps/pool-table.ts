@@ -19,18 +19,18 @@ import {
 } from '../encoding/mod.ts'
 import { f64 } from './floats.ts'
 
-/** The first snapshot of each interval, and how many it has. */
+/** The first snapshot id and the length of each interval. */
 export const snapIntervals = map(u64, u64)
 
 const RJENKINS = 2
 const noPool = withDefault(s64, -1)
 
-/** Text, a whole number or a fraction; a number before it says which. */
+/** A string, an integer or a floating-point number, preceded by a type tag. */
 const optionValue: Codec<string | bigint | number> = {
   absent: '',
   read(r) {
     const kind = r.u32()
-    if (kind > 2) throw new BadEncoding(`no option of a pool is of kind ${kind}`)
+    if (kind > 2) throw new BadEncoding(`unknown type ${kind} of a pool option`)
     if (kind === 0) return r.str()
     return kind === 1 ? r.bits64() : f64.read(r)
   },
@@ -95,7 +95,7 @@ export const poolTable = section(29, 5, {
   pgNumPending: u32,
   formerMergeStarted: u32,
   formerMergeClean: u32,
-  /** A client that comes to this epoch sends all its unanswered operations of the pool again. */
+  /** A client that reaches this epoch resends all its pending operations on the pool. */
   resendEpoch: u32,
   autoscaleMode: u8,
   lastMerge: section(1, 1, {

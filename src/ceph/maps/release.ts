@@ -1,2 +1,2 @@
-// The release of Ceph that the maps are written as: Pacific.
+// The Ceph release whose map encoding is used: Pacific.
 export const RELEASE = 16

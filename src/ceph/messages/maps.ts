@@ -22,8 +22,8 @@ export const OSD_MAP = {
 } as const
 
 /**
- * The front of an OSD_MAP with whole maps, at least one, in the order of their epochs. A client that lacks epochs before the first asks a monitor
- * for those from `oldest` on. It leaps over earlier ones, and then sends all its operations again.
+ * Encodes the front of an OSD_MAP message with one or more full maps in epoch order. A client that lacks epochs before the first map
+ * requests those from `oldest` onwards from a monitor. It skips any earlier epochs and then resends all its operations.
  */
 export const osdMapMessage = (maps: readonly OSDMap[], oldest: number, newest: number): Uint8Array =>
   encode(OSD_MAP.front, { fsid: maps[0]?.fsid, maps: maps.map((one) => [one.epoch, cephOsdMap(one)] as const), oldest, newest })

@@ -1,4 +1,4 @@
-// Messages between clients and monitors, but for maps.
+// Messages between clients and monitors, other than maps.
 import {
   addrs,
   bool,
@@ -34,9 +34,9 @@ export const CONFIG = kind(62, 1, 1, map(str, str))
 export const MON_GET_VERSION = kind(19, 1, 1, struct({ handle: u64, topic: str }))
 export const MON_GET_VERSION_REPLY = kind(20, 2, 2, struct({ handle: u64, newest: u64, oldest: u64 }))
 
-/** Data: the input file. */
+/** The data segment is the input file. */
 export const MON_COMMAND = kind(50, 1, 1, struct({ ...ofCluster, parts: list(str) }))
-/** Data: the output. */
+/** The data segment is the output. */
 export const MON_COMMAND_ACK = kind(51, 1, 1, struct({ ...service, result: s32, text: str, parts: list(str) }))
 
 export const PoolOp = { create: 0x01, delete: 0x02, createSnap: 0x11, deleteSnap: 0x12, createOwnSnap: 0x21, deleteOwnSnap: 0x22 } as const

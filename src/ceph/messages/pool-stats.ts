@@ -25,7 +25,7 @@ const objectSums = section(20, 14, {
   repaired: u64,
 })
 
-/** Of all copies together. */
+/** Totals over all replicas. */
 const storeSums = section(1, 1, {
   total: u64,
   available: u64,

@@ -1,17 +1,17 @@
-// The constants that a server says, and the payloads of the frames of a handshake, as tables.
+// The constants that the server announces, and the payload tables of the handshake frames.
 import { addr, addrs, bits64, bool, bytes, list, raw, s32, s64, struct, u8, u32, u64 } from '../encoding/mod.ts'
 
-/** Those of Ceph 16. */
+/** The feature bits of Ceph 16. */
 export const FEATURES = 0x3f01_cfbd_fffd_ffffn
 export const LOSSY = 1
-/** Of every message, so that clients take them in their order. */
+/** All messages have the same priority, so that clients process them in order. */
 export const PRIORITY = 127
 
 export const bannerFeatures = struct({ supported: bits64, required: bits64 })
 
 const ident = { id: s64, sequence: u64, supported: bits64, required: bits64, flags: u64, cookie: bits64 }
 
-/** By the names of their tags. */
+/** The payloads, keyed by tag name. */
 export const control = {
   hello: struct({ kind: u8, peer: addr }),
   authRequest: struct({ method: u32, modes: list(u32), payload: bytes }),

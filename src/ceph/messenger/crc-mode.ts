@@ -1,4 +1,5 @@
-// Frames in crc mode: preamble, head and its checksum; then, if there are any, the other segments, a late status and their checksums.
+// Framing in crc mode. A frame is the preamble, the head and its checksum. If there are further segments, they follow with a late status
+// and their checksums.
 import { type Chunks, chunksLength, crc32c, EMPTY_BYTES, joinChunks } from '../../base/mod.ts'
 import { LargeData } from '../../msg/mod.ts'
 import { BadEncoding, Reader, type Writer } from '../encoding/mod.ts'
@@ -16,16 +17,16 @@ import {
 } from './frames.ts'
 
 const EPILOGUE_BYTES = 13
-/** Smaller data is gathered with the rest: copying it costs less than more pieces in the system call. */
+/** Data up to this size is copied into the send buffer, which is cheaper than passing more buffers to the system call. */
 const GATHER_BYTES = 32 << 10
 
 const segmentSum = (bytes: Uint8Array): number => ~crc32c(bytes) >>> 0
-/** @param crc of the segment, where that is known. */
+/** @param crc the CRC of the segment, if it is already known. */
 function check(segment: Uint8Array, sum: number, crc?: number): void {
-  if (segment.length > 0 && ~(crc ?? crc32c(segment)) >>> 0 !== sum) throw new BadEncoding('the checksum of a segment is wrong')
+  if (segment.length > 0 && ~(crc ?? crc32c(segment)) >>> 0 !== sum) throw new BadEncoding('checksum mismatch in a frame segment')
 }
 
-/** @param large its data, where that has been read apart from the rest. */
+/** @param large the frame's data, if it was read separately. */
 function readSegments(preamble: Preamble, reader: Reader, large?: LargeFrame): Frame | undefined {
   const { tag } = preamble
   const head = reader.raw(preamble.head)
@@ -41,7 +42,7 @@ function readSegments(preamble: Preamble, reader: Reader, large?: LargeFrame): F
   return { tag, head, front, data, sums: large?.coming.sums }
 }
 
-/** Of a frame with large data, once the segments before that have come. */
+/** The state of a frame with a large data segment, after the preceding segments have arrived. */
 interface LargeFrame {
   readonly before: Uint8Array
   readonly coming: LargeData
@@ -50,7 +51,7 @@ interface LargeFrame {
 }
 
 export class CrcMode implements Framing {
-  /** Of a frame whose rest has not come. */
+  /** The preamble of a partly received frame. */
   #preamble: Preamble | undefined
   #large: LargeFrame | undefined
 
@@ -71,7 +72,7 @@ export class CrcMode implements Framing {
       if (frame) return frame
     }
   }
-  /** All of a frame but its large data, once that has come too. */
+  /** Returns the frame without its large data segment, once the whole frame has arrived. */
   #takeAround(input: FrameInput, beforeData: number, dataBytes: number): Uint8Array | undefined {
     if (!this.#large) {
       const before = input.take(beforeData)
@@ -86,29 +87,29 @@ export class CrcMode implements Framing {
     return epilogue && joinChunks([large.before, epilogue])
   }
 
-  write(frames: readonly Frame<Chunks>[], room: Writer): Chunks {
+  write(frames: readonly Frame<Chunks>[], buffer: Writer): Chunks {
     const chunks: Uint8Array[] = []
     let start = 0
     for (const frame of frames) {
-      const segments = writePreamble(room, frame, chunksLength(frame.data))
-      if (frame.head.length > 0) room.raw(frame.head).u32(segmentSum(frame.head))
+      const segments = writePreamble(buffer, frame, chunksLength(frame.data))
+      if (frame.head.length > 0) buffer.raw(frame.head).u32(segmentSum(frame.head))
       if (segments === 1) continue
-      room.raw(frame.front)
+      buffer.raw(frame.front)
       let dataSum = 0
       for (const piece of frame.data) {
         dataSum = crc32c(piece, dataSum)
-        if (piece.length <= GATHER_BYTES) room.raw(piece)
+        if (piece.length <= GATHER_BYTES) buffer.raw(piece)
         else {
-          if (room.length > start) chunks.push(room.finish(start))
+          if (buffer.length > start) chunks.push(buffer.finish(start))
           chunks.push(piece)
-          start = room.length
+          start = buffer.length
         }
       }
-      room.u8(COMPLETE).u32(segmentSum(frame.front))
-      if (segments === 4) room.u32(segmentSum(EMPTY_BYTES)).u32(~dataSum)
-      else room.zeros(8)
+      buffer.u8(COMPLETE).u32(segmentSum(frame.front))
+      if (segments === 4) buffer.u32(segmentSum(EMPTY_BYTES)).u32(~dataSum)
+      else buffer.zeros(8)
     }
-    chunks.push(room.finish(start))
+    chunks.push(buffer.finish(start))
     return chunks
   }
 }

@@ -1,4 +1,4 @@
-// Frames of messenger v2, revision 1: a tag and up to four segments behind a preamble that gives their lengths.
+// Frames of messenger v2, revision 1. A frame has a tag and up to four segments, whose lengths are in the preamble.
 import { type Chunks, crc32c } from '../../base/mod.ts'
 import type { ByteQueue } from '../../msg/mod.ts'
 import { BadEncoding, Reader, type Writer } from '../encoding/mod.ts'
@@ -22,31 +22,31 @@ export const Tag = {
   ack: 20,
 } as const
 
-/** Only messages have more than a head. The third segment, which no message of clients uses, is passed over and never sent. */
+/** Only message frames have more than a head. No client message uses the third segment, so it is skipped on input and never sent. */
 export interface Frame<Data = Uint8Array> {
   readonly tag: number
   readonly head: Uint8Array
   readonly front: Uint8Array
   readonly data: Data
-  /** Of data that has come into a buffer of its own: XXH32 of each 4 KiB. */
+  /** The XXH32 of each 4 KiB of data, if the data was received into its own buffer. */
   readonly sums?: Uint32Array | undefined
 }
-/** Data over this size is summed once, for the store and the way to the replicas. */
+/** Data larger than this is checksummed once, and the store and replication reuse the checksums. */
 export const LARGE_BYTES = 32 << 10
 
 export type FrameInput = Pick<ByteQueue, 'take' | 'takeAlone' | 'begun'>
 
-/** One of the two modes of a connection. */
+/** The framing of a connection: crc mode or secure mode. */
 export interface Framing {
-  /** The next whole frame; undefined: more bytes are needed. @throws BadEncoding, after which it is of no more use. */
+  /** Returns the next complete frame, or undefined if more bytes are needed. @throws BadEncoding, after which the framing is unusable. */
   read(input: FrameInput, bytesMax: number): Frame | undefined
-  /** The bytes of frames; small ones may be gathered in `room`, which is empty. */
-  write(frames: readonly Frame<Chunks>[], room: Writer): Chunks
+  /** Encodes frames. Small frames may be gathered in `buffer`, which must be empty. */
+  write(frames: readonly Frame<Chunks>[], buffer: Writer): Chunks
 }
 
 export const PREAMBLE_BYTES = 32
 const SUMMED_BYTES = 28
-/** The late status, behind the segments: the sender may have given the frame up on the way. */
+/** Values of the late status, which follows the segments. It lets a sender abort a partly sent frame. */
 export const COMPLETE = 0x0e
 const ABORTED = 0x01
 
@@ -59,7 +59,7 @@ export interface Preamble {
   readonly data: number
 }
 
-/** Ceph's crc32c has no inversions, and begins with 0 here. */
+/** Ceph's crc32c, which has no inversions, with seed 0. */
 export const sumFromZero = (bytes: Uint8Array): number => ~crc32c(bytes, 0xffff_ffff) >>> 0
 
 function segmentLength(reader: Reader, isThere: boolean): number {
@@ -78,14 +78,14 @@ export function readPreamble(bytes: Uint8Array, bytesMax: number): Preamble {
   const middle = segmentLength(reader, segments > 2)
   const data = segmentLength(reader, segments > 3)
   const flags = reader.u16()
-  if (reader.u32() !== sumFromZero(bytes.subarray(0, SUMMED_BYTES))) throw new BadEncoding('the checksum of a preamble is wrong')
-  if (segments < 1 || segments > 4 || flags !== 0) throw new BadEncoding(`a frame has ${segments} segments and flags ${flags}`)
+  if (reader.u32() !== sumFromZero(bytes.subarray(0, SUMMED_BYTES))) throw new BadEncoding('checksum mismatch in a frame preamble')
+  if (segments < 1 || segments > 4 || flags !== 0) throw new BadEncoding(`invalid frame with ${segments} segments and flags ${flags}`)
   const size = head + front + middle + data
-  if (size > bytesMax) throw new BadEncoding(`a frame has ${size} bytes where ${bytesMax} are allowed`)
+  if (size > bytesMax) throw new BadEncoding(`a frame of ${size} bytes exceeds the limit of ${bytesMax} bytes`)
   return { tag, segments, head, front, middle, data }
 }
 
-/** @returns the number of segments: empty ones at the end are left off. */
+/** @returns the number of segments. Trailing empty segments are omitted. */
 export function writePreamble(writer: Writer, { tag, head, front }: Frame<Chunks>, dataBytes: number): number {
   const segments = dataBytes > 0 ? 4 : front.length > 0 ? 2 : 1
   const start = writer.length
@@ -97,9 +97,9 @@ export function writePreamble(writer: Writer, { tag, head, front }: Frame<Chunks
   return segments
 }
 
-/** No checksum covers the status: a damaged one must not lose a message in silence. @throws BadEncoding. */
+/** No checksum covers the late status, so an unknown value is an error rather than a silently dropped message. @throws BadEncoding. */
 export function isComplete(lateStatus: number): boolean {
   const status = lateStatus & 0x0f
-  if (status !== COMPLETE && status !== ABORTED) throw new BadEncoding(`a frame ends with status ${lateStatus}`)
+  if (status !== COMPLETE && status !== ABORTED) throw new BadEncoding(`invalid late status ${lateStatus} at the end of a frame`)
   return status === COMPLETE
 }

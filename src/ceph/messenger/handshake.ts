@@ -1,7 +1,7 @@
-// The server's side of the handshake of messenger v2, as a generator that yields whenever it has to wait:
+// The server side of the messenger v2 handshake, written as a generator that yields whenever it has to wait:
 //
 //   banner, HELLO <->    AUTH_REQUEST ->    (<- AUTH_REPLY_MORE, AUTH_REQUEST_MORE ->)    <- AUTH_DONE or AUTH_BAD_METHOD
-//   AUTH_SIGNATURE <->   CLIENT_IDENT ->    <- SERVER_IDENT                               (this line in the mode that was chosen)
+//   AUTH_SIGNATURE <->   CLIENT_IDENT ->    <- SERVER_IDENT                               (this line uses the negotiated mode)
 import { createHmac, timingSafeEqual } from 'node:crypto'
 import { type Chunks, EMPTY_BYTES, equalBytes, errno, SepiolaError, utf8 } from '../../base/mod.ts'
 import type { Connection, Random } from '../../env/mod.ts'
@@ -18,15 +18,15 @@ export const Mode = { crc: 1, secure: 2 } as const
 
 const BANNER = utf8('ceph v2\n')
 const REVISION_1 = 1n
-/** SERVER_NAUTILUS, _LUMINOUS, _MIMIC, _JEWEL and MSG_ADDR2: an older client cannot decode our maps, and would abort. */
+/** SERVER_NAUTILUS, _LUMINOUS, _MIMIC, _JEWEL and MSG_ADDR2. A client without these features cannot decode the maps and would abort. */
 const FEATURES_REQUIRED = [2n, 21n, 28n, 57n, 59n].reduce((all, bit) => all | (1n << bit), 0n)
-/** All that a peer may send before it has a session. */
+/** The maximum number of bytes that a peer may send before it has a session. */
 export const HANDSHAKE_BYTES_MAX = 128 << 10
 const AUTH_ATTEMPTS_MAX = 4
 const AUTH_RETRY_MS = 50
-/** A client that can follow a signpost has hung up by then. */
+/** The time that a v1 client is given to follow the redirect and disconnect. */
 const REDIRECT_WAIT_MS = 2000
-/** A client that is turned away comes again at once, hundreds of times a second unless it is made to wait. */
+/** The delay before a rejection. Without it, a rejected client reconnects hundreds of times per second. */
 export const REJECT_DELAY_MS = 200
 
 export interface HandshakeTerms {
@@ -35,9 +35,9 @@ export interface HandshakeTerms {
   readonly methods: readonly number[]
   readonly modes: readonly number[]
   readonly auth: Authenticator
-  /** A second daemon on this port, for clients that have dialled its nonce. */
+  /** A second daemon on the same port, selected by the nonce of the address that the client connected to. */
   readonly also?: Pick<HandshakeTerms, 'self' | 'auth'> | undefined
-  /** The answer to a client of messenger v1. */
+  /** Builds the reply to a messenger v1 client. */
   readonly v1Redirect?: ((client: Connection['remote']) => Uint8Array) | undefined
   readonly random: Random
   onRefused(why: string): void
@@ -48,7 +48,7 @@ export interface HandshakeResult {
   readonly authResult: AuthResult
   readonly framing: Framing
 }
-/** Yields 'bytes' to go on when more have come, or milliseconds to go on after them. */
+/** Yields 'bytes' to wait for more input, or a number of milliseconds to wait. */
 export type HandshakeSteps<T> = Generator<'bytes' | number, T, void>
 type Control = typeof control
 
@@ -57,7 +57,7 @@ export class Handshake {
   readonly #input: FrameInput
   #terms: HandshakeTerms
   #framing: Framing = new CrcMode()
-  /** Both sides sign what they have received, so that nobody between them can change method or mode. */
+  /** Both sides sign what they received, so that an intermediary cannot change the method or the mode. */
   readonly #received: Uint8Array[] = []
   readonly #sent: Uint8Array[] = []
 
@@ -72,7 +72,7 @@ export class Handshake {
     this.#input = { take, takeAlone: take, begun: EMPTY_BYTES }
   }
 
-  /** @throws SepiolaError with the reason why there is no session. */
+  /** @throws SepiolaError with the reason why the handshake failed. */
   *run(): HandshakeSteps<HandshakeResult> {
     const { remote } = this.#connection
     yield* this.#exchangeBanners()
@@ -90,17 +90,17 @@ export class Handshake {
 
   *#exchangeBanners(): HandshakeSteps<void> {
     if (!equalBytes(yield* this.#wait(() => this.#input.take(BANNER.length)), BANNER)) {
-      const { v1Redirect: signpost } = this.#terms
-      if (signpost) this.#write([signpost(this.#connection.remote)])
+      const { v1Redirect } = this.#terms
+      if (v1Redirect) this.#write([v1Redirect(this.#connection.remote)])
       yield REDIRECT_WAIT_MS
-      throw new SepiolaError('EOPNOTSUPP', 'it speaks messenger v1, and does not go over to v2')
+      throw new SepiolaError('EOPNOTSUPP', 'the client uses messenger v1 and did not switch to v2')
     }
     const length = decode(u16, yield* this.#wait(() => this.#input.take(2)))
     const { supported, required } = decode(bannerFeatures, yield* this.#wait(() => this.#input.take(length)))
     const ours = encode(bannerFeatures, { supported: REVISION_1, required: REVISION_1 })
     this.#write([BANNER, encode(u16, ours.length), ours])
     if ((supported & REVISION_1) === 0n || (required & ~REVISION_1) !== 0n) {
-      throw new SepiolaError('EOPNOTSUPP', 'it does not speak revision 1 of messenger v2')
+      throw new SepiolaError('EOPNOTSUPP', 'the client does not support revision 1 of messenger v2')
     }
   }
 
@@ -110,7 +110,9 @@ export class Handshake {
       const { method, modes: wanted, payload } = yield* this.#expect('authRequest')
       const mode = wanted.find((each) => modes.includes(each) && (each === Mode.crc || method === AuthMethod.cephx))
       if (!methods.includes(method) || mode === undefined) {
-        this.#terms.onRefused('its method or mode is not allowed (auth_service_required, ms_service_mode)')
+        this.#terms.onRefused(
+          "the client's authentication method or connection mode is not allowed; see auth_service_required and ms_service_mode",
+        )
         yield REJECT_DELAY_MS
         this.#send('authBadMethod', { method, result: -errno.EOPNOTSUPP, methods, modes })
         continue
@@ -125,7 +127,7 @@ export class Handshake {
       yield REJECT_DELAY_MS
       this.#send('authBadMethod', { method, result: -errno.EACCES, methods, modes })
     }
-    throw new SepiolaError('EACCES', `it has not authenticated in ${AUTH_ATTEMPTS_MAX} attempts`)
+    throw new SepiolaError('EACCES', `authentication failed after ${AUTH_ATTEMPTS_MAX} attempts`)
   }
 
   *#converse(first: AuthStep, request: Uint8Array): HandshakeSteps<AuthResult | undefined> {
@@ -146,7 +148,7 @@ export class Handshake {
     const expected = sign(this.#sent)
     this.#send('authSignature', sign(this.#received))
     if (!timingSafeEqual(yield* this.#expect('authSignature'), expected)) {
-      throw new SepiolaError('EACCES', 'it has not received the handshake as it was sent')
+      throw new SepiolaError('EACCES', 'the handshake signature does not match; the handshake was altered in transit')
     }
   }
 
@@ -161,10 +163,10 @@ export class Handshake {
     const missing = FEATURES_REQUIRED & ~ident.supported
     if (missing !== 0n) {
       this.#send('identMissingFeatures', missing)
-      throw new SepiolaError('EOPNOTSUPP', 'it lacks features of Ceph 14, and could not read the maps')
+      throw new SepiolaError('EOPNOTSUPP', 'the client lacks the features of Ceph 14 that are required to decode the maps')
     }
-    if (ident.dialled.nonce !== nonce) throw new SepiolaError('ESTALE', 'it has dialled an earlier life of this daemon')
-    // The client insists on the address that it dialled, which behind a proxy is not ours.
+    if (ident.dialled.nonce !== nonce) throw new SepiolaError('ESTALE', 'the client used the address of an earlier instance of this daemon')
+    // The client requires the address that it connected to, which differs from this daemon's if there is a proxy.
     this.#send('serverIdent', { addrs: [ident.dialled], id, sequence: 1, supported: FEATURES, required: FEATURES_REQUIRED, flags: LOSSY })
     return ident
   }
@@ -193,6 +195,6 @@ export class Handshake {
 }
 
 function payloadOf<N extends keyof Control>(name: N, { tag, head }: Frame): Value<Control[N]> {
-  if (tag !== Tag[name]) throw new BadEncoding(`a frame of tag ${tag} came in place of ${name}`)
+  if (tag !== Tag[name]) throw new BadEncoding(`expected the frame ${name}, but received tag ${tag}`)
   return decode(control[name] as Codec<Value<Control[N]>>, head)
 }

@@ -1,4 +1,4 @@
-// A daemon's door for Ceph's clients: takes the connections that the port hands on through their handshakes, and keeps the sessions.
+// A daemon's listener for Ceph clients. It runs the handshake on the connections that the port passes to it, and tracks the sessions.
 import { AssertionFailed, type Logger, type Options, optionWords, SepiolaError, utf8 } from '../../base/mod.ts'
 import type { Connection, Env, TimerHandle } from '../../env/mod.ts'
 import { ByteQueue, type OtherProtocol } from '../../msg/mod.ts'
@@ -20,20 +20,20 @@ export interface CephListenerOptions {
   readonly auth: Authenticator
   readonly serve: ServeCeph
   readonly v1Redirect?: HandshakeTerms['v1Redirect']
-  /** As the messenger's: large data is to be stored. */
+  /** Whether large data segments will be stored, as in the messenger option of the same name. */
   readonly dataStays?: boolean
-  /** A second daemon on this port, with a nonce of its own. */
+  /** A second daemon on the same port, with its own nonce. */
   readonly also?: Pick<CephListenerOptions, 'self' | 'auth' | 'serve'>
 }
 
 export class CephListener implements OtherProtocol {
-  /** Of both versions. */
+  /** The prefix common to the v1 and v2 banners. */
   readonly banner = utf8('ceph v')
   readonly #parts: CephListenerOptions
   readonly #host: SessionHost
   /** Oldest first. */
   readonly #handshakes = new Set<Connection>()
-  /** With the check of the ticket that each has shown. */
+  /** Each session, with the function that checks its ticket. */
   readonly #sessions = new Map<OpenSession, (() => boolean) | undefined>()
   #ticketCheck: TimerHandle | undefined
   #silentUntilMs = Number.NEGATIVE_INFINITY
@@ -65,12 +65,13 @@ export class CephListener implements OtherProtocol {
       pause?.cancel()
       this.#handshakes.delete(connection)
     }
-    const goOn = (): void => {
+    const advance = (): void => {
       if (!this.#handshakes.has(connection)) return
       try {
-        if (!options.get('ms_ceph_protocol')) throw new SepiolaError('EOPNOTSUPP', "Ceph's protocol is turned off (ms_ceph_protocol)")
+        if (!options.get('ms_ceph_protocol'))
+          throw new SepiolaError('EOPNOTSUPP', 'the Ceph protocol is disabled by the option ms_ceph_protocol')
         const { value } = steps.next()
-        pause = typeof value === 'number' ? env.timers.after(value, goOn) : undefined
+        pause = typeof value === 'number' ? env.timers.after(value, advance) : undefined
         if (typeof value !== 'object') return
         done()
         this.#open(connection, input, value)
@@ -80,7 +81,7 @@ export class CephListener implements OtherProtocol {
         pause = env.timers.after(REJECT_DELAY_MS, () => this.#cut(connection))
       }
     }
-    // The oldest has had its time; whoever holds connections open does not keep others out.
+    // Drop the oldest handshake, so that idle connections cannot lock out new clients.
     const [oldest] = this.#handshakes
     if (oldest && this.#handshakes.size >= HANDSHAKES_MAX) this.#cut(oldest)
     this.#handshakes.add(connection)
@@ -89,7 +90,7 @@ export class CephListener implements OtherProtocol {
       input.push(chunk)
       received += chunk.length
       if (received > HANDSHAKE_BYTES_MAX) this.#cut(connection)
-      else if (!pause) goOn()
+      else if (!pause) advance()
     }
     connection.onData(first)
   }
@@ -106,13 +107,13 @@ export class CephListener implements OtherProtocol {
   }
 
   #terms(connection: Connection): HandshakeTerms {
-    const { env, options, self, auth, also, v1Redirect: signpost } = this.#parts
+    const { env, options, self, auth, also, v1Redirect } = this.#parts
     const modes = optionWords(options.get('ms_service_mode')).map((word) => Mode[word as keyof typeof Mode])
     return {
       self,
       auth,
       also,
-      v1Redirect: signpost,
+      v1Redirect,
       random: env.random,
       methods: optionWords(options.get('auth_service_required')).map((word) => AuthMethod[word as keyof typeof AuthMethod]),
       modes: connection.mustEncrypt ? [Mode.secure] : modes,
@@ -130,18 +131,21 @@ export class CephListener implements OtherProtocol {
     session.start(around?.(serve) ?? serve)
   }
 
-  /** A session lasts no longer than its ticket; the client comes again with the one that it has by now. */
+  /** Closes sessions whose ticket has expired. The client reconnects with its current ticket. */
   #endExpired(): void {
     for (const [session, isGood] of this.#sessions) {
-      if (isGood?.() === false) session.end('expired', new SepiolaError('ESTALE', `the ticket of ${session.peer.name} has run out`))
+      if (isGood?.() === false) session.end('expired', new SepiolaError('ESTALE', `the ticket of ${session.peer.name} has expired`))
     }
   }
 
-  /** Ceph's clients print next to nothing of why they do not get in, so the log has it; clients that keep trying do not fill it. */
+  /**
+   * Logs why a client was rejected, because Ceph clients print almost nothing about it. The rate is limited so that retries do not flood
+   * the log.
+   */
   #warn({ remote }: Pick<Connection, 'remote'>, why: string): void {
     const nowMs = this.#parts.env.clock.monotonic()
     if (nowMs < this.#silentUntilMs) return
     this.#silentUntilMs = nowMs + WARN_EVERY_MS
-    this.#parts.log.warn({ from: remote }, `a Ceph client is turned away: ${why}`)
+    this.#parts.log.warn({ from: remote }, `rejected a Ceph client: ${why}`)
   }
 }

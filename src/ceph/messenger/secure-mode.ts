@@ -1,5 +1,5 @@
-// Frames in secure mode, as up to three records of AES-128-GCM: the preamble with the head's first bytes; the rest of the head; the other
-// segments with a late status. Segments are padded to whole blocks.
+// Framing in secure mode. A frame is up to three AES-128-GCM records: the preamble with the first bytes of the head, the rest of the head,
+// and the other segments with a late status. Segments are padded to whole blocks.
 import { createCipheriv, createDecipheriv, createSecretKey, type KeyObject } from 'node:crypto'
 import { type Chunks, chunksLength, EMPTY_BYTES, joinChunks } from '../../base/mod.ts'
 import type { ByteQueue } from '../../msg/mod.ts'
@@ -15,17 +15,17 @@ const EPILOGUE = Uint8Array.from(ZEROS, (_, at) => (at === 0 ? COMPLETE : 0))
 
 const padded = (length: number): number => Math.ceil(length / BLOCK) * BLOCK
 const paddingOf = (length: number): Uint8Array => ZEROS.subarray(0, padded(length) - length)
-/** A nonce is four fixed bytes and a counter of records. */
+/** A nonce is four fixed bytes followed by a record counter. */
 const advance = (nonce: Buffer): void => void nonce.writeBigUInt64LE(BigInt.asUintN(64, nonce.readBigUInt64LE(4) + 1n), 4)
 
 export class SecureMode implements Framing {
   readonly #key: KeyObject
   readonly #outNonce: Buffer
   readonly #inNonce: Buffer
-  /** The first record of a frame whose rest has not come. */
+  /** The first record of a partly received frame. */
   #begun: { readonly preamble: Preamble; readonly inline: Uint8Array } | undefined
 
-  /** `secret`: the key, the nonce of what this side sends, and that of what it receives. */
+  /** `secret` holds the key, the nonce for sending and the nonce for receiving. */
   constructor(secret: Uint8Array) {
     this.#key = createSecretKey(secret.subarray(0, 16))
     this.#outNonce = Buffer.from(secret.subarray(16, 28))
@@ -88,7 +88,7 @@ export class SecureMode implements Framing {
     try {
       decipher.final()
     } catch {
-      throw new BadEncoding('a record was changed on its way, or sealed under another key')
+      throw new BadEncoding('cannot decrypt a frame: it was altered in transit or encrypted with another key')
     }
     return new Uint8Array(plain.buffer, plain.byteOffset, plain.length)
   }

@@ -1,4 +1,5 @@
-// A session of one of Ceph's clients after its handshake: messages in order, and all that one turn sends in one write.
+// The session of a Ceph client after the handshake. Messages are delivered in order. All messages sent in one event-loop turn share one
+// write.
 
 import {
   AssertionFailed,
@@ -19,11 +20,14 @@ import { type Frame, type Framing, LARGE_BYTES, PREAMBLE_BYTES, Tag } from './fr
 import { type HandshakeResult, REJECT_DELAY_MS } from './handshake.ts'
 
 const HEADER_BYTES = 41
-/** Complete, and without checksums of its own. */
+/** The message is complete and has no checksums of its own. */
 const HEADER_FLAGS = 3
 const FINISH_MS = 1000
 const NO_DATA: Chunks = []
-/** All sessions gather their frames here; a connection that does not take them at once keeps it. */
+/**
+ * The size of the send buffer that all sessions share. A connection that cannot send its frames immediately keeps the buffer, and a new one
+ * is allocated.
+ */
 const SEND_BUFFER_BYTES = 256 << 10
 let sharedSendBuffer: Writer | undefined
 
@@ -114,7 +118,7 @@ export class OpenSession implements CephSession {
     this.#host.ended(this, 'closed', undefined)
   }
 
-  /** Ends it, and tells the handler. */
+  /** Terminates the session and notifies the handler. */
   end(reason: EndReason, error: Error | undefined): void {
     if (this.#closed) return
     this.#closed = true
@@ -140,19 +144,19 @@ export class OpenSession implements CephSession {
   }
   readonly #flush = (): void => {
     if (this.#connection.bufferedBytes <= this.#host.queueBytesMax) this.#write()
-    else this.end('queue-full', new SepiolaError('ENOMEM', `${this.peer.name} does not read its answers`))
+    else this.end('queue-full', new SepiolaError('ENOMEM', `the send queue is full because ${this.peer.name} is not reading its replies`))
   }
   #write(): void {
     if (this.#queue.length === 0) return
-    const room = this.#isDrained ? (sharedSendBuffer ??= new Writer(SEND_BUFFER_BYTES)).clear() : new Writer()
-    const chunks = this.#framing.write(this.#queue, room)
+    const buffer = this.#isDrained ? (sharedSendBuffer ??= new Writer(SEND_BUFFER_BYTES)).clear() : new Writer()
+    const chunks = this.#framing.write(this.#queue, buffer)
     const whenSent = this.#whenSent
     this.#queue = []
     this.#queuedBytes = 0
     this.#whenSent = undefined
     this.#connection.write(chunks, whenSent && (() => whenSent.forEach((sent) => void sent())))
     this.#isDrained = this.#connection.bufferedBytes === 0
-    if (room === sharedSendBuffer && (!this.#isDrained || room.length > SEND_BUFFER_BYTES)) sharedSendBuffer = undefined
+    if (buffer === sharedSendBuffer && (!this.#isDrained || buffer.length > SEND_BUFFER_BYTES)) sharedSendBuffer = undefined
   }
 
   #drain(): void {
@@ -166,7 +170,7 @@ export class OpenSession implements CephSession {
         else if (frame.tag === Tag.keepalive)
           this.#enqueue({ tag: Tag.keepaliveAck, head: frame.head.slice(0, 8), front: EMPTY_BYTES, data: NO_DATA })
         else if (frame.tag !== Tag.ack && frame.tag !== Tag.keepaliveAck)
-          throw new BadEncoding(`a frame of tag ${frame.tag} came in a session`)
+          throw new BadEncoding(`unexpected frame with tag ${frame.tag} in an established session`)
       }
     } catch (error) {
       this.#fail(error)

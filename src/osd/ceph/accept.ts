@@ -1,4 +1,5 @@
-// Takes an operation of one of Ceph's clients: refuses or drops what Ceph would, and puts the rest on the way of Sepiola's own.
+// Admission of operations from Ceph clients. Operations that Ceph would reject or drop are rejected or dropped, and the rest enter the same
+// path as native operations.
 import { OpCode, OpFlag } from '../../../proto/mod.ts'
 import { errno, isNameLonger, OMAP_KEYS_PER_OPERATION_MAX, SepiolaError } from '../../base/mod.ts'
 import { SNAP_DIR, SNAP_HEAD } from '../../ceph/encoding/mod.ts'
@@ -23,11 +24,14 @@ const copiesItself = ({ name, locator }: OsdOp, { src, srcPool }: Op): boolean =
   srcPool === locator.pool && src?.name === name && src.namespace === locator.namespace && src.key === locator.key && src.snap === 0
 const lingers = ({ code }: Op): boolean => code === OpCode.watch || code === OpCode.notify
 
-/** It waits for OSDs to come back, which may take long: operations that waited with it would take the room of those for other PGs. */
+/**
+ * Whether the PG is waiting for OSDs to return, which may take a long time. Operations queued on it would use up the in-flight budget that
+ * other PGs need.
+ */
 const isStuck = ({ phase, isWriteable }: PgCore): boolean =>
   phase === 'down' || phase === 'incomplete' || (phase === 'active' && !isWriteable)
 
-/** @returns the steps, or the error of an operation that cannot be run. */
+/** @returns the parsed steps, or a negative errno if the operation cannot run. */
 function stepsOf({ host }: CephClient, op: OsdOp): Op[] | number {
   if (op.snap < SNAP_HEAD || (op.flags & OsdOpFlag.parallelExec) !== 0) return -errno.EINVAL
   for (const { code } of op.steps) if ((code === StepCode.listSnaps) !== (op.snap === SNAP_DIR)) return -errno.EINVAL
@@ -52,7 +56,7 @@ function stepsOf({ host }: CephClient, op: OsdOp): Op[] | number {
   }
 }
 
-/** Drops a write that its client holds while the pool is full, those that were sent behind it, and reads that are ordered as writes. */
+/** Drops a write that the client holds while the pool is full, the writes sent after it, and reads that are ordered as writes. */
 function dropIfPoolFull({ host, fullIn, backoffs }: CephClient, op: OsdOp, pool: Pool): boolean {
   if (!isHeldWhileFull(op)) return false
   if (isFull(host.map, pool)) fullIn.set(pool.id, host.map.epoch)
@@ -61,7 +65,7 @@ function dropIfPoolFull({ host, fullIn, backoffs }: CephClient, op: OsdOp, pool:
   return true
 }
 
-/** @returns whether it is on its way, and `done` will be called. */
+/** @returns whether the operation was accepted, in which case `done` will be called. */
 export function acceptCephOp(client: CephClient, op: OsdOp, pool: Pool, done: () => void): boolean {
   const { host } = client
   const steps = stepsOf(client, op)
@@ -72,7 +76,7 @@ export function acceptCephOp(client: CephClient, op: OsdOp, pool: Pool, done: ()
   const traits = traitsOf(steps)
   const pg = servedPg(host, host.map, op.pg)
   if (pg === undefined && (op.flags & (OsdOpFlag.balanceReads | OsdOpFlag.localizeReads)) !== 0 && (op.flags & OsdOpFlag.write) === 0) {
-    // Only the primary has a lease to read by. The client now asks that one.
+    // Only the primary holds a read lease. EAGAIN makes the client resend the read to the primary.
     reply(client, op, -errno.EAGAIN)
     return false
   }
@@ -88,7 +92,7 @@ export function acceptCephOp(client: CephClient, op: OsdOp, pool: Pool, done: ()
     pg: op.pg,
     oid: { hash: op.hash, namespace: op.locator.namespace, name: op.name, key: op.locator.key, snap: Math.max(0, op.snap) },
     ops: steps,
-    // Full pools have been seen to; the request brings its own time.
+    // Full pools were handled above, and the request supplies its own mtime.
     flags: OpFlag.fullTry,
     mtimeMs: 0,
     traceparent: '',

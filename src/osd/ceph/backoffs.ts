@@ -1,8 +1,11 @@
-// Has a client send dropped operations again, in their order. A newer map alone does not do that: the client sends again only what gets
-// another primary by it. So the PG is blocked for this session, and all of the PG that is on its way is dropped too.
+// Backoffs, which make a Ceph client resend dropped operations in their original order. A newer map is not enough, because a client resends
+// only the operations whose primary changed. The OSD therefore blocks the PG for this session and also drops all operations for the PG that
+// are still in flight.
 //
-//   OSD: newer maps, block  ->  client: blocked (behind all that it has sent)  ->  OSD, once the PG serves or is another's: unblock
-//   ->  client: all unanswered operations of the PG that are still for this OSD, oldest first
+// 1. The OSD sends any newer maps, then `block`.
+// 2. The client replies `blocked`, after everything that it has already sent.
+// 3. The OSD sends `unblock` when the PG can serve requests or has another primary.
+// 4. The client resends its pending operations for the PG that still map to this OSD, oldest first.
 import { SepiolaError } from '../../base/mod.ts'
 import { encode } from '../../ceph/encoding/mod.ts'
 import { BackoffKind, type CephSession, END_POSITION, FIRST_POSITION, OSD_BACKOFF, type OsdOp, osdBackoff } from '../../ceph/mod.ts'
@@ -19,9 +22,9 @@ type Target = Pick<OsdOp, 'pg' | 'shard'>
 interface Block {
   readonly id: number
   readonly target: Target
-  /** Monotonic: it is not lifted sooner. */
+  /** The earliest monotonic time at which the block is lifted. */
   readonly untilMs: number
-  /** The client sends nothing more for the PG. */
+  /** Whether the client has acknowledged the block and stopped sending to the PG. */
   isAcknowledged: boolean
 }
 const keyOf = ({ pg, shard }: Target): string => `${pg.pool}.${pg.seed}s${shard}`
@@ -31,7 +34,7 @@ export class Backoffs {
   readonly #wire: CephSession
   readonly #shareMaps: () => void
   readonly #blocks = new Map<string, Block>()
-  /** Operations that wait for room or for a map. */
+  /** Operations that are waiting for the throttle or for a map. */
   readonly #waiting = new Set<OsdOp>()
   #lastId = 0
   #timer: TimerHandle | undefined
@@ -42,19 +45,19 @@ export class Backoffs {
     this.#shareMaps = shareMaps
   }
 
-  /** An operation has come. @returns false where it is dropped. @throws SepiolaError E2BIG. */
+  /** Registers a newly received operation. @returns false if it is dropped. @throws SepiolaError E2BIG. */
   enter(op: OsdOp): boolean {
-    if (this.#blocks.size > BLOCKS_MAX) throw new SepiolaError('E2BIG', 'a client does not heed backoffs')
+    if (this.#blocks.size > BLOCKS_MAX) throw new SepiolaError('E2BIG', 'the client does not acknowledge backoffs')
     if (this.#blocks.size > 0 && this.#blocks.has(keyOf(op))) return false
     this.#waiting.add(op)
     return true
   }
-  /** Its turn has come. @returns false where it was dropped meanwhile. */
+  /** Unregisters an operation that is about to run. @returns false if it was dropped while it waited. */
   leave(op: OsdOp): boolean {
     return this.#waiting.delete(op)
   }
 
-  /** An operation is dropped. */
+  /** Blocks the PG of a dropped operation. */
   block({ pg, shard }: OsdOp, untilMs = 0): void {
     const target = { pg, shard }
     const key = keyOf(target)

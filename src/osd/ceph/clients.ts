@@ -1,4 +1,4 @@
-// Ceph's clients of an OSD: their sessions, and what is done with each kind of their messages.
+// The OSD's Ceph clients: their sessions and the dispatch of their messages.
 import { errno } from '../../base/mod.ts'
 import { decode } from '../../ceph/encoding/mod.ts'
 import {
@@ -35,7 +35,7 @@ function begin(client: CephClient, op: OsdOp, done: () => void): boolean {
   return false
 }
 
-/** Other kinds are passed over, as Ceph does: pings need no answer. */
+/** Dispatches a message. Other message types are ignored, as in Ceph. Pings need no reply. */
 function onMessage(client: CephClient, message: CephMessage): void {
   const { host, backoffs } = client
   if (!host.isRunning) return

@@ -1,4 +1,4 @@
-// Commands of Ceph's clients to an OSD: `ceph tell osd.N`, and `ceph pg PGID` or `ceph tell PGID` to a PG's primary.
+// Commands from Ceph clients to an OSD: `ceph tell osd.N`, and `ceph pg PGID` or `ceph tell PGID` to a PG's primary.
 import type { MessageBody } from '../../../proto/mod.ts'
 import {
   type CommandDescriptions,
@@ -15,10 +15,10 @@ import { COMMAND_REPLY, type CommandArguments, DESCRIBE, describeCommands, parse
 import type { CommandOutcome } from '../common/pg-command.ts'
 import type { CephClient } from './session.ts'
 
-/** A client that is told to ask another OSD asks at once, and the same one until it has the newer map. */
+/** The delay before a retarget reply. The client retries immediately, and on the same OSD until it has the newer map. */
 const RETARGET_DELAY_MS = 50
 
-/** `ceph` makes no use of a signature's permission: that is checked when the command runs. */
+/** The `ceph` tool ignores a signature's permission. The permission is checked when the command runs. */
 const signaturesOf = (shapes: CommandDescriptions): Signature[] =>
   Object.entries(shapes).map(([prefix, [args, description]]) => ({
     prefix,
@@ -29,10 +29,10 @@ const signaturesOf = (shapes: CommandDescriptions): Signature[] =>
 
 function describe(ofPg: boolean): string {
   if (!ofPg) return describeCommands(signaturesOf(osdCommandDescriptions))
-  const told = signaturesOf({ ...pgCommandDescriptions, deep_scrub: pgCommandDescriptions['deep-scrub']! })
+  const signatures = signaturesOf({ ...pgCommandDescriptions, deep_scrub: pgCommandDescriptions['deep-scrub']! })
   return describeCommands([
-    ...told,
-    ...told.map((one) => ({ ...one, prefix: 'pg', args: ['pgid:Pgid', `cmd:${one.prefix}`, ...one.args] })),
+    ...signatures,
+    ...signatures.map((one) => ({ ...one, prefix: 'pg', args: ['pgid:Pgid', `cmd:${one.prefix}`, ...one.args] })),
   ])
 }
 
@@ -58,7 +58,7 @@ async function execute(client: CephClient, parts: readonly string[]): Promise<Co
     const indent = args['format'] === 'json' ? undefined : 4
     return outcome.json === undefined ? outcome : { ...outcome, output: `${JSON.stringify(outcome.json, undefined, indent)}\n` }
   } catch (error) {
-    // A RangeError: JSON that is nested too deeply to be written again.
+    // The other possible error is a RangeError for JSON that is nested too deeply to serialise.
     return { result: -errno[error instanceof SepiolaError ? error.code : 'EINVAL'], text: (error as Error).message }
   }
 }

@@ -1,17 +1,20 @@
-// Full pools, as Ceph's clients know them: by the map. They hold their writes while it says so, and then send them again.
+// Full pools for Ceph clients. A client holds its writes while the map marks the pool as full, and resends them afterwards.
 import { type OsdOp, OsdOpFlag } from '../../ceph/mod.ts'
 import { type OSDMap, type Pool, PoolFlag } from '../../maps/mod.ts'
 import type { CephHost } from './host.ts'
 
 export const isFull = (map: OSDMap, pool: Pool): boolean => (pool.flags & PoolFlag.full) !== 0 || map.hasFlag('full')
 
-/** Its client holds it while the pool is full. */
+/** Whether the client holds this operation while the pool is full. */
 export function isHeldWhileFull({ flags }: OsdOp): boolean {
   const { write, orderedAsWrite, fullTry, fullForce } = OsdOpFlag
   return (flags & (write | orderedAsWrite)) !== 0 && (flags & (fullTry | fullForce)) === 0
 }
 
-/** A client to which the pool is full sends a read that is ordered as a write, though it holds the writes before it. */
+/**
+ * Whether a read may have overtaken earlier writes. A client that sees a full pool holds its writes, but still sends a read that is ordered
+ * as a write.
+ */
 export function mayHaveOvertaken(host: Pick<CephHost, 'map' | 'recentMap'>, { flags, epoch, pg }: OsdOp): boolean {
   if ((flags & OsdOpFlag.orderedAsWrite) === 0 || epoch === host.map.epoch) return false
   const map = host.recentMap(epoch)
@@ -19,10 +22,10 @@ export function mayHaveOvertaken(host: Pick<CephHost, 'map' | 'recentMap'>, { fl
   return !map || !pool || isFull(map, pool)
 }
 
-/** This OSD is full, and the map does not say so yet. */
+/** Whether this OSD is full but the map does not mark the pool as full yet. */
 export const awaitsFullFlag = ({ disk, map }: Pick<CephHost, 'disk' | 'map'>, pool: Pool): boolean => disk.full && !isFull(map, pool)
 
-/** What a write is told that does not wait for room. */
+/** The error for a write that does not wait for free space. */
 export function fullError(map: OSDMap, pool: Pool): 'ENOSPC' | 'EDQUOT' | undefined {
   if (!isFull(map, pool)) return undefined
   return (pool.flags & PoolFlag.fullQuota) === 0 ? 'ENOSPC' : 'EDQUOT'
@@ -33,14 +36,15 @@ const SHORTAGE_MS_MAX = 60_000
 const SHORTAGE_GAP_MS = 10_000
 
 /**
- * A time in which a client's writes find no room on some member's disk. The map soon says so, and until then they are tried again. It never
- * does for a write that is too large for a disk which is not full: that one fails in the end.
+ * A period in which a client's writes fail for lack of space on one of the PG's OSDs. The writes are retried until the map marks the pool
+ * as full, which normally happens soon. That never happens if a write is too large for a disk that is not full, so such a write eventually
+ * fails.
  */
 export class SpaceShortage {
   #sinceMs = 0
   #lastMs = Number.NEGATIVE_INFINITY
 
-  /** A write has found no room. @returns whether it is to be tried again. */
+  /** Records a write that found no space. @returns whether the write should be retried. */
   note(nowMs: number): boolean {
     if (nowMs - this.#lastMs > SHORTAGE_GAP_MS) this.#sinceMs = nowMs
     this.#lastMs = nowMs

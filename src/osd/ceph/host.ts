@@ -1,4 +1,4 @@
-// The daemon, as far as serving Ceph's clients needs it.
+// The parts of the OSD daemon that are needed to serve Ceph clients.
 
 import type { MessageBody } from '../../../proto/mod.ts'
 import type { OSDMap } from '../../maps/mod.ts'
@@ -10,9 +10,9 @@ import type { RecoveryPace } from '../recovery/pace.ts'
 export interface CephHost extends ClientHost {
   readonly isRunning: boolean
   readonly pace: RecoveryPace
-  /** A map that is still in memory. */
+  /** Returns the map of this epoch if it is still in memory. */
   recentMap(epoch: number): OSDMap | undefined
-  /** Serves a client's message when there is room, and a map of at least this epoch; `done` gives the room back. */
+  /** Serves a client message once the throttle admits it and a map of at least `epoch` is available. `done` releases the throttle. */
   admit(session: Session, bytes: number, epoch: number, serve: (done: () => void) => void): void
   command(session: Session, body: Pick<MessageBody<'OsdCommand'>, 'cmd' | 'pg'>): Promise<CommandOutcome>
   onConnect(session: Session): void

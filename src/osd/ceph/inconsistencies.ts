@@ -1,4 +1,4 @@
-// Lists what the last scrub of a PG has found, for Ceph's clients. A scrub keeps digests of attributes: they stand for the values.
+// The results of a PG's last scrub, encoded for Ceph clients. A scrub keeps only digests of attributes, so the digests replace the values.
 import { globalIdOf, SepiolaError, utf8 } from '../../base/mod.ts'
 import { decode, EntityKind, encode, type Input, SNAP_HEAD, timeOf } from '../../ceph/encoding/mod.ts'
 import {
@@ -38,7 +38,7 @@ const NO_SHARD = 255
 const bitsOf = (bits: Readonly<Record<string, number>>, errors: readonly string[]): number =>
   errors.reduce((all, error) => all | (bits[error] ?? 0), 0)
 const named = (oid: ObjectKey): ObjectKey => ({ ...oid, snap: oid.snap || SNAP_HEAD })
-/** By what a question can name of an object, which is not its hash. */
+/** Orders objects without their hash, because a request's cursor does not include the hash. */
 const byName = (a: ObjectKey, b: ObjectKey): number => compareStored({ ...a, hash: 0 }, { ...b, hash: 0 })
 
 function encodeInfo(pool: number, oid: ObjectKey, info: ObjectInfo | undefined): Uint8Array {
@@ -65,7 +65,7 @@ const encodeSnapshots = ({ seq, clones }: Snapshots): Uint8Array =>
     snapsOfClones: clones.map(({ id, snaps }) => [id, snaps] as const),
   })
 
-/** Both records are always there: `rados` ends with a failed assertion where it misses one. */
+/** Always includes both the object info and the snapset, because `rados` fails an assertion if either is missing. */
 const copyOf = (pool: number, copy: ScrubCopy, isSelected: boolean): Input<typeof scrubbedCopy> => ({
   attrs: [
     ['_', encodeInfo(pool, copy.oid, infoOf(copy))],
@@ -103,8 +103,9 @@ const encodeSnapset = ({ oid, errors, extra, missing }: SnapsetVerdict): Uint8Ar
 /** @throws SepiolaError EINVAL, ENOENT. */
 export function listInconsistent({ scrubber: { report }, core, cid }: Pg, input: Uint8Array): Uint8Array {
   const { interval, ofSnapsets, name, namespace, snap, max } = decode(scrubListRequest, input)
-  // Ceph answers EAGAIN when the findings have changed between two pages, upon which its client asks the same for ever.
-  if (!report || (interval !== 0 && interval !== report.epoch)) throw new SepiolaError('ENOENT', `no such scrub of ${cid} is known`)
+  // Ceph returns EAGAIN if the results changed between two pages, but its client then repeats the same request forever.
+  if (!report || (interval !== 0 && interval !== report.epoch))
+    throw new SepiolaError('ENOENT', `no results are available for the requested scrub of PG ${cid}`)
   const after = { hash: 0, name, namespace, snap: Math.max(0, snap) }
   const page = <T extends { oid: ObjectKey }>(all: readonly T[]): T[] =>
     all

@@ -1,4 +1,4 @@
-// The OSD's door for Ceph's own clients: they show tickets, as Sepiola's do.
+// The OSD's listener for Ceph clients. They authenticate with tickets, as native clients do.
 import { EntityKind } from '../../ceph/encoding/mod.ts'
 import { authenticateByTicket, CephListener, type CephListenerOptions, type ServeCeph } from '../../ceph/mod.ts'
 import type { AuthServer } from '../../msg/mod.ts'

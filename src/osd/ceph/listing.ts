@@ -1,4 +1,5 @@
-// Lists a PG's objects as Ceph does (pgnls): from a place in the order of the whole pool, and with the place at which to go on.
+// PG listing for Ceph clients (pgnls). A listing starts at a position in the pool's object order and returns the position at which to
+// continue.
 import { compareBytes, SepiolaError } from '../../base/mod.ts'
 import { encode, Reader, SNAP_HEAD } from '../../ceph/encoding/mod.ts'
 import { END_POSITION, FIRST_POSITION, type ObjectPosition, type OsdStep, objectList, objectPosition, StepCode } from '../../ceph/mod.ts'
@@ -9,7 +10,7 @@ import type { Pg } from '../pg/pg.ts'
 
 /** Ceph's osd_max_pgls. */
 const PAGE_MAX = 1024
-/** As the snapshot of a key: behind all clones of the object, and before its head. */
+/** A snapshot id that sorts after all clones of an object and before its head. */
 const BEFORE_HEAD = Number.MAX_SAFE_INTEGER - 1
 
 export interface PgOpReply {
@@ -18,10 +19,10 @@ export interface PgOpReply {
 }
 type Filter = (oid: ObjectKey) => Promise<boolean>
 
-/** Both of Ceph's filters ask for an attribute of a given value. They name it as Ceph stores it, behind an underscore. */
+/** Both Ceph filters match an attribute against a value. The attribute name has a leading underscore, as Ceph stores it. */
 function readFilter(pg: Pg, r: Reader): Filter {
   const [, , kind] = [r.str(), r.str(), r.str()]
-  if (kind !== 'plain' && kind !== 'hello.hello') throw new SepiolaError('EINVAL', `there is no filter '${kind}' for listings`)
+  if (kind !== 'plain' && kind !== 'hello.hello') throw new SepiolaError('EINVAL', `unknown listing filter '${kind}'`)
   const [name, wanted] = [r.str(), r.bytes()]
   return async (oid) => {
     if (!/^_./s.test(name)) return false
@@ -31,13 +32,13 @@ function readFilter(pg: Pg, r: Reader): Filter {
   }
 }
 
-/** Where the next PG begins. */
+/** Returns the position at which the next PG starts. */
 function nextPgPosition(seed: number, pool: Pool): ObjectPosition {
   const { end } = pgAtPlace(reversed(seed), pool.pgNum)
   return end === 2 ** 32 ? END_POSITION : { ...FIRST_POSITION, pool: pool.id, snap: SNAP_HEAD, hash: reversed(end) }
 }
 
-/** The result is 1 at the PG's end. @throws SepiolaError EINVAL. */
+/** Lists one page of objects. The result is 1 at the end of the PG. @throws SepiolaError EINVAL. */
 export async function listObjects(pg: Pg, pool: Pool, namespace: string, { code, args, input }: OsdStep): Promise<PgOpReply> {
   const max = Math.min(new Reader(args).u64(), PAGE_MAX)
   const r = new Reader(input)
@@ -45,8 +46,8 @@ export async function listObjects(pg: Pg, pool: Pool, namespace: string, { code,
   const from = objectPosition.read(r)
   const { seed } = pg.core.pg
   const isFirst = from.pool === FIRST_POSITION.pool
-  if (from.isEnd || !(isFirst || from.pool === pool.id)) throw new SepiolaError('EINVAL', 'a listing is to begin outside its pool')
-  // After a split the client asks the parent again, for a place that may be a child's. With this answer it looks the PG up anew.
+  if (from.isEnd || !(isFirst || from.pool === pool.id)) throw new SepiolaError('EINVAL', 'the listing cursor is outside the pool')
+  // After a split, the client resends to the parent with a position that may belong to a child. This reply makes it look up the PG again.
   if (ancestorOf(from.hash, pool.pgNum) !== seed && !isFirst) return { result: 0, output: encode(objectList, { next: from }) }
   const after = isFirst ? undefined : { hash: from.hash, namespace: from.namespace, name: from.name, snap: BEFORE_HEAD }
   const { objects: found } = await page(pg, namespace, after, max + 1)

@@ -1,4 +1,5 @@
-// An operation of one of Ceph's clients on its way through a PG: Ceph's rules where they are not Sepiola's, and its answer.
+// A Ceph client's operation while a PG processes it. This class applies Ceph's semantics where they differ from Sepiola's, and sends the
+// reply.
 import { pb } from '../../../proto/mod.ts'
 import { chunksLength, EMPTY_BYTES, type Eversion, errno, globalIdOf, ZERO_VERSION } from '../../base/mod.ts'
 import { bytes, decode, encode, map, msOf, SNAP_DIR, s32, u64 } from '../../ceph/encoding/mod.ts'
@@ -15,7 +16,7 @@ import { reply } from './reply.ts'
 import type { CephClient } from './session.ts'
 import { type Op, output, runStep, type StepReturn } from './steps/mod.ts'
 
-/** What a step of a write may give out, since the log keeps it (Ceph's osd_max_write_op_reply_len). */
+/** The maximum output of one step of a write, which the PG log stores (Ceph's osd_max_write_op_reply_len). */
 const WRITE_OUTPUT_BYTES_MAX = 64
 const loggedOutputs = map(s32, bytes)
 
@@ -35,13 +36,13 @@ export class CephRequest implements Dialect {
   readonly #client: CephClient
   readonly #op: OsdOp
   readonly #steps: readonly Op[]
-  /** As it was when the operation came. */
+  /** The pool when the operation arrived. */
   readonly #pool: Pool
   readonly #isWrite: boolean
   readonly #fullError: ReturnType<typeof fullError>
-  /** The reply has gone out; the end of this notify is still to be told. */
+  /** A notify whose reply has been sent and whose completion event is still due. */
   #notify: { readonly id: number; readonly step: number } | undefined
-  /** A copy has the time of its source. */
+  /** The source of a copy, whose mtime the copy inherits. */
   #source: CopiedObject | undefined
 
   constructor(client: CephClient, op: OsdOp, steps: readonly Op[], pool: Pool, isWrite: boolean) {
@@ -56,7 +57,7 @@ export class CephRequest implements Dialect {
     return (this.#op.flags & flag) !== 0
   }
 
-  /** No step reads an object that is not there, not even one that may fail. */
+  /** A read of a nonexistent object fails before its first step, even if that step is allowed to fail. */
   refusal({ exists, info }: ObjectContext): number {
     return this.#isWrite || exists || (info && this.#op.snap === SNAP_DIR) ? 0 : -errno.ENOENT
   }
@@ -128,11 +129,11 @@ export class CephRequest implements Dialect {
       this.#complete(this.#notify, rval, userVersion, results)
       return
     }
-    // The result of the last step is that of all, but a write's is not kept unless the client asks for it.
-    const isLastTold = rval === 0 && (!this.#isWrite || this.#has(OsdOpFlag.returnOutputs))
-    const result = isLastTold ? Math.max(0, results.at(-1)?.result.rval ?? 0) : rval
-    const told = rval === 0 || rval === -errno.ENOENT ? userVersion : 0
-    reply(this.#client, this.#op, result, results, told, this.#isWrite ? version : ZERO_VERSION, sent)
+    // The operation returns the result of its last step. For a write, that result is discarded unless the client requested it.
+    const returnsLastResult = rval === 0 && (!this.#isWrite || this.#has(OsdOpFlag.returnOutputs))
+    const result = returnsLastResult ? Math.max(0, results.at(-1)?.result.rval ?? 0) : rval
+    const replyVersion = rval === 0 || rval === -errno.ENOENT ? userVersion : 0
+    reply(this.#client, this.#op, result, results, replyVersion, this.#isWrite ? version : ZERO_VERSION, sent)
   }
   putOffForRoom(): boolean {
     const { shortage, backoffs, host } = this.#client

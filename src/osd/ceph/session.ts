@@ -1,4 +1,4 @@
-// One of Ceph's clients as the rest of the OSD sees it: a session like those of Sepiola's own, with a name made of its global id.
+// A Ceph client as the rest of the OSD sees it: a session like a native one, named after the client's global id.
 import type { MessageBody, MessageName } from '../../../proto/mod.ts'
 import { assert, type Chunks, clientOfGlobalId, type EntityName, globalIdOf } from '../../base/mod.ts'
 import { encode } from '../../ceph/encoding/mod.ts'
@@ -10,7 +10,7 @@ import { Backoffs } from './backoffs.ts'
 import { SpaceShortage } from './full-pools.ts'
 import type { CephHost } from './host.ts'
 
-/** A client that is further behind skips to the newest map, and then sends all that is unanswered again. */
+/** A client that is further behind skips to the newest map and then resends all its pending operations. */
 const MAPS_PER_MESSAGE_MAX = 16
 
 export class CephClient implements Session {
@@ -24,12 +24,12 @@ export class CephClient implements Session {
   readonly host: CephHost
   readonly wire: CephSession
   readonly backoffs: Backoffs
-  /** By pool: the last epoch in which a write was dropped because the pool was full. */
+  /** For each pool, the last epoch in which a write was dropped because the pool was full. */
   readonly fullIn = new Map<number, number>()
   readonly shortage = new SpaceShortage()
-  /** It has watched or notified: that is begun anew in each interval, and so it hears of every map. */
+  /** Whether the client has used watch or notify. It must restart these in each interval, so it is sent every map. */
   lingers = false
-  /** The newest map that it has, or has been sent; 0: not known. */
+  /** The newest map epoch that the client has or has been sent, or 0 if unknown. */
   epoch = 0
   readonly #onEnd: () => void
 
@@ -63,9 +63,9 @@ export class CephClient implements Session {
     this.#onEnd()
   }
 
-  /** Events of its watches. Operations are answered by their own requests. */
+  /** Sends a watch event. Replies to operations are sent by CephRequest. */
   send<N extends MessageName>(type: N, body: MessageBody<N> | object, data?: Chunks): void {
-    assert(type === 'WatchNotify', `Ceph's clients take no ${type}`)
+    assert(type === 'WatchNotify', `cannot send ${type} to a Ceph client`)
     const { disconnected, cookie, notifyId, notifier, notifierAddr } = body as MessageBody<'WatchNotify'>
     const event = disconnected
       ? { kind: WatchEventKind.disconnect }
@@ -78,10 +78,10 @@ export class CephClient implements Session {
     this.wire.send(WATCH_EVENT, 0, encode(watchEvent, { cookie, ...event }))
   }
   sendEncoded(): void {
-    assert(false, "Ceph's clients take nothing in Sepiola's encoding")
+    assert(false, 'cannot send a natively encoded message to a Ceph client')
   }
 
-  /** Brings it to this OSD's map, if its own is older. */
+  /** Sends the client the maps that it lacks, up to this OSD's epoch. */
   shareMaps(): void {
     const { map } = this.host
     const behind = map.epoch - this.epoch

@@ -1,4 +1,4 @@
-// Accepts clients' operations: checks that they are for this OSD, allowed and well formed, and hands them to their PG.
+// Admission of client operations. Checks that an operation is for this OSD, permitted and well formed, then passes it to its PG.
 
 import { type MessageBody, OpFlag } from '../../../proto/mod.ts'
 import { errno, SepiolaError, ZERO_VERSION } from '../../base/mod.ts'
@@ -25,15 +25,17 @@ export interface ClientHost extends PgHost {
 const READING = { read: true, write: false }
 const SNAPS_MAX = 65_536
 
-/** Descending from at most seq, and not so many that no record could name them. */
+/** Whether the snapshot ids descend from at most `seq` and are few enough to fit into an object info. */
 const isSnapContext = ({ seq, snaps }: SnapContext): boolean =>
   Number.isSafeInteger(seq) && snaps.length <= SNAPS_MAX && snaps.every((snap, i) => snap > 0 && snap < (snaps[i - 1] ?? seq + 1))
 
-/** Clients hold what a pause stops; one whose map is older than ours learns of it, and holds. */
+/**
+ * Clients hold the operations that a pause flag stops. A client with an older map is told to retarget, fetches the map and then holds them.
+ */
 const isPaused = (map: OSDMap, { isWrite, isRead }: StepTraits): boolean =>
   (isWrite && map.hasFlag('pausewr')) || (isRead && map.hasFlag('pauserd'))
 
-/** The newest map is fetched first for what our own does not know of. */
+/** Accepts a native operation. If it names snapshots that this OSD's map lacks, the newest map is fetched first. */
 export function passClientOp(host: ClientHost, session: Session, body: MessageBody<'OsdOp'>, data: Uint8Array, done: () => void): void {
   const traits = traitsOf(body.ops)
   const needsNewest =
@@ -41,7 +43,7 @@ export function passClientOp(host: ClientHost, session: Session, body: MessageBo
   host.snapGate.pass(session, needsNewest, () => acceptClientOp(host, session, body, traits, data, done))
 }
 
-/** Ceph's clients, which bring a `dialect`, see to pauses and snapshot ids themselves, and may have more steps. */
+/** Operations of Ceph clients have a `dialect`. Those clients handle pause flags and snapshot ids themselves, and may send more steps. */
 export function acceptClientOp(
   host: ClientHost,
   session: Session,
@@ -73,7 +75,7 @@ export function acceptClientOp(
   const oid: ObjectKey = { hash, namespace, name, snap: 0 }
   const snapContext = { seq: body.snapSeq, snaps: body.snaps }
   const { isWrite } = traits
-  // A notify is answered when others have heard it, a write when it is durable.
+  // A write cannot also notify: a notify completes when the watchers have acknowledged it, and a write when it is durable.
   if (traits.isInternal || (isWrite && (traits.notifies || snap !== 0)) || !isSnapContext(snapContext)) {
     reply(-errno.EINVAL)
     return
@@ -98,7 +100,7 @@ export function acceptClientOp(
     reply(error instanceof SepiolaError ? -errno[error.code] : -errno.EINVAL)
     return
   }
-  // The name decides where an object lives, not what the client says of its hash.
+  // Placement follows from the name. The hash that the client sent is not trusted.
   const right = map.objectHash(name, namespace, locator)
   const { seed } = map.hashToPg(pool, right)
   if (right !== hash || seed !== pgid.seed) {
@@ -107,12 +109,13 @@ export function acceptClientOp(
   }
   const pg = servedPg(host, map, pgid)
   if (pg === undefined || pg === 'wait') {
-    // Not ours, or not yet: the client looks at a newer map, or asks again.
+    // This OSD is not the primary, or not yet. The client checks for a newer map or retries.
     reply(0, true)
     return
   }
   if (body.epoch < pg.core.intervalSince) {
-    // From before this interval: the client has sent it again, or will. Were this one to run after that one has failed, it would do what the client knows was not done.
+    // The operation predates this interval, so the client has resent it or will. If this attempt ran after the resent one had failed, it
+    // would apply a change that the client was told had failed.
     reply(0, true)
     return
   }
@@ -145,7 +148,7 @@ export function acceptClientOp(
   })
 }
 
-/** What is copied must be readable for whoever has it copied. */
+/** The client must have read permission on every source of a copy. */
 function checkSourceAccess(host: ClientHost, session: Session, { copies }: StepTraits): number | undefined {
   for (const op of copies) {
     const { pool, namespace, name } = sourceOf(op)

@@ -1,4 +1,4 @@
-// Access control for clients' messages: each is held against the capabilities that the client's ticket names, before anything is looked up.
+// Access control for client messages. Each message is checked against the capabilities in the client's ticket before any lookup.
 import { errno, type OsdAccess } from '../../base/mod.ts'
 import type { OSDMap } from '../../maps/mod.ts'
 import type { Session } from '../../msg/types.ts'
@@ -9,7 +9,7 @@ interface AccessHost {
   readonly gate: ClientGate
 }
 
-/** What a client wants of a pool may be refused; undefined: allowed. */
+/** Checks a client's access to a pool. Returns a negative errno, or undefined if access is allowed. */
 export function checkAccess(
   host: AccessHost,
   session: Session,
@@ -20,14 +20,14 @@ export function checkAccess(
   const { caps, caller, isOsd, mayAll } = host.gate.of(session)
   if (!found) return -errno.ENOENT
   if (host.map.isBlocklisted(caller.instance)) return -errno.ESHUTDOWN
-  // Another daemon, or a monitor-trusted session without OSD caps of its own, is not a client.
+  // Another OSD is not a client, even though the monitors trust its session.
   if (isOsd) return -errno.EPERM
   if (mayAll) return undefined
   const access = { pool: found.name, applications: found.application, ...wanted, host: caller.instance.host }
   return caps.allows(access) ? undefined : -errno.EPERM
 }
 
-/** Whether a client may give a command to this OSD; the error if not. `rw` asks for everything, whatever the pool. */
+/** Returns the error if the client may not send a command to this OSD. `rw` requires full access to all pools. */
 export function checkCommandAccess(host: AccessHost, session: Session, permission: 'r' | 'rw'): 'ESHUTDOWN' | 'EACCES' | undefined {
   const { caps, caller } = host.gate.of(session)
   if (host.map.isBlocklisted(caller.instance)) return 'ESHUTDOWN'

@@ -1,19 +1,19 @@
-// Bounds what clients have in flight: messages per session, bytes per OSD. Beyond that a session is not read any more until there is room;
-// the few messages that still come wait here.
+// The client throttle. It limits in-flight messages per session and in-flight bytes per OSD. Above a limit, the OSD stops reading the
+// session until capacity is available, and queues the few messages that still arrive.
 import { type Options, OsdCaps, parseEntity } from '../../base/mod.ts'
 import type { Timers } from '../../env/mod.ts'
 import type { Session } from '../../msg/types.ts'
 import { type Caller, callerOf } from '../ops/caller.ts'
 
-/** A paused session may deliver what it had read already; more than this is not that. */
+/** A paused session may still deliver the messages that it has already read. A session that exceeds this limit is closed. */
 const WAITING_MESSAGES_MAX = 8192
 
 export interface ClientSession {
   readonly caps: OsdCaps
   readonly caller: Caller
-  /** Another daemon, and no client. */
+  /** Whether the peer is another OSD rather than a client. */
   readonly isOsd: boolean
-  /** It may do everything everywhere. */
+  /** Whether the client has full access to all pools. */
   readonly mayAll: boolean
   inFlight: number
   waiting: number
@@ -48,7 +48,7 @@ export class ClientGate {
     return fresh
   }
 
-  /** Calls `begin` now or when there is room; what it gets must be called when the message has been answered. */
+  /** Calls `begin` immediately or when capacity is available. Its `done` argument must be called after the reply has been sent. */
   enter(session: Session, bytes: number, begin: (done: () => void) => void): void {
     const client = this.of(session)
     const queue = this.#held.get(session)
@@ -90,8 +90,9 @@ export class ClientGate {
     })
   }
   /**
-   * In a turn of its own: the answer that made room may come from the middle of a queue of earlier messages, which the next must not overtake.
-   * A message that is answered at once makes room for the next in this loop.
+   * Admits queued messages in a separate event-loop turn. The reply that freed capacity may come from the middle of a queue of earlier
+   * messages, and the next message must not overtake those. A message that completes synchronously frees capacity for the next one in this
+   * loop.
    */
   #admit(): void {
     this.#isAdmitting = true

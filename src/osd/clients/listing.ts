@@ -1,4 +1,4 @@
-// Lists the objects of a PG for clients, a page at a time.
+// Paged listing of a PG's objects for clients.
 import type { MessageBody } from '../../../proto/mod.ts'
 import { ALL_NAMESPACES, errno, fromUtf8, type PgId, SepiolaError, utf8 } from '../../base/mod.ts'
 import type { TimerHandle } from '../../env/mod.ts'
@@ -14,14 +14,17 @@ const LIST_MAX = 4096
 const POLL_MS = 1000
 
 export interface Page {
-  /** `key`: the locator key, of those that have one. */
+  /** `key` is the locator key, for objects that have one. */
   readonly objects: (ObjectKey & { key?: string })[]
   readonly end: boolean
-  /** The next page begins behind this one. */
+  /** The next page starts after this object. */
   readonly after: ObjectKey | undefined
 }
 
-/** Reads from a whole PG, if the client may, within one interval and under its lease. @returns what was read, or a negative errno. */
+/**
+ * Runs a read of a whole PG after an access check, within one interval and under the read lease. @returns the result, 'retarget' or a
+ * negative errno.
+ */
 export async function readPg<T extends object>(
   host: ClientHost,
   session: Session,
@@ -31,11 +34,11 @@ export async function readPg<T extends object>(
   const denied = checkAccess(host, session, pgid.pool, { namespace, read: true, write: false })
   if (denied !== undefined) return denied
   const pg = servedPg(host, host.map, pgid)
-  // A request from before this interval may mean another part of the hash order by this PG.
+  // In a request from before this interval, the PG id may refer to a different hash range.
   if (typeof pg !== 'object' || epoch < pg.core.intervalSince || !pg.core.isReadable()) return 'retarget'
   if (host.map.hasFlag('pauserd') && !session.speaksCeph) return 'retarget'
   const { interval } = pg
-  // A read that waits for an object to be recovered waits for ever once the interval has ended.
+  // A read that is waiting for recovery of an object never completes once the interval has ended.
   let look: TimerHandle | undefined
   const ended = new Promise<'retarget'>((resolve) => {
     look = host.env.timers.every(POLL_MS, () => interval !== pg.interval && resolve('retarget'))
@@ -75,7 +78,7 @@ export function listPg(host: ClientHost, session: Session, body: MessageBody<'Pg
   }).then(answer, (error) => host.fatal(error))
 }
 
-/** Up to `max` objects behind `from`, of one namespace or of ALL_NAMESPACES. */
+/** Lists up to `max` objects after `from`, in one namespace or in ALL_NAMESPACES. */
 export async function page(pg: Pg, namespace: string, from: ObjectKey | undefined, max: number): Promise<Page> {
   let after = from
   const found: ObjectKey[] = []
@@ -84,7 +87,7 @@ export async function page(pg: Pg, namespace: string, from: ObjectKey | undefine
     const listed = await pg.host.store.listObjects(pg.cid, after ? { after, max } : { max })
     const last = listed.objects.at(-1)
     end = listed.end || !last
-    // What is named by the log and has yet to be fetched is there for a client.
+    // Objects in the missing set exist for clients even though they have not been recovered yet.
     const here = new Map<string, ObjectKey>()
     const behindClones = new Set<string>()
     let before = after
@@ -112,7 +115,7 @@ export async function page(pg: Pg, namespace: string, from: ObjectKey | undefine
   return { objects, end, after }
 }
 
-/** A record that is damaged here is fetched anew, as for any read. */
+/** Reads the object info. A damaged local copy is repaired first, as for any read. */
 async function recordOf(pg: Pg, oid: ObjectKey): Promise<ObjectInfo | undefined> {
   const { interval } = pg
   try {
@@ -127,13 +130,13 @@ async function recordOf(pg: Pg, oid: ObjectKey): Promise<ObjectInfo | undefined>
   }
 }
 
-/** A head that is kept for its clones alone is not there for a client; such a one comes right behind them. */
+/** A whiteout, which is kept only for its clones, is invisible to clients. It always directly follows its clones. */
 async function isVisible(pg: Pg, oid: ObjectKey, behindClones: boolean): Promise<boolean> {
   if (pg.core.missing.has(oid)) return pg.core.log.latest(oid)?.op !== LogOp.whiteout
   return !behindClones || !(await recordOf(pg, oid))?.whiteout
 }
 
-/** One that does not lie where its name says has its locator key in its record. */
+/** An object whose hash does not match its name has a locator key in its object info. */
 async function withLocator(pg: Pg, oid: ObjectKey): Promise<ObjectKey & { key?: string }> {
   if (pg.host.map.objectHash(oid.name, oid.namespace) === oid.hash) return oid
   if (pg.core.missing.has(oid)) await pg.recovery.recovered(oid)
@@ -149,7 +152,7 @@ function decodeCursor(bytes: Uint8Array): ObjectKey {
       return { hash: hash >>> 0, namespace, name, snap }
     }
   } catch {
-    // falls through: not one of ours
+    // Not a cursor that this OSD issued; the error follows.
   }
-  throw new SepiolaError('EINVAL', 'not a listing cursor')
+  throw new SepiolaError('EINVAL', 'invalid listing cursor')
 }

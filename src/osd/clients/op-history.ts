@@ -1,5 +1,5 @@
-// History of clients' operations that have been answered: the last ones, and the last slow ones. It is noted for every
-// operation, so texts are made only when somebody asks.
+// The history of completed client operations: the most recent ones and the most recent slow ones. Every operation is recorded, so
+// descriptions are formatted only on request.
 import { stamp } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { ClientOp } from '../common/client-op.ts'
@@ -10,7 +10,7 @@ const HISTORY_SIZE = 20
 
 type Slot = { -readonly [K in keyof DescribedOp]: DescribedOp[K] } & { codes: number[]; pgid: string; arrivedMs: number; tookMs: number }
 
-/** The last KEPT, the oldest overwritten. What an operation wrote is let go. */
+/** A ring buffer of the last HISTORY_SIZE operations. It does not retain their data. */
 class Ring {
   readonly #slots: Slot[] = []
   #next = 0
@@ -31,7 +31,7 @@ class Ring {
     } else this.#slots.push({ pgid, client, reqid, oid, codes: steps.map(({ code }) => code ?? 0), arrivedMs, tookMs })
     if (++this.#next === HISTORY_SIZE) this.#next = 0
   }
-  /** The newest first. */
+  /** Lists the operations, newest first. */
   list(env: Env): { num_ops: number; ops: object[] } {
     const [now, wall] = [env.clock.monotonic(), env.clock.now()]
     const ops = [...this.#slots]

@@ -1,4 +1,4 @@
-// Lists clients' operations that have been accepted and not answered, with their age, and counts the slow ones.
+// The op tracker. It lists in-flight client operations with their age and counts the slow ones.
 import { OpCode } from '../../../proto/mod.ts'
 import { stamp } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
@@ -11,14 +11,14 @@ interface TrackedHost {
   readonly pgs: ReadonlyMap<string, Pg>
 }
 
-/** How many are older than the complaint time, and how old the oldest of them is. */
+/** Returns the number of operations older than the complaint time, and the age of the oldest. */
 export function slowOps({ env, pgs }: TrackedHost, complaintMs: number): { count: number; oldestMs: number } {
   const now = env.clock.monotonic()
   let count = 0
   let oldestMs = 0
   for (const pg of pgs.values()) {
     for (const { arrivedMs } of pg.ops.unanswered()) {
-      if (now - arrivedMs < complaintMs) break // those behind it came later
+      if (now - arrivedMs < complaintMs) break // the remaining operations arrived later
       count++
       oldestMs = Math.max(oldestMs, now - arrivedMs)
     }
@@ -36,7 +36,7 @@ export interface DescribedOp extends Pick<ClientOp, 'reqid' | 'oid'> {
 export const describeOp = (pgid: string, { client, reqid, oid, codes }: DescribedOp): string =>
   `osd_op(${client}.${reqid.incarnation}:${reqid.tid} ${pgid} ${keyOf(oid)} [${codes.map((code) => names.get(code) ?? code).join(',')}])`
 
-/** As `ceph tell osd.N dump_ops_in_flight`; with a complaint time only those that are slow. */
+/** The output of `ceph tell osd.N dump_ops_in_flight`. With `olderThanMs`, only operations of at least that age are listed. */
 export function opsInFlight({ env, pgs }: TrackedHost, olderThanMs = 0): { ops: object[]; num_ops: number } {
   const [now, wall] = [env.clock.monotonic(), env.clock.now()]
   const all = [...pgs.values()]

@@ -1,12 +1,12 @@
-// Finds out when a client's process has ended: the client has said so, or this machine knows. What waits for its watches then need not wait
-// for their timeout, as it must where a connection has merely been lost.
+// Detection of a client process's exit, either from the client's own announcement or from the local process table. Operations that wait for
+// the client's watches can then continue immediately. After a mere loss of the connection they must wait for the watch timeout.
 import type { Env } from '../../env/mod.ts'
 import type { Session } from '../../msg/types.ts'
 
-/** A process that ends closes its connections first, and takes longer for the rest on a busy machine. */
+/** An exiting process closes its connections first, and may take a while to disappear on a busy machine. */
 const POLL_DELAYS_MS = [20, 200, 2000]
 
-/** A session has ended: calls once it is certain that its client's process has, too. */
+/** Call this when a session has ended. `ended` is called once the client's process is known to have exited. */
 export function onProcessExit({ timers, processes }: Env, session: Session, ended: () => void): void {
   if (session.peerEnded) {
     ended()

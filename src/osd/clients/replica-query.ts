@@ -1,5 +1,5 @@
-// Describes this OSD's copy of one object, for clients that ask where data lives. It is read from the store as it is, whether or not this OSD
-// is primary; a copy that lags behind tells its old version. Nothing is waited for, so that a PG that is stuck can be looked at.
+// The description of this OSD's replica of one object, for clients that ask where data is stored. The store is read directly, whether or
+// not this OSD is the primary, so a stale replica reports its old version. The query waits for nothing, so it also works on a stuck PG.
 import type { MessageBody } from '../../../proto/mod.ts'
 import { errno, type PgId, pgIdString } from '../../base/mod.ts'
 import type { Session } from '../../msg/types.ts'
@@ -31,13 +31,13 @@ export function describeCopy(host: ClientHost, session: Session, body: MessageBo
   })
 }
 
-/** Of an erasure-coded PG: the shard that this OSD has, the one that acts before others. */
+/** Returns this OSD's shard of an erasure-coded PG, preferring a shard in the acting set. */
 function shardHere(host: ClientHost, { pool, seed }: PgId): Pg | undefined {
   const shards = [...host.pgs.values()].filter(({ core: { pg } }) => pg.shard !== undefined && pg.pool === pool && pg.seed === seed)
   return shards.find(({ core }) => core.isActing) ?? shards[0]
 }
 
-/** The head or clone that stands for a snapshot here; undefined: nothing does. */
+/** Returns the local head or clone that holds the object's state at a snapshot, or undefined if there is none. */
 async function atSnap(pg: Pg, oid: ObjectKey): Promise<ObjectKey | undefined> {
   if (oid.snap === 0) return oid
   const head = { ...oid, snap: 0 }

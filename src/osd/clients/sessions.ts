@@ -1,4 +1,4 @@
-// Clients' sessions with this OSD, one to each instance of a client: a new one ends the one before, so that nothing late comes over that.
+// Client sessions, one per client instance. A new session closes the previous one, so that no delayed message can arrive through it.
 import type { Session } from '../../msg/types.ts'
 
 const keyOf = ({ peer, peerNonce }: Session): string => `${peer}/${peerNonce}`
@@ -9,13 +9,13 @@ export class ClientSessions {
   has(peer: string): boolean {
     return [...this.#sessions.values()].some((session) => session.peer === peer)
   }
-  /** @returns the instance's earlier session, which is to be closed. */
+  /** @returns the instance's previous session, which the caller must close. */
   begun(session: Session): Session | undefined {
     const earlier = this.#sessions.get(keyOf(session))
     this.#sessions.set(keyOf(session), session)
     return earlier === session ? undefined : earlier
   }
-  /** @returns whether it was the one that its client had: there is no newer one. */
+  /** @returns whether this was the client's current session. */
   ended(session: Session): boolean {
     if (this.#sessions.get(keyOf(session)) !== session) return false
     return this.#sessions.delete(keyOf(session))

@@ -1,14 +1,14 @@
-// Holds back writes that name snapshots which this OSD's map does not know of, until the newest map is here. What the same session sends
-// meanwhile waits behind them, so that no operation overtakes another. Only ids that the monitors have given out are valid; a pool with
-// snapshots of its own is written under those, whatever the client says (snaps/context.ts).
+// The gate for writes that name snapshots unknown to this OSD's map. Such a write waits for the newest map. Later operations of the same
+// session wait too, so that none overtakes another. Only snapshot ids that the monitors allocated are valid. A pool with pool snapshots
+// ignores the client's snapshot context (snaps/context.ts).
 import { OpCode, type pb } from '../../../proto/mod.ts'
 import type { Pool } from '../../maps/mod.ts'
 import type { SnapContext } from '../core/mod.ts'
 import { hasPoolSnaps } from '../snaps/context.ts'
 
 /**
- * Whether a write names a snapshot id that the pool has not given out, as far as its map says. The ids of a file system's pools are the MDSs',
- * which take them all from its first data pool.
+ * Whether a write names a snapshot id that the pool has not allocated according to the map. CephFS pools are exempt, because the MDSs
+ * allocate all their ids from the first data pool.
  */
 export function namesUnknownSnaps(pool: Pool | undefined, steps: readonly pb.Op.$Properties[], client: SnapContext): boolean {
   const rollsBack = steps.some(({ code }) => code === OpCode.rollback)
@@ -17,17 +17,17 @@ export function namesUnknownSnaps(pool: Pool | undefined, steps: readonly pb.Op.
   return Math.max(hasPoolSnaps(pool) ? 0 : client.seq, ...named) > pool.snapSeq
 }
 
-/** Operations by session that wait for the newest map. Bounded by what a session may have in flight. */
+/** The operations of each session that are waiting for the newest map. The session's in-flight limit bounds the queue. */
 export class SnapGate {
   readonly #waiting = new Map<object, (() => void)[]>()
-  /** Calls back once the map is as new as the monitors' was when it was called. */
+  /** Calls back once the local map is at least as new as the monitors' map was at the time of the call. */
   readonly #whenNewest: (run: () => void) => void
 
   constructor(whenNewest: (run: () => void) => void) {
     this.#whenNewest = whenNewest
   }
 
-  /** Runs it now, or, in order, once the newest map is here: because it asks for that, or something before it does. */
+  /** Runs `run` immediately, unless it or an earlier operation of the session needs the newest map. Queued operations run in order. */
   pass(session: object, needsNewest: boolean, run: () => void): void {
     const waiting = this.#waiting.get(session)
     if (waiting) waiting.push(run)

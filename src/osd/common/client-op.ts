@@ -1,4 +1,4 @@
-// A client's operation, from when it is accepted until it is answered.
+// A client operation, from acceptance to reply.
 
 import type { pb } from '../../../proto/mod.ts'
 import type { Session } from '../../msg/types.ts'
@@ -14,27 +14,27 @@ export interface ClientOp {
   readonly reqid: ReqId
   readonly attempt: number
   readonly oid: ObjectKey
-  /** What is hashed in place of its name; '' the name. */
+  /** The locator key, which is hashed instead of the name, or '' to hash the name. */
   readonly locator: string
-  /** Read as of this snapshot; 0: as it is. */
+  /** The snapshot to read, or 0 for the head. */
   readonly snap: number
-  /** The snapshots that exist, as the client knows them. */
+  /** The existing snapshots, as known to the client. */
   readonly snapContext: SnapContext
-  /** What a write makes the object's modification time; 0: now. */
+  /** The modification time that a write sets, or 0 for the current time. */
   readonly mtimeMs: number
   readonly steps: readonly pb.Op.$Properties[]
   readonly data: Uint8Array
   readonly isWrite: boolean
-  /** A read that others wait for: it goes ahead of what waits for the object. */
+  /** Whether this read goes ahead of the operations queued on the object, because they may be waiting for it. */
   readonly ahead?: boolean
-  /** Monotonic. */
+  /** The monotonic time of arrival. */
   readonly arrivedMs: number
-  /** What it asks of a disk that is full. */
+  /** How the operation is treated on a full disk. */
   readonly need: SpacePolicy
-  /** Of an operation of one of Ceph's clients. */
+  /** Set for an operation from a Ceph client. */
   readonly dialect?: Dialect | undefined
-  /** Of an operation that is traced. */
+  /** Set if the operation is traced. */
   readonly span?: Span | undefined
-  /** Called once it is answered or dropped. */
+  /** Called when the operation has been answered or dropped. */
   readonly done: () => void
 }

@@ -1,15 +1,15 @@
-// Digest of an object's data after a write, as far as the write knows it without reading. The object's record keeps it, and later deep scrubs
-// are held against it.
+// The digest of an object's data after a write, if it can be computed without reading. The object info stores it, and deep scrubs verify
+// it.
 import { chunksLength } from '../../base/mod.ts'
 import type { Change } from '../../store/mod.ts'
 import { Digest, digestOf, type ObjectInfo } from '../core/mod.ts'
 
-/** Of the head's data once the changes are made; undefined: not known. */
+/** Returns the digest of the head's data after the changes, or undefined if it is unknown. */
 export function digestAfter(changes: readonly Change[], size: number, before: ObjectInfo | undefined): number | undefined {
   const ofData = changes.filter(({ op }) => op === 'write' || op === 'zero' || op === 'truncate' || op === 'remove' || op === 'clone')
   if (ofData.length === 0) return before?.size === size ? before.dataDigest : undefined
   const last = ofData.at(-1)
-  // Behind a write of everything nothing of what was there shows, whatever came before.
+  // The digest is known only if the last data change overwrites the whole object.
   if (last?.op !== 'write' || last.offset !== 0 || last.oid) return undefined
   if (chunksLength(last.data) !== size) return undefined
   const [only] = last.data

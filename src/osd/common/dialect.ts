@@ -1,4 +1,4 @@
-// The points at which operations of Ceph's clients differ from Sepiola's on their common way through a PG (ceph/request.ts).
+// The hooks through which operations from Ceph clients deviate from native operations in a PG. ceph/request.ts implements them.
 import type { Eversion } from '../../base/mod.ts'
 import type { ObjectContext, SnapContext } from '../core/mod.ts'
 import type { OpOutcome, StepRunner } from '../ops/op-context.ts'
@@ -6,19 +6,22 @@ import type { OpResultData } from '../ops/result.ts'
 import type { WritePlan, WriteStamp } from './write-plan.ts'
 
 export interface Dialect extends StepRunner {
-  /** The outcome of a write as it is answered. */
+  /** Adjusts the outcome of a write before it is logged and answered. */
   concluded(outcome: OpOutcome, context: ObjectContext, snapContext: SnapContext): OpOutcome
-  /** What is recorded of a write, in place of the usual. */
+  /** Returns the metadata to record for a write, instead of `usual`. */
   stamped(usual: WriteStamp, context: ObjectContext, results: readonly OpResultData[]): WriteStamp
-  /** Why a write may not do what it would. */
+  /** Returns the error if the planned write must be rejected. */
   planRefusal(plan: WritePlan): 'ENOSPC' | 'EDQUOT' | undefined
-  /** The results of a write that comes again, from its entry in the log. */
+  /** Decodes the results of a resent write from its log entry. */
   resultsOf(outputs: Uint8Array): readonly OpResultData[]
-  /** Its notify has begun; `answer` follows when that is complete. */
+  /** Called when the operation's notify has started. `answer` is called when the notify completes. */
   notifying(id: number, step: number, userVersion: number, results: readonly OpResultData[]): void
   answer(rval: number, version: Eversion, userVersion: number, results: readonly OpResultData[], sent?: () => void): void
-  /** A member's disk has no room for it. True: it is to be dropped, not refused, and its client will send it again. */
+  /**
+   * Called if a member has no space for the write. Returns true if the write should be dropped rather than rejected, so that the client
+   * resends it.
+   */
   putOffForRoom(): boolean
-  /** It is dropped, and its client must send it again. */
+  /** Called when the operation is dropped and the client must resend it. */
   retarget(): void
 }

@@ -1,12 +1,12 @@
-// Objects of a PG that are in use: the state in which the next write finds each, and its lock. Per object, in order of arrival, there are any
-// number of reads together, or one write at a time until it is submitted. A read waits until earlier writes are durable everywhere; a write
-// only until earlier ones are submitted, so that writes are pipelined.
+// The table of a PG's objects in use, with the cached state and the lock of each. The lock is granted in order of arrival, to any number of
+// reads or to one write until that write is submitted. A read waits until earlier writes are durable on all members. A write waits only
+// until earlier writes are submitted, so writes are pipelined.
 import { assert, ChurnMap } from '../../base/mod.ts'
 import { keyOf, type ObjectContext, type ObjectKey } from '../core/mod.ts'
 
 interface Waiter {
   readonly exclusive: boolean
-  /** A read that must see what a writer before it does: it is not let in while the object is lent. */
+  /** Set for a read that must see the result of an earlier write. It is not admitted while the lock is lent. */
   readonly inOrder?: boolean
   readonly run: () => void
 }
@@ -18,7 +18,7 @@ export class ObjectState {
   inFlight = 0
   #readers = 0
   #writer = false
-  /** The writer lets reads in. */
+  /** Whether the writer currently admits reads. */
   #lent = false
   #reclaim: (() => void) | undefined
   #queue: Waiter[] = []
@@ -31,13 +31,13 @@ export class ObjectState {
     return this.#readers === 0 && !this.#writer && this.inFlight === 0 && this.#queue.length === 0
   }
 
-  /** Calls `run` when its turn comes: at once if nothing is in the way. */
+  /** Calls `run` when the lock is granted, which is immediately if it is free. */
   acquire(exclusive: boolean, run: () => void, inOrder = false): void {
     const waiter = { exclusive, inOrder, run }
     if (this.#queue.length === 0 && this.#admits(exclusive, inOrder)) this.#admit(waiter)
     else this.#queue.push(waiter)
   }
-  /** A read ahead of all that wait: they may wait for what it brings. */
+  /** Acquires a read lock ahead of all waiters, because they may depend on this read. */
   acquireFirst(run: () => void): void {
     if (this.#admits(false)) this.#admit({ exclusive: false, run })
     else this.#queue.unshift({ exclusive: false, run })
@@ -51,13 +51,13 @@ export class ObjectState {
       reclaimed()
     } else this.#pump()
   }
-  /** The writer, which has changed nothing yet, waits for something elsewhere: meanwhile reads that come next are let in. */
+  /** Admits reads while the writer, which has changed nothing yet, waits for another object. */
   lend(): void {
-    assert(this.#writer, 'an object was lent by nobody')
+    assert(this.#writer, 'an object lock was lent without being held')
     this.#lent = true
     this.#pump()
   }
-  /** The writer has the object for itself again once it resolves. */
+  /** Resolves when the writer has exclusive access again. */
   reclaim(): Promise<void> {
     this.#lent = false
     if (this.#readers === 0) return Promise.resolve()
@@ -106,16 +106,16 @@ export class ObjectTable {
     }
     return state
   }
-  /** Objects that somebody has in use or has changed and is not yet done with. */
+  /** Returns the objects that are locked, have waiters or have writes in flight. */
   busy(): ObjectState[] {
     return [...this.#states.values()].filter((state) => !state.idle)
   }
-  /** What is known of an object no longer holds (it was recovered behind the table's back). */
+  /** Invalidates the cached state of an object that changed outside the write path, for example through recovery. */
   forget(oid: ObjectKey): void {
     const state = this.#states.get(keyOf(oid))
     if (state) state.context = undefined
   }
-  /** Of an object that has just been made or removed: most are not touched again for long, and would only push others out. */
+  /** Evicts an object that was just created or deleted. Most such objects are not accessed again soon and would only displace others. */
   letGo(state: ObjectState): void {
     const key = keyOf(state.oid)
     if (state.idle && this.#states.get(key) === state) this.#states.delete(key)

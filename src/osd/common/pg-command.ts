@@ -1,19 +1,19 @@
-// Type of the commands to a PG's primary. Each part that has some keeps a table of them.
+// The types of commands to a PG's primary. Each component has its own command table.
 
 export type CommandArgs = Readonly<Record<string, unknown>>
 export interface CommandReply {
-  /** A sentence for people. */
+  /** A human-readable message. */
   readonly text?: string
-  /** What was asked for. */
+  /** The requested data. */
   readonly json?: unknown
 }
 export interface CommandOutcome extends CommandReply {
   /** A negative errno. */
   readonly result?: number
-  /** This OSD is not the PG's primary. */
+  /** Set if this OSD is not the PG's primary. */
   readonly retarget?: boolean
 }
-/** Errors are thrown as SepiolaError. `rw` commands ask for `allow *`, others for leave to read. */
+/** A command, which throws SepiolaError on failure. `rw` commands require `allow *`, and the others require read permission. */
 export interface PgCommand<P> {
   readonly permission: 'r' | 'rw'
   run(pg: P, command: CommandArgs): CommandReply | Promise<CommandReply>

@@ -1,5 +1,5 @@
-// Interface of a running PG to the parts that work on it. Each part names in a `...Host` of its own what it uses of this, and what it needs
-// beyond.
+// The interface of a running PG for its components. Each component declares a `...Host` interface with the parts that it uses and any
+// extras that it needs.
 
 import type { MessageBody, MessageName } from '../../../proto/mod.ts'
 import type { Chunks, Logger, MaybePromise, Options } from '../../base/mod.ts'
@@ -12,7 +12,7 @@ import type { DiskSpace } from '../disk/disk-space.ts'
 import type { ObjectState, ObjectTable } from './object-table.ts'
 import type { WritePlan } from './write-plan.ts'
 
-/** The OSD that the PG is on. */
+/** The OSD that hosts the PG. */
 export interface PgOsd {
   readonly env: Env
   readonly store: ObjectStore
@@ -23,37 +23,37 @@ export interface PgOsd {
   readonly map: OSDMap
   readonly disk: DiskSpace
   send<N extends MessageName>(member: number, type: N, body: MessageBody<N> | object, data?: Chunks): void
-  /** It cannot go on. */
+  /** Stops the OSD after an unrecoverable error. */
   fatal(error: unknown): void
 }
 
 export interface RunningPg {
-  /** Its collection in the store, which is its name. */
+  /** The PG id as a string, which is also the name of its collection in the store. */
   readonly cid: string
   readonly core: PgCore
   readonly host: PgOsd
-  /** Another one with each interval: whatever was begun in an earlier one must not go on. */
+  /** A token that is replaced in each interval. Work started under an earlier token must stop. */
   readonly interval: object
-  /** It has left this OSD, or the OSD stops. */
+  /** Whether the PG has been removed from this OSD or the OSD is stopping. */
   readonly removed: boolean
   readonly objects: ObjectTable
   readonly writes: {
-    /** Orders a write; `then` runs when all members have it. */
+    /** Submits a write. `then` runs when it is durable on all members. */
     submit(state: ObjectState, plan: WritePlan, then: () => void): void
-    /** Resolves once the object's earlier writes are durable on every member; never, if the interval ends first. */
+    /** Resolves when the object's earlier writes are durable on every member. Never resolves if the interval ends first. */
     settled(state: ObjectState): Promise<void>
   }
-  /** The object as the next write will find it. */
+  /** Returns the object's state as the next write will see it. */
   contextOf(state: ObjectState): MaybePromise<ObjectContext>
   readObjectInfo(oid: ObjectKey): Promise<ObjectInfo | undefined>
-  /** Queues a transaction; `then` runs once it is durable. `letGo`: as the store's. */
-  queue(ops: readonly StoreOp[], then?: () => void, letGo?: () => void, travelled?: WireBytes): void
+  /** Queues a transaction. `then` runs once it is durable. The other arguments are passed to the store's `queueTransaction`. */
+  queue(ops: readonly StoreOp[], then?: () => void, letGo?: () => void, wireBytes?: WireBytes): void
   /** Runs once everything queued so far is durable. */
   whenDurable(run: () => void): void
-  /** Writes the PG's record, without these objects. */
+  /** Writes the PG record, and removes the given objects in the same transaction. */
   persist(remove?: readonly ObjectKey[]): void
-  /** Carries out what the core asks for. */
+  /** Executes effects of the peering core. */
   run(effects: readonly Effect[]): void
-  /** Its state has changed: the monitors are to hear of it. */
+  /** Schedules a report of the PG's state to the monitors. */
   publish(): void
 }

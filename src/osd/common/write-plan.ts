@@ -1,5 +1,5 @@
-// Plans one logged, replicated transaction on an object and its clones: log entries, changes, the head's new record, and the PG's new counts.
-// It is made on the primary, and all of it takes effect together.
+// The plan of one logged, replicated transaction on an object and its clones: log entries, changes, the new object info and the change in
+// the PG's counts. The primary builds the plan, and it is applied atomically.
 import { assert, type Eversion, type Intervals, ZERO_VERSION } from '../../base/mod.ts'
 import type { Change } from '../../store/mod.ts'
 import { maxAttrValueBytes } from '../../store/mod.ts'
@@ -32,38 +32,38 @@ import { digestAfter } from './data-digest.ts'
 
 export interface WritePlan {
   readonly oid: ObjectKey
-  /** Of clones, before the head's own. */
+  /** The log entries of clones, which precede the head's entry. */
   readonly before: readonly LogEntry[]
   readonly entry: LogEntry
   readonly changes: readonly Change[]
-  /** The object afterwards. */
+  /** The object's state after the write. */
   readonly context: ObjectContext
-  /** What is added to the PG's counts. */
+  /** The amounts to add to the PG's counts. */
   readonly objects: number
   readonly bytes: number
-  /** Who has what this replaces is not known: shards keep none of it. */
+  /** Set if shards must not create rollback objects, because it is unknown which of them have the replaced content. */
   readonly unkept?: true
-  /** Clones that go or lose snapshots, and the snapshots that they stood for. */
+  /** The clones that are deleted or lose snapshots, with the snapshots that they belonged to. */
   readonly unindexed?: readonly { readonly key: ObjectKey; readonly snaps: readonly number[] }[]
-  /** Snapshots that the PG notes as purged. */
+  /** The snapshots that the PG records as purged. */
   readonly purged?: Intervals
 }
-/** What is recorded of a client's write, beside what it changes. */
+/** The metadata that is recorded for a client write. */
 export interface WriteStamp extends Pick<ObjectInfo, 'userVersion' | 'mtimeMs' | 'mtimeNs'>, Pick<LogEntry, 'outputs'> {
   readonly reqid: ReqId
-  /** A clone is named by the `seq` of the snapshot context, as Ceph names it. */
+  /** Whether a new clone's id is the `seq` of the snapshot context, as in Ceph. */
   readonly cloneBySeq?: boolean
 }
 interface Head {
   readonly oid: ObjectKey
   readonly context: ObjectContext
-  /** What is hashed in place of the object's name; '' its name. */
+  /** The locator key, which is hashed instead of the name, or '' to hash the name. */
   readonly locator?: string
-  /** Of the transaction's first entry. */
+  /** The version of the transaction's first log entry. */
   readonly version: Eversion
 }
 
-/** A record is kept this far below what the store takes for an attribute. */
+/** The maximum size of an object info, with a margin below the store's limit for an attribute. */
 const RECORD_BYTES_MAX = maxAttrValueBytes - 1024
 const OVERLAP_RANGES_MAX = 256
 
@@ -81,7 +81,10 @@ const logged = (op: number, oid: ObjectKey, version: Eversion, priorVersion: Eve
 const attrsOf = (bytes: Uint8Array): Map<string, Uint8Array> => new Map<string, Uint8Array>().set(OBJECT_INFO_ATTR, bytes)
 const record = (oid: ObjectKey, bytes: Uint8Array): Change => ({ op: 'setAttrs', oid, attrs: attrsOf(bytes) })
 
-/** The record with its snapshots, with less said of what clones share where it would be too long. undefined: it is too long all the same. */
+/**
+ * Encodes an object info with its snapset, and drops overlap ranges if necessary to make it fit. Returns undefined if it is still too
+ * large.
+ */
 function fitting(info: ObjectInfo, snapshots: Snapshots): { info: ObjectInfo; bytes: Uint8Array } | undefined {
   if (snapshots.seq === 0 && snapshots.clones.length === 0) return { info, bytes: encodeObjectInfo(info) }
   for (let ranges = OVERLAP_RANGES_MAX; ; ranges >>= 1) {
@@ -101,7 +104,10 @@ function difference(after: ObjectContext, before: ObjectContext): { objects: num
   return { objects: a.objects - b.objects, bytes: a.bytes - b.bytes }
 }
 
-/** A client's write. `context`'s snapshots that have been removed are not in it. 'E2BIG': the object has more clones than its record can name. */
+/**
+ * Plans a client write. `snapContext` must not contain removed snapshots. Returns 'E2BIG' if the object has too many clones for its object
+ * info.
+ */
 export function planWrite(
   { oid, context, version: first, locator = '' }: Head,
   outcome: OpOutcome,
@@ -139,7 +145,7 @@ export function planWrite(
       size: outcome.size,
       lastReqid: about.reqid,
       dataDigest,
-      // Put in where there are any.
+      // `fitting` adds the snapset if there is one.
       snapshots: undefined,
       whiteout: outcome.exists ? undefined : true,
       snaps: undefined,
@@ -163,13 +169,16 @@ export function planWrite(
   const { outputs } = about
   return { oid, before, entry: outputs ? { ...entry, outputs } : entry, changes, context: after, objects, bytes }
 }
-/** A write that has failed or changed nothing. Its entry names no object, so nothing is recovered by it; the hash takes it along in a split. */
+/**
+ * Plans the log entry for a write that failed or changed nothing. The entry names no object, so it triggers no recovery. It has the
+ * object's hash, so it follows the object in a split.
+ */
 export function planUnchanged({ oid: { hash }, context, version }: Head, returnCode: number, { reqid, outputs }: WriteStamp): WritePlan {
   const oid = { ...PG_META, hash }
   const entry = { ...logged(LogOp.unchanged, oid, version, ZERO_VERSION, context.info, reqid), returnCode, outputs }
   return { oid, before: [], entry, changes: [], context, objects: 0, bytes: 0 }
 }
-/** A change of who watches an object: neither its version nor its time that users see changes, nor is anything kept for snapshots. */
+/** Plans a change of the watcher list. The user version and the mtime do not change, and no clone is created. */
 export function planWatchers(
   { oid, context, version }: Head & { readonly context: ObjectContext & { readonly info: ObjectInfo } },
   watchers: readonly WatchRecord[],
@@ -182,7 +191,7 @@ export function planWatchers(
   if (bytes.length > RECORD_BYTES_MAX) return 'E2BIG'
   return { oid, before: [], entry, changes: [record(oid, bytes)], context: { ...context, info }, objects: 0, bytes: 0 }
 }
-/** The record goes with the last attributes that are set, where those come last. */
+/** Adds the object info to the last change if that sets attributes, and otherwise appends a change. */
 function withRecord(changes: Change[], bytes: Uint8Array): void {
   const last = changes.at(-1)
   if (last?.op !== 'setAttrs' || last.oid) {
@@ -192,7 +201,10 @@ function withRecord(changes: Change[], bytes: Uint8Array): void {
   changes[changes.length - 1] = { op: 'setAttrs', attrs: new Map(last.attrs).set(OBJECT_INFO_ATTR, bytes) }
 }
 
-/** Takes removed snapshots off an object: clones left with none go, and a head that was kept for them alone. undefined: nothing to do. */
+/**
+ * Plans the trimming of removed snapshots from an object. Clones without any remaining snapshot are deleted, as is a whiteout without
+ * clones. Returns undefined if there is nothing to trim.
+ */
 export function planTrim(
   { oid, context, version: first }: Head,
   isRemoved: (snap: number) => boolean,
@@ -225,9 +237,9 @@ export function planTrim(
     version = next(version)
   }
   const kept = context.exists || set.clones.length > 0
-  // Without its overlaps it fits: it names fewer snapshots than before.
+  // The object info fits, if necessary without overlaps, because it lists fewer snapshots than before.
   const fit = fitting({ ...old, version, priorVersion: old.version }, set)
-  assert(fit, 'a record has grown by trimming')
+  assert(fit, 'an object info no longer fits after trimming')
   if (kept) changes.push(record(oid, fit.bytes))
   else changes.push({ op: 'remove' })
   const after: ObjectContext = { exists: context.exists, info: kept ? fit.info : undefined }
@@ -243,13 +255,13 @@ export function planTrim(
   }
 }
 
-/** Corrects the counts by what they were wrong by. */
+/** Plans a correction of the PG's counts by the given differences. */
 export function planCounted(core: PgCore, objects: number, bytes: number, mtimeMs: number): WritePlan {
   const entry = { ...logged(LogOp.counted, PG_META, core.nextVersion(), ZERO_VERSION), userVersion: core.info.lastUserVersion, mtimeMs }
   return { oid: PG_META, before: [], entry, changes: [], context: { exists: false, info: undefined }, objects, bytes }
 }
 
-/** Notes snapshots of which nothing is left. */
+/** Plans the log entry that records snapshots as purged. */
 export function planPurged(core: PgCore, purged: Intervals, mtimeMs: number): WritePlan {
   const entry = { ...logged(LogOp.purged, PG_META, core.nextVersion(), ZERO_VERSION), userVersion: core.info.lastUserVersion, mtimeMs }
   return { oid: PG_META, before: [], entry, changes: [], context: { exists: false, info: undefined }, objects: 0, bytes: 0, purged }

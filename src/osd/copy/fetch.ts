@@ -1,6 +1,6 @@
-// Fetches an object from the primary of its PG, wherever that is, so that a write can make a copy of it (copy_from). It comes in pieces; each
-// says of which version it is, and one of another version begins anew. The OSD that is asked may lose the PG meanwhile: then the piece is
-// asked for again where the newest map has it, until it comes or nobody wants it any more.
+// The fetcher for copy_from. It reads the source object in pieces from the primary of the source's PG. Each piece carries the object's
+// version, and a version change restarts the fetch. If the PG moves, the request is resent according to the newest map until it succeeds or
+// is cancelled.
 import { type MessageBody, type MessageName, pb } from '../../../proto/mod.ts'
 import { type Chunks, EMPTY_BYTES, errno, type Options, type PgId } from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
@@ -28,10 +28,10 @@ export interface CopyHost {
 export type CopyGetFields = Omit<MessageBody<'CopyGet'>, '$unknowns'>
 
 const PIECE_BYTES = 4 << 20
-/** An omap with more is kept aside on the members as it comes. */
+/** A larger omap is spooled on the PG's members as it arrives. */
 const OMAP_KEYS_MAX = 1000
 const OMAP_BYTES_MAX = 1 << 20
-/** A source that changes faster than it is read is given up. */
+/** The copy fails if the source changes during this many consecutive attempts. */
 const ATTEMPTS_MAX = 10
 const RESEND_MS = 1000
 
@@ -55,9 +55,9 @@ export class CopyFetcher {
   readonly #writing = new Set<{ readonly isStale: () => boolean; readonly giveUp: () => void }>()
   #lastTid = 0
 
-  /** Objects being copied here: each is in memory until it is written. */
+  /** Limits concurrent copies, because each object stays in memory until it is written. */
   readonly slots = new Throttle(() => this.#host.options.get('osd_max_copies'))
-  /** Answers as the source's own primary. */
+  /** Serves the request when this OSD is the source's primary. */
   readonly #serveHere: (body: CopyGetFields) => void
 
   constructor(host: CopyHost, serveHere: (body: CopyGetFields) => void) {
@@ -66,8 +66,10 @@ export class CopyFetcher {
   }
 
   /**
-   * @param version the user version that it must have; 0: any.
-   * @param spoolFor makes room for a large omap. @throws StepFailed ENOENT, ERANGE, EOVERFLOW, EFBIG, EAGAIN, ENOSPC, EDQUOT.
+   * Fetches a whole object.
+   * @param version the required user version, or 0 for any.
+   * @param spoolFor creates the spool for a large omap.
+   * @throws StepFailed ENOENT, ERANGE, EOVERFLOW, EFBIG, EAGAIN, ENOSPC, EDQUOT.
    */
   async bring(source: CopySource, version: number, bytesMax: number, isStale: () => boolean, spoolFor: () => Spool): Promise<CopiedObject> {
     for (let attempt = 1; ; attempt++) {
@@ -88,7 +90,7 @@ export class CopyFetcher {
     let spooling: Promise<void> | undefined
     const ask = (at: number, after: string | undefined, of: number): Promise<Piece> =>
       this.#ask(source, { offset: at, length: PIECE_BYTES, after, version: of }, isStale)
-    // The next piece comes while the last is being written.
+    // The next piece is fetched while the previous one is being written.
     const keepAside = async (): Promise<void> => {
       await spooling
       spooling = this.#whileWanted(spool.add(omap), isStale)
@@ -125,7 +127,7 @@ export class CopyFetcher {
     }
   }
 
-  /** What never resolves once the interval has ended is given up then. */
+  /** Wraps a promise that never resolves after the interval ends, so that it rejects in that case. */
   #whileWanted(work: Promise<void>, isStale: () => boolean): Promise<void> {
     return new Promise((resolve, reject) => {
       const wait = { isStale, giveUp: () => reject(new StepFailed(-errno.EAGAIN)) }
@@ -161,7 +163,7 @@ export class CopyFetcher {
     })
   }
 
-  /** Sends it if it is not where the map wants it. */
+  /** Sends the request unless it has already been sent to the primary in the current map. */
   #place(tid: number, pending: PendingFetch): void {
     const { source, fields } = pending
     const { map, whoami } = this.#host
@@ -176,7 +178,7 @@ export class CopyFetcher {
       return
     }
     const { acting, actingPrimary } = map.pgToUpActing(pg)
-    if (actingPrimary < 0 || !map.isUp(actingPrimary)) return // the next map may have one
+    if (actingPrimary < 0 || !map.isUp(actingPrimary)) return // a later map may have a primary
     const sentTo = `${actingPrimary}@${map.osd(actingPrimary)?.upFrom} ${acting.join()} ${pg.seed}`
     if (sentTo === pending.sentTo) return
     pending.sentTo = sentTo
@@ -196,10 +198,10 @@ export class CopyFetcher {
     }
   }
 
-  /** @throws SepiolaError, or whatever the decoder throws, for a piece that cannot be read. */
+  /** @throws SepiolaError, or the decoder's error, if the piece cannot be decoded. */
   onReply(body: { tid: number; result: number; retarget: boolean; userVersion: number; piece: Uint8Array }, data: Uint8Array): void {
     const pending = this.#pending.get(body.tid)
-    // A primary that no longer is one, or not yet: asked again soon, or when the map says another.
+    // The OSD is no longer the primary, or not yet. The request is resent by the timer or after a map change.
     if (!pending || body.retarget) return
     if (body.result < 0) pending.settle(new StepFailed(body.result))
     else pending.settle({ userVersion: body.userVersion, piece: pb.CopyPiece.decode(body.piece), data })

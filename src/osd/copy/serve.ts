@@ -1,5 +1,5 @@
-// Answers OSDs that fetch an object of ours to copy it, this OSD among them. It is a read like a client's, ahead of clients' operations on
-// that object, which may wait for a copy that waits for this one.
+// The source side of copy_from, which serves other OSDs and this one. The request runs like a client read, but ahead of the client
+// operations queued on the object. Those operations may be waiting for a copy that is itself waiting for this read.
 import { type MessageBody, OpCode } from '../../../proto/mod.ts'
 import { EMPTY_BYTES, errno } from '../../base/mod.ts'
 import { ANY_HOST } from '../../maps/mod.ts'

@@ -1,5 +1,5 @@
-// Brings the objects that a write copies from, before the write is worked out. Meanwhile the object that is written is lent to readers: two
-// objects that are copied onto one another would else wait for each other for ever.
+// Fetches the source objects of a write before the write runs. Meanwhile the write lends the target object's lock to readers. Otherwise two
+// objects that are copied onto each other would deadlock.
 import { OpCode, type pb } from '../../../proto/mod.ts'
 import { errno } from '../../base/mod.ts'
 import type { ClientOp } from '../common/client-op.ts'
@@ -10,13 +10,13 @@ import { StepFailed } from '../ops/result.ts'
 import type { CopyFetcher, CopySource } from './fetch.ts'
 import { Spool, type SpoolHost } from './spool.ts'
 
-/** A PG of whose objects copies are made from others. */
+/** The PG that contains the target of a copy. */
 export interface CopyingPg extends SpoolHost, Pick<RunningPg, 'interval'> {
   readonly host: SpoolHost['host'] & Pick<PgOsd, 'options'> & { readonly copies: CopyFetcher }
 }
 
 export type CopiedSources = ReadonlyMap<pb.Op.$Properties, CopiedObject>
-/** Each is held in memory until it is written, but for a large omap. */
+/** The maximum number of sources per operation. Each source, except for a large omap, stays in memory until it is written. */
 const SOURCES_MAX = 1
 
 export const sourceOf = ({ src, srcPool }: pb.Op.$Properties): CopySource => ({
@@ -28,7 +28,7 @@ export const sourceOf = ({ src, srcPool }: pb.Op.$Properties): CopySource => ({
 })
 export const copiesFrom = (steps: readonly pb.Op.$Properties[]): pb.Op.$Properties[] => steps.filter(({ code }) => code === OpCode.copyFrom)
 
-/** The sources by step; a negative errno; undefined: the interval has ended. */
+/** Returns the source of each step, a negative errno, or undefined if the interval has ended. */
 export async function fetchSources(
   pg: CopyingPg,
   op: ClientOp,

@@ -1,6 +1,6 @@
-// Keeps an omap that is too large for one write aside on every member: it comes in slices, ahead of the write that makes the copy, into an
-// object that nobody sees. The write then puts it in place, which takes no longer for many keys than for few. A new interval drops what is
-// kept aside.
+// The spool for an omap that is too large for one write. The omap is sent to every member in slices and stored in a hidden temporary
+// object. The copying write then moves it into place, in a time that does not depend on the number of keys. A new interval discards the
+// spool.
 import { errno } from '../../base/mod.ts'
 import { type Change, pairsToPb } from '../../store/mod.ts'
 import type { ClientOp } from '../common/client-op.ts'
@@ -11,19 +11,22 @@ import { PG_META, tempKey, tempOf } from '../disk/pg-store.ts'
 import type { Pairs, SpooledOmap } from '../ops/copy-source.ts'
 import { StepFailed } from '../ops/result.ts'
 
-/** No snapshot reaches it. */
+/** A snapshot id that no real snapshot reaches. */
 const SPOOL_SNAP = 2 ** 51
 const RECORD_BYTES = 64
 
-/** What it needs of the PG that the copy is made in. */
+/** The parts of the target PG that a spool needs. */
 export interface SpoolHost extends Pick<RunningPg, 'core'> {
   readonly host: Pick<PgOsd, 'env' | 'disk'>
-  /** Of a PG of an erasure-coded pool: its objects have no omap. */
+  /** Set in an erasure-coded pool, where objects have no omap. */
   readonly shards: object | undefined
-  /** Why a write of so many bytes may not be ordered now. */
+  /** Returns the error if a write of this size cannot be submitted now. */
   refusal(need: SpacePolicy, bytes: number): 'ENOSPC' | 'EDQUOT' | undefined
   readonly recovery: {
-    /** Has members keep a piece that no recovery is about. Resolves once all have it durable; never, if the interval ends first. */
+    /**
+     * Stores a piece on the members outside recovery. Resolves when it is durable on all of them. Never resolves if the interval ends
+     * first.
+     */
     keepAside(members: readonly number[], oid: ObjectKey, piece: { first?: boolean; removed?: boolean; omap?: object[] }): Promise<void>
   }
 }
@@ -35,24 +38,27 @@ export class Spool implements SpooledOmap {
   readonly #members: readonly number[]
   #begun = false
 
-  /** The operation's object must be held. */
+  /** The caller must hold the lock of the operation's object. */
   constructor(pg: SpoolHost, op: ClientOp) {
     this.#pg = pg
     this.#op = op
     this.#oid = { ...op.oid, snap: SPOOL_SNAP }
     this.#members = this.#applying()
   }
-  /** Who will carry the write out, beside this OSD. */
+  /** Returns the other members that will apply the write. */
   #applying(): number[] {
     const { core } = this.#pg
     return core.actingBackfill.filter((osd) => osd !== core.whoami && core.appliesTo(osd, this.#op.oid))
   }
 
-  /** Small omaps may go this way, too. */
+  /** Whether to spool even a small omap. This happens only as a rare event in simulation. */
   get early(): boolean {
     return !this.#pg.shards && this.#pg.host.env.rare('osd.copy kept aside')
   }
-  /** Resolves once every member has it durable; never, if the interval ends first. @throws StepFailed ENOSPC, EDQUOT, EOPNOTSUPP. */
+  /**
+   * Resolves when the pairs are durable on every member. Never resolves if the interval ends first. @throws StepFailed ENOSPC, EDQUOT,
+   * EOPNOTSUPP.
+   */
   async add(pairs: Pairs): Promise<void> {
     if (this.#pg.shards) throw new StepFailed(-errno.EOPNOTSUPP)
     const bytes = pairs.reduce((sum, [key, value]) => sum + key.length + value.length + RECORD_BYTES, 0)
@@ -63,20 +69,20 @@ export class Spool implements SpooledOmap {
     this.#begun = true
     await this.#pg.recovery.keepAside(this.#members, this.#oid, { first, omap: pairsToPb(pairs) })
   }
-  /** It will not be used. */
+  /** Discards the spool. */
   async drop(): Promise<void> {
     if (this.#begun) await this.#pg.recovery.keepAside(this.#members, tempOf(this.#oid), { removed: true })
   }
 
-  /** Where reads find it before it is in place. */
+  /** The temporary object, which serves reads until the omap is moved into place. */
   get kept(): ObjectKey {
     return tempOf(this.#oid)
   }
-  /** Whoever carries the write out has it. */
+  /** Whether every member that will apply the write has the spool. */
   get isEverywhere(): boolean {
     return this.#applying().join() === this.#members.join()
   }
-  /** Puts it in place of the object. */
+  /** Returns the changes that replace the target with the spool. */
   placing(target: ObjectKey): Change[] {
     return [
       { op: 'clone', oid: this.kept, to: target },

@@ -1,5 +1,5 @@
-// Activation of an interval by its primary: the log that each member is sent, and how long to wait until earlier primaries' leases have run
-// out.
+// Activation of an interval by the primary: the log that each member is sent, and the wait for the read leases of earlier primaries to
+// expire.
 import { compareEversion } from '../../base/mod.ts'
 import type { LogPart } from './events.ts'
 import { lingeringPrimaries } from './intervals.ts'
@@ -7,7 +7,10 @@ import { MissingSet } from './missing.ts'
 import type { PgState } from './pg-state.ts'
 import { CopyDoubt, cloneInfo, emptyInfo, infoToPb, intervalsToPb, isAbsentInfo, isBackfilled } from './types.ts'
 
-/** The body of a member's PgLogMsg. From now on the member counts as having that log, and as missing what it does not have of it. */
+/**
+ * Builds a member's PgLogMsg. From now on the primary assumes that the member has this log and is missing the objects of the entries that
+ * it lacked.
+ */
 export function activateMember(core: PgState, osd: number, leaseStamp: number): object {
   const { info, log } = core
   const peer = cloneInfo(core.peerInfo.get(osd) ?? emptyInfo(core.pg))
@@ -45,14 +48,14 @@ export function activateMember(core: PgState, osd: number, leaseStamp: number): 
 }
 
 /**
- * When every lease of an earlier primary that may be alive and unaware of this interval has run out.
- * `heard`: who has told us of this interval, and until when a lease that it confirmed may hold.
+ * Returns the time by which the read leases of earlier primaries have expired, considering every such primary that may be alive and unaware
+ * of this interval. `heard` maps each OSD that has reported in this interval to the latest expiry of a lease that it confirmed.
  */
 export function earlierLeasesUntil(core: PgState, heard: ReadonlyMap<number, number>): number {
   const lingering = lingeringPrimaries(core.info.history, core.past, core.map, (osd) => osd === core.whoami || heard.has(osd))
-  let until = core.priorReadableUntil // what we were still waiting for when the interval changed holds on
+  let until = core.priorReadableUntil // a wait from the previous interval still applies
   for (const interval of lingering) {
-    // A lease needs every member's word, so the tightest bound that one of them gives holds.
+    // A lease needs confirmation from every member, so the tightest bound from any member applies.
     let bound = Number.POSITIVE_INFINITY
     for (const osd of interval.acting) {
       if (osd === interval.primary) continue

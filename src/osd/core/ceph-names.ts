@@ -1,4 +1,4 @@
-// Objects and copies as Ceph's messages name them.
+// The names of objects and shards in Ceph's log messages.
 import type { PgId } from '../../base/mod.ts'
 import { osdOf, shardOf } from './members.ts'
 import type { ObjectKey } from './types.ts'
@@ -12,6 +12,6 @@ function reversed(hash: number): string {
 export const soid = ({ pool }: PgId, { hash, namespace, name, snap }: ObjectKey): string =>
   `${pool}:${reversed(hash)}:${namespace}::${name}:${snap === 0 ? 'head' : snap.toString(16)}`
 
-/** A copy as Ceph names it: its OSD, or OSD(shard). */
+/** Formats a member as Ceph does: OSD, or OSD(shard). */
 export const shardName = ({ shard }: PgId, member: number): string =>
   shard === undefined ? String(member) : `${osdOf(member)}(${shardOf(member)})`

@@ -1,9 +1,9 @@
-// Chooses the authoritative log and the acting OSDs of a replicated PG (after Ceph's find_best_info and calc_replicated_acting). Pure.
+// Selection of the authoritative log and the acting set of a replicated PG (after Ceph's find_best_info and calc_replicated_acting). Pure.
 import { compareEversion, type Eversion } from '../../base/mod.ts'
 import { shardCount } from './members.ts'
 import { isEmptyInfo, isIncompleteInfo, isLacking, minVersion, type PgInfo } from './types.ts'
 
-/** The last activation of which any copy tells. */
+/** Returns the epoch of the latest activation that any replica reports. */
 function lastStartedOf(infos: ReadonlyMap<number, PgInfo>): number {
   let lastStarted = 0
   for (const info of infos.values()) {
@@ -13,24 +13,28 @@ function lastStartedOf(infos: ReadonlyMap<number, PgInfo>): number {
   return lastStarted
 }
 
-/** The OSD whose log decides; undefined: no copy that is known of may (incomplete). `prefer` (the primary now) wins ties. */
+/**
+ * Returns the OSD with the authoritative log, or undefined if no known replica qualifies (the PG is incomplete). `prefer` (the current
+ * primary) wins ties.
+ */
 export const findBestInfo = (infos: ReadonlyMap<number, PgInfo>, prefer: number): number | undefined =>
   findBest(infos, prefer, compareEversion)
 
-/** Copies that took part in the last activation: others cannot know all that was acknowledged since. */
+/** Returns the complete replicas that took part in the last activation. Other replicas may lack writes acknowledged since then. */
 function candidatesOf(infos: ReadonlyMap<number, PgInfo>): [number, PgInfo][] {
   const lastStarted = lastStartedOf(infos)
   return [...infos].filter(([, info]) => info.lastEpochStarted >= lastStarted && !isIncompleteInfo(info))
 }
-/** What is known to have been acknowledged by these members: all of it was durable on each. */
+/** The writes that these members are known to have acknowledged. All writes up to `to` were durable on each member. */
 export interface AcknowledgedWrites {
   readonly to: Eversion
   readonly members: readonly number[]
 }
 /**
- * Copies whose log ends before what they had acknowledged: their OSD has lost records. A shard's `rolledTo` says the same of all shards. Both may name
- * the version before a write by that write's epoch, so that only counters tell. A merge of PGs numbers anew, and a copy may have missed it:
- * where pg_num has ever changed (`pgNumEpoch`) they tell nothing.
+ * Returns the replicas whose log ends before a write that they acknowledged, which means that their OSD has lost records. A shard's
+ * `rolledTo` gives the same bound for all shards. Either bound may express the version before a write with that write's epoch, so only the
+ * version counters are compared. A PG merge renumbers versions, and a replica may have missed the merge, so the check is skipped if pg_num
+ * has ever changed (`pgNumEpoch`).
  */
 export function findRegressed(infos: ReadonlyMap<number, PgInfo>, promised: AcknowledgedWrites | undefined, pgNumEpoch: number): number[] {
   if (pgNumEpoch > 0) return []
@@ -44,17 +48,20 @@ export function findRegressed(infos: ReadonlyMap<number, PgInfo>, promised: Ackn
 
 const isEnough = (members: readonly [number, PgInfo][], needed: number): boolean =>
   needed === 1 ? members.length > 0 : shardCount(members.map(([member]) => member)) >= needed
-/** Those of them that have lost nothing, where they are enough (`needed`: k of an erasure-coded pool); else all. */
+/**
+ * Returns the candidates that have lost no records if there are at least `needed` (k in an erasure-coded pool), and otherwise all
+ * candidates.
+ */
 function intactCandidatesOf(infos: ReadonlyMap<number, PgInfo>, needed: number): [number, PgInfo][] {
   const able = candidatesOf(infos)
   const sound = able.filter(([, info]) => !isLacking(info))
   return isEnough(sound, needed) ? sound : able
 }
-/** False: some copy has lost records, and too few others have lost none. */
+/** Returns false if some candidate has lost records and too few others are intact. */
 export const hasEnoughIntact = (infos: ReadonlyMap<number, PgInfo>, needed: number): boolean =>
   intactCandidatesOf(infos, needed).every(([, info]) => !isLacking(info))
 
-/** The same where `order` says which of two last updates is to be preferred, as a comparison whose greater wins. */
+/** Finds the member with the authoritative log. `order` compares two last updates, and the greater one wins. */
 export function findBest(
   infos: ReadonlyMap<number, PgInfo>,
   prefer: number,
@@ -77,19 +84,22 @@ export function findBest(
 }
 
 export interface ActingChoice {
-  /** The primary first; in an erasure-coded PG, by position. */
+  /** The wanted acting set: primary first in a replicated PG, and in shard order in an erasure-coded PG. */
   readonly want: number[]
   readonly backfill: number[]
   readonly best: number
 }
 
 /**
- * Whether an OSD has nothing of a PG that has something. The log may reach back to its beginning, but to bring all of it is to move a copy,
- * not to repair one: as long as others can act in its place, it is a backfill target.
+ * Whether an OSD has nothing of a non-empty PG. Even if the log reaches back to the PG's creation, copying everything is a data movement
+ * rather than a repair. Such an OSD is therefore a backfill target as long as other OSDs can act in its place.
  */
 export const isNewcomer = (info: PgInfo, authoritative: PgInfo): boolean => isEmptyInfo(info) && !isEmptyInfo(authoritative)
 
-/** Whether a copy can be brought up to date by the log: one that has lost records is backfilled, where the authoritative one has lost none. */
+/**
+ * Whether log recovery can bring a replica up to date. A replica that has lost records is backfilled instead, unless the authoritative
+ * replica has lost records too.
+ */
 export const isUsable = (info: PgInfo | undefined, authoritative: PgInfo, oldest: Eversion): info is PgInfo =>
   info !== undefined &&
   !isIncompleteInfo(info) &&
@@ -97,8 +107,8 @@ export const isUsable = (info: PgInfo | undefined, authoritative: PgInfo, oldest
   compareEversion(info.lastUpdate, oldest) >= 0
 
 /**
- * Who should act: the up OSDs whose copies the log can bring up to date, filled up to the pool's size with complete copies elsewhere;
- * the other up OSDs are backfill targets.
+ * Chooses the acting set: the up OSDs that log recovery can bring up to date, plus complete replicas on other OSDs up to the pool's size.
+ * The remaining up OSDs are backfill targets.
  */
 export function chooseActing(
   infos: ReadonlyMap<number, PgInfo>,

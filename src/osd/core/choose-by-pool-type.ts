@@ -1,10 +1,10 @@
-// Chooses a PG's acting members by all that its primary knows of the copies at hand.
+// Selection of a PG's acting set from the infos that the primary has, with the algorithm for the pool's type.
 import { type ActingChoice, chooseActing } from './choose-acting.ts'
 import { chooseShards } from './choose-shards.ts'
 import type { PgState } from './pg-state.ts'
 import type { PgInfo } from './types.ts'
 
-/** Of this copy, and of those on OSDs that are up. */
+/** Returns this OSD's info and the infos of all peers that are up. */
 export function allInfos({ whoami, info: own, peerInfo, map }: PgState): Map<number, PgInfo> {
   const infos = new Map<number, PgInfo>([[whoami, own]])
   for (const [osd, info] of peerInfo) if (map.isUp(osd)) infos.set(osd, info)

@@ -1,20 +1,21 @@
-// Chooses the authoritative log and the acting shards of an erasure-coded PG (after Ceph's find_best_info and calc_ec_acting). Pure.
+// Selection of the authoritative log and the acting set of an erasure-coded PG (after Ceph's find_best_info and calc_ec_acting). Pure.
 //
-// A write is acknowledged when every acting shard has it, so that the shortest log of those that took part in the last activation has all
-// that was acknowledged. What others have beyond it may be on too few shards to be read: they undo it.
+// A write is acknowledged when every acting shard has it. Among the shards that took part in the last activation, the shortest log
+// therefore contains every acknowledged write. Later writes may exist on too few shards to be readable, so the shards that have them roll
+// them back.
 import { compareEversion } from '../../base/mod.ts'
 import { type ActingChoice, findBest, isNewcomer, isUsable } from './choose-acting.ts'
 import type { UpActing } from './intervals.ts'
 import { shardOf } from './members.ts'
 import type { PgInfo } from './types.ts'
 
-/** undefined: no shard that is known of may. `prefer` (the primary now) wins ties. */
+/** Returns the shard with the authoritative log, or undefined if no known shard qualifies. `prefer` (the current primary) wins ties. */
 export const findBestShard = (infos: ReadonlyMap<number, PgInfo>, prefer: number, needed = 1): number | undefined =>
   findBest(infos, prefer, (a, b) => compareEversion(b, a), needed)
 
 /**
- * For every position the up OSD's shard if the log can bring it up to date, else one that can be elsewhere; up shards that cannot are
- * backfill targets. By position; undefined when fewer than `needed` positions can be filled.
+ * Chooses a member for each shard position: the shard in the up set if log recovery can bring it up to date, and otherwise such a shard on
+ * another OSD. Up shards that are not chosen become backfill targets. Returns undefined if fewer than `needed` positions can be filled.
  */
 export function chooseShards(infos: ReadonlyMap<number, PgInfo>, now: UpActing, size: number, needed: number): ActingChoice | undefined {
   const best = findBestShard(infos, now.actingPrimary, needed)

@@ -1,5 +1,5 @@
-// Decides that a PG is clean: every copy that should be is there and complete. From then on its past intervals are forgotten, and copies that
-// nobody needs any more are removed. Members are told of that, and of what scrubs have found.
+// The transition of a PG to clean, which means that every required replica exists and is complete. A clean PG discards its past intervals
+// and removes stray replicas. The primary shares the new state, and the results of scrubs, with the members.
 import { chooseFor } from './choose-by-pool-type.ts'
 import type { Effects } from './effects.ts'
 import { sameList } from './intervals.ts'
@@ -19,21 +19,21 @@ export class CleanState {
   get #isRecovered(): boolean {
     const { phase, clean, needsRecovery, backfillTargets, clock, priorReadableUntil } = this.#core
     if (phase !== 'active' || clean || needsRecovery || backfillTargets.size > 0) return false
-    // To be clean is to forget past intervals, and with them whose lease is being waited for: the next primary has to know.
+    // Becoming clean discards the past intervals. The next primary needs them to know whose read lease it must wait for.
     return clock() >= priorReadableUntil
   }
-  /** It is not yet clean, and nothing stands in the way. */
+  /** Whether the PG is not yet marked clean but meets all conditions. */
   get canBecomeClean(): boolean {
     const { now, poolSize } = this.#core
     return this.#isRecovered && sameList(now.up, now.acting) && now.acting.length >= poolSize
   }
 
-  /** Something has been recovered, or time has passed. */
+  /** Re-evaluates the state after recovery progress or on a tick. */
   check(): void {
     if (!this.#isRecovered) return
     const { now } = this.#core
     if (!sameList(now.up, now.acting)) {
-      // The temporary members have done their work: the up set may act.
+      // The temporary members (pg_temp) are no longer needed, so the up set can become the acting set.
       const choice = chooseFor(this.#core)
       if (choice && !sameList(choice.want, now.acting)) this.#effects.wantPgTemp(sameList(choice.want, now.up) ? [] : choice.want)
       return
@@ -57,7 +57,7 @@ export class CleanState {
     this.#effects.push({ kind: 'clean' })
     this.#effects.publish()
   }
-  /** A copy that nobody needs any more. */
+  /** Removes a stray replica if the PG is clean. */
   maybePurge(osd: number): void {
     const { clean, now, strays, peerInfo, peerMissing } = this.#core
     if (!clean || now.acting.includes(osd) || now.up.includes(osd)) return

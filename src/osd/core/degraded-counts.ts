@@ -1,17 +1,17 @@
-// Counts the copies of a PG's objects that are not where they should be, by Ceph's rules: degraded where there are too few, misplaced where
-// there are enough, but elsewhere.
+// Counts of degraded and misplaced object replicas, by Ceph's rules. A replica is degraded if it does not exist, and misplaced if it exists
+// on the wrong OSD.
 import type { PgState } from './pg-state.ts'
 
 export interface CopyCounts {
   readonly degraded: number
   readonly misplaced: number
-  /** That there should be. */
+  /** The number of replicas that should exist. */
   readonly copies: number
 }
 
 /**
- * Every place of the up set, filled up to the pool's size, lacks some objects. What acting members outside the up set have stands in for
- * that: so many are misplaced, the others degraded.
+ * Each position in the up set, padded to the pool's size, lacks some objects. Acting members outside the up set may hold those objects,
+ * which then count as misplaced. The rest count as degraded.
  */
 export function countCopies(core: PgState): CopyCounts {
   const { objects } = core.info

@@ -6,13 +6,13 @@ const low = (digest: bigint): number => Number(digest & 0xffffffffn)
 export const digestOf = (bytes: Uint8Array): number => low(xxh64(bytes))
 export const digestText = (digest: number): string => `0x${digest.toString(16).padStart(8, '0')}`
 
-/** Of bytes that come in pieces: the same as of all at once. */
+/** An incremental digest. The result does not depend on how the bytes are split. */
 export class Digest {
   readonly #hash = createXxh64()
   update(bytes: Uint8Array): void {
     this.#hash.update(bytes)
   }
-  /** A string or value with its length, so that where one ends and the next begins counts. */
+  /** Adds a string or value with its length, so that the boundaries between fields affect the digest. */
   updateField(value: string | Uint8Array): void {
     const bytes = typeof value === 'string' ? nameBytes(value) : value
     const length = new Uint8Array(4)

@@ -1,4 +1,4 @@
-// Effects of a PG's peering, which its shell carries out: gathered in order until the step ends.
+// The effects of peering, collected in order until the step ends. The PG (pg/pg.ts) executes them.
 
 import type { Effect, PeeringMessage, Restore } from './events.ts'
 import { lastCompleteOf } from './log.ts'
@@ -25,14 +25,17 @@ export class Effects {
     info.lastComplete = lastCompleteOf(info, missing)
     this.push({ kind: 'persist', remove, restore })
   }
-  /** Effects are in order, and a `send` waits for what is persisted before it: nobody hears of this step until it is on disk here. */
+  /**
+   * Moves the collected sends after a `persist`. Effects run in order and a `send` waits for earlier persists, so no peer learns of this
+   * step before it is durable here.
+   */
   persistBeforeSends(): void {
     const sends = this.#effects.filter((e) => e.kind === 'send')
     this.#effects = this.#effects.filter((e) => e.kind !== 'send')
     this.persist()
     this.#effects.push(...sends)
   }
-  /** Asks the monitors for other members while the up set cannot serve; none: for the up set itself. */
+  /** Requests a pg_temp from the monitors while the up set cannot serve. An empty list removes the pg_temp. */
   wantPgTemp(osds: readonly number[]): void {
     this.#core.wantActing = osds
     this.push({ kind: 'wantPgTemp', osds })

@@ -6,11 +6,11 @@ import type { LogDup } from './log-dups.ts'
 import type { MissingSet } from './missing.ts'
 import type { LogEntry, ObjectKey, PastInterval, PgHistory, PgInfo } from './types.ts'
 
-/** What a divergent change replaced is put back. */
+/** The restoration of an object that a divergent write replaced. */
 export interface Restore {
   readonly from: ObjectKey
   readonly to: ObjectKey
-  /** Of a clone: the snapshots that it stands for again. */
+  /** For a clone, the snapshots that it belongs to again. */
   readonly snaps: readonly number[]
 }
 
@@ -32,34 +32,37 @@ export type PeeringMessage = 'PgQuery' | 'PgNotify' | 'PgLogMsg' | 'PgInfoMsg' |
 
 export type Effect =
   | { readonly kind: 'send'; readonly to: number; readonly type: PeeringMessage; readonly body: object }
-  /** Write what is dirty of log, missing set, info and past intervals, drop these objects, then put those back, in one transaction. */
+  /**
+   * In one transaction: write the dirty parts of the log, missing set, info and past intervals, remove the `remove` objects, then restore
+   * the `restore` objects.
+   */
   | { readonly kind: 'persist'; readonly remove: readonly ObjectKey[]; readonly restore: readonly Restore[] }
-  /** As primary: what every shard has up to here is final. */
+  /** On the primary: the changes up to `to` are on every shard and are final. */
   | { readonly kind: 'rollForward'; readonly to: Eversion }
-  /** Come back with this event once everything persisted so far is durable. */
+  /** Deliver this event once everything persisted so far is durable. */
   | { readonly kind: 'afterCommit'; readonly event: PgEvent }
   | { readonly kind: 'wantUpThru'; readonly epoch: number }
   | { readonly kind: 'wantPgTemp'; readonly osds: readonly number[] }
   | { readonly kind: 'newInterval' }
-  /** A member's log ends before what it had acknowledged. */
-  | { readonly kind: 'goneBack'; readonly osd: number; readonly to: Eversion }
-  /** Activated by every member: operations and recovery may go on. */
+  /** A member's log ends before a write that it acknowledged. */
+  | { readonly kind: 'regressed'; readonly osd: number; readonly to: Eversion }
+  /** Every member has activated, so operations and recovery can proceed. */
   | { readonly kind: 'activated' }
   | { readonly kind: 'clean' }
-  /** What this PG would report has changed. */
+  /** The PG's statistics have changed. */
   | { readonly kind: 'publish' }
 
 export interface LogPart {
   readonly tail: Eversion
   readonly head: Eversion
   readonly entries: readonly LogEntry[]
-  /** With a whole log. */
+  /** Present only with a full log. */
   readonly dups?: readonly LogDup[]
 }
 
 export type PgEvent =
   | { readonly type: 'advance'; readonly prev: MapView; readonly next: MapView }
-  /** `primaryKnows`: the copy has just been made because of a message from there. */
+  /** `primaryKnows` is set if this replica was just created in response to a message from the primary. */
   | { readonly type: 'activate'; readonly primaryKnows?: boolean }
   | {
       readonly type: 'query'
@@ -99,7 +102,7 @@ export type PgEvent =
     }
   | { readonly type: 'selfActivated'; readonly epoch: number }
   | { readonly type: 'replicaActivated'; readonly epoch: number; readonly leaseStamp: number }
-  /** Ask again for what was asked for and has not come. */
+  /** Repeats the requests that have not been granted yet. */
   | { readonly type: 'retry' }
 
 export interface PgCoreOptions {
@@ -110,11 +113,11 @@ export interface PgCoreOptions {
   readonly log?: PgLog
   readonly missing?: MissingSet
   readonly past?: readonly PastInterval[]
-  /** Milliseconds, monotonic. */
+  /** The monotonic time in milliseconds. */
   readonly now: () => number
   readonly leaseMs: () => number
-  /** How many versions back a request is known though its entry is gone. */
+  /** The number of versions for which a request is remembered, even after its log entry is trimmed. */
   readonly dupsTracked?: () => number
-  /** No lease confirmed by an earlier life of this OSD outlives this moment. */
+  /** The time by which every lease confirmed by an earlier incarnation of this OSD has expired. */
   readonly leaseHorizon: number
 }

@@ -1,11 +1,11 @@
-// Intervals: spans of map epochs in which a PG's members do not change. Which past ones may have taken writes, and whom a new
-// primary must therefore ask before it may go on (after Ceph's PastIntervals and PriorSet).
+// Intervals: spans of map epochs in which a PG's up and acting sets do not change. This file determines which past intervals may have
+// accepted writes, and therefore which OSDs a new primary must query before it continues (after Ceph's PastIntervals and PriorSet).
 import type { PgId } from '../../base/mod.ts'
 import { childrenOf, isMergeMember } from '../../maps/mod.ts'
 import { shardCount } from './members.ts'
 import type { PastInterval, PgHistory } from './types.ts'
 
-/** What peering reads of an OSDMap. */
+/** The parts of an OSDMap that peering reads. */
 export interface MapView {
   readonly epoch: number
   readonly pools: ReadonlyMap<number, PoolView>
@@ -18,12 +18,12 @@ export interface PoolView {
   readonly size: number
   readonly minSize: number
   readonly pgNum: number
-  /** Less than pgNum: PGs from here on are about to be merged. */
+  /** If less than pgNum, the PGs from this number upwards are about to be merged. */
   readonly pgNumPending?: number
   readonly createdEpoch: number
-  /** When pgNum last changed; 0 or absent: never. */
+  /** The epoch in which pgNum last changed. 0 or absent if it never has. */
   readonly pgNumEpoch?: number
-  /** k of an erasure-coded pool: so many shards give an object. */
+  /** k of an erasure-coded pool: the number of shards needed to read an object. */
   readonly dataChunks?: number | undefined
   readonly codingChunks?: number | undefined
   readonly stripeWidth?: number | undefined
@@ -43,7 +43,7 @@ export interface UpActing {
 
 export const sameList = (a: readonly number[], b: readonly number[]): boolean => a.length === b.length && a.every((x, i) => x === b[i])
 
-/** Whether a PG splits, merges, or stops for a merge or goes on from there. */
+/** Whether the PG splits, merges, or enters or leaves the premerge state. */
 function changesPgs(seed: number, before: PoolView, after: PoolView): boolean {
   if (childrenOf(seed, before.pgNum, after.pgNum).length > 0 || isMergeMember(seed, before.pgNum, after.pgNum)) return true
   const stops = ({ pgNum, pgNumPending }: PoolView): boolean => pgNumPending !== undefined && isMergeMember(seed, pgNum, pgNumPending)
@@ -58,12 +58,12 @@ export function isNewInterval(pg: PgId, was: UpActing, prev: MapView, now: UpAct
   const after = next.pools.get(pg.pool)
   if (before?.size !== after?.size || before?.minSize !== after?.minSize) return true
   if (before && after && changesPgs(pg.seed, before, after)) return true
-  // A member that restarted without being marked down in between has forgotten what it had promised.
+  // A member that restarted without being marked down has lost its in-memory state for the interval.
   for (const osd of [...now.acting, ...now.up]) if (prev.osd(osd)?.upFrom !== next.osd(osd)?.upFrom) return true
   return false
 }
 
-/** The interval that ends with `prev`, the map before the one that changed it. */
+/** Returns the interval that ends with `prev`, the last map before the change. */
 export function closeInterval(pg: PgId, history: PgHistory, was: UpActing, prev: MapView): PastInterval {
   const first = history.sameIntervalSince
   const minSize = prev.pools.get(pg.pool)?.minSize ?? 1
@@ -84,26 +84,26 @@ export function closeInterval(pg: PgId, history: PgHistory, was: UpActing, prev:
 }
 
 export interface PriorSet {
-  /** Those to ask: members now, and those up of past intervals that may have taken writes. */
+  /** The OSDs to query: the current members, and the up members of past intervals that may have accepted writes. */
   readonly probe: ReadonlySet<number>
-  /** Those that are down and might know more. */
+  /** The OSDs that are down and may have newer data. */
   readonly down: ReadonlySet<number>
-  /** No member of some interval that may have taken writes can be asked: peering must wait for one. */
+  /** Whether peering must wait, because too few members of an interval that may have accepted writes are up. */
   readonly blocked: boolean
   readonly blockedBy: readonly number[]
-  /** Those that are down, not lost, and were members when writes may have been taken. */
+  /** The OSDs that are down, are not marked lost, and were members while writes may have been accepted. */
   readonly missed: readonly number[]
-  /** The instance (up_from, -1 when down) of each, to notice changes. */
+  /** The instance of each OSD (up_from, or -1 if down), used to detect changes. */
   readonly instances: ReadonlyMap<number, number>
 }
 
-/** Declared lost since: what it knew of the interval is given up. */
+/** Whether the OSD has been removed or marked lost since the interval began, so that its data from the interval is abandoned. */
 export const isGivenUp = (map: MapView, osd: number, { first }: PastInterval): boolean =>
   !map.exists(osd) || (map.osd(osd)?.lostAt ?? 0) > first
 
 const instanceOf = (map: MapView, osd: number): number => (map.isUp(osd) ? (map.osd(osd)?.upFrom ?? 0) : -1)
 
-/** `needed`: members of an interval that together know all that was acknowledged in it, and can give it. */
+/** Builds the prior set. `needed` is the number of an interval's members that together can supply every write acknowledged in it. */
 export function buildPrior(history: PgHistory, past: readonly PastInterval[], now: UpActing, map: MapView, needed = 1): PriorSet {
   const probe = new Set<number>([...now.acting, ...now.up])
   const down = new Set<number>()
@@ -142,7 +142,7 @@ export function buildPrior(history: PgHistory, past: readonly PastInterval[], no
   return { probe, down, blocked, blockedBy: [...blockedBy], missed: [...missed], instances }
 }
 
-/** Whether a newer map of the same interval changes whom to ask. */
+/** Whether a newer map in the same interval changes the prior set. */
 export function priorAffected(prior: PriorSet, map: MapView): boolean {
   for (const [osd, instance] of prior.instances) {
     if (instanceOf(map, osd) !== instance) return true
@@ -152,8 +152,8 @@ export function priorAffected(prior: PriorSet, map: MapView): boolean {
 }
 
 /**
- * Primaries of past intervals that may still hold a read lease: not known dead, not restarted, and not heard from in this interval.
- * `heard`: those that have told us of this interval, and so have left the old one.
+ * Returns the past intervals whose primary may still hold a read lease: it is not known to be dead, has not restarted, and has not reported
+ * in this interval. `heard` is true for OSDs that have reported in this interval and have therefore left the old one.
  */
 export function lingeringPrimaries(
   history: PgHistory,
@@ -163,7 +163,7 @@ export function lingeringPrimaries(
 ): PastInterval[] {
   const lingering: PastInterval[] = []
   for (const interval of past) {
-    // Not even a later interval's activation ends a lease: it may have activated, and still be waiting for this very one.
+    // The activation of a later interval does not end a lease. That interval may have activated while still waiting for this lease.
     if (interval.last < history.lastEpochClean || interval.primary < 0 || !interval.maybeWentRw) continue
     if (heard(interval.primary)) continue
     const osd = map.osd(interval.primary)

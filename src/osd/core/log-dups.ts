@@ -1,6 +1,6 @@
-// Answers to requests that have left the log and may still come again (Ceph's pg_log_dup_t), oldest first. Together with the log they cover a
-// stretch of versions without a gap, so a copy that brings its log up to date by entries needs none of its peers' dups; one that takes over a
-// whole log takes them with it.
+// Dups: the results of requests that were trimmed from the log but may still be resent (Ceph's pg_log_dup_t), oldest first. The dups and
+// the log together cover a contiguous range of versions. A replica that catches up by log entries therefore needs no dups from its peers,
+// whereas a replica that adopts a whole log adopts its dups too.
 import type { pb } from '../../../proto/mod.ts'
 import { compareEversion, type Eversion, eversionString, SepiolaError } from '../../base/mod.ts'
 import { type Requester, Requesters } from './requesters.ts'
@@ -14,14 +14,14 @@ export interface LogDup {
   readonly outputs?: Uint8Array | undefined
 }
 
-/** Numbers kept of each. As an object in an index each took 300 bytes, and an OSD knows a hundred thousand. */
+/** The number of values stored per dup. An indexed object per dup takes 300 bytes, and an OSD holds about 100,000 dups. */
 const WIDTH = 5
 
 export class LogDups {
-  /** Whose they are, oldest first; the first `#start` are forgotten. */
+  /** The client of each dup, oldest first. The first `#start` entries are trimmed. */
   #owners: Requester[] = []
   #numbers = new Float64Array(0)
-  /** Of the few that have any, by version. */
+  /** The outputs of the few dups that have any, by version. */
   readonly #outputs = new Map<string, Uint8Array>()
   #start = 0
   readonly #requesters = new Requesters()
@@ -51,7 +51,7 @@ export class LogDups {
   get oldest(): Eversion | undefined {
     return this.#start < this.#owners.length ? this.#versionAt(this.#start) : undefined
   }
-  /** Takes over what is stored, or what a peer has. */
+  /** Replaces the dups with those from disk or from a peer. */
   replace(dups: readonly LogDup[]): void {
     this.#owners = []
     this.#start = 0
@@ -59,11 +59,14 @@ export class LogDups {
     this.#outputs.clear()
     for (const dup of [...dups].sort((a, b) => compareEversion(a.version, b.version))) this.#push(dup)
   }
-  /** An entry leaves the log. */
+  /** Adds the dup for an entry that is trimmed from the log. */
   keep({ reqid, version, userVersion, returnCode, outputs }: LogEntry): void {
     if (reqid) this.#push({ reqid, version, userVersion, returnCode, outputs })
   }
-  /** A peer's, as far as they are not ours and lie at or before `tail`, where the log does not reach. @returns whether there were any. */
+  /**
+   * Adds a peer's dups that are unknown here and are at or before `tail`, where the log does not cover them. @returns whether any were
+   * added.
+   */
   merge(dups: readonly LogDup[], tail: Eversion): boolean {
     const fresh = dups.filter((dup) => compareEversion(dup.version, tail) <= 0 && !this.find(dup.reqid))
     if (fresh.length > 0) this.replace([...this.list, ...fresh])
@@ -90,7 +93,7 @@ export class LogDups {
     this.#owners = this.#owners.slice(this.#start)
     this.#start = 0
   }
-  /** Forgets those before this counter. */
+  /** Drops the dups whose version counter is less than `counter`. */
   trimBefore(counter: number): void {
     for (; this.#start < this.#owners.length; this.#start++) {
       const version = this.#versionAt(this.#start)
@@ -104,6 +107,6 @@ export class LogDups {
 /** @throws SepiolaError EINVAL. */
 export function dupFromPb(p: pb.PgLogDup.$Properties): LogDup {
   const reqid = reqIdFromPb(p.reqid)
-  if (!reqid) throw new SepiolaError('EINVAL', 'a dup without its request')
+  if (!reqid) throw new SepiolaError('EINVAL', 'a PG log dup has no request id')
   return { reqid, version: versionFromPb(p.version), userVersion: p.userVersion ?? 0, returnCode: p.returnCode ?? 0, ...outputsOf(p) }
 }

@@ -1,6 +1,6 @@
-// The PG log: the last changes of a PG in order, with an index by object, and the rules by which two copies'
-// logs are brought together (after Ceph's PGLog for replicated pools: a divergent change is never undone in place, the object
-// is dropped and fetched again at the version both agree on).
+// The PG log: the most recent changes of a PG in order, an index by object, and the rules for merging the logs of two replicas (after
+// Ceph's PGLog). In a replicated pool, a divergent change is never undone in place. The object is removed and recovered at the version that
+// both logs share.
 import { assert, compareEversion, type Eversion, ZERO_VERSION } from '../../base/mod.ts'
 import type { Restore } from './events.ts'
 import { type LogDup, LogDups } from './log-dups.ts'
@@ -22,19 +22,19 @@ import {
   sameVersion,
 } from './types.ts'
 
-/** Another copy's log, or the part of it that came. */
+/** Another replica's log, or the part of it that was received. */
 interface PeerLog {
   readonly tail: Eversion
   readonly head: Eversion
   readonly entries: readonly LogEntry[]
   readonly dups?: readonly LogDup[]
 }
-/** What bringing logs together asks of the store: drop these, then put those back. */
+/** The store changes that a log merge requires: first `remove`, then `restore`. */
 export interface Repairs {
   readonly remove: ObjectKey[]
   readonly restore: Restore[]
 }
-/** An entry as another member has it: whether that one can undo it says nothing of us. */
+/** Strips the rollback information from a peer's entry. The peer's ability to roll it back does not apply to this shard. */
 const received = (entry: LogEntry): LogEntry => {
   if (!entry.undoable) return entry
   const { undoable: _, snaps: _snaps, ...rest } = entry
@@ -42,19 +42,19 @@ const received = (entry: LogEntry): LogEntry => {
 }
 
 export class PgLog {
-  /** Everything up to here has been trimmed. */
+  /** All entries up to this version have been trimmed. */
   tail: Eversion = ZERO_VERSION
   head: Eversion = ZERO_VERSION
-  /** Oldest first; versions strictly rise. `#start` entries at the front are already trimmed. */
+  /** Oldest first, with strictly increasing versions. The first `#start` entries are already trimmed. */
   #entries: LogEntry[] = []
   #start = 0
-  /** Made when it is asked for, and gone with the next change: only peering and recovery ask. */
+  /** Built on demand and discarded on the next change, because only peering and recovery use it. */
   #byObject: Map<string, LogEntry> | undefined
-  /** From the first question on: replicas never ask. */
+  /** Built on first use, because replicas never look up requests. */
   #requesters: Requesters | undefined
-  /** Of what has been trimmed. */
+  /** The dups of trimmed entries. */
   readonly #dups = new LogDups()
-  // Since `takeDirty`.
+  // Changes since the last `takeDirty`.
   #added: LogEntry[] = []
   #isReordered = false
   #isTrimmed = false
@@ -73,13 +73,13 @@ export class PgLog {
     this.#byObject ??= new Map(this.entries().map((entry) => [keyOf(entry.oid), entry]))
     return this.#byObject.get(keyOf(oid))
   }
-  /** What the request was answered, if it is known to have been carried out. */
+  /** Returns the logged result of a request that has already been executed. */
   findRequest(reqid: ReqId): LogDup | undefined {
     const logged =
       this.#getRequesters().suspect(reqid) && this.entries().findLast((entry) => entry.reqid && isSameRequest(entry.reqid, reqid))
     return logged ? { ...logged, reqid } : this.#dups.find(reqid)
   }
-  /** Kept up from the first question on. */
+  /** Returns the requester index, which is maintained from its first use onwards. */
   #getRequesters(): Requesters {
     if (this.#requesters) return this.#requesters
     const whose = new Requesters()
@@ -91,7 +91,7 @@ export class PgLog {
     return this.#dups.list
   }
 
-  /** A log as it was on disk or came from a peer; nothing of it counts as dirty. */
+  /** Creates a log from disk or from a peer. None of it is dirty. */
   static from(tail: Eversion, head: Eversion, entries: readonly LogEntry[], dups: readonly LogDup[] = []): PgLog {
     const log = new PgLog()
     log.tail = tail
@@ -113,7 +113,7 @@ export class PgLog {
     this.#added.push(entry)
   }
 
-  /** Older entries put before the tail, from a peer that kept more. */
+  /** Prepends older entries from a peer that has a longer log. */
   #prepend(older: readonly LogEntry[], tail: Eversion): void {
     const taken = older.map(received)
     this.#entries = [...taken, ...this.entries()]
@@ -121,7 +121,7 @@ export class PgLog {
     this.#reordered()
   }
 
-  /** It has changed otherwise than at its ends. */
+  /** Records a change other than an append or a trim. */
   #reordered(): void {
     this.#isReordered = true
     this.#byObject = undefined
@@ -134,7 +134,7 @@ export class PgLog {
     return (this.#entries[this.#entries.length - keep - 1] as LogEntry).version
   }
 
-  /** @param dupsTracked how many versions back a request is known. */
+  /** @param dupsTracked the number of versions for which requests are remembered. */
   trim(to: Eversion, dupsTracked: number): void {
     while (this.#start < this.#entries.length) {
       const entry = this.#entries[this.#start] as LogEntry
@@ -151,7 +151,7 @@ export class PgLog {
     if (this.#start > 256 && this.#start * 2 > this.#entries.length) this.entries()
   }
 
-  /** How many entries there are up to a version. */
+  /** Returns the number of entries up to and including a version. */
   #countTo(version: Eversion): number {
     const entries = this.entries()
     let low = 0
@@ -167,7 +167,7 @@ export class PgLog {
   after(since: Eversion): LogEntry[] {
     return this.entries().slice(this.#countTo(since))
   }
-  /** The version of the newest entry up to here; the tail, if there is none. */
+  /** Returns the version of the newest entry at or before `version`, or the tail if there is none. */
   newestTo(version: Eversion): Eversion {
     return this.entries()[this.#countTo(version) - 1]?.version ?? this.tail
   }
@@ -186,8 +186,8 @@ export class PgLog {
   }
 
   /**
-   * Takes the entries of some objects out, into a log of their own that reaches from the same tail to the same head. Dups do not say which
-   * object they are of: both sides have them, the new log at most the newest `dupsMax`.
+   * Moves the entries of some objects into a new log with the same tail and head. Dups do not record their object, so both logs keep them.
+   * The new log gets at most the newest `dupsMax`.
    */
   splitOff(moves: (oid: ObjectKey) => boolean, dupsMax: number): PgLog {
     const child = new PgLog()
@@ -206,8 +206,8 @@ export class PgLog {
   }
 
   /**
-   * What is left of two logs whose PGs are one: nothing to recover by, and the answers to the last requests of each. Those are numbered from
-   * the head down, so that every member numbers alike, however far back its logs reached.
+   * Combines the logs of two merged PGs. The result has no entries, only dups for the most recent requests of each PG. The dups are
+   * numbered downwards from the head, so that every member assigns the same versions regardless of the length of its logs.
    */
   absorb(other: PgLog, head: Eversion, answersMax: number): void {
     const answers = (log: PgLog, below: number): LogDup[] => {
@@ -221,7 +221,7 @@ export class PgLog {
     this.claim({ tail: head, head, entries: [], dups: [...answers(this, 0), ...answers(other, 1)] })
   }
 
-  /** Replaces everything by another log (a copy that will be backfilled). */
+  /** Replaces this log with another, on a replica that will be backfilled. */
   claim(other: PeerLog): void {
     this.#entries = []
     this.#start = 0
@@ -236,13 +236,16 @@ export class PgLog {
   get oldestAnswer(): Eversion | undefined {
     return this.#dups.oldest
   }
-  /** Whether anything as old as this version is still in the log, or known as an answer. */
+  /** Whether the log or the dups still reach back to this version. */
   knows(version: Eversion): boolean {
     const { oldest } = this.#dups
     return compareEversion(version, this.tail) > 0 || (oldest !== undefined && compareEversion(version, oldest) >= 0)
   }
 
-  /** What has happened to it since the last call. `added` may have been trimmed since, and says nothing where it is reordered. */
+  /**
+   * Returns the changes since the last call. `added` may include entries that were trimmed since, and is meaningless if `isReordered` is
+   * set.
+   */
   takeDirty(): { added: LogEntry[]; isReordered: boolean; isTrimmed: boolean } {
     const dirty = { added: this.#added, isReordered: this.#isReordered, isTrimmed: this.#isTrimmed }
     this.#added = []
@@ -251,8 +254,8 @@ export class PgLog {
   }
 
   /**
-   * Brings this copy to an authoritative log that starts at or before our head: divergent entries go, newer ones come.
-   * @returns objects to remove from the store: their content is divergent, or the log says that they are deleted; and what to put back.
+   * Merges an authoritative log whose tail is at or before this log's head. Divergent entries are removed and newer entries are appended.
+   * @returns the objects to remove from the store, because they are divergent or the log deletes them, and the objects to restore.
    */
   merge(other: PeerLog, info: PgInfo, missing: MissingSet): Repairs {
     const remove: ObjectKey[] = []
@@ -261,7 +264,7 @@ export class PgLog {
       if (older.length > 0) this.#prepend(older, other.tail)
     }
     if (this.#dups.merge(other.dups ?? [], this.tail)) this.#reordered()
-    assert(compareEversion(other.tail, this.head) <= 0, 'an authoritative log does not reach back to ours')
+    assert(compareEversion(other.tail, this.head) <= 0, 'the authoritative log does not overlap the local log')
     const shared = lastShared(this, other)
     const divergent = this.#rewind(shared)
     const fresh = other.entries.filter((e) => compareEversion(e.version, shared) > 0)
@@ -275,12 +278,12 @@ export class PgLog {
     const repairs = mergeDivergent(divergent, (oid) => this.latest(oid), info, missing)
     info.lastUpdate = this.head
     info.logTail = this.tail
-    // An entry that changes no content repeats the user version of its object, so the last one need not have the highest.
+    // An entry that changes no content repeats its object's user version, so the last entry may not have the highest.
     for (const { userVersion } of this.entries()) info.lastUserVersion = Math.max(info.lastUserVersion, userVersion)
     return { remove: [...remove, ...repairs.remove], restore: repairs.restore }
   }
 
-  /** What undoable entries newer than `since`, up to `to`, have kept. */
+  /** Returns the rollback objects of the entries after `since`, up to `to`. */
   keptAfter(since: Eversion, to: Eversion = this.head): ObjectKey[] {
     const kept: ObjectKey[] = []
     for (const entry of this.after(since)) {
@@ -302,14 +305,13 @@ function lastShared(mine: PgLog, other: { tail: Eversion; head: Eversion; entrie
     if (d > 0) i--
     else j--
   }
-  // No entry is shared. Everything at or before a tail is agreed on; the later tail bounds what we can know.
+  // The logs share no entry. Everything at or before a tail is agreed, and the later tail bounds what can be known.
   return compareEversion(mine.tail, other.tail) > 0 ? mine.tail : minVersion(other.tail, mine.head)
 }
 
 /**
- * Takes divergent entries back out of a copy: works out what is missing now, which objects must be dropped, and which are as they were
- * before, where that was kept.
- * `latest` looks an object up in the log that is left (the authoritative one).
+ * Reverts divergent entries on a replica. Updates the missing set and determines which objects must be removed and which can be restored
+ * from rollback objects. `latest` looks up an object in the remaining (authoritative) log.
  */
 function mergeDivergent(
   divergent: readonly LogEntry[],
@@ -337,7 +339,7 @@ function mergeDivergent(
       if (hasRollbackObject(entry) && !(entry === first && restorable && !superseded)) remove.push(rollbackObjectOf(entry))
     if (!isBackfilled(oid, lastBackfill)) continue
     if (superseded) {
-      // A later change in the authoritative log decides; what is here is of no use.
+      // A later change in the authoritative log takes precedence, so the local object is useless.
       missing.reviseHave(oid, ZERO_VERSION)
       remove.push(oid)
       continue
@@ -362,8 +364,8 @@ function mergeDivergent(
 }
 
 /**
- * What a peer, whose log (part) came with its missing set, lacks in the light of our authoritative log: takes the peer's divergent
- * entries out of `info` and `missing`. Entries it has yet to get are added when the PG is activated.
+ * Compares a peer's log, or part of it, with the authoritative log, and reverts the peer's divergent entries in `info` and `missing`. The
+ * entries that the peer lacks are added at activation.
  */
 export function processPeerLog(
   log: PgLog,
@@ -388,7 +390,7 @@ function lastSharedWithPeer(log: PgLog, peer: { tail: Eversion; head: Eversion; 
   return peer.tail
 }
 
-/** Whether a copy is short of objects: everything it knows of is there otherwise. */
+/** Computes last_complete, the version up to which the replica has every object in its log. */
 export const lastCompleteOf = (info: PgInfo, missing: MissingSet): Eversion => {
   if (missing.size === 0) return info.lastUpdate
   let oldest = info.lastUpdate

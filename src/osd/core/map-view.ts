@@ -1,5 +1,5 @@
-// Translates between OSD ids, with holes where an erasure-coded PG lacks a shard, and the members of a PG (members.ts), by which peering
-// counts.
+// The translation between OSD ids and PG members (members.ts), which peering uses. In the OSD map, an erasure-coded PG has a hole for each
+// unassigned shard.
 import { type PgId, pgIdString } from '../../base/mod.ts'
 import { ITEM_NONE } from '../../crush/mod.ts'
 import { type OSDMap, PoolType } from '../../maps/mod.ts'
@@ -40,7 +40,7 @@ class ShardedMap implements MapView {
 const membersOf = (osds: readonly number[]): number[] => osds.flatMap((osd, shard) => (osd === ITEM_NONE ? [] : [memberOf(osd, shard)]))
 
 const views = new WeakMap<OSDMap, ShardedMap>()
-/** The map as the peering of this PG, or shard of one, sees it. */
+/** Returns the view of the map for peering this PG or shard. */
 export function viewFor(map: OSDMap, pg: PgId): MapView {
   if (pg.shard === undefined) return map
   let view = views.get(map)
@@ -48,10 +48,10 @@ export function viewFor(map: OSDMap, pg: PgId): MapView {
   return view
 }
 
-/** The map that a view is of. */
+/** Returns the OSDMap underlying a view. */
 export const osdMapOf = (view: MapView): OSDMap => (view instanceof ShardedMap ? view.whole : (view as OSDMap))
 
-/** Members as the map and the monitors know them: by position, with holes. */
+/** Converts members to OSD ids as the map and the monitors list them: by shard position, with holes. */
 export function osdsOf(core: PgCore, members: readonly number[]): number[] {
   if (core.pg.shard === undefined || members.length === 0) return [...members]
   const osds = new Array<number>(core.poolSize).fill(ITEM_NONE)
@@ -59,7 +59,7 @@ export function osdsOf(core: PgCore, members: readonly number[]): number[] {
   return osds
 }
 
-/** What this OSD would serve as primary of a PG: the PG, or its shard of it; undefined when it is not primary. */
+/** Returns the id of the PG, or of its shard, that this OSD serves as primary. Returns undefined if this OSD is not the primary. */
 export function servedAs(map: OSDMap, pg: PgId, whoami: number): PgId | undefined {
   const { acting, actingPrimary } = map.pgToUpActing(pg)
   if (actingPrimary !== whoami) return undefined
@@ -67,7 +67,7 @@ export function servedAs(map: OSDMap, pg: PgId, whoami: number): PgId | undefine
   return map.pools.get(pool)?.type === PoolType.erasure ? { pool, seed, shard: Math.max(0, acting.indexOf(whoami)) } : { pool, seed }
 }
 
-/** The PG when it is ours to serve as primary; 'wait': it is, and not here yet. */
+/** Returns the PG if this OSD is its primary, or 'wait' if it is the primary but has not created the PG yet. */
 export function servedPg<P>(
   host: { readonly whoami: number; readonly pgs: ReadonlyMap<string, P> },
   map: OSDMap,
@@ -77,7 +77,7 @@ export function servedPg<P>(
   return served && (host.pgs.get(pgIdString(served)) ?? 'wait')
 }
 
-/** A body for a member of the sender's PG: its shard in place of ours, and ours as the speaker's. */
+/** Addresses a message body to a member of the sender's PG. Sets `shard` to the recipient's shard and `fromShard` to the sender's. */
 export function addressed(member: number, body: object): { readonly osd: number; readonly body: object } {
   const pg = (body as { pg?: PgId }).pg
   if (pg?.shard === undefined) return { osd: member, body }

@@ -1,4 +1,4 @@
-// The objects that a copy of a PG knows of from its log and does not have (pg_missing_t).
+// The missing set: the objects that are in a replica's log but not up to date in its store (pg_missing_t).
 import { type Eversion, ZERO_VERSION } from '../../base/mod.ts'
 import { isUpdate, keyOf, type LogEntry, LogOp, type ObjectKey, sameVersion } from './types.ts'
 
@@ -6,7 +6,7 @@ export interface MissingItem {
   readonly oid: ObjectKey
   /** The version to fetch. */
   readonly need: Eversion
-  /** The version that is there, zero when none. */
+  /** The version in the store, or zero if there is none. */
   readonly have: Eversion
 }
 
@@ -50,7 +50,7 @@ export class MissingSet {
     return copy
   }
 
-  /** The next log event of an object that is not applied here: what must be fetched now. A deletion needs no fetching. */
+  /** Updates the set for a log entry that was not applied here. A deletion needs no recovery. */
   addNextEvent(entry: LogEntry): void {
     if (entry.op === LogOp.delete) {
       this.delete(entry.oid)
@@ -70,7 +70,7 @@ export class MissingSet {
     if (present && !sameVersion(present.have, have)) this.set({ ...present, have })
   }
 
-  /** What changed since the last call: the item, or undefined for one that is gone. */
+  /** Returns the items that changed since the last call, with undefined for a removed item. */
   takeDirty(): ReadonlyMap<string, MissingItem | undefined> {
     if (this.#dirty.size === 0) return NOTHING
     const changed = new Map<string, MissingItem | undefined>()

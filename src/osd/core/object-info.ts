@@ -1,17 +1,17 @@
-// An object's own record, which lies with its data (Ceph's object_info_t): version, size, snapshots, watchers.
+// The object info: the metadata stored with each object (Ceph's object_info_t), including its version, size, snapshots and watchers.
 import { pb } from '../../../proto/mod.ts'
 import { type Eversion, SepiolaError } from '../../base/mod.ts'
 import { type Snapshots, snapshotsFromPb } from './snapset.ts'
 import { type ReqId, reqIdFromPb, versionFromPb } from './types.ts'
 
-/** Who watches an object, as it is on disk: whoever is primary knows whom to wait for. */
+/** A watcher as stored on disk, so that any primary knows which watchers to wait for. */
 export interface WatchRecord {
   readonly client: string
   readonly nonce: number
   readonly cookie: number
   /** HOST:0/NONCE. */
   readonly addr: string
-  /** It is forgotten when nothing was heard of it for so long. */
+  /** The watch is removed after this time without contact from the client. */
   readonly timeoutMs: number
 }
 const recordFromPb = ({ client, nonce, cookie, addr, timeoutMs }: pb.WatcherInfo.$Properties): WatchRecord => ({
@@ -22,31 +22,31 @@ const recordFromPb = ({ client, nonce, cookie, addr, timeoutMs }: pb.WatcherInfo
   timeoutMs: timeoutMs ?? 0,
 })
 
-/** An object's own record (Ceph's object_info_t). It is the xattr without a name, which no user's can be. */
+/** An object's metadata (Ceph's object_info_t). It is stored in the xattr with the empty name, which clients cannot use. */
 export interface ObjectInfo {
   readonly version: Eversion
   readonly priorVersion: Eversion
   readonly userVersion: number
   readonly mtimeMs: number
-  /** Nanoseconds beyond `mtimeMs`, where the client gave them. */
+  /** The nanoseconds beyond `mtimeMs`, if the client supplied them. */
   readonly mtimeNs?: number | undefined
   readonly size: number
   readonly lastReqid: ReqId | undefined
-  /** Of all its data (`digestOf`); absent where nobody has had it all at hand since the last change. */
+  /** The digest of all the data (`digestOf`). Absent if it has not been computed since the last change. */
   readonly dataDigest?: number | undefined
-  /** Of a head: its clones. */
+  /** For a head: its clones. */
   readonly snapshots?: Snapshots | undefined
-  /** A head that is gone for clients, and kept for its clones. */
+  /** Whether this is a head that was deleted and is kept only for its clones. */
   readonly whiteout?: boolean | undefined
-  /** Of a clone: the snapshots it stands for, newest first. */
+  /** For a clone: the snapshots that it belongs to, newest first. */
   readonly snaps?: readonly number[] | undefined
-  /** Of a head. */
+  /** Only a head has watchers. */
   readonly watchers?: readonly WatchRecord[] | undefined
   readonly allocHint?: AllocHint | undefined
-  /** What is hashed in place of the name. */
+  /** The locator key, which is hashed instead of the name. */
   readonly locator?: string | undefined
 }
-/** What a client expects of an object: kept and shown. Sizes in bytes. */
+/** A client's allocation hint, with sizes in bytes. It is only stored and reported. */
 export interface AllocHint {
   readonly expectedObjectSize: number
   readonly expectedWriteSize: number
@@ -64,7 +64,7 @@ export function decodeObjectInfo(bytes: Uint8Array): ObjectInfo {
   try {
     p = pb.ObjectInfo.decode(bytes)
   } catch (cause) {
-    throw new SepiolaError('EIO', 'an object record cannot be read', { cause })
+    throw new SepiolaError('EIO', 'cannot decode the object info', { cause })
   }
   return {
     version: versionFromPb(p.version),
@@ -84,7 +84,7 @@ export function decodeObjectInfo(bytes: Uint8Array): ObjectInfo {
   }
 }
 
-/** An object as the next write finds it. */
+/** The state of an object as the next write will see it. */
 export interface ObjectContext {
   exists: boolean
   /** Valid while `exists`. */

@@ -1,5 +1,5 @@
-// A primary's or member's knowledge of its PG's copies: which objects each has, which members log writes, whose leases hold. Decisions about
-// peering are made in pg.ts.
+// The peering state of a PG on its primary or another member: which objects each replica has, which members log writes, and which read
+// leases hold. The peering decisions are in pg.ts.
 import { compareEversion, type Eversion, type PgId } from '../../base/mod.ts'
 import { isMergeMember } from '../../maps/mod.ts'
 import type { AcknowledgedWrites } from './choose-acting.ts'
@@ -32,32 +32,32 @@ export class PgState {
   phase: Phase = 'reset'
   map: MapView
   now: UpActing
-  /** Of this interval: what peers have told. */
+  /** The infos that peers have reported in this interval. */
   readonly peerInfo = new Map<number, PgInfo>()
   readonly peerMissing = new Map<number, MissingSet>()
   /**
-   * Of objects that a peer's backfill has yet to come to: the version that it has from before, zero for none, as it says. No log tells, and perhaps
-   * nobody else has it.
+   * For objects beyond a peer's backfill cursor, the version that the peer reports to have from earlier, or zero for none. No log covers
+   * these objects, and the peer may have the only copy.
    */
   readonly leftovers = new Map<number, Map<string, Eversion>>()
-  /** Acting members and backfill targets: all who log every write. */
+  /** The acting set and the backfill targets. All of them log every write. */
   actingBackfill: number[] = []
   readonly backfillTargets = new Set<number>()
-  /** Objects up to here have been handed to a target's backfill. */
+  /** For each backfill target, the last object whose backfill has started. */
   readonly backfillStarted = new Map<number, BackfillCursor>()
   readonly strays = new Set<number>()
   blockedBy: readonly number[] = []
-  /** As primary of an earlier interval. */
+  /** The writes that were acknowledged while this OSD was primary in an earlier interval. */
   promised: AcknowledgedWrites | undefined
   wantActing: readonly number[] | undefined
   needUpThru = false
   clean = false
-  /** The index of snapshots may lack clones, since a split or a merge. */
+  /** Whether the snapshot index may lack clones because of a split or merge. */
   snapIndexStale = false
 
-  // Leases. As primary: readable until; as replica: how long a lease confirmed to a primary may hold.
+  // Read leases. The primary may serve reads until `readableUntil`. A lease that this replica confirmed may hold until `leaseGiven`.
   readableUntil = 0
-  /** No read or acknowledgement before an earlier primary's lease has surely run out. */
+  /** No read is served and no write acknowledged before this time, when the leases of earlier primaries have certainly expired. */
   priorReadableUntil = 0
   leaseGiven: number
   protected readonly leaseAcked = new Map<number, number>()
@@ -87,7 +87,7 @@ export class PgState {
   get isActing(): boolean {
     return this.now.acting.includes(this.whoami)
   }
-  /** The epoch in which the present interval began. */
+  /** The first epoch of the current interval. */
   get intervalSince(): number {
     return this.info.history.sameIntervalSince
   }
@@ -101,20 +101,20 @@ export class PgState {
   get minSize(): number {
     return this.map.pools.get(this.pg.pool)?.minSize ?? 1
   }
-  /** Activated with members enough to take writes. */
+  /** Whether the PG is active with at least min_size members. */
   get isWriteable(): boolean {
     return this.phase === 'active' && this.now.acting.length >= this.minSize
   }
-  /** About to be merged: serves nobody, so that both PGs stand still. */
+  /** Whether the PG is about to be merged. It serves no operations meanwhile, so that neither PG changes. */
   get premerge(): boolean {
     const pool = this.map.pools.get(this.pg.pool)
     return pool?.pgNumPending !== undefined && isMergeMember(this.pg.seed, pool.pgNum, pool.pgNumPending)
   }
-  /** Writes may be ordered now. */
+  /** Whether writes may be submitted now. */
   get mayOrder(): boolean {
     return this.isWriteable && !this.premerge
   }
-  /** Reads may be answered now. */
+  /** Whether reads may be served now. */
   isReadable(): boolean {
     if (this.premerge) return false
     const now = this.clock()
@@ -124,7 +124,7 @@ export class PgState {
     return epoch < this.intervalSince
   }
   // --- leases ---
-  /** A member has confirmed this interval in answer to what we sent at `stamp` (our clock). */
+  /** Records that a member confirmed this interval in reply to the request sent at `stamp` (on the primary's clock). */
   leaseConfirmed(osd: number, stamp: number): void {
     const before = this.leaseAcked.get(osd) ?? 0
     if (stamp <= before) return
@@ -135,7 +135,9 @@ export class PgState {
     }
     this.readableUntil = oldest === 0 ? 0 : oldest + this.leaseMs()
   }
-  /** As replica: whether the primary's lease of this interval may be confirmed; if so it counts as given. */
+  /**
+   * On a replica: confirms the primary's lease for this interval and records its expiry. Returns false if the lease cannot be confirmed.
+   */
   confirmLease(from: number, epoch: number, leaseMs: number): boolean {
     if (this.isOld(epoch) || from !== this.now.actingPrimary || this.phase !== 'replica') return false
     this.leaseGiven = Math.max(this.leaseGiven, this.clock() + leaseMs)
@@ -161,11 +163,11 @@ export class PgState {
   }
   trimLog(to: Eversion): void {
     if (compareEversion(to, this.log.tail) <= 0) return
-    // What can still be undone stays in the log.
+    // Entries that can still be rolled back stay in the log.
     this.log.trim(minOf(to, this.info.rolledTo ?? this.info.lastUpdate), this.#dupsTracked())
     this.info.logTail = this.log.tail
   }
-  /** Changes up to here are final. @returns what need not be kept any more. */
+  /** Makes the changes up to `to` final. @returns the rollback objects that can be removed. */
   rollForward(to: Eversion): ObjectKey[] {
     const { rolledTo } = this.info
     const until = minOf(to, this.log.head)
@@ -173,7 +175,7 @@ export class PgState {
     this.info.rolledTo = until
     return this.log.keptAfter(rolledTo, until)
   }
-  /** Whether a write of this object is applied on a member now, or only logged: the backfill has yet to bring the object. */
+  /** Whether a member applies a write to this object. It only logs the write if backfill has not reached the object yet. */
   appliesTo(osd: number, oid: ObjectKey): boolean {
     if (!this.backfillTargets.has(osd)) return true
     const cursor = this.peerInfo.get(osd)?.lastBackfill ?? 'min'
@@ -190,11 +192,11 @@ export class PgState {
     }
     return true
   }
-  /** Members that lack the object's latest version. */
+  /** Returns the other members that lack the object's latest version. */
   missingOn(oid: ObjectKey): number[] {
     return this.actingBackfill.filter((osd) => osd !== this.whoami && this.peerMissing.get(osd)?.has(oid))
   }
-  /** OSDs from which an object that we lack can be had. */
+  /** Returns the OSDs from which this version of a missing object can be recovered. */
   sourcesOf(oid: ObjectKey, need: Eversion): number[] {
     const sources: number[] = []
     for (const [osd, info] of this.peerInfo) {
@@ -211,7 +213,7 @@ export class PgState {
     }
     return sources
   }
-  /** Members whose copies may not be as their logs say: a deep scrub is due. */
+  /** The acting members whose data may not match their log, and which therefore need a deep scrub. */
   get doubtful(): number[] {
     return this.now.acting.filter((osd) => (osd === this.whoami ? this.info : this.peerInfo.get(osd))?.doubt)
   }
@@ -237,7 +239,7 @@ export class PgState {
     this.backfillStarted.delete(osd)
   }
 
-  /** Ceph's words for the state. */
+  /** Returns the PG state as a list of Ceph's state names. */
   states(recovering: boolean, backfilling: boolean): string[] {
     const words: string[] = []
     switch (this.phase) {

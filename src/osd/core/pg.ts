@@ -1,7 +1,8 @@
-// A placement group's peering: a synchronous state machine. Events go in (maps, peers' messages, commits), effects come out; it does
-// no I/O. States and rules are Ceph's: GetInfo, GetLog, GetMissing, WaitUpThru, Activating, Active here; Stray and ReplicaActive in replica.ts.
+// The peering state machine of a placement group. It is synchronous and does no I/O: it consumes events (maps, peer messages, commits) and
+// returns effects. The states and rules are Ceph's. GetInfo, GetLog, GetMissing, WaitUpThru, Activating and Active are here. Stray and
+// ReplicaActive are in replica.ts.
 //
-// Promise to the shell: effects are carried out in order, and a `send` leaves only once everything persisted before it is durable.
+// The caller must execute effects in order, and must delay a `send` until everything persisted before it is durable.
 import { PgQueryType } from '../../../proto/mod.ts'
 import { compareEversion, unionOf, ZERO_VERSION } from '../../base/mod.ts'
 import { activateMember, earlierLeasesUntil } from './activation.ts'
@@ -37,7 +38,7 @@ export class PgCore extends PgState {
   readonly #infoRequested = new Set<number>()
   readonly #missingRequested = new Set<number>()
   #logRequested: number | undefined
-  readonly #heard = new Map<number, number>() // osd -> until when a lease that it confirmed may hold
+  readonly #heard = new Map<number, number>() // OSD -> latest expiry of a lease that it confirmed
   readonly #activated = new Set<number>()
   #selfActivated = false
 
@@ -87,7 +88,7 @@ export class PgCore extends PgState {
     if (!gap && !isNewInterval(this.pg, was, prev, now, next)) return
     this.past.push(closeInterval(this.pg, history, was, prev))
     if (gap) {
-      // Maps in between are gone: whoever was there then must tell us before we may trust what we have.
+      // The maps in between are unavailable. The local data cannot be trusted until a peer supplies the intervals of those epochs.
       const unknown = { first: prev.epoch + 1, last: next.epoch - 1, up: [], acting: [], primary: -1, maybeWentRw: true, unknown: true }
       this.past.push(unknown)
     }
@@ -98,7 +99,7 @@ export class PgCore extends PgState {
     this.#startInterval()
   }
 
-  /** After loading: the maps from the one that this PG was last worked out for (`epoch`) up to ours are gone. */
+  /** Called after loading if the maps between the PG's last persisted `epoch` and the current map are unavailable. */
   beginAfterGap(epoch: number): void {
     const { history } = this.info
     const first = history.sameIntervalSince
@@ -156,7 +157,7 @@ export class PgCore extends PgState {
         else this.#checkUpThru()
         return
       case 'stray':
-        // Said before, perhaps while nobody could answer: an OSD that is not up yet gets no messages.
+        // Repeat the notify. The primary could not reply to the earlier one if this OSD was not yet up.
         this.#replica.notifyPrimary()
         return
       default:
@@ -170,11 +171,11 @@ export class PgCore extends PgState {
     this.#logRequested = undefined
     this.#missingRequested.clear()
     this.wantActing = undefined
-    // What a peer that has restarted or gone told before no longer holds.
+    // The info from a peer that has restarted or is down is no longer valid.
     const old = this.#prior
     this.#rebuildPrior()
     const prior = this.#prior as PriorSet
-    // Logs that were judged against another authoritative log must be asked for again.
+    // Peer logs that were compared with a different authoritative log must be requested again.
     for (const osd of this.peerMissing.keys()) this.peerInfo.delete(osd)
     this.peerMissing.clear()
     for (const osd of [...this.peerInfo.keys()]) {
@@ -239,7 +240,7 @@ export class PgCore extends PgState {
     return this.phase !== phase && this.phase !== 'incomplete' && this.phase !== 'down'
   }
 
-  /** A peer's intervals in place of ours where we have a hole: it has all since it last knew the PG to be clean. */
+  /** Adopts a peer's past intervals if the local ones have a gap. The peer has all intervals since it last knew the PG to be clean. */
   #adoptPast(past: readonly PastInterval[], history: PgHistory): boolean {
     const hole = this.past.find((i) => i.unknown)
     if (!hole || past.some((i) => i.unknown)) return false
@@ -256,9 +257,9 @@ export class PgCore extends PgState {
       const info = infos.get(osd) as PgInfo
       if (isLacking(info)) continue
       info.doubt = CopyDoubt.lacking
-      this.#effects.push({ kind: 'goneBack', osd, to: info.lastUpdate })
+      this.#effects.push({ kind: 'regressed', osd, to: info.lastUpdate })
     }
-    // Too few copies that have lost nothing: what was acknowledged may be with those alone that are away.
+    // If too few replicas are intact, acknowledged writes may exist only on OSDs that are down.
     const needed = this.dataChunks ?? 1
     const waitFor = osdsNeededForCoverage(this.info.history, this.past, infos, this.map, needed)
     if (waitFor) this.#prior = { ...prior, blocked: true, blockedBy: [...new Set([...prior.blockedBy, ...waitFor])] }
@@ -273,7 +274,7 @@ export class PgCore extends PgState {
       this.#effects.publish()
     }
   }
-  /** Nobody who might come back would help, as far as we know. */
+  /** Marks the PG incomplete: no known OSD could resolve the situation by coming back up. */
   #markIncomplete(): void {
     if (!sameList(this.now.up, this.now.acting)) this.#effects.wantPgTemp([])
     this.phase = 'incomplete'
@@ -317,7 +318,7 @@ export class PgCore extends PgState {
       if (!info || isIncompleteInfo(info)) continue
       if (compareEversion(info.lastUpdate, since) < 0 && compareEversion(info.lastUpdate, best.logTail) >= 0) since = info.lastUpdate
     }
-    // Divergent entries of ours lie after the last activation that we took part in.
+    // Any divergent local entries are later than the last activation in which this OSD took part.
     const bound = { epoch: this.info.lastEpochStarted, version: 0 }
     if (compareEversion(bound, since) < 0) since = compareEversion(bound, best.logTail) > 0 ? bound : best.logTail
     this.phase = 'getlog'
@@ -336,7 +337,8 @@ export class PgCore extends PgState {
       if (compareEversion(info.lastUpdate, this.log.tail) < 0) continue
       if (compareEversion(info.lastUpdate, info.lastComplete) === 0 && compareEversion(info.lastUpdate, this.info.lastUpdate) === 0)
         continue
-      // What it has beyond that is not ours. Its last activation alone does not bound it: that one may never have been completed.
+      // The peer's entries after `since` may be divergent. Its last activation alone is not a safe bound, because that activation may never
+      // have completed.
       const since = minVersion(this.log.newestTo(info.lastUpdate), { epoch: info.lastEpochStarted, version: 0 })
       this.#missingRequested.add(osd)
       const type = compareEversion(info.logTail, since) <= 0 ? PgQueryType.logSince : PgQueryType.fullLog
@@ -363,7 +365,7 @@ export class PgCore extends PgState {
       this.info.lastEpochStarted = epoch
       this.info.lastIntervalStarted = this.intervalSince
     }
-    // Whatever any member has noted as purged is gone from the history that all of them share.
+    // A snapshot that any member recorded as purged has been purged from the history that all members share.
     for (const peer of this.peerInfo.values()) this.info.purgedSnaps = unionOf(this.info.purgedSnaps, peer.purgedSnaps)
     this.priorReadableUntil = earlierLeasesUntil(this, this.#heard)
     const stamp = this.clock()
@@ -389,7 +391,7 @@ export class PgCore extends PgState {
     if (isWhole) this.#cleanState.markClean()
     this.#effects.persist()
     this.#cleanState.shareInfo()
-    // Every member has the authoritative log, and is counted on from now on: nothing of it is undone any more.
+    // Every member has the authoritative log and is relied on from now on, so none of its entries will be rolled back.
     if (this.dataChunks !== undefined && this.isWriteable) this.#effects.push({ kind: 'rollForward', to: this.log.head })
     this.#effects.push({ kind: 'activated' })
     this.#effects.publish()
@@ -458,7 +460,7 @@ export class PgCore extends PgState {
     if (this.needUpThru && this.phase !== 'active') this.#effects.push({ kind: 'wantUpThru', epoch: this.intervalSince })
     if (this.wantActing) this.#effects.push({ kind: 'wantPgTemp', osds: this.wantActing })
   }
-  /** Asks strays for their logs, in case one has what nobody else does. */
+  /** Requests the logs of strays, which may have unfound objects. */
   searchStrays(): Effect[] {
     for (const osd of this.strays) {
       if (this.peerMissing.has(osd) || !this.map.isUp(osd)) continue
@@ -467,13 +469,15 @@ export class PgCore extends PgState {
     return this.#effects.take()
   }
 
-  /** What a scrub found, or a read restored: kept and shared with every member. `allChecked`: it was a deep one, of all copies. */
+  /**
+   * Persists the result of a scrub or read repair and shares it with every member. `allChecked` is set after a deep scrub of all replicas.
+   */
   noteScrub(scrub: ScrubHistory, allChecked = false): Effect[] {
     this.#cleanState.noteScrub(scrub, allChecked)
     return this.#effects.take()
   }
 
-  /** After an object or a backfill has been recovered: clean when every copy that should be is there and complete. */
+  /** Called after recovery of an object or completion of a backfill. Marks the PG clean if every required replica is complete. */
   recoveryAdvanced(): Effect[] {
     this.#cleanState.check()
     return this.#effects.take()

@@ -1,5 +1,5 @@
-// Peering of a copy that is not the primary (Ceph's Stray and ReplicaActive): it names itself to the primary, answers its queries, and takes
-// the log that it is activated with.
+// Peering on a non-primary OSD (Ceph's Stray and ReplicaActive). The OSD notifies the primary, replies to its queries and merges the log
+// that it receives at activation.
 import { PgQueryType } from '../../../proto/mod.ts'
 import { compareEversion } from '../../base/mod.ts'
 import type { Effects } from './effects.ts'
@@ -36,7 +36,7 @@ export class PgReplica {
       readableMs: Math.ceil(Math.max(0, leaseGiven - clock())),
     })
   }
-  /** Again with each map that has come: as long as we were not up in it, nobody could tell us to go. */
+  /** A stray notifies the primary again after each new map, because it could not receive PgRemove while the map showed it as down. */
   retry(): void {
     const { phase, isActing, now, whoami, map } = this.#core
     const isStray = phase === 'stray' && !isActing && !now.up.includes(whoami)
@@ -80,7 +80,7 @@ export class PgReplica {
       info.lastUpdate = event.log.head
       info.logTail = event.log.tail
     } else if (compareEversion(event.log.tail, log.head) > 0) {
-      // The primary's view of us is not what we have: it must ask again.
+      // The primary's view of this replica is out of date, so it must query again.
       this.notifyPrimary()
       return
     } else repairs = log.merge(event.log, info, missing)
@@ -102,7 +102,7 @@ export class PgReplica {
     this.#effects.push({ kind: 'afterCommit', event: activated })
     this.#effects.publish()
   }
-  /** The activation is durable: the primary may count on it. */
+  /** Tells the primary that the activation is durable. */
   onActivated(event: EventOf<'replicaActivated'>): void {
     const { intervalSince, phase, now, info } = this.#core
     if (event.epoch !== intervalSince || phase !== 'replica') return

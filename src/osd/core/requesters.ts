@@ -1,25 +1,25 @@
-// Clients that a log has requests of, each with the highest number that it has used. Nearly every request that comes is newer than that, and
-// so needs no search of the log; no index of requests is kept.
+// The clients that have requests in a log, each with its highest transaction id. Almost every incoming request has a higher id and needs no
+// search of the log, so there is no index of requests.
 import type { ReqId } from './types.ts'
 
-/** One life of a client. */
+/** One client instance. */
 export interface Requester {
   readonly client: string
   readonly incarnation: number
-  /** The highest number that was known of it. */
+  /** The highest transaction id seen from this client. */
   newest: number
-  /** How many are known. */
+  /** The number of its requests that are tracked. */
   known: number
 }
 
 export class Requesters {
-  /** By incarnation, which is a random number for all but a few. */
+  /** Keyed by incarnation, which is a random number for almost all clients. */
   readonly #all = new Map<number, Requester[]>()
 
   #find({ client, incarnation }: Pick<ReqId, 'client' | 'incarnation'>): Requester | undefined {
     return this.#all.get(incarnation)?.find((one) => one.client === client)
   }
-  /** Whose request it is, if that one may be known. */
+  /** Returns the request's client if the request may be a duplicate. */
   suspect(reqid: ReqId): Requester | undefined {
     const found = this.#find(reqid)
     return found && reqid.tid <= found.newest ? found : undefined
@@ -37,7 +37,7 @@ export class Requesters {
     found.known++
     return found
   }
-  /** One of its requests is known no more. */
+  /** Stops tracking one of the client's requests. */
   drop(of: Pick<ReqId, 'client' | 'incarnation'>): void {
     const found = this.#find(of)
     if (!found || --found.known > 0) return

@@ -1,18 +1,18 @@
-// Decides by a PG's counts about objects that some members have, as many or more lack, and no log reaches back to: removed, or lost? Every
-// write has carried the counts on, so they tell where they fit one answer alone. What they do not tell stays as it is, for somebody to look
-// at.
+// Resolution of ambiguous objects from the PG's object and byte counts. An object is ambiguous if at least half of the members lack it and
+// no log reaches back to it, so it may have been either deleted or lost. Every write updates the counts, so they decide the question if
+// they match only one explanation. Objects that remain ambiguous are left unchanged for an operator to examine.
 import type { ObjectKey } from './types.ts'
 
 export interface AmbiguousObject {
   readonly oid: ObjectKey
   readonly bytes: number
-  /** More members lack it than have it. */
+  /** Whether more members lack the object than have it. */
   readonly mostLackIt: boolean
 }
 
 /**
- * `left`: what the PG counts beyond all that is certain. 'there': all of them should be there. 'removed': none should, and most members say so, too:
- * counts alone are not enough to remove anything.
+ * `left` is the PG's counts minus all unambiguous objects. Returns 'there' if all ambiguous objects should exist. Returns 'removed' if none
+ * should exist and most members lack each of them, because the counts alone never justify a deletion.
  */
 export function resolveByCounts(
   doubts: readonly AmbiguousObject[],

@@ -1,35 +1,35 @@
-// Compares the copies of one object: finds what is wrong with each by itself, which one is authoritative, and in what the others differ from
-// it. Words are Ceph's (`rados list-inconsistent-obj`). Pure.
+// Comparison of the replicas of one object. Finds the errors in each replica, selects the authoritative one and reports how the others
+// differ from it. The error names are Ceph's (`rados list-inconsistent-obj`). Pure.
 //
-// The authoritative copy is one that is whole by itself (readable, of the size and digest that its record says), of the newest version among
-// those, and like most of those. Where as many are one way as another, nothing tells which is right: then no copy is blamed.
+// The authoritative replica is self-consistent (readable, with the size and digest in its object info), has the newest version among the
+// self-consistent replicas, and agrees with the majority of those. In a tie, no replica is marked as bad.
 //
-// Whether an object should be there at all, the members' logs tell (scrub-logged.ts): what they say was removed is not brought back, and where they
-// know of a later version than any copy has, no copy is right. Of an object that the logs do not reach back to, a copy that no more members have than
-// lack it is in doubt (scrub-ambiguous.ts).
+// The members' logs decide whether the object should exist (scrub-logged.ts). An object that the logs show as deleted is not restored. If
+// the logs have a later version than any replica, no replica is authoritative. An object that is older than the logs is ambiguous if at
+// least half of the members lack it (scrub-ambiguous.ts).
 import { compareEversion, type Eversion, ZERO_VERSION } from '../../base/mod.ts'
 import type { ObjectInfo } from './object-info.ts'
 import type { LoggedObject } from './scrub-logged.ts'
 import type { ObjectKey } from './types.ts'
 
-/** One member's copy. Digests of data and omap are there after a deep look that could read them. */
+/** One member's replica. The data and omap digests are present after a deep scrub that could read them. */
 export interface ScrubCopy {
   readonly oid: ObjectKey
   readonly size: number
   readonly record: ObjectInfo | 'missing' | 'corrupted'
   readonly recordDigest: number
-  /** Of every attribute but the record. */
+  /** The digests of all attributes except the object info. */
   readonly attrs: ReadonlyMap<string, number>
   readonly dataDigest: number | undefined
   readonly omapDigest: number | undefined
-  /** Of a deep look. */
+  /** Set by a deep scrub. */
   readonly omapBytes: number
   readonly omapKeys: number
   readonly statError: boolean
   readonly readError: boolean
 }
 
-/** In what copies differ. */
+/** The ways in which replicas can differ. */
 export type ObjectError =
   | 'object_info_inconsistency'
   | 'snapset_inconsistency'
@@ -38,7 +38,7 @@ export type ObjectError =
   | 'size_mismatch'
   | 'attr_value_mismatch'
   | 'attr_name_mismatch'
-/** What is wrong with one copy: by itself, or against the authoritative one. */
+/** An error in one replica, found either by itself or by comparison with the authoritative replica. */
 export type ShardError =
   | 'missing'
   | 'stat_error'
@@ -48,7 +48,7 @@ export type ShardError =
   | 'obj_size_info_mismatch'
   | 'data_digest_mismatch_info'
   | 'ec_hash_mismatch'
-  /** Our own words: the log has removed it since; the log knows of a later version. */
+  /** Specific to Sepiola: the log has since deleted the object, or has a later version of it. */
   | 'removed_in_log'
   | 'older_than_log'
   | ObjectError
@@ -60,24 +60,24 @@ export interface ShardVerdict {
 }
 export interface ObjectVerdict {
   readonly oid: ObjectKey
-  /** Whose copy is right; undefined: nobody's. */
+  /** The member with the authoritative replica, or undefined if there is none. */
   readonly authoritative: number | undefined
-  /** As many copies are one way as another: the authoritative one is only the primary's, or the first. */
+  /** Whether the vote was tied. The authoritative replica is then merely the primary's, or the first. */
   readonly contested: boolean
   readonly info: ObjectInfo | undefined
   readonly errors: readonly ObjectError[]
   readonly shards: readonly ShardVerdict[]
-  /** Of an erasure-coded object: whose shards a repair makes anew. The others are enough for it. */
+  /** For an erasure-coded object: the members whose shards a repair rebuilds. The other shards are sufficient for that. */
   readonly remade?: readonly number[]
-  /** It was removed at this version: copies that are there are left over. */
+  /** The version at which the object was deleted. Any existing replicas are leftovers. */
   readonly removed?: Eversion
-  /** This version was logged, and no member has it any more. */
+  /** A logged version that no member has any more. */
   readonly lost?: Eversion
-  /** Whether it was removed or lost nothing tells by itself. */
+  /** Set if the replicas and logs do not show whether the object was deleted or lost. */
   readonly doubtful?: true
 }
 
-/** Found without reading data and omap: counted as shallow. */
+/** The errors that can be found without reading the data or the omap. */
 const SHALLOW: ReadonlySet<ShardError> = new Set<ShardError>([
   'missing',
   'stat_error',
@@ -94,7 +94,7 @@ const SHALLOW: ReadonlySet<ShardError> = new Set<ShardError>([
 ])
 const isShallow = (error: ShardError): boolean => SHALLOW.has(error)
 
-/** Copies to be replaced by the authoritative one, or to be removed. */
+/** Returns the members whose replica must be replaced with the authoritative one, or removed. */
 export const badMembers = ({ authoritative, contested, shards, remade, removed, doubtful }: ObjectVerdict): readonly number[] => {
   if (doubtful) return []
   if (removed) return shards.filter(({ copy }) => copy).map(({ member }) => member)
@@ -111,7 +111,7 @@ export const badMembers = ({ authoritative, contested, shards, remade, removed, 
 export const infoOf = (copy: ScrubCopy | undefined): ObjectInfo | undefined =>
   copy && typeof copy.record === 'object' ? copy.record : undefined
 
-/** What a copy contradicts itself with. */
+/** Returns the errors that a replica shows without comparison to the others. */
 function ownErrors(copy: ScrubCopy | undefined, upTo: Eversion, storedSize: (size: number) => number): ShardError[] {
   if (!copy) return ['missing']
   const errors: ShardError[] = []
@@ -121,7 +121,7 @@ function ownErrors(copy: ScrubCopy | undefined, upTo: Eversion, storedSize: (siz
   if (copy.record === 'corrupted') errors.push('info_corrupted')
   const info = infoOf(copy)
   if (!info || copy.statError) return errors
-  // A version that the PG has not reached is no version.
+  // A version later than the PG's last update is invalid.
   if (compareEversion(info.version, upTo) > 0) errors.push('info_corrupted')
   if (storedSize(info.size) !== copy.size) errors.push('obj_size_info_mismatch')
   if (info.dataDigest !== undefined && copy.dataDigest !== undefined && info.dataDigest !== copy.dataDigest)
@@ -162,7 +162,7 @@ interface Group {
   readonly members: readonly Candidate[]
   readonly votes: number
 }
-/** Those that are alike, the largest group first; groups as large come as their first members do. */
+/** Groups identical replicas, with the most votes first. Groups with equal votes keep the order of their first members. */
 function grouped(candidates: readonly Candidate[], doubtful: readonly number[]): Group[] {
   const groups: Candidate[][] = []
   for (const one of candidates) {
@@ -179,11 +179,11 @@ function grouped(candidates: readonly Candidate[], doubtful: readonly number[]):
 export interface CompareContext {
   /** The PG's last update. */
   readonly upTo: Eversion
-  /** undefined: no member's log reaches back to the object's last change. */
+  /** The object's last log entry, or undefined if no member's log reaches back to it. */
   readonly logged: LoggedObject | undefined
-  /** Members whose OSDs have lost records: against others their copies have no vote. */
+  /** The members whose OSDs have lost records. Their replicas have no vote against other replicas. */
   readonly doubtful?: readonly number[]
-  /** What a member keeps of an object of so many bytes. */
+  /** Returns the size that one member stores for an object of the given size. */
   readonly storedSize?: (size: number) => number
 }
 type Copies = ReadonlyMap<number, ScrubCopy | undefined>
@@ -191,7 +191,7 @@ type Copies = ReadonlyMap<number, ScrubCopy | undefined>
 const versionOf = (copy: ScrubCopy | undefined): Eversion | undefined => (copy?.statError ? undefined : infoOf(copy)?.version)
 const isNewer = (version: Eversion | undefined, than: Eversion): boolean => version !== undefined && compareEversion(version, than) > 0
 
-/** The object was removed, and not made anew since: whoever has it is wrong. */
+/** The verdict for an object that was deleted and not re-created. Every existing replica is an error. */
 function leftOver(oid: ObjectKey, copies: Copies, removed: Eversion, own: ReadonlyMap<number, ShardError[]>): ObjectVerdict | undefined {
   const shards = [...copies].map(([member, copy]): ShardVerdict => {
     return { member, copy, errors: copy ? [...(own.get(member) ?? []), 'removed_in_log'] : [] }
@@ -199,7 +199,7 @@ function leftOver(oid: ObjectKey, copies: Copies, removed: Eversion, own: Readon
   if (shards.every(({ copy }) => !copy)) return undefined
   return { oid, authoritative: undefined, contested: false, info: undefined, errors: [], shards, removed }
 }
-/** No copy that can be read is of the version that was logged. It is lost unless one that cannot be read may be of it. */
+/** The verdict when no readable replica has the logged version. The object is lost unless an unreadable replica may have that version. */
 function noneUpToDate(oid: ObjectKey, copies: Copies, logged: Eversion, own: ReadonlyMap<number, ShardError[]>): ObjectVerdict {
   const shards = [...copies].map(([member, copy]): ShardVerdict => {
     const version = versionOf(copy)
@@ -210,7 +210,7 @@ function noneUpToDate(oid: ObjectKey, copies: Copies, logged: Eversion, own: Rea
   return { oid, authoritative: undefined, contested: false, info: undefined, errors: [], shards, ...(lost ? { lost: logged } : {}) }
 }
 
-/** `copies`: of every acting member, the primary first. undefined: all are whole and alike. */
+/** `copies` has an entry for every acting member, the primary first. Returns undefined if all replicas are intact and identical. */
 export function compareCopies(
   oid: ObjectKey,
   copies: Copies,
@@ -259,7 +259,7 @@ export function compareCopies(
   }
 }
 
-/** Errors as they are counted: bad copies, shallow and deep; an object that no copy is blamed for counts once. */
+/** Counts the bad replicas as shallow or deep errors. An inconsistent object without a bad replica counts as one error. */
 export function countErrors({ shards, errors, authoritative }: ObjectVerdict): { shallow: number; deep: number } {
   const count = { shallow: 0, deep: 0 }
   for (const shard of shards) if (shard.errors.length > 0) count[shard.errors.some(isShallow) ? 'shallow' : 'deep']++

@@ -1,4 +1,4 @@
-// A PG's record of its scrubs. It is part of the PG's history, so that every member has it and the newest one counts.
+// A PG's scrub history. It is part of the PG history, so every member has it and the newest one takes precedence.
 import type { pb } from '../../../proto/mod.ts'
 import { type Eversion, ZERO_VERSION } from '../../base/mod.ts'
 
@@ -7,13 +7,13 @@ export interface ScrubHistory {
   readonly lastScrubMs: number
   readonly lastDeepScrub: Eversion
   readonly lastDeepScrubMs: number
-  /** The last that found nothing. */
+  /** The time of the last scrub that found no errors. */
   readonly lastCleanScrubMs: number
   readonly shallowErrors: number
   readonly deepErrors: number
-  /** Objects that scrubs and reads have restored. */
+  /** The number of objects repaired by scrubs and reads. */
   readonly repaired: number
-  /** What the last deep scrub saw in the omaps: nobody counts them between two. */
+  /** The omap totals from the last deep scrub. They are not updated between deep scrubs. */
   readonly omapBytes: number
   readonly omapKeys: number
   readonly largeOmapObjects: number
@@ -31,21 +31,24 @@ export const NEVER_SCRUBBED: ScrubHistory = {
   omapKeys: 0,
   largeOmapObjects: 0,
 }
-/** Of a PG that was never scrubbed: its first scrub counts from now. */
+/** Returns the scrub times for a PG that was never scrubbed, so that its first scrub is scheduled from now. */
 export function scrubTimesFrom(nowMs: number): Pick<ScrubHistory, 'lastScrubMs' | 'lastDeepScrubMs' | 'lastCleanScrubMs'> {
   const atMs = Math.max(1, nowMs)
   return { lastScrubMs: atMs, lastDeepScrubMs: atMs, lastCleanScrubMs: atMs }
 }
 export const scrubErrors = (scrub: ScrubHistory): number => scrub.shallowErrors + scrub.deepErrors
-/** Whether `a` tells of a later scrub than `b`, or of more that has been restored since the same one. */
+/** Whether `a` records a later scrub than `b`, or more repairs since the same scrub. */
 export const isLaterScrub = (a: ScrubHistory, b: ScrubHistory): boolean =>
   a.lastScrubMs !== b.lastScrubMs ? a.lastScrubMs > b.lastScrubMs : a.repaired > b.repaired
 
-/** The same history of one of so many PGs that a PG becomes, each with its share of what was counted; `rest`: what they leave to the PG itself. */
+/**
+ * Divides the history among the `parts` PGs of a split. Each child gets `part`, with an equal share of the counts, and the parent keeps
+ * `rest`.
+ */
 export function splitHistory(scrub: ScrubHistory, parts: number): { part: ScrubHistory; rest: ScrubHistory } {
   const [omapBytes, omapKeys] = [Math.floor(scrub.omapBytes / parts), Math.floor(scrub.omapKeys / parts)]
   const others = parts - 1
-  // Which PG has them the next deep scrubs tell.
+  // The next deep scrubs determine which PG has the large omap objects.
   return {
     part: { ...scrub, omapBytes, omapKeys, largeOmapObjects: 0 },
     rest: { ...scrub, omapBytes: scrub.omapBytes - others * omapBytes, omapKeys: scrub.omapKeys - others * omapKeys },

@@ -1,5 +1,5 @@
-// The last word of the members' logs on each object that a scrub looks at. Without it a removed object that one member kept would look like
-// one that the others have lost.
+// The newest log entry of each scrubbed object. Without it, a deleted object that one member still has would look like an object that the
+// other members lost.
 import { compareEversion, type Eversion } from '../../base/mod.ts'
 import type { PgLog } from './log.ts'
 import { keyOf, LogOp, type ObjectKey } from './types.ts'
@@ -7,11 +7,11 @@ import { keyOf, LogOp, type ObjectKey } from './types.ts'
 export interface LoggedObject {
   readonly oid: ObjectKey
   readonly version: Eversion
-  /** The log's last word is its removal. */
+  /** Whether the newest entry is a deletion. */
   readonly removed: boolean
 }
 
-/** Of the objects that are wanted, the newest entry of each. */
+/** Returns the newest entry of each wanted object. */
 export function loggedObjects(log: PgLog, isWanted: (oid: ObjectKey) => boolean): LoggedObject[] {
   const newest = new Map<string, LoggedObject>()
   for (const { oid, version, op } of log.entries()) {
@@ -20,10 +20,12 @@ export function loggedObjects(log: PgLog, isWanted: (oid: ObjectKey) => boolean)
   return [...newest.values()]
 }
 
-/** Several members' words together: a log may have lost its end, or entries in its middle, and the newest entry of an object counts. */
-export function newestLogged(told: Iterable<readonly LoggedObject[]>): Map<string, LoggedObject> {
+/**
+ * Combines the results of several members. A log may have lost its end or entries in the middle, so the newest entry of each object wins.
+ */
+export function newestLogged(perMember: Iterable<readonly LoggedObject[]>): Map<string, LoggedObject> {
   const newest = new Map<string, LoggedObject>()
-  for (const objects of told) {
+  for (const objects of perMember) {
     for (const one of objects) {
       const key = keyOf(one.oid)
       const known = newest.get(key)

@@ -1,5 +1,6 @@
-// Schedule of a PG's scrubs, by Ceph's rules: one is due a random while after the minimal interval, so that PGs spread out; load may put it
-// off until the maximal one. Every so often, and when the last deep scrub is long ago, it is a deep one.
+// The scrub schedule of a PG, by Ceph's rules. A scrub is due after the minimum interval plus a random delay that spreads the PGs out. High
+// load can postpone it until the maximum interval. A scrub is deep when the deep scrub interval has passed, and otherwise with a small
+// probability.
 import { utf8, xxh32 } from '../../base/mod.ts'
 import type { ScrubHistory } from './scrub-history.ts'
 
@@ -7,29 +8,32 @@ export interface ScrubIntervals {
   readonly minMs: number
   readonly maxMs: number
   readonly deepMs: number
-  /** Of the minimal interval, how much may be added. */
+  /** The maximum random delay, as a fraction of the minimum interval. */
   readonly randomizeRatio: number
-  /** How many of the scrubs are deep before their time. */
+  /** The fraction of scrubs that are deep before the deep scrub interval has passed. */
   readonly deepRandomizeRatio: number
 }
 export interface ScrubConditions {
   readonly noscrub: boolean
   readonly nodeepScrub: boolean
-  /** Clients keep the OSD busy. */
+  /** Whether the machine or the OSD is under high load. */
   readonly loaded: boolean
 }
 
-/** Two numbers in [0, 1) that a PG has from one scrub to the next: drawn from its name and that scrub's time, so that every primary draws the same. */
+/**
+ * Returns two numbers in [0, 1) that stay constant between two scrubs. They are derived from the PG id and the last scrub time, so every
+ * primary computes the same values.
+ */
 function drawn(pgid: string, stampMs: number): { delay: number; deep: number } {
   const draw = (salt: number): number => xxh32(utf8(`${pgid}/${stampMs}`), salt) / 2 ** 32
   return { delay: draw(1), deep: draw(2) }
 }
 
-/** The moment (wall clock, ms) from which a PG's next scrub is due. */
+/** Returns the wall-clock time in milliseconds at which the PG's next scrub is due. */
 const scrubDueMs = (pgid: string, { lastScrubMs }: ScrubHistory, { minMs, randomizeRatio }: ScrubIntervals): number =>
   lastScrubMs + minMs * (1 + randomizeRatio * drawn(pgid, lastScrubMs).delay)
 
-/** What is to be begun by itself now. */
+/** Returns the kind of scheduled scrub that should start now, if any. */
 export function scrubDue(
   pgid: string,
   history: ScrubHistory,
@@ -37,10 +41,10 @@ export function scrubDue(
   conditions: ScrubConditions,
   nowMs: number,
 ): 'scrub' | 'deep' | undefined {
-  // A clock that was set back must not put scrubs off for as long as it had been ahead.
+  // A clock that was set back must not postpone scrubs by the amount that it was ahead.
   const overdue = nowMs - history.lastScrubMs >= intervals.maxMs || history.lastScrubMs > nowMs
   if (!overdue) {
-    // Each PG asks every second: nothing is drawn before anything can be due.
+    // Every PG calls this once per second, so skip the hashing until a scrub can be due.
     if (conditions.loaded || nowMs < history.lastScrubMs + intervals.minMs || nowMs < scrubDueMs(pgid, history, intervals)) return undefined
   }
   const deepDue = nowMs - history.lastDeepScrubMs >= intervals.deepMs || history.lastDeepScrubMs > nowMs

@@ -1,31 +1,31 @@
-// Checks an object's clones against its head's record (Ceph's scrub_snapshot_metadata), and counts what they add to the PG.
+// The check of an object's clones against the snapset of its head (Ceph's scrub_snapshot_metadata). It also counts their objects and bytes.
 import type { ObjectInfo } from './object-info.ts'
 import { clonedBytes } from './snapset.ts'
 import { keyOf, type ObjectKey } from './types.ts'
 
 export type SnapsetError = 'headless' | 'clone_missing' | 'extra_clones' | 'size_mismatch'
 export interface SnapsetVerdict {
-  /** The head, or the clone that has none. */
+  /** The head, or a clone without a head. */
   readonly oid: ObjectKey
   readonly errors: readonly SnapsetError[]
-  /** Clones that the head names and that are not there; clones that are there and it does not name. */
+  /** `missing` lists clones that are in the snapset but do not exist. `extra` lists clones that exist but are not in the snapset. */
   readonly missing: readonly number[]
   readonly extra: readonly number[]
 }
 export interface ScrubbedObject {
   readonly oid: ObjectKey
-  /** As most copies have it; undefined: no copy is whole. */
+  /** The authoritative object info, or undefined if no replica is intact. */
   readonly info: ObjectInfo | undefined
 }
 export interface SnapsetCheck {
   readonly verdicts: readonly SnapsetVerdict[]
   readonly objects: number
   readonly bytes: number
-  /** Some object has no whole copy: the counts cannot be told. */
+  /** Whether the counts are unreliable because some object has no intact replica. */
   readonly uncertain: boolean
 }
 
-/** `objects`: in listing order, a head behind its clones; heads with all their clones. */
+/** `objects` must be in listing order, with each head after all its clones. */
 export function checkSnapsets(objects: readonly ScrubbedObject[]): SnapsetCheck {
   const verdicts: SnapsetVerdict[] = []
   const sums = { objects: 0, bytes: 0 }
@@ -45,7 +45,7 @@ export function checkSnapsets(objects: readonly ScrubbedObject[]): SnapsetCheck 
     }
     if (!info) {
       uncertain = true
-      // Its clones may well be right.
+      // The clones may be correct, so do not report them.
       clones = []
       continue
     }

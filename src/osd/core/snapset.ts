@@ -1,20 +1,20 @@
-// An object's set of clones, which its head's record keeps (Ceph's SnapSet), and the rules by which writes, reads at a snapshot and trimming
-// use it. Pure.
+// The snapset: the list of an object's clones, kept in the object info of its head (Ceph's SnapSet). This file has the rules by which
+// writes, snapshot reads and trimming use it. Pure.
 import type { pb } from '../../../proto/mod.ts'
 import { differenceOf, type Intervals, intersectionOf, sizeOfIntervals } from '../../base/mod.ts'
 import type { ObjectKey } from './types.ts'
 
 export interface Clone {
-  /** Names it: the newest of its snapshots when it was made, or the `seq` of that write. */
+  /** The clone's id: its newest snapshot at creation, or the `seq` of the write that created it. */
   readonly id: number
-  /** The snapshots it stands for, newest first. */
+  /** The snapshots that the clone belongs to, newest first. */
   readonly snaps: readonly number[]
   readonly size: number
-  /** Ranges of bytes known to be the next newer clone's too, or the head's. */
+  /** The byte ranges that are known to be identical in the next newer clone, or in the head. */
   readonly overlap: Intervals
 }
 export interface Snapshots {
-  /** The newest snapshot that any write came under. */
+  /** The highest snapshot sequence number of any write to the object. */
   readonly seq: number
   /** Oldest first. */
   readonly clones: readonly Clone[]
@@ -22,24 +22,24 @@ export interface Snapshots {
 export const NO_SNAPSHOTS: Snapshots = { seq: 0, clones: [] }
 export const cloneKey = (oid: ObjectKey, clone: Clone): ObjectKey => ({ ...oid, snap: clone.id })
 
-/** The snapshots that exist, as a write's client knows them. */
+/** The existing snapshots, as known to the client that sends a write. */
 export interface SnapContext {
   readonly seq: number
   /** Newest first. */
   readonly snaps: readonly number[]
 }
-/** The bytes of an object's clones that no newer one has. */
+/** Returns the number of bytes in an object's clones that are not shared with a newer clone or the head. */
 export const clonedBytes = ({ clones }: Snapshots): number =>
   clones.reduce((sum, { size, overlap }) => sum + size - sizeOfIntervals(overlap), 0)
 
-/** What an object was at a snapshot; undefined: not there. */
+/** Returns the clone or head that holds the object's state at a snapshot, or undefined if the object did not exist then. */
 export function atSnapshot(set: Snapshots, headExists: boolean, snap: number): Clone | 'head' | undefined {
   if (snap > set.seq) return headExists ? 'head' : undefined
   const clone = set.clones.find(({ id }) => id >= snap)
   return clone?.snaps.includes(snap) ? clone : undefined
 }
 
-/** The set under which a write happens: with a clone of the head when the write is the first since a snapshot. */
+/** Returns the snapset for a write. It includes a new clone of the head if this is the first write since a snapshot. */
 export function cloneBefore(
   set: Snapshots,
   context: SnapContext,
@@ -54,10 +54,10 @@ export function cloneBefore(
   return { set: { seq, clones: [...set.clones, clone] }, clone }
 }
 
-/** What a write changes of the head's data. */
+/** The part of the head's data that a write changes. */
 export type DataChange = { readonly offset: number; readonly length: number } | { readonly from: number } | { readonly rollback: Clone }
 
-/** What the newest clone still shares with the head after a write. */
+/** Updates the overlap of the newest clone with the head after a write. */
 export function overlapAfter(set: Snapshots, changes: readonly DataChange[]): Snapshots {
   const last = set.clones.at(-1)
   if (!last || changes.length === 0) return set
@@ -69,14 +69,17 @@ export function overlapAfter(set: Snapshots, changes: readonly DataChange[]): Sn
   }
   return overlap === last.overlap ? set : { ...set, clones: [...set.clones.slice(0, -1), { ...last, overlap }] }
 }
-/** What a clone is known to share with the newest one, through all between. */
+/** Returns the ranges that a clone is known to share with the newest clone, through all clones in between. */
 function sharedWithNewest({ clones }: Snapshots, { id, size }: Clone): Intervals {
   let shared: Intervals = size > 0 ? [0, size] : []
   for (const clone of clones.slice(0, -1)) if (clone.id >= id) shared = intersectionOf(shared, clone.overlap)
   return shared
 }
 
-/** Without snapshots that have been removed: clones left with none go, and what their neighbours share is worked out anew. */
+/**
+ * Drops removed snapshots from a snapset. Clones without any remaining snapshot are dropped, and the overlaps of their neighbours are
+ * recomputed.
+ */
 export function withoutSnaps(set: Snapshots, isRemoved: (snap: number) => boolean): { set: Snapshots; dropped: Clone[]; changed: Clone[] } {
   const clones: Clone[] = []
   const dropped: Clone[] = []
@@ -96,7 +99,9 @@ export function withoutSnaps(set: Snapshots, isRemoved: (snap: number) => boolea
   return { set: dropped.length + changed.length === 0 ? set : { ...set, clones }, dropped, changed }
 }
 
-/** Overlaps may say less than is true, so that a record with many clones stays within what the store takes: the smallest ranges go first. */
+/**
+ * Drops the smallest overlap ranges so that an object info with many clones fits the store's limit. It is safe to understate an overlap.
+ */
 export function coarsened(set: Snapshots, rangesMax: number): Snapshots {
   const clones = set.clones.map((clone): Clone => {
     if (clone.overlap.length <= rangesMax * 2) return clone

@@ -1,5 +1,5 @@
-// Splits a copy's records when its PG splits, and merges them when it is merged (after Ceph's PeeringState::split_into and merge_from). What
-// a record says of an object goes where the object goes; what it says of the PG's past goes to all.
+// Splitting and merging of a replica's PG metadata (after Ceph's PeeringState::split_into and merge_from). Metadata about an object follows
+// the object. Metadata about the PG's history is copied to every child.
 import { type Eversion, intersectionOf, type PgId, ZERO_VERSION } from '../../base/mod.ts'
 import { isOfPg, pgBits, reversed } from '../../maps/mod.ts'
 import type { PgCoreOptions } from './events.ts'
@@ -10,13 +10,16 @@ import type { PgState } from './pg-state.ts'
 import { splitHistory } from './scrub-history.ts'
 import { type BackfillCursor, cloneInfo, type PgInfo, sameVersion } from './types.ts'
 
-/** Answers to requests that a merged PG goes on to know, of each of the two. */
+/** The number of dups that a merged PG keeps from each of the two PGs. */
 const MERGED_DUPS_MAX = 1500
-/** Answers that all children of a split together take over from before the parent's log: a transaction is bounded. A PG becomes 16 at most, which
- * take all; only an OSD whose maps are gone may have to make more at once, and they do without the oldest. */
+/**
+ * The total number of the parent's dups that the children of a split inherit, which bounds the transaction. A PG splits into at most 16 PGs
+ * per epoch, and those inherit all dups. Only an OSD that has missed maps may create more children in one step, and they lose the oldest
+ * dups.
+ */
 const DUPS_MAX = 48_000
 
-/** How far a backfill had come within the part of the hash order that a PG has now. */
+/** Clips a backfill cursor to the hash range that the PG now covers. */
 function clipped(cursor: BackfillCursor, seed: number, bits: number): BackfillCursor {
   if (typeof cursor === 'string') return cursor
   const place = reversed(cursor.hash)
@@ -24,7 +27,7 @@ function clipped(cursor: BackfillCursor, seed: number, bits: number): BackfillCu
   return place < from ? 'min' : place >= from + 2 ** (32 - bits) ? 'max' : cursor
 }
 
-/** Takes the children out of a copy that has just begun the interval of the split. How many objects each has is a guess from here on. */
+/** Splits the children off a replica that has just entered the interval of the split. The object counts are estimates from then on. */
 export function splitCore(parent: PgState, children: readonly PgId[], pgNum: number, map: MapView): PgCoreOptions[] {
   const { info } = parent
   const guessed = info.statsInvalid || info.objects > 0 || info.bytes > 0
@@ -72,8 +75,9 @@ const isWholeAt = ({ info, missing }: PgState, version: Eversion): boolean =>
   info.lastBackfill === 'max' && missing.size === 0 && sameVersion(info.lastUpdate, version)
 
 /**
- * Takes a source in. `at`: how far both were when they had stopped for it. A copy of which either is not just so is to be backfilled; all
- * others are equal, and so are their logs, which know no change any more but the answers to requests.
+ * Merges a source PG into the target. `at` holds the last updates of both PGs when they stopped for the merge. If either local PG is not
+ * complete at exactly that version, the result must be backfilled. All other replicas end up identical, with identical logs that contain
+ * only dups.
  */
 export function mergeCore(target: PgState, source: PgState, epoch: number, at: { source: Eversion; target: Eversion } | undefined): void {
   const { info } = target

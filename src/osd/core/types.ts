@@ -1,5 +1,5 @@
-// Types of a placement group: object names, log entries, info, history, past intervals; their order and their wire forms. Decoders check what
-// a peer or the disk said: a field that must be there and is not is a SepiolaError EINVAL.
+// The types of a placement group: object keys, log entries, info, history and past intervals, with their ordering and wire formats. The
+// decoders validate input from peers and from disk, and throw SepiolaError EINVAL if a required field is absent.
 import type { pb } from '../../../proto/mod.ts'
 import {
   assert,
@@ -24,9 +24,9 @@ export interface ObjectKey {
 
 let lastObject: ObjectKey | undefined
 let lastKey = ''
-/** An object as a Map key. The hash is part of it: under another locator key it is another object. */
+/** Returns a Map key for an object. It includes the hash, because the same name with another locator key is a different object. */
 export function keyOf(oid: ObjectKey): string {
-  // One operation asks a dozen times in a row for the same.
+  // One operation requests the same key about a dozen times consecutively.
   if (oid !== lastObject) {
     lastKey = `${oid.hash | 0}.${oid.namespace.length}${oid.snap === 0 ? '' : `@${oid.snap}`}:${oid.namespace}${oid.name}`
     lastObject = oid
@@ -43,7 +43,9 @@ function reverseBits(x: number): number {
   return ((v >>> 16) | (v << 16)) >>> 0
 }
 
-/** Listing order: bit-reversed hash, namespace, name. An object and its clones are one, as they are for backfill: they are brought together. */
+/**
+ * The listing order: bit-reversed hash, namespace, name. An object and its clones compare as equal, because backfill copies them together.
+ */
 export function compareObjects(a: ObjectKey, b: ObjectKey): number {
   if (a.hash !== b.hash) return reverseBits(a.hash) - reverseBits(b.hash)
   return compareUtf8(a.namespace, b.namespace) || compareUtf8(a.name, b.name)
@@ -55,7 +57,7 @@ export function compareStored(a: ObjectKey, b: ObjectKey): number {
   return compareObjects(a, b) || place(a) - place(b)
 }
 
-/** How far a copy has been backfilled: 'min' nothing, 'max' complete, else objects up to this one. */
+/** The progress of a replica's backfill: 'min' for none, 'max' for complete, and otherwise the last backfilled object. */
 export type BackfillCursor = 'min' | 'max' | ObjectKey
 export const isBackfilled = (oid: ObjectKey, cursor: BackfillCursor): boolean =>
   cursor === 'max' || (cursor !== 'min' && compareObjects(oid, cursor) <= 0)
@@ -68,7 +70,7 @@ export interface ReqId {
 export const isSameRequest = (a: ReqId, b: ReqId): boolean => a.tid === b.tid && a.incarnation === b.incarnation && a.client === b.client
 
 export const LogOp = { modify: 1, delete: 2, unchanged: 3, clone: 4, whiteout: 5, purged: 6, counted: 7 } as const
-/** Whether it leaves an object in the store, which a member that missed it must fetch. */
+/** Whether the entry leaves an object in the store, which a member that missed the entry must recover. */
 export const isUpdate = (op: number): boolean => op === LogOp.modify || op === LogOp.clone || op === LogOp.whiteout
 
 export interface LogEntry {
@@ -80,11 +82,11 @@ export interface LogEntry {
   readonly userVersion: number
   readonly mtimeMs: number
   readonly returnCode: number
-  /** What its steps gave out, where the client asked for that. */
+  /** The outputs of the steps, if the client requested them. */
   readonly outputs?: Uint8Array | undefined
-  /** Of a shard of an erasure-coded PG: it was applied here, and what it replaced is kept (members.ts). */
+  /** On an erasure-coded shard: the entry was applied here and can be rolled back (members.ts). */
   readonly undoable?: boolean | undefined
-  /** Of an undoable entry that trims a clone: the snapshots that the clone stood for. */
+  /** For an undoable entry that trims a clone: the snapshots that the clone belonged to. */
   readonly snaps?: readonly number[] | undefined
 }
 
@@ -102,8 +104,9 @@ export interface PgHistory {
 }
 
 /**
- * Whether a copy is as its log says. An OSD that has lost records of its store has copies that may lack objects, or have them as they were before:
- * none of those leads or counts while another is sound. Once it has been brought in line with a sound one, a deep scrub is still due.
+ * Whether a replica's data can be trusted to match its log. If an OSD's store has lost records, its replicas may lack objects or have old
+ * versions (`lacking`). Such a replica is neither authoritative nor counted while an intact replica exists. After it has been synchronised
+ * with an intact replica, it still needs a deep scrub (`unchecked`).
  */
 export const CopyDoubt = { none: 0, unchecked: 1, lacking: 2 } as const
 
@@ -119,24 +122,24 @@ export interface PgInfo {
   history: PgHistory
   objects: number
   bytes: number
-  /** Of a copy that is being backfilled: objects and clones up to its cursor. */
+  /** During backfill: the number of objects and clones up to the cursor. */
   backfilledObjects: number
-  /** Since a split, `objects` and `bytes` are a guess until the primary has counted. */
+  /** Set after a split, while `objects` and `bytes` are estimates, until the primary has recounted. */
   statsInvalid: boolean
-  /** Of this copy alone: CopyDoubt. */
+  /** The CopyDoubt value of this replica. */
   doubt: number
   /**
-   * Of a copy that has lost the PG's record, and claims nothing: the newest map that its OSD had when that was noticed. What it had acknowledged up to
-   * then others must tell (interval-coverage.ts). 0: not so.
+   * For a blank replica, which has lost its PG record: the OSD's newest map epoch when the loss was detected. Other replicas must account
+   * for the writes that it acknowledged up to then (interval-coverage.ts). 0 for all other replicas.
    */
   blankSince: number
-  /** Snapshots of which this PG has nothing any more. */
+  /** The snapshots that this PG has completely trimmed. */
   purgedSnaps: Intervals
-  /** Of a shard of an erasure-coded PG: changes up to here are on every shard, and are not undone. */
+  /** On an erasure-coded shard: the changes up to this version are on every shard and are never rolled back. */
   rolledTo?: Eversion | undefined
-  /** Entries of the log as it is stored, and 1; 0: not counted. */
+  /** The number of stored log entries plus 1, or 0 if unknown. */
   logKeys: number
-  /** As it is stored: the oldest request that has left the log and is still known. */
+  /** The version of the oldest dup, as stored. */
   answersFrom?: Eversion | undefined
 }
 
@@ -147,7 +150,7 @@ export interface PastInterval {
   readonly acting: readonly number[]
   readonly primary: number
   readonly maybeWentRw: boolean
-  /** Maps of these epochs were not to be had: anything may have happened. */
+  /** Set if the maps of these epochs were unavailable, so that anything may have happened. */
   readonly unknown: boolean
 }
 
@@ -184,16 +187,19 @@ export const emptyInfo = (pg: PgId): PgInfo => ({
   logKeys: 0,
   ...(pg.shard === undefined ? {} : { rolledTo: ZERO_VERSION }),
 })
-/** What a copy can say whose record is gone: nothing, whatever objects are there. `since`: PgInfo.blankSince. */
+/**
+ * Returns the info of a replica that has lost its PG record. It claims no data, whatever objects are in the store. `since` becomes
+ * `blankSince`.
+ */
 export const blankInfo = (pg: PgId, since: number): PgInfo => ({
   ...emptyInfo(pg),
   lastBackfill: 'min',
   doubt: CopyDoubt.lacking,
   blankSince: since,
 })
-/** The PG as it begins at its pool's creation. `nowMs`: wall clock, from which its first scrub counts. */
+/** Returns the info of a PG at the creation of its pool. `nowMs` is the wall-clock time from which its first scrub is scheduled. */
 export function createdInfo(pg: PgId, epoch: number, nowMs: number): PgInfo {
-  assert(epoch > 0, 'a pool was created at no epoch')
+  assert(epoch > 0, "a pool's creation epoch must be positive")
   const info = emptyInfo(pg)
   Object.assign(info.history, {
     epochCreated: epoch,
@@ -210,14 +216,14 @@ export const cloneInfo = (info: PgInfo): PgInfo => ({ ...info, history: { ...inf
 export const isEmptyInfo = (info: PgInfo): boolean => info.lastUpdate.version === 0
 export const isIncompleteInfo = (info: PgInfo): boolean => info.lastBackfill !== 'max'
 export const isLacking = (info: PgInfo): boolean => info.doubt >= CopyDoubt.lacking
-/** No trace of the PG: never created there. */
+/** Whether the PG was never created on that OSD. */
 export const isAbsentInfo = (info: PgInfo): boolean => info.history.epochCreated === 0
 
 export const sameVersion = (a: Eversion, b: Eversion): boolean => a.version === b.version && a.epoch === b.epoch
 export const maxVersion = (a: Eversion, b: Eversion): Eversion => (compareEversion(a, b) >= 0 ? a : b)
 export const minVersion = (a: Eversion, b: Eversion): Eversion => (compareEversion(a, b) <= 0 ? a : b)
 
-/** Takes over whatever another member knows to be later. True when anything changed. */
+/** Adopts every field that is newer in another member's history. Returns whether anything changed. */
 export function mergeHistory(into: PgHistory, from: PgHistory): boolean {
   let changed = false
   const raise = (field: 'lastEpochStarted' | 'lastIntervalStarted' | 'lastEpochClean' | 'lastIntervalClean'): void => {
@@ -246,7 +252,7 @@ export function mergeHistory(into: PgHistory, from: PgHistory): boolean {
 
 // --- wire forms ---
 const required = <T>(value: T | null | undefined, field: string): T => {
-  if (value === null || value === undefined) throw new SepiolaError('EINVAL', `message without ${field}`)
+  if (value === null || value === undefined) throw new SepiolaError('EINVAL', `a message lacks the required field '${field}'`)
   return value
 }
 
@@ -263,7 +269,7 @@ export const objectFromPb = (o: pb.ObjectId.$Properties | null | undefined): Obj
 export const reqIdFromPb = (r: pb.ReqId.$Properties | null | undefined): ReqId | undefined =>
   r ? { client: r.client ?? '', incarnation: r.incarnation ?? 0, tid: Number(r.tid ?? 0) } : undefined
 
-/** The outputs of an entry or a dup, if it has any, in memory of their own. */
+/** Returns a copy of the outputs of an entry or dup, if it has any. */
 export const outputsOf = ({ outputs }: { readonly outputs?: Uint8Array | null | undefined }): { outputs: Uint8Array } | undefined =>
   outputs?.length ? { outputs: new Uint8Array(outputs) } : undefined
 
@@ -299,7 +305,7 @@ const historyFromPb = (p: pb.PgHistory.$Properties | null | undefined): PgHistor
 export { historyFromPb }
 
 function intervalsChecked(flat: readonly number[]): Intervals {
-  if (!isIntervals(flat)) throw new SepiolaError('EINVAL', 'snapshots that are no intervals')
+  if (!isIntervals(flat)) throw new SepiolaError('EINVAL', 'the purged snapshots are not a valid interval set')
   return flat
 }
 

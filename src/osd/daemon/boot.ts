@@ -1,8 +1,8 @@
-// An OSD's way into the cluster and out of it, as the map has it.
+// The OSD's boot and shutdown state machine, driven by the OSD map.
 //
-//   preboot --the newest map is here--> booting --the map has this life of it as up--> active
-//      ^------------------the map has it as down-----------------------------------------|
-//   active --stop()--> stopping --the map has it as down, or nobody says so in time--> stopped
+//   preboot --has the newest map--> booting --the map shows this instance as up--> active
+//      ^------------------the map shows the OSD as down------------------------------|
+//   active --stop()--> stopping --the map shows the OSD as down, or timeout--> stopped
 import type { MessageBody } from '../../../proto/mod.ts'
 import { type Logger, utf8, versionMetadata } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
@@ -11,7 +11,7 @@ import type { Addr } from '../../msg/types.ts'
 import type { DiskSpace } from '../disk/disk-space.ts'
 import type { MonLink } from './mon-link.ts'
 
-/** So often the monitors are told again: they may have had a reason to ignore it (noup, an election). */
+/** The number of ticks between boot messages. The monitors may ignore a message (noup, an election). */
 const RESEND_TICKS = 5
 const MARK_DOWN_WAIT_MS = 1000
 
@@ -25,7 +25,7 @@ export interface BootHost {
   readonly identity: { readonly fsid: string; readonly uuid: string }
   readonly objectStore: string
   readonly crushLocation: Readonly<Record<string, string>>
-  /** The cluster counts on this OSD from now on. */
+  /** Called when the map marks this OSD up. */
   onUp(): void
 }
 
@@ -45,7 +45,7 @@ export class Boot {
     this.#addr = addr
   }
 
-  /** Up in this life, as the map has it. */
+  /** Whether the map shows this instance of the OSD as up. */
   get isListed(): boolean {
     const { map, whoami } = this.#host
     const known = map.osd(whoami)?.addr
@@ -53,7 +53,7 @@ export class Boot {
     return map.isUp(whoami) && known?.nonce === addr.nonce && known.port === addr.port
   }
 
-  /** There is a new map, or time has passed. */
+  /** Advances the state after a new map or on a tick. */
   check(): void {
     const { log, whoami: osd, epoch } = this.#host
     const listed = this.isListed
@@ -67,25 +67,25 @@ export class Boot {
       log.info({ osd, epoch }, 'up')
       this.#host.onUp()
     } else if (!listed && this.state === 'active') {
-      log.warn({ osd, epoch }, 'the monitors believe that this OSD is down: booting again')
+      log.warn({ osd, epoch }, 'the monitors marked this OSD down; booting again')
       this.state = 'preboot'
     }
     if (!listed && this.state === 'preboot') this.#boot()
   }
-  /** Each second. */
+  /** Called once per second. */
   tick(): void {
     if (this.state === 'preboot') this.check()
     else if (this.state === 'booting' && ++this.#ticks % RESEND_TICKS === 0) this.#send()
   }
 
-  /** Boots once the newest map is here. */
+  /** Sends the boot message once this OSD has the newest map. */
   #boot(): void {
     this.state = 'booting'
     this.#mon?.getVersion('osdmap').then(
       ({ version }) => {
         if (this.state !== 'booting') return
         if (version > this.#host.epoch)
-          this.state = 'preboot' // the map that comes brings us back here
+          this.state = 'preboot' // the next map triggers another attempt
         else this.#send()
       },
       () => {
@@ -97,7 +97,7 @@ export class Boot {
     this.#mon?.send('OsdBoot', bootMessage(this.#host, this.#addr as Addr), { keep: 'boot' })
   }
 
-  /** Tells the monitors that this OSD stops. Resolves once the map says so, or nobody has in time. */
+  /** Asks the monitors to mark this OSD down. Resolves when the map shows it as down, or after a timeout. */
   leave(): Promise<void> {
     const { env, whoami: osd, epoch } = this.#host
     const down = new Promise<void>((resolve) => {
@@ -120,7 +120,7 @@ function bootMessage(host: BootHost, addr: Addr): Partial<MessageBody<'OsdBoot'>
     addr,
     hbAddr: addr,
     crushLocation: Object.entries(crushLocation).map(([key, value]) => ({ key, value: utf8(value) })),
-    crushWeight: 0, // by size
+    crushWeight: 0, // 0: the monitors derive the weight from the size
     deviceClass: 'ssd',
     totalBytes: host.disk.space?.totalBytes ?? 0,
     bootEpoch: epoch,
@@ -128,7 +128,7 @@ function bootMessage(host: BootHost, addr: Addr): Partial<MessageBody<'OsdBoot'>
   }
 }
 
-/** Ceph's names. What the Env does not know of its machine is left out. */
+/** Returns the OSD metadata under Ceph's keys. Machine details that the Env does not provide are omitted. */
 function metadataOf(host: BootHost): Record<string, string> {
   const { machine } = host.env
   return {

@@ -1,5 +1,5 @@
-// The OSD daemon: follows the OSDMap, keeps the PGs that are its own, hands each message to the PG it is for, and reports to the
-// monitors. Messages that know of a later map than ours wait for it.
+// The OSD daemon. It follows the OSDMap, hosts its PGs, dispatches messages to them and reports to the monitors. A message from a later
+// epoch waits until that map has arrived.
 
 import type { MessageBody, MessageName } from '../../../proto/mod.ts'
 import { assert, type Chunks, isError, type Logger, type Options, type PgId, parseEntity, SepiolaError } from '../../base/mod.ts'
@@ -52,7 +52,7 @@ import type { OsdDaemonOptions, OsdIdentity } from './types.ts'
 
 const BEACON_INTERVAL_MS = 5000
 const RETRY_INTERVAL_MS = 1000
-/** So often a PG notes the map it has reached, though nothing changed for it. */
+/** The number of epochs after which a PG persists its map epoch even if nothing changed for it. */
 const PERSIST_EVERY_EPOCHS = 50
 
 const CLIENT_MESSAGES: ReadonlySet<string> = new Set<MessageName>(['OsdOp', 'PgList', 'CopyQuery', 'OsdCommand'])
@@ -146,7 +146,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
   }
 
   get map(): OSDMap {
-    assert(this.#map, 'an OSD without a map')
+    assert(this.#map, 'the OSD has no map yet')
     return this.#map
   }
   get epoch(): number {
@@ -171,8 +171,8 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
     return this.#boot.state !== 'stopping' && this.#boot.state !== 'stopped'
   }
 
-  // --- life ---
-  /** Reads what is on disk. @throws SepiolaError when it cannot be understood. */
+  // --- lifecycle ---
+  /** Loads the maps and PGs from the store. @throws SepiolaError if the stored data cannot be decoded. */
   async load(): Promise<void> {
     this.#leaseHorizon = this.env.clock.monotonic() + this.options.get('osd_read_lease_ms')
     this.#map = await this.#maps.load()
@@ -186,13 +186,13 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
     return { now: () => clock.monotonic(), leaseMs, dupsTracked, leaseHorizon: this.#leaseHorizon }
   }
 
-  /** Begins to follow the maps and to serve. */
+  /** Subscribes to maps and starts serving requests. */
   start(messenger: Messenger, mon: MonLink, addr: Addr): void {
     this.#messenger = messenger
     this.#mon = mon
     this.#boot.start(mon, addr)
     for (const pg of this.pgs.values()) pg.step({ type: 'activate' })
-    // A new OSD asks for all there is: the history of PGs may begin in any of them.
+    // A new OSD requests all available maps, because a PG's history may start in any of them.
     mon.subscribe('osdmap', this.epoch + 1)
     mon.subscribe('config', 0)
     this.#every(this.options.get('osd_read_lease_ms') / 3, () => renewLeases(this))
@@ -205,7 +205,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
     this.#timers.push(this.env.timers.every(ms, () => this.guard(run)))
   }
 
-  /** Tells the monitors, so that nobody has to find out, and stops serving. The store stays open. */
+  /** Stops serving and notifies the monitors, so that peers do not have to detect the failure. The store stays open. */
   async stop(): Promise<void> {
     if (!this.isRunning) return
     const wasUp = this.#boot.state === 'active'
@@ -214,7 +214,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
     if (wasUp) await this.#boot.leave()
     this.halt()
   }
-  /** Ends at once, as a crash would. */
+  /** Stops immediately, as a crash would. */
   halt(): void {
     this.#boot.state = 'stopped'
     this.copies.close()
@@ -229,11 +229,11 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
   fatal(error: unknown): void {
     if (this.#boot.state === 'stopped') return
     const cause = isError(error) ? error : new Error(String(error))
-    this.log.error({ error: cause.message, stack: cause.stack }, 'this OSD cannot go on')
+    this.log.error({ error: cause.message, stack: cause.stack }, 'the OSD is stopping after a fatal error')
     this.halt()
     this.#onFatal(cause)
   }
-  /** A failed invariant or store ends the OSD; it never goes on half-broken. */
+  /** Runs `run` and stops the OSD if it throws. The OSD never continues after a failed assertion or a store error. */
   guard(run: () => void): void {
     if (this.#boot.state === 'stopped') return
     try {
@@ -250,7 +250,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
   onOsdMaps(body: MessageBody<'OsdMaps'>): void {
     if (this.#boot.state === 'stopped') return
     if (body.fsid !== '' && this.identity.fsid !== '' && body.fsid !== this.identity.fsid) {
-      this.fatal(new SepiolaError('EINVAL', `the monitors are of another cluster (${body.fsid}, not ${this.identity.fsid})`))
+      this.fatal(new SepiolaError('EINVAL', `the monitors belong to cluster ${body.fsid}, but this OSD belongs to ${this.identity.fsid}`))
       return
     }
     this.guard(() => this.#useMaps(body))
@@ -263,7 +263,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
     }
     const { fresh, gap } = newerMaps(this.#map, body)
     if (fresh.length === 0) {
-      // What was sent leaves out what we lack: ask from where we are.
+      // The message lacks the next epoch that is needed, so subscribe again from there.
       if (body.newest > this.epoch && this.#boot.state !== 'stopping') this.#mon?.subscribe('osdmap', this.epoch + 1)
       return
     }
@@ -303,7 +303,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
     if (prev) advancePgs(this, prev, next)
   }
 
-  /** Maps that some PG may still need to work out its past. */
+  /** Returns the oldest epoch that must be kept, because a PG may still need it to compute its past intervals. */
   #keepMapsFrom(monitorsOldest: number): number {
     let keep = Math.min(this.epoch, this.#creator.oldestMap)
     for (const pg of this.pgs.values()) keep = Math.min(keep, pg.persistedEpoch)
@@ -341,7 +341,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
     if (this.env.clock.monotonic() - this.#reports.lastStatsMs >= this.options.get('osd_stats_interval_ms')) this.#reports.sendStats(true)
   }
 
-  /** The monitors hear at once of a disk that has become full, or no longer is. */
+  /** Refreshes the free space of the disk. The monitors are notified immediately if the disk has become full or is no longer full. */
   look(): void {
     this.disk.look().then(
       () => {
@@ -421,14 +421,14 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
       return
     }
     const peer = osdOfSession(session)
-    if (peer === undefined) throw new SepiolaError('EPERM', `${session.peer} may not send ${message.type} to an OSD`)
+    if (peer === undefined) throw new SepiolaError('EPERM', `${session.peer} is not allowed to send ${message.type} to an OSD`)
     this.#onPeer(session, peer, message)
   }
 
-  /** Runs once our map is as new as the monitors' is now. */
+  /** Runs `run` once the local map is at least as new as the monitors' current map. */
   #whenNewest(run: () => void): void {
     const asked = this.#mon?.getVersion('osdmap')
-    asked?.then(({ version }) => this.#mapWaiters.at(version, () => this.guard(run))).catch(() => {}) // we are stopping
+    asked?.then(({ version }) => this.#mapWaiters.at(version, () => this.guard(run))).catch(() => {}) // the OSD is stopping
   }
   admit(session: Session, bytes: number, epoch: number, serve: (done: () => void) => void): void {
     this.gate.enter(session, bytes, (done) => this.#mapWaiters.at(epoch, () => this.guard(() => serve(done)), { session, done }))
@@ -466,8 +466,8 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
   }
   #onPgMessage(from: number, message: Message): void {
     const { epoch } = message.body as { epoch?: number }
-    if (epoch === undefined) throw new SepiolaError('EINVAL', `an OSD does not take ${message.type}`)
-    // Decoding a peer's bad message throws and closes its session; what follows from a good one must not fail.
+    if (epoch === undefined) throw new SepiolaError('EINVAL', `an OSD does not accept ${message.type} messages`)
+    // A malformed message throws during decoding, which closes the peer's session. A failure while handling a valid message is fatal.
     const handle = peerMessage(this, from, message)
     if (message.type === 'PgPush') this.counters.received(from, message.body.last ? 1 : 0, message.data.length)
     this.#mapWaiters.at(epoch, () => this.guard(handle))
@@ -490,9 +490,9 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
   }
 
   onConfig(values: Readonly<Record<string, string>>): void {
-    this.options.configure(values, (option, why) => this.log.warn({ option, error: why }, 'an option from the monitors is not understood'))
+    this.options.configure(values, (option, why) => this.log.warn({ option, error: why }, 'ignoring an invalid option from the monitors'))
   }
 
-  /** For tests and inspection: as `pg query` of every PG. */
+  /** Returns a summary of every PG, for tests and inspection. */
   readonly dump = (): OsdDump => dumpOsd(this)
 }

@@ -1,4 +1,4 @@
-// An OSD's data directory: made once by mkfsOsd, with a file that says whose it is.
+// An OSD's data directory. `mkfsOsd` creates it, including a file that identifies the OSD.
 import { checkOptions, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { mkfsBlockStore, type OwnObjectStore, openBlockStore } from '../../store/mod.ts'
@@ -10,18 +10,18 @@ export interface MkfsOsdOptions {
   readonly dataDir: string
   readonly id: number
   readonly fsid: string
-  /** Names this OSD's data for ever: another one with the same id is another OSD. */
+  /** The permanent identity of this OSD's data. An OSD with the same id and another UUID is a different OSD. */
   readonly uuid: string
   readonly store: 'block' | 'memory'
-  /** Of a block store; default: what its file system has free. */
+  /** The size of a block store in bytes. Default: the free space of its file system. */
   readonly sizeBytes?: number
-  /** Of a block store's write-ahead log; default 16 MiB. */
+  /** The size of a block store's write-ahead log in bytes. Default: 16 MiB. */
   readonly logBytes?: number | undefined
 }
 
 const IDENTITY = 'osd.json'
 
-/** Makes the data directory of a new OSD. @throws SepiolaError EEXIST when one is there, ENOSPC, EIO. */
+/** Creates the data directory of a new OSD. @throws SepiolaError EEXIST if the directory already holds an OSD, ENOSPC, EIO. */
 export async function mkfsOsd(options: MkfsOsdOptions): Promise<void> {
   checkOptions(options, {
     env: 'object',
@@ -48,7 +48,7 @@ export async function mkfsOsd(options: MkfsOsdOptions): Promise<void> {
   await env.disk.syncDirectory(dataDir)
 }
 
-/** Writes who it is into a fresh store. */
+/** Writes the OSD's identity and its metadata collection to an empty store. */
 export async function initializeStore(store: OwnObjectStore, { id, fsid, uuid }: OsdIdentity): Promise<void> {
   await store.queueTransaction(mkfsMetaOps())
   await store.setMeta('whoami', String(id))
@@ -56,7 +56,7 @@ export async function initializeStore(store: OwnObjectStore, { id, fsid, uuid }:
   await store.setMeta('osd_fsid', uuid)
 }
 
-/** @throws SepiolaError EIO, EINVAL when the directory is another OSD's, and what the disk does. */
+/** @throws SepiolaError EIO, EINVAL if the directory belongs to another OSD, or the error of the disk. */
 export async function readIdentity(env: Env, dataDir: string, id: number): Promise<OsdIdentity> {
   const path = `${dataDir}/${IDENTITY}`
   let parsed: { whoami?: unknown; ceph_fsid?: unknown; osd_fsid?: unknown }
@@ -66,12 +66,13 @@ export async function readIdentity(env: Env, dataDir: string, id: number): Promi
     await file.close()
     parsed = JSON.parse(new TextDecoder().decode(bytes)) as typeof parsed
   } catch (cause) {
-    // A disk that fails or refuses says nothing about whose data it holds.
+    // Pass on I/O and permission errors, because they do not show whether this is an OSD directory.
     if (cause instanceof SepiolaError && cause.code !== 'ENOENT') throw cause
-    throw new SepiolaError('EIO', `${dataDir} is not the data of an OSD: ${path} cannot be read`, { cause })
+    throw new SepiolaError('EIO', `${dataDir} is not an OSD data directory: cannot read ${path}`, { cause })
   }
   const { whoami, ceph_fsid: fsid, osd_fsid: uuid } = parsed
-  if (typeof fsid !== 'string' || typeof uuid !== 'string') throw new SepiolaError('EIO', `${path} does not say whose it is`)
-  if (whoami !== id) throw new SepiolaError('EINVAL', `${dataDir} is the data of osd.${String(whoami)}, not of osd.${id}`)
+  if (typeof fsid !== 'string' || typeof uuid !== 'string')
+    throw new SepiolaError('EIO', `${path} is invalid: it lacks ceph_fsid or osd_fsid`)
+  if (whoami !== id) throw new SepiolaError('EINVAL', `${dataDir} belongs to osd.${String(whoami)}, not to osd.${id}`)
   return { id, fsid, uuid }
 }

@@ -1,4 +1,4 @@
-// Dump of an OSD for tests and inspection: the state of every PG, in short.
+// A summary of an OSD and its PGs, for tests and inspection.
 import { osdsOf, type PastInterval } from '../core/mod.ts'
 import type { Pg } from '../pg/pg.ts'
 

@@ -1,6 +1,7 @@
-// Keeps an OSD's process alive when its file system fills up under writes that were already admitted, for example because another program took
-// the space. The store cannot skip a transaction, and to wait would block the deletions behind it. So the OSD restarts within its process, which
-// for its peers and for the store is the same as a crash: the store replays its log, and the new instance refuses writes until there is space.
+// Recovery from a full file system. The file system can fill up under writes that were already admitted, for example because another
+// program took the space. The store cannot skip a transaction, and waiting would block the deletions queued after it. The OSD therefore
+// restarts within its process. To its peers and its store this looks like a crash. The store replays its log, and the new instance rejects
+// writes until space is available.
 import { isOutOfSpace } from '../../store/mod.ts'
 import type { Osd, StartOsdOptions } from './start-options.ts'
 
@@ -17,7 +18,7 @@ export async function startSurvivingFullDisk(options: StartOsdOptions, start: (o
   let endPause: (() => void) | undefined
 
   const startInstance = async (port: number): Promise<Osd> => {
-    // An instance that fails while it starts is dealt with when it has started.
+    // A failure during startup is handled after startup has finished.
     let failure: Error | undefined
     let onFailure = (error: Error): void => void (failure = error)
     const instance = await start({ ...options, secret, monHosts, port, onFatal: (error) => onFailure(error) })
@@ -38,7 +39,7 @@ export async function startSurvivingFullDisk(options: StartOsdOptions, start: (o
       env.timers.after(isStopping ? 0 : Math.max(0, lastRestartMs + RETRY_MS - env.clock.monotonic()), resolve)
     })
   const restart = async (): Promise<void> => {
-    log.warn({ path: options.dataDir }, 'the file system is full: the OSD restarts, and refuses writes until there is space')
+    log.warn({ path: options.dataDir }, 'the file system is full; the OSD is restarting and will reject writes until space is available')
     monHosts = current.monClient.monHosts
     await current.stop()
     for (await pause(); !isStopping; await pause()) {
@@ -81,7 +82,7 @@ export async function startSurvivingFullDisk(options: StartOsdOptions, start: (o
       endPause?.()
       await restarting
       if (restarting) return
-      // The last checkpoint may find no space. Everything that was acknowledged is in the log.
+      // The final checkpoint may fail for lack of space. Every acknowledged write is already in the log.
       await current.stop().catch((error) => {
         if (!isOutOfSpace(error)) throw error
       })

@@ -1,7 +1,7 @@
 // Interface between an OSD and its connection to the monitors.
 import type { MessageBody, MessageName } from '../../../proto/mod.ts'
 
-/** What an OSD uses of its MonClient. */
+/** The parts of a MonClient that an OSD uses. */
 export interface MonLink {
   subscribe(what: string, start: number, onetime?: boolean): void
   send<N extends MessageName>(type: N, body: MessageBody<N> | object, options?: { keep?: string }): void

@@ -1,5 +1,5 @@
-// Reports to the monitors: that this OSD lives, the states of its PGs, its space, and the up_thru and pg_temp that peering asks for. Requests
-// of one turn go out together.
+// Reports to the monitors: beacons, PG statistics, disk usage, and the up_thru and pg_temp requests of peering. Requests from one
+// event-loop turn are batched.
 import type { MessageBody, MessageName } from '../../../proto/mod.ts'
 import { type Options, type PgId, pgIdString } from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
@@ -50,7 +50,7 @@ export class Reports {
     this.#statsTimer?.cancel()
   }
 
-  /** What the new map grants need not be asked for again. */
+  /** Drops the requests that the new map grants. */
   mapChanged(map: OSDMap): void {
     if (this.#upThruWanted > 0 && (map.osd(this.#host.whoami)?.upThru ?? 0) >= this.#upThruWanted) {
       this.#upThruWanted = 0

@@ -1,7 +1,9 @@
-// Puts the objects of a running OSD in memory back to what they were, without a restart. Maps and versions go on, so clients notice nothing else.
+// Rewinding of a running in-memory OSD's objects to an earlier state, without a restart. Map epochs and versions keep increasing, so
+// clients notice only the changed objects.
 //
-// It is right only if all OSDs of the cluster do it in one turn, each at rest: then all members of a PG have the same last update before and after.
-// The log is trimmed to that update, for it tells of objects as they no longer are; whoever lacks anything from before is backfilled.
+// A rewind is correct only if all OSDs of the cluster are idle and rewind in the same event-loop turn. All members of a PG then have the
+// same last update before and after. The log is trimmed to that update, because its entries no longer describe the objects. A replica that
+// lacks anything earlier is backfilled.
 import { compareEversion, type Eversion } from '../../base/mod.ts'
 import type { DiskImage, MemoryDisk } from '../../store/mod.ts'
 import { ObjectTable } from '../common/object-table.ts'
@@ -16,7 +18,7 @@ interface PgCounts {
 }
 export interface OsdContents {
   readonly image: DiskImage
-  /** By collection. Undefined: the OSD was not at rest, and only a restart goes back to this. */
+  /** The counts of each PG, by collection. Undefined if the OSD was not idle, in which case only a restart can restore this state. */
   readonly pgs: ReadonlyMap<string, PgCounts> | undefined
 }
 
@@ -25,7 +27,7 @@ interface RewindHost {
   readonly isAlteredByCommand?: boolean
   readonly pgs: ReadonlyMap<string, Pg>
   readonly clientSessions: { has(peer: string): boolean }
-  /** Asks the store for its space. */
+  /** Refreshes the free space of the store. */
   look(): void
 }
 
@@ -39,7 +41,7 @@ function isAtRest({ core, ops, writes, scrubber, trimmer }: Pg): boolean {
 export class Rewinder {
   readonly #osd: RewindHost
   readonly #disk: MemoryDisk
-  /** A PG holds these contents for as long as this is its last update. */
+  /** The contents that each PG is known to hold, as long as its last update is unchanged. */
   readonly #restored = new WeakMap<Pg, { readonly contents: OsdContents; readonly lastUpdate: Eversion }>()
 
   constructor(osd: RewindHost, disk: MemoryDisk) {
@@ -47,23 +49,23 @@ export class Rewinder {
     this.#disk = disk
   }
 
-  /** Every PG is clean, and nothing works on any. */
+  /** Whether every PG is clean and has no work in progress. */
   get isAtRest(): boolean {
     return this.#osd.isActive && [...this.#osd.pgs.values()].every(isAtRest)
   }
 
-  /** Only a restart brings the OSD back to an earlier state. */
+  /** Whether only a restart can restore an earlier state, because a command has changed the OSD. */
   get needsRestart(): boolean {
     return this.#osd.isAlteredByCommand === true
   }
 
-  /** A text that changes with every write to one of these pools. */
+  /** Returns a string that changes with every write to any of these pools. */
   versionOf(pools: readonly number[]): string {
     const pgs = [...this.#osd.pgs.values()].filter(({ core }) => pools.includes(core.pg.pool))
     return JSON.stringify(pgs.map(({ cid, core }) => [cid, core.info.lastUpdate]))
   }
 
-  /** Until its session has ended here, what a client sent before it was killed may still come. */
+  /** Whether the client still has a session here. Messages from a killed client can arrive until its session has closed. */
   mayHearFrom(client: string): boolean {
     return this.#osd.clientSessions.has(client)
   }
@@ -79,7 +81,7 @@ export class Rewinder {
     return contents
   }
 
-  /** Whether the same PGs are here, and none of the objects is from their future. */
+  /** Whether the OSD has the same PGs as the saved contents, and the contents are not newer than any PG. */
   canRewind({ pgs }: OsdContents): boolean {
     if (pgs?.size !== this.#osd.pgs.size) return false
     return [...pgs].every(([cid, { lastUpdate, lastUserVersion }]) => {
@@ -89,7 +91,7 @@ export class Rewinder {
     })
   }
 
-  /** @param leftPools these stay as they are. */
+  /** Restores the saved objects. @param leftPools the pools to leave unchanged. */
   rewind(contents: OsdContents, leftPools: readonly number[]): void {
     for (const [cid, { objects, bytes }] of contents.pgs ?? []) {
       const pg = this.#osd.pgs.get(cid) as Pg
@@ -102,7 +104,7 @@ export class Rewinder {
       pg.objects = new ObjectTable()
       pg.watches.reset()
       pg.persist()
-      // It makes what is queued durable, so the trimmed log and the objects are one step.
+      // `revert` also commits the queued transactions, so the trimmed log and the objects change atomically.
       this.#disk.revert(cid, contents.image, PG_META)
       pg.publish()
       this.#restored.set(pg, { contents, lastUpdate: info.lastUpdate })

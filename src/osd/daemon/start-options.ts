@@ -9,9 +9,9 @@ export interface StartOsdOptions {
   readonly env: Env
   readonly id: number
   readonly dataDir: string
-  /** 'memory' forgets everything when it stops. */
+  /** The type of object store. A 'memory' store loses all data when the OSD stops. */
   readonly store: 'block' | 'memory'
-  /** The disk of a memory store, for whoever keeps it from one life to the next. */
+  /** The disk of a memory store, for callers that preserve it across restarts. */
   readonly memory?: { readonly disk: MemoryDisk; readonly commitDelayMs: number | (() => number) }
   readonly monHosts: readonly Endpoint[]
   readonly secret: Uint8Array
@@ -20,22 +20,22 @@ export interface StartOsdOptions {
   readonly crushLocation: Readonly<Record<string, string>>
   readonly options: Options
   readonly log: Logger
-  /** It cannot go on (a failed store, a broken invariant): the process must end. */
+  /** Called after a fatal error, such as a store failure or a failed assertion. The process must then exit. */
   readonly onFatal?: (error: Error) => void
 }
 
 export interface Osd {
   readonly id: number
   readonly addr: Endpoint & { readonly nonce: number }
-  /** 'preboot', 'booting', 'active', 'stopping', 'stopped'. */
+  /** One of 'preboot', 'booting', 'active', 'stopping' and 'stopped'. */
   readonly state: string
   /** For tests and inspection. */
   readonly daemon: OsdDaemon
   readonly store: ObjectStore
   readonly monClient: Pick<MonClient, 'monHosts'>
   dump(): ReturnType<OsdDaemon['dump']>
-  /** Its key has been replaced (Ceph's rotate-key): from now on the monitors are shown this one. */
+  /** Uses this secret to authenticate to the monitors from now on, after a key rotation (Ceph's rotate-key). */
   useSecret(secret: Uint8Array): void
-  /** Tells the monitors, finishes what is queued, closes the store. */
+  /** Notifies the monitors, completes the queued transactions and closes the store. */
   stop(): Promise<void>
 }

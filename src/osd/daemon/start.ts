@@ -1,4 +1,4 @@
-// Starts an OSD on its data directory: opens the store, loads the PGs, listens, and begins to follow the monitors.
+// OSD startup: opens the store in the data directory, loads the PGs, listens for connections and connects to the monitors.
 
 import { checkOptions, type EntityName, SepiolaError } from '../../base/mod.ts'
 import { createMessenger, MonClient, randomNonce } from '../../msg/mod.ts'
@@ -12,7 +12,10 @@ import type { OsdIdentity } from './types.ts'
 
 export type { Osd, StartOsdOptions }
 
-/** Resolves once it listens; it boots into the cluster behind that. @throws SepiolaError EIO, EINVAL (data), EBUSY (port, data in use). */
+/**
+ * Starts an OSD. Resolves once the OSD is listening. The OSD then boots into the cluster in the background.
+ * @throws SepiolaError EIO or EINVAL if the data directory is invalid, EBUSY if the port or the data directory is in use.
+ */
 export async function startOsd(options: StartOsdOptions): Promise<Osd> {
   checkOptions(options, {
     env: 'object',
@@ -81,7 +84,7 @@ async function startOnce(options: StartOsdOptions): Promise<Osd> {
   try {
     await daemon.load()
     const addr = await messenger.listen({ host: options.host, port: options.port ?? 0 })
-    // Without a monitor yet it hunts on: the OSD boots when there is one.
+    // The client keeps trying if no monitor is reachable. The OSD boots once it connects.
     mon.start().catch((error) => {
       if (daemon.isRunning) daemon.fatal(error)
     })
@@ -127,7 +130,7 @@ async function openStore(start: StartOsdOptions, identity: OsdIdentity, onFailur
   const [whoami, uuid] = [await store.getMeta('whoami'), await store.getMeta('osd_fsid')]
   if (whoami !== String(identity.id) || uuid !== identity.uuid) {
     await store.close()
-    throw new SepiolaError('EIO', `the store in ${dataDir} is not that of osd.${identity.id}`)
+    throw new SepiolaError('EIO', `the object store in ${dataDir} does not belong to osd.${identity.id}`)
   }
   return store
 }

@@ -1,4 +1,4 @@
-// An OSD's identity, and what its daemon is made of.
+// An OSD's identity and the options of its daemon.
 import type { Logger, Options } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { OwnObjectStore } from '../../store/types.ts'
@@ -16,6 +16,6 @@ export interface OsdDaemonOptions {
   readonly log: Logger
   readonly crushLocation: Readonly<Record<string, string>>
   readonly onFatal: (error: Error) => void
-  /** 'block' or 'memory', for the monitors to tell. */
+  /** 'block' or 'memory'. Reported to the monitors in the OSD's metadata. */
   readonly objectStore?: string
 }

@@ -1,7 +1,6 @@
-// Measures the latency of commits over the last seconds, from when a transaction is queued until the store has it durable: `osd perf` shows
-// it.
+// The recent commit latency, which `osd perf` shows. It is the time from queueing a transaction until the transaction is durable.
 
-/** An average is over the transactions of the window that runs and of the one before it. */
+/** The average covers the current window and the previous one. */
 const WINDOW_MS = 5000
 
 interface Window {
@@ -21,13 +20,13 @@ export class CommitLatency {
     this.#before = age < 2 * WINDOW_MS ? this.#now : empty(nowMs)
     this.#now = empty(nowMs)
   }
-  /** A transaction that was queued at `sinceMs` is durable. */
+  /** Records the commit of a transaction that was queued at `sinceMs`. */
   note(sinceMs: number, nowMs: number): void {
     this.#turn(nowMs)
     this.#now.count++
     this.#now.sumMs += nowMs - sinceMs
   }
-  /** 0 when none has ended of late. */
+  /** Returns the average in milliseconds, or 0 if there were no recent commits. */
   average(nowMs: number): number {
     this.#turn(nowMs)
     const count = this.#before.count + this.#now.count

@@ -1,25 +1,27 @@
-// Free space on this OSD's disk, and on the disks of the OSDs that it writes to. A replica cannot refuse a write, so the primary admits only what
-// every member can store. The store is measured every second, and sooner while a lot is written; what was queued since counts as used.
+// Free space on this OSD's disk, and on the disks of the OSDs that it writes to. A replica cannot refuse a write, so the primary admits
+// only what every member can store. The store is measured every second, and more often under heavy writes. Data queued since then counts as
+// used.
 //
 //   used                          admitted
 //   below the map's full_ratio    every write
-//   full                          writes with full_try, and those that free space
-//   osd_failsafe_full_ratio       small writes with full_try, those that free space, and the pieces of objects that are being recovered
-//   RECOVERY_RATIO                the same without the pieces, which wait
+//   full                          writes with full_try, and writes that free space
+//   osd_failsafe_full_ratio       small writes with full_try, writes that free space, and recovery data
+//   RECOVERY_RATIO                the same except for recovery data, which waits
 //
-// Two kinds of rivals count the same free bytes. OSDs on one file system each count an equal share of it. Primaries that write to the same
-// OSD each leave space for the others' writes, and near the end send one write at a time.
+// The same free bytes can be counted twice in two ways. OSDs on one file system therefore each count an equal share of it. Primaries that
+// write to the same OSD each leave space for the others' writes, and send one write at a time when space is nearly exhausted.
 import { chunksLength } from '../../base/mod.ts'
 import { type OSDMap, PoolFlag } from '../../maps/mod.ts'
 import type { StoreOp, StoreSpace, Transaction } from '../../store/types.ts'
 
 /**
- * Whether an operation may run where there is no space. `frees` only removes. `try` continues up to the failsafe ratio. `cleanup` does so too, and
- * beyond it if it is small: it is the record that a deletion writes first.
+ * How an operation is treated on a full disk. `'room'` is an ordinary write and is rejected. `frees` only removes data and is always
+ * admitted. `try` is admitted up to the failsafe ratio. `cleanup` is also admitted beyond that ratio if it is small, because it is the
+ * record that a deletion writes first.
  */
 export type SpacePolicy = 'room' | 'try' | 'cleanup' | 'frees'
 
-/** What an OSD reports of its disk in its pings. */
+/** The disk usage that an OSD reports in its pings. */
 export interface DiskReport {
   readonly roomBytes?: number | null | undefined
   readonly cleanupBytes?: number | null | undefined
@@ -40,23 +42,29 @@ export interface DiskContext {
 }
 
 const BLOCK = 4096
-/** Records, log entries and the like that come with an operation of a transaction. */
+/** The allowance per transaction for metadata such as the object info and log entries. */
 const RECORD_BYTES = 512
-/** Recovery stops where a disk is full, but for what clients wait for: an object that lacks a copy here must come before it can be removed. */
+/**
+ * The limit for recovery data. Recovery stops on a full disk, except for objects that clients are waiting for, because a degraded object
+ * must be recovered before it can be deleted.
+ */
 const RECOVERY_RATIO = 0.99
-/** So much is written before the store is looked at again out of turn, at least. */
+/** The minimum number of bytes written before an early measurement of the store. */
 const REFRESH_AFTER_BYTES = 1 << 20
 const CLEANUP_WRITE_BYTES_MAX = 1 << 20
-/** Kept from cleanup writes, for maps and PG logs. */
+/** The space that cleanup writes may not use, reserved for maps and PG logs. */
 const CLEANUP_FLOOR_BYTES = 256 << 10
-/** Space is left for a concurrent write of each of so many primaries, of at most this size: the default object size of S3, images and files. */
+/**
+ * Space is reserved for one concurrent write from each of up to PRIMARIES_MAX primaries. Each write is assumed to be at most the default
+ * object size of S3, RBD and CephFS.
+ */
 const PRIMARIES_MAX = 8
 const RIVAL_WRITE_BYTES_MAX = 4 << 20
-/** A refused write that is larger, or more than this share of the disk, does not show that the disk is full. */
+/** A rejected write that exceeds this size, or this share of the disk, does not show that the disk is full. */
 const ORDINARY_WRITE_BYTES_MAX = 9 << 20
 const ORDINARY_WRITE_SHARE = 1 / 6
 
-/** Blocks are written whole, and beside what they replace. */
+/** Returns the space that a write allocates. The store writes whole blocks and does not overwrite in place. */
 export const blocksOf = (offset: number, length: number): number =>
   length === 0 ? 0 : (Math.ceil((offset + length) / BLOCK) - Math.floor(offset / BLOCK)) * BLOCK
 
@@ -85,14 +93,14 @@ function opBytes(op: StoreOp): number {
       return 0
   }
 }
-/** At most what a transaction takes of a disk, freeing aside. */
+/** Returns an upper bound on the space that a transaction uses, ignoring what it frees. */
 export function transactionBytes(ops: Transaction): number {
   let bytes = RECORD_BYTES
   for (let i = 0; i < ops.length; i++) bytes += opBytes(ops[i] as StoreOp)
   return bytes
 }
 
-/** A store's space once others have taken all that was free. */
+/** Returns the store's space as it would be if other programs had used all free space. */
 export const withoutFreeSpace = ({ shared: _, ...space }: StoreSpace): StoreSpace => ({
   ...space,
   totalBytes: space.usedBytes,
@@ -103,33 +111,35 @@ export const withoutFreeSpace = ({ shared: _, ...space }: StoreSpace): StoreSpac
 export class DiskSpace {
   readonly #context: DiskContext
   #space: StoreSpace | undefined
-  /** Queued since the look that #space is of began. */
+  /** The bytes queued since the start of the measurement in `#space`. */
   #queued = 0
-  /** On its way to the disk, and in no transaction yet. */
+  /** The bytes being staged that are not part of a transaction yet. */
   #staging = 0
   #refreshing: Promise<void> | undefined
   readonly #peers = new Map<number, Peer>()
   /** Bytes of `availBytes` that are the share of other OSDs on the same file system. */
   #othersShare = 0
-  /** The space that a refused write needed, and the full ratio then. The disk counts as full until that write would fit. */
+  /** The space that a rejected write needed, and the full ratio at that time. The disk counts as full until that write would fit. */
   #shortage: { readonly bytes: number; readonly fullRatio: number } | undefined
-  /** Of the writes that this OSD has ordered as primary and that are not durable everywhere yet. */
+  /** The bytes of the writes that this OSD submitted as primary and that are not yet durable on all members. */
   #orderedBytes = 0
   #waitingWrites: (() => void)[] = []
-  /** What is not to be written before there is room for it, in order. */
+  /** Recovery writes that are waiting for space, in order. */
   #waiting: { readonly bytes: number; readonly run: () => void }[] = []
 
   constructor(context: DiskContext) {
     this.#context = context
   }
-  /** As of the last look. After an ordinary write was refused, the size is reduced so that the monitors see a full disk, as clients do. */
+  /**
+   * The last measurement. After an ordinary write was rejected, the size is reduced so that the monitors see a full disk, as clients do.
+   */
   get space(): StoreSpace | undefined {
     const space = this.#space
     if (!space || !this.#shortage) return space
     const totalBytes = Math.min(space.totalBytes, Math.max(space.usedBytes, Math.floor(space.usedBytes / this.#shortage.fullRatio) - 1))
     return { ...space, totalBytes, availBytes: Math.max(0, Math.min(space.availBytes, totalBytes - space.usedBytes)) }
   }
-  /** 0..1. */
+  /** The used fraction of the disk, from 0 to 1. */
   get usedRatio(): number {
     const { totalBytes = 0, usedBytes = 0 } = this.space ?? {}
     return totalBytes > 0 ? (usedBytes + this.#queued) / totalBytes : 0
@@ -137,11 +147,11 @@ export class DiskSpace {
   get full(): boolean {
     return reaches(this.usedRatio, this.#context.map()?.fullRatio)
   }
-  /** Whether no backfill may be taken on: its data would fill the disk. */
+  /** Whether the disk is too full to accept a backfill. */
   get backfillFull(): boolean {
     return reaches(this.usedRatio, this.#context.map()?.backfillfullRatio)
   }
-  /** Bytes until the disk is failsafe-full; undefined before the first look. */
+  /** The bytes left until the failsafe ratio, or undefined before the first measurement. */
   get left(): number | undefined {
     return this.#leftTo(this.#context.failsafeRatio())
   }
@@ -158,7 +168,7 @@ export class DiskSpace {
   get report(): DiskReport {
     return { roomBytes: this.left, cleanupBytes: this.#cleanupLeft, fileSystem: this.#space?.shared?.fileSystem ?? '' }
   }
-  /** Whether this disk takes so much more without being failsafe-full. */
+  /** Whether this many more bytes fit below the failsafe ratio. */
   fits(bytes: number): boolean {
     return bytes <= (this.left ?? bytes)
   }
@@ -188,7 +198,7 @@ export class DiskSpace {
     this.#othersShare = shared ? Math.max(0, shared.claimBytes - Math.floor(shared.freeBytes / osds)) : 0
   }
 
-  /** Runs once this disk takes so many bytes of recovery: at once, or after a look that finds room. */
+  /** Runs `run` when the disk can accept this much recovery data: immediately, or after a measurement that finds enough space. */
   whenTakes(bytes: number, run: () => void): void {
     if (this.#waiting.length === 0 && this.#takes(bytes)) run()
     else this.#waiting.push({ bytes, run })
@@ -197,7 +207,7 @@ export class DiskSpace {
     return bytes <= (this.#leftTo(RECOVERY_RATIO) ?? bytes)
   }
 
-  /** So much data is being staged. @returns what to call when its transaction is queued, or never will be. */
+  /** Counts data that is being staged. @returns a function to call when its transaction is queued or abandoned. */
   staging(bytes: number): () => void {
     this.#staging += bytes
     return () => {
@@ -205,13 +215,13 @@ export class DiskSpace {
     }
   }
 
-  /** A transaction is queued here. @returns whether it is time to look. */
+  /** Counts a queued transaction. @returns whether the store should be measured again. */
   note(ops: Transaction): boolean {
     this.#queued += transactionBytes(ops)
     return this.#refreshing === undefined && this.#queued > Math.max(REFRESH_AFTER_BYTES, (this.left ?? 0) / 8)
   }
 
-  /** Takes note of another OSD's report of its disk. A reply to a write has `roomBytes` only. */
+  /** Records another OSD's disk report. A reply to a write has only `roomBytes`. */
   heard(osd: number, roomBytes: DiskReport['roomBytes'], ping?: DiskReport): void {
     if (roomBytes == null) return
     let peer = this.#peers.get(osd)
@@ -226,40 +236,40 @@ export class DiskSpace {
     peer.fileSystem = ping.fileSystem ?? ''
     this.#divideFileSystem()
   }
-  /** A write is on its way to another OSD. */
+  /** Counts a write that is being sent to another OSD. */
   sending(osd: number, bytes: number): void {
     const peer = this.#peers.get(osd)
     if (peer) peer.sent += bytes
   }
-  /** OSDs that are gone say nothing any more. */
+  /** Drops the reports of OSDs that are down. */
   keepOnly(isUp: (osd: number) => boolean): void {
     for (const osd of this.#peers.keys()) if (!isUp(osd)) this.#peers.delete(osd)
   }
-  /** The least that any member can still take. */
+  /** Returns the smallest free space among the members. */
   #freeBytesOf(members: readonly number[], whoami: number): number {
-    let room = Number.POSITIVE_INFINITY
+    let free = Number.POSITIVE_INFINITY
     for (const osd of members) {
       const peer = this.#peers.get(osd)
-      room = Math.min(room, osd === whoami ? (this.left ?? room) : peer ? peer.reported - peer.sent : room)
+      free = Math.min(free, osd === whoami ? (this.left ?? free) : peer ? peer.reported - peer.sent : free)
     }
-    return room
+    return free
   }
-  /** Takes space for a cleanup write from what the members reported last. @returns false if a member has too little. */
+  /** Reserves space for a cleanup write, based on the members' last reports. @returns false if a member has too little. */
   #takeCleanupSpace(bytes: number, members: readonly number[], whoami: number): boolean {
-    const roomOf = (osd: number): number | undefined => (osd === whoami ? this.#cleanupLeft : this.#peers.get(osd)?.cleanupBytes)
-    if (members.some((osd) => bytes > (roomOf(osd) ?? bytes))) return false
+    const freeBytesOf = (osd: number): number | undefined => (osd === whoami ? this.#cleanupLeft : this.#peers.get(osd)?.cleanupBytes)
+    if (members.some((osd) => bytes > (freeBytesOf(osd) ?? bytes))) return false
     for (const osd of members) {
       const peer = this.#peers.get(osd)
       if (peer?.cleanupBytes !== undefined) peer.cleanupBytes -= bytes
     }
     return true
   }
-  /** How many primaries may write to a member at the same moment, unaware of each other. */
+  /** Returns the number of primaries that may write to a member concurrently, unaware of each other. */
   #primariesOf(members: readonly number[]): number {
     return members.length === 1 ? 1 : Math.min(PRIMARIES_MAX, Math.max(members.length, this.#peers.size + 1))
   }
 
-  /** Counts a write that this OSD orders as primary, until `ended`. */
+  /** Counts a write that this OSD submits as primary, until `ended` is called. */
   ordered(bytes: number): void {
     this.#orderedBytes += bytes
   }
@@ -268,8 +278,9 @@ export class DiskSpace {
     if (this.#waitingWrites.length > 0) for (const wake of this.#waitingWrites.splice(0)) wake()
   }
   /**
-   * Delays a write while this primary's writes in flight take its whole share of the members' free space. Their replies bring new figures.
-   * @returns when to ask again; undefined if the write can be decided now.
+   * Delays a write while this primary's in-flight writes use its whole share of the members' free space. Their replies carry updated
+   * figures.
+   * @returns a promise that resolves when the caller should try again, or undefined if the write can be decided now.
    */
   delay(need: SpacePolicy, bytes: number, members: readonly number[], whoami: number): Promise<void> | undefined {
     if (this.#orderedBytes === 0 || need === 'frees' || (need === 'cleanup' && bytes <= CLEANUP_WRITE_BYTES_MAX)) return undefined
@@ -279,8 +290,8 @@ export class DiskSpace {
   }
 
   /**
-   * Why a write of so many bytes may not be ordered: this OSD, another member or the pool is full, or the pool's quota is used up.
-   * Removals go through everywhere.
+   * Returns the error if a write of this size must be rejected: this OSD, another member or the pool is full, or the pool's quota is
+   * exhausted. Deletions are always admitted.
    */
   refusal(
     need: SpacePolicy,
@@ -303,11 +314,11 @@ export class DiskSpace {
     if ((poolFlags & PoolFlag.full) === 0) return undefined
     return (poolFlags & PoolFlag.fullQuota) === 0 ? 'ENOSPC' : 'EDQUOT'
   }
-  /** On a small disk an ordinary write is refused before the full ratio is reached. */
+  /** On a small disk, an ordinary write is rejected before the full ratio is reached. */
   #noteShortage(writeBytes: number, neededBytes: number): void {
     const fullRatio = this.#context.map()?.fullRatio ?? 0
     const shareBytes = (this.#space?.totalBytes ?? 0) * ORDINARY_WRITE_SHARE
-    // On a file system that others have filled, a store is only as large as its content. An ordinary write can exceed the share there.
+    // If other programs have filled the file system, the store's size equals its content, and an ordinary write can exceed the share.
     const isFileSystemFull = this.#space?.shared?.freeBytes === 0
     if (writeBytes > ORDINARY_WRITE_BYTES_MAX || (writeBytes > shareBytes && !isFileSystemFull)) return
     const bytes = writeBytes > shareBytes ? shareBytes : neededBytes
@@ -315,5 +326,5 @@ export class DiskSpace {
   }
 }
 
-/** A ratio of 0 is none. */
+/** A ratio of 0 means no limit. */
 const reaches = (used: number, ratio = 0): boolean => ratio > 0 && used >= ratio

@@ -1,21 +1,21 @@
-// A PG's log on disk: segments of some dozen entries, each one key of its meta object. A write adds its entry to the last. Entries that have left
-// the log stay where they are, as the answers to their requests, until nothing in their segment is known any more: so trimming writes nothing,
-// and removes whole segments. Any other change of the log, which only peering and splits make, writes all of it anew.
+// The on-disk format of a PG log: segments of a few dozen entries, each stored under one omap key of the PG's meta object. A write appends
+// its entry to the last segment. Trimmed entries stay in place and serve as dups until their whole segment is obsolete. Trimming therefore
+// writes nothing and only removes whole segments. Any other change, which only peering and splits make, rewrites the whole log.
 import { pb } from '../../../proto/mod.ts'
 import { compareEversion, type Eversion, joinChunks, ZERO_VERSION } from '../../base/mod.ts'
 import { dupFromPb, entryFromPb, type LogDup, type LogEntry, type PgLog } from '../core/mod.ts'
 
 export const SEGMENTS = 's/'
-/** A segment ends with the entry that takes it beyond this. */
+/** A segment ends with the entry that makes it exceed this size. */
 const SEGMENT_BYTES = 3000
 
 export interface Segment {
   readonly key: string
   bytes: number
-  /** The newest version in it. */
+  /** The newest version in the segment. */
   last: Eversion
 }
-/** What is to be done to the meta object's omap, the removals last. */
+/** Changes to the meta object's omap. The removals are applied last. */
 export interface SegmentChanges {
   readonly removed: string[]
   readonly pairs: [string, Uint8Array][]
@@ -24,7 +24,7 @@ export interface SegmentChanges {
 
 const newest = (a: Eversion, b: Eversion): Eversion => (compareEversion(a, b) > 0 ? a : b)
 
-/** @throws what is no segment. */
+/** @throws if the value is not a valid segment. */
 export function readSegment(key: string, value: Uint8Array): { segment: Segment; entries: LogEntry[]; dups: LogDup[] } {
   const stored = pb.PgLogSegment.decode(value)
   const entries = stored.entries.map(entryFromPb)
@@ -44,12 +44,14 @@ export class LogSegments {
     this.#next = last ? Number.parseInt(last.key.slice(SEGMENTS.length), 16) + 1 : 0
   }
 
-  /** What brings the disk up to the log, which counts as stored from here on. @param anew writes all of it. */
-  changes(log: PgLog, anew: boolean): SegmentChanges {
+  /**
+   * Returns the changes that bring the disk up to date with the log, and marks the log as stored. @param rewrite rewrites the whole log.
+   */
+  changes(log: PgLog, rewrite: boolean): SegmentChanges {
     const changes: SegmentChanges = { removed: [], pairs: [], appended: undefined }
     const { added, isReordered, isTrimmed } = log.takeDirty()
     const last = this.#segments.at(-1)
-    if (anew || isReordered) {
+    if (rewrite || isReordered) {
       for (const { key } of this.#segments.splice(0)) changes.removed.push(key)
       this.#begin(changes, log.dups, log.entries())
       return changes
@@ -66,7 +68,7 @@ export class LogSegments {
     return changes
   }
 
-  /** New segments for these. */
+  /** Creates new segments for these dups and entries. */
   #begin({ pairs }: SegmentChanges, dups: readonly LogDup[], entries: readonly LogEntry[]): void {
     const items = [
       ...dups.map((dup) => ({ version: dup.version, value: pb.PgLogSegment.encode({ dups: [dup] }) })),

@@ -1,5 +1,5 @@
-// Store of OSDMaps: full maps by epoch in the omap of one object of the "meta" collection, beside the superblock that says which are there. A
-// PG's record never refers to a map that is not durable: both go through the same store, in order.
+// The OSD's store of OSDMaps. Full maps are kept by epoch in the omap of one object in the "meta" collection, with a superblock that
+// records the range of epochs. A PG record never refers to a map that is not durable, because both are written to the same store in order.
 import { type MessageBody, pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import { OSDMap } from '../../maps/mod.ts'
@@ -35,23 +35,27 @@ export class MapStore {
     this.#store = store
   }
 
-  /** @returns the newest, unless it is lost. @throws SepiolaError EIO. */
+  /** @returns the newest map, or undefined if it is missing or damaged. @throws SepiolaError EIO. */
   async load(): Promise<OSDMap | undefined> {
     const bytes = await unlessLost(async () => (await this.#store.omapGet(META, MAPS, [SUPERBLOCK])).get(SUPERBLOCK))
     if (!bytes) return undefined
     const block = pb.OsdSuperblock.decode(bytes)
-    if (block.compat > FORMAT) throw new SepiolaError('EIO', `this OSD was written by a newer version (format ${block.compat})`)
+    if (block.compat > FORMAT)
+      throw new SepiolaError(
+        'EIO',
+        `this OSD's data was written by a newer version of Sepiola (format ${block.compat}); upgrade Sepiola to use it`,
+      )
     this.oldest = block.oldestMap
     this.newest = block.newestMap
     return this.newest > 0 ? unlessLost(() => this.get(this.newest)) : undefined
   }
-  /** The oldest map from which on none is lost, down to `epoch` at most. */
+  /** Returns the oldest epoch, but not below `epoch`, from which all maps are readable. */
   async unbrokenFrom(epoch: number): Promise<number> {
     let from = this.newest + 1
     while (from > Math.max(epoch, this.oldest) && (await unlessLost(() => this.get(from - 1)))) from--
     return from
   }
-  /** What is there is of no use: the next ones begin anew. */
+  /** Discards all stored maps. */
   async forget(): Promise<void> {
     this.oldest = this.newest = 0
     this.#recent.clear()
@@ -59,12 +63,12 @@ export class MapStore {
     await this.#store.queueTransaction(isThere ? [{ op: 'remove', cid: META, oid: MAPS }, touched] : mkfsMetaOps())
   }
 
-  /** A map that is kept. @throws SepiolaError ENOENT, EIO. */
+  /** Returns a stored map. @throws SepiolaError ENOENT, EIO. */
   async get(epoch: number): Promise<OSDMap> {
     const recent = this.#recent.get(epoch)
     if (recent) return recent
     const bytes = (await this.#store.omapGet(META, MAPS, [mapKey(epoch)])).get(mapKey(epoch))
-    if (!bytes) throw new SepiolaError('ENOENT', `no OSDMap of epoch ${epoch} is kept`)
+    if (!bytes) throw new SepiolaError('ENOENT', `the OSDMap of epoch ${epoch} is not in the store`)
     const map = OSDMap.decode(bytes)
     this.#remember(map)
     return map
@@ -80,7 +84,10 @@ export class MapStore {
     while (this.#recent.size > RECENT_MAX) this.#recent.delete(this.#recent.keys().next().value as number)
   }
 
-  /** Queues newer maps, in order; `gap`: the first does not follow what is kept, which goes. Older maps than `keepFrom` go too, a batch at a time. */
+  /**
+   * Queues newer maps in order. If `gap` is set, they do not follow the stored maps, which are then removed. Maps older than `keepFrom` are
+   * removed in batches.
+   */
   add(maps: readonly OSDMap[], gap: boolean, keepFrom: number): Promise<void> {
     const pairs: [string, Uint8Array][] = []
     const removed: string[] = []
@@ -108,7 +115,9 @@ export class MapStore {
   }
 }
 
-/** What the monitors have sent beyond `current`, in order. `gap`: the first does not follow on it. */
+/**
+ * Returns the maps in the message that are newer than `current`, in order. `gap` is set if the first does not directly follow `current`.
+ */
 export function newerMaps(
   current: OSDMap | undefined,
   { full: fulls, incremental }: MessageBody<'OsdMaps'>,
@@ -121,7 +130,7 @@ export function newerMaps(
     const epoch = full.epoch ?? 0
     if (newest && epoch <= newest.epoch) continue
     const reaches = newest && first <= newest.epoch + 1 && newest.epoch < epoch
-    if (reaches) continue // the incrementals lead there without a gap
+    if (reaches) continue // the incrementals reach this epoch without a gap
     if (newest && epoch > newest.epoch + 1) gap = true
     if (gap) fresh.length = 0
     newest = OSDMap.fromPb(full)

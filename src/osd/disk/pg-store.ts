@@ -1,11 +1,11 @@
-// Records of a PG on disk, in the omap of its meta object:
-//   s/NUMBER    a segment of the log (log-segments.ts)
+// The on-disk metadata of a PG, in the omap of its meta object:
+//   s/NUMBER    a log segment (log-segments.ts)
 //   m/OBJECT    a missing object
-//   t/OBJECT    a half-received object
-//   record      the PG's record
-//   fast        the part of it that every write changes
-// A record of version 1 has `l/VERSION` for each entry and `d/VERSION` for each answer that has left the log. The first change of such a PG puts
-// segments in their place, in one transaction.
+//   t/OBJECT    a partly received object
+//   record      the PG record
+//   fast        the part of the record that every write changes
+// Format version 1 has `l/VERSION` for each log entry and `d/VERSION` for each dup. The first change to such a PG replaces these keys with
+// segments in one transaction.
 import { createHash } from 'node:crypto'
 import { pb } from '../../../proto/mod.ts'
 import { compareEversion, eversionString, type PgId, parsePgId, pgIdString, SepiolaError } from '../../base/mod.ts'
@@ -33,34 +33,37 @@ import {
 import { LogSegments, readSegment, SEGMENTS, type Segment } from './log-segments.ts'
 
 export const PG_META: ObjectKey = { hash: 0, namespace: '', name: '', snap: 0 }
-/** Half-received objects carry a snap from here on, which no snapshot reaches. */
+/** The offset added to the snapshot id of a partly received object. No real snapshot id reaches it. */
 const TEMP_SNAP = 2 ** 52
 export const tempOf = (oid: ObjectKey): ObjectKey => ({ ...oid, snap: TEMP_SNAP + oid.snap })
-/** An object or a clone: what copies must agree on. */
+/** Whether the key is a head or a clone, as opposed to internal objects that may differ between replicas. */
 export const isMember = (oid: ObjectKey): boolean => oid.name !== '' && oid.snap < TEMP_SNAP
 
 const RECORD_VERSION = 2
 
-/** How a log lies on disk. `isStale`: otherwise than in segments that hold just what it has. */
+/** The on-disk layout of each log. `isStale` is set if the disk does not hold exactly the log's content as segments. */
 const onDisk = new WeakMap<PgLog, { readonly segments: LogSegments; isStale: boolean }>()
-/** Ranges of keys that version 1 had its log in. */
+/** The key ranges of the log in format version 1. */
 const OLD_LOG = [
   { gte: 'd/', lt: 'd0' },
   { gte: 'l/', lt: 'l0' },
 ] as const
 
-/** An object's name as part of an omap key, which is bounded: a long one by its digest (object keys begin with a digit). */
+/**
+ * Shortens an object key for use in an omap key, whose length is limited. A long key is replaced by "#" and its digest. Object keys start
+ * with a number, so the two forms cannot collide.
+ */
 export function shortKey(key: string): string {
   const isText = key.isWellFormed()
   if (isText && key.length <= 512) return key
-  // Escaped bytes by their UTF-16: as bytes, the end of the namespace and the start of the name could make one character.
+  // Hash escaped bytes as UTF-16. As raw bytes, the end of the namespace and the start of the name could combine into one character.
   return `#${createHash('sha256')
     .update(key, isText ? 'utf8' : 'utf16le')
     .digest('hex')}`
 }
 export const tempKey = (oid: ObjectKey): string => `t/${shortKey(keyOf(oid))}`
 
-/** Adds to a transaction what makes a PG's dirty log, missing set and (with `record`) its record durable. */
+/** Adds the operations that persist a PG's dirty log and missing set to a transaction. With `record`, the full PG record is written too. */
 export function addPersistOps(ops: StoreOp[], core: PgCore, mapEpoch: number, record: boolean): StoreOp[] {
   const cid = pgIdString(core.pg)
   const stored = onDisk.get(core.log) ?? { segments: new LogSegments(), isStale: false }
@@ -112,34 +115,38 @@ export interface StoredPg {
   readonly past: PastInterval[]
   readonly log: PgLog
   readonly missing: MissingSet
-  /** The map up to which it is worked out. */
+  /** The map epoch at which the record was written. */
   readonly epoch: number
   readonly temps: ObjectKey[]
-  /** Records under names that earlier versions gave them: to be removed. */
+  /** Keys to remove, because they have the names that earlier releases used. */
   readonly stale: string[]
-  /** What keys begin with that cannot be read: likewise. */
+  /** Key prefixes to remove, because their keys cannot be read. */
   readonly damaged: readonly string[]
-  /** The pool's at that map; 0: not known. */
+  /** The pool's pg_num at that epoch, or 0 if unknown. */
   readonly pgNum: number
   readonly snapIndexStale: boolean
-  /** In what its records contradict one another: some have been lost, or are as they were before. */
+  /** Inconsistencies in the metadata, which show that records were lost or reverted. */
   readonly flaws: readonly string[]
 }
 
-/** @returns in place of a PG why its record cannot be had. @throws SepiolaError EIO when a newer version has written it. */
+/** @returns the PG, or the reason why its record cannot be loaded. @throws SepiolaError EIO if a newer release wrote the record. */
 export async function loadPg(store: ObjectStore, cid: string): Promise<StoredPg | string> {
   const pg = parsePgId(cid)
-  if (!pg) throw new SepiolaError('EIO', `collection ${cid} is no placement group`)
+  if (!pg) throw new SepiolaError('EIO', `collection ${cid} is not a placement group`)
   const records = await readRecords(store, cid)
   const record = records.values.get('record')
   if (!record) return records.flaws[0] ?? 'its record is gone'
   const decoded = readable(() => pb.PgRecord.decode(record))
   if (!decoded?.info) return 'its record cannot be read'
-  if (decoded.compat > RECORD_VERSION) throw new SepiolaError('EIO', `PG ${cid} has a record of a newer format (${decoded.compat})`)
+  if (decoded.compat > RECORD_VERSION)
+    throw new SepiolaError(
+      'EIO',
+      `PG ${cid} was written by a newer version of Sepiola (format ${decoded.compat}); upgrade Sepiola to use it`,
+    )
   return readable(() => decodePg(pg, decoded, records)) ?? 'its records make no sense'
 }
 
-/** Undefined in place of what cannot be understood. */
+/** Returns undefined if decoding fails. */
 function readable<T>(decode: () => T): T | undefined {
   try {
     return decode()
@@ -150,11 +157,11 @@ function readable<T>(decode: () => T): T | undefined {
 
 interface Records {
   readonly values: Map<string, Uint8Array>
-  /** Kinds of which nothing can be read. */
+  /** The key prefixes that cannot be read. */
   readonly damaged: string[]
   readonly flaws: string[]
 }
-/** What a PG's keys begin with, and what they hold. */
+/** The key prefixes of a PG, each with a description for error messages. */
 const kinds = [
   ['record', 'its record'],
   ['fast', 'what it did last'],
@@ -165,7 +172,7 @@ const kinds = [
   ['t/', 'what it was receiving'],
 ] as const
 
-/** Keys are read in pages, whole or not at all: one that is damaged takes those of its kind along. */
+/** Reads all keys. A page of keys is read completely or not at all, so one damaged key causes the loss of all keys with its prefix. */
 async function readRecords(store: ObjectStore, cid: string): Promise<Records> {
   const values = new Map<string, Uint8Array>()
   const damaged: string[] = []
@@ -240,15 +247,15 @@ function decodePg(pg: PgId, decoded: pb.PgRecord, { values, damaged, flaws }: Re
     })
     if (understood) continue
     unread++
-    // Its number is not given out again before it has gone.
+    // Keep the segment, so that its number is not reused before it is removed.
     if (key.startsWith(SEGMENTS)) segments.push({ key, bytes: value.length, last: info.logTail })
     else stale.push(key)
   }
   if (unread > 0) flaws.push(`${unread} of its records cannot be read`)
-  // What is stale is written anew.
+  // If there are stale keys, leave the missing set dirty so that it is rewritten.
   if (stale.length === 0) missing.takeDirty()
   const first = entries[0]?.version
-  // How far the log had been trimmed was said there.
+  // The log tail was stored in the lost `fast` record.
   if (!fast) info.logTail = first ? { epoch: first.epoch, version: first.version - 1 } : info.lastUpdate
   const trimmed = entries.splice(0, entries.filter(({ version }) => compareEversion(version, info.logTail) <= 0).length)
   const isOld = decoded.compat < RECORD_VERSION
@@ -259,7 +266,7 @@ function decodePg(pg: PgId, decoded: pb.PgRecord, { values, damaged, flaws }: Re
   flaws.push(...logFlaws(info, entries))
   const last = entries.at(-1)?.version
   if (last && compareEversion(last, info.lastUpdate) > 0) info.lastUpdate = last
-  // A segment stays whole while any of it is known.
+  // A segment is kept whole while any part of it is needed, so it may contain expired dups.
   const from = fast?.answersFrom
   const known = isOld || !fast ? dups : dups.filter(({ version }) => from && compareEversion(version, versionFromPb(from)) >= 0)
   const log = PgLog.from(info.logTail, info.lastUpdate, entries, known)

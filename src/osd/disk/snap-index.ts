@@ -1,13 +1,13 @@
-// Index of a PG's clones by snapshot (Ceph's SnapMapper), so that trimming need not look at every object: an omap beside the PG's record, one
-// key per snapshot and clone. The transactions that make and trim clones write it, and recovery does. It never lacks a clone; one that it has
-// too much (a merged log dropped it) is taken off by whoever trims.
+// The index of a PG's clones by snapshot (Ceph's SnapMapper), which saves trimming from scanning every object. It is an omap with one key
+// per snapshot and clone. It is updated by recovery and by the transactions that create and trim clones. The index never lacks a clone. It
+// may list a clone that a log merge dropped, and the trimmer removes such entries.
 import { pb } from '../../../proto/mod.ts'
 import type { Change } from '../../store/mod.ts'
 import type { ObjectStore, StoreOp } from '../../store/types.ts'
 import { keyOf, type ObjectKey, objectFromPb } from '../core/mod.ts'
 import { shortKey } from './pg-store.ts'
 
-/** Beside PG_META, in every PG. */
+/** The index object, which every PG has in addition to PG_META. */
 export const SNAP_INDEX: ObjectKey = { hash: 0, namespace: '', name: '', snap: 1 }
 const prefixOf = (snap: number): string => snap.toString(16).padStart(14, '0')
 const indexKey = (snap: number, clone: ObjectKey): string => `${prefixOf(snap)}/${shortKey(keyOf(clone))}`
@@ -24,7 +24,7 @@ export const unindexed = (clone: ObjectKey, snaps: readonly number[]): Change =>
 
 export const unindexedKeys = (cid: string, keys: readonly string[]): StoreOp => ({ op: 'omapRm', cid, oid: SNAP_INDEX, keys })
 
-/** Some clones indexed under snapshots [first, first + count). */
+/** Returns up to `max` clones indexed under the snapshots [first, first + count). */
 export async function clonesOf(
   store: ObjectStore,
   cid: string,

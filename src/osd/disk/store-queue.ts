@@ -1,4 +1,4 @@
-// Queue of a PG's transactions: the store gets them in order, and what waits for one runs when that is durable.
+// A PG's transaction queue. Transactions reach the store in order, and callbacks run when they are durable.
 import type { Env } from '../../env/mod.ts'
 import type { ObjectStore, StoreOp, WireBytes } from '../../store/types.ts'
 import type { CommitLatency } from './commit-latency.ts'
@@ -11,7 +11,7 @@ interface QueueHost {
   readonly store: ObjectStore
   readonly disk: DiskSpace
   readonly commits: CommitLatency
-  /** Asks the store for its space out of turn. */
+  /** Measures the store's free space ahead of schedule. */
   look(): void
   fatal(error: unknown): void
 }
@@ -28,14 +28,14 @@ export class StoreQueue {
     this.#host = host
   }
 
-  /** Queues a transaction; `then` runs once it is durable. `letGo`, `travelled`: as the store's. */
-  queue(ops: readonly StoreOp[], then?: () => void, letGo?: () => void, travelled?: WireBytes): void {
+  /** Queues a transaction. `then` runs once it is durable. The other arguments are passed to the store's `queueTransaction`. */
+  queue(ops: readonly StoreOp[], then?: () => void, letGo?: () => void, wireBytes?: WireBytes): void {
     const { env, store, disk, commits } = this.#host
     const seq = ++this.#queued
     if (disk.note(ops)) this.#host.look()
     if (then) this.#waiting.push({ after: seq, run: then })
     const queuedMs = env.clock.monotonic()
-    store.queueTransaction(ops, letGo, travelled).then(
+    store.queueTransaction(ops, letGo, wireBytes).then(
       () => {
         commits.note(queuedMs, env.clock.monotonic())
         if (env.rare('osd.commit heard late')) env.timers.after(RARE_LATE_MS, () => this.#isDurable(seq))
@@ -51,13 +51,13 @@ export class StoreQueue {
     this.#durable = seq
     while (this.#waiting.length > 0 && (this.#waiting[0] as { after: number }).after <= this.#durable) this.#waiting.shift()?.run()
   }
-  /** Runs once everything queued so far is durable, after everything that was so deferred before. */
+  /** Runs `run` once everything queued so far is durable, after all previously registered callbacks. */
   whenDurable(run: () => void): void {
     if (this.#waiting.length === 0 && this.#durable === this.#queued) run()
     else this.#waiting.push({ after: this.#queued, run })
   }
 
-  /** What is queued stays queued; nobody waits for it any more. */
+  /** Drops the waiting callbacks. Queued transactions still commit. */
   close(): void {
     this.#closed = true
     this.#waiting = []

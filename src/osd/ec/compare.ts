@@ -1,6 +1,6 @@
-// Compares the shards of one object: records and attributes as copies are compared, and the data by digests that the code holds for
-// (digest.ts). With two shards more than the k that are needed the digests alone tell which one is wrong. With one more they tell only that
-// some is; then the digest of the whole object that its record may keep decides, and the object is read for it.
+// Comparison of the shards of one object. Object infos and attributes are compared as for replicas. Data is checked with digests that
+// satisfy the erasure code (digest.ts). With k + 2 shards, the digests identify a bad shard. With k + 1, they only show that some shard is
+// bad. The object is then read and checked against the whole-object digest in its object info, if there is one.
 import {
   badMembers,
   compareCopies,
@@ -18,13 +18,13 @@ import type { ErasureCode } from './codec/reed-solomon.ts'
 import { digestChunk } from './digest.ts'
 import type { PgShards } from './shards.ts'
 
-/** So many shards that can be read and are wrong are found; more at a time are not told apart. */
+/** The maximum number of readable but corrupt shards that can be identified in one object. */
 const WRONG_MAX = 2
 const PIECE_BYTES = 1 << 20
 
 type Digests = ReadonlyMap<number, number>
 
-/** Shards whose digest is not what those of `right`, at least k, make it. */
+/** Returns the shards whose digest differs from the value computed from the `right` shards, of which there must be at least k. */
 export function inconsistentShards(code: ErasureCode, digests: Digests, right: ReadonlySet<number>): number[] {
   const all = [...digests.keys()]
   const chunks = new Map([...digests].filter(([shard]) => right.has(shard)).map(([shard, value]) => [shard, digestChunk(value)]))
@@ -37,7 +37,9 @@ function* subsets(items: readonly number[], size: number, from = 0): Generator<n
   if (size === 0) yield []
   else for (let i = from; i < items.length; i++) for (const rest of subsets(items, size - 1, i + 1)) yield [items[i] as number, ...rest]
 }
-/** The shards that are wrong: all others, more than k, fit together. undefined: they do not, and nothing tells which are wrong. */
+/**
+ * Returns the bad shards, such that more than k others remain and are consistent. Returns undefined if the bad shards cannot be identified.
+ */
 export function wrongShards(code: ErasureCode, digests: Digests): number[] | undefined {
   const all = [...digests.keys()]
   if (all.length <= code.k) return []
@@ -50,7 +52,7 @@ export function wrongShards(code: ErasureCode, digests: Digests): number[] | und
   return undefined
 }
 
-/** `copies`: of every acting member, the primary first. undefined: all is as it should be. */
+/** `copies` has an entry for every acting member, the primary first. Returns undefined if there is no error. */
 export async function compareShards(
   core: PgCore,
   shards: PgShards,
@@ -59,7 +61,7 @@ export async function compareShards(
   logged: LoggedObject | undefined,
 ): Promise<ObjectVerdict | undefined> {
   const { code, layout } = shards
-  // Every shard has other data: that is for the code to judge.
+  // Every shard has different data, so the data digests are checked with the erasure code below.
   const bare = new Map([...copies].map(([member, copy]) => [member, copy && { ...copy, dataDigest: undefined }]))
   const found = compareCopies(oid, bare, {
     upTo: core.info.lastUpdate,
@@ -80,7 +82,7 @@ export async function compareShards(
   if (!found && wrong?.length === 0) return undefined
   const wrongMembers = wrong?.map((shard) => good.get(shard)) ?? []
   const verdicts = found?.shards ?? [...copies.keys()].map((member) => ({ member, errors: [] }))
-  // Where nothing tells, what clients read stays, and that is what the data shards have.
+  // If the bad shard cannot be identified, trust the data shards, so that what clients read does not change.
   const data = new Set([...digests.keys()].filter((shard) => shard < code.k))
   const doubtful = wrong ?? (data.size === code.k ? inconsistentShards(code, digests, data) : [...digests.keys()])
   for (const shard of doubtful) good.delete(shard)
@@ -99,7 +101,7 @@ export async function compareShards(
   }
 }
 
-/** The shards that are wrong by the digest of all data that the object's record has, if that is there and one data shard at most is wrong. */
+/** Identifies the bad shards with the whole-object digest in the object info. This requires that digest and at most one bad data shard. */
 async function wrongByRecord(
   core: PgCore,
   { code, layout, reads }: PgShards,

@@ -1,11 +1,12 @@
-// A digest of a shard's bytes that the code holds for as it does for the bytes themselves: the digests of the data chunks, coded, are those of
-// the coding chunks. So a deep scrub tells whether shards fit together from four bytes of each, whatever has been overwritten in them.
+// A shard digest that commutes with the erasure code: encoding the digests of the data chunks gives the digests of the coding chunks. A
+// deep scrub can therefore check that shards are consistent from four bytes per shard, even after partial overwrites.
 //
-// It is a CRC over GF(2^8): the bytes, as coefficients of a polynomial, modulo x^4 + x^3 + x^2 + 6, which is primitive, so that any two wrong
-// bytes less than 4 GiB apart and any four in a row show. Zeros in front do not: sizes are compared beside it.
+// The digest is a CRC over GF(2^8). The bytes are the coefficients of a polynomial, reduced modulo the primitive polynomial x^4 + x^3 + x^2
+// + 6. It detects any two wrong bytes less than 4 GiB apart, and any error within four consecutive bytes. It does not detect leading zeros,
+// so sizes are compared separately.
 import { multiply } from './codec/field.ts'
 
-/** x^4, by falling powers of x. */
+/** The coefficients of x^4 after reduction, highest power first. */
 const REDUCED: readonly number[] = [1, 1, 0, 6]
 
 /** A byte times x^4, x^5, x^6 and x^7. */
@@ -43,5 +44,5 @@ export class ShardDigest {
   }
 }
 
-/** As a chunk that can be coded, and back. */
+/** Converts a digest to a chunk that can be encoded. */
 export const digestChunk = (value: number): Uint8Array => Uint8Array.of(value >>> 24, value >>> 16, value >>> 8, value)

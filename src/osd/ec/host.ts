@@ -1,4 +1,4 @@
-// Interface between the shards of an erasure-coded PG and the PG.
+// The parts of a PG that its erasure coding layer uses.
 
 import type { PgOsd, RunningPg } from '../common/running-pg.ts'
 import type { ObjectKey } from '../core/mod.ts'
@@ -7,7 +7,7 @@ import type { ClogLevel } from '../stats/cluster-log.ts'
 export interface ShardsHost extends Pick<RunningPg, 'cid' | 'core' | 'interval' | 'queue' | 'readObjectInfo' | 'run'> {
   readonly host: Pick<PgOsd, 'env' | 'store' | 'log' | 'tracer' | 'send' | 'fatal'> & {
     readonly scrubs: {
-      /** Copies of this OSD that were bad and have been restored. */
+      /** The number of bad replicas on this OSD that have been repaired. */
       repaired: number
       clog(level: ClogLevel, text: string): void
     }

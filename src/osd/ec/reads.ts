@@ -1,5 +1,5 @@
-// Reads erasure-coded objects on their PG's primary: takes pieces of shards from wherever a shard of the right version is, and makes what
-// cannot be had from k others. A shard that says that it is damaged, or has another version, is not asked again, and is named.
+// Reads of erasure-coded objects on the primary. Each shard is read from any OSD that has the right version, and unavailable shards are
+// reconstructed from k others. A shard that is damaged or has another version is reported and is not tried again in the same read.
 import type { MessageBody } from '../../../proto/mod.ts'
 import { type Eversion, errno, SepiolaError } from '../../base/mod.ts'
 import { pairsFromPb, pairsToPb } from '../../store/mod.ts'
@@ -15,7 +15,7 @@ export interface ShardPiece {
 }
 interface PendingRead {
   readonly member: number
-  /** The life of the OSD that was asked. */
+  /** The instance of the OSD to which the request was sent. */
   readonly upFrom: number
   readonly answered: (piece: ShardPiece) => void
 }
@@ -27,7 +27,7 @@ export class ShardReads {
   readonly #pg: ShardsHost
   readonly #layout: Layout
   readonly #code: ErasureCode
-  /** A copy is not what it should be. */
+  /** Called for a shard that is damaged or has the wrong version. */
   readonly #damaged: (member: number, oid: ObjectKey, version: Eversion) => void
   readonly #pending = new Map<number, PendingRead>()
   #tid = 0
@@ -39,11 +39,11 @@ export class ShardReads {
     this.#damaged = damaged
   }
 
-  /** Whoever waits for an answer waits for ever: its interval is over. */
+  /** Drops the pending reads at the end of an interval. Their promises never resolve. */
   reset(): void {
     this.#pending.clear()
   }
-  /** An OSD that is down or new will not answer what was asked of it. */
+  /** Fails the pending reads on OSDs that are down or have restarted, because they will not reply. */
   onMap(): void {
     const { map } = this.#pg.core
     for (const [tid, { member, upFrom, answered }] of this.#pending) {
@@ -53,7 +53,7 @@ export class ShardReads {
     }
   }
 
-  /** Members that have this version of an object, by shard. */
+  /** Returns, for each shard, a member that has this version of the object. */
   sources(oid: ObjectKey, version: Eversion, without: ReadonlySet<number>): Map<number, number> {
     const { core } = this.#pg
     const found = new Map<number, number>()
@@ -63,15 +63,15 @@ export class ShardReads {
     return found
   }
 
-  /** Bytes of an object as it is by its record here. @throws SepiolaError ENOENT, EIO. */
+  /** Reads a range of the object, at the version in the local object info. @throws SepiolaError ENOENT, EIO. */
   async read(oid: ObjectKey, offset: number, length: number, traceparent = ''): Promise<Uint8Array> {
     const info = await this.#pg.readObjectInfo(oid)
-    if (!info) throw new SepiolaError('ENOENT', 'no such object')
+    if (!info) throw new SepiolaError('ENOENT', 'the object does not exist')
     const end = Math.min(offset + length, info.size)
     if (end <= offset) return NO_DATA
     const { k, unit, width } = this.#layout
     const [first, last] = [Math.floor(offset / width), Math.ceil(end / width)]
-    // Of a single stripe, the units that are wanted are enough.
+    // Within a single stripe, read only the stripe units that are needed.
     const lowest = last - first === 1 ? Math.floor((offset - first * width) / unit) : 0
     const highest = last - first === 1 ? Math.floor((end - 1 - first * width) / unit) : k - 1
     const wanted = Array.from({ length: highest - lowest + 1 }, (_, i) => lowest + i)
@@ -81,7 +81,7 @@ export class ShardReads {
     return out
   }
 
-  /** A piece of each of these shards' files, filled up with zeros behind their end. @throws SepiolaError EIO. */
+  /** Reads the same range of each wanted shard, padded with zeros beyond its end. @throws SepiolaError EIO. */
   async pieces(
     oid: ObjectKey,
     version: Eversion,
@@ -114,7 +114,7 @@ export class ShardReads {
     }
   }
 
-  /** One member's piece. */
+  /** Reads a range of one member's shard. */
   async ask(
     member: number,
     oid: ObjectKey,
@@ -150,14 +150,14 @@ export class ShardReads {
       return { result: 0, data: length > 0 ? await host.store.read(cid, oid, offset, length) : NO_DATA, attrs: list }
     } catch (error) {
       if (!(error instanceof SepiolaError)) throw error
-      host.log.warn({ pg: pg.cid, object: oid.name, error: String(error) }, 'a shard cannot be read')
+      host.log.warn({ pg: pg.cid, object: oid.name, error: String(error) }, 'cannot read a shard')
       span?.end(error.code)
       return failed(-errno.EIO)
     } finally {
       span?.end()
     }
   }
-  /** As a shard: what the primary asks for. */
+  /** On a shard: serves a read from the primary. */
   onRead(from: number, body: MessageBody<'EcRead'>): void {
     const pg = this.#pg
     const { core, host } = pg

@@ -1,8 +1,9 @@
-// Shards of an erasure-coded PG's objects, one on every member. The primary cuts a write into one transaction for each shard, reads from k of
-// them, and makes lost ones anew.
+// The erasure coding layer of a PG. Each member stores one shard of every object. The primary turns a write into one transaction per shard,
+// reads from k shards and rebuilds lost shards.
 //
-// A write is not to be half there: some shards with it and fewer than k are worth nothing. So each shard keeps what a change replaces until all
-// shards have the change durable (roll forward); a new primary takes the shortest of the logs, and shards with more undo it (core/log.ts).
+// A write that reached some shards but fewer than k is unreadable. Each shard therefore keeps the content that a write replaces until the
+// write is durable on all shards (roll forward). A new primary adopts the shortest log, and shards with later writes roll them back
+// (core/log.ts).
 import type { MessageBody } from '../../../proto/mod.ts'
 import { type Eversion, SepiolaError, ZERO_VERSION } from '../../base/mod.ts'
 import type { TimerHandle } from '../../env/mod.ts'
@@ -29,28 +30,28 @@ import type { ShardsHost } from './host.ts'
 import { ShardReads } from './reads.ts'
 import { isOwnData, Layout, StripeEdits } from './stripes.ts'
 
-/** So long after the last write the shards are told that they need not keep what it replaced. */
+/** The idle time after the last write before the shards are told to roll forward. */
 const SETTLE_MS = 50
 
-/** One write as it goes to a member. */
+/** A write in the form in which one member receives it. */
 export interface ShardWrite {
   readonly before: readonly LogEntry[]
   readonly entry: LogEntry
   readonly changes: readonly Change[]
 }
 
-/** What divergent writes replaced is put back. */
+/** Returns the operations that restore the content that divergent writes replaced. */
 export const restoreOps = (cid: string, restore: readonly Restore[]): StoreOp[] =>
   restore.flatMap(({ from, to, snaps }) => [
     { op: 'rename', cid, oid: from, to },
-    // The snapshot index may have too much, never too little.
+    // The snapshot index may have extra entries, but must never lack one.
     ...(snaps.length > 0 ? toStoreOps(cid, to, [indexed(to, snaps)]) : []),
   ])
 
 export class PgShards {
   readonly layout: Layout
   readonly reads: ShardReads
-  /** Where operations read: data from all shards, the rest from our own. */
+  /** The reader for operations. Data comes from all shards, and metadata from the local shard. */
   readonly reader: ObjectReader
   readonly #pg: ShardsHost
   readonly code: ErasureCode
@@ -73,7 +74,7 @@ export class PgShards {
       omapRange: (cid, oid, range) => store.omapRange(cid, oid, range),
     }
   }
-  /** The reader whose reads of shards are part of a trace, if there is one. */
+  /** Returns a reader whose shard reads belong to the given trace, if any. */
   readerIn(traceparent: string | undefined): ObjectReader {
     if (!traceparent) return this.reader
     return { ...this.reader, read: (_cid, oid, offset, length) => this.reads.read(oid, offset, length, traceparent) }
@@ -85,14 +86,14 @@ export class PgShards {
     this.#settling = undefined
   }
 
-  /** A shard that is not as it should be counts as missing, and is made anew. */
+  /** Adds a damaged shard to the missing set, so that recovery rebuilds it. */
   #damaged(member: number, oid: ObjectKey, version: Eversion): void {
     const pg = this.#pg
     const { core, host } = pg
-    // One that the others cannot make anew is not given up: it may be readable the next time.
+    // Keep a shard that cannot be rebuilt from the others, because it may be readable next time.
     if (this.reads.sources(oid, version, new Set([member])).size < this.layout.k) return
     const item = { oid, need: version, have: ZERO_VERSION }
-    host.log.warn({ pg: pg.cid, object: oid.name, shard: this.reads.describe(member) }, 'a damaged shard is made anew')
+    host.log.warn({ pg: pg.cid, object: oid.name, shard: this.reads.describe(member) }, 'rebuilding a damaged shard')
     host.scrubs.clog(
       'error',
       `${pg.cid} shard ${shardName(core.pg, member)} soid ${soid(core.pg, oid)} : damaged, is made anew from the others`,
@@ -106,7 +107,7 @@ export class PgShards {
     pg.run(core.noteScrub({ ...scrub, repaired: scrub.repaired + 1 }))
     pg.recovery.kick()
   }
-  /** Too little of an object could be read. Once it is whole again, it is worth another try. */
+  /** Waits for recovery if any shard of the object is missing. Returns whether it waited, in which case a failed read is worth retrying. */
   async repaired(oid: ObjectKey): Promise<boolean> {
     const { core, recovery } = this.#pg
     if (!core.missing.has(oid) && core.missingOn(oid).length === 0) return false
@@ -115,7 +116,7 @@ export class PgShards {
   }
 
   // --- writes ---
-  /** What an operation does to the data, shard by shard: read, changed and coded before the write is ordered. */
+  /** Computes each shard's data changes for an operation. The read-modify-encode cycle happens before the write is submitted. */
   async prepare(oid: ObjectKey, context: ObjectContext, outcome: OpOutcome, traceparent = ''): Promise<Change[][]> {
     if (!outcome.exists) return []
     const edits = new StripeEdits(this.layout, context.exists ? { oid, size: context.info?.size ?? 0 } : undefined)
@@ -126,7 +127,7 @@ export class PgShards {
     return edits.finish(this.code, (base, offset, length) => this.reads.read(base, offset, length, traceparent))
   }
 
-  /** The same; a shard that turned out to be damaged meanwhile is made anew before the write is ordered. */
+  /** Like `prepare`, but first rebuilds any shard that the reads found damaged. */
   async prepared(oid: ObjectKey, context: ObjectContext, outcome: OpOutcome, interval: object, traceparent = ''): Promise<Change[][]> {
     for (;;) {
       try {
@@ -140,7 +141,7 @@ export class PgShards {
     }
   }
 
-  /** A write as the shard of `member` gets it. One that does not apply it yet only logs it. */
+  /** Returns the write for the shard of `member`. A member that does not apply the write yet gets only the log entries. */
   outgoing(plan: WritePlan, data: readonly (readonly Change[])[], member: number, applies: boolean): ShardWrite {
     if (!applies) return { before: plan.before, entry: plan.entry, changes: [] }
     if (plan.unkept) return { before: plan.before, entry: plan.entry, changes: plan.changes }
@@ -155,12 +156,12 @@ export class PgShards {
       changes: [...common, ...(data[shardOf(member)] ?? [])],
     }
   }
-  /** Fields of a RepOp and its data. */
+  /** Returns the fields and the data of a RepOp message. */
   repOp({ before, entry, changes }: ShardWrite): { fields: object; data: readonly Uint8Array[] } {
     const encoded = changesToPb(changes)
     return { fields: { before, entry, changes: encoded.changes }, data: encoded.data }
   }
-  /** A write on this shard: what it replaces is put aside first; what need not be kept any more goes. */
+  /** Returns the store operations for a write on this shard. They save the replaced content first, and remove obsolete rollback objects. */
   storeOps({ before, entry, changes }: ShardWrite, committedTo: Eversion): StoreOp[] {
     const { cid } = this.#pg
     const entries = [...before, entry].filter(hasRollbackObject)
@@ -176,7 +177,7 @@ export class PgShards {
   }
 
   // --- roll forward ---
-  /** No write is under way: when it stays so, nothing need be kept. */
+  /** Called when no write is in flight. Rolls forward if the PG stays idle. */
   settle(): void {
     const pg = this.#pg
     this.#settling?.cancel()

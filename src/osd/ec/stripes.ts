@@ -1,8 +1,8 @@
-// Layout of an object's bytes on its shards, and the changes that a write makes to them. Pure.
+// The layout of an object's bytes on its shards, and the shard changes for a write. Pure.
 //
-// An object is cut into stripes of k stripe units; unit i of a stripe goes to data shard i, and m coding units are made of the k. A shard's
-// own file has a stripe's unit at (number of the stripe) * (stripe unit). The last stripe is filled up with zeros; the object's record has
-// its true size. Whole stripes of zeros code to zeros: what was never written needs no coding.
+// An object is divided into stripes of k stripe units. Unit i of a stripe is stored on data shard i, and m coding units are computed from
+// the k data units. Each shard stores its unit at offset (stripe number) * (stripe unit). The last stripe is padded with zeros, and the
+// object info has the true size. A stripe of zeros encodes to zeros, so unwritten ranges need no encoding.
 import { chunksLength } from '../../base/mod.ts'
 import type { Change } from '../../store/mod.ts'
 import type { ObjectKey } from '../core/mod.ts'
@@ -17,11 +17,11 @@ export class Layout {
     this.width = stripeWidth
     this.unit = stripeWidth / k
   }
-  /** Of a shard's file. */
+  /** Returns the size of one shard of an object of `size` bytes. */
   shardSize(size: number): number {
     return Math.ceil(size / this.width) * this.unit
   }
-  /** Bytes of whole stripes, unit by unit. */
+  /** Splits whole stripes into k data chunks. */
   split(stripes: Uint8Array): Uint8Array[] {
     const { k, unit, width } = this
     const count = stripes.length / width
@@ -34,7 +34,7 @@ export class Layout {
       return chunk
     })
   }
-  /** Copies data chunks that begin with the stripe at `start` to where they belong in `out`, which begins at byte `offset` of the object. */
+  /** Copies data chunks, which start with the stripe at `start`, into `out`, which starts at byte `offset` of the object. */
   join(chunks: ReadonlyMap<number, Uint8Array>, start: number, out: Uint8Array, offset: number): void {
     const { k, unit, width } = this
     for (const [shard, chunk] of chunks) {
@@ -50,13 +50,13 @@ export class Layout {
 }
 
 const DATA_STEPS: ReadonlySet<Change['op']> = new Set(['write', 'zero', 'truncate'])
-/** Whether a change is of the object's own data, which every shard has otherwise. */
+/** Whether a change affects the object's own data, which differs on every shard. */
 export const isOwnData = (change: Change): boolean => change.oid === undefined && DATA_STEPS.has(change.op)
 
 interface Edit {
   readonly offset: number
   readonly length: number
-  /** undefined: zeros. */
+  /** Undefined means zeros. */
   readonly data: readonly Uint8Array[] | undefined
 }
 /** Stripes [first, end). */
@@ -65,10 +65,10 @@ interface Run {
   readonly end: number
 }
 
-/** The data of an object before a write, and what its steps, taken in order, make of it. */
+/** An object's data before a write, and the edits that the write's steps make to it in order. */
 export class StripeEdits {
   readonly #layout: Layout
-  /** What shows through, as far as nothing covers it. */
+  /** The object that supplies the bytes that no edit covers. */
   base: { readonly oid: ObjectKey; readonly size: number } | undefined
   #visible: number
   #size: number
@@ -80,7 +80,7 @@ export class StripeEdits {
     this.#visible = this.#size = base?.size ?? 0
   }
 
-  /** The object becomes a clone of another. */
+  /** Replaces the content with that of another object. */
   replace(oid: ObjectKey, size: number): void {
     this.base = { oid, size }
     this.#visible = this.#size = size
@@ -119,7 +119,10 @@ export class StripeEdits {
     this.#size = size
   }
 
-  /** What must be coded anew: every stripe with an edit that is not all zeros there, and one that is cut within. */
+  /**
+   * Returns the stripes to re-encode (`runs`) and the stripes that are zeroed entirely (`zeros`). A stripe is re-encoded if it is written,
+   * partly zeroed or cut by a truncation.
+   */
   #runs(): { runs: Run[]; zeros: Run[] } {
     const { width } = this.#layout
     const dirty: Run[] = []
@@ -152,7 +155,7 @@ export class StripeEdits {
     return { runs, zeros }
   }
 
-  /** Each shard's changes. `read` gives bytes of the base, which it has. */
+  /** Returns each shard's changes. `read` is called only for ranges within the base object. */
   async finish(code: ErasureCode, read: (oid: ObjectKey, offset: number, length: number) => Promise<Uint8Array>): Promise<Change[][]> {
     const { width, unit } = this.#layout
     const { runs, zeros } = this.#runs()

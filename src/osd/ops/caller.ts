@@ -1,13 +1,13 @@
-// Identity of a client that asks for an operation: an entity and its instance, as the blocklist, watchers and lockers name it.
+// The identity of the client that sent an operation: its entity and instance, as used by the blocklist, watches and locks.
 import { ANY_HOST, instanceString, type MapAddr } from '../../maps/mod.ts'
 import type { Session } from '../../msg/types.ts'
 
 export interface Caller {
-  /** Its entity name. */
+  /** The client's entity name. */
   readonly client: string
-  /** The host it was seen at, port 0, and its nonce: one life of one client. */
+  /** The client instance: the host that it connected from, port 0 and its nonce. */
   readonly instance: MapAddr
-  /** It is one of Ceph's own clients: object classes read and answer in Ceph's encoding. */
+  /** Whether this is a Ceph client, for which object classes use Ceph's encoding. */
   readonly speaksCeph?: boolean
 }
 export const callerOf = (session: Session): Caller => ({

@@ -1,11 +1,11 @@
-// Checksums of an object's data (rados_read_op_checksum), computed where it lies.
+// Checksums of an object's data, computed on the OSD (rados_read_op_checksum).
 import { crc32c, xxh32, xxh64 } from '../../base/mod.ts'
 
 interface Kind {
   readonly bytes: 4 | 8
   sum(chunk: Uint8Array, begin: bigint): bigint
 }
-/** By librados' number: xxhash32, xxhash64, crc32c. Ceph's crc32c begins and ends without inverting. */
+/** Indexed by librados' checksum type: xxhash32, xxhash64, crc32c. Ceph's crc32c has no initial or final inversion. */
 const kinds: readonly Kind[] = [
   { bytes: 4, sum: (chunk, begin) => BigInt(xxh32(chunk, Number(begin))) },
   { bytes: 8, sum: (chunk, begin) => xxh64(chunk, begin) },
@@ -13,9 +13,10 @@ const kinds: readonly Kind[] = [
 ]
 
 /**
- * The count of checksums as u32, then each, all little-endian (as librados hands it out): one for each `chunkBytes` of the data.
- * @param begin the value that each begins with, little-endian.
- * @returns undefined for a kind that is not known, or a wrong beginning.
+ * Computes one checksum for each `chunkBytes` of the data. The output is in librados' format: a u32 count followed by the checksums, all
+ * little-endian.
+ * @param begin the seed of each checksum, little-endian.
+ * @returns undefined if the type is unknown or the seed has the wrong length.
  */
 export function checksums(kind: number, begin: Uint8Array, data: Uint8Array, chunkBytes: number): Uint8Array | undefined {
   const { bytes, sum } = kinds[kind] ?? {}

@@ -1,17 +1,17 @@
-// An object that has been brought here from another one's OSD, for the step that makes a copy of it (copy_from).
+// The source object of a copy_from step, after it has been fetched from its OSD.
 import type { Chunks } from '../../base/mod.ts'
 import type { Change } from '../../store/mod.ts'
 import type { ObjectInfo, ObjectKey } from '../core/mod.ts'
 
 export type Pairs = readonly (readonly [string, Uint8Array])[]
 
-/** An omap that was too large to be brought in memory: kept aside on the members that will carry the write out. */
+/** An omap that was too large to hold in memory, and is spooled on the members that will apply the write. */
 export interface SpooledOmap {
-  /** Where reads find it before it is in place. */
+  /** The temporary object, which serves reads until the omap is moved into place. */
   readonly kept: ObjectKey
-  /** Whoever carries the write out has it. */
+  /** Whether every member that will apply the write has the spool. */
   readonly isEverywhere: boolean
-  /** Puts it in place of the object. */
+  /** Returns the changes that replace the target with the spool. */
   placing(target: ObjectKey): Change[]
 }
 export interface CopiedObject extends Pick<ObjectInfo, 'mtimeMs' | 'mtimeNs'> {
@@ -20,7 +20,7 @@ export interface CopiedObject extends Pick<ObjectInfo, 'mtimeMs' | 'mtimeNs'> {
   readonly data: Chunks
   readonly attrs: ReadonlyMap<string, Uint8Array>
   readonly omap: Pairs
-  /** Where its omap is, if that was too large to be brought in memory. */
+  /** The spool that holds the omap, if it was too large to hold in memory. */
   readonly spool?: SpooledOmap | undefined
   readonly omapHeader: Uint8Array
 }

@@ -1,4 +1,4 @@
-// Steps that copy a whole object: a piece of it as another OSD asks for it, and the object that it has become here (copy/).
+// Steps that copy a whole object (see copy/). copy_get reads a piece of the source for another OSD, and copy_from writes the target.
 import { OpCode, pb } from '../../../proto/mod.ts'
 import { EMPTY_BYTES } from '../../base/mod.ts'
 import { OBJECT_INFO_ATTR } from '../core/mod.ts'
@@ -7,7 +7,7 @@ import { omapPage } from './omap.ts'
 import type { OpContext, StepTable } from './op-context.ts'
 import { fail, type StepResult } from './result.ts'
 
-/** ERANGE and EOVERFLOW as assert_version. `value`: pb.CopyPiece. */
+/** Fails with ERANGE or EOVERFLOW as assert_version does. `value` is a pb.CopyPiece. */
 async function copyGet(run: OpContext, op: pb.Op.$Properties): Promise<StepResult> {
   run.mustExist()
   const current = run.context.info?.userVersion ?? 0

@@ -8,10 +8,10 @@ import { fail, StepFailed, type StepResult } from './result.ts'
 /** LIBRADOS_OP_FLAG_EXCL. */
 const EXCLUSIVE = 1
 
-/** Checksums, or repetitions, in one step: each takes its time, in which nobody else is served. */
+/** The maximum number of checksums or pattern repetitions in one step, because the OSD is blocked while it processes them. */
 const PIECES_MAX = 65_536
 
-/** The object's bytes as earlier steps left them; short past the end. */
+/** Reads the object's bytes, including the changes of earlier steps. The result is shorter if the range extends past the end. */
 export function bytesOf(run: OpContext, offset: number, length: number): MaybePromise<Uint8Array> {
   const end = Math.min(offset + length, run.size)
   if (end <= offset) return EMPTY_BYTES
@@ -51,7 +51,7 @@ function stat(run: OpContext): StepResult {
   const hint = run.allocHint ? { value: pb.AllocHint.encode(run.allocHint) } : {}
   return valueResult({ size: run.size, mtimeMs: info?.mtimeMs ?? 0, version: info?.userVersion ?? 0, ...hint })
 }
-/** `value`: (offset, length) pairs as little-endian u64; the data of the extents back to back. */
+/** `value` holds (offset, length) pairs as little-endian u64. The data is the concatenated extents. */
 async function sparseRead(run: OpContext, offset: number, length: number): Promise<StepResult> {
   run.mustExist()
   const end = Math.min(run.size, length === 0 ? run.size : offset + length)
@@ -77,7 +77,7 @@ async function cmpExt(run: OpContext, offset: number, expected: Uint8Array): Pro
   const have = new Uint8Array(expected.length)
   if (run.exists) have.set(await bytesOf(run, offset, expected.length))
   const at = have.findIndex((byte, i) => byte !== expected[i])
-  // As librados answers it: where the first other byte is, below all error numbers.
+  // As in librados, the error code encodes the offset of the first mismatch, below all errno values.
   if (at >= 0) throw new StepFailed(-MAX_ERRNO - at)
   return undefined
 }
@@ -144,7 +144,7 @@ async function checksum(run: OpContext, op: pb.Op.$Properties): Promise<StepResu
   const value = checksums(op.cmp ?? 0, op.value ?? EMPTY_BYTES, await bytesOf(run, offset, length), chunkBytes) ?? fail('EINVAL')
   return valueResult({ value })
 }
-/** Kept in the object's record, which a change that changes nothing brings with it. */
+/** The hint is stored in the object info. The `touch` ensures that the object info is written. */
 function setAllocHint(run: OpContext, op: pb.Op.$Properties): StepResult {
   if (run.exists) run.changes.push({ op: 'touch' })
   run.create()

@@ -1,4 +1,4 @@
-// Guards: steps that end an operation unless a condition holds.
+// Guards: steps that fail an operation unless a condition holds.
 import { CmpMode, CmpOp, OpCode, type pb } from '../../../proto/mod.ts'
 import { compareBytes, EMPTY_BYTES, fromUtf8 } from '../../base/mod.ts'
 import { attrOf } from './attrs.ts'
@@ -15,7 +15,10 @@ function assertVersion(run: OpContext, version: number): StepResult {
 }
 const DECIMAL = /^[0-9]{1,20}$/
 const U64_MAX = 2n ** 64n - 1n
-/** How the stored number and the operand lie; an absent one counts as 0. EINVAL when what is stored is no decimal number below 2^64. */
+/**
+ * Compares the stored number with the operand. A missing value counts as 0. Fails with EINVAL if the stored value is not a decimal number
+ * below 2^64.
+ */
 function orderOfNumbers(stored: Uint8Array, operand: Uint8Array): number {
   if (operand.length !== 8) fail('EINVAL')
   const text = stored.length === 0 ? '0' : fromUtf8(stored)
@@ -39,7 +42,7 @@ async function omapCmp(run: OpContext, key: string, cmp: number, operand: Uint8A
   return undefined
 }
 
-/** `stored CMP operand`, of their order. */
+/** Evaluates `stored CMP operand` from the sign of their comparison. */
 function holds(cmp: number, order: number): boolean {
   switch (cmp) {
     case CmpOp.eq:

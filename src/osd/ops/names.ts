@@ -1,14 +1,15 @@
-// Names that clients give: objects, attributes, omap keys.
+// Validation of object names, attribute names and omap keys from clients.
 import { isName, isNameLonger, SepiolaError } from '../../base/mod.ts'
 import { maxAttrNameBytes, maxNameBytes, maxOmapKeyBytes } from '../../store/mod.ts'
 import { fail } from './result.ts'
 
-/** The name of an object as a client may give it. @throws SepiolaError EINVAL, ENAMETOOLONG. */
+/** Validates an object name from a client. @throws SepiolaError EINVAL, ENAMETOOLONG. */
 export function checkObjectName(name: string, namespace: string): void {
-  if (name === '') throw new SepiolaError('EINVAL', 'an object without a name')
-  if (!isName(name) || !isName(namespace)) throw new SepiolaError('EINVAL', 'an object name that is neither Unicode nor escaped bytes')
+  if (name === '') throw new SepiolaError('EINVAL', 'the object name is empty')
+  if (!isName(name) || !isName(namespace))
+    throw new SepiolaError('EINVAL', 'the object name or namespace is neither valid Unicode nor escaped bytes')
   if (isNameLonger(name, maxNameBytes) || isNameLonger(namespace, maxNameBytes)) {
-    throw new SepiolaError('ENAMETOOLONG', `object names have at most ${maxNameBytes} bytes`)
+    throw new SepiolaError('ENAMETOOLONG', `the object name or namespace is longer than ${maxNameBytes} bytes`)
   }
 }
 
@@ -17,7 +18,7 @@ export function checkXattr(name: string): string {
   if (isNameLonger(name, maxAttrNameBytes)) fail('ENAMETOOLONG')
   return name
 }
-/** For keys that are only looked up, too: a string that is no name would find the key that has its bytes. */
+/** Lookups are validated too, because a malformed string would match the key that has the same bytes. */
 export function checkAreNames(keys: readonly string[]): void {
   if (!keys.every(isName)) fail('EINVAL')
 }

@@ -1,4 +1,4 @@
-// Steps on an object's omap: its header, and keys in the order of their bytes.
+// Steps on an object's omap, which is a header and key-value pairs in byte order.
 import { OpCode, type pb } from '../../../proto/mod.ts'
 import { compareUtf8, EMPTY_BYTES, nameStartsWith } from '../../base/mod.ts'
 import { maxOmapValueBytes } from '../../store/mod.ts'
@@ -12,7 +12,7 @@ const PAGE_BYTES_MAX = 4 << 20
 const isWithin = (key: string, { gte, lt }: { gte: string; lt: string }): boolean =>
   compareUtf8(key, gte) >= 0 && (lt === '' || compareUtf8(key, lt) < 0)
 
-/** What the store has of it does not show any more. */
+/** Whether an earlier step has removed the stored value of this key. */
 const isHidden = (run: OpContext, key: string): boolean =>
   run.fresh || run.omapCleared || run.omapRanges.some((range) => isWithin(key, range))
 
@@ -46,7 +46,7 @@ async function getKeys(run: OpContext, after: string | undefined, prefix: string
   const { pairs, more } = await omapPage(run, after, prefix, max)
   return valueResult({ pairs: pairs.map(({ key }) => ({ key })), more })
 }
-/** `after` undefined: from the first key on, which may be the empty one. */
+/** If `after` is undefined, the page starts with the first key, which may be the empty string. */
 export async function omapPage(run: OpContext, after: string | undefined, prefix: string, max: number, bound = PAGE_MAX): Promise<Page> {
   const limit = max === 0 ? bound : Math.min(max, bound)
   const isBehind = (key: string): boolean => after === undefined || compareUtf8(key, after) > 0
@@ -62,7 +62,7 @@ export async function omapPage(run: OpContext, after: string | undefined, prefix
     more = page.more
     if (!page.more || found.size >= limit) break
   }
-  // Beyond the last stored key that was looked at nothing is known yet.
+  // Keys after the last stored key that was read belong to a later page.
   const last = cursor
   let sorted = [...found].sort(([a], [b]) => compareUtf8(a, b))
   if (more && last !== undefined) sorted = sorted.filter(([key]) => compareUtf8(key, last) <= 0)

@@ -1,4 +1,4 @@
-// An object while an operation runs on it: what the store has, what earlier steps changed of it, and the changes that come of it.
+// The context of a running operation: the stored object, overlaid with the changes of earlier steps, and the list of resulting changes.
 import type { pb } from '../../../proto/mod.ts'
 import { type Chunks, EMPTY_BYTES, OMAP_KEYS_PER_OPERATION_MAX } from '../../base/mod.ts'
 import type { Random } from '../../env/mod.ts'
@@ -9,7 +9,7 @@ import type { CopiedObject, SpooledOmap } from './copy-source.ts'
 import { fail, type OpResultData, type StepResult } from './result.ts'
 import { NO_WATCHERS, type WatchEffect, WatchSteps } from './watch.ts'
 
-/** Where an operation finds what is stored. `noOmap`: objects have none, and are given none. */
+/** The source of stored data for an operation. With `noOmap`, objects have no omap and cannot be given one. */
 export type ObjectReader = Pick<ObjectStore, 'read' | 'extents' | 'getAttr' | 'getAttrs' | 'omapHeader' | 'omapGet' | 'omapRange'> & {
   readonly noOmap?: true
 }
@@ -17,36 +17,36 @@ export type ObjectReader = Pick<ObjectStore, 'read' | 'extents' | 'getAttr' | 'g
 export interface OpLimits {
   readonly objectBytesMax: number
   readonly writeBytesMax: number
-  /** What all steps together may answer. */
+  /** The maximum total output of all steps. */
   readonly answerBytesMax: number
   isRemovedSnap(snap: number): boolean
 }
-/** Runs an operation's steps by other rules than Sepiola's own. */
+/** Runs an operation's steps with semantics other than the native ones. */
 export interface StepRunner {
-  /** The error with which it ends before its first step, or 0. */
+  /** Returns a negative errno to fail the operation before its first step, or 0. */
   refusal(context: ObjectContext): number
   step(run: OpContext, index: number): StepResult | Promise<StepResult>
 }
-/** Who runs the operation, and when by this OSD's clock. */
+/** The caller of an operation, and the time on this OSD's clock. */
 export interface OpOrigin {
   readonly caller: Caller
   readonly nowMs: number
   readonly random: Pick<Random, 'bytes'>
-  /** What steps that copy from other objects have brought, by step. */
+  /** The fetched source object of each copy_from step. */
   readonly copied?: ReadonlyMap<pb.Op.$Properties, CopiedObject> | undefined
   readonly runner?: StepRunner | undefined
 }
 export interface OpOutcome {
-  /** 0 or a negative errno: of the step that failed. */
+  /** 0, or the negative errno of the step that failed. */
   readonly rval: number
   readonly results: OpResultData[]
   readonly changes: Change[]
-  /** What the changes do to the data, for the clones that share it. */
+  /** The changed data ranges, used to update clone overlaps. */
   readonly dataChanges: readonly DataChange[]
   readonly exists: boolean
   readonly size: number
   readonly allocHint: AllocHint | undefined
-  /** Who watches the object afterwards, and whether that is a change. */
+  /** The object's watchers after the operation. */
   readonly watchers: readonly WatchRecord[]
   readonly watchersChanged: boolean
   readonly watchEffects: readonly WatchEffect[]
@@ -57,11 +57,11 @@ export type DataEdit =
   | { readonly offset: number; readonly length: number }
   | { readonly cut: number }
 
-/** How a step of one kind is done. */
+/** The implementation of one step type. */
 export type Step = (run: OpContext, op: pb.Op.$Properties, data: Uint8Array) => StepResult | Promise<StepResult>
 export type StepTable = Readonly<Record<number, Step>>
 
-/** A value, and no data. */
+/** Builds a successful result without data. */
 export const valueResult = (result: pb.OpResult.$Properties): OpResultData => ({ result: { rval: 0, ...result }, data: [] })
 
 const NO_EFFECTS: readonly WatchEffect[] = []
@@ -69,7 +69,7 @@ const NO_EFFECTS: readonly WatchEffect[] = []
 export class OpContext {
   readonly store: ObjectReader
   readonly cid: string
-  /** What reads show through to: the object, or the clone it was rolled back to. */
+  /** The stored object that reads use: the target, or the clone to which it was rolled back. */
   oid: ObjectKey
   readonly target: ObjectKey
   readonly limits: OpLimits
@@ -82,8 +82,8 @@ export class OpContext {
   readonly dataChanges: DataChange[] = []
   readonly #watchers: readonly WatchRecord[]
   #watching: WatchSteps | undefined
-  // What earlier steps of this operation changed, over what the store has. Most operations have no use for maps: they are made when asked for.
-  /** Nothing of the stored object shows through any more. */
+  // The changes of earlier steps, which overlay the stored object. The maps are created lazily, because most operations do not need them.
+  /** Whether none of the stored object's content is visible any more. */
   fresh: boolean
   dataEdits: DataEdit[] = []
   #attrs: Map<string, Uint8Array | undefined> | undefined
@@ -120,18 +120,18 @@ export class OpContext {
     this.#watching ??= new WatchSteps(this.#watchers, this.origin.caller)
     return this.#watching
   }
-  /** Who watches the object by now. */
+  /** The watchers after the steps so far. */
   get watched(): Pick<OpOutcome, 'watchers' | 'watchersChanged' | 'watchEffects'> {
     const watching = this.#watching
     if (!watching) return { watchers: this.#watchers, watchersChanged: false, watchEffects: NO_EFFECTS }
     return { watchers: watching.watchers, watchersChanged: watching.changed, watchEffects: watching.effects }
   }
-  /** As it was when the operation began. */
+  /** The watchers at the start of the operation. */
   get unwatched(): Pick<OpOutcome, 'watchers' | 'watchersChanged' | 'watchEffects'> {
     return { watchers: this.#watchers, watchersChanged: false, watchEffects: NO_EFFECTS }
   }
 
-  /** Steps name so many more omap keys. */
+  /** Counts omap keys against the limit per operation. */
   nameOmapKeys(count: number): void {
     this.#omapKeysNamed += count
     if (this.#omapKeysNamed > OMAP_KEYS_PER_OPERATION_MAX) fail('E2BIG')
@@ -156,7 +156,7 @@ export class OpContext {
     this.dataChanges.push({ from: 0 })
     this.changes.push({ op: 'remove' })
   }
-  /** There is an object, and nothing in it. Its watchers stay. */
+  /** Replaces the object with an empty one, and keeps its watchers. */
   replace(): void {
     if (this.exists) this.changes.push({ op: 'remove' })
     this.exists = true
@@ -166,7 +166,7 @@ export class OpContext {
     this.dataChanges.push({ from: 0 })
     this.changes.push({ op: 'touch' })
   }
-  /** Of the object that has just been replaced, the omap is what has been kept aside. */
+  /** Uses the spooled omap for the object that has just been replaced. */
   take(spool: SpooledOmap): void {
     for (const change of spool.placing(this.target)) this.changes.push(change)
     this.oid = spool.kept
@@ -184,7 +184,7 @@ export class OpContext {
     this.omapCleared = true
     this.header = EMPTY_BYTES
   }
-  /** Everything that earlier steps did is undone; what is there is the stored object `oid`. */
+  /** Discards the changes of earlier steps and continues from the stored object `oid`. */
   restart(oid: ObjectKey, size: number): void {
     this.dataEdits = []
     this.#attrs = undefined

@@ -1,4 +1,4 @@
-// Result of one step of a compound operation, or its failure: a negative errno that is thrown.
+// The result of one step of a compound operation. A failure is thrown as a StepFailed with a negative errno.
 import type { pb } from '../../../proto/mod.ts'
 import { type Chunks, errno } from '../../base/mod.ts'
 
@@ -6,12 +6,12 @@ export interface OpResultData {
   readonly result: pb.OpResult.$Properties
   readonly data: Chunks
 }
-/** Undefined: 0 and nothing else. */
+/** Undefined means success without output. */
 export type StepResult = OpResultData | undefined
 
 export class StepFailed extends Error {
   readonly rval: number
-  /** What the step gives out all the same. */
+  /** The output of the step despite its failure. */
   readonly data: Chunks
   constructor(rval: number, data: Chunks = []) {
     super()

@@ -1,5 +1,5 @@
-// A compound operation on one object: its steps run in order on a view of the object that already shows what earlier steps changed;
-// the changes are handed back, to be applied all together or not at all. Result codes are librados'.
+// The execution of a compound operation on one object. The steps run in order, and each sees the changes of earlier steps. The changes are
+// returned to the caller, which applies them atomically. The result codes are those of librados.
 import { OpCode, type pb } from '../../../proto/mod.ts'
 import { chunksLength, EMPTY_BYTES, errno, isPromise, type MaybePromise, SepiolaError } from '../../base/mod.ts'
 import { type Change, checkTransaction, toStoreOps } from '../../store/mod.ts'
@@ -21,7 +21,7 @@ const FAIL_OK = 2
 
 const table: StepTable = { ...dataSteps, ...attrSteps, ...omapSteps, ...guardSteps, ...snapshotSteps, ...copySteps, [OpCode.exec]: exec }
 
-/** What an erasure-coded pool refuses. */
+/** The steps that an erasure-coded pool rejects. */
 const OMAP_WRITES: ReadonlySet<number> = new Set([
   OpCode.omapSet,
   OpCode.omapRm,
@@ -30,13 +30,13 @@ const OMAP_WRITES: ReadonlySet<number> = new Set([
   OpCode.omapSetHeader,
 ])
 
-/** What an answer holds in memory: its data, values and pairs. */
+/** Returns the size of a result in memory: its data, value and pairs. */
 function bytesOf({ result, data }: OpResultData): number {
   const pairs = (result.pairs ?? []).reduce((sum, { key, value }) => sum + (key?.length ?? 0) + (value?.length ?? 0), 0)
   return chunksLength(data) + (result.value?.length ?? 0) + pairs
 }
 
-/** One step, but none of watch and notify. @throws StepFailed. */
+/** Runs one step, other than a watch or notify step. @throws StepFailed. */
 export function perform(run: OpContext, op: pb.Op.$Properties, data: Uint8Array): StepResult | Promise<StepResult> {
   if (run.store.noOmap && OMAP_WRITES.has(op.code ?? 0)) return fail('EOPNOTSUPP')
   const step = table[op.code ?? 0]
@@ -47,8 +47,8 @@ function exec(run: OpContext, op: pb.Op.$Properties, input: Uint8Array): Promise
 }
 
 /**
- * Runs the steps. Errors of the store (EIO) are thrown; all others are results. `data` holds the steps' payloads back to back. The outcome is there at once
- * unless a step waits for the store.
+ * Runs the steps. Store errors (EIO) are thrown, and all other errors are returned in the outcome. `data` holds the concatenated payloads
+ * of the steps. The outcome is returned synchronously unless a step waits for the store.
  */
 export function runSteps(
   store: ObjectReader,
@@ -83,7 +83,7 @@ class Operation {
     const refused = this.#run.origin.runner?.refusal(this.#run.context) ?? 0
     return refused < 0 ? this.#failed(refused) : this.#from(0)
   }
-  /** Runs the steps from this one on. */
+  /** Runs the steps from index `first`. */
   #from(first: number): MaybePromise<OpOutcome> {
     const data = this.#data
     for (let i = first; i < this.#steps.length; i++) {
@@ -122,7 +122,7 @@ class Operation {
     this.#run.mustExist()
     return this.#run.watching.step(step, payload, this.#results.length)
   }
-  /** @returns the outcome, where that was the last step. */
+  /** Records a step's result. @returns the outcome if the operation must end here. */
   #take(result: StepResult): OpOutcome | undefined {
     if (!result) {
       this.#results.push(valueResult({}))
@@ -130,7 +130,7 @@ class Operation {
     }
     this.#results.push(result)
     this.#answeredBytes += bytesOf(result)
-    // No frame could carry it, and a thousand reads of one object would be more than there is memory for.
+    // A larger reply would not fit into a frame, and a thousand reads of one object could exhaust memory.
     if (this.#answeredBytes <= this.#run.limits.answerBytesMax) return undefined
     this.#results.length = 0
     return this.#failed(-errno.E2BIG)
@@ -138,7 +138,7 @@ class Operation {
   #caught(error: unknown, step: pb.Op.$Properties, changesBefore: number): OpOutcome | undefined {
     if (!(error instanceof StepFailed)) throw error
     this.#results.push({ result: { rval: error.rval }, data: error.data })
-    // What a class method did before it failed is not kept, so that this is no longer a step that failed alone.
+    // FAILOK does not apply to a class method that made changes before it failed, because those changes must be discarded.
     const goesOn = (step.failOk || ((step.opFlags ?? 0) & FAIL_OK) !== 0) && this.#run.changes.length === changesBefore
     return goesOn ? undefined : this.#failed(error.rval)
   }
@@ -158,13 +158,13 @@ class Operation {
   }
 }
 
-/** Its extent has been held against what an object may have, and it names nothing. */
+/** Whether a change needs no further validation: its extent was already checked against the object size limit, and it contains no names. */
 function isBounded(change: Change): boolean {
   if (change.op === 'write') return Number.isSafeInteger(change.offset) && change.offset >= 0
   return change.op === 'touch' || change.op === 'remove'
 }
 
-/** What the store would not take must not get into the log: 0, or the error to answer. */
+/** Validates the changes, because a transaction that the store would reject must not enter the log. Returns 0 or a negative errno. */
 function refusal(cid: string, oid: ObjectKey, changes: readonly Change[]): number {
   if (changes.every(isBounded)) return 0
   try {

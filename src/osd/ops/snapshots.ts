@@ -14,9 +14,9 @@ function listSnaps(run: OpContext): StepResult {
   return valueResult({ value: pb.SnapSet.encode({ seq, clones: list, headExists: exists }) })
 }
 
-/** As the object was at the snapshot, as far as that is known before this operation. */
+/** Rolls the object back to a snapshot, using the snapset from before this operation. */
 function rollback(run: OpContext, snap: number): StepResult {
-  // One that is being trimmed would look like an object that was not there, and the object would be lost.
+  // A snapshot that is being trimmed could look as if the object did not exist then, and the rollback would delete the object.
   if (snap === 0 || run.limits.isRemovedSnap(snap)) fail('ENOENT')
   const { info, exists } = run.context
   const found = atSnapshot(info?.snapshots ?? NO_SNAPSHOTS, exists, snap)

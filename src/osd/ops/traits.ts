@@ -1,22 +1,22 @@
-// Traits of an operation, found in one look at its steps before anything is done: whether it writes, frees space, copies, and the permissions
-// that it needs.
+// The traits of an operation, computed in one pass over its steps before it runs: whether it writes, frees space or copies, and which
+// permissions it needs.
 import { OpCode, type pb } from '../../../proto/mod.ts'
 import type { ClassCall, OsdAccess } from '../../base/mod.ts'
 import { isWriteStep } from './classes/call.ts'
 
 export interface StepTraits {
-  /** Any of them changes something. */
+  /** Whether any step writes. */
   readonly isWrite: boolean
-  /** Any of them changes nothing. */
+  /** Whether any step is read-only. */
   readonly isRead: boolean
   readonly notifies: boolean
-  /** What OSDs ask of one another is not for clients. */
+  /** Whether any step is reserved for OSDs. */
   readonly isInternal: boolean
-  /** Nothing that they write takes room. */
+  /** Whether all writes only free space. */
   readonly frees: boolean
-  /** Those that copy from other objects. */
+  /** The steps that copy from other objects. */
   readonly copies: readonly pb.Op.$Properties[]
-  /** The leave they need: a class method that of its own kind, whatever it does to the object (Ceph's class-read, class-write). */
+  /** The required permissions. A class method needs Ceph's class-read or class-write, regardless of what it does to the object. */
   readonly wanted: Pick<OsdAccess, 'read' | 'write' | 'classes'>
 }
 

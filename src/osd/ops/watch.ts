@@ -1,5 +1,5 @@
-// Steps of watch and notify. They change an object's list of watchers, which is part of its record; what is to be done with the watchers once
-// the operation goes through is handed back (pg/watches.ts).
+// Steps for watch and notify. They change the watcher list in the object info, and return effects that the PG executes if the operation
+// succeeds (pg/watches.ts).
 import { OpCode, pb, WatchOp } from '../../../proto/mod.ts'
 import type { WatchRecord } from '../core/mod.ts'
 import { addrOf, type Caller } from './caller.ts'
@@ -7,11 +7,11 @@ import { fail, type OpResultData, type StepResult } from './result.ts'
 
 export const watchKey = ({ client, nonce, cookie }: Pick<WatchRecord, 'client' | 'nonce' | 'cookie'>): string =>
   `${client}/${nonce}/${cookie}`
-/** What is done with watchers in the turn that the operation goes through. */
+/** An action on watchers, executed in the event-loop turn in which the operation succeeds. */
 export type WatchEffect =
-  /** It is there, on the operation's session. */
+  /** The watcher is connected through the operation's session. */
   | { readonly kind: 'connect'; readonly key: string }
-  /** The object was removed, though it may be there anew. */
+  /** The object was deleted, although a later step may have re-created it. */
   | { readonly kind: 'gone' }
   | { readonly kind: 'notify'; readonly step: number; readonly timeoutMs: number; readonly payload: Uint8Array }
   | { readonly kind: 'ack'; readonly key: string; readonly notifyId: number; readonly payload: Uint8Array }
@@ -24,7 +24,7 @@ const WATCH_TIMEOUT_MS_MIN = 100
 const WATCH_TIMEOUT_MS_MAX = 3_600_000
 const NOTIFY_TIMEOUT_MS = 30_000
 
-/** Whether a step changes the list of watchers; confirming one does not. */
+/** Whether a step changes the watcher list. A ping or reconnect does not. */
 export const changesWatchers = (op: pb.Op.$Properties): boolean =>
   op.code === OpCode.watch && (op.watchOp === WatchOp.watch || op.watchOp === WatchOp.unwatch)
 export const isWatchStep = (code: number | null | undefined): boolean =>
@@ -34,7 +34,7 @@ export const isWatchStep = (code: number | null | undefined): boolean =>
 export class WatchSteps {
   readonly #caller: Caller
   #watchers: readonly WatchRecord[]
-  /** The list differs from the stored one. */
+  /** Whether the list differs from the stored one. */
   changed = false
   readonly effects: WatchEffect[] = []
 
@@ -45,7 +45,7 @@ export class WatchSteps {
   get watchers(): readonly WatchRecord[] {
     return this.#watchers
   }
-  /** The object is removed, and with it goes who watched it. */
+  /** Removes all watchers because the object is deleted. */
   clear(): void {
     if (this.#watchers.length === 0) return
     this.#set([])
@@ -56,7 +56,7 @@ export class WatchSteps {
     this.changed = true
   }
 
-  /** `index`: of the step, among the operation's results. */
+  /** `index` is the step's position among the operation's results. */
   step(op: pb.Op.$Properties, data: Uint8Array, index: number): StepResult {
     switch (op.code) {
       case OpCode.watch:

@@ -1,4 +1,4 @@
-// Interface between a PG and its OSD.
+// The parts of the OSD that a PG uses.
 import type { MessageBody, MessageName, pb } from '../../../proto/mod.ts'
 import type { PgId } from '../../base/mod.ts'
 import type { EncodedMessage } from '../../msg/types.ts'
@@ -16,18 +16,18 @@ import type { Pg } from './pg.ts'
 
 export interface PgHost extends PgOsd {
   readonly commits: CommitLatency
-  /** Of clients' operations. */
+  /** The history of client operations. */
   readonly history: { note(pgid: string, op: ClientOp, tookMs: number, complaintMs: number): void }
   readonly counters: OsdCounters
   readonly stopwatch: Stopwatch
   readonly answers: LargeReadThrottle
   readonly recoverySlots: Throttle
-  /** PGs that this OSD recovers or backfills as their primary, and as another's member. */
+  /** The recovery and backfill reservations that this OSD holds as a primary (local) and grants to other primaries (remote). */
   readonly localReserver: Reserver
   readonly remoteReserver: Reserver
-  /** PGs that trim snapshots. */
+  /** Limits the number of PGs that trim snapshots concurrently. */
   readonly snapTrims: Throttle
-  /** Asks the store for its space out of turn. */
+  /** Measures the store's free space ahead of schedule. */
   look(): void
   readonly scrubs: OsdScrubs
   readonly copies: CopyFetcher
@@ -37,7 +37,7 @@ export interface PgHost extends PgOsd {
   }
   wantUpThru(epoch: number): void
   wantPgTemp(pg: PgId, osds: readonly number[]): void
-  /** To the monitors. */
+  /** Sends a message to the monitors. */
   report<N extends MessageName>(type: N, body: MessageBody<N> | object): void
   publish(pg: Pg): void
 }

@@ -1,4 +1,4 @@
-// Writes that a primary has ordered and not every member has durable yet. They end in log order, and what waits for one runs when it ends.
+// In-flight writes: writes that the primary has submitted and that are not yet durable on every member. They complete in log order.
 import type { Eversion } from '../../base/mod.ts'
 import type { ObjectState } from '../common/object-table.ts'
 import { osdOf } from '../core/mod.ts'
@@ -6,14 +6,14 @@ import type { MarkEvent } from '../stats/stopwatch.ts'
 
 interface Write {
   readonly version: Eversion
-  /** Of the first entry of its transaction. */
+  /** The version of the transaction's first log entry. */
   readonly first: Eversion
-  /** Members that have yet to say that they have it. */
+  /** The members that have not committed the write yet. */
   readonly waitingFor: number[]
   readonly state: ObjectState
   readonly answers: (() => void)[]
   readonly mark?: MarkEvent | undefined
-  /** It makes or removes its object. */
+  /** Whether the write creates or deletes its object. */
   readonly isCold?: boolean
 }
 
@@ -30,7 +30,7 @@ export class InFlightWrites {
   get size(): number {
     return this.#writes.length
   }
-  /** Every member has the writes up to here; undefined: all that there are. */
+  /** The version up to which every member has all writes, or undefined if no write is in flight. */
   get stable(): Eversion | undefined {
     const first = this.#writes[0]?.first
     return first && { epoch: first.epoch, version: first.version - 1 }
@@ -48,7 +48,7 @@ export class InFlightWrites {
     if (at >= 0) write.waitingFor.splice(at, 1)
     while (this.#writes.length > 0 && (this.#writes[0] as Write).waitingFor.length === 0) {
       const done = this.#writes.shift() as Write
-      // In this order: a read that has waited may be answered at once.
+      // Reply to the write first, because a waiting read may complete synchronously.
       for (const answer of done.answers) answer()
       done.state.writeDurable()
       if (done.isCold) this.#onCold?.(done.state)
@@ -63,20 +63,20 @@ export class InFlightWrites {
     return undefined
   }
 
-  /** Runs once the write of this version has ended: now, if it has. */
+  /** Runs `run` when the write with this version has completed, or immediately if it already has. */
   after(version: Eversion, run: () => void): void {
     const write = this.#find(version)
     if (write) write.answers.push(run)
     else run()
   }
-  /** Runs once the object's writes have ended. */
+  /** Runs `run` when all writes to the object have completed. */
   afterAllOf(state: ObjectState, run: () => void): void {
     const last = state.inFlight > 0 ? this.#writes.findLast((w) => w.state === state) : undefined
     if (last) last.answers.push(run)
     else run()
   }
 
-  /** The interval is over: none of them ends here. */
+  /** Drops all writes without completing them, at the end of an interval. */
   reset(): void {
     this.#writes = []
   }

@@ -1,4 +1,5 @@
-// Tells the monitors that a PG has stopped for a merge, and how far it is, again and again until a map ends the waiting.
+// The report to the monitors that a PG has stopped for a merge, with its last update. It is repeated until a new map ends the premerge
+// state.
 
 import type { RunningPg } from '../common/running-pg.ts'
 import { osdsOf } from '../core/mod.ts'
@@ -10,11 +11,11 @@ interface MergingPg extends Pick<RunningPg, 'core' | 'removed'> {
   readonly writes: PgWrites
 }
 
-/** `soon`: it has just become active, and may be clean in a moment. */
+/** `soon` is set if the PG has just become active and may become clean shortly. */
 export function reportMergeReadiness(pg: MergingPg, soon: boolean): void {
   const { core, host } = pg
   if (pg.removed || !core.premerge || !core.isPrimary || core.phase !== 'active') return
-  // Nobody may still read by an earlier lease once either PG takes writes as part of the other.
+  // All earlier read leases must have expired before the merged PG accepts writes.
   const waits = pg.writes.inFlight.size > 0 || host.env.clock.monotonic() < core.priorReadableUntil
   if (core.clean ? waits : soon) return
   const { epoch } = core.map

@@ -1,6 +1,6 @@
-// Counts a PG's objects anew after a split, which can only guess how many of them a child gets. The primary walks through its objects in hash
-// order while clients go on writing: what a write changes behind the walk is added, what it changes before is seen on the way. The result is
-// logged, so that all members have it.
+// The recount of a PG's objects after a split, which only estimates each child's share. The primary scans the objects in hash order while
+// clients keep writing. Changes to objects already scanned are added to the totals, and changes to later objects are seen by the scan. The
+// result is logged so that every member receives it.
 
 import type { RunningPg } from '../common/running-pg.ts'
 import { countsOf, planCounted } from '../common/write-plan.ts'
@@ -14,9 +14,9 @@ export class ObjectCounter {
   readonly #pg: RunningPg
   #running = false
   #retry: { cancel(): void } | undefined
-  /** The last object counted, or being so. */
+  /** The last object that has been counted or is being counted. */
   #cursor: ObjectKey | undefined
-  /** To be counted, in order; up to `#end`. */
+  /** The objects still to count, in order, up to `#end`. */
   #window: ObjectKey[] = []
   #end: ObjectKey | 'max' = 'max'
   #objects = 0
@@ -32,7 +32,7 @@ export class ObjectCounter {
     this.#retry = undefined
   }
 
-  /** Begins when it is needed and the PG is clean. */
+  /** Starts a recount if one is needed and the PG is clean. */
   kick(): void {
     const { core, host, interval, removed } = this.#pg
     if (removed || this.#running || this.#retry || !core.info.statsInvalid || !core.isPrimary || !core.clean || !core.mayOrder) return
@@ -45,7 +45,7 @@ export class ObjectCounter {
         host.fatal(error)
         return
       }
-      // A damaged record: whoever reads the object has it fetched anew.
+      // An object info is damaged. The next read of that object repairs it.
       host.log.error({ pg: this.#pg.cid, error: String(error) }, 'counting objects failed')
       this.#running = false
       this.#retry = host.env.timers.after(RETRY_MS, () => {
@@ -55,7 +55,7 @@ export class ObjectCounter {
     })
   }
 
-  /** A write has been ordered. */
+  /** Accounts for a submitted write. */
   note(oid: ObjectKey, objects: number, bytes: number): void {
     if (!this.#running || !isMember(oid)) return
     if (this.#cursor && compareObjects(oid, this.#cursor) <= 0) {
@@ -80,7 +80,7 @@ export class ObjectCounter {
       end = page.end
       after = page.objects.at(-1) ?? after
       this.#end = end || !after ? 'max' : after
-      // Heads tell of their clones; one whose clones alone are in this page comes with the next.
+      // A head accounts for its clones. If only the clones are in this page, the head is in the next.
       for (const oid of page.objects) if (isMember(oid) && oid.snap === 0) this.note(oid, 0, 0)
       for (let oid = this.#window.shift(); oid; oid = this.#window.shift()) {
         await this.#count(oid, interval)
@@ -101,7 +101,7 @@ export class ObjectCounter {
     await new Promise<void>((resolve) => state.acquire(false, resolve))
     if (interval !== pg.interval) return
     try {
-      // What was written while this one waited, itself perhaps, comes first.
+      // Objects that were written during the wait for the lock, possibly including this one, must be counted first.
       const next = this.#window[0]
       if (next && compareObjects(next, oid) <= 0) {
         this.note(oid, 0, 0)

@@ -1,5 +1,5 @@
-// Clients' operations of a PG, from when they are accepted until they are answered. They wait until they may run, and run one after another
-// where they are about one object. Writes are ordered by PgWrites (writes.ts).
+// The client operations of a PG, from acceptance to reply. Operations wait until the PG can serve them, and operations on one object run in
+// order. PgWrites (writes.ts) submits the writes.
 import { OpCode, type pb } from '../../../proto/mod.ts'
 import {
   ChurnSet,
@@ -37,7 +37,7 @@ import { type OpPg, runOp } from './run-op.ts'
 import type { PgWatches } from './watches.ts'
 import type { PgWrites } from './writes.ts'
 
-/** A write step that takes something from another object. */
+/** Whether a write step reads from another object. */
 const needsOther = ({ code }: pb.Op.$Properties): boolean => code === OpCode.copyFrom || code === OpCode.rollback
 
 export interface OpsHost extends RepairHost, CopyingPg, ClonesHost, OpPg {
@@ -46,25 +46,25 @@ export interface OpsHost extends RepairHost, CopyingPg, ClonesHost, OpPg {
   readonly writes: PgWrites
   readonly watches: PgWatches
   readonly recovery: RepairHost['recovery'] & CopyingPg['recovery']
-  /** `holds`: whether the operation has to wait for a scrub, which hands it back. */
+  /** `holds` returns whether the operation must wait for a scrub, which resumes it later. */
   readonly scrubber: RepairHost['scrubber'] & { holds(op: ClientOp): boolean }
   readonly counters: { reads: number; readBytes: number; writes: number; writeBytes: number }
 }
 
 export class PgOps {
   readonly #pg: OpsHost
-  /** Unanswered, in order of arrival. */
+  /** The pending operations, in order of arrival. */
   readonly #all = new ChurnSet<ClientOp>()
   #waiting: ClientOp[] = []
   #wake: TimerHandle | undefined
-  /** This PG's part of the writes in flight that `DiskSpace` counts. */
+  /** This PG's share of the in-flight write bytes that `DiskSpace` counts. */
   #orderedBytes = 0
 
   constructor(pg: OpsHost) {
     this.#pg = pg
   }
 
-  /** In order of arrival. */
+  /** Returns the pending operations in order of arrival. */
   unanswered(): Iterable<ClientOp> {
     return this.#all
   }
@@ -72,14 +72,14 @@ export class PgOps {
     return this.#all.size
   }
 
-  /** A new interval has begun, after `stop`. */
+  /** Called at the start of a new interval, after `stop`. */
   reset(): void {
     this.#wake = undefined
-    // As primary: whatever was begun is done again in this order; the log answers what had been logged.
+    // A primary restarts all pending operations in order. Writes that were already logged are answered from the log.
     if (this.#pg.core.isPrimary) this.#waiting = [...this.#all]
     else this.giveUp(() => true)
   }
-  /** Operations whose objects are leaving this PG: their clients look at a newer map. */
+  /** Retargets the operations whose objects are leaving this PG, so that their clients check for a newer map. */
   giveUp(leaves: (oid: ObjectKey) => boolean): void {
     for (const op of this.#all) {
       if (!leaves(op.oid)) continue
@@ -88,7 +88,7 @@ export class PgOps {
     }
     this.#waiting = this.#waiting.filter((op) => this.#all.has(op))
   }
-  /** Nothing is answered any more. */
+  /** Cancels the wake-up timer and releases this PG's in-flight write bytes. */
   stop(): void {
     this.#wake?.cancel()
     if (this.#orderedBytes > 0) this.#endOrdered(this.#orderedBytes)
@@ -102,7 +102,7 @@ export class PgOps {
       this.wake()
     }
   }
-  /** Something that operations may have waited for has come: begins those that can run. */
+  /** Starts the waiting operations if the PG can now serve them. */
   wake(): void {
     const pg = this.#pg
     if (this.#waiting.length === 0 || !pg.core.isWriteable) return
@@ -122,7 +122,7 @@ export class PgOps {
     for (const op of waiting) this.#begin(op)
   }
 
-  /** Operations that had waited for something else, in their order and before those that came since. */
+  /** Requeues operations that were blocked elsewhere, in their order and ahead of later arrivals. */
   resume(ops: readonly ClientOp[]): void {
     this.#waiting.unshift(...ops)
     this.wake()
@@ -141,7 +141,7 @@ export class PgOps {
     if (op.ahead) state.acquireFirst(run)
     else state.acquire(op.isWrite, run, op.dialect !== undefined)
   }
-  /** It must not have had any effect when it throws: then it runs again, where damage could be mended. */
+  /** Runs an operation. An attempt that throws must have had no effect, because it is retried after a read repair. */
   #run(op: ClientOp, state: ObjectState, interval: object): void {
     this.#pg.host.stopwatch.of(op)?.('started')
     const attempt = (): MaybePromise<void> => (op.isWrite ? this.#runWrite(op, state, interval) : this.#runRead(op, state, interval))
@@ -167,7 +167,7 @@ export class PgOps {
     this.answer(op, rval, undefined, [])
   }
 
-  /** Two locator keys of one hash, one name: the object is of the other. */
+  /** Whether the stored object has the same name and hash as the operation's, but a different locator key. */
   #isOfAnother({ locator }: ClientOp, { info }: ObjectContext): boolean {
     return info !== undefined && (info.locator ?? '') !== locator
   }
@@ -198,7 +198,7 @@ export class PgOps {
       state.release(false)
       return
     }
-    // Another OSD's copy is as large as it asks for, and a client may wait for it.
+    // Reads for copy_from bypass the throttle. The requesting OSD bounds their size, and a client may be waiting for the copy.
     const bytes = op.ahead ? 0 : bytesToRead(op.steps, context.info?.size ?? 0)
     if (bytes >= LARGE_BYTES) return this.#readLarge(op, state, interval, oid, context, bytes)
     return this.#readAndAnswer(op, state, interval, oid, context)
@@ -229,7 +229,7 @@ export class PgOps {
     state.release(false)
     if (this.#refuseFenced(op)) return
     if (!pg.core.isReadable()) {
-      // The lease ran out while it was read: another primary may have taken writes since.
+      // The read lease expired during the read, so another primary may have accepted writes since.
       this.#waiting.push(op)
       this.wake()
       return
@@ -248,7 +248,7 @@ export class PgOps {
     }
     const logged = pg.core.log.findRequest(op.reqid)
     if (logged) {
-      // Before the next one has its turn, which may be answered at once.
+      // Reply before releasing the lock, because the next operation may complete synchronously.
       this.#answerLogged(op, logged)
       state.release(true)
       return
@@ -257,7 +257,7 @@ export class PgOps {
       ? whenReady(pg.contextOf(state), (context) => this.#change(op, state, interval, context))
       : this.#fetchAndChange(op, state, interval)
   }
-  /** The object, or what is copied to it or put back, is to be brought here first. */
+  /** Recovers or fetches what the write needs before running it: the object, the source of a copy, or the clone for a rollback. */
   async #fetchAndChange(op: ClientOp, state: ObjectState, interval: object): Promise<void> {
     const pg = this.#pg
     if (!pg.core.isEverywhere(op.oid)) {
@@ -298,7 +298,7 @@ export class PgOps {
       })
     })
   }
-  /** All in one turn. */
+  /** Plans and submits a write within one event-loop turn. */
   #order(
     op: ClientOp,
     state: ObjectState,
@@ -324,10 +324,10 @@ export class PgOps {
     const bytes = transactionBytes(outcome.changes as readonly Change[] as readonly StoreOp[])
     const delay = pg.host.disk.delay(op.need, bytes, core.actingBackfill.map(osdOf), pg.host.whoami)
     if (delay) return delay.then(() => (interval === pg.interval ? this.#order(op, state, context, ran, shardData) : undefined))
-    const noRoom = pg.refusal(op.need, bytes)
-    if (noRoom) {
+    const spaceError = pg.refusal(op.need, bytes)
+    if (spaceError) {
       if (dialect?.putOffForRoom()) this.#dropFrom(op, state)
-      else this.#refuse(op, state, context, noRoom)
+      else this.#refuse(op, state, context, spaceError)
       return
     }
     const head = { oid: op.oid, context, version: core.nextVersion(), locator: op.locator }
@@ -351,7 +351,7 @@ export class PgOps {
     const answer = (): void => {
       if (interval === pg.interval) this.#endOrdered(bytes)
       this.answerVersion(op, 0, version, userVersion, outcome.results)
-      // Every member has received the data, so no session sends it again.
+      // Every member has received the data, so no session will resend it.
       if (isLetGo) releaseReceived(op.data)
     }
     pg.writes.submit(state, allowed, answer, shardData, op.span?.traceparent, letGo)
@@ -367,7 +367,7 @@ export class PgOps {
     const usual = { reqid: op.reqid, userVersion: core.info.lastUserVersion + 1, mtimeMs: op.mtimeMs || host.env.clock.now() }
     return op.dialect?.stamped(usual, context, results) ?? usual
   }
-  /** Drops a write, and the operations of its session that wait behind it at the object: they must not overtake it. */
+  /** Drops a write and the later operations of its session on the same object, which must not overtake it. */
   #dropFrom(first: ClientOp, state: ObjectState): void {
     const all = [...this.#all]
     const key = keyOf(first.oid)
@@ -382,8 +382,9 @@ export class PgOps {
     }
   }
   /**
-   * The answer may rest on writes that are not durable yet: it waits for them. For Ceph's clients it is logged: they send a write again
-   * together with later ones that may have been done, after which it must not succeed.
+   * Replies to a write that changed nothing. The result may depend on writes that are not yet durable, so the reply waits for them. For
+   * Ceph clients the result is also logged. They resend a write together with later writes that may have been applied, and the resent write
+   * must not succeed then.
    */
   #leaveUnchanged(op: ClientOp, state: ObjectState, context: ObjectContext, { rval, results }: Pick<OpOutcome, 'rval' | 'results'>): void {
     const { writes, core } = this.#pg
@@ -394,15 +395,16 @@ export class PgOps {
     } else writes.inFlight.afterAllOf(state, answer)
     state.release(true)
   }
-  /** Without the snapshots that have been removed. */
+  /** Returns the snapshot context without removed snapshots. */
   #standing(snapContext: SnapContext): SnapContext {
     const { seq, snaps } = snapContext
     return snaps.length === 0 ? snapContext : { seq, snaps: snaps.filter((snap) => !this.#pg.isRemovedSnap(snap)) }
   }
 
   /**
-   * An operation of a blocklisted instance, wherever it waited meanwhile, goes no further. Asked in the turn that orders a write: whoever has
-   * been served under a map with the entry knows that no later write of that instance takes effect.
+   * Rejects an operation from a blocklisted client instance, however long it has been queued. The check runs in the same event-loop turn
+   * that submits a write. A client that was served under a map with the blocklist entry therefore knows that no later write of the
+   * blocklisted instance can take effect.
    */
   #refuseFenced(op: ClientOp): boolean {
     if (!this.#pg.host.map.isBlocklisted(op.caller.instance)) return false
@@ -415,7 +417,7 @@ export class PgOps {
     const answer = (): void => this.answerVersion(op, entry.returnCode, entry.version, entry.userVersion, results)
     this.#pg.writes.inFlight.after(entry.version, answer)
   }
-  /** Another attempt of the same request takes its place. */
+  /** Drops an operation without a reply, because another attempt of the same request replaces it. */
   abandon(op: ClientOp): void {
     this.#all.delete(op)
     op.span?.set({ 'rados.result': 'dropped' }).end()
@@ -426,7 +428,7 @@ export class PgOps {
   }
   answerVersion(op: ClientOp, rval: number, version: Eversion, userVersion: number, results: readonly OpResultData[]): void {
     if (!this.#all.delete(op)) return
-    // In this order: what has waited for its room may be answered at once.
+    // Send first, because `done` may admit an operation that completes synchronously.
     this.#send(op, rval, version, userVersion, results)
     op.done()
   }
@@ -447,7 +449,7 @@ export class PgOps {
     }
     const sent = readBytes >= POOLED_BYTES_MIN ? () => data.forEach(releaseBuffer) : undefined
     if (op.dialect) {
-      // Of an object that is not there Ceph tells the PG's version: any that it gets will be higher.
+      // For a nonexistent object, Ceph returns the PG's last user version. Any future version of the object will be higher.
       op.dialect.answer(rval, version, rval === -errno.ENOENT ? core.info.lastUserVersion : userVersion, results, sent)
       return
     }
@@ -472,7 +474,9 @@ export class PgOps {
   }
 }
 
-/** It brings much data, and all of that is to be an object's bytes: of other payloads, such as a class's input, parts may be kept. */
+/**
+ * Whether a write has a large payload that consists only of object data. Parts of other payloads, such as a class's input, may be retained.
+ */
 const isLargeWrite = ({ data, steps }: ClientOp): boolean =>
   data.length >= POOLED_BYTES_MIN &&
   steps.every(({ code, dataLen }) => !dataLen || code === OpCode.write || code === OpCode.writeFull || code === OpCode.append)

@@ -1,9 +1,9 @@
-// A placement group as it runs: feeds the peering core, carries out its effects, and holds what works on it: clients' operations (ops.ts),
-// the order of writes (writes.ts), recovery, scrub, snapshots and watches.
+// A running placement group. It feeds events to the peering core, executes the core's effects and owns the PG's components: client
+// operations (ops.ts), write submission (writes.ts), recovery, scrub, snapshot trimming and watches.
 //
-// Order of things: everything that a PG writes goes through its store queue in order; a peering message leaves only when all that was
-// queued before it is durable. A client's write is one transaction on every member (object, log entry, info) and is acknowledged, in
-// log order, when all of them have it durable.
+// All of a PG's writes pass through its store queue in order. A peering message is sent only when everything queued before it is durable. A
+// client write is one transaction on every member (object, log entry and info). It is acknowledged, in log order, when it is durable on all
+// members.
 import { eversionString, intervalsHave, type MaybePromise, pgIdString, whenReady } from '../../base/mod.ts'
 import { PoolFlag } from '../../maps/mod.ts'
 import type { StoreOp, WireBytes } from '../../store/types.ts'
@@ -42,7 +42,7 @@ export class Pg {
   readonly core: PgCore
   readonly cid: string
   readonly host: PgHost
-  /** Of a PG of an erasure-coded pool. */
+  /** Set in an erasure-coded pool. */
   readonly shards: PgShards | undefined
   readonly ops: PgOps
   readonly writes: PgWrites
@@ -51,19 +51,19 @@ export class Pg {
   readonly scrubber: Scrubber
   readonly watches: PgWatches
   readonly counter: ObjectCounter
-  /** Objects received in part, by the key of their record. */
+  /** Partly received objects, by the omap key that records them. */
   readonly temps = new Map<string, ObjectKey>()
   reindexing = false
-  /** How often another PG was merged into this one. */
+  /** The number of PGs that have been merged into this one. */
   merges = 0
   objects = new ObjectTable()
-  /** Changes with the interval: whatever was begun before it must not go on. */
+  /** A token that is replaced in each interval. Work started under an earlier token must stop. */
   interval: object = {}
   removed = false
-  /** The map up to which the PG's record on disk is worked out. */
+  /** The map epoch of the PG record on disk. */
   persistedEpoch = 0
   counters = { reads: 0, readBytes: 0, writes: 0, writeBytes: 0, recovered: 0, recoveredBytes: 0, recoveredKeys: 0 }
-  /** For reports. */
+  /** State for the statistics reports. */
   reportedState = ''
   reportedSeq = 0
   lastChangeMs = 0
@@ -92,16 +92,16 @@ export class Pg {
   }
 
   // --- the store ---
-  /** Queues a transaction; `then` runs once it is durable. `letGo`, `travelled`: as the store's. */
-  queue(ops: readonly StoreOp[], then?: () => void, letGo?: () => void, travelled?: WireBytes): void {
-    this.#store.queue(ops, then, letGo, travelled)
+  /** Queues a transaction. `then` runs once it is durable. The other arguments are passed to the store's `queueTransaction`. */
+  queue(ops: readonly StoreOp[], then?: () => void, letGo?: () => void, wireBytes?: WireBytes): void {
+    this.#store.queue(ops, then, letGo, wireBytes)
   }
-  /** Runs once everything queued so far is durable, after everything that was so deferred before. */
+  /** Runs `run` once everything queued so far is durable, after all previously registered callbacks. */
   whenDurable(run: () => void): void {
     this.#store.whenDurable(run)
   }
 
-  /** Makes the collection of a PG that is new here. */
+  /** Creates the collection of a PG that is new on this OSD. */
   create(): void {
     this.persistedEpoch = this.core.map.epoch
     this.queue([...createOps(this.core.pg), ...persistOps(this.core, this.core.map.epoch, true)])
@@ -126,7 +126,7 @@ export class Pg {
     this.host.counters.recovered(this.core.pg.pool, objects, bytes)
   }
 
-  /** Its state has changed: the monitors are to hear of it. */
+  /** Schedules a report of the PG's state to the monitors. */
   publish(): void {
     this.host.publish(this)
   }
@@ -174,15 +174,15 @@ export class Pg {
         case 'newInterval':
           this.#onNewInterval()
           break
-        case 'goneBack':
+        case 'regressed':
           host.scrubs.clog(
             'error',
-            `${this.cid} osd.${osdOf(effect.osd)} is back with ${eversionString(effect.to)}, though it had acknowledged later writes: it has lost records`,
+            `${this.cid} osd.${osdOf(effect.osd)} has lost records: its last update is ${eversionString(effect.to)}, but it had acknowledged later writes`,
           )
           break
         case 'activated':
           this.lastActiveMs = host.env.clock.now()
-          // With fewer than min_size nothing is acknowledged, and what they have may yet be undone.
+          // Below min_size nothing is acknowledged, and the members' writes may still be rolled back.
           this.writes.beginInterval(core.isWriteable ? core.now.acting : [])
           this.recovery.search()
           this.recovery.kick()
@@ -209,7 +209,7 @@ export class Pg {
     this.ops.reset()
   }
 
-  /** Ends whatever was begun in this interval. */
+  /** Cancels all work started in this interval. */
   #cancelWork(): void {
     this.interval = {}
     this.counter.reset()
@@ -221,12 +221,12 @@ export class Pg {
     this.ops.stop()
   }
 
-  /** The PG leaves this OSD. */
+  /** Deletes the PG from this OSD. */
   remove(): void {
     this.detach()
     this.host.store.queueTransaction([{ op: 'removeCollection', cid: this.cid }]).catch((error) => this.host.fatal(error))
   }
-  /** Nothing is done any more; what is on disk becomes another PG's. */
+  /** Stops the PG but keeps its data on disk, for example for a merge into another PG. */
   detach(): void {
     this.removed = true
     this.#cancelWork()
@@ -234,21 +234,21 @@ export class Pg {
     this.writes.inFlight.reset()
     this.#store.close()
   }
-  /** The OSD stops: nothing is answered any more. */
+  /** Stops the PG at OSD shutdown. Pending operations get no reply. */
   stop(): void {
     this.removed = true
     this.#cancelWork()
     this.#store.close()
   }
 
-  /** Why a write of so many bytes may not be ordered now. */
+  /** Returns the error if a write of this size cannot be submitted now. */
   refusal(need: SpacePolicy, bytes: number): 'ENOSPC' | 'EDQUOT' | undefined {
     const { core, host } = this
     const poolFlags = (host.map.pools.get(core.pg.pool)?.flags ?? 0) | (host.map.hasFlag('full') ? PoolFlag.full : 0)
     return host.disk.refusal(need, bytes, poolFlags, core.actingBackfill.map(osdOf), host.whoami)
   }
 
-  /** The object as the next write will find it. */
+  /** Returns the object's state as the next write will see it. */
   contextOf(state: ObjectState): MaybePromise<ObjectContext> {
     if (state.context && !this.host.env.rare('osd.context read anew')) return state.context
     const { store } = this.host
@@ -264,7 +264,7 @@ export class Pg {
     const bytes = await this.host.store.getAttr(this.cid, oid, OBJECT_INFO_ATTR)
     return bytes ? decodeObjectInfo(bytes) : undefined
   }
-  /** Known to have been removed: it is being trimmed, or has been. */
+  /** Whether a snapshot is known to be removed, whether or not trimming has finished. */
   readonly isRemovedSnap = (snap: number): boolean =>
     intervalsHave(this.host.map.pools.get(this.core.pg.pool)?.removedSnaps ?? [], snap) || intervalsHave(this.core.info.purgedSnaps, snap)
 }

@@ -1,4 +1,4 @@
-// `pg PGID query`: the state of a PG as its primary knows it, in the shape of Ceph's answer.
+// The command `pg PGID query`, which returns the primary's view of a PG in Ceph's format.
 import { eversionString, stamp } from '../../base/mod.ts'
 import type { PgCommand } from '../common/pg-command.ts'
 import {
@@ -24,7 +24,7 @@ const scrubJson = (scrub: ScrubHistory): object => ({
   last_deep_scrub_stamp: stamp(scrub.lastDeepScrubMs),
   last_clean_scrub_stamp: stamp(scrub.lastCleanScrubMs),
 })
-/** `stats` is what only the copy itself knows of its own. */
+/** `stats` and `sum` hold the fields that are known only for the local replica. */
 const infoJson = (pg: Pg, info: PgInfo, stats: object = {}, sum: object = {}): object => ({
   pgid: pg.cid,
   last_update: eversionString(info.lastUpdate),
@@ -70,13 +70,13 @@ const stateNames: Readonly<Record<PgCore['phase'], string>> = {
   stray: 'Started/Stray',
 }
 
-/** A shard of an erasure-coded PG is named as Ceph does: osd(shard). */
+/** Formats a member as Ceph does, with osd(shard) in an erasure-coded PG. */
 const peerText = ({ pg }: PgCore, member: number): number | string =>
   pg.shard === undefined ? member : `${osdOf(member)}(${shardOf(member)})`
 
 const pastJson = ({ past }: PgCore): object[] => past.map(({ maybeWentRw, ...interval }) => ({ ...interval, maybe_went_rw: maybeWentRw }))
 
-/** Where the PG stands on its way to be active, and whom it waits for. */
+/** Describes the progress of peering and the OSDs that block it. */
 function peeringJson(core: PgCore): object {
   const blockedBy = [...new Set(core.blockedBy.map(osdOf))]
   return {

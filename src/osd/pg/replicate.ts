@@ -1,5 +1,6 @@
-// Sends an ordered write to the other members, and takes one as a member. In a replicated pool all get the same, in an erasure-coded one each
-// its own shard. A member that a backfill has yet to bring the object to, or that lacks it, only logs the write.
+// Write replication: sending a submitted write to the other members, and applying it on a member. In a replicated pool all members receive
+// the same message. In an erasure-coded pool each receives its own shard. A member only logs the write if the object is missing there or is
+// beyond its backfill cursor.
 import type { MessageBody, pb } from '../../../proto/mod.ts'
 import { compareEversion, isIntervals, POOLED_BYTES_MIN, releaseReceived, unionOf } from '../../base/mod.ts'
 import { encodeMessage } from '../../msg/mod.ts'
@@ -13,14 +14,17 @@ import { addPersistOps } from '../disk/pg-store.ts'
 import type { PgShards } from '../ec/shards.ts'
 import type { PgHost } from './host.ts'
 
-/** A PG that a write is replicated by, as primary or as another member. */
+/** The parts of a PG that replication uses, on the primary or on another member. */
 export interface ReplicatingPg extends Pick<RunningPg, 'cid' | 'core' | 'interval' | 'queue'> {
   readonly host: PgHost
-  /** Of a PG of an erasure-coded pool. */
+  /** Set in an erasure-coded pool. */
   readonly shards: PgShards | undefined
 }
 
-/** `head`: the fields that are every member's. @returns the message that has its changes, where all who apply them get the same. */
+/**
+ * Sends a write. `head` has the fields common to all members. @returns the encoded message, if all members that apply the write receive the
+ * same one.
+ */
 export function sendWrite(
   { cid, core, host, shards }: ReplicatingPg,
   plan: WritePlan,
@@ -63,7 +67,7 @@ export function sendWrite(
   return { header: message.header, ops: changes.length, cid, oid }
 }
 
-/** As a member: a write that the primary has ordered. */
+/** On a member: applies a write from the primary. */
 export function applyReplicatedWrite(
   pg: ReplicatingPg,
   from: number,
@@ -82,7 +86,7 @@ export function applyReplicatedWrite(
   const before = body.before.map(entryFromPb)
   const log = (one: LogEntry): void => {
     core.logWrite(one, body.objects, body.bytes)
-    // What is given up as lost is missing no more.
+    // An unfound object that is deleted by mark_unfound_lost is no longer missing.
     if (body.logOnly || (one.op === LogOp.delete && core.missing.has(one.oid))) core.missing.addNextEvent(one)
   }
   for (const one of before) log(one)
@@ -101,8 +105,8 @@ export function applyReplicatedWrite(
     mark?.('commit_sent')
     host.outbox.reply(from, { epoch: core.map.epoch, pg: core.pg, version: entry.version }, replyWithOthers)
   }
-  // The store alone has the data, for a member sends it nowhere.
+  // A member does not forward the data, so only the store refers to it.
   const letGo = !shards && data.length >= POOLED_BYTES_MIN ? () => releaseReceived(data) : undefined
-  const travelled = shards ? undefined : { header, ops: changes.length, cid, oid: entry.oid }
-  pg.queue(addPersistOps(ops, core, core.map.epoch, aside), reply, letGo, travelled)
+  const wireBytes = shards ? undefined : { header, ops: changes.length, cid, oid: entry.oid }
+  pg.queue(addPersistOps(ops, core, core.map.epoch, aside), reply, letGo, wireBytes)
 }

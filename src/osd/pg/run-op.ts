@@ -1,4 +1,4 @@
-// Runs a client's operation within the bounds of its PG: this OSD's limits, the caller, the time.
+// Runs a client operation in a PG, with this OSD's limits, the caller's identity and the current time.
 import { type MaybePromise, whenReady } from '../../base/mod.ts'
 import type { ClientOp } from '../common/client-op.ts'
 import type { RunningPg } from '../common/running-pg.ts'
@@ -7,17 +7,17 @@ import type { ObjectContext, ObjectKey } from '../core/mod.ts'
 import type { PgShards } from '../ec/shards.ts'
 import { type OpOutcome, runSteps } from '../ops/mod.ts'
 
-/** Of a frame, the rest of which is what surrounds values. */
+/** The fraction of a frame that step outputs may use. The rest is left for the encoding overhead. */
 const REPLY_FRACTION = 0.9
 
 /** The PG that an operation runs in. */
 export interface OpPg extends Pick<RunningPg, 'cid' | 'host'> {
-  /** Of a PG of an erasure-coded pool. */
+  /** Set in an erasure-coded pool. */
   readonly shards: PgShards | undefined
   isRemovedSnap(snap: number): boolean
 }
 
-/** There at once unless a step waits for the store. */
+/** Returns the outcome synchronously unless a step waits for the store. */
 export function runOp(pg: OpPg, op: ClientOp, oid: ObjectKey, context: ObjectContext, copied?: CopiedSources): MaybePromise<OpOutcome> {
   const { options, env, store } = pg.host
   const limits = {
@@ -28,7 +28,7 @@ export function runOp(pg: OpPg, op: ClientOp, oid: ObjectKey, context: ObjectCon
   }
   const origin = { caller: op.caller, nowMs: env.clock.now(), random: env.random, copied, runner: op.dialect }
   const outcome = runSteps(pg.shards?.readerIn(op.span?.traceparent) ?? store, pg.cid, oid, context, op.steps, op.data, limits, origin)
-  // A write that brings a time of its own changes that at least.
+  // A write with an explicit mtime always changes at least the mtime.
   return op.isWrite && op.mtimeMs > 0 ? whenReady(outcome, withTime) : outcome
 }
 function withTime(outcome: OpOutcome): OpOutcome {

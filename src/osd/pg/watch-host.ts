@@ -1,4 +1,4 @@
-// Interface between a PG and its watches, by which they also change an object's list of watchers on this OSD's own behalf.
+// The adapter between a PG and its watches. It also lets the OSD change an object's watcher list on its own behalf.
 import { SepiolaError } from '../../base/mod.ts'
 import { planWatchers } from '../common/write-plan.ts'
 import type { ObjectKey, WatchRecord } from '../core/mod.ts'
@@ -23,7 +23,7 @@ export const watchHost = (pg: Pg): WatchHost => ({
 
 type ChangeWatchers = (watchers: readonly WatchRecord[]) => readonly WatchRecord[] | undefined
 
-/** A logged, replicated write that waits its turn among clients' writes. It comes to nothing when the interval ends first. */
+/** Changes the watchers with a logged, replicated write that queues with client writes. Does nothing if the interval ends first. */
 function changeWatchers(pg: Pg, oid: ObjectKey, change: ChangeWatchers): Promise<void> {
   const { interval, core } = pg
   const state = pg.objects.get(oid)
@@ -31,11 +31,11 @@ function changeWatchers(pg: Pg, oid: ObjectKey, change: ChangeWatchers): Promise
     if (core.missing.has(oid) || core.missingOn(oid).length > 0) await pg.recovery.recovered(oid)
     const context = interval === pg.interval ? await pg.contextOf(state) : undefined
     if (interval !== pg.interval || !context) return
-    if (!core.mayOrder) throw new SepiolaError('EAGAIN', 'a PG that may not take writes now')
+    if (!core.mayOrder) throw new SepiolaError('EAGAIN', 'the PG cannot accept writes now')
     const { exists, info } = context
     const next = exists && info ? change(info.watchers ?? NO_WATCHERS) : undefined
     const plan = next && info && planWatchers({ oid, context: { exists, info }, version: core.nextVersion() }, next, undefined)
-    if (plan === 'E2BIG') throw new SepiolaError('E2BIG', 'an object record that is too long')
+    if (plan === 'E2BIG') throw new SepiolaError('E2BIG', 'the object info is too large')
     if (plan) pg.writes.submit(state, plan, () => {})
   }
   return new Promise((resolve, reject) => {

@@ -1,7 +1,7 @@
-// Watchers of a PG's objects while this OSD is its primary (after Ceph's Watch and Notify). The object's record names them; here is what
-// passes: the session by which each is reached, when it was last heard of, and the notifies that wait for answers. A new interval forgets all
-// of it: watchers confirm themselves to the new primary, notifies are sent to it again. A watcher that is not heard of within its timeout, is
-// blocklisted or whose process has ended is taken out of the record by a write of this OSD's own.
+// The watch and notify state on a PG's primary (after Ceph's Watch and Notify). The object info lists the watchers. This file holds the
+// transient state: each watcher's session, the time of its last contact, and the notifies that are waiting for acknowledgements. A new
+// interval discards this state. Watchers then reconnect to the new primary, and clients resend their notifies. The OSD removes a watcher
+// from the object info, with a write of its own, if the watcher times out, is blocklisted or has exited.
 import { pb } from '../../../proto/mod.ts'
 import { errno, type Logger } from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
@@ -12,18 +12,21 @@ import { addrOf } from '../ops/caller.ts'
 import type { OpResultData } from '../ops/result.ts'
 import { NO_WATCHERS, type WatchEffect, watchKey } from '../ops/watch.ts'
 
-/** What watches need of their PG. */
+/** The parts of a PG that watches use. */
 export interface WatchHost {
   readonly env: Env
   readonly log: Logger
   readonly map: OSDMap
   readonly pool: number
-  /** The epoch in which the present interval began. */
+  /** The first epoch of the current interval. */
   readonly intervalSince: number
   answer(op: ClientOp, rval: number, info: ObjectInfo | undefined, results: readonly OpResultData[]): void
-  /** Another attempt of the same request takes its place. */
+  /** Drops an operation without a reply, because another attempt of the same request replaces it. */
   abandon(op: ClientOp): void
-  /** Changes an object's list of watchers by a write, when its turn has come; undefined: leaves it. Rejects when it could not be done. */
+  /**
+   * Queues a write that changes an object's watcher list. If `change` returns undefined, nothing is written. Rejects if the write cannot be
+   * submitted.
+   */
   changeWatchers(oid: ObjectKey, change: (watchers: readonly WatchRecord[]) => readonly WatchRecord[] | undefined): Promise<void>
 }
 
@@ -31,11 +34,11 @@ interface Watch {
   readonly key: string
   readonly record: WatchRecord
   session: ClientOp['session'] | undefined
-  /** Monotonic. */
+  /** The monotonic time of the last contact. */
   heardMs: number
   timer: TimerHandle | undefined
   expiring: boolean
-  /** Its process has ended: it will not be heard of again. */
+  /** Whether the watcher's process has exited. */
   ended: boolean
 }
 interface Notify {
@@ -82,7 +85,7 @@ export class PgWatches {
     return this.#host.env.clock.monotonic()
   }
 
-  /** A new interval, or the end. */
+  /** Discards all state, at a new interval or at shutdown. */
   reset(): void {
     for (const { watches, notifies } of this.#objects.values()) {
       for (const watch of watches.values()) watch.timer?.cancel()
@@ -92,14 +95,14 @@ export class PgWatches {
     this.#notifies = 0
   }
 
-  /** A new map: who is blocklisted in it watches no more. */
+  /** Expires the watchers that the new map blocklists. */
   onMap(): void {
     if (this.#objects.size === 0 || this.#host.map.blocklist.size === 0) return
     for (const object of this.#objects.values()) {
       for (const watch of object.watches.values()) if (this.#isFenced(watch.record)) this.#expire(object, watch)
     }
   }
-  /** The process at the other end of this session is no more. */
+  /** Expires the watches of a session whose client process has exited. */
   watcherEnded(session: ClientOp['session']): void {
     for (const object of [...this.#objects.values()]) {
       for (const watch of [...object.watches.values()]) {
@@ -114,7 +117,8 @@ export class PgWatches {
   }
 
   /**
-   * An operation went through, and the object is now as `context` says. True: it is answered later, when its notify is complete.
+   * Executes the watch effects of a successful operation. `context` is the object's new state. Returns true if this class takes over the
+   * reply, which it sends when the notify completes.
    */
   carryOut(op: ClientOp, context: ObjectContext, effects: readonly WatchEffect[], results: readonly OpResultData[]): boolean {
     const records = (context.exists ? context.info?.watchers : undefined) ?? NO_WATCHERS
@@ -164,7 +168,7 @@ export class PgWatches {
     watch.session = session
     for (const notify of object.notifies.values()) if (notify.waiting.has(key)) this.#sendNotify(object, notify, watch)
   }
-  /** Looks again when it would be late. */
+  /** Sets a timer for the watch's timeout. */
   #await(object: WatchedObject, watch: Watch): void {
     const { timeoutMs } = watch.record
     watch.timer = this.#host.env.timers.after(Math.max(watch.heardMs + timeoutMs - this.#now, 1), () => {
@@ -182,23 +186,23 @@ export class PgWatches {
     const change = (watchers: readonly WatchRecord[]): readonly WatchRecord[] | undefined => {
       if (object.watches.get(watch.key) !== watch) return undefined
       if (!watch.ended && !this.#isFenced(watch.record) && !this.#isLate(watch)) {
-        // It was heard of while this waited.
+        // The watcher made contact while the write was queued.
         watch.expiring = false
         this.#await(object, watch)
         return undefined
       }
-      this.#host.log.info({ object: object.oid.name, watcher: watch.record.addr }, 'a watcher is forgotten')
+      this.#host.log.info({ object: object.oid.name, watcher: watch.record.addr }, 'removing an expired watcher')
       this.#drop(object, watch, 'ENOTCONN')
       this.#dropIdle(object)
       return watchers.filter((record) => watchKey(record) !== watch.key)
     }
     this.#host.changeWatchers(object.oid, change).catch((error) => {
-      this.#host.log.error({ object: object.oid.name, error: String(error) }, 'a watcher could not be forgotten')
+      this.#host.log.error({ object: object.oid.name, error: String(error) }, 'cannot remove an expired watcher')
       watch.expiring = false
       if (object.watches.get(watch.key) === watch) watch.timer = this.#host.env.timers.after(RETRY_MS, () => this.#expire(object, watch))
     })
   }
-  /** `why`: it did not ask for it, and is told. */
+  /** Drops a watch. If `why` is set, the client did not unwatch and is sent a disconnect with this error. */
   #drop(object: WatchedObject, watch: Watch, why: 'ENOENT' | 'ENOTCONN' | undefined): void {
     object.watches.delete(watch.key)
     watch.timer?.cancel()
@@ -209,7 +213,7 @@ export class PgWatches {
     }
     for (const notify of [...object.notifies.values()]) {
       if (!notify.waiting.delete(watch.key)) continue
-      // To Ceph's clients a watcher that is gone is not late: their notify would fail.
+      // For Ceph clients, a removed watcher does not count as a timeout, which would fail their notify.
       if (why === 'ENOTCONN' && !notify.op.dialect) notify.timeouts.push(answerOf(watch.record))
       this.#maybeComplete(object, notify)
     }
@@ -252,7 +256,7 @@ export class PgWatches {
     object.notifies.set(notify.id, notify)
     op.dialect?.notifying(notify.id, step, context.info?.userVersion ?? 0, results)
     if (waiting.size > 0) {
-      op.done() // it waits for others: what the client sends meanwhile must get in
+      op.done() // release the throttle, so that the client's other messages are admitted while the notify waits
       notify.timer = this.#host.env.timers.after(timeoutMs, () => {
         notify.timeouts.push(...[...waiting.values()].map((record) => answerOf(record)))
         waiting.clear()

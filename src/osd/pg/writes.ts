@@ -1,4 +1,5 @@
-// Orders a PG's writes. Each is one transaction on every member (object, log entry, info), and is done when all of them have it durable.
+// The submission of a PG's writes. Each write is one transaction on every member (object, log entry and info), and completes when it is
+// durable on all of them.
 import { type MessageBody, pb } from '../../../proto/mod.ts'
 import { assert, type Eversion, type Intervals, unionOf } from '../../base/mod.ts'
 import { type Change, toStoreOps } from '../../store/mod.ts'
@@ -14,7 +15,7 @@ const NOTHING: Intervals = []
 
 export interface WritesHost extends ReplicatingPg {
   readonly objects: ObjectTable
-  // Who hears of each write that is ordered, and of what it adds to the PG's counts.
+  // The components that are notified of each submitted write and of its effect on the PG's counts.
   readonly counter: { note(oid: ObjectKey, objects: number, bytes: number): void }
   readonly scrubber: { noteWrite(oid: ObjectKey, objects: number, bytes: number): void }
   readonly recovery: { noteWrite(oid: ObjectKey): void }
@@ -33,23 +34,26 @@ export class PgWrites {
     )
   }
 
-  /** The PG is active: from now on these members acknowledge all that is written. */
+  /** Called at activation with the members that acknowledge every write from now on. */
   beginInterval(members: readonly number[]): void {
     this.#members = members
   }
-  /** None of the writes under way ends here. What had ended, each member goes on answering for. */
+  /** Drops the in-flight writes, and records the completed writes that each member must still have in later intervals. */
   endInterval(): void {
     if (this.#members.length > 0) this.#pg.core.promised = { to: this.#stable, members: this.#members }
     this.#members = []
     this.inFlight.reset()
   }
 
-  /** Resolves once the object's earlier writes are durable on every member; never, if the interval ends first. */
+  /** Resolves when the object's earlier writes are durable on every member. Never resolves if the interval ends first. */
   settled(state: ObjectState): Promise<void> {
     return new Promise((resolve) => this.inFlight.afterAllOf(state, resolve))
   }
 
-  /** Orders a write: log entries, local transaction and replicas' messages, all in this turn. `then` runs when all members have it. `letGo`: as the store's. */
+  /**
+   * Submits a write. The log entries, the local transaction and the replica messages are all issued in this event-loop turn. `then` runs
+   * when the write is durable on all members. `letGo` is passed to the store.
+   */
   submit(
     state: ObjectState,
     plan: WritePlan,
@@ -60,7 +64,7 @@ export class PgWrites {
   ): void {
     const pg = this.#pg
     const { core, shards } = pg
-    assert(core.mayOrder, 'a write was ordered in a PG that may not take any')
+    assert(core.mayOrder, 'a write was submitted to a PG that cannot accept writes')
     const { oid, before, entry, changes, purged = NOTHING } = plan
     if (purged.length > 0) core.info.purgedSnaps = unionOf(core.info.purgedSnaps, purged)
     const objects = Math.max(0, core.info.objects + plan.objects)
@@ -94,17 +98,17 @@ export class PgWrites {
     head.traceparent = traceparent
     head.replyWithOthers = true
     if (shards) head.committedTo = committedTo
-    const travelled = sendWrite(pg, plan, shardData, head)
+    const wireBytes = sendWrite(pg, plan, shardData, head)
     const { interval } = pg
     const span = pg.host.tracer.follow('internal', traceparent)?.describe('commit', { 'rados.pg': pg.cid, 'rados.osd': pg.host.whoami })
     const durable = (): void => {
       span?.end()
       if (interval === pg.interval) this.inFlight.committed(version, core.whoami)
     }
-    pg.queue(addPersistOps(ownOps, core, core.map.epoch, aside), durable, letGo, travelled)
+    pg.queue(addPersistOps(ownOps, core, core.map.epoch, aside), durable, letGo, wireBytes)
   }
 
-  /** Every member has the writes up to here. */
+  /** The version up to which every member has all writes. */
   get #stable(): Eversion {
     return this.inFlight.stable ?? this.#pg.core.info.lastUpdate
   }

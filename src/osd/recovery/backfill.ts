@@ -1,6 +1,7 @@
-// Backfill: copies that the log cannot reach are brought up to date object by object, in listing order, behind a cursor that the target
-// keeps on disk. Writes up to the cursor are applied on the target, later ones only logged; those in the window being worked on are noted.
-// It may be stopped between two objects, and goes on from there: all up to the last object handed over is whole on the target.
+// Backfill, for replicas that the log cannot bring up to date. Objects are copied one by one in listing order, and the target persists a
+// cursor. The target applies writes to objects up to the cursor, and only logs writes to later objects. Objects written within the current
+// window are added to the window. A backfill can stop between two objects and resume there, because the target is complete up to the last
+// object sent.
 import type { MessageBody } from '../../../proto/mod.ts'
 import { compareEversion, ZERO_VERSION } from '../../base/mod.ts'
 import { cloneKey, compareObjects, isBackfilled, keyOf, type ObjectKey, objectFromPb, versionFromPb } from '../core/mod.ts'
@@ -10,7 +11,7 @@ import type { PendingReplies } from './exchange.ts'
 import type { RecoveryHost } from './host.ts'
 import { headOf, listOwn, SCAN_MAX, type ScanEntry } from './scan.ts'
 
-/** Objects of one PG under way at a time; the OSD's pace bounds them further. */
+/** The maximum number of objects in flight per PG. The OSD's recovery pace may lower it. */
 const BACKFILL_PARALLEL = 4
 
 interface Run {
@@ -24,7 +25,7 @@ export class Backfill {
   readonly #pg: RecoveryHost
   readonly #exchange: PendingReplies
   readonly #copier: ObjectCopier
-  /** A target is complete, or the run has come to its stop. */
+  /** Called when a target is complete or a stopped run has finished. */
   readonly #ended: () => void
   #run: Run | undefined
   #slots = 0
@@ -37,7 +38,7 @@ export class Backfill {
     this.#ended = ended
   }
 
-  /** Objects are being brought now. */
+  /** Whether objects are being copied. */
   get running(): boolean {
     return this.#run !== undefined && !this.#run.stopped
   }
@@ -49,7 +50,9 @@ export class Backfill {
     for (; this.#slots > 0; this.#slots--) this.#pg.host.recoverySlots.release()
   }
 
-  /** Goes on where the target's cursor is. While an earlier run comes to its stop nothing happens: its end will be told. */
+  /**
+   * Resumes from the target's cursor. Does nothing while an earlier run is stopping, because the end of that run triggers another attempt.
+   */
   start(target: number): void {
     if (this.#run) return
     const pg = this.#pg
@@ -70,14 +73,14 @@ export class Backfill {
       },
     )
   }
-  /** What is under way is finished, nothing more is begun. */
+  /** Lets the objects in flight finish and starts no more. */
   stop(): void {
     if (!this.#run || this.#run.stopped) return
     this.#run.stopped = true
     this.#pg.publish()
   }
 
-  /** A write has been ordered: one between the cursor and the end of the window must be looked at again when its turn comes. */
+  /** Accounts for a submitted write. An object between the cursor and the end of the window is added to the window. */
   noteWrite(oid: ObjectKey): void {
     const run = this.#run
     if (!run || this.#pg.core.appliesTo(run.target, oid)) return
@@ -89,7 +92,7 @@ export class Backfill {
     if (!there || compareObjects(there, oid) !== 0) window.splice(at, 0, oid)
   }
 
-  /** Window by window until the target is complete or the run is stopped. */
+  /** Processes windows until the target is complete or the run is stopped. */
   async #work(run: Run, interval: object): Promise<void> {
     const pg = this.#pg
     const { core } = pg
@@ -98,7 +101,7 @@ export class Backfill {
       const cursor = core.peerInfo.get(target)?.lastBackfill ?? 'min'
       if (cursor === 'max') return
       const after = cursor === 'min' ? undefined : cursor
-      // From here on writes in the window are noted; what the listing misses, they add.
+      // From here on, writes add their objects to the window, which covers anything that the listing misses.
       run.window = []
       run.windowEnd = 'max'
       const mine = await listOwn(pg, after, pg.host.env.rare('backfill.small window') ? 1 : SCAN_MAX)
@@ -122,7 +125,7 @@ export class Backfill {
     }
   }
 
-  /** What the target has from the cursor to the end of the window; `last` where its answer ends before that. */
+  /** Lists the target's objects from the cursor to the end of the window. `last` is set if the reply ends earlier. */
   async #scan(
     target: number,
     after: ObjectKey | undefined,
@@ -163,7 +166,7 @@ export class Backfill {
       backfilledObjects,
     })
   }
-  /** From this moment the target takes every write; it is complete once it says so. */
+  /** From now on the target applies every write. The backfill is complete when the target acknowledges this. */
   async #complete(target: number, interval: object): Promise<void> {
     const { core, host } = this.#pg
     core.backfillStarted.set(target, 'max')
@@ -174,7 +177,7 @@ export class Backfill {
     if (interval === this.#pg.interval) core.backfillAdvanced(target, 'max')
   }
 
-  /** Works through the window in order, a few objects at a time, each locked against writes while it is compared and sent. */
+  /** Processes the window in order, a few objects at a time. Each object is locked against writes while it is compared and sent. */
   async #processWindow(run: Run, theirs: ReadonlyMap<string, readonly ScanEntry[]>, interval: object): Promise<void> {
     const pg = this.#pg
     const { target } = run
@@ -194,14 +197,14 @@ export class Backfill {
         this.#freeSlot()
         continue
       }
-      // What was written meanwhile may lie before it.
+      // A write during the wait may have added an earlier object.
       const first = run.window.shift() as ObjectKey
       const state = pg.objects.get(first)
       await new Promise<void>((resolve) => state.acquire(true, resolve))
       if (interval !== pg.interval) return
       const next = run.window[0]
       if (next && compareObjects(next, first) < 0) {
-        // Something before it was written while we waited: the cursor may not pass that.
+        // An earlier object was written during the wait for the lock, and the cursor must not skip it.
         run.window.splice(1, 0, first)
         state.release(true)
         this.#freeSlot()
@@ -234,10 +237,13 @@ export class Backfill {
     this.#pg.host.recoverySlots.release()
   }
 
-  /** A head with its clones, locked against writes: what the target has otherwise, or has and should not, is sent. */
+  /**
+   * Backfills a locked head and its clones. Sends every object that differs on the target, and removes those on the target that should not
+   * exist.
+   */
   async #backfillObject(target: number, head: ObjectKey, theirs: readonly ScanEntry[], interval: object): Promise<void> {
     const pg = this.#pg
-    // What is missing here since is not gone.
+    // An object in the primary's missing set must be recovered first, or it would be treated as deleted.
     const whole = (oid: ObjectKey): Promise<void> | undefined => (pg.core.missing.has(oid) ? pg.recovery.recovered(oid) : undefined)
     await whole(head)
     if (interval !== pg.interval) return

@@ -1,4 +1,4 @@
-// Commands about a PG's recovery, for its primary: `sepiola pg PGID list_unfound` and the like.
+// Recovery commands for a PG's primary, such as `sepiola pg PGID list_unfound`.
 import { eversionString, SepiolaError } from '../../base/mod.ts'
 import { PoolType } from '../../maps/mod.ts'
 import type { PgCommand } from '../common/pg-command.ts'
@@ -10,7 +10,7 @@ import type { Recovery } from './recovery.ts'
 type RecoveringPg = Pick<RecoveryHost, 'cid' | 'core' | 'host'> & { readonly recovery: Recovery }
 
 const LISTED_MAX = 1000
-/** Ceph's name of a head, as a snapshot id. */
+/** Ceph's snapshot id for a head. */
 const HEAD = -2
 
 function listUnfound(pg: RecoveringPg, offset: number): object {
@@ -52,7 +52,7 @@ const force = (kind: WorkKind, forced: boolean): PgCommand<RecoveringPg> => ({
     const done = pg.recovery.force(kind, forced)
     const what = kind === 'recovery' ? 'recovery' : 'backfill'
     if (done) return { text: `pg ${pg.cid}: ${forced ? '' : 'no longer '}forced ${what}` }
-    const why = forced ? `doesn't require ${what}, or is forced already` : `${what} not forced`
+    const why = forced ? `doesn't require ${what}, or ${what} is already forced` : `${what} not forced`
     return { text: `pg ${pg.cid} ${why}` }
   },
 })
@@ -62,7 +62,8 @@ export const recoveryCommands: Readonly<Record<string, PgCommand<RecoveringPg>>>
     permission: 'r',
     run: (pg, { offset }) => {
       const from = Number(offset ?? 0)
-      if (!Number.isSafeInteger(from) || from < 0) throw new SepiolaError('EINVAL', 'the offset is a whole number')
+      if (!Number.isSafeInteger(from) || from < 0)
+        throw new SepiolaError('EINVAL', `invalid value '${offset}' for offset: expected a non-negative integer`)
       return { json: listUnfound(pg, from) }
     },
   },

@@ -1,14 +1,14 @@
-// Interface of whatever copies one object to a member: recovery and backfill know no more of it. Replicated pools copy whole objects
-// (pull.ts, push.ts), erasure-coded ones make the member's shard (shard-copier.ts).
+// The interface through which recovery and backfill copy one object to a member. Replicated pools copy whole objects (pull.ts, push.ts).
+// Erasure-coded pools rebuild the member's shard (shard-copier.ts).
 import type { Eversion } from '../../base/mod.ts'
 import type { ObjectKey } from '../core/mod.ts'
 
 export interface ObjectCopier {
-  /** Brings this version of an object to the primary. False: nobody who is up has it. */
+  /** Recovers this version of an object on the primary. Returns false if no OSD that is up has it. */
   obtain(oid: ObjectKey, need: Eversion, interval: object): Promise<boolean>
   /**
-   * Makes these members' copies what the primary's is, its absence included; `need` where the primary has none. False: `interval`
-   * is over, or they cannot be made of what is there.
+   * Makes the object on these members match the primary's, which includes deleting it. `need` is the version to report if the primary does
+   * not have the object. Returns false if `interval` has ended or the available shards are insufficient.
    */
   give(members: readonly number[], oid: ObjectKey, need: Eversion, interval: object, backfill: boolean): Promise<boolean>
 }

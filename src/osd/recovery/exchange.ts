@@ -1,4 +1,4 @@
-// Questions to other OSDs whose answers are awaited, by kind, OSD and object; a new interval drops them all.
+// The replies that recovery is waiting for, keyed by kind, OSD and object. A new interval drops them all.
 import type { RecoveryHost } from './host.ts'
 
 export class PendingReplies {
@@ -11,7 +11,7 @@ export class PendingReplies {
   reset(): void {
     this.#replies.clear()
   }
-  /** Never resolves if `interval` ends first. */
+  /** Returns a promise for a reply. It never resolves if `interval` ends first. */
   expect<T>(key: string, interval: object): Promise<T> {
     return new Promise((resolve) => {
       if (interval === this.#pg.interval) this.#replies.set(key, resolve as (reply: never) => void)

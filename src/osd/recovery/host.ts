@@ -1,4 +1,4 @@
-// Interface between recovery and backfill and their PG. They mend what they find damaged, too.
+// The parts of a PG that recovery and backfill use. Both also repair any damaged objects that they read.
 
 import type { RunningPg } from '../common/running-pg.ts'
 import type { ObjectKey } from '../core/mod.ts'
@@ -9,11 +9,11 @@ import type { Throttle } from '../throttling/throttle.ts'
 export interface RecoveryHost extends RepairHost, Pick<RunningPg, 'queue' | 'whenDurable'> {
   readonly host: RepairHost['host'] & {
     readonly recoverySlots: Throttle
-    /** PGs that this OSD recovers or backfills as their primary, and as another's member. */
+    /** The recovery and backfill reservations that this OSD holds as a primary (local) and grants to other primaries (remote). */
     readonly localReserver: Reserver
     readonly remoteReserver: Reserver
   }
-  /** Objects received in part, by the key of their record. */
+  /** Partly received objects, by the omap key that records them. */
   readonly temps: Map<string, ObjectKey>
   countRecovered(moved: { objects?: number; bytes?: number; keys?: number }): void
 }

@@ -1,6 +1,6 @@
-// Gives up unfound objects when the OSDs that had them are lost for good: each goes back to the newest version that somebody still has, or is
-// deleted. Both are logged, replicated writes, so that a copy that comes back later follows. No operation is under way on such an object, for
-// all wait for it: none of this takes its lock.
+// The command `mark_unfound_lost`, for unfound objects whose OSDs are permanently lost. Each object is reverted to the newest available
+// version or is deleted. Both actions are logged, replicated writes, so a replica that returns later follows them. An unfound object's lock
+// is not needed, because every operation on it is waiting for its recovery.
 import { compareEversion, SepiolaError, ZERO_VERSION } from '../../base/mod.ts'
 import { planTrim, type WritePlan } from '../common/write-plan.ts'
 import {
@@ -26,7 +26,10 @@ import { headOf, listOwn, SCAN_MAX } from './scan.ts'
 
 export type LostMode = 'revert' | 'delete'
 
-/** @returns how many were given up. @throws SepiolaError EINVAL while somebody may have them, EAGAIN when the PG cannot do it now. */
+/**
+ * @returns the number of objects marked lost. @throws SepiolaError EINVAL if an unqueried OSD may have them, EAGAIN if the PG cannot accept
+ * writes now.
+ */
 export async function markUnfoundLost(
   pg: RecoveryHost,
   exchange: PendingReplies,
@@ -38,12 +41,12 @@ export async function markUnfoundLost(
   if (items.length === 0) return 0
   if (mightHaveUnfound(core).some(({ status }) => status !== 'already probed'))
     throw new SepiolaError('EINVAL', `pg has ${items.length} unfound objects but we haven't probed all sources, not marking lost`)
-  if (!core.isWriteable) throw new SepiolaError('EAGAIN', 'the PG takes no writes now')
+  if (!core.isWriteable) throw new SepiolaError('EAGAIN', 'the PG cannot accept writes now; try again when it is active')
   const { interval } = pg
   const lost = new UnfoundResolver(pg, exchange, interval, settled)
   const clones = await clonesByHead(pg)
   lost.check()
-  // How large what is lost was nobody knows.
+  // The size of the lost objects is unknown, so the PG must be recounted.
   core.info.statsInvalid = true
   for (const item of items.filter(({ oid }) => oid.snap === 0)) await lost.head(item, mode, clones.get(keyOf(item.oid)) ?? [])
   for (const item of items.filter(({ oid }) => oid.snap !== 0)) await lost.clone(item, mode)
@@ -52,7 +55,7 @@ export async function markUnfoundLost(
   return items.length
 }
 
-/** All clones that are here or missing, by their heads' keys. */
+/** Returns all stored and missing clones, by the key of their head. */
 async function clonesByHead(pg: RecoveryHost): Promise<Map<string, ObjectKey[]>> {
   const found = new Map<string, ObjectKey[]>()
   const add = (oid: ObjectKey): void => {
@@ -85,7 +88,8 @@ class UnfoundResolver {
   }
   check(): void {
     const { core, interval } = this.#pg
-    if (interval !== this.#interval || !core.isWriteable) throw new SepiolaError('EAGAIN', 'the PG has changed meanwhile')
+    if (interval !== this.#interval || !core.isWriteable)
+      throw new SepiolaError('EAGAIN', 'the PG changed state while the command was running; try again')
   }
   async durable(): Promise<void> {
     await Promise.all(this.#writes)
@@ -100,7 +104,7 @@ class UnfoundResolver {
     if (old) this.#revert(item, old)
     else this.#delete(item.oid, item.need)
   }
-  /** One that cannot be had in an older state either is taken out of its head's record. */
+  /** Resolves an unfound clone. If no older version is available, the clone is removed from its head's snapset. */
   async clone(item: MissingItem, mode: LostMode): Promise<void> {
     const pg = this.#pg
     if (!this.#isStillLost(item)) return
@@ -113,7 +117,7 @@ class UnfoundResolver {
     }
     const { oid } = item
     const head = headOf(oid)
-    // Whoever reads it holds its head: they find it gone.
+    // A reader of the clone holds the head's lock. Let it continue and find that the clone does not exist.
     this.#forgetMissing(oid)
     this.#settled(oid)
     if (pg.core.missing.has(head) || pg.core.missingOn(head).length > 0) await pg.recovery.recovered(head)
@@ -171,7 +175,7 @@ class UnfoundResolver {
     })
     this.#settled(oid)
   }
-  /** The old content under a new version. The others do not have that: they get it by recovery. */
+  /** Gives the old content a new version. The other members receive it through recovery. */
   #revert({ oid, need }: MissingItem, old: ObjectInfo): void {
     const { core } = this.#pg
     const version = core.nextVersion()
@@ -195,7 +199,7 @@ class UnfoundResolver {
     this.#settled(oid)
   }
 
-  /** The newest older version that is here or on another member, brought here. */
+  /** Finds the newest older version on any member and fetches it to the primary. */
   async #oldCopy(item: MissingItem): Promise<ObjectInfo | undefined> {
     const { oid, have } = item
     const pg = this.#pg

@@ -1,5 +1,6 @@
-// Log recovery: objects that the log names are brought to the primary first, then to the members that lack them. What somebody waits for
-// begins at once, whatever else goes on; the rest in the order of the missing sets, as many at a time as the OSD's pace allows.
+// Log-based recovery. Each missing object is recovered on the primary first, and then on the other members that lack it. An object that an
+// operation is waiting for starts immediately. The rest follow in the order of the missing sets, as concurrently as the OSD's recovery pace
+// allows.
 import { ZERO_VERSION } from '../../base/mod.ts'
 import { keyOf, type ObjectKey } from '../core/mod.ts'
 import { isDamage } from '../scrub/read-repair.ts'
@@ -7,21 +8,21 @@ import type { ObjectCopier } from './copier.ts'
 import type { RecoveryHost } from './host.ts'
 import { unreadable } from './pull.ts'
 
-/** So often strays are searched again for what nobody has. */
+/** The interval between searches for unfound objects. */
 const UNFOUND_RETRY_MS = 2000
 
 export class ObjectRecovery {
   readonly #pg: RecoveryHost
   readonly #copier: ObjectCopier
-  /** Something has been finished, or may be begun. */
+  /** Called when an object has finished or another can start. */
   readonly #advanced: () => void
-  /** Asks those who might have what nobody is known to have. */
+  /** Queries the OSDs that may have unfound objects. */
   readonly #search: () => void
-  /** Who waits for an object to be whole everywhere. */
+  /** The callers that are waiting for an object to be recovered on all members. */
   readonly #waiters = new Map<string, { readonly oid: ObjectKey; readonly resolve: (() => void)[] }>()
   readonly #urgent: ObjectKey[] = []
   readonly #inProgress = new Set<string>()
-  /** Tried, and no source: not again before the next search. */
+  /** Objects for which no source was found. They are not retried before the next search. */
   readonly #unfound = new Map<string, ObjectKey>()
   #slots = 0
   #asking: (() => void) | undefined
@@ -34,7 +35,7 @@ export class ObjectRecovery {
     this.#search = search
   }
 
-  /** Objects are under way, or could be. */
+  /** Whether any object is being recovered or could be started. */
   get hasWork(): boolean {
     return this.#inProgress.size > 0 || this.#next() !== undefined
   }
@@ -52,7 +53,7 @@ export class ObjectRecovery {
     this.#retry = undefined
   }
 
-  /** Resolves once the object is on every member that should have it; it goes before others. Never, if the interval ends first. */
+  /** Recovers an object with priority. Resolves when every member that should have it does. Never resolves if the interval ends first. */
   recovered(oid: ObjectKey): Promise<void> {
     const key = keyOf(oid)
     return new Promise((resolve) => {
@@ -65,7 +66,7 @@ export class ObjectRecovery {
       this.#advanced()
     })
   }
-  /** What was missing is not wanted any more: whoever waited for it goes on. */
+  /** Wakes the waiters of an object that no longer needs recovery. */
   settled(oid: ObjectKey): void {
     const key = keyOf(oid)
     this.#unfound.delete(key)
@@ -74,17 +75,20 @@ export class ObjectRecovery {
     this.#waiters.delete(key)
     for (const resolve of waiting.resolve) resolve()
   }
-  /** Objects that had no source may have one now. */
+  /** Makes unfound objects eligible again, because they may have a source now. */
   searchAgain(): void {
     for (const [key, oid] of this.#unfound) if (this.#waiters.has(key)) this.#urgent.push(oid)
     this.#unfound.clear()
   }
 
-  /** Begins what somebody waits for: that needs neither leave nor a slot, for it is bounded by what clients have in flight. */
+  /**
+   * Starts the objects that operations are waiting for. They need neither a reservation nor a slot, because the client throttle bounds
+   * their number.
+   */
   kickUrgent(): void {
     for (let oid = this.#urgent.shift(); oid; oid = this.#urgent.shift()) if (this.#isStartable(oid)) this.#begin(oid, false)
   }
-  /** Begins as many of the others as there are slots. */
+  /** Starts as many other objects as there are free slots. */
   kick(): void {
     const { host } = this.#pg
     while (!this.#asking) {
@@ -95,11 +99,11 @@ export class ObjectRecovery {
         const giveUp = host.recoverySlots.take(() => {
           isGranted = true
           this.#asking = undefined
-          // The slot was kept for us: give it back and take it in the ordinary way.
+          // Release the granted slot, so that the loop above can take it in the usual way.
           host.recoverySlots.release(true)
           this.#advanced()
         })
-        // A pause may have ended between the two questions.
+        // The slot may have been granted synchronously, if a pause ended after `tryTake`.
         if (!isGranted) this.#asking = giveUp
         return
       }
@@ -154,7 +158,7 @@ export class ObjectRecovery {
   #notFound(oid: ObjectKey): void {
     const pg = this.#pg
     this.#unfound.set(keyOf(oid), oid)
-    pg.host.log.warn({ pg: pg.cid, object: oid.name }, 'object unfound: no copy that is up has it')
+    pg.host.log.warn({ pg: pg.cid, object: oid.name }, 'object unfound: no OSD that is up has the required version')
     pg.publish()
     if (this.#retry) return
     this.#search()
@@ -165,7 +169,7 @@ export class ObjectRecovery {
     })
   }
 
-  /** False: no source has it. */
+  /** Returns false if no source has the object. */
   async #recoverObject(oid: ObjectKey, interval: object): Promise<boolean> {
     const pg = this.#pg
     const { core } = pg
@@ -185,7 +189,7 @@ export class ObjectRecovery {
       given = await this.#copier.give(members, oid, need, interval, false)
     } catch (error) {
       if (interval !== pg.interval || !isDamage(error)) throw error
-      // Our own copy is damaged: it has to come from another first.
+      // The local replica is damaged and must be recovered from another OSD first.
       core.missing.set(unreadable(oid, need))
       pg.objects.forget(oid)
       pg.persist()

@@ -1,33 +1,36 @@
-// Sets the pace of recovery: as fast as it can while clients are idle; while they are active, so that their operations take not much longer
-// than they do without it. The number of objects under way is moved up by one and down by half, by what clients' operations took in the last
-// moments against what they took in quiet ones.
+// The recovery pace. Recovery runs at full speed while clients are idle. Otherwise it is throttled so that client latency stays close to
+// its baseline without recovery. The number of concurrent objects increases by one or is halved, depending on how the recent latency
+// compares with the baseline.
 import type { Options } from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
 
-/** No operation of a client for so long: they are idle. Shorter, and they may all be waiting for another OSD, which full speed here would hold up. */
+/**
+ * The time without client operations after which clients count as idle. With a shorter time, they might all be waiting for another OSD,
+ * which full-speed recovery here would slow down.
+ */
 const IDLE_MS = 1000
-/** None has begun or ended for so long, though some are under way: they wait for something other than this OSD's work. */
+/** If no operation starts or completes for this long, the operations in flight are waiting for something other than this OSD's work. */
 const STUCK_MS = 5000
-/** So long a look is, and so many operations it must have seen. */
+/** The length of a sampling period, and the minimum and maximum number of samples in it. */
 const SAMPLE_PERIOD_MS = 100
 const SAMPLES_MIN = 4
 const SAMPLES_MAX = 256
-/** Times the quiet latency: below the first recovery speeds up, above the second it slows down. */
+/** Multiples of the baseline latency. Recovery speeds up below the first and slows down above the second. */
 const FINE = 1.25
 const TOO_SLOW = 1.4
 /** Differences below this are noise. */
 const NOISE_MS = 0.5
 const GAP_MS_MIN = 2
 const GAP_MS_MAX = 20
-/** So long at most an OSD that has just started holds recovery back to learn what operations take without it. */
+/** The longest time for which a newly started OSD pauses recovery to measure the baseline latency. */
 const LISTEN_MS = 500
-/** How much of the quiet latency one look changes. */
+/** The weight of one sampling period in the moving average of the baseline latency. */
 const SMOOTHING = 0.2
 
 export class RecoveryPace {
   readonly #env: Pick<Env, 'clock' | 'timers'>
   readonly #options: Pick<Options, 'get'>
-  /** There may be room for more. */
+  /** Called when more slots may be available. */
   readonly #changed: () => void
   #window = 1
   #gapMs = 0
@@ -37,7 +40,7 @@ export class RecoveryPace {
   #periodStartMs = 0
   #quietMs: number | undefined
   #listenUntilMs: number | undefined
-  /** Recovery has been under way since the last look began. */
+  /** Whether recovery has run during the current sampling period. */
   #disturbed = false
   #used = 0
   #notBeforeMs = 0
@@ -53,11 +56,11 @@ export class RecoveryPace {
     this.#timer = undefined
   }
 
-  /** What clients' operations take when nothing disturbs them, milliseconds; undefined: not known yet. */
+  /** The baseline latency of client operations in milliseconds, or undefined if it is not known yet. */
   get quietMs(): number | undefined {
     return this.#quietMs
   }
-  /** Objects that may be under way at a time now. */
+  /** The number of objects that may be recovered concurrently now. */
   get slots(): number {
     const max = this.#options.get('osd_recovery_max_active')
     const now = this.#env.clock.monotonic()
@@ -75,7 +78,7 @@ export class RecoveryPace {
     return this.#isIdle(now) ? max : Math.min(max, this.#window)
   }
 
-  /** An operation of a client begins; the result is to be called when it has been answered. */
+  /** Starts timing a client operation. Call the returned function when the reply has been sent. */
   timed(done: () => void): () => void {
     const began = this.#env.clock.monotonic()
     this.#lastOpMs = began
@@ -92,7 +95,7 @@ export class RecoveryPace {
       if (this.#evaluate(now)) this.#changed()
     }
   }
-  /** So many objects are under way from now on. No pause follows a slot that comes back unused: whoever waited for it would never begin. */
+  /** Records the number of slots in use. No pause follows a slot that is released unused, or its waiter would never start. */
   underWay(used: number, isUnused = false): void {
     const ended = used < this.#used && !isUnused
     this.#used = used
@@ -103,17 +106,20 @@ export class RecoveryPace {
     if (gap > 0) this.#notBeforeMs = now + gap
   }
 
-  /** Clients that wait, for a PG to peer maybe, are not idle: all they have held back comes at once. */
+  /** Clients with pending operations, for example during peering, are not idle. Their backlog will arrive in a burst. */
   #isIdle(now: number): boolean {
     return this.#inFlight === 0 && now - this.#lastOpMs > IDLE_MS
   }
-  /** Clients are there, and nothing is known of their operations but under recovery: to take that for quiet would let it grow at their cost. */
+  /**
+   * Whether recovery is paused to measure the baseline. A baseline measured during recovery would let recovery grow at the clients'
+   * expense.
+   */
   #isListening(now: number): boolean {
     if (this.#quietMs !== undefined || this.#isIdle(now)) return false
     this.#listenUntilMs ??= now + LISTEN_MS
     return now < this.#listenUntilMs
   }
-  /** True: there is room for more. */
+  /** Evaluates a finished sampling period. Returns true if more slots are available. */
   #evaluate(now: number): boolean {
     if (now - this.#periodStartMs < SAMPLE_PERIOD_MS) return false
     this.#periodStartMs = now
@@ -123,11 +129,11 @@ export class RecoveryPace {
     if (samples.length < SAMPLES_MIN) {
       if (now - this.#lastOpMs < STUCK_MS) return false
       this.#samples = []
-      // What is in flight waits for something else, a lost object maybe: that may take for ever.
+      // The operations in flight are blocked by something else, such as an unfound object, possibly forever.
       return this.#speedUp()
     }
     this.#samples = []
-    // Most of them, not the slowest: one that waits for a watcher or a lost object says nothing of load.
+    // Use the 75th percentile, because an operation that waits for a watcher or an unfound object does not indicate load.
     samples.sort((a, b) => a - b)
     const took = samples[Math.floor(samples.length * 0.75)] as number
     const quiet = this.#quietMs

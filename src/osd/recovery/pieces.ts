@@ -1,5 +1,5 @@
-// Hands an object over in bounded pieces: attributes and header first, then the omap, then the data. Pieces are read here on one side, and
-// put together on the other.
+// The transfer of an object in bounded pieces: first the attributes and omap header, then the omap, then the data. This file has both the
+// sender's reads and the receiver's writes.
 import { type MessageBody, pb } from '../../../proto/mod.ts'
 import { compareEversion, type Eversion } from '../../base/mod.ts'
 import { pairsFromPb, pairsToPb, toStoreOps } from '../../store/mod.ts'
@@ -12,19 +12,19 @@ import type { RecoveryHost } from './host.ts'
 const PIECE_BYTES_MAX = 1 << 20
 const PIECE_OMAP_KEYS_MAX = 500
 const RARE_PIECE_BYTES = 1000
-/** Data from this size on is on the disk before its transaction is queued: clients' small writes behind it need not wait for it. */
+/** Data of at least this size is staged on disk before its transaction is queued, so that small client writes do not wait for it. */
 const STAGED_BYTES_MIN = 32 << 10
 
-/** How far an object has been handed over. */
+/** The progress of an object's transfer. */
 export interface Cursor {
   offset: number
-  /** Undefined: from the first key on, which may be the empty one. */
+  /** If undefined, the transfer starts with the first key, which may be the empty string. */
   omapAfter: string | undefined
   omapDone: boolean
 }
 export const fromStart = (): Cursor => ({ offset: 0, omapAfter: undefined, omapDone: false })
 
-/** Fields of a PgPush, and its data. */
+/** The fields and the data of a PgPush message. */
 export interface Piece {
   readonly body: {
     readonly first: boolean
@@ -41,7 +41,10 @@ export interface Piece {
   readonly data: Uint8Array[]
 }
 
-/** A bounded piece of our copy from the cursor on; undefined when we do not have that version. `old`: it may be outdated. */
+/**
+ * Reads the next piece of the local replica. Returns undefined if this OSD does not have that version. `old` allows a replica that is in
+ * the missing set.
+ */
 export async function readPiece(pg: RecoveryHost, oid: ObjectKey, need: Eversion, cursor: Cursor, old = false): Promise<Piece | undefined> {
   const { cid, core, host } = pg
   const { store } = host
@@ -92,8 +95,8 @@ export async function readPiece(pg: RecoveryHost, oid: ObjectKey, need: Eversion
 }
 
 /**
- * Applies a piece to the store; `then` runs when it is durable, or never if the interval ends first. The last piece puts the object in
- * place. A piece that would fill the disk waits for room.
+ * Applies a piece to the store. `then` runs when it is durable, and never runs if the interval ends first. The last piece moves the object
+ * into place. A piece that would fill the disk waits for free space.
  */
 export function applyPiece(pg: RecoveryHost, body: MessageBody<'PgPush'>, data: Uint8Array, oid: ObjectKey, then: () => void): void {
   const { interval } = pg
@@ -139,7 +142,7 @@ function putPiece(
       ops.push({ op: 'remove', cid, oid: target }, { op: 'touch', cid, oid: target })
       const attrs = new Map(pairsFromPb(body.attrs))
       const record = oid.snap === 0 ? undefined : attrs.get(OBJECT_INFO_ATTR)
-      // Indexed before it is there: the index may have too much, never too little.
+      // Index the clone before it exists. The index may have extra entries, but must never lack one.
       if (record) ops.push(...toStoreOps(cid, oid, [indexed(oid, decodeObjectInfo(record).snaps ?? [])]))
       if (attrs.size > 0) ops.push({ op: 'setAttrs', cid, oid: target, attrs })
       if (body.omapHeader.length > 0) ops.push({ op: 'omapSetHeader', cid, oid: target, header: body.omapHeader })
@@ -167,7 +170,7 @@ function putPiece(
   pg.queue(ops, then)
 }
 
-/** What was received in part and will not be finished: whoever sent it begins anew, if ever. */
+/** Returns the operations that remove partly received objects. A later transfer starts from the beginning. */
 export function dropTemps({ cid, temps }: RecoveryHost): StoreOp[] {
   const ops = [...temps.values()].flatMap((oid): StoreOp[] => [
     { op: 'remove', cid, oid: tempOf(oid) },

@@ -1,5 +1,5 @@
-// Priority of recovering or backfilling a PG, in Ceph's numbers: forced first, then PGs that cannot take writes, log recovery before
-// backfill, degraded before misplaced; a pool's recovery_priority moves its PGs up or down within that.
+// The recovery and backfill priority of a PG, with Ceph's values. The order is: forced work, PGs below min_size, log recovery, degraded
+// backfill, misplaced backfill. A pool's recovery_priority adjusts the value within a class.
 import type { PgCore } from '../core/mod.ts'
 
 export type WorkKind = 'recovery' | 'backfill'
@@ -18,7 +18,7 @@ export interface PriorityFactors {
   readonly forced: boolean
   readonly size: number
   readonly minSize: number
-  /** Acting members. */
+  /** The size of the acting set. */
   readonly acting: number
   readonly poolPriority: number
 }
@@ -34,7 +34,7 @@ export function priorityOf({ kind, forced, size, minSize, acting, poolPriority }
   return Math.max(1, Math.min(MAX, base + pool))
 }
 
-/** The pool's `recovery_priority`, 0 where it says nothing. */
+/** Collects the inputs of `priorityOf`. The pool's `recovery_priority` defaults to 0. */
 export function priorityFactorsOf(
   core: PgCore,
   kind: WorkKind,

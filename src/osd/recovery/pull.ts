@@ -7,7 +7,7 @@ import type { PendingReplies } from './exchange.ts'
 import type { RecoveryHost } from './host.ts'
 import { applyPiece, type Cursor, fromStart, readPiece } from './pieces.ts'
 
-/** False: nobody who is up has it, or the interval is over. */
+/** Returns false if no OSD that is up has the object, or if the interval has ended. */
 export async function pullObject(
   pg: RecoveryHost,
   exchange: PendingReplies,
@@ -27,11 +27,11 @@ export async function pullObject(
   }
 }
 
-/** The version that is there is the one that is needed: it could not be read, which need not stay so. */
+/** A missing item for a replica that has the right version but could not be read. The failure may be transient. */
 export const unreadable = (oid: ObjectKey, need: Eversion): MissingItem => ({ oid, need, have: need })
 export const isUnreadable = (item: MissingItem | undefined): boolean => item !== undefined && sameVersion(item.have, item.need)
 
-/** Nobody has a copy that counts. Disks fail for moments, too: those that could not be read are tried again before the object is given up. */
+/** Retries the unreadable replicas before the object is declared unfound, because disk errors can be transient. */
 async function tryUnreadable(
   pg: RecoveryHost,
   exchange: PendingReplies,
@@ -54,7 +54,7 @@ async function tryUnreadable(
   return false
 }
 
-/** Whether all of our copy can be read. */
+/** Whether the whole local replica is readable. */
 async function canRead(pg: RecoveryHost, oid: ObjectKey, need: Eversion): Promise<boolean> {
   const cursor = fromStart()
   try {
@@ -71,7 +71,10 @@ async function canRead(pg: RecoveryHost, oid: ObjectKey, need: Eversion): Promis
   }
 }
 
-/** This version of an object from this OSD; `old`: one that it knows to be outdated. False: it cannot be had there, or the interval is over. */
+/**
+ * Pulls this version of an object from one OSD. `old` allows a replica that the source knows to be out of date. Returns false if the source
+ * cannot supply it or the interval has ended.
+ */
 export async function pullFrom(
   pg: RecoveryHost,
   exchange: PendingReplies,
@@ -89,7 +92,7 @@ export async function pullFrom(
     const { body, data } = await reply
     if (interval !== pg.interval) return false
     if (body.result < 0) {
-      host.log.warn({ pg: pg.cid, object: oid.name, from: source, result: body.result }, 'a copy cannot be fetched')
+      host.log.warn({ pg: pg.cid, object: oid.name, from: source, result: body.result }, 'cannot fetch an object from another OSD')
       return false
     }
     await new Promise<void>((resolve) => applyPiece(pg, body, data, oid, resolve))
@@ -102,7 +105,7 @@ export async function pullFrom(
   }
 }
 
-/** As the source: a piece from the cursor on, or why there is none. */
+/** On the source: replies with the next piece or with an error. */
 export function onPull(pg: RecoveryHost, from: number, body: MessageBody<'PgPull'>): void {
   const { core, host } = pg
   const oid = objectFromPb(body.oid)
@@ -118,7 +121,7 @@ export function onPull(pg: RecoveryHost, from: number, body: MessageBody<'PgPull
     },
     (error) => {
       if (interval !== pg.interval) return
-      host.log.error({ pg: pg.cid, object: oid.name, error: String(error) }, 'a copy cannot be read')
+      host.log.error({ pg: pg.cid, object: oid.name, error: String(error) }, 'cannot read the local replica of an object')
       host.send(from, 'PgPush', { ...head, result: -errno.EIO })
     },
   )

@@ -1,4 +1,4 @@
-// Pushing: the primary gives an object piece by piece to the members that lack it, all of them at a time: it is read once.
+// Pushing: the primary sends an object piece by piece to all members that lack it concurrently, so it reads each piece only once.
 
 import type { MessageBody } from '../../../proto/mod.ts'
 import type { Eversion } from '../../base/mod.ts'
@@ -8,7 +8,7 @@ import type { PendingReplies } from './exchange.ts'
 import type { RecoveryHost } from './host.ts'
 import { applyPiece, fromStart, readPiece } from './pieces.ts'
 
-/** False when the interval is over. */
+/** Returns false if the interval has ended. */
 export async function pushObject(
   pg: RecoveryHost,
   exchange: PendingReplies,
@@ -40,7 +40,7 @@ export async function pushObject(
   }
 }
 
-/** As the member: takes a piece, and says so when it is durable. */
+/** On a member: applies a piece and replies when it is durable. */
 export function onPush(pg: RecoveryHost, from: number, body: MessageBody<'PgPush'>, data: Uint8Array, oid: ObjectKey): void {
   const { core, host } = pg
   const { interval } = pg

@@ -1,6 +1,7 @@
-// Brings a PG's copies up to date. Objects that the log names are pulled to the primary, then pushed to the members that lack them; copies
-// that the log cannot reach are backfilled object by object. Both need reservations (reservations.ts) and go at the OSD's pace (pace.ts); what
-// clients wait for needs neither. Pieces are bounded, one is under way per object, and a new interval drops everything that was begun.
+// The recovery of a PG. Missing objects are pulled to the primary and then pushed to the members that lack them. Replicas that the log
+// cannot bring up to date are backfilled. Both kinds of work need reservations (reservations.ts) and follow the OSD's pace (pace.ts),
+// except for objects that clients are waiting for. Pieces are bounded in size, and each object has one piece in flight. A new interval
+// cancels all work in progress.
 import type { MessageBody } from '../../../proto/mod.ts'
 import { EMPTY_BYTES } from '../../base/mod.ts'
 import { keyOf, leftoversToAsk, type ObjectKey, objectFromPb, unfoundItems, versionFromPb } from '../core/mod.ts'
@@ -50,7 +51,7 @@ export class Recovery {
   get backfilling(): boolean {
     return this.#backfill.running
   }
-  /** Objects that nobody at hand has. */
+  /** The number of unfound objects. */
   get unfound(): number {
     return unfoundItems(this.#pg.core).length
   }
@@ -62,11 +63,14 @@ export class Recovery {
     this.#reservations.reset()
   }
 
-  /** Resolves once the object is on every member that should have it; it goes before others. Never, if the interval ends first. */
+  /** Recovers an object with priority. Resolves when every member that should have it does. Never resolves if the interval ends first. */
   recovered(oid: ObjectKey): Promise<void> {
     return this.#objects.recovered(oid)
   }
-  /** Has members, this OSD among them, keep a piece that no recovery is about. Resolves once all have it durable; never, if the interval ends first. */
+  /**
+   * Stores a piece on this OSD and the given members outside recovery. Resolves when it is durable on all of them. Never resolves if the
+   * interval ends first.
+   */
   async keepAside(
     members: readonly number[],
     oid: ObjectKey,
@@ -81,12 +85,15 @@ export class Recovery {
     await new Promise<void>((resolve) => applyPiece(pg, body as unknown as MessageBody<'PgPush'>, EMPTY_BYTES, oid, resolve))
     await Promise.all(replies)
   }
-  /** A write has been ordered. */
+  /** Accounts for a submitted write. */
   noteWrite(oid: ObjectKey): void {
     this.#backfill.noteWrite(oid)
   }
 
-  /** Asks whoever may have objects that nobody is known to have: strays for their logs, and copies to be backfilled for what they had before. */
+  /**
+   * Searches for unfound objects. Requests the logs of strays, and asks backfill targets for the versions that they have beyond their
+   * cursor.
+   */
   search(): void {
     const { core, host } = this.#pg
     const unfound = unfoundItems(core)
@@ -95,7 +102,7 @@ export class Recovery {
     for (const [osd, named] of leftoversToAsk(core, unfound)) host.send(osd, 'PgScan', { epoch: core.map.epoch, pg: core.pg, named })
   }
 
-  /** Begins what can be begun, asks leave for what cannot yet, and stops what may not go on. */
+  /** Starts the work that is allowed, requests reservations for the rest, and stops work that is no longer allowed. */
   kick(): void {
     const { core } = this.#pg
     if (core.phase !== 'active' || !core.isPrimary || this.#pg.removed) return
@@ -114,23 +121,26 @@ export class Recovery {
     if (held === 'recovery') this.#objects.kick()
     else if (held === 'backfill') this.#backfill.start(work.members[0] as number)
   }
-  /** What is to be done next, unless the map's flags forbid it, and whose leave it needs beside our own. */
+  /**
+   * Returns the next kind of work and the other members on which it needs a reservation. Returns undefined if there is none or a map flag
+   * forbids it.
+   */
   #work(): { kind: WorkKind; members: readonly number[] } | undefined {
     const { core, host } = this.#pg
     const { map } = host
     if (core.needsRecovery) {
-      // Of what is unfound a copy that is backfilled from ours would not even know, and one that has it would lose it.
+      // Backfill must wait for unfound objects. A target would never learn of them, and a target that has one would delete it.
       if (map.hasFlag('norecover') || !this.#objects.hasWork) return undefined
       return { kind: 'recovery', members: core.actingBackfill.filter((osd) => osd !== core.whoami) }
     }
     const target = core.actingBackfill.find((osd) => core.backfillTargets.has(osd))
     if (target === undefined || map.hasFlag('nobackfill')) return undefined
-    // Copies that are only in the wrong place may stay there.
+    // With norebalance, replicas that are only misplaced are not moved.
     if (map.hasFlag('norebalance') && core.now.acting.length >= core.poolSize) return undefined
     return { kind: 'backfill', members: [target] }
   }
 
-  /** Puts a PG before all others, or back in its place. False: there is nothing of that kind to do. */
+  /** Forces a PG ahead of all others, or cancels that. Returns false if the call changes nothing. */
   force(kind: WorkKind, forced: boolean): boolean {
     const { core } = this.#pg
     const needed = core.phase === 'active' && (kind === 'recovery' ? core.needsRecovery : core.backfillTargets.size > 0)
@@ -153,7 +163,7 @@ export class Recovery {
     return lost
   }
 
-  /** Ceph's words for the state of the PG. */
+  /** Returns the PG state as a list of Ceph's state names. */
   states(): string[] {
     const words = this.#pg.core.states(this.recovering, this.backfilling)
     const { tooFull, forced } = this.#reservations
@@ -169,7 +179,7 @@ export class Recovery {
   #isOld(epoch: number): boolean {
     return epoch < this.#pg.core.intervalSince
   }
-  /** Of the primary of this interval, to us as a member of it. */
+  /** Whether a message comes from the primary of the current interval and this OSD is an activated member. */
   #isFromPrimary(from: number, epoch: number): boolean {
     const { core } = this.#pg
     return !this.#isOld(epoch) && from === core.now.actingPrimary && core.phase === 'replica'
@@ -206,9 +216,9 @@ export class Recovery {
       return
     }
     const { leftovers } = this.#pg.core
-    const told = leftovers.get(from) ?? new Map()
-    for (const { oid, version } of body.items) told.set(keyOf(objectFromPb(oid)), versionFromPb(version))
-    leftovers.set(from, told)
+    const reported = leftovers.get(from) ?? new Map()
+    for (const { oid, version } of body.items) reported.set(keyOf(objectFromPb(oid)), versionFromPb(version))
+    leftovers.set(from, reported)
     this.#objects.searchAgain()
     this.kick()
     this.#pg.publish()

@@ -1,5 +1,5 @@
-// Reservations for recovering or backfilling a PG: on this OSD first and then on the members concerned, in ascending order so that two PGs
-// never wait for one another. One that has been granted may be taken back for something more important, or for want of space.
+// Reservations for the recovery or backfill of a PG. The primary reserves locally first, and then on the affected members in ascending OSD
+// order, so that two PGs cannot deadlock. A reservation can be revoked for higher-priority work or for lack of space.
 import { BackfillReserveKind as Kind, type MessageBody } from '../../../proto/mod.ts'
 import type { TimerHandle } from '../../env/mod.ts'
 import { osdOf } from '../core/mod.ts'
@@ -14,7 +14,7 @@ interface ReservationRequest {
   priority: number
   local: Reservation | undefined
   localHeld: boolean
-  /** How many of `members` have been asked, the last of them waited for. */
+  /** The number of `members` that have been sent a request. Only the last one may still be pending. */
   asked: number
   held: boolean
 }
@@ -26,7 +26,7 @@ interface RemoteGrant {
 
 export class Reservations {
   readonly #pg: RecoveryHost
-  /** What is held has changed: look what may be done. */
+  /** Called when the held reservations change. */
   readonly #changed: () => void
   #request: ReservationRequest | undefined
   #seq = 0
@@ -39,16 +39,16 @@ export class Reservations {
     this.#changed = changed
   }
 
-  /** What may go on now. */
+  /** The kind of work for which all reservations are held. */
   get held(): WorkKind | undefined {
     return this.#request?.held ? this.#request.kind : undefined
   }
-  /** What waits for a full OSD to have room again. */
+  /** The kind of work that is waiting for space on a full OSD. */
   get tooFull(): WorkKind | undefined {
     return this.#tooFull?.kind
   }
 
-  /** A new interval: nobody holds anything for the old one. */
+  /** Cancels all reservations at the end of an interval. */
   reset(): void {
     this.#request?.local?.cancel()
     this.#request = undefined
@@ -59,7 +59,7 @@ export class Reservations {
   }
 
   // --- as primary ---
-  /** Sees to it that this is what is held or waited for. */
+  /** Requests these reservations, unless they are already held or requested. */
   want(kind: WorkKind, members: readonly number[]): void {
     const { host, core } = this.#pg
     const options = host.map.pools.get(core.pg.pool)?.options ?? {}
@@ -98,18 +98,18 @@ export class Reservations {
         if (this.#request === fresh) this.#askNext(fresh)
       },
       () => {
-        if (this.#request === fresh) this.#lost('a PG that matters more takes its place')
+        if (this.#request === fresh) this.#lost('preempted by a PG with higher priority')
       },
     )
-    // It may have been granted, and given up, before the call came back.
+    // The reservation may have been granted and released before `request` returned.
     if (this.#request !== fresh) fresh.local.cancel()
   }
 
-  /** Something else is let through first, and leave asked for anew. */
+  /** Releases the reservations so that other PGs can run. They are then requested again. */
   yieldSlot(): void {
-    if (this.#request?.held) this.#lost('this time it lets others through')
+    if (this.#request?.held) this.#lost('yielding to other PGs')
   }
-  /** Nothing is wanted any more. */
+  /** Releases all reservations and pending requests of the primary. */
   release(): void {
     const wish = this.#request
     if (!wish) return
@@ -138,7 +138,7 @@ export class Reservations {
   }
   #lost(why: string): void {
     const { host, cid } = this.#pg
-    host.log.info({ pg: cid, work: this.#request?.kind, why }, 'recovery gives way')
+    host.log.info({ pg: cid, work: this.#request?.kind, why }, 'recovery lost its reservation')
     this.release()
     this.#pg.publish()
     this.#changed()
@@ -180,7 +180,7 @@ export class Reservations {
     if (!wish || wish.seq !== body.seq || !wish.members.slice(0, wish.asked).includes(from)) return
     if (body.kind === Kind.grant && wish.members[wish.asked - 1] === from && !wish.held) this.#askNext(wish)
     else if (body.kind === Kind.tooFull) this.#isTooFull(wish.kind)
-    else if (body.kind === Kind.revoke) this.#lost(`osd.${from} has taken its leave back`)
+    else if (body.kind === Kind.revoke) this.#lost(`osd.${from} revoked its reservation`)
   }
 
   // --- as member ---
@@ -211,7 +211,7 @@ export class Reservations {
     if (!over) this.#grant = { kind: work, seq, reservation }
   }
 
-  /** What is brought here fills the disk: space may have run short in the middle of it. */
+  /** Stops the work if the incoming data has filled the disk since the reservation was granted. */
   checkFreeSpace(): void {
     const { held } = this
     if (held && isTooFullFor(this.#pg, held)) this.#isTooFull(held)
@@ -223,12 +223,15 @@ export class Reservations {
   }
 }
 
-/** Ascending by OSD, whatever their shards, or two PGs wait for each other; an OSD with several shards of the PG is asked once, or it waits for itself. */
+/**
+ * Orders members by OSD id regardless of shard, so that two PGs cannot deadlock. An OSD with several shards of the PG is listed once, or it
+ * would wait for itself.
+ */
 const onePerOsd = (members: readonly number[]): number[] =>
   [...members]
     .sort((a, b) => osdOf(a) - osdOf(b) || a - b)
     .filter((member, i, all) => i === 0 || osdOf(all[i - 1] as number) !== osdOf(member))
 const sameMembers = (sorted: readonly number[], members: readonly number[]): boolean => onePerOsd(members).join() === sorted.join()
 
-/** A backfill stops at the map's backfillfull_ratio; recovery, which repairs what is degraded, only where the OSD is full. */
+/** Backfill stops at the map's backfillfull_ratio. Recovery repairs degraded objects, so it stops only when the OSD is full. */
 const isTooFullFor = ({ host }: RecoveryHost, work: WorkKind): boolean => (work === 'recovery' ? host.disk.full : host.disk.backfillFull)

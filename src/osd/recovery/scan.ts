@@ -1,4 +1,4 @@
-// Listings of whole objects, clones and all, by which a backfill compares a target's copy with the primary's.
+// Listings of objects with their clones, which backfill uses to compare a target with the primary.
 import type { MessageBody } from '../../../proto/mod.ts'
 import { type Eversion, ZERO_VERSION } from '../../base/mod.ts'
 import { compareObjects, type ObjectKey, objectFromPb } from '../core/mod.ts'
@@ -7,7 +7,7 @@ import type { RecoveryHost } from './host.ts'
 
 export const SCAN_MAX = 256
 
-/** Names an object and all its clones, as backfill takes them. */
+/** Returns the key of the head, which backfill uses for an object and all its clones. */
 export const headOf = (oid: ObjectKey): ObjectKey => ({ ...oid, snap: 0 })
 
 export interface ScanEntry {
@@ -15,7 +15,10 @@ export interface ScanEntry {
   readonly version: Eversion
 }
 
-/** Whole objects, clones and all, in listing order: one at least, unless nothing follows. A head comes behind its clones. */
+/**
+ * Lists objects with all their clones in listing order, each head after its clones. Returns at least one head unless the listing is at its
+ * end.
+ */
 export async function listOwn(
   pg: RecoveryHost,
   after: ObjectKey | undefined,
@@ -38,7 +41,7 @@ const scanned = async (pg: RecoveryHost, oid: ObjectKey): Promise<ScanEntry> => 
   return { oid, version: info?.version ?? ZERO_VERSION }
 }
 
-/** As the target: what is here, from where to where the primary asks. */
+/** On the target: replies with the local objects in the requested range. */
 export function onScan(pg: RecoveryHost, from: number, body: MessageBody<'PgScan'>): void {
   const { core, host } = pg
   const { interval } = pg
@@ -63,7 +66,7 @@ export function onScan(pg: RecoveryHost, from: number, body: MessageBody<'PgScan
   })
 }
 
-/** As a peer that a backfill is to bring up to date: what is here of the objects that are asked for. */
+/** On a peer with an incomplete backfill: replies with the local versions of the named objects. */
 export function onNamedScan(pg: RecoveryHost, from: number, { named }: MessageBody<'PgScan'>): void {
   const { core, host, interval } = pg
   Promise.all(named.map((one) => scanned(pg, objectFromPb(one)))).then(

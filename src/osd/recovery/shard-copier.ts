@@ -1,4 +1,4 @@
-// Copies an object of an erasure-coded PG to a member: the member's shard is made from k others, piece by piece.
+// Recovery in an erasure-coded PG. A member's shard is rebuilt piece by piece from k other shards.
 import type { MessageBody } from '../../../proto/mod.ts'
 import { type Eversion, SepiolaError } from '../../base/mod.ts'
 import { pairsToPb } from '../../store/mod.ts'
@@ -9,13 +9,13 @@ import type { PendingReplies } from './exchange.ts'
 import type { RecoveryHost } from './host.ts'
 import { applyPiece } from './pieces.ts'
 
-/** Of a shard's file. */
+/** The maximum size of one piece of a shard. */
 const PIECE_BYTES_MAX = 1 << 20
-/** So long a backfill waits for shards of an object that too few can give. */
+/** The delay before a backfill retries an object that has too few available shards. */
 const RETRY_MS = 2000
 const NO_BYTES = new Uint8Array(0)
 
-/** Fields of a PgPush for a piece of a shard of `size` bytes. */
+/** Returns the PgPush fields for a piece of a shard of `size` bytes. */
 const pieceBody = (offset: number, length: number, size: number, attrs: object[]): object => ({
   first: offset === 0,
   last: offset + length >= size,
@@ -39,7 +39,7 @@ export class ShardCopier implements ObjectCopier {
     this.#exchange = exchange
   }
 
-  /** Of each member's shard; undefined: too few others can be had. */
+  /** Rebuilds a piece of each member's shard. Returns undefined if too few other shards are available. */
   async #pieces(
     oid: ObjectKey,
     version: Eversion,

@@ -1,4 +1,5 @@
-// Compares one chunk of a scrub: each object's copies against each other and against the logs, and the PG's counts with them.
+// The comparison of one scrub chunk. Each object's replicas are compared with each other and with the logs, and totals are collected for
+// the check of the PG's counts.
 import { compareEversion, type Eversion, ZERO_VERSION } from '../../base/mod.ts'
 import {
   compareStored,
@@ -17,14 +18,14 @@ import type { RepairHost } from './host.ts'
 
 export interface ComparedChunk {
   readonly verdicts: ObjectVerdict[]
-  /** Those that are there, as far as that is known. */
+  /** The objects that are known to exist. */
   readonly objects: ScrubbedObject[]
-  /** Of heads: removed or lost, nothing in the chunk tells. */
+  /** The ambiguous heads, for which the chunk does not show whether they were deleted or lost. */
   readonly doubts: ObjectVerdict[]
-  /** In the copies that are right. */
+  /** The omap totals of the authoritative replicas. */
   readonly omapBytes: number
   readonly omapKeys: number
-  /** Of those, the ones that are too large for their OSDs' good. */
+  /** The omaps that exceed the large omap thresholds. */
   readonly largeOmaps: readonly LargeOmap[]
 }
 export interface LargeOmap {
@@ -35,7 +36,7 @@ export interface LargeOmap {
 
 const newestOf = (copies: Iterable<ScrubCopy>): Eversion =>
   [...copies].map((copy) => infoOf(copy)?.version ?? ZERO_VERSION).reduce((a, b) => (compareEversion(a, b) >= 0 ? a : b), ZERO_VERSION)
-/** What a log would say had it still the entry. */
+/** Builds the log entry that an object would have if it had not been trimmed. */
 export const assumed = (oid: ObjectKey, copies: Iterable<ScrubCopy>, removed: boolean): LoggedObject => ({
   oid,
   version: newestOf(copies),
@@ -47,7 +48,7 @@ export async function compareChunk(pg: RepairHost, { copies: found, logged }: Sc
   const members = membersOf(pg)
   const oids = new Map<string, ObjectKey>()
   for (const [key, copies] of found) for (const { oid } of copies.values()) oids.set(key, oid)
-  // What the logs have and nobody else does was lost by all.
+  // An object that is in the logs but on no member has been lost by all of them.
   for (const [key, { oid, removed }] of logged) if (!removed) oids.set(key, oid)
   const verdicts: ObjectVerdict[] = []
   const objects: ScrubbedObject[] = []
@@ -58,7 +59,7 @@ export async function compareChunk(pg: RepairHost, { copies: found, logged }: Sc
   const { options } = pg.host
   const keysMax = options.get('osd_deep_scrub_large_omap_object_key_threshold')
   const bytesMax = options.get('osd_deep_scrub_large_omap_object_value_sum_threshold')
-  // Heads first: their records tell which clones there are.
+  // Process heads first, because their snapsets show which clones should exist.
   for (const [key, oid] of [...oids].sort(([, a], [, b]) => Number(a.snap !== 0) - Number(b.snap !== 0))) {
     const copies = found.get(key) ?? new Map<number, ScrubCopy>()
     let verdict = await compareObject(pg, oid, members, copies, logged.get(key))

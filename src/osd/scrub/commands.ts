@@ -1,4 +1,4 @@
-// Commands that ask for scrubs, and for what they found: `pg PGID scrub|deep-scrub|repair`, the monitors' `pg scrub PGID` and `osd scrub N`,
+// Commands that start scrubs and return their results: `pg PGID scrub|deep-scrub|repair`, the monitors' `pg scrub PGID` and `osd scrub N`,
 // and `rados list-inconsistent-obj`.
 import type { MessageBody } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
@@ -8,7 +8,7 @@ import { type PgCore, pgFromPb, servedPg } from '../core/mod.ts'
 import { objectsJson, snapsetsJson } from './report.ts'
 import type { Scrubber, ScrubKind } from './scrubber.ts'
 
-/** A PG that may be scrubbed. */
+/** The parts of a PG that scrub commands use. */
 export interface ScrubbablePg {
   readonly cid: string
   readonly core: PgCore
@@ -45,7 +45,7 @@ interface ScrubCommandHost {
   readonly map: OSDMap
   readonly pgs: ReadonlyMap<string, ScrubbablePg>
 }
-/** A monitor passes on what somebody has asked it. */
+/** Handles a scrub request that a monitor has forwarded. */
 export function onScrubCommand(host: ScrubCommandHost, body: MessageBody<'OsdScrub'>): void {
   for (const pgid of body.pgs) {
     const pg = servedPg(host, host.map, pgFromPb(pgid))

@@ -1,9 +1,12 @@
-// Judges the members' copies of one object, by the kind of pool that it is in.
+// The comparison of one object across the members, with the algorithm for the pool's type.
 import { compareCopies, type LoggedObject, type ObjectKey, type ObjectVerdict, type ScrubCopy } from '../core/mod.ts'
 import { compareShards } from '../ec/compare.ts'
 import type { RepairHost } from './host.ts'
 
-/** `members`: who should have it, the primary first; `logged`: what their logs say last of it. undefined: all have it whole and alike. */
+/**
+ * `members` lists the members that should have the object, the primary first. `logged` is its newest log entry. Returns undefined if there
+ * is no error.
+ */
 export async function compareObject(
   pg: RepairHost,
   oid: ObjectKey,

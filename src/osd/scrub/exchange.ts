@@ -1,4 +1,4 @@
-// Exchanges scrub maps between a PG's members: the primary asks for those of a chunk or of single objects, a member makes them from its own
+// The exchange of scrub maps. The primary requests the maps of a chunk or of single objects, and each member builds them from its own
 // store.
 import type { MessageBody, pb } from '../../../proto/mod.ts'
 import {
@@ -17,7 +17,7 @@ import { buildScrubMap, copyFromPb, isInRange, type ScrubRange, scanObjects } fr
 
 /** By object, then by member. */
 export type Copies = ReadonlyMap<string, ReadonlyMap<number, ScrubCopy>>
-/** What members have of the objects asked for, and what their logs say last of them. */
+/** The members' replicas of the requested objects, and the newest log entry of each object. */
 export interface ScrubMaps {
   readonly copies: Copies
   readonly logged: ReadonlyMap<string, LoggedObject>
@@ -28,11 +28,11 @@ interface MemberScrubMap {
 }
 interface ScrubMapQuery {
   readonly range: ScrubRange
-  /** In place of the range. */
+  /** Single objects to scan instead of the range. */
   readonly objects?: readonly ObjectKey[]
   readonly deep: boolean
 }
-/** Resolves, and is set, when nobody wants the maps any more. */
+/** The cancellation signal: `preempted` is set and `preemption` resolves when the maps are no longer needed. */
 interface Preemption {
   readonly preempted: boolean
   readonly preemption: Promise<void>
@@ -41,9 +41,9 @@ interface Preemption {
 export class ScrubExchange {
   readonly #pg: RepairHost
   #tid = 0
-  /** Maps awaited, by question and member. */
-  readonly #awaited = new Map<string, (told: MemberScrubMap) => void>()
-  /** As a member: the newest chunk that the primary wants. */
+  /** The pending replies, by transaction id and member. */
+  readonly #awaited = new Map<string, (reply: MemberScrubMap) => void>()
+  /** On a member: the sequence number of the latest requested chunk. */
   #serving = 0
 
   constructor(pg: RepairHost) {
@@ -54,7 +54,7 @@ export class ScrubExchange {
     this.#serving++
   }
 
-  /** What every acting member has; undefined when it was stopped. Never resolves when the interval ends first. */
+  /** Collects the scrub maps of all acting members. Returns undefined if preempted. Never resolves if the interval ends first. */
   async ask({ range, objects, deep }: ScrubMapQuery, stop?: Preemption): Promise<ScrubMaps | undefined> {
     const pg = this.#pg
     const { core, host, cid, interval } = pg
@@ -64,9 +64,9 @@ export class ScrubExchange {
     const others = core.now.acting.filter((member) => member !== core.whoami)
     const fields = { after: range.after ?? null, until: range.until ?? null, deep, stride: strideBytes, objects: [...(objects ?? [])] }
     const theirs = others.map(async (osd) => {
-      const told = new Promise<MemberScrubMap>((resolve) => this.#awaited.set(`${tid} ${osd}`, resolve))
+      const reply = new Promise<MemberScrubMap>((resolve) => this.#awaited.set(`${tid} ${osd}`, resolve))
       host.send(osd, 'ScrubMapRequest', { epoch: core.map.epoch, pg: core.pg, tid, ...fields })
-      return { osd, ...(await told) }
+      return { osd, ...(await reply) }
     })
     const own = async (): Promise<MemberScrubMap & { osd: number }> => {
       const look = { deep, strideBytes, wanted, coded: pg.shards !== undefined }
@@ -88,12 +88,12 @@ export class ScrubExchange {
     }
     return { copies: found, logged: newestLogged(maps.map(({ logged }) => logged)) }
   }
-  onMap(from: number, { epoch, tid }: MessageBody<'ScrubMap'>, told: MemberScrubMap): void {
+  onMap(from: number, { epoch, tid }: MessageBody<'ScrubMap'>, reply: MemberScrubMap): void {
     if (epoch < this.#pg.core.intervalSince) return
     const key = `${tid} ${from}`
     const resolve = this.#awaited.get(key)
     this.#awaited.delete(key)
-    resolve?.(told)
+    resolve?.(reply)
   }
 
   onRequest(from: number, body: MessageBody<'ScrubMapRequest'>, range: ScrubRange, objects: readonly ObjectKey[]): void {
@@ -101,7 +101,7 @@ export class ScrubExchange {
     const { core, host, cid, interval } = pg
     if (body.epoch < core.intervalSince || from !== core.now.actingPrimary || core.phase !== 'replica') return
     const single = objects.length > 0
-    // Of chunks only the newest is wanted: the one before was preempted.
+    // Only the latest chunk is needed, because an earlier one was preempted.
     const serving = single ? this.#serving : ++this.#serving
     const wanted = (): boolean => interval === pg.interval && (single || serving === this.#serving)
     const look = { deep: body.deep, strideBytes: Math.max(4096, body.stride), wanted, coded: pg.shards !== undefined }
@@ -121,7 +121,7 @@ export class ScrubExchange {
   }
 }
 
-/** Of the objects of a range, or of these alone. */
+/** Returns the newest log entries for the objects in a range, or for `objects` if given. */
 function loggedOf(log: PgLog, range: ScrubRange, objects: readonly ObjectKey[] | undefined): LoggedObject[] {
   const keys = objects && new Set(objects.map(keyOf))
   return loggedObjects(log, (oid) => (keys ? keys.has(keyOf(oid)) : isInRange(oid, range)))

@@ -1,5 +1,5 @@
-// Keeps clients off the objects that are being scrubbed: their writes wait here, and whatever they ask behind those. A chunk that may be
-// preempted is given up for the first write that comes.
+// The gate that blocks client writes to the objects being scrubbed, and all later operations on those objects. A preemptible chunk is
+// abandoned when the first write arrives.
 
 import type { ClientOp } from '../common/client-op.ts'
 import type { ObjectState } from '../common/object-table.ts'
@@ -8,7 +8,7 @@ import { isInRange, type ScrubRange } from './map.ts'
 
 export class ScrubGate {
   readonly range: ScrubRange
-  /** Resolves when a write wants in and the chunk may be given up. */
+  /** Resolves when a write preempts the chunk. */
   readonly preemption: Promise<void>
   preempted = false
   #mayPreempt: boolean
@@ -24,11 +24,11 @@ export class ScrubGate {
     })
   }
 
-  /** From here on the chunk is carried through. */
+  /** Disables preemption for the rest of the chunk. */
   keep(): void {
     this.#mayPreempt = false
   }
-  /** Whether the operation has to wait; it is handed back by `open`. */
+  /** Queues the operation if it must wait, and returns whether it did. `open` returns the queued operations. */
   holds(op: ClientOp): boolean {
     const key = keyOf(op.oid)
     if (!this.#heldKeys.has(key) && !(op.isWrite && isInRange(op.oid, this.range))) return false
@@ -40,14 +40,17 @@ export class ScrubGate {
     }
     return true
   }
-  /** What waited, in order of arrival. */
+  /** Returns the queued operations in order of arrival. */
   open(): ClientOp[] {
     this.#heldKeys.clear()
     return this.#held.splice(0)
   }
 }
 
-/** Shares objects with readers and keeps writers off: each is had once its earlier writes are durable on every member. */
+/**
+ * Shared locks on several objects, which admit readers and block writers. Each lock is granted once the object's earlier writes are durable
+ * on every member.
+ */
 export class SharedLocks {
   readonly held: Promise<void>
   #granted: ObjectState[] = []

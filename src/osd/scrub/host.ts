@@ -1,4 +1,4 @@
-// Interface between scrubs, and whoever mends a damaged object, and their PG.
+// The parts of a PG that scrub and read repair use.
 
 import type { ClientOp } from '../common/client-op.ts'
 import type { PgOsd, RunningPg } from '../common/running-pg.ts'
@@ -7,26 +7,26 @@ import type { PgShards } from '../ec/shards.ts'
 import type { ScrubExchange } from './exchange.ts'
 import type { OsdScrubs } from './osd-scrubs.ts'
 
-/** Of whoever reads objects and may meet a damaged one. */
+/** The interface for code that reads objects and may have to repair a damaged one. */
 export interface RepairHost
   extends Pick<
     RunningPg,
     'cid' | 'contextOf' | 'core' | 'interval' | 'objects' | 'persist' | 'publish' | 'readObjectInfo' | 'removed' | 'run' | 'writes'
   > {
   readonly host: PgOsd & { readonly scrubs: OsdScrubs }
-  /** Of a PG of an erasure-coded pool. */
+  /** Set in an erasure-coded pool. */
   readonly shards: PgShards | undefined
   readonly scrubber: { readonly exchange: ScrubExchange }
   readonly recovery: {
     kick(): void
-    /** Resolves once the object is on every member that should have it; never, if the interval ends first. */
+    /** Resolves when every member that should have the object does. Never resolves if the interval ends first. */
     recovered(oid: ObjectKey): Promise<void>
   }
-  /** Objects have been restored: those that stood in the way of trimming may be among them. */
+  /** `retry` is called after a repair, because the repaired objects may have blocked trimming. */
   readonly trimmer: { retry(): void }
 }
 
 export interface ScrubHost extends RepairHost {
-  /** Clients' operations that have waited for a chunk go on. */
+  /** `resume` restarts the client operations that waited for a chunk. */
   readonly ops: { resume(ops: readonly ClientOp[]): void }
 }

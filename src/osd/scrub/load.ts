@@ -1,8 +1,8 @@
-// Load of the machine, by Ceph's rule for scrubs that nobody asked for: they may run while the load of each CPU is below
-// osd_scrub_load_threshold, or falls and is below the day's average.
+// The machine's load, with Ceph's rule for scheduled scrubs. They may run while the load per CPU is below osd_scrub_load_threshold, or
+// while it is falling and below the daily average.
 import type { LoadPerCpu } from '../../env/mod.ts'
 
-/** Of the moving average: one sample a second. */
+/** The length of the moving average: one day of samples at one per second. */
 const SAMPLES = 86_400
 
 export class MachineLoad {
@@ -12,7 +12,7 @@ export class MachineLoad {
   constructor(read: () => LoadPerCpu | undefined) {
     this.#read = read
   }
-  /** Each second. */
+  /** Called once per second. */
   sample(): void {
     const now = this.#read()
     if (now) this.#daily = this.#daily === undefined ? now[0] : (this.#daily * (SAMPLES - 1) + now[0]) / SAMPLES

@@ -1,5 +1,5 @@
-// Makes a scrub map: a member's copies of a range of objects, read from its store as they are. Damage is noted, not thrown: it is what scrub
-// looks for.
+// The scrub map: a member's replicas of a range of objects, read directly from its store. Read errors are recorded rather than thrown,
+// because they are what a scrub looks for.
 import type { pb } from '../../../proto/mod.ts'
 import type { ObjectStore } from '../../store/types.ts'
 import {
@@ -15,7 +15,7 @@ import {
 import { isMember } from '../disk/pg-store.ts'
 import { ShardDigest } from '../ec/digest.ts'
 
-/** Objects with their clones behind `after` up to and with `until`; undefined: from the start, to the end. */
+/** The objects after `after` up to and including `until`, with their clones. An undefined bound is open. */
 export interface ScrubRange {
   readonly after: ObjectKey | undefined
   readonly until: ObjectKey | undefined
@@ -26,9 +26,9 @@ export const isInRange = (oid: ObjectKey, { after, until }: ScrubRange): boolean
 export interface ScanOptions {
   readonly deep: boolean
   readonly strideBytes: number
-  /** Of one shard of each object: digests are such as the code holds for. */
+  /** Whether the objects are erasure-coded shards, which use ShardDigest. */
   readonly coded: boolean
-  /** False: nobody wants the map any more. */
+  /** Returns false once the map is no longer needed. */
   wanted(): boolean
 }
 type ScrubEntry = pb.ScrubObject.$Properties
@@ -39,7 +39,7 @@ const OMAP_PAGE_MAX = 1000
 const hasCode = (error: unknown, code: string): boolean =>
   typeof error === 'object' && error !== null && 'code' in error && error.code === code
 const isDamage = (error: unknown): boolean => hasCode(error, 'EIO')
-/** undefined: what was asked for is damaged. */
+/** Returns undefined if the read fails because the data is damaged. */
 async function readable<T>(read: Promise<T>): Promise<{ value: T } | undefined> {
   try {
     return { value: await read }
@@ -49,7 +49,7 @@ async function readable<T>(read: Promise<T>): Promise<{ value: T } | undefined> 
   }
 }
 
-/** Members of the range in listing order. */
+/** Yields the heads and clones in the range, in listing order. */
 async function* membersOf(store: ObjectStore, cid: string, range: ScrubRange): AsyncGenerator<ObjectKey> {
   for (let after = range.after; ; ) {
     const page = await store.listObjects(cid, after ? { after, max: LIST_MAX } : { max: LIST_MAX })
@@ -62,7 +62,7 @@ async function* membersOf(store: ObjectStore, cid: string, range: ScrubRange): A
   }
 }
 
-/** The next objects behind `after`, at least one with its clones: `heads` of them, or until they have so many bytes. */
+/** Selects the next chunk after `after`. It has at least one object with its clones, and ends at `heads` objects or `bytes` bytes. */
 export async function selectRange(
   store: ObjectStore,
   cid: string,
@@ -81,7 +81,7 @@ export async function selectRange(
   return { range: { after, until: undefined }, heads: found }
 }
 
-/** undefined when nobody wants it any more. @throws SepiolaError when the store cannot be listed. */
+/** Returns undefined if the map is no longer needed. @throws SepiolaError if the store cannot be listed. */
 export async function buildScrubMap(
   store: ObjectStore,
   cid: string,
@@ -97,7 +97,7 @@ export async function buildScrubMap(
   return look.wanted() ? objects : undefined
 }
 
-/** The same of these objects alone. */
+/** Builds a scrub map of single objects. */
 export async function scanObjects(store: ObjectStore, cid: string, oids: readonly ObjectKey[], look: ScanOptions): Promise<ScrubEntry[]> {
   const objects: ScrubEntry[] = []
   for (const oid of oids) {
@@ -108,7 +108,7 @@ export async function scanObjects(store: ObjectStore, cid: string, oids: readonl
   return objects
 }
 
-/** What is held for a scrub stays. A member may still be looking at a chunk that has been preempted, though, and its objects come and go. */
+/** Locked objects do not change during a scrub. However, a member may still be scanning a preempted chunk, whose objects can be deleted. */
 async function unlessDeleted<T>(look: Promise<T>): Promise<T | undefined> {
   try {
     return await look

@@ -1,5 +1,4 @@
-// Shared by the scrubs of one OSD: slots, the cluster log, whatever else keeps the OSD busy, and the number of its copies that had to be
-// restored.
+// The state that all scrubs of one OSD share: slots, the cluster log, the OSD's load, and the number of replicas that have been repaired.
 import type { MessageName } from '../../../proto/mod.ts'
 import type { Options } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
@@ -12,7 +11,7 @@ import { MachineLoad } from './load.ts'
 
 interface BusyPg extends ScrubbablePg {
   readonly recovery: { readonly recovering: boolean; readonly backfilling: boolean }
-  /** Clients' operations that are not answered. */
+  /** The pending client operations. */
   readonly ops: { readonly size: number }
 }
 interface Host {
@@ -27,10 +26,10 @@ interface Host {
 }
 
 export class OsdScrubs {
-  /** PGs that are scrubbed with this OSD as primary, and as another member. */
+  /** The scrub slots for PGs in which this OSD is the primary (local) or another member (remote). */
   readonly local: Throttle
   readonly remote: Throttle
-  /** Copies of this OSD that were bad and have been restored. */
+  /** The number of bad replicas on this OSD that have been repaired. */
   repaired = 0
   readonly load: MachineLoad
   readonly #host: Host
@@ -52,23 +51,23 @@ export class OsdScrubs {
   clog(level: ClogLevel, text: string): void {
     this.#log.add(level, text)
   }
-  /** Some PG of this OSD is being recovered or backfilled. */
+  /** Whether any PG on this OSD is recovering or backfilling. */
   get recovering(): boolean {
     for (const { recovery } of this.#host.pgs.values()) if (recovery.recovering || recovery.backfilling) return true
     return false
   }
-  /** Clients' operations that are not answered. */
+  /** The number of pending client operations. */
   get #clientOps(): number {
     let count = 0
     for (const pg of this.#host.pgs.values()) count += pg.ops.size
     return count
   }
-  /** Scrubs that nobody asked for wait. */
+  /** Whether the load is too high for scheduled scrubs. */
   get loaded(): boolean {
     const { options } = this.#host
     return this.load.isHigh(options.get('osd_scrub_load_threshold')) || this.#clientOps > options.get('osd_scrub_client_ops_threshold')
   }
-  /** What a monitor says beside maps and options. */
+  /** Handles monitor messages other than maps and options. */
   onMonitor(message: Message): void {
     if (message.type === 'ClusterLogAck') this.#log.acknowledged(message.body.lastSeq)
     else if (message.type === 'OsdScrub') this.#host.guard(() => onScrubCommand(this.#host, message.body))

@@ -1,5 +1,5 @@
-// Mends an object that an operation has found damaged: all its copies are looked at, the bad ones are fetched anew from a good one, and the
-// operation runs again. So a damaged copy costs the client nothing but time, and is mended before it is answered.
+// Read repair. When an operation finds a damaged object, all replicas are compared, the bad ones are recovered from a good one, and the
+// operation is retried. The client sees only a delay, and the object is repaired before the reply is sent.
 import { OpCode } from '../../../proto/mod.ts'
 import { compareEversion, type MaybePromise, ZERO_VERSION } from '../../base/mod.ts'
 import type { ClientOp } from '../common/client-op.ts'
@@ -9,25 +9,26 @@ import type { RepairHost } from './host.ts'
 import { repairReplicas } from './repair.ts'
 
 const RETRY_MS = 2000
-/** Of an operation whose object is damaged anew as often as it is mended. */
+/** The maximum number of attempts for an operation whose object is damaged again after each repair. */
 const TRIES_MAX = 8
 
 export const isDamage = (error: unknown): boolean => typeof error === 'object' && error !== null && 'code' in error && error.code === 'EIO'
 
 /**
- * The object must be held, and its earlier writes durable. True: every member has it whole, or none ever lacked it; false: all who should have it were
- * asked and nobody has it whole, or the interval is over. While somebody is away who may have it, it waits.
+ * Repairs one object. The caller must hold its lock, and its earlier writes must be durable. Returns true if every member has an intact
+ * replica, whether or not a repair was needed. Returns false if all members that should have it were queried and none has it intact, or if
+ * the interval has ended. Waits while an OSD that may have the object is unavailable.
  */
 async function repairObject(pg: RepairHost, oid: ObjectKey): Promise<boolean> {
   const { core, host, cid, interval } = pg
-  // Too few shards can be read while some are yet to come.
+  // A read can fail merely because some shards have not been recovered yet.
   if (await pg.shards?.repaired(oid)) return interval === pg.interval
   for (let tries = 0; ; tries++) {
     const found = await pg.scrubber.exchange.ask({ range: { after: undefined, until: undefined }, objects: [oid], deep: true })
     if (interval !== pg.interval) return false
     const copies = found?.copies.get(keyOf(oid))
     if (!copies) return true
-    // Who has yet to get the newest version has nothing to say.
+    // Ignore members that have not received the newest version yet.
     const members = [core.whoami, ...core.now.acting.filter((osd) => osd !== core.whoami && !core.peerMissing.get(osd)?.has(oid))]
     const verdict = await compareObject(pg, oid, members, copies, found?.logged.get(keyOf(oid)))
     if (interval !== pg.interval) return false
@@ -36,17 +37,17 @@ async function repairObject(pg: RepairHost, oid: ObjectKey): Promise<boolean> {
     const remade = verdict.remade?.filter((member) => bad.includes(member))
     const good = members.filter((osd) => !bad.includes(osd))
     if (verdict.removed || (verdict.authoritative !== undefined && verdict.info && remade?.length !== 0)) {
-      host.log.warn({ pg: cid, object: oid.name, bad, good }, 'damaged copies are fetched anew')
+      host.log.warn({ pg: cid, object: oid.name, bad, good }, 'repairing damaged replicas')
       const others = good.map((member) => shardName(core.pg, member)).join(',')
       if (bad.includes(core.whoami))
         host.scrubs.clog('error', `${cid} missing primary copy of ${soid(core.pg, oid)}, will try copies on ${others}`)
-      // Where copies that are whole differ, that is for a scrub to tell.
+      // Differences between self-consistent replicas are left for a scrub to report.
       const { doubtful: _, ...decided } = verdict
       await repairReplicas(pg, [{ ...decided, contested: false, ...(remade ? { remade } : {}) }])
       return interval === pg.interval
     }
     if (tries === 0)
-      host.scrubs.clog('error', `${cid} soid ${soid(core.pg, oid)} : ${pg.shards ? 'too few shards are' : 'no copy is'} whole`)
+      host.scrubs.clog('error', `${cid} soid ${soid(core.pg, oid)} : ${pg.shards ? 'too few shards are' : 'no replica is'} intact`)
     if (!pg.shards && (await fromStrays(pg, oid, copies))) return true
     if (interval !== pg.interval || allHoldersQueried(pg, oid)) return false
     await new Promise<void>((resolve) => void host.env.timers.after(RETRY_MS, resolve))
@@ -54,13 +55,19 @@ async function repairObject(pg: RepairHost, oid: ObjectKey): Promise<boolean> {
   }
 }
 
-/** Nobody else is to have it: as many members as there should be, none of which has yet to get it. */
+/**
+ * Whether no other OSD can have the object: the acting set is full, there are no strays or backfill targets, and no member is missing the
+ * object.
+ */
 function allHoldersQueried({ core }: RepairHost, oid: ObjectKey): boolean {
   const lacking = core.missing.has(oid) || core.missingOn(oid).length > 0
   return core.now.acting.length >= core.poolSize && core.strays.size === 0 && core.backfillTargets.size === 0 && !lacking
 }
 
-/** No member has it whole: a stray may. False: there is none, or what version to look for is not known. */
+/**
+ * Tries to recover from strays when no member has an intact replica. Returns false if there are no strays or the required version is
+ * unknown.
+ */
 async function fromStrays(pg: RepairHost, oid: ObjectKey, copies: ReadonlyMap<number, ScrubCopy>): Promise<boolean> {
   const { core, interval } = pg
   const versions = [...copies.values()].flatMap((copy) => infoOf(copy)?.version ?? [])
@@ -78,7 +85,10 @@ async function fromStrays(pg: RepairHost, oid: ObjectKey, copies: ReadonlyMap<nu
   return interval === pg.interval
 }
 
-/** What the operation touches: the head, and the clone that it reads or goes back to. False: it cannot be helped. */
+/**
+ * Repairs the objects that an operation uses: the head, and any clone that it reads or rolls back to. Returns false if repair is
+ * impossible.
+ */
 async function repairForOp(pg: RepairHost, op: ClientOp): Promise<boolean> {
   const { interval } = pg
   const state = pg.objects.get(op.oid)
@@ -95,18 +105,21 @@ async function repairForOp(pg: RepairHost, op: ClientOp): Promise<boolean> {
   return interval === pg.interval
 }
 
-/** A client's operation has failed: it runs again as often as damage could be mended. It must not have had any effect when it throws. */
+/**
+ * Repairs the damage that failed a client operation and retries the operation, repeatedly if necessary. `run` must have had no effect if it
+ * throws.
+ */
 export async function repairAndRetry(pg: RepairHost, op: ClientOp, failure: unknown, run: () => MaybePromise<void>): Promise<void> {
   const { interval } = pg
   let error = failure
   for (let tries = 1; ; tries++) {
     if (interval !== pg.interval || !isDamage(error) || tries === TRIES_MAX) throw error
-    // What has just been mended may be damaged again by now.
-    const mended = await repairForOp(pg, op).catch((again) => {
+    // The repaired object may already be damaged again.
+    const repaired = await repairForOp(pg, op).catch((again) => {
       if (isDamage(again)) return true
       throw again
     })
-    if (!mended) throw error
+    if (!repaired) throw error
     try {
       await run()
       return
@@ -116,7 +129,7 @@ export async function repairAndRetry(pg: RepairHost, op: ClientOp, failure: unkn
   }
 }
 
-/** The head, which is held, and all its clones. */
+/** Repairs a locked head and all its clones. */
 export async function repairHeadAndClones(pg: RepairHost, head: ObjectKey): Promise<boolean> {
   const { interval } = pg
   const state = pg.objects.get(head)
@@ -128,7 +141,7 @@ export async function repairHeadAndClones(pg: RepairHost, head: ObjectKey): Prom
   return true
 }
 
-/** Carries out what reads an object that is held. Damage is mended; where nobody has it whole, it waits until somebody comes who does. */
+/** Runs a function that reads a locked object, and repairs any damage. If no intact replica is available, waits until one is. */
 export async function runWithRepair(pg: RepairHost, head: ObjectKey, run: () => Promise<void>): Promise<void> {
   const { interval, host } = pg
   for (;;) {
@@ -137,14 +150,14 @@ export async function runWithRepair(pg: RepairHost, head: ObjectKey, run: () => 
       return
     } catch (error) {
       if (interval !== pg.interval || !isDamage(error)) throw error
-      host.log.error({ pg: pg.cid, object: head.name, error: String(error) }, 'a copy that is to be given to others is damaged')
+      host.log.error({ pg: pg.cid, object: head.name, error: String(error) }, 'cannot backfill an object: the local replica is damaged')
     }
-    const mended = await repairHeadAndClones(pg, head).catch((error) => {
+    const repaired = await repairHeadAndClones(pg, head).catch((error) => {
       if (!isDamage(error)) throw error
       return false
     })
     if (interval !== pg.interval) return
-    if (!mended) await new Promise<void>((resolve) => void host.env.timers.after(RETRY_MS, resolve))
+    if (!repaired) await new Promise<void>((resolve) => void host.env.timers.after(RETRY_MS, resolve))
     if (interval !== pg.interval) return
   }
 }

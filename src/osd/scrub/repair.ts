@@ -1,10 +1,10 @@
-// Replaces bad copies: their members lack the object from now on, and get it from the authoritative copy as recovery brings any other.
-// Remains of a removed object go, on the primary first: the others are made like it.
+// The repair of bad replicas. The object is added to the missing set of each affected member, and ordinary recovery then copies the
+// authoritative replica. Leftovers of a deleted object are removed on the primary first, and recovery propagates the deletion.
 import { ZERO_VERSION } from '../../base/mod.ts'
 import { badMembers, infoOf, type ObjectKey, type ObjectVerdict } from '../core/mod.ts'
 import type { RepairHost } from './host.ts'
 
-/** Resolves once all members have them; never, if the interval ends first. */
+/** Resolves when all members are repaired. Never resolves if the interval ends first. */
 export async function repairReplicas(pg: RepairHost, verdicts: readonly ObjectVerdict[]): Promise<void> {
   const { core, host, interval } = pg
   const wanted = verdicts.filter((verdict) => (verdict.info || verdict.removed) && badMembers(verdict).length > 0)
@@ -33,7 +33,10 @@ export async function repairReplicas(pg: RepairHost, verdicts: readonly ObjectVe
   pg.trimmer.retry()
 }
 
-/** Objects of which no member has what was logged: unfound, until somebody comes who has them or gives them up. */
+/**
+ * Marks objects as unfound if no member has their logged version. They stay unfound until an OSD that has them returns or an operator marks
+ * them lost.
+ */
 export function noteLost(pg: RepairHost, verdicts: readonly ObjectVerdict[]): void {
   const { core } = pg
   const lost = verdicts.flatMap(({ oid, shards, lost: need }) => (need ? [{ oid, shards, need }] : []))

@@ -1,5 +1,4 @@
-// Report of a scrub, for people and programs: lines of the cluster log, and Ceph's JSON of `rados list-inconsistent-obj` and
-// `list-inconsistent-snapset`.
+// Scrub reports: lines for the cluster log, and Ceph's JSON for `rados list-inconsistent-obj` and `list-inconsistent-snapset`.
 import { eversionString, isoStamp, type PgId, pgIdString } from '../../base/mod.ts'
 import {
   compareStored,
@@ -18,13 +17,13 @@ import type { LargeOmap } from './chunk.ts'
 
 export interface ScrubReport {
   readonly epoch: number
-  /** Copies are shards of an erasure-coded PG. */
+  /** Whether the PG is erasure-coded. */
   readonly coded: boolean
   readonly objects: readonly ObjectVerdict[]
   readonly snapsets: readonly SnapsetVerdict[]
 }
 
-/** Ceph's words, which health tells to look for. */
+/** Ceph's wording, which the health message tells the operator to search for. */
 export const largeOmapLine = (pg: PgId, { oid, keys, bytes }: LargeOmap): string =>
   `Large omap object found. Object: ${soid(pg, oid)} PG: ${pgIdString(pg)} Key count: ${keys} Size (bytes): ${bytes}`
 
@@ -37,11 +36,11 @@ const words: Readonly<Partial<Record<ShardError, string>>> = {
   obj_size_info_mismatch: 'candidate size does not match its info',
   data_digest_mismatch_info: 'candidate data digest does not match its info',
   ec_hash_mismatch: 'candidate had an ec hash mismatch',
-  removed_in_log: 'is still there, though the log has its removal',
-  older_than_log: 'is of an older version than the log has',
+  removed_in_log: 'object still exists, but the log shows that it was deleted',
+  older_than_log: 'object is older than the version in the log',
 }
 
-/** The lines that tell of one object. */
+/** Returns the cluster log lines for one object. */
 export function verdictLines(
   cid: string,
   pg: PgId,
@@ -64,10 +63,10 @@ export function verdictLines(
     }),
   )
   if (removed) return lines
-  if (lost) lines.push(`${cid} soid ${name} : version ${eversionString(lost)} was written, and no member has it any more`)
-  else if (doubtful) lines.push(`${cid} soid ${name} : some members lack it, and no log tells whether it was removed or lost`)
+  if (lost) lines.push(`${cid} soid ${name} : version ${eversionString(lost)} was written, but no OSD in the acting set has it`)
+  else if (doubtful) lines.push(`${cid} soid ${name} : missing on some OSDs, and the logs do not show whether it was deleted or lost`)
   else if (authoritative === undefined) lines.push(`${cid} soid ${name} : failed to pick suitable auth object`)
-  else if (contested) lines.push(`${cid} soid ${name} : copies differ (${errors.join(', ')}) and no more agree on one than on another`)
+  else if (contested) lines.push(`${cid} soid ${name} : replicas differ (${errors.join(', ')}) and there is no majority`)
   return lines
 }
 export function snapsetLines(cid: string, pg: PgId, { oid, errors, missing, extra }: SnapsetVerdict): string[] {
@@ -75,8 +74,8 @@ export function snapsetLines(cid: string, pg: PgId, { oid, errors, missing, extr
   return errors.map((error) => {
     if (error === 'headless') return `${cid} soid ${name} : is a clone without a head`
     if (error === 'clone_missing') return `${cid} soid ${name} : ${missing.length} missing clone(s): ${missing.join(', ')}`
-    if (error === 'extra_clones') return `${cid} soid ${name} : clones that the head does not name: ${extra.join(', ')}`
-    return `${cid} soid ${name} : a clone's size is not what the head says`
+    if (error === 'extra_clones') return `${cid} soid ${name} : clones not listed in the head's snapset: ${extra.join(', ')}`
+    return `${cid} soid ${name} : a clone's size does not match the head's snapset`
   })
 }
 

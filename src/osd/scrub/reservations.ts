@@ -1,21 +1,22 @@
-// Slots for scrubs: a primary takes one of its own OSD and one on every member's, or none. Nobody waits for a slot while holding another.
+// Scrub reservations. The primary takes a slot on its own OSD and on every other member's OSD, or takes none. It never waits for a slot
+// while holding another.
 import { ScrubReserveKind as Kind, type MessageBody } from '../../../proto/mod.ts'
 import { osdOf } from '../core/mod.ts'
 import type { ScrubHost } from './host.ts'
 
 export class ScrubReservations {
   readonly #pg: ScrubHost
-  /** As primary: who has yet to answer, who has granted. */
+  /** On the primary: the members that have not replied yet, and the members that have granted a slot. */
   #attempt: { readonly asked: Set<number>; readonly granted: Set<number>; readonly done: (granted: boolean) => void } | undefined
   #local = false
-  /** As a member: the primary holds a slot here. */
+  /** On a member: whether the primary holds a slot on this OSD. */
   #remote = false
 
   constructor(pg: ScrubHost) {
     this.#pg = pg
   }
 
-  /** Calls `done` once: with all slots, or with none. */
+  /** Calls `done` once, with true if all slots were taken and with false if none is held. */
   take(done: (granted: boolean) => void): void {
     const { core, host } = this.#pg
     if (!host.scrubs.local.tryTake()) {
@@ -23,7 +24,7 @@ export class ScrubReservations {
       return
     }
     this.#local = true
-    // One member speaks for all shards that its OSD has.
+    // One request covers all shards on the same OSD.
     const speakers = new Map(core.now.acting.map((member) => [osdOf(member), member]))
     speakers.delete(host.whoami)
     const asked = new Set(speakers.values())
@@ -31,12 +32,12 @@ export class ScrubReservations {
     for (const osd of asked) this.#send(osd, Kind.request)
     if (asked.size === 0) done(true)
   }
-  /** Gives back what was taken for this PG's own scrub. */
+  /** Releases the slots that this PG took as primary. */
   release(): void {
     for (const osd of [...(this.#attempt?.granted ?? []), ...(this.#attempt?.asked ?? [])]) this.#send(osd, Kind.release)
     this.#forget()
   }
-  /** The interval is over: members let go by themselves. */
+  /** Releases the local slots at the end of an interval. The other members release theirs independently. */
   reset(): void {
     this.#forget()
     this.#releaseRemote()

@@ -1,5 +1,5 @@
-// Settles the objects that a repair was left in doubt about, by the PG's counts: each is looked at again while it is held, and dealt with as
-// it is by then.
+// The resolution of ambiguous objects at the end of a repair, based on the PG's counts. Each object is locked, scanned again and repaired
+// according to its current state.
 import { type ObjectVerdict, resolveByCounts } from '../core/mod.ts'
 import { assumed, membersOf } from './chunk.ts'
 import { compareObject } from './compare-object.ts'
@@ -8,14 +8,14 @@ import type { RepairHost } from './host.ts'
 import { repairReplicas } from './repair.ts'
 
 export interface Resolution {
-  /** Those that are whole by now, or gone. */
+  /** The objects that are now intact or deleted. */
   readonly settled: ReadonlySet<ObjectVerdict>
-  /** What they add to what was counted; undefined: clients have changed some, and nobody can tell. */
+  /** The amounts to add to the scrub's totals. Undefined if they are unknown, for example because clients changed some of the objects. */
   readonly counts: { readonly objects: number; readonly bytes: number } | undefined
 }
 const sizeOf = ({ info }: ObjectVerdict): number => info?.size ?? 0
 
-/** `left`: what the PG counts beyond what the scrub is certain of. */
+/** `left` is the PG's counts minus all unambiguous objects. */
 export async function resolveAmbiguous(
   pg: RepairHost,
   doubts: readonly ObjectVerdict[],
@@ -37,9 +37,9 @@ export async function resolveAmbiguous(
     try {
       await locks.held
       const look = async (): Promise<ObjectVerdict | undefined> => {
-        const told = await pg.scrubber.exchange.ask({ range: { after: undefined, until: undefined }, objects: [oid], deep: true })
-        const copies = told?.copies.values().next().value ?? new Map()
-        const logged = told?.logged.values().next().value
+        const maps = await pg.scrubber.exchange.ask({ range: { after: undefined, until: undefined }, objects: [oid], deep: true })
+        const copies = maps?.copies.values().next().value ?? new Map()
+        const logged = maps?.logged.values().next().value
         if (logged) untouched = false
         return compareObject(pg, oid, membersOf(pg), copies, logged ?? assumed(oid, copies.values(), answer === 'removed'))
       }

@@ -1,14 +1,17 @@
-// Decides whether a PG may be scrubbed now, and whether a scrub is due that nobody has asked for.
+// Scrub scheduling: whether a PG can be scrubbed now, and whether a scheduled scrub is due.
 import { PoolFlag, scrubIntervalMs } from '../../maps/mod.ts'
 import { scrubDue } from '../core/mod.ts'
 import type { ScrubHost } from './host.ts'
 
-/** A clean primary with every copy at hand: what is compared is all there is. */
+/** A scrub requires the primary of a clean PG, so that it compares all replicas that exist. */
 export function mayBegin({ core, host, removed }: ScrubHost): boolean {
   return !removed && core.isPrimary && core.isReadable() && core.clean && !core.needsRecovery && host.map.pools.has(core.pg.pool)
 }
 
-/** By the intervals of the pool or of this OSD, the flags of the map and the pool, and what clients and recovery are doing. */
+/**
+ * Returns the scheduled scrub that is due, based on the pool's or the OSD's intervals, the map and pool flags, the load and any running
+ * recovery.
+ */
 export function dueNow({ core, host, cid }: ScrubHost): 'scrub' | 'deep' | undefined {
   const { options, map } = host
   if (host.scrubs.recovering && !options.get('osd_scrub_during_recovery')) return undefined

@@ -1,5 +1,6 @@
-// Scrubs one PG, as its primary: waits for its turn, then takes the objects a few at a time, keeps writes off those, has every member tell
-// what it has of them, and compares. A repair makes members fetch what is bad from the authoritative copy, as recovery does, and looks again.
+// The scrubber of a PG, on its primary. It obtains reservations and then processes the objects in chunks. For each chunk it blocks writes,
+// collects a scrub map from every member and compares the maps. A repair recovers bad replicas from the authoritative one and then checks
+// the chunk again.
 
 import type { ClientOp } from '../common/client-op.ts'
 import { planPurged } from '../common/write-plan.ts'
@@ -30,13 +31,13 @@ import { dueNow, mayBegin } from './schedule.ts'
 export type ScrubKind = 'scrub' | 'deep-scrub' | 'repair'
 interface ScrubRequest {
   readonly kind: ScrubKind
-  /** Not asked for by anyone: it leaves alone what it cannot be sure of. */
+  /** Whether the OSD started this scrub automatically. An automatic repair skips objects without a majority. */
   readonly auto: boolean
 }
 interface Job extends ScrubRequest {
   readonly deep: boolean
   running: boolean
-  /** Everything up to here has been looked at. */
+  /** The last object that has been scrubbed. */
   done: BackfillCursor
   shallow: number
   deepErrors: number
@@ -56,11 +57,11 @@ interface Job extends ScrubRequest {
   readonly snapsets: SnapsetVerdict[]
 }
 
-/** A deep look at a chunk reads about so much of each copy at most, but one object whole. */
+/** The approximate limit on the bytes that a deep scrub reads per chunk and replica. A chunk always includes at least one whole object. */
 const CHUNK_BYTES_MAX = 16 << 20
 const PREEMPTED_PAUSE_MS = 20
 const REFUSED_PAUSE_MS = 2000
-/** Objects of which all is kept for who asks; the counts go on. */
+/** The maximum number of objects whose details are kept for queries. Further errors are only counted. */
 const VERDICTS_MAX = 1000
 const LOG_LINES_MAX = 100
 
@@ -81,7 +82,7 @@ export class Scrubber {
     this.exchange = new ScrubExchange(pg)
   }
 
-  /** Ceph's words for what it does and has found. */
+  /** Ceph's state names for the running scrub and its results. */
   get states(): string[] {
     const job = this.#job?.running ? this.#job : undefined
     return [
@@ -99,14 +100,14 @@ export class Scrubber {
     return this.#pg.core.info.history.scrub
   }
 
-  /** Asked for: as soon as may be, whatever flags and intervals say. */
+  /** Requests a scrub as soon as possible, regardless of flags and intervals. */
   request(kind: ScrubKind, auto = false): void {
     if (this.#request?.kind !== 'repair' || kind === 'repair') this.#request = { kind, auto }
     this.#notBeforeMs = 0
     this.tick()
   }
 
-  /** Each second, and when something may have become possible. */
+  /** Starts a scrub if one is due. Called once per second and after state changes. */
   tick(): void {
     const pg = this.#pg
     const { core, host } = pg
@@ -116,14 +117,17 @@ export class Scrubber {
       return
     }
     const nowMs = host.env.clock.now()
-    // A PG that was made without a time.
+    // Initialise the scrub times of a PG that was created without them.
     if (core.phase === 'active' && this.#history.lastScrubMs === 0) pg.run(core.noteScrub({ ...this.#history, ...scrubTimesFrom(nowMs) }))
     if (!mayBegin(pg) || host.env.clock.monotonic() < this.#notBeforeMs) return
     const wish = this.#request ?? this.#due()
     if (wish) this.#reserve(wish)
   }
 
-  /** What nobody has asked for. A member that has lost records is looked at soon, whatever flags and intervals say, and given what it lacks. */
+  /**
+   * Returns the automatic scrub that is due. A PG with a member that has lost records is repaired promptly, regardless of flags and
+   * intervals.
+   */
   #due(): ScrubRequest | undefined {
     if (this.#pg.core.doubtful.length > 0) return { kind: 'repair', auto: true }
     const due = dueNow(this.#pg)
@@ -178,7 +182,7 @@ export class Scrubber {
             pg.host.fatal(error)
             return
           }
-          pg.host.log.error({ pg: pg.cid, error: String(error) }, 'a scrub could not be carried through')
+          pg.host.log.error({ pg: pg.cid, error: String(error) }, 'scrub failed')
           this.#end(job)
           this.#request ??= wish.auto ? undefined : wish
           this.#notBeforeMs = pg.host.env.clock.monotonic() + REFUSED_PAUSE_MS
@@ -196,7 +200,7 @@ export class Scrubber {
     this.tick()
   }
 
-  /** The interval is over: a scrub that was asked for begins anew in the next, if this OSD is primary then. */
+  /** Cancels the scrub at the end of an interval. A requested scrub restarts in the next interval if this OSD is still the primary. */
   reset(): void {
     const job = this.#job
     if (job && !job.auto) this.#request ??= job
@@ -209,7 +213,7 @@ export class Scrubber {
   }
 
   // --- clients ---
-  /** Whether a client's operation has to wait for the chunk that is under way. */
+  /** Whether a client operation must wait for the current chunk. */
   holds(op: ClientOp): boolean {
     return this.#gate?.holds(op) ?? false
   }
@@ -218,7 +222,9 @@ export class Scrubber {
     this.#gate = undefined
     if (held.length > 0) this.#pg.ops.resume(held)
   }
-  /** A write has been ordered: what it adds to the PG's counts. What lies ahead will be counted when its turn comes. */
+  /**
+   * Adds a submitted write to the totals if its object has already been scrubbed. Later objects are counted when the scrub reaches them.
+   */
   noteWrite(oid: ObjectKey, objects: number, bytes: number): void {
     const job = this.#job
     if (!job?.running || !isBackfilled(oid, job.done)) return
@@ -245,7 +251,7 @@ export class Scrubber {
     return new Promise((resolve) => (ms > 0 ? void timers.after(ms, resolve) : timers.soon(resolve)))
   }
 
-  /** Looks at the next objects. False: there are no more. */
+  /** Scrubs the next chunk. Returns false if there are no more objects. */
   async #chunk(job: Job, interval: object): Promise<boolean> {
     const pg = this.#pg
     const { host, cid } = pg
@@ -263,10 +269,10 @@ export class Scrubber {
       try {
         await Promise.race([locks.held, gate.preemption])
         if (interval !== pg.interval) return false
-        const told = gate.preempted ? undefined : await this.#gather(job, gate)
+        const maps = gate.preempted ? undefined : await this.#gather(job, gate)
         if (interval !== pg.interval) return false
-        if (told) {
-          await this.#compare(job, gate, told, interval)
+        if (maps) {
+          await this.#compare(job, gate, maps, interval)
           if (interval !== pg.interval) return false
           job.done = range.until ?? 'max'
           return range.until !== undefined
@@ -283,17 +289,17 @@ export class Scrubber {
     }
   }
 
-  /** What every member has of the chunk; undefined when it was preempted meanwhile. */
+  /** Collects the scrub maps of the chunk. Returns undefined if the chunk was preempted. */
   async #gather(job: Job, gate: ScrubGate): Promise<ScrubMaps | undefined> {
-    const told = await this.exchange.ask({ range: gate.range, deep: job.deep }, gate)
-    if (told) gate.keep()
-    return told
+    const maps = await this.exchange.ask({ range: gate.range, deep: job.deep }, gate)
+    if (maps) gate.keep()
+    return maps
   }
 
-  async #compare(job: Job, gate: ScrubGate, told: ScrubMaps, interval: object): Promise<void> {
+  async #compare(job: Job, gate: ScrubGate, maps: ScrubMaps, interval: object): Promise<void> {
     const pg = this.#pg
     const { core, host, cid } = pg
-    let { verdicts, objects, doubts, omapBytes, omapKeys, largeOmaps } = await compareChunk(pg, told)
+    let { verdicts, objects, doubts, omapBytes, omapKeys, largeOmaps } = await compareChunk(pg, maps)
     if (interval !== pg.interval) return
     for (const verdict of verdicts) {
       const { shallow, deep } = countErrors(verdict)
@@ -339,7 +345,7 @@ export class Scrubber {
     job.doubts.push(...doubts)
     pg.publish()
   }
-  /** Objects that were removed or lost, nobody knows which: the counts may tell, now that all is counted that is certain. */
+  /** Resolves ambiguous objects from the PG's counts, after all unambiguous objects have been counted. */
   async #resolveAmbiguous(job: Job): Promise<void> {
     const { core } = this.#pg
     const { info } = core
@@ -369,7 +375,7 @@ export class Scrubber {
     const { info } = core
     await this.#resolveAmbiguous(job)
     if (interval !== pg.interval) return
-    // Since a split the counts are a guess until they have been made anew.
+    // After a split, the counts are estimates until the recount has finished.
     if (!job.uncertain && !info.statsInvalid && (job.objects !== info.objects || job.bytes !== info.bytes)) {
       const text = `got ${job.objects}/${info.objects} objects, ${job.bytes}/${info.bytes} bytes`
       this.#logErrors(job, [`${cid} ${job.kind} : stat mismatch, ${text}`])

@@ -1,6 +1,5 @@
-// Completes the index of snapshots after a split or a merge, when it may lack clones that are here by now: their records say what belongs
-// into it. They are read page by page, beside all that goes on; an entry too much is taken off by whoever trims. Until this is done nothing
-// is trimmed.
+// The rebuild of the snapshot index after a split or merge, when the index may lack clones. The clones' object infos are read page by page,
+// concurrently with other work. The trimmer removes any extra entries. Trimming is suspended until the rebuild has finished.
 
 import { toStoreOps } from '../../store/mod.ts'
 import { decodeObjectInfo, OBJECT_INFO_ATTR, type ObjectKey } from '../core/mod.ts'
@@ -10,14 +9,14 @@ import type { ReindexHost } from './host.ts'
 
 const PAGE = 128
 
-/** Brings the index up to date if it is not; what has been done of it when the OSD ends is done again. */
+/** Rebuilds the index if it is stale. A rebuild that is interrupted by a restart starts from the beginning. */
 export function reindexSnapshots(pg: ReindexHost): void {
   if (!pg.core.snapIndexStale || pg.reindexing || pg.removed) return
   pg.reindexing = true
   reindex(pg).then(
     () => {
       pg.reindexing = false
-      // What was merged in meanwhile may lie before where it had come to.
+      // A PG that was merged in meanwhile may have objects before the position that the scan had reached.
       if (pg.core.snapIndexStale) reindexSnapshots(pg)
     },
     (error) => {
@@ -36,7 +35,7 @@ async function reindex(pg: ReindexHost): Promise<void> {
       if (!isMember(oid) || oid.snap === 0) continue
       const record = await host.store.getAttr(cid, oid, OBJECT_INFO_ATTR).catch(() => undefined)
       if (pg.removed) return
-      // A damaged record is fetched anew by who reads the object, and indexed then.
+      // An unreadable object info is repaired by the next read of the object, and the clone is indexed then.
       if (record) pg.queue(toStoreOps(cid, oid, [indexed(oid, decodeObjectInfo(record).snaps ?? [])]))
     }
     end = page.end

@@ -1,8 +1,9 @@
-// Trims snapshots on a PG's primary (after Ceph's SnapTrimmer): clones whose snapshots have all been removed go, a few objects at a time,
-// each by a logged, replicated write that waits its turn among clients' writes. When the index has nothing more of the removed snapshots,
-// that is logged too: every member notes them as purged, and only then the monitors hear of it.
+// Snapshot trimming on a PG's primary (after Ceph's SnapTrimmer). Clones whose snapshots have all been removed are deleted, a few objects
+// at a time. Each deletion is a logged, replicated write that queues with client writes. When the index has no more entries for the removed
+// snapshots, the primary logs them as purged. The monitors are notified only after every member has committed that entry.
 //
-// A PG trims while it is clean: then the index is whole, and whoever is away meanwhile gets the trims by log or backfill when it is back.
+// A PG trims only while it is clean, because its index is then complete. An OSD that is down meanwhile receives the trims through log
+// recovery or backfill.
 import { differenceOf, type Intervals, intersectionOf, intervalsHave, sizeOfIntervals, unionOf } from '../../base/mod.ts'
 import { planPurged, planTrim } from '../common/write-plan.ts'
 import { cloneKey, keyOf, NO_SNAPSHOTS, type ObjectInfo, type ObjectKey } from '../core/mod.ts'
@@ -10,7 +11,7 @@ import { clonesOf, unindexedKeys } from '../disk/snap-index.ts'
 import { isDamage, repairHeadAndClones } from '../scrub/read-repair.ts'
 import type { TrimHost } from './host.ts'
 
-/** So many clones of an object that is passed over are passed over with it, in one look at the index. */
+/** The number of index entries that one lookup allows for each skipped object. */
 const STUCK_CLONES_MAX = 64
 
 interface TrimTarget {
@@ -22,20 +23,20 @@ export class SnapTrimmer {
   readonly #pg: TrimHost
   #giveUp: (() => void) | undefined
   #running = false
-  /** Objects with a damaged record that nobody has whole: the others are trimmed without them. */
+  /** The objects that are skipped because no member has an intact object info. */
   readonly #stuck = new Set<string>()
-  /** Logged as purged, and not yet durable on every member. */
+  /** The snapshots that are logged as purged, but not yet durably on every member. */
   #purging: Intervals = []
 
   constructor(pg: TrimHost) {
     this.#pg = pg
   }
 
-  /** Ceph's word for what it does; undefined: nothing. */
+  /** Ceph's state name for trimming, or undefined if the trimmer is idle. */
   get state(): 'snaptrim' | 'snaptrim_wait' | 'snaptrim_error' | undefined {
     return this.#running ? 'snaptrim' : this.#giveUp ? 'snaptrim_wait' : this.#stuck.size > 0 ? 'snaptrim_error' : undefined
   }
-  /** Removed snapshots of the pool that this PG may still have something of. */
+  /** The pool's removed snapshots that this PG has not purged yet. */
   get #todo(): Intervals {
     return differenceOf(this.#removed, this.#pg.core.info.purgedSnaps)
   }
@@ -45,7 +46,7 @@ export class SnapTrimmer {
   get queueLength(): number {
     return sizeOfIntervals(this.#todo)
   }
-  /** Of the pool's removed snapshots, those that every member of this PG has noted as purged. */
+  /** The pool's removed snapshots that every member of this PG has recorded as purged. */
   get purged(): Intervals {
     const { core } = this.#pg
     if (core.phase !== 'active') return []
@@ -59,7 +60,7 @@ export class SnapTrimmer {
     this.#stuck.clear()
     this.#release()
   }
-  /** Objects have been restored: those that stood in the way may be among them. */
+  /** Retries the skipped objects after a repair. */
   retry(): void {
     this.#stuck.clear()
     this.kick()
@@ -77,7 +78,7 @@ export class SnapTrimmer {
     return !host.map.hasFlag('nosnaptrim') && this.#todo.length > 0
   }
 
-  /** Begins when there is something to do and it may be done. */
+  /** Starts trimming if there is work and trimming is allowed. */
   kick(): void {
     if (this.#running || this.#giveUp || !this.#mayRun) return
     const pg = this.#pg
@@ -93,14 +94,14 @@ export class SnapTrimmer {
           if (interval !== pg.interval) return
           this.#release()
           pg.publish()
-          // What came while the last look was under way.
+          // More snapshots may have been removed during the last lookup.
           if (this.#stuck.size === 0) this.kick()
         },
         (error) => {
           if (interval !== pg.interval) return
           if (typeof error === 'object' && error !== null && 'code' in error) {
-            // A damaged record: whoever reads the object has it fetched anew. The next tick tries again.
-            pg.host.log.error({ pg: pg.cid, error: String(error) }, 'trimming failed')
+            // An object info is damaged. The next read of that object repairs it, and the next tick retries.
+            pg.host.log.error({ pg: pg.cid, error: String(error) }, 'snapshot trimming failed')
             this.#release()
           } else pg.host.fatal(error)
         },
@@ -118,14 +119,14 @@ export class SnapTrimmer {
       const found = await this.#find(todo)
       if (interval !== pg.interval || !this.#mayRun) return
       if (found.length === 0) {
-        // What is left of them is in an object that cannot be trimmed now.
+        // The remaining clones belong to objects that cannot be trimmed now.
         if (this.#stuck.size > 0) return
         await this.#purge(todo)
       } else await Promise.all(found.map((one) => this.#trim(one, interval)))
     }
   }
 
-  /** Objects that the index names, as many as are trimmed together. */
+  /** Returns the next batch of objects to trim from the index. */
   async #find(todo: Intervals): Promise<TrimTarget[]> {
     const { host, cid } = this.#pg
     const max = host.env.rare('osd.one snapshot trimmed') ? 1 : host.options.get('osd_pg_max_concurrent_snap_trims')
@@ -142,7 +143,7 @@ export class SnapTrimmer {
     return [...found.values()]
   }
 
-  /** Index entries that stuck objects may have. */
+  /** The number of index entries to allow for skipped objects. */
   get #stuckKeys(): number {
     return this.#stuck.size * STUCK_CLONES_MAX
   }
@@ -156,11 +157,14 @@ export class SnapTrimmer {
       if (interval !== pg.interval || !isDamage(error)) throw error
       const state = pg.objects.get(head)
       await new Promise<void>((resolve) => state.acquire(true, resolve))
-      const mended = await repairHeadAndClones(pg, head).catch(() => false)
+      const repaired = await repairHeadAndClones(pg, head).catch(() => false)
       if (interval !== pg.interval) return
       state.release(true)
-      if (mended) return
-      pg.host.log.error({ pg: pg.cid, object: head.name, error: String(error) }, 'an object cannot be trimmed: nobody has it whole')
+      if (repaired) return
+      pg.host.log.error(
+        { pg: pg.cid, object: head.name, error: String(error) },
+        'cannot trim the snapshots of an object: no OSD has an intact replica',
+      )
       this.#stuck.add(keyOf(head))
     }
   }
@@ -173,7 +177,8 @@ export class SnapTrimmer {
     let durable: Promise<void> | undefined
     try {
       const context = await pg.contextOf(state)
-      // As it is now: what a newer map removes meanwhile is for the next time, for those clones' records have not been read.
+      // Capture the set now. Snapshots that a newer map removes must wait for the next pass, because the object infos of their clones have
+      // not been read.
       const removed = unionOf(this.#removed, pg.core.info.purgedSnaps)
       const isRemoved = (snap: number): boolean => intervalsHave(removed, snap)
       const infos = new Map<number, ObjectInfo | undefined>()

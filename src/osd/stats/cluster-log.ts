@@ -1,4 +1,5 @@
-// Lines of this OSD for the cluster log, kept until the monitors have them. A line too many drops the oldest.
+// This OSD's messages for the cluster log. They are buffered until the monitors acknowledge them. When the buffer is full, the oldest
+// message is dropped.
 import type { MessageName, pb } from '../../../proto/mod.ts'
 import type { Env } from '../../env/mod.ts'
 

@@ -1,8 +1,8 @@
-// Counts an OSD's work: in all, by pool and by RBD image. A sum never falls when a PG or a pool leaves.
+// The OSD's performance counters: in total, by pool and by RBD image. The totals never decrease when a PG or pool is removed.
 import { type OsdPerfDump, type PerfOps, type PerfWork, perfLatency } from '../../base/mod.ts'
 import type { ClientOp } from '../common/client-op.ts'
 
-/** Beyond so many, the image that has been counted longest is forgotten. */
+/** The maximum number of images with counters. The image that was added first is evicted. */
 const IMAGES_MAX = 1024
 const IMAGE_DATA = 'rbd_data.'
 /** rbd_data.ID.NUMBER, or in a data pool rbd_data.POOL.ID.NUMBER. */
@@ -49,7 +49,7 @@ export class OsdCounters {
   readonly #images = new Map<string, Sums>()
   readonly #senders = new Map<number, Sums>()
 
-  /** @param bytes what a write brought, or a read answered. */
+  /** @param bytes the size of the data written or read. */
   answered(pool: number, { isWrite, oid }: Pick<ClientOp, 'isWrite' | 'oid'>, tookMs: number, bytes: number): void {
     this.#all.add(isWrite, tookMs, bytes)
     sumsOf(this.#pools, pool).add(isWrite, tookMs, bytes)
@@ -64,7 +64,7 @@ export class OsdCounters {
       recovered.bytes += bytes
     }
   }
-  /** A piece of recovery or backfill has come from another OSD. */
+  /** Counts a piece of recovery or backfill data received from another OSD. */
   received(from: number, objects: number, bytes: number): void {
     const { recovered } = sumsOf(this.#senders, from)
     recovered.count += objects

@@ -1,15 +1,17 @@
-// Stopwatch: notes the stages of one chosen operation, on its primary and on the other members. All others pay a look at one field for it.
+// The stopwatch, which records the stages of one selected operation on the primary and the other members. It costs all other operations one
+// field check.
 import type { ObjectKey, ReqId } from '../core/mod.ts'
 
 /**
- * By Ceph's names where its op tracker has them.
+ * One stage of an operation. The names are those of Ceph's op tracker where it has an equivalent.
  *
- *   primary   initiated -> started -> ordered -> commit_rec (of each member, itself too) -> done      a read: initiated -> started -> done
- *   member                            initiated -> commit_sent
+ *   primary   initiated -> started -> ordered -> commit_rec (from each member, including itself) -> done
+ *   read      initiated -> started -> done
+ *   member    initiated -> commit_sent
  */
 export interface OpEvent {
   readonly event: 'initiated' | 'started' | 'ordered' | 'commit_rec' | 'commit_sent' | 'done'
-  /** Since the first event. */
+  /** The milliseconds since the first event. */
   readonly ms: number
   readonly osd?: number | undefined
 }
@@ -26,7 +28,7 @@ export class Stopwatch {
     this.#now = now
   }
 
-  /** For the next operation on an object of this name: of any client, or of the one whose address ends in `nonce`. */
+  /** Selects the next operation on an object with this name. If `nonce` is given, only the client with that address nonce matches. */
   start(name: string, nonce: number | undefined): void {
     this.#wanted = { name, nonce }
     this.#timed = undefined
@@ -38,7 +40,7 @@ export class Stopwatch {
     return events
   }
 
-  /** Undefined unless this is the chosen operation. */
+  /** Returns the function that records events, or undefined if this is not the selected operation. */
   of({
     oid,
     reqid,

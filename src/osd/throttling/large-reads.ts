@@ -1,17 +1,17 @@
-// Bounds large answers on their way out. Clients ask for far more than they take at a time: read all at once, it would fill the memory, keep
-// the process from its heartbeats, and be too much for the session, which ends; the client then asks for all of it again. So what is being
-// read has a bound, and a client that has yet to take what it was sent is sent nothing large. An object that is to be read stays locked
-// meanwhile: not for ever.
+// The throttle for large reads. Clients can request far more data than they receive at a time. Reading it all concurrently would exhaust
+// memory, delay heartbeats and overflow the session, after which the client would request everything again. The throttle therefore limits
+// the bytes being read, and delays large reads for a client with a backlog of unsent replies. A waiting read holds its object's lock, so
+// the wait has a time limit.
 import { OpCode, type pb } from '../../../proto/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
 import type { Session } from '../../msg/types.ts'
 
-/** Less than this does not wait. */
+/** Smaller reads are not throttled. */
 export const LARGE_BYTES = 256 << 10
 const CONCURRENT_BYTES_MAX = 64 << 20
 const UNSENT_BYTES_MAX = 128 << 20
 const POLL_MS = 10
-/** A client that takes nothing for so long loses its session. */
+/** The time after which the session of a client that does not receive its replies is closed. */
 const STALL_TIMEOUT_MS = 60_000
 
 type Recipient = Pick<Session, 'closed' | 'close'> & { readonly pendingBytes?: number }
@@ -22,7 +22,7 @@ interface Waiter {
   readonly begin: () => void
 }
 
-/** What the steps read of an object of this size. */
+/** Returns the number of bytes that the steps read from an object of this size. */
 export function bytesToRead(steps: readonly pb.Op.$Properties[], size: number): number {
   let bytes = 0
   for (const { code, offset, length } of steps) {
@@ -42,7 +42,7 @@ export class LargeReadThrottle {
     this.#env = env
   }
 
-  /** Undefined: at once. `leave` must follow. */
+  /** Returns a promise if the read must wait, and otherwise undefined. The caller must call `leave` afterwards. */
   enter(taker: Recipient, bytes: number): Promise<void> | undefined {
     if (bytes < LARGE_BYTES) return undefined
     if (this.#waiting.length === 0 && this.#fits(taker, bytes)) {

@@ -1,17 +1,17 @@
-// Slots by priority, in order of asking among equals (the role of Ceph's AsyncReserver). One that can be taken back goes to a later request
-// of higher priority; the bound may change at any time.
+// A priority queue of reservations (like Ceph's AsyncReserver). Requests of equal priority are granted in order. A preemptible reservation
+// is revoked for a later request of higher priority. The number of slots may change at any time.
 
 export interface Reservation {
-  /** Changes what it is worth, waiting or held. */
+  /** Changes the priority of a waiting or granted reservation. */
   setPriority(priority: number): void
-  /** Gives up the request, or the slot. No callback runs afterwards. */
+  /** Cancels the request or releases the slot. No callback runs afterwards. */
   cancel(): void
 }
 interface Request {
   readonly order: number
   priority: number
   readonly granted: () => void
-  /** Absent: it cannot be taken back. */
+  /** Undefined if the reservation cannot be preempted. */
   readonly preempted: (() => void) | undefined
   held: boolean
   over: boolean
@@ -35,7 +35,7 @@ export class Reserver {
   }
 
   /**
-   * Calls `granted` when a slot is free, at once if one is; `preempted` when it has been taken back, after which the reservation is over.
+   * Calls `granted` when a slot is free, which may be immediately. Calls `preempted` if the slot is revoked, which ends the reservation.
    */
   request(priority: number, granted: () => void, preempted?: () => void): Reservation {
     const request: Request = { order: this.#asked++, priority, granted, preempted, held: false, over: false }
@@ -54,7 +54,7 @@ export class Reserver {
       },
     }
   }
-  /** The bound may have grown or shrunk. */
+  /** Re-evaluates the queue after the number of slots has changed. */
   reconsider(): void {
     this.#decide()
   }
@@ -65,7 +65,7 @@ export class Reserver {
     this.#held.delete(request)
   }
   #decide(): void {
-    // A callback may ask or cancel: the loop that runs sees to that.
+    // A callback may request or cancel. The running loop handles those changes.
     if (this.#deciding) return
     this.#deciding = true
     try {
@@ -90,7 +90,7 @@ export class Reserver {
       this.#deciding = false
     }
   }
-  /** Of those that can be taken back the lowest, the latest among equals. */
+  /** Returns the preemptible reservation with the lowest priority, and the latest one in a tie. */
   #cheapest(): Request | undefined {
     let found: Request | undefined
     for (const request of this.#held) {

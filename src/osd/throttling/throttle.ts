@@ -1,11 +1,11 @@
-// A bounded number of slots, handed out in order of asking; the bound may change at any time.
+// A counting semaphore that grants slots in order of request. The number of slots may change at any time.
 export class Throttle {
   readonly #max: () => number
   readonly #onUse: (used: number, isUnused?: boolean) => void
   #used = 0
   readonly #waiting: { readonly granted: () => void; cancelled: boolean }[] = []
 
-  /** `onUse` hears how many slots are taken whenever that changes. */
+  /** `onUse` is called with the number of slots in use whenever it changes. */
   constructor(max: () => number, onUse: (used: number, isUnused?: boolean) => void = () => {}) {
     this.#max = max
     this.#onUse = onUse
@@ -18,7 +18,10 @@ export class Throttle {
     this.#onUse(++this.#used)
     return true
   }
-  /** Calls `granted` when a slot is free, at once if one is. The result gives the request up; a slot that was granted is given back by `release`. */
+  /**
+   * Calls `granted` when a slot is free, which may be immediately. The returned function cancels the request. A granted slot must be freed
+   * with `release`.
+   */
   take(granted: () => void): () => void {
     const request = { granted, cancelled: false }
     this.#waiting.push(request)
@@ -32,7 +35,7 @@ export class Throttle {
     this.#onUse(--this.#used, isUnused)
     this.#grant()
   }
-  /** The bound has grown. */
+  /** Grants waiting requests after the number of slots has grown. */
   reconsider(): void {
     this.#grant()
   }

@@ -120,8 +120,8 @@ export const mutants: readonly Mutant[] = [
   ofShards(
     'what a divergent write replaced is not put back',
     'src/osd/core/log.ts',
-    'restore.push({ from: keptOf(first), to: oid, snaps: first.snaps ?? [] })',
-    'remove.push(keptOf(first))',
+    'restore.push({ from: rollbackObjectOf(first), to: oid, snaps: first.snaps ?? [] })',
+    'remove.push(rollbackObjectOf(first))',
   ),
   ofShards(
     'shards keep what writes replaced for ever',
@@ -158,7 +158,7 @@ export const mutants: readonly Mutant[] = [
   mutant(
     'requests of different lives of a client share their names',
     'src/osd/core/log.ts',
-    'const logged = this.#whose().suspect(reqid) && this.entries().findLast((entry) => entry.reqid && isSameRequest(entry.reqid, reqid))',
+    'const logged =\n      this.#getRequesters().suspect(reqid) && this.entries().findLast((entry) => entry.reqid && isSameRequest(entry.reqid, reqid))',
     'const logged = this.entries().find(({ reqid: known }) => known?.client === reqid.client && known.tid === reqid.tid)',
   ),
   mutant(

@@ -34,7 +34,7 @@ test('sections of older and newer versions are read, unless they ask for a newer
   const newer = struct({ part: section(2, 1, { a: u8, b: since(2, withDefault(u32, 7)) }), behind: str })
   expect(decode(older, encode(newer, { part: { a: 1, b: 2 }, behind: 'größe' }))).toEqual({ part: { a: 1 }, behind: 'größe' })
   expect(decode(newer, encode(older, { part: { a: 1 } }))).toEqual({ part: { a: 1, b: 7 }, behind: '' })
-  expect(() => decode(older, encode(section(3, 2, {}), {}))).toThrow('asks for a reader of version 2')
+  expect(() => decode(older, encode(section(3, 2, {}), {}))).toThrow('requires decoder version 2')
 })
 
 test('input that is cut short, or counts more than it has, is refused', () => {

@@ -102,7 +102,7 @@ describe("an OSDMap in Ceph's form", () => {
   test('is not handed out where it would be read as another, nor read where it is damaged', () => {
     const fields = maps[0]!.toPb()
     const pools = [{ ...fields.pools![0], minSize: 300 }]
-    expect(() => cephOsdMap(OSDMap.fromPb({ ...fields, pools }))).toThrow("minSize cannot be written in Ceph's form")
+    expect(() => cephOsdMap(OSDMap.fromPb({ ...fields, pools }))).toThrow("minSize cannot be represented in Ceph's encoding")
     expect(() => decode(osdMapTable, cephOsdMap(maps[0]!).with(20, 0x55))).toThrow('checksum')
   })
 })

@@ -1,4 +1,4 @@
-// Features of images: the bits of a header's keys `features` and `op_features`, under the names that `rbd` shows.
+// RBD image features: the bits of the header keys `features` and `op_features`, with the names that `rbd` prints.
 
 export const ImageFeature = {
   layering: 1,
@@ -9,12 +9,12 @@ export const ImageFeature = {
   'deep-flatten': 32,
   journaling: 64,
   'data-pool': 128,
-  /** Set for as long as any OpFeature is. */
+  /** Set while any OpFeature is set. */
   operations: 256,
   migrating: 512,
   'non-primary': 1024,
   'dirty-cache': 2048,
 } as const
 
-/** What a client must know to maintain an image, though not to read and write it. */
+/** Features that a client must support for maintenance operations on an image, but not for reads and writes. */
 export const OpFeature = { 'clone-parent': 1, 'clone-child': 2, group: 4, 'snap-trash': 8 } as const

@@ -1,22 +1,22 @@
-// The states of an image's data objects, two bits each, as `rbd_object_map.ID[.SNAPHEX]` holds them (Ceph's BitVector<2>).
+// The RBD object map: two bits of state for each data object of an image, stored in `rbd_object_map.ID[.SNAPHEX]` (Ceph's BitVector<2>).
 //
-// Layout: u32 length (14), the header { u8 version 1, u8 compat 1, u32 8, u64 objects }, the states (four a byte, the first in the highest
-// bits), u32 length of the footer, and the footer { u32 CRC of the header, u32 blocks, u32 CRC-32C of each 4 KiB block of states }, seeds 0.
-// On the wire the footer is empty.
+// Layout: u32 length (14), the header { u8 version 1, u8 compat 1, u32 8, u64 objects }, the states (four per byte, the first in the
+// highest bits), u32 length of the footer, and the footer { u32 CRC of the header, u32 blocks, u32 CRC-32C of each 4 KiB block of states }.
+// The CRC seeds are 0. On the wire the footer is empty.
 import { crc32c } from '../../../base/mod.ts'
 import { type Codec, decode, encode, list, section, struct, u32, u64 } from '../codecs.ts'
 import { BadEncoding } from '../reader.ts'
 
 export const ObjectState = { nonexistent: 0, exists: 1, pending: 2, existsClean: 3 } as const
 export type ObjectState = (typeof ObjectState)[keyof typeof ObjectState]
-/** As Ceph: images of more objects have no object map. */
+/** As in Ceph, an image with more objects than this cannot have an object map. */
 export const OBJECT_MAP_OBJECTS_MAX = 256_000_000
 export const OBJECT_MAP_HEADER_BYTES = 18
 export const OBJECT_MAP_BLOCK_BYTES = 4096
 
 /** Ceph's CRC-32C: seed 0, no inversion. */
 export const objectMapCrc = (block: Uint8Array): number => ~crc32c(block, 0xffff_ffff) >>> 0
-/** Where a map of `count` objects keeps the checksum of a block. */
+/** The offset of a block's checksum in a map of `count` objects. */
 export const objectMapCrcOffset = (count: number, block: number): number => OBJECT_MAP_HEADER_BYTES + Math.ceil(count / 4) + 12 + 4 * block
 
 export class ObjectStates {
@@ -41,15 +41,15 @@ export class ObjectStates {
     for (let n = count; n < states.bytes.byteLength * 4; n++) states.set(n, ObjectState.nonexistent)
     return states
   }
-  /** Every state through a function; untouched quadruples of nonexistent objects stay as they are. */
+  /** Returns a copy in which `change` is applied to the state of every object that may exist. */
   mapped(change: (state: ObjectState, objectNo: number) => ObjectState): ObjectStates {
     const states = new ObjectStates(this.count, Uint8Array.from(this.bytes))
     for (const objectNo of this.existing()) states.set(objectNo, change(states.get(objectNo), objectNo))
     return states
   }
-  /** Passes the states of from <= object < to through a function, in place. @returns whether any has changed. */
+  /** Applies `next` in place to the states of from <= object < to. @returns whether any state changed. */
   change(from: number, to: number, next: (state: ObjectState) => ObjectState): boolean {
-    // Whole bytes are worked out once for each value: a map may have millions.
+    // The result for a whole byte is computed once per byte value, because a map may have millions of bytes.
     const known: number[] = []
     let changed = false
     for (let n = from; n < to; n = (n | 3) + 1) {
@@ -66,7 +66,7 @@ export class ObjectStates {
     }
     return changed
   }
-  /** Objects that may exist. */
+  /** Yields the numbers of the objects that may exist. */
   *existing(from = 0, to = this.count): Generator<number> {
     for (let at = from >>> 2; at * 4 < to; at++) {
       if (this.bytes[at] === 0) continue
@@ -84,12 +84,13 @@ export class ObjectStates {
 const header = section(1, 1, { count: u64 })
 const footer = struct({ header: u32, blocks: list(u32) })
 
-/** The first bytes of a map: the number of its objects. */
+/** The start of a map, which holds its object count. */
 export const objectCount: Codec<number> = {
   absent: 0,
   read(reader) {
     const { count } = decode(header, reader.bytes())
-    if (count > OBJECT_MAP_OBJECTS_MAX) throw new BadEncoding(`an object map of ${count} objects`)
+    if (count > OBJECT_MAP_OBJECTS_MAX)
+      throw new BadEncoding(`an object map of ${count} objects exceeds the limit of ${OBJECT_MAP_OBJECTS_MAX}`)
     return count
   },
   write: (writer, count) => writer.bytes(encode(header, { count })),
@@ -101,14 +102,14 @@ const footerOf = (states: ObjectStates): Uint8Array =>
     blocks: Array.from({ length: states.blocks }, (_, n) => objectMapCrc(states.block(n))),
   })
 
-/** A whole map as it is sent. Reading copies the states, and checks the checksums if there are any. */
+/** A whole map in its wire format. Reading copies the states and verifies the checksums if they are present. */
 export const sentObjectMap: Codec<ObjectStates> = {
   absent: new ObjectStates(0),
   read(reader) {
     const count = objectCount.read(reader)
     const states = new ObjectStates(count, new Uint8Array(reader.raw(Math.ceil(count / 4))))
     const sums = reader.bytes()
-    if (sums.length > 0 && Buffer.compare(sums, footerOf(states)) !== 0) throw new BadEncoding('a checksum does not match')
+    if (sums.length > 0 && Buffer.compare(sums, footerOf(states)) !== 0) throw new BadEncoding('checksum mismatch in an object map')
     return states
   },
   write(writer, states) {
@@ -116,7 +117,7 @@ export const sentObjectMap: Codec<ObjectStates> = {
     writer.raw(states.bytes).u32(0)
   },
 }
-/** A whole map as it is stored: with checksums. */
+/** A whole map in its stored format, which includes checksums. */
 export const storedObjectMap: Codec<ObjectStates> = {
   ...sentObjectMap,
   write(writer, states) {

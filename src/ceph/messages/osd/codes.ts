@@ -1,4 +1,4 @@
-// Ceph's numbers for the steps of an operation, their flags and their errors (its include/rados.h).
+// Ceph's codes for the steps (sub-operations) of an operation, and their flags and errors (include/rados.h).
 export const StepCode = {
   read: 0x1201,
   stat: 0x1202,
@@ -49,10 +49,10 @@ export const StepCode = {
   tmapUpdate: 0x320a,
 } as const
 
-/** It is about a whole PG, and names no object. */
+/** Whether the step applies to a whole PG rather than to an object. */
 export const isPgStep = (code: number): boolean => (code & 0x0f00) === 0x0500
 
-/** Of a whole operation. */
+/** Flags of a whole operation. */
 export const OsdOpFlag = {
   ack: 0x1,
   onNvram: 0x2,
@@ -71,5 +71,5 @@ export const OsdOpFlag = {
 
 export const WatchStep = { unwatch: 0, watch: 3, reconnect: 5, ping: 7 } as const
 
-/** Errors to which Ceph gives a meaning of its own: EOLDSNAPC and OSD_WRITETOOBIG. */
+/** Error numbers with a special meaning in Ceph: EOLDSNAPC and OSD_WRITETOOBIG. */
 export const OsdErrno = { oldSnapContext: 85, writeTooBig: 90 } as const

@@ -1,4 +1,4 @@
-// Messages that an OSD sends to a client unasked: events of watches and notifies, and backoffs.
+// Unsolicited messages from an OSD to a client: watch and notify events, and backoffs.
 import { bytes, list, s32, struct, u8, u32, u64, withDefault } from '../../encoding/mod.ts'
 import type { MessageKind } from '../../types.ts'
 import { objectPosition, shardedPg } from './object-ids.ts'

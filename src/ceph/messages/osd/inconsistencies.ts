@@ -1,4 +1,4 @@
-// Findings of a scrub as librados asks for them (scrubls), with the records of objects that `rados list-inconsistent-obj` shows of them.
+// Scrub results in the format of librados' scrubls operation, including the object metadata that `rados list-inconsistent-obj` prints.
 import {
   bool,
   bytes,
@@ -24,7 +24,7 @@ import { locator, objectPosition } from './object-ids.ts'
 export const scrubListRequest = section(1, 1, { interval: u32, ofSnapsets: u32, name: str, namespace: str, snap: s64, max: u64 })
 export const scrubListReply = section(1, 1, { interval: u32, items: list(bytes) })
 
-/** The bits of errors, by the words for them. */
+/** Error bits by error name. */
 export const ShardErrorBit = {
   missing: 1 << 1,
   stat_error: 1 << 2,
@@ -49,7 +49,7 @@ export const SnapsetErrorBit = { clone_missing: 1 << 2, headless: 1 << 5, size_m
 const objectId = section(1, 1, { name: str, namespace: str, key: str, snap: s64 })
 const digest = struct({ isKnown: bool, value: u32 })
 export const scrubbedCopy = struct({ attrs: map(str, bytes), size: u64, omapDigest: digest, dataDigest: digest, isSelected: bool })
-/** Nothing stands for a copy that is missing. */
+/** A missing replica is encoded as no bytes. */
 const optionalCopy: Codec<Input<typeof scrubbedCopy> | undefined> = {
   absent: undefined,
   read: (r) => (r.left > 0 ? scrubbedCopy.read(r) : undefined),
@@ -68,7 +68,7 @@ export const inconsistentSnapset = section(1, 1, { errors: u64, object: objectId
 const requestId = section(2, 2, { entity, tid: u64, incarnation: u32 })
 export const ObjectInfoFlag = { whiteout: 1 << 1, dataDigest: 1 << 4 } as const
 
-/** object_info_t, the attribute "_". A head has an unused request id where a clone has an unused list of snapshots. */
+/** object_info_t, the attribute "_". In the same position, a head has an unused request id and a clone has an unused snapshot list. */
 export const objectInfo = (isHead: boolean) =>
   section(15, 8, {
     place: objectPosition,

@@ -1,15 +1,15 @@
-// Ceph's names for where things lie: a PG with its shard, the locator of an object, and a place in the order of a pool's objects.
+// Ceph's identifiers for objects and their locations: a PG with its shard, an object locator, and a position in a pool's object order.
 import { bool, type Codec, pg, s64, section, str, u8, u32, type Value } from '../../encoding/mod.ts'
 
-/** spg_t; the shard of a replicated pool's PG is 255. */
+/** spg_t. The shard is 255 in a replicated pool. */
 export const shardedPg = section(1, 1, { pg, shard: u8 })
 
 export interface Locator {
   readonly pool: number
-  /** What is hashed in place of the name; '' the name. */
+  /** The key that is hashed instead of the object name, or '' to hash the name. */
   readonly key: string
   readonly namespace: string
-  /** Of listings; else -1. */
+  /** Used by listings, and otherwise -1. */
   readonly hash: number
 }
 export const locator: Codec<Locator> = {

@@ -1,4 +1,5 @@
-// MOSDOpReply: the answer to an operation, written by hand as that is read. Its data segment is the outputs of the steps, back to back.
+// MOSDOpReply, the reply to an operation. Like MOSDOp, it has a hand-written codec for speed. The data segment is the concatenated outputs
+// of the steps.
 import { type Chunks, chunksLength, type Eversion } from '../../../base/mod.ts'
 import { Writer } from '../../encoding/mod.ts'
 import type { MessageKind } from '../../types.ts'
@@ -13,19 +14,19 @@ export interface StepReply {
 }
 export interface OsdOpReply {
   readonly result: number
-  /** Of the OSD's map. */
+  /** The epoch of the OSD's map. */
   readonly epoch: number
-  /** Of a write's entry in the log. */
+  /** The version of a write's log entry. */
   readonly version: Eversion
   readonly userVersion: number
-  /** Steps that were not run have none. */
+  /** One entry for each step that ran. */
   readonly answers: readonly StepReply[]
 }
 
 const FIXED_BYTES = 102
 const BYTES_PER_STEP = STEP_ARGS_BYTES + 14
 
-/** Where the arguments of a step that has succeeded repeat the length of its output. */
+/** The offset at which the arguments of a successful step repeat the length of its output. */
 const lengthOffset = (code: number): number | undefined =>
   code === StepCode.read || code === StepCode.call ? 8 : code === StepCode.getXattr ? 4 : undefined
 

@@ -1,4 +1,5 @@
-// MOSDOp: a client's operation. Every read and write comes as one, so it is read by hand, past the fields that no OSD needs.
+// MOSDOp, a client operation. Every read and write uses this message, so the decoder is hand-written and skips the fields that the OSD does
+// not need.
 import { EMPTY_BYTES } from '../../../base/mod.ts'
 import { BadEncoding, Reader, type Time } from '../../encoding/mod.ts'
 import type { CephMessage, MessageKind } from '../../types.ts'
@@ -12,7 +13,7 @@ export const TRACE_BYTES = 24
 export interface OsdStep {
   readonly code: number
   readonly flags: number
-  /** Their meaning goes by the code. */
+  /** The meaning of the arguments depends on `code`. */
   readonly args: Uint8Array
   readonly input: Uint8Array
 }
@@ -22,7 +23,7 @@ export interface OsdOp {
   readonly pg: { readonly pool: number; readonly seed: number }
   readonly shard: number
   readonly hash: number
-  /** Of the client's map. */
+  /** The epoch of the client's map. */
   readonly epoch: number
   readonly flags: number
   readonly mtime: Time
@@ -54,9 +55,9 @@ const readSnap = (r: Reader): number => r.u64()
 
 /** @throws BadEncoding. */
 export function readOsdOp({ version, tid, front, data }: CephMessage): OsdOp {
-  if (version !== OSD_OP.version) throw new BadEncoding(`an operation of version ${version}, where ${OSD_OP.version} was agreed on`)
+  if (version !== OSD_OP.version) throw new BadEncoding(`unsupported MOSDOp version ${version}: expected version ${OSD_OP.version}`)
   const r = new Reader(front)
-  r.skip(7) // the head of a section, and the version of the PG in it
+  r.skip(7) // the section header and the PG's version byte
   const pg = { pool: r.s64(), seed: r.u32() }
   r.skip(4)
   const shard = r.u8()
@@ -64,7 +65,7 @@ export function readOsdOp({ version, tid, front, data }: CephMessage): OsdOp {
   const epoch = r.u32()
   const flags = r.u32()
   r.skip(2)
-  r.skip(r.u32() + TRACE_BYTES + 4) // a request id that only daemons fill in, the trace, an incarnation
+  r.skip(r.u32() + TRACE_BYTES + 4) // a request id that only daemons set, the trace and the incarnation
   return {
     tid,
     pg,

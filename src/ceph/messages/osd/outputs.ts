@@ -1,4 +1,4 @@
-// Outputs of steps that are more than plain bytes.
+// Structured outputs of steps.
 import { addr, entity, list, map, s64, section, str, struct, u32, u64 } from '../../encoding/mod.ts'
 import { objectPosition } from './object-ids.ts'
 

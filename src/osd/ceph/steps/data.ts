@@ -1,4 +1,5 @@
-// Ceph's steps on an object's data. An erasure-coded pool without `allow_ec_overwrites` takes only whole objects, and appends to whole stripes.
+// Ceph steps on an object's data. An erasure-coded pool without `allow_ec_overwrites` accepts only full-object writes and stripe-aligned
+// appends.
 import { OpCode } from '../../../../proto/mod.ts'
 import { chunksLength, EMPTY_BYTES } from '../../../base/mod.ts'
 import { BadEncoding, timeOf, Writer } from '../../../ceph/encoding/mod.ts'
@@ -20,7 +21,7 @@ const filledExtent =
   (code: number): StepKind['parse'] =>
   (args, { input }) => {
     const op = { code, offset: args.u64(), length: args.u64() }
-    if (op.length !== input.length) throw new BadEncoding(`a write of ${op.length} bytes brings ${input.length}`)
+    if (op.length !== input.length) throw new BadEncoding(`a write of ${op.length} bytes carries ${input.length} bytes of data`)
     return op
   }
 
@@ -51,7 +52,7 @@ async function mapExtents(run: OpContext, op: Op, _input: Uint8Array, pool: Pool
 }
 
 const sums = withOutput(({ value }) => value ?? EMPTY_BYTES)
-/** What lies beyond the object's end is left out. */
+/** The part of the range beyond the end of the object is ignored. */
 function checksum(run: OpContext, op: Op): StepReturn {
   const [offset, length] = [op.offset ?? 0, op.length ?? 0]
   if (op.max && (length === 0 || length % op.max !== 0)) fail('EINVAL')
@@ -76,7 +77,7 @@ function write(run: OpContext, op: Op, data: Uint8Array, pool: Pool): StepReturn
 function writeSame(run: OpContext, { offset, length }: Op, pattern: Uint8Array, pool: Pool): StepReturn {
   if (!length) return undefined
   if (pattern.length === 0 || length % pattern.length !== 0) fail('EINVAL')
-  // All that the operation writes is in memory at once.
+  // All data that the operation writes is held in memory at the same time.
   const written = run.changes.reduce((sum, change) => sum + (change.op === 'write' ? chunksLength(change.data) : 0), length)
   if (written > run.limits.writeBytesMax) fail('EFBIG')
   return write(run, { code: OpCode.write, offset: offset ?? 0 }, Buffer.alloc(length, pattern), pool)
@@ -87,7 +88,7 @@ function truncate(run: OpContext, { offset }: Op, _input: Uint8Array, pool: Pool
   checkExtent(run, offset ?? 0, 0)
   return resize(run, offset ?? 0)
 }
-/** Zeros up to the object's end shorten it. */
+/** Zeroing up to the end of the object truncates it. */
 function zero(run: OpContext, op: Op, input: Uint8Array, pool: Pool): StepReturn {
   const [offset, length] = [op.offset ?? 0, op.length ?? 0]
   const { objectBytesMax } = run.limits

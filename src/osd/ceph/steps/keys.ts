@@ -1,4 +1,4 @@
-// Ceph's steps on an object's attributes and omap.
+// Ceph steps on an object's attributes and omap.
 import { CmpMode, CmpOp, OpCode, type pb } from '../../../../proto/mod.ts'
 import { decodeName, EMPTY_BYTES, isNameLonger, OMAP_KEYS_PER_OPERATION_MAX, SepiolaError } from '../../../base/mod.ts'
 import { BadEncoding, Reader, Writer } from '../../../ceph/encoding/mod.ts'
@@ -10,11 +10,11 @@ import { fail, type StepResult } from '../../ops/result.ts'
 import { perform } from '../../ops/run.ts'
 import { type Op, output, performAndTouch, type StepKinds, type StepReturn, withOutput } from './types.ts'
 
-/** Ceph's osd_max_attr_name_len and osd_max_omap_entries_per_request, on which its clients count. */
+/** Ceph's osd_max_attr_name_len and osd_max_omap_entries_per_request, on which Ceph clients rely. */
 const ATTR_NAME_BYTES_MAX = 100
 const PAGE_MAX = 1024
 
-/** Ceph holds the operand against the attribute, Sepiola the attribute against the operand. */
+/** Ceph compares the operand with the attribute, whereas Sepiola compares the attribute with the operand. */
 const MIRRORED: Readonly<Record<number, number>> = {
   [CmpOp.gt]: CmpOp.lt,
   [CmpOp.gte]: CmpOp.lte,
@@ -26,12 +26,13 @@ const CMP_MODES = [undefined, CmpMode.bytes, CmpMode.numbers]
 const writePairs = (w: Writer, pairs: readonly pb.KeyValue.$Properties[]): Writer =>
   w.list(pairs, ({ key, value }) => w.str(key ?? '').bytes(value ?? EMPTY_BYTES))
 const outputPairs = withOutput(({ pairs }) => writePairs(new Writer(), pairs ?? []).finish())
-/** A copy: the value may be the store's own. */
+/** Copies the value, because the store may own the buffer. */
 const outputValue = withOutput(({ value }) => new Uint8Array(value ?? EMPTY_BYTES))
 
-/** A list with an item for each key. One that no operation may have is not read at all. */
+/** Decodes a list with one item per key. A list that exceeds the limit per operation is rejected before it is decoded. */
 function keyed<T>(input: Uint8Array, item: (r: Reader) => T): T[] {
-  if (new Reader(input).u32() > OMAP_KEYS_PER_OPERATION_MAX) throw new SepiolaError('E2BIG', 'a step names too many keys')
+  if (new Reader(input).u32() > OMAP_KEYS_PER_OPERATION_MAX)
+    throw new SepiolaError('E2BIG', `a step has more than ${OMAP_KEYS_PER_OPERATION_MAX} keys`)
   return new Reader(input).list(item)
 }
 const keysOf = (input: Uint8Array): string[] => keyed(input, (r) => r.str())
@@ -44,7 +45,7 @@ function comparison(args: Reader, input: Uint8Array): Op {
   const op = attribute(OpCode.cmpXattr, args, input)
   const cmp = args.u8()
   const cmpMode = CMP_MODES[args.u8()]
-  if (cmpMode === undefined) throw new BadEncoding('attributes are compared as bytes or as numbers')
+  if (cmpMode === undefined) throw new BadEncoding('invalid attribute comparison mode: expected bytes or numbers')
   return { ...op, cmp: MIRRORED[cmp] ?? cmp, cmpMode }
 }
 async function compareXattr(run: OpContext, op: Op): Promise<StepResult> {
@@ -83,7 +84,7 @@ async function compareOmap(run: OpContext, assertions: readonly Op[]): Promise<S
 function removedRange(input: Uint8Array): Op {
   const r = new Reader(input)
   const [after, until] = [r.str(), r.str()]
-  // To Sepiola an empty end is none; to Ceph no key lies before it.
+  // An empty end key means "unbounded" in Sepiola, but an empty range in Ceph.
   return until === '' ? { code: OpCode.omapRm } : { code: OpCode.omapRmRange, after, until }
 }
 

@@ -1,4 +1,4 @@
-// Ceph's steps, each told in Sepiola's. Those of cache tiers and manifests are not among them.
+// The translation of Ceph steps into native steps. Steps for cache tiers and manifests are not supported.
 import { SepiolaError } from '../../../base/mod.ts'
 import { Reader } from '../../../ceph/encoding/mod.ts'
 import type { OsdStep } from '../../../ceph/mod.ts'
@@ -17,7 +17,7 @@ export { type Op, output, type StepReturn } from './types.ts'
 
 const kinds: StepKinds = { ...dataKinds, ...keyKinds, ...objectKinds, ...tmapKinds, ...watchKinds }
 
-/** One that is not known has no code, and fails when its turn comes. @throws SepiolaError EINVAL, E2BIG. */
+/** An unknown step gets no code and fails when it runs. @throws SepiolaError EINVAL, E2BIG. */
 export function parseStep(step: OsdStep): Op {
   const op = kinds[step.code]?.parse(new Reader(step.args), step) ?? {}
   op.opFlags = step.flags
@@ -25,7 +25,7 @@ export function parseStep(step: OsdStep): Op {
   return op
 }
 
-/** `op`: as `parseStep` gave it. @throws StepFailed. */
+/** `op` is the result of `parseStep`. @throws StepFailed. */
 export function runStep(run: OpContext, { code, input }: OsdStep, op: Op, pool: Pool, index: number): StepReturn {
   try {
     return (kinds[code]?.run ?? perform)(run, op, input, pool, index)

@@ -1,4 +1,4 @@
-// Ceph's steps on an object as a whole: its version, its snapshots, copies of others, and calls of class methods.
+// Ceph steps on a whole object: version checks, snapshots, copies from other objects and class method calls.
 import { OpCode } from '../../../../proto/mod.ts'
 import { decodeName, EMPTY_BYTES, type Intervals } from '../../../base/mod.ts'
 import { encode, Reader, SNAP_HEAD } from '../../../ceph/encoding/mod.ts'
@@ -48,11 +48,11 @@ export const objectKinds: StepKinds = {
   [StepCode.listSnaps]: { parse: () => ({ code: OpCode.listSnaps }), run: listSnaps },
   [StepCode.rollback]: {
     parse: (args) => ({ code: OpCode.rollback, snap: args.u64() }),
-    // It would undo what the same operation has written.
+    // A rollback would undo what the same operation has already written.
     run: (run, op, input) => (run.dataEdits.length > 0 ? fail('EINVAL') : performAndTouch(run, op, input)),
   },
   [StepCode.copyFrom]: { parse: copy },
-  // What it has more is about truncations by Ceph's file system.
+  // The extra fields of this step concern CephFS truncation and are ignored.
   [StepCode.copyFrom2]: { parse: copy },
   [StepCode.call]: { parse: call, run: (run, op) => perform(run, op, op.value ?? EMPTY_BYTES) },
 }

@@ -1,4 +1,4 @@
-// Ceph's "trivial maps": a header and sorted pairs as an object's data. librbd lists images of its first format in one.
+// Ceph's "trivial maps" (tmap): a header and sorted pairs stored as object data. librbd lists format 1 images in a tmap.
 import { OpCode } from '../../../../proto/mod.ts'
 import { compareUtf8 } from '../../../base/mod.ts'
 import { BadEncoding, bytes, decode, encode, map, Reader, str, struct } from '../../../ceph/encoding/mod.ts'
@@ -10,7 +10,7 @@ import { perform } from '../../ops/run.ts'
 import type { Op, StepKinds } from './types.ts'
 
 const tmap = struct({ header: bytes, pairs: map(str, bytes) })
-/** A map is worked on whole, while nobody else is served. */
+/** The maximum size of a tmap. An update processes the whole map and blocks the OSD meanwhile. */
 const BYTES_MAX = 4 << 20
 const Command = { header: 'h', set: 's', create: 'c', remove: 'r', removeIfThere: 'R' } as const
 

@@ -1,4 +1,4 @@
-// A kind of Ceph's steps, as it is told in Sepiola's.
+// The description of one Ceph step type and its translation into a native step.
 import type { pb } from '../../../../proto/mod.ts'
 import { whenReady } from '../../../base/mod.ts'
 import type { Reader } from '../../../ceph/encoding/mod.ts'
@@ -12,9 +12,11 @@ export type Op = pb.Op.$Properties
 export type StepReturn = StepResult | Promise<StepResult>
 
 export interface StepKind {
-  /** The step of Sepiola's that it comes to, or whose rights and order it has. @throws BadEncoding. */
+  /** Returns the equivalent native step, or a native step with the same permissions and ordering. @throws BadEncoding. */
   parse(args: Reader, step: OsdStep): Op
-  /** Its data is the output in Ceph's encoding. Absent: `op` is performed on the input. @throws StepFailed, BadEncoding. */
+  /**
+   * Runs the step and returns its output in Ceph's encoding. By default, `op` is performed on the input. @throws StepFailed, BadEncoding.
+   */
   run?(run: OpContext, op: Op, input: Uint8Array, pool: Pool, index: number): StepReturn
 }
 export type StepKinds = Readonly<Record<number, StepKind>>
@@ -28,7 +30,7 @@ export const withOutput =
   (run: OpContext, op: Op, input: Uint8Array): StepReturn =>
     whenReady(perform(run, op, input), (done) => output(encode(done?.result ?? SUCCESS)))
 
-/** Performs a write that does not wait for the store. The object gets a new version and time, though nothing else may change. */
+/** Performs a synchronous write step. The object gets a new version and mtime even if nothing else changes. */
 export function performAndTouch(run: OpContext, op: Op, input: Uint8Array): StepReturn {
   const done = perform(run, op, input)
   if (run.exists && run.changes.length === 0) run.changes.push({ op: 'touch' })

@@ -1,4 +1,4 @@
-// Ceph's steps of watch and notify.
+// Ceph steps for watch and notify.
 import { OpCode, WatchOp } from '../../../../proto/mod.ts'
 import { EMPTY_BYTES } from '../../../base/mod.ts'
 import { AddrKind, BadEncoding, encode, Reader } from '../../../ceph/encoding/mod.ts'
@@ -14,13 +14,13 @@ const WATCH_OPS: Readonly<Record<number, number>> = {
   [WatchStep.reconnect]: WatchOp.reconnect,
   [WatchStep.ping]: WatchOp.ping,
 }
-/** What a timer can wait for. */
+/** The longest delay that a timer supports. */
 const TIMEOUT_MS_MAX = 2 ** 31 - 1
 
-/** librados takes addresses in its memory for cookies. */
+/** librados uses memory addresses as cookies. */
 function cookieOf(r: Reader): number {
   const cookie = r.u64()
-  if (!Number.isSafeInteger(cookie)) throw new BadEncoding('a cookie is a number below 2^53')
+  if (!Number.isSafeInteger(cookie)) throw new BadEncoding('a watch cookie must be less than 2^53')
   return cookie
 }
 const timeoutOf = (r: Reader): number => Math.min(r.u32() * 1000, TIMEOUT_MS_MAX)

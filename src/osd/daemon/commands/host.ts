@@ -1,4 +1,4 @@
-// Interface between commands and the OSD that they are given to.
+// The parts of the OSD that commands use.
 import type { ClientHost } from '../../clients/accept.ts'
 import type { OpHistory } from '../../clients/op-history.ts'
 import type { Stopwatch } from '../../stats/stopwatch.ts'
@@ -8,6 +8,6 @@ export interface CommandHost extends ClientHost {
   readonly history: OpHistory
   readonly stopwatch: Stopwatch
   readonly lostRecords: LostRecords
-  /** A command may have changed what the OSD keeps in memory, such as its options. Only a restart undoes that (rewind.ts). */
+  /** Whether a command may have changed the OSD's in-memory state, such as its options. Only a restart undoes that (rewind.ts). */
   isAlteredByCommand: boolean
 }

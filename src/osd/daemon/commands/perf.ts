@@ -1,4 +1,4 @@
-// `ceph tell osd.N perf dump`: the OSD's counters, by Ceph's names.
+// The command `ceph tell osd.N perf dump`, which returns the OSD's counters under Ceph's names.
 
 import type { OsdPerfDump } from '../../../base/mod.ts'
 import { slowOps } from '../../clients/op-tracker.ts'

@@ -1,5 +1,5 @@
-// Runs commands that are given to an OSD itself, past the monitors: `ceph tell osd.N` and `ceph pg PGID COMMAND`. Each part of the OSD keeps
-// a table of its own commands; here they are found, allowed or refused, and answered.
+// Commands that are sent directly to an OSD: `ceph tell osd.N` and `ceph pg PGID COMMAND`. Each part of the OSD has its own command table.
+// This file looks up a command, checks its permission and sends the reply.
 import type { MessageBody } from '../../../../proto/mod.ts'
 import {
   configCommands,
@@ -31,9 +31,9 @@ interface OsdCommand {
   run(osd: CommandHost, command: CommandArgs): CommandReply | Promise<CommandReply>
 }
 
-/** Of a PG's primary: `sepiola pg PGID NAME`. */
+/** Commands for a PG's primary: `sepiola pg PGID NAME`. */
 const PG_COMMANDS: Readonly<Record<string, PgCommand<Pg>>> = { ...pgCommands, ...recoveryCommands, ...scrubCommands }
-/** Of the daemon: `sepiola tell osd.N NAME`. */
+/** Commands for the daemon: `sepiola tell osd.N NAME`. */
 const OSD_COMMANDS: Readonly<Record<string, OsdCommand>> = {
   version: { permission: 'r', run: () => ({ json: { version } }) },
   dump_ops_in_flight: { permission: 'r', run: (osd) => ({ json: opsInFlight(osd) }) },
@@ -46,8 +46,9 @@ const OSD_COMMANDS: Readonly<Record<string, OsdCommand>> = {
   'stopwatch start': {
     permission: 'rw',
     run({ stopwatch }, { objname, nonce }) {
-      if (typeof objname !== 'string') throw new SepiolaError('EINVAL', "stopwatch start takes an object's name")
-      if (!/^\d{1,10}$/.test(String(nonce ?? 0))) throw new SepiolaError('EINVAL', `nonce is a whole number, not '${nonce}'`)
+      if (typeof objname !== 'string') throw new SepiolaError('EINVAL', 'stopwatch start requires an object name')
+      if (!/^\d{1,10}$/.test(String(nonce ?? 0)))
+        throw new SepiolaError('EINVAL', `invalid value '${nonce}' for nonce: expected a non-negative integer`)
       stopwatch.start(objname, nonce === undefined ? undefined : Number(nonce))
       return {}
     },
@@ -72,11 +73,12 @@ const OSD_COMMANDS: Readonly<Record<string, OsdCommand>> = {
   },
   injectdataerr: { permission: 'rw', run: async (osd, command) => ({ text: await injectDataError(osd, command) }) },
   dump_blocked_ops: { permission: 'r', run: (osd) => ({ json: opsInFlight(osd, osd.options.get('osd_op_complaint_time_ms')) }) },
-  // After Ceph's, which takes OSD_TOO_MANY_REPAIRS away; here OSD_RECORDS_LOST as well.
+  // As in Ceph, this clears OSD_TOO_MANY_REPAIRS. Here it also acknowledges OSD_RECORDS_LOST.
   clear_shards_repaired: {
     permission: 'rw',
     run({ scrubs, lostRecords }, { count = '0' }) {
-      if (!/^\d{1,9}$/.test(String(count))) throw new SepiolaError('EINVAL', `count is a whole number, not '${count}'`)
+      if (!/^\d{1,9}$/.test(String(count)))
+        throw new SepiolaError('EINVAL', `invalid value '${count}' for count: expected a non-negative integer`)
       scrubs.repaired = Number(count)
       lostRecords.takenNoteOf()
       return {}
@@ -98,13 +100,13 @@ async function execute(host: CommandHost, session: Session, body: CommandRequest
   const table = body.pg ? PG_COMMANDS : OSD_COMMANDS
   const found = Object.hasOwn(table, command.prefix) ? table[command.prefix] : undefined
   const denied = checkCommandAccess(host, session, found?.permission ?? 'r')
-  if (denied !== undefined) throw new SepiolaError(denied, `access denied: ${command.prefix} asks for more than this client's caps grant`)
-  if (!found) throw new SepiolaError('EINVAL', `no command '${command.prefix}'; there is ${Object.keys(table).join(', ')}`)
+  if (denied !== undefined) throw new SepiolaError(denied, `access denied: the client's caps do not allow the command '${command.prefix}'`)
+  if (!found) throw new SepiolaError('EINVAL', `unknown command '${command.prefix}'; available commands: ${Object.keys(table).join(', ')}`)
   if (found.permission === 'rw' && !body.pg) host.isAlteredByCommand = true
   if (!body.pg) return (found as OsdCommand).run(host, command)
   const pgid = pgFromPb(body.pg)
   const pool = host.map.pools.get(pgid.pool)
-  if (!pool || pgid.seed >= pool.pgNum) throw new SepiolaError('ENOENT', `there is no PG ${pgIdString(pgid)}`)
+  if (!pool || pgid.seed >= pool.pgNum) throw new SepiolaError('ENOENT', `PG ${pgIdString(pgid)} does not exist`)
   const served = servedAs(host.map, pgid, host.whoami)
   const pg = served && host.pgs.get(pgIdString(served))
   return pg ? (found as PgCommand<Pg>).run(pg, command) : { retarget: true }

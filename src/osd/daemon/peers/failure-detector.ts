@@ -1,4 +1,4 @@
-// Watches the OSDs that this one shares PGs with, and tells the monitors what its heartbeats find out.
+// The failure detector. It monitors the OSDs that share PGs with this one and reports heartbeat failures to the monitors.
 import type { MessageBody, MessageName } from '../../../../proto/mod.ts'
 import type { Options } from '../../../base/mod.ts'
 import type { Env } from '../../../env/mod.ts'
@@ -28,7 +28,7 @@ export class FailureDetector {
   readonly #heartbeats: Heartbeats
   readonly #failures = new FailureReporter()
   #mon: MonLink | undefined
-  /** There are PGs whose members are yet to be watched. */
+  /** Whether an update is scheduled for newly created PGs. */
   #hasNewPgs = false
 
   constructor(host: FailureDetectorHost) {
@@ -54,16 +54,16 @@ export class FailureDetector {
   get watched(): number[] {
     return this.#heartbeats.peers
   }
-  /** Before whom to watch is worked out anew. */
+  /** Drops obsolete failure reports. Call this before `update`. */
   mapChanged(map: OSDMap): void {
     this.#failures.mapChanged(this.#mon, map, (osd) => this.#heartbeats.isReported(osd))
   }
-  /** PGs have come or gone, or members of them. */
+  /** Recomputes the heartbeat peers after PGs or their members have changed. */
   update(): void {
     const host = this.#host
     this.#heartbeats.setPeers(host.isActive ? peersToWatch(host.map, host.whoami, host.pgs.values()) : new Map())
   }
-  /** The same, once for all PGs that are made in this turn. */
+  /** Schedules one `update` for all PGs created in this event-loop turn. */
   updateSoon(): void {
     if (this.#hasNewPgs) return
     this.#hasNewPgs = true

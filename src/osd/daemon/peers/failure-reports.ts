@@ -1,5 +1,5 @@
-// Reports failed OSDs to the monitors, and takes reports back. A report is sent again to whichever monitor answers, until the map says the
-// same.
+// Failure reports to the monitors, and their cancellation. A report is resent to each newly connected monitor until the map marks the OSD
+// down.
 import type { OSDMap } from '../../../maps/mod.ts'
 import type { MonLink } from '../mon-link.ts'
 
@@ -13,7 +13,7 @@ export class FailureReporter {
     mon?.send('OsdFailure', body, failed ? { keep: slotOf(target) } : {})
     if (failed) mon?.doubt?.()
   }
-  /** `stands`: whether we would still say so of an OSD that is up. */
+  /** Drops obsolete reports. `stands` returns whether an OSD that is up is still considered failed. */
   mapChanged(mon: MonLink | undefined, map: OSDMap, stands: (osd: number) => boolean): void {
     for (const osd of this.#reported) if (!map.isUp(osd) || !stands(osd)) this.#forget(mon, osd)
   }

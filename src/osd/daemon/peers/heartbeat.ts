@@ -1,5 +1,5 @@
-// Heartbeats: pings OSDs that we share PGs with, and tells the monitors of one that has been silent for too long, that refuses
-// connections (its process is dead: told at once), or that has come back after being told of.
+// OSD heartbeats. This OSD pings the OSDs with which it shares PGs. It reports a peer that exceeds the grace period, and cancels the report
+// if the peer responds again. A peer that refuses connections is reported immediately, because its process has exited.
 import type { TimerHandle } from '../../../env/mod.ts'
 import type { OSDMap } from '../../../maps/mod.ts'
 import { osdOf } from '../../core/mod.ts'
@@ -34,13 +34,13 @@ export class Heartbeats {
     return [...this.#peers.keys()]
   }
 
-  /** Whether we have told of it, in the life that it has now. */
+  /** Whether the current instance of the OSD has been reported as failed. */
   isReported(osd: number): boolean {
     return this.#peers.get(osd)?.reportedAt !== undefined
   }
 
   start(): void {
-    // Twice as often as it pings, so that silence is noticed soon after the grace.
+    // Check twice per ping interval, so that a failure is detected soon after the grace period.
     let ping = false
     this.#timer ??= this.#context.every(this.#context.intervalMs() / 2, () => this.tick((ping = !ping)))
     this.#lastTick = this.#context.now()
@@ -51,7 +51,7 @@ export class Heartbeats {
     this.#peers.clear()
   }
 
-  /** Who to watch: OSD and its instance (up_from), by which a restarted one starts afresh. */
+  /** Sets the peers to monitor, each with its instance (up_from). A restarted peer gets a new grace period. */
   setPeers(peers: ReadonlyMap<number, number>): void {
     for (const osd of this.#peers.keys()) if (!peers.has(osd)) this.#peers.delete(osd)
     for (const [osd, instance] of peers) {
@@ -81,7 +81,7 @@ export class Heartbeats {
 
   tick(ping = true): void {
     const now = this.#context.now()
-    // We ourselves were asleep (paused, starved): nobody else was silent, we did not listen.
+    // This process was paused or starved of CPU, so the peers' apparent silence is not their fault.
     if (now - this.#lastTick > Math.max(2 * this.#context.intervalMs(), this.#context.graceMs() / 2)) {
       for (const peer of this.#peers.values()) peer.lastHeard = now
     }
@@ -97,7 +97,10 @@ export class Heartbeats {
   }
 }
 
-/** The OSDs that share PGs with ours, and a few neighbours beside, so that an OSD without PGs is watched too. By OSD its up_from. */
+/**
+ * Returns the OSDs to monitor, each with its up_from: those sharing a PG with this OSD, plus a few neighbours so that OSDs without PGs are
+ * monitored too.
+ */
 export function peersToWatch(map: OSDMap, whoami: number, pgs: Iterable<Pg>): Map<number, number> {
   const peers = new Map<number, number>()
   const add = (osd: number): void => {

@@ -1,4 +1,4 @@
-// Read leases on the wire: one message per peer for all PGs that two OSDs share. The meaning of a lease is in core/pg-state.ts.
+// Read lease messages. One message covers all PGs that two OSDs share. The lease rules are in core/pg-state.ts.
 import type { MessageBody, MessageName } from '../../../../proto/mod.ts'
 import { type Options, pgIdString } from '../../../base/mod.ts'
 import type { Env } from '../../../env/mod.ts'
@@ -16,7 +16,7 @@ export interface LeaseHost {
   send<N extends MessageName>(osd: number, type: N, body: MessageBody<N> | object): void
 }
 
-/** Asks every member of the PGs that we are primary of to confirm their intervals. */
+/** Asks the members of every PG for which this OSD is primary to confirm the current interval. */
 export function renewLeases(host: LeaseHost): void {
   if (!host.isActive || host.env.rare('osd.lease renewed later')) return
   const byPeer = new Map<number, object[]>()
@@ -40,7 +40,7 @@ export function renewLeases(host: LeaseHost): void {
   for (const [osd, items] of byPeer) host.send(osd, 'PgLease', { stamp, leaseMs, items })
 }
 
-/** A shard that this OSD has beside the primary's. */
+/** Confirms the lease for another shard that is on the same OSD as the primary. */
 function confirmHere(host: LeaseHost, pg: Pg, member: number): void {
   const { core } = pg
   const other = host.pgs.get(pgIdString(shardPg(core.pg, shardOf(member))))
@@ -50,7 +50,7 @@ function confirmHere(host: LeaseHost, pg: Pg, member: number): void {
   pg.ops.wake()
 }
 
-/** As a member: confirms what is still so. */
+/** On a member: confirms the leases whose interval is still current. */
 export function confirmLeases(host: LeaseHost, session: Session, from: number, body: MessageBody<'PgLease'>): void {
   const items = body.items.filter((item) => {
     const pg = host.pgs.get(pgIdString(pgFromPb(item.pg)))
@@ -61,7 +61,7 @@ export function confirmLeases(host: LeaseHost, session: Session, from: number, b
   if (items.length > 0) session.send('PgLeaseAck', { stamp: body.stamp, items })
 }
 
-/** As primary: a member has confirmed. */
+/** On the primary: records a member's confirmations. */
 export function leasesConfirmed(host: LeaseHost, from: number, body: MessageBody<'PgLeaseAck'>): void {
   for (const item of body.items) {
     const { shard, ...pgid } = pgFromPb(item.pg)

@@ -1,4 +1,4 @@
-// Messages from one shard of a PG to another on the same OSD: encoded and decoded all the same, so that sender and receiver share nothing.
+// Messages between two shards of a PG on the same OSD. They are still encoded and decoded, so that sender and receiver share no memory.
 import { type MessageName, messageTypes } from '../../../../proto/mod.ts'
 import type { Chunks } from '../../../base/mod.ts'
 import type { Message } from '../../../msg/types.ts'

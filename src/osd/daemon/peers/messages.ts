@@ -1,5 +1,5 @@
-// Decodes and checks what other OSDs send about PGs, at once, so that a bad message closes its session. What follows from a good one is
-// handed back, to be done when our map is as new as the message.
+// The decoder for PG messages from other OSDs. A message is validated on receipt, so that a malformed one closes its session. The handler
+// for a valid message is returned, and runs once this OSD has the message's map epoch.
 import type { MessageBody, MessageName } from '../../../../proto/mod.ts'
 import { errno, type PgId, pgIdString, SepiolaError } from '../../../base/mod.ts'
 import type { OSDMap } from '../../../maps/mod.ts'
@@ -29,9 +29,9 @@ export interface PeerHost {
   readonly map: OSDMap
   readonly pgs: ReadonlyMap<string, Pg>
   send<N extends MessageName>(member: number, type: N, body: MessageBody<N> | object): void
-  /** Answers a question about a PG of which there is no trace here. */
+  /** Replies to a query about a PG that does not exist on this OSD. */
   sayAbsent(osd: number, pg: PgId): void
-  /** Makes a PG as a peer knows it, then calls `then`. */
+  /** Creates a PG from a peer's history, then calls `then`. */
   create(pg: PgId, epoch: number, history: PgHistory, past: readonly PastInterval[], then: () => void): void
   removeStray(from: number, cid: string, epoch: number): void
 }
@@ -41,7 +41,7 @@ export function peerMessage(host: PeerHost, fromOsd: number, message: Message): 
   const { type, body, data } = message
   const pgid = 'pg' in body ? pgFromPb(body.pg) : undefined
   const from = memberOf(fromOsd, 'pg' in body ? (body.pg?.fromShard ?? undefined) : undefined)
-  if (!pgid) throw new SepiolaError('EINVAL', `${type} without its PG`)
+  if (!pgid) throw new SepiolaError('EINVAL', `a ${type} message has no PG id`)
   const cid = pgIdString(pgid)
   const withPg = (run: (pg: Pg) => void) => (): void => {
     const pg = host.pgs.get(cid)
@@ -84,8 +84,8 @@ export function peerMessage(host: PeerHost, fromOsd: number, message: Message): 
       return withPg((pg) => pg.scrubber.exchange.onRequest(from, body, range, objects))
     }
     case 'ScrubMap': {
-      const told = { copies: body.objects.map(copyFromPb), logged: body.logged.map(loggedFromPb) }
-      return withPg((pg) => pg.scrubber.exchange.onMap(from, body, told))
+      const map = { copies: body.objects.map(copyFromPb), logged: body.logged.map(loggedFromPb) }
+      return withPg((pg) => pg.scrubber.exchange.onMap(from, body, map))
     }
     case 'PgInfoMsg': {
       const info = infoFromPb(body.info)
@@ -143,6 +143,6 @@ export function peerMessage(host: PeerHost, fromOsd: number, message: Message): 
     case 'PgRemove':
       return () => host.removeStray(from, cid, body.epoch)
     default:
-      throw new SepiolaError('EINVAL', `an OSD does not take ${type}`)
+      throw new SepiolaError('EINVAL', `an OSD does not accept ${type} messages`)
   }
 }

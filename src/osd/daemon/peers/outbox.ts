@@ -1,5 +1,6 @@
-// Sends to other OSDs. A primary hears which of its writes are durable here in one message for all that one sync has made so. Each write is
-// named in it, with the epoch of its PG, so that a reply means what it would mean alone, whatever has become of intervals and sessions meanwhile.
+// The sender of messages to other OSDs. The replies for all writes that one sync made durable are batched into one message per primary.
+// Each reply names its write and its PG's epoch, so it means the same as a separate message even if intervals or sessions change in
+// between.
 import type { MessageBody, MessageName, pb } from '../../../../proto/mod.ts'
 import type { Chunks } from '../../../base/mod.ts'
 import type { Env } from '../../../env/mod.ts'
@@ -19,17 +20,17 @@ export class Outbox {
   readonly #host: OutboxHost
   readonly #sessionTo: (osd: number) => Session | undefined
   readonly #deliver: (message: Message) => void
-  /** By OSD. Replaced, never cleared: src/base/collections/churn-map.ts says why. */
+  /** The pending replies by OSD. The map is replaced rather than cleared, for the reason given in src/base/collections/churn-map.ts. */
   #replies = new Map<number, Reply[]>()
 
-  /** @param deliver takes what one shard of a PG sends to another that this OSD has too. */
+  /** @param deliver receives messages between two shards of a PG on this OSD. */
   constructor(host: OutboxHost, sessionTo: (osd: number) => Session | undefined, deliver: (message: Message) => void) {
     this.#host = host
     this.#sessionTo = sessionTo
     this.#deliver = deliver
   }
 
-  /** To a member of the PG that `about` is about, or to an OSD. */
+  /** Sends to a member of the PG in `about`, or to an OSD if the message has no PG. */
   send<N extends MessageName>(member: number, type: N, about: MessageBody<N> | object, data?: Chunks): void {
     const { osd, body } = addressed(member, about)
     this.#send(osd, type, body, data)
@@ -40,19 +41,19 @@ export class Outbox {
       this.#host.env.timers.soon(() => this.#deliver(message))
     } else this.#sessionTo(osd)?.send(type, body, data)
   }
-  /** The same to several other OSDs. */
+  /** Sends the same message to several other OSDs. */
   sendAll(osds: readonly number[], message: EncodedMessage): void {
     for (const osd of osds) this.#sessionTo(osd)?.sendEncoded(message)
   }
 
-  /** @param withOthers the primary reads replies that come with another. */
+  /** @param withOthers whether the primary supports batched replies. */
   reply(member: number, about: Reply, withOthers: boolean): void {
     const { osd, body } = addressed(member, about)
     const due = this.#replies.get(osd)
     if (!withOthers) this.#sendReplies(osd, [body])
     else if (due) due.push(body)
     else {
-      // The store has told of all of them before the first is heard.
+      // The store resolves all commits of one sync before the first callback runs, so one microtask collects them all.
       if (this.#replies.size === 0) void Promise.resolve().then(this.#flush)
       this.#replies.set(osd, [body])
     }

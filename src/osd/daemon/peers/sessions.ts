@@ -1,18 +1,18 @@
-// Sessions that this OSD has begun with others, one to each life of an OSD that is up: a new life gets a new one.
+// Outgoing sessions to other OSDs. Each instance of an OSD gets its own session.
 import { type EntityName, parseEntity } from '../../../base/mod.ts'
 import type { OSDMap } from '../../../maps/mod.ts'
 import type { Messenger, Session } from '../../../msg/types.ts'
 
-/** The life of an OSD that is up, "host:port/nonce"; '' for one that is not. */
+/** Returns the instance of an OSD as "host:port/nonce", or '' if the OSD is down. */
 export function instanceOf(map: OSDMap | undefined, osd: number): string {
   const addr = map?.isUp(osd) ? map.osd(osd)?.addr : undefined
   return addr ? `${addr.host}:${addr.port}/${addr.nonce}` : ''
 }
 
 const osds = new WeakMap<Session, number | undefined>()
-/** The id of the OSD at the other end; undefined: it is none. */
+/** Returns the id of the peer OSD, or undefined if the peer is not an OSD. */
 export function osdOfSession(session: Session): number | undefined {
-  // Asked for each message.
+  // Cached, because this runs for every message.
   if (!osds.has(session)) {
     const peer = parseEntity(session.peer)
     osds.set(session, peer?.type === 'osd' ? Number(peer.id) : undefined)
@@ -23,7 +23,7 @@ export function osdOfSession(session: Session): number | undefined {
 export class PeerSessions {
   readonly #sessions = new Map<number, { session: Session; instance: string }>()
 
-  /** undefined: it is not up. */
+  /** Returns the session to an OSD, or undefined if the OSD is down. */
   to(osd: number, map: OSDMap, messenger: Messenger): Session | undefined {
     const addr = map.isUp(osd) ? map.osd(osd)?.addr : undefined
     if (!addr) return undefined
@@ -36,7 +36,7 @@ export class PeerSessions {
   isWith(osd: number, session: Session): boolean {
     return this.#sessions.get(osd)?.session === session
   }
-  /** Lives that are over need no session. */
+  /** Closes the sessions to instances that are no longer up. */
   follow(map: OSDMap): void {
     for (const [osd, { session, instance }] of this.#sessions) {
       if (instanceOf(map, osd) === instance) continue

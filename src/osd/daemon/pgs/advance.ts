@@ -1,6 +1,6 @@
-// Takes PGs through each new map: they split where pg_num has grown, and merge where it has shrunk. All that a split or a merge changes on
-// disk is one transaction with the record of the epoch it was done at, queued in the turn in which that epoch is reached: after a crash it
-// has been done, or is done again on the way through the maps.
+// Advancing PGs through new maps. PGs split when pg_num grows and merge when it shrinks. All disk changes of a split or merge form one
+// transaction with the PG's new epoch, and it is queued in the event-loop turn in which that epoch is reached. After a crash, the split or
+// merge has therefore either completed or is repeated when the maps are replayed.
 import { type PgId, pgIdString } from '../../../base/mod.ts'
 import { ancestorOf, childrenOf, isOfPg, type OSDMap, type Pool, pgBits } from '../../../maps/mod.ts'
 import type { StoreOp } from '../../../store/types.ts'
@@ -14,7 +14,7 @@ export interface PgsHost extends PgHost {
   readonly pgs: Map<string, Pg>
 }
 
-/** Takes every PG that is at `prev` to `next`. */
+/** Advances every PG that is at `prev` to `next`. */
 export function advancePgs(host: PgsHost, prev: OSDMap, next: OSDMap): void {
   const sources: Pg[] = []
   for (const pg of [...host.pgs.values()]) {
@@ -29,7 +29,7 @@ export function advancePgs(host: PgsHost, prev: OSDMap, next: OSDMap): void {
     if (children.length > 0) pg.ops.giveUp((oid) => !isOfPg(oid.hash, seed, pgBits(seed, after.pgNum)))
     pg.step({ type: 'advance', prev: viewFor(prev, pg.core.pg), next: viewFor(next, pg.core.pg) })
     if (children.length > 0) splitPg(host, pg, children, next)
-    // Reports from before say nothing of what there is now.
+    // Earlier statistics are obsolete after this change.
     if (before.pgNum !== after.pgNum || before.pgNumPending !== after.pgNumPending) pg.publish()
   }
   for (const source of sources) {
@@ -38,7 +38,7 @@ export function advancePgs(host: PgsHost, prev: OSDMap, next: OSDMap): void {
   }
 }
 
-/** After loading PGs whose maps are gone: what happened to pg_num meanwhile, as far as it shows. `pgNum`: when a PG was last worked out. */
+/** Applies the net change of pg_num to PGs that were loaded after a gap in the maps. `pgNums` has each PG's last known pg_num. */
 export function reconcilePgs(host: PgsHost, pgNums: ReadonlyMap<Pg, number>): void {
   for (const [pg, pgNum] of pgNums) {
     const { pg: id } = pg.core
@@ -56,7 +56,7 @@ export function reconcilePgs(host: PgsHost, pgNums: ReadonlyMap<Pg, number>): vo
   }
 }
 
-/** What shards have kept of replaced content is of no use once their PG's log is gone. */
+/** Removes a shard's rollback objects, which are useless once the PG's log is discarded. */
 const dropRollbackObjects = ({ cid, core }: Pg): StoreOp[] => core.rollForward(core.log.head).map((oid) => ({ op: 'remove', cid, oid }))
 const hasSnapshots = ({ snapSeq }: Pool): boolean => snapSeq > 0
 
@@ -68,7 +68,7 @@ function splitPg(host: PgsHost, parent: Pg, seeds: readonly number[], map: OSDMa
   for (const options of splitCore(parent.core, ids, pool.pgNum, viewFor(map, parent.core.pg))) {
     const { pg: id } = options
     const cid = pgIdString(id)
-    // Not of this pool as it is: something that nobody took away.
+    // An existing PG with this id is a leftover from an earlier pg_num.
     host.pgs.get(cid)?.remove()
     const core = new PgCore(options)
     core.priorReadableUntil = parent.core.priorReadableUntil
@@ -85,7 +85,7 @@ function splitPg(host: PgsHost, parent: Pg, seeds: readonly number[], map: OSDMa
   host.log.info({ pg: parent.cid, children: ids.map(pgIdString), epoch: map.epoch }, 'split')
 }
 
-/** `before`: the pool when the source was a PG of it. Where `inOrder`, the map says how far both must be to be whole. */
+/** `before` is the pool before the merge. If `inOrder` is set, the map has the versions at which both PGs count as complete. */
 function mergePg(host: PgsHost, source: Pg, before: Pool, map: OSDMap, inOrder: boolean): void {
   const pool = map.pools.get(source.core.pg.pool) as Pool
   const { seed } = source.core.pg
@@ -93,7 +93,7 @@ function mergePg(host: PgsHost, source: Pg, before: Pool, map: OSDMap, inOrder: 
   const id = { ...source.core.pg, seed: ancestorOf(seed, pool.pgNum) }
   const target = host.pgs.get(pgIdString(id))
   if (!target) {
-    // Both had the same members when they stopped: whoever has one alone is none of them.
+    // Both PGs had the same members when they stopped, so an OSD that has only the source was not a member.
     source.remove()
     return
   }

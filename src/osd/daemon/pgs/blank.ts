@@ -1,6 +1,6 @@
-// Loads a PG whose record is gone or cannot be read, as a copy that claims nothing. Its objects stay where they are until the PG has found
-// others to bring them in line with. The maps tell who may have written to it, as far back as they are kept; before that, its other members
-// do.
+// Loading of a PG whose record is missing or unreadable. The PG becomes a blank replica that claims no data. Its objects stay in the store
+// until they can be synchronised with other replicas. The stored maps show which OSDs may have written to the PG. For older epochs, the
+// other members supply the past intervals.
 import { type PgId, parsePgId } from '../../../base/mod.ts'
 import type { OSDMap } from '../../../maps/mod.ts'
 import type { ObjectKey } from '../../../store/types.ts'
@@ -19,11 +19,12 @@ export async function loadBlank(host: PgsHost, cid: string, maps: MapStore, newe
   const drop = (): Promise<void> => host.store.queueTransaction([{ op: 'removeCollection', cid }])
   if (!pool) return drop()
   const created = Math.max(1, pool.createdEpoch)
-  // Before pg_num last changed it may have been part of another PG.
+  // Before the last change of pg_num, the PG may have been part of another PG.
   const oldest = await maps.unbrokenFrom(created)
   let from = Math.max(created, pool.pgNumEpoch, oldest)
   if (id.seed >= pool.pgNum) {
-    // It has been merged since, which it is yet to learn. Without the maps of that time it is of no use: all that it had was on every member.
+    // The PG has since been merged, and must replay the merge. Without the maps of that time it can be dropped, because all its data was on
+    // every member.
     for (from--; from >= oldest && ((await maps.get(from)).pools.get(id.pool)?.pgNum ?? 0) <= id.seed; ) from--
     if (from < oldest) return drop()
   }
@@ -44,14 +45,14 @@ export async function loadBlank(host: PgsHost, cid: string, maps: MapStore, newe
   core.snapIndexStale = pool.snapSeq > 0
   const pg = new Pg(host, core)
   host.pgs.set(cid, pg)
-  // What is left of its records would be taken for those of the copy that it becomes.
+  // Remove the remaining metadata, which would otherwise be mistaken for that of the new replica.
   pg.persist(others, [
     { op: 'remove', cid, oid: PG_META },
     { op: 'touch', cid, oid: PG_META },
   ])
 }
 
-/** How many objects there are, and what is there beside them: half received, or kept for changes that might have been undone. */
+/** Counts the PG's objects and lists the other entries in its collection: partly received objects and rollback objects. */
 async function scanObjects({ store }: PgsHost, cid: string): Promise<{ objects: number; others: ObjectKey[] }> {
   const others: ObjectKey[] = []
   let objects = 0

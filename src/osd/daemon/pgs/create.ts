@@ -1,5 +1,5 @@
-// Makes PGs on this OSD: by itself where it is the first primary, or as a peer knows them. Each begins at the map of a past epoch and is
-// taken through all that came since, from memory at once, else as the store reads them.
+// PG creation. An OSD creates a PG when it is the first primary, or from the history that a peer sends. The PG starts at a past epoch and
+// advances through all later maps. This is synchronous if the maps are in memory, and otherwise waits for the store.
 import { type PgId, pgIdString, SepiolaError } from '../../../base/mod.ts'
 import type { OSDMap } from '../../../maps/mod.ts'
 import { createdInfo, memberOf, type PastInterval, PgCore, type PgHistory, servedAs, viewFor } from '../../core/mod.ts'
@@ -14,14 +14,14 @@ export interface CreateHost extends PgsHost {
   readonly isRunning: boolean
   readonly ofCores: CommonOptions
   readonly lostRecords: Pick<LostRecords, 'infoOfAbsent'>
-  /** `pgs` has one more. */
+  /** Called after a PG has been added to `pgs`. */
   created(): void
 }
 
 export class PgCreator {
   readonly #host: CreateHost
   readonly #maps: MapStore
-  /** Those for which maps are being read. */
+  /** The PGs whose creation is waiting for maps from the store. */
   readonly #creating = new Set<string>()
 
   constructor(host: CreateHost, maps: MapStore) {
@@ -29,7 +29,7 @@ export class PgCreator {
     this.#maps = maps
   }
 
-  /** The oldest map that is needed to make what is being made. */
+  /** The oldest map epoch that a pending creation needs. */
   get oldestMap(): number {
     let oldest = Number.POSITIVE_INFINITY
     if (this.#creating.size === 0) return oldest
@@ -39,11 +39,11 @@ export class PgCreator {
     return oldest
   }
 
-  /** PGs of which we are primary and have no trace, worked out from their pool's first map on. */
+  /** Creates the PGs for which this OSD is primary and which do not exist here, starting from the first map of their pool. */
   createNew(): void {
     const { map, whoami, pgs } = this.#host
     for (const pool of map.pools.values()) {
-      // Before pg_num first changed every PG had been made; what came since came of another.
+      // All original PGs were created before pg_num first changed. Later PGs come from splits.
       if (pool.pgNumEpoch > 0) continue
       for (let seed = 0; seed < pool.pgNum; seed++) {
         const pg = servedAs(map, { pool: pool.id, seed }, whoami)
@@ -51,7 +51,7 @@ export class PgCreator {
         const cid = pgIdString(pg)
         if (pgs.has(cid) || this.#creating.has(cid)) continue
         const created = Math.max(1, pool.createdEpoch)
-        // Without the maps since then its past cannot be known: a copy elsewhere will tell us.
+        // Without the maps since the pool's creation, the past intervals are unknown. Wait for a notify from another replica.
         if (!this.#maps.has(created)) continue
         const info = createdInfo(pg, created, this.#host.env.clock.now())
         this.create(pg, created, info.history, [])
@@ -59,7 +59,7 @@ export class PgCreator {
     }
   }
 
-  /** Makes a PG as it was at an epoch and brings it to the present; then calls `then` if there is one. */
+  /** Creates a PG as of `epoch`, advances it to the current map, and then calls `then`. */
   create(pg: PgId, epoch: number, history: PgHistory, past: readonly PastInterval[], then?: () => void): void {
     const host = this.#host
     const cid = pgIdString(pg)
@@ -97,7 +97,7 @@ export class PgCreator {
       host.fatal(error)
     })
   }
-  /** Through the maps in memory; false when one is not. */
+  /** Advances the PG through the maps in memory. Returns false if a map is not in memory. */
   #catchUp(core: PgCore): boolean {
     while (core.map.epoch < this.#host.epoch) {
       const next = this.#maps.recent(core.map.epoch + 1)
@@ -119,7 +119,7 @@ export class PgCreator {
     const pg = pgs.get(cid)
     if (!pg || !then) return
     then()
-    // What was said has not made it a member: its primary may be another by now.
+    // The message did not activate the PG, and its primary may have changed since, so notify the current primary.
     if (pg.core.phase === 'stray') pg.step({ type: 'activate' })
   }
 }

@@ -1,4 +1,4 @@
-// Loads PGs from disk when an OSD starts, and brings each from the map that its record was worked out for to the newest here.
+// Loading of PGs at OSD startup. Each PG is advanced from its persisted epoch to the newest stored map.
 import { parsePgId } from '../../../base/mod.ts'
 import type { OSDMap } from '../../../maps/mod.ts'
 import { isLostCollection } from '../../../store/mod.ts'
@@ -12,10 +12,10 @@ import { BENCH } from '../commands/bench.ts'
 import { advancePgs, type PgsHost, reconcilePgs } from './advance.ts'
 import { loadBlank } from './blank.ts'
 
-/** The first text behind all that begin so. */
+/** Returns the first key that sorts after all keys with this prefix. */
 const afterKind = (kind: string): string => kind.slice(0, -1) + String.fromCharCode(kind.charCodeAt(kind.length - 1) + 1)
 
-/** What the PGs of one OSD have in common. */
+/** The options that all PGs of one OSD share. */
 export type CommonOptions = Pick<PgCoreOptions, 'now' | 'leaseMs' | 'leaseHorizon' | 'dupsTracked'>
 
 async function readPgs(store: ObjectStore): Promise<Map<string, StoredPg | string>> {
@@ -28,8 +28,8 @@ async function readPgs(store: ObjectStore): Promise<Map<string, StoredPg | strin
 }
 
 /**
- * @returns what was wrong with PGs' records; undefined, and nothing has been done, where maps that they need are gone.
- * @throws SepiolaError EIO when a newer version has written them.
+ * @returns the problems found in the PGs' records. Returns undefined, without loading anything, if required maps are missing.
+ * @throws SepiolaError EIO if a newer release wrote the records.
  */
 export async function loadPgs(
   host: PgsHost,
@@ -41,7 +41,7 @@ export async function loadPgs(
   const stale = new Map<Pg, string[]>()
   const flaws: string[] = []
   const found = await readPgs(host.store)
-  // Of a pool that the maps here do not know yet a record would have said so.
+  // If the stored maps do not have the PG's pool yet, the lost record must have had a later epoch.
   const blankEpoch = (cid: string): number => (newest ? newest.epoch + Number((parsePgId(cid)?.pool ?? 0) > newest.poolMax) : 1)
   const epochs = [...found].map(([cid, one]) => (typeof one === 'string' ? blankEpoch(cid) : one.epoch))
   if (epochs.length > 0) {
@@ -57,7 +57,7 @@ export async function loadPgs(
     }
     for (const flaw of stored.flaws) flaws.push(`PG ${cid}: ${flaw}`)
     let epoch = Math.max(stored.epoch, 1)
-    // Maps that have been dropped since: nothing of them concerned this PG, or a peer will tell.
+    // The PG's epoch has been trimmed. Either the skipped maps did not affect this PG, or a peer will supply the intervals.
     const gapAt = maps.has(epoch) ? undefined : maps.oldest
     if (gapAt !== undefined) epoch = gapAt
     const core = new PgCore({

@@ -1,5 +1,5 @@
-// Decides when an OSD loads its PGs: at its start, or, where it has lost maps that they need, once the monitors have sent theirs. Maps that
-// come meanwhile wait.
+// The timing of PG loading. PGs are normally loaded at startup. If the OSD has lost maps that they need, they are loaded once the monitors
+// have sent maps. Maps that arrive during loading are queued.
 import type { MessageBody } from '../../../../proto/mod.ts'
 import { SepiolaError } from '../../../base/mod.ts'
 import type { OSDMap } from '../../../maps/mod.ts'
@@ -23,31 +23,36 @@ export class PgLoader {
     this.#host = host
     this.#maps = maps
   }
-  /** PGs are yet to be loaded, or being so. */
+  /** Whether loading is pending or in progress. */
   get isDue(): boolean {
     return this.#waiting !== undefined
   }
 
-  /** False: it takes newer maps than there are, which have been dropped. @throws SepiolaError EIO. */
+  /**
+   * Loads the PGs. Returns false if they need maps that are missing, in which case the stored maps are dropped. @throws SepiolaError EIO.
+   */
   async atStart(newest: OSDMap | undefined): Promise<boolean> {
     const { lostRecords, log, ofCores } = this.#host
     const flaws = await loadPgs(this.#host, this.#maps, newest, ofCores)
     if (flaws) await lostRecords.check(flaws)
     else {
-      log.error({ epoch: newest?.epoch ?? 0 }, 'maps that PGs of this OSD need are gone: it waits for those of the monitors')
+      log.error(
+        { epoch: newest?.epoch ?? 0 },
+        "maps required by this OSD's PGs are missing from its store; waiting for maps from the monitors",
+      )
       await this.#maps.forget()
       this.#waiting = []
     }
     return flaws !== undefined
   }
-  /** Maps that come while PGs are being loaded. */
+  /** Queues maps that arrive during loading. */
   keep(body: Maps): void {
     this.#waiting?.push(body)
   }
-  /** The first maps are there. @returns those that came meanwhile. @throws SepiolaError EIO. */
+  /** Loads the PGs after the first maps have arrived. @returns the maps that arrived meanwhile. @throws SepiolaError EIO. */
   async late(newest: OSDMap): Promise<readonly Maps[]> {
     const flaws = await loadPgs(this.#host, this.#maps, newest, this.#host.ofCores)
-    if (!flaws) throw new SepiolaError('EIO', 'the PGs of this OSD are of later maps than the monitors have')
+    if (!flaws) throw new SepiolaError('EIO', "cannot load this OSD's PGs: their map epoch is newer than the monitors' latest map")
     await this.#host.lostRecords.check(['maps that PGs need were gone', ...flaws])
     const waiting = this.#waiting ?? []
     this.#waiting = undefined

@@ -1,6 +1,6 @@
-// Keeps account of records that the OSD's store has lost, or has as they were before: puts the copies that they concern in doubt, and tells
-// the monitors. The reason stays in the store until somebody has taken note; which copies are yet to be checked, each PG's record says
-// (CopyDoubt).
+// Tracking of records that the OSD's store has lost or reverted to an earlier state. The affected replicas are marked as untrusted and the
+// loss is reported to the monitors. The reason stays in the store until an operator acknowledges it. Each PG's record shows whether that
+// replica still needs a check (CopyDoubt).
 import { compareEversion, type Logger, type PgId, ZERO_VERSION } from '../../../base/mod.ts'
 import type { OSDMap } from '../../../maps/mod.ts'
 import { isLostCollection } from '../../../store/mod.ts'
@@ -12,11 +12,11 @@ import { isDamage } from '../../scrub/read-repair.ts'
 const KEY = 'lost_records'
 interface LossRecord {
   readonly why: string
-  /** Of the newest map that was here when it was noticed. */
+  /** The newest map epoch when the loss was detected. */
   readonly epoch?: number
-  /** Collections of lost ones' objects that are known of. */
+  /** The already reported collections that hold objects of lost collections. */
   readonly found?: readonly string[]
-  /** The copies that are in doubt for it say so themselves. */
+  /** Whether the affected replicas have been marked in their own records. */
   readonly marked: boolean
 }
 interface Host {
@@ -30,24 +30,24 @@ interface Host {
 
 export class LostRecords {
   readonly #host: Host
-  /** Empty: nothing was lost, or it has been taken note of. */
+  /** The description of the loss. Empty if nothing was lost or an operator has acknowledged it. */
   why = ''
   #epoch = 0
   #found: readonly string[] = []
-  /** In this life, in which this OSD has yet to be up. */
+  /** Whether this process detected the loss and the OSD has not been marked up since. */
   #isNew = false
 
   constructor(host: Host) {
     this.#host = host
   }
-  /** Copies that no deep scrub has looked at since. */
+  /** The number of replicas that have not been deep-scrubbed since the loss. */
   get doubtfulPgs(): number {
     let count = 0
     for (const { core } of this.#host.pgs.values()) if (core.info.doubt !== CopyDoubt.none) count++
     return count
   }
 
-  /** After PGs have been loaded, before they serve anybody. `ofPgs`: what was wrong with their own records. */
+  /** Runs after the PGs are loaded and before they serve requests. `ofPgs` lists the problems in the PGs' own records. */
   async check(ofPgs: readonly string[]): Promise<void> {
     const { store, log, pgs } = this.#host
     const before = await store.getMeta(KEY)
@@ -64,20 +64,20 @@ export class LostRecords {
     this.#epoch = flaws.length > 0 ? this.#host.epoch : (noted.epoch ?? 0)
     this.#isNew = flaws.length > 0
     if (flaws.length === 0 && noted.marked) return
-    log.error({ why: this.why }, 'this OSD has lost records: its copies are compared with others')
-    // The store finds its flaws once: it is not to be forgotten in a crash before all copies are marked.
+    log.error({ why: this.why }, 'this OSD has lost records from its store; its replicas will be checked against those on other OSDs')
+    // The store reports its problems only once, so persist them in case of a crash before all replicas are marked.
     await this.#note(false)
     for (const pg of pgs.values()) {
       const left = await compareWithLog(pg)
       const { info, log } = pg.core
-      // Nobody is to be brought up to date by a log that has holes.
+      // A log with gaps must not be used to recover other replicas.
       if (info.logKeys > 0 && info.logKeys !== log.size + 1) pg.core.trimLog(log.head)
       pg.core.info.doubt = CopyDoubt.lacking
       pg.persist(left)
     }
     this.#note(true).catch((error) => this.#host.fatal(error))
   }
-  /** Up for the first time since: before that map it may have taken part in what it has lost, its maps included. */
+  /** Called when the OSD is first marked up after the loss. The loss may include maps, so it may affect any interval before this epoch. */
   bootedIn(epoch: number): void {
     if (!this.#isNew) return
     this.#isNew = false
@@ -86,13 +86,13 @@ export class LostRecords {
     this.#epoch = Math.max(this.#epoch, epoch - 1)
     this.#note(true).catch((error) => this.#host.fatal(error))
   }
-  /** What a PG begins with of which there is no trace here: it may be among what was lost, unless it is of a later pool. */
+  /** Returns the initial info of a PG that does not exist here. The PG may have been lost, unless its pool was created after the loss. */
   infoOfAbsent(pg: PgId): PgInfo {
     const { map } = this.#host
     const created = map.pools.get(pg.pool)?.createdEpoch ?? Number.POSITIVE_INFINITY
     return created <= this.#epoch ? blankInfo(pg, this.#epoch) : emptyInfo(pg)
   }
-  /** Somebody has: the warning ends with the last copy that is checked. */
+  /** Records an operator's acknowledgement. The health warning clears once the last replica has been checked. */
   takenNoteOf(): void {
     if (this.why === '') return
     this.why = ''
@@ -106,7 +106,9 @@ export class LostRecords {
   }
 }
 
-/** What the log has and the store has not is missing from now on. @returns objects that the log has removed and that are still there. */
+/**
+ * Adds objects that are in the log but not in the store to the missing set. @returns the objects that the log deleted but that still exist.
+ */
 async function compareWithLog(pg: Pg): Promise<ObjectKey[]> {
   const { core } = pg
   const left: ObjectKey[] = []
@@ -116,7 +118,7 @@ async function compareWithLog(pg: Pg): Promise<ObjectKey[]> {
     try {
       have = (await pg.readObjectInfo(oid))?.version ?? ZERO_VERSION
     } catch (error) {
-      // Reads and scrubs see to damage.
+      // Read repair and scrubs handle damaged objects.
       if (!isDamage(error)) throw error
       continue
     }

@@ -1,5 +1,5 @@
-// GF(2^8) with the polynomial x^8 + x^4 + x^3 + x^2 + 1 (0x11d), as jerasure and ISA-L use it: bytes as elements, xor as addition; and
-// matrices over it.
+// Arithmetic and matrices over GF(2^8) with the polynomial x^8 + x^4 + x^3 + x^2 + 1 (0x11d), as in jerasure and ISA-L. The elements are
+// bytes and addition is XOR.
 import { assert } from '../../../base/mod.ts'
 
 const POLYNOMIAL = 0x11d
@@ -20,7 +20,7 @@ export function inverse(a: number): number {
   return exp[255 - (log[a] as number)] as number
 }
 
-/** By rows. */
+/** An array of rows. */
 export type Matrix = readonly (readonly number[])[]
 
 export const identity = (size: number): number[][] =>
@@ -29,7 +29,7 @@ export const identity = (size: number): number[][] =>
 export const product = (a: Matrix, b: Matrix): number[][] =>
   a.map((row) => (b[0] ?? []).map((_, j) => row.reduce((sum, x, i) => sum ^ multiply(x, (b[i] as readonly number[])[j] as number), 0)))
 
-/** By Gauss and Jordan; undefined for a matrix that has none. */
+/** Inverts a matrix by Gauss-Jordan elimination. Returns undefined if it is singular. */
 export function inverted(matrix: Matrix): number[][] | undefined {
   const size = matrix.length
   const rows = matrix.map((row, i) => [...row, ...(identity(size)[i] as number[])])
@@ -51,9 +51,9 @@ export function inverted(matrix: Matrix): number[][] | undefined {
 }
 
 /**
- * The m rows that make coding chunks of k data chunks: an extended Vandermonde matrix brought to systematic form, its first row and column
- * scaled to ones (jerasure's reed_sol_van), so that the first coding chunk is the plain sum. Any k rows of it and the identity together
- * are independent.
+ * Returns the m rows that compute the coding chunks from k data chunks. The matrix is an extended Vandermonde matrix in systematic form,
+ * with its first row and column scaled to ones (jerasure's reed_sol_van), so the first coding chunk is the plain XOR. Any k rows taken from
+ * this matrix and the identity matrix are linearly independent.
  */
 export function codingMatrix(k: number, m: number): number[][] {
   const rows = Array.from({ length: k + m }, (_, i) => {
@@ -63,7 +63,7 @@ export function codingMatrix(k: number, m: number): number[][] {
     return row
   })
   const top = inverted(rows.slice(0, k))
-  assert(top, 'a Vandermonde matrix without an inverse')
+  assert(top, 'the Vandermonde matrix is singular')
   const coding = product(rows.slice(k), top)
   const first = [...(coding[0] as number[])]
   return coding

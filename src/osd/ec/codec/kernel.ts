@@ -1,5 +1,5 @@
-// Linear combinations of chunks: the whole work of coding. One with vector instructions of WebAssembly, and one in plain arithmetic that says
-// what is right.
+// The coding kernels, which compute linear combinations of chunks. One kernel uses WebAssembly SIMD, and a plain one serves as the
+// reference.
 import { multiply } from './field.ts'
 import { moduleBytes } from './wasm.ts'
 
@@ -31,7 +31,7 @@ interface Exports {
   sum(to: number, from: number, k: number, length: number): void
 }
 
-/** What is used of WebAssembly, whose types come with a browser's only. */
+/** The parts of the WebAssembly API that are used. TypeScript declares its types only in the browser library. */
 interface Wasm {
   readonly Module: new (bytes: Uint8Array) => object
   readonly Instance: new (module: object) => { readonly exports: unknown }

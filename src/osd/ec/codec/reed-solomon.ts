@@ -1,4 +1,4 @@
-// Reed-Solomon over GF(2^8): k data chunks and m coding chunks, of which any k give back the rest. Pure.
+// A Reed-Solomon code over GF(2^8) with k data chunks and m coding chunks. Any k chunks suffice to reconstruct the rest. Pure.
 import { assert, SepiolaError } from '../../../base/mod.ts'
 import { codingMatrix, identity, inverted, type Matrix, product } from './field.ts'
 import { type Kernel, vectorKernel } from './kernel.ts'
@@ -10,30 +10,33 @@ export class ErasureCode {
   readonly k: number
   readonly m: number
   readonly #kernel: Kernel
-  /** Of all k + m chunks, from the data chunks. */
+  /** The matrix that computes all k + m chunks from the data chunks. */
   readonly #generator: Matrix
-  /** By which chunks are there and which are wanted. */
+  /** Cached decoding matrices, keyed by the available and the wanted chunks. */
   readonly #decoders = new Map<string, Matrix>()
 
   /** @throws SepiolaError EINVAL. */
   constructor(k: number, m: number, kernel: Kernel = vectorKernel) {
     if (!Number.isInteger(k) || !Number.isInteger(m) || k < 1 || m < 1 || k + m > CHUNKS_MAX)
-      throw new SepiolaError('EINVAL', `no erasure code has k=${k} m=${m}: both are at least 1, together at most ${CHUNKS_MAX}`)
+      throw new SepiolaError('EINVAL', `invalid erasure code k=${k} m=${m}: k and m must be at least 1, and k + m at most ${CHUNKS_MAX}`)
     this.k = k
     this.m = m
     this.#kernel = kernel
     this.#generator = [...identity(k), ...codingMatrix(k, m)]
   }
 
-  /** The m coding chunks of k data chunks of one length. */
+  /** Computes the m coding chunks from k data chunks of equal length. */
   encode(data: readonly Uint8Array[]): Uint8Array[] {
-    assert(data.length === this.k, 'an erasure code was given another number of chunks than its k')
+    assert(data.length === this.k, 'the number of data chunks differs from k')
     const coding = Array.from({ length: this.m }, () => new Uint8Array((data[0] as Uint8Array).length))
     this.#kernel.combine(this.#generator.slice(this.k), data, coding)
     return coding
   }
 
-  /** Chunks by number, made from any k others, all of one length. @throws SepiolaError EIO for fewer than k. */
+  /**
+   * Returns the wanted chunks by number, reconstructed from any k chunks of equal length. @throws SepiolaError EIO if fewer than k are
+   * available.
+   */
   decode(have: ReadonlyMap<number, Uint8Array>, wanted: readonly number[]): Map<number, Uint8Array> {
     const found = new Map<number, Uint8Array>()
     const lost = wanted.filter((chunk) => {
@@ -43,7 +46,8 @@ export class ErasureCode {
     })
     if (lost.length === 0) return found
     const from = [...have.keys()].sort((a, b) => a - b).slice(0, this.k)
-    if (from.length < this.k) throw new SepiolaError('EIO', `${from.length} chunks of ${this.k} that are needed`)
+    if (from.length < this.k)
+      throw new SepiolaError('EIO', `cannot decode: only ${from.length} of the ${this.k} required chunks are available`)
     const made = lost.map(() => new Uint8Array((have.get(from[0] as number) as Uint8Array).length))
     this.#kernel.combine(
       this.#decoder(from, lost),
@@ -59,7 +63,7 @@ export class ErasureCode {
     let decoder = this.#decoders.get(key)
     if (!decoder) {
       const toData = inverted(from.map((chunk) => this.#generator[chunk] as readonly number[]))
-      assert(toData, 'k chunks of an erasure code are dependent')
+      assert(toData, 'k chunks of the erasure code are linearly dependent')
       decoder = product(
         lost.map((chunk) => this.#generator[chunk] as readonly number[]),
         toData,

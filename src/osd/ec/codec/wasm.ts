@@ -1,8 +1,8 @@
-// A WebAssembly module with two functions, put together from its instructions (a text form would need a toolchain):
-//   dot(to, from, k, tables, length): to = sum over j of c[j] * from[j], 64 bytes at a time, each product by two 16-entry tables, one per
-//   nibble, that i8x16.swizzle looks up 16 at a time;
-//   sum(to, from, k, length): the same where every c[j] is 1.
-// `from` points at k pointers; tables hold 32 bytes per j; length is a multiple of 64.
+// The WebAssembly module of the SIMD kernel. It is assembled from opcodes here, because the text format would need a toolchain. It exports:
+//   dot(to, from, k, tables, length)   to = sum over j of c[j] * from[j], 64 bytes at a time. Each product uses two 16-entry
+//                                      tables, one per nibble, in which i8x16.swizzle looks up 16 bytes at a time.
+//   sum(to, from, k, length)           The same with every c[j] equal to 1.
+// `from` points to k pointers, `tables` holds 32 bytes per j, and `length` is a multiple of 64.
 
 const bytesOf = (value: number): number[] => {
   const out: number[] = []

@@ -8,13 +8,13 @@ import { ClassObject, type ClassOpContext, MethodResult, type Perform } from './
 
 export { findMethod } from './registry.ts'
 
-/** More than this a method does not give out. */
+/** The maximum output of a method. */
 const OUTPUT_BYTES_MAX = 64 << 20
 
 /**
- * Calls a method. Whatever it throws ends the operation and nothing else: a StepFailed as it is, the name of an errno in `code` as that, anything
- * else as EIO. What a method holds on to of its object is of no use once it has returned.
- * @throws StepFailed; SepiolaError EIO for what cannot be read, as the store throws it.
+ * Calls a method. An exception fails only the operation. A StepFailed is passed on, an error whose `code` is an errno name becomes that
+ * errno, and anything else becomes EIO. The ClassObject is unusable after the method has returned.
+ * @throws StepFailed, or the store's SepiolaError EIO if the object cannot be read.
  */
 export async function callMethod(
   run: ClassOpContext,
@@ -34,7 +34,7 @@ export async function callMethod(
     if (rval < 0) throw new StepFailed(rval, run.origin.caller.speaksCeph ? data : [])
     return { result: { rval, dataLen: output.length }, data }
   } catch (error) {
-    // A copy that cannot be read is repaired from another, and the operation run again.
+    // Pass on store errors, so that the damaged replica is repaired and the operation is retried.
     if (error instanceof StepFailed || error instanceof SepiolaError) throw error
     const code = (error as { code?: unknown } | null | undefined)?.code
     throw new StepFailed(-(typeof code === 'string' && Object.hasOwn(errno, code) ? errno[code as ErrorCode] : errno.EIO))
@@ -43,13 +43,13 @@ export async function callMethod(
   }
 }
 
-/** Whether a step may change the object: of a method, what it was declared as. */
+/** Whether a step may modify the object. For a class method, its declaration decides. */
 export const isWriteStep = (op: pb.Op.$Properties): boolean =>
   op.code === OpCode.exec ? findMethod(op.name ?? '', op.method ?? '')?.write === true : isWriteOp(op.code ?? 0) || changesWatchers(op)
 
 /**
- * The results of a write as they are answered: without what class methods gave out. The PG log that answers a repeated write has none of it,
- * and the first answer must not differ (Ceph drops it as well).
+ * Removes the output of class methods from the results of a write. The PG log does not store that output, and the reply to a resent write
+ * must equal the first reply. Ceph drops the output too.
  */
 export const withoutOutput = (steps: readonly pb.Op.$Properties[], results: readonly OpResultData[]): OpResultData[] =>
   results.map((result, i) =>

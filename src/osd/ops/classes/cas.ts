@@ -1,4 +1,5 @@
-// cas: chunks named by their content, shared by the objects that refer to them (after Ceph's cls_cas). A chunk goes with its last reference.
+// The object class `cas`: content-addressed chunks, shared by the objects that refer to them (after Ceph's cls_cas). A chunk is deleted
+// with its last reference.
 import { pb } from '../../../../proto/mod.ts'
 import { compareBytes } from '../../../base/mod.ts'
 import { fail } from '../result.ts'
@@ -6,7 +7,7 @@ import { type ClassObject, decodeInput, decodeState, type ObjectClass } from './
 
 const ATTR = 'chunk_refs'
 const SOURCE_CHARS_MAX = 1024
-/** So many fit into an attribute. */
+/** The maximum encoded size of the references, which must fit into an attribute. */
 const SOURCES_MAX = 48 << 10
 
 async function load(object: ClassObject): Promise<Map<string, number>> {
@@ -26,7 +27,7 @@ async function addRef(object: ClassObject, source: string): Promise<void> {
   await store(object, refs.set(source, (refs.get(source) ?? 0) + 1))
 }
 
-/** The chunk is made with its first reference; another content under its name is ENOMSG. */
+/** Creates the chunk with its first reference. Fails with ENOMSG if the chunk exists with different content. */
 async function createOrGetRef(object: ClassObject, input: Uint8Array): Promise<void> {
   const { source, data } = decodeInput(pb.CasOp, input)
   if (!object.exists) await object.writeFull(data)
@@ -37,7 +38,7 @@ async function getRef(object: ClassObject, input: Uint8Array): Promise<void> {
   if (!object.exists) fail('ENOENT')
   await addRef(object, decodeInput(pb.CasOp, input).source)
 }
-/** ENOLINK for a reference that is not there. */
+/** Fails with ENOLINK if the reference does not exist. */
 async function putRef(object: ClassObject, input: Uint8Array): Promise<void> {
   const { source } = decodeInput(pb.CasOp, input)
   if (!object.exists) fail('ENOENT')

@@ -1,11 +1,12 @@
-// Inputs and outputs of methods. Some classes have Ceph's encoding alone; others have it for Ceph's clients and protobuf for Sepiola's own.
+// The encodings of method inputs and outputs. Some classes use only Ceph's encoding. Others use it for Ceph clients and use protobuf for
+// native clients.
 import { type ErrorCode, globalIdOf } from '../../../base/mod.ts'
 import { addr, BadEncoding, type Codec, decode, EntityKind, encode, entity, struct, type Value } from '../../../ceph/encoding/mod.ts'
 import { parseInstance } from '../../../maps/mod.ts'
 import { fail } from '../result.ts'
 import { type ClassMethod, type ClassObject, decodeInput, type ObjectClass } from './types.ts'
 
-/** Bytes that make no sense fail the step with `code`. */
+/** Decodes a value, and fails the step with `code` if the bytes are invalid. */
 export function decodeOr<T>(code: ErrorCode, codec: Codec<T, never>, bytes: Uint8Array): T {
   try {
     return decode(codec, bytes)
@@ -19,20 +20,20 @@ export const cephInput = <T>(codec: Codec<T, never>, input: Uint8Array): T => de
 /** No input, or no output. */
 export const nothing: Codec<void> = { absent: undefined, read: () => undefined, write: () => undefined }
 
-/** A method in Ceph's encoding that changes nothing. */
+/** Defines a read-only method that uses Ceph's encoding. */
 export const reads = <In, Out>(
   input: Codec<In, never>,
   output: Codec<unknown, Out>,
   run: (object: ClassObject, input: In) => Promise<NoInfer<Out>>,
 ): ClassMethod => ({ write: false, run: async (object, bytes) => encode(output, await run(object, cephInput(input, bytes))) })
 
-/** A method in Ceph's encoding that may change its object. */
+/** Defines a writing method that uses Ceph's encoding. */
 export const writes = <In>(input: Codec<In, never>, run: (object: ClassObject, input: In) => Promise<void>): ClassMethod => ({
   write: true,
   run: async (object, bytes) => run(object, cephInput(input, bytes)),
 })
 
-/** An input in the encoding of the caller. */
+/** Decodes an input in the caller's encoding. */
 export const eitherInput = <Own, Ceph>(
   { caller }: ClassObject,
   own: { decode(bytes: Uint8Array): Own },
@@ -40,7 +41,7 @@ export const eitherInput = <Own, Ceph>(
   input: Uint8Array,
 ): Own | Ceph => (caller.speaksCeph ? cephInput(ceph, input) : decodeInput(own, input))
 
-/** An output in the encoding of the caller. */
+/** Encodes an output in the caller's encoding. */
 export const eitherOutput = <T>(
   { caller }: ClassObject,
   own: { encode(value: NoInfer<T>): Uint8Array },
@@ -48,7 +49,7 @@ export const eitherOutput = <T>(
   value: T,
 ): Uint8Array => (caller.speaksCeph ? encode(ceph, value) : own.encode(value))
 
-/** For a class that shares its name with one of Ceph's, and not its encoding: it would misread what Ceph's clients send. */
+/** Rejects Ceph clients. Use this for a class that has the name of a Ceph class but a different encoding, and would misread their input. */
 export function notForCeph(methods: ObjectClass): ObjectClass {
   const guarded = <M extends ClassMethod>(method: M): M => ({
     ...method,
@@ -59,7 +60,7 @@ export function notForCeph(methods: ObjectClass): ObjectClass {
 
 /** entity_inst_t. */
 export const cephInstance = struct({ entity, addr })
-/** A client of either kind as Ceph's clients know it. `address`: HOST:0/NONCE. */
+/** Converts a native or Ceph client to an entity_inst_t. `address` is HOST:0/NONCE. */
 export function cephInstanceOf(client: string, address: string, kind: number): Value<typeof cephInstance> {
   const instance = parseInstance(address) ?? addr.absent
   return { entity: { kind: EntityKind.client, number: globalIdOf(client, instance.nonce) }, addr: { ...instance, kind } }

@@ -1,15 +1,15 @@
-// Values in Ceph's encoding that a class keeps in the omap: one under a key, or many under a prefix. Any client may have written there,
-// so a value that makes no sense fails the step with EIO, and is not taken for a damaged copy.
+// Omap values in Ceph's encoding, for object classes. A Field is one key, and a Table is all keys with a prefix. Any client can write to
+// these keys, so an invalid value fails the step with EIO but is not treated as a damaged replica.
 import { type Codec, encode, str, struct, u64, type Value } from '../../../ceph/encoding/mod.ts'
 import { fail } from '../result.ts'
 import { decodeOr } from './encodings.ts'
 import type { ClassObject } from './types.ts'
 
 const PAGE_MAX = 1000
-/** What one listing may hold in memory. */
+/** The maximum memory for one listing. */
 const LIST_BYTES_MAX = 64 << 20
 
-/** Numbers in keys, so that they sort. */
+/** Formats a number as fixed-width hex, so that keys sort numerically. */
 export const hex16 = (n: number): string => BigInt.asUintN(64, BigInt(n)).toString(16).padStart(16, '0')
 
 export class Field<T, In = T> {
@@ -28,24 +28,24 @@ export class Field<T, In = T> {
     const bytes = await object.omapValue(this.#key)
     return bytes && decodeOr('EIO', this.#codec, bytes)
   }
-  /** ENOENT when it or the object is absent. */
+  /** Fails with ENOENT if the key or the object does not exist. */
   async get(object: ClassObject): Promise<T> {
     return (await this.find(object)) ?? fail('ENOENT')
   }
-  /** The codec's default when it or the object is absent. */
+  /** Returns the codec's default if the key or the object does not exist. */
   async orDefault(object: ClassObject): Promise<T> {
     return (await this.find(object)) ?? this.#codec.absent
   }
   set(object: ClassObject, value: In): Promise<void> {
     return object.omapSet([[this.#key, encode(this.#codec, value)]])
   }
-  /** ENOENT only when the object is absent. */
+  /** Fails with ENOENT only if the object does not exist. */
   remove(object: ClassObject): Promise<void> {
     return object.omapRm([this.#key])
   }
 }
 
-/** The input of most methods that list. */
+/** The input of most listing methods. */
 export const listRange = struct({ after: str, max: u64 })
 export type ListRange = Value<typeof listRange>
 const ALL: ListRange = { after: '', max: Number.POSITIVE_INFINITY }
@@ -55,7 +55,7 @@ export class Table<T, In = T> {
   readonly #listsUnnamed: boolean
   readonly #codec: Codec<T, In>
 
-  /** `listsUnnamed`: most of Ceph's listings begin behind the entry whose name is empty. */
+  /** `listsUnnamed` includes the entry with the empty name, which most Ceph listings skip. */
   constructor(prefix: string, codec: Codec<T, In>, { listsUnnamed = false } = {}) {
     this.#listsUnnamed = listsUnnamed
     this.#prefix = prefix
@@ -65,7 +65,10 @@ export class Table<T, In = T> {
   at(name: string): Field<T, In> {
     return new Field(this.#prefix + name, this.#codec)
   }
-  /** By name. Fewer than `max` only at the end, since clients take that for the end. ENOENT when the object is absent. */
+  /**
+   * Lists entries in name order. Returns fewer than `max` only at the end, because that is how clients detect the end. Fails with ENOENT if
+   * the object does not exist.
+   */
   async list(object: ClassObject, { after, max }: ListRange = ALL): Promise<[string, T][]> {
     const prefix = this.#prefix
     const found: [string, T][] = []

@@ -1,4 +1,4 @@
-// hello: the sample class that comes with Ceph (cls_hello), which guides to librados call. Inputs and outputs are plain text.
+// The object class `hello`: Ceph's sample class (cls_hello), which librados tutorials call. Inputs and outputs are plain text.
 import { decodeName, errno, nameBytes } from '../../../base/mod.ts'
 import { rest } from '../../../ceph/encoding/mod.ts'
 import { addrOf } from '../caller.ts'
@@ -18,7 +18,7 @@ const recorded = (object: ClassObject): Promise<Uint8Array> => object.read(0, GR
 const sign = (object: ClassObject, attribute: string): Promise<void> =>
   object.setXattr(attribute, nameBytes(`${object.caller.client} ${addrOf(object.caller)}`))
 
-/** A write that answers, to show when its answer reaches the client. */
+/** Defines a write with output, which demonstrates when that output reaches the client. */
 const answering = (answer: (input: Uint8Array) => [rval: number, text: string]): ClassMethod => ({
   write: true,
   async run(object, input) {
@@ -51,7 +51,7 @@ export const helloClass: ObjectClass = {
   writes_dont_return_data: answeringBriefly,
   write_too_much_return_data: answering(() => [42, 'more than the log keeps. '.repeat(20)]),
 
-  // Two that do what they are not declared to do.
+  // These two methods deliberately violate their declarations.
   bad_reader: { write: true, read: false, run: async (object) => new MethodResult(0, await recorded(object)) },
   bad_writer: reads(rest, nothing, (object, data) => object.writeFull(data)),
 }

@@ -1,6 +1,6 @@
-// lock: advisory locks on an object (after Ceph's cls_lock), named, exclusive or shared. A locker is an entity's instance and a cookie. A lock
-// with a duration is held until then by the OSD's clock; whoever looks afterwards does not see it any more. Ceph's clients know
-// every locker by its global id, and may take a lock that is ephemeral: exclusive, and its object goes with it.
+// The object class `lock`: named advisory locks, exclusive or shared (after Ceph's cls_lock). A locker is a client instance and a cookie. A
+// lock with a duration expires by the OSD's clock and is invisible afterwards. Ceph clients identify every locker by its global id. They
+// can also take an ephemeral lock, which is exclusive and deletes its object when it is released.
 import { ObjectLock, ObjectLockFlag, pb } from '../../../../proto/mod.ts'
 import { EMPTY_BYTES } from '../../../base/mod.ts'
 import {
@@ -29,7 +29,7 @@ const TEXT_MAX = 1024
 const LOCKERS_MAX = 256
 const EPHEMERAL = 3
 
-/** Rounded up, since 0 means for ever. */
+/** Rounded up, because 0 means that the lock never expires. */
 const duration = converted(time, ({ seconds, nanoseconds }) => seconds * 1000 + Math.ceil(nanoseconds / 1e6), timeOf)
 const holding = { name: str, type: u8, cookie: str, tag: str }
 const cephForm = {
@@ -64,7 +64,7 @@ const isHeldBy = (locker: pb.LockLocker.$Properties, { client, instance }: Calle
 
 const isLockType = (type: number, { speaksCeph }: Caller): boolean =>
   type === ObjectLock.exclusive || type === ObjectLock.shared || (type === EPHEMERAL && speaksCeph === true)
-/** Ceph gives the addresses of lockers as those of its first protocol. */
+/** Ceph reports the addresses of lockers as messenger v1 addresses. */
 const instanceOf = (locker: pb.LockLocker.$Properties) => cephInstanceOf(locker.client ?? '', locker.addr ?? '', AddrKind.v1)
 
 async function lock(object: ClassObject, input: Uint8Array): Promise<void> {
@@ -128,9 +128,9 @@ async function listLocks(object: ClassObject): Promise<Uint8Array> {
   return eitherOutput(object, pb.LockNames, cephForm.names, { names })
 }
 
-/** The lock is of this type and tag, and the caller holds it: the index among its lockers. */
+/** Checks that the caller holds the lock with this type and tag. Returns the lock's state and the caller's index among the lockers. */
 async function held(object: ClassObject, wanted: { name: string; type: number; tag: string; cookie: string }): Promise<[State, number]> {
-  // Sepiola's own clients hear EBUSY, whatever is amiss.
+  // Native clients get EBUSY for every failure.
   if (object.caller.speaksCeph && !isLockType(wanted.type, object.caller)) fail('EINVAL')
   if (object.caller.speaksCeph && !object.exists) fail('ENOENT')
   const state = await load(object, wanted.name)

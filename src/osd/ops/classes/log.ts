@@ -1,4 +1,5 @@
-// log: entries in the order of their time, in the omap of an object (after Ceph's cls_log). The omap's header holds the newest of them.
+// The object class `log`: time-ordered entries in an object's omap (after Ceph's cls_log). The omap header holds the newest marker and
+// time.
 import { pb } from '../../../../proto/mod.ts'
 import { EMPTY_BYTES } from '../../../base/mod.ts'
 import {
@@ -35,13 +36,13 @@ const cephForm = {
   info: section(1, 1, { header: section(1, 1, { maxMarker: str, maxTime: time }) }),
 }
 
-/** Times are kept as milliseconds, and the nanoseconds beyond them. */
+/** Times are stored as milliseconds plus the remaining nanoseconds. */
 const joined = (ms: number, ns: number): Time => ({ ...timeOf(ms), nanoseconds: timeOf(ms).nanoseconds + ns })
 const split = (at: Time): { timeMs: number; timeNs: number } => ({ timeMs: msOf(at), timeNs: at.nanoseconds % 1e6 })
 const isBefore = (a: Time, b: Time): boolean => (a.seconds - b.seconds || a.nanoseconds - b.nanoseconds) < 0
 
 const digits = (n: number, width: number): string => String(n).padStart(width, '0')
-/** Keys of one time begin with it: "1_SECONDS.MICROSECONDS". */
+/** Returns the key prefix for a time: "1_SECONDS.MICROSECONDS". */
 const timePrefix = ({ seconds, nanoseconds }: Time): string =>
   `${PREFIX}${digits(seconds, 10)}.${digits(Math.floor(nanoseconds / 1000), 6)}`
 
@@ -58,10 +59,10 @@ async function add(object: ClassObject, input: Uint8Array): Promise<void> {
   for (const entry of entries) {
     const given = 'time' in entry ? entry.time : timeOf(entry.timeMs ?? 0)
     if (isBefore(newest, given)) newest = given
-    // A clock that went back does not bring an entry before one that readers may have passed.
+    // If a clock was set back, the entry must not sort before entries that readers may already have passed.
     const at = monotonicInc ? newest : given
     const key = `${timePrefix(at)}_${digits(++header.count, 10)}`
-    // An entry of Ceph's clients keeps its time, and its id if it has one.
+    // An entry from a Ceph client keeps its time, and its id if it has one.
     const kept = object.caller.speaksCeph ? { id: entry.id || key, ...split(given) } : { id: key, ...split(at) }
     if (kept.id > header.maxMarker) header.maxMarker = kept.id
     pairs.push([kept.id, pb.ClsLogEntry.encode({ ...entry, ...kept })])
@@ -71,13 +72,13 @@ async function add(object: ClassObject, input: Uint8Array): Promise<void> {
   await object.omapSetHeader(pb.LogHeader.encode({ ...header, maxTimeMs: timeMs, maxTimeNs: timeNs }))
 }
 
-/** Without an end where `to` is 0; for Ceph's clients also where `from` is 0, or later than `to`. */
+/** The range is open-ended if `to` is 0. For Ceph clients, it is also open-ended if `from` is 0 or later than `to`. */
 function listedTimes(op: pb.LogListOp | Value<typeof cephForm.list>): { from: Time; to: Time | undefined } {
   if ('fromMs' in op) return { from: timeOf(op.fromMs), to: op.toMs === 0 ? undefined : timeOf(op.toMs) }
   return { from: op.from, to: isBefore(time.absent, op.from) && !isBefore(op.to, op.from) ? op.to : undefined }
 }
 
-/** Entries of from <= time < to, after a marker. */
+/** Lists the entries with from <= time < to, after a marker. */
 async function listEntries(object: ClassObject, input: Uint8Array): Promise<Uint8Array> {
   const op = eitherInput(object, pb.LogListOp, cephForm.list, input)
   const { from, to } = listedTimes(op)
@@ -92,12 +93,15 @@ async function listEntries(object: ClassObject, input: Uint8Array): Promise<Uint
     return { ...entry, time: joined(entry.timeMs, entry.timeNs) }
   })
   const truncated = page.more && within.length === page.pairs.length
-  // Ceph's marker is the last key that it looked at, also one beyond the end.
+  // Ceph's marker is the last key examined, even if that key is beyond the range.
   const marker = object.caller.speaksCeph ? ((page.pairs[within.length] ?? within.at(-1))?.[0] ?? '') : (within.at(-1)?.[0] ?? op.marker)
   return eitherOutput(object, pb.LogListReply, cephForm.listed, { entries, marker, truncated })
 }
 
-/** Up to 1000 at a time; ENODATA once there are none. Entries of the very time `to` go for Ceph's clients, and stay for Sepiola's own. */
+/**
+ * Removes up to 1000 entries, and fails with ENODATA if there are none. The time `to` is inclusive for Ceph clients and exclusive for
+ * native clients.
+ */
 async function trim(object: ClassObject, input: Uint8Array): Promise<void> {
   const op = eitherInput(object, pb.LogTrimOp, cephForm.trim, input)
   if (object.caller.speaksCeph && !object.exists) fail('ENODATA')

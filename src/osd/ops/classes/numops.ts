@@ -1,4 +1,5 @@
-// numops: arithmetic on a number kept as decimal text in an omap value (after Ceph's cls_numops). An absent one counts as 0.
+// The object class `numops`: arithmetic on a number stored as decimal text in an omap value (after Ceph's cls_numops). A missing value
+// counts as 0.
 import { pb } from '../../../../proto/mod.ts'
 import { decodeName, type ErrorCode, fromUtf8, utf8 } from '../../../base/mod.ts'
 import { str, struct } from '../../../ceph/encoding/mod.ts'
@@ -10,7 +11,7 @@ import type { ClassObject, ObjectClass } from './types.ts'
 const cephOp = struct({ key: str, value: str })
 const CEPH_DIGITS = 10
 
-/** As Ceph stores it: C's %.10g. */
+/** Formats a number as Ceph stores it, with C's %.10g. */
 function cephText(value: number): string {
   const [digits, power] = value
     .toExponential(CEPH_DIGITS - 1)

@@ -1,5 +1,5 @@
-// refcount: an object that several share, each under a tag of its own (after Ceph's cls_refcount). It is removed with its last reference.
-// With implicit_ref, an object that was never counted has one reference, under the empty tag, which any tag may put.
+// The object class `refcount`: a shared object with tagged references (after Ceph's cls_refcount). The object is deleted with its last
+// reference. With implicit_ref, an object without a count has one reference with the empty tag, which any tag can release.
 import { pb } from '../../../../proto/mod.ts'
 import { compareUtf8 } from '../../../base/mod.ts'
 import { bool, encode, list, section, str } from '../../../ceph/encoding/mod.ts'
@@ -17,7 +17,7 @@ const cephRefs = section(1, 1, { refs: list(str) })
 
 interface Counts {
   readonly refs: Set<string>
-  /** Put once already: a repetition changes nothing. */
+  /** The tags that were already released. Releasing them again has no effect. */
   readonly retired: Set<string>
 }
 
@@ -32,7 +32,7 @@ const store = (object: ClassObject, { refs, retired }: Counts): Promise<void> =>
 
 async function get(object: ClassObject, input: Uint8Array): Promise<void> {
   const { tag, implicitRef } = eitherInput(object, pb.RefcountOp, cephOp, input)
-  // Only Sepiola's own clients make an object by referring to it.
+  // Only native clients create an object by taking a reference to it.
   if (object.caller.speaksCeph && !object.exists) fail('ENOENT')
   if (tag.length > TAG_BYTES_MAX) fail('E2BIG')
   const counts = await load(object, implicitRef)

@@ -1,4 +1,4 @@
-// The object classes that the OSDs of this process know: those that come with them, and those that an embedding program has registered.
+// The registry of object classes for all OSDs in this process: the built-in classes and those registered by the embedding program.
 import { casClass } from './cas.ts'
 import { notForCeph } from './encodings.ts'
 import { helloClass } from './hello.ts'
@@ -23,29 +23,38 @@ const classes = new Map<string, ObjectClass>([
   ['version', versionClass],
 ])
 const builtIn: ReadonlySet<string> = new Set(classes.keys())
-// These give way to a program's own class of the same name, since programs had the names first.
+// A program may replace these two classes, because existing programs used the names before the classes were built in.
 classes.set('hello', helloClass).set('journal', journalClass)
 const NAME = /^[A-Za-z_][A-Za-z0-9_.-]{0,63}$/
 
 /**
- * Adds a class to every OSD of this process, or puts another of one's own in its place. Which methods write must be the same on all OSDs of a
- * cluster: register before they start.
- * @throws TypeError for what is no class, or the name of one that comes with the OSD.
+ * Registers an object class with every OSD in this process, replacing any class previously registered under that name. All OSDs of a
+ * cluster must agree on which methods write, so register classes before the OSDs start.
+ * @throws TypeError if the name or a method is invalid, or if the name belongs to a built-in class other than `hello` or `journal`.
  */
 export function registerClass(name: string, methods: ObjectClass): void {
-  if (!NAME.test(name)) throw new TypeError(`not a name of an object class: ${JSON.stringify(name)}`)
-  if (builtIn.has(name)) throw new TypeError(`object class ${name} comes with the OSD`)
+  if (!NAME.test(name))
+    throw new TypeError(
+      `invalid object class name ${JSON.stringify(name)}: expected up to 64 letters, digits, '_', '.' or '-', starting with a letter or '_'`,
+    )
+  if (builtIn.has(name)) throw new TypeError(`cannot register object class ${name}: the name belongs to a built-in class`)
   for (const [method, { write, run }] of Object.entries(methods)) {
     if (!NAME.test(method) || typeof write !== 'boolean' || typeof run !== 'function') {
-      throw new TypeError(`object class ${name}: method ${method} is not { write: boolean, run(object, input) }`)
+      throw new TypeError(
+        `invalid method ${method} of object class ${name}: expected a valid name and { write: boolean, run(object, input) }`,
+      )
     }
   }
   classes.set(name, methods)
 }
 
-/** What a module of classes exports by default: classes by name. @throws TypeError as `registerClass`. */
+/**
+ * Registers the default export of a module, which must be an object that maps class names to classes. `path` appears in error messages.
+ * @throws TypeError as `registerClass` does.
+ */
 export function registerModule(path: string, exported: unknown): void {
-  if (typeof exported !== 'object' || exported === null) throw new TypeError(`${path} does not export object classes by default`)
+  if (typeof exported !== 'object' || exported === null)
+    throw new TypeError(`${path} must have a default export that maps class names to object classes`)
   for (const [name, methods] of Object.entries(exported as Record<string, ObjectClass>)) registerClass(name, methods)
 }
 

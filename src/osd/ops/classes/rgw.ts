@@ -1,7 +1,11 @@
-// rgw: the two phases of a bucket's index (after Ceph's cls_rgw), in the layout that src/rgw keeps: in the omap of an index shard, `k KEY` is an
-// entry behind its head's version (eight bytes, big-endian), `p KEY NUL TAG` an operation under way, `m KEY NUL UPLOAD` a multipart upload, `d KEY` the version that a key was deleted at,
-// `o KEY` an entry like `k KEY` of a key whose newest version is a delete marker.
-// An entry changes only from an older version to a newer one, so that completions may come in any order.
+// The object class `rgw`: two-phase updates of a bucket index (after Ceph's cls_rgw). The omap of an index shard has the layout that
+// src/rgw uses:
+//   k KEY               an entry, prefixed with the version of its head object (eight bytes, big-endian)
+//   p KEY NUL TAG       a pending operation
+//   m KEY NUL UPLOAD    a multipart upload
+//   d KEY               the version at which the key was deleted
+//   o KEY               like `k KEY`, for a key whose newest version is a delete marker
+// An entry changes only to a newer version, so completions may arrive in any order.
 import { pb } from '../../../../proto/mod.ts'
 import { compareUtf8, EMPTY_BYTES } from '../../../base/mod.ts'
 import { fail } from '../result.ts'
@@ -27,7 +31,7 @@ async function prepare(object: ClassObject, input: Uint8Array): Promise<void> {
   await object.omapSet([[pendingKey(key, tag), value]])
 }
 
-/** The operation under way ends; what came of it is entered unless the index knows of something newer. */
+/** Completes a pending operation. Its result is recorded unless the index has a newer version. */
 async function complete(object: ClassObject, input: Uint8Array): Promise<void> {
   const { key, tag, kind, version, entry } = decodeInput(pb.RgwCompleteOp, input)
   if (key === '' || tag === '' || kind > 2) fail('EINVAL')
@@ -45,12 +49,12 @@ async function complete(object: ClassObject, input: Uint8Array): Promise<void> {
   }
 }
 
-/** The least to read at a time, and how often one call may: a bound on its work. */
+/** The minimum page size, and the maximum number of pages that one call reads. */
 const PAGE_MIN = 8
 const PAGES_MAX = 200
 const LAST_CHARACTER = '\u{10ffff}'
 
-/** Entries in the order of their keys. With a delimiter the keys of a folder are passed over, not read, but for the first. */
+/** Lists entries in key order. With a delimiter, only the first key of each common prefix is returned, and the rest are skipped. */
 async function list(object: ClassObject, input: Uint8Array, kind: 'k' | 'm' | 'o'): Promise<Uint8Array> {
   const { prefix, marker, max, delimiter } = decodeInput(pb.RgwListOp, input)
   if (!object.exists) fail('ENOENT')
@@ -65,7 +69,7 @@ async function list(object: ClassObject, input: Uint8Array, kind: 'k' | 'm' | 'o
   let folder = marker.startsWith(prefix) ? folderOf(marker) : undefined
   let size = delimiter === '' ? limit : PAGE_MIN
   let more = true
-  // Of the last page, how many keys at its end were passed over: behind a folder that fills it, one looks for the next.
+  // The number of skipped keys at the end of the last page. If one common prefix fills much of a page, the next read seeks past it.
   let passed = size
   for (let pages = 0; more && found.length < limit && pages < PAGES_MAX; pages++) {
     if (folder !== undefined && passed >= size / 2) {
@@ -105,6 +109,6 @@ export const rgwClass: ObjectClass = {
   bucket_list: { write: false, run: (object, input) => list(object, input, 'k') },
   /** Keys whose newest version is a delete marker. */
   bucket_list_markers: { write: false, run: (object, input) => list(object, input, 'o') },
-  /** Multipart uploads under way: keys are KEY NUL UPLOAD. */
+  /** Multipart uploads in progress. The keys are KEY NUL UPLOAD. */
   bucket_list_uploads: { write: false, run: (object, input) => list(object, input, 'm') },
 }

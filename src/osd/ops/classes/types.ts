@@ -1,12 +1,14 @@
-// Object classes (Ceph's cls): methods that run on the primary as a step of an operation, see what its earlier steps did, and whose
-// changes take effect with it or not at all. A method fails by throwing a step's error (`fail`); what it changed before that goes too.
+// Object classes (Ceph's cls). A method runs on the primary as one step of an operation and sees the changes of earlier steps. Its changes
+// commit atomically with the operation. A method fails by throwing a step error (`fail`), which also discards its changes.
 import { OpCode, type pb } from '../../../../proto/mod.ts'
 import { EMPTY_BYTES, SepiolaError } from '../../../base/mod.ts'
 import type { ObjectContext, WatchRecord } from '../../core/mod.ts'
 import type { OpOrigin } from '../op-context.ts'
 import { fail, type StepResult } from '../result.ts'
 
-/** What a write gives one of Ceph's clients that asks for it (RETURNVEC): the log then keeps it. A negative `rval` fails the step. */
+/**
+ * The result of a writing method for a Ceph client that requests it (RETURNVEC). The PG log stores it. A negative `rval` fails the step.
+ */
 export class MethodResult {
   readonly rval: number
   readonly output: Uint8Array
@@ -16,9 +18,12 @@ export class MethodResult {
   }
 }
 
-/** One that may change the object makes the operation a write, and gives nothing out: a repetition that the log answers could not. */
+/**
+ * A method of an object class. A method with `write: true` may modify the object and makes the operation a write. It returns no output to
+ * native clients, because a resent write is answered from the PG log, which does not have that output.
+ */
 export type ClassMethod = {
-  /** False: it does not read its object, and fails if it tries. */
+  /** Set to false to declare that the method does not read its object. Any read then fails. Default: true. */
   readonly read?: boolean
 } & (
   | { readonly write: true; readonly run: (object: ClassObject, input: Uint8Array) => Promise<void> | Promise<MethodResult> }
@@ -26,7 +31,7 @@ export type ClassMethod = {
 )
 export type ObjectClass = Readonly<Record<string, ClassMethod>>
 
-/** The running operation, as far as classes need it. */
+/** The parts of a running operation that object classes need. */
 export interface ClassOpContext {
   readonly exists: boolean
   readonly size: number
@@ -36,7 +41,7 @@ export interface ClassOpContext {
 }
 export type Perform = (op: pb.Op.$Properties, data: Uint8Array) => StepResult | Promise<StepResult>
 
-/** The object as a method sees it (cls_cxx_* of Ceph). */
+/** The object on which a class method runs (Ceph's cls_cxx_* functions). Reads see the operation's earlier changes. */
 export class ClassObject {
   readonly #run: ClassOpContext
   readonly #perform: Perform
@@ -52,11 +57,11 @@ export class ClassObject {
     this.#mayRead = mayRead
   }
 
-  /** The method has returned: whatever it still wants comes too late. */
+  /** Called by the OSD when the method has returned. Later reads and writes fail with ESHUTDOWN. */
   end(): void {
     this.#ended = true
   }
-  /** The method does what it was not declared to do. */
+  /** Fails a read or write that the method's declaration does not allow. */
   #refuse(): never {
     return fail(this.caller.speaksCeph ? 'EIO' : 'EPERM')
   }
@@ -67,7 +72,7 @@ export class ClassObject {
   get caller(): OpOrigin['caller'] {
     return this.#run.origin.caller
   }
-  /** The OSD's clock. */
+  /** The OSD's wall-clock time in milliseconds. */
   get nowMs(): number {
     return this.#run.origin.nowMs
   }
@@ -83,7 +88,7 @@ export class ClassObject {
   get watchers(): readonly WatchRecord[] {
     return this.#run.watched?.watchers ?? []
   }
-  /** The newest snapshot that a write of the object knew of; undefined where there is neither the object nor a clone of it. */
+  /** The highest snapshot sequence number of any write to the object. Undefined if neither the object nor a clone of it exists. */
   get snapSeq(): number | undefined {
     const snapshots = this.#run.context?.info?.snapshots
     return this.exists || snapshots?.clones.length ? (snapshots?.seq ?? 0) : undefined
@@ -95,13 +100,13 @@ export class ClassObject {
     return { result: done?.result ?? {}, bytes: done?.data[0] ?? EMPTY_BYTES }
   }
   async #write(op: pb.Op.$Properties, data: Uint8Array = EMPTY_BYTES): Promise<void> {
-    // Declared to read alone: its operation was let in as a read.
+    // The method is declared read-only, so its operation may have been admitted as a read.
     if (!this.#mayWrite) this.#refuse()
     this.#mustRun()
     await this.#perform(op, data)
   }
 
-  /** ENOENT when the object is not there. */
+  /** Reads up to `length` bytes from `offset`. Fails with ENOENT if the object does not exist. */
   async read(offset: number, length: number): Promise<Uint8Array> {
     return length === 0 ? EMPTY_BYTES : (await this.#read({ code: OpCode.read, offset, length })).bytes
   }
@@ -114,7 +119,7 @@ export class ClassObject {
   truncate(size: number): Promise<void> {
     return this.#write({ code: OpCode.truncate, offset: size })
   }
-  /** EEXIST when it is to be exclusive and the object is there. */
+  /** Creates the object. Fails with EEXIST if `exclusive` is set and the object already exists. */
   create(exclusive: boolean): Promise<void> {
     return this.#write({ code: OpCode.create, exclusive })
   }
@@ -127,7 +132,7 @@ export class ClassObject {
     const { result } = await this.#read({ code: OpCode.getXattrs })
     return new Map((result.pairs ?? []).map(({ key, value }) => [key ?? '', value ?? EMPTY_BYTES]))
   }
-  /** Undefined when it or the object is absent. */
+  /** Returns an extended attribute, or undefined if the attribute or the object does not exist. */
   async xattr(name: string): Promise<Uint8Array | undefined> {
     return this.exists ? (await this.xattrs()).get(name) : undefined
   }
@@ -138,7 +143,7 @@ export class ClassObject {
     return this.#write({ code: OpCode.rmXattr, name })
   }
 
-  /** Undefined when it or the object is absent. */
+  /** Returns an omap value, or undefined if the key or the object does not exist. */
   async omapValue(key: string): Promise<Uint8Array | undefined> {
     if (!this.exists) return undefined
     const { result } = await this.#read({ code: OpCode.omapGetByKeys, keys: [key] })
@@ -147,7 +152,10 @@ export class ClassObject {
   omapSet(pairs: readonly (readonly [string, Uint8Array])[]): Promise<void> {
     return this.#write({ code: OpCode.omapSet, pairs: pairs.map(([key, value]) => ({ key, value })) })
   }
-  /** Keys in the order of their UTF-8 bytes, strictly after one; at most 1000. ENOENT when the object is not there. */
+  /**
+   * Returns up to 1000 omap pairs, ordered by the UTF-8 bytes of their keys and starting after the key `after`. Fails with ENOENT if the
+   * object does not exist.
+   */
   async omapPage(range: { after?: string; prefix?: string; max?: number }): Promise<{ pairs: [string, Uint8Array][]; more: boolean }> {
     const { result } = await this.#read({ code: OpCode.omapGet, ...range })
     return { pairs: (result.pairs ?? []).map(({ key, value }) => [key ?? '', value ?? EMPTY_BYTES]), more: result.more ?? false }
@@ -175,7 +183,7 @@ export class ClassObject {
   }
 }
 
-/** Reads a method's input; EINVAL when it is none. */
+/** Decodes a method's input. Fails with EINVAL if it is invalid. */
 export function decodeInput<T>(codec: { decode(bytes: Uint8Array): T }, input: Uint8Array): T {
   try {
     return codec.decode(input)
@@ -183,7 +191,7 @@ export function decodeInput<T>(codec: { decode(bytes: Uint8Array): T }, input: U
     return fail('EINVAL')
   }
 }
-/** Reads what a class keeps; EIO when it makes no sense. */
+/** Decodes a class's stored state. Throws EIO if it is invalid. */
 export function decodeState<T>(codec: { decode(bytes: Uint8Array): T }, what: string, bytes: Uint8Array): T {
   try {
     return codec.decode(bytes)

@@ -1,5 +1,5 @@
-// version: a number and a tag that writers compare and raise (after Ceph's cls_version). The tag is drawn when the version is first raised:
-// of two objects under one name, one after the other, no version of the earlier is taken for one of the later.
+// The object class `version`: a counter and a tag that writers compare and increment (after Ceph's cls_version). The first increment
+// generates a random tag, so the versions of a re-created object never match those of its predecessor.
 import { pb } from '../../../../proto/mod.ts'
 import { EMPTY_BYTES } from '../../../base/mod.ts'
 import { converted, list, section, str, u32, u64 } from '../../../ceph/encoding/mod.ts'
@@ -72,7 +72,7 @@ async function set(object: ClassObject, input: Uint8Array): Promise<void> {
 }
 const drawTag = (object: ClassObject): string => Buffer.from(object.randomBytes(TAG_BYTES)).toString('base64url')
 async function inc(object: ClassObject, input: Uint8Array): Promise<void> {
-  // Ceph gives an object version 1 before it compares and raises.
+  // Ceph initialises the version to 1 before it compares and increments.
   if (object.caller.speaksCeph && !(await object.xattr(ATTR))) await store(object, { ver: 1, tag: drawTag(object) })
   const { ver, tag } = await checked(object, input)
   if (ver >= Number.MAX_SAFE_INTEGER) fail('EOVERFLOW')

@@ -81,7 +81,7 @@ describe.each([
 
   test('a frame that is too large is refused by its preamble', () => {
     const beginning = writeFrames([{ ...frameOf(41, 0, 0), data: new Uint8Array(1 << 20) }], sender()).subarray(0, 96)
-    expect(() => readFrames(beginning, receiver())).toThrow('1048617 bytes where 1048576 are allowed')
+    expect(() => readFrames(beginning, receiver())).toThrow('1048617 bytes exceeds the limit of 1048576 bytes')
   })
 })
 
@@ -91,7 +91,7 @@ test('large data in crc mode comes with its sums, wherever the stream is cut, an
   for (const most of [100, 20_000, 200_000]) {
     expect(readFrames(stream, new CrcMode(), () => 1 + random.below(most))[0]?.sums).toEqual(hashPieces(frame.data))
     for (const at of [40, 80, 90, 50_000, stream.length - 14, stream.length - 1])
-      expect(() => readFrames(stream.with(at, stream[at]! ^ 1), new CrcMode(), () => most)).toThrow('checksum of a segment')
+      expect(() => readFrames(stream.with(at, stream[at]! ^ 1), new CrcMode(), () => most)).toThrow('checksum mismatch in a frame segment')
   }
 })
 

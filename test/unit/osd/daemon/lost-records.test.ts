@@ -94,7 +94,7 @@ test.each(each)('%s: a copy that went back as a whole is noticed by those that r
     expect(state(cluster)).toBe('active+clean')
     if (!shape.code) expect(await cluster.differences()).toEqual([])
     // A primary that has restarted is known by a shard's word alone.
-    const noticed = cluster.mon.log.some((line) => line.includes(`osd.${osd} is back with`))
+    const noticed = cluster.mon.log.some((line) => line.includes(`osd.${osd} has lost records: its last update is`))
     expect(noticed).toBe(which > 0 || shape.code !== undefined)
   }
 })

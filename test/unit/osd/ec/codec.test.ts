@@ -102,7 +102,7 @@ describe('the erasure code', () => {
     expect(new ErasureCode(4, 2).encode(Array.from({ length: 4 }, () => new Uint8Array(64))).every((c) => c.every((x) => x === 0))).toBe(
       true,
     )
-    expect(() => code.decode(new Map([[0, a]]), [1])).toThrow('1 chunks of 2')
+    expect(() => code.decode(new Map([[0, a]]), [1])).toThrow('only 1 of the 2 required chunks')
     expect(() => new ErasureCode(0, 1)).toThrow('at least 1')
     expect(() => new ErasureCode(30, 3)).toThrow('at most 32')
   })

@@ -148,7 +148,7 @@ describe('a watch', () => {
     await room.run(speaker.remove('x'))
     await room.sleep(50)
     expect(a.errors).toEqual(['ENOENT'])
-    expect(() => a.watch.check()).toThrow(/ended/)
+    expect(() => a.watch.check()).toThrow(/was lost/)
     await room.run(a.watch.close())
     await room.run(speaker.writeFull('x', utf8('2')))
     const b = await listen(room, 'client.b')

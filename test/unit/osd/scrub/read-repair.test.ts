@@ -218,8 +218,8 @@ test('a copy that injectdataerr has made unreadable is found by a deep scrub, an
     const command = JSON.stringify({ prefix: 'injectdataerr', pool, objname })
     return (await cluster.world.run(objecter.command({ osd }, command, { timeoutMs: 60_000 }))).body
   }
-  expect(await inject('absent')).toMatchObject({ text: expect.stringContaining("has no copy of 'absent'") })
-  expect(await inject('b', 'absent')).toMatchObject({ text: "there is no pool 'absent'" })
+  expect(await inject('absent')).toMatchObject({ text: expect.stringContaining("has no replica of 'absent'") })
+  expect(await inject('b', 'absent')).toMatchObject({ text: "pool 'absent' does not exist" })
   expect(await inject('b')).toMatchObject({ result: 0 })
   const { scrubber } = pgOn(cluster, osd)
   scrubber.request('deep-scrub')

@@ -115,7 +115,9 @@ test.each(kinds.map((kind) => [kind.name, kind] as const))(
       await members.scrub('scrub')
       expect(members.state).toContain('inconsistent')
       expect(await members.holders('a')).toEqual([which])
-      expect(members.cluster.mon.log.filter((line) => line.endsWith('is still there, though the log has its removal'))).toHaveLength(1)
+      expect(
+        members.cluster.mon.log.filter((line) => line.endsWith('object still exists, but the log shows that it was deleted')),
+      ).toHaveLength(1)
       await members.scrub('repair')
       expect(await members.holders('a')).toEqual([])
       expect(members.state).toBe('active+clean')
@@ -148,7 +150,9 @@ test.each(kinds.map((kind) => [kind.name, kind] as const))(
         expect(await members.holders('a')).toEqual([which])
         expect(await members.holders('b')).toEqual([which])
         expect(members.state).toContain('inconsistent')
-        expect(members.cluster.mon.log.filter((line) => line.includes('no log tells whether it was removed or lost'))).toHaveLength(2)
+        expect(members.cluster.mon.log.filter((line) => line.includes('the logs do not show whether it was deleted or lost'))).toHaveLength(
+          2,
+        )
         // A removal that is logged anew settles it.
         const io = members.cluster.client().ioctx()
         for (const name of ['a', 'b']) await members.cluster.world.run(io.writeFull(name, utf8('again')), 60_000)
@@ -188,7 +192,7 @@ test.each(kinds.map((kind) => [kind.name, kind] as const))(
     }
     await members.scrub('scrub')
     expect(members.state).toContain('inconsistent')
-    expect(members.cluster.mon.log.filter((line) => line.includes('was written, and no member has it any more'))).toHaveLength(2)
+    expect(members.cluster.mon.log.filter((line) => line.includes('was written, but no OSD in the acting set has it'))).toHaveLength(2)
     await members.scrub('repair')
     expect(members.state).toContain('recovery_unfound')
     expect(members.pg.recovery.unfound).toBe(2)

@@ -1,5 +1,5 @@
-// journal: the journal of an image with the feature `journaling` (after Ceph's cls_journal), in Ceph's encoding. `journal.ID` is its header.
-// Entries are appended to `journal_data.*`, of which a set of "splay width" objects is in use at a time.
+// The object class `journal`, for images with the feature `journaling` (after Ceph's cls_journal). It uses Ceph's encoding. The header is
+// `journal.ID`. Entries are appended to `journal_data.*` objects, of which one set of "splay width" objects is active at a time.
 import { bytes, s64, struct, u8, u64 } from '../../../../ceph/encoding/mod.ts'
 import { fail } from '../../result.ts'
 import { nothing, reads, writes } from '../encodings.ts'
@@ -9,7 +9,7 @@ import { readerMethods } from './readers.ts'
 import { journal } from './records.ts'
 import { tagMethods } from './tags.ts'
 
-/** EOVERFLOW sends the client on to the next set. */
+/** EOVERFLOW makes the client advance to the next object set. */
 async function checkSoftMax(object: ClassObject, softMax: number): Promise<void> {
   if (object.exists && object.size >= softMax) fail('EOVERFLOW')
 }

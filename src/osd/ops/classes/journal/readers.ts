@@ -1,4 +1,4 @@
-// The readers of a journal, and how far each has come.
+// The readers of a journal and their commit positions.
 import { bytes, list, str, struct, u8 } from '../../../../ceph/encoding/mod.ts'
 import { fail } from '../../result.ts'
 import { reads, writes } from '../encodings.ts'
@@ -24,7 +24,7 @@ export const readerMethods: ObjectClass = {
   get_client: reads(str, journalReader, (object, id) => journal.readers.at(id).get(object)),
   client_list: reads(listRange, list(journalReader), (object, range) => journal.readers.values(object, range)),
 
-  // A new reader begins where the slowest is: older entries may be gone.
+  // A new reader starts at the position of the slowest reader, because older entries may have been trimmed.
   client_register: writes(idAndData, async (object, { id, data }) => {
     if (!(await journal.order.has(object))) fail('ENOENT')
     if (await journal.readers.at(id).has(object)) fail('EEXIST')

@@ -3,15 +3,15 @@ import { bytes, list, s64, section, str, u8, u64, type Value } from '../../../..
 import { Field, Table } from '../fields.ts'
 import type { ClassObject } from '../types.ts'
 
-/** How far a reader has come in each object of a set, the newest entry first. */
+/** A reader's position in each object of a set, newest entry first. */
 export const commitPosition = section(1, 1, { objects: list(section(1, 1, { object: u64, tag: u64, entry: u64 })) })
 
-/** Ceph calls it a client: the image itself, whose id is empty, or a daemon that mirrors it. */
+/** A reader, which Ceph calls a client: the image itself (with an empty id) or a mirroring daemon. */
 export const journalReader = section(1, 1, { id: str, data: bytes, committed: commitPosition, state: u8 })
 export type JournalReader = Value<typeof journalReader>
 const DISCONNECTED = 1
 
-/** Begins a run of entries, such as those of one owner of the image. */
+/** A tag marks the start of a run of entries, such as those of one owner of the image. */
 export const journalTag = section(1, 1, { id: u64, tagClass: s64, data: bytes })
 export type JournalTag = Value<typeof journalTag>
 
@@ -27,6 +27,6 @@ export const journal = {
   tags: new Table('tag_', journalTag),
 }
 
-/** Nothing is kept for a reader that was disconnected for lagging behind. */
+/** Returns the connected readers. Nothing is retained for a reader that was disconnected for lagging. */
 export const connectedReaders = async (object: ClassObject): Promise<JournalReader[]> =>
   (await journal.readers.values(object)).filter(({ state }) => state !== DISCONNECTED)

@@ -1,4 +1,4 @@
-// The tags of a journal. Within its class a tag holds until the next one, and is kept for as long as a reader is still under it.
+// The tags of a journal. A tag applies until the next tag of its class, and is kept while any reader is still within its entries.
 import { bytes, list, optional, s64, str, struct, u64 } from '../../../../ceph/encoding/mod.ts'
 import { fail } from '../../result.ts'
 import { nothing, reads, writes } from '../encodings.ts'
@@ -8,7 +8,7 @@ import { connectedReaders, type JournalReader, type JournalTag, journal, journal
 
 const NEW_CLASS = -1
 
-/** The tags that all these readers have left behind. `tags`: oldest first. */
+/** Returns the tags that all these readers have passed. `tags` must be oldest first. */
 function passedBy(readers: readonly JournalReader[], tags: readonly JournalTag[]): Set<JournalTag> {
   if (readers.length === 0 || readers.some(({ committed }) => committed.objects.length === 0)) return new Set()
   const oldest = readers
@@ -40,7 +40,7 @@ export const tagMethods: ObjectClass = {
     if (tagClass === NEW_CLASS) await journal.nextTagClass.set(object, classes + 1)
   }),
 
-  // The tags that a reader still needs. `after` 0 lists from the first on.
+  // Lists the tags that a reader still needs. If `after` is 0, the list starts with the first tag.
   tag_list: reads(
     struct({ after: u64, max: u64, reader: str, tagClass: optional(s64) }),
     list(journalTag),

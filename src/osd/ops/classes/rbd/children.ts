@@ -1,4 +1,4 @@
-// The clones of a snapshot. Those of format 1 are listed in `rbd_children` of their own pool, those of format 2 in their parent's header.
+// The clones of a snapshot. Format 1 clones are listed in `rbd_children` in their own pool, and format 2 clones in their parent's header.
 import { compareUtf8 } from '../../../../base/mod.ts'
 import {
   childrenKeys,

@@ -4,11 +4,11 @@ import { fail } from '../../result.ts'
 import { writes } from '../encodings.ts'
 import type { ObjectClass } from '../types.ts'
 
-/** Extents of one call: each is a change of its own. */
+/** The maximum number of extents per call. Each extent is a separate change. */
 const EXTENTS_MAX = 65_536
 const SeqIs = { newer: 0, notNewer: 1 } as const
 
-/** The runs of blocks that hold anything but zeros. */
+/** Returns the runs of blocks that are not all zeros. */
 function filledRuns(data: Uint8Array, blockBytes: number): { from: number; to: number }[] {
   const zeros = new Uint8Array(Math.min(blockBytes, data.length))
   const runs: { from: number; to: number }[] = []
@@ -23,7 +23,7 @@ function filledRuns(data: Uint8Array, blockBytes: number): { from: number; to: n
 }
 
 export const dataMethods: ObjectClass = {
-  // A clone's object gets the bytes of its parent, unless another writer was first.
+  // Copies the parent's data into a clone's object, unless another writer has already created it.
   copyup: writes(rest, async (object, data) => {
     if (!object.exists) await object.write(data, 0)
   }),
@@ -52,7 +52,8 @@ export const dataMethods: ObjectClass = {
     for (const { from, to } of runs) await object.write(data.subarray(from, to), from)
   }),
 
-  // Guards the copy of a snapshot during a migration against writes that have overtaken it. A write, so that it is ordered among them.
+  // Protects the copying of a snapshot during a migration from writes that have overtaken it. It is declared as a write so that it is
+  // ordered with them.
   assert_snapc_seq: writes(struct({ seq: u64, wanted: u8 }), async ({ snapSeq }, { seq, wanted }) => {
     if (wanted > SeqIs.notNewer) fail('EOPNOTSUPP')
     if ((snapSeq === undefined || seq > snapSeq ? SeqIs.newer : SeqIs.notNewer) !== wanted) fail('ERANGE')

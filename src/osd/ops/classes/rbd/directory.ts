@@ -8,13 +8,13 @@ import { checkId } from './ids.ts'
 
 const idsByName = new Table('name_', str)
 const namesById = new Table('id_', str)
-/** The directory of a namespace that an earlier release of Sepiola made has no such key. */
+/** The directory of a namespace created by an earlier Sepiola release lacks this key. */
 const state = new Field('state', withDefault(u8, DirectoryState.ready))
 const entry = struct({ name: str, id: str })
-/** How many are listed for one of Sepiola's own clients that asks for 0. */
+/** The number of entries listed when a native client requests 0. */
 const LISTED = 1000
 
-/** EEXIST where the name is taken, EBADF where the id is. */
+/** Fails with EEXIST if the name is in use, and with EBADF if the id is. */
 async function add(object: ClassObject, { name, id }: Value<typeof entry>): Promise<void> {
   if (name === '') fail('EINVAL')
   checkId(object, id)
@@ -24,7 +24,7 @@ async function add(object: ClassObject, { name, id }: Value<typeof entry>): Prom
   await namesById.at(id).set(object, name)
 }
 
-/** ESTALE unless they belong together. */
+/** Fails with ESTALE if the name and the id do not match. */
 async function remove(object: ClassObject, { name, id }: Value<typeof entry>): Promise<void> {
   const knownId = await idsByName.at(name).get(object)
   const knownName = await namesById.at(id).find(object)
@@ -61,7 +61,7 @@ export const directoryMethods: ObjectClass = {
     if (!object.exists || (await state.orDefault(object)) !== wanted) fail('ENOENT')
   }),
 
-  // A namespace is closed before it is removed, so that no image is made in it meanwhile.
+  // A namespace is closed before it is removed, so that no image can be created in it meanwhile.
   dir_state_set: writes(u8, async (object, next) => {
     if (next > DirectoryState.closed) fail('EINVAL')
     if (next === DirectoryState.closed && (await idsByName.names(object, { after: '', max: 1 })).length > 0) fail('EBUSY')

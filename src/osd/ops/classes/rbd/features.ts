@@ -28,14 +28,14 @@ const MAY_DISABLE = MAY_ENABLE | ImageFeature['deep-flatten']
 
 const opFeatures = new Field('op_features', u64)
 
-/** Features lie in the lower half of 64 bits; the mask of a client may have all bits set. */
+/** All features are in the low 32 bits, but a client's mask may have all 64 bits set. */
 const lowBits = converted(bits64, (bits) => Number(bits & 0x7fff_ffffn), BigInt)
 const masked = (old: number, bits: number, mask: number): number => (old & ~mask) | (bits & mask)
 
 export const hasFeature = async (object: ClassObject, name: keyof typeof ImageFeature): Promise<boolean> =>
   ((await header.features.orDefault(object)) & ImageFeature[name]) !== 0
 
-/** ENOENT without the image, ENOEXEC without the feature. */
+/** Fails with ENOENT if the image does not exist, and with ENOEXEC if it lacks the feature. */
 export async function requireFeature(object: ClassObject, name: keyof typeof ImageFeature): Promise<void> {
   if (!object.exists) fail('ENOENT')
   if (!(await hasFeature(object, name))) fail('ENOEXEC')

@@ -9,7 +9,7 @@ import { switchOpFeature } from './features.ts'
 const member = section(1, 1, { imageId: str, poolId: s64 })
 const membership = section(1, 1, { member, state: u8 })
 type Member = Value<typeof member>
-/** The state of each, by POOLHEX16_IMAGEID. */
+/** The state of each member, keyed by POOLHEX16_IMAGEID. */
 const members = new Table('image_', u8)
 const keyOf = ({ poolId, imageId }: Member): string => `${hex16(poolId)}_${imageId}`
 const memberOf = (key: string): Member => ({ poolId: Number.parseInt(key, 16), imageId: key.slice(key.indexOf('_') + 1) })
@@ -48,7 +48,7 @@ export const groupMethods: ObjectClass = {
     groupSnaps.values(object, { after: after.id, max }),
   ),
 
-  // A snapshot is entered as incomplete, once, and entered anew when all members have theirs.
+  // A snapshot is recorded once as incomplete, and updated when all member images have their snapshots.
   group_snap_set: writes(groupSnap, async (object, snap) => {
     if (snap.id === '' || snap.name === '') fail('EINVAL')
     const known = object.exists ? await groupSnaps.values(object) : []

@@ -1,4 +1,4 @@
-// An image's header: its making, its size, the layout of its data, and its times.
+// Methods on an image's header: creation, size, data layout and timestamps.
 import {
   bits64,
   ImageFeature,
@@ -61,7 +61,7 @@ export const headerMethods: ObjectClass = {
     size: snapId === SNAP_HEAD ? await header.size.get(object) : BigInt((await snapAt(snapId).get(object)).size),
   })),
 
-  // What a clone loses of its parent by shrinking does not show again when it grows.
+  // Shrinking a clone reduces its parent overlap, and growing it again does not restore the overlap.
   set_size: writes(bits64, async (object, size) => {
     await header.size.get(object)
     await header.size.set(object, size)

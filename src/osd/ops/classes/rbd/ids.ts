@@ -1,10 +1,10 @@
-// Ids of images and groups; `rbd_id.NAME` holds that of an image.
+// The ids of images and groups. `rbd_id.NAME` holds the id of an image.
 import { decode, encode, str, uuid } from '../../../../ceph/encoding/mod.ts'
 import { fail } from '../../result.ts'
 import { decodeOr, nothing, reads, writes } from '../encodings.ts'
 import type { ClassObject, ObjectClass } from '../types.ts'
 
-/** Ceph takes letters and digits; Sepiola's own clients may give any text. */
+/** Ceph clients may use only letters and digits. Native clients may use any text. */
 export function checkId({ caller }: ClassObject, id: string): void {
   if (id === '' || (caller.speaksCeph && /[^0-9A-Za-z]/.test(id))) fail('EINVAL')
 }

@@ -1,9 +1,9 @@
-// The keys of an image's header, `rbd_header.ID`, that several subjects share.
+// The keys of an image's header, `rbd_header.ID`, that several method groups share.
 import { bits64, type ImageSnap, imageParent, imageSnap, u64, withDefault } from '../../../../ceph/encoding/mod.ts'
 import { Field, hex16, Table } from '../fields.ts'
 import type { ClassObject } from '../types.ts'
 
-/** The largest u64, as it is read. */
+/** The largest u64, as the decoder rounds it. */
 export const NO_SNAP_LIMIT = 2 ** 64
 export const SNAP_PREFIX = 'snapshot_'
 

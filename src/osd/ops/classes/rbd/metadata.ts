@@ -1,4 +1,4 @@
-// Keys and values of users: an image's in its header, a pool's in `rbd_info`. librbd takes those that begin with conf_ for options.
+// User metadata. An image's metadata is in its header, and a pool's in `rbd_info`. librbd treats keys that start with conf_ as options.
 import { bytes, map, rest, str } from '../../../../ceph/encoding/mod.ts'
 import { reads, writes } from '../encodings.ts'
 import { listRange, Table } from '../fields.ts'
@@ -7,7 +7,7 @@ import type { ObjectClass } from '../types.ts'
 const PREFIX = 'metadata_'
 const metadata = new Table(PREFIX, rest)
 const pairs = map(str, bytes)
-/** How many are listed for a caller that asks for 0. */
+/** The number of entries listed when a caller requests 0. */
 const LISTED = { ceph: 64, own: 1000 }
 
 export const metadataMethods: ObjectClass = {

@@ -1,5 +1,5 @@
-// Live migration: source and destination each name the other in their header, and bear a mark that keeps older clients out. In format 2 the
-// mark is a feature, in format 1 another first line.
+// Live migration. The headers of the source and the destination refer to each other, and carry a mark that locks out older clients. The
+// mark is a feature bit in format 2, and a different first line in format 1.
 import { decodeName, utf8 } from '../../../../base/mod.ts'
 import { bits64, bool, map, s64, section, since, str, struct, u8, type Value } from '../../../../ceph/encoding/mod.ts'
 import { fail } from '../../result.ts'
@@ -28,11 +28,11 @@ const fields = {
   externalSource: since(3, str),
 }
 const [internal, external] = [section(3, 1, fields), section(3, 3, fields)]
-/** One with an external source is of no use to readers that do not know that field. */
+/** A spec with an external source gets compat version 3, because older readers cannot use it. */
 const spec: typeof internal = { ...internal, write: (writer, value) => (value.externalSource ? external : internal).write(writer, value) }
 const migration = new Field('migration', spec)
 
-/** ENXIO for an object that is no header. */
+/** Fails with ENXIO if the object is not an image header. */
 async function markOf(object: ClassObject): Promise<{ isOld: boolean; isMarked: boolean }> {
   if (await header.features.has(object)) return { isOld: false, isMarked: await hasFeature(object, 'migrating') }
   const line = decodeName(await object.read(0, OLD_LINE.plain.length))
@@ -51,7 +51,7 @@ export const migrationMethods: ObjectClass = {
   migration_set: writes(spec, async (object, given) => {
     if (await migration.has(object)) fail('EEXIST')
     const { isOld, isMarked } = await markOf(object)
-    // A destination is made with its mark.
+    // A destination already has its mark from its creation.
     if (isMarked && (isOld || given.role !== Role.destination)) fail('EEXIST')
     if (isOld && given.role !== Role.source) fail('EINVAL')
     await setMark(object, isOld, true)

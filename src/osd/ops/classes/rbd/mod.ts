@@ -1,4 +1,5 @@
-// rbd: what librbd keeps of images (after Ceph's cls_rbd). Inputs, outputs and stored bytes are Ceph's, for clients of both kinds.
+// The object class `rbd`, which stores image metadata for librbd (after Ceph's cls_rbd). Inputs, outputs and stored bytes use Ceph's
+// encoding for both Ceph and native clients.
 import type { ObjectClass } from '../types.ts'
 import { childrenMethods } from './children.ts'
 import { dataMethods } from './data.ts'

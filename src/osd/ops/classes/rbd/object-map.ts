@@ -1,4 +1,4 @@
-// Object maps. A damaged one is EINVAL, upon which librbd marks it as invalid and does without.
+// Object map methods. A corrupt map fails with EINVAL, after which librbd marks it invalid and continues without it.
 import { compareBytes } from '../../../../base/mod.ts'
 import {
   converted,
@@ -39,7 +39,7 @@ function checksumsOf(states: ObjectStates): Uint8Array {
   return writer.finish()
 }
 
-/** It precedes the first write to each data object, so it reads and writes only the blocks of its range, and their checksums. */
+/** This runs before the first write to each data object, so it reads and writes only the blocks in its range and their checksums. */
 async function updateRange(object: ClassObject, { from, to, state, only }: Value<typeof update>): Promise<void> {
   const count = decodeOr('EINVAL', objectCount, await object.read(0, OBJECT_MAP_HEADER_BYTES))
   if (from >= to || to > count) fail('ERANGE')
@@ -63,7 +63,7 @@ export const objectMapMethods: ObjectClass = {
   object_map_save: writes(sentObjectMap, store),
   object_map_update: writes(update, updateRange),
 
-  // Objects that are added get the state, and those that are cut off must have it.
+  // Added objects get `state`, and removed objects must already have it.
   object_map_resize: writes(struct({ count: u64, state: objectState }), async (object, { count, state }) => {
     if (count > OBJECT_MAP_OBJECTS_MAX) fail('EINVAL')
     const old = object.size === 0 ? new ObjectStates(0) : await load(object)
@@ -73,13 +73,13 @@ export const objectMapMethods: ObjectClass = {
     await store(object, states)
   }),
 
-  // Nothing has been written since the new snapshot.
+  // Marks every existing object as unchanged since the new snapshot.
   object_map_snap_add: writes(nothing, async (object) => {
     const states = await load(object)
     if (states.change(0, states.count, (old) => (old === ObjectState.exists ? ObjectState.existsClean : old))) await store(object, states)
   }),
 
-  // What was written before the removed snapshot now counts for the next one.
+  // Objects that were dirty in the removed snapshot become dirty in the next one.
   object_map_snap_remove: writes(sentObjectMap, async (object, removed) => {
     const states = await load(object)
     let changed = false

@@ -1,5 +1,5 @@
-// Images of format 1. The header is the data of `NAME.rbd`, and clients write all of it but its snapshots: a fixed part, id and size of each
-// snapshot, newest first, then their names, each with a zero behind it.
+// Format 1 images. The header is the data of `NAME.rbd`, and clients write all of it except the snapshots. It consists of a fixed part, the
+// id and size of each snapshot (newest first), and the NUL-terminated snapshot names.
 import { decodeName, nameBytes } from '../../../../base/mod.ts'
 import {
   BadEncoding,
@@ -47,7 +47,7 @@ const oldHeader: Codec<OldHeader> = {
   },
 }
 
-/** A header of format 2 has no data. */
+/** A format 2 header has no data. */
 export const isOldHeader = (object: ClassObject): boolean => object.size >= FIXED_BYTES
 
 export async function readOldHeader(object: ClassObject): Promise<OldHeader> {

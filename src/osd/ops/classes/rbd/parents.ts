@@ -1,5 +1,6 @@
-// The parent of a clone. The header names it once; the head and each snapshot say how many of its bytes they show (their overlap).
-// get_parent, set_parent and remove_parent are those of clients that know no namespaces: EXDEV where the parent lies in one.
+// The parent of a clone. The header stores the parent once. The head and each snapshot store their overlap, the number of parent bytes that
+// they expose. get_parent, set_parent and remove_parent serve clients without namespace support, and fail with EXDEV if the parent is in a
+// namespace.
 import { compareBytes } from '../../../../base/mod.ts'
 import {
   bool,
@@ -36,14 +37,14 @@ async function flatParentOf(object: ClassObject): Promise<Value<typeof imagePare
   return parent.namespace === '' ? parent : fail('EXDEV')
 }
 
-/** Forgets the parent once neither the head nor any of the snapshots shows it. */
+/** Removes the parent once neither the head nor any snapshot refers to it. */
 export async function dropUnusedParent(object: ClassObject, snaps: readonly ImageSnap[]): Promise<void> {
   if ((await parentOf(object)).headOverlap !== undefined || snaps.some(showsParent)) return
   await header.parent.remove(object)
   await switchOpFeature(object, 'clone-child', false)
 }
 
-/** A head that has left its parent may return to that one; any other parent takes `replace`. */
+/** A detached head may be reattached to the same parent. Any other change of parent requires `replace`. */
 async function attach(object: ClassObject, spec: ParentSpec, overlap: number, replace: boolean): Promise<void> {
   await requireFeature(object, 'layering')
   if (spec.poolId < 0 || spec.imageId === '' || spec.snapId === SNAP_HEAD || overlap === 0) fail('EINVAL')

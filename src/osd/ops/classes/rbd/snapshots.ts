@@ -1,4 +1,5 @@
-// The snapshots in an image's header. One that still has clones waits in the trash, under a drawn name, until the last of them has left.
+// The snapshots in an image's header. A removed snapshot that still has clones stays in the trash under a random name until its last clone
+// is detached.
 import { compareBytes } from '../../../../base/mod.ts'
 import {
   bits64,
@@ -46,11 +47,11 @@ const detailsByKind: Readonly<Record<number, Codec<unknown, never>>> = {
 }
 
 const isTrash = ({ namespace }: Pick<ImageSnap, 'namespace'>): boolean => namespace.kind === SnapKind.trash
-/** Names are unique within a namespace, and the whole trash is one. */
+/** Names are unique within a snapshot namespace. The whole trash is one namespace. */
 const isNamed = (snap: ImageSnap, name: string, { kind, details }: SnapNamespace): boolean =>
   snap.name === name && snap.namespace.kind === kind && (isTrash(snap) || compareBytes(snap.namespace.details, details) === 0)
 
-/** EINVAL for the head. */
+/** Fails with EINVAL for the head. */
 async function snapshot(object: ClassObject, id: number): Promise<ImageSnap> {
   if (!object.exists) fail('ENOENT')
   return id === SNAP_HEAD ? fail('EINVAL') : snapAt(id).get(object)
@@ -77,16 +78,16 @@ export const snapshotMethods: ObjectClass = {
     await storeSnap(object, { ...(await snapshot(object, id)), protection })
   }),
 
-  // ESTALE: a newer snapshot came first, and the client asks the monitors for another id.
+  // ESTALE means that a newer snapshot was added first. The client then requests another id from the monitors.
   snapshot_add: writes(struct({ name: str, id: bits64, namespace: trailing(snapNamespace) }), async (object, added) => {
     const { name, namespace } = added
     const id = Number(added.id)
     cephInput(detailsByKind[namespace.kind] ?? fail('EINVAL'), namespace.details)
-    // An id that would be rounded is none that a monitor gives; that of the head is among them.
+    // Monitors never allocate ids that are too large for a number. This also rejects the id of the head.
     if (BigInt(id) !== added.id) fail('EINVAL')
     if (id < (await header.snapSeq.get(object))) fail('ESTALE')
     const others = await header.snaps.values(object)
-    // In Ceph a limit of 0 still allows one.
+    // In Ceph, a limit of 0 still allows one snapshot.
     if (others.length >= Math.max(1, await header.snapLimit.orDefault(object))) fail('EDQUOT')
     if (others.some((other) => other.id === id || isNamed(other, name, namespace))) fail('EEXIST')
     await storeSnap(object, {

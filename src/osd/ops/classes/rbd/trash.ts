@@ -1,4 +1,4 @@
-// Images without a name, in `rbd_trash`.
+// Trashed images, in `rbd_trash`.
 import { map, str, struct, trashSpec, u8 } from '../../../../ceph/encoding/mod.ts'
 import { fail } from '../../result.ts'
 import { reads, writes } from '../encodings.ts'
@@ -23,7 +23,7 @@ export const trashMethods: ObjectClass = {
     await trash.at(id).remove(object)
   }),
 
-  // Decides between a client that restores an image and one that removes it.
+  // A compare-and-set that arbitrates between restoring and removing an image.
   trash_state_set: writes(struct({ id: str, state: u8, expected: u8 }), async (object, { id, state, expected }) => {
     const spec = await trash.at(id).get(object)
     if (spec.state !== expected && spec.state !== state) fail('ESTALE')

@@ -221,7 +221,7 @@ describe('classes of a program’s own', () => {
     expect(await cluster.differences()).toEqual([])
   })
   test('must be classes, and leave the names of others alone', () => {
-    expect(() => registerClass('lock', {})).toThrow(/comes with/)
+    expect(() => registerClass('lock', {})).toThrow(/belongs to a built-in class/)
     expect(() => registerClass('hello', { ...helloClass })).not.toThrow()
     expect(() => registerClass('a b', {})).toThrow(TypeError)
     expect(() => registerClass('mine', { m: { write: 'yes', run: 1 } as never })).toThrow(TypeError)

@@ -1,4 +1,4 @@
-// The images of a pool that are mirrored; and in `rbd_mirror_leader` the daemons that do it, and which of them has which image.
+// The mirrored images of a pool. `rbd_mirror_leader` also lists the mirroring daemons and the assignment of images to them.
 import { bytes, list, map, pair, section, str, struct, time } from '../../../../../ceph/encoding/mod.ts'
 import { fail } from '../../../result.ts'
 import { nothing, reads, writes } from '../../encodings.ts'

@@ -1,4 +1,4 @@
-// The mirroring mode of a pool, and the other sites that take part.
+// The mirroring mode of a pool, and its peer sites.
 import { decodeName, nameBytes } from '../../../../../base/mod.ts'
 import { converted, list, rest, str, struct, timeOf, u8, u32 } from '../../../../../ceph/encoding/mod.ts'
 import { fail } from '../../../result.ts'
@@ -47,7 +47,8 @@ export const mirrorPeerMethods: ObjectClass = {
     await peers.at(peer.id).set(object, peer)
   }),
 
-  // A site that fetches from this one says so. It is known by its uuid, else by its name, else it is new; it takes no other's name.
+  // A site that pulls from this one announces itself. It is matched by UUID, then by name, and is otherwise added. It never takes the name
+  // of another peer.
   mirror_peer_ping: writes(struct({ site: str, mirrorUuid: str, direction: u8 }), async (object, { site, mirrorUuid, direction }) => {
     if (direction !== PeerDirection.sends || site === '' || mirrorUuid === '' || !(await isEnabled(object))) fail('EINVAL')
     const all = await allPeers(object)

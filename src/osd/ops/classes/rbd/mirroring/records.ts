@@ -1,4 +1,4 @@
-// Records of `rbd_mirroring` that several subjects share. The class only keeps them: Ceph's rbd-mirror does the copying.
+// The records of `rbd_mirroring` that several method groups share. The class only stores them, and Ceph's rbd-mirror copies the data.
 import { s64, section, since, str, time, u8, type Value, withDefault } from '../../../../../ceph/encoding/mod.ts'
 import { Table } from '../../fields.ts'
 
@@ -15,7 +15,7 @@ export const mirrorPeer = section(2, 1, {
 export type MirrorPeer = Value<typeof mirrorPeer>
 
 export const MirrorState = { disabling: 0, enabled: 1 } as const
-/** `globalId` names the image at all sites. */
+/** `globalId` identifies the image at all sites. */
 export const mirrorImage = section(2, 1, { globalId: str, state: u8, mode: since(2, u8) })
 export const mirroredImages = new Table('image_', mirrorImage)
 export const imageIdsByGlobalId = new Table('global_', str)

@@ -1,11 +1,11 @@
-// The snapshots by which an image is mirrored: which peers still need each, and how far its copy has come.
+// Mirror snapshots: the peers that still need each snapshot, and the progress of its copy.
 import { bits64, bool, encode, list, map, SnapKind, s64, str, struct, u8, type Value } from '../../../../../ceph/encoding/mod.ts'
 import { fail } from '../../../result.ts'
 import { decodeOr, writes } from '../../encodings.ts'
 import type { ClassObject, ObjectClass } from '../../types.ts'
 import { snapAt, storeSnap } from '../keys.ts'
 
-/** States from this one on are those of a copy. */
+/** This state and all higher ones are non-primary. */
 const NON_PRIMARY = 2
 
 export const mirrorSnapDetails = struct({

@@ -1,4 +1,4 @@
-// Reports on mirrored images, by daemons of this site and of others. A report is up while its daemon watches `rbd_mirroring`.
+// Status reports on mirrored images from local and remote daemons. A status is up while its daemon watches `rbd_mirroring`.
 import { globalIdOf } from '../../../../../base/mod.ts'
 import {
   AddrKind,
@@ -24,9 +24,9 @@ import { listRange, Table } from '../../fields.ts'
 import type { ClassObject, ObjectClass } from '../../types.ts'
 import { imageIdsByGlobalId, type MirrorPeer, MirrorState, mirroredImages, mirrorImage, mirrorPeer, PeerDirection } from './records.ts'
 
-/** Higher ones are steps towards replaying. */
+/** Higher values are stages towards replaying. */
 const Health = { unknown: 0, error: 1 } as const
-/** In place of a site's uuid. */
+/** The UUID that denotes the local site. */
 const THIS_SITE = ''
 
 const statusFields = { state: u8, description: str, updated: time, up: bool }
@@ -40,7 +40,7 @@ const report = struct({ origin: section(1, 1, { daemon: cephInstance }), status:
 type Report = Value<typeof report>
 const REMOTE = 'remote_status_global_'
 const localReports = new Table('status_global_', report)
-/** By the uuid of their site. */
+/** Keyed by site UUID. */
 const remoteReportsOf = (globalId: string) => new Table(`${REMOTE}${globalId}_`, report)
 
 const isUp = ({ watchers }: ClassObject, { origin }: Report): boolean =>
@@ -61,7 +61,7 @@ export async function removeReports(object: ClassObject, globalId: string): Prom
   for (const site of await remotes.names(object)) await remotes.at(site).remove(object)
 }
 
-/** The worst state among the sites that have a copy; unknown while any of them has not reported. */
+/** Returns the worst state among the sites that have a copy, or unknown if any of them has not reported. */
 function healthOf({ local, remotes }: ImageStatus, peers: readonly MirrorPeer[]): number {
   const targets = peers.filter(({ direction }) => direction !== PeerDirection.receives)
   if (targets.some((peer) => !remotes.some(({ mirrorUuid }) => mirrorUuid === peer.mirrorUuid))) return Health.unknown
@@ -72,7 +72,7 @@ function healthOf({ local, remotes }: ImageStatus, peers: readonly MirrorPeer[])
 }
 
 export const mirrorStatusMethods: ObjectClass = {
-  // A report that comes after the mirroring of its image has ended is dropped.
+  // A report is ignored if mirroring is no longer enabled for its image.
   mirror_image_status_set: writes(pair(str, givenStatus), async (object, [globalId, { mirrorUuid, state, description }]) => {
     const id = await imageIdsByGlobalId.at(globalId).find(object)
     if (id === undefined || (await mirroredImages.at(id).find(object))?.state !== MirrorState.enabled) return
