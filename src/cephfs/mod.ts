@@ -1,4 +1,4 @@
-// CephFS from a program: FileSystem.mount gives a mounted file system in the shape of node:fs/promises.
+// The CephFS client API. `FileSystem.mount` returns a mounted file system with the interface of node:fs/promises.
 
 export { constants } from './client/constants.ts'
 export type { WhereDentry, WhereFile } from './client/locate.ts'

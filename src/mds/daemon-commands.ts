@@ -1,4 +1,5 @@
-// Answers the commands that are for every MDS, whether it serves a rank or stands by: `ceph tell mds.NAME version`. All else is for the rank, and refused without one.
+// The commands that every MDS accepts, with or without a rank, such as `ceph tell mds.NAME version`. Other commands go to the rank, and a
+// standby rejects them.
 import type { MessageBody, pb } from '../../proto/mod.ts'
 import {
   type MdsPerfDump,
@@ -15,13 +16,13 @@ import { rankCommands } from './core/commands.ts'
 export interface DaemonState {
   readonly name: string
   readonly gid: number
-  /** As the map has it: "up:standby". */
+  /** The state in the FSMap, such as "up:standby". */
   readonly state: string
-  /** -1: none. */
+  /** The rank, or -1 if the daemon has none. */
   readonly rank: number
   readonly fsName: string
   readonly mapEpoch: number
-  /** Its rank's journal has been read, so that the rank can answer. */
+  /** Whether the rank's journal has been replayed, so that the rank can handle commands. */
   readonly serves: boolean
   readonly counters: MdsPerfDump
 }
@@ -53,7 +54,7 @@ function argsOf(cmd: string): CommandArgs {
   }
 }
 
-/** Undefined: the rank answers. */
+/** Returns the reply to a command, or undefined if the rank must handle it. */
 export function daemonCommandReply(
   me: DaemonState,
   from: { peer: string; caps: string },
@@ -67,8 +68,9 @@ export function daemonCommandReply(
   const prefix = String(words['prefix'])
   const command = Object.hasOwn(commands, prefix) ? commands[prefix] : undefined
   if (!command && me.serves) return undefined
-  if (!mayCommandMds(from.caps)) return answer(negativeErrno('EACCES'), `${from.peer} may not command this MDS`)
-  if (!command) return answer(negativeErrno('EAGAIN'), `mds.${me.name} is ${me.state}: only who serves a file system answers '${prefix}'`)
+  if (!mayCommandMds(from.caps))
+    return answer(negativeErrno('EACCES'), `permission denied: the mds caps of ${from.peer} do not allow admin commands`)
+  if (!command) return answer(negativeErrno('EAGAIN'), `mds.${me.name} is ${me.state}: send '${prefix}' to the active MDS of a file system`)
   try {
     return answer(0, '', command(me, words))
   } catch (error) {

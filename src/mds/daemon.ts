@@ -1,5 +1,5 @@
-// One life of an MDS daemon: known to the monitors by its gid, fenced by its librados instance. It sends beacons, holds a rank when the FSMap says
-// so, and ends when the map has it no more: its next life is another one.
+// One incarnation of an MDS daemon. The monitors identify it by its gid and fence it by its librados instance. It sends beacons and holds a
+// rank when the FSMap assigns one. When the map drops it, it stops and a new incarnation starts.
 import { type MessageBody, type MessageName, SessionOp } from '../../proto/mod.ts'
 import { type Logger, type Options, SepiolaError, versionMetadata } from '../base/mod.ts'
 import type { Env, TimerHandle } from '../env/mod.ts'
@@ -11,7 +11,7 @@ import type { ClientMessage, Connection, OutMessage } from './core/runtime/effec
 import { type DaemonState, daemonCommandReply } from './daemon-commands.ts'
 import { Rank, type RankHost } from './rank.ts'
 
-/** What it uses of its MonClient. */
+/** The part of MonClient that the daemon uses. */
 export interface MonLink {
   subscribe(what: string, start: number): void
   send<N extends MessageName>(type: N, body: MessageBody<N> | object): void
@@ -23,7 +23,7 @@ export interface MdsDaemonOptions {
   readonly rados: Rados
   readonly options: Options
   readonly log: Logger
-  /** This life is over; a new one may begin. */
+  /** Called when this incarnation has ended. A new incarnation may start. */
   readonly onLost: (error: Error) => void
   readonly onFatal: (error: Error) => void
 }
@@ -37,7 +37,7 @@ const FROM_CLIENTS: ReadonlySet<MessageName> = new Set<MessageName>([
   'ClientSnapAck',
   'MdsCommand',
 ])
-/** Messages held while the monitors have not been heard for the grace. */
+/** The maximum number of client messages held while the monitors are out of contact. */
 const HELD_MAX = 10_000
 const STOP_WAIT_MS = 5000
 const STOP_KNOWN_WAIT_MS = 1000
@@ -56,12 +56,15 @@ export class MdsDaemon implements Dispatcher, RankHost {
   #addr: Addr | undefined
   #rank: Rank | undefined
   #map: FSMap | undefined
-  /** What the map has it in, and what it asks for. */
+  /** The state in the map, and the state that the daemon has requested. */
   #state = 'up:boot'
   #wanted: string | undefined
   #seq = 0
   readonly #sentAt = new Map<number, number>()
-  /** When the newest beacon that was answered had been sent: until the grace has passed from then on, nobody has replaced us. */
+  /**
+   * The send time of the newest acknowledged beacon plus the grace period. The monitors cannot have replaced this daemon for silence before
+   * then.
+   */
   #inContactUntil = Number.POSITIVE_INFINITY
   #damage = ''
   #ended = false
@@ -84,7 +87,7 @@ export class MdsDaemon implements Dispatcher, RankHost {
   get state(): string {
     return this.#state
   }
-  /** The core, while it holds a rank whose journal has been replayed. */
+  /** The core, once the daemon holds a rank and has replayed its journal. */
   get core(): MdsCore | undefined {
     return this.#rank?.core
   }
@@ -127,7 +130,7 @@ export class MdsDaemon implements Dispatcher, RankHost {
     const core = this.core
     if (!core) return []
     return [
-      ...(core.full ? ['MDS_FULL: the metadata pool is full, changes are refused'] : []),
+      ...(core.full ? ['MDS_FULL: the metadata pool is full; changes that need space are refused'] : []),
       ...core.waits.health(),
       ...(core.damages.size > 0 ? [`MDS_DAMAGE: ${core.damages.size} metadata damage detected: ${[...core.damages.keys()][0]}`] : []),
     ]
@@ -146,7 +149,7 @@ export class MdsDaemon implements Dispatcher, RankHost {
     if (sentAt === undefined) return
     for (const earlier of this.#sentAt.keys()) if (earlier <= seq) this.#sentAt.delete(earlier)
     if (state === 'down:dne') {
-      this.lost(new Error('the monitors have this MDS in their map no more'))
+      this.lost(new Error('the monitors have removed this MDS from the FSMap'))
       return
     }
     this.#inContactUntil = sentAt + this.options.get('mds_beacon_grace_ms')
@@ -176,20 +179,20 @@ export class MdsDaemon implements Dispatcher, RankHost {
     }
   }
 
-  // --- what the rank asks for ---
+  // --- callbacks from the rank ---
   wantState(state: string): void {
     this.#wanted = state
     this.#beacon()
   }
   damaged(what: string): void {
     if (this.#damage !== '') return
-    this.log.error({ mds: this.name, what }, 'the rank cannot be served')
+    this.log.error({ mds: this.name, what }, 'the rank is damaged and cannot start')
     this.#damage = what
     this.#beacon()
   }
   lost(error: Error): void {
     if (this.#ended) return
-    this.log.warn({ mds: this.name, err: error.message }, 'this life is over')
+    this.log.warn({ mds: this.name, err: error.message }, 'respawning as a standby')
     this.#end()
     this.#onLost(error)
   }
@@ -205,7 +208,7 @@ export class MdsDaemon implements Dispatcher, RankHost {
   close(connection: number): void {
     const session = this.#connections.get(connection)
     this.#connections.delete(connection)
-    // What was said last should still reach it.
+    // Close later, so that the last messages are still sent.
     if (session) this.env.timers.soon(() => session.close())
   }
 
@@ -253,7 +256,7 @@ export class MdsDaemon implements Dispatcher, RankHost {
   #connectionOf(session: Session): Connection {
     const known = session.context as Connection | undefined
     if (known?.caps === (session.peerCaps['mds'] ?? '')) return known
-    // It came back with a ticket that allows something else: what it opened on the last one's word ends.
+    // The client reconnected with a ticket that has different caps. End the session that it opened under the old caps.
     if (known) throw new SepiolaError('EACCES', `the mds caps of ${session.peer} have changed`)
     const connection: Connection = {
       id: this.#nextConnection++,
@@ -277,17 +280,19 @@ export class MdsDaemon implements Dispatcher, RankHost {
     const connection = session.context as Connection | undefined
     if (connection) this.#whenInContact(() => this.#rank?.event({ type: 'interrupted', connection: connection.id }))
   }
-  /** Without the monitors for the grace another may have our rank: nothing is answered until they are heard again. */
+  /**
+   * Holds an event while the monitors have been silent for longer than the grace period, because another MDS may have taken over the rank.
+   */
   #whenInContact(run: () => void): void {
     if (this.#held.length === 0 && this.isHeard) run()
     else if (this.#held.length < HELD_MAX) this.#held.push(run)
-    else this.lost(new Error('too much came in while the monitors were not heard'))
+    else this.lost(new Error('too many client messages arrived while the monitors were unreachable'))
   }
   #release(): void {
     while (this.#held.length > 0 && !this.#ended && this.isHeard) this.#held.shift()?.()
   }
 
-  // --- the end ---
+  // --- shutdown ---
   #end(): void {
     this.#ended = true
     this.#held = []
@@ -295,12 +300,12 @@ export class MdsDaemon implements Dispatcher, RankHost {
     this.#timers = []
     void this.#rank?.stop(false)
   }
-  /** In order: nothing is under way any more, and the monitors know that. */
+  /** Stops cleanly: finishes the writes in flight, then notifies the monitors. */
   async stop(): Promise<void> {
     if (this.#ended) return
     this.#ended = true
     for (const timer of this.#timers) timer.cancel()
-    // OSDs that do not answer keep nobody from stopping: what is under way is then fenced off by the monitors.
+    // Unresponsive OSDs must not block the shutdown. In that case the monitors fence the writes still in flight.
     const written = (this.#rank?.stop(true) ?? Promise.resolve()).then(() => true)
     if (await Promise.race([written, this.#after(STOP_WAIT_MS).then(() => false)])) {
       const known = new Promise<void>((resolve) => {

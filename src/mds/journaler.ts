@@ -1,4 +1,4 @@
-// The journal in the metadata pool: replayed at take-over, appended to while active, trimmed behind what is in the omaps.
+// The journal in the metadata pool. It is replayed at takeover, appended to while the MDS is active, and trimmed after write-back.
 import type { pb } from '../../proto/mod.ts'
 import { joinChunks, type Logger } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
@@ -15,10 +15,10 @@ import {
 } from './core/format/journal.ts'
 import { CorruptRecord } from './core/format/records.ts'
 
-/** Events of one append, in bytes, unless one alone is larger. */
+/** The target size of one append. A single event may be larger. */
 const BATCH_BYTES = 1 << 20
 const RETRY_MS = 500
-/** Appends begin on a block of the OSDs' stores, which then need not read its old bytes. */
+/** Appends start on a block boundary of the OSD's store, so that the OSD need not read the block's old contents. */
 const BLOCK_BYTES = 4096
 
 interface Batch {
@@ -30,11 +30,11 @@ export interface JournalerOptions {
   readonly env: Env
   readonly io: IoCtx
   readonly log: Logger
-  /** Everything up to this event is durable. */
+  /** Called when all events up to `seq` are durable. */
   readonly onDurable: (seq: number) => void
-  /** The pool takes nothing more, or does again. */
+  /** Called when the pool becomes full or is no longer full. */
   readonly onFull: (full: boolean) => void
-  /** It cannot be written any more. */
+  /** Called when the journal can no longer be written. */
   readonly onError: (error: Error) => void
 }
 
@@ -46,7 +46,7 @@ export class Journaler {
   #header: JournalHeader
   #queue: { seq: number; event: Uint8Array }[] = []
   #writing = false
-  /** The journal's last bytes, back to where their block begins, or to where this holder began. They are written again with the next append. */
+  /** The journal's last bytes, back to the block boundary or to this MDS's first append. The next append rewrites them. */
   #tail: Uint8Array = new Uint8Array(0)
   #stopped = false
   /** Batches that are not expired, oldest first. */
@@ -63,14 +63,14 @@ export class Journaler {
     this.#header = header
   }
 
-  /** The journal that is there, or undefined. @throws Corrupt, RadosError. */
+  /** Opens the journal, or returns undefined if it does not exist. @throws CorruptRecord, RadosError. */
   static async open(options: JournalerOptions): Promise<Journaler | undefined> {
     const header = await absent(options.io.read(JOURNAL_HEADER))
     return header && new Journaler(options, decodeHeader(header))
   }
   static async create(options: JournalerOptions, objectSize: number, incarnation: number): Promise<Journaler> {
     const header = { writePos: objectSize, expirePos: objectSize, trimmedPos: objectSize, objectSize, incarnation, seq: 0 }
-    // Of a creator that died before it had written the header.
+    // An earlier creator may have left this object and died before it wrote the header.
     await absent(options.io.remove(journalOid(1)))
     await options.io.writeFull(JOURNAL_HEADER, encodeHeader(header))
     return new Journaler(options, header)
@@ -82,8 +82,8 @@ export class Journaler {
 
   // --- replay ---
   /**
-   * Every event from where the omaps end, in order. A last append that was not completed is cut off: nobody has heard of it.
-   * @throws Corrupt, naming the object and offset, for anything else that is not whole.
+   * Passes every unexpired event to `take`, in order. An incomplete last append is discarded, because it was never reported as durable.
+   * @throws CorruptRecord, with the object and offset, for any other damage.
    * @returns the last event's number.
    */
   async replay(take: (event: pb.MdsEvent) => void): Promise<number> {
@@ -106,7 +106,11 @@ export class Journaler {
       if (frame.kind === 'frame') {
         for (const event of frame.events) {
           if (event.seq <= seq)
-            throw new CorruptRecord(journalOid(Math.floor(position / objectSize)), at(), `event ${event.seq} comes after ${seq}`)
+            throw new CorruptRecord(
+              journalOid(Math.floor(position / objectSize)),
+              at(),
+              `event ${event.seq} is out of order: it follows event ${seq}`,
+            )
           seq = event.seq
           take(event)
         }
@@ -123,17 +127,18 @@ export class Journaler {
         continue
       }
       if (position < this.#header.writePos)
-        throw new CorruptRecord(oid, at(), `the journal ends here, ${this.#header.writePos - position} bytes early`)
-      // What comes after an unfinished append was never written: anything there means that this was no append's end.
+        throw new CorruptRecord(oid, at(), `the journal ends ${this.#header.writePos - position} bytes before its recorded end`)
+      // Nothing is written after an incomplete append, so further data means that the journal is damaged.
       const beyond = await this.#read(Math.floor(readTo / objectSize) + 1, 0)
-      if (beyond.byteLength > 0) throw new CorruptRecord(oid, at(), 'there is more behind a frame that is not whole')
+      if (beyond.byteLength > 0) throw new CorruptRecord(oid, at(), 'data follows an incomplete frame')
       break
     }
-    if (buffer.byteLength > 0) this.#log.info({ position, bytes: buffer.byteLength }, 'an append that was not completed is cut off')
+    if (buffer.byteLength > 0)
+      this.#log.info({ position, bytes: buffer.byteLength }, 'discarding an incomplete append at the end of the journal')
     this.#header = { ...this.#header, writePos: position }
     return seq
   }
-  /** Makes the end of the journal clean for appends. Nothing is written before this. */
+  /** Removes any incomplete append and records the new incarnation. Must be called before the first append. */
   async takeOver(incarnation: number): Promise<void> {
     const { writePos, objectSize } = this.#header
     const object = Math.floor(writePos / objectSize)
@@ -195,7 +200,7 @@ export class Journaler {
       done += length
     }
   }
-  /** A full pool is waited for: what is to be written has happened already in memory. */
+  /** Retries a write while the pool is full or unavailable, because the change is already applied in memory. */
   async #persist(write: () => Promise<unknown>): Promise<void> {
     let full = false
     for (;;) {
@@ -216,7 +221,7 @@ export class Journaler {
   }
 
   // --- trimming ---
-  /** Events up to `seq` are not needed any more. */
+  /** Expires the events up to `seq`. */
   expire(seq: number): void {
     let n = 0
     while (n < this.#batches.length && (this.#batches[n] as Batch).lastSeq <= seq) n++
@@ -245,15 +250,15 @@ export class Journaler {
     } catch (error) {
       const code = error instanceof RadosError ? error.code : ''
       if (this.#stopped) return
-      // Space comes from trimming: a full pool is tried again with the next expiry.
-      if (code === 'ENOSPC' || code === 'EDQUOT') this.#log.warn({ err: String(error) }, 'the journal cannot be trimmed')
+      // Trimming frees space, so retry at the next expiry if the pool is full.
+      if (code === 'ENOSPC' || code === 'EDQUOT') this.#log.warn({ err: String(error) }, 'cannot trim the journal')
       else this.#options.onError(error as Error)
     } finally {
       this.#savingHeader = false
     }
   }
 
-  /** Nothing more is written; resolves when what was under way is done. */
+  /** Stops writing. Resolves when the append in flight has finished. */
   async stop(): Promise<void> {
     this.#stopped = true
     this.#queue = []

@@ -1,4 +1,4 @@
-// The metadata server (MDS) of CephFS: startMds runs one; dentryPlace says where a name is stored.
+// The CephFS metadata server (MDS). `startMds` runs a daemon, and `dentryPlace` locates a directory entry in the metadata pool.
 export { dentryPlace } from './core/format/frag.ts'
 export { MdsDaemon } from './daemon.ts'
 export { type Mds, type StartMdsOptions, startMds } from './start.ts'

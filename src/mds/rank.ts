@@ -1,4 +1,4 @@
-// Holds rank 0 of a file system: the journal is replayed, then the core runs on events, one at a time, and its effects are carried out.
+// Rank 0 of a file system. The rank replays the journal, then feeds events to the core one at a time and performs the core's effects.
 import { type Logger, type Options, SepiolaError } from '../base/mod.ts'
 import type { Env, TimerHandle } from '../env/mod.ts'
 import type { Rados } from '../librados/mod.ts'
@@ -13,7 +13,7 @@ import { Storage } from './storage.ts'
 const TICK_MS = 500
 const CAPACITY_EVERY_TICKS = 10
 const JOB_RETRY_MS = 1000
-/** Changes that nobody waits for are gathered for so long. */
+/** The batching delay for changes that no client waits for. */
 const GATHER_MS = 50
 const KEY_BYTES = 32
 
@@ -22,15 +22,15 @@ export interface RankHost {
   readonly options: Options
   readonly log: Logger
   readonly rados: Rados
-  /** The monitors have answered within the grace. */
+  /** Whether the monitors have acknowledged a beacon within the grace period. */
   readonly isHeard: boolean
-  /** The state to ask the monitors for. */
+  /** Requests a state from the monitors. */
   wantState(state: string): void
-  /** The rank cannot be served: what is damaged. */
+  /** Reports the damage that keeps the rank from starting. */
   damaged(what: string): void
-  /** It may not write any more, or has lost track: this life of the daemon is over. */
+  /** Ends this incarnation, because it is fenced or can no longer write. */
   lost(error: Error): void
-  /** A broken invariant. */
+  /** Reports a violated invariant. */
   fatal(error: Error): void
   send(connection: number, message: OutMessage): void
   close(connection: number): void
@@ -47,7 +47,7 @@ export class Rank {
   #gathering: TimerHandle | undefined
   #ticks = 0
   #stopped = false
-  /** Making a new file system's first metadata. */
+  /** Whether the rank is creating a new file system. */
   readonly #creating: boolean
   #isReady = false
   #journalFull = false
@@ -65,7 +65,7 @@ export class Rank {
     return this.#journal
   }
 
-  /** Reads the journal and the tables; asks for the next state when they are here. */
+  /** Reads the journal and the tables, then requests the next state. */
   async start(): Promise<void> {
     try {
       await this.#open()
@@ -78,7 +78,7 @@ export class Rank {
   async #open(): Promise<void> {
     const { env, rados, log, options } = this.#host
     const fs = this.#fs
-    // A predecessor that is not fenced off yet could still write behind our back.
+    // Wait for the map that blocklists the previous MDS, which could otherwise still write.
     await rados.waitForOsdMap(fs.lastFailureOsdEpoch)
     const poolName = (id: number): string => {
       const pool = rados.osdMap.pools.get(id)
@@ -86,7 +86,7 @@ export class Rank {
       return pool.name
     }
     const osdEpoch = await rados.waitForLatestOsdMap()
-    // As Ceph's: what clients may not add it refuses itself, and what makes room it has to journal.
+    // As in Ceph, the MDS writes even to a full pool. It rejects growth itself, and it must journal the operations that free space.
     const meta = (await rados.openPool(poolName(fs.metadataPool))).withFullTry()
     const storage = new Storage({ env, rados, meta, defaultPool: fs.dataPools[0] ?? 0, log })
     this.#storage = storage
@@ -129,7 +129,7 @@ export class Rank {
         mergeSize: options.get('mds_bal_merge_size'),
         reconnectTimeoutMs: options.get('mds_reconnect_timeout_ms'),
         restoredMs: options.get('mds_restored_ms'),
-        // Restored while the monitors ran on, which is done with whole states alone.
+        // A restore while the monitors keep running always uses a complete state.
         isRestoredWhole: options.get('mds_restored_ms') > options.get('mon_restored_ms'),
         fsName: fs.name,
         osdEpoch,
@@ -141,7 +141,7 @@ export class Rank {
     this.#core = core
     if (this.#fs !== fs) void this.#applySettings()
     log.info({ events: events.length, ms: Math.round(env.clock.monotonic() - startedAt) }, 'journal replayed')
-    // A creator before this one may have written the journal's header and nothing else.
+    // An earlier creator may have written only the journal header.
     if (isNew || (this.#creating && seq === 0)) this.#create()
     this.#timer = env.timers.every(TICK_MS, () => this.#tick())
     this.#step({ type: 'state', state: 'starting' })
@@ -153,7 +153,7 @@ export class Rank {
     })
   }
 
-  /** What the monitors say of it now. */
+  /** Handles the state that the FSMap assigns to this daemon. */
   onState(state: string): void {
     const serving = (
       { 'up:reconnect': 'reconnect', 'up:rejoin': 'rejoin', 'up:clientreplay': 'clientreplay', 'up:active': 'active' } as const
@@ -167,13 +167,13 @@ export class Rank {
     if (this.#core && (fs.maxFileSize !== before.maxFileSize || String(fs.dataPools) !== String(before.dataPools)))
       void this.#applySettings()
   }
-  /** A data pool may be newer than the OSDMap that is here. */
+  /** Passes new settings to the core. A new data pool may be missing from the current OSDMap. */
   async #applySettings(): Promise<void> {
     const { rados } = this.#host
     try {
       if (this.#fs.dataPools.some((id) => !rados.osdMap.pools.has(id))) await rados.waitForLatestOsdMap()
     } catch (error) {
-      this.#host.log.warn({ err: (error as Error).message }, 'new data pools are not known yet')
+      this.#host.log.warn({ err: (error as Error).message }, 'cannot fetch the OSDMap for new data pools')
     }
     const { maxFileSize, dataPools } = this.#fs
     const pools = dataPools.flatMap((id) => rados.osdMap.pools.get(id) ?? [])
@@ -190,7 +190,7 @@ export class Rank {
   }
   #tick(): void {
     this.#considerFull()
-    // Clients' words are held back meanwhile: their silence means nothing.
+    // Skip ticks while the monitors are out of contact. Client messages are held then, so sessions must not time out.
     if (this.#host.isHeard) this.#step({ type: 'tick' })
     if (this.#core?.state === 'active' && this.#ticks++ % CAPACITY_EVERY_TICKS === 0) void this.#readCapacity()
   }
@@ -200,7 +200,7 @@ export class Rank {
       const availBytes = Math.max(0, ...pools.filter(({ id }) => this.#fs.dataPools.includes(id)).map((p) => p.maxAvailBytes))
       this.#step({ type: 'capacity', availBytes })
     } catch (error) {
-      this.#host.log.debug({ err: String(error) }, 'no statistics of the pools')
+      this.#host.log.debug({ err: String(error) }, 'cannot fetch pool statistics')
     }
   }
 
@@ -262,7 +262,7 @@ export class Rank {
           },
           (error: Error) => {
             if (isFenced(error)) this.#lost(error)
-            // Tried again by whoever asked: not at once.
+            // Delay the failure, because the core may retry immediately.
             else this.#host.env.timers.after(JOB_RETRY_MS, () => this.#step({ type: 'done', id: effect.id, error: error.message }))
           },
         )
@@ -272,7 +272,7 @@ export class Rank {
         this.#host.wantState(this.#creating && effect.state === 'up:reconnect' ? 'up:active' : effect.state)
         return
       case 'damage':
-        // A broken directory does not keep the others from being served; a rank that cannot start does.
+        // A damaged directory does not affect other directories. Only a failed startup marks the rank as damaged.
         if (this.#core?.startup.failed !== undefined) this.#host.damaged(this.#core.startup.failed)
         return
       case 'log':
@@ -286,13 +286,13 @@ export class Rank {
     this.#host.lost(error)
   }
 
-  /** Sends what is being gathered to the journal now. */
+  /** Journals the current batch immediately. */
   journalNow(): void {
     this.#gathering?.cancel()
     this.#step({ type: 'gathered', all: true })
   }
 
-  /** Writes nothing more; resolves when nothing is under way. With `flush`, what was journaled is written back first. */
+  /** Stops writing, and resolves when no I/O is in flight. With `flush`, pending changes are journaled first. */
   async stop(flush: boolean): Promise<void> {
     this.#timer?.cancel()
     this.#gathering?.cancel()

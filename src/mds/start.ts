@@ -1,4 +1,5 @@
-// Runs a metadata server: a standby until the monitors give it a file system's rank. One that they have replaced begins a new life on the same port.
+// Starts a metadata server. It is a standby until the monitors assign it a rank. If they replace it, it respawns as a standby on the same
+// port.
 import { checkOptions, type EntityName, entity, hostPort, type Logger, type Options, SepiolaError } from '../base/mod.ts'
 import type { Endpoint, Env } from '../env/mod.ts'
 import { Rados } from '../librados/mod.ts'
@@ -7,7 +8,7 @@ import { MdsDaemon } from './daemon.ts'
 
 export interface StartMdsOptions {
   readonly env: Env
-  /** "a" or "mds.a". */
+  /** The daemon's name, such as "a" or "mds.a". */
   readonly name: string
   readonly monHosts: readonly Endpoint[]
   readonly secret: Uint8Array
@@ -15,24 +16,24 @@ export interface StartMdsOptions {
   readonly port?: number
   readonly options: Options
   readonly log: Logger
-  /** It cannot go on (a broken invariant): the process must end. */
+  /** Called after an unrecoverable error, such as a violated invariant. The process must exit. */
   readonly onFatal?: (error: Error) => void
 }
 export interface Mds {
-  /** "a" */
+  /** The name without the prefix, such as "a". */
   readonly name: string
   readonly addr: Endpoint & { readonly nonce: number }
-  /** Ceph's words: up:boot, up:standby, up:replay, ... up:active. */
+  /** The state, with Ceph's names: up:boot, up:standby, up:replay, ... up:active. */
   readonly state: string
-  /** In any of its lives. */
+  /** Whether any incarnation has received a client message. */
   readonly hasHadClients: boolean
-  /** Its journal has every change. */
+  /** Whether every change is in the journal. */
   readonly isJournaled: boolean
-  /** For who waits for that: changes that no client waits for are gathered for a while otherwise. */
+  /** Journals pending changes immediately, without the batching delay. */
   journalNow(): void
-  /** The present life; undefined between two. For tests and inspection. */
+  /** The current incarnation, or undefined during a respawn. For tests and inspection. */
   readonly daemon: MdsDaemon | undefined
-  /** Its key has been replaced (Ceph's rotate-key): from now on the monitors are shown this one. */
+  /** Uses this key to authenticate from now on (Ceph's rotate-key). */
   useSecret(secret: Uint8Array): void
   stop(): Promise<void>
 }
@@ -48,8 +49,8 @@ interface DaemonInstance {
 }
 
 /**
- * Resolves once it listens; it looks for the monitors and its rank behind that. When the monitors have replaced it, it begins anew as a
- * standby on the same port. @throws SepiolaError EBUSY (port).
+ * Starts an MDS and resolves once it is listening. It connects to the monitors in the background.
+ * @throws SepiolaError EBUSY if the port is in use.
  */
 export async function startMds(start: StartMdsOptions): Promise<Mds> {
   checkOptions(start, {
@@ -109,7 +110,7 @@ class Runner implements Mds {
     this.#instance?.rados.monClient.useSecret(secret)
   }
 
-  /** A new life: its own nonces, so that what knew the last one notices. */
+  /** Starts a new incarnation with a new nonce, so that peers notice the restart. */
   async listen(): Promise<void> {
     const { env, host, log, options, secret } = this.#start
     const nonce = randomNonce(env)
@@ -132,7 +133,7 @@ class Runner implements Mds {
       nonce,
       auth: { client: mon, server: mon },
       dispatcher: {
-        // Until it has a connection to the OSDs it is nobody's MDS.
+        // Refuse clients until the daemon has connected to the cluster.
         onMessage: (session, message) => {
           this.hasHadClients = true
           if (this.#instance) this.#instance.daemon.onMessage(session, message)
@@ -189,12 +190,12 @@ class Runner implements Mds {
         return
       } catch (error) {
         if (this.#stopped || this.#messenger !== messenger) return
-        // A wrong key does not become right by waiting.
+        // Retrying does not help with a wrong key.
         if (error instanceof SepiolaError && error.code === 'EACCES') {
           this.#fatal(error)
           return
         }
-        log.warn({ mds: this.name, err: String(error) }, 'no connection to the cluster yet')
+        log.warn({ mds: this.name, err: String(error) }, 'cannot connect to the cluster; retrying')
         await new Promise<void>((resolve) => env.timers.after(CONNECT_RETRY_MS, resolve))
       }
     }
@@ -214,19 +215,19 @@ class Runner implements Mds {
           await this.listen()
           return
         } catch (error) {
-          this.#start.log.warn({ mds: this.name, err: String(error) }, 'cannot listen again')
+          this.#start.log.warn({ mds: this.name, err: String(error) }, 'cannot listen after a respawn; retrying')
           await new Promise<void>((resolve) => this.#start.env.timers.after(CONNECT_RETRY_MS, resolve))
         }
       }
     })
   }
   async #close(): Promise<void> {
-    const life = this.#instance
+    const instance = this.#instance
     const [messenger, mon] = [this.#messenger, this.#mon]
     this.#instance = undefined
     this.#messenger = undefined
     this.#mon = undefined
-    await Promise.all([messenger?.close(), mon?.stop(), life?.rados.close()])
+    await Promise.all([messenger?.close(), mon?.stop(), instance?.rados.close()])
   }
   async stop(): Promise<void> {
     if (this.#stopped) return

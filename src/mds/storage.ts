@@ -1,4 +1,4 @@
-// Carries out what the core asks of the pools: omap reads and writes in the metadata pool, and work on files' data.
+// The MDS's RADOS I/O: omap reads and writes in the metadata pool, and jobs on file data.
 import { VOUCHER_XATTR } from '../../proto/mod.ts'
 import { forEachLimit, type Logger, range } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
@@ -7,26 +7,26 @@ import type { Layout } from './core/format/records.ts'
 import type { ObjectUpdate, OmapRead, Writeback } from './core/metadata/overlay.ts'
 import type { Effect, Event, Job, NewObject, SnapSet } from './core/runtime/effects.ts'
 
-/** Keys of one operation. */
+/** The maximum number of keys per operation. */
 const KEYS_PER_OP = 500
 const PARALLEL_WRITES = 8
 const PARALLEL_DATA_OPS = 16
 const RETRY_MS = 1000
-/** A process that ends closes its connections first. */
+/** The delay before a process is checked. An exiting process closes its connections slightly before it disappears. */
 const PROCESS_ENDS_MS = 20
 
 const NO_SNAPS: SnapSet = { seq: 0, snaps: [] }
 
 type Load = Extract<Effect, { type: 'load' }>
-/** What a job was to find out, see the event `done`. */
+/** The result of a job. See the `done` event. */
 type JobResult = Pick<Extract<Event, { type: 'done' }>, 'value' | 'mtimeMs' | 'data'>
 
 export const dataOid = (ino: number, n: number): string => `${ino.toString(16)}.${n.toString(16).padStart(8, '0')}`
 
-/** How many objects there are in the object sets that this many bytes reach into. */
+/** Returns the number of objects in the object sets that the first `bytes` bytes touch. */
 const objectsOfSets = ({ stripeCount, objectSize }: Layout, bytes: number): number =>
   Math.ceil(bytes / (objectSize * stripeCount)) * stripeCount
-/** Where the last byte of `length` bytes of object `n` ends in the file. */
+/** Returns the file offset just after the first `length` bytes of object `n`. */
 function fileEnd(layout: Layout, n: number, length: number): number {
   const [last] = length === 0 ? [] : objectToFile(layout, n, length - 1, 1)
   return last ? last.offset + 1 : 0
@@ -51,7 +51,7 @@ export class Storage {
   stop(): void {
     this.#stopped = true
   }
-  /** Resolves when nothing that was begun is under way. */
+  /** Resolves when no tracked operation is in flight. */
   async idle(): Promise<void> {
     while (this.#running.size > 0) await Promise.allSettled([...this.#running])
   }
@@ -89,7 +89,7 @@ export class Storage {
     for (let at = 0; at === 0 || at < Math.max(set.length, remove.length); at += KEYS_PER_OP) {
       const puts = set.slice(at, at + KEYS_PER_OP)
       const gone = remove.slice(at, at + KEYS_PER_OP)
-      // What is only taken away makes no object.
+      // An update that only removes keys must not create the object.
       const makes = puts.length > 0 || (at === 0 && header !== undefined)
       const change = this.#meta.operate(oid, (op) => {
         if (makes) op.create()
@@ -111,7 +111,7 @@ export class Storage {
       })
     }
   }
-  /** Waits for space: what the journal has must get to the omaps some time. */
+  /** Retries while the pool is full or unavailable, because journaled changes must eventually reach the omaps. */
   async #persist(work: () => Promise<void>): Promise<void> {
     for (;;) {
       try {
@@ -120,7 +120,7 @@ export class Storage {
       } catch (error) {
         const code = error instanceof RadosError ? error.code : ''
         if (this.#stopped || !['ENOSPC', 'EDQUOT', 'EAGAIN', 'ETIMEDOUT'].includes(code)) throw error
-        this.#log.warn({ err: String(error) }, 'metadata cannot be written, trying again')
+        this.#log.warn({ err: String(error) }, 'cannot write metadata; retrying')
         await new Promise<void>((resolve) => this.#env.timers.after(RETRY_MS, resolve))
       }
     }
@@ -161,7 +161,7 @@ export class Storage {
         return 0
     }
   }
-  /** omapClear would take the header along. */
+  /** Removes all keys in batches, because omapClear would also remove the header. */
   async #clear(oid: string): Promise<void> {
     for (;;) {
       const page = await this.#meta.omapGet(oid, { max: KEYS_PER_OP })
@@ -198,21 +198,21 @@ export class Storage {
       else if (length < objectBytes(layout, n, from)) await absent(this.#cut(io, oid, length))
     })
   }
-  /** Never makes an object longer: it may have been sparse at its end. */
+  /** Truncates an object but never extends it, because its end may be a hole. */
   async #cut(io: IoCtx, oid: string, length: number): Promise<void> {
     const { size } = await io.stat(oid)
     if (size > length) await io.operate(oid, (op) => op.assertExists().truncate(length))
   }
-  /** From the last object set down: the first that has anything tells the size. */
+  /** Scans the object sets from last to first. The first set with data determines the size. */
   async #probe({ ino, layout, from, to }: Extract<Job, { kind: 'probe' }>): Promise<JobResult> {
     const io = await this.#data(layout, NO_SNAPS)
     const sets = objectsOfSets(layout, to) / layout.stripeCount
     const lowest = Math.floor(from / (layout.objectSize * layout.stripeCount))
-    const setsAtOnce = Math.max(1, Math.floor(PARALLEL_DATA_OPS / layout.stripeCount))
+    const setsPerBatch = Math.max(1, Math.floor(PARALLEL_DATA_OPS / layout.stripeCount))
     let mtimeMs = 0
-    for (let high = sets; high > lowest; high -= setsAtOnce) {
+    for (let high = sets; high > lowest; high -= setsPerBatch) {
       let end = 0
-      const low = Math.max(lowest, high - setsAtOnce)
+      const low = Math.max(lowest, high - setsPerBatch)
       await forEachLimit(range(low * layout.stripeCount, high * layout.stripeCount), PARALLEL_DATA_OPS, async (n) => {
         this.#mustRun()
         const found = await absent(io.stat(dataOid(ino, n)))

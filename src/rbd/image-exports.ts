@@ -1,4 +1,5 @@
-// Images as exports: named POOL/[NAMESPACE/]IMAGE[@SNAP]; a fixed set of them, or all that there are whenever somebody asks.
+// RBD images as NBD exports, named POOL/[NAMESPACE/]IMAGE[@SNAP]. The provider serves either a fixed list or all images that exist at the
+// time of a request.
 import { checkOptions } from '../base/mod.ts'
 import { isCode } from '../librados/mod.ts'
 import { type IoCtx, RadosError } from '../librados/types.ts'
@@ -6,6 +7,7 @@ import { Image } from './image/image.ts'
 import { listImages } from './records/directory.ts'
 import type { BlockDevice, ExportProvider } from './types.ts'
 
+/** The parts of an image spec. `namespace` is empty for the default namespace. */
 export interface ImageSpec {
   readonly pool: string
   readonly namespace: string
@@ -13,30 +15,35 @@ export interface ImageSpec {
   readonly snapshot: string | undefined
 }
 
+/** The pool of an image spec that names none. */
 export const DEFAULT_POOL = 'rbd'
 
-/** As `rbd` takes it: [POOL/[NAMESPACE/]]IMAGE[@SNAP], pool `rbd` where none is named. @throws RadosError EINVAL. */
+/** Parses an image spec as `rbd` does: [POOL/[NAMESPACE/]]IMAGE[@SNAP]. The default pool is `rbd`. @throws RadosError EINVAL. */
 export function parseImageSpec(text: string): ImageSpec {
   const found = /^(?:([^/@]+)\/(?:([^/@]+)\/)?)?([^/@]+)(?:@([^/@]+))?$/.exec(text)
-  if (!found) throw new RadosError('EINVAL', `'${text}' names no image: [POOL/[NAMESPACE/]]IMAGE[@SNAP]`)
+  if (!found) throw new RadosError('EINVAL', `invalid image spec '${text}': expected [POOL/[NAMESPACE/]]IMAGE[@SNAP]`)
   const [, pool = DEFAULT_POOL, namespace = '', image = '', snapshot] = found
   return { pool, namespace, image, snapshot }
 }
+/** Formats an image spec as POOL/[NAMESPACE/]IMAGE[@SNAP]. */
 export const imageSpecName = ({ pool, namespace, image, snapshot }: ImageSpec): string =>
   `${pool}/${namespace === '' ? '' : `${namespace}/`}${image}${snapshot === undefined ? '' : `@${snapshot}`}`
 
-/** The part of a librados connection that images are found through. */
+/** The part of a librados connection that is needed to find images. */
 export interface Pools {
   listPools(): readonly { readonly name: string }[]
   openPool(name: string, options?: { namespace?: string }): Promise<IoCtx>
 }
 
+/** The options of `ImageExports`. */
 export interface ImageExportsOptions {
-  /** These alone; absent: every image of every pool, by the time of asking, and on request its snapshots. */
+  /** The images to export. If omitted, every image of every pool is exported, and clients can also open snapshots by name. */
   readonly specs?: readonly ImageSpec[] | undefined
+  /** If true, all exports are read-only. Default false. */
   readonly readOnly?: boolean | undefined
 }
 
+/** Provides RBD images as the exports of an NBD server. Pass it to `startNbd`. */
 export class ImageExports implements ExportProvider {
   readonly #pools: Pools
   readonly #specs: readonly ImageSpec[] | undefined
@@ -59,12 +66,13 @@ export class ImageExports implements ExportProvider {
     return describe(parseImageSpec(name))
   }
 
-  /** @throws RadosError ENOENT. */
+  /** Opens an export by name. @throws RadosError ENOENT. */
   async open(name: string): Promise<BlockDevice> {
     const known = this.#specs?.find((spec) => imageSpecName(spec) === name)
-    if (this.#specs && !known) throw new RadosError('ENOENT', `'${name}' is not exported here`)
+    if (this.#specs && !known) throw new RadosError('ENOENT', `this server does not export '${name}'`)
     const spec = known ?? parseImageSpec(name)
-    if (imageSpecName(spec) !== name) throw new RadosError('ENOENT', `'${name}' is exported as '${imageSpecName(spec)}'`)
+    if (imageSpecName(spec) !== name)
+      throw new RadosError('ENOENT', `export '${name}' does not exist; use the full name '${imageSpecName(spec)}'`)
     const io = await this.#pools.openPool(spec.pool, { namespace: spec.namespace })
     return Image.open(io, spec.image, { snapshot: spec.snapshot, readOnly: this.#readOnly })
   }
@@ -73,7 +81,7 @@ export class ImageExports implements ExportProvider {
     const perPool = await Promise.all(
       this.#pools.listPools().map(async ({ name: pool }) => {
         const images = await this.#pools.openPool(pool).then(listImages, (error: unknown) => {
-          // The pool went away meanwhile.
+          // The pool was deleted in the meantime.
           if (isCode(error, 'ENOENT')) return []
           throw error
         })

@@ -1,4 +1,4 @@
-// RBD: block images over librados, and the NBD server that lets stock programs use them.
+// The RBD API: block device images on top of librados, and an NBD server for standard clients.
 
 export type { DiffExtent, DiffOptions } from './image/diff.ts'
 export type { ExportDiffOptions, StreamOptions } from './image/export.ts'

@@ -1,48 +1,53 @@
-// Block devices as the NBD server serves them and `Image` is one: byte ranges of a fixed size, durable once acknowledged.
+// The block device interface that the NBD server serves and `Image` implements.
 import type { Payload } from '../librados/types.ts'
 
+/** A byte range of a device, and whether it is allocated. */
 export interface BlockExtent {
   readonly offset: number
   readonly length: number
-  /** Data is there; false: reads as zeros and takes no space. */
+  /** True if the extent has data. False if it reads as zeros and uses no space. */
   readonly allocated: boolean
 }
 
+/** The options of block device calls. */
 export interface BlockIoOptions {
   signal?: AbortSignal | undefined
 }
 
-/** Offsets and lengths are bytes. Beyond the end: RadosError EINVAL. On a read-only device changes reject with EROFS. */
+/**
+ * A block device. Offsets and lengths are in bytes. A range beyond the end rejects with RadosError EINVAL. On a read-only device, changes
+ * reject with EROFS.
+ */
 export interface BlockDevice {
   readonly name: string
-  /** Bytes; changes with a resize. */
+  /** The size in bytes. It changes after a resize. */
   readonly size: number
   readonly readOnly: boolean
-  /** Bytes: the smallest request served without read-modify-write, the best, the largest (after NBD's block size constraints). */
+  /** The minimum, preferred and maximum request sizes in bytes, as in NBD's block size constraints. */
   readonly blockSizes: { readonly minimum: number; readonly preferred: number; readonly maximum: number }
-  /** Whether a flush on one connection covers what another wrote (NBD's multi-conn). */
+  /** Whether a flush on one connection also covers the writes of other connections (NBD's multi-conn). */
   readonly multiConnection: boolean
   read(offset: number, length: number, options?: BlockIoOptions): Promise<Uint8Array>
-  /** `fua`: durable when it resolves; without it, durable after the next flush. */
+  /** Writes data. With `fua`, the data is durable when the call resolves. Otherwise it is durable after the next flush. */
   write(offset: number, data: Payload, options?: BlockIoOptions & { fua?: boolean }): Promise<void>
-  /** The range reads as zeros and gives its space back where it can. */
+  /** Zeroes a range, and frees its space where possible. */
   discard(offset: number, length: number, options?: BlockIoOptions & { fua?: boolean }): Promise<void>
-  /** The range reads as zeros; `noHole`: with space kept for it. */
+  /** Zeroes a range. With `noHole`, its space stays allocated. */
   writeZeroes(offset: number, length: number, options?: BlockIoOptions & { fua?: boolean; noHole?: boolean }): Promise<void>
-  /** Everything acknowledged before is durable on all acting OSDs. */
+  /** Makes all acknowledged writes durable. */
   flush(options?: BlockIoOptions): Promise<void>
-  /** Consecutive extents that cover the range. */
+  /** Returns consecutive extents that cover the range and show which parts are allocated. */
   blockStatus(offset: number, length: number, options?: BlockIoOptions): Promise<BlockExtent[]>
-  /** Called with the new size after a resize, until the returned function is called. */
+  /** Calls the listener with the new size after each resize. Returns a function that removes the listener. */
   onResize(listener: (size: number) => void): () => void
   close(): Promise<void>
 }
 
-/** What a server may export, by name. */
+/** The source of the devices that an NBD server exports. */
 export interface ExportProvider {
   list(): Promise<readonly { readonly name: string; readonly description: string }[]>
-  /** For human eyes, without looking anything up. */
+  /** Returns a human-readable description of an export, without I/O. */
   describe?(name: string): string
-  /** @throws RadosError ENOENT. */
+  /** Opens an export by name. @throws RadosError ENOENT. */
   open(name: string): Promise<BlockDevice>
 }

@@ -153,7 +153,7 @@ describe.skipIf((await lacks('rbd', 'qemu-io')) || (await lacksLibrbd()))('share
   test('an owner that keeps the lock on purpose is respected', async () => {
     await using image = await filled('kept')
     await librbd.run("image('kept').lock_acquire(rbd.RBD_LOCK_MODE_EXCLUSIVE)")
-    await expect(image.write(0, block(1))).rejects.toThrow(/refuses to hand it over/)
+    await expect(image.write(0, block(1))).rejects.toThrow(/refuses to release it/)
     await librbd.call('kept', 'lock_release')
     await image.write(0, block(1))
   })
@@ -243,7 +243,7 @@ describe.skipIf((await lacks('rbd', 'qemu-io')) || (await lacksLibrbd()))('share
   test('a migrating image is refused until the migration is over', async () => {
     await (await filled('moving')).close()
     await theirs('migration prepare moving moved')
-    await expect(Image.open(io, 'moved', { readOnly: true })).rejects.toThrow(/not served here: migrating/)
+    await expect(Image.open(io, 'moved', { readOnly: true })).rejects.toThrow(/unsupported features: migrating/)
     expect(await RBD.trash.purge(io)).toEqual([])
     for (const step of ['execute', 'commit']) await theirs(`migration ${step} moved`)
     await using moved = await Image.open(io, 'moved')

@@ -79,7 +79,7 @@ test('the command line takes an image from import to rm', async () => {
   // Holes of the image are holes of the file.
   expect(statSync(join(files, 'child')).blocks * 512).toBeLessThan(disk.byteLength)
   expect(await rbd('children', 'disk@one')).toBe('rbd/child\n')
-  expect((await cluster.run('rbd', 'snap', 'unprotect', 'disk@one')).stderr).toContain('has clones: rbd/child')
+  expect((await cluster.run('rbd', 'snap', 'unprotect', 'disk@one')).stderr).toContain('has clones (rbd/child)')
   await rbd('flatten', 'child')
   await rbd('snap', 'unprotect', 'disk@one')
 

@@ -98,7 +98,7 @@ export async function deadOwner(a: IoCtx, b: IoCtx, kill: () => Promise<void> | 
   // An object that the first owner's map says is not there: it must not go by that map any more.
   await second.write(9 * BLOCK, block(3))
   await expect(first.read(9 * BLOCK, BLOCK)).rejects.toMatchObject({ code: 'ESHUTDOWN' })
-  await expect(first.write(BLOCK, block(9))).rejects.toThrow(/image .*orphan: this client was shut out/)
+  await expect(first.write(BLOCK, block(9))).rejects.toThrow(/image .*orphan: this client was blocklisted/)
   await expect(first.write(BLOCK, block(9))).rejects.toMatchObject({ code: 'ESHUTDOWN' })
   same(await second.read(BLOCK, BLOCK), block(2))
   await first.close()

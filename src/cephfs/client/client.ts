@@ -1,4 +1,5 @@
-// The client below its Node-like surface: what a mount consists of, and an inode's attributes. Errors are Errno; the surface gives them their call's name.
+// The CephFS client below the node:fs interface. It assembles the parts of a mount and implements getattr and setattr. It throws Errno, to
+// which the node:fs layer adds the name of the call.
 import { Cap, MdsOp, type pb, ROOT_INO, SetattrMask } from '../../../proto/mod.ts'
 import { InodeCache } from './caps/inode-cache.ts'
 import { CapReleases } from './caps/releases.ts'
@@ -43,7 +44,7 @@ export class FsClient {
   readonly filer: Filer
   readonly ahead: ReadAhead
   readonly behind = new WriteBehind()
-  /** Locks that handles of this client hold, to claim them again after a take-over. */
+  /** The locks that this client's handles hold. They are reclaimed after an MDS failover. */
   readonly locks = new Set<pb.FileLock.$Properties>()
   readonly onDead = new Set<(error: Errno) => void>()
 
@@ -90,7 +91,10 @@ export class FsClient {
     if (inode === top && !isReadable) throw new Errno('EACCES')
     this.inodes.root = inode
   }
-  /** The file system's own root. A key for a part of the tree may not read it, and finds that part below it all the same. */
+  /**
+   * Fetches the root of the file system. A key that is restricted to a subtree may be unable to read the root, but can still look up the
+   * subtree through it.
+   */
   async #findTop(signal?: AbortSignal): Promise<{ top: Inode; isReadable: boolean }> {
     try {
       const reply = await this.requests.send({ op: MdsOp.getattr, ino: ROOT_INO, mask: STAT_CAPS }, { signal })
@@ -106,11 +110,11 @@ export class FsClient {
 
   // --- attributes ---
 
-  /** The inode with `mask`'s attributes as they are now. */
+  /** Returns the inode after making sure that the attributes in `mask` are current. */
   async getattr(inode: Inode, mask = STAT_CAPS, signal?: AbortSignal): Promise<Inode> {
     if (inode.snapid !== 0) return inode
     if (this.caps.has(inode, mask)) return inode
-    // A writer's own size and times are the newest there are.
+    // An exclusive writer has the newest size and times.
     const own = mask & Cap.fileShared && this.caps.has(inode, (mask & ~Cap.fileShared) | Cap.fileExcl)
     if (own) return inode
     const reply = await this.requests.send({ op: MdsOp.getattr, ino: inode.ino, snapid: inode.snapid, mask }, { signal })
@@ -157,12 +161,12 @@ export class FsClient {
     await this.session.whenSafe(this.session.newestUnsafe)
   }
 
-  // --- the end ---
+  // --- unmount ---
 
   /**
-   * Flushes and takes its leave; without an MDS to answer within `timeoutMs` it goes all the same: the next one finds out from the objects
-   * how far files were written.
-   * @throws Errno EIO when writes whose calls have returned have not ended until then: they may be lost.
+   * Flushes and closes the session. If no MDS replies within `timeoutMs`, the client unmounts anyway, and the next MDS recovers file sizes
+   * from the data objects.
+   * @throws Errno EIO if buffered writes are still in flight at the timeout. They may be lost.
    */
   async unmount(timeoutMs: number): Promise<void> {
     await this.within(timeoutMs, async () => {
@@ -181,7 +185,7 @@ export class FsClient {
     }
     if (isLost) throw new Errno('EIO')
   }
-  /** Waits for it, but not for ever; the program waits, too. */
+  /** Waits for `run` for at most `timeoutMs`, and keeps the process alive meanwhile. */
   async within(timeoutMs: number, run: () => Promise<unknown>): Promise<void> {
     if (timeoutMs === 0) return
     let timer: { cancel(): void } | undefined

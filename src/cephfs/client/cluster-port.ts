@@ -1,4 +1,5 @@
-// ClusterPort: all that the file-system client needs of the world around it. librados gives it, tests give their own.
+// ClusterPort: the interface through which the CephFS client reaches the cluster. It is implemented over librados, and tests supply their
+// own.
 import type { EntityName, Logger } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { ClientCache, KeepAlive } from '../../librados/mod.ts'
@@ -10,17 +11,17 @@ export interface ClusterPort {
   readonly env: Env
   readonly log: Logger
   readonly name: EntityName
-  /** The instance that does the I/O, as the blocklist names it. */
+  /** The address of the RADOS client that performs the I/O, in the form that the blocklist uses. */
   readonly radosAddr: string
   readonly pools: Pools
-  /** Told now, if it is known, and with each change; what is returned ends it. */
+  /** Calls the listener with the current map, if there is one, and after every change. Returns a function that unsubscribes. */
   subscribeFsMap(listener: (map: FSMap) => void): () => void
-  /** Calls under way keep the program alive. */
+  /** Keeps the process alive while calls are in progress. */
   readonly awaited?: Pick<KeepAlive, 'begin' | 'end'>
-  /** A mount is among them for as long as it has a session. */
+  /** The connection's client caches. A mount is a member while it has a session. */
   readonly caches?: Set<ClientCache>
-  /** Told what a call waits for, after a moment. */
+  /** Called with a description of what a slow call is waiting for. */
   readonly onWait?: ((what: string) => void) | undefined
-  /** A messenger of this mount alone: an MDS knows a client by its name and nonce. */
+  /** Creates a messenger for this mount only, because an MDS identifies a client by its name and nonce. */
   createMessenger(dispatcher: Dispatcher): Messenger
 }

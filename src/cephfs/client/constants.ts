@@ -1,4 +1,5 @@
-// The numbers of fs.constants (Linux), as node:fs/promises has them, and what the client itself counts with.
+// The values of fs.constants on Linux, as node:fs/promises exposes them, and the client's own limits.
+/** The file system constants, with the values of `fs.constants` on Linux. */
 export const constants = {
   F_OK: 0,
   R_OK: 4,
@@ -62,7 +63,7 @@ export const constants = {
   S_IXOTH: 0o001,
 } as const
 
-/** Symlinks followed in one resolution before ELOOP (Linux' MAXSYMLINKS). */
+/** The maximum number of symlinks followed in one path resolution before ELOOP (MAXSYMLINKS on Linux). */
 export const SYMLINKS_MAX = 40
 export const NAME_BYTES_MAX = 255
 export const PATH_BYTES_MAX = 4096

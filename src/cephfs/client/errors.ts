@@ -1,7 +1,7 @@
-// Errors inside the client: an `Errno` carries the bare code, and whoever serves the caller adds the call's name and paths.
+// The client's internal errors. An `Errno` carries only the code. The node:fs layer adds the name of the call and the paths.
 import { isError, SepiolaError } from '../../base/mod.ts'
 
-/** Linux errno and libuv's words for it, as Node prints them. Those libuv does not name have Linux' words. */
+/** The Linux errno and libuv's message for each code, as Node prints them. Codes that libuv lacks have the Linux message. */
 export const errnoTable = {
   EPERM: [1, 'operation not permitted'],
   ENOENT: [2, 'no such file or directory'],
@@ -44,7 +44,7 @@ export const errnoTable = {
 export type FsCode = keyof typeof errnoTable
 
 const codeByNumber = new Map<number, FsCode>(Object.entries(errnoTable).map(([code, [n]]) => [n, code as FsCode]))
-/** Of a negative errno off the wire; what is not known is EIO. */
+/** Returns the code of a negative errno from the wire. Unknown values become EIO. */
 export const codeOf = (result: number): FsCode => codeByNumber.get(-result) ?? 'EIO'
 
 /** A failed operation inside the client. */
@@ -59,7 +59,7 @@ export class Errno extends Error {
 export const isErrno = (error: unknown, ...codes: FsCode[]): error is Errno =>
   isError(error) && codes.includes((error as { code?: unknown }).code as FsCode)
 
-/** The code that an error of librados or of the client stands for; undefined: not an operating error. */
+/** Returns the error code for an error from librados or the client, or undefined if it is not an operational error. */
 export function operatingCode(error: unknown): FsCode | undefined {
   if (error instanceof Errno) return error.code
   if (error instanceof SepiolaError)
@@ -74,12 +74,12 @@ class AbortError extends Error {
   code = 'ABORT_ERR'
 }
 /**
- * What a call rejects with that a signal ended: Node's, with the signal's reason as its cause.
- * @param waitedFor who had kept it waiting, if anybody.
+ * Creates the error of an aborted call: Node's AbortError, with the signal's reason as its cause.
+ * @param waitedFor what the call was waiting for, if known.
  */
 export const abortError = (cause: unknown, waitedFor?: string): Error =>
-  new AbortError(`The operation was aborted${waitedFor === undefined ? '' : ` while it waited for ${waitedFor}`}`, { cause })
-/** Before and between steps of a call with a signal. */
+  new AbortError(`The operation was aborted${waitedFor === undefined ? '' : ` while waiting for ${waitedFor}`}`, { cause })
+/** Throws an AbortError if the signal is aborted. Called before and between the steps of a call. */
 export function throwIfAborted(signal: AbortSignal | undefined, waitedFor?: string): void {
   if (signal?.aborted) throw abortError(signal.reason, waitedFor)
 }

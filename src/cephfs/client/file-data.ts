@@ -1,5 +1,6 @@
-// A file's bytes under caps: reads are served from pages while fileCache is held; sizes, appends and snapshots are exact because a writer is alone. Small writes
-// are in RADOS when they are acknowledged, large ones when the file is synced or closed.
+// File data I/O under caps. Reads are served from the page cache while the client holds fileCache. Sizes, appends and snapshots are exact
+// because a writer has exclusive access.
+// A small write is in RADOS when it returns. A buffered write is in RADOS when the file is synced or closed.
 import { Cap, MdsOp } from '../../../proto/mod.ts'
 import type { InodeCache } from './caps/inode-cache.ts'
 import type { CapTable } from './caps/table.ts'
@@ -12,9 +13,9 @@ import { Errno, throwIfAborted } from './errors.ts'
 import type { Inode } from './inode.ts'
 import type { Requests } from './requests.ts'
 
-/** Read ahead of a sequential reader. */
+/** The maximum read-ahead through the page cache. */
 const READ_AHEAD_BYTES = 4 << 20
-/** Object numbers have 32 bits, and a file cannot have more than so many of them of the smallest size in use. */
+/** The maximum file size: 2^32 objects (object numbers have 32 bits) of the smallest possible size. */
 const FILE_BYTES_MAX = 2 ** 44
 const WRITER_ALONE = Cap.fileWr | Cap.fileExcl
 const READER = Cap.fileRd | Cap.fileShared
@@ -30,7 +31,7 @@ export interface DataHost {
   readonly behind: WriteBehind
 }
 
-/** Reads up to `into.byteLength` bytes from `position`; how many there were. */
+/** Reads up to `into.byteLength` bytes at `position`. Returns the number of bytes read. */
 export async function readData(
   client: DataHost,
   inode: Inode,
@@ -52,7 +53,7 @@ export async function readData(
     cursor.next = position + length
     const cached = (inode.issued & Cap.fileCache) !== 0
     const pageable = cached && (sequential || hasPages(inode, position, length)) && length <= READ_AHEAD_BYTES
-    // Who reads like that does not come back to it: it is not kept.
+    // Large sequential reads are rarely repeated, so their data is not cached.
     if (cached && sequential && client.ahead.accepts(length)) await client.ahead.read(inode, position, target, cursor, signal)
     else if (pageable) await readPages(client, inode, position, target, sequential, signal)
     else await client.filer.read(inode, position, target, signal)
@@ -77,7 +78,7 @@ function hasPages(inode: Inode, position: number, length: number): boolean {
   return true
 }
 
-/** Reads what is missing, and ahead of a sequential reader, in one go; keeps it unless the data changed meanwhile. */
+/** Reads the missing pages and any read-ahead in one request. Caches the pages unless the data changed in the meantime. */
 async function readPages(
   client: DataHost,
   inode: Inode,
@@ -97,7 +98,7 @@ async function readPages(
   }
   if (missing >= 0) {
     const start = missing * PAGE_BYTES
-    // A reader that has come from the start of the file gets more and more ahead, the first small read one page.
+    // Read-ahead grows with the distance from the start of the file. The first small read fetches only one page.
     const ahead = sequential && position > 0 ? Math.min(READ_AHEAD_BYTES, Math.max(position, PAGE_BYTES)) : 0
     const end = Math.min(
       inode.size,
@@ -124,14 +125,14 @@ async function readPages(
 }
 
 /**
- * Writes at `position`, or at the file's end; resolves with how many bytes are in RADOS. Fewer than all: the rest failed, and a
- * write of the rest alone will say why.
+ * Writes at `position`, or at the end of the file. Resolves with the number of bytes written. After a short write, retrying the rest
+ * reports the error.
  */
 export function writeData(client: DataHost, inode: Inode, position: number | 'end', data: Uint8Array): Promise<number> {
   if (inode.snapid !== 0) throw new Errno('EROFS')
   if (data.byteLength === 0) return Promise.resolve(0)
   if (position !== 'end') return writeAt(client, inode, () => position, data)
-  // Appends of one client line up, so that each begins where the one before it ended.
+  // A client's appends are serialised, so that each starts where the previous append ended.
   const turn = inode.appendTail.then(() => writeAt(client, inode, () => inode.size, data))
   inode.appendTail = turn.catch(() => undefined)
   return turn
@@ -139,7 +140,7 @@ export function writeData(client: DataHost, inode: Inode, position: number | 'en
 
 async function writeAt(client: DataHost, inode: Inode, where: () => number, data: Uint8Array): Promise<number> {
   client.behind.throwPendingError(inode)
-  await client.behind.room(data.byteLength)
+  await client.behind.waitForCapacity(data.byteLength)
   let maxSize = where() + data.byteLength
   for (;;) {
     // The MDS never grants more than max_file_size, so a write beyond it would wait forever.
@@ -180,7 +181,10 @@ async function writeAt(client: DataHost, inode: Inode, where: () => number, data
     if (!isBehind) client.caps.release(inode, WRITER_ALONE)
   }
 }
-/** The file is as long as this makes it from now on; what of it cannot be written reads as it was, or as zeros. */
+/**
+ * Performs a buffered write. The file size includes it immediately. If the write fails, the affected range keeps its old data or reads as
+ * zeros.
+ */
 async function writeBehind(client: DataHost, inode: Inode, position: number, data: Uint8Array): Promise<void> {
   const end = position + data.byteLength
   if (position > inode.size) inode.pages?.truncate(inode.size)
@@ -199,7 +203,7 @@ async function writeBehind(client: DataHost, inode: Inode, position: number, dat
 /** @throws Errno EDQUOT when the tree under the nearest quota would grow beyond its max_bytes. */
 async function checkQuota(client: DataHost, inode: Inode, growth: number): Promise<void> {
   if (inode.quotaIno === 0) return
-  // What this client has written goes first, so that the sum counts it.
+  // Flush this client's sizes first, so that the recursive size includes them.
   client.updates.flushUnderQuota(inode.quotaIno)
   const { target } = await client.requests.send({ op: MdsOp.getattr, ino: inode.quotaIno, path: '', mask: Cap.fileShared })
   const maxBytes = target?.quotaMaxBytes ?? 0

@@ -1,4 +1,4 @@
-// An inode as this client knows it: what the MDS told, what caps cover it, and what was changed here and is not there yet.
+// The client's inode: the attributes from the MDS, the caps that cover them, and local changes that are not flushed yet.
 import { Cap, type pb } from '../../../proto/mod.ts'
 import type { SnapContext } from '../../librados/types.ts'
 import { constants } from './constants.ts'
@@ -6,7 +6,7 @@ import type { PageCache } from './data/pages.ts'
 import type { Voucher } from './session/unsafe.ts'
 import type { Time } from './time.ts'
 
-/** What stat shows of an inode. */
+/** The attributes that stat returns. */
 export interface StatFields {
   readonly dev: number
   readonly ino: number
@@ -38,12 +38,12 @@ export interface RStat {
   readonly rsnaps: number
 }
 
-/** What a writer holds, and what a reader. */
+/** The caps of a writer and of a reader. */
 export const WRITER_CAPS = Cap.fileRd | Cap.fileWr | Cap.fileCache | Cap.fileBuffer | Cap.fileExcl | Cap.fileShared
 export const READER_CAPS = Cap.fileRd | Cap.fileCache | Cap.fileShared
-/** Of use on any inode, and asked for with every request. */
+/** The caps that are useful on any inode. */
 export const SHARED_CAPS = Cap.pin | Cap.authShared | Cap.linkShared | Cap.xattrShared | Cap.fileShared
-/** All that stat shows. */
+/** The caps that cover all attributes that stat returns. */
 export const STAT_CAPS = Cap.authShared | Cap.linkShared | Cap.fileShared
 
 const ZERO_TIME: Time = { sec: 0, nsec: 0 }
@@ -51,16 +51,16 @@ const timeOf = (t: pb.TimeSpec.$Properties | null | undefined): Time => (t ? { s
 export const laterTime = (a: Time, b: Time): Time => ((a.sec - b.sec || a.nsec - b.nsec) > 0 ? a : b)
 export const inodeKey = (ino: number, snapid: number): string => (snapid === 0 ? String(ino) : `${ino}@${snapid}`)
 
-/** Who waits for caps, in the order they asked. */
+/** A call that waits for caps. Waiters are queued in order of arrival. */
 export interface CapWaiter {
   readonly need: number
-  /** Bytes up to which the holder of fileWr must be allowed to write. */
+  /** The max_size that a writer needs. */
   readonly maxSize: number
-  /** What the MDS has been asked for since something was last taken: the caps, or with them room to write in. */
-  requested: '' | 'caps' | 'room'
-  /** Answers to that with less room than was asked for. */
+  /** What the client has requested since the last revoke: nothing, the caps, or also a larger max_size. */
+  requested: '' | 'caps' | 'maxSize'
+  /** The number of grants whose max_size was smaller than requested. */
   shortGrants: number
-  /** Who keeps them, once it takes a moment. */
+  /** A description of the client that holds the caps, once the MDS has reported it. */
   waitsFor?: string
   grant(): void
   fail(error: Error): void
@@ -69,7 +69,7 @@ export interface CapWaiter {
 export class Inode {
   readonly ino: number
   readonly snapid: number
-  /** Of what the MDS told last. */
+  /** The inode version that the MDS last sent. */
   version = 0
   mode = 0
   uid = 0
@@ -78,7 +78,7 @@ export class Inode {
   rdev = 0
   size = 0
   maxSize = 0
-  /** The `maxSize` beyond which room was last asked for ahead of need. */
+  /** The value of `maxSize` when the client last requested an increase in advance. */
   requestedBeyond = 0
   mtime: Time = ZERO_TIME
   ctime: Time = ZERO_TIME
@@ -89,7 +89,7 @@ export class Inode {
   layout: Layout | undefined
   symlink = ''
   xattrs = new Map<string, Uint8Array>()
-  /** Entries of a directory, and of the tree below it. */
+  /** The entry counts of a directory. `rstat` has the totals of its subtree. */
   files = 0
   subdirs = 0
   rstat: RStat | undefined
@@ -99,45 +99,48 @@ export class Inode {
   snapContext: SnapContext = { seq: 0, snaps: [] }
 
   capId = 0
-  /** Caps that may be used now. What a revoke takes goes at once, also while I/O under it finishes. */
+  /** The caps that may be used now. A revoke clears bits immediately, even while I/O that uses them is finishing. */
   issued = 0
   capSeq = 0
-  /** What the MDS was last told. */
+  /** The wanted caps that were last reported to the MDS. */
   mdsWanted = 0
-  /** I/O in flight by cap. */
+  /** The numbers of reads and writes in flight. */
   readers = 0
   writers = 0
   waiters: CapWaiter[] = []
   /** A revoke that waits for I/O in flight. */
   revoke: { caps: number; seq: number; before: number } | undefined
-  /** Changed here: Cap bits (fileWr: size and mtime; fileExcl: atime too) that no flush carries yet; and those that one carries. */
+  /**
+   * The dirty cap bits that no flush carries yet (fileWr: size and mtime; fileExcl: also atime). `flushing` has the bits of the flush in
+   * flight.
+   */
   dirty = 0
   flushing: { tid: number; dirty: number } | undefined
   flushWaiters: (() => void)[] = []
-  /** The caps to write were given back along with the flush: until it is acknowledged, what the MDS tells is from before it. */
+  /** The write caps were released with the flush in flight. Until that is acknowledged, attributes from the MDS may predate it. */
   releasedWriteCaps = false
-  /** Open handles by what they may do. */
+  /** The numbers of handles open for reading and for writing. */
   openReads = 0
   openWrites = 0
-  /** Names in this directory, as long as fileShared is held: null is known to be absent. */
+  /** The directory's cached entries, valid while fileShared is held. A null value is a negative dentry. */
   dentries = new Map<string, Inode | null>()
-  /** Every name is in `dentries`. */
+  /** Whether `dentries` has every entry of the directory. */
   complete = false
-  /** Grows whenever names are forgotten, so that a listing under way does not count as complete. */
+  /** Incremented whenever dentries are dropped, so that a listing in progress does not mark the directory complete. */
   forgotten = 0
-  /** Where it was last seen, for finding it after a take-over. */
+  /** The last known location, which a new MDS uses to find the inode after a failover. */
   parentIno = 0
   name = ''
-  /** With this change all that this client has changed of it is safe; 0: it is. */
+  /** The request that must become safe before all of this client's changes to the inode are durable, or 0 if they already are. */
   unsafeTid = 0
-  /** For its making, when that is not safe yet. */
+  /** The voucher for the file's creation, while that is unsafe. */
   voucher: Voucher | undefined
-  /** Of the uses of all inodes, the one that moved it last in their order. */
+  /** The value of the cache's use counter when the inode last moved to the end of the LRU list. */
   usedAt = 0
   pages: PageCache | undefined
-  /** Grows with every change of the data by this client, so that a read under way is not kept. */
+  /** Incremented whenever the data may have changed, so that the result of a read in flight is not cached. */
   dataVersion = 0
-  /** Appends of this client, one at a time. */
+  /** Serialises this client's appends. */
   appendTail: Promise<unknown> = Promise.resolve()
 
   constructor(ino: number, snapid: number) {
@@ -157,14 +160,14 @@ export class Inode {
   get isFile(): boolean {
     return (this.mode & constants.S_IFMT) === constants.S_IFREG
   }
-  /** Nothing here would be lost if it were forgotten. */
+  /** Whether the inode can be evicted without losing state. */
   get idle(): boolean {
     const { openReads, openWrites, readers, writers, waiters, dirty, flushing, revoke } = this
     return openReads + openWrites + readers + writers + waiters.length === 0 && dirty === 0 && !flushing && !revoke
   }
   /**
-   * What open handles use and what somebody waits for. It also tells the MDS that the file is open. What a revoke took from an idle handle is not
-   * asked for again before it is needed: the answer to a revoke asks for nothing.
+   * The caps that open handles use or waiters need. They also show the MDS that the file is open. Caps revoked from an idle handle are not
+   * requested again until they are needed, because the acknowledgement of a revoke is not a request.
    */
   get wanted(): number {
     let caps = 0
@@ -174,7 +177,7 @@ export class Inode {
     return caps
   }
 
-  /** Takes over what the MDS says. Size and times stay this client's own while it may change them and has. */
+  /** Applies attributes from the MDS. The local size and times are kept while this client has unflushed changes to them. */
   take(stat: pb.InodeStat.$Properties): void {
     if ((stat.version ?? 0) < this.version) return
     this.version = stat.version ?? 0
@@ -211,7 +214,7 @@ export class Inode {
         namespace: layout.poolNamespace ?? '',
       }
     }
-    // Copies: what the message holds are views of a receive buffer.
+    // Copy the values, because the message holds views of a receive buffer.
     this.xattrs = new Map((stat.xattrs ?? []).map(({ key, value }) => [key ?? '', Uint8Array.from(value ?? [])]))
     this.files = stat.files ?? 0
     this.subdirs = stat.subdirs ?? 0
@@ -224,12 +227,12 @@ export class Inode {
     this.quotaIno = stat.quotaIno ?? 0
     if (stat.snapContext) this.takeSnapContext(stat.snapContext)
   }
-  /** Contexts only grow: an older one would hide a snapshot from writes. */
+  /** Adopts a snapshot context unless it is older than the current context. An older context would hide a snapshot from writes. */
   takeSnapContext({ seq, snaps }: pb.MdsSnapContext.$Properties): void {
     if ((seq ?? 0) >= this.snapContext.seq) this.snapContext = { seq: seq ?? 0, snaps: [...(snaps ?? [])] }
   }
 
-  /** What stat shows. A directory's size is that of the tree below it, as CephFS shows it. */
+  /** Returns the attributes for stat. As in CephFS, a directory's size is the total size of its subtree. */
   statFields(): StatFields {
     const { ino, mode, nlink, uid, gid, rdev, atime, mtime, ctime, btime } = this
     const size = this.isDirectory ? (this.rstat?.rbytes ?? 0) : this.isSymlink ? Buffer.byteLength(this.symlink) : this.size

@@ -1,20 +1,22 @@
-// Tells where a file is: the dentries that a path goes through, the inode, its layout, the objects of its bytes.
+// File location: the dentries along a path, the inode, its layout, and the objects that hold its data.
 import { objectCount } from '../../librados/mod.ts'
 import { mapExtent } from './data/striper.ts'
 import { Errno } from './errors.ts'
 import type { PathWalker } from './walk.ts'
 
+/** A directory entry along the path of a file. */
 export interface WhereDentry {
   readonly name: string
-  /** The directory whose fragment holds the name. */
+  /** The inode number of the directory that contains this entry. */
   readonly parent: number
   readonly ino: number
   readonly kind: 'directory' | 'file' | 'symlink' | 'other'
 }
+/** The result of `FileSystem.whereIs`: a file's directory entries, inode, layout and data extents. */
 export interface WhereFile {
   readonly dentries: readonly WhereDentry[]
   readonly ino: number
-  /** 0: the head. */
+  /** The snapshot id, or 0 for the current version (the head). */
   readonly snapid: number
   readonly kind: WhereDentry['kind']
   readonly size: number
@@ -27,9 +29,9 @@ export interface WhereFile {
         readonly namespace: string
       }
     | undefined
-  /** How many objects bytes of this size take, holes included. */
+  /** The number of objects that a file of this size spans, including holes. */
   readonly objects: number
-  /** Bytes: within the RADOS object, and in the file. */
+  /** The extents of the requested range. `offset` is the byte offset in the RADOS object, and `at` is the byte offset in the file. */
   readonly extents: readonly {
     readonly oid: string
     readonly index: number
@@ -44,7 +46,7 @@ export async function whereIsFile(
   path: string,
   { offset = 0, length, objectsMax = Number.MAX_SAFE_INTEGER }: { offset?: number; length?: number; objectsMax?: number },
 ): Promise<WhereFile> {
-  // Symlinks on the way have been followed: these are the names that lead there.
+  // These are the canonical components, with symlinks resolved.
   const { names } = await client.paths.walk(path)
   const dentries: WhereDentry[] = []
   let { inode } = await client.paths.walk('/')

@@ -1,4 +1,5 @@
-// Advisory locks of a handle: flock(2) on the whole file and byte ranges, kept by the MDS and claimed again after a take-over.
+// A handle's advisory locks: flock(2) on the whole file, and byte-range locks. The MDS keeps them, and the client reclaims them after a
+// failover.
 import { LockRule, LockType, MdsOp, type pb } from '../../../proto/mod.ts'
 import { type LockedRange, withoutRange, withRange } from '../../base/mod.ts'
 import { isAbort, operatingCode, throwIfAborted } from './errors.ts'
@@ -6,23 +7,25 @@ import type { Inode } from './inode.ts'
 import type { Requests } from './requests.ts'
 import type { MdsSession } from './session/session.ts'
 
+/** The options of `FileHandle.flock` and `FileHandle.lock`. */
 export interface LockOptions {
-  /** EAGAIN rather than waiting. */
+  /** If true, the call fails with EAGAIN instead of waiting for a conflicting lock. Default false. */
   nonBlocking?: boolean
-  /** Gives up waiting. An aborted wait acquires nothing; if the lock is granted first, the call succeeds. */
+  /** Aborts the wait. An aborted wait acquires no lock. If the lock is granted first, the call succeeds. */
   signal?: AbortSignal
 }
+/** The byte range of a lock. */
 export interface LockRange {
-  /** Bytes; default 0. */
+  /** The offset of the first byte. Default 0. */
   start?: number
-  /** Bytes; absent or 0: to the end of the file and beyond. */
+  /** The number of bytes. If it is 0 or omitted, the range extends to the end of the file, however large the file grows. */
   length?: number
 }
 
 export interface LocksHost {
   readonly requests: Pick<Requests, 'send'>
   readonly session: Pick<MdsSession, 'clientId'>
-  /** Held by any handle of the mount. */
+  /** The locks of all handles of the mount. */
   readonly locks: Set<pb.FileLock.$Properties>
 }
 
@@ -32,7 +35,7 @@ export class HandleLocks {
   readonly #client: LocksHost
   readonly #inode: Inode
   readonly #owner: number
-  /** By lock rule: the ranges that are held, and their entries in the client's set. */
+  /** For each lock rule, the held ranges and their entries in the client's set. */
   readonly #held = new Map<number, { readonly ranges: readonly LockedRange[]; readonly claims: readonly pb.FileLock.$Properties[] }>()
   #lastWaitId = 0
 
@@ -76,7 +79,7 @@ export class HandleLocks {
     const wait = type !== 'unlock' && !nonBlocking
     const lock = { ...this.#lock(rule, type, range), wait, waitId: wait ? ++this.#lastWaitId : 0 }
     let isDone = false
-    // In the turn of the reply, so that a take-over claims exactly what the MDS has granted.
+    // Runs synchronously with the reply, so that a reconnect reclaims exactly what the MDS has granted.
     const after = (): void => {
       isDone = true
       const { start = 0, length = 0 } = range
@@ -87,7 +90,7 @@ export class HandleLocks {
       await requests.send({ ...request, lock }, { signal, after })
     } catch (error) {
       if (!isAbort(error) || !wait) throw error
-      // When the MDS answers the cancellation, it has answered the request, one way or the other.
+      // By the time the MDS replies to the cancellation, it has either granted or failed the request.
       await requests.send({ ...request, lock: { ...lock, type: LockType.unlock, wait: false } })
       if (!isDone) throw error
     }
@@ -110,7 +113,7 @@ export class HandleLocks {
     return { ino, rule, type: LockType[type], start, length, owner: this.#owner, pid: 0, clientId: this.#client.session.clientId }
   }
 
-  /** At the handle's close. A session that is lost has lost its locks too. */
+  /** Releases all locks when the handle is closed. Errors are ignored, because a lost session has also lost its locks. */
   async releaseAll(): Promise<void> {
     for (const [rule, { ranges }] of [...this.#held]) {
       try {

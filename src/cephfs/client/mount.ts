@@ -1,5 +1,5 @@
-// Mount: the client behind a FileSystem. When the cluster has been put back to a state, its session ends with all that was open, and the next call
-// begins another.
+// The mount behind a FileSystem. When the cluster is reset or restored to a saved state, the session and all open files become invalid, and
+// the next call starts a new session.
 import type { ClientCache } from '../../librados/mod.ts'
 import { FsClient } from './client.ts'
 import type { ClusterPort } from './cluster-port.ts'
@@ -30,7 +30,7 @@ export class Mount implements ClientCache {
     if (this.#isDropped) this.#startAgain()
     return this.#client
   }
-  /** Undefined, unless the client has yet to find its root. */
+  /** Resolves when a restarted client has found its root. Undefined if the client is ready. */
   get starting(): Promise<void> | undefined {
     if (this.#isDropped) this.#startAgain()
     return this.#starting
@@ -44,7 +44,7 @@ export class Mount implements ClientCache {
         if (this.#client === client) this.#starting = undefined
       },
       (error: unknown) => {
-        // The root may be there by the next call.
+        // The root may exist by the next call, so try again then.
         if (this.#client === client && this.#port.caches?.has(this)) {
           this.#isDropped = true
           void client.unmount(0)
@@ -63,10 +63,10 @@ export class Mount implements ClientCache {
   }
   drop(): void {
     this.#isDropped = true
-    this.#client.session.abandon('the cluster has been reset or restored since this was opened')
+    this.#client.session.abandon('the cluster was reset or restored after this file or directory was opened; open it again')
   }
 
-  /** No session follows this one. @returns the client that is to be unmounted. */
+  /** Prevents further sessions. @returns the client to unmount. */
   leave(): FsClient {
     this.#port.caches?.delete(this)
     this.#isDropped = false

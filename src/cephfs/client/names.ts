@@ -1,4 +1,4 @@
-// The names of a directory: made, removed, moved and listed. What a change does to them is known here as soon as its answer comes.
+// Directory entry operations: create, remove, rename and list. Each operation updates the dentry cache as soon as its reply arrives.
 import { Cap, MdsOp } from '../../../proto/mod.ts'
 import type { InodeCache } from './caps/inode-cache.ts'
 import type { CapTable } from './caps/table.ts'
@@ -26,7 +26,7 @@ export interface NamesParts {
 
 const READDIR_PAGE = 1000
 
-/** Snapshots stay as they are. @throws Errno EROFS. */
+/** Snapshots are read-only. @throws Errno EROFS. */
 export function checkNotSnapshot(inode: Inode): void {
   if (inode.snapid !== 0) throw new Errno('EROFS')
 }
@@ -60,7 +60,7 @@ export class Names {
     checkNotSnapshot(directory)
     await this.#requests.send({ op, ino: directory.ino, path: name, ...more } as Request, {
       after: (reply) => {
-        const child = this.#requests.learned(reply).target
+        const child = this.#requests.inodesOf(reply).target
         if (child) this.#inodes.setName(directory, name, child)
         else this.#inodes.forgetName(directory, name)
       },
@@ -102,8 +102,9 @@ export class Names {
       { op: MdsOp.rename, ino: to.directory.ino, path: to.name, ino2: from.directory.ino, path2: from.name, flags },
       {
         after: (reply) => {
-          const moved = this.#requests.learned(reply).target
-          // Two names of one inode: rename does nothing, and the old name stays. Which it was is not known here.
+          const moved = this.#requests.inodesOf(reply).target
+          // If both names are links to one inode, rename does nothing and the old name remains. The client cannot tell whether that
+          // happened.
           if (!moved || (moved.nlink > 1 && !moved.isDirectory)) {
             this.#inodes.forgetName(from.directory, from.name)
             this.#inodes.forgetName(to.directory, to.name)
@@ -122,7 +123,7 @@ export class Names {
 
   // --- directories ---
 
-  /** Names and inodes, page by page; from the cache when it holds them all. Without '.' and '..'. */
+  /** Lists a directory in pages, without '.' and '..'. Uses the cache if the directory is complete. */
   async *list(directory: Inode, pageSize = READDIR_PAGE): AsyncGenerator<Entry[]> {
     if (!directory.isDirectory) throw new Errno('ENOTDIR')
     if (directory.snapid === SNAP_DIR_ID) {

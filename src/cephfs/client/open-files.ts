@@ -1,4 +1,4 @@
-// Opens files and keeps count of who has them open: that is what the MDS is told this client wants. A file that is synced survives whatever happens.
+// Open files. The count of open handles determines which caps the client wants from the MDS. This module also implements sync.
 import { Cap, MdsOp } from '../../../proto/mod.ts'
 import type { InodeCache } from './caps/inode-cache.ts'
 import type { CapTable } from './caps/table.ts'
@@ -21,7 +21,7 @@ export interface OpenFilesParts extends NamesParts {
   readonly behind: WriteBehind
 }
 
-/** After a file that was synced as soon as it was made, so many others are expected to be, too. */
+/** After a file is synced right after its creation, the client expects syncs of this many further new files. */
 const SYNCS_EXPECTED = 4
 
 export class OpenFiles {
@@ -46,7 +46,7 @@ export class OpenFiles {
     this.#behind = behind
   }
 
-  /** Caps that a handle of these flags will use. */
+  /** Returns the caps that a handle with these flags uses. */
   #wantedBy(flags: number): number {
     const access = flags & 3
     return Cap.pin | (access === constants.O_RDONLY ? READER_CAPS : access === constants.O_WRONLY ? WRITER_CAPS : READER_CAPS | WRITER_CAPS)
@@ -62,7 +62,7 @@ export class OpenFiles {
     }
   }
 
-  /** Opens a path; the handle is counted on its inode from the moment the answer comes. */
+  /** Opens a path. The handle is counted on its inode as soon as the reply arrives. */
   async open(path: string, flags: number, mode: number): Promise<Inode> {
     const { O_CREAT, O_EXCL, O_DIRECTORY, O_NOFOLLOW } = constants
     const parsed = parsePath(path)
@@ -74,7 +74,7 @@ export class OpenFiles {
       if ((flags & O_DIRECTORY) !== 0 && !inode.isDirectory) throw new Errno('ENOTDIR')
       return this.#openInode(inode, flags)
     }
-    // A dangling symlink makes its target: the last name is followed by hand.
+    // Opening a dangling symlink creates its target, so the last component is followed here.
     let place = await this.#paths.place(path, 'EISDIR')
     for (let links = 0; ; ) {
       if (place.mustBeDirectory) throw new Errno('EISDIR')
@@ -113,7 +113,7 @@ export class OpenFiles {
     if (isSyncExpected) this.#syncsExpected--
     try {
       const onAnswer = (reply: Reply): void => {
-        const inode = this.#requests.learned(reply).target
+        const inode = this.#requests.inodesOf(reply).target
         if (inode?.isSymlink) symlink = inode
         else if (reply.result >= 0 && inode) {
           opened = inode
@@ -127,7 +127,7 @@ export class OpenFiles {
       if (!symlink || !isErrno(error, 'ELOOP')) throw error
     }
     const inode = opened ?? symlink
-    if (!inode) throw new Errno('EIO', 'the MDS answered without an inode')
+    if (!inode) throw new Errno('EIO', 'the MDS reply does not contain an inode')
     return inode
   }
 
@@ -152,7 +152,7 @@ export class OpenFiles {
       { op: MdsOp.open, ino: inode.ino, path: '', flags, wanted: inode.isDirectory ? Cap.pin : this.#wantedBy(flags) },
       {
         after: (reply) => {
-          opened = this.#requests.learned(reply).target ?? inode
+          opened = this.#requests.inodesOf(reply).target ?? inode
           this.countOpen(opened, flags, 1)
         },
       },
@@ -161,8 +161,9 @@ export class OpenFiles {
   }
 
   /**
-   * Resolves once everything about an inode survives whatever happens: its data is in RADOS, and the MDS finds out from there how far its writer got and
-   * when, should that never tell. So it is left to wait for what made it, or a name in it. @throws Errno ESHUTDOWN, EIO.
+   * Resolves once the inode is durable. After the data is in RADOS, the MDS can recover the size and mtime from the objects if this client
+   * never reports them. So the only other wait is for the request that created the inode or changed an entry in it.
+   * @throws Errno ESHUTDOWN, EIO.
    */
   async sync(inode: Inode): Promise<void> {
     const { unsafeTid, voucher } = inode
@@ -172,7 +173,7 @@ export class OpenFiles {
     await this.#session.whenSafe(isVouchedFor ? 0 : unsafeTid)
     if (!isVouchedFor && inode.unsafeTid === unsafeTid) inode.unsafeTid = 0
   }
-  /** Asks again for an inode that is open here and that the MDS does not count so any more. */
+  /** Reopens an inode that is open here but whose cap the MDS has dropped. */
   async regain(inode: Inode): Promise<void> {
     const flags = inode.openWrites > 0 ? constants.O_RDWR : constants.O_RDONLY
     await this.#requests.send({ op: MdsOp.open, ino: inode.ino, path: '', flags, wanted: this.#wantedBy(flags) })

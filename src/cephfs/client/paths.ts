@@ -1,18 +1,21 @@
-// Paths as the client walks them: their names in order, within Linux' bounds.
+// Path parsing: splits a path into components and enforces the length limits of Linux.
 import { Buffer } from 'node:buffer'
 import { NAME_BYTES_MAX, PATH_BYTES_MAX } from './constants.ts'
 import { Errno } from './errors.ts'
 
-/** A path's names in order; '.' is left out, '..' stays: it is resolved while walking. */
+/** A path's components in order. '.' is dropped. '..' is kept and resolved during the walk. */
 export interface ParsedPath {
   readonly names: string[]
-  /** It ends in a slash or a dot: the last name must be a directory. */
+  /** The path ends in a slash, '.' or '..', so the last component must be a directory. */
   readonly directory: boolean
-  /** Its last name is '.'. */
+  /** The last component is '.'. */
   readonly dot: boolean
   readonly absolute: boolean
 }
-/** @throws Errno ENOENT for an empty path, ENAMETOOLONG, EILSEQ for names that would be kept as others. */
+/**
+ * @throws Errno ENOENT for an empty path, ENAMETOOLONG, or EILSEQ for a path that is not valid Unicode and would be stored as a different
+ * name.
+ */
 export function parsePath(path: string): ParsedPath {
   if (path === '') throw new Errno('ENOENT')
   if (!path.isWellFormed()) throw new Errno('EILSEQ')

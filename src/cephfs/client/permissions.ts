@@ -1,4 +1,5 @@
-// The permissions of a mount's user, as far as they can be told here: the MDS checks all that it is asked.
+// Client-side permission checks for the mount's user, for calls that are served from the cache. The MDS checks every request that it
+// receives.
 import { Cap } from '../../../proto/mod.ts'
 import type { CapTable } from './caps/table.ts'
 import { constants } from './constants.ts'
@@ -19,7 +20,7 @@ export class Permissions {
     this.#credentials = credentials
     this.#caps = caps
   }
-  /** `want`: R_OK, W_OK and X_OK together. */
+  /** `want` is a combination of R_OK, W_OK and X_OK. */
   allows(inode: Inode, want: number): boolean {
     const { uid, gid, gids } = this.#credentials
     const { mode } = inode
@@ -27,11 +28,11 @@ export class Permissions {
     const shift = uid === inode.uid ? 6 : gid === inode.gid || gids.includes(inode.gid) ? 3 : 0
     return ((mode >> shift) & want) === want
   }
-  /** Whether a directory may be read, unless only the MDS can tell. */
+  /** Returns false only if the cached mode denies reading the directory. Without a cached mode, the MDS decides. */
   mayRead(directory: Inode): boolean {
     return !this.#caps.has(directory, Cap.authShared) || this.allows(directory, constants.R_OK)
   }
-  /** Whether names that are known here may be used without asking: the directory's mode is known, too. */
+  /** Returns whether search permission can be checked locally, which is required to use the directory's cached dentries. */
   isKnown(directory: Inode): boolean {
     return this.#credentials.uid === 0 || this.#caps.has(directory, Cap.authShared)
   }

@@ -1,4 +1,4 @@
-// Makes a ClusterPort of a connection of librados.
+// The ClusterPort implementation over a librados connection.
 import { entity, silentLogger } from '../../base/mod.ts'
 import type { Rados } from '../../librados/mod.ts'
 import { createMessenger } from '../../msg/mod.ts'
@@ -19,7 +19,7 @@ export function portOf(rados: Rados): ClusterPort {
     pools: {
       async open(pool, namespace) {
         const found = rados.osdMap.pools.get(pool as never)
-        if (!found) throw new Errno('EIO', `there is no pool ${pool}`)
+        if (!found) throw new Errno('EIO', `pool ${pool} does not exist`)
         return (await rados.openPool(found.name, { namespace })).inBackground()
       },
       has: (pool) => rados.osdMap.pools.has(pool as never),

@@ -1,4 +1,5 @@
-// Requests to the MDS in the name of the mount's user. What an answer says of inodes and names is kept before anything later is looked at.
+// MDS requests with the credentials of the mount's user. The inodes and dentries in a reply are cached before any later message is
+// processed.
 
 import type { InodeCache } from './caps/inode-cache.ts'
 import type { CapTable } from './caps/table.ts'
@@ -9,14 +10,14 @@ import type { MdsSession } from './session/session.ts'
 import type { Reply, Request } from './session/types.ts'
 import { SNAP_DIR } from './snap-directory.ts'
 
-/** The inodes of an answer's path, null for an absent name, and its target. */
+/** The inodes of a reply: one per path component (null if the name is absent), and the target. */
 interface ReplyInodes {
   readonly children: readonly (Inode | null)[]
   readonly target: Inode | undefined
 }
 export interface RequestOptions {
   signal?: AbortSignal | undefined
-  /** Runs in the turn in which the answer comes; `onAnswer` for errors, too. */
+  /** Runs synchronously when a successful reply arrives. `onAnswer` also runs for error replies. */
   after?: (reply: Reply) => void
   onAnswer?: (reply: Reply) => void
 }
@@ -26,7 +27,7 @@ export class Requests {
   readonly #inodes: InodeCache
   readonly #caps: CapTable
   readonly #credentials: Credentials
-  /** What an answer told, as it was taken when it came: taking it again would undo what has come since. */
+  /** The inodes of each reply, as cached on arrival. Applying a reply a second time would undo later updates. */
   readonly #replyInodes = new WeakMap<Reply, ReplyInodes>()
 
   constructor(session: MdsSession, inodes: InodeCache, caps: CapTable, credentials: Credentials) {
@@ -35,7 +36,7 @@ export class Requests {
     this.#caps = caps
     this.#credentials = credentials
   }
-  /** @throws Errno of the answer; ESHUTDOWN when the session is lost; AbortError: the request may still take effect. */
+  /** @throws Errno with the reply's code, or ESHUTDOWN if the session is lost. After an AbortError, the request may still take effect. */
   send(request: Request, { signal, after, onAnswer }: RequestOptions = {}): Promise<Reply> {
     const { uid, gid, gids } = this.#credentials
     return this.#session.request(
@@ -63,13 +64,13 @@ export class Requests {
       directory = child
     }
   }
-  learned(reply: Reply): ReplyInodes {
+  inodesOf(reply: Reply): ReplyInodes {
     return this.#replyInodes.get(reply) as ReplyInodes
   }
-  /** The inode that was asked for. @throws Errno EIO. */
+  /** Returns the reply's target inode. @throws Errno EIO. */
   target(reply: Reply): Inode {
-    const { target } = this.learned(reply)
-    if (!target) throw new Errno('EIO', 'the MDS answered without an inode')
+    const { target } = this.inodesOf(reply)
+    if (!target) throw new Errno('EIO', 'the MDS reply does not contain an inode')
     return target
   }
 }

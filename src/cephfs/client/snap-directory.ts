@@ -1,9 +1,10 @@
-// The directory of a directory's snapshots, `.snap`: it is not in any listing, and the MDS knows it by the directory that it belongs to.
+// The virtual `.snap` directory, which lists a directory's snapshots. It does not appear in listings. Requests to the MDS address it by its
+// parent's inode number.
 import { constants, isDirectoryMode } from './constants.ts'
 import { Inode } from './inode.ts'
 
 export const SNAP_DIR = '.snap'
-/** Marks the inode that stands for one. */
+/** The snapid that marks an inode as a `.snap` directory. */
 export const SNAP_DIR_ID = -1
 
 export function snapDirectory(of: Inode): Inode {

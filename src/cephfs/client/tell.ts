@@ -1,23 +1,24 @@
-// Commands to a metadata server itself, as `ceph tell mds.NAME` sends them: sessions, journal, cache, scrub.
+// Admin commands for a metadata server, as `ceph tell mds.NAME` sends them: sessions, journal, cache and scrub.
 import { SepiolaError } from '../../base/mod.ts'
 import type { Rados } from '../../librados/mod.ts'
 import type { FSMap, MdsInfo } from '../../maps/mod.ts'
 import { requestOnce } from '../../msg/mod.ts'
 import { portOf } from './rados-port.ts'
 
+/** A metadata server's reply to `tellMds`. */
 export interface TellReply {
-  /** 0, or a negative errno. */
+  /** 0 on success, or a negative errno. */
   readonly code: number
-  /** A sentence for people. */
+  /** A status or error message for the user. */
   readonly text: string
-  /** What was asked for, JSON. */
+  /** The command's output, as JSON. */
   readonly data: Uint8Array
 }
 
 const MAP_TIMEOUT_MS = 10_000
 const TIMEOUT_MS = 300_000
 
-/** The daemon that `who` names: "a", a rank "0" of the first file system, or "NAME:RANK" of another. */
+/** Finds a daemon by name ("a"), by rank in the first file system ("0"), or by file system and rank ("NAME:RANK"). */
 export function findMds(map: FSMap, who: string): MdsInfo | undefined {
   const rank = /^(?:(.+):)?(\d+)$/.exec(who)
   const named = map.daemonByName(who)
@@ -26,19 +27,19 @@ export function findMds(map: FSMap, who: string): MdsInfo | undefined {
   return fs && map.holder(fs.fscid, Number(rank[2]))
 }
 
-/** The FSMap as the monitors have it now. @throws SepiolaError ETIMEDOUT. */
+/** Returns the current file system map (FSMap). @throws SepiolaError ETIMEDOUT if the monitors do not send it within 10 seconds. */
 export function currentFsMap(rados: Rados): Promise<FSMap> {
   const port = portOf(rados)
   return new Promise((resolve, reject) => {
     let unsubscribe: (() => void) | undefined
-    // It may be called in the turn of the subscription.
+    // The listener may run before `subscribeFsMap` returns.
     const done = (): void => {
       timer.cancel()
       port.env.timers.soon(() => unsubscribe?.())
     }
     const timer = port.env.timers.after(MAP_TIMEOUT_MS, () => {
       done()
-      reject(new SepiolaError('ETIMEDOUT', 'the monitors told of no file systems'))
+      reject(new SepiolaError('ETIMEDOUT', 'timed out waiting for the file system map from the monitors'))
     })
     unsubscribe = port.subscribeFsMap((map) => {
       done()
@@ -48,16 +49,20 @@ export function currentFsMap(rados: Rados): Promise<FSMap> {
 }
 
 /**
- * Sends one command and waits for its answer.
- * @param command `{ prefix: 'session ls', ... }`.
- * @throws SepiolaError ENOENT (no such daemon), ECONNRESET (it has ended), ETIMEDOUT.
+ * Sends a command to a metadata server, like `ceph tell`, and returns the reply.
+ * @param who a daemon name ("a"), a rank in the first file system ("0"), or "FS_NAME:RANK".
+ * @param command the command and its arguments, for example `{ prefix: 'session ls' }`.
+ * @throws SepiolaError ENOENT if the daemon does not exist, ECONNRESET if it has stopped, or ETIMEDOUT after 5 minutes.
  */
 export async function tellMds(rados: Rados, who: string, command: object, signal?: AbortSignal): Promise<TellReply> {
   const port = portOf(rados)
   const map = await currentFsMap(rados)
   const found = findMds(map, who)
   if (!found)
-    throw new SepiolaError('ENOENT', `there is no mds.${who}: there is ${map.daemons.map((d) => `mds.${d.name}`).join(', ') || 'none'}`)
+    throw new SepiolaError(
+      'ENOENT',
+      `mds.${who} does not exist (metadata servers: ${map.daemons.map((d) => `mds.${d.name}`).join(', ') || 'none'})`,
+    )
   const { addr, name } = found
   if (!addr) throw new SepiolaError('ENOENT', `mds.${name} has no address`)
   return requestOnce(port.env.timers, port.createMessenger, {

@@ -1,4 +1,4 @@
-// Points in time as the MDS and stat tell them.
+// Timestamps in the form that the MDS and stat use.
 /** A point in time, to the nanosecond. */
 export interface Time {
   readonly sec: number

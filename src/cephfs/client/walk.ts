@@ -1,5 +1,5 @@
-// Walks paths to their inodes: by the names that are known here, as long as the caps that cover them are held, else by asking the MDS for as many names at once as
-// it can follow.
+// Path resolution. The walker uses cached dentries while their caps are held. Otherwise it looks up as many components as possible in one
+// MDS request.
 import { MdsOp } from '../../../proto/mod.ts'
 import type { InodeCache } from './caps/inode-cache.ts'
 import type { CapTable } from './caps/table.ts'
@@ -12,27 +12,28 @@ import type { Requests } from './requests.ts'
 import type { Reply, Request } from './session/types.ts'
 import { SNAP_DIR, SNAP_DIR_ID, snapDirectory } from './snap-directory.ts'
 
-/** Where a path led. */
+/** The result of resolving a path. */
 export interface WalkResult {
   readonly inode: Inode
-  /** The directory it is in, and its name there; the root has none. */
+  /** The parent directory. For the root, `parent` is the root itself and `name` is empty. */
   readonly parent: Inode
   readonly name: string
-  /** The names from the mount's root to it, without symlinks and dots. */
+  /** The canonical components from the mount's root, with symlinks and dots resolved. */
   readonly names: readonly string[]
 }
-/** A place for a new name, or of a name to change. */
+/** The directory and name of an entry to create or change. */
 export interface NameLocation {
   readonly directory: Inode
   readonly name: string
-  /** Of the directory, from the mount's root, without symlinks and dots. */
+  /** The directory's canonical components from the mount's root. */
   readonly names: readonly string[]
-  /** The path demanded a directory (it ended in a slash). */
+  /** The path ended in a slash, so it must name a directory. */
   readonly mustBeDirectory: boolean
 }
 /**
- * How often a call looks its path up. Whenever somebody replaces what is on it, or another MDS takes over, between a look and what follows from it, the inode that
- * was found may be gone, and the path is there all the same: that can happen many times in a row. The bound is for a mount whose own directory is gone, and for damage.
+ * The maximum number of times that a call resolves its path. If another client replaces a component, or the MDS fails over, between the
+ * lookup and the next request, the inode is stale although the path still exists. That can happen many times in succession. The limit ends
+ * the retries when the mount's root was removed or metadata is damaged.
  */
 const LOOKUPS_MAX = 100
 
@@ -41,7 +42,7 @@ export class PathWalker {
   readonly #inodes: InodeCache
   readonly #caps: CapTable
   readonly #permissions: Permissions
-  /** Calls under way that look every name up at the MDS. */
+  /** The number of retries in progress that bypass the dentry cache. */
   #bypassing = 0
 
   constructor(requests: Requests, inodes: InodeCache, caps: CapTable, permissions: Permissions) {
@@ -58,7 +59,7 @@ export class PathWalker {
     if (directory && !found.inode.isDirectory) throw new Errno('ENOTDIR')
     return found
   }
-  /** Walks to the directory of a path's last name. `dots` is thrown for one that ends in a dot or two, `root` for a path without names. */
+  /** Resolves the parent directory of a path. Throws `dots` if the path ends in '.' or '..', and `root` if it has no components. */
   async place(path: string, dots: FsCode, root: FsCode = dots): Promise<NameLocation> {
     const { names, directory, dot } = parsePath(path)
     const name = names.pop()
@@ -76,7 +77,7 @@ export class PathWalker {
     if (!inode.isDirectory) throw new Errno('ENOTDIR')
     return { directory: inode, name, names, mustBeDirectory }
   }
-  /** Runs what a path leads to; again, past what is cached of names, when an inode on the way has gone from the MDS's memory. */
+  /** Runs an operation on a path. After ESTALE, retries it without the dentry cache. */
   async retryStale<T>(run: () => Promise<T>): Promise<T> {
     for (let attempt = 1; ; attempt++) {
       if (attempt > 1) this.#bypassing++
@@ -143,7 +144,7 @@ export class PathWalker {
     const last = stack.at(-1) as { inode: Inode; name: string }
     return { inode: last.inode, name: last.name, parent: stack.at(-2)?.inode ?? last.inode, names: stack.slice(1).map(({ name }) => name) }
   }
-  /** The inodes along `run`, as far as it goes without meeting a symlink, which is then the last. */
+  /** Looks up the components in `run` and returns their inodes. Stops after the first symlink. */
   async #lookup(here: Inode, run: readonly string[], signal?: AbortSignal): Promise<{ name: string; inode: Inode }[]> {
     const path = here.snapid === SNAP_DIR_ID ? `${SNAP_DIR}/${run[0]}` : run.join('/')
     const request: Request = { op: MdsOp.lookup, ino: here.ino, snapid: Math.max(0, here.snapid), path, noFollow: true }
@@ -154,17 +155,17 @@ export class PathWalker {
     try {
       await this.#requests.send(request, { onAnswer, signal })
     } catch (error) {
-      // A symlink on the way: what leads to it is looked up by itself.
+      // The path contains a symlink, so look up only the components up to it.
       const left = answer?.stoppedAt.split('/').filter((name) => name !== '').length ?? 0
       if (!isErrno(error, 'ELOOP') || left === 0 || left >= run.length) throw error
       return this.#lookup(here, run.slice(0, run.length - left), signal)
     }
-    const { children, target } = this.#requests.learned(answer as Reply)
+    const { children, target } = this.#requests.inodesOf(answer as Reply)
     if (here.snapid === SNAP_DIR_ID) {
-      if (!target) throw new Errno('EIO', 'the MDS answered without an inode')
+      if (!target) throw new Errno('EIO', 'the MDS reply does not contain an inode')
       return [{ name: run[0] as string, inode: target }]
     }
-    if (children.length !== run.length) throw new Errno('EIO', 'the MDS answered a lookup without its path')
+    if (children.length !== run.length) throw new Errno('EIO', 'the MDS reply to a lookup does not contain every component of the path')
     return children.map((inode, i) => {
       if (!inode) throw new Errno('ENOENT')
       return { name: run[i] as string, inode }

@@ -12,7 +12,7 @@ export interface XattrsHost {
   readonly requests: Pick<Requests, 'send'>
 }
 
-/** @throws Errno EILSEQ for a name that would be kept as another one. */
+/** @throws Errno EILSEQ if the name is not valid Unicode and would be stored as a different name. */
 function checkXattrName(name: string): void {
   if (!name.isWellFormed()) throw new Errno('EILSEQ')
 }

@@ -1,4 +1,4 @@
-// Checks the arguments of calls, and refuses them as node:fs/promises does, with its codes and sentences.
+// Argument validation. Invalid arguments are rejected with the same codes and messages as in node:fs/promises.
 
 import { Buffer } from 'node:buffer'
 import { LockType } from '../../../proto/mod.ts'
@@ -18,7 +18,7 @@ export function validateInteger(value: unknown, name: string, min = Number.MIN_S
   if (!Number.isInteger(value)) throw outOfRange(name, 'an integer', value)
   if (value < min || value > max) throw outOfRange(name, `>= ${min} && <= ${max}`, value)
 }
-/** Of `access` and `copyFile`: three bits, which Node has its native side look at. null: none. */
+/** Validates the three-bit mode of `access` and `copyFile`, with the errors of Node's native code. A null mode means 0. */
 export function maskOf(mode: unknown): number {
   if (mode === null || mode === undefined) return 0
   const wrong = (error: Error, code: string): Error => Object.assign(error, { code })
@@ -36,7 +36,7 @@ export function validateFunction(value: unknown, name: string): void {
 export function validateObject(value: unknown, name: string): void {
   if (value === null || typeof value !== 'object' || Array.isArray(value)) throw invalidArgType(name, 'of type object', value)
 }
-/** Options that may also be an encoding alone. */
+/** Normalises an options argument, which may also be just an encoding. */
 export function getOptions<T extends object>(options: unknown, names: OptionNames<T>): T {
   if (options === null || options === undefined || typeof options === 'function') return {} as T
   if (typeof options === 'string') return { encoding: checkEncoding(options) } as T
@@ -84,7 +84,7 @@ const flagNames: Readonly<Record<string, number>> = (() => {
   }
 })()
 
-/** Open flags: 'r', 'w+', ... or their number. */
+/** Converts open flags ('r', 'w+', ... or a number) to a number. */
 export function openFlags(flags: unknown): number {
   if (typeof flags === 'number') {
     validateInteger(flags, 'flags', -(2 ** 31), 2 ** 31 - 1)
@@ -95,7 +95,7 @@ export function openFlags(flags: unknown): number {
   throw invalidArgValue('flags', flags)
 }
 
-/** A mode as number or octal text. */
+/** Parses a mode given as a number or an octal string. */
 export function fileMode(mode: unknown, name: string, fallback?: number): number {
   const given = mode ?? fallback
   let value = given
@@ -107,11 +107,14 @@ export function fileMode(mode: unknown, name: string, fallback?: number): number
   return value as number
 }
 
-/** A Date, seconds since 1970, or their text. */
+/** A Date, or seconds since the epoch as a number or a numeric string. */
 export type TimeArgument = string | number | Date
-/** What a Date can hold either way of 1970, milliseconds. */
+/** The range of a Date on either side of the epoch, in milliseconds. */
 const DATE_MS_MAX = 8.64e15
-/** As Node, negative numbers mean now (their text does not), and a Date that is none leaves the time as it is: undefined. */
+/**
+ * Parses a time argument as Node does. A negative number means now, but a negative numeric string does not. An invalid Date returns
+ * undefined, which leaves the time unchanged.
+ */
 export function timeOf(time: unknown, name: string, now: () => number): Time | undefined {
   let ms: number
   // biome-ignore lint/suspicious/noDoubleEquals: the empty text is 0, as Node has it.
@@ -144,7 +147,7 @@ export function validatePosition(position: unknown, length: number): number {
   return position
 }
 
-/** Of a lock on a file: its type, and the bytes that it is for. */
+/** Validates the type and byte range of a file lock. */
 export function validateLock(type: unknown, { start = 0, length = 0 }: LockRange = {}): void {
   if (!Object.hasOwn(LockType, type as string)) throw invalidArgValue('type', type)
   validateInteger(start, 'start', 0)
@@ -153,7 +156,7 @@ export function validateLock(type: unknown, { start = 0, length = 0 }: LockRange
 
 export const bytesOf = (view: NodeJS.ArrayBufferView): Uint8Array => new Uint8Array(view.buffer, view.byteOffset, view.byteLength)
 
-/** File content as writeFile takes it: bytes at hand, or pieces that come. */
+/** Converts the data argument of writeFile to bytes or an iterable of chunks. */
 export function contentOf(data: unknown, encoding: BufferEncoding): Uint8Array | AsyncIterable<unknown> | Iterable<unknown> {
   if (ArrayBuffer.isView(data)) return bytesOf(data as NodeJS.ArrayBufferView)
   if (typeof data === 'string') return Buffer.from(data, encoding)
@@ -170,6 +173,7 @@ export function encodeName(name: string, encoding: BufferEncodingOption | null |
   return encoding === 'buffer' ? bytes : bytes.toString(encoding)
 }
 
+/** The options of `cp`, as in node:fs. */
 export interface CpOptions {
   dereference?: boolean
   errorOnExist?: boolean
@@ -217,6 +221,7 @@ export function cpOptions(options: unknown): Required<Omit<CpOptions, 'filter'>>
   return given
 }
 
+/** The options of `rm`, as in node:fs. */
 export interface RmOptions {
   force?: boolean
   maxRetries?: number

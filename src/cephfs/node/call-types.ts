@@ -1,4 +1,4 @@
-// Options and results of the calls on a file system that have no file of their own.
+// The option and result types that several node:fs calls share.
 import type { EncodingOptions } from './args.ts'
 import type { OptionNames } from './option-names.ts'
 
@@ -14,7 +14,7 @@ export interface WriteFileOptions extends EncodingOptions {
 }
 export interface ReadFileOptions extends EncodingOptions {
   flag?: string | number
-  /** Read into this, or into what it returns for the file's size. */
+  /** The buffer to read into, or a function that receives the file size and returns the buffer. */
   buffer?: NodeJS.ArrayBufferView | ((size: number) => NodeJS.ArrayBufferView)
   signal?: AbortSignal
 }
@@ -22,8 +22,23 @@ export const STAT_OPTIONS: OptionNames<StatOptions> = { bigint: true, signal: tr
 export const WRITE_FILE_OPTIONS: OptionNames<WriteFileOptions> = { encoding: true, mode: true, flag: true, flush: true, signal: true }
 export const READ_FILE_OPTIONS: OptionNames<ReadFileOptions> = { encoding: true, flag: true, buffer: true, signal: true }
 
-/** A directory that goes with all that is in it when it is disposed of. */
+/** A temporary directory that is removed, with its contents, when it is disposed. */
 export interface DisposableDirectory extends AsyncDisposable {
   readonly path: string
   remove(): Promise<void>
+}
+
+export interface ReadOptions {
+  buffer?: NodeJS.ArrayBufferView
+  offset?: number | null
+  length?: number | null
+  position?: number | bigint | null
+}
+export interface ReadResult<B = NodeJS.ArrayBufferView> {
+  bytesRead: number
+  buffer: B
+}
+export interface WriteResult<B = NodeJS.ArrayBufferView | string> {
+  bytesWritten: number
+  buffer: B
 }

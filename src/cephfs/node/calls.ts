@@ -1,5 +1,5 @@
-// The calls of node:fs/promises on a mounted file system. A FileSystem hands them out; among themselves they never go through what a program has put in
-// place of one.
+// The implementation of the node:fs/promises calls on a mount. FileSystem exposes these methods. They call each other directly, so a stub
+// that a program installs for one call does not affect another.
 
 import { Buffer } from 'node:buffer'
 import { Cap, MdsOp } from '../../../proto/mod.ts'
@@ -62,7 +62,7 @@ import {
 } from './streams.ts'
 import { WATCH_OPTIONS, type WatchEvent, type WatchOptions, watch } from './watch.ts'
 
-/** How long each step of an unmount waits for calls in flight and for the MDS. */
+/** The timeout of each step of an unmount: closing the handles, flushing, and closing the session. */
 const UNMOUNT_MS = 5000
 
 export class FsCalls {
@@ -80,7 +80,10 @@ export class FsCalls {
     return this.#mount.client
   }
 
-  /** Closes what is open, flushes what is not yet in the MDS's journal, and ends the session. Calls afterwards reject with ESHUTDOWN. @throws EIO: writes were lost. */
+  /**
+   * Closes all open handles, flushes pending changes to the MDS's journal, and ends the session. Later calls reject with ESHUTDOWN.
+   * @throws Error EIO if buffered writes did not complete and may be lost.
+   */
   unmount(): Promise<void> {
     const client = this.#mount.leave()
     this.#unmounting ??= client
@@ -218,7 +221,7 @@ export class FsCalls {
   async chmod(path: PathLike, mode: number | string): Promise<void> {
     await this.#change('chmod', pathText(path), true, { mode: fileMode(mode, 'mode') })
   }
-  /** As on Linux, where a link has no mode of its own. */
+  /** Always rejects with ERR_METHOD_NOT_IMPLEMENTED, as on Linux, where a symlink has no mode of its own. */
   async lchmod(_path: PathLike, _mode: number | string): Promise<void> {
     throw codedError('ERR_METHOD_NOT_IMPLEMENTED', 'The lchmod() method is not implemented')
   }
@@ -333,7 +336,7 @@ export class FsCalls {
       await this.#client.names.symlink(content, await this.#newName(text))
     })
   }
-  /** The inode of the path's last name itself: a trailing slash does not follow a symlink in calls that change the name. */
+  /** Returns the inode of the path's last component. In calls that change an entry, a trailing slash does not follow a symlink. */
   async #lastName(path: string): Promise<Inode> {
     return (await this.#client.paths.walk(trimTrailing(path, '/'), { follow: false })).inode
   }
@@ -400,7 +403,7 @@ export class FsCalls {
       return new Dir(text, directoryPages(this.#client, this.#named, text, Math.min(1000, bufferSize), recursive), encoding)
     })
   }
-  /** Paths below `cwd` that a pattern stands for, each once, as they are found. */
+  /** Yields each path that matches the pattern once, as it is found. Relative patterns start at `options.cwd`. */
   glob(pattern: string | readonly string[], options?: GlobOptions & { withFileTypes?: false }): AsyncGenerator<string, undefined>
   glob(pattern: string | readonly string[], options: GlobOptions & { withFileTypes: true }): AsyncGenerator<Dirent, undefined>
   glob(pattern: string | readonly string[], options?: GlobOptions): AsyncGenerator<string | Dirent, undefined>
@@ -426,8 +429,8 @@ export class FsCalls {
     return new WriteStream(pathText(path), () => this.open(path, flags, mode), options)
   }
   /**
-   * Changes of a file or of a directory's names and their files, by whoever makes them, until the signal aborts. They are seen within
-   * `intervalMs` (default 500): while nobody changes anything the caps held say so and looking costs nothing.
+   * Watches a file or directory for changes by any client, until the signal aborts. The watcher polls every `intervalMs` (default 500).
+   * While nothing changes, polls are served from the cache and send no requests.
    */
   watch(
     path: PathLike,
@@ -444,7 +447,10 @@ export class FsCalls {
     ) as AsyncGenerator<never>
   }
 
-  /** Through which dentries a path leads to its inode, and in which objects its bytes are. @throws Error ENOENT, EINVAL (offset beyond the end). */
+  /**
+   * Locates a file: returns the directory entries along its path, its inode, and the RADOS objects that hold its data.
+   * @throws Error ENOENT, or EINVAL if `offset` is beyond the end of the file.
+   */
   async whereIs(path: PathLike, range: { offset?: number; length?: number; objectsMax?: number } = {}): Promise<WhereFile> {
     checkOptions(range, { offset: 'number', length: 'number', objectsMax: 'number' })
     const text = pathText(path)
@@ -456,11 +462,12 @@ export class FsCalls {
 
   // --- extended attributes ---
 
+  /** Returns the value of an extended attribute, including virtual `ceph.*` attributes. @throws Error ENODATA. */
   async getxattr(path: PathLike, name: string): Promise<Buffer> {
     const text = pathText(path)
     return this.#call({ syscall: 'getxattr', path: text }, () => getxattr(this.#client, text, name))
   }
-  /** `create`: EEXIST when it is there. `replace`: ENODATA when it is not. */
+  /** Sets an extended attribute. With `create`, fails with EEXIST if it exists. With `replace`, fails with ENODATA if it does not exist. */
   async setxattr(
     path: PathLike,
     name: string,
@@ -474,10 +481,12 @@ export class FsCalls {
     const request = { op: MdsOp.setxattr, name, value: bytes, flags: (create ? 1 : 0) | (replace ? 2 : 0) }
     await this.#call({ syscall: 'setxattr', path: text }, () => changeXattr(this.#client, text, request))
   }
+  /** Removes an extended attribute. @throws Error ENODATA if it does not exist. */
   async removexattr(path: PathLike, name: string): Promise<void> {
     const text = pathText(path)
     await this.#call({ syscall: 'removexattr', path: text }, () => changeXattr(this.#client, text, { op: MdsOp.rmxattr, name }))
   }
+  /** Lists the names of the extended attributes. Virtual `ceph.*` attributes are not listed. */
   async listxattr(path: PathLike): Promise<string[]> {
     const text = pathText(path)
     return this.#call({ syscall: 'listxattr', path: text }, () => listxattr(this.#client, text))

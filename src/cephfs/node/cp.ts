@@ -1,4 +1,4 @@
-// fs.copyFile and fs.cp. Data goes through this client: objects are read and written several at a time.
+// fs.copyFile and fs.cp. The data passes through this client, which reads and writes several objects in parallel.
 import { Cap } from '../../../proto/mod.ts'
 import { utimeOf } from '../../base/mod.ts'
 import type { FsClient } from '../client/client.ts'
@@ -23,7 +23,7 @@ export async function copyFileData(client: FsClient, from: string, to: string, m
     const target = await client.files.open(to, flags, sourceMode & 0o7777 & ~umask)
     try {
       if (target === source) return
-      // Not by O_TRUNC: source and destination may be one file.
+      // O_TRUNC cannot be used, because source and destination may be the same file.
       await client.setattr(target, { size: 0 })
       const chunk = new Uint8Array(CHUNK_BYTES)
       const cursor = { next: -1, ahead: [] }
@@ -44,7 +44,7 @@ export async function copyFileData(client: FsClient, from: string, to: string, m
 }
 
 type Options = Required<Omit<CpOptions, 'filter'>> & Pick<CpOptions, 'filter'>
-/** Linux numbers, positive as Node's SystemError has them. */
+/** Linux errno values, positive as in Node's SystemError. */
 const numbers = { EEXIST: 17, ENOTDIR: 20, EISDIR: 21, EINVAL: 22 } as const
 const refuse = (name: string, title: string, code: keyof typeof numbers, path: string, message: string): Error =>
   systemError(name, title, { message, path, syscall: 'cp', errno: numbers[code], code })
@@ -76,7 +76,7 @@ async function statOrNothing(stat: () => Promise<BigIntStats>): Promise<BigIntSt
   }
 }
 
-/** What is there and may be copied; undefined: the filter leaves it out. */
+/** Stats both paths and checks that the copy is allowed. Returns undefined if the filter excludes the source. */
 async function check(fs: FsCalls, source: string, destination: string, options: Options): Promise<CopyStats | undefined> {
   if (options.filter && !(await options.filter(source, destination))) return undefined
   const stat = (path: string): Promise<BigIntStats> =>
@@ -100,7 +100,7 @@ async function check(fs: FsCalls, source: string, destination: string, options: 
 const intoItself = (source: string, destination: string): Error =>
   refuse('ERR_FS_CP_EINVAL', 'Invalid src or dest', 'EINVAL', destination, `cannot copy ${source} to a subdirectory of self ${destination}`)
 
-/** The destination's ancestors by inode: a symlink may lead back into the source. */
+/** Compares the destination's ancestors with the source by inode, because a symlink may lead back into the source. */
 async function checkParents(fs: FsCalls, source: string, from: BigIntStats, destination: string): Promise<void> {
   const stop = absolutePath(dirname(source))
   for (let parent = absolutePath(dirname(destination)); parent !== stop && parent !== '/'; parent = dirname(parent)) {
@@ -161,7 +161,7 @@ async function copyLink(fs: FsCalls, to: BigIntStats | undefined, source: string
   const resolved = (link: string, target: string): string => (target.startsWith('/') ? target : absolutePath(`${dirname(link)}/${target}`))
   const content = await fs.readlink(source)
   const target = options.verbatimSymlinks ? content : resolved(source, content)
-  // Something else in the way makes symlink fail by itself.
+  // If the destination exists and is not a symlink, this call fails with EEXIST.
   if (!to?.isSymbolicLink()) {
     await fs.symlink(target, destination)
     return

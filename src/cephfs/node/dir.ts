@@ -1,16 +1,17 @@
-// Dir in the shape of fs.Dir: a directory read piece by piece.
+// Dir, the equivalent of fs.Dir: reads a directory entry by entry.
 
 import type { Entry } from '../client/names.ts'
 import { type BufferEncodingOption, encodeName, validateFunction } from './args.ts'
 import { codedError } from './errors.ts'
 import { Dirent } from './stats.ts'
 
-/** An entry, and the directory it was found in. */
+/** An entry and the path of its directory. */
 export interface DirEntry extends Entry {
   readonly parentPath: string
 }
 type Callback<T extends unknown[]> = (error: Error | null, ...results: T) => void
 
+/** An open directory, like fs.Dir. `FileSystem.opendir` returns it. */
 export class Dir implements AsyncIterable<Dirent> {
   readonly path: string
   readonly #pages: AsyncGenerator<DirEntry[]>
@@ -18,17 +19,17 @@ export class Dir implements AsyncIterable<Dirent> {
   #page: DirEntry[] = []
   #at = 0
   #closed = false
-  /** Calls of read() one after another. */
+  /** Serialises calls of read(). */
   #tail: Promise<unknown> = Promise.resolve()
 
-  /** @internal Made by `FileSystem.opendir`. */
+  /** @internal Use `FileSystem.opendir`. */
   constructor(path: string, pages: AsyncGenerator<DirEntry[]>, encoding: BufferEncodingOption | null | undefined) {
     this.path = path
     this.#pages = pages
     this.#encoding = encoding
   }
 
-  /** The next entry; null at the end. */
+  /** Returns the next entry, or null at the end of the directory. */
   read(): Promise<Dirent | null>
   read(callback: Callback<[entry?: Dirent | null]>): void
   read(callback?: Callback<[entry?: Dirent | null]>): Promise<Dirent | null> | undefined {
@@ -66,7 +67,7 @@ export class Dir implements AsyncIterable<Dirent> {
     await this.#tail
     await this.#pages.return(undefined)
   }
-  /** Nothing of the cluster is held for an open directory: closing is forgetting. */
+  /** Closes the directory. This can be synchronous because an open directory holds no state in the cluster. */
   closeSync(): void {
     if (this.#closed) throw dirClosed()
     this.#closed = true
@@ -94,7 +95,7 @@ export class Dir implements AsyncIterable<Dirent> {
   }
 }
 
-/** What the callback throws is nobody's to catch, and so ends the program as it does with Node's. */
+/** An exception from the callback is not caught, so it terminates the process as it does with Node's Dir. */
 function callBack<T>(promise: Promise<T>, callback: (error: Error | null, result?: T) => void): void {
   promise.then((result) => callback(null, result), callback)
 }

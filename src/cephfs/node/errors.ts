@@ -1,16 +1,16 @@
-// Errors as node:fs has them: the same codes, numbers, messages and properties.
+// Errors with the same codes, numbers, messages and properties as in node:fs.
 import { inspect } from 'node:util'
 import { SepiolaError } from '../../base/mod.ts'
 import { Errno, errnoTable, type FsCode } from '../client/errors.ts'
 
-/** What a call that failed was, for the message. */
+/** The system call and paths that an error message names. */
 export interface CallName {
   readonly syscall: string
   readonly path?: string | undefined
   readonly dest?: string | undefined
 }
 
-/** `ENOENT: no such file or directory, open '/x'` with errno, code, syscall, path and dest, in Node's order. */
+/** Creates an error such as `ENOENT: no such file or directory, open '/x'`, with errno, code, syscall, path and dest in Node's order. */
 export function fsError(code: FsCode, call: CallName, cause?: unknown): NodeJS.ErrnoException {
   const [number, words] = errnoTable[code]
   const { syscall } = call
@@ -26,7 +26,7 @@ export function fsError(code: FsCode, call: CallName, cause?: unknown): NodeJS.E
   return error
 }
 
-/** What the public surface throws for what came from inside: everything that names its call already passes through. */
+/** Converts an internal error to a node:fs error. Other errors are returned unchanged. */
 export function publicError(error: unknown, call: CallName): unknown {
   if (error instanceof Errno) return fsError(error.code, call, error.message === errnoTable[error.code][1] ? undefined : error)
   if (error instanceof SepiolaError) {
@@ -36,7 +36,7 @@ export function publicError(error: unknown, call: CallName): unknown {
   return error
 }
 
-// --- programmer errors, in Node's manner ---
+// --- argument errors, as in Node ---
 
 function coded<E extends Error>(error: E, code: string): E & { code: string } {
   Object.defineProperty(error, 'code', { value: code, enumerable: true, writable: true, configurable: true })
@@ -66,7 +66,7 @@ function received(value: unknown): string {
   return ` Received type ${typeof value} (${shown})`
 }
 
-/** `expected` as in "of type string or an instance of Buffer or URL". */
+/** `expected` is a phrase such as "of type string or an instance of Buffer or URL". */
 export const invalidArgType = (name: string, expected: string, value: unknown): TypeError =>
   coded(
     new TypeError(`The ${name.includes('.') ? `"${name}" property` : `"${name}" argument`} must be ${expected}.${received(value)}`),
@@ -104,13 +104,13 @@ export function systemError(
   return Object.assign(coded(error, code), { errno, syscall, path })
 }
 
-/** @throws TypeError for what is no signal. */
+/** @throws TypeError if the value is not an AbortSignal. */
 export function validateSignal(signal: unknown, name = 'options.signal'): asserts signal is AbortSignal | undefined {
   if (signal !== undefined && (signal === null || typeof signal !== 'object' || !('aborted' in signal))) {
     throw invalidArgType(name, 'an instance of AbortSignal', signal)
   }
 }
-/** A call on a FileHandle after its close. */
+/** Creates the error for a call on a closed FileHandle. */
 export function fileClosed(syscall: string): NodeJS.ErrnoException {
   const error = new Error('file closed') as NodeJS.ErrnoException
   error.code = 'EBADF'

@@ -1,4 +1,4 @@
-// FileHandle in the shape of node:fs/promises: the same calls, the same errors, on an open file of the file system.
+// FileHandle: an open CephFS file, with the same methods and errors as in node:fs/promises.
 
 import { Buffer } from 'node:buffer'
 import { EventEmitter } from 'node:events'
@@ -28,35 +28,30 @@ import {
   validatePosition,
   validateReadBuffer,
 } from './args.ts'
-import { READ_FILE_OPTIONS, type ReadFileOptions, STAT_OPTIONS, type StatOptions } from './call-types.ts'
+import {
+  READ_FILE_OPTIONS,
+  type ReadFileOptions,
+  type ReadOptions,
+  type ReadResult,
+  STAT_OPTIONS,
+  type StatOptions,
+  type WriteResult,
+} from './call-types.ts'
 import { codedError, fileClosed, invalidArgType, invalidArgValue, outOfRange, publicError, validateSignal } from './errors.ts'
 import { type LineReader, lineReader } from './lines.ts'
 import { refuseMisspelled } from './option-names.ts'
 import { BigIntStats, Stats } from './stats.ts'
 import { ReadStream, type ReadStreamOptions, WriteStream, type WriteStreamOptions, webStream } from './streams.ts'
 
-/** One write of writeFile, and one read of readFile, is at most so large: memory stays bounded, and OSDs work in parallel on each. */
+/** The maximum size of one write in writeFile and of one read in readFile. It bounds memory and still lets OSDs work in parallel. */
 const CHUNK_BYTES = 16 << 20
 const READ_BYTES_DEFAULT = 16_384
 
-export interface ReadOptions {
-  buffer?: NodeJS.ArrayBufferView
-  offset?: number | null
-  length?: number | null
-  position?: number | bigint | null
-}
 const RANGE_LOCK_OPTIONS = { start: 'number', length: 'number', nonBlocking: 'boolean', signal: 'signal' } as const
 /** The result of `testLock`. */
 const TESTED_LOCK_FIELDS = { type: true, start: true, length: true }
-export interface ReadResult<B = NodeJS.ArrayBufferView> {
-  bytesRead: number
-  buffer: B
-}
-export interface WriteResult<B = NodeJS.ArrayBufferView | string> {
-  bytesWritten: number
-  buffer: B
-}
 
+/** An open file, like the FileHandle of node:fs/promises, with additional methods for advisory locks. */
 export class FileHandle extends EventEmitter implements AsyncDisposable {
   readonly #client: FsClient
   #inode: Inode
@@ -65,17 +60,17 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
   readonly #locks: HandleLocks
   readonly #released: () => void
   #fd: number
-  /** The file position of reads and writes without one. */
+  /** The file position, for reads and writes that specify none. */
   #position = 0
   readonly #cursor: ReadCursor = { next: 0, ahead: [] }
-  /** Calls that use and move the file position, one at a time. */
+  /** Serialises the calls that use the file position. */
   #tail: Promise<unknown> = Promise.resolve()
   #busy = 0
   #idle: (() => void) | undefined
   #closing: Promise<void> | undefined
   #streaming = false
 
-  /** @internal Made by `FileSystem.open`. */
+  /** @internal Use `FileSystem.open`. */
   constructor(client: FsClient, inode: Inode, flags: number, fd: number, released: () => void) {
     super()
     this.#client = client
@@ -87,7 +82,7 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
     this.#locks = new HandleLocks(client, inode, fd)
   }
 
-  /** A number that names the handle within this mount; -1 once closed. It is no descriptor of the operating system. */
+  /** A number that identifies the handle within this mount, or -1 after it is closed. It is not an operating system file descriptor. */
   get fd(): number {
     return this.#fd
   }
@@ -170,7 +165,7 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
         return encoding && encoding !== 'buffer' ? content.toString(encoding) : content
       }
       const parts: Uint8Array[] = []
-      // From the file position on, as Node does it.
+      // As in Node, reading starts at the current file position.
       for (;;) {
         throwIfAborted(signal)
         const expected = Math.max(0, (await this.#attributes()).size - this.#position)
@@ -185,7 +180,7 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
     })
   }
 
-  /** All of the file into memory that the caller gives. */
+  /** Reads the whole file into the caller's buffer. */
   async #readFileInto(given: NonNullable<ReadFileOptions['buffer']>, signal: AbortSignal | undefined): Promise<Buffer> {
     validateReadBuffer(given)
     throwIfAborted(signal)
@@ -319,12 +314,13 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
   }
 
   /**
-   * Data and size survive whatever happens to clients, MDSs and OSDs once it resolves. So does the time of the last change: where this client is lost before it
-   * has told it, it is that of the object at the file's end.
+   * Makes the file durable. Once this resolves, the data and size survive the failure of clients, metadata servers and OSDs. If this client
+   * fails before it reports the modification time, that time is recovered from the file's last object.
    */
   sync(): Promise<void> {
     return this.#use('fsync', () => this.#io('fsync', () => this.#client.files.sync(this.#inode)))
   }
+  /** The same as `sync`. */
   datasync(): Promise<void> {
     return this.#use('fdatasync', () => this.#io('fdatasync', () => this.#client.files.sync(this.#inode)))
   }
@@ -377,8 +373,8 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
   // --- locks ---
 
   /**
-   * An advisory lock on the whole file (flock(2)), held by this handle until it is unlocked or closed.
-   * @throws EAGAIN with `nonBlocking` when another holds it; AbortError.
+   * Acquires or releases an advisory lock on the whole file, like flock(2). The handle holds the lock until it is unlocked or closed.
+   * @throws Error EAGAIN if `nonBlocking` is set and another handle holds a conflicting lock; AbortError.
    */
   async flock(type: 'shared' | 'exclusive' | 'unlock', options: LockOptions = {}): Promise<void> {
     checkOptions(options, { nonBlocking: 'boolean', signal: 'signal' })
@@ -387,7 +383,10 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
       return this.#locks.flock(type, options)
     })
   }
-  /** An advisory lock on bytes, of this handle (Linux' open file description locks); `length` absent: to the end and beyond. */
+  /**
+   * Acquires or releases an advisory lock on a byte range. The lock belongs to this handle, like an open file description lock on Linux.
+   * Without `length`, the range extends to the end of the file, however large the file grows.
+   */
   async lock(type: 'shared' | 'exclusive' | 'unlock', range: LockRange & LockOptions = {}): Promise<void> {
     checkOptions(range, RANGE_LOCK_OPTIONS, 'option', TESTED_LOCK_FIELDS)
     return this.#lock('fcntl', () => {
@@ -395,7 +394,10 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
       return this.#locks.range(type, range)
     })
   }
-  /** Who keeps this handle from such a lock; undefined: nobody. It takes the options of `lock`, and never waits for a lock. */
+  /**
+   * Returns a lock that would block the given lock, or undefined if there is none. Accepts the options of `lock`, but never waits for a
+   * lock.
+   */
   async testLock(
     type: 'shared' | 'exclusive',
     range: LockRange & LockOptions = {},
@@ -419,7 +421,7 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
   createWriteStream(options?: WriteStreamOptions | BufferEncoding): WriteStream {
     return new WriteStream(undefined, this, options)
   }
-  /** The file's lines, without their ends. */
+  /** Returns a reader for the file's lines, without their line endings. */
   readLines(options?: ReadStreamOptions): LineReader {
     return lineReader(this.createReadStream(options))
   }
@@ -436,7 +438,10 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
 
   // --- closing ---
 
-  /** Waits for calls in flight, and until all that was written is in RADOS; `sync` first to wait until the file itself survives whatever happens. */
+  /**
+   * Closes the handle after calls in flight have completed and all written data is in RADOS. To make a new file itself durable, call `sync`
+   * first.
+   */
   close = (): Promise<void> => {
     if (this.#closing) return this.#closing
     if (this.#fd === -1) return Promise.resolve()

@@ -1,4 +1,5 @@
-// FileSystem: a mounted CephFS in the shape of node:fs/promises. A program written for `fs.promises` takes it as its `fs`.
+// FileSystem: a mounted CephFS with the interface of node:fs/promises. A program written for `fs.promises` can use it in place of that
+// module.
 
 import type * as node from 'node:fs/promises'
 import { checkOptions } from '../../base/mod.ts'
@@ -12,26 +13,32 @@ import { FsCalls } from './calls.ts'
 import { publicError } from './errors.ts'
 import { absolutePath, pathText } from './paths.ts'
 
+/** The options of `FileSystem.mount`. */
 export interface MountOptions {
-  /** The directory that becomes '/'. Default '/'. */
+  /** The directory to mount as '/'. Default '/'. */
   root?: string
-  /** Which file system; default the cluster's first. */
+  /** The name of the file system. Default: the cluster's first file system. */
   fs?: string
-  /** Who acts: permissions are those of this user, new files are theirs. Default 0, who may do everything. */
+  /** The user id for permission checks and for the owner of new files. Default 0 (root), which bypasses file permissions. */
   uid?: number
+  /** The group id for permission checks and for new files. Default 0. */
   gid?: number
-  /** Further groups. */
+  /** Supplementary group ids. Default: none. */
   gids?: readonly number[]
-  /** Taken off the modes of new files and directories. Default 0o022. */
+  /** The permission bits to clear on new files and directories. Default 0o022. */
   umask?: number
-  /** Inodes kept in memory at most, while no more are in use. */
+  /** The maximum number of cached inodes, unless more are in use. Default 16,384. */
   maxInodes?: number
+  /** Aborts the mount, for example while it waits for a metadata server. */
   signal?: AbortSignal
 }
 
 type Calls = Pick<FsCalls, keyof FsCalls>
 type Node = typeof node
-/** The calls are properties that each FileSystem gets, as the functions of a module are. This names their types: Node's too, for who asks for those. */
+/**
+ * Each FileSystem receives the calls as own properties, like the exports of a module. This base class declares their types. It includes
+ * Node's types so that a FileSystem is assignable to them.
+ */
 const Base = Object as unknown as new () => Calls & Omit<Node, 'constants'>
 
 type CallName = keyof FsCalls
@@ -49,15 +56,17 @@ function defineCall(target: FileSystem, name: CallName, call: Call): void {
 }
 
 /**
- * The calls work taken off their object, and are its own properties: they can be replaced (`vi.spyOn`, `sinon.stub`), spread and wrapped in a Proxy.
- * What replaces one is what the program calls, never what another call uses.
+ * A mounted CephFS file system with the interface of node:fs/promises. Create it with `FileSystem.mount`.
+ *
+ * The methods are bound own properties, so they can be destructured, spread, wrapped in a Proxy or replaced (`vi.spyOn`, `sinon.stub`). A
+ * replacement affects only the program's own calls, not the calls that other methods make internally.
  */
 export class FileSystem extends Base implements AsyncDisposable {
   readonly constants = constants as typeof constants & Node['constants']
 
   readonly #calls: Record<CallName, Call>
 
-  // The prototype has every call too, so that a program can replace one for all file systems.
+  // The prototype also has every call, so that a program can replace a call for all file systems.
   static {
     for (const name of CALL_NAMES) {
       defineCall(FileSystem.prototype, name, function (this: FileSystem, ...args) {
@@ -74,13 +83,13 @@ export class FileSystem extends Base implements AsyncDisposable {
   }
 
   /**
-   * Mounts a file system of the cluster that `rados` is connected to.
-   * @throws Error ENOENT (no such file system, or no such root), ENOTDIR, EACCES; AbortError. Waits for an MDS to become active.
+   * Mounts a file system of the cluster that `rados` is connected to. Waits until a metadata server is active.
+   * @throws Error ENOENT if the file system or `root` does not exist, ENOTDIR, or EACCES; AbortError.
    */
   static mount(rados: Rados, options: MountOptions = {}): Promise<FileSystem> {
     return FileSystem.mountOn(portOf(rados), options)
   }
-  /** @internal Over any cluster. */
+  /** @internal Mounts through any ClusterPort. */
   static async mountOn(port: ClusterPort, options: MountOptions = {}): Promise<FileSystem> {
     const { root = '/', fs, uid = 0, gid = 0, gids = [], umask = 0o022, maxInodes, signal } = options
     for (const [name, value] of Object.entries({ uid, gid })) validateInteger(value, `options.${name}`, 0, 2 ** 32 - 2)
@@ -108,7 +117,7 @@ export class FileSystem extends Base implements AsyncDisposable {
     return new FileSystem(new FsCalls(mount, umask))
   }
 
-  /** For programs that look for `fs.promises`. */
+  /** Returns this object, for programs that use `fs.promises`. */
   get promises(): this {
     return this
   }

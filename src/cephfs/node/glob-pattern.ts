@@ -1,21 +1,25 @@
-// Glob patterns as node:fs reads them: braces, `**`, `*`, `?`, classes, and bash's extended groups. A backslash is a slash.
+// Glob patterns as in node:fs: braces, `**`, `*`, `?`, character classes and bash's extended groups. A backslash is treated as a slash.
 //
-// A name is matched by following all the places that a pattern may have reached in it at once: no pattern takes longer than its length times the name's.
+// The matcher tracks all positions that the pattern may have reached in a name simultaneously. Matching therefore takes time proportional
+// to the pattern's length times the name's length.
 import { codedTypeError } from './errors.ts'
 
 export const GLOBSTAR = Symbol('**')
 type Matches = (name: string) => boolean
-/** What one name must be: this text, what matches, or any number of names. */
+/** One component of a pattern: a literal name, a matcher, or `**`. */
 export type Part = string | Matches | typeof GLOBSTAR
 
-/** Patterns that one with braces may stand for. */
+/** The maximum number of patterns that brace expansion may produce. */
 const PATTERNS_MAX = 100_000
 
-/** The names of each pattern that this one stands for. An absolute one begins with '', one for directories alone ends with it. */
+/**
+ * Expands braces and splits each pattern into components. An absolute pattern starts with '', and a pattern that matches only directories
+ * ends with ''.
+ */
 export const parseGlob = (pattern: string): Part[][] =>
   expandBraces(pattern.replaceAll('\\', '/')).map((one) => tidy(one.split(/\/+/)).map(partOf))
 
-/** Without what leads nowhere: dots, a name and the way back from it, `**` twice. */
+/** Removes redundant components: '.', a name followed by '..', and repeated `**`. */
 function tidy(names: readonly string[]): string[] {
   const kept: string[] = []
   for (const [i, name] of names.entries()) {
@@ -32,7 +36,7 @@ function partOf(name: string): Part {
   if (name === '**') return GLOBSTAR
   if (!/[*?[]|[+@!]\(/.test(name)) return name
   const step = parseNames([...name])
-  // Most names differ in what is plain text at the ends.
+  // The literal prefix and suffix reject most names cheaply.
   const head = name.includes('(') ? '' : (name.split(/[*?[]/)[0] as string)
   const tail = name.includes('(')
     ? ''
@@ -49,7 +53,7 @@ function partOf(name: string): Part {
   }
 }
 
-/** Whether a pattern stands for a path, of which these are the names. A `**` at its end is what is below. */
+/** Returns whether a pattern matches the path with these components. A trailing `**` matches only descendants. */
 export function matchesPath(parts: readonly Part[], names: readonly string[], at = 0, i = 0): boolean {
   if (at === parts.length) return i === names.length
   const part = parts[at] as Part
@@ -63,11 +67,11 @@ export function matchesPath(parts: readonly Part[], names: readonly string[], at
   return name !== undefined && (typeof part === 'string' ? part === name : part(name)) && matchesPath(parts, names, at + 1, i + 1)
 }
 
-// --- within a name ---
+// --- matching within a name ---
 
-/** For each place in a name, and its end: 1 if the pattern may have come there. */
+/** One entry for each position in a name, including its end: 1 if the pattern may have reached that position. */
 type Places = Uint8Array
-/** From the places reached to those that come next. */
+/** Maps the positions reached so far to the next positions. */
 type Step = (name: readonly string[], from: Places) => Places
 
 const follow =
@@ -84,7 +88,7 @@ const character =
     for (let at = 0; at < name.length; at++) if (from[at] === 1 && is(name[at] as string)) to[at + 1] = 1
     return to
   }
-/** A dot at the beginning is matched by a dot alone. */
+/** A leading dot is matched only by a literal dot. */
 const wild =
   (step: Step): Step =>
   (name, from) => {
@@ -102,7 +106,7 @@ const anyOf =
   (choices: readonly Step[]): Step =>
   (name, from) =>
     choices.map((choice) => choice(name, from)).reduce(either)
-/** Once or more. */
+/** Matches one or more times. */
 const repeated =
   (step: Step): Step =>
   (name, from) => {
@@ -118,7 +122,7 @@ const orNothing =
   (step: Step): Step =>
   (name, from) =>
     either(from, step(name, from))
-/** Anything, from places where none of the choices and then the rest would reach the end. */
+/** Matches anything, but only from positions where no choice followed by the rest of the pattern matches to the end. */
 const noneOf = (choices: Step, rest: Step): Step => {
   const excluded = follow([choices, rest])
   return (name, from) => {
@@ -155,7 +159,7 @@ function parseNames(text: readonly string[]): Step {
   return follow(steps)
 }
 
-/** Where the group ends whose parenthesis is at `open`; -1: nowhere. */
+/** Returns the index of the parenthesis that closes the group at `open`, or -1. */
 function closing(text: readonly string[], open: number): number {
   let depth = 0
   for (let i = open; i < text.length; i++) {
@@ -192,7 +196,7 @@ const classes: Readonly<Record<string, RegExp>> = {
   word: /[\p{L}\p{Nl}\p{Nd}\p{Pc}]/u,
   xdigit: /[A-Fa-f0-9]/,
 }
-/** The class that begins at `open`; undefined: it never ends, and is no class. */
+/** Parses the character class that starts at `open`. Returns undefined if it is not closed. */
 function parseClass(text: readonly string[], open: number): { matches: Matches; end: number } | undefined {
   const isNegated = text[open + 1] === '!' || text[open + 1] === '^'
   const members: Matches[] = []
@@ -216,7 +220,7 @@ function parseClass(text: readonly string[], open: number): { matches: Matches; 
 
 // --- braces ---
 
-/** Every text that one with braces stands for, as bash makes them: {a,b}, {1..3}, {a..e..2}. What is empty is left out. */
+/** Expands braces as bash does: {a,b}, {1..3}, {a..e..2}. Empty results are dropped. */
 export function expandBraces(text: string): string[] {
   const all = expand(text)
   return text === '' ? [''] : all.filter((one) => one !== '')
@@ -229,7 +233,10 @@ function expand(text: string): string[] {
     const after = expand(text.slice(parts.end))
     const made = parts.choices.length * after.length
     if (made > PATTERNS_MAX) {
-      throw codedTypeError('ERR_INVALID_ARG_VALUE', `a glob pattern may stand for ${PATTERNS_MAX.toLocaleString('en')} patterns at most`)
+      throw codedTypeError(
+        'ERR_INVALID_ARG_VALUE',
+        `the braces in a glob pattern must not expand to more than ${PATTERNS_MAX.toLocaleString('en')} patterns`,
+      )
     }
     return parts.choices.flatMap((choice) => after.map((rest) => before + choice + rest))
   }

@@ -1,4 +1,5 @@
-// fs.glob: walks only where a pattern can lead. Names without magic are looked up, others are matched against what their directory lists.
+// fs.glob. It visits only directories that a pattern can match. Literal components are looked up, and wildcards are matched against the
+// directory listing.
 
 import { isErrno } from '../client/errors.ts'
 import { validateBoolean, validateInteger, validateObject } from './args.ts'
@@ -10,32 +11,35 @@ import { absolutePath, basename, dirname, joinPath, pathText } from './paths.ts'
 import { Dirent } from './stats.ts'
 
 export interface GlobOptions {
-  /** Where relative patterns begin. Default '/'. */
+  /** The directory at which relative patterns start. Default '/'. */
   cwd?: string | URL | undefined
-  /** What is left out, with all that is below it: patterns, or a function of a name and then of its path, or of its Dirent. */
+  /**
+   * Excludes entries and their descendants. Either patterns, or a function that is called with the name and then the path (with the Dirent
+   * if `withFileTypes` is set).
+   */
   exclude?: readonly string[] | ((item: never) => boolean) | undefined
   withFileTypes?: boolean | undefined
-  /** `*` and `**` go on through links to directories. */
+  /** If true, `*` and `**` follow symlinks to directories. */
   followSymlinks?: boolean | undefined
-  /** Names from `cwd` to the farthest that is looked at. */
+  /** The maximum distance from `cwd`, in path components. */
   maxDepth?: number | undefined
 }
 
-/** How far a pattern has come. */
+/** A pattern and the index of its next component. */
 interface PatternPosition {
   readonly pattern: readonly Part[]
   readonly at: number
 }
-/** A directory to look into. */
+/** A directory to search. */
 interface PendingDirectory {
-  /** As results have it. */
+  /** The path as it appears in results. */
   readonly path: string
   readonly reached: PatternPosition[]
-  /** The real directories on the way here, so that a ring of links ends. */
+  /** The real paths of the directories traversed so far, to detect symlink loops. */
   readonly through: readonly string[]
 }
 
-/** What a call finds; undefined where there is nothing, or nothing for this user. */
+/** Returns the call's result, or undefined if the path does not exist or is not accessible. */
 async function unlessMissing<T>(call: Promise<T>): Promise<T | undefined> {
   try {
     return await call
@@ -45,7 +49,7 @@ async function unlessMissing<T>(call: Promise<T>): Promise<T | undefined> {
   }
 }
 const namesOf = (path: string): string[] => path.split('/').filter((name) => name !== '')
-/** Names up from `root` and down again to `path`; both absolute. */
+/** Counts the components up from `root` and then down to `path`. Both are absolute. */
 function distance(root: string, path: string): { up: number; down: number } {
   const [from, to] = [namesOf(root), namesOf(path)]
   let common = 0
@@ -104,7 +108,7 @@ export async function* glob(fs: FsCalls, patterns: unknown, options: GlobOptions
       next.set(to, { path: to, reached: [reached], through: real === undefined ? through : [...through, real] })
     }
 
-    /** For what the directory lists. */
+    /** The patterns to match against the directory listing. */
     const matching: PatternPosition[] = []
     const steps = [...place.reached]
     const seen = new Map<readonly Part[], Set<number>>()
@@ -125,7 +129,7 @@ export async function* glob(fs: FsCalls, patterns: unknown, options: GlobOptions
         if (isLast) continue
         await go('/', after)
       } else if (part === '' || part === '.') {
-        // The dot alone gives nothing.
+        // The pattern '.' on its own matches nothing.
         if (!isLast) steps.push(after)
         else if (pattern.length > 1) await add(path)
       } else if (typeof part === 'string') {
@@ -160,7 +164,7 @@ export async function* glob(fs: FsCalls, patterns: unknown, options: GlobOptions
   return undefined
 }
 
-/** Whether something is left out: a directory with all that is below it, when `full` ends in a slash. */
+/** Builds the exclusion test. If `full` ends in a slash, the test applies to the directory and its descendants. */
 function exclusion({ exclude, withFileTypes }: GlobOptions, root: string): (full: string, entry: Dirent, path: string) => boolean {
   if (exclude === undefined || exclude === null) return () => false
   if (typeof exclude === 'function') {

@@ -1,4 +1,4 @@
-// fs.mkdir, with and without its parents, and fs.mkdtemp.
+// fs.mkdir, recursive or not, and fs.mkdtemp.
 import { trimTrailing } from '../../base/mod.ts'
 import type { FsClient } from '../client/client.ts'
 import { Errno, isErrno } from '../client/errors.ts'
@@ -34,7 +34,7 @@ export async function mkdirs(client: FsClient, path: string, mode: number, isPar
     }
     if (!isErrno(error, 'EEXIST')) throw error
     const { inode } = await client.paths.walk(path).catch((cause) => {
-      // The name exists and leads nowhere: it is a dangling symlink.
+      // The name exists but does not resolve, so it is a dangling symlink.
       throw isParent && isErrno(cause, 'ENOENT') ? new Errno('ENOTDIR') : cause
     })
     if (!inode.isDirectory) throw error

@@ -1,15 +1,17 @@
-// Paths as callers give them (text, bytes, file URLs), and what node:path does with their text. Relative paths start at the mount's root.
+// Path arguments (strings, bytes and file URLs), and string operations equivalent to node:path. Relative paths start at the mount's root.
 import { fileURLToPath } from 'node:url'
 import { isBytes, nameOfBytes, trimTrailing } from '../../base/mod.ts'
 import { invalidArgType, invalidArgValue } from './errors.ts'
 
+/** A path as a string, bytes or a file URL. A relative path starts at the mount's root. */
 export type PathLike = string | Buffer | URL
 
 const isUrl = (value: unknown): value is URL => typeof value === 'object' && value !== null && 'href' in value && 'protocol' in value
 
 /**
- * The path's text. Of bytes that are not UTF-8 it is text that is not well-formed either, which `parsePath` refuses: so the error names the call.
- * @throws TypeError as Node.
+ * Converts a path argument to a string. Bytes that are not valid UTF-8 become an ill-formed string. `parsePath` rejects that later, so that
+ * the error names the call.
+ * @throws TypeError as Node does.
  */
 export function pathText(path: unknown, name = 'path'): string {
   const given = isUrl(path) ? fileURLToPath(path) : path
@@ -22,7 +24,7 @@ export function pathText(path: unknown, name = 'path'): string {
   return typeof given === 'string' ? given : (nameOfBytes(given) ?? new TextDecoder().decode(given).replace('\ufffd', '\udcff'))
 }
 
-/** Joins and tidies as path.posix.join does it. */
+/** Joins and normalises like path.posix.join. */
 export function joinPath(...parts: readonly string[]): string {
   const joined = parts.filter((part) => part !== '').join('/')
   if (joined === '') return '.'

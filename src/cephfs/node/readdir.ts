@@ -1,4 +1,4 @@
-// fs.readdir and fs.opendir: names alone or with their kinds, and of a whole tree.
+// fs.readdir and fs.opendir, with or without file types, and optionally recursive.
 
 import type { FsClient } from '../client/client.ts'
 import { isDirectoryMode } from '../client/constants.ts'
@@ -10,7 +10,7 @@ import { joinPath } from './paths.ts'
 import { Dirent } from './stats.ts'
 
 export type ReaddirOptions = EncodingOptions & { withFileTypes?: boolean; recursive?: boolean }
-/** Runs what a path leads to, and gives its errors the call's name and path. */
+/** Runs an operation on a path and adds the call's name and path to its errors. */
 export type NamedCall = <T>(call: CallName, run: () => Promise<T>) => Promise<T>
 
 export async function readdir(client: FsClient, call: NamedCall, start: string, options: ReaddirOptions): Promise<unknown[]> {
@@ -30,13 +30,13 @@ export async function readdir(client: FsClient, call: NamedCall, start: string, 
             if (withFileTypes) found.push(new Dirent(encodeName(entry.name, encoding) as string, at, entry.inode.mode))
             else found.push(encodeName(recursive ? relativeTo(start, child) : entry.name, encoding))
             if (!recursive) continue
-            // Names alone are listed through symlinks too, entries with types are not: as Node does it.
+            // As in Node, a recursive listing follows symlinks only without `withFileTypes`.
             const isBelow = entry.inode.isSymlink && !withFileTypes ? await isDirectory(client, child) : isDirectoryMode(entry.inode.mode)
             if (isBelow) queue.push(child)
           }
         }
       } catch (error) {
-        // Tried again from the start, or thrown.
+        // Discard partial results, because the call may be retried.
         found.length = seen
         queue.length = below
         throw error
@@ -53,7 +53,7 @@ async function isDirectory(client: FsClient, path: string): Promise<boolean> {
     return false
   }
 }
-/** `path`, which is below `base`, from there on. */
+/** Returns `path` relative to its ancestor `base`. */
 function relativeTo(base: string, path: string): string {
   const prefix = joinPath(base, '.')
   return prefix === '.' ? path : path.slice(prefix.endsWith('/') ? prefix.length : prefix.length + 1)
@@ -64,7 +64,7 @@ export interface OpendirOptions extends EncodingOptions {
   bufferSize?: number
   recursive?: boolean
 }
-/** What a Dir reads, page by page. */
+/** Yields the pages of entries that a Dir reads. */
 export async function* directoryPages(client: FsClient, call: NamedCall, start: string, bufferSize: number, recursive: boolean) {
   const queue = [start]
   for (let at = queue.shift(); at !== undefined; at = queue.shift()) {

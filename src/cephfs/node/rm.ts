@@ -1,4 +1,4 @@
-// fs.rm: single files, and whole trees, with node:fs' refusals. Entries of a directory go several at a time.
+// fs.rm for files and trees, with the errors of node:fs. The entries of a directory are removed in parallel.
 
 import { forEachLimit, trimTrailing } from '../../base/mod.ts'
 import type { ClusterPort } from '../client/cluster-port.ts'
@@ -22,7 +22,7 @@ export async function rm(fs: FsCalls, { env, awaited }: ClusterPort, path: strin
         errno: 21,
       })
     }
-    // 'link/' names the directory behind a symlink. Node removes neither, and reports no error.
+    // 'link/' names the directory that a symlink points to. Node removes neither, and reports no error.
     if (isDirectory && path.endsWith('/') && (await fs.lstat(trimTrailing(path, '/') || '/')).isSymbolicLink()) return
   } catch (error) {
     if (options.force && codeOf(error) === 'ENOENT') return
@@ -42,7 +42,7 @@ export async function rm(fs: FsCalls, { env, awaited }: ClusterPort, path: strin
   }
 }
 
-/** What has gone already is fine. */
+/** Removes a file or tree. Ignores entries that no longer exist. */
 async function remove(fs: FsCalls, path: string): Promise<void> {
   try {
     await fs.unlink(path)

@@ -1,4 +1,4 @@
-// Stats, BigIntStats and StatsFs as node:fs has them, made from an inode.
+// Stats, BigIntStats, StatsFs and Dirent, as in node:fs.
 import { constants } from '../client/constants.ts'
 import type { StatFields } from '../client/inode.ts'
 import type { Time } from '../client/time.ts'
@@ -34,12 +34,12 @@ class FileType {
   }
 }
 
-/** Bytes in 512-byte blocks: what is not known to be a hole counts. */
+/** Converts a size to 512-byte blocks. Holes are counted too. */
 const blocksOf = (size: number): number => Math.ceil(size / 512)
 
 type AnyStats = Stats | BigIntStats
 const { Instant } = (globalThis as { Temporal?: { Instant: new (ns: bigint) => object } }).Temporal ?? {}
-/** The times to the nanosecond, for those who ask for an instant. */
+/** The key of the nanosecond times, from which the Temporal instants are created. */
 const exact = Symbol('exact times')
 const times = [
   ['atime', 'atime'],
@@ -47,7 +47,10 @@ const times = [
   ['ctime', 'ctime'],
   ['birthtime', 'btime'],
 ] as const
-/** Dates are made when they are asked for, and are then the object's own and may be set. So are instants, where there is Temporal. */
+/**
+ * Defines the Date properties lazily. After the first access, each is a writable own property. The same applies to the instants, if
+ * Temporal is available.
+ */
 function withDates(prototype: AnyStats): void {
   const define = (name: string, make: (stats: AnyStats) => unknown): void => {
     const own = (stats: object, value: unknown): unknown => {
@@ -74,6 +77,7 @@ const keepExact = (stats: AnyStats, fields: StatFields): void => {
   if (Instant) Object.defineProperty(stats, exact, { value: fields })
 }
 
+/** The attributes of a file, like fs.Stats. A directory's `size` is the total size of its subtree. */
 export class Stats extends FileType {
   readonly dev: number
   readonly mode: number
@@ -117,6 +121,7 @@ export class Stats extends FileType {
 }
 withDates(Stats.prototype)
 
+/** Like `Stats`, with bigint values and nanosecond times. */
 export class BigIntStats extends FileType {
   readonly dev: bigint
   readonly mode: bigint
@@ -168,7 +173,7 @@ export class BigIntStats extends FileType {
 }
 withDates(BigIntStats.prototype)
 
-/** Ceph's magic number, as statfs(2) shows it. */
+/** Ceph's magic number in statfs(2). */
 const CEPH_SUPER_MAGIC = 0x00c36400
 
 export interface StatFsFields {
@@ -177,8 +182,9 @@ export interface StatFsFields {
   readonly availBytes: number
   readonly files: number
 }
-/** Bytes come in blocks of 4 MiB, as the kernel's client of CephFS shows them. */
+/** The block size is 4 MiB, as in the CephFS kernel client. */
 const BLOCK_BYTES = 4 << 20
+/** The capacity and usage of the file system, like fs.StatsFs. */
 export class StatsFs<N extends number | bigint = number | bigint> {
   readonly type: N
   readonly bsize: N
@@ -216,7 +222,7 @@ export class Dirent<Name extends string | Buffer = string> extends FileType {
   protected override typeMode(): number {
     return this[entryMode]
   }
-  /** As node:fs has it, for programs that still read it. */
+  /** An alias of `parentPath`, as in older versions of node:fs. */
   get path(): string {
     return this.parentPath
   }

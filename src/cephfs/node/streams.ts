@@ -7,18 +7,20 @@ import { outOfRange } from './errors.ts'
 import type { FileHandle } from './file-handle.ts'
 import type { OptionNames } from './option-names.ts'
 
+/** The options of `createReadStream`, as in node:fs. */
 export interface ReadStreamOptions {
   flags?: string
   mode?: number
   encoding?: BufferEncoding | null
   autoClose?: boolean
   emitClose?: boolean
-  /** Bytes; both ends are read. */
+  /** The offset of the first byte to read. Both `start` and `end` are inclusive. */
   start?: number
   end?: number
   highWaterMark?: number
   signal?: AbortSignal | null
 }
+/** The options of `createWriteStream`, as in node:fs. The default `highWaterMark` is 1 MiB. */
 export interface WriteStreamOptions {
   flags?: string
   mode?: number
@@ -27,7 +29,7 @@ export interface WriteStreamOptions {
   emitClose?: boolean
   start?: number
   highWaterMark?: number
-  /** Sync before closing. */
+  /** If true, the file is synced before it is closed. Default false. */
   flush?: boolean
   signal?: AbortSignal | null
 }
@@ -43,19 +45,20 @@ const STREAM_OPTIONS = {
 } as const
 export const READ_STREAM_OPTIONS: OptionNames<ReadStreamOptions> = { ...STREAM_OPTIONS, end: true }
 export const WRITE_STREAM_OPTIONS: OptionNames<WriteStreamOptions> = { ...STREAM_OPTIONS, flush: true }
-/** A file that is open, or what opens it. */
+/** An open file, or a function that opens it. */
 type Source = FileHandle | (() => Promise<FileHandle>)
 
 const READ_HIGH_WATER = 64 << 10
-/** What gathers while a write is under way leaves as one: a round trip to the OSDs is dear. */
+/** Chunks that accumulate during a write are sent together, because a round trip to the OSDs is expensive. */
 const WRITE_HIGH_WATER = 1 << 20
 
+/** A readable stream of a file, like fs.ReadStream. */
 export class ReadStream extends Readable {
   readonly path: string | undefined
   readonly start: number | undefined
   readonly end: number
   bytesRead = 0
-  /** Where the next read begins; undefined: at the file position. */
+  /** The offset of the next read, or undefined to use the file position. */
   pos: number | undefined
   readonly flags: string | undefined
   readonly mode: number | undefined
@@ -83,7 +86,7 @@ export class ReadStream extends Readable {
     this.pos = start
     this.#source = source
     if (typeof source !== 'function') this.#take(source)
-    // Not through `super`: a signal that has aborted already destroys the stream, which needs its fields.
+    // The signal is not passed to `super`. An already aborted signal destroys the stream, which needs the fields set above.
     if (signal) addAbortSignal(signal, this)
   }
   get autoClose(): boolean {
@@ -134,13 +137,14 @@ export class ReadStream extends Readable {
   }
 }
 
+/** A writable stream to a file, like fs.WriteStream. */
 export class WriteStream extends Writable {
   readonly path: string | undefined
   readonly start: number | undefined
   bytesWritten = 0
   readonly #source: Source
   readonly flush: boolean
-  /** Where the next write begins; undefined: at the file position. */
+  /** The offset of the next write, or undefined to use the file position. */
   pos: number | undefined
   readonly flags: string | undefined
   readonly mode: number | undefined
@@ -212,13 +216,13 @@ export class WriteStream extends Writable {
     if (!this.autoClose) this.once('finish', () => this.destroy())
     this.end()
   }
-  /** There is no shutdown of a file. */
+  /** An alias of `end()`, as in node:fs. */
   destroySoon(): void {
     this.end()
   }
 }
 
-/** Where Node's streams keep whether they are destroyed at their end. */
+/** Returns Node's internal stream state, which holds the `autoDestroy` flag. */
 const stateOf = (stream: Readable | Writable): { autoDestroy: boolean } =>
   (stream as unknown as Record<string, { autoDestroy: boolean }>)[stream instanceof Readable ? '_readableState' : '_writableState'] as {
     autoDestroy: boolean
@@ -265,7 +269,7 @@ function whenClosed(stream: Readable | Writable, callback: (error?: Error | null
   else stream.once('close', () => callback())
 }
 
-/** Its end comes with that of the file, and with the handle's close. */
+/** Creates a web stream that ends at the end of the file or when the handle is closed. */
 export function webStream(handle: FileHandle, autoClose: boolean): ReadableStream {
   let closed = false
   const done = async (): Promise<void> => {

@@ -1,4 +1,4 @@
-// The calls of a FileSystem for paths below a mount point: the mount point is taken off arguments, and put back on results and errors.
+// FileSystem calls for paths below a mount point. The mount point is stripped from arguments and added back to results and errors.
 import type { Call, VfsCalls, VfsPoint } from '../../env/node/mod.ts'
 import { constants } from '../client/constants.ts'
 import { cpOptions, type EncodingOptions, encodeName, getOptions } from './args.ts'
@@ -19,19 +19,19 @@ import {
   type WriteStreamOptions,
 } from './streams.ts'
 
-/** Their first argument is a path, and their result has none. */
+/** The calls whose first argument is a path and whose result contains no path. */
 const PLAIN = [
   ...['access', 'stat', 'lstat', 'statfs', 'chmod', 'lchmod', 'chown', 'lchown', 'utimes', 'lutimes'],
   ...['readFile', 'writeFile', 'appendFile', 'truncate', 'unlink', 'rmdir', 'rm'],
 ] as const
 const OF_TWO_PATHS: readonly string[] = ['rename', 'link', 'copyFile', 'cp']
-/** Added to a handle's number: given to `fs.write` or `fs.close`, a small one would be some real file's. */
+/** Added to a handle's fd. A small number passed to `fs.write` or `fs.close` would refer to a real file. */
 const NO_REAL_FD = 2 ** 29
 
 export function vfsCalls(fs: FileSystem, point: VfsPoint): VfsCalls {
   const { outside, programs } = point
   const handles = new WeakSet<object>()
-  /** undefined also for what is no path: Node has its words for that. */
+  /** Returns the path within the mount, or undefined. An invalid path also returns undefined, so that Node reports its own error. */
   const inside = (path: unknown): string | undefined => {
     try {
       return point.inside(pathText(path))
@@ -86,7 +86,7 @@ export function vfsCalls(fs: FileSystem, point: VfsPoint): VfsCalls {
     }
     return Object.assign(dir, { path: pathText(path), read })
   }
-  /** Also between the disk and the mount. */
+  /** Also copies between the local disk and the mount. */
   async function copyFile(from: unknown, to: unknown, mode: unknown): Promise<void> {
     if (inside(from) !== undefined && inside(to) !== undefined) return call('copyFile', from, inside(to), mode)
     const [path, dest] = [pathText(from, 'src'), pathText(to, 'dest')]
@@ -97,7 +97,7 @@ export function vfsCalls(fs: FileSystem, point: VfsPoint): VfsCalls {
     await target.writeFile(source.createReadStream({ autoClose: false, highWaterMark: 1 << 20 }) as never)
     await target.chmod(stats.mode & 0o7777)
   }
-  /** `cp` looks at the folders above its target. Those above a mount point are none. */
+  /** `cp` stats the ancestors of its destination, but the ancestors of a mount point do not exist. */
   const statUpToMount = async (path: string, options: { bigint: true }): Promise<unknown> => {
     if (path !== '/' && point.path.startsWith(`${path}/`)) throw fsError('ENOENT', { syscall: 'stat', path })
     return programs.stat(path, options)
@@ -119,13 +119,13 @@ export function vfsCalls(fs: FileSystem, point: VfsPoint): VfsCalls {
     },
     mkdir: (path, options) => call<string | undefined>('mkdir', path, options).then((first) => first && outside(first)),
     readdir: (path, options) => call<unknown[]>('readdir', path, options).then((entries) => entries.map(placed)),
-    // A link names its target as other clients know it.
+    // Store the target as other clients see it, without the mount point.
     symlink: async (target, path, type) => {
       const text = pathText(target, 'target')
       const stored = text.startsWith(point.path) ? (inside(text) ?? text) : text
       return fs.symlink(stored, inner(path) as string, type as string).catch(withMountPoint)
     },
-    // Node's own copies a directory in C++, which knows no mounts.
+    // Node's own cp copies directories in C++, which bypasses mounts.
     cp: async (from, to, options) =>
       cp(
         { ...programs, stat: statUpToMount } as never,
@@ -158,8 +158,8 @@ export function vfsCalls(fs: FileSystem, point: VfsPoint): VfsCalls {
     },
     refusal(path) {
       const error = fsError('ENOTSUP', { syscall: 'open', path })
-      const why = 'Node makes this call synchronously, which cannot wait for a cluster: use fs.promises'
-      return Object.assign(new Error(`ENOTSUP: '${path}' is on a Sepiola file system, and ${why}`), { ...error })
+      const why = 'synchronous calls cannot wait for the cluster; use fs.promises instead'
+      return Object.assign(new Error(`ENOTSUP: cannot access '${path}' on a Sepiola file system: ${why}`), { ...error })
     },
   }
 }

@@ -1,21 +1,22 @@
-// mountVfs: a file system below a path that the whole program's node:fs knows, by node:vfs.
+// mountVfs uses node:vfs to make a file system available to node:fs throughout the program, below a mount point.
 import type { Rados } from '../../librados/mod.ts'
 import { FileSystem, type MountOptions } from './file-system.ts'
 import { vfsCalls } from './vfs-calls.ts'
 
+/** A file system that `mountVfs` has mounted into node:fs. */
 export interface VfsMount extends AsyncDisposable {
-  /** Node chooses it, and no real file can have such a path. */
+  /** The path at which the file system appears. Node chooses it, and it cannot collide with a real file. */
   readonly mountPoint: string
-  /** The same files by their own paths, with what Node does not have: xattrs and locks. */
+  /** The underlying FileSystem. Its paths do not include the mount point, and it also supports extended attributes and locks. */
   readonly fs: FileSystem
-  /** Takes the mount point away. A FileSystem that was handed in stays mounted. */
+  /** Removes the mount point. A FileSystem that was passed to `mountVfs` stays mounted. */
   unmount(): Promise<void>
 }
 
 /**
- * From now on `fs.promises`, the callbacks that take a path, and the streams of node:fs reach the cluster for paths below `mountPoint`, in every
- * module of this thread. Synchronous calls cannot, and fail with ENOTSUP.
- * @throws SepiolaError EOPNOTSUPP where Node has no node:vfs; as `FileSystem.mount`.
+ * Mounts a file system into node:fs. In every module of this thread, `fs.promises`, the callback functions that accept a path, and the
+ * streams of node:fs then use the cluster for paths below `mountPoint`. Synchronous calls fail with ENOTSUP.
+ * @throws SepiolaError EOPNOTSUPP if this version of Node has no node:vfs, and the errors of `FileSystem.mount`.
  */
 export function mountVfs(rados: Rados, options?: MountOptions): Promise<VfsMount>
 export function mountVfs(fs: FileSystem): Promise<VfsMount>

@@ -1,5 +1,5 @@
-// fs.watch: tells what has changed between two looks. A look is answered from the cache for as long as the caps on what is watched are held; another
-// client's change takes them, and only then is the MDS asked again.
+// fs.watch, implemented by comparing periodic scans. A scan is served from the cache while the client holds caps on the watched inodes. It
+// reaches the MDS only after another client's change has revoked them.
 
 import type { FsClient } from '../client/client.ts'
 import { abortError, throwIfAborted } from '../client/errors.ts'
@@ -10,17 +10,25 @@ import { matchesPath, parseGlob } from './glob-pattern.ts'
 import type { OptionNames } from './option-names.ts'
 import { basename, joinPath } from './paths.ts'
 
+/** The options of `watch`. */
 export interface WatchOptions {
+  /** If true, also watches subdirectories. Default false. */
   recursive?: boolean
-  /** Accepted as Node has it. What keeps a process alive is the mount. */
+  /** Accepted for compatibility with Node, but has no effect. */
   persistent?: boolean
-  /** Events that wait for a slow reader; more end the watch ('error', or 'throw') or are left out ('ignore'). Default 2048. */
+  /**
+   * The maximum number of queued events. Further events are dropped if `overflow` is 'ignore', and end the watch with an error if it is
+   * 'error' or 'throw'. Default 2048.
+   */
   maxQueue?: number
   overflow?: 'ignore' | 'error' | 'throw'
-  /** Names that are passed over: a pattern (one without a slash is for the last name), an expression, a function, or several of them. */
+  /**
+   * The files to ignore: a glob pattern, a regular expression, a function, or an array of these. A pattern without a slash matches the base
+   * name.
+   */
   ignore?: IgnoreRule | readonly IgnoreRule[]
   signal?: AbortSignal
-  /** Between two looks, milliseconds; default 500. */
+  /** The polling interval in milliseconds. Default 500. */
   intervalMs?: number
 }
 export const WATCH_OPTIONS: OptionNames<WatchOptions & EncodingOptions> = {
@@ -34,11 +42,12 @@ export const WATCH_OPTIONS: OptionNames<WatchOptions & EncodingOptions> = {
   encoding: true,
 }
 type IgnoreRule = string | RegExp | ((filename: string) => boolean)
+/** A change that `watch` reports. 'rename' means that the entry was created, removed or replaced. */
 export interface WatchEvent<Name = string> {
   readonly eventType: 'rename' | 'change'
   readonly filename: Name
 }
-/** What a name led to: another inode is another file, another mark a change of it. */
+/** The state of an entry in a scan. A different `ino` means that the file was replaced. A different `mark` means that it changed. */
 interface EntryState {
   readonly ino: number
   readonly mark: string
@@ -112,7 +121,7 @@ export async function* watch(
       after = await take()
     } catch (error) {
       if ((error as { code?: unknown }).code !== 'ENOENT') throw error
-      // A name that went between two steps of a look; what is watched itself is gone when the next look says so too.
+      // An entry may have been removed during the scan. A second ENOENT means that the watched path itself was removed.
       after = await take()
     }
     const events = difference(before, after).filter(({ filename }) => !isIgnored(filename))

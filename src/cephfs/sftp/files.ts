@@ -1,6 +1,7 @@
-// Files: the small part of node:fs/promises that the SFTP server asks of a file system. So it serves `FileSystem`, and node:fs itself in tests.
+// Files: the subset of node:fs/promises that the SFTP server needs. The server can therefore serve a `FileSystem`, or node:fs itself in
+// tests.
 
-/** Open flags by their Linux numbers, which `FileSystem` takes on every platform. */
+/** The Linux values of the open flags, which `FileSystem` accepts on every platform. */
 export const O = { RDONLY: 0, WRONLY: 1, RDWR: 2, CREAT: 0o100, EXCL: 0o200, TRUNC: 0o1000, APPEND: 0o2000 } as const
 
 export interface FileStats {
@@ -16,7 +17,7 @@ export interface FileStats {
   isSymbolicLink(): boolean
 }
 type Count = number | bigint
-/** Blocks of `bsize` bytes. */
+/** Block counts are in units of `bsize` bytes. */
 export interface FileSystemStats {
   readonly bsize: Count
   readonly blocks: Count
@@ -32,7 +33,7 @@ export interface OpenFile {
   truncate(length: number): Promise<void>
   chmod(mode: number): Promise<void>
   chown(uid: number, gid: number): Promise<void>
-  /** Seconds since 1970; before that, Dates. */
+  /** Times are seconds since the epoch, or Dates for earlier times. */
   utimes(atime: number | Date, mtime: number | Date): Promise<void>
   sync(): Promise<void>
   close(): Promise<void>

@@ -1,20 +1,20 @@
-// The files and directories that an SFTP session has open. A handle's number is never given twice in a session.
+// The open files and directories of an SFTP session. Handle numbers are not reused within a session.
 import type { OpenDirectory, OpenFile } from './files.ts'
 
 export interface FileHandle {
   readonly kind: 'file'
   readonly file: OpenFile
   readonly append: boolean
-  /** Something was written that no sync has covered. */
+  /** Whether the file was written, and must therefore be synced on close. */
   written: boolean
-  /** Where it lies now, as the session's own renames have moved it. */
+  /** The current path, updated by this session's renames. */
   path: string
 }
 export interface DirectoryHandle {
   readonly kind: 'directory'
   readonly directory: OpenDirectory
   path: string
-  /** "." and ".." have been told. */
+  /** Whether "." and ".." have been returned. */
   begun: boolean
   ended: boolean
 }
@@ -24,7 +24,7 @@ export class Handles {
   readonly max: number
   private readonly open = new Map<number, Handle>()
   private next = 0
-  /** Promised to requests that are opening. */
+  /** The number of slots reserved for opens in progress. */
   private reserved = 0
   constructor(max: number) {
     this.max = max
@@ -35,10 +35,10 @@ export class Handles {
   get(handle: number): Handle | undefined {
     return this.open.get(handle)
   }
-  /** Opens by `opener` if there is room. @throws an error of code EMFILE when there is none. */
+  /** Calls `opener` and registers its handle. @throws an error with code EMFILE if the limit is reached. */
   async add(opener: () => Promise<Handle>): Promise<number> {
     if (this.open.size + this.reserved >= this.max)
-      throw Object.assign(new Error(`EMFILE: too many open files: ${this.max} is the limit`), { code: 'EMFILE' })
+      throw Object.assign(new Error(`EMFILE: too many open files (the limit is ${this.max})`), { code: 'EMFILE' })
     this.reserved++
     try {
       const handle = await opener()
@@ -49,13 +49,13 @@ export class Handles {
       this.reserved--
     }
   }
-  /** Takes the handle away; closing it is the caller's. */
+  /** Removes the handle from the table. The caller must close it. */
   remove(number: number): Handle | undefined {
     const handle = this.open.get(number)
     this.open.delete(number)
     return handle
   }
-  /** What lay at or below `from` lies at or below `to`. */
+  /** Updates the paths of handles at or below `from` after a rename. */
   moved(from: string, to: string): void {
     for (const handle of this.open.values()) {
       if (handle.path === from) handle.path = to
@@ -69,7 +69,7 @@ export class Handles {
   }
 }
 
-/** A file that was written is durable once this resolves, its size too; it is closed in any case. */
+/** Closes a handle. A written file is synced first, so its data and size are durable. The handle is closed even if the sync fails. */
 export async function closeHandle(handle: Handle): Promise<void> {
   if (handle.kind === 'directory') return handle.directory.close()
   const { file, written } = handle

@@ -1,13 +1,13 @@
-// Keys of the SSH side: the server's host key, and the keys that may log in.
+// SSH keys: the server's host key and the authorised client keys.
 import { createHash, timingSafeEqual } from 'node:crypto'
 import ssh2 from 'ssh2'
 import { isError, SepiolaError } from '../../base/mod.ts'
 
 const { utils } = ssh2
 
-/** A fresh ed25519 key in OpenSSH's private key format. */
+/** Generates an ed25519 key in OpenSSH's private key format. */
 export function generateHostKey(): string {
-  // ssh2 1.17 drops the zero that one public key in 256 begins with, and nobody can read what it then writes.
+  // One public key in 256 starts with a zero byte. ssh2 1.17 drops that byte and writes a key that cannot be parsed.
   for (;;) {
     const key = utils.generateKeyPairSync('ed25519', { comment: 'sepiola' }).private
     if (!isError(utils.parseKey(key))) return key
@@ -16,11 +16,11 @@ export function generateHostKey(): string {
 
 const sha256 = (data: Uint8Array | string): Buffer => createHash('sha256').update(data).digest()
 
-/** "SHA256:...", as ssh-keygen -l and ssh show it. @throws SepiolaError EINVAL when it is no private key. */
+/** Returns the fingerprint as `ssh-keygen -l` prints it ("SHA256:..."). @throws SepiolaError EINVAL if `hostKey` is not a private key. */
 export function fingerprintOf(hostKey: string): string {
   const key = utils.parseKey(hostKey)
   if (isError(key) || Array.isArray(key) || !key.isPrivateKey())
-    throw new SepiolaError('EINVAL', `no private key that can be read${isError(key) ? `: ${key.message}` : ''}`)
+    throw new SepiolaError('EINVAL', `the host key is not a valid private key${isError(key) ? `: ${key.message}` : ''}`)
   return `SHA256:${sha256(key.getPublicSSH()).toString('base64').replaceAll('=', '')}`
 }
 
@@ -33,8 +33,9 @@ export interface AuthorizedKey {
 const keyTypes = /^(?:ssh-ed25519|ssh-rsa|ecdsa-sha2-nistp(?:256|384|521))$/
 
 /**
- * The lines of an authorized_keys file. Options before a key limit what it may do, and are not understood here: such a line is an error,
- * as is any other that cannot be read. @throws SepiolaError EINVAL.
+ * Parses an authorized_keys file. Key options are not supported. Because they restrict a key, a line with options is an error, like any
+ * other invalid line.
+ * @throws SepiolaError EINVAL.
  */
 export function parseAuthorizedKeys(text: string, file: string): AuthorizedKey[] {
   const keys: AuthorizedKey[] = []
@@ -43,9 +44,10 @@ export function parseAuthorizedKeys(text: string, file: string): AuthorizedKey[]
     if (line === '' || line.startsWith('#')) continue
     const bad = (why: string): SepiolaError => new SepiolaError('EINVAL', `${file}, line ${n + 1}: ${why}`)
     const [type = ''] = line.split(/\s+/, 1)
-    if (!keyTypes.test(type)) throw bad(`'${type.slice(0, 40)}' is no kind of key that is taken; options before a key are not supported`)
+    if (!keyTypes.test(type))
+      throw bad(`unsupported key type '${type.slice(0, 40)}': expected an Ed25519, RSA or ECDSA key, without options before it`)
     const key = utils.parseKey(line)
-    if (isError(key) || Array.isArray(key)) throw bad(`not a public key${isError(key) ? `: ${key.message}` : ''}`)
+    if (isError(key) || Array.isArray(key)) throw bad(`invalid public key${isError(key) ? `: ${key.message}` : ''}`)
     keys.push({
       type: key.type,
       blob: key.getPublicSSH(),
@@ -55,5 +57,5 @@ export function parseAuthorizedKeys(text: string, file: string): AuthorizedKey[]
   return keys
 }
 
-/** Compares secrets in a time that tells nothing about them. */
+/** Compares two secrets in constant time. */
 export const sameSecret = (a: string, b: string): boolean => timingSafeEqual(sha256(a), sha256(b))

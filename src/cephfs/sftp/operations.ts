@@ -1,4 +1,5 @@
-// Carries out SFTP requests on the file system, and makes their answers. Each says what it touches (order.ts).
+// The SFTP operations. Each request declares the paths that it accesses (see order.ts), runs on the file system, and produces a response
+// packet.
 import { posix } from 'node:path'
 import { utimeOf } from '../../base/mod.ts'
 import { type FileStats, type Files, O } from './files.ts'
@@ -26,16 +27,16 @@ export interface Context {
   readonly files: Files
   readonly handles: Handles
   readonly readOnly: boolean
-  /** Bits that new files and directories do not get. */
+  /** The permission bits to clear on new files and directories. */
   readonly umask: number
-  /** Wall time, milliseconds. */
+  /** Returns the wall-clock time in milliseconds. */
   readonly now: () => number
 }
 
 const READDIR_ENTRIES_MAX = 100
 const COPY_BYTES = 1 << 20
 
-/** From "/", which is home; dots and doubled slashes are resolved as they are spelt. */
+/** Resolves a path against "/", the home directory. Dots and repeated slashes are resolved lexically. */
 const absolute = (path: string): string => posix.resolve('/', path)
 
 function failure(code: string, message: string): Error {
@@ -53,10 +54,10 @@ function directoryOf(handles: Handles, number: number): DirectoryHandle {
   return handle
 }
 
-// --- what is touched ---
+// --- path accesses ---
 
 const parentOf = (path: string): string => posix.dirname(path)
-/** A name comes or goes. */
+/** The accesses of a request that creates or removes an entry. */
 const named = (path: string): PathAccess[] => [
   { path: parentOf(path), how: 'entry' },
   { path, how: 'tree' },
@@ -145,9 +146,9 @@ const changing: ReadonlySet<Request['op']> = new Set<Request['op']>([
   'copyData',
 ])
 
-// --- what is done ---
+// --- operations ---
 
-/** @returns the answer's packet. @throws whatever the file system throws. */
+/** @returns the response packet. @throws the errors of the file system. */
 export async function perform(request: Request, context: Context): Promise<Uint8Array> {
   const { files, handles, umask } = context
   const { id } = request
@@ -291,8 +292,8 @@ async function writeAll(handle: FileHandle, data: Uint8Array, offset: number): P
 
 async function copyData(request: Extract<Request, { op: 'copyData' }>, handles: Handles): Promise<void> {
   const [source, target] = [fileOf(handles, request.handle), fileOf(handles, request.handle2)]
-  if (source === target) throw failure('EINVAL', 'a file cannot be copied into itself')
-  // Two handles may be of one file, which then grows as it is copied.
+  if (source === target) throw failure('EINVAL', 'cannot copy a file into itself')
+  // Both handles may refer to the same file, which then grows during the copy.
   const { size } = await source.file.stat()
   const end = request.length === 0 ? size : Math.min(size, request.offset + request.length)
   const buffer = Buffer.allocUnsafeSlow(COPY_BYTES)
@@ -304,7 +305,10 @@ async function copyData(request: Extract<Request, { op: 'copyData' }>, handles: 
   }
 }
 
-/** A client that changes one time sends the other back: what did not fit the protocol stays as it is. */
+/**
+ * Sets both times. A client that changes one time echoes the other. If that value was clamped to the protocol's range, the exact time is
+ * kept.
+ */
 async function setTimes(
   { atime, mtime }: Attrs,
   stat: () => Promise<FileStats>,
@@ -328,9 +332,9 @@ async function setAttrs(path: string, attrs: Attrs, files: Files): Promise<void>
   if (attrs.uid !== undefined && attrs.gid !== undefined) await files.chown(path, attrs.uid, attrs.gid)
 }
 async function setLinkAttrs(path: string, attrs: Attrs, files: Files): Promise<void> {
-  if (attrs.size !== undefined) throw failure('EINVAL', "a link's size cannot be set")
+  if (attrs.size !== undefined) throw failure('EINVAL', 'cannot set the size of a symbolic link')
   if (attrs.mode !== undefined) {
-    if ((await files.lstat(path)).isSymbolicLink()) throw failure('EOPNOTSUPP', "a symbolic link's mode cannot be set")
+    if ((await files.lstat(path)).isSymbolicLink()) throw failure('EOPNOTSUPP', 'cannot set the mode of a symbolic link')
     await files.chmod(path, attrs.mode & 0o7777)
   }
   await setTimes(
@@ -371,7 +375,7 @@ async function readDirectory(id: number, handle: DirectoryHandle, context: Conte
         try {
           return entry(name, await files.lstat(absolute(`${handle.path}/${name}`)))
         } catch (error) {
-          // It went while the directory was read.
+          // The entry was removed during the listing.
           if ((error as { code?: unknown }).code === 'ENOENT') return []
           throw error
         }
@@ -382,20 +386,23 @@ async function readDirectory(id: number, handle: DirectoryHandle, context: Conte
   return statusPacket(id, Status.eof, 'End of file')
 }
 
-/** As OpenSSH's server: the last name need not be there. */
+/** Resolves a path. As in OpenSSH's server, the last component need not exist. */
 async function realPath(name: string, files: Files): Promise<string> {
   const path = absolute(name)
   try {
     return await files.realpath(path)
   } catch (error) {
     if ((error as { code?: unknown }).code !== 'ENOENT' || path === '/') throw error
-    // A link that leads nowhere is there, and its target is not.
+    // This also covers a dangling symlink, which exists although its target does not.
     const parent = await files.realpath(parentOf(path))
     return parent === '/' ? `/${posix.basename(path)}` : `${parent}/${posix.basename(path)}`
   }
 }
 
-/** Version 3's RENAME never replaces anything. A hard link makes that certain for files; other kinds are looked for first. */
+/**
+ * Renames without replacing, as SFTP version 3 requires. For a regular file, a hard link guarantees this. For other types, the destination
+ * is checked first.
+ */
 async function renameToNew(from: string, to: string, files: Files): Promise<void> {
   if ((await files.lstat(from)).isFile()) {
     try {

@@ -1,11 +1,15 @@
-// The order of a session's requests. A client may send many without waiting and must see what one after the other would have given; what
-// cannot tell the difference runs at a time. A request says what it touches; it waits for every earlier one that it conflicts with.
-// Paths are compared as they are spelt: two spellings of one file (a symbolic or hard link) count as two files, as they do for any
-// client that does not wait for its answers.
+// The request scheduler of an SFTP session. A client may pipeline requests, and must see the same results as if they ran sequentially. Each
+// request declares the paths that it accesses and waits for every earlier request that conflicts with it. Other requests run concurrently.
+// Paths are compared as strings. Two paths to the same file (through a symbolic or hard link) count as different files, which matters only
+// to a client that does not wait for responses.
 
 /**
- * look: the thing at `path` (or its bytes from..to); list: the names in it; entry: one name in it is made or removed; change: its bytes
- * or attributes; tree: it, and all below it, come, go or change their meaning.
+ * An access to a path. `how` is one of:
+ * - look: reads the attributes, or the bytes from `from` to `to`
+ * - list: reads the directory's entries
+ * - entry: creates or removes one entry in the directory
+ * - change: changes the bytes or attributes
+ * - tree: creates, removes or affects the path and everything below it
  */
 export interface PathAccess {
   readonly path: string
@@ -40,7 +44,10 @@ export class RequestScheduler {
     return this.entries.size
   }
 
-  /** Calls `run` at once, or as soon as all earlier conflicting ones have ended; `done` ends this one. */
+  /**
+   * Calls `run` as soon as all earlier conflicting requests have finished, which may be immediately. `run` must call `done` when it has
+   * finished.
+   */
   admit(touches: readonly PathAccess[], run: (done: () => void) => void): void {
     const entry: Entry = { touches, start: () => run(() => this.end(entry)), blockers: 0, waiting: [] }
     for (const earlier of this.entries) {

@@ -1,5 +1,5 @@
-// The SFTP server: SSH connections that may open sftp sessions and nothing else. Nobody gets in without a key or a password; a connection
-// that has not logged in within the grace period ends; their number is bounded.
+// The SFTP server. It accepts SSH connections that may open only SFTP sessions. A client must log in with a key or a password within a
+// grace period. The number of connections is limited.
 
 import { createServer, type Server, type Socket } from 'node:net'
 import ssh2, { type AuthContext, type Connection, type ServerChannel, type Session } from 'ssh2'
@@ -15,29 +15,35 @@ export interface SftpServerOptions {
   readonly log: Logger
   readonly files: Files
   readonly host: string
-  /** 0 picks a free one. */
+  /** The port to listen on, or 0 to pick a free port. */
   readonly port: number
-  /** A private key, OpenSSH's format or PEM. */
+  /** The server's private key, in OpenSSH or PEM format. */
   readonly hostKey: string
   readonly user: string
-  /** None: only keys let in. */
+  /** If omitted, only key authentication is allowed. */
   readonly password?: string | undefined
-  /** An authorized_keys file, read at each login, so that a key that is taken out is out. None: only the password lets in. */
+  /**
+   * An authorized_keys file. It is read at each login, so removing a key takes effect without a restart. If omitted, only password
+   * authentication is allowed.
+   */
   readonly authorizedKeys?: { readonly file: string; read(): Promise<string> } | undefined
   readonly readOnly?: boolean
   readonly umask?: number
   readonly connectionsMax?: number
-  /** From the connection to the login. */
+  /** The time that a client has to log in after it connects. Default 30 seconds. */
   readonly loginGraceMs?: number
-  /** A connection that moves no byte for so long ends; 0: never. A peer that has vanished is noticed by keepalives within a minute. */
+  /**
+   * The time without traffic after which a connection is closed. Default 0, which disables the timeout. Keepalives detect a dead peer
+   * within a minute.
+   */
   readonly idleMs?: number
 }
 export interface SftpServer {
   readonly endpoint: Endpoint
-  /** Of the host key: "SHA256:...". */
+  /** The host key's fingerprint ("SHA256:..."). */
   readonly fingerprint: string
   readonly connections: number
-  /** Ends all connections once what they had under way is done and their handles are closed. */
+  /** Closes all connections after their requests in progress have completed and their handles are closed. */
   close(): Promise<void>
 }
 
@@ -45,13 +51,16 @@ const CONNECTIONS_MAX = 64
 const SESSIONS_MAX = 10
 /** ssh2 ignores a full socket. While more than this is unsent, a client's requests are neither read nor started. */
 const UNSENT_BYTES_MAX = 1 << 20
-/** Of the largest packet that a client accepts. ssh2 cuts a response into such packets without a pause, and never finishes for a size of 0. */
+/**
+ * The lowest maximum packet size that a client may announce. ssh2 splits a response into such packets without yielding, and never finishes
+ * for a size of 0.
+ */
 const PACKET_BYTES_MIN = 512
 const AUTH_ATTEMPTS_MAX = 6
 const AUTH_FAILURE_DELAY_MS = 300
 const LOGIN_GRACE_MS = 30_000
 
-// Ciphers that Node's OpenSSL runs on hardware, with MACs and key exchanges that nothing is known against; no compression.
+// Ciphers with hardware acceleration in Node's OpenSSL, MACs and key exchanges without known weaknesses, and no compression.
 const algorithms = {
   cipher: ['aes128-gcm@openssh.com', 'aes256-gcm@openssh.com', 'aes128-ctr', 'aes192-ctr', 'aes256-ctr'],
   hmac: ['hmac-sha2-256-etm@openssh.com', 'hmac-sha2-512-etm@openssh.com', 'hmac-sha2-256', 'hmac-sha2-512'],
@@ -67,12 +76,13 @@ const algorithms = {
   compress: ['none'],
 } satisfies ssh2.Algorithms
 
-/** Listens. @throws SepiolaError EINVAL (key, or no way to log in), EBUSY (port in use). */
+/**
+ * Starts the server. @throws SepiolaError EINVAL for an invalid key or if no login method is configured, or EBUSY if the port is in use.
+ */
 export async function serveSftp(options: SftpServerOptions): Promise<SftpServer> {
   const { password, authorizedKeys } = options
-  if (password === undefined && !authorizedKeys)
-    throw new SepiolaError('EINVAL', 'a password or authorized keys are needed: nobody could log in')
-  if (password === '') throw new SepiolaError('EINVAL', 'the password is empty')
+  if (password === undefined && !authorizedKeys) throw new SepiolaError('EINVAL', 'the SFTP server requires a password or authorized keys')
+  if (password === '') throw new SepiolaError('EINVAL', 'the SFTP password must not be empty')
   const fingerprint = fingerprintOf(options.hostKey)
   if (authorizedKeys) parseAuthorizedKeys(await authorizedKeys.read(), authorizedKeys.file)
   const server = new Listener(options)
@@ -92,7 +102,7 @@ class Listener {
   private readonly options: SftpServerOptions
   private readonly ssh: ssh2.Server
   private readonly net: Server
-  /** The connection whose socket ssh2 is being given: it tells of the SSH side only once the client has said hello. */
+  /** The connections by remote address. ssh2 reports its side of a connection only after the client's greeting. */
   private readonly bySocket = new Map<string, ClientConnection>()
 
   constructor(options: SftpServerOptions) {
@@ -121,7 +131,7 @@ class Listener {
       })
       this.net.listen({ host, port }, () => {
         this.net.removeAllListeners('error')
-        this.net.on('error', (error) => this.options.log.error({ error: error.message }, 'the SFTP port failed'))
+        this.net.on('error', (error) => this.options.log.error({ error: error.message }, 'error on the SFTP listener'))
         resolve()
       })
     })
@@ -131,7 +141,7 @@ class Listener {
     const { log, connectionsMax = CONNECTIONS_MAX } = this.options
     if (!admitClient(socket, log)) return
     if (this.connections.size >= connectionsMax && !this.evictUnauthenticated()) {
-      log.warn({ from: socket.remoteAddress, connections: connectionsMax }, 'refused an SFTP connection: too many')
+      log.warn({ from: socket.remoteAddress, connections: connectionsMax }, 'refused an SFTP connection: the connection limit is reached')
       socket.destroy()
       return
     }
@@ -232,7 +242,7 @@ class ClientConnection {
 
   drop(why: string): void {
     if (this.socket.destroyed) return
-    this.log.info({ from: this.from, why }, 'ended an SFTP connection')
+    this.log.info({ from: this.from, why }, 'closed an SFTP connection')
     this.socket.destroy()
   }
 
@@ -247,7 +257,7 @@ class ClientConnection {
     const known = sameSecret(context.username, user)
     // For a request to change the password, ssh2 passes an object in place of the password.
     if (context.method === 'password' && password !== undefined && typeof context.password === 'string') {
-      // Both are compared, whatever the first says.
+      // Compare both the user name and the password, so that timing does not reveal which was wrong.
       if (sameSecret(context.password, password) && known) return context.accept()
     } else if (context.method === 'publickey' && authorizedKeys) {
       const key = await this.authorizedKey(context.key.data)
@@ -270,7 +280,7 @@ class ClientConnection {
     try {
       return parseAuthorizedKeys(await authorizedKeys.read(), authorizedKeys.file).find((key) => key.blob.equals(blob))
     } catch (error) {
-      this.log.error({ error: (error as Error).message }, 'the authorized keys cannot be read: nobody is let in by key')
+      this.log.error({ error: (error as Error).message }, 'cannot read the authorized keys; refusing logins by key')
       return undefined
     }
   }

@@ -1,7 +1,7 @@
-// One SFTP session over any ordered byte stream: requests in, answers out. What is in flight is bounded in number and bytes; past the bound
-// the stream is not read on. Bytes that are no SFTP end the session, and only it.
-// Requests about one handle may end in any order, but are answered in theirs: OpenSSH's scp and sftp take an acknowledgement that overtakes
-// another for a hole, and cut the uploaded file off there.
+// An SFTP session over any ordered byte stream. The number and total size of requests in flight are limited, and the session stops reading
+// at the limit. Malformed input ends only this session.
+// Requests on one handle may complete in any order, but their responses are sent in request order. OpenSSH's scp and sftp treat an
+// out-of-order acknowledgement as a hole and truncate the uploaded file there.
 import type { Logger } from '../../base/mod.ts'
 import type { Files } from './files.ts'
 import { closeHandle, Handles } from './handles.ts'
@@ -21,11 +21,11 @@ export interface SessionOptions {
   readonly inFlightBytesMax?: number
 }
 export interface SessionPeer {
-  /** Takes an answer; `taken` once it has left, so that a client that does not read holds up its own requests. */
+  /** Sends a response and calls `taken` once it has been written. A client that does not read therefore blocks only its own requests. */
   send(packet: Uint8Array, taken: () => void): void
-  /** The session can take more bytes again. */
+  /** The session can accept input again. */
   onReady(): void
-  /** The client broke the protocol: nothing more is answered. */
+  /** The client violated the protocol. No further responses are sent. */
   onMalformed(error: MalformedError): void
 }
 
@@ -42,7 +42,7 @@ export class SftpSession {
   private readonly reader = new PacketReader()
   private readonly order = new RequestScheduler()
   private queue: Request[] = []
-  /** Per handle, the answers that are owed, in the order of their requests. */
+  /** The pending responses for each handle, in request order. */
   private readonly owed = new Map<number, PendingResponse[]>()
   private begun = false
   private over = false
@@ -65,12 +65,12 @@ export class SftpSession {
     }
   }
 
-  /** Requests admitted and not yet answered, and those that wait for a place: for tests of the bounds. */
+  /** The numbers of admitted and queued requests, for tests of the limits. */
   get load(): { readonly requests: number; readonly bytes: number; readonly queued: number; readonly handles: number } {
     return { requests: this.requests, bytes: this.bytes, queued: this.queue.length, handles: this.context.handles.size }
   }
 
-  /** The chunk is the session's to keep. @returns false: give no more until onReady. */
+  /** Accepts input and takes ownership of the chunk. @returns false if the caller must pause until `onReady`. */
   receive(chunk: Uint8Array): boolean {
     if (this.over) return true
     try {
@@ -87,7 +87,7 @@ export class SftpSession {
     return !this.paused
   }
 
-  /** No more comes. Resolves when what was under way has ended and all handles are closed. */
+  /** Ends the input. Resolves when the requests in progress have completed and all handles are closed. */
   async end(): Promise<void> {
     this.over = true
     this.queue = []
@@ -99,7 +99,7 @@ export class SftpSession {
       try {
         await closeHandle(handle)
       } catch (error) {
-        this.log.error({ path: handle.path, error: (error as Error).message }, 'could not close what a client left open')
+        this.log.error({ path: handle.path, error: (error as Error).message }, 'cannot close a handle that the client left open')
       }
     }
   }

@@ -1,4 +1,4 @@
-// The lines that people see: `ls -l` lines of a listing, and statuses from error codes.
+// Human-readable SFTP text: `ls -l` lines for listings, and status messages for errors.
 import type { FileStats } from './files.ts'
 import { Status } from './wire.ts'
 
@@ -6,7 +6,7 @@ const kinds: Readonly<Record<number, string>> = { 1: 'p', 2: 'c', 4: 'd', 6: 'b'
 const months = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec']
 const HALF_YEAR_MS = 182 * 86_400_000
 
-/** "drwxr-xr-x", with s, S, t and T as ls has them. */
+/** Formats a mode as ls does ("drwxr-xr-x"), including s, S, t and T. */
 export function modeText(mode: number): string {
   const special = [mode & 0o4000, mode & 0o2000, mode & 0o1000]
   const triple = (bits: number, n: number): string => {
@@ -17,7 +17,7 @@ export function modeText(mode: number): string {
   return `${kinds[mode >> 12] ?? '-'}${triple((mode >> 6) & 7, 0)}${triple((mode >> 3) & 7, 1)}${triple(mode & 7, 2)}`
 }
 
-/** As `ls -ln`, in UTC: the time of day for half a year, then the year. */
+/** Formats an entry like `ls -ln`, in UTC. Times within half a year show the time of day, and other times show the year. */
 export function longName(name: string, stats: FileStats, nowMs: number): string {
   const t = new Date(stats.mtimeMs)
   const two = (n: number): string => String(n).padStart(2, '0')
@@ -43,7 +43,7 @@ const statuses: Readonly<Record<string, number>> = {
   ENOTSUP: Status.unsupported,
 }
 
-/** As OpenSSH's server maps errno; the message is Node's, without the call and the path. */
+/** Maps an error to an SFTP status as OpenSSH's server does. The message is Node's, without the call and the path. */
 export function statusOf(error: unknown): { status: number; message: string } {
   const { code, message } = error as { code?: unknown; message?: unknown }
   const text = typeof message === 'string' ? message : String(error)

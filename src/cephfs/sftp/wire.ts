@@ -1,12 +1,16 @@
-// SFTP version 3 (draft-ietf-secsh-filexfer-02) and the extensions that OpenSSH describes in its PROTOCOL file: packets to requests, answers
-// to packets. Pure.
-//   packet = uint32 length, byte type, payload;  string = uint32 length, bytes;  a request's payload begins with uint32 id
-// SYMLINK carries its target first and the link second, as OpenSSH's server reads it and clients therefore send it.
+// The wire format of SFTP version 3 (draft-ietf-secsh-filexfer-02) and of the extensions in OpenSSH's PROTOCOL file. This module decodes
+// requests and encodes responses, without I/O.
+//
+//   packet = uint32 length, byte type, payload
+//   string = uint32 length, bytes
+//
+// A request's payload starts with a uint32 id. SYMLINK carries the target first and the link second, because OpenSSH's server reads it that
+// way and clients follow it.
 import type { FileStats, FileSystemStats } from './files.ts'
 
-/** The longest packet taken: 255 KiB of data and its header, as OpenSSH's. */
+/** The maximum packet size, as in OpenSSH: 255 KiB of data plus the header. */
 export const PACKET_BYTES_MAX = 256 << 10
-/** Most data in one READ or WRITE. */
+/** The maximum amount of data in one READ or WRITE. */
 export const DATA_BYTES_MAX = 255 << 10
 
 export const Status = {
@@ -50,7 +54,7 @@ const Type = {
   extendedReply: 201,
 } as const
 
-/** What a client sets or a server tells; what is absent is not said. Times in seconds since 1970. */
+/** File attributes, all optional on the wire. Times are seconds since the epoch. */
 export interface Attrs {
   size?: number
   uid?: number
@@ -61,7 +65,7 @@ export interface Attrs {
 }
 const AttrFlag = { size: 1, uidgid: 2, permissions: 4, times: 8, extended: 0x8000_0000 } as const
 
-/** A handle is a number that the server gave; -1 stands for bytes that it never gives. */
+/** A decoded request. Handles are numbers that the server issued. A handle of the wrong length is decoded as -1. */
 export type Request = { readonly id: number } & (
   | { readonly op: 'open'; readonly path: string; readonly flags: number; readonly attrs: Attrs }
   | { readonly op: 'mkdir' | 'setstat' | 'lsetstat'; readonly path: string; readonly attrs: Attrs }
@@ -100,19 +104,19 @@ const extensions: readonly (readonly [name: string, version: string])[] = [
   ['copy-data', '1'],
 ]
 
-/** The bytes are no SFTP: nothing after them can be understood. */
+/** The input is not valid SFTP, so the rest of the stream cannot be parsed. */
 export class MalformedError extends Error {
   override readonly name = 'MalformedError'
 }
 
-/** Cuts a stream into packets (type and payload). */
+/** Splits a stream into packets (type and payload). */
 export class PacketReader {
   private chunks: Uint8Array[] = []
   private buffered = 0
   private wanted = 4
   private haveLength = false
 
-  /** Bytes of a packet that is not whole yet. */
+  /** The number of buffered bytes of an incomplete packet. */
   get pendingBytes(): number {
     return this.buffered
   }
@@ -130,7 +134,7 @@ export class PacketReader {
         onPacket(piece)
       } else {
         const length = new DataView(piece.buffer, piece.byteOffset, 4).getUint32(0)
-        if (length < 1 || length > PACKET_BYTES_MAX) throw new MalformedError(`a packet of ${length} bytes`)
+        if (length < 1 || length > PACKET_BYTES_MAX) throw new MalformedError(`invalid packet length ${length}`)
         this.haveLength = true
         this.wanted = length
       }
@@ -163,14 +167,14 @@ class Cursor {
   }
   private advance(length: number): number {
     const at = this.at
-    if (length > this.bytes.byteLength - at) throw new MalformedError('a packet that ends too early')
+    if (length > this.bytes.byteLength - at) throw new MalformedError('truncated packet')
     this.at += length
     return at
   }
   u32(): number {
     return this.view.getUint32(this.advance(4))
   }
-  /** Beyond what a number holds: infinity, which no file reaches. */
+  /** Returns Infinity for a value beyond the safe integer range, which no file can reach. */
   u64(): number {
     const at = this.advance(8)
     const n = this.view.getUint32(at) * 2 ** 32 + this.view.getUint32(at + 4)
@@ -208,11 +212,11 @@ class NotUtf8Error extends Error {}
 
 /** @returns the version of INIT, the first packet. @throws MalformedError. */
 export function parseInit(packet: Uint8Array): number {
-  if (packet[0] !== Type.init) throw new MalformedError(`a packet of type ${packet[0]} before INIT`)
+  if (packet[0] !== Type.init) throw new MalformedError(`expected INIT as the first packet, but received type ${packet[0]}`)
   return new Cursor(packet, 1).u32()
 }
 
-/** @throws MalformedError when the packet is cut short or has no id. */
+/** @throws MalformedError if the packet is truncated or has no id. */
 export function parseRequest(packet: Uint8Array): Request {
   const type = packet[0] as number
   const c = new Cursor(packet, 1)
@@ -298,9 +302,9 @@ function parseExtended(c: Cursor): Body {
   }
 }
 
-// --- answers ---
+// --- responses ---
 
-/** A growing packet; `done` fills in its length. */
+/** A packet builder. `done` fills in the length. */
 class Writer {
   private bytes = Buffer.allocUnsafe(256)
   private at = 5
@@ -349,7 +353,7 @@ class Writer {
     return this.bytes.subarray(0, this.at)
   }
 }
-/** A time as version 3 has it: whole seconds that fit 32 bits. */
+/** Converts milliseconds to a version 3 time: whole seconds, clamped to 32 bits. */
 export const seconds = (ms: number): number => Math.min(Math.max(Math.floor(ms / 1000), 0), 0xffff_ffff)
 
 export function versionPacket(): Uint8Array {
@@ -374,7 +378,7 @@ export function namePacket(id: number, entries: readonly NameEntry[]): Uint8Arra
 }
 
 const DATA_HEADER_BYTES = 13
-/** A DATA packet to be read into: `room` is where the data goes; `done` cuts it to what came. */
+/** A DATA packet that a read fills in place. The data goes into `payload`, and `done` trims the packet to the length read. */
 export class DataPacket {
   private readonly bytes: Buffer
   private readonly id: number

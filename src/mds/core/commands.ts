@@ -1,4 +1,4 @@
-// Administration: JSON commands, as `ceph tell mds.NAME ...`.
+// The admin commands of an MDS rank, in the JSON form of `ceph tell mds.NAME ...`.
 import { LockRule, LockType, type pb } from '../../../proto/mod.ts'
 import { mayCommandMds, negativeErrno, parseCommandJson, utf8 } from '../../base/mod.ts'
 import { pathOf } from './clients/access.ts'
@@ -28,17 +28,17 @@ const ofSessions: Readonly<Record<'ls' | 'evict', Command>> = {
   evict: (core, args, reply) => {
     const session = core.sessions.byId(Number(args['id']))
     if (!session) {
-      reply(negativeErrno('ENOENT'), `there is no session ${String(args['id'])}`)
+      reply(negativeErrno('ENOENT'), `session ${String(args['id'])} does not exist`)
       return
     }
-    core.sessions.evict(session, 'on command')
+    core.sessions.evict(session, 'requested by an administrator')
     reply(0, `session ${session.id} is being evicted`)
   },
 }
 const ofScrub =
   (verb: 'pause' | 'resume' | 'abort'): Command =>
   (core, _args, reply) =>
-    reply(0, core.scrub[verb]() ? '' : 'no scrub is under way', { return_code: 0 })
+    reply(0, core.scrub[verb]() ? '' : 'no scrub is running', { return_code: 0 })
 const commands: Readonly<Record<string, Command>> = {
   'session ls': ofSessions.ls,
   'client ls': ofSessions.ls,
@@ -94,7 +94,7 @@ const commands: Readonly<Record<string, Command>> = {
     reply(0, '', { ...inode.data, xattrs: inode.data.xattrs.map(({ key }) => key), caps, path: `/${pathOf(inode)?.join('/') ?? ''}` })
   },
 }
-/** What whoever holds a rank answers. */
+/** The commands that only an MDS with a rank accepts. */
 export const rankCommands: readonly string[] = Object.keys(commands)
 const status = (core: MdsCore): object => ({
   state: core.state,
@@ -116,7 +116,7 @@ export function runCommand(core: MdsCore, connection: Connection, { tid, cmd }: 
     })
   }
   if (!mayCommandMds(connection.caps)) {
-    reply(negativeErrno('EACCES'), `${connection.peer} may not command this MDS`)
+    reply(negativeErrno('EACCES'), `permission denied: the mds caps of ${connection.peer} do not allow admin commands`)
     return
   }
   let args: Record<string, unknown>

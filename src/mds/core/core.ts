@@ -1,5 +1,5 @@
-// The MDS as a synchronous machine: step(event) -> effects. Requests run on the cache in one transition each; what they change goes to
-// the overlay and the journal together, and what they tell leaves once it is durable.
+// The MDS core, a synchronous state machine: step(event) -> effects. Each request runs on the cache in a single transition. Its changes go
+// to the overlay and the journal together, and its reply is held until the state that it depends on is durable.
 import { CapOp, pb, ROOT_INO } from '../../../proto/mod.ts'
 import { assert } from '../../base/mod.ts'
 import { Fragments } from './background/fragments.ts'
@@ -21,7 +21,7 @@ import { runCommand } from './commands.ts'
 import { type CorruptRecord, STRAY_INO, seal, TABLES, type Time, timeOfMs } from './format/records.ts'
 import { Cache } from './metadata/cache.ts'
 import { MdsError } from './metadata/errors.ts'
-import type { Cap as Held, Inode } from './metadata/inode.ts'
+import type { Cap as HeldCap, Inode } from './metadata/inode.ts'
 import type { Overlay } from './metadata/overlay.ts'
 import { RecursiveStats } from './metadata/recursive-stats.ts'
 import { Txn } from './metadata/txn.ts'
@@ -37,12 +37,12 @@ import { ClientReplay } from './startup/client-replay.ts'
 import { Startup } from './startup/startup.ts'
 
 export interface StepTime {
-  /** Wall time, and monotonic time. */
+  /** The wall-clock time and the monotonic time. */
   readonly wallMs: number
   readonly monoMs: number
 }
 
-/** Inodes looked at for room: few with each event, more with a tick. */
+/** The number of inodes examined for eviction on each event and on each tick. */
 const TRIM_SCAN_STEP = 8
 const TRIM_SCAN_TICK = 5000
 
@@ -54,7 +54,7 @@ export class MdsCore {
   readonly caps: Caps
   readonly capMessages = new CapMessages(this)
   readonly sessions: Sessions
-  readonly presence = new Liveness(this)
+  readonly liveness = new Liveness(this)
   readonly waits = new WaitReports(this)
   readonly locks: Locks
   readonly purge: Purge
@@ -74,17 +74,17 @@ export class MdsCore {
   txn: Txn | undefined
   state: ServingState = 'starting'
   nextIno = 0
-  /** No room in the metadata pool. */
+  /** Whether the metadata pool is full. */
   full = false
   monoMs = 0
   wallMs = 0
   durable = 0
   #seq: number
   #effects: Effect[] = []
-  /** When a change that is done again was done first. */
+  /** The original time of the change that is being replayed. */
   #stamp: Time | undefined
 
-  /** `seq`: the last event of the journal. */
+  /** `seq` is the last event in the journal. */
   constructor(options: CoreOptions, seq: number) {
     this.options = options
     this.#seq = seq + UNSAFE_EVENTS_MAX
@@ -104,7 +104,7 @@ export class MdsCore {
       },
       emit: (effect) => this.emit(effect),
       damaged,
-      assertNoTxn: () => assert(this.txn === undefined, 'a change stopped in its middle'),
+      assertNoTxn: () => assert(this.txn === undefined, 'a task was interrupted inside a transaction'),
     })
     this.caps = new Caps(
       {
@@ -183,7 +183,7 @@ export class MdsCore {
         return
       case 'full':
         this.full = event.full
-        this.log('warn', event.full ? 'the metadata pool is full: changes are refused' : 'the metadata pool takes changes again')
+        this.log('warn', event.full ? 'the metadata pool is full; refusing changes that need space' : 'the metadata pool is no longer full')
         return
       case 'state':
         this.state = event.state
@@ -204,7 +204,7 @@ export class MdsCore {
     }
   }
   #tick(): void {
-    this.presence.tick()
+    this.liveness.tick()
     this.sessions.tick()
     this.waits.tick()
     if (this.state !== 'active') {
@@ -232,11 +232,11 @@ export class MdsCore {
   get seq(): number {
     return this.#seq
   }
-  /** `by`: the session that would ask for it again after a crash. */
+  /** Begins a transaction. `by` is the session that would replay it after a crash. */
   begin(op: string, by = 0): Txn {
     return new Txn(this, op, by)
   }
-  /** As a part of the change under way, or as one of its own. */
+  /** Makes a change in the current transaction, or in a new transaction if there is none. */
   change(op: string, make: (txn: Txn) => void, by = 0): void {
     if (this.txn) {
       make(this.txn)
@@ -246,26 +246,26 @@ export class MdsCore {
     make(txn)
     txn.commit()
   }
-  /** All that has been changed so far, as the omaps will have it. */
+  /** The overlay, including every change made so far. */
   get overlay(): Overlay {
     return this.journaling.overlay
   }
   damaged(corrupt: CorruptRecord): void {
     if (!this.damages.has(corrupt.text)) {
       this.damages.set(corrupt.text, new Date(this.wallMs).toISOString())
-      this.log('warn', `damaged: ${corrupt.text}`)
+      this.log('warn', `damaged metadata: ${corrupt.text}`)
       this.emit({ type: 'damage', what: corrupt.text })
     }
   }
 
   // --- requests ---
-  /** `replayed`: it was answered by a predecessor, and is done again; called when it is over. */
+  /** Starts a request. `replayed` marks a request that a previous MDS acknowledged, and is called when its replay has finished. */
   request(session: Session, msg: pb.ClientRequest, replayed?: () => void): void {
     const request = new Request(this, session, msg, replayed)
     session.requests.set(msg.tid, request)
     this.tasks.start(request)
   }
-  /** Notes in the change that it answered this request. */
+  /** Records in the transaction that this request is completed. */
   complete(txn: Txn, request: Request, what: { ino?: number; created?: boolean; snapid?: number; result?: number }): void {
     const { session, msg } = request
     const completed = { result: what.result ?? 0, ino: what.ino ?? 0, created: what.created ?? false, snapid: what.snapid ?? 0 }
@@ -277,7 +277,7 @@ export class MdsCore {
   now(): Time {
     return this.#stamp ?? timeOfMs(this.wallMs)
   }
-  /** Runs something that happened then. */
+  /** Runs a function with `now()` fixed at `stamp`. */
   at(stamp: Time, run: () => void): void {
     this.#stamp = stamp
     try {
@@ -286,9 +286,9 @@ export class MdsCore {
       this.#stamp = undefined
     }
   }
-  /** The MDS's own directories are nobody's. @throws MdsError ESTALE. */
-  mustBeOfClients(inode: Inode): void {
-    if (inode === this.cache.system || inode === this.stray) throw new MdsError('ESTALE', 'no inode of a client')
+  /** Rejects the MDS's internal directories, which clients must not access. @throws MdsError ESTALE. */
+  checkNotInternal(inode: Inode): void {
+    if (inode === this.cache.system || inode === this.stray) throw new MdsError('ESTALE', 'the inode is internal to the MDS')
   }
   allocateIno(txn: Txn): number {
     const ino = this.nextIno++
@@ -301,29 +301,29 @@ export class MdsCore {
   get root(): Inode {
     return this.#pinned(ROOT_INO)
   }
-  /** The directory of what has no name any more and is still open. */
+  /** The stray directory, which holds unlinked files that are still open. */
   get stray(): Inode {
     return this.#pinned(STRAY_INO)
   }
   #pinned(ino: number): Inode {
     const inode = this.cache.peek(ino)
-    assert(inode, 'the root and the strays are always there')
+    assert(inode, 'the root and the stray directory are always cached')
     return inode
   }
 
-  // --- what clients are told ---
-  /** An inode as the client may see it, with what it now holds on it. */
+  // --- inodes for clients ---
+  /** Returns the inode's attributes for a client, and issues caps with them. */
   stat(inode: Inode, session: Session, wanted = 0, own = 0): pb.InodeStat.$Properties {
     if (session.caps.size >= this.options.capsPerClientMax && wanted === 0 && !inode.caps.has(session.id))
       return inodeStat(this, inode, undefined)
     const cap = this.caps.issue(inode, session, wanted, own)
     return inodeStat(this, inode, cap)
   }
-  /** Attributes for a client that gets no hold on the inode: true at this moment. */
+  /** Returns the inode's current attributes without issuing caps. */
   bareStat(inode: Inode): pb.InodeStat.$Properties {
     return inodeStat(this, inode, undefined)
   }
-  #sendCap(cap: Held, op: 'grant' | 'revoke'): void {
+  #sendCap(cap: HeldCap, op: 'grant' | 'revoke'): void {
     const session = this.sessions.byId(cap.client)
     if (!session) return
     const { inode } = cap
@@ -348,7 +348,7 @@ export class MdsCore {
     this.outgoing.send(session, { type: 'ClientCaps', body }, op === 'grant' ? Math.max(inode.seq, inode.dentry?.seq ?? 0) : 0)
   }
 
-  /** A client holds or wants less of it than before. */
+  /** Called when a client holds or wants fewer caps on the inode. */
   capsChanged(inode: Inode): void {
     this.sizes.considerClosed(inode)
     this.purge.consider(inode)

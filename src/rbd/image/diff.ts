@@ -1,5 +1,5 @@
-// Differences between two states of an image: snapshot to snapshot, snapshot to head, or from its creation on. The objects' own snapshot lists tell;
-// with fast-diff the object maps tell which objects need not be asked.
+// Image diffs: between two snapshots, between a snapshot and the head, or since the image was created. A diff is computed from the objects'
+// snapshot lists. With fast-diff, the object maps show which objects can be skipped.
 
 import { mapAhead, range } from '../../base/mod.ts'
 import { ObjectState, type ObjectStates } from '../../ceph/encoding/mod.ts'
@@ -12,21 +12,26 @@ import { loadStates } from '../records/object-map.ts'
 import { type ImageSession, viewOf } from './session.ts'
 import type { View } from './view.ts'
 
+/** A changed range of an image, in bytes. */
 export interface DiffExtent {
   readonly offset: number
   readonly length: number
-  /** Data, or (false) it reads as zeros now. */
+  /** True if the range has data, or false if it now reads as zeros. */
   readonly exists: boolean
 }
+/** The options of `Image.diffIterate`. */
 export interface DiffOptions extends CallOptions {
-  /** The older snapshot; absent: since the image's creation. */
+  /** The name of the starting snapshot. If omitted, the diff starts at the creation of the image. */
   fromSnapshot?: string | undefined
+  /** The start of the range to compare, in bytes. Default 0. */
   offset?: number | undefined
+  /** The length of the range to compare. Default: to the end of the image. */
   length?: number | undefined
-  /** Whole objects, where one differs at all. */
+  /** If true, any change in an object is reported as a change of the whole object. Default false. */
   wholeObject?: boolean | undefined
-  /** Since its creation: with what a parent shows; default true. */
+  /** Whether a diff without `fromSnapshot` includes the data that a clone inherits from its parent. Default true. */
   includeParent?: boolean | undefined
+  /** Called periodically with the amount of work done and the total. */
   onProgress?: ((done: number, total: number) => void) | undefined
 }
 
@@ -36,7 +41,10 @@ interface Range {
   readonly from: number
   readonly to: number
 }
-/** What object maps tell of an object between two states: it may differ, it is there as it was, or it is in neither, and a parent may show. */
+/**
+ * What the object maps show for an object: it may differ, it is unchanged, or it exists in neither version (so the parent's data may
+ * apply).
+ */
 export type ObjectDiffState = 'differs' | 'same' | 'absent'
 interface Comparison {
   readonly session: ImageSession
@@ -49,7 +57,7 @@ interface Comparison {
   readonly signal: AbortSignal | undefined
 }
 
-/** In the order of the image. @throws RadosError ENOENT, EINVAL (the snapshot is not older). */
+/** Yields the changed extents in offset order. @throws RadosError ENOENT, or EINVAL if the starting snapshot is not the older one. */
 export async function* diffImage(session: ImageSession, options: DiffOptions = {}): AsyncGenerator<DiffExtent> {
   const newer = await session.current()
   const newerSnap = session.snapId === 0 ? undefined : session.snap(session.snapId)
@@ -65,7 +73,7 @@ export async function* diffImage(session: ImageSession, options: DiffOptions = {
     newerSnap,
     wholeObject: options.wholeObject ?? false,
     includeParent: options.includeParent ?? true,
-    // After a rollback by librbd the map calls objects unchanged that are not. So, as in Ceph, an exact diff asks all that exist.
+    // After a rollback by librbd, the map marks changed objects as clean. So, as in Ceph, an exact diff queries every existing object.
     known: options.wholeObject ? known : (objectNo) => (known(objectNo) === 'absent' ? 'absent' : 'differs'),
     signal: options.signal,
   }
@@ -77,7 +85,7 @@ export async function* diffImage(session: ImageSession, options: DiffOptions = {
   const firstSet = Math.floor(start / period)
   const total = Math.max(0, Math.ceil(end / period) - firstSet)
   let done = 0
-  // An object set is a run of the image; its objects are put in order before the next one's.
+  // An object set is a contiguous range of the image, so extents need sorting only within a set.
   const ahead = Math.max(2, Math.floor(OBJECTS_AHEAD / layout.stripeCount))
   let pending: DiffExtent | undefined
   for await (const extents of mapAhead(setsToCompare(sets, comparison), ahead, (set) => diffSet(comparison, set))) {
@@ -88,7 +96,7 @@ export async function* diffImage(session: ImageSession, options: DiffOptions = {
       const joins = pending && pending.exists === extent.exists && pending.offset + pending.length === from && !comparison.wholeObject
       if (pending && !joins) yield pending
       pending = joins && pending ? { ...pending, length: to - pending.offset } : { offset: from, length: to - from, exists: extent.exists }
-      // Objects stay apart: whoever reads what differs then reads no more than an object at a time.
+      // Do not merge extents across objects, so that a consumer reads at most one object's worth at a time.
       if (to % layout.objectSize === 0) {
         yield pending
         pending = undefined
@@ -99,7 +107,7 @@ export async function* diffImage(session: ImageSession, options: DiffOptions = {
   if (pending) yield pending
 }
 
-/** Sets in which no object needs a look cost nothing, not even a turn. */
+/** Yields only the object sets that need a query. Other sets are skipped synchronously. */
 function* setsToCompare(sets: Iterable<number>, { newer, older, known }: Comparison): Generator<number> {
   const { stripeCount } = newer.layout
   const parents = Math.max(newer.overlap, older?.overlap ?? 0)
@@ -140,7 +148,7 @@ async function diffObject(comparison: Comparison, objectNo: number, used: number
   const fromParent = (): ChangedRange[] =>
     older ? changed(newParent, oldParent, false) : comparison.includeParent ? changed(0, newParent, true) : []
   const known = comparison.known(objectNo)
-  // An object of its own hides the parent, whether the image has since been cut off from that or not.
+  // An existing object hides the parent, whether or not the image has been flattened since.
   if (known === 'same') return []
   if (known === 'absent') return fromParent()
   const oid = newer.oid(objectNo)
@@ -171,7 +179,10 @@ async function diffObject(comparison: Comparison, objectNo: number, used: number
   ])
 }
 
-/** Which clone (the head counts as the one after the last) a snapshot sees; undefined: none, the object was not there. */
+/**
+ * Returns the index of the clone that a snapshot sees, where the head follows the last clone. Returns undefined if the object did not
+ * exist.
+ */
 export function versionAt({ seq, clones, headExists }: SnapSet, snapId: number): number | undefined {
   const head = headExists ? clones.length : undefined
   if (snapId === 0 || snapId > seq) return head
@@ -198,7 +209,10 @@ function complement(ranges: readonly Range[], end: number): Range[] {
   return gaps.filter(({ from, to }) => from < to)
 }
 
-/** By the object maps of all snapshots in between, where all of them are there and valid; else every object may differ. */
+/**
+ * Classifies objects by the object maps of both versions and all snapshots between them. If a map is missing or invalid, every object may
+ * differ.
+ */
 export async function diffStatesFromMaps(
   session: ImageSession,
   older: SnapRecord | undefined,

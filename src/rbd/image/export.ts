@@ -1,4 +1,5 @@
-// Exports images as streams: raw bytes, Ceph's export format 2, and diffs. Memory stays at a few pieces, whatever the image's size.
+// Image export as streams: raw bytes, Ceph's export format 2, and diffs. An export holds only a few chunks in memory, regardless of the
+// image's size.
 import { mapAhead } from '../../base/mod.ts'
 import type { CallOptions } from '../../librados/types.ts'
 import { featureBits, featureNames } from '../records/features.ts'
@@ -7,14 +8,15 @@ import { diffImage, diffStatesFromMaps } from './diff.ts'
 import { findSnap, ImageSession } from './session.ts'
 import type { SparsePiece } from './view.ts'
 
-/** Pieces read ahead of the consumer. */
+/** The number of chunks read ahead of the consumer. */
 const PIECES_AHEAD = 4
-/** Zeros of at least this many bytes, so aligned, are told as zeros. */
+/** The size of the aligned blocks in which zeros are detected. */
 const ZERO_BYTES = 4096
 const zeros = new Uint8Array(PIECE_BYTES)
 
+/** The options of calls that export or import an image. */
 export interface StreamOptions extends CallOptions {
-  /** Bytes of the image done, and all of them. */
+  /** Called with the amount of work done and the total. */
   onProgress?: ((done: number, total: number) => void) | undefined
 }
 
@@ -26,13 +28,13 @@ function* windows(from: number, to: number): Generator<{ offset: number; length:
   }
 }
 
-/** The image from beginning to end as data and holes: the holes are never transferred, nor asked for where an object map tells of them. */
+/** Yields the whole image as data and holes. Holes are never transferred, and objects that the object map marks as absent are not read. */
 export async function* exportSparse(session: ImageSession, { onProgress, signal }: StreamOptions = {}): AsyncGenerator<SparsePiece> {
   const view = await session.current()
   const known = await diffStatesFromMaps(session, undefined, session.snapId === 0 ? undefined : session.snap(session.snapId))
   const { layout, size } = view
   const period = layout.objectSize * layout.stripeCount
-  /** Object sets without anything in them are one hole, however many. */
+  /** Consecutive empty object sets become a single hole. */
   const runs = function* (): Generator<{ offset: number; length: number; hole: boolean }> {
     let from = 0
     for (let set = 0; set * period < size; set++) {
@@ -80,14 +82,17 @@ export function* splitZeros(offset: number, data: Uint8Array): Generator<SparseP
   yield { offset: offset + from, length: data.byteLength - from, data: zero ? undefined : data.subarray(from) }
 }
 
+/** The options of `Image.diffReadable`. */
 export interface ExportDiffOptions extends StreamOptions {
+  /** The name of the starting snapshot. If omitted, the diff starts at the creation of the image. */
   fromSnapshot?: string | undefined
+  /** If true, exports every changed object in full. Default false. */
   wholeObject?: boolean | undefined
-  /** Of the stream; default 1, as `rbd export-diff`. */
+  /** The version of the diff format. Default 1, as in `rbd export-diff`. */
   version?: 1 | 2
 }
 
-/** What a session sees against an older snapshot, or against nothing. */
+/** Exports the changes since `fromSnapshot`, or since the creation of the image. */
 export async function* exportDiff(
   session: ImageSession,
   { version = 1, onProgress, ...options }: ExportDiffOptions = {},
@@ -107,7 +112,7 @@ export async function* exportDiff(
     for await (const pieces of mapAhead(extents.splice(0), PIECES_AHEAD, read)) {
       for (const piece of pieces) {
         for (const { offset, length, data } of piece.data ? splitZeros(piece.offset, piece.data) : [piece]) {
-          // From nothing, zeros need not be told.
+          // A diff from the creation of the image needs no zero records.
           if (!data && options.fromSnapshot === undefined) continue
           yield writeDiffRecord(version, data ? 'data' : 'zero', offset, length)
           if (data) yield data
@@ -127,7 +132,7 @@ export async function* exportDiff(
   onProgress?.(view.size, view.size)
 }
 
-/** The image with all its snapshots (export format 2); of a snapshot, that one alone. */
+/** Exports the image with all its snapshots (export format 2). If a snapshot is open, exports only that snapshot. */
 export async function* exportImage(session: ImageSession, { onProgress, signal }: StreamOptions = {}): AsyncGenerator<Uint8Array> {
   await session.current()
   const { header } = session
@@ -161,7 +166,7 @@ export async function* exportImage(session: ImageSession, { onProgress, signal }
   }
 }
 
-/** As a web stream, pulled by its reader. */
+/** Wraps a byte stream in a pull-based web stream. */
 export function toReadable(stream: ByteStream): ReadableStream<Uint8Array> {
   const iterator = stream[Symbol.asyncIterator]()
   return new ReadableStream<Uint8Array>({

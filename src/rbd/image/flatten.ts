@@ -1,4 +1,4 @@
-// Flattens a clone: it gets all that its parent shows, and lets go of it.
+// Flatten: copies all inherited data into a clone and detaches the clone from its parent.
 import { range } from '../../base/mod.ts'
 import { objectCount } from '../../librados/mod.ts'
 import { RadosError } from '../../librados/types.ts'
@@ -8,15 +8,15 @@ import type { ImageSession } from './session.ts'
 import { copyUpAbsent } from './writer.ts'
 
 /**
- * With deep-flatten the snapshots let go of the parent too: whatever exists at the head was copied up beneath all snapshots when it came
- * to be, and what does not exist is copied up now.
- * @throws RadosError EINVAL: it has no parent.
+ * Flattens a clone. With deep-flatten, its snapshots are detached too. This is safe because every object of the head was copied up beneath
+ * all snapshots when it was created, and absent objects are copied up now.
+ * @throws RadosError EINVAL if the image has no parent.
  */
 export async function flattenImage(session: ImageSession, options: LongCallOptions = {}): Promise<void> {
   const head = await session.current()
-  if (!session.header.parent) throw new RadosError('EINVAL', `image ${session.spec} has no parent`)
+  if (!session.header.parent) throw new RadosError('EINVAL', `cannot flatten image ${session.spec}: it has no parent`)
   const objects = objectCount(head.layout, head.overlap)
-  // Beside writes, object by object: a copy-up never replaces what a write has made.
+  // This runs concurrently with writes, because a copy-up never replaces an existing object.
   await overObjects(range(0, objects), objects, options, (objectNo) =>
     session.write((view) => copyUpAbsent(session, view, objectNo, { signal: options.signal })),
   )

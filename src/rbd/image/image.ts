@@ -1,4 +1,4 @@
-// `Image`: one RBD image, or a snapshot of it, as its users see it: bytes at offsets, durable once acknowledged.
+// `Image`, the public API of an open RBD image or snapshot. Every acknowledged write is durable.
 
 import { checkOptions, forEachLimit, isBytes, joinChunks } from '../../base/mod.ts'
 import { CALL_OPTIONS, checkText, mapExtent, objectBytes, type Striping } from '../../librados/mod.ts'
@@ -32,25 +32,31 @@ import { compareAndWriteObject, discardObject, payloadLength, writeObject } from
 /** The result of `parseImageSpec`, which names the snapshot to open. */
 const SPEC_FIELDS = { pool: true, namespace: true, image: true, snapshot: true }
 
+/** The options of `Image.open`. */
 export interface OpenOptions extends CallOptions {
-  /** Not heard of for so long, this client counts as dead and another may take the exclusive lock; default 10 s. */
+  /**
+   * The watch timeout in milliseconds. If this client is unreachable for longer, another client may blocklist it and take the exclusive
+   * lock. Default 10,000.
+   */
   watchTimeoutMs?: number | undefined
-  /** Its name or id: the image as it was then, read-only. */
+  /** The name or id of a snapshot to open instead of the current image. A snapshot is read-only. */
   snapshot?: string | number | undefined
+  /** If true, changes reject with EROFS. Default false. */
   readOnly?: boolean | undefined
-  /** Opens by id (an image in the trash, say); the name is then only for messages. */
+  /** Opens the image with this id, for example an image in the trash. The name is then used only in messages. */
   id?: string | undefined
 }
 
-/** NBD's bounds for requests; images themselves take more. */
+/** The maximum request size announced to NBD clients. An image itself accepts larger requests. */
 const REQUEST_BYTES_MAX = 32 << 20
-/** Objects of one part of a long call. */
+/** The number of objects that a large request processes per step. */
 const OBJECTS_PER_PART = 1024
-/** A piece of zeros that may be written again and again. */
+/** A shared buffer of zeros. */
 const ZEROS = new Uint8Array(1 << 20)
 
+/** An open RBD image or snapshot. Offsets and lengths are in bytes. A write is durable when it resolves. */
 export class Image implements BlockDevice, AsyncDisposable {
-  /** @internal What the operations on images work with. */
+  /** @internal The state that image operations use. */
   readonly session: ImageSession
   readonly multiConnection = true
 
@@ -58,7 +64,11 @@ export class Image implements BlockDevice, AsyncDisposable {
     this.session = session
   }
 
-  /** @throws RadosError ENOENT (image or snapshot), EIO (a corrupt header: names the object and key), EOPNOTSUPP (a feature forbids it: the message says which). */
+  /**
+   * Opens an image, or one of its snapshots. Close it when you are done.
+   * @throws RadosError ENOENT if the image or snapshot does not exist, EIO if its header is corrupt, or EOPNOTSUPP if it uses an
+   * unsupported feature.
+   */
   static async open(io: IoCtx, name: string, options: OpenOptions = {}): Promise<Image> {
     checkOptions(
       options,
@@ -72,28 +82,35 @@ export class Image implements BlockDevice, AsyncDisposable {
     return new Image(session)
   }
 
+  /** The name as "POOL/IMAGE" or "POOL/IMAGE@SNAPSHOT". */
   get name(): string {
     return this.session.view.name
   }
+  /** The image's id, which does not change when it is renamed. */
   get id(): string {
     return this.session.id
   }
+  /** The size in bytes. */
   get size(): number {
     return this.session.view.size
   }
+  /** Whether this is a snapshot or was opened read-only. */
   get readOnly(): boolean {
     return this.session.readOnly
   }
+  /** The names of the enabled features. */
   get features(): readonly string[] {
     return allFeatureNames(this.session.header.features)
   }
-  /** What it takes part in: clone-parent, clone-child, group, snap-trash. */
+  /** The operation features in use: clone-parent, clone-child, group or snap-trash. */
   get opFeatures(): readonly string[] {
     return opFeatureNames(this.session.header.opFeatures)
   }
+  /** The image's flags: 'object map invalid' and 'fast diff invalid'. */
   get flags(): readonly string[] {
     return flagNames(this.session.header.flags)
   }
+  /** The minimum, preferred and maximum request sizes that NBD clients are given. */
   get blockSizes(): { minimum: number; preferred: number; maximum: number } {
     const { objectSize } = this.session.layout
     return { minimum: 1, preferred: Math.min(objectSize, 4096), maximum: REQUEST_BYTES_MAX }
@@ -102,10 +119,14 @@ export class Image implements BlockDevice, AsyncDisposable {
   #check(view: View, offset: number, length: number): void {
     const good = Number.isSafeInteger(offset) && Number.isSafeInteger(length) && offset >= 0 && length >= 0
     if (!good || offset + length > view.size) {
-      throw new RadosError('EINVAL', `image ${this.name}: ${length} bytes at ${offset} are not within its ${view.size} bytes`)
+      throw new RadosError(
+        'EINVAL',
+        `invalid range for image ${this.name}: ${length} bytes at offset ${offset} are not within the image size of ${view.size} bytes`,
+      )
     }
   }
 
+  /** Reads a range. Unwritten bytes read as zeros. @throws RadosError EINVAL if the range is outside the image. */
   async read(offset: number, length: number, options: BlockIoOptions = {}): Promise<Uint8Array> {
     checkOptions(options, { signal: 'signal' })
     const { signal } = options
@@ -114,6 +135,7 @@ export class Image implements BlockDevice, AsyncDisposable {
     return view.read(offset, length, { signal })
   }
 
+  /** Writes data. It is durable on return, with or without `fua`. @throws RadosError EINVAL, EROFS. */
   async write(offset: number, data: Payload, options: BlockIoOptions & { fua?: boolean } = {}): Promise<void> {
     checkOptions(options, { signal: 'signal', fua: 'boolean' })
     const { signal } = options
@@ -129,12 +151,13 @@ export class Image implements BlockDevice, AsyncDisposable {
     })
   }
 
+  /** Zeroes a range, and frees its space where possible. */
   async discard(offset: number, length: number, options: BlockIoOptions & { fua?: boolean } = {}): Promise<void> {
     checkOptions(options, { signal: 'signal', fua: 'boolean' })
     const { signal } = options
     const { session } = this
     this.#check(session.view, offset, length)
-    // However long it is, neither memory nor those who wait at the gate notice.
+    // Work in steps, so that a large discard uses bounded memory and does not block the gate for long.
     for (const part of parts(session.layout, offset, length)) {
       await session.write(async (view) => {
         this.#check(view, part.offset, part.length)
@@ -145,6 +168,7 @@ export class Image implements BlockDevice, AsyncDisposable {
     }
   }
 
+  /** Zeroes a range like `discard`. With `noHole`, the zeros are written and the space stays allocated. */
   async writeZeroes(offset: number, length: number, options: BlockIoOptions & { fua?: boolean; noHole?: boolean } = {}): Promise<void> {
     checkOptions(options, { signal: 'signal', fua: 'boolean', noHole: 'boolean' })
     const { noHole = false, signal } = options
@@ -157,7 +181,7 @@ export class Image implements BlockDevice, AsyncDisposable {
     }
   }
 
-  /** Every acknowledged write is durable on all acting OSDs already: what is left is to wait for those under way. */
+  /** Waits for the writes in flight. Acknowledged writes are already durable on all OSDs of the acting set. */
   async flush(_options: BlockIoOptions = {}): Promise<void> {
     checkOptions(_options, { signal: 'signal' })
     this.session.checkAlive()
@@ -165,8 +189,9 @@ export class Image implements BlockDevice, AsyncDisposable {
   }
 
   /**
-   * Writes only if the bytes there are `expected`, in one step; the range must lie within one stripe unit.
-   * @throws RadosError ECANCELED when they are not, EINVAL.
+   * Atomically writes `data` if the current bytes equal `expected`. Both must have the same length, and the range must be within one stripe
+   * unit.
+   * @throws RadosError ECANCELED if the bytes differ, or EINVAL.
    */
   async compareAndWrite(offset: number, expected: Payload, data: Payload, options: BlockIoOptions = {}): Promise<void> {
     checkOptions(options, { signal: 'signal' })
@@ -174,19 +199,23 @@ export class Image implements BlockDevice, AsyncDisposable {
     const { session } = this
     const [old, fresh] = [expected, data].map((payload) => (isBytes(payload) ? payload : joinChunks(payload)))
     if (!old || !fresh || old.byteLength !== fresh.byteLength || old.byteLength === 0) {
-      throw new RadosError('EINVAL', `image ${this.name}: compareAndWrite takes as many bytes to write as to compare`)
+      throw new RadosError('EINVAL', `image ${this.name}: compareAndWrite requires expected and new data of the same non-zero length`)
     }
     await session.write(async (view) => {
       this.#check(view, offset, old.byteLength)
       const [object, more] = mapExtent(view.layout, offset, old.byteLength)
       const piece = object?.pieces[0]
       if (!object || !piece || more || object.pieces.length !== 1) {
-        throw new RadosError('EINVAL', `image ${this.name}: compareAndWrite of ${old.byteLength} bytes at ${offset} crosses a stripe unit`)
+        throw new RadosError(
+          'EINVAL',
+          `image ${this.name}: compareAndWrite of ${old.byteLength} bytes at offset ${offset} crosses a stripe unit boundary`,
+        )
       }
       await compareAndWriteObject(session, view, object.objectNo, piece.offset, old, fresh, { signal })
     })
   }
 
+  /** Returns consecutive extents that cover the range and show which parts are allocated. */
   async blockStatus(offset: number, length: number, options: BlockIoOptions = {}): Promise<BlockExtent[]> {
     checkOptions(options, { signal: 'signal' })
     const { signal } = options
@@ -205,38 +234,49 @@ export class Image implements BlockDevice, AsyncDisposable {
 
   // --- snapshots ---
 
-  /** Oldest first. `all`: also those of groups and mirrors, and removed ones that stay for their clones. */
+  /**
+   * Lists the snapshots, oldest first. With `all`, the list includes group and mirror snapshots, and removed snapshots that clones still
+   * depend on.
+   */
   snapshots(options: { all?: boolean | undefined } = {}): SnapshotInfo[] {
     checkOptions(options, { all: 'boolean' })
     const { all = false } = options
     return [...(all ? this.session.header : this.session).snaps].reverse().map(snapshotInfo)
   }
-  /** Every write acknowledged before is in it. @returns its id. @throws RadosError EEXIST, EDQUOT (the image's limit). */
+  /**
+   * Creates a snapshot that contains every write acknowledged so far.
+   * @returns the snapshot's id.
+   * @throws RadosError EEXIST, or EDQUOT if the image has reached its snapshot limit.
+   */
   async createSnapshot(name: string, options?: SnapshotOptions): Promise<number> {
     checkOptions(options, { ...CALL_OPTIONS, skipQuiesce: 'boolean', ignoreQuiesceError: 'boolean' })
     return createSnapshot(this.session, name, options)
   }
-  /** One with clones of format 2 loses its name now, and its data with the last clone. @throws RadosError ENOENT, EBUSY (protected). */
+  /**
+   * Removes a snapshot. If it has format 2 clones, its data is kept until the last clone is removed or flattened.
+   * @throws RadosError ENOENT, or EBUSY if the snapshot is protected.
+   */
   removeSnapshot(name: string): Promise<void> {
     return removeSnapshot(this.session, name)
   }
+  /** Renames a snapshot. @throws RadosError ENOENT, EEXIST. */
   renameSnapshot(from: string, to: string): Promise<void> {
     return renameSnapshot(this.session, from, to)
   }
-  /** A protected snapshot can be cloned, and not be removed. */
+  /** Protects a snapshot from removal. Format 1 clones require a protected snapshot. */
   protectSnapshot(name: string): Promise<void> {
     return protectSnapshot(this.session, name)
   }
-  /** @throws RadosError EBUSY: it has clones. */
+  /** Removes a snapshot's protection. @throws RadosError EBUSY if it has format 1 clones, or EINVAL if it is not protected. */
   unprotectSnapshot(name: string): Promise<void> {
     return unprotectSnapshot(this.session, name)
   }
-  /** The image becomes what it was. */
+  /** Rolls the image back to a snapshot's contents and size. If a rollback is interrupted, run it again. */
   async rollback(name: string, options?: LongCallOptions): Promise<void> {
     checkOptions(options, LONG_CALL_OPTIONS)
     return rollbackTo(this.session, name, options)
   }
-  /** Clones of one snapshot, or of all. */
+  /** Lists the clones of one snapshot, or of all snapshots. */
   async children(snapshot?: string): Promise<ChildImage[]> {
     const { session } = this
     const snaps = snapshot === undefined ? session.header.snaps : [session.snap(snapshot)]
@@ -245,49 +285,54 @@ export class Image implements BlockDevice, AsyncDisposable {
     return all
   }
 
-  // --- the image itself ---
+  // --- size, features and metadata ---
 
-  /** Shrinking trims what lies beyond. */
+  /** Sets the size in bytes. Shrinking deletes the data beyond the new size, or fails with EINVAL if `allowShrink` is false. */
   async resize(size: number, options?: LongCallOptions & { allowShrink?: boolean }): Promise<void> {
     checkOptions(options, { ...LONG_CALL_OPTIONS, allowShrink: 'boolean' })
     return resizeImage(this.session, size, options)
   }
-  /** A clone gets all that its parent shows, and lets go of it. */
+  /** Copies all inherited data into this clone and detaches it from its parent. @throws RadosError EINVAL if the image has no parent. */
   async flatten(options?: LongCallOptions): Promise<void> {
     checkOptions(options, LONG_CALL_OPTIONS)
     return flattenImage(this.session, options)
   }
+  /** Enables exclusive-lock, object-map or fast-diff. @throws RadosError EINVAL if a feature is already enabled or requires another. */
   async enableFeatures(features: readonly FeatureName[], options?: LongCallOptions): Promise<void> {
     checkOptions(options, LONG_CALL_OPTIONS)
     return enableFeatures(this.session, features, options)
   }
+  /** Disables exclusive-lock, object-map, fast-diff or deep-flatten. @throws RadosError EINVAL if a feature is not enabled or is required. */
   disableFeatures(features: readonly FeatureName[]): Promise<void> {
     return disableFeatures(this.session, features)
   }
+  /** Rebuilds the object maps from the image's objects. @throws RadosError EINVAL if object-map is not enabled. */
   async rebuildObjectMap(options?: LongCallOptions): Promise<void> {
     checkOptions(options, LONG_CALL_OPTIONS)
     return rebuildObjectMap(this.session, options)
   }
-  /** @returns how many objects the map had left out; it is invalid then. */
+  /** Checks the object map, and marks it invalid if it is wrong. @returns the number of existing objects that the map lists as absent. */
   async checkObjectMap(options?: LongCallOptions): Promise<number> {
     checkOptions(options, LONG_CALL_OPTIONS)
     return checkObjectMap(this.session, options)
   }
+  /** The image's key-value metadata. */
   get metadata(): ReadonlyMap<string, string> {
     return this.session.header.metadata
   }
+  /** Sets a metadata key. */
   async setMetadata(key: string, value: string): Promise<void> {
     checkText('the metadata key', key)
     await this.session.setMetadata(key, value)
   }
-  /** @throws RadosError ENOENT. */
+  /** Removes a metadata key. @throws RadosError ENOENT if the key does not exist. */
   async removeMetadata(key: string): Promise<void> {
     await this.session.setMetadata(key, undefined)
   }
 
-  // --- differences and streams ---
+  // --- diffs and streams ---
 
-  /** What differs from an older snapshot, or from nothing, in the order of the image. */
+  /** Yields the extents that changed since `fromSnapshot`, or since the image was created, in offset order. */
   diffIterate(options?: DiffOptions): AsyncGenerator<DiffExtent> {
     checkOptions(options, {
       ...LONG_CALL_OPTIONS,
@@ -299,27 +344,27 @@ export class Image implements BlockDevice, AsyncDisposable {
     })
     return diffImage(this.session, options)
   }
-  /** The image as data and holes. */
+  /** Yields the whole image as data and holes, in offset order. */
   async *sparse(options?: StreamOptions): AsyncGenerator<SparsePiece> {
     checkOptions(options, LONG_CALL_OPTIONS)
     yield* exportSparse(this.session, options)
   }
-  /** All bytes: export format 1. */
+  /** Returns a stream of the image's raw bytes (export format 1). */
   readable(options?: StreamOptions): ReadableStream<Uint8Array> {
     checkOptions(options, LONG_CALL_OPTIONS)
     return toReadable(exportRaw(this.session, options))
   }
-  /** Export format 2: with snapshots and metadata. */
+  /** Returns a stream in export format 2, which includes snapshots and metadata. */
   exportReadable(options?: StreamOptions): ReadableStream<Uint8Array> {
     checkOptions(options, LONG_CALL_OPTIONS)
     return toReadable(exportImage(this.session, options))
   }
-  /** A diff as `rbd export-diff` writes it. */
+  /** Returns a diff stream in the format of `rbd export-diff`. */
   diffReadable(options?: ExportDiffOptions): ReadableStream<Uint8Array> {
     checkOptions(options, { ...LONG_CALL_OPTIONS, fromSnapshot: 'string', wholeObject: 'boolean', version: 'number' })
     return toReadable(exportDiff(this.session, options))
   }
-  /** Writes one byte after another from `offset` on. */
+  /** Returns a stream that writes to the image sequentially, starting at `offset` (default 0). */
   writable(options: { offset?: number } = {}): WritableStream<Uint8Array> {
     checkOptions(options, { offset: 'number' })
     const { offset = 0 } = options
@@ -333,10 +378,12 @@ export class Image implements BlockDevice, AsyncDisposable {
     })
   }
 
+  /** Calls the listener with the new size after each resize. Returns a function that removes the listener. */
   onResize(listener: (size: number) => void): () => void {
     return this.session.onResize(listener)
   }
 
+  /** Waits for writes in flight, releases the exclusive lock, and closes the image. */
   close(): Promise<void> {
     return this.session.close()
   }
@@ -345,7 +392,7 @@ export class Image implements BlockDevice, AsyncDisposable {
   }
 }
 
-/** A range by runs of whole object sets. */
+/** Splits a range into parts at object set boundaries. */
 function* parts({ objectSize, stripeCount }: Striping, offset: number, length: number): Generator<{ offset: number; length: number }> {
   const run = objectSize * stripeCount * Math.max(1, Math.floor(OBJECTS_PER_PART / stripeCount))
   for (let at = offset; at < offset + length || at === offset; ) {
@@ -355,7 +402,7 @@ function* parts({ objectSize, stripeCount }: Striping, offset: number, length: n
   }
 }
 
-/** Neighbours within the object become one. */
+/** Merges pieces that are adjacent in the object. */
 function mergePieces(pieces: readonly { offset: number; length: number; at: number }[]) {
   const merged: { offset: number; length: number; at: number }[] = []
   for (const piece of pieces) {

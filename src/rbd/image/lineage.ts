@@ -1,5 +1,6 @@
-// Ends the ties between snapshots and clones. A removed snapshot lies in the trash until no clone of format 2 needs it; a clone leaves its
-// parent once neither its head nor a snapshot shows it. So one end may bring about the next, up the chain of parents.
+// The lifecycle of snapshots and clones. A removed snapshot stays in the snapshot trash until no format 2 clone needs it. A clone detaches
+// from its parent once neither its head nor any snapshot overlaps the parent. One removal can therefore trigger another, up the chain of
+// parents.
 import { ObjectState, type ObjectStates } from '../../ceph/encoding/mod.ts'
 import { absent } from '../../librados/mod.ts'
 import { type CallOptions, type IoCtx, RadosError } from '../../librados/types.ts'
@@ -17,7 +18,7 @@ export const asParent = ({ io, id }: ImageSession, snapId: number): ParentSpec =
   snapId,
 })
 
-/** As `session.exclusive`, for a change by which the image may leave its parent. The parent is tidied up after writes go on again. */
+/** Like `session.exclusive`, for a change that may detach the image from its parent. The parent is cleaned up after writes resume. */
 export async function withLineage<T>(session: ImageSession, options: CallOptions, action: () => Promise<T>): Promise<T> {
   const before = session.header
   const result = await session.exclusive(action, options)
@@ -25,7 +26,7 @@ export async function withLineage<T>(session: ImageSession, options: CallOptions
   return result
 }
 
-/** With the gate closed. */
+/** Changes the image's size, parent or snapshots. The gate must be closed. */
 export async function changeLineage(session: ImageSession, change: (header: Header) => Lineage): Promise<void> {
   const before = session.header
   await session.change((header) => {
@@ -35,7 +36,7 @@ export async function changeLineage(session: ImageSession, change: (header: Head
   if (before.parent && !session.header.parent) await leaveParent(session.io, before.parent, session.id, cloneFormatOf(before))
 }
 
-/** Removes the snapshot that stayed only for a former clone. Where we may not, or cannot now, the next change of the parent's snapshots does. */
+/** Removes a trashed snapshot that only a former clone needed. If that fails, the next change to the parent's snapshots removes it. */
 export async function tidyParent(io: IoCtx, clone: Header): Promise<void> {
   const { parent } = clone
   if (!parent || cloneFormatOf(clone) === 1) return
@@ -50,7 +51,7 @@ export async function tidyParent(io: IoCtx, clone: Header): Promise<void> {
 }
 const isUnused = ({ namespace, childCount }: SnapRecord): boolean => namespace === 'trash' && childCount === 0
 
-/** Removes the snapshots in the trash that no clone needs; before anything else is done with snapshots. With the gate closed. */
+/** Removes the trashed snapshots that no clone needs. This runs before other snapshot operations. The gate must be closed. */
 export async function finishRemovals(session: ImageSession): Promise<void> {
   for (const snap of session.header.snaps.filter(({ namespace }) => namespace === 'trash')) {
     if (snap.childCount > 0 && (await attachedChildren(session.io, asParent(session, snap.id))).length > 0) continue
@@ -61,7 +62,7 @@ export async function finishRemovals(session: ImageSession): Promise<void> {
   }
 }
 
-/** What was written before the removed snapshot and after its predecessor counts as written before the next newer one. */
+/** Merges a removed snapshot's dirty objects into the object map of the next snapshot or the head. */
 async function mergeIntoNewer(session: ImageSession, snap: SnapRecord): Promise<void> {
   if (!session.has('fast-diff')) return
   const removed = await session.snapshotStates(snap)

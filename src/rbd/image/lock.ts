@@ -1,5 +1,6 @@
-// The exclusive lock of an image: who holds it may change the image. It is taken with the first change, handed over when another asks for it,
-// and taken from an owner that is dead (it watches the header no more) after that one has been shut out of the OSDs.
+// The exclusive lock of an image. Only its owner may change the image. A client acquires the lock on its first write and releases it when
+// another client requests it.
+// An owner that no longer watches the header is considered dead. It is blocklisted, and then its lock is broken.
 
 import { negativeErrno } from '../../base/mod.ts'
 import { absent, isCode } from '../../librados/mod.ts'
@@ -8,10 +9,12 @@ import { LOCK_NAME, LOCK_TAG } from '../records/names.ts'
 import { decodeAnswers, nonceOf } from '../records/notify.ts'
 import type { Peers } from './peers.ts'
 
-/** How long another owner may keep it although it was asked. */
+/** The timeout for acquiring the lock from a live owner. */
 const ACQUIRE_MS_MAX = 120_000
 const REQUEST_RETRY_MS = 1000
-/** librbd reaches for the lock only after it has acknowledged the release. We leave it so long, or it would never win against a busy writer. */
+/**
+ * librbd tries to take the lock only after it has acknowledged the release. Without this delay, it would never win against a busy writer.
+ */
 const YIELD_MS = 1000
 
 export interface LockHost {
@@ -19,9 +22,9 @@ export interface LockHost {
   readonly imageName: string
   readonly headerOid: string
   readonly peers: Peers
-  /** Before anything is changed under the lock. */
+  /** Called after the lock is acquired, before the first change. */
   onAcquired(): Promise<void>
-  /** Nothing is changed any more; the lock is still held. */
+  /** Called after the last change, while the lock is still held. */
   onReleasing(): Promise<void>
 }
 
@@ -30,22 +33,22 @@ export class ExclusiveLock {
   #heldCookie: number | undefined
   #tenure: AbortController | undefined
   #users = 0
-  /** Another waits for it. */
+  /** Whether another client has requested the lock. */
   #wanted = false
   #wantedByLibrbd = false
-  /** Until then, or until another has it, we do not take it back. */
+  /** The lock is not reacquired before this time, unless another client has acquired it meanwhile. */
   #yieldUntil = Number.NEGATIVE_INFINITY
   /** Ends the pause between two attempts. */
   #wake: (() => void) | undefined
   #transition: Promise<void> | undefined
   #unused: (() => void) | undefined
-  /** Set while we wait for another to let go. */
+  /** Tries to acquire the lock immediately. Set while this client waits for the owner to release it. */
   #tryNow: (() => Promise<void>) | undefined
 
   constructor(host: LockHost) {
     this.#host = host
   }
-  /** While we own it; aborts when we give it up. */
+  /** A signal that aborts when this client releases the lock. Undefined if this client is not the owner. */
   get tenure(): AbortSignal | undefined {
     return this.#tenure?.signal
   }
@@ -53,12 +56,12 @@ export class ExclusiveLock {
     return this.#wanted
   }
 
-  /** Runs while we own the lock. */
+  /** Runs an action while holding the lock. */
   async use<T>(action: () => Promise<T>): Promise<T> {
     for (;;) {
       if (this.#transition) await this.#transition
       else if (this.#heldCookie === undefined) {
-        // Whoever took it uses it once, whoever else waits: so two that want it take turns.
+        // The acquirer uses the lock at least once, even if another client is waiting. Two competing clients therefore take turns.
         await this.#change(async () => {
           await this.#acquire()
           this.#users++
@@ -80,14 +83,17 @@ export class ExclusiveLock {
     }
   }
 
-  /** Another asked for it. */
+  /** Handles another client's request for the lock. */
   request(byLibrbd: boolean): void {
     if (this.#heldCookie === undefined && !this.#transition) return
     this.#wanted = true
     this.#wantedByLibrbd ||= byLibrbd
     if (this.#users === 0 && !this.#transition) this.#change(() => this.#release()).catch(() => {})
   }
-  /** Whoever waits here asks the new owner at once. If we thought it ours, the news is old, or it was broken without shutting us out. */
+  /**
+   * Handles the notification that another client has acquired the lock. A waiter contacts the new owner immediately. If this client
+   * believes it is the owner, either the notification is stale or the lock was broken without blocklisting.
+   */
   async acquiredByAnother(): Promise<void> {
     this.#yieldUntil = Number.NEGATIVE_INFINITY
     this.#wake?.()
@@ -98,11 +104,11 @@ export class ExclusiveLock {
     const { lockers } = await this.#host.io.lockInfo(this.#host.headerOid, LOCK_NAME)
     return lockers.some(({ addr, cookie }) => nonceOf(addr) === nonceOf(owner.addr) && cookie === owner.cookie)
   }
-  /** Another let go of it: whoever waits here tries at once. */
+  /** Handles the notification that the owner has released the lock. A waiter tries to acquire it immediately. */
   async released(): Promise<void> {
     await this.#tryNow?.()
   }
-  /** Gives it back; nothing is using it any more once this resolves. */
+  /** Releases the lock after all actions that use it have completed. */
   async release(): Promise<void> {
     while (this.#transition) await this.#transition.catch(() => {})
     if (this.#heldCookie !== undefined) await this.#change(() => this.#release())
@@ -130,7 +136,7 @@ export class ExclusiveLock {
     this.#heldCookie = undefined
     this.#wanted = false
     if (this.#wantedByLibrbd) this.#yieldUntil = io.client.env.clock.monotonic() + YIELD_MS
-    // It may have been broken, or the image is gone.
+    // The lock may have been broken, or the image removed.
     await absent(io.unlock(headerOid, LOCK_NAME, `auto ${cookie}`))
     await peers.notify('releasedLock', { from: peers.self }).catch(() => {})
   }
@@ -156,16 +162,19 @@ export class ExclusiveLock {
     const { cookie } = await peers.watch()
     const since = clock.monotonic()
     const deadline = since + ACQUIRE_MS_MAX
-    let told = ''
+    let reportedOwner = ''
     while (!(await this.#tryLock(cookie))) {
       const owner = await this.#owner()
       if (!owner) continue
-      if (clock.monotonic() - since >= REQUEST_RETRY_MS && told !== owner) {
-        told = owner
-        io.client.tellWait?.(`the exclusive lock of image ${this.#host.imageName}, which ${owner} holds`)
+      if (clock.monotonic() - since >= REQUEST_RETRY_MS && reportedOwner !== owner) {
+        reportedOwner = owner
+        io.client.tellWait?.(`the exclusive lock of image ${this.#host.imageName}, held by ${owner}`)
       }
       if (clock.monotonic() > deadline) {
-        throw new RadosError('ETIMEDOUT', `image ${this.#host.imageName}: ${owner} holds the exclusive lock and does not hand it over`)
+        throw new RadosError(
+          'ETIMEDOUT',
+          `timed out waiting for the exclusive lock of image ${this.#host.imageName}: ${owner} has not released it`,
+        )
       }
       const locked = await this.#waitForOwner(owner, cookie)
       if (locked) break
@@ -194,7 +203,10 @@ export class ExclusiveLock {
     }
   }
 
-  /** The living owner, if there is one; a dead one is shut out and its lock broken. @throws RadosError EBUSY: locked by hand. */
+  /**
+   * Returns the lock's owner if it is alive. Blocklists a dead owner and breaks its lock. @throws RadosError EBUSY if the image was locked
+   * manually.
+   */
   async #owner(): Promise<string | undefined> {
     const { io, headerOid, imageName } = this.#host
     const { tag, lockers } = await io.lockInfo(headerOid, LOCK_NAME)
@@ -206,34 +218,35 @@ export class ExclusiveLock {
     }
     const nonce = nonceOf(owner.addr)
     const watchers = await io.listWatchers(headerOid)
-    // Its watch lasts a while longer than its process, where the OSD is on another machine.
+    // If the OSD is on another host, the owner's watch outlives its process for a while.
     const hasEnded = io.client.env.processes?.isGone(owner.description) ?? false
     const watches = watchers.some(({ addr, cookie }) => nonceOf(addr) === nonce && cookie === Number(handle))
     if (watches && !hasEnded) return `${owner.client} at ${owner.addr}`
-    // Between our two looks it may have let go and closed the image, and lives on with others.
+    // Between the two reads, the owner may have released the lock and closed the image. It must not be blocklisted then.
     if (!(await this.#isHeldBy(owner))) return undefined
-    // A handle of this very client that went away without a word: shutting ourselves out would be the end of us.
+    // The owner may be an abandoned handle of this same client, which must not blocklist itself.
     if (nonce !== nonceOf(io.client.addr)) await io.client.blocklistAdd(owner.addr)
     await absent(io.breakLock(headerOid, LOCK_NAME, owner))
     return undefined
   }
 
   /**
-   * Asks the owner and waits until it has let go or some time has passed.
-   * @returns whether we have the lock now. @throws RadosError EROFS: the owner keeps it on purpose (rbd_lock_acquire).
+   * Requests the lock from its owner, and waits for the release or the retry interval.
+   * @returns whether this client now holds the lock.
+   * @throws RadosError EROFS if the owner acquired the lock explicitly (rbd_lock_acquire) and refuses to release it.
    */
   async #waitForOwner(owner: string, cookie: number): Promise<boolean> {
     const { peers, imageName } = this.#host
     const paused = this.#pause(REQUEST_RETRY_MS)
     let locked = Promise.resolve(false)
     this.#tryNow = async () => {
-      // An error shows again at the next attempt.
+      // The next attempt reports any error.
       locked = locked.then((done) => done || this.#tryLock(cookie)).catch(() => false)
       if (await locked) this.#wake?.()
     }
     const asked = peers.notify('requestLock', { from: peers.self }).then(({ acks }) => {
       if (!decodeAnswers(acks).includes(negativeErrno('EROFS'))) return paused
-      throw new RadosError('EROFS', `image ${imageName}: ${owner} holds the exclusive lock and refuses to hand it over`)
+      throw new RadosError('EROFS', `cannot acquire the exclusive lock of image ${imageName}: ${owner} holds it and refuses to release it`)
     })
     try {
       await Promise.race([paused, asked]).finally(() => {

@@ -1,4 +1,4 @@
-// Switches features of an image on and off, and makes its object map anew.
+// Image maintenance: enables and disables features, and checks and rebuilds the object map.
 
 import { range } from '../../base/mod.ts'
 import { ImageFeature, OBJECT_MAP_OBJECTS_MAX, ObjectState, ObjectStates } from '../../ceph/encoding/mod.ts'
@@ -23,7 +23,7 @@ import type { ImageSession } from './session.ts'
 
 const INVALID = FLAG_OBJECT_MAP_INVALID | FLAG_FAST_DIFF_INVALID
 
-/** The maps of head and snapshots by what the objects say. With the gate closed and the lock held. */
+/** Builds the object maps of the head and all snapshots from the objects. The gate must be closed and the lock held. */
 async function buildMaps(session: ImageSession, options: LongCallOptions): Promise<ObjectMap> {
   const { layout, header, view } = session
   const snaps = [...header.snaps].reverse()
@@ -32,7 +32,10 @@ async function buildMaps(session: ImageSession, options: LongCallOptions): Promi
   )
   const objects = Math.max(...maps.map(({ count }) => count))
   if (objects > OBJECT_MAP_OBJECTS_MAX)
-    throw new RadosError('EINVAL', `image ${session.spec}: ${objects} objects are too many for an object map`)
+    throw new RadosError(
+      'EINVAL',
+      `image ${session.spec} has too many objects for an object map (${objects}; the limit is ${OBJECT_MAP_OBJECTS_MAX})`,
+    )
   await overObjects(range(0, objects), objects, options, async (objectNo) => {
     const set = await absent(session.bareDataIo.listSnaps(view.oid(objectNo), { signal: options.signal }))
     if (!set) return
@@ -50,10 +53,11 @@ async function buildMaps(session: ImageSession, options: LongCallOptions): Promi
   return new ObjectMap(session.io, objectMapObject(session.id), head)
 }
 
-/** @throws RadosError EINVAL: the image has no object map. */
+/** @throws RadosError EINVAL if the image has no object map. */
 export async function rebuildObjectMap(session: ImageSession, options: LongCallOptions = {}): Promise<void> {
   await session.exclusive(async () => {
-    if (!session.has('object-map')) throw new RadosError('EINVAL', `image ${session.spec} has no feature object-map`)
+    if (!session.has('object-map'))
+      throw new RadosError('EINVAL', `cannot rebuild the object map of image ${session.spec}: the object-map feature is not enabled`)
     const map = await buildMaps(session, options)
     await session.change((header) => (op) => {
       op.omapSet([['flags', encodeU64(header.flags & ~INVALID)]])
@@ -63,7 +67,9 @@ export async function rebuildObjectMap(session: ImageSession, options: LongCallO
   }, options)
 }
 
-/** Object maps of an image that has them but no valid ones. @returns objects that exist and of which the map says that they do not. */
+/**
+ * Checks the head's object map, and marks it invalid if it is wrong. @returns the number of existing objects that the map lists as absent.
+ */
 export async function checkObjectMap(session: ImageSession, options: LongCallOptions = {}): Promise<number> {
   let wrong = 0
   await session.exclusive(async () => {
@@ -77,7 +83,7 @@ export async function checkObjectMap(session: ImageSession, options: LongCallOpt
   return wrong
 }
 
-/** @throws RadosError EINVAL: a feature that cannot be changed, is enabled already, or needs another. */
+/** @throws RadosError EINVAL if a feature is immutable, is already enabled, or requires another feature. */
 export async function enableFeatures(
   session: ImageSession,
   features: readonly FeatureName[],
@@ -85,7 +91,7 @@ export async function enableFeatures(
 ): Promise<void> {
   const bits = featureBits(features)
   const fixed = features.find((feature) => !MUTABLE_FEATURES.includes(feature))
-  if (fixed) throw new RadosError('EINVAL', `feature ${fixed} cannot be enabled on an image that exists`)
+  if (fixed) throw new RadosError('EINVAL', `feature ${fixed} cannot be enabled on an existing image`)
   const set = (add: number) =>
     session.exclusive(() =>
       session.change((header) => {
@@ -95,13 +101,13 @@ export async function enableFeatures(
     )
   await session.current()
   const had = featureNames(session.header.features & bits)
-  if (had.length > 0) throw new RadosError('EINVAL', `image ${session.spec} has feature ${had.join(', ')} already`)
+  if (had.length > 0) throw new RadosError('EINVAL', `feature ${had.join(', ')} is already enabled on image ${session.spec}`)
   checkFeatureSet(`image ${session.spec}`, session.header.features | bits)
-  // From here on only one writes, so that the maps are of something that holds still.
+  // Enable the lock first, so that no other client writes while the maps are built.
   if (bits & ImageFeature['exclusive-lock']) {
     await set(ImageFeature['exclusive-lock'])
-    // librbd reads the header anew only at its next write, which then passes without the lock. A request makes it do so now,
-    // and this one does no harm to an image without a map.
+    // librbd refreshes the header only at its next write, which then proceeds without the lock. Any request forces a refresh now, and this
+    // request is harmless for an image without an object map.
     await session.peers.notify('rebuildObjectMap', { id: { from: session.peers.self } })
   }
   if (bits & ImageFeature['object-map']) {
@@ -122,14 +128,14 @@ export async function enableFeatures(
   }
 }
 
-/** @throws RadosError EINVAL: a feature that cannot be changed, is not enabled, or that another needs. */
+/** @throws RadosError EINVAL if a feature is immutable, is not enabled, or is required by another feature. */
 export async function disableFeatures(session: ImageSession, features: readonly FeatureName[]): Promise<void> {
   const bits = featureBits(features)
   const fixed = features.find((feature) => !MUTABLE_FEATURES.includes(feature) && feature !== 'deep-flatten')
   if (fixed) throw new RadosError('EINVAL', `feature ${fixed} cannot be disabled`)
   await session.exclusive(async () => {
     const missing = featureNames(bits & ~session.header.features)
-    if (missing.length > 0) throw new RadosError('EINVAL', `image ${session.spec} does not have feature ${missing.join(', ')}`)
+    if (missing.length > 0) throw new RadosError('EINVAL', `feature ${missing.join(', ')} is not enabled on image ${session.spec}`)
     checkFeatureSet(`image ${session.spec}`, session.header.features & ~bits)
     const dropsMap = (bits & ImageFeature['object-map']) !== 0
     if (dropsMap) session.useObjectMap(undefined)

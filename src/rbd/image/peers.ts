@@ -1,4 +1,5 @@
-// The other openers of an image, librbd's among them: the watch on its header by which we hear them and they see that we live, and what we tell them.
+// The other clients that have an image open, including librbd. The watch on the header receives their notifications and shows them that
+// this client is alive.
 import { errorText, globalIdOf, isDrawnGlobalId, negativeErrno } from '../../base/mod.ts'
 import { type IoCtx, type NotifyResult, RadosError, type Watch, type Watcher, type WatchHandlers } from '../../librados/types.ts'
 import {
@@ -14,15 +15,15 @@ import {
 } from '../records/notify.ts'
 
 const NOTIFY_MS = 5000
-/** Of a watch's timeout, clocks that run apart and answers that are slow taken off. */
+/** The fraction of the watch timeout for which the watch is trusted. The rest allows for clock drift and slow replies. */
 const WATCH_TRUSTED = 0.8
-/** As librbd. Together they outlast the watch of an opener that has died. */
+/** The same as in librbd. Together, the attempts outlast the watch of a dead client. */
 const QUIESCE_ATTEMPTS = 10
 
 export interface PeerHandlers {
-  /** @returns the answer, where the message concerns us. */
+  /** Handles a notification. @returns the result code, or undefined if the message does not concern this client. */
   onMessage(message: NotifyMessage, fromLibrbd: boolean): Promise<number | undefined>
-  /** Messages may have been missed. */
+  /** The watch was lost, so notifications may have been missed. */
   onLost(error: RadosError): void
 }
 
@@ -50,7 +51,7 @@ export class Peers {
   #isSelf(addr: string, cookie: number): boolean {
     return nonceOf(addr) === nonceOf(this.#io.client.addr) && cookie === this.#watch?.cookie
   }
-  /** Whether the header's OSD has heard of us so lately that nobody can have taken us for dead. */
+  /** Whether the header's OSD confirmed the watch so recently that no other client can consider this client dead. */
   get seenAlive(): boolean {
     try {
       return (this.#watch?.check() ?? Number.POSITIVE_INFINITY) < WATCH_TRUSTED * this.#timeoutMs
@@ -59,7 +60,7 @@ export class Peers {
     }
   }
 
-  /** Unless we do so already. */
+  /** Starts watching the header, unless a watch exists. */
   async watch(): Promise<Watch> {
     if (this.#watch) return this.#watch
     const handlers: WatchHandlers = {
@@ -90,14 +91,15 @@ export class Peers {
     return (await this.#io.listWatchers(this.#oid)).filter(({ addr, cookie }) => !this.#isSelf(addr, cookie))
   }
 
-  /** Resolves once all have answered, or have not in time. */
+  /** Sends a notification. Resolves once all watchers have replied or timed out. */
   notify<Op extends NotifyOp>(op: Op, fields: NotifyFields<Op>): Promise<NotifyResult> {
     return this.#io.notify(this.#oid, encodeNotify(op, fields), { timeoutMs: NOTIFY_MS })
   }
 
   /**
-   * Runs while the users of librbd hold still: they may freeze a file system for a snapshot. Our own openers have nothing to write back.
-   * @throws RadosError with the code by which one refuses, or ETIMEDOUT; neither with `ignoreErrors`.
+   * Runs an action while librbd clients are quiesced, which lets them freeze a file system for a snapshot. Sepiola's own clients have no
+   * cache to flush.
+   * @throws RadosError with the code of a client that refuses, or ETIMEDOUT, unless `ignoreErrors` is set.
    */
   async quiesced<T>(image: string, ignoreErrors: boolean, action: () => Promise<T>): Promise<T> {
     if (!(await this.list()).some(isLibrbd)) return action()
@@ -110,15 +112,15 @@ export class Peers {
         result = decodeAnswers(acks).find((answer) => answer < 0 && answer !== negativeErrno('EOPNOTSUPP')) ?? 0
         break
       }
-      if (result < 0 && !ignoreErrors) throw RadosError.of(result, `a user of image ${image} could not be quiesced: ${errorText(result)}`)
+      if (result < 0 && !ignoreErrors) throw RadosError.of(result, `cannot quiesce a client of image ${image}: ${errorText(result)}`)
       return await action()
     } finally {
-      // Who does not hear it goes on after a while by itself.
+      // A client that misses this message resumes automatically after a timeout.
       await this.notify('unquiesce', { id }).catch(() => {})
     }
   }
 
-  /** Until the next `watch`. */
+  /** Stops watching until the next call of `watch`. */
   async unwatch(): Promise<void> {
     await this.close()
     this.#watch = undefined

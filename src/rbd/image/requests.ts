@@ -1,10 +1,11 @@
-// Carries out what librbd asks of the lock's owner, so that `rbd resize` or `rbd flatten` need not fight a running guest for the lock.
+// The maintenance requests that librbd sends to the lock owner. Serving them lets `rbd resize` or `rbd flatten` run without competing with
+// a guest for the lock.
 //
-//   request -> answered with 0 at once -> `progress` now and then -> `complete` with the result
+//   request -> immediate reply 0 -> periodic `progress` -> `complete` with the result
 //
-// - A request that comes again is not carried out again.
-// - librbd begins anew when the lock changes hands. So a request changes the image only in the tenure in which it was accepted.
-// - Any other request is answered with EOPNOTSUPP, upon which librbd asks for the lock and does the work itself.
+// - A duplicate request is not executed again.
+// - librbd restarts a request when the owner changes, so a request may change the image only during the tenure that accepted it.
+// - Other requests get EOPNOTSUPP. librbd then acquires the lock and does the work itself.
 
 import { negativeErrno, SepiolaError } from '../../base/mod.ts'
 import { SnapKind } from '../../ceph/encoding/mod.ts'
@@ -16,7 +17,7 @@ import type { ImageSession } from './session.ts'
 import { createSnapshot, isSnapName, removeSnapshot } from './snapshots.ts'
 import { sparsifyImage } from './sparsify.ts'
 
-/** Tells librbd to begin anew. */
+/** Makes librbd restart the request. */
 const ERESTART = -85
 const RUNNING_MAX = 64
 const RESULTS_KEPT = 1024
@@ -54,14 +55,14 @@ function workFor(session: ImageSession, request: Request): Work | undefined {
 export class OwnerRequests {
   readonly #session: ImageSession
   readonly #running = new Set<string>()
-  /** Oldest first. */
+  /** The results of recent requests, oldest first. */
   readonly #results = new Map<string, number>()
 
   constructor(session: ImageSession) {
     this.#session = session
   }
 
-  /** `tenure` aborts when the lock is given up. @returns whether the request is taken care of here. */
+  /** Starts a request. `tenure` aborts when the lock is released. @returns whether this client handles the request. */
   accept(request: Request, tenure: AbortSignal): boolean {
     const work = workFor(this.#session, request)
     if (!work || !('id' in request)) return false
@@ -81,7 +82,7 @@ export class OwnerRequests {
     return true
   }
 
-  /** Who does not hear it asks again. */
+  /** Sends the result. A requester that misses it sends the request again. */
   #complete(id: RequestId, result: number): void {
     this.#session.peers.notify('complete', { id, result }).catch(() => {})
   }
@@ -89,10 +90,10 @@ export class OwnerRequests {
   async #run(id: RequestId, work: Work, signal: AbortSignal): Promise<number> {
     const { peers, io } = this.#session
     const { clock } = io.client.env
-    let toldAt = clock.monotonic()
+    let reportedAt = clock.monotonic()
     const onProgress = (done: number, total: number): void => {
-      if (clock.monotonic() - toldAt < PROGRESS_EVERY_MS) return
-      toldAt = clock.monotonic()
+      if (clock.monotonic() - reportedAt < PROGRESS_EVERY_MS) return
+      reportedAt = clock.monotonic()
       peers.notify('progress', { id, done, total }).catch(() => {})
     }
     try {

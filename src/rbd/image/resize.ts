@@ -1,5 +1,6 @@
-// Resizes images. Growing: the object map first, then the header. Shrinking: what lies beyond is trimmed, then the header, then what only hid the parent
-// is removed and the object map cut: wherever it stops, nothing beyond the size holds data that a later growth would show.
+// Image resize. Growing extends the object map and then updates the header. Shrinking trims the data, updates the header, removes the empty
+// objects that hid the parent, and then shortens the object map.
+// Wherever a resize is interrupted, no data remains beyond the size that a later growth could expose.
 
 import { forEachLimit, type OptionTypes } from '../../base/mod.ts'
 import { OBJECT_MAP_OBJECTS_MAX } from '../../ceph/encoding/mod.ts'
@@ -11,14 +12,16 @@ import type { ImageSession } from './session.ts'
 import { OBJECTS_AT_A_TIME } from './view.ts'
 import { copyUpAbsent, hideObject, removeObject, withObjectMapEntry } from './writer.ts'
 
+/** A progress callback. It receives the amount of work done and the total. */
 export type Progress = (done: number, total: number) => void
+/** The options of long-running image operations. */
 export interface LongCallOptions extends CallOptions {
-  /** Called now and then with how much is done of how much. */
+  /** Called periodically with the amount of work done and the total. */
   onProgress?: Progress | undefined
 }
 export const LONG_CALL_OPTIONS: OptionTypes<LongCallOptions> = { ...CALL_OPTIONS, onProgress: 'function' }
 
-/** Runs over objects with progress. */
+/** Runs an action on each object, with limited concurrency, and reports progress. */
 export async function overObjects(
   objects: Iterable<number>,
   total: number,
@@ -33,7 +36,7 @@ export async function overObjects(
   })
 }
 
-/** Objects from..to-1 that may exist. */
+/** Yields the objects in [from, to) that may exist. */
 export function* objectsToVisit(session: ImageSession, from: number, to: number): Generator<number> {
   if (session.objectMap) yield* session.objectMap.states.existing(from, to)
   else for (let n = from; n < to; n++) yield n
@@ -44,29 +47,33 @@ export async function resizeImage(
   size: number,
   options: LongCallOptions & { allowShrink?: boolean } = {},
 ): Promise<void> {
-  if (!Number.isSafeInteger(size) || size < 0) throw new RadosError('EINVAL', `image ${session.spec}: not a size: ${size}`)
+  if (!Number.isSafeInteger(size) || size < 0)
+    throw new RadosError('EINVAL', `invalid size ${size} for image ${session.spec}: expected a non-negative integer number of bytes`)
   await session.exclusive(async () => {
     const now = session.header.size
     if (size < now && options.allowShrink === false) {
-      throw new RadosError('EINVAL', `image ${session.spec}: shrinking from ${now} to ${size} bytes was not allowed`)
+      throw new RadosError('EINVAL', `cannot shrink image ${session.spec} from ${now} to ${size} bytes: shrinking was not allowed`)
     }
     if (size > now) await grow(session, size)
     else if (size < now) await shrink(session, size, options)
   }, options)
 }
 
-/** With the gate closed. */
+/** The gate must be closed. */
 async function grow(session: ImageSession, size: number): Promise<void> {
   const map = session.objectMap
   const objects = objectCount(session.layout, size)
   if (session.has('object-map') && objects > OBJECT_MAP_OBJECTS_MAX) {
-    throw new RadosError('EINVAL', `image ${session.spec}: ${objects} objects are too many for an object map`)
+    throw new RadosError(
+      'EINVAL',
+      `image ${session.spec} would have too many objects for an object map (${objects}; the limit is ${OBJECT_MAP_OBJECTS_MAX})`,
+    )
   }
   if (map && objects > map.states.count) await map.replace(map.states.resized(objects))
   await session.change(() => (op) => op.omapSet([['size', encodeU64(size)]]))
 }
 
-/** With the gate closed. */
+/** The gate must be closed. */
 export async function shrink(session: ImageSession, size: number, options: LongCallOptions = {}): Promise<void> {
   const { signal, timeoutMs } = options
   const { view, layout } = session
@@ -75,7 +82,7 @@ export async function shrink(session: ImageSession, size: number, options: LongC
   const overlapEnd = objectCount(layout, view.overlap)
   const beyond = (objectNo: number): boolean => objectBytes(layout, objectNo, size) < objectBytes(layout, objectNo, view.size)
   if (session.header.snaps.length > 0) {
-    // Snapshots go on seeing the parent here after the head's overlap is cut.
+    // Copy up first, because snapshots must keep the parent's data in this range after the head's overlap is reduced.
     const covered = function* (): Generator<number> {
       for (let n = first; n < overlapEnd; n++) if (beyond(n)) yield n
     }

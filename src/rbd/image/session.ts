@@ -1,5 +1,5 @@
-// An opened image: its header as last read, the watch that tells of changes, the exclusive lock, the object map, and the gate that all its changes pass.
-// The operations on it have files of their own.
+// The state of an open image: the cached header, the watch, the exclusive lock, the object map and the write gate. The operations on an
+// image are in separate files.
 
 import { nameBytes, negativeErrno } from '../../base/mod.ts'
 import { ImageFeature, type ObjectStates } from '../../ceph/encoding/mod.ts'
@@ -14,23 +14,32 @@ import type { NotifyMessage, Request } from '../records/notify.ts'
 import { breakMapLock, loadStates, ObjectMap } from '../records/object-map.ts'
 import { ExclusiveLock } from './lock.ts'
 import { Peers } from './peers.ts'
-import { openDataPool, openParent, View } from './view.ts'
+import { makeView, openDataPool, type View } from './view.ts'
 import { WriteGate } from './write-gate.ts'
 
-/** An owner that is silent for so long may be shut out by whoever wants its lock; shorter than Ceph's 30 s, which a crashed owner's successor waits. */
+/**
+ * The default watch timeout, after which another client may blocklist a silent lock owner. It is shorter than Ceph's 30 s, because the next
+ * owner waits this long after a crash.
+ */
 const WATCH_MS = 10_000
 
 export interface SessionOptions extends CallOptions {
   snapshot?: string | number | undefined
   readOnly?: boolean | undefined
-  /** Not heard of for so long, we count as dead and another may take the exclusive lock; default 10 s. */
+  /**
+   * The watch timeout in milliseconds. If this client is unreachable for longer, another client may take the exclusive lock. Default
+   * 10,000.
+   */
   watchTimeoutMs?: number | undefined
-  /** For a removal, which reads nothing: the parent of a clone that is half removed may be gone. */
+  /** Skips opening the parent. Removal uses this, because the parent of a partly removed clone may no longer exist. */
   withoutParent?: boolean | undefined
 }
 
 export class ImageSession {
-  /** Header, lock and object map, which are small: written in a full pool too, so that removing, discarding and snapshots' end go on. */
+  /**
+   * The context for the header, lock and object map. These small writes are allowed in a full pool, so that images, data and snapshots can
+   * still be removed.
+   */
   readonly io: IoCtx
   readonly #poolIo: IoCtx
   readonly name: string
@@ -38,18 +47,18 @@ export class ImageSession {
   readonly oid: string
   readonly readOnly: boolean
   readonly gate = new WriteGate()
-  /** The snapshot that is looked at; 0: the head. */
+  /** The id of the open snapshot, or 0 for the head. */
   readonly snapId: number
   #header: Header
   #dataIo: IoCtx
   #view: View
   readonly peers: Peers
-  /** Carries out requests to the lock's owner; without it, who asks is told to take the lock. */
+  /** Serves requests to the lock owner. Without it, the requester must acquire the lock itself. */
   requests: { accept(request: Request, tenure: AbortSignal): boolean } | undefined
   readonly #lock: ExclusiveLock
   #map: ObjectMap | undefined
   #snapMaps: Promise<ObjectMap[]> | undefined
-  /** The header has changed since it was read. */
+  /** Whether the header may have changed since it was read. */
   #stale = false
   #refreshing: Promise<void> | undefined
   #dead: RadosError | undefined
@@ -90,7 +99,7 @@ export class ImageSession {
     })
   }
 
-  /** @throws RadosError ENOENT (image or snapshot), EIO (corrupt header), EOPNOTSUPP (foreign features). */
+  /** @throws RadosError ENOENT (image or snapshot), EIO (corrupt header), EOPNOTSUPP (unsupported features). */
   static async open(io: IoCtx, name: string, id: string, options: SessionOptions = {}): Promise<ImageSession> {
     const { snapshot, withoutParent, signal } = options
     const header = await readHeader(io, id, signal)
@@ -105,12 +114,12 @@ export class ImageSession {
     try {
       await session.peers.watch()
     } catch (error) {
-      // Whoever only looks may lack the right to be told of changes.
+      // A read-only client may lack the permission to watch.
       if (!session.readOnly || !isCode(error, 'EPERM', 'EACCES')) throw error
       return session
     }
     try {
-      // What happened between reading and watching.
+      // The header may have changed before the watch was established.
       await session.refresh()
     } catch (error) {
       await session.close()
@@ -160,16 +169,19 @@ export class ImageSession {
     return findSnap(this.spec, this.#header, snapshot)
   }
 
-  // --- what others do ---
+  // --- notifications and lost watches ---
 
-  /** A state has neither its lock nor its watch: whoever opened the image there would wait for them to time out, and then shut this client out. */
+  /**
+   * Releases the lock and the watch before the cluster's state is saved. After a restore, the next client would otherwise wait for them to
+   * time out and then blocklist this client.
+   */
   readonly #asCache: ClientCache = {
     flush: () => this.#lock.release().then(() => this.peers.unwatch()),
-    resume: () => this.#watchLost(new RadosError('ENOTCONN', 'a state was taken')),
+    resume: () => this.#watchLost(new RadosError('ENOTCONN', "the watch was closed to save the cluster's state")),
     drop: () => {
       this.#dead ??= new RadosError(
         'ESHUTDOWN',
-        `image ${this.spec}: the cluster has been reset or restored since it was opened: open it again`,
+        `the cluster was reset or restored after image ${this.spec} was opened; open the image again`,
       )
       this.io.client.caches?.delete(this.#asCache)
       void this.peers.unwatch()
@@ -182,7 +194,7 @@ export class ImageSession {
     if (isCode(error, 'ESHUTDOWN')) this.#die(error)
     if (this.#dead || isCode(error, 'ENOENT')) return
     try {
-      // Others may have taken the lock since: the next change begins anew, if we still may.
+      // Another client may have taken the lock. The next write acquires it again, unless this client is blocklisted.
       await this.#lock.release()
       await this.peers.watch()
     } catch (cause) {
@@ -192,7 +204,7 @@ export class ImageSession {
   #die(cause: RadosError): void {
     this.#dead ??= new RadosError(
       'ESHUTDOWN',
-      `image ${this.spec}: this client was shut out of the cluster (blocklisted, or its connection closed): ${cause.message}`,
+      `cannot access image ${this.spec}: this client was blocklisted or its connection was closed (${cause.message})`,
       { cause },
     )
   }
@@ -202,7 +214,7 @@ export class ImageSession {
     switch (message.op) {
       case 'headerUpdate':
         this.#stale = true
-        // Acknowledged once no write goes by the old header any more.
+        // Acknowledge only after all writes that use the old header have completed.
         await this.refresh()
         return undefined
       case 'requestLock':
@@ -224,14 +236,14 @@ export class ImageSession {
         return !wanted && !this.#closed && this.requests?.accept(message, tenure) ? 0 : negativeErrno('EOPNOTSUPP')
     }
   }
-  /** Tells the image's other openers that its header has changed; resolves once they know, or have not answered in time. */
+  /** Notifies the image's other clients that the header has changed. Resolves once they have refreshed it or timed out. */
   async announceChange(): Promise<void> {
     await this.peers.notify('headerUpdate', { from: this.peers.self })
   }
 
   // --- the header ---
 
-  /** Reads the header anew, with no write under way. */
+  /** Reloads the header while no write is in flight. */
   refresh(): Promise<void> {
     this.#refreshing ??= this.gate
       .closed(async () => {
@@ -243,7 +255,7 @@ export class ImageSession {
       })
     return this.#refreshing
   }
-  /** The same for whoever has closed the gate already. */
+  /** Like `refresh`, for a caller that has already closed the gate. */
   async refreshInside(): Promise<void> {
     this.#stale = false
     try {
@@ -257,7 +269,7 @@ export class ImageSession {
       this.#dataIo = dataIo
       this.#view = view
       this.#snapMaps = undefined
-      // librbd declares a map invalid without the lock.
+      // librbd can invalidate the map without holding the lock.
       if (!this.mapValid) this.#map = undefined
       if (view.size !== before) for (const listener of this.#resized) listener(view.size)
     } catch (error) {
@@ -265,7 +277,10 @@ export class ImageSession {
       throw error
     }
   }
-  /** Our map is what is there only while nobody can have taken the lock from us: while the OSD that would have to forget us first has heard of us. */
+  /**
+   * The cached object map is trusted only while the watch is confirmed, because another client can take the lock only after the watch has
+   * expired.
+   */
   readonly #mayExist = (objectNo: number): boolean => !this.#map || this.#map.mayExist(objectNo) || !this.peers.seenAlive
 
   onResize(listener: (size: number) => void): () => void {
@@ -273,7 +288,7 @@ export class ImageSession {
     return () => void this.#resized.delete(listener)
   }
 
-  /** One atomic change of the header, heard of by all. Inside `exclusive`. */
+  /** Changes the header atomically. Call this inside `exclusive`, which notifies the other clients. */
   async change(change: HeaderChange): Promise<void> {
     await changeHeader(this.io, this.id, change)
     await this.refreshInside()
@@ -285,7 +300,7 @@ export class ImageSession {
     if (this.#closed) throw new RadosError('ESHUTDOWN', `image ${this.spec} is closed`)
     if (this.#dead) throw this.#dead
   }
-  /** Before a read: what is known must be what is. */
+  /** Returns the view for a read, after refreshing a stale header. */
   async current(): Promise<View> {
     this.checkAlive()
     if (this.#stale) await this.refresh()
@@ -311,7 +326,10 @@ export class ImageSession {
   #locked<T>(action: () => Promise<T>): Promise<T> {
     return this.has('exclusive-lock') ? this.#lock.use(action) : action()
   }
-  /** A change of data: beside others, under the lock where the image has one, by the newest header. @throws RadosError EROFS, ESHUTDOWN. */
+  /**
+   * Runs a data write with the newest header, under the exclusive lock if the image has that feature. Writes run concurrently. @throws
+   * RadosError EROFS, ESHUTDOWN.
+   */
   async write(action: (view: View) => Promise<void>): Promise<void> {
     this.checkWritable()
     const locked = this.has('exclusive-lock')
@@ -319,7 +337,7 @@ export class ImageSession {
       this.#locked(async () => {
         if (this.#stale) await this.refresh()
         return this.gate.pass(async () => {
-          // The image may have got its lock while this waited.
+          // The exclusive-lock feature may have been enabled while this write waited.
           if (!locked && this.has('exclusive-lock')) return false
           await action(this.#view)
           return true
@@ -328,7 +346,7 @@ export class ImageSession {
     )
     if (!done) await this.write(action)
   }
-  /** A change of the image itself: with no write under way here; the others are told afterwards. */
+  /** Runs a change to the image itself while no local write is in flight, then notifies the other clients. */
   async exclusive<T>(action: () => Promise<T>, { signal }: CallOptions = {}): Promise<T> {
     signal?.throwIfAborted()
     this.checkWritable()
@@ -364,7 +382,7 @@ export class ImageSession {
       this.#map = undefined
     })
   }
-  /** The snapshots' object maps that are to be believed, oldest first; also where the head's is not. */
+  /** Returns the valid object maps of the snapshots, oldest first, even if the head's map is invalid. */
   snapshotMaps(): Promise<ObjectMap[]> {
     this.#snapMaps ??= (async () => {
       const maps: ObjectMap[] = []
@@ -376,7 +394,7 @@ export class ImageSession {
     })()
     return this.#snapMaps
   }
-  /** A snapshot's object map as it is stored, where it is valid. */
+  /** Loads a snapshot's object map. Returns undefined if it is missing or invalid. */
   async snapshotStates(snap: SnapRecord): Promise<ObjectStates | undefined> {
     if (!this.has('object-map') || snap.flags & FLAG_OBJECT_MAP_INVALID) return undefined
     try {
@@ -387,11 +405,11 @@ export class ImageSession {
       throw error
     }
   }
-  /** Whether the head's object map is to be believed. */
+  /** Whether the head's object map is valid. */
   get mapValid(): boolean {
     return this.has('object-map') && (this.#header.flags & FLAG_OBJECT_MAP_INVALID) === 0
   }
-  /** With the gate closed and the lock held. */
+  /** The gate must be closed and the lock held. */
   async loadObjectMap(): Promise<void> {
     if (!this.mapValid) return
     const oid = objectMapObject(this.id)
@@ -407,14 +425,14 @@ export class ImageSession {
     if (states.count < count) return this.invalidateObjectMap()
     this.#map = new ObjectMap(this.io, oid, states)
     if (states.count <= count) return
-    // A shrink was cut off before its last steps: what had hidden the parent there, and the map's end, are to go.
+    // Finish an interrupted shrink: remove the empty objects that hid the parent, and shorten the map.
     for (const objectNo of states.existing(count)) await absent(this.dataIo.remove(this.#view.oid(objectNo)))
     await this.#map.replace(states.resized(count))
   }
   useObjectMap(map: ObjectMap | undefined): void {
     this.#map = map
   }
-  /** The map is not to be believed any more, by anybody, until it is rebuilt. */
+  /** Marks the object map as invalid for all clients until it is rebuilt. */
   async invalidateObjectMap(): Promise<void> {
     this.#map = undefined
     await changeHeader(this.io, this.id, ({ flags }) => (op) => {
@@ -423,13 +441,13 @@ export class ImageSession {
     await this.refreshInside()
   }
 
-  /** undefined: it is removed. @throws RadosError ENOENT: there is none to remove. */
+  /** Sets a metadata key, or removes it if `value` is undefined. @throws RadosError ENOENT if the key to remove does not exist. */
   async setMetadata(key: string, value: string | undefined): Promise<void> {
     this.checkWritable()
     const name = METADATA_PREFIX + key
     await changeHeader(this.io, this.id, ({ metadata }) => {
       if (value !== undefined) return (op) => op.omapSet([[name, nameBytes(value)]])
-      if (!metadata.has(key)) throw new RadosError('ENOENT', `image ${this.spec} has no metadata '${key}'`)
+      if (!metadata.has(key)) throw new RadosError('ENOENT', `image ${this.spec} has no metadata key '${key}'`)
       return (op) => op.omapRmKeys([name])
     })
     await this.refresh()
@@ -457,28 +475,6 @@ export function findSnap(image: string, { snaps }: Header, snapshot: string | nu
   return snap
 }
 
-async function makeView(
-  io: IoCtx,
-  name: string,
-  header: Header,
-  dataIo: IoCtx,
-  snap: SnapRecord | undefined,
-  mayExist?: (objectNo: number) => boolean,
-): Promise<View> {
-  const overlap = (snap ? snap.parentOverlap : header.parent?.headOverlap) ?? 0
-  return new View({
-    name: `${io.poolName}/${name}${snap ? `@${snap.name}` : ''}`,
-    dataIo,
-    layout: layoutOf(header),
-    objectPrefix: header.objectPrefix,
-    snapId: snap?.id ?? 0,
-    size: snap?.size ?? header.size,
-    overlap,
-    parent: header.parent && overlap > 0 ? await openParent(io, header.parent) : undefined,
-    mayExist: snap ? undefined : mayExist,
-  })
-}
-
-/** Any snapshot of an opened image, or its head (undefined), as it is read. */
+/** Returns a read view of a snapshot of an open image, or of its head if `snap` is undefined. */
 export const viewOf = (session: ImageSession, snap: SnapRecord | undefined): Promise<View> =>
   makeView(session.io, session.name, session.header, session.bareDataIo, snap)

@@ -1,4 +1,4 @@
-// Snapshots of an image: made, named, protected, removed, and the head set back to one.
+// Image snapshots: create, rename, protect, remove and roll back.
 
 import { isNameLonger, range } from '../../base/mod.ts'
 import { ObjectState, ObjectStates } from '../../ceph/encoding/mod.ts'
@@ -16,20 +16,22 @@ import { findSnap, type ImageSession } from './session.ts'
 
 const OVERTAKEN_MAX = 100
 
+/** A snapshot, as `Image.snapshots` lists it. */
 export interface SnapshotInfo {
   readonly id: number
   readonly name: string
-  /** Bytes of the image then. */
+  /** The size of the image at the time of the snapshot, in bytes. */
   readonly size: number
-  /** Also while it is being unprotected. */
+  /** Whether the snapshot is protected. This stays true while it is being unprotected. */
   readonly protected: boolean
   readonly timestamp: Date
   readonly namespace: SnapRecord['namespace']
 }
+/** The options of `Image.createSnapshot`. */
 export interface SnapshotOptions extends CallOptions {
-  /** Users of librbd are not asked to hold still for it. */
+  /** If true, librbd clients are not asked to quiesce for the snapshot. */
   skipQuiesce?: boolean | undefined
-  /** It is taken although one of them cannot. */
+  /** If true, the snapshot is created even if a librbd client fails to quiesce. */
   ignoreQuiesceError?: boolean | undefined
 }
 export const snapshotInfo = (snap: SnapRecord): SnapshotInfo => ({
@@ -45,7 +47,7 @@ export const isSnapName = (name: string): boolean => /^[^/@]+$/.test(name) && !i
 /** @throws RadosError EINVAL. */
 function checkSnapName(name: string): void {
   if (!isSnapName(name)) {
-    throw new RadosError('EINVAL', `not a snapshot name: '${name}' (1 to 1024 bytes without / and @)`)
+    throw new RadosError('EINVAL', `invalid snapshot name '${name}': expected 1 to 1024 bytes without '/' or '@'`)
   }
   checkText('the snapshot name', name)
 }
@@ -61,7 +63,7 @@ function checkCanAddSnapshot(session: ImageSession, header: Header, name: string
   throw new RadosError('EDQUOT', `image ${session.spec} has reached its limit of ${header.snapLimit} snapshots`)
 }
 
-/** Every write that was acknowledged before is in it. @throws RadosError EEXIST, EDQUOT. */
+/** Creates a snapshot that contains every write acknowledged so far. @throws RadosError EEXIST, EDQUOT. */
 export async function createSnapshot(session: ImageSession, name: string, options: SnapshotOptions = {}): Promise<number> {
   checkSnapName(name)
   session.checkWritable()
@@ -76,11 +78,13 @@ export async function createSnapshot(session: ImageSession, name: string, option
         }
       }
     })
-  // Before the lock is taken: who freezes a file system writes.
+  // Quiesce before acquiring the lock, because freezing a file system writes to the image.
   return options.skipQuiesce ? create() : session.peers.quiesced(session.spec, options.ignoreQuiesceError ?? false, create)
 }
 
-/** With the gate closed. @throws RadosError ESTALE: the image has no lock, and a snapshot of another client has overtaken this one. */
+/**
+ * The gate must be closed. @throws RadosError ESTALE if the image has no exclusive lock and another client created a newer snapshot first.
+ */
 async function addSnapshot(session: ImageSession, name: string): Promise<number> {
   checkCanAddSnapshot(session, session.header, name)
   const id = await session.bareDataIo.createSelfManagedSnap()
@@ -89,7 +93,11 @@ async function addSnapshot(session: ImageSession, name: string): Promise<number>
     if (states) await saveStates(session.io, objectMapObject(session.id, id), states)
     await session.change((header) => {
       checkCanAddSnapshot(session, header, name)
-      if (header.snapSeq >= id) throw new RadosError('ESTALE', `image ${session.spec} has a newer snapshot than ${id}`)
+      if (header.snapSeq >= id)
+        throw new RadosError(
+          'ESTALE',
+          `cannot create snapshot ${id} of image ${session.spec}: another client created a newer snapshot first`,
+        )
       const snap: SnapRecord = {
         id,
         name,
@@ -109,7 +117,7 @@ async function addSnapshot(session: ImageSession, name: string): Promise<number>
     await session.bareDataIo.removeSelfManagedSnap(id)
     throw error
   }
-  // From here on an object is dirty once it is written to.
+  // Mark all objects clean, so that later writes mark them dirty relative to this snapshot.
   if (states && session.has('fast-diff')) {
     await session.objectMap?.replace(states.mapped((state) => (state === ObjectState.exists ? ObjectState.existsClean : state)))
   }
@@ -121,7 +129,8 @@ export async function removeSnapshot(session: ImageSession, name: string, option
   await withLineage(session, options, async () => {
     await changeLineage(session, (header) => {
       const snap = findSnap(session.spec, header, name)
-      if (snap.protection !== 'unprotected') throw new RadosError('EBUSY', `snapshot ${session.spec}@${name} is protected`)
+      if (snap.protection !== 'unprotected')
+        throw new RadosError('EBUSY', `snapshot ${session.spec}@${name} is protected; unprotect it before removing it`)
       return { snaps: header.snaps.map((other) => (other === snap ? trashed(snap) : other)) }
     })
     await finishRemovals(session)
@@ -140,9 +149,10 @@ export async function renameSnapshot(session: ImageSession, from: string, to: st
   )
 }
 
-/** @throws RadosError EBUSY when it is protected already, as `rbd snap protect`. */
+/** @throws RadosError EBUSY if the snapshot is already protected, as `rbd snap protect` does. */
 export async function protectSnapshot(session: ImageSession, name: string): Promise<void> {
-  if (!session.has('layering')) throw new RadosError('EOPNOTSUPP', `image ${session.spec} has no feature layering`)
+  if (!session.has('layering'))
+    throw new RadosError('EOPNOTSUPP', `cannot protect a snapshot of image ${session.spec}: the layering feature is not enabled`)
   await session.exclusive(() =>
     session.change((header) => {
       const snap = findSnap(session.spec, header, name)
@@ -152,7 +162,10 @@ export async function protectSnapshot(session: ImageSession, name: string): Prom
   )
 }
 
-/** Clones of format 1 are looked for while no new one can be made; those of format 2 need no protection. @throws RadosError EINVAL (not protected), EBUSY (it has clones). */
+/**
+ * Searches for format 1 clones while the 'unprotecting' state prevents new clones. Format 2 clones need no protection.
+ * @throws RadosError EINVAL (not protected), EBUSY (it has clones).
+ */
 export async function unprotectSnapshot(session: ImageSession, name: string): Promise<void> {
   await session.exclusive(async () => {
     const setTo = (protection: SnapRecord['protection']): Promise<void> =>
@@ -166,13 +179,16 @@ export async function unprotectSnapshot(session: ImageSession, name: string): Pr
     if (children.length > 0) {
       await setTo('protected')
       const names = children.map((child) => `${child.pool}/${child.image ?? child.id}`)
-      throw new RadosError('EBUSY', `snapshot ${session.spec}@${name} has clones: ${names.join(', ')}`)
+      throw new RadosError(
+        'EBUSY',
+        `cannot unprotect snapshot ${session.spec}@${name}: it has clones (${names.join(', ')}); flatten or remove them first`,
+      )
     }
     await setTo('unprotected')
   })
 }
 
-/** The head becomes what the snapshot is. Stopped in between, its objects are partly the one, partly the other: it is to be done again. */
+/** Rolls the head back to a snapshot. An interrupted rollback leaves a mix of old and new objects, and must be run again. */
 export async function rollbackTo(session: ImageSession, name: string, options: LongCallOptions = {}): Promise<void> {
   await withLineage(session, options, async () => {
     await finishRemovals(session)
@@ -183,7 +199,7 @@ export async function rollbackTo(session: ImageSession, name: string, options: L
     const objects = objectCount(layout, Math.max(snap.size, session.header.size))
     const map = session.objectMap
     if (map) {
-      // Whatever exists now or then may exist while it goes on; and all of it differs from the newest snapshot, for all we know.
+      // During the rollback, any object of either version may exist, and may differ from the newest snapshot.
       const both = map.states.resized(objects).mapped(() => ObjectState.pending)
       for (const n of target ? target.existing(0, objects) : range(0, objects)) both.set(n, ObjectState.pending)
       await map.replace(both)
@@ -193,7 +209,7 @@ export async function rollbackTo(session: ImageSession, name: string, options: L
     await overObjects(objectsToVisit(session, 0, objects), objects, options, async (objectNo) => {
       await absent(dataIo.rollback(view.oid(objectNo), snap.id))
       if (!map) return
-      // A map may say too much, which does no harm unless there is a parent.
+      // An object map may list absent objects as existing. That is harmless unless there is a parent.
       const exists =
         target && !snap.parentOverlap ? target.get(objectNo) !== ObjectState.nonexistent : await absent(dataIo.stat(view.oid(objectNo)))
       if (exists) exact.set(objectNo, ObjectState.exists)

@@ -1,4 +1,5 @@
-// Gives back the space that zeros take in an image, beside writes. The class `rbd` finds them, so no data travels.
+// Sparsify: frees the space that zeros occupy in an image, concurrently with writes. The `rbd` object class finds the zeros on the OSD, so
+// no data is transferred.
 import { Writer } from '../../ceph/encoding/mod.ts'
 import { absent, objectCount } from '../../librados/mod.ts'
 import { type LongCallOptions, objectsToVisit, overObjects } from './resize.ts'
@@ -8,10 +9,10 @@ import { removeObject } from './writer.ts'
 
 const OBJECTS_PER_ROUND = 256
 
-/** Runs of zeros become holes by blocks of `blockBytes`. */
+/** Turns zeroed blocks of `blockBytes` bytes into holes. */
 export async function sparsifyImage(session: ImageSession, blockBytes: number, { signal, onProgress }: LongCallOptions): Promise<void> {
   const keepingEmpty = new Writer().u64(blockBytes).bool(false).finish()
-  // An empty object over a parent hides it.
+  // An empty object that overlaps the parent must stay, because it hides the parent's data.
   const isNeedless = async (view: View, objectNo: number): Promise<boolean> =>
     view.parentBytes(objectNo) === 0 && (await absent(view.io.stat(view.oid(objectNo))))?.size === 0
   const objects = objectCount(session.layout, (await session.current()).size)
@@ -29,7 +30,7 @@ export async function sparsifyImage(session: ImageSession, blockBytes: number, {
     const remove = async (objectNo: number): Promise<void> => {
       if (await isNeedless(session.view, objectNo)) await removeObject(session, session.view, objectNo)
     }
-    // With no write under way, which could come between the look and the removal.
+    // Block writes, which could otherwise arrive between the check and the removal.
     if (needless.length > 0) await session.exclusive(() => overObjects(needless, 0, {}, remove), { signal })
     onProgress?.(to, objects)
   }

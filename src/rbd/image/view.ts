@@ -1,17 +1,17 @@
-// An image as it is read: the head or a snapshot, and behind it, where an object is absent, its parent's snapshot.
+// A read view of an image's head or snapshot. Reads of absent objects fall through to the parent snapshot.
 
 import { forEachLimit, releaseBuffer } from '../../base/mod.ts'
 import { ImageFeature } from '../../ceph/encoding/mod.ts'
 import { absent, mapExtent, objectBytes, objectToFile, type Piece, type Striping } from '../../librados/mod.ts'
 import { type CallOptions, type IoCtx, RadosError, type SparseData } from '../../librados/types.ts'
-import { type Header, layoutOf, type ParentRecord, readHeader } from '../records/header.ts'
+import { type Header, layoutOf, type ParentRecord, readHeader, type SnapRecord } from '../records/header.ts'
 import { dataObject } from '../records/names.ts'
 import { openPoolById } from '../records/pools.ts'
 import type { BlockExtent } from '../types.ts'
 
-/** Object operations of one request at a time. */
+/** The maximum number of concurrent object operations per request. */
 export const OBJECTS_AT_A_TIME = 32
-/** Deeper chains of clones are refused: they cannot have been made in good faith. */
+/** The maximum depth of a clone chain. A deeper chain indicates damaged or malicious headers. */
 const PARENTS_MAX = 64
 
 export interface ViewOptions {
@@ -19,16 +19,16 @@ export interface ViewOptions {
   readonly dataIo: IoCtx
   readonly layout: Striping
   readonly objectPrefix: string
-  /** 0: the head. */
+  /** The snapshot id, or 0 for the head. */
   readonly snapId: number
   readonly size: number
-  /** Bytes of the parent that show through. */
+  /** The number of leading bytes that can be inherited from the parent. */
   readonly overlap: number
   readonly parent: View | undefined
-  /** What is known without asking; undefined: everything may exist. */
+  /** Returns false for an object that is known to be absent. If undefined, every object may exist. */
   readonly mayExist?: ((objectNo: number) => boolean) | undefined
 }
-/** Data, or a hole that reads as zeros. */
+/** A range of an image. If `data` is undefined, the range is a hole and reads as zeros. */
 export interface SparsePiece {
   readonly offset: number
   readonly length: number
@@ -42,7 +42,7 @@ export class View {
   readonly overlap: number
   readonly parent: View | undefined
   readonly snapId: number
-  /** Reads see the snapshot. */
+  /** The data pool, set to read from this view's snapshot. */
   readonly io: IoCtx
   readonly #options: ViewOptions
 
@@ -63,12 +63,12 @@ export class View {
   mayExist(objectNo: number): boolean {
     return this.#options.mayExist?.(objectNo) ?? true
   }
-  /** Bytes of an object that the parent fills while it is absent: a prefix. */
+  /** Returns the number of leading bytes of an object that come from the parent while the object is absent. */
   parentBytes(objectNo: number): number {
     return this.overlap === 0 ? 0 : objectBytes(this.layout, objectNo, this.overlap)
   }
 
-  /** Fills `into`, or returns what was read as it came where that saves a copy. */
+  /** Reads a range into `into`. Without `into`, may return the receive buffer itself to save a copy. */
   async read(offset: number, length: number, options: CallOptions = {}, into?: Uint8Array): Promise<Uint8Array> {
     const objects = mapExtent(this.layout, offset, length)
     const only = objects.length === 1 && objects[0]?.pieces.length === 1 ? objects[0] : undefined
@@ -103,7 +103,7 @@ export class View {
       await parent.read(offset, length, options, into.subarray(at, at + length))
     }
   }
-  /** Where in the parent an absent object's bytes are. */
+  /** Maps pieces of an absent object to ranges of the parent. */
   inParent(objectNo: number, pieces: readonly Piece[]): { parent: View; offset: number; length: number; at: number }[] {
     const { parent } = this
     if (!parent || this.parentBytes(objectNo) === 0) return []
@@ -114,7 +114,7 @@ export class View {
       }),
     )
   }
-  /** What the parent shows of a whole object, up to its last data: a hole costs nothing. */
+  /** Reads the parent's data for a whole object, up to the last byte of data. Holes are not transferred. */
   async parentData(objectNo: number, options: CallOptions = {}): Promise<Uint8Array> {
     const whole = { offset: 0, length: this.parentBytes(objectNo), at: 0 }
     const found = await Promise.all(
@@ -129,7 +129,7 @@ export class View {
     return data
   }
 
-  /** The range as data and holes, in order. */
+  /** Returns a range as data and holes, in order. */
   async readSparse(offset: number, length: number, options: CallOptions = {}): Promise<SparsePiece[]> {
     const found: SparsePiece[] = []
     await forEachLimit(mapExtent(this.layout, offset, length), OBJECTS_AT_A_TIME, async ({ objectNo, pieces }) => {
@@ -156,7 +156,7 @@ export class View {
     )
   }
 
-  /** Which parts take space, by object; costs no data. */
+  /** Returns the allocated and unallocated extents of a range, based on object sizes. No data is read. */
   async blockStatus(offset: number, length: number, options: CallOptions = {}): Promise<BlockExtent[]> {
     const found: BlockExtent[] = []
     await forEachLimit(mapExtent(this.layout, offset, length), OBJECTS_AT_A_TIME, async ({ objectNo, pieces }) => {
@@ -211,13 +211,13 @@ function withHoles(found: readonly SparsePiece[], offset: number, length: number
   return all
 }
 
-/** Where an image's data objects are. */
+/** Opens the pool that holds an image's data objects. */
 export const openDataPool = (io: IoCtx, header: Header): Promise<IoCtx> =>
   header.dataPoolId === undefined || !(header.features & ImageFeature['data-pool'])
     ? Promise.resolve(io)
     : openPoolById(io, header.dataPoolId, io.namespace, `the data of image ${header.id}`)
 
-/** A snapshot of another image as a parent. @throws RadosError ENOENT when image or snapshot are gone. */
+/** Opens a parent snapshot. @throws RadosError ENOENT if the image or snapshot no longer exists. */
 export async function openParent(io: IoCtx, spec: ParentRecord, depth = 1): Promise<View> {
   if (depth > PARENTS_MAX) throw new RadosError('EIO', `image ${spec.imageId} has more than ${PARENTS_MAX} ancestors`)
   const pool = await openPoolById(io, spec.poolId, spec.namespace, `parent image ${spec.imageId}`)
@@ -234,5 +234,28 @@ export async function openParent(io: IoCtx, spec: ParentRecord, depth = 1): Prom
     size: snap.size,
     overlap: snap.parentOverlap ?? 0,
     parent,
+  })
+}
+
+/** Opens a view of a snapshot, or of the head if `snap` is undefined. */
+export async function makeView(
+  io: IoCtx,
+  name: string,
+  header: Header,
+  dataIo: IoCtx,
+  snap: SnapRecord | undefined,
+  mayExist?: (objectNo: number) => boolean,
+): Promise<View> {
+  const overlap = (snap ? snap.parentOverlap : header.parent?.headOverlap) ?? 0
+  return new View({
+    name: `${io.poolName}/${name}${snap ? `@${snap.name}` : ''}`,
+    dataIo,
+    layout: layoutOf(header),
+    objectPrefix: header.objectPrefix,
+    snapId: snap?.id ?? 0,
+    size: snap?.size ?? header.size,
+    overlap,
+    parent: header.parent && overlap > 0 ? await openParent(io, header.parent) : undefined,
+    mayExist: snap ? undefined : mayExist,
   })
 }

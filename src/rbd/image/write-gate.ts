@@ -1,10 +1,11 @@
-// The gate that changes of an image pass: it can be closed, and is closed once everything that had passed has come back.
+// The write gate, a reader-writer lock for an image. Data writes pass concurrently. A change to the image itself closes the gate and waits
+// for the writes in flight.
 export class WriteGate {
   #inside = 0
   #barrier: Promise<void> | undefined
   #empty: (() => void) | undefined
 
-  /** Runs inside; waits while it is closed. */
+  /** Runs an action concurrently with other writes. Waits while the gate is closed. */
   async pass<T>(action: () => Promise<T>): Promise<T> {
     while (this.#barrier) await this.#barrier
     this.#inside++
@@ -14,7 +15,7 @@ export class WriteGate {
       if (--this.#inside === 0) this.#empty?.()
     }
   }
-  /** Runs with nothing inside; several of these go one after another. Must not be called from inside. */
+  /** Closes the gate and runs an action exclusively. Must not be called from inside `pass` or `closed`. */
   async closed<T>(action: () => Promise<T>): Promise<T> {
     while (this.#barrier) await this.#barrier
     let open: () => void = () => {}
@@ -34,7 +35,7 @@ export class WriteGate {
       open()
     }
   }
-  /** Resolves once what is inside now has come back; does not close it. */
+  /** Resolves once the actions now in flight have completed. */
   async drained(): Promise<void> {
     await this.closed(async () => {})
   }

@@ -1,4 +1,4 @@
-// Changes of data objects: plain writes, copy-up of what a parent showed until now, removal; each preceded by its entry in the object map.
+// Changes to data objects: writes, copy-up from the parent, and removal. The object map is updated before each change.
 
 import { type Chunks, chunksLength, isBytes, sliceChunks } from '../../base/mod.ts'
 import { ObjectState } from '../../ceph/encoding/mod.ts'
@@ -14,7 +14,7 @@ export const chunksOf = (data: Payload): Chunks => (isBytes(data) ? [data] : dat
 export const payloadLength = (data: Payload): number => (isBytes(data) ? data.byteLength : chunksLength(data))
 
 const zeros = Buffer.alloc(TAIL_BYTES)
-/** Without the zeros at its end, by blocks. */
+/** Returns the data without its trailing zero blocks. */
 function trimmed(data: Uint8Array): Uint8Array {
   let end = data.byteLength
   while (end > 0) {
@@ -26,8 +26,9 @@ function trimmed(data: Uint8Array): Uint8Array {
 }
 
 /**
- * Enters an object in the map around an action after which it exists. Over a parent it is `pending` until then: librbd's flatten passes over
- * what the map calls existent, so after a crash between entry and object it would drop the parent's bytes.
+ * Updates the object map around an action that creates the object. An object that overlaps the parent is `pending` until the action
+ * completes. librbd's flatten skips objects that are marked as existing, so a crash between the two steps would otherwise lose the parent's
+ * data.
  */
 export async function withObjectMapEntry(
   session: ImageSession,
@@ -43,13 +44,13 @@ export async function withObjectMapEntry(
 }
 
 /**
- * Makes an absent object what the parent shows of it, beneath all snapshots of the image, so that each of them still sees it.
- * Nothing is made where the parent shows only zeros. Beside other copy-ups of the same object one wins and all are fine.
+ * Copies the parent's data into an absent object, beneath all snapshots of the image, so that each snapshot still sees it. Creates no
+ * object if the parent has only zeros there. Concurrent copy-ups of one object are safe, because only one of them creates it.
  */
 async function copyUp(session: ImageSession, view: View, objectNo: number, options: CallOptions = {}): Promise<boolean> {
   const data = trimmed(await view.parentData(objectNo, options))
   if (data.byteLength === 0) return false
-  // The snapshots see it too; only for the oldest is it new.
+  // The object also appears in the snapshots, but it is dirty only in the oldest.
   let state: ObjectState = ObjectState.exists
   for (const map of await session.snapshotMaps()) {
     if (objectNo >= map.states.count) continue
@@ -67,7 +68,7 @@ async function copyUp(session: ImageSession, view: View, objectNo: number, optio
   return true
 }
 
-/** A change of one object that keeps what the parent shows of the rest of it. */
+/** Changes one object, with a copy-up first if the rest of it comes from the parent. */
 async function changeObject(
   session: ImageSession,
   view: View,
@@ -105,7 +106,7 @@ export function writeObject(
   return changeObject(session, view, objectNo, build, { ...options, replacesAll })
 }
 
-/** ECANCELED unless the object's bytes are those of `expected`. */
+/** Fails with ECANCELED unless the object's bytes equal `expected`. */
 export function compareAndWriteObject(
   session: ImageSession,
   view: View,
@@ -119,7 +120,7 @@ export function compareAndWriteObject(
   return changeObject(session, view, objectNo, build, { ...options, replacesAll: false })
 }
 
-/** The pieces read as zeros; the space of a whole object, or of its end, is given back. */
+/** Zeroes the pieces. Frees the space if they cover the whole object or its end. */
 export async function discardObject(
   session: ImageSession,
   view: View,
@@ -149,7 +150,7 @@ export async function removeObject(session: ImageSession, view: View, objectNo: 
   await session.objectMap?.set([objectNo], ObjectState.nonexistent)
 }
 
-/** An empty object in place of what the parent shows. Snapshots keep seeing it. */
+/** Hides the parent's data with an empty object. Snapshots still see that data. */
 export async function hideObject(session: ImageSession, view: View, objectNo: number, options: CallOptions = {}): Promise<void> {
   if (session.header.snaps.length > 0) await copyUpAbsent(session, view, objectNo, options)
   await withObjectMapEntry(session, view, objectNo, () =>
@@ -157,7 +158,7 @@ export async function hideObject(session: ImageSession, view: View, objectNo: nu
   )
 }
 
-/** Copy-up unless the object is there. */
+/** Performs a copy-up unless the object exists. */
 export async function copyUpAbsent(session: ImageSession, view: View, objectNo: number, options: CallOptions = {}): Promise<void> {
   if (view.mayExist(objectNo) && (await absent(view.io.stat(view.oid(objectNo), options)))) return
   await copyUp(session, view, objectNo, options)

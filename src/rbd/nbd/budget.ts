@@ -1,4 +1,4 @@
-// The memory for requests in work, shared by all connections: a request that gets none waits until some is given back.
+// The memory budget for requests in flight, shared by all connections. A request that does not fit waits until memory is released.
 // A write reserves its memory before its payload arrives. While requests wait, a client that does not send that payload is disconnected.
 import type { TimerHandle, Timers } from '../../env/mod.ts'
 
@@ -29,7 +29,7 @@ export class Budget {
     return this.#taken
   }
 
-  /** Otherwise `retry` is called once there may be room. A request alone always fits. */
+  /** Reserves memory, or returns false and calls `retry` when some has been released. A single request always fits. */
   tryTake(bytes: number, retry: () => void): boolean {
     if (this.#taken > 0 && this.#taken + bytes > this.#bytesMax) {
       this.#waiting.add(retry)

@@ -1,4 +1,4 @@
-// Checks a request against its device, and names its failure: the rules of the transmission phase without any I/O.
+// The rules of the NBD transmission phase, without I/O: request validation, error mapping and extent encoding.
 import { SepiolaError } from '../../base/mod.ts'
 import type { BlockDevice, BlockExtent } from '../types.ts'
 import { command, commandFlag, type NbdError, nbdError } from './protocol.ts'
@@ -11,7 +11,7 @@ export interface NegotiatedFeatures {
 }
 
 const { FUA, NO_HOLE, DF, REQ_ONE, FAST_ZERO } = commandFlag
-/** Command -> its flags besides FUA, which goes with all. */
+/** The flags that each command allows, in addition to FUA, which is always allowed. */
 const flagsOf: ReadonlyMap<number, number> = new Map([
   [command.READ, DF],
   [command.WRITE, 0],
@@ -29,7 +29,7 @@ export interface Refusal {
 }
 const refuse = (error: NbdError, message: string): Refusal => ({ error, message })
 
-/** Why a request cannot be done, before the device is asked. Its size is looked at anew each time: a resize holds at once. */
+/** Validates a request, and returns the error if it is invalid. The device size is read each time, so a resize takes effect immediately. */
 export function refusal(
   { type, flags, offset, length, tooLong }: RequestHeader,
   device: Pick<BlockDevice, 'size' | 'readOnly' | 'blockSizes'>,
@@ -37,27 +37,27 @@ export function refusal(
   requestBytesMax: number,
 ): Refusal | undefined {
   const allowed = flagsOf.get(type)
-  if (allowed === undefined) return refuse(nbdError.EINVAL, `command ${type} is not known`)
+  if (allowed === undefined) return refuse(nbdError.EINVAL, `unknown command ${type}`)
   const valid = FUA | (structured ? allowed : allowed & ~DF)
-  if ((flags & ~valid) !== 0) return refuse(nbdError.EINVAL, `flags ${flags} do not go with this command`)
+  if ((flags & ~valid) !== 0) return refuse(nbdError.EINVAL, `flags ${flags} are not valid for this command`)
   if (type === command.FLUSH) {
-    return offset === 0 && length === 0 ? undefined : refuse(nbdError.EINVAL, 'a flush has neither offset nor length')
+    return offset === 0 && length === 0 ? undefined : refuse(nbdError.EINVAL, 'the offset and length of a flush must be 0')
   }
   if (changes.has(type) && device.readOnly) return refuse(nbdError.EPERM, 'this export is read-only')
   if (tooLong || ((type === command.READ || type === command.WRITE) && length > requestBytesMax))
-    return refuse(nbdError.EINVAL, `more than ${requestBytesMax} bytes in a request`)
+    return refuse(nbdError.EINVAL, `the request exceeds the maximum size of ${requestBytesMax} bytes`)
   if (type === command.BLOCK_STATUS && (!blockStatus || length === 0))
-    return refuse(nbdError.EINVAL, blockStatus ? 'block status of nothing' : 'no metadata context is selected')
+    return refuse(nbdError.EINVAL, blockStatus ? 'the length of a block status request must not be 0' : 'no metadata context is selected')
   if (offset + length > device.size) {
     const write = type === command.WRITE || type === command.WRITE_ZEROES
-    return refuse(write ? nbdError.ENOSPC : nbdError.EINVAL, `beyond the end at ${device.size}`)
+    return refuse(write ? nbdError.ENOSPC : nbdError.EINVAL, `the request extends beyond the end of the export (${device.size} bytes)`)
   }
   const { minimum } = device.blockSizes
   if (minimum > 1 && (offset % minimum !== 0 || length % minimum !== 0))
-    return refuse(nbdError.EINVAL, `not aligned to blocks of ${minimum} bytes`)
-  // Zeros that keep their space are written out: no faster than a write.
+    return refuse(nbdError.EINVAL, `the request is not aligned to the block size of ${minimum} bytes`)
+  // With NO_HOLE the zeros are written out, which is no faster than a normal write.
   if (type === command.WRITE_ZEROES && (flags & FAST_ZERO) !== 0 && (flags & NO_HOLE) !== 0)
-    return refuse(nbdError.ENOTSUP, 'zeros without a hole are not fast')
+    return refuse(nbdError.ENOTSUP, 'FAST_ZERO is not supported together with NO_HOLE')
   return undefined
 }
 
@@ -73,7 +73,7 @@ const errors: Readonly<Partial<Record<SepiolaError['code'], NbdError>>> = {
   EFBIG: nbdError.ENOSPC,
   ESHUTDOWN: nbdError.ESHUTDOWN,
 }
-/** NBD's few errors for the device's many. */
+/** Maps a device error to one of NBD's error codes. */
 export function nbdErrorOf(error: unknown): Refusal {
   if (!(error instanceof SepiolaError)) return refuse(nbdError.EIO, 'the device failed')
   return refuse(errors[error.code] ?? nbdError.EIO, `${error.code}: ${error.message}`)
@@ -84,13 +84,13 @@ export interface Run {
   readonly length: number
   readonly zero: boolean
 }
-/** Zeros are looked for in pieces of this size; shorter holes are not worth a chunk of their own. */
+/** The granularity of zero detection. Shorter holes are not worth a separate chunk. */
 export const HOLE_GRAIN_BYTES = 32 << 10
 const zeros = Buffer.alloc(HOLE_GRAIN_BYTES)
 const isZero = (bytes: Uint8Array): boolean =>
   bytes[0] === 0 && bytes[bytes.byteLength - 1] === 0 && zeros.compare(bytes, 0, bytes.byteLength, 0, bytes.byteLength) === 0
 
-/** Data and zeros of what was read, in turn. */
+/** Splits read data into alternating runs of data and zeros. */
 export function runsOf(data: Uint8Array): Run[] {
   const runs: { at: number; length: number; zero: boolean }[] = []
   for (let at = 0; at < data.byteLength; at += HOLE_GRAIN_BYTES) {
@@ -104,7 +104,10 @@ export function runsOf(data: Uint8Array): Run[] {
 }
 
 const DESCRIPTOR_BYTES_MAX = 2 ** 32 - 1
-/** Neighbours of one kind joined, at most `count` of them, none too long for its field. A client asks again for what is left out. */
+/**
+ * Merges adjacent extents of the same kind into at most `count` descriptors, each within the 32-bit length field. The client requests the
+ * rest separately.
+ */
 export function descriptors(extents: readonly BlockExtent[], count: number, minimum: number): Omit<BlockExtent, 'offset'>[] {
   const longest = DESCRIPTOR_BYTES_MAX - (DESCRIPTOR_BYTES_MAX % Math.max(minimum, 512))
   const joined: { length: number; allocated: boolean }[] = []

@@ -1,4 +1,4 @@
-// One client's connection: carries out what the handshake asks for, upgrades to TLS, then runs the session on its export until either side ends.
+// An NBD client connection. It performs the handshake's effects, upgrades to TLS, and then runs the session until either side closes.
 import type { Socket } from 'node:net'
 import { type Chunks, type Logger, releaseBuffer, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
@@ -9,9 +9,9 @@ import { Inbox } from './inbox.ts'
 import { Session, type SessionLimits } from './session.ts'
 import type { NbdTls, TlsUpgrade } from './tls.ts'
 
-/** For a client to take what is left and end its side. */
+/** The time that a client has to read the remaining data and close its side. */
 const END_GRACE_MS = 2000
-/** About what an unsent reply takes in memory beside its bytes. */
+/** The approximate memory overhead of an unsent reply. */
 const REPLY_OVERHEAD_BYTES = 512
 
 export interface ConnectionOptions {
@@ -22,7 +22,7 @@ export interface ConnectionOptions {
   readonly budget: Budget
   readonly log: Logger
   readonly onDeviceError: (name: string, error: unknown) => void
-  /** Called once, when the device is released too. */
+  /** Called once, after the connection is closed and the device is released. */
   readonly onGone: () => void
 }
 
@@ -50,7 +50,7 @@ export class NbdConnection {
     this.#carryOut(this.#handshake.begin())
   }
 
-  /** Lets requests in work be answered, then closes. */
+  /** Waits for the replies to requests in flight, then closes the connection. */
   async stop(): Promise<void> {
     this.#stopping = true
     this.#handshake.shutdown()
@@ -72,8 +72,8 @@ export class NbdConnection {
       else if (!this.#handshake.waiting) this.#advance()
     })
     socket.on('end', () => this.#end())
-    socket.on('error', (error) => this.#options.log.debug({ err: error.message }, 'nbd connection'))
-    // Under TLS the plain socket closes first: what counts is the stream that is read.
+    socket.on('error', (error) => this.#options.log.debug({ err: error.message }, 'nbd connection error'))
+    // With TLS, the plain socket closes first. Only the close of the current stream matters.
     socket.on('close', () => {
       if (socket === this.#socket) void this.#gone()
     })
@@ -85,7 +85,7 @@ export class NbdConnection {
     this.#carryOut(effects)
   }
 
-  /** A client that does not get on with the handshake makes room for others. */
+  /** Restarts the handshake timeout, so that a stalled client does not keep its connection slot. */
   #watchHandshake(): void {
     this.#timer?.cancel()
     this.#timer = this.#options.env.timers.after(this.#options.limits.handshakeMs, () => {
@@ -116,21 +116,21 @@ export class NbdConnection {
           this.#transmit(effect)
           break
         case 'close':
-          this.#options.log.debug({ reason: effect.reason }, 'nbd handshake ends')
+          this.#options.log.debug({ reason: effect.reason }, 'nbd handshake ended')
           this.#end()
           break
       }
     }
   }
 
-  /** The client is not heard until its option is answered. */
+  /** Pauses reading until the current option has been answered. */
   #wait(work: () => Promise<() => HandshakeEffect[]>): void {
     this.#socket.pause()
     this.#timer?.cancel()
     this.#opening = work()
       .catch((error: unknown) => {
-        const message = error instanceof SepiolaError ? error.message : 'the server failed'
-        if (!(error instanceof SepiolaError)) this.#options.log.error({ err: String(error) }, 'nbd export')
+        const message = error instanceof SepiolaError ? error.message : 'internal server error'
+        if (!(error instanceof SepiolaError)) this.#options.log.error({ err: String(error) }, 'cannot open or list nbd exports')
         return () => this.#handshake.failed(message)
       })
       .then((answer) => {
@@ -142,7 +142,7 @@ export class NbdConnection {
       })
   }
 
-  /** What INFO opened stays open for the GO that follows it. */
+  /** Opens an export. An export that INFO opened stays open for the following GO. */
   async #open(name: string): Promise<() => HandshakeEffect[]> {
     if (this.#leaseName !== name) {
       const before = this.#lease
@@ -203,7 +203,7 @@ export class NbdConnection {
         },
         end: () => this.#end(),
         fail: (error) => {
-          this.#options.log.info({ err: error.message }, 'nbd connection ends')
+          this.#options.log.info({ err: error.message }, 'closing an nbd connection')
           this.#socket.destroy()
         },
       },
@@ -212,7 +212,7 @@ export class NbdConnection {
     this.#session.receive()
   }
 
-  /** What one turn sends leaves in one write. */
+  /** Sends data. Everything sent in one event loop turn is combined into one write. */
   #send(chunks: Chunks): void {
     const socket = this.#socket
     if (!socket.writable) return

@@ -1,13 +1,13 @@
-// The devices that are open, each once however many connections use it: opened for the first, closed after the last.
+// The open NBD exports. Connections share a device, which is opened for the first connection and closed after the last.
 import { SepiolaError } from '../../base/mod.ts'
 import type { BlockDevice, ExportProvider } from '../types.ts'
 import type { ExportInfo } from './handshake.ts'
 
 export interface ExportLease {
   readonly device: BlockDevice
-  /** As of now: the size changes with a resize. */
+  /** Returns the current export information. The size changes after a resize. */
   info(): ExportInfo
-  /** Closes the device when nobody else uses it. Never rejects. */
+  /** Releases the lease, and closes the device if this was the last user. Never rejects. */
   release(): Promise<void>
 }
 
@@ -22,7 +22,7 @@ export class Exports {
   readonly #requestBytesMax: number
   readonly #onError: (error: unknown) => void
   readonly #open = new Map<string, OpenExport>()
-  /** A name may be opened again once it is closed: an exclusive lock is given back by then. */
+  /** The devices that are being closed. A reopen waits for the close, which releases the exclusive lock. */
   readonly #closing = new Map<string, Promise<void>>()
 
   constructor(
@@ -35,7 +35,7 @@ export class Exports {
     this.#onError = given.onError
   }
 
-  /** Names of devices that are open, and how many connections use each. */
+  /** Returns the number of connections to each open device. */
   users(): ReadonlyMap<string, number> {
     return new Map([...this.#open].map(([name, { users }]) => [name, users]))
   }
@@ -44,7 +44,7 @@ export class Exports {
     return this.#provider.list()
   }
 
-  /** @throws SepiolaError ENOENT, or why the device cannot be opened. */
+  /** @throws SepiolaError ENOENT, or the error from opening the device. */
   async acquire(asked: string): Promise<ExportLease> {
     const name = asked === '' ? await this.#default() : asked
     while (this.#closing.has(name)) await this.#closing.get(name)
@@ -64,13 +64,13 @@ export class Exports {
     }
   }
 
-  /** The export that is named by no name: the chosen one, or the only one. */
+  /** Returns the export for an empty name: the configured default, or the only export. */
   async #default(): Promise<string> {
     if (this.#defaultName !== undefined) return this.#defaultName
     const all = await this.#provider.list()
     const [only] = all
     if (all.length === 1 && only) return only.name
-    throw new SepiolaError('ENOENT', `there is no default export among ${all.length}: give a name`)
+    throw new SepiolaError('ENOENT', `the server has ${all.length} exports and no default; specify an export name`)
   }
 
   async #begin(name: string): Promise<{ device: BlockDevice; description: string }> {

@@ -1,6 +1,6 @@
-// The fixed newstyle handshake, server's side, as a synchronous machine: bytes and answers go in, effects come out.
-// One option is in work at a time; what a client sends ahead waits in the inbox. After `startTls` a new machine begins over TLS
-// with nothing kept of what was said before, as the protocol demands.
+// The server side of the fixed newstyle handshake, as a synchronous state machine that turns input into effects.
+// It processes one option at a time, and pipelined input waits in the inbox. After `startTls`, a new instance starts without any of the
+// earlier negotiation, as the protocol requires.
 import { utf8 } from '../../base/mod.ts'
 import type { Inbox } from './inbox.ts'
 import {
@@ -17,12 +17,12 @@ import {
   transmissionFlag,
 } from './protocol.ts'
 
-/** What a client learns of an export. */
+/** The export information that is sent to a client. */
 export interface ExportInfo {
-  /** Canonical: what '' and other spellings stand for. */
+  /** The canonical name, which '' and other aliases resolve to. */
   readonly name: string
   readonly description: string
-  /** Bytes. */
+  /** The size in bytes. */
   readonly size: number
   readonly readOnly: boolean
   readonly multiConnection: boolean
@@ -31,28 +31,28 @@ export interface ExportInfo {
 
 export type HandshakeEffect =
   | { readonly type: 'send'; readonly bytes: Uint8Array }
-  /** Answer with `listed` or `failed`. */
+  /** List the exports, then call `listed` or `failed`. */
   | { readonly type: 'list' }
-  /** Open the export, and keep it until another is asked for. Answer with `opened` or `failed`. */
+  /** Open the export and keep it open until another is requested. Then call `opened` or `failed`. */
   | { readonly type: 'open'; readonly name: string }
-  /** Once everything sent before is on its way. */
+  /** Start TLS after all earlier output has been written. */
   | { readonly type: 'startTls' }
   /** The transmission phase begins on the export opened last. */
   | { readonly type: 'transmit'; readonly structured: boolean; readonly blockStatus: boolean }
-  /** After what was sent before. */
+  /** Close the connection after all earlier output has been written. */
   | { readonly type: 'close'; readonly reason: string }
 
 export interface HandshakePolicy {
-  /** off: STARTTLS is refused; require: everything else is, until TLS runs. */
+  /** With 'off', STARTTLS is refused. With 'require', all other options are refused until TLS is established. */
   readonly tls: 'off' | 'allow' | 'require'
-  /** The bytes come through TLS already. */
+  /** Whether TLS is already established. */
   readonly secure: boolean
 }
 
-/** Longer option data is thrown away and answered with ERR_TOO_BIG; much longer ends the connection. */
+/** Longer option data is discarded and answered with ERR_TOO_BIG. Beyond OPTION_BYTES_SKIPPED_MAX, the connection is closed. */
 export const OPTION_BYTES_MAX = 64 << 10
 const OPTION_BYTES_SKIPPED_MAX = 32 << 20
-/** More options than any client needs. */
+/** The maximum number of options per handshake, far more than any client needs. */
 const OPTIONS_MAX = 100_000
 
 type State =
@@ -78,7 +78,7 @@ export class Handshake {
   constructor(inbox: Inbox, policy: HandshakePolicy) {
     this.#inbox = inbox
     this.#policy = policy
-    // The greeting is not repeated over TLS: options go on there.
+    // The greeting is not repeated over TLS. Option negotiation continues directly.
     if (policy.secure) {
       this.#fixed = true
       this.#noZeroes = true
@@ -86,7 +86,7 @@ export class Handshake {
     }
   }
 
-  /** An option is in work: its answer is awaited. */
+  /** Whether the handshake is waiting for `listed`, `opened` or `failed`. */
   get waiting(): boolean {
     return this.#state.at === 'answer'
   }
@@ -107,7 +107,7 @@ export class Handshake {
     this.#shuttingDown = true
   }
 
-  /** Works on what is in the inbox until it is used up, an answer is needed, or the phase ends. */
+  /** Processes the inbox until it is empty, a result is needed, or the handshake ends. */
   advance(): HandshakeEffect[] {
     const effects: HandshakeEffect[] = []
     while (this.#step(effects)) {}
@@ -149,7 +149,7 @@ export class Handshake {
     }
   }
 
-  /** What was asked for cannot be had; the client reads why. */
+  /** Fails the current option with a message for the client. */
   failed(message: string): HandshakeEffect[] {
     const { option: asked } = this.#answered()
     if (asked === option.EXPORT_NAME) return this.#close(message)
@@ -158,7 +158,7 @@ export class Handshake {
 
   #answered(): Extract<State, { at: 'answer' }> {
     const state = this.#state
-    if (state.at !== 'answer') throw new TypeError('an answer that the handshake has not asked for')
+    if (state.at !== 'answer') throw new TypeError('the handshake is not waiting for a result')
     this.#state = { at: 'option' }
     return state
   }
@@ -185,17 +185,17 @@ export class Handshake {
         if (!bytes) return false
         const header = Buffer.from(bytes)
         if (header.readUInt32BE(0) !== IHAVEOPT[0] || header.readUInt32BE(4) !== IHAVEOPT[1]) {
-          effects.push(...this.#close('an option without its magic number'))
+          effects.push(...this.#close('invalid option magic number'))
           return false
         }
         const asked = header.readUInt32BE(8)
         const length = header.readUInt32BE(12)
         if (++this.#options > OPTIONS_MAX) effects.push(...this.#close('too many options'))
         else if (!this.#fixed && asked !== option.EXPORT_NAME)
-          effects.push(...this.#close('an option other than the export name, without fixed newstyle'))
+          effects.push(...this.#close('only EXPORT_NAME is allowed without fixed newstyle negotiation'))
         else if (length <= OPTION_BYTES_MAX) this.#state = { at: 'data', option: asked, length }
         else if (length > OPTION_BYTES_SKIPPED_MAX || asked === option.EXPORT_NAME)
-          effects.push(...this.#close('an option that is too long'))
+          effects.push(...this.#close('the option data is too long'))
         else this.#state = { at: 'skip', option: asked, left: length }
         return this.#state.at !== 'end'
       }
@@ -203,7 +203,7 @@ export class Handshake {
         state.left -= this.#inbox.skip(state.left)
         if (state.left > 0) return false
         this.#state = { at: 'option' }
-        effects.push(this.#error(state.option, optionReply.ERR_TOO_BIG, `option data beyond ${OPTION_BYTES_MAX} bytes`))
+        effects.push(this.#error(state.option, optionReply.ERR_TOO_BIG, `the option data exceeds ${OPTION_BYTES_MAX} bytes`))
         return true
       case 'data': {
         const data = this.#inbox.take(state.length)
@@ -219,23 +219,23 @@ export class Handshake {
 
   #option(asked: number, data: Buffer): HandshakeEffect[] {
     const { tls, secure } = this.#policy
-    if (asked === option.ABORT) return [this.#reply(asked, optionReply.ACK), ...this.#close('the client ended the handshake')]
+    if (asked === option.ABORT) return [this.#reply(asked, optionReply.ACK), ...this.#close('the client aborted the handshake')]
     if (this.#shuttingDown) return this.#refuse(asked, optionReply.ERR_SHUTDOWN, 'the server is stopping')
     if (tls === 'require' && !secure && asked !== option.STARTTLS)
-      return this.#refuse(asked, optionReply.ERR_TLS_REQD, 'this server wants TLS')
+      return this.#refuse(asked, optionReply.ERR_TLS_REQD, 'this server requires TLS')
     switch (asked) {
       case option.EXPORT_NAME: {
         const name = text(data)
-        return name === undefined ? this.#close('an export name that is no text') : this.#open(asked, name)
+        return name === undefined ? this.#close('the export name is not a valid string') : this.#open(asked, name)
       }
       case option.STARTTLS:
         return this.#startTls(data)
       case option.LIST:
-        if (data.byteLength > 0) return this.#refuse(asked, optionReply.ERR_INVALID, 'LIST takes no data')
+        if (data.byteLength > 0) return this.#refuse(asked, optionReply.ERR_INVALID, 'LIST must not have data')
         this.#state = { at: 'answer', option: asked, queries: [], requests: [] }
         return [{ type: 'list' }]
       case option.STRUCTURED_REPLY:
-        if (data.byteLength > 0) return this.#refuse(asked, optionReply.ERR_INVALID, 'STRUCTURED_REPLY takes no data')
+        if (data.byteLength > 0) return this.#refuse(asked, optionReply.ERR_INVALID, 'STRUCTURED_REPLY must not have data')
         this.#structured = true
         return [this.#reply(asked, optionReply.ACK)]
       case option.INFO:
@@ -248,21 +248,21 @@ export class Handshake {
       case option.LIST_META_CONTEXT:
       case option.SET_META_CONTEXT: {
         if (asked === option.SET_META_CONTEXT) this.#context = undefined
-        if (!this.#structured) return this.#refuse(asked, optionReply.ERR_INVALID, 'metadata contexts need structured replies')
+        if (!this.#structured) return this.#refuse(asked, optionReply.ERR_INVALID, 'metadata contexts require structured replies')
         const wanted = parseMeta(data)
         return wanted ? this.#open(asked, wanted.name, wanted.queries) : this.#refuse(asked, optionReply.ERR_INVALID, 'malformed request')
       }
       default:
-        return this.#refuse(asked, optionReply.ERR_UNSUP, `option ${asked} is not known here`)
+        return this.#refuse(asked, optionReply.ERR_UNSUP, `option ${asked} is not supported`)
     }
   }
 
   #startTls(data: Buffer): HandshakeEffect[] {
     const { tls, secure } = this.#policy
     if (secure || data.byteLength > 0)
-      return [this.#error(option.STARTTLS, optionReply.ERR_INVALID, secure ? 'TLS runs already' : 'STARTTLS takes no data')]
-    if (tls === 'off') return [this.#error(option.STARTTLS, optionReply.ERR_POLICY, 'this server has no TLS')]
-    // What came after it in plain text could have been slipped in by someone between.
+      return [this.#error(option.STARTTLS, optionReply.ERR_INVALID, secure ? 'TLS is already established' : 'STARTTLS must not have data')]
+    if (tls === 'off') return [this.#error(option.STARTTLS, optionReply.ERR_POLICY, 'TLS is not enabled on this server')]
+    // Plain text after STARTTLS could have been injected by a man in the middle.
     if (this.#inbox.length > 0) return this.#close('plain text after STARTTLS')
     this.#state = { at: 'end' }
     return [this.#reply(option.STARTTLS, optionReply.ACK), { type: 'startTls' }]
@@ -283,7 +283,7 @@ export class Handshake {
     return [{ type: 'close', reason }]
   }
 
-  /** EXPORT_NAME has no way to be refused but the end of the connection. */
+  /** Refuses an option. EXPORT_NAME has no error reply, so it can only be refused by closing the connection. */
   #refuse(asked: number, error: number, message: string): HandshakeEffect[] {
     return asked === option.EXPORT_NAME ? this.#close(message) : [this.#error(asked, error, message)]
   }
@@ -348,7 +348,7 @@ function u32(value: number): Buffer {
 }
 
 const decoder = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
-/** A string of the protocol; undefined for what may not be one. */
+/** Decodes a protocol string. Returns undefined if it is too long, contains NUL or is not UTF-8. */
 function text(bytes: Uint8Array): string | undefined {
   if (bytes.byteLength > STRING_BYTES_MAX || bytes.includes(0)) return undefined
   try {
@@ -358,7 +358,7 @@ function text(bytes: Uint8Array): string | undefined {
   }
 }
 
-/** A string behind its 32-bit length at `at`. */
+/** Decodes the string with a 32-bit length prefix at offset `at`. */
 function textAt(data: Buffer, at: number): { value: string; end: number } | undefined {
   if (data.byteLength < at + 4) return undefined
   const end = at + 4 + data.readUInt32BE(at)

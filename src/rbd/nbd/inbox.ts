@@ -1,8 +1,8 @@
-// Bytes that have arrived and are not read yet: a queue of receive buffers, out of which fields are copied and payloads are sliced as views.
+// The inbox: a queue of receive buffers with unread input. Fields that span buffers are copied, and payloads are returned as views.
 
 export class Inbox {
   readonly #chunks: Uint8Array[] = []
-  /** Bytes of the first chunk that are read. */
+  /** The number of bytes consumed from the first chunk. */
   #at = 0
   #length = 0
 
@@ -16,7 +16,7 @@ export class Inbox {
     this.#length += chunk.byteLength
   }
 
-  /** The next bytes in one piece, a view where they lie in one; undefined while there are fewer. */
+  /** Returns the next `length` bytes, as a view if they are in one buffer. Returns undefined if fewer have arrived. */
   take(length: number): Uint8Array | undefined {
     if (this.#length < length) return undefined
     const first = this.#chunks[0]
@@ -34,7 +34,7 @@ export class Inbox {
     return joined
   }
 
-  /** Views of what is there, at most `length` bytes. */
+  /** Returns views of up to `length` available bytes. */
   takeUpTo(length: number): Uint8Array[] {
     const views: Uint8Array[] = []
     let left = Math.min(length, this.#length)
@@ -48,7 +48,7 @@ export class Inbox {
     return views
   }
 
-  /** Throws away what is there, at most `length` bytes. @returns how many. */
+  /** Discards up to `length` available bytes. @returns the number discarded. */
   skip(length: number): number {
     const skipped = Math.min(length, this.#length)
     let left = skipped

@@ -66,5 +66,5 @@ export const ALLOCATION_CONTEXT_ID = 1
 export const nbdError = { EPERM: 1, EIO: 5, ENOMEM: 12, EINVAL: 22, ENOSPC: 28, EOVERFLOW: 75, ENOTSUP: 95, ESHUTDOWN: 108 } as const
 export type NbdError = (typeof nbdError)[keyof typeof nbdError]
 
-/** A string of the protocol, in bytes. */
+/** The maximum length of a protocol string. */
 export const STRING_BYTES_MAX = 4096

@@ -1,4 +1,4 @@
-// The server's half of the transmission phase: reply headers as bytes; payloads stay buffers of their own.
+// The encoding of NBD replies. These functions encode the headers, and payloads stay in separate buffers.
 import { utf8 } from '../../base/mod.ts'
 import type { BlockExtent } from '../types.ts'
 import {
@@ -25,7 +25,7 @@ export function simpleReply({ cookieHigh, cookieLow }: Cookie, error: NbdError |
   return bytes
 }
 
-/** A chunk's header with the payload's fixed fields behind it; `payloadBytes` counts all of the payload. */
+/** Allocates a chunk header followed by the payload's fixed fields. `payloadBytes` is the size of the whole payload. */
 function chunk({ cookieHigh, cookieLow }: Cookie, type: number, done: boolean, fieldBytes: number, payloadBytes: number): Buffer {
   const bytes = Buffer.allocUnsafe(CHUNK_HEADER_BYTES + fieldBytes)
   bytes.writeUInt32BE(STRUCTURED_REPLY_MAGIC, 0)
@@ -44,7 +44,7 @@ function writeOffset(bytes: Buffer, offset: number, at: number): void {
 
 export const noneChunk = (cookie: Cookie): Uint8Array => chunk(cookie, replyType.NONE, true, 0, 0)
 
-/** Goes before `length` bytes of data. */
+/** Encodes the header that precedes `length` bytes of data. */
 export function dataChunk(cookie: Cookie, offset: number, length: number, done: boolean): Uint8Array {
   const bytes = chunk(cookie, replyType.OFFSET_DATA, done, 8, 8 + length)
   writeOffset(bytes, offset, CHUNK_HEADER_BYTES)

@@ -1,5 +1,5 @@
-// The client's half of the transmission phase: requests out of a byte stream, however it is cut. No I/O, and no more memory than one
-// request's payload: `header` shows what comes before its payload is gathered, so that its room can be reserved first.
+// The NBD request parser. It accepts input split at any byte, performs no I/O, and buffers at most one payload. `header` returns a request
+// before its payload is collected, so that the caller can reserve memory first.
 import type { Chunks } from '../../base/mod.ts'
 import type { Inbox } from './inbox.ts'
 import { command, REQUEST_MAGIC } from './protocol.ts'
@@ -7,7 +7,7 @@ import { command, REQUEST_MAGIC } from './protocol.ts'
 const HEADER_BYTES = 28
 const NOTHING: Chunks = []
 
-/** Bytes that are not NBD: the connection cannot go on. */
+/** The input is not valid NBD, so the connection must be closed. */
 export class ProtocolViolation extends Error {
   override readonly name = 'ProtocolViolation'
 }
@@ -15,13 +15,13 @@ export class ProtocolViolation extends Error {
 export interface RequestHeader {
   readonly flags: number
   readonly type: number
-  /** The client's name for the request, two words of 32 bits. */
+  /** The client's request identifier, as two 32-bit words. */
   readonly cookieHigh: number
   readonly cookieLow: number
-  /** Exact below 2^53; above that only known to be beyond any device. */
+  /** Exact below 2^53. Larger values are approximate, but are beyond the end of any device. */
   readonly offset: number
   readonly length: number
-  /** A write longer than allowed: its payload is read and thrown away. */
+  /** The write exceeds the maximum size. Its payload is read and discarded. */
   readonly tooLong: boolean
 }
 
@@ -37,18 +37,18 @@ export class RequestReader {
     this.#payloadBytesMax = payloadBytesMax
   }
 
-  /** Of the current request's payload. */
+  /** The number of payload bytes that the current request still needs. */
   get missingBytes(): number {
     return this.#missing
   }
 
-  /** The request that is being read. @throws ProtocolViolation. */
+  /** Returns the header of the current request, once it has arrived. @throws ProtocolViolation. */
   header(): RequestHeader | undefined {
     if (this.#header) return this.#header
     const bytes = this.#inbox.take(HEADER_BYTES)
     if (!bytes) return undefined
     const view = new DataView(bytes.buffer, bytes.byteOffset, HEADER_BYTES)
-    if (view.getUint32(0) !== REQUEST_MAGIC) throw new ProtocolViolation('a request without its magic number')
+    if (view.getUint32(0) !== REQUEST_MAGIC) throw new ProtocolViolation('invalid request magic number')
     const type = view.getUint16(6)
     const length = view.getUint32(24)
     this.#missing = type === command.WRITE ? length : 0
@@ -64,7 +64,10 @@ export class RequestReader {
     return this.#header
   }
 
-  /** The payload of the request that `header` showed, as views of the receive buffers, once all of it is there; then the next may begin. */
+  /**
+   * Returns the current request's payload, as views of the receive buffers, once it is complete. The reader then advances to the next
+   * request.
+   */
   payload(): Chunks | undefined {
     if (!this.#header) return undefined
     if (this.#missing === 0 && this.#payload.length === 0) {

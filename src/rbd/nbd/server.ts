@@ -1,4 +1,4 @@
-// Serves block devices over NBD on TCP and Unix sockets: many exports, each device opened once for all its connections.
+// The NBD server. It serves block devices on TCP and Unix sockets, and opens each device once for all its connections.
 
 import { lstatSync, unlinkSync } from 'node:fs'
 import { connect, createServer, type Server, type Socket } from 'node:net'
@@ -11,19 +11,22 @@ import { NbdConnection } from './connection.ts'
 import { Exports } from './exports.ts'
 import { type NbdTls, TlsUpgrade } from './tls.ts'
 
+/** The resource limits of an NBD server. */
 export interface NbdLimits {
+  /** The maximum number of connections. Further connections are refused. Default 1024. */
   readonly connectionsMax: number
-  /** Requests in work per connection; more wait in the socket. */
+  /** The maximum number of requests in flight per connection. Further requests wait in the socket. Default 128. */
   readonly requestsMax: number
-  /** The longest read or write, shown to clients as the maximum block size. */
+  /** The maximum size of a read or write, announced to clients as the maximum block size. Default 32 MiB. */
   readonly requestBytesMax: number
-  /** Bytes of requests in work, over all connections. */
+  /** The maximum total size of the requests in flight on all connections. Default 512 MiB. */
   readonly workBytesMax: number
-  /** Further requests wait while a client's unsent replies, including those of reads in work, exceed this. */
+  /** The maximum size of a client's unsent replies, including those of reads in flight. Further requests wait. Default 32 MiB. */
   readonly queuedBytesMax: number
-  /** A client that does not get on with its handshake for so long is cut off. */
+  /** The time without progress after which a client in the handshake is disconnected. Default 30 seconds. */
   readonly handshakeMs: number
 }
+/** The limits that apply unless `NbdServerOptions.limits` overrides them. */
 export const defaultNbdLimits: NbdLimits = {
   connectionsMax: 1024,
   requestsMax: 128,
@@ -33,33 +36,43 @@ export const defaultNbdLimits: NbdLimits = {
   handshakeMs: 30_000,
 }
 
+/** A TCP address, or the path of a Unix socket. */
 export type NbdAddress = { readonly host: string; readonly port: number } | { readonly path: string }
 
+/** The options of `startNbd`. */
 export interface NbdServerOptions {
   readonly env: Pick<Env, 'timers'>
+  /** The devices to serve, such as an `ImageExports`. */
   readonly exports: ExportProvider
-  /** The export that no name stands for; else the only one. */
+  /** The export for clients that give no name. If omitted, such clients can connect only when there is exactly one export. */
   readonly defaultExport?: string | undefined
-  /** Port 0: a free one. */
+  /** The addresses to listen on. Port 0 picks a free port. */
   readonly listen: readonly NbdAddress[]
+  /** The TLS configuration. If omitted, STARTTLS is refused. */
   readonly tls?: NbdTls | undefined
   readonly log: Logger
-  /** The devices' cluster has shut this client out (ESHUTDOWN): no request will succeed any more. Called once. */
+  /**
+   * Called once when a device fails with ESHUTDOWN, for example because the cluster has blocklisted this client. No further request can
+   * succeed.
+   */
   readonly onShutOut?: ((error: SepiolaError) => void) | undefined
+  /** Overrides for `defaultNbdLimits`. */
   readonly limits?: Partial<NbdLimits> | undefined
 }
 
+/** A running NBD server. */
 export interface NbdServer {
+  /** The addresses that the server listens on, with the actual ports. */
   readonly addresses: readonly NbdAddress[]
-  /** Device name -> connections that use it. */
+  /** Returns the number of connections to each open device, by name. */
   users(): ReadonlyMap<string, number>
-  /** Takes no more connections, lets requests in work end for at most `graceMs`, closes all devices. */
+  /** Stops accepting connections, waits up to `graceMs` (default 10,000) for requests in flight, and closes all devices. */
   stop(graceMs?: number): Promise<void>
 }
 
 const FAILURES_LOGGED_MAX = 1000
 const STOP_GRACE_MS = 10_000
-/** Silence after which the system asks a client's machine whether it is still there. */
+/** The idle time before TCP keepalive probes start. */
 const KEEP_ALIVE_MS = 30_000
 
 /** A misspelled `mode` or `clientCa` would admit clients that the caller wants to refuse. @throws SepiolaError EINVAL. */
@@ -70,7 +83,9 @@ function checkTls(tls: NbdTls): void {
   checkOptions<Record<string, unknown>>(tls.certificate, { cert: 'any', key: 'any', clientCa: 'any' }, 'certificate option')
 }
 
-/** @throws SepiolaError EBUSY for an address that is taken, EINVAL for one that cannot be used or for unusable TLS files. */
+/**
+ * Starts an NBD server. @throws SepiolaError EBUSY if an address is in use, or EINVAL if an address or the TLS configuration is invalid.
+ */
 export async function startNbd(options: NbdServerOptions): Promise<NbdServer> {
   checkOptions(options, {
     env: 'object',
@@ -89,7 +104,7 @@ export async function startNbd(options: NbdServerOptions): Promise<NbdServer> {
   const exports = new Exports(options.exports, {
     defaultName: options.defaultExport,
     requestBytesMax: limits.requestBytesMax,
-    onError: (error) => log.error({ err: String(error) }, 'closing a device failed'),
+    onError: (error) => log.error({ err: String(error) }, 'cannot close a device'),
   })
   const tls = options.tls && { mode: options.tls.mode, upgrade: new TlsUpgrade(options.tls, limits.handshakeMs) }
   const budget = new Budget(limits.workBytesMax, env.timers)
@@ -101,7 +116,7 @@ export async function startNbd(options: NbdServerOptions): Promise<NbdServer> {
   const failed = new Set<string>()
   const onDeviceError = (name: string, error: unknown): void => {
     const code = error instanceof SepiolaError ? error.code : 'defect'
-    // A client may go on for long: each kind of failure of a device is told once.
+    // A client may keep retrying, so log each error code only once per device.
     if (!failed.has(`${name} ${code}`))
       log.warn({ device: name, err: isError(error) ? error.message : String(error) }, 'an nbd request failed')
     if (failed.size < FAILURES_LOGGED_MAX) failed.add(`${name} ${code}`)
@@ -114,7 +129,7 @@ export async function startNbd(options: NbdServerOptions): Promise<NbdServer> {
     socket.on('error', () => {})
     if (!admitClient(socket, log)) return
     if (connections.size >= limits.connectionsMax) {
-      log.warn({ connections: connections.size }, 'an nbd connection too many was refused')
+      log.warn({ connections: connections.size }, 'refused an nbd connection: the connection limit is reached')
       socket.destroy()
       return
     }
@@ -148,7 +163,7 @@ export async function startNbd(options: NbdServerOptions): Promise<NbdServer> {
     void close()
     throw error
   }
-  for (const server of servers) server.on('error', (error) => log.error({ err: error.message }, 'nbd server'))
+  for (const server of servers) server.on('error', (error) => log.error({ err: error.message }, 'error on the nbd listener'))
 
   return {
     addresses,
@@ -184,7 +199,7 @@ async function listenOn(server: Server, address: NbdAddress): Promise<NbdAddress
   try {
     await attempt().catch(async (error: NodeJS.ErrnoException) => {
       if (error.code !== 'EADDRINUSE' || !('path' in address) || (await isServed(address.path))) throw error
-      // Left by a server that was killed.
+      // Remove the stale socket of a server that was killed.
       unlinkSync(address.path)
       await attempt()
     })
@@ -201,7 +216,7 @@ async function listenOn(server: Server, address: NbdAddress): Promise<NbdAddress
   return 'path' in address || typeof bound !== 'object' || bound === null ? address : { host: address.host, port: bound.port }
 }
 
-/** Whether somebody answers on a Unix socket; what is no socket counts as taken. */
+/** Returns whether a server is listening on a Unix socket. A path that is not a socket counts as in use. */
 async function isServed(path: string): Promise<boolean> {
   if (!lstatSync(path).isSocket()) return true
   return new Promise((resolve) => {

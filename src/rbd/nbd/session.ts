@@ -1,5 +1,5 @@
-// The transmission phase of one connection: takes requests as long as there is room, has the device do them side by side, and
-// answers each when it is done. Nothing here knows of sockets.
+// The transmission phase of one NBD connection. The session accepts requests within its limits, runs them concurrently on the device, and
+// replies to each when it completes. It does not use sockets directly.
 import type { Chunks } from '../../base/mod.ts'
 import type { BlockDevice, BlockExtent } from '../types.ts'
 import type { Budget, PendingWrite } from './budget.ts'
@@ -9,32 +9,32 @@ import { command, commandFlag, nbdError } from './protocol.ts'
 import { blockStatusChunk, dataChunk, errorChunk, holeChunk, noneChunk, simpleReply } from './replies.ts'
 import { type RequestHeader, RequestReader } from './requests.ts'
 
-/** The way to the client. */
+/** The session's interface to the client connection. */
 export interface SessionPort {
   send(chunks: Chunks): void
-  /** Bytes that the client has not taken yet. */
+  /** The number of bytes queued for the client. */
   readonly queuedBytes: number
-  /** Whether more is to be read; the session is woken by `receive` when some has come. */
+  /** Resumes or pauses reading. The connection calls `receive` when input arrives. */
   read(wanted: boolean): void
-  /** Nothing more will be sent. */
+  /** Ends the output. */
   end(): void
-  /** What the client sent is no NBD. */
+  /** Closes the connection after a protocol violation. */
   fail(error: Error): void
 }
 
 export interface SessionLimits {
-  /** Requests in work per connection. */
+  /** The maximum number of requests in flight per connection. */
   readonly requestsMax: number
-  /** The longest read or write. */
+  /** The maximum size of a read or write. */
   readonly requestBytesMax: number
-  /** Further requests wait while a client's unsent replies, including those of reads in work, exceed this. */
+  /** Further requests wait while a client's unsent replies, including those of reads in flight, exceed this size. */
   readonly queuedBytesMax: number
 }
 
 const PIECE_BYTES = 4 << 20
-/** Status descriptors in one reply. */
+/** The maximum number of block status descriptors per reply. */
 const DESCRIPTORS_MAX = 8192
-/** Where a client wants one extent alone, so much is looked at first. */
+/** The size of the first range examined when a client requests only one extent. */
 const ONE_EXTENT_BYTES = 64 << 20
 const shutdown: Refusal = { error: nbdError.ESHUTDOWN, message: 'the server is stopping' }
 
@@ -51,7 +51,7 @@ export class Session {
   #reserved: number | undefined
   #pendingWrite: PendingWrite | undefined
   #inFlight = 0
-  /** The size of the replies to the reads that are in work. */
+  /** The total size of the replies to reads in flight. */
   #readBytes = 0
   #state: 'serving' | 'stopping' | 'ended' = 'serving'
   #onIdle: (() => void) | undefined
@@ -63,7 +63,7 @@ export class Session {
     limits: SessionLimits
     budget: Budget
     inbox: Inbox
-    /** What the device failed with; its client hears of it too. */
+    /** Called with each device error. The client also receives an error reply. */
     onDeviceError?: (error: unknown) => void
   }) {
     this.#device = given.device
@@ -79,7 +79,7 @@ export class Session {
     return this.#inFlight
   }
 
-  /** Bytes came, or room did. */
+  /** Processes requests. Called when input arrives or memory is released. */
   readonly receive = (): void => {
     try {
       this.#receive()
@@ -122,13 +122,13 @@ export class Session {
     this.#pendingWrite = undefined
   }
 
-  /** Requests that still come are refused with ESHUTDOWN; resolves once those in work are answered. */
+  /** Refuses further requests with ESHUTDOWN. Resolves once the requests in flight have been answered. */
   stop(): Promise<void> {
     if (this.#state === 'serving') this.#state = 'stopping'
     return this.#idle()
   }
 
-  /** The client is gone: reads are given up, changes run to their end. Resolves once the device is left alone. */
+  /** Handles a disconnect. Reads are aborted, but writes run to completion. Resolves once the device is idle. */
   abandon(): Promise<void> {
     this.#state = 'ended'
     this.#gone.abort()
@@ -248,7 +248,7 @@ export class Session {
     })
   }
 
-  /** Brings a range into the OSDs' caches; what was read is thrown away. */
+  /** Reads a range to load it into the OSDs' caches, and discards the data. */
   async #warm(offset: number, length: number): Promise<void> {
     for (let at = 0; at < length && !this.#gone.signal.aborted; at += PIECE_BYTES)
       await this.#device.read(offset + at, Math.min(PIECE_BYTES, length - at), { signal: this.#gone.signal })
@@ -258,7 +258,7 @@ export class Session {
     return this.#device.blockStatus(offset, length, { signal: this.#gone.signal })
   }
 
-  /** Looks ahead in growing steps as long as the first extent reaches the end of what was seen. */
+  /** Examines growing ranges until it finds the end of the first extent. */
   async #oneExtent(offset: number, length: number): Promise<BlockExtent[]> {
     for (let span = ONE_EXTENT_BYTES; ; span *= 4) {
       const extents = await this.#extents(offset, Math.min(span, length))

@@ -1,15 +1,16 @@
-// TLS on a connection that began in plain text (STARTTLS): with the server's certificate, or with keys that both sides share.
+// STARTTLS for NBD connections, with a server certificate or pre-shared keys.
 import { randomBytes } from 'node:crypto'
 import type { Socket } from 'node:net'
 import { createServer, type TLSSocket, type TlsOptions } from 'node:tls'
 import { SepiolaError } from '../../base/mod.ts'
 
+/** The TLS configuration of an NBD server. */
 export interface NbdTls {
-  /** allow: plain text is served too; require: nothing is said without TLS. */
+  /** With 'allow', clients may also use plain text. With 'require', they must use TLS. */
   readonly mode: 'allow' | 'require'
-  /** PEM. With `clientCa`, clients must show a certificate that it signed. */
+  /** The server's certificate and key in PEM format. With `clientCa`, clients must present a certificate signed by that CA. */
   readonly certificate?: { readonly cert: Uint8Array; readonly key: Uint8Array; readonly clientCa?: Uint8Array }
-  /** User -> key. */
+  /** The pre-shared keys, by user name. */
   readonly psk?: ReadonlyMap<string, Uint8Array>
 }
 
@@ -17,10 +18,10 @@ const PSK_CIPHERS = 'ECDHE-PSK-CHACHA20-POLY1305:ECDHE-PSK-AES256-CBC-SHA384:DHE
 
 export class TlsUpgrade {
   readonly #options: TlsOptions
-  /** Of this server's life, so that clients may resume sessions across connections. */
+  /** The session ticket keys. They last as long as the server, so that clients can resume sessions across connections. */
   readonly #ticketKeys = randomBytes(48)
 
-  /** @throws SepiolaError EINVAL for a certificate or key that cannot be used. */
+  /** @throws SepiolaError EINVAL if the certificate or key is invalid. */
   constructor({ certificate, psk }: NbdTls, handshakeTimeoutMs: number) {
     this.#options = {
       minVersion: 'TLSv1.2',
@@ -31,37 +32,39 @@ export class TlsUpgrade {
         key: Buffer.from(certificate.key),
         ...(certificate.clientCa && { ca: Buffer.from(certificate.clientCa), requestCert: true, rejectUnauthorized: true }),
       }),
-      // Node offers shared keys below TLS 1.3 alone.
+      // Node supports pre-shared keys only below TLS 1.3.
       ...(psk && { ciphers: PSK_CIPHERS, maxVersion: 'TLSv1.2', pskCallback: (_socket, user) => psk.get(user) ?? null }),
     }
     try {
       createServer(this.#options)
     } catch (cause) {
-      throw new SepiolaError('EINVAL', `TLS cannot be set up: ${(cause as Error).message}`, { cause })
+      throw new SepiolaError('EINVAL', `cannot set up TLS: ${(cause as Error).message}`, { cause })
     }
   }
 
-  /** Resolves with the stream inside. The socket must have nothing read ahead. @throws what went wrong in the handshake. */
+  /**
+   * Performs the TLS handshake and resolves with the secure stream. The socket must have no buffered input. @throws the handshake's error.
+   */
   secure(socket: Socket): Promise<TLSSocket> {
     return new Promise((resolve, reject) => {
       const server = createServer(this.#options)
       server.once('secureConnection', resolve)
       server.once('tlsClientError', reject)
-      socket.once('close', () => reject(new SepiolaError('ECONNRESET', 'the client went away in the TLS handshake')))
+      socket.once('close', () => reject(new SepiolaError('ECONNRESET', 'the client disconnected during the TLS handshake')))
       server.emit('connection', socket)
     })
   }
 }
 
-/** Lines of USER:HEXKEY, as psktool makes them. @throws SepiolaError EINVAL. */
+/** Parses a pre-shared key file with lines of USER:HEXKEY, as psktool writes them. @throws SepiolaError EINVAL. */
 export function parsePskFile(text: string): Map<string, Uint8Array> {
   const keys = new Map<string, Uint8Array>()
   for (const [i, line] of text.split('\n').entries()) {
     if (line.trim() === '' || line.startsWith('#')) continue
     const found = /^([^:]+):((?:[0-9a-fA-F]{2})+)\s*$/.exec(line)
-    if (!found) throw new SepiolaError('EINVAL', `line ${i + 1} of the PSK file is not USER:HEXKEY`)
+    if (!found) throw new SepiolaError('EINVAL', `line ${i + 1} of the PSK file is invalid: expected USER:HEXKEY`)
     keys.set(found[1] as string, Buffer.from(found[2] as string, 'hex'))
   }
-  if (keys.size === 0) throw new SepiolaError('EINVAL', 'the PSK file has no key')
+  if (keys.size === 0) throw new SepiolaError('EINVAL', 'the PSK file contains no keys')
   return keys
 }

@@ -1,4 +1,4 @@
-// `RBD`: operations on the images of a pool by name.
+// `RBD`: the operations that address a pool's images by name.
 
 import { checkOptions, forEachLimit } from '../../base/mod.ts'
 import { CALL_OPTIONS } from '../../librados/mod.ts'
@@ -21,8 +21,9 @@ import { removeImage } from './remove.ts'
 import { renameImage } from './rename.ts'
 import { moveToTrash, purgeTrash, removeFromTrash, restoreFromTrash } from './trash.ts'
 
+/** The options of `RBD.copy` and `RBD.deepCopy`. The layout and features default to the source's. */
 export interface CopyOptions extends CreateOptions, StreamOptions {
-  /** Of the source; absent: its head. */
+  /** The snapshot to copy. If omitted, the current image is copied. */
   snapshot?: string | undefined
 }
 const WRITES_AT_A_TIME = 8
@@ -40,7 +41,7 @@ function createLike(source: Image, options: CreateOptions): CreateOptions {
   }
 }
 
-/** The bytes of an image or snapshot as a new image, without snapshots and without a parent. */
+/** Copies the data of an image or snapshot to a new image that has no snapshots and no parent. */
 async function copy(io: IoCtx, name: string, toIo: IoCtx, toName: string, options: CopyOptions = {}): Promise<void> {
   checkOptions(options, { ...LONG_CALL_OPTIONS, ...CREATE_OPTIONS, snapshot: 'string' })
   const { snapshot, onProgress, signal, ...create } = options
@@ -67,7 +68,7 @@ async function copy(io: IoCtx, name: string, toIo: IoCtx, toName: string, option
   }
 }
 
-/** With all snapshots. A clone's copy has what its parent shows for its own. */
+/** Copies an image with all its snapshots. The copy of a clone includes the inherited data and has no parent. */
 async function deepCopy(io: IoCtx, name: string, toIo: IoCtx, toName: string, options: CopyOptions = {}): Promise<void> {
   checkOptions(options, { ...LONG_CALL_OPTIONS, ...CREATE_OPTIONS, snapshot: 'string' })
   const { snapshot, onProgress, signal, ...create } = options
@@ -79,25 +80,39 @@ async function deepCopy(io: IoCtx, name: string, toIo: IoCtx, toName: string, op
   }
 }
 
-/** The pool's images, by name; each call as `rbd` has it. */
+/** Operations on the images of a pool. Each corresponds to an `rbd` command. */
 export const RBD = {
-  /** @returns the new image's id. */
+  /** Creates an image. @returns the image's id. */
   create: createImage,
+  /** Clones a snapshot into a new copy-on-write image. Returns its id. */
   clone: cloneImage,
+  /** Removes an image. It must have no snapshots and must not be open. */
   remove: removeImage,
+  /** Renames an image within its pool. */
   rename: renameImage,
+  /** Copies an image or snapshot to a new image, without snapshots. */
   copy,
+  /** Copies an image with its snapshots. */
   deepCopy,
+  /** Lists the images' names and ids, sorted by name. */
   list: (io: IoCtx, signal?: AbortSignal): Promise<DirectoryEntry[]> => listImages(io, signal),
+  /** Returns the disk usage of an image's snapshots and head, like `rbd du`. */
   usage: async (io: IoCtx, name: string, options?: UsageOptions): Promise<Usage[]> => {
     checkOptions(options, { ...CALL_OPTIONS, snapshot: 'string', fromSnapshot: 'string', exact: 'boolean' })
     return imageUsage(io, name, await idOf(io, name), options)
   },
+  /** Lists the clones of a snapshot. */
   childrenOf,
+  /** Creates an image from a stream of raw bytes. */
   importRaw,
+  /** Creates an image with its snapshots from a stream in export format 2. */
   importImage,
+  /** Applies a diff stream to an open image. */
   importDiff,
+  /** Merges two consecutive diff streams. */
   mergeDiffs,
+  /** Manages the pool's image namespaces. */
   namespace: { create: createNamespace, list: listNamespaces, remove: removeNamespace },
+  /** Manages the trash, which keeps deleted images until they are restored or purged. */
   trash: { move: moveToTrash, list: listTrash, restore: restoreFromTrash, remove: removeFromTrash, purge: purgeTrash },
 } as const

@@ -1,4 +1,4 @@
-// Clones an image: the new one shows a snapshot until it is written to.
+// Image cloning. A clone is a copy-on-write child of a snapshot.
 import { checkOptions } from '../../base/mod.ts'
 import { ImageFeature, OpFeature } from '../../ceph/encoding/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/types.ts'
@@ -9,12 +9,19 @@ import { DEFAULT_FEATURES, type FeatureName, featureNames } from '../records/fea
 import { readHeader } from '../records/header.ts'
 import { CREATE_OPTIONS, type CreateOptions, createImage } from './create.ts'
 
+/** The options of `RBD.clone`. The object size and features default to the parent's. */
 export interface CloneOptions extends CreateOptions {
-  /** 1, the default within a namespace: the snapshot must be protected. 2: it need not be, and may be removed before its clones. */
+  /**
+   * Format 1 requires a protected snapshot. Format 2 does not, and allows removing the snapshot before its clones. Default 1, or 2 for a
+   * clone in a different namespace.
+   */
   cloneFormat?: CloneFormat | undefined
 }
 
-/** @returns the clone's id. @throws RadosError ENOENT, EINVAL (not protected), EEXIST. */
+/**
+ * Clones a snapshot. @returns the clone's id. @throws RadosError ENOENT, EEXIST, or EINVAL if format 1 is used and the snapshot is not
+ * protected.
+ */
 export async function cloneImage(
   parentIo: IoCtx,
   parentName: string,
@@ -28,15 +35,16 @@ export async function cloneImage(
   const spec = `${parentIo.poolName}/${parentName}`
   const imageId = await idOf(parentIo, parentName)
   const crosses = parentIo.namespace !== io.namespace
-  // librbd looks for clones of format 1 in the parent's namespace alone.
-  if (crosses && cloneFormat === 1) throw new RadosError('EXDEV', `a clone of ${spec} in another namespace needs clone format 2`)
+  // librbd searches for format 1 clones only in the parent's namespace.
+  if (crosses && cloneFormat === 1) throw new RadosError('EXDEV', `cloning ${spec} into another namespace requires clone format 2`)
   const format = cloneFormat ?? (crosses ? 2 : 1)
   const clonableSnap = async () => {
     const header = await readHeader(parentIo, imageId)
     const snap = findSnap(spec, header, snapshot)
-    if (!(header.features & ImageFeature.layering)) throw new RadosError('EINVAL', `image ${spec} has no feature layering`)
+    if (!(header.features & ImageFeature.layering))
+      throw new RadosError('EINVAL', `cannot clone image ${spec}: the layering feature is not enabled`)
     if (format === 1 && snap.protection !== 'protected')
-      throw new RadosError('EINVAL', `snapshot ${spec}@${snapshot} is not protected: only such are cloned, unless with clone format 2`)
+      throw new RadosError('EINVAL', `snapshot ${spec}@${snapshot} is not protected; protect it first, or use clone format 2`)
     return { header, snap }
   }
   const { header, snap } = await clonableSnap()
@@ -54,7 +62,7 @@ export async function cloneImage(
       metadata: header.metadata,
       register: async (id) => {
         await joinParent(io, parent, id, format)
-        // Between the first look and this entry it may have been unprotected; from now on it cannot be.
+        // The snapshot may have been unprotected since the first check. Now that the clone is registered, it cannot be.
         if (format === 1) await clonableSnap()
       },
       unregister: (id) => leaveParent(io, parent, id, format),

@@ -1,5 +1,5 @@
-// Creates images. Order: the name is taken, the directory lists it, a clone's parent learns of it, and the header comes last: a crash on the way leaves
-// a name without a header, which `rbd rm NAME` clears.
+// Image creation. The steps are: reserve the name, add it to the directory, register a clone with its parent, and finally write the header.
+// A crash leaves a name without a header, which `rbd rm NAME` removes.
 
 import { checkOptions, nameBytes, type OptionTypes, utf8 } from '../../base/mod.ts'
 import { ImageFeature, OBJECT_MAP_OBJECTS_MAX, ObjectStates } from '../../ceph/encoding/mod.ts'
@@ -11,15 +11,17 @@ import { headerEntries, ORDER_MAX, ORDER_MIN, type ParentRecord } from '../recor
 import { headerObject, INFO, METADATA_PREFIX, objectMapObject, objectPrefix } from '../records/names.ts'
 import { saveStates } from '../records/object-map.ts'
 
+/** The layout and features of a new image. */
 export interface CreateOptions {
-  /** Objects of 2^order bytes, 12 to 25; default 22 (4 MiB). */
+  /** The object size as a power of two, from 12 (4 KiB) to 25 (32 MiB). Default 22 (4 MiB). */
   order?: number | undefined
-  /** Bytes; default: the object size. */
+  /** The stripe unit in bytes: a power of two from 512 to the object size. Default: the object size. */
   stripeUnit?: number | undefined
+  /** The number of objects to stripe over, from 1 to 4096. Default 1. */
   stripeCount?: number | undefined
   /** Default: layering, exclusive-lock, object-map, fast-diff, deep-flatten. */
   features?: readonly FeatureName[] | undefined
-  /** The pool that holds the data objects, by name. */
+  /** The name of the pool for the data objects, such as an erasure-coded pool. Default: the image's pool. */
   dataPool?: string | undefined
 }
 export const CREATE_OPTIONS: OptionTypes<CreateOptions> = {
@@ -33,14 +35,16 @@ export interface CreateHooks {
   readonly parent?: ParentRecord
   readonly opFeatures?: number
   readonly metadata?: ReadonlyMap<string, string>
-  /** After the name is taken and before the header is there. */
+  /** Called after the name is reserved and before the header is written. */
   readonly register?: (id: string) => Promise<void>
   readonly unregister?: (id: string) => Promise<void>
 }
 
 const isPowerOfTwo = (n: number): boolean => Number.isSafeInteger(n) && n > 0 && Number.isInteger(Math.log2(n))
 
-/** @returns its id. @throws RadosError EEXIST, EINVAL, ENOENT (the data pool). */
+/**
+ * Creates an image of `size` bytes. @returns the image's id. @throws RadosError EEXIST, EINVAL, or ENOENT if the data pool does not exist.
+ */
 export async function createImage(
   io: IoCtx,
   name: string,
@@ -53,20 +57,24 @@ export async function createImage(
   checkImageName(name)
   const spec = `${io.poolName}/${name}`
   const { order = 22, stripeCount = 1 } = options
-  if (!Number.isSafeInteger(size) || size < 0) throw new RadosError('EINVAL', `image ${spec}: not a size: ${size}`)
+  if (!Number.isSafeInteger(size) || size < 0)
+    throw new RadosError('EINVAL', `invalid size ${size} for image ${spec}: expected a non-negative integer number of bytes`)
   if (!Number.isSafeInteger(order) || order < ORDER_MIN || order > ORDER_MAX) {
-    throw new RadosError('EINVAL', `image ${spec}: order ${order} is not from ${ORDER_MIN} (4 KiB objects) to ${ORDER_MAX} (32 MiB)`)
+    throw new RadosError(
+      'EINVAL',
+      `invalid order ${order} for image ${spec}: expected an integer from ${ORDER_MIN} (4 KiB objects) to ${ORDER_MAX} (32 MiB objects)`,
+    )
   }
   const objectSize = 2 ** order
   const stripeUnit = options.stripeUnit ?? objectSize
   if (!isPowerOfTwo(stripeUnit) || stripeUnit > objectSize || stripeUnit < 512) {
     throw new RadosError(
       'EINVAL',
-      `image ${spec}: stripe unit ${stripeUnit} is not a power of two from 512 to the object size ${objectSize}`,
+      `invalid stripe unit ${stripeUnit} for image ${spec}: expected a power of two from 512 to the object size (${objectSize})`,
     )
   }
   if (!Number.isSafeInteger(stripeCount) || stripeCount < 1 || stripeCount > 4096) {
-    throw new RadosError('EINVAL', `image ${spec}: stripe count ${stripeCount} is not from 1 to 4096`)
+    throw new RadosError('EINVAL', `invalid stripe count ${stripeCount} for image ${spec}: expected an integer from 1 to 4096`)
   }
   const striped = stripeUnit !== objectSize || stripeCount !== 1
   const dataPool =
@@ -80,7 +88,7 @@ export async function createImage(
   if (features & ImageFeature['object-map'] && objects > OBJECT_MAP_OBJECTS_MAX) {
     throw new RadosError(
       'EINVAL',
-      `image ${spec}: ${objects} objects are too many for an object map: use larger objects or leave the feature out`,
+      `image ${spec} would have too many objects for an object map (${objects}); use larger objects or omit the object-map feature`,
     )
   }
 
@@ -108,7 +116,7 @@ export async function createImage(
     await io.operate(headerObject(id), (op) => op.create({ exclusive: true }).omapSet([...entries, ...metadata]))
     return id
   } catch (error) {
-    // What could not be finished is taken back as far as the cluster lets us, in the order of a removal.
+    // Roll back as far as possible, in the same order as a removal.
     await absent(io.remove(headerObject(id))).catch(() => {})
     await absent(io.remove(objectMapObject(id))).catch(() => {})
     await hooks.unregister?.(id).catch(() => {})

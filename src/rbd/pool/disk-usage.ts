@@ -1,24 +1,29 @@
-// Disk usage of an image and its snapshots, as `rbd du` counts it: for each state the space that it does not share with the one before it.
+// Disk usage as `rbd du` reports it: for each snapshot and the head, the space that it does not share with the previous snapshot.
 import type { CallOptions, IoCtx } from '../../librados/types.ts'
 import { diffImage } from '../image/diff.ts'
 import { ImageSession } from '../image/session.ts'
 
+/** The disk usage of a snapshot or of the image's head. */
 export interface Usage {
+  /** The snapshot's name, or undefined for the head. */
   readonly snapshot: string | undefined
   readonly snapshotId: number | undefined
-  /** Bytes. */
+  /** The size of the image or snapshot in bytes. */
   readonly provisioned: number
+  /** The number of bytes written since the previous snapshot. */
   readonly used: number
 }
+/** The options of `RBD.usage`. */
 export interface UsageOptions extends CallOptions {
-  /** This state alone. */
+  /** Reports only this snapshot. */
   snapshot?: string | undefined
+  /** Reports only the usage after this snapshot. */
   fromSnapshot?: string | undefined
-  /** To the byte, where fast-diff would tell by the object. */
+  /** If true, counts exact bytes. Otherwise an image with fast-diff is counted in whole objects. */
   exact?: boolean | undefined
 }
 
-/** Oldest first, the head last. */
+/** Returns the usage of each snapshot, oldest first, followed by the head. */
 export async function imageUsage(
   io: IoCtx,
   name: string,

@@ -1,4 +1,4 @@
-// Imports images from streams: raw bytes, export format 2, and diffs onto an image that has their beginning.
+// Image import from streams: raw bytes, export format 2, and diffs against a snapshot of an existing image.
 import { checkOptions } from '../../base/mod.ts'
 import { isCode } from '../../librados/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/types.ts'
@@ -13,7 +13,7 @@ import { removeImage } from './remove.ts'
 
 const WRITES_IN_FLIGHT = 4
 
-/** Writes of a stream: a few at a time, the first failure told at the next. */
+/** A window of concurrent writes. The first failure is thrown by the next call. */
 class Writes {
   readonly #inFlight = new Set<Promise<void>>()
   #failure: { error: unknown } | undefined
@@ -33,12 +33,13 @@ class Writes {
   }
 }
 
+/** The options of `RBD.importRaw` and `RBD.importImage`. */
 export interface ImportOptions extends CreateOptions, StreamOptions {
-  /** Bytes of the raw stream, where known: progress is of it. */
+  /** The size of a raw stream in bytes, if known. It is the total for progress reports, and the stream must match it. */
   size?: number | undefined
 }
 
-/** A failed import leaves no image. */
+/** Creates an image and fills it. Removes the image if the import fails. */
 async function intoNewImage(
   io: IoCtx,
   name: string,
@@ -47,7 +48,7 @@ async function intoNewImage(
   fill: (image: Image) => Promise<void>,
   metadata?: ReadonlyMap<string, string>,
 ): Promise<void> {
-  // The callers' options also have those of the import itself.
+  // The caller's options also include import options, which `createImage` would reject.
   const { order, stripeUnit, stripeCount, features, dataPool } = options
   await createImage(io, name, size, { order, stripeUnit, stripeCount, features, dataPool }, metadata ? { metadata } : {})
   let image: Image | undefined
@@ -57,7 +58,7 @@ async function intoNewImage(
     await image.close()
   } catch (error) {
     await image?.close().catch(() => {})
-    // What cannot be taken back stays for `rbd rm`, or the cluster is gone.
+    // If the cleanup fails too, the image remains for `rbd rm`.
     await discardImage(io, name).catch(() => {})
     throw error
   }
@@ -72,7 +73,7 @@ async function discardImage(io: IoCtx, name: string): Promise<void> {
   await removeImage(io, name)
 }
 
-/** Raw bytes become an image (export format 1); runs of zeros take no space. */
+/** Creates an image from raw bytes (export format 1). Runs of zeros use no space. */
 export async function importRaw(io: IoCtx, name: string, source: ByteStream, options: ImportOptions = {}): Promise<void> {
   checkOptions(options, { ...LONG_CALL_OPTIONS, ...CREATE_OPTIONS, size: 'number' })
   const { size, onProgress, signal, ...create } = options
@@ -85,8 +86,8 @@ export async function importRaw(io: IoCtx, name: string, source: ByteStream, opt
       if (piece.byteLength === 0) break
       const end = at + piece.byteLength
       if (end > image.size) {
-        if (size !== undefined) throw new RadosError('EINVAL', `the import is longer than the ${size} bytes that were told`)
-        // The length of a pipe shows at its end.
+        if (size !== undefined) throw new RadosError('EINVAL', `the import is longer than the specified size of ${size} bytes`)
+        // The length of a pipe is unknown until it ends, so grow the image as needed.
         await resizeImage(image.session, Math.max(end, 2 * image.size), { signal })
       }
       for (const { offset, data } of splitZeros(at, piece)) if (data) await writes.add(image.write(offset, data, { signal }))
@@ -95,7 +96,7 @@ export async function importRaw(io: IoCtx, name: string, source: ByteStream, opt
     }
     await writes.settled()
     if (image.size !== at) {
-      if (size !== undefined) throw new RadosError('EINVAL', `the import ends after ${at} of ${size} bytes`)
+      if (size !== undefined) throw new RadosError('EINVAL', `the import ended after ${at} of ${size} bytes`)
       await resizeImage(image.session, at, { signal })
     }
   })
@@ -115,7 +116,7 @@ async function fill(reader: StreamReader, length: number): Promise<Uint8Array> {
   return all.subarray(0, at)
 }
 
-/** Export format 2: the image with its snapshots and metadata. What `create` names goes before what the stream says. */
+/** Creates an image, with its snapshots and metadata, from a stream in export format 2. The options override the settings in the stream. */
 export async function importImage(io: IoCtx, name: string, source: ByteStream, given: ImportOptions = {}): Promise<void> {
   checkOptions(given, { ...LONG_CALL_OPTIONS, ...CREATE_OPTIONS, size: 'number' })
   const { onProgress, signal, ...create } = given
@@ -141,7 +142,7 @@ export async function importImage(io: IoCtx, name: string, source: ByteStream, g
         for (let n = 0; n < diffs; n++) {
           await applyDiff(image, reader, { onProgress: (done, total) => onProgress?.(n + (total === 0 ? 1 : done / total), diffs), signal })
         }
-        if (await reader.some(1)) reader.malformed('there is more after its end')
+        if (await reader.some(1)) reader.malformed('unexpected data after the end of the stream')
       },
       found.metadata,
     )
@@ -150,13 +151,16 @@ export async function importImage(io: IoCtx, name: string, source: ByteStream, g
   }
 }
 
-/** @throws RadosError ENOENT (the image lacks the diff's beginning), EEXIST (it has its end already), EINVAL (malformed). */
+/**
+ * Applies a diff to an image. @throws RadosError ENOENT if the start snapshot does not exist, EEXIST if the end snapshot already exists, or
+ * EINVAL if the diff is malformed.
+ */
 export async function importDiff(image: Image, source: ByteStream, options: StreamOptions = {}): Promise<void> {
   checkOptions(options, LONG_CALL_OPTIONS)
   const reader = new StreamReader(source, 'the diff')
   try {
     await applyDiff(image, reader, options)
-    if (await reader.some(1)) reader.malformed('there is more after its end')
+    if (await reader.some(1)) reader.malformed('unexpected data after the end of the stream')
   } finally {
     await reader.close()
   }
@@ -166,10 +170,13 @@ async function applyDiff(image: Image, reader: StreamReader, { onProgress, signa
   const { header, records } = await readDiff(reader)
   const has = (name: string): boolean => image.snapshots().some((snap) => snap.name === name)
   if (header.fromSnapshot !== undefined && !has(header.fromSnapshot)) {
-    throw new RadosError('ENOENT', `start snapshot '${header.fromSnapshot}' does not exist in image ${image.name}, nothing was applied`)
+    throw new RadosError(
+      'ENOENT',
+      `start snapshot '${header.fromSnapshot}' does not exist in image ${image.name}; the diff was not applied`,
+    )
   }
   if (header.toSnapshot !== undefined && has(header.toSnapshot)) {
-    throw new RadosError('EEXIST', `end snapshot '${header.toSnapshot}' already exists in image ${image.name}, nothing was applied`)
+    throw new RadosError('EEXIST', `end snapshot '${header.toSnapshot}' already exists in image ${image.name}; the diff was not applied`)
   }
   if (image.size !== header.size) await resizeImage(image.session, header.size, { signal })
   const writes = new Writes()

@@ -1,4 +1,5 @@
-// Finds the objects that hold an image's bytes: name -> id -> header -> data objects, and on through the parents of a clone where objects are absent.
+// Image location: finds the objects that hold an image's bytes (name -> id -> header -> data objects). For a clone, absent objects are
+// followed into the parents.
 import { checkOptions } from '../../base/mod.ts'
 import { ImageFeature } from '../../ceph/encoding/mod.ts'
 import { absent, mapExtent, objectCount } from '../../librados/mod.ts'
@@ -9,28 +10,30 @@ import { lookUpId } from '../records/directory.ts'
 import { type Header, layoutOf, readHeader } from '../records/header.ts'
 import { headerObject, idObject, objectMapObject } from '../records/names.ts'
 
+/** A range of an image and the RADOS object that holds it. */
 export interface WhereImageExtent {
   readonly pool: string
   readonly namespace: string
   readonly oid: string
-  /** 0: the head. */
+  /** The snapshot id, or 0 for the head. */
   readonly snap: number
   readonly objectNo: number
-  /** Bytes: within the RADOS object, and in the image that was asked for. */
+  /** The byte offset in the RADOS object. `at` is the byte offset in the requested image. */
   readonly offset: number
   readonly length: number
   readonly at: number
-  /** The object is there; otherwise the range reads from the parent, or as zeros. */
+  /** Whether the object exists. If it does not, the range reads from the parent or as zeros. */
   readonly exists: boolean
-  /** Which image's object: "pool/image" or "pool/ID@snap" of a parent. */
+  /** The image that owns the object: "pool/image", or "pool/ID@snap" for a parent. */
   readonly image: string
 }
+/** The result of `whereInImage`: an image's metadata objects, layout and data extents. */
 export interface WhereImage {
   readonly id: string
   readonly idObject: string
   readonly headerObject: string
   readonly objectMapObject: string | undefined
-  /** 0: the head. */
+  /** The snapshot id, or 0 for the head. */
   readonly snapId: number
   readonly size: number
   readonly objectSize: number
@@ -38,14 +41,15 @@ export interface WhereImage {
   readonly stripeCount: number
   readonly prefix: string
   readonly dataPool: string
-  /** How many objects the image is made of, there or not. */
+  /** The number of objects that the image spans, including absent objects. */
   readonly objects: number
   readonly extents: readonly WhereImageExtent[]
 }
 
 /**
- * The objects of bytes [offset, offset + length), the first `objectsMax` or a stripe's worth more, of an image or snapshot: in the image itself, and in its parents for what it does not have.
- * @throws RadosError ENOENT (image, snapshot), EINVAL (beyond the end), EIO (a header that cannot be read).
+ * Returns the objects that hold bytes [offset, offset + length) of an image or snapshot, including the parent objects that a clone
+ * inherits. `objectsMax` limits the number of the image's objects, rounded up to a whole stripe.
+ * @throws RadosError ENOENT if the image or snapshot does not exist, EINVAL if `offset` is beyond the end, or EIO if a header is corrupt.
  */
 export async function whereInImage(
   io: IoCtx,
@@ -60,7 +64,7 @@ export async function whereInImage(
   const snap = snapshot === undefined ? undefined : findSnap(`${io.poolName}/${name}`, header, snapshot)
   const dataIo = await openDataPool(io, header)
   const size = snap?.size ?? header.size
-  if (offset > size) throw new RadosError('EINVAL', `byte ${offset} is beyond the end of ${io.poolName}/${name}: it has ${size}`)
+  if (offset > size) throw new RadosError('EINVAL', `offset ${offset} is beyond the end of image ${io.poolName}/${name} (${size} bytes)`)
   const overlap = (snap ? snap.parentOverlap : header.parent?.headOverlap) ?? 0
   const view = new View({
     name: `${io.poolName}/${name}${snap ? `@${snap.name}` : ''}`,

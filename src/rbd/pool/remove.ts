@@ -1,4 +1,4 @@
-// Removes images: data, object map, header, then the name. Stopped in between, the same call goes on where it ended.
+// Image removal. It removes the data, the object map, the header and then the name. Repeating an interrupted removal completes it.
 
 import { checkOptions } from '../../base/mod.ts'
 import { absent, objectCount } from '../../librados/mod.ts'
@@ -13,20 +13,23 @@ import { headerObject, objectMapObject } from '../records/names.ts'
 import { openPoolById } from '../records/pools.ts'
 import { forgetTrashed, listTrash, lookUpTrashed, setTrashed, type TrashEntry } from '../records/trash.ts'
 
-/** @throws RadosError ENOENT, ENOTEMPTY (it has snapshots), EBUSY (it is open elsewhere), EMLINK (it is in a group). */
+/**
+ * Removes an image. @throws RadosError ENOENT, ENOTEMPTY if it has snapshots, EBUSY if another client has it open, or EMLINK if it belongs
+ * to a group.
+ */
 export async function removeImage(io: IoCtx, name: string, options: LongCallOptions = {}): Promise<void> {
   checkOptions(options, LONG_CALL_OPTIONS)
   const listed = async (): Promise<string | undefined> => (await listImages(io)).find((image) => image.name === name)?.id
   const id = (await lookUpId(io, name)) ?? (await listed())
   if (id === undefined) {
-    // librbd removes an image by way of the trash, and may have been stopped there.
+    // librbd removes an image through the trash, and may have been interrupted there.
     const entry = (await listTrash(io)).find((trashed) => trashed.name === name && trashed.source === 'removing')
     if (!entry) throw new RadosError('ENOENT', `image ${io.poolName}/${name} does not exist`)
     return removeTrashed(io, entry, options)
   }
   const owner = await lookUpName(io, id)
   if (owner !== undefined && owner !== name) {
-    // A rename stopped before it took the old name away: the image is another's by now.
+    // An interrupted rename left the old name behind. The image now has another name, so remove only this name.
     await releaseName(io, name)
     return
   }
@@ -36,7 +39,7 @@ export async function removeImage(io: IoCtx, name: string, options: LongCallOpti
 }
 
 export async function removeTrashed(io: IoCtx, entry: TrashEntry, options: LongCallOptions = {}): Promise<void> {
-  // Moved there by half, or half restored: it is an image with a name.
+  // After an interrupted move or restore, the image still has a name.
   const name = await lookUpName(io, entry.id)
   if (name !== undefined) {
     await releaseName(io, name)
@@ -48,18 +51,19 @@ export async function removeTrashed(io: IoCtx, entry: TrashEntry, options: LongC
 
 /** @throws RadosError EMLINK. */
 export function checkNoGroup(image: string, { group }: Header): void {
-  if (group) throw new RadosError('EMLINK', `image ${image} belongs to a group: Ceph's 'rbd group image rm' takes it out`)
+  if (group)
+    throw new RadosError('EMLINK', `image ${image} belongs to a group; remove it from the group first with Ceph's 'rbd group image rm'`)
 }
 
 function checkNoSnapshots(image: string, snaps: Header['snaps']): void {
   if (snaps.length === 0) return
   const what = snaps.every(({ namespace }) => namespace === 'trash')
-    ? 'removed snapshots that clones still show: those must be flattened or removed first'
-    : `${snaps.length} snapshots: they must be removed first`
-  throw new RadosError('ENOTEMPTY', `image ${image} has ${what}`)
+    ? 'removed snapshots that clones still depend on; flatten or remove the clones first'
+    : `${snaps.length} ${snaps.length === 1 ? 'snapshot; remove it' : 'snapshots; remove them'} first`
+  throw new RadosError('ENOTEMPTY', `cannot remove image ${image}: it has ${what}`)
 }
 
-/** All of an image but its name. `onBegin`: nothing stands in the way, and nothing is gone yet. */
+/** Removes everything of an image except its name. `onBegin` is called after all checks have passed and before any data is removed. */
 async function removeById(io: IoCtx, name: string, id: string, options: LongCallOptions, onBegin?: () => Promise<unknown>): Promise<void> {
   const header = await absent(readHeader(io, id))
   if (!header) {
@@ -74,7 +78,7 @@ async function removeById(io: IoCtx, name: string, id: string, options: LongCall
     if ((await session.peers.list()).length > 0) {
       throw new RadosError(
         'EBUSY',
-        `image ${session.spec} is open elsewhere (it has watchers); a client that crashed is forgotten within 30 s`,
+        `cannot remove image ${session.spec}: another client has it open (it has watchers); close it there, or wait 30 s if that client has crashed`,
       )
     }
     await session.exclusive(async () => {
@@ -93,11 +97,11 @@ async function removeById(io: IoCtx, name: string, id: string, options: LongCall
   } finally {
     await session.close()
   }
-  // What stays here is left to `trash purge`.
+  // If this fails, `trash purge` removes the parent later.
   if (header.parent) await absent(removeWaitingParent(io, header.parent), 'ENOTEMPTY', 'EBUSY', 'EPERM', 'EACCES', 'EOPNOTSUPP')
 }
 
-/** librbd can put a removed parent in the trash, to go with its last clone (rbd_move_parent_to_trash_on_remove). */
+/** Removes a parent that librbd moved to the trash until its last clone is removed (rbd_move_parent_to_trash_on_remove). */
 async function removeWaitingParent(io: IoCtx, { poolId, namespace, imageId }: ParentSpec): Promise<void> {
   const pool = await openPoolById(io, poolId, namespace, `parent image ${imageId}`)
   const entry = await lookUpTrashed(pool, imageId)

@@ -1,9 +1,10 @@
-// Renames images: the new name is taken, the directory changes in one step, the old name is let go. The id and all objects stay.
+// Image rename. It reserves the new name, updates the directory atomically, and releases the old name. The id and the data objects do not
+// change.
 import { isCode } from '../../librados/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/types.ts'
 import { checkImageName, lookUpId, lookUpName, releaseName, renameInDirectory, takeName } from '../records/directory.ts'
 
-/** @throws RadosError ENOENT, EEXIST. */
+/** Renames an image. @throws RadosError ENOENT, EEXIST. */
 export async function renameImage(io: IoCtx, from: string, to: string): Promise<void> {
   checkImageName(to)
   const id = await lookUpId(io, from)
@@ -12,7 +13,7 @@ export async function renameImage(io: IoCtx, from: string, to: string): Promise<
   try {
     await takeName(io, to, id)
   } catch (error) {
-    // The same rename, stopped earlier.
+    // The new name may remain from an interrupted run of the same rename.
     if (!isCode(error, 'EEXIST') || (await lookUpId(io, to)) !== id) throw error
   }
   if ((await lookUpName(io, id)) !== to) await renameInDirectory(io, from, to, id)

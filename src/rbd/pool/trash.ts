@@ -1,4 +1,4 @@
-// Moves images to the trash, where they have no name, and brings them back or removes them.
+// The image trash: move, restore, remove and purge. An image in the trash is addressed by its id.
 
 import { checkOptions } from '../../base/mod.ts'
 import { absent, isCode } from '../../librados/mod.ts'
@@ -12,7 +12,11 @@ import { headerObject } from '../records/names.ts'
 import { forgetTrashed, listTrash, lookUpTrashed, setTrashed } from '../records/trash.ts'
 import { checkNoGroup, removeTrashed } from './remove.ts'
 
-/** @returns its id. @throws RadosError ENOENT, EBUSY (it is open elsewhere), EMLINK (it is in a group). */
+/**
+ * Moves an image to the trash, where it is kept for at least `keepMs` milliseconds.
+ * @returns the image's id.
+ * @throws RadosError ENOENT, EBUSY if another client has it open, or EMLINK if it belongs to a group.
+ */
 export async function moveToTrash(io: IoCtx, name: string, keepMs = 0): Promise<string> {
   const spec = `${io.poolName}/${name}`
   const id = await idOf(io, name)
@@ -20,7 +24,7 @@ export async function moveToTrash(io: IoCtx, name: string, keepMs = 0): Promise<
   checkChangeable(spec, header)
   checkNoGroup(spec, header)
   if ((await io.listWatchers(headerObject(id))).length > 0)
-    throw new RadosError('EBUSY', `image ${spec} is open elsewhere (it has watchers)`)
+    throw new RadosError('EBUSY', `cannot move image ${spec} to the trash: another client has it open (it has watchers)`)
   const nowMs = io.client.env.clock.now()
   await setTrashed(io.withFullTry(), {
     id,
@@ -35,7 +39,11 @@ export async function moveToTrash(io: IoCtx, name: string, keepMs = 0): Promise<
   return id
 }
 
-/** @returns the name it has now. @throws RadosError ENOENT, EEXIST, EBUSY (it is half removed, or the source of a migration). */
+/**
+ * Restores an image from the trash, under its old name or `asName`.
+ * @returns the image's name.
+ * @throws RadosError ENOENT, EEXIST, or EBUSY if it is partly removed or the source of a migration.
+ */
 export async function restoreFromTrash(io: IoCtx, id: string, asName?: string): Promise<string> {
   const entry = await lookUpTrashed(io, id)
   if (entry.source === 'migration' || entry.source === 'removing' || entry.state === 'removing') {
@@ -53,26 +61,36 @@ export async function restoreFromTrash(io: IoCtx, id: string, asName?: string): 
   return name
 }
 
-/** @throws RadosError ENOENT, EPERM (kept until later), ENOTEMPTY, EBUSY. */
+/**
+ * Deletes an image from the trash. @throws RadosError ENOENT, ENOTEMPTY, EBUSY, or EPERM if its deferment has not expired and `force` is
+ * not set.
+ */
 export async function removeFromTrash(io: IoCtx, id: string, given: LongCallOptions & { force?: boolean } = {}): Promise<void> {
   checkOptions(given, { ...LONG_CALL_OPTIONS, force: 'boolean' })
   const { force = false, ...options } = given
   const entry = await lookUpTrashed(io, id)
   if (!force && entry.deferredUntil.getTime() > io.client.env.clock.now()) {
-    throw new RadosError('EPERM', `image ${id} ('${entry.name}') is kept in the trash until ${entry.deferredUntil.toISOString()}`)
+    throw new RadosError(
+      'EPERM',
+      `cannot remove image ${id} ('${entry.name}') from the trash before ${entry.deferredUntil.toISOString()} unless the removal is forced`,
+    )
   }
   if (entry.state === 'restoring') throw new RadosError('EBUSY', `image ${id} ('${entry.name}') is being restored`)
   await removeTrashed(io, entry, options)
 }
 
-/** Removes what users have put there and need not be kept any longer. @returns the ids removed. @throws why one stays, after all others are gone. */
+/**
+ * Deletes the images that users moved to the trash and whose deferment has expired.
+ * @returns the ids of the deleted images.
+ * @throws the error of an image that cannot be deleted, after all other images have been deleted.
+ */
 export async function purgeTrash(io: IoCtx, options: LongCallOptions & { expiredBefore?: Date } = {}): Promise<string[]> {
   checkOptions(options, { ...LONG_CALL_OPTIONS, expiredBefore: 'object' })
   const until = options.expiredBefore?.getTime() ?? io.client.env.clock.now()
   const due = (await listTrash(io)).filter(
     ({ source, deferredUntil }) => (source === 'user' || source === 'user_parent') && deferredUntil.getTime() <= until,
   )
-  // Round after round, since a parent goes only after its clones.
+  // Repeat in rounds, because a parent can be removed only after its clones.
   for (let left = due.map(({ id }) => id); left.length > 0; ) {
     const refusals = new Map<string, RadosError>()
     for (const id of left) {

@@ -1,5 +1,5 @@
-// Brings a pool's images from before they were shared into the form that librbd expects. Their namespaces may be unlisted or lack a directory,
-// and librbd would remove a snapshot under a clone of format 1 in another namespace. Every step may be cut off and done again.
+// The upgrade of images from releases that did not share them with librbd. Their namespaces may be unlisted or lack a directory, and librbd
+// could remove a snapshot that has a format 1 clone in another namespace. Every step can be interrupted and repeated.
 import { absent } from '../../librados/mod.ts'
 import type { IoCtx } from '../../librados/types.ts'
 import { upgradeClone } from '../records/children.ts'
@@ -9,7 +9,10 @@ import { DIRECTORY } from '../records/names.ts'
 import { createNamespace, listNamespaces } from '../records/namespaces.ts'
 import { listTrash } from '../records/trash.ts'
 
-/** Lists all objects of the pool once. */
+/**
+ * Upgrades a pool's images and namespaces from earlier releases to the form that librbd expects. Lists all objects of the pool once, and is
+ * safe to repeat.
+ */
 export async function upgradeImages(io: IoCtx): Promise<void> {
   const namespaces = new Set(await absent(listNamespaces(io), 'EOPNOTSUPP'))
   for await (const { oid, namespace } of io.list({ allNamespaces: true })) if (oid === DIRECTORY) namespaces.add(namespace)

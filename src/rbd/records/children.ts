@@ -1,5 +1,5 @@
-// The clones of a snapshot. Those of format 1 are listed in `rbd_children` of their own pool, and the snapshot's protection keeps it for them.
-// Those of format 2 are attached to the snapshot in the parent's header, where their count keeps it.
+// The clones of a snapshot. Format 1 clones are listed in `rbd_children` in their own pool, and protection prevents the snapshot's removal.
+// Format 2 clones are attached to the snapshot in the parent's header, and their count keeps the snapshot's data.
 import { childrenKeys, encode, list, OpFeature, str } from '../../ceph/encoding/mod.ts'
 import { absent, isCode } from '../../librados/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/types.ts'
@@ -32,7 +32,7 @@ async function changeIds(io: IoCtx, key: string, change: (ids: readonly string[]
       if (!isCode(error, 'ECANCELED')) throw error
     }
   }
-  throw new RadosError('EBUSY', `${io.poolName}/${CHILDREN} is changed by others all the time`)
+  throw new RadosError('EBUSY', `cannot update ${io.poolName}/${CHILDREN}: other clients keep changing it; try again`)
 }
 
 const parentPool = (io: IoCtx, { poolId, namespace, imageId }: ParentSpec): Promise<IoCtx> =>
@@ -41,7 +41,10 @@ const specOf = ({ poolId, namespace }: IoCtx, imageId: string): ChildSpec => ({ 
 const without = (all: readonly ChildSpec[], child: ChildSpec): ChildSpec[] =>
   all.filter(({ poolId, namespace, imageId }) => poolId !== child.poolId || namespace !== child.namespace || imageId !== child.imageId)
 
-/** `io`: the clone's pool. @throws RadosError ENOENT: in format 2, the snapshot has been removed. */
+/**
+ * Registers a clone with its parent. `io` is the clone's pool. @throws RadosError ENOENT if the format is 2 and the snapshot has been
+ * removed.
+ */
 export async function joinParent(io: IoCtx, parent: ParentSpec, id: string, format: CloneFormat = 1): Promise<void> {
   if (format === 1) return changeIds(io, childrenKeys(parent)[0], (ids) => [...new Set([...ids, id])].sort())
   await changeHeader(await parentPool(io, parent), parent.imageId, (header) => {
@@ -66,7 +69,7 @@ async function detach(io: IoCtx, parent: ParentSpec, child: ChildSpec): Promise<
   })
 }
 
-/** Gives format 2 to a clone that an earlier release made across namespaces: in format 1 librbd does not see it from its parent. */
+/** Converts a cross-namespace clone from an earlier release to format 2. In format 1, librbd cannot find it from its parent. */
 export async function upgradeClone(io: IoCtx, clone: Header): Promise<void> {
   const { parent, id } = clone
   if (!parent || parent.namespace === io.namespace || cloneFormatOf(clone) === 2) return
@@ -79,7 +82,7 @@ export async function upgradeClone(io: IoCtx, clone: Header): Promise<void> {
   await leaveParent(io, parent, id, 1)
 }
 
-/** Takes a clone out of every parent's list: for one whose header never came to be. */
+/** Removes a clone from every parent's list. This is for a clone whose header was never written. */
 export async function leaveAllParents(io: IoCtx, id: string): Promise<void> {
   const keys: string[] = []
   try {
@@ -92,19 +95,23 @@ export async function leaveAllParents(io: IoCtx, id: string): Promise<void> {
   for (const key of keys) await changeIds(io.withFullTry(), key, (ids) => ids.filter((other) => other !== id))
 }
 
+/** A clone of a snapshot. */
 export interface ChildImage {
   readonly pool: string
   readonly namespace: string
   readonly id: string
-  /** Undefined: it is in the trash, or being made. */
+  /** The image's name, or undefined if it is in the trash or being created. */
   readonly image: string | undefined
 }
 
-/** The clone that an entry names; undefined where a crash has left the entry behind. One that we cannot look at counts. */
+/**
+ * Returns the clone that an entry refers to, or undefined if a crash left a stale entry. A clone that cannot be inspected is assumed to
+ * exist.
+ */
 async function lookUpChild(pool: IoCtx, id: string, parent: ParentSpec): Promise<ChildImage | undefined> {
   let image: string | undefined
   try {
-    // In this order: a new clone has its name before its entry, and keeps it until it has a header.
+    // Read the name before the header. A new clone has its name before its entry, and keeps it until it has a header.
     image = await lookUpName(pool, id)
     const header = await absent(readHeader(pool, id))
     if (header ? !(header.parent && sameParent(header.parent, parent)) : image === undefined) return undefined
@@ -114,7 +121,7 @@ async function lookUpChild(pool: IoCtx, id: string, parent: ParentSpec): Promise
   return { pool: pool.poolName, namespace: pool.namespace, id, image }
 }
 
-/** Clones of format 1 in all pools. Entries that were left behind are cleared away. */
+/** Returns the format 1 clones in all pools, and removes stale entries. */
 export async function listedChildren(io: IoCtx, parent: ParentSpec): Promise<ChildImage[]> {
   const children: ChildImage[] = []
   const unlessShut = <T>(call: Promise<T>): Promise<T | undefined> => absent(call, 'EACCES', 'EPERM', 'EOPNOTSUPP')
@@ -122,7 +129,7 @@ export async function listedChildren(io: IoCtx, parent: ParentSpec): Promise<Chi
   for (const { name } of io.client.listPools()) {
     const root = name === io.poolName ? io : await absent(io.client.openPool(name))
     if (!root) continue
-    // Earlier releases made such clones across namespaces too.
+    // Earlier releases also created format 1 clones across namespaces.
     for (const namespace of new Set([parent.namespace, '', ...((await unlessShut(listNamespaces(root))) ?? [])])) {
       const pool = root.withNamespace(namespace)
       const lists = (await unlessShut(pool.omapGetByKeys(CHILDREN, childrenKeys(parent)))) ?? []
@@ -136,7 +143,7 @@ export async function listedChildren(io: IoCtx, parent: ParentSpec): Promise<Chi
   return children
 }
 
-/** The same for format 2. */
+/** Returns the format 2 clones, and removes stale entries. */
 export async function attachedChildren(io: IoCtx, parent: ParentSpec): Promise<ChildImage[]> {
   const children: ChildImage[] = []
   const header = await readHeader(await parentPool(io, parent), parent.imageId)

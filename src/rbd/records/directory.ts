@@ -1,4 +1,5 @@
-// The directory of a pool's images: `rbd_directory` maps names to ids and back, `rbd_id.NAME` holds an image's id for whoever opens it.
+// The image directory of a pool. `rbd_directory` maps names to ids and ids to names. `rbd_id.NAME` holds the id that is used to open an
+// image.
 import { DirectoryState, str } from '../../ceph/encoding/mod.ts'
 import { absent, checkText, isCode } from '../../librados/mod.ts'
 import type { IoCtx } from '../../librados/types.ts'
@@ -13,7 +14,7 @@ export interface DirectoryEntry {
 
 const decodeText = (bytes: Uint8Array, what: string): string => decodeStored(str, bytes, what)
 
-/** closed: its namespace is being removed, and takes no more images. */
+/** 'closed' means that the namespace is being removed and accepts no new images. */
 const STATES = { ready: Uint8Array.of(DirectoryState.ready), closed: Uint8Array.of(DirectoryState.closed) }
 export const setDirectoryState = (io: IoCtx, state: keyof typeof STATES): Promise<unknown> =>
   io.operate(DIRECTORY, (op) => op.create().omapSet([['state', STATES[state]]]))
@@ -21,12 +22,12 @@ export const setDirectoryState = (io: IoCtx, state: keyof typeof STATES): Promis
 /** @throws RadosError EINVAL. */
 export function checkImageName(name: string): void {
   if (name === '' || /[/@]/.test(name) || new TextEncoder().encode(name).byteLength > 1024) {
-    throw new RadosError('EINVAL', `not an image name: '${name}' (1 to 1024 bytes without / and @)`)
+    throw new RadosError('EINVAL', `invalid image name '${name}': expected 1 to 1024 bytes without '/' or '@'`)
   }
   checkText('the image name', name)
 }
 
-/** By name. */
+/** Lists the images, sorted by name. */
 export async function listImages(io: IoCtx, signal?: AbortSignal): Promise<DirectoryEntry[]> {
   const images: DirectoryEntry[] = []
   try {
@@ -39,7 +40,7 @@ export async function listImages(io: IoCtx, signal?: AbortSignal): Promise<Direc
   return images
 }
 
-/** The id that `rbd_id.NAME` names. */
+/** Returns the id that is stored in `rbd_id.NAME`. */
 export async function lookUpId(io: IoCtx, name: string, signal?: AbortSignal): Promise<string | undefined> {
   checkImageName(name)
   const bytes = await absent(io.read(idObject(name), { signal }))
@@ -51,13 +52,13 @@ export async function idOf(io: IoCtx, name: string, signal?: AbortSignal): Promi
   const id = await lookUpId(io, name, signal)
   if (id !== undefined) return id
   if (await hasOldHeader(io, name))
-    throw new RadosError('EOPNOTSUPP', `image ${io.poolName}/${name} has format 1, which only Ceph's clients open`)
+    throw new RadosError('EOPNOTSUPP', `image ${io.poolName}/${name} has format 1, which only Ceph's clients can open`)
   throw new RadosError('ENOENT', `image ${io.poolName}/${name} does not exist`)
 }
 const hasOldHeader = async (io: IoCtx, name: string): Promise<boolean> =>
   (await absent(io.stat(oldHeaderObject(name)), 'EPERM', 'EACCES')) !== undefined
 
-/** The name of an image, by its id; undefined for one that is in the trash. */
+/** Returns the name of the image with this id, or undefined if it is in the trash. */
 export async function lookUpName(io: IoCtx, id: string, signal?: AbortSignal): Promise<string | undefined> {
   const key = `id_${id}`
   const bytes = (await absent(io.omapGetByKeys(DIRECTORY, [key], { signal })))?.get(key)
@@ -76,7 +77,7 @@ export async function takeName(io: IoCtx, name: string, id: string): Promise<voi
 }
 export const releaseName = (io: IoCtx, name: string): Promise<unknown> => absent(io.remove(idObject(name)))
 
-/** Both entries at once; fine when they are there already. @throws RadosError EEXIST, ENOENT (the namespace is being removed). */
+/** Adds both entries atomically. Succeeds if they already exist. @throws RadosError EEXIST, or ENOENT if the namespace is being removed. */
 export async function addToDirectory(io: IoCtx, name: string, id: string): Promise<void> {
   const [nameKey, idKey] = [`name_${name}`, `id_${id}`]
   try {
@@ -97,11 +98,12 @@ export async function addToDirectory(io: IoCtx, name: string, id: string): Promi
     const held = await io.omapGetByKeys(DIRECTORY, [nameKey, idKey, 'state'])
     if (held.get('state')?.[0]) throw new RadosError('ENOENT', `namespace ${io.poolName}/${io.namespace} is being removed`)
     const same = [held.get(nameKey), held.get(idKey)].map((bytes) => bytes && decodeText(bytes, `${io.poolName}/${DIRECTORY}`))
-    if (same[0] !== id || same[1] !== name) throw new RadosError('EEXIST', `${io.poolName}/${DIRECTORY} has another image '${name}'`)
+    if (same[0] !== id || same[1] !== name)
+      throw new RadosError('EEXIST', `${io.poolName}/${DIRECTORY} already lists another image named '${name}'`)
   }
 }
 
-/** Takes out what belongs to this image alone. */
+/** Removes the entries, but only if the name still refers to this image. */
 export async function removeFromDirectory(io: IoCtx, name: string, id: string): Promise<void> {
   const [nameKey, idKey] = [`name_${name}`, `id_${id}`]
   try {
@@ -111,7 +113,7 @@ export async function removeFromDirectory(io: IoCtx, name: string, id: string): 
   }
 }
 
-/** One step: the directory never shows both names, or none. @throws RadosError EEXIST, ESTALE. */
+/** Renames atomically, so that the directory always has exactly one of the names. @throws RadosError EEXIST. */
 export async function renameInDirectory(io: IoCtx, from: string, to: string, id: string): Promise<void> {
   try {
     await io.operate(DIRECTORY, (op) =>
@@ -128,6 +130,10 @@ export async function renameInDirectory(io: IoCtx, from: string, to: string, id:
   } catch (error) {
     if (!isCode(error, 'ECANCELED', 'ENOENT')) throw error
     const now = await lookUpName(io, id)
-    if (now !== to) throw new RadosError('EEXIST', `${io.poolName}/${DIRECTORY} does not map ${from} to ${id}, or has ${to} already`)
+    if (now !== to)
+      throw new RadosError(
+        'EEXIST',
+        `cannot rename image ${from} to ${to}: ${io.poolName}/${DIRECTORY} already lists ${to}, or no longer maps ${from} to id ${id}`,
+      )
   }
 }

@@ -1,4 +1,4 @@
-// Reads and writes stored values by the codecs of Ceph's encoding. What does not decode is a damaged record, and is named as one.
+// Stored values in Ceph's encoding. A value that cannot be decoded is reported as corrupt, with its location.
 import { BadEncoding, type Codec, encode, Reader, str, u64 } from '../../ceph/encoding/mod.ts'
 import { RadosError } from '../../librados/types.ts'
 
@@ -6,12 +6,12 @@ export function corrupt(what: string, why: string): never {
   throw new RadosError('EIO', `${what} is corrupt: ${why}`)
 }
 
-/** @throws RadosError EIO naming `what`, also where bytes are left over. */
+/** @throws RadosError EIO, naming `what`, if the value cannot be decoded or has trailing bytes. */
 export function decodeStored<T>(codec: Pick<Codec<T>, 'read'>, bytes: Uint8Array, what: string): T {
   const reader = new Reader(bytes)
   try {
     const value = codec.read(reader)
-    return reader.left > 0 ? corrupt(what, `${reader.left} bytes too many`) : value
+    return reader.left > 0 ? corrupt(what, `${reader.left} unexpected trailing bytes`) : value
   } catch (error) {
     if (error instanceof BadEncoding) corrupt(what, error.message)
     throw error

@@ -3,30 +3,31 @@ import { unknownName } from '../../base/mod.ts'
 import { ImageFeature, OpFeature } from '../../ceph/encoding/mod.ts'
 import { RadosError } from '../../librados/types.ts'
 
-/** What an image that is made here may have. */
+/** The features that this library supports. */
 const SERVED = ['layering', 'striping', 'exclusive-lock', 'object-map', 'fast-diff', 'deep-flatten', 'data-pool'] as const
+/** The name of a supported image feature. */
 export type FeatureName = (typeof SERVED)[number]
 export const FLAG_OBJECT_MAP_INVALID = 1
 export const FLAG_FAST_DIFF_INVALID = 2
 
-/** What `rbd create` gives an image. */
+/** The features that `rbd create` enables by default. */
 export const DEFAULT_FEATURES: readonly FeatureName[] = ['layering', 'exclusive-lock', 'object-map', 'fast-diff', 'deep-flatten']
-/** What `feature enable` and `disable` may change. */
+/** The features that `feature enable` and `feature disable` can change. */
 export const MUTABLE_FEATURES: readonly FeatureName[] = ['exclusive-lock', 'object-map', 'fast-diff']
-/** Features of Ceph's with which an image is only read here, and why. */
+/** Ceph features that make an image read-only for this library, each with the reason. */
 const READ_ONLY = [
-  ['journaling', "its journal would miss the change; Ceph's 'rbd feature disable' turns that off"],
-  ['non-primary', 'it mirrors an image of another cluster'],
-  ['dirty-cache', "a client's cache has yet to write back to it"],
+  ['journaling', "changes would be missing from its journal; disable the feature with Ceph's 'rbd feature disable'"],
+  ['non-primary', 'it is a mirror of an image in another cluster'],
+  ['dirty-cache', 'a client cache holds data that has not been written back'],
 ] as const
 
 const namesIn = (table: Readonly<Record<string, number>>, bits: number): string[] =>
   Object.entries(table).flatMap(([name, bit]) => (bits & bit ? [name] : []))
 export const featureNames = (bits: number): FeatureName[] => SERVED.filter((name) => (bits & ImageFeature[name]) !== 0)
-/** With those that only Ceph's clients set. */
+/** Returns all feature names, including features that only Ceph's clients set. */
 export const allFeatureNames = (bits: number): string[] => namesIn(ImageFeature, bits)
 export const opFeatureNames = (bits: number): string[] => namesIn(OpFeature, bits)
-/** @throws RadosError EINVAL for a name that is no feature. */
+/** @throws RadosError EINVAL for an unknown feature name. */
 export function featureBits(names: Iterable<keyof typeof ImageFeature>): number {
   let bits = 0
   for (const name of names) {
@@ -44,34 +45,34 @@ export const flagNames = (flags: number): string[] => [
   ...(flags & FLAG_FAST_DIFF_INVALID ? ['fast diff invalid'] : []),
 ]
 
-/** @throws RadosError EINVAL. */
+/** Validates the name of an image feature. @throws RadosError EINVAL if it is not supported. */
 export function parseFeature(text: string): FeatureName {
   const name = SERVED.find((known) => known === text)
-  if (!name) throw new RadosError('EINVAL', `no image feature '${text}': ${SERVED.join(', ')}`)
+  if (!name) throw new RadosError('EINVAL', `unknown image feature '${text}': expected one of ${SERVED.join(', ')}`)
   return name
 }
 
-/** @throws RadosError EOPNOTSUPP: the image's objects may not be all of its data. */
+/** @throws RadosError EOPNOTSUPP if the image has a feature with which its objects may not hold all of its data. */
 export function checkReadable(image: string, bits: number): void {
   if ((bits & READABLE) === bits) return
   const names = allFeatureNames(bits & ~CHANGEABLE).join(', ') || `bits ${bits - (bits & READABLE)}`
-  const hint = bits & ImageFeature.migrating ? "; a migration ends with Ceph's 'rbd migration commit' or 'abort'" : ''
-  throw new RadosError('EOPNOTSUPP', `${image} uses features that are not served here: ${names}${hint}`)
+  const hint = bits & ImageFeature.migrating ? "; finish the migration with Ceph's 'rbd migration commit' or 'rbd migration abort'" : ''
+  throw new RadosError('EOPNOTSUPP', `${image} uses unsupported features: ${names}${hint}`)
 }
 
-/** @throws RadosError EOPNOTSUPP: a change by this library would break what Ceph's clients keep beside the image. */
+/** @throws RadosError EOPNOTSUPP if a change by this library would invalidate state that Ceph's clients keep for the image. */
 export function checkChangeable(image: string, { features, opFeatures }: { features: number; opFeatures: number }): void {
   if ((features & ~CHANGEABLE) === 0 && opFeatures <= KNOWN_OPS) return
   const found = READ_ONLY.find(([name]) => features & ImageFeature[name])
-  const why = found ? `feature ${found.join(': ')}` : `operation features of a later release (${opFeatures})`
-  throw new RadosError('EOPNOTSUPP', `image ${image} can only be read here, since it has ${why}`)
+  const why = found ? `the ${found[0]} feature (${found[1]})` : `unknown operation features (${opFeatures}) from a newer release`
+  throw new RadosError('EOPNOTSUPP', `image ${image} is read-only for Sepiola because it has ${why}`)
 }
 
-/** @throws RadosError EINVAL where one feature needs another. */
+/** @throws RadosError EINVAL if a feature requires another feature that is not set. */
 export function checkFeatureSet(image: string, bits: number): void {
   const needs = (feature: FeatureName, other: FeatureName): void => {
     if (bits & ImageFeature[feature] && !(bits & ImageFeature[other])) {
-      throw new RadosError('EINVAL', `${image}: feature ${feature} needs ${other}`)
+      throw new RadosError('EINVAL', `${image}: feature ${feature} requires feature ${other}`)
     }
   }
   needs('object-map', 'exclusive-lock')

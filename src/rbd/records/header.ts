@@ -1,5 +1,5 @@
-// The header of an image, `rbd_header.ID`: its omap, key by key as Ceph's cls_rbd keeps it. Every change is one compound operation that is
-// guarded by the version it was computed from, so a header is always whole and no change is lost.
+// The image header, `rbd_header.ID`, with the same omap keys as Ceph's cls_rbd. Every change is one compound operation, guarded by the
+// object version that it was computed from. A header is therefore always consistent, and no update is lost.
 
 import { compareUtf8, decodeName, EMPTY_BYTES } from '../../base/mod.ts'
 import {
@@ -42,14 +42,14 @@ export interface SnapRecord {
   readonly size: number
   readonly protection: keyof typeof SnapProtection
   readonly flags: number
-  /** trash: its removal has begun. */
+  /** 'trash' means that the snapshot's removal has started. */
   readonly namespace: keyof typeof SnapKind
-  /** What its namespace says of it, kept as it is stored. */
+  /** The namespace-specific data, preserved as stored. */
   readonly details?: Uint8Array
   readonly timestampMs: number
-  /** Of clones of format 2. */
+  /** The number of format 2 clones. */
   readonly childCount: number
-  /** Bytes of the parent that the snapshot shows through; absent: it has no parent. */
+  /** The number of bytes in which the snapshot overlaps the parent, or undefined if it has no parent. */
   readonly parentOverlap: number | undefined
 }
 export interface ParentSpec {
@@ -59,13 +59,13 @@ export interface ParentSpec {
   readonly snapId: number
 }
 export interface ParentRecord extends ParentSpec {
-  /** Of the head; absent: only snapshots refer to the parent. */
+  /** The head's overlap with the parent, or undefined if only snapshots refer to the parent. */
   readonly headOverlap: number | undefined
 }
 export type ChildSpec = Value<typeof childSpec>
 export interface Header {
   readonly id: string
-  /** The object's, for guards. */
+  /** The version of the header object, used to guard changes. */
   readonly version: number
   readonly size: number
   readonly order: number
@@ -77,7 +77,7 @@ export interface Header {
   /** Newest first. */
   readonly snaps: readonly SnapRecord[]
   readonly snapLimit: number
-  /** Clones of format 2, by snapshot. */
+  /** The format 2 clones, by snapshot id. */
   readonly children: ReadonlyMap<number, readonly ChildSpec[]>
   readonly parent: ParentRecord | undefined
   readonly group: Value<typeof groupSpec> | undefined
@@ -111,13 +111,13 @@ function decodeSnap(bytes: Uint8Array, what: string): SnapRecord {
   return {
     ...snap,
     protection: keyOf(SnapProtection, protection) ?? corrupt(what, 'unknown protection status'),
-    namespace: keyOf(SnapKind, namespace.kind) ?? corrupt(what, `snapshot namespace ${namespace.kind} is not served here`),
+    namespace: keyOf(SnapKind, namespace.kind) ?? corrupt(what, `unsupported snapshot namespace ${namespace.kind}`),
     details: namespace.details,
     timestampMs: msOf(time),
   }
 }
 
-/** librbd finds the snapshots in the trash by their names, so no two may have the same. */
+/** Moves a snapshot to the trash namespace. librbd finds trashed snapshots by name, so their names must be unique. */
 export const trashed = (snap: SnapRecord): SnapRecord => ({
   ...snap,
   name: `removed-${snap.id}`,
@@ -127,7 +127,7 @@ export const trashed = (snap: SnapRecord): SnapRecord => ({
 
 export const encodeParent = (parent: ParentRecord): Uint8Array => encode(imageParent, parent)
 
-/** @throws RadosError ENOENT, EIO (corrupt; names object and key), EOPNOTSUPP (features of another release). */
+/** @throws RadosError ENOENT, EIO (corrupt; the message names the object and key), EOPNOTSUPP (unsupported features). */
 export async function readHeader(io: IoCtx, id: string, signal?: AbortSignal): Promise<Header> {
   const oid = headerObject(id)
   for (let attempt = 0; ; attempt++) {
@@ -142,7 +142,7 @@ export async function readHeader(io: IoCtx, id: string, signal?: AbortSignal): P
       }
       return parseHeader(`${io.poolName}/${oid}`, id, stat.version, omap)
     } catch (error) {
-      // It changed between two pages.
+      // The header changed between two pages.
       if (!isCode(error, 'ERANGE', 'EOVERFLOW') || attempt === CHANGE_ATTEMPTS_MAX) throw error
     }
   }
@@ -154,7 +154,7 @@ function parseHeader(oid: string, id: string, version: number, omap: ReadonlyMap
     const bytes = omap.get(key)
     return bytes && decodeStored(codec, bytes, `${oid}: key ${key}`)
   }
-  const field = <T>(key: string, codec: Codec<T, never>, fallback?: T): T => maybe(key, codec) ?? fallback ?? bad(key, 'it is missing')
+  const field = <T>(key: string, codec: Codec<T, never>, fallback?: T): T => maybe(key, codec) ?? fallback ?? bad(key, 'the key is missing')
   const number = (key: string, fallback?: number): number => {
     const n = field(key, u64, fallback)
     return Number.isSafeInteger(n) ? n : bad(key, `${n} is out of range`)
@@ -163,13 +163,13 @@ function parseHeader(oid: string, id: string, version: number, omap: ReadonlyMap
   const features = number('features')
   checkReadable(oid, features)
   const order = field('order', u8)
-  if (order < ORDER_MIN || order > ORDER_MAX) bad('order', `${order} is not from ${ORDER_MIN} to ${ORDER_MAX}`)
+  if (order < ORDER_MIN || order > ORDER_MAX) bad('order', `${order} is outside the range ${ORDER_MIN} to ${ORDER_MAX}`)
   const stripeUnit = number('stripe_unit', 2 ** order)
   const stripeCount = number('stripe_count', 1)
-  if (stripeUnit < 1 || 2 ** order % stripeUnit !== 0) bad('stripe_unit', `${stripeUnit} does not divide objects of ${2 ** order} bytes`)
-  if (stripeCount < 1) bad('stripe_count', 'it is zero')
+  if (stripeUnit < 1 || 2 ** order % stripeUnit !== 0) bad('stripe_unit', `${stripeUnit} is not a divisor of the object size ${2 ** order}`)
+  if (stripeCount < 1) bad('stripe_count', 'the value is zero')
   const objectPrefix = field('object_prefix', str)
-  if (!/^rbd_data\./.test(objectPrefix)) bad('object_prefix', 'it does not begin with rbd_data.')
+  if (!/^rbd_data\./.test(objectPrefix)) bad('object_prefix', "the value does not start with 'rbd_data.'")
   const snapSeq = number('snap_seq', 0)
   const snaps: SnapRecord[] = []
   const children = new Map<number, readonly ChildSpec[]>()
@@ -177,8 +177,8 @@ function parseHeader(oid: string, id: string, version: number, omap: ReadonlyMap
   for (const [key, value] of omap) {
     if (key.startsWith('snapshot_')) {
       const snap = decodeSnap(value, `${oid}: key ${key}`)
-      if (snapshotKey(snap.id) !== key) bad(key, `it holds snapshot ${snap.id}`)
-      if (snap.id > snapSeq) bad('snap_seq', `${snapSeq} is below snapshot ${snap.id}`)
+      if (snapshotKey(snap.id) !== key) bad(key, `the value belongs to snapshot ${snap.id}`)
+      if (snap.id > snapSeq) bad('snap_seq', `${snapSeq} is lower than the id of snapshot ${snap.id}`)
       snaps.push(snap)
       if (snap.childCount > 0) children.set(snap.id, field(snapChildrenKey(snap.id), list(childSpec)))
     } else if (key.startsWith(METADATA_PREFIX)) metadata.set(key.slice(METADATA_PREFIX.length), decodeName(value))
@@ -235,10 +235,10 @@ export function headerEntries(header: Pick<Header, Settings | 'createdMs'>): [st
 const encodeFeatures = (features: number, opFeatures: number): Uint8Array =>
   encodeU64(opFeatures === 0 ? features & ~ImageFeature.operations : features | ImageFeature.operations)
 
-/** What a change does to the header; undefined: nothing is to be changed. */
+/** Computes a change from the current header. Returns undefined if nothing needs to change. */
 export type HeaderChange = (header: Header) => ((op: WriteOp) => unknown) | undefined
 
-/** Applies one atomic change to the newest header. @throws what `change` throws; EBUSY when others keep changing it. */
+/** Applies one atomic change to the newest header. @throws the errors of `change`, or EBUSY if other clients keep changing the header. */
 export async function changeHeader(io: IoCtx, id: string, change: HeaderChange): Promise<void> {
   for (let attempt = 0; attempt < CHANGE_ATTEMPTS_MAX; attempt++) {
     const header = await readHeader(io, id)
@@ -251,15 +251,18 @@ export async function changeHeader(io: IoCtx, id: string, change: HeaderChange):
       if (!isCode(error, 'ERANGE', 'EOVERFLOW')) throw error
     }
   }
-  throw new RadosError('EBUSY', `${io.poolName}/${headerObject(id)} is changed by others all the time`)
+  throw new RadosError('EBUSY', `cannot update ${io.poolName}/${headerObject(id)}: other clients keep changing it; try again`)
 }
 
 export const setSnap = (op: WriteOp, snap: SnapRecord): WriteOp => op.omapSet([[snapshotKey(snap.id), encodeSnap(snap)]])
 
-/** What is left out stays as it is. */
+/** Omitted fields stay unchanged. */
 export type Lineage = Partial<Pick<Header, 'size' | 'parent' | 'snaps'>>
 
-/** Writes parent and snapshots, with what follows from them: the operation features, and the end of a parent that nothing shows any more. */
+/**
+ * Writes the size, parent and snapshots. Also updates the operation features, and removes the parent record once nothing overlaps the
+ * parent.
+ */
 export function setLineage(op: WriteOp, header: Header, { size, parent = header.parent, snaps = header.snaps }: Lineage): void {
   const entries = new Map<string, Uint8Array>()
   const [before, left] = [new Set(header.snaps), new Set(snaps.map(({ id }) => id))]
@@ -282,7 +285,7 @@ export function setLineage(op: WriteOp, header: Header, { size, parent = header.
   op.omapSet([...entries]).omapRmKeys(gone)
 }
 
-/** The clones of format 2 of one snapshot. */
+/** Sets the format 2 clones of one snapshot. */
 export function setChildren(op: WriteOp, header: Header, snapId: number, children: readonly ChildSpec[]): void {
   const sorted = children.toSorted(
     (a, b) => a.poolId - b.poolId || compareUtf8(a.namespace, b.namespace) || compareUtf8(a.imageId, b.imageId),

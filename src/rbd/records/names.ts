@@ -9,13 +9,13 @@ export const LOCK_TAG = 'internal'
 
 const hex16 = (n: number): string => n.toString(16).padStart(16, '0')
 export const idObject = (name: string): string => `rbd_id.${name}`
-/** The header of an image of format 1, which only Ceph's clients make. */
+/** The header of a format 1 image, which only Ceph's clients create. */
 export const oldHeaderObject = (name: string): string => `${name}.rbd`
 export const headerObject = (id: string): string => `rbd_header.${id}`
-/** snapId 0: the head's. */
+/** Returns the name of a snapshot's object map, or of the head's if `snapId` is 0. */
 export const objectMapObject = (id: string, snapId = 0): string =>
   snapId === 0 ? `rbd_object_map.${id}` : `rbd_object_map.${id}.${hex16(snapId)}`
-/** With a data pool of its own the prefix names the pool of the header. */
+/** If the image has a separate data pool, the prefix includes the id of the header's pool. */
 export const objectPrefix = (id: string, headerPoolId?: number): string =>
   headerPoolId === undefined ? `rbd_data.${id}` : `rbd_data.${headerPoolId}.${id}`
 export const dataObject = (prefix: string, objectNo: number): string => `${prefix}.${hex16(objectNo)}`

@@ -1,4 +1,4 @@
-// Namespaces of a pool's images. `rbd_namespace` lists them; librbd takes one for existent while the directory inside it has the state `ready`.
+// Image namespaces. `rbd_namespace` lists them. librbd considers a namespace to exist while its directory has the state `ready`.
 import { absent, isCode } from '../../librados/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/types.ts'
 import { listImages, setDirectoryState } from './directory.ts'
@@ -19,17 +19,17 @@ export async function listNamespaces(io: IoCtx, signal?: AbortSignal): Promise<s
   return names
 }
 
-/** @throws RadosError EEXIST, EINVAL. */
+/** Creates a namespace. @throws RadosError EEXIST, or EINVAL if the name is empty. */
 export async function createNamespace(io: IoCtx, name: string): Promise<void> {
-  if (name === '') throw new RadosError('EINVAL', 'a namespace needs a name')
+  if (name === '') throw new RadosError('EINVAL', 'the namespace name must not be empty')
   const root = io.withNamespace('')
-  // Also for one that is listed: its removal may have been cut off.
+  // Do this even if the namespace is listed, because its removal may have been interrupted.
   await setDirectoryState(io.withNamespace(name), 'ready')
   if (await isListed(root, name)) throw new RadosError('EEXIST', `namespace ${io.poolName}/${name} already exists`)
   await root.operate(NAMESPACES, (op) => op.create().omapSet([[PREFIX + name, '']]))
 }
 
-/** @throws RadosError ENOENT, EBUSY (it has images). */
+/** Removes a namespace. @throws RadosError ENOENT, or EBUSY if it contains images. */
 export async function removeNamespace(io: IoCtx, name: string): Promise<void> {
   const [root, inside] = [io.withNamespace(''), io.withNamespace(name)]
   const checkEmpty = async (): Promise<void> => {
@@ -38,7 +38,7 @@ export async function removeNamespace(io: IoCtx, name: string): Promise<void> {
     throw new RadosError('EBUSY', `namespace ${io.poolName}/${name} contains images which must be deleted first`)
   }
   await checkEmpty()
-  if (!(await isListed(root, name))) throw new RadosError('ENOENT', `there is no namespace ${io.poolName}/${name}`)
+  if (!(await isListed(root, name))) throw new RadosError('ENOENT', `namespace ${io.poolName}/${name} does not exist`)
   await setDirectoryState(inside, 'closed')
   await checkEmpty()
   await absent(inside.remove(DIRECTORY))

@@ -1,4 +1,4 @@
-// Messages between the openers of one image, sent as notifies on its header (librbd's WatchNotify messages), and their answers.
+// The messages between the clients of an image (librbd's WatchNotify), and their replies. They are sent as notifications on the header.
 import {
   bits64,
   bool,
@@ -22,7 +22,7 @@ import {
 /** Since this version (Ceph 16) every request has an id. */
 const VERSION = 7
 
-/** An opener: a number for its client, which is only ever compared, and its watch. */
+/** Identifies an open handle by a client number, which is only ever compared, and its watch cookie. */
 const opener = struct({ instance: bits64, handle: bits64 })
 export type Opener = Value<typeof opener>
 const id = struct({ from: opener, number: bits64 })
@@ -39,7 +39,7 @@ const ANNOUNCEMENTS = {
   quiesce: [18, struct({ id })],
   unquiesce: [19, struct({ id })],
 } as const
-/** What librbd asks of the lock's owner, as far as it is carried out here. */
+/** The requests from librbd to the lock owner that this library serves. */
 const REQUESTS = {
   flatten: [6, struct({ id })],
   resize: [7, struct({ size: u64, id, allowShrink: bool })],
@@ -63,7 +63,7 @@ export function encodeNotify<Op extends NotifyOp>(op: Op, fields: NotifyFields<O
   return new Writer().section(VERSION, 1, (writer) => codec.write(writer.u32(code), fields)).finish()
 }
 
-/** No bytes at all are a header update, as for librbd. @throws BadEncoding. */
+/** As in librbd, an empty payload is a header update. @throws BadEncoding. */
 export function decodeNotify(bytes: Uint8Array): NotifyMessage {
   if (bytes.byteLength === 0) return { op: 'headerUpdate', from: opener.absent }
   const reader = new Reader(bytes)
@@ -77,9 +77,9 @@ export function decodeNotify(bytes: Uint8Array): NotifyMessage {
 }
 
 const answer = section(1, 1, { result: s32 })
-/** 0 or a negative errno. An opener whom a message does not concern answers with no bytes. */
+/** Encodes a result of 0 or a negative errno. A client that a message does not concern replies with an empty payload instead. */
 export const encodeAnswer = (result: number): Uint8Array => encode(answer, { result })
-/** Watchers that are no openers (`rados watch`) answer what they like, and are passed over. */
+/** Decodes the replies. Other watchers, such as `rados watch`, may reply with anything, and are ignored. */
 export const decodeAnswers = (acks: readonly { readonly payload: Uint8Array }[]): number[] =>
   acks.flatMap(({ payload }) => {
     try {

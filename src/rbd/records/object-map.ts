@@ -1,5 +1,6 @@
-// The object map: two bits per data object, in `rbd_object_map.ID[.SNAPHEX]` (Ceph's BitVector<2>): whether it may exist, and whether it was
-// written to since the newest snapshot. It is persisted before the data write that it speaks of, so it may say too much and never too little.
+// The object map, `rbd_object_map.ID[.SNAPHEX]` (Ceph's BitVector<2>). Two bits per data object record whether it may exist and whether it
+// was written since the newest snapshot.
+// The map is persisted before the data write, so it may list an absent object but never misses an existing object.
 import {
   OBJECT_MAP_BLOCK_BYTES as BLOCK_BYTES,
   encode,
@@ -20,7 +21,7 @@ import { LOCK_NAME } from './names.ts'
 const BLOCKS_PER_OP = 64
 const READ_BYTES = 4 << 20
 
-/** Writes a whole map; blocks of nothing but nonexistent objects stay holes. */
+/** Writes a whole map. Blocks that list only nonexistent objects are left as holes. */
 function writeStates(op: WriteOp, states: ObjectStates): void {
   const all = encode(storedObjectMap, states)
   op.create().truncate(0).write(all.subarray(0, HEADER_BYTES), 0)
@@ -32,7 +33,10 @@ function writeStates(op: WriteOp, states: ObjectStates): void {
   op.write(all.subarray(footerAt), footerAt)
 }
 
-/** librbd changes the map only while it holds a lock on it. Who owns the image takes that away from an owner before it. */
+/**
+ * Breaks the lock that librbd holds on the map while it changes it. The new owner of the image calls this to remove a previous owner's
+ * lock.
+ */
 export async function breakMapLock(io: IoCtx, oid: string): Promise<void> {
   for (const locker of (await io.lockInfo(oid, LOCK_NAME)).lockers) await absent(io.breakLock(oid, LOCK_NAME, locker))
 }
@@ -56,14 +60,14 @@ export async function loadStates(io: IoCtx, oid: string, signal?: AbortSignal): 
   return decodeStored(storedObjectMap, all, what)
 }
 
-/** The head's map while the exclusive lock is held: changes of many writes at a time go out in one operation. */
+/** An object map in memory, used while the exclusive lock is held. The updates of concurrent writes are batched into one operation. */
 export class ObjectMap {
   readonly #io: IoCtx
   readonly #oid: string
   #states: ObjectStates
   /** Blocks changed in memory and not yet in the object. */
   readonly #dirty = new Set<number>()
-  /** Settles once what was dirty when it began is persisted. */
+  /** The flush in flight, and the blocks that it persists. */
   #flushing: { blocks: ReadonlySet<number>; done: Promise<void> } | undefined
 
   constructor(io: IoCtx, oid: string, states: ObjectStates) {
@@ -81,12 +85,15 @@ export class ObjectMap {
     return this.mayExist(objectNo) && this.#states.get(objectNo) !== ObjectState.pending
   }
 
-  /** Resolves once the objects' states are persisted; at once where they were. */
+  /** Sets the objects' state and resolves once it is persisted. Needs no I/O if that state is already stored. */
   async set(objects: readonly number[], state: ObjectState): Promise<void> {
     const wait = new Set<number>()
     for (const objectNo of objects) {
       if (objectNo >= this.#states.count) {
-        throw new RadosError('EIO', `${this.#io.poolName}/${this.#oid} has ${this.#states.count} objects, there is an object ${objectNo}`)
+        throw new RadosError(
+          'EIO',
+          `object ${objectNo} is beyond the end of the object map ${this.#io.poolName}/${this.#oid} (${this.#states.count} objects)`,
+        )
       }
       const block = Math.floor((objectNo >>> 2) / BLOCK_BYTES)
       if (this.#states.get(objectNo) !== state) {
@@ -108,13 +115,13 @@ export class ObjectMap {
     for (const block of blocks) this.#dirty.delete(block)
     const states = this.#states
     const write = async (): Promise<void> => {
-      // What changes from now on, this turn's other writers included, is in here or makes the block dirty again.
+      // Yield once, so that other writers in this turn join the batch. Later changes mark the block dirty again.
       await undefined
       for (const block of this.#dirty) if (blocks.size < BLOCKS_PER_OP) blocks.add(block) && this.#dirty.delete(block)
       try {
         await this.#io.operate(this.#oid, (op) => {
           op.assertExists()
-          // A map of one block goes whole: so an OSD need not read the old bytes around it and around its checksum.
+          // Write a single-block map whole, so that the OSD need not read the old bytes around the block and its checksum.
           if (states.blocks === 1) return void op.write(encode(storedObjectMap, states), 0)
           for (const block of blocks) {
             const bytes = states.block(block).slice()
@@ -134,7 +141,7 @@ export class ObjectMap {
     return done
   }
 
-  /** The whole map anew, of another size perhaps. Nothing else may be changing it. */
+  /** Replaces the whole map, possibly with a different size. No other change may be in progress. */
   async replace(states: ObjectStates): Promise<void> {
     await saveStates(this.#io, this.#oid, states)
     this.#dirty.clear()

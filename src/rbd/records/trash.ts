@@ -1,4 +1,5 @@
-// `rbd_trash`: what the images in the trash were called, who put them there and when, and until when they are kept.
+// The `rbd_trash` object. For each image in the trash, it records the former name, the source and time of the deletion, and the end of the
+// deferment.
 import { encode, msOf, timeOf, trashSpec } from '../../ceph/encoding/mod.ts'
 import { absent, isCode } from '../../librados/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/types.ts'
@@ -9,14 +10,15 @@ const PREFIX = 'id_'
 const SOURCES = ['user', 'mirroring', 'migration', 'removing', 'user_parent'] as const
 const STATES = ['normal', 'moving', 'removing', 'restoring'] as const
 
+/** An image in the trash. */
 export interface TrashEntry {
   readonly id: string
   readonly name: string
-  /** All but `user` come from librbd. */
+  /** The reason why the image is in the trash. Only librbd sets values other than `user`. */
   readonly source: (typeof SOURCES)[number]
   readonly state: (typeof STATES)[number]
   readonly deleted: Date
-  /** Until then it is not purged. */
+  /** The image is not purged before this time. */
   readonly deferredUntil: Date
 }
 
@@ -33,7 +35,7 @@ function decodeEntry(io: IoCtx, key: string, bytes: Uint8Array): TrashEntry {
   }
 }
 
-/** By id. */
+/** Lists the images in the trash, sorted by id. */
 export async function listTrash(io: IoCtx): Promise<TrashEntry[]> {
   const entries: TrashEntry[] = []
   try {
@@ -48,7 +50,7 @@ export async function listTrash(io: IoCtx): Promise<TrashEntry[]> {
 export async function lookUpTrashed(io: IoCtx, id: string): Promise<TrashEntry> {
   const key = PREFIX + id
   const value = (await absent(io.omapGetByKeys(TRASH, [key])))?.get(key)
-  if (!value) throw new RadosError('ENOENT', `no image ${id} in the trash of ${io.poolName}`)
+  if (!value) throw new RadosError('ENOENT', `the trash of pool ${io.poolName} has no image with id ${id}`)
   return decodeEntry(io, key, value)
 }
 

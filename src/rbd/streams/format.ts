@@ -1,4 +1,5 @@
-// The stream formats of images (Ceph's doc/dev/rbd-diff and rbd-export): banners, and records of a tag and, in version 2, their length.
+// The image stream formats (Ceph's doc/dev/rbd-diff and rbd-export). A stream is a banner followed by records. Each record has a tag and,
+// in version 2, a length.
 
 import { utf8 } from '../../base/mod.ts'
 import { Writer } from '../../ceph/encoding/mod.ts'
@@ -14,9 +15,9 @@ export { type ByteStream, PIECE_BYTES, StreamReader }
 export interface DiffHeader {
   readonly fromSnapshot: string | undefined
   readonly toSnapshot: string | undefined
-  /** Of the newer snapshot, where the stream tells. */
+  /** Whether the end snapshot is protected. Only version 2 records this. */
   readonly protectedSnapshot: boolean
-  /** Bytes of the image afterwards. */
+  /** The size of the image after the diff, in bytes. */
   readonly size: number
 }
 export type DiffRecord =
@@ -26,7 +27,7 @@ export type DiffRecord =
 const tag = (letter: string): number => letter.charCodeAt(0)
 const TAGS = { from: tag('f'), to: tag('t'), protection: tag('p'), size: tag('s'), data: tag('w'), zero: tag('z'), end: tag('e') }
 
-/** One diff: its header, and then its records one after another; a record's pieces must be consumed before the next is asked for. */
+/** Reads one diff: the header, then a generator of records. Each record's pieces must be consumed before the next record is requested. */
 export async function readDiff(reader: StreamReader): Promise<{ version: 1 | 2; header: DiffHeader; records: AsyncGenerator<DiffRecord> }> {
   const version = (await reader.banner(BANNER_DIFF_V1, BANNER_DIFF_V2)) === BANNER_DIFF_V1 ? 1 : 2
   let fromSnapshot: string | undefined
@@ -42,21 +43,22 @@ export async function readDiff(reader: StreamReader): Promise<{ version: 1 | 2; 
       if (letter === TAGS.from) fromSnapshot = name
       else toSnapshot = name
     } else if (letter === TAGS.size) size = await reader.u64()
-    // Ceph says 8 bytes here and writes one.
+    // Ceph declares a length of 8 bytes here but writes only one.
     else if (letter === TAGS.protection && version === 2) protectedSnapshot = (await reader.u8()) !== 0
     else if (length !== undefined && length <= STRING_BYTES_MAX) await reader.skip(length)
     else reader.malformed(`unknown record '${String.fromCharCode(letter)}'`)
   }
-  if (size === undefined) reader.malformed("the record of the image's size is missing")
+  if (size === undefined) reader.malformed('the image size record is missing')
   const end = size
   const records = async function* (): AsyncGenerator<DiffRecord> {
     for (; letter !== TAGS.end; letter = await reader.u8()) {
-      if (letter !== TAGS.data && letter !== TAGS.zero) reader.malformed(`record '${String.fromCharCode(letter)}' among the data`)
+      if (letter !== TAGS.data && letter !== TAGS.zero)
+        reader.malformed(`unexpected record '${String.fromCharCode(letter)}' among the data records`)
       const declared = version === 2 ? await reader.u64() : undefined
       const [offset, length] = [await reader.u64(), await reader.u64()]
       if (declared !== undefined && declared !== 16 + (letter === TAGS.data ? length : 0))
-        reader.malformed(`a record of ${declared} bytes holds ${length}`)
-      if (offset + length > end) reader.malformed(`${length} bytes at ${offset} are beyond the image's ${end}`)
+        reader.malformed(`the record length ${declared} does not match its extent of ${length} bytes`)
+      if (offset + length > end) reader.malformed(`${length} bytes at offset ${offset} extend beyond the image size of ${end} bytes`)
       if (letter === TAGS.zero) yield { kind: 'zero', offset, length }
       else yield { kind: 'data', offset, length, pieces: reader.pieces(length) }
     }
@@ -75,7 +77,7 @@ export function* writeDiffHeader(version: 1 | 2, header: DiffHeader): Generator<
   if (header.fromSnapshot !== undefined) yield record(version, 'f', new Writer().str(header.fromSnapshot).finish())
   if (header.toSnapshot !== undefined) {
     yield record(version, 't', new Writer().str(header.toSnapshot).finish())
-    // As Ceph: it says 8 bytes and writes one.
+    // Like Ceph, declare a length of 8 bytes but write only one.
     if (version === 2)
       yield new Writer()
         .u8(tag('p'))
@@ -113,7 +115,7 @@ export function* writeImageHeader(image: ImageRecord, diffs: number): Generator<
   yield new Writer().u64(diffs).finish()
 }
 
-/** The header of export format 2, and how many diffs follow. */
+/** Reads the header of export format 2 and the number of diffs that follow. */
 export async function readImageHeader(reader: StreamReader): Promise<{ image: Partial<ImageRecord>; diffs: number }> {
   await reader.banner(BANNER_IMAGE_V2)
   const image: { -readonly [K in keyof ImageRecord]?: ImageRecord[K] } = {}
@@ -130,14 +132,14 @@ export async function readImageHeader(reader: StreamReader): Promise<{ image: Pa
     const length = await reader.u64()
     const field = fields[letter]
     if (field) {
-      if (length !== 8) reader.malformed(`record '${letter}' of ${length} bytes`)
+      if (length !== 8) reader.malformed(`record '${letter}' has an invalid length of ${length} bytes`)
       image[field] = await reader.u64()
     } else if (letter === 'M') metadata.set(await reader.string(), await reader.string())
     else if (length <= STRING_BYTES_MAX) await reader.skip(length)
-    else reader.malformed(`record '${letter}' of ${length} bytes`)
+    else reader.malformed(`record '${letter}' has an invalid length of ${length} bytes`)
   }
   await reader.banner(BANNER_IMAGE_DIFFS_V2)
   const diffs = await reader.u64()
-  if (diffs < 1) reader.malformed('it holds no state of the image')
+  if (diffs < 1) reader.malformed('the stream contains no diffs')
   return { image: { ...image, metadata }, diffs }
 }

@@ -1,4 +1,5 @@
-// Merges two diffs into one; the second begins where the first ends. Both are read once, in step; memory stays at a piece of each.
+// Diff merging (`rbd merge-diff`). The second diff must start where the first ends. Both are read once, in step, with only one chunk of
+// each in memory.
 import { RadosError } from '../../librados/types.ts'
 import {
   type ByteStream,
@@ -11,7 +12,7 @@ import {
   writeDiffRecord,
 } from './format.ts'
 
-/** What is left of a diff: its current record may be taken in parts. */
+/** A position in a diff. The current record can be consumed in parts. */
 class Cursor {
   readonly #reader: StreamReader
   readonly #records: AsyncGenerator<DiffRecord>
@@ -20,7 +21,7 @@ class Cursor {
   #end = 0
   kind: DiffRecord['kind'] = 'zero'
   offset = 0
-  /** 0: the diff is at its end. */
+  /** The bytes left in the current record, or 0 at the end of the diff. */
   length = 0
 
   constructor(reader: StreamReader, records: AsyncGenerator<DiffRecord>) {
@@ -34,7 +35,7 @@ class Cursor {
         this.length = 0
         return
       }
-      if (value.offset < this.#end) this.#reader.malformed(`its records are not in order: ${value.offset} after ${this.#end}`)
+      if (value.offset < this.#end) this.#reader.malformed(`the records are out of order: offset ${value.offset} follows ${this.#end}`)
       this.kind = value.kind
       this.offset = value.offset
       this.length = value.length
@@ -43,14 +44,14 @@ class Cursor {
       this.#piece = new Uint8Array(0)
     } while (this.length === 0)
   }
-  /** At most `max` bytes from here; undefined data: zeros. */
+  /** Consumes up to `max` bytes. `data` is undefined for zeros. */
   async take(max: number): Promise<{ offset: number; length: number; data: Uint8Array | undefined }> {
     const { offset } = this
     let length = Math.min(max, this.length)
     let data: Uint8Array | undefined
     if (this.#pieces) {
       if (this.#piece.byteLength === 0)
-        this.#piece = ((await this.#pieces.next()).value as Uint8Array | undefined) ?? this.#reader.malformed('data ends')
+        this.#piece = ((await this.#pieces.next()).value as Uint8Array | undefined) ?? this.#reader.malformed('a data record is truncated')
       data = this.#piece.subarray(0, length)
       length = data.byteLength
       this.#piece = this.#piece.subarray(length)
@@ -58,7 +59,7 @@ class Cursor {
     this.offset += length
     this.length -= length
     if (this.length === 0) {
-      // A data record's stream ends before the next record is read.
+      // Finish the data record's stream before reading the next record.
       await this.#pieces?.next()
       await this.next()
     }
@@ -69,14 +70,17 @@ class Cursor {
   }
 }
 
-/** @throws RadosError EINVAL: malformed, or the second does not begin where the first ends. */
+/**
+ * Merges two consecutive diffs into one. @throws RadosError EINVAL if a diff is malformed, or if the second does not start where the first
+ * ends.
+ */
 export async function* mergeDiffs(first: ByteStream, second: ByteStream): AsyncGenerator<Uint8Array> {
   const readers = [new StreamReader(first, 'the first diff'), new StreamReader(second, 'the second diff')] as const
   try {
     const [a, b] = [await readDiff(readers[0]), await readDiff(readers[1])]
     if (a.header.toSnapshot === undefined || a.header.toSnapshot !== b.header.fromSnapshot) {
       const names = [a.header.toSnapshot, b.header.fromSnapshot].map((name) => (name === undefined ? 'no snapshot' : `'${name}'`))
-      throw new RadosError('EINVAL', `the first diff ends at ${names[0]}, the second begins at ${names[1]}`)
+      throw new RadosError('EINVAL', `cannot merge the diffs: the first ends at ${names[0]}, but the second starts at ${names[1]}`)
     }
     const { size } = b.header
     yield* writeDiffHeader(1, { ...b.header, fromSnapshot: a.header.fromSnapshot })
@@ -88,7 +92,7 @@ export async function* mergeDiffs(first: ByteStream, second: ByteStream): AsyncG
       const takesNewer = newer.length > 0 && (older.length === 0 || newer.offset <= older.offset)
       const until = takesNewer || newer.length === 0 ? Number.MAX_SAFE_INTEGER : newer.offset
       const source = takesNewer ? newer : older
-      // Zeros are one record, however long.
+      // A run of zeros is one record, regardless of its length.
       const max = source.kind === 'data' ? PIECE_BYTES : Number.MAX_SAFE_INTEGER
       const { offset, length, data } = await source.take(Math.min(max, until - source.offset))
       const kept = takesNewer ? length : Math.min(length, size - offset)
@@ -104,7 +108,7 @@ export async function* mergeDiffs(first: ByteStream, second: ByteStream): AsyncG
   }
 }
 
-/** What the first diff cut off and the second grew again reads as zeros. */
+/** Appends a zero record for the range that the first diff truncated and the second diff grew again. */
 async function* withGrowth(records: AsyncGenerator<DiffRecord>, size: number, grown: number): AsyncGenerator<DiffRecord> {
   yield* records
   if (grown > size) yield { kind: 'zero', offset: size, length: grown - size }

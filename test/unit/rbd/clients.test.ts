@@ -54,7 +54,7 @@ test('a lock taken by hand is respected, an open image is not removed, features 
   await image.write(200_000, new Uint8Array(10).fill(4))
   expect(await other.checkObjectMap()).toBe(0)
   await expect(other.enableFeatures(['object-map'])).rejects.toMatchObject({ code: 'EINVAL' })
-  await expect(other.disableFeatures(['object-map'])).rejects.toThrow(/fast-diff needs object-map/)
+  await expect(other.disableFeatures(['object-map'])).rejects.toThrow(/fast-diff requires feature object-map/)
   const found: string[] = []
   for await (const { offset, length } of other.diffIterate({ fromSnapshot: 's', wholeObject: true })) found.push(`${offset}+${length}`)
   expect(found).toEqual(['65536+65536', '196608+65536'])

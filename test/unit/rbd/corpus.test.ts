@@ -109,7 +109,7 @@ test('what is damaged is named, and nothing is written over it', async () => {
   const { io } = await cephObjects()
   const header = headerObject(ids.full)
   const cases: [string, string | undefined, RegExp][] = [
-    ['size', undefined, /rbd\/rbd_header\.11132b829227: key size is corrupt: it is missing/],
+    ['size', undefined, /rbd\/rbd_header\.11132b829227: key size is corrupt: the key is missing/],
     ['size', '00', /key size is corrupt/],
     ['order', '40', /key order is corrupt: 64 is outside the range 12 to 25/],
     ['snapshot_000000000000000a', '0808', /key snapshot_000000000000000a is corrupt/],

@@ -55,7 +55,7 @@ test('users of librbd are quiesced around a snapshot, and may refuse', async () 
   const { theirs, image, oid } = await setUp()
   const heard: string[] = []
   await theirs.watch(oid, { onNotify: (bytes) => heard.push(decodeNotify(bytes).op) && encodeAnswer(-16) })
-  await expect(image.createSnapshot('a')).rejects.toThrow(/could not be quiesced/)
+  await expect(image.createSnapshot('a')).rejects.toThrow(/cannot quiesce a client/)
   await image.createSnapshot('a', { ignoreQuiesceError: true })
   await image.createSnapshot('b', { skipQuiesce: true })
   expect(heard.join(' ')).toBe('quiesce unquiesce quiesce headerUpdate unquiesce headerUpdate')
@@ -82,7 +82,7 @@ test.each(['journaling', 'non-primary', 'dirty-cache'] as const)('an image with 
   const { io, theirs, image, oid } = await setUp()
   await theirs.omapSet(oid, [['features', encodeU64(image.session.header.features | ImageFeature[feature])]])
   await theirs.notify(oid, new Uint8Array(0))
-  const refusal = `can only be read here, since it has feature ${feature}`
+  const refusal = `is read-only for Sepiola because it has the ${feature} feature`
   await expect(image.write(0, DATA)).rejects.toThrow(refusal)
   await expect(RBD.remove(io, 'image')).rejects.toThrow(refusal)
   expect(await (await Image.open(io, 'image', { readOnly: true })).read(0, 100)).toEqual(DATA)
@@ -114,7 +114,7 @@ test.each(['user', 'user_parent'] as const)('a parent in the trash (%s) goes aft
   await image.removeSnapshot('s')
   await image.close()
   await setTrashed(io, { ...(await lookUpTrashed(io, await RBD.trash.move(io, 'image'))), source })
-  await expect(RBD.trash.purge(io)).rejects.toThrow(/clones still show/)
+  await expect(RBD.trash.purge(io)).rejects.toThrow(/clones still depend on/)
   if (source === 'user') await RBD.trash.move(io, 'clone').then(() => RBD.trash.purge(io))
   else await RBD.remove(io, 'clone')
   expect(await RBD.trash.list(io)).toEqual([])

@@ -1,5 +1,5 @@
-// The inodes that this client knows, and the names under which directories have them. Their number is bounded: the least recently used go, and what the client held
-// on them goes back to the MDS.
+// The client's inode cache, with the dentries of cached directories. The cache is bounded: it evicts the least recently used inodes and
+// releases their caps to the MDS.
 import { Cap } from '../../../../proto/mod.ts'
 import { PageCache, PageLru } from '../data/pages.ts'
 import { Inode, inodeKey } from '../inode.ts'
@@ -7,11 +7,11 @@ import type { CapReleases } from './releases.ts'
 
 export class InodeCache {
   readonly #releases: CapReleases
-  /** The least recently used first. */
+  /** Ordered from least to most recently used. */
   readonly #inodes = new Map<string, Inode>()
   #uses = 0
   readonly #lru = new PageLru()
-  /** Of the mount: it stays. */
+  /** The root of the mount. It is never evicted. */
   root: Inode | undefined
 
   constructor(releases: CapReleases) {
@@ -28,7 +28,10 @@ export class InodeCache {
     this.#moveLast(inode)
     return inode
   }
-  /** What was used a short while ago stays where it is: the order is rough, and moving things in a large map is dear. */
+  /**
+   * Marks an inode as used. A recently used inode keeps its position, because the order may be approximate and moving entries in a large
+   * map is expensive.
+   */
   touch(inode: Inode): void {
     if (++this.#uses - inode.usedAt < this.#inodes.size >> 2 && inode.usedAt > 0) return
     this.#moveLast(inode)
@@ -48,7 +51,7 @@ export class InodeCache {
     directory.forgotten++
   }
 
-  /** A name in a directory, as it is now: kept only under the cap that covers it. */
+  /** Records a dentry. It is cached only while the client holds fileShared on the directory. */
   setName(directory: Inode, name: string, child: Inode | null): void {
     if (child) {
       child.parentIno = directory.ino
@@ -63,15 +66,15 @@ export class InodeCache {
     directory.forgotten++
   }
 
-  /** A file's bytes that are kept here; all files share one bound. */
+  /** Returns a file's page cache. All files share one size limit. */
   pagesOf(inode: Inode): PageCache {
     inode.pages ??= new PageCache(inode.key, this.#lru)
     return inode.pages
   }
 
-  // --- the bound ---
+  // --- eviction ---
 
-  /** Forgets the least recently used until no more than `max` are kept; what is in use stays. */
+  /** Evicts the least recently used inodes until at most `max` remain. Inodes in use are not evicted. */
   trim(max: number): void {
     let look = this.#inodes.size
     for (const inode of this.#inodes.values()) {

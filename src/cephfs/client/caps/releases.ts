@@ -1,4 +1,4 @@
-// Caps given back to the MDS: told together, behind the turn in which inodes are forgotten.
+// Cap releases. They are collected and sent to the MDS in batches, after the event loop turn that evicted their inodes.
 import type { pb } from '../../../../proto/mod.ts'
 import type { ClusterPort } from '../cluster-port.ts'
 import type { MdsSession } from '../session/session.ts'
@@ -27,7 +27,7 @@ export class CapReleases {
       }
     })
   }
-  /** Another MDS is told what is held, not what is not. */
+  /** Discards unsent releases. A reconnect reports only the caps that are still held, so the new MDS does not need them. */
   clear(): void {
     this.#releases.length = 0
   }

@@ -1,5 +1,5 @@
-// New snapshots: writers take the new snapshot context before they write on, and what was written before belongs to the snapshot. The MDS waits until all
-// writes in flight have ended.
+// Snapshot holds. When a snapshot is created, writers must adopt the new snapshot context before their next write, and earlier writes
+// belong to the snapshot. The client acknowledges to the MDS once all writes in flight have completed.
 import type { MessageBody } from '../../../../proto/mod.ts'
 import type { Inode } from '../inode.ts'
 import type { MdsSession } from '../session/session.ts'
@@ -10,7 +10,7 @@ export class SnapHolds {
   readonly #session: () => MdsSession
   readonly #inodes: InodeCache
   readonly #updates: CapUpdates
-  /** Inodes whose writers wait until a new snapshot context is theirs. */
+  /** The inodes whose writers are blocked until the new snapshot context is in place. */
   readonly #held = new Set<Inode>()
   readonly #onIdle = new Map<Inode, (() => void)[]>()
 
@@ -27,7 +27,7 @@ export class SnapHolds {
     let busy = 0
     const finish = (): void => {
       for (const inode of inodes) {
-        // What was written before belongs to the snapshot, its size too.
+        // Earlier writes belong to the snapshot, and so does the resulting size.
         this.#updates.sendFlush(inode)
         if (snapContext) inode.takeSnapContext(snapContext)
       }
@@ -45,7 +45,7 @@ export class SnapHolds {
     }
     if (busy === 0) finish()
   }
-  /** Its last write in flight has ended. @returns whether others waited for that. */
+  /** Called when the inode's last write in flight has completed. @returns whether a snapshot was waiting for it. */
   idle(inode: Inode): boolean {
     const idle = this.#onIdle.get(inode)
     if (!idle) return false

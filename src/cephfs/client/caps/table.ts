@@ -1,6 +1,7 @@
-// The capabilities that this client holds on inodes. What is cached is used exactly as long as the caps that cover it are held and
-// trusted. A revoke stops new use at once, lets I/O in flight finish, flushes what was changed, and is then acknowledged, all in the order of
-// the session, so that nobody else acts before.
+// The cap table: the capabilities that this client holds on inodes. Cached state is used only while the caps that cover it are held and
+// their lease is valid.
+// A revoke blocks new uses immediately, lets I/O in flight finish, flushes changes, and is then acknowledged. These messages are sent in
+// session order, so no other client can act first.
 import { Cap, CapOp, type MessageBody, type pb } from '../../../../proto/mod.ts'
 import type { Message } from '../../../msg/mod.ts'
 import { Errno, throwIfAborted } from '../errors.ts'
@@ -11,7 +12,7 @@ import type { CapReleases } from './releases.ts'
 import { SnapHolds } from './snap-holds.ts'
 import { type CapUpdates, WRITE_CAPS } from './updates.ts'
 
-/** Inodes kept at most, unless more are in use. */
+/** The maximum number of cached inodes, unless more are in use. */
 const INODES_MAX = 16_384
 
 export interface CapTableParts {
@@ -30,7 +31,7 @@ export class CapTable {
   readonly #snapHolds: SnapHolds
   readonly #inodesMax: number
   readonly #waiting = new Set<Inode>()
-  /** Gets a cap on an open inode that the MDS has forgotten. */
+  /** Obtains a new cap on an open inode whose cap the MDS has dropped. */
   regain: (inode: Inode) => Promise<unknown> = () => Promise.reject(new Errno('ESTALE'))
 
   constructor({ session, inodes, updates, releases, inodesMax = INODES_MAX }: CapTableParts) {
@@ -42,17 +43,17 @@ export class CapTable {
     this.#inodesMax = inodesMax
   }
 
-  // --- what is held ---
+  // --- held caps ---
 
-  /** Takes over an inode as the MDS shows it, with the cap that came with it. */
+  /** Updates the cache with an inode from the MDS and the cap that came with it. */
   take(stat: pb.InodeStat.$Properties): Inode {
     let inode = this.#inodes.get(stat.ino ?? 0, stat.snapid ?? 0)
-    // An answer may tell of a moment before a grant that has overtaken it.
+    // A later grant may have overtaken this reply, in which case the reply is stale.
     if (inode && stat.cap && stat.cap.capId === inode.capId && (stat.cap.seq ?? 0) < inode.capSeq) return inode
     if (inode) this.#inodes.touch(inode)
     else {
       inode = this.#inodes.add(stat.ino ?? 0, stat.snapid ?? 0)
-      // It may have been here before.
+      // The inode may have been evicted earlier with unsafe changes, so assume the worst.
       inode.unsafeTid = this.#session().newestUnsafe
     }
     inode.take(stat)
@@ -64,7 +65,7 @@ export class CapTable {
     return inode
   }
 
-  /** Whether these caps are held, and to be believed. */
+  /** Returns whether these caps are held and their lease is valid. */
   has(inode: Inode, caps: number): boolean {
     if ((inode.issued & caps) !== caps || !this.#session().trusted) return false
     if (inode !== this.#inodes.root) this.#inodes.touch(inode)
@@ -83,7 +84,7 @@ export class CapTable {
     }
     this.#wake(inode)
   }
-  /** What a directory has under a name; null: nothing, undefined: that is not known here. */
+  /** Looks up a name in the cache. Returns null if the name is known to be absent, and undefined if the cache cannot answer. */
   name(directory: Inode, name: string): Inode | null | undefined {
     if (!this.has(directory, Cap.fileShared)) return undefined
     const child = directory.dentries.get(name)
@@ -93,7 +94,8 @@ export class CapTable {
   // --- use of caps ---
 
   /**
-   * Waits until `need` is held, and holds it until release: fileWr counts a writer, else fileRd a reader. Without it the MDS is asked.
+   * Waits until the client holds the caps in `need`, requesting them from the MDS if necessary, and keeps them in use until `release`. The
+   * caller counts as a writer if `need` includes fileWr, and as a reader otherwise.
    * @throws Errno ESHUTDOWN, ESTALE; AbortError.
    */
   async acquire(
@@ -145,7 +147,7 @@ export class CapTable {
       this.#wake(inode)
     })
   }
-  /** Somebody does not give back what is waited for here. */
+  /** Records which other client is blocking the waiters on this inode. */
   waitsFor(ino: number, what: string): void {
     for (const waiter of this.#inodes.get(ino)?.waiters ?? []) waiter.waitsFor = what
   }
@@ -164,21 +166,21 @@ export class CapTable {
     if (inode.writers === 0 && this.#snapHolds.idle(inode)) this.#wake(inode)
   }
 
-  /** Lets in, in order, whoever has what it needs; asks the MDS once for the others. */
+  /** Wakes, in order, the waiters whose caps are held. Sends one request to the MDS for the remaining waiters. */
   #wake(inode: Inode): void {
     for (const waiter of [...inode.waiters]) if (this.#ready(inode, waiter.need, waiter.maxSize)) waiter.grant()
     if (inode.revoke || inode.capId === 0) return
-    const stage = ({ need }: CapWaiter): 'caps' | 'room' => ((inode.issued & need) === need ? 'room' : 'caps')
+    const stage = ({ need }: CapWaiter): 'caps' | 'maxSize' => ((inode.issued & need) === need ? 'maxSize' : 'caps')
     if (inode.waiters.every((waiter) => waiter.requested === stage(waiter))) return
     if (this.#updates.update(inode)) for (const waiter of inode.waiters) waiter.requested = stage(waiter)
   }
 
-  /** Gives inodes up until no more than `max` are kept. */
+  /** Evicts inodes until at most `max` remain. */
   trim(max = Math.min(this.#inodesMax, this.#session().maxCaps || this.#inodesMax)): void {
     this.#inodes.trim(max)
   }
 
-  // --- what the MDS says ---
+  // --- messages from the MDS ---
 
   onMessage(message: Message): void {
     switch (message.type) {
@@ -195,7 +197,7 @@ export class CapTable {
   #onCaps(body: MessageBody<'ClientCaps'>): void {
     const inode = this.#inodes.get(body.ino)
     if (!inode) {
-      // Given back already, and the two crossed.
+      // The client has already released the cap, and the two messages crossed.
       if (body.op === CapOp.revoke || body.op === CapOp.grant) {
         const { ino, capId, seq } = body
         if (body.op === CapOp.revoke) this.#session().send('ClientCaps', { op: CapOp.update, ino, capId, seq, caps: 0, wanted: 0 })
@@ -205,7 +207,7 @@ export class CapTable {
     }
     switch (body.op) {
       case CapOp.grant: {
-        const asked = inode.waiters.filter((waiter) => waiter.requested === 'room')
+        const asked = inode.waiters.filter((waiter) => waiter.requested === 'maxSize')
         this.#takeValues(inode, body)
         this.#setCaps(inode, body.capId, body.caps, body.seq)
         this.#handleQuotaShortfall(inode, asked)
@@ -240,7 +242,10 @@ export class CapTable {
       default:
     }
   }
-  /** Quotas leave less room than these asked for. The first such grant may have crossed with the asking: they ask once more. */
+  /**
+   * Handles a grant whose max_size is smaller than these waiters requested, because of a quota. The first such grant may have crossed with
+   * the request, so each waiter retries once before it fails with EDQUOT.
+   */
   #handleQuotaShortfall(inode: Inode, asked: readonly CapWaiter[]): void {
     if (inode.quotaIno === 0) return
     let again = false
@@ -275,14 +280,14 @@ export class CapTable {
     if ((lost & Cap.fileRd) !== 0 && inode.readers > 0) return
     inode.revoke = undefined
     this.#updates.update(inode)
-    // The answer to a revoke asks for nothing: who waits asks after it.
+    // The acknowledgement of a revoke requests no caps, so waiters must request theirs again.
     for (const waiter of inode.waiters) waiter.requested = ''
     this.#wake(inode)
   }
 
-  // --- take-over and end ---
+  // --- failover and shutdown ---
 
-  /** Everything held, for the MDS that takes over. Revokes that were not acknowledged took nothing. */
+  /** Returns all held caps, for the reconnect to a new MDS. A revoke that was not acknowledged is treated as if it had not happened. */
   reconnectState(): pb.ReconnectCap.$Properties[] {
     const caps: pb.ReconnectCap.$Properties[] = []
     this.#releases.clear()
@@ -295,7 +300,7 @@ export class CapTable {
         inode.issued = inode.revoke.before
         inode.revoke = undefined
       }
-      // The next MDS counts anew.
+      // The new MDS restarts the sequence numbers.
       inode.capSeq = 0
       inode.releasedWriteCaps = false
       if (inode.capId === 0) continue
@@ -330,7 +335,7 @@ export class CapTable {
   onTrusted(): void {
     for (const inode of [...this.#waiting]) this.#wake(inode)
   }
-  /** Tells sizes and times before the process ends. @returns whether nothing is under way that changes data. */
+  /** Flushes sizes and times before the process exits. @returns true if no write is in flight. */
   flushBeforeExit(): boolean {
     this.#updates.flushAll()
     for (const { writers } of this.#inodes.all) if (writers > 0) return false

@@ -1,18 +1,23 @@
-// Tells the MDS what changes here: sizes and times that writers have made, and which caps open files want. Both can wait for a while, and go together; whoever
-// syncs waits until they are in the MDS's journal.
+// Cap updates. They report to the MDS the sizes and times that writers have changed, and the caps that open files want. Both are delayed
+// and sent together. `flush` waits until an update is in the MDS's journal.
 import { Cap, CapOp, type pb } from '../../../../proto/mod.ts'
 import type { ClusterPort } from '../cluster-port.ts'
 import { type Inode, laterTime, READER_CAPS, WRITER_CAPS } from '../inode.ts'
 import type { MdsSession } from '../session/session.ts'
 import { timeOfMs } from '../time.ts'
 
-/** Changes of size and times reach the MDS within this time anyway. */
+/** The maximum delay before changed sizes and times are sent to the MDS. */
 const FLUSH_MS = 5000
-/** Closed files are told of together, about once for each append to the MDS's journal. Whoever needs one sooner has its caps revoked. */
+/**
+ * Closed files are reported in batches, about once per MDS journal append. If another client needs a file sooner, the MDS revokes its caps.
+ */
 const CLOSE_MS = 50
-/** A writer so near the end of its room, and in its second half, asks for more: the MDS journals that behind all the data that is under way. */
+/**
+ * A writer requests a larger max_size when it is this close to the limit and past half of it. It asks early because the MDS's journal write
+ * queues behind all data in flight.
+ */
 const MAX_SIZE_MARGIN_BYTES = 128 << 20
-/** Who may change data loses only together with these. */
+/** The caps that open files want, for reading or writing. */
 const FILE_CAPS = READER_CAPS | WRITER_CAPS
 export const WRITE_CAPS = Cap.fileWr | Cap.fileExcl | Cap.fileBuffer
 
@@ -20,7 +25,7 @@ export class CapUpdates {
   readonly #port: ClusterPort
   readonly #session: () => MdsSession
   readonly #dirty = new Set<Inode>()
-  /** Opened or closed since the MDS was told what is wanted. */
+  /** The inodes that were opened or closed since their wanted caps were last reported. */
   readonly #unreported = new Set<Inode>()
   readonly #closed = new Set<Inode>()
   #closing: { cancel(): void } | undefined
@@ -35,7 +40,7 @@ export class CapUpdates {
 
   // --- sizes and times ---
 
-  /** Bytes were written up to `end`: the size and times are this client's until they are flushed. */
+  /** Records a write that ended at offset `end`. This client's size and times are authoritative until they are flushed. */
   wrote(inode: Inode, end: number): void {
     inode.size = Math.max(inode.size, end)
     const now = timeOfMs(this.#port.env.clock.now())
@@ -45,14 +50,14 @@ export class CapUpdates {
     this.#dirty.add(inode)
     const { maxSize } = inode
     const isNear = maxSize - end < Math.min(maxSize / 2, MAX_SIZE_MARGIN_BYTES)
-    // Under a quota room is given by need.
+    // Under a quota, max_size is raised only on demand.
     if (isNear && inode.requestedBeyond !== maxSize && inode.quotaIno === 0 && !inode.revoke) {
       inode.requestedBeyond = maxSize
       this.update(inode, false, maxSize + 1)
     }
   }
 
-  /** Sends what is dirty, unless a revoke is about to carry it. */
+  /** Sends the inode's dirty size and times, if there are any. */
   sendFlush(inode: Inode, isAwaited = false): void {
     if (inode.dirty !== 0) this.update(inode, isAwaited)
   }
@@ -80,7 +85,7 @@ export class CapUpdates {
   async flushEverything(): Promise<void> {
     await Promise.all([...this.#dirty].map((inode) => this.flush(inode)))
   }
-  /** The MDS has it in its journal, or has given the inode up. */
+  /** Called when the MDS has journaled the flush or dropped the inode. */
   flushed(inode: Inode): void {
     inode.flushing = undefined
     inode.releasedWriteCaps = false
@@ -90,10 +95,13 @@ export class CapUpdates {
     for (const resolve of waiters) resolve()
   }
 
-  // --- telling ---
+  // --- sending ---
 
-  /** Tells the MDS what is held, wanted and dirty, and how far it is to let us write. False: there is no session to tell it in; a reconnect will. */
-  update(inode: Inode, isAwaited = false, room = 0): boolean {
+  /**
+   * Sends the held, wanted and dirty caps and the requested max_size. Returns false if there is no cap or no open session. In that case the
+   * reconnect carries the state.
+   */
+  update(inode: Inode, isAwaited = false, requestedMaxSize = 0): boolean {
     const session = this.#session()
     if (inode.capId === 0 || !session.isOpen) return false
     const { revoke, dirty, size, mtime, atime, truncateSeq, timeWarpSeq } = inode
@@ -109,7 +117,7 @@ export class CapUpdates {
       op: CapOp.update,
       ino: inode.ino,
       capId: inode.capId,
-      // While I/O goes on under what a revoke takes, everything is still held, and the revoke is not answered.
+      // While I/O still uses revoked caps, report them as held, so that this update does not acknowledge the revoke.
       seq: revoke ? revoke.seq - 1 : inode.capSeq,
       caps: revoke ? revoke.before : inode.issued,
       wanted,
@@ -121,16 +129,16 @@ export class CapUpdates {
       truncateSeq,
       timeWarpSeq,
       sync: isAwaited,
-      maxSize: inode.waiters.reduce((most, { maxSize }) => Math.max(most, maxSize), room),
+      maxSize: inode.waiters.reduce((most, { maxSize }) => Math.max(most, maxSize), requestedMaxSize),
     } satisfies pb.ClientCaps.$Properties)
     return true
   }
 
   // --- open files ---
 
-  /** A handle was closed: what that changes is told along with what else is closed now. */
+  /** Called when a handle is closed. The change is reported in a batch with other closed files. */
   closed(inode: Inode): void {
-    // Sizes under a quota count for others at once.
+    // Under a quota, the file's size affects other clients immediately.
     if (inode.quotaIno !== 0) {
       this.wantedChanged(inode)
       return
@@ -144,12 +152,13 @@ export class CapUpdates {
     })
   }
   /**
-   * Handles were opened or closed. That they are closed can wait, unless the file may have lost its last name: then the MDS keeps its data for us
-   * alone. That they are open can wait too: the MDS takes linkShared back before a name goes, and the answer tells.
+   * Called when handles have been opened or closed. Reporting a close can wait, unless the file may have been unlinked: the MDS then keeps
+   * its data only for this client. Reporting an open can also wait, because the MDS revokes linkShared before it removes a name, and the
+   * acknowledgement carries the wanted caps.
    */
   wantedChanged(inode: Inode): void {
     if (((inode.wanted ^ inode.mdsWanted) & FILE_CAPS) === 0) return
-    // The last writer gives the caps to write back with the flush that is due anyway, so that others need not ask for them.
+    // The last writer releases its write caps with the flush that is due anyway. This saves other clients a revoke.
     const { issued, openWrites, writers, waiters, revoke } = inode
     if ((issued & WRITE_CAPS) !== 0 && openWrites + writers + waiters.length === 0 && !revoke && this.#session().isOpen) {
       inode.issued &= ~WRITE_CAPS
@@ -161,7 +170,7 @@ export class CapUpdates {
     if (inode.dirty !== 0 || mayBeNameless || (inode.mdsWanted & ~inode.wanted & WRITE_CAPS) !== 0) this.update(inode)
     else this.#unreported.add(inode)
   }
-  /** Before a name of it is taken away. */
+  /** Reports the wanted caps now. Call this before one of the inode's names is removed. */
   reportWanted(inode: Inode): void {
     if (this.#closed.delete(inode)) this.wantedChanged(inode)
     if (((inode.wanted ^ inode.mdsWanted) & FILE_CAPS) !== 0) this.update(inode)

@@ -1,4 +1,4 @@
-// The Filer (Ceph's name): reads and writes a file's bytes in its objects, several at a time. It knows nothing of caps, sizes or names.
+// The Filer (as in Ceph) reads and writes a file's data objects, several in parallel. It does not deal with caps, sizes or names.
 import { VOUCHER_XATTR } from '../../../../proto/mod.ts'
 import { forEachLimit, releaseBuffer } from '../../../base/mod.ts'
 import type { CallOptions, IoCtx, SnapContext } from '../../../librados/types.ts'
@@ -6,28 +6,28 @@ import { Errno, isErrno, operatingCode } from '../errors.ts'
 import type { Inode, Layout } from '../inode.ts'
 import { isLayout, mapExtent, type ObjectExtent } from './striper.ts'
 
-/** Objects that one call reads or writes at a time. */
+/** The maximum number of objects that one call reads or writes concurrently. */
 const PARALLEL_MAX = 16
-/** A large extent goes in pieces of this size, so that one call does not fill the objecter. */
+/** A large extent is split into pieces of this size, so that one call does not saturate the objecter. */
 const PIECE_BYTES_MAX = 4 << 20
-/** Never given up: what was sent may take effect later, when these bytes are another writer's. */
+/** Writes never time out. An abandoned write could still be applied later, when another client owns those bytes. */
 const UNLIMITED: CallOptions = { timeoutMs: 0 }
 
 export interface Pools {
-  /** A pool by its number. @throws Errno EIO when the map has no such pool. */
+  /** Opens a pool by id. @throws Errno EIO if the pool does not exist. */
   open(pool: number, namespace: string): Promise<IoCtx>
   has(pool: number): boolean
-  /** Resolves once I/O is done with the OSDMap of that epoch or a newer one. */
+  /** Resolves once I/O uses the OSDMap of this epoch or a newer one. */
   reach?(epoch: number): Promise<unknown>
 }
 
-/** Bytes of a range from `at` on; what `data` lacks of its length are zeros. */
+/** A part of a read, starting at offset `at`. If `data` is shorter than `length`, the rest is zeros. */
 export interface Piece {
   readonly at: number
   readonly length: number
   readonly data: Uint8Array
 }
-/** Once: the pieces' memory is given back. */
+/** Copies the pieces into `into` and releases their buffers, so it can be called only once for them. */
 export function place(pieces: readonly Piece[], into: Uint8Array): void {
   for (const { at, length, data } of pieces) {
     into.set(data, at)
@@ -43,7 +43,10 @@ export class Filer {
     this.#pools = pools
   }
 
-  /** Somebody was shut out in that OSDMap: what is done from now on is done with it, so that OSDs learn of it before anything changes. */
+  /**
+   * Sets the OSD epoch barrier after a client was blocklisted in that epoch. All further I/O uses that map or a newer one, so an OSD learns
+   * of the blocklisting before it changes any data.
+   */
   fence(epoch: number): void {
     if (epoch <= this.#epoch || !this.#pools.reach) return
     this.#epoch = epoch
@@ -74,15 +77,15 @@ export class Filer {
     return io
   }
   #layout(inode: Inode): Layout {
-    if (!inode.layout || !isLayout(inode.layout)) throw new Errno('EIO', `inode ${inode.ino.toString(16)} has no usable layout`)
+    if (!inode.layout || !isLayout(inode.layout)) throw new Errno('EIO', `inode ${inode.ino.toString(16)} has an invalid layout`)
     return inode.layout
   }
 
-  /** Fills `into` from `offset` on; holes and what lies past the objects' ends read as zeros. */
+  /** Fills `into` with the data at `offset`. Holes and ranges past the end of an object read as zeros. */
   async read(inode: Inode, offset: number, into: Uint8Array, signal?: AbortSignal): Promise<void> {
     place(await this.readPieces(inode, offset, into.byteLength, signal), into)
   }
-  /** All of a range, in pieces as they came from the objects. */
+  /** Reads a range and returns the pieces as the OSDs returned them. */
   async readPieces(inode: Inode, offset: number, length: number, signal?: AbortSignal): Promise<Piece[]> {
     const layout = this.#layout(inode)
     const head = await this.#io(layout)
@@ -106,8 +109,8 @@ export class Filer {
   }
 
   /**
-   * Writes all of `data`. Resolves with how many bytes from its start are in RADOS: fewer only together with the error that stopped the
-   * rest; then nothing of the rest beyond `size`, the file's end, is left behind.
+   * Writes `data`. Resolves with the number of leading bytes that are in RADOS. A short count comes with the error that stopped the write.
+   * In that case, no other part of `data` remains beyond `size`, the end of the file.
    */
   async write(
     inode: Inode,
@@ -146,7 +149,7 @@ export class Filer {
     return { written, error: failure }
   }
 
-  /** What a failed write left past the end of the file would show up as data when the file grows over it. */
+  /** Zeroes what a failed write left past the end of the file. It would otherwise appear as data when the file grows. */
   async #zeroPastEnd(io: IoCtx, extents: readonly ObjectExtent[], end: number, size: number, offset: number): Promise<void> {
     const keep = Math.max(end, size) - offset
     for (const extent of extents) {
@@ -170,7 +173,7 @@ export class Filer {
 function extentsOf(ino: number, layout: Layout, offset: number, length: number): ObjectExtent[] {
   const extents: ObjectExtent[] = []
   for (let at = 0; at < length; ) {
-    // Cut where the file's offsets are multiples, so that neighbours never share an object's piece.
+    // Split at aligned file offsets, so that adjacent extents never share a piece of an object.
     const take = Math.min(length - at, PIECE_BYTES_MAX * layout.stripeCount - ((offset + at) % (PIECE_BYTES_MAX * layout.stripeCount)))
     for (const extent of mapExtent(ino, layout, offset + at, take)) {
       extents.push({ ...extent, pieces: extent.pieces.map((piece) => ({ at: piece.at + at, length: piece.length })) })

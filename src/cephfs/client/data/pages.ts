@@ -1,11 +1,10 @@
-// Data of one file that this client has read and may serve again while it holds fileCache; one bound for all files of a mount.
+// The page cache: file data that the client may serve again while it holds fileCache. All files of a mount share one size limit.
 
-/** Bytes of a page. */
 export const PAGE_BYTES = 128 << 10
-/** Bytes that the pages of a mount take at most. */
+/** The maximum total size of a mount's pages. */
 export const PAGES_BYTES_MAX = 64 << 20
 
-/** All pages of a mount, the least recently used first. */
+/** The LRU list of all pages of a mount. */
 export class PageLru {
   readonly #pages = new Map<string, PageCache>()
   #bytes = 0
@@ -66,7 +65,7 @@ export class PageCache {
   dropKey(key: string): void {
     this.#drop(Number(key.slice(key.lastIndexOf('/') + 1)))
   }
-  /** The bytes [offset, offset + length) are no longer what they were. */
+  /** Invalidates the pages that overlap [offset, offset + length). */
   drop(offset: number, length: number): void {
     const first = Math.floor(offset / PAGE_BYTES)
     const last = Math.floor((offset + length - 1) / PAGE_BYTES)
@@ -74,7 +73,7 @@ export class PageCache {
       for (const index of [...this.#pages.keys()]) if (index >= first && index <= last) this.#drop(index)
     } else for (let index = first; index <= last; index++) this.#drop(index)
   }
-  /** The file is so long now: what a page knows of the end is not true any more. */
+  /** Invalidates the pages at and beyond the new end of the file. */
   truncate(size: number): void {
     const first = Math.floor(size / PAGE_BYTES)
     for (const index of [...this.#pages.keys()]) if (index >= first) this.#drop(index)

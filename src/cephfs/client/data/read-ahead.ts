@@ -1,17 +1,17 @@
-// Begins large sequential reads before they are asked for. What was read counts only while the file has not changed and fileCache is held.
+// Read-ahead for large sequential reads. Prefetched data is valid only while the file is unchanged and the client holds fileCache.
 import { Cap } from '../../../../proto/mod.ts'
 import type { Inode } from '../inode.ts'
 import { type Filer, type Piece, place } from './filer.ts'
 
-/** Smaller reads go through pages; larger ones are several objects that are read at a time anyway. */
+/** Smaller reads use the page cache. Larger reads span several objects, which are already read in parallel. */
 const READ_BYTES_MIN = 512 << 10
 const READ_BYTES_MAX = 4 << 20
-/** Reads that are begun ahead of one reader. */
+/** The maximum number of prefetches per reader. */
 const AHEAD_MAX = 2
-/** Readers that have something begun ahead of them; the others begin anew. */
+/** The maximum number of readers with prefetches. The least recently used reader loses its prefetches. */
 const READERS_MAX = 8
 
-/** Where a handle reads next if it reads on. */
+/** A handle's read-ahead state. `next` is the offset of the next sequential read. */
 export interface ReadCursor {
   next: number
   ahead: readonly Prefetch[]
@@ -19,15 +19,15 @@ export interface ReadCursor {
 interface Prefetch {
   readonly from: number
   readonly length: number
-  /** Of the data when it was begun: it counts only while that has not changed. */
+  /** The inode's `dataVersion` when the prefetch started. The prefetch is valid only while that is unchanged. */
   readonly version: number
-  /** Undefined: it has failed. */
+  /** Resolves with undefined if the read failed. */
   readonly pieces: Promise<Piece[] | undefined>
 }
 
 export class ReadAhead {
   readonly #filer: Filer
-  /** The least recently used first. */
+  /** Ordered from least to most recently used. */
   readonly #readers = new Set<ReadCursor>()
 
   constructor(filer: Filer) {
@@ -36,7 +36,7 @@ export class ReadAhead {
   accepts(bytes: number): boolean {
     return bytes >= READ_BYTES_MIN && bytes <= READ_BYTES_MAX
   }
-  /** Reads on where the cursor was. The caller holds fileCache. */
+  /** Performs a sequential read and starts the next prefetches. The caller must hold fileCache. */
   async read(inode: Inode, position: number, into: Uint8Array, cursor: ReadCursor, signal?: AbortSignal): Promise<void> {
     const length = into.byteLength
     let [read, ...ahead] = cursor.ahead

@@ -1,9 +1,9 @@
-// Maps a file's bytes to its objects: a range of a file is one run of bytes in each of them. Object N of inode I is named I in hex, a dot, N as
-// 8 hex digits.
+// The striper maps a file's bytes to its objects. A range of a file is one contiguous range in each object that it touches. The name of
+// object N of inode I is I in hex, a dot, and N as 8 hex digits.
 import { mapExtent as mapStriped, type Piece } from '../../../librados/mod.ts'
 import type { Layout } from '../inode.ts'
 
-/** A run of bytes in one object, and which pieces of the request it is made of, in order. */
+/** A contiguous range of one object, with the pieces of the request that it consists of, in order. */
 export interface ObjectExtent {
   readonly index: number
   readonly oid: string
@@ -15,7 +15,7 @@ export interface ObjectExtent {
 
 export const objectName = (ino: number, index: number): string => `${ino.toString(16)}.${index.toString(16).padStart(8, '0')}`
 
-/** The objects that hold [offset, offset + length), each once. */
+/** Returns one extent for each object that holds a part of [offset, offset + length). */
 export function mapExtent(ino: number, layout: Layout, offset: number, length: number): ObjectExtent[] {
   return mapStriped(layout, offset, length).map(({ objectNo, pieces }) => {
     const merged: { at: number; length: number }[] = []
@@ -34,6 +34,6 @@ export function mapExtent(ino: number, layout: Layout, offset: number, length: n
   })
 }
 
-/** @throws never; whether the numbers make a layout at all (Ceph's file_layout_t::is_valid). */
+/** Returns whether the layout is valid (Ceph's file_layout_t::is_valid). */
 export const isLayout = ({ stripeUnit, stripeCount, objectSize }: Layout): boolean =>
   stripeUnit > 0 && stripeCount > 0 && objectSize >= stripeUnit && objectSize % stripeUnit === 0 && stripeUnit % 4096 === 0

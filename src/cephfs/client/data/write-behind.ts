@@ -1,12 +1,16 @@
-// Large writes that go on behind their call (Ceph's buffered writes, as far as they go at once): the next one begins while they are under way. The caps under which
-// they are done are kept until they have ended, so nobody else can tell the difference; sync, close and reads of the same bytes wait for them.
+// Write-behind (Ceph's buffered writes, except that they are sent immediately). A large write returns before it completes, so the next
+// write can start while it is in flight.
+// Its caps stay in use until it completes, so other clients see no difference. Sync, close and reads of the same bytes wait for it.
 import { Buffer } from 'node:buffer'
 import type { Inode } from '../inode.ts'
 
-/** Smaller writes are waited for, because a copy costs more than is gained; larger ones too, for they are several objects that are written at a time anyway. */
+/**
+ * Smaller writes are synchronous because the copy would cost more than it saves. Larger writes are synchronous because they span several
+ * objects, which are already written in parallel.
+ */
 const WRITE_BYTES_MIN = 64 << 10
 const WRITE_BYTES_MAX = 4 << 20
-/** Bytes of a mount that are under way behind their calls, and so are held in memory twice. */
+/** The maximum number of buffered bytes in flight per mount. These bytes are held in memory twice. */
 const BEHIND_BYTES_MAX = 64 << 20
 const SPARE_MAX = BEHIND_BYTES_MAX / WRITE_BYTES_MAX
 
@@ -23,19 +27,21 @@ export class WriteBehind {
   readonly #errors = new Map<Inode, unknown>()
   #bytes = 0
   #capacityWaiters: (() => void)[] = []
-  /** Copies that are done with while others are under way. New memory costs more than what is copied into it. */
+  /** Buffers kept for reuse while other writes are in flight. Allocating a buffer costs more than copying into it. */
   #spare: Uint8Array[] = []
 
-  /** Whether a write of so many bytes need not be waited for. */
+  /** Returns whether a write of this size can be buffered now. */
   accepts(bytes: number): boolean {
     return isBufferable(bytes) && this.#bytes + bytes <= BEHIND_BYTES_MAX
   }
-  /** Resolves when a write of so many bytes is taken, or is one to wait for. */
-  async room(bytes: number): Promise<void> {
+  /** Resolves when a write of this size can be buffered, or immediately if such a write is always synchronous. */
+  async waitForCapacity(bytes: number): Promise<void> {
     while (isBufferable(bytes) && this.#bytes + bytes > BEHIND_BYTES_MAX)
       await new Promise<void>((resolve) => this.#capacityWaiters.push(resolve))
   }
-  /** `write` gets a copy of the data, and fails with the error that the next sync, write or close of the file is to give. */
+  /**
+   * Starts a buffered write. `write` receives a copy of the data. If it fails, the next sync, write or close of the file reports the error.
+   */
   add(inode: Inode, from: number, data: Uint8Array, write: (copy: Uint8Array) => Promise<void>): void {
     const bytes = data.byteLength
     const to = from + bytes
@@ -61,13 +67,13 @@ export class WriteBehind {
     else this.#writes.set(inode, new Set([entry]))
   }
 
-  /** Resolves when nothing of these bytes is under way any more. */
+  /** Resolves when no write to this range is in flight. */
   async waitForOverlapping(inode: Inode, from: number, to: number): Promise<void> {
     const writes = this.#writes.get(inode)
     if (!writes) return
     await Promise.all([...writes].flatMap((write) => (write.from < to && from < write.to ? [write.ended] : [])))
   }
-  /** Resolves when all that has been written to a file is in RADOS. @throws what a write behind its call has failed with, once. */
+  /** Resolves when all writes to the file are in RADOS. @throws the error of a failed buffered write, once. */
   async settled(inode: Inode): Promise<void> {
     const writes = this.#writes.get(inode)
     if (writes) await Promise.all([...writes].map(({ ended }) => ended))
@@ -79,7 +85,7 @@ export class WriteBehind {
     this.#errors.delete(inode)
     throw error
   }
-  /** Whether anything is under way. */
+  /** Whether any buffered write is in flight. */
   get isBusy(): boolean {
     return this.#writes.size > 0
   }

@@ -1,10 +1,11 @@
-// Trust: the time for which caps may be believed after a renewal that the MDS has answered. It is no longer than the MDS waits before it gives them to others.
+// The cap lease: the period after an acknowledged renewal during which the client may rely on its caps. The lease expires no later than the
+// MDS may issue those caps to other clients.
 import type { Clock } from '../../../env/mod.ts'
 
-/** No longer than a new MDS waits for its predecessor's clients. */
+/** The maximum lease. It must not exceed the time that a new MDS waits for clients to reconnect. */
 const LEASE_MS_MAX = 10_000
 
-/** By both clocks: the monotonic one may stand still while the computer sleeps, and the other may be set. */
+/** A time on both clocks. The monotonic clock may stop while the machine is suspended, and the wall clock may be changed. */
 interface Moment {
   readonly monotonic: number
   readonly date: number
@@ -15,7 +16,7 @@ export class CapLease {
   readonly #clock: Clock
   #until = NEVER
   readonly #sentAt = new Map<number, Moment>()
-  /** The number of the last renewal. */
+  /** The sequence number of the last renewal. */
   last = 0
 
   constructor(clock: Clock) {
@@ -24,7 +25,7 @@ export class CapLease {
   get holds(): boolean {
     return this.#clock.monotonic() < this.#until.monotonic && this.#clock.now() < this.#until.date
   }
-  /** A renewal, or the opening of a session, is being sent: this is its number. */
+  /** Records that a renewal or session open is being sent, and returns its sequence number. */
   sent(): number {
     this.#sentAt.set(++this.last, { monotonic: this.#clock.monotonic(), date: this.#clock.now() })
     return this.last
@@ -39,7 +40,7 @@ export class CapLease {
   end(): void {
     this.#until = NEVER
   }
-  /** The connection is gone, and answers with it. */
+  /** Forgets the unacknowledged renewals after the connection is lost. */
   unanswered(): void {
     this.#sentAt.clear()
   }

@@ -1,9 +1,9 @@
-// The messages that tell an MDS which has taken over what a client holds.
+// The reconnect messages, which report a client's caps, locks and unsafe requests to a new MDS.
 import type { Session } from '../../../msg/mod.ts'
 import type { SessionHandlers } from './types.ts'
 import type { UnsafeChanges } from './unsafe.ts'
 
-/** Caps reported in one message. */
+/** The maximum number of caps per message. */
 const CAPS_MAX = 1000
 
 export function sendReconnect(

@@ -1,8 +1,9 @@
-// The session with the active MDS of a file system: found through the FSMap, kept over take-overs. Requests go out in the order of their tids; what a
-// lost MDS left unanswered goes to the next one under the same tid, so that nothing is done twice.
+// The client's session with the active MDS of a file system. The client finds the MDS through the FSMap and keeps the session across
+// failovers. Requests are sent in tid order. Unanswered requests are resent to the next MDS with the same tid, so that none is applied
+// twice.
 //
-// Caps are trusted for a bounded time after the last renewal that the MDS answered: a client that is cut off stops believing its cache
-// before anyone else is allowed to change what is in it.
+// Caps are valid for a limited time after the last renewal that the MDS acknowledged. A partitioned client therefore stops using its cache
+// before another client may change the cached state.
 import { type MessageBody, type MessageName, type pb, SessionOp } from '../../../../proto/mod.ts'
 import type { TimerHandle } from '../../../env/mod.ts'
 import type { FSMap, MdsInfo } from '../../../maps/mod.ts'
@@ -11,29 +12,16 @@ import type { ClusterPort } from '../cluster-port.ts'
 import { codeOf, Errno, throwIfAborted } from '../errors.ts'
 import { CapLease } from './cap-lease.ts'
 import { sendReconnect } from './reconnect.ts'
-import type { Reply, Request, SessionHandlers } from './types.ts'
+import type { PendingRequest, Reply, Request, SessionHandlers } from './types.ts'
 import { UnsafeChanges, type Voucher } from './unsafe.ts'
 import { describeMdsWait, processMetadata, WaitReporter } from './wait-reporter.ts'
 
-/** Requests sent and unanswered; more wait their turn. */
+/** The maximum number of requests in flight. Further requests are queued. */
 const REQUESTS_IN_FLIGHT_MAX = 256
 const REQUESTS_QUEUED_MAX = 100_000
 const RETRY_MS = 100
 const RENEW_MS_MAX = 3000
 const DEFAULT_TIMEOUT_MS = 60_000
-
-interface PendingRequest {
-  readonly tid: number
-  readonly request: Request
-  retry: number
-  sent: boolean
-  /** Who keeps the answer back, once it takes a moment. */
-  waitsFor?: string
-  /** In the turn in which the answer came, before anything that came after it. */
-  readonly onReply: (reply: Reply) => void
-  readonly resolve: (reply: Reply) => void
-  readonly reject: (error: unknown) => void
-}
 
 type State = 'waiting' | 'opening' | 'open' | 'reconnecting' | 'closing' | 'dead'
 
@@ -52,23 +40,23 @@ export class MdsSession {
   #session: Session | undefined
   #state: State = 'waiting'
   #everOpen = false
-  /** An MDS was asked for a session and may have made it: its successor expects us to reconnect, and would shut us out. */
+  /** An MDS may have opened a session for this client. Its successor then expects a reconnect, and evicts the client without one. */
   #mayHaveSession = false
   #dead: Errno | undefined
   #clientId = 0
   #timeoutMs = DEFAULT_TIMEOUT_MS
   #maxCaps = 0
   readonly #lease: CapLease
-  /** Of the opening, as it counts for trust. */
+  /** The lease sequence number of the open or reconnect message. */
   #openSeq = 0
   #renewTimer: TimerHandle | undefined
   #retryTimer: TimerHandle | undefined
   #lastTid = 0
   readonly #pending = new Map<number, PendingRequest>()
-  /** Of the pending ones, those that do not wait for somebody else's lock. */
+  /** The number of pending requests, not counting those waiting for a file lock. */
   #inFlight = 0
   readonly #queue: PendingRequest[] = []
-  /** Tids that are not settled: unanswered, or not safe. Their order is that of their numbers. */
+  /** The tids of unanswered or unsafe requests, in ascending order. */
   readonly #unsettled = new Set<number>()
   readonly #unsafe = new UnsafeChanges((tid) => this.#unsettled.delete(tid))
   readonly #openWaiters = new Set<{ resolve: () => void; reject: (error: Errno) => void }>()
@@ -85,7 +73,7 @@ export class MdsSession {
       },
       onReset: (session) => this.#lost(session),
     })
-    // Before the messenger takes its leave, which was there first.
+    // This handler runs before the messenger's exit handler, which was registered earlier.
     this.#forgetExit = port.env.processes?.onExit(() => this.#closeOnExit())
   }
 
@@ -95,14 +83,14 @@ export class MdsSession {
     if (this.#dead) this.#unsubscribe()
   }
 
-  /** The caps held may be used. */
+  /** Whether the lease on the held caps is valid. */
   get trusted(): boolean {
     return this.#dead === undefined && this.#lease.holds
   }
   get dead(): Errno | undefined {
     return this.#dead
   }
-  /** Told so far by the MDS; 0: no bound of its own. */
+  /** The cap limit that the MDS has set for this client, or 0 if there is none. */
   get maxCaps(): number {
     return this.#maxCaps
   }
@@ -122,7 +110,7 @@ export class MdsSession {
     return this.#clientId
   }
 
-  /** Resolves once the session is open for the first time. @throws Errno ENOENT: no such file system; ESHUTDOWN. */
+  /** Resolves once the session has been opened for the first time. @throws Errno ENOENT if the file system does not exist, or ESHUTDOWN. */
   opened(signal?: AbortSignal): Promise<void> {
     throwIfAborted(signal)
     if (this.#everOpen) return Promise.resolve()
@@ -161,8 +149,8 @@ export class MdsSession {
   // --- requests ---
 
   /**
-   * Asks the MDS. `onReply` runs in the turn in which the answer comes, errors too.
-   * @throws Errno of the answer; ESHUTDOWN when the session is lost; AbortError: the request may still take effect.
+   * Sends a request to the MDS. `onReply` runs synchronously when the reply arrives, even if it is an error.
+   * @throws Errno with the reply's code, or ESHUTDOWN if the session is lost. After an AbortError, the request may still take effect.
    */
   request(request: Request, onReply: (reply: Reply) => void, signal?: AbortSignal): Promise<Reply> {
     return new Promise((resolve, reject) => {
@@ -185,7 +173,7 @@ export class MdsSession {
           reject(error)
         },
       }
-      // The answer of one that was sent still counts for the cache, and the tid stays unsettled until it comes.
+      // If the request was already sent, its reply still updates the cache, and the tid stays unsettled until then.
       const onAbort = (): void => {
         if (!pending.sent) this.#forget(pending)
         try {
@@ -194,7 +182,8 @@ export class MdsSession {
           pending.reject(error)
         }
       }
-      if (this.#queue.length >= REQUESTS_QUEUED_MAX) throw new Errno('EAGAIN', 'too many calls wait for the MDS')
+      if (this.#queue.length >= REQUESTS_QUEUED_MAX)
+        throw new Errno('EAGAIN', 'too many requests are queued for the MDS; retry when some have completed')
       signal?.addEventListener('abort', onAbort, { once: true })
       this.#unsettled.add(pending.tid)
       this.#queue.push(pending)
@@ -243,42 +232,46 @@ export class MdsSession {
     }
   }
 
-  // --- what is answered and not safe yet ---
+  // --- unsafe requests ---
 
-  /** Resolves once that change and all before it survive the loss of the MDS and of this client. @throws Errno ESHUTDOWN, EIO. */
+  /**
+   * Resolves once this change and all earlier changes would survive the loss of both the MDS and this client. @throws Errno ESHUTDOWN, EIO.
+   */
   async whenSafe(tid: number): Promise<void> {
     const event = this.#unsafe.eventOf(tid)
     if (event > 0) this.send('ClientSession', { op: SessionOp.requestSafe, seq: event })
     await this.#unsafe.whenSafe(tid)
     if (this.#dead) throw this.#dead
   }
-  /** See `UnsafeChanges.isAlone`. */
+  /** See `UnsafeChanges.isIndependent`. */
   isIndependent(name: Pick<Request, 'ino' | 'path'>): boolean {
     return this.#unsafe.isIndependent(name)
   }
   voucherOf(tid: number): Voucher | undefined {
     return this.#unsafe.voucherOf(tid)
   }
-  /** The newest change that is not known to be safe; 0: none. */
+  /** The tid of the newest unsafe change, or 0 if there is none. */
   get newestUnsafe(): number {
     return this.#unsafe.newest
   }
 
-  /** To the MDS, if the session is open; after a take-over `onReconnected` is the time to say it again. */
+  /**
+   * Sends a message to the MDS if the session is open. Messages are not resent after a failover: the caller does that in `onReconnected`.
+   */
   send<N extends MessageName>(type: N, body: MessageBody<N> | object): boolean {
     if (this.#state !== 'open') return false
     this.#session?.send(type, body)
     return true
   }
 
-  // --- the MDS in use ---
+  // --- the connection to the MDS ---
 
   #takeMap(map: FSMap): void {
     this.#map = map
     if (this.#dead || this.#state === 'closing') return
     const fs = this.#fscid > 0 ? map.fs(this.#fscid) : this.#fsName === undefined ? map.filesystems[0] : map.fsByName(this.#fsName)
     if (!fs) {
-      const error = this.#fsName === undefined ? 'there is no file system' : `there is no file system '${this.#fsName}'`
+      const error = this.#fsName === undefined ? 'the cluster has no file system' : `file system '${this.#fsName}' does not exist`
       this.#die(new Errno(this.#fscid > 0 ? 'ESHUTDOWN' : 'ENOENT', error))
       return
     }
@@ -290,7 +283,7 @@ export class MdsSession {
     this.#connect()
   }
 
-  /** Opens or re-opens the session as soon as the holder of the rank listens to clients. */
+  /** Opens the session, or reconnects, as soon as the MDS that holds the rank accepts clients. */
   #connect(): void {
     const { addr, state } = this.#holder ?? {}
     if (this.#session || !addr || this.#dead || this.#state === 'closing') return
@@ -336,7 +329,7 @@ export class MdsSession {
     this.#leave()
     this.#retryLater()
   }
-  /** The map will say who comes next; if it is the same MDS again, it knows whether the session still holds. */
+  /** Schedules a new connection. The FSMap determines the MDS. If that is the same MDS, it decides whether the session is still valid. */
   #retryLater(): void {
     this.#retryTimer ??= this.#port.env.timers.after(RETRY_MS, () => {
       this.#retryTimer = undefined
@@ -390,13 +383,13 @@ export class MdsSession {
         else if (!this.#everOpen) {
           this.#mayHaveSession = false
           this.#retryConnect()
-        } else this.#die(new Errno('ESHUTDOWN', 'the MDS has ended the session: this client was evicted'))
+        } else this.#die(new Errno('ESHUTDOWN', 'the MDS evicted this client and closed its session; mount the file system again'))
         return
       case SessionOp.reject: {
         const code = /^([A-Z0-9]+):/.exec(body.error)?.[1]
         if (code === 'EAGAIN') this.#retryConnect()
-        else if (this.#everOpen) this.#die(new Errno('ESHUTDOWN', `the MDS refuses the session: ${body.error}`))
-        else this.#die(new Errno(code === 'ENOENT' || code === 'ENOMEM' ? code : 'EACCES', `the MDS refuses the session: ${body.error}`))
+        else if (this.#everOpen) this.#die(new Errno('ESHUTDOWN', `the MDS rejected the session: ${body.error}`))
+        else this.#die(new Errno(code === 'ENOENT' || code === 'ENOMEM' ? code : 'EACCES', `the MDS rejected the session: ${body.error}`))
         return
       }
       default:
@@ -407,15 +400,15 @@ export class MdsSession {
     if (pending) pending.waitsFor = waitsFor
     this.#handlers.onWait(ino, waitsFor)
     this.#waits?.report(waitsFor)
-    // The MDS may be on another machine than both of us, and not know.
+    // The blocking process may have exited on this host, which an MDS on another host cannot detect.
     if (this.#port.env.processes?.isGone(process)) this.send('ClientSession', { op: SessionOp.gone, process })
   }
-  /** What all calls wait for while no MDS answers. */
+  /** Describes what all calls are waiting for while no MDS is available. */
   #blockedBy(): string | undefined {
     if (this.#state === 'open' || this.#openWaiters.size + this.#pending.size + this.#queue.length === 0) return undefined
     return describeMdsWait(this.#map?.fs(this.#fscid)?.name, this.#holder)
   }
-  /** The map may tell us of an MDS's new state before it tells the MDS: a reconnect that it refuses meanwhile is tried again. */
+  /** The client may receive the map with an MDS's new state before the MDS does. A reconnect that is refused in that window is retried. */
   get #mayBeEarly(): boolean {
     const state = this.#holder?.state
     return this.#state === 'reconnecting' && (state === 'up:reconnect' || state === 'up:rejoin')
@@ -441,7 +434,9 @@ export class MdsSession {
     this.#session?.send('ClientSession', { op: SessionOp.renewCaps, seq: this.#lease.sent() })
   }
 
-  /** Without a word the MDS would shut this client out of the OSDs first, and look for the ends of what it wrote. */
+  /**
+   * Closes the session when the process exits. Otherwise the MDS would have to blocklist this client and recover the sizes of its files.
+   */
   #closeOnExit(): void {
     if (this.#handlers.onExit() && this.#state === 'open') this.#session?.send('ClientSession', { op: SessionOp.requestClose })
   }
@@ -468,14 +463,14 @@ export class MdsSession {
     this.#retryTimer?.cancel()
   }
 
-  /** Ends it without a word: no MDS knows it any more. */
+  /** Drops the session without notifying the MDS, which no longer has it. */
   abandon(why: string): void {
     this.#die(new Errno('ESHUTDOWN', why))
     void this.#messenger.close()
   }
-  /** Ends the session in order; what was flushed before stays. */
+  /** Closes the session cleanly. Changes that were flushed earlier are kept. */
   async close(timeoutMs: number): Promise<void> {
-    // The MDS may have made the session already. It holds nothing yet, so no answer is waited for.
+    // The MDS may already have opened the session. It holds nothing yet, so do not wait for a reply.
     if (this.#state === 'opening') this.#session?.send('ClientSession', { op: SessionOp.requestClose })
     if (this.#state === 'open') {
       this.#state = 'closing'

@@ -1,4 +1,4 @@
-// The session with the MDS as its users see it: what they ask and are answered, and what they must do when it says so.
+// The types of the MDS session: requests, replies, and the handlers that the session calls.
 import type { MdsOp, MessageBody, pb } from '../../../../proto/mod.ts'
 import type { Message } from '../../../msg/mod.ts'
 import type { Errno } from '../errors.ts'
@@ -7,22 +7,36 @@ export type Request = pb.ClientRequest.$Properties & { op: MdsOp }
 export type Reply = MessageBody<'ClientReply'>
 
 export interface SessionHandlers {
-  /** Caps, snapshots, quotas: in order of arrival, together with replies. */
+  /** Receives cap, snapshot and quota messages, in order with replies. */
   onMessage(message: Message): void
-  /** Give caps back until at most so many are held. */
+  /** Asks the client to release caps until it holds at most `maxCaps`. */
   onRecall(maxCaps: number): void
-  /** I/O from now on is done with that OSDMap or a newer one. */
+  /** All further I/O must use the OSDMap of this epoch or a newer one. */
   onFence(osdEpoch: number): void
-  /** All that is held, for the MDS that has taken over. */
+  /** Returns the held caps and locks, for the reconnect to a new MDS. */
   reconnectState(): { caps: pb.ReconnectCap.$Properties[]; locks: pb.FileLock.$Properties[] }
-  /** The session goes on with another MDS: what was asked of the old one and is no request must be asked again. */
+  /** The session has moved to a new MDS. Messages other than requests must be sent again. */
   onReconnected(): void
-  /** The caps held may be believed again. */
+  /** The cap lease is valid again. */
   onTrusted(): void
-  /** Caps on this inode are waited for, and somebody keeps them. */
+  /** Another client holds caps on this inode that this client is waiting for. */
   onWait(ino: number, what: string): void
-  /** The process ends within this turn: says what the MDS is to know. @returns whether all is given back in order. */
+  /** The process is about to exit, so final messages must be sent synchronously. @returns whether the session can be closed cleanly. */
   onExit(): boolean
-  /** The session is gone for good, and all caps with it. */
+  /** The session and all its caps are permanently lost. */
   onDead(error: Errno): void
+}
+
+/** A request that is queued or waiting for its reply. */
+export interface PendingRequest {
+  readonly tid: number
+  readonly request: Request
+  retry: number
+  sent: boolean
+  /** What the request is blocked on, once the MDS has reported it. */
+  waitsFor?: string
+  /** Runs synchronously when the reply arrives, before any later message is processed. */
+  readonly onReply: (reply: Reply) => void
+  readonly resolve: (reply: Reply) => void
+  readonly reject: (error: unknown) => void
 }

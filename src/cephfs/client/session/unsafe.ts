@@ -1,30 +1,33 @@
-// Changes that the MDS has answered and not journaled yet (Ceph's unsafe requests). They are kept until they are safe: an MDS that takes over has those done
-// again that its predecessor's journal lost. Whoever syncs waits for them here.
+// Unsafe requests (as in Ceph): changes that the MDS has acknowledged but not yet journaled. The client keeps them until they are safe, so
+// that a new MDS can replay any that are missing from the journal. Sync waits for them here.
 import type { pb } from '../../../../proto/mod.ts'
 import { codeOf, Errno } from '../errors.ts'
 import type { Reply, Request } from './types.ts'
 
 interface Change {
   readonly request: Request
-  /** In the journal of the MDS that answered. */
+  /** The journal event number that the replying MDS assigned. */
   readonly event: number
   readonly made: number
   readonly stamp: pb.TimeSpec.$Properties | undefined
-  /** Another MDS has it now, and will say itself when it is safe. */
+  /** The request was resent to a new MDS, which will reply when it is safe. */
   replayed: boolean
   readonly voucher: Voucher | undefined
 }
-/** Written along with a new file's first data, it lets an MDS make the file again that has heard of it from nobody (MdsVoucher). */
+/**
+ * A signed record of a file's creation (MdsVoucher), written with the file's first data. It lets a new MDS re-create the file if both the
+ * journal and the client have lost it.
+ */
 export interface Voucher {
   readonly tid: number
-  /** Undefined: it is in RADOS, or the file is safe without it. */
+  /** Undefined once the voucher is in RADOS or the file is safe without it. */
   data: Uint8Array | undefined
 }
-/** Changes that could not be made again, at most so many. */
+/** The maximum number of failed replays that are remembered. */
 const LOST_MAX = 1000
 
 export class UnsafeChanges {
-  /** By tid, in the order of their events. */
+  /** Indexed by tid, in event order. */
   readonly #changes = new Map<number, Change>()
   readonly #waiters = new Map<number, (() => void)[]>()
   readonly #lost = new Map<number, Errno>()
@@ -34,7 +37,7 @@ export class UnsafeChanges {
   constructor(onSafe: (tid: number) => void) {
     this.#onSafe = onSafe
   }
-  /** 0: all is safe. */
+  /** The tid of the newest unsafe change, or 0 if there is none. */
   get newest(): number {
     return this.#changes.has(this.#newest) ? this.#newest : 0
   }
@@ -42,31 +45,35 @@ export class UnsafeChanges {
   add(tid: number, request: Request, { event, created, target, dir, voucher: data }: Reply): void {
     this.#newest = tid
     const made = created ? (target?.ino ?? 0) : 0
-    // Copied: it is a view of a receive buffer.
+    // Copy the data, because it is a view of a receive buffer.
     const voucher = data.byteLength > 0 && this.isIndependent(request) ? { tid, data: new Uint8Array(data) } : undefined
     this.#changes.set(tid, { request, event, made, stamp: dir?.mtime ?? undefined, replayed: false, voucher })
   }
   voucherOf(tid: number): Voucher | undefined {
     return this.#changes.get(tid)?.voucher
   }
-  /** Whether a name could be made though all these changes were lost: none of them has freed it, or made its directory. */
+  /**
+   * Returns whether this name could be created even if all unsafe changes were lost: none of them touched the name or created its
+   * directory.
+   */
   isIndependent({ ino, path }: Pick<Request, 'ino' | 'path'>): boolean {
     for (const { request: other, made } of this.#changes.values()) {
       if (made === ino || (other.ino === ino && other.path === path) || (other.ino2 === ino && other.path2 === path)) return false
     }
     return true
   }
-  /** Every event up to this one is in the journal. */
+  /** Marks all changes up to this journal event as safe. */
   safe(event: number): void {
     for (const [tid, change] of this.#changes) {
       if (change.replayed || change.event > event) return
       this.#settle(tid)
     }
   }
-  /** The MDS that took over has it in its journal, or says why it cannot. False: nothing is known of it. */
+  /** Handles a new MDS's reply to a replayed change, which is now journaled or has failed. Returns false if the tid is unknown. */
   replayed(tid: number, result: number): boolean {
     if (!this.#changes.has(tid)) return false
-    if (result < 0 && this.#lost.size < LOST_MAX) this.#lost.set(tid, new Errno('EIO', `a change was lost: ${codeOf(result)}`))
+    if (result < 0 && this.#lost.size < LOST_MAX)
+      this.#lost.set(tid, new Errno('EIO', `a change was lost in an MDS failover: its replay failed with ${codeOf(result)}`))
     this.#settle(tid)
     return true
   }
@@ -80,12 +87,12 @@ export class UnsafeChanges {
     for (const resolve of waiters ?? []) resolve()
   }
 
-  /** What to ask the MDS for so that this change becomes safe now; 0: nothing, the MDS will tell. */
+  /** Returns the event that the client must ask the MDS to journal for this change, or 0 if the MDS will report it unasked. */
   eventOf(tid: number): number {
     const change = this.#changes.get(tid)
     return change && !change.replayed && !change.request.sync ? change.event : 0
   }
-  /** Resolves once it is safe, and all that was changed before it. @throws Errno EIO: it is lost. */
+  /** Resolves once this change and all earlier changes are safe. @throws Errno EIO if the change was lost. */
   async whenSafe(tid: number): Promise<void> {
     if (this.#changes.has(tid)) {
       await new Promise<void>((resolve) => {
@@ -98,7 +105,7 @@ export class UnsafeChanges {
     if (lost) throw lost
   }
 
-  /** For the MDS that takes over. */
+  /** Returns the requests for a new MDS to replay. */
   reconnect(): pb.ClientRequest.$Properties[] {
     return [...this.#changes].map(([tid, change]) => {
       change.replayed = true
@@ -106,7 +113,7 @@ export class UnsafeChanges {
       return { ...request, tid, event, made, replayed: true, ...(stamp && { stamp }) }
     })
   }
-  /** The session is gone: nobody will tell. */
+  /** Wakes all waiters after the session is lost. */
   clear(): void {
     this.#changes.clear()
     for (const waiters of this.#waiters.values()) for (const resolve of waiters) resolve()

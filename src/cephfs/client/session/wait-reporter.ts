@@ -1,4 +1,5 @@
-// Says what calls wait for, once they have waited for a moment: whoever runs a program that stands still is to know who holds it up.
+// The wait reporter. When calls have been blocked for a moment, it reports what they are waiting for, so that a user can see why a program
+// hangs.
 import type { Env } from '../../../env/mod.ts'
 import type { MdsInfo } from '../../../maps/mod.ts'
 import type { ClusterPort } from '../cluster-port.ts'
@@ -10,10 +11,10 @@ export class WaitReporter {
   readonly #port: ClusterPort
   readonly #timer: { cancel(): void }
   #before: string | undefined
-  /** When. */
+  /** The time at which each message was last reported. */
   readonly #reportedAt = new Map<string, number>()
 
-  /** `blocked`: what all calls wait for now, if there are any and the metadata server cannot be asked. */
+  /** `blocked` describes what all calls are waiting for. It returns undefined if there are no calls or the MDS is available. */
   constructor(port: ClusterPort, blocked: () => string | undefined) {
     this.#port = port
     this.#timer = port.env.timers.every(CHECK_MS, () => {
@@ -35,14 +36,16 @@ export class WaitReporter {
   }
 }
 
-/** What is missing while nobody serves a file system. */
+/** Describes what a call is waiting for while the file system has no usable MDS. */
 export function describeMdsWait(fs: string | undefined, holder: MdsInfo | undefined): string {
-  if (fs === undefined) return 'the monitors to tell of file systems'
-  const now = holder ? `mds.${holder.name} ${holder.state === 'up:active' ? 'does not answer' : `is ${holder.state}`}` : 'there is none now'
-  return `an active metadata server of file system ${fs}: ${now}`
+  if (fs === undefined) return 'the file system map from the monitors'
+  const now = holder
+    ? `mds.${holder.name} ${holder.state === 'up:active' ? 'is not responding' : `is ${holder.state}`}`
+    : 'none is available'
+  return `an active metadata server for file system ${fs} (${now})`
 }
 
-/** A client's process, by Ceph's names, for others that it holds up. */
+/** Returns the session metadata (with Ceph's keys) that identifies this process to the clients that it blocks. */
 export function processMetadata({ machine, processes }: Env): Record<string, string> {
   return { ...(machine?.['hostname'] && { hostname: machine['hostname'] }), ...(processes && { pid: String(processes.pid) }) }
 }

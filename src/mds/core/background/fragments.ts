@@ -1,5 +1,5 @@
-// Fragments of directories: one that has grown beyond a bound is split into two, two that have become small are merged. The new objects
-// are written before anything refers to them; one event of the journal then makes them the directory's.
+// Directory fragmentation. A dirfrag that grows too large is split in two, and two small siblings are merged. The new objects are written
+// before anything refers to them. One journal event then switches the directory to them.
 
 import { canSplit, fragContains, nameHash, parentFrag, parseKey, ROOT_FRAG, sortFrags, splitFrag } from '../format/frag.ts'
 import { PAGE_MAX } from '../metadata/cache.ts'
@@ -32,14 +32,14 @@ export class Fragments {
   constructor(core: FragmentsHost) {
     this.#core = core
   }
-  /** A directory's names have changed: looked at with the next tick. */
+  /** Marks a directory whose entries have changed, to be checked on the next tick. */
   consider(dir: Inode): void {
     this.#candidates.add(dir)
   }
   get isBusy(): boolean {
     return this.#moving.size > 0
   }
-  /** @throws Wait while fragments of this directory are on the move. */
+  /** @throws WaitNeeded while this directory is being split or merged. */
   waitUnlessStable(dir: Inode): void {
     if (this.#moving.has(dir)) throw new WaitNeeded([dir])
   }
@@ -75,7 +75,7 @@ export class Fragments {
 
   #move(dir: Inode, from: readonly Frag[], to: readonly Frag[]): void {
     const core = this.#core
-    // What is to be removed of an earlier split would take the new names along.
+    // A pending purge from an earlier split or merge would delete the new entries.
     if (to.some((frag) => core.purge.touches(frag.oid)) || from.some((frag) => core.purge.touches(frag.oid))) {
       this.#candidates.add(dir)
       return
@@ -89,7 +89,7 @@ export class Fragments {
     }
     this.#readAll(from, (entries, error) => {
       if (!entries) {
-        core.log('warn', `fragments of ${dir.ino.toString(16)} stay as they are: ${error}`)
+        core.log('warn', `cannot split or merge the dirfrags of directory ${dir.ino.toString(16)}: ${error}`)
         this.#end(dir, from)
         return
       }
@@ -114,7 +114,7 @@ export class Fragments {
     const objects: NewObject[] = to.map((frag) => ({ oid: frag.oid, header: fnode(frag), entries: shares.get(frag) ?? [] }))
     core.jobs.start({ kind: 'writeObjects', objects }, 0, (_value, error) => {
       if (error !== undefined) {
-        core.log('warn', `fragments of ${dir.ino.toString(16)} stay as they are: ${error}`)
+        core.log('warn', `cannot split or merge the dirfrags of directory ${dir.ino.toString(16)}: ${error}`)
         this.#end(dir, from)
         return
       }
@@ -124,7 +124,7 @@ export class Fragments {
   }
   #switch(dir: Inode, from: readonly Frag[], to: readonly Frag[], since: number): void {
     const core = this.#core
-    // Names stood still, and the inodes under them did not.
+    // The names were frozen, but the inodes embedded in their dentries may have changed.
     const changed = from.flatMap((frag) => [...core.overlay.changedSince(frag.oid, since)])
     core.change('fragment', (txn) => {
       for (const [key, value] of changed) txn.put(fragOfKey(to, key).oid, key, value)

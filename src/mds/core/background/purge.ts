@@ -1,5 +1,5 @@
-// Purges what nobody can reach any more: unlinked files that are still open wait among the strays, and data is removed behind the answer, from a queue
-// that survives crashes.
+// The purge queue. Unlinked files that are still open wait in the stray directory. Their data is removed asynchronously, from a queue that
+// survives crashes.
 import { PurgeKind, pb } from '../../../../proto/mod.ts'
 import { type Caps, WRITE } from '../clients/caps.ts'
 import { WRITE_SIZE_MIN } from '../clients/file-sizes.ts'
@@ -21,14 +21,14 @@ import type { WriteBack } from '../runtime/write-back.ts'
 import type { Snaps } from './snaps.ts'
 import { finishTruncate } from './truncate.ts'
 
-/** Items worked on at a time. */
+/** The number of items purged concurrently. */
 const PARALLEL = 8
 const RETRY_TICKS = 5
 
 interface Item {
   readonly key: string
   readonly record: pb.MdsPurgeItem
-  /** Not before this event is durable. */
+  /** The item must not start before this event is durable. */
   readonly gate: number
 }
 
@@ -39,10 +39,10 @@ export interface PurgeHost extends PartHost {
   readonly locks: Pick<Locks, 'forget'>
   readonly pools: Pick<DataPools, 'defaultLayout'>
   readonly purge: Pick<Purge, 'consider'>
-  readonly rstats: Pick<RecursiveStats, 'behind'>
+  readonly rstats: Pick<RecursiveStats, 'unpropagated'>
   readonly sessions: Pick<Sessions, 'dropHolders'>
   readonly snaps: Pick<Snaps, 'contextOf' | 'keepDirectory'>
-  /** The directory of what has no name any more and is still open. */
+  /** The stray directory, which holds unlinked files that are still open. */
   readonly stray: Inode
   readonly tasks: Pick<Tasks, 'once' | 'wake'>
   readonly writeBack: Pick<WriteBack, 'isWriting'>
@@ -58,13 +58,13 @@ export class Purge {
   constructor(core: PurgeHost) {
     this.#core = core
   }
-  /** Items that are not done. */
+  /** The number of unfinished items. */
   get size(): number {
     return this.#queue.size
   }
 
   // --- files ---
-  /** Whether nothing would miss the inode once its last name is gone. */
+  /** Returns whether the inode can be purged as soon as its last link is removed. */
   isUnused(inode: Inode): boolean {
     if (inode.wanted !== 0 || inode.pins > 0 || inode.truncating || inode.recovering) return false
     for (const cap of inode.caps.values()) if (cap.issued & WRITE) return false
@@ -73,7 +73,7 @@ export class Purge {
   isGone(inode: Inode): boolean {
     return inode.data.nlink === 0 && inode.dentry === undefined
   }
-  /** An inode without a name is given up. */
+  /** Queues the data of a fully unlinked inode for removal, and drops the inode from the cache. */
   file(txn: Txn, inode: Inode): void {
     const { ino, layout, size, maxSize, truncateFrom } = inode.data
     const bytes = Math.max(size, maxSize, truncateFrom)
@@ -84,15 +84,15 @@ export class Purge {
     forgetOpenFile(txn, inode)
     this.#core.cache.forget(inode)
   }
-  /** One that was made and lost before its event was in the journal: a writer got no further than this. */
+  /** Queues the data of a file whose creation was lost from the journal. Its writer cannot have passed the initial max_size. */
   lostFile(txn: Txn, ino: number): void {
     this.#add(txn, { kind: PurgeKind.file, ino, layout: this.#core.pools.defaultLayout, bytes: WRITE_SIZE_MIN })
   }
-  /** `keep`: the newest snapshot that has it; 0: none. */
+  /** Purges a removed directory. `keep` is the newest snapshot that contains it, or 0 if there is none. */
   directory(txn: Txn, dir: Inode, keep: number): void {
     const codes = new Set([ROOT_FRAG, ...dir.data.frags])
     const oids = [...codes].map((code) => fragOid(dir.ino, code))
-    this.#core.rstats.behind.delete(dir)
+    this.#core.rstats.unpropagated.delete(dir)
     dir.nestDirty = false
     this.#core.cache.forget(dir)
     if (keep > 0) {
@@ -102,22 +102,22 @@ export class Purge {
     for (const oid of oids) txn.drop(oid)
     this.#add(txn, { kind: PurgeKind.objects, ino: dir.ino, oids })
   }
-  /** Objects of the metadata pool that nothing refers to any more. */
+  /** Queues unreferenced objects of the metadata pool for removal. */
   objects(txn: Txn, ino: number, oids: readonly string[]): void {
     for (const oid of oids) txn.drop(oid)
     this.#add(txn, { kind: PurgeKind.objects, ino, oids: [...oids] })
   }
-  /** The names of a directory's first object, which have been moved to fragments; its header stays. */
+  /** Queues the clearing of a directory's first object after its entries have moved to other dirfrags. The header is kept. */
   names(txn: Txn, ino: number, oid: string): void {
     txn.drop(oid)
     this.#add(txn, { kind: PurgeKind.names, ino, oids: [oid] })
   }
-  /** Whether an object is about to be removed or emptied. */
+  /** Returns whether an object is queued to be removed or cleared. */
   touches(oid: string): boolean {
     for (const { record } of this.#queue.values()) if (record.oids.includes(oid)) return true
     return false
   }
-  /** Whether a file's data is about to be removed. */
+  /** Returns whether a file's data is queued for removal. */
   hasFile(ino: number): boolean {
     for (const { record } of this.#queue.values()) if (record.kind === PurgeKind.file && record.ino === ino) return true
     return false
@@ -131,14 +131,14 @@ export class Purge {
     this.#queue.set(key, { key, record: new pb.MdsPurgeItem(record), gate: txn.seq })
   }
 
-  /** After the change that gave an inode up: nobody holds anything of it any more. */
+  /** Drops all caps and locks on an inode after the transaction that purged it. */
   released(inode: Inode): void {
     if (!this.isGone(inode)) return
     this.#core.sessions.dropHolders(inode)
     this.#core.locks.forget(inode)
     this.#core.tasks.wake(inode)
   }
-  /** An unlinked file may have been closed by the last that had it open. */
+  /** Purges a stray inode if its last user has closed it. */
   consider(inode: Inode): void {
     const core = this.#core
     const { dentry } = inode
@@ -165,7 +165,7 @@ export class Purge {
     }
     return { truncates }
   }
-  /** Begins what can be begun. */
+  /** Starts the items that are ready. */
   pump(): void {
     if (this.#pauseTicks > 0) {
       this.#pauseTicks--
@@ -174,7 +174,7 @@ export class Purge {
     for (const item of this.#queue.values()) {
       if (this.#running.size >= PARALLEL) return
       if (this.#running.has(item.key) || item.gate > this.#core.durable) continue
-      // An object that is being written back would come again.
+      // A write-back in flight could re-create the object.
       if (item.record.oids.length > 0 && this.#core.writeBack.isWriting) continue
       this.#begin(item)
     }
@@ -187,7 +187,7 @@ export class Purge {
     const done = (_value: number, error: string | undefined): void => {
       this.#running.delete(key)
       if (error !== undefined) {
-        core.log('warn', `purging ${record.ino.toString(16)}: ${error}`)
+        core.log('warn', `cannot purge inode ${record.ino.toString(16)}, will retry: ${error}`)
         this.#pauseTicks = RETRY_TICKS
         return
       }
@@ -198,8 +198,8 @@ export class Purge {
     core.jobs.start(job, item.gate, done)
   }
 
-  // --- after a take-over ---
-  /** Ends that were being cut off: nobody reads or writes these files before it is done. */
+  // --- after a failover ---
+  /** Resumes interrupted truncations. Clients cannot read or write these files until the truncation finishes. */
   resumeTruncates(inos: readonly number[], done: () => void): void {
     let left = inos.length
     if (left === 0) done()
@@ -218,7 +218,7 @@ export class Purge {
         return () => found(inode)
       },
       (error) => {
-        core.log('warn', `inode ${ino.toString(16)}: ${error.code} ${error.text}`)
+        core.log('warn', `cannot load inode ${ino.toString(16)}: ${error.code} ${error.text}`)
         found(undefined)
       },
     )

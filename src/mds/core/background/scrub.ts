@@ -1,5 +1,5 @@
-// Scrub: walks the tree while it is in use and compares what must agree: names and counts of fragments, statistics, link counts, and where
-// directories say they are. It changes nothing.
+// Metadata scrub. It walks the live tree and checks dirfrag entries and counts, recursive statistics, link counts and directory backtraces.
+// It does not repair anything.
 
 import { pb } from '../../../../proto/mod.ts'
 import { trimTrailing } from '../../../base/mod.ts'
@@ -14,7 +14,7 @@ import type { PartHost } from '../runtime/part-host.ts'
 import type { Task, Tasks } from '../runtime/tasks.ts'
 
 const ERRORS_MAX = 1000
-/** A directory that changes while it is read is read again, so many times. */
+/** The maximum number of retries for a directory that changes while it is read. */
 const ATTEMPTS_MAX = 5
 
 export interface ScrubReport {
@@ -22,7 +22,7 @@ export interface ScrubReport {
   running: boolean
   directories: number
   inodes: number
-  /** Directories that changed all the time: their sums were not compared. */
+  /** The number of directories that were skipped because they kept changing. */
   busy: number
   errors: string[]
   paused?: boolean
@@ -43,7 +43,7 @@ export class Scrub {
   report: ScrubReport | undefined
   #queue: { readonly ino: number; readonly path: string }[] = []
   #recursive = false
-  /** Between two directories it waits to be resumed. */
+  /** A pause takes effect between two directories. */
   #paused = false
   #halted = false
   #done: ((report: ScrubReport) => void)[] = []
@@ -51,9 +51,9 @@ export class Scrub {
   constructor(core: ScrubHost) {
     this.#core = core
   }
-  /** @throws MdsError EBUSY while another is under way. */
+  /** @throws MdsError EBUSY if a scrub is already running. */
   start(path: string, recursive: boolean, done: (report: ScrubReport) => void): void {
-    if (this.report?.running) throw new MdsError('EBUSY', 'a scrub is under way')
+    if (this.report?.running) throw new MdsError('EBUSY', 'a scrub is already running')
     this.report = { path, running: true, directories: 0, inodes: 0, busy: 0, errors: [] }
     this.#recursive = recursive
     this.#paused = false
@@ -69,7 +69,7 @@ export class Scrub {
       this.#next()
     })
   }
-  /** The directory at which it begins; '/': undefined. */
+  /** Resolves the directory at which the scrub starts. Passes undefined for '/'. */
   #resolveRoot(path: string, done: (root: number | undefined, error?: string) => void): void {
     const core = this.#core
     const names = path.split('/').filter((name) => name !== '')
@@ -87,10 +87,10 @@ export class Scrub {
         }
         return () => done(at.ino)
       },
-      (error) => done(Number.MAX_SAFE_INTEGER, `${error.code}: ${path} is not there`),
+      (error) => done(Number.MAX_SAFE_INTEGER, `${error.code}: ${path} does not exist`),
     )
   }
-  /** Halts it behind the directory that it reads. False: none is under way. */
+  /** Pauses the scrub after the current directory. Returns false if no scrub is running. */
   pause(): boolean {
     if (!this.report?.running) return false
     this.#paused = true
@@ -107,7 +107,7 @@ export class Scrub {
     }
     return true
   }
-  /** Ends it behind the directory that it reads; its report says what it has seen until then. */
+  /** Stops the scrub after the current directory. The report keeps the results so far. */
   abort(): boolean {
     if (!this.report?.running) return false
     this.report.aborted = true
@@ -229,8 +229,8 @@ export class Scrub {
       if (inode.isDir) subdirs++
       else files++
       if (!fragContains(dentry.frag.code, nameHash(dentry.name)))
-        this.#error(at, `it is in fragment ${dentry.frag.oid}, where it does not belong`)
-      if (inode.ino >= core.nextIno) this.#error(at, `inode ${inode.ino.toString(16)} has not been given out`)
+        this.#error(at, `the entry is stored in the wrong dirfrag (${dentry.frag.oid})`)
+      if (inode.ino >= core.nextIno) this.#error(at, `inode number ${inode.ino.toString(16)} has not been allocated`)
       if (dentry.inode) {
         if (inode.isDir) {
           rbytes += inode.data.accounted.rbytes
@@ -243,14 +243,14 @@ export class Scrub {
       }
       const names = links[i]
       if (names) {
-        if (names.length !== inode.data.nlink) this.#error(at, `nlink is ${inode.data.nlink}, and ${names.length} names are known`)
+        if (names.length !== inode.data.nlink) this.#error(at, `nlink is ${inode.data.nlink}, but the link table has ${names.length} links`)
         if (!names.some((link) => link.dir === dir.ino && link.name === dentry.name))
-          this.#error(at, 'the table of links does not know this name')
+          this.#error(at, 'this link is missing from the link table')
         const [first] = names
         if (dentry.inode && (first?.dir !== dir.ino || first.name !== dentry.name))
-          this.#error(at, 'the table of links has another primary name')
-      } else if (!dentry.inode) this.#error(at, 'a second name of an inode that has only one')
-      else if (inode.data.nlink !== 1 && !inode.isDir) this.#error(at, `nlink is ${inode.data.nlink}`)
+          this.#error(at, 'the link table has a different primary link')
+      } else if (!dentry.inode) this.#error(at, 'the entry is a hard link to an inode whose link count is 1')
+      else if (inode.data.nlink !== 1 && !inode.isDir) this.#error(at, `nlink is ${inode.data.nlink}, should be 1`)
       if (inode.isDir && this.#recursive) this.#queue.push({ ino: inode.ino, path: at })
     }
     wrong('files', data.files, files)
@@ -258,19 +258,19 @@ export class Scrub {
     wrong('rbytes', data.rstat.rbytes, rbytes)
     wrong('rfiles', data.rstat.rfiles, rfiles)
     wrong('rsubdirs', data.rstat.rsubdirs, rsubdirs)
-    if (!isFragTree(data.frags)) this.#error(path, 'its fragments do not cover it')
-    for (const [code, count] of counts) wrong(`the number of names in ${fragOid(dir.ino, code)}`, dir.frag(code).entries, count)
+    if (!isFragTree(data.frags)) this.#error(path, 'the dirfrags do not cover the whole directory')
+    for (const [code, count] of counts) wrong(`the number of entries in ${fragOid(dir.ino, code)}`, dir.frag(code).entries, count)
     this.#backtrace(dir, path, header)
   }
   #backtrace(dir: Inode, path: string, header: OmapRead | undefined): void {
     const oid = fragOid(dir.ino, ROOT_FRAG)
     try {
       const bytes = this.#core.overlay.header(oid) ?? header?.header
-      if (!bytes || bytes.byteLength === 0) throw new CorruptRecord(oid, '', 'it is missing')
+      if (!bytes || bytes.byteLength === 0) throw new CorruptRecord(oid, '', 'the header is missing')
       const { parent, name } = unseal(pb.MdsFnode, bytes, oid, '')
       const at = dir.dentry
       if (at && (parent !== at.frag.dir.ino || name !== at.name))
-        this.#error(path, `${oid} says that it is ${name} in ${parent.toString(16)}`)
+        this.#error(path, `the backtrace in ${oid} wrongly points to '${name}' in directory ${parent.toString(16)}`)
     } catch (thrown) {
       if (!(thrown instanceof CorruptRecord)) throw thrown
       this.#error(path, thrown.text)

@@ -1,6 +1,7 @@
-// Snapshots of directories. A snapshot is an id of the data pool; whoever writes below its directory says so with each write, so that the OSDs keep
-// what was there. Of the metadata, a dentry is kept as it was when it is first changed after a snapshot: as NAME_SNAPHEX in the same fragment,
-// good for the snapshots from its `first` up to that one.
+// Directory snapshots. A snapshot is a self-managed snapshot id of the data pool. Every write below its directory carries the id, so that
+// the OSDs preserve the old data.
+// Metadata is copied on write. When a dentry first changes after a snapshot, its old version is stored as NAME_SNAPHEX in the same dirfrag.
+// That version is valid from snapshot `first` up to SNAPHEX.
 import { pb } from '../../../../proto/mod.ts'
 import { fragOid, leafOf, nameHash, parseKey, ROOT_FRAG, snapKey } from '../format/frag.ts'
 import {
@@ -29,13 +30,13 @@ import type { Purge } from './purge.ts'
 const HERE = new Uint8Array([1])
 const hex13 = (n: number): string => n.toString(16).padStart(13, '0')
 const recordKey = (snapid: number): string => `s${hex13(snapid)}`
-/** An old version of an inode with several names, by its number. */
+/** The key of an old version of a hard-linked inode, by inode number. */
 const versionKey = (hex: string, last: number): string => `i${hex}.${hex13(last)}`
-/** Old versions worked on at a time. */
+/** The number of old versions trimmed per batch. */
 const TRIM_BATCH = 100
 
 export interface SnapRecord extends Snap {
-  /** The directory itself, as it was. */
+  /** The directory's inode at the time of the snapshot. */
   readonly inode: InodeData
   readonly removing: boolean
 }
@@ -51,7 +52,7 @@ export interface SnapsHost extends PartHost {
 export class Snaps {
   readonly #core: SnapsHost
   readonly #records = new Map<number, SnapRecord>()
-  /** The newest id ever. */
+  /** The highest snapshot id so far. */
   last = 0
   #trimming = false
 
@@ -79,8 +80,8 @@ export class Snaps {
     return this.record(snapid) !== undefined
   }
 
-  // --- which snapshots ---
-  /** Those of a directory and of all above it, and of where they were before. */
+  // --- snapshot membership ---
+  /** Collects the snapshots of a directory and its ancestors, including those inherited from their former locations. */
   #over(dir: Inode | undefined, into: Set<number>): Set<number> {
     for (let at = dir; at; at = at.parent) {
       for (const { snapid } of at.data.snaps) into.add(snapid)
@@ -88,27 +89,27 @@ export class Snaps {
     }
     return into
   }
-  /** Those that an inode is in. */
+  /** Returns the snapshots that cover an inode. */
   covering(inode: Inode): Set<number> {
     if (this.#records.size === 0) return new Set()
     return this.#over(inode.parent, new Set(inode.data.pastSnaps.filter((snapid) => this.#exists(snapid))))
   }
-  /** The newest over the names in a directory; 0: none. */
+  /** Returns the newest snapshot that covers a directory's entries, or 0. */
   newestOver(dir: Inode): number {
     if (this.#records.size === 0) return 0
     return Math.max(0, ...this.#over(dir, new Set()))
   }
-  /** The newest that has this inode as it is now; 0: none. */
+  /** Returns the newest snapshot that contains the inode's current version, or 0. */
   newestFor(inode: Inode): number {
     const newest = Math.max(0, ...this.covering(inode))
     return newest >= inode.data.first ? newest : 0
   }
-  /** The newest that has some version of it; 0: none. */
+  /** Returns the newest snapshot that contains any version of the inode, or 0. */
   newestOf(inode: Inode): number {
     const newest = Math.max(0, ...this.covering(inode))
     return newest >= inode.data.born ? newest : 0
   }
-  /** What writes to a file carry. */
+  /** Returns the snapshot context for writes to a file. */
   contextOf(inode: Inode): SnapSet {
     return { seq: this.last, snaps: [...this.covering(inode)].sort((a, b) => b - a) }
   }
@@ -116,7 +117,7 @@ export class Snaps {
     return this.newestOver(dir) + 1
   }
 
-  // --- keeping what was ---
+  // --- copy on write ---
   preserve(txn: Txn, inode: Inode): void {
     const { dentry, data } = inode
     if (this.#records.size === 0 || !dentry) return
@@ -125,7 +126,7 @@ export class Snaps {
     const record = sealDentry({ kind: 'primary', first: data.first, inode: data })
     this.#keep(txn, dentry, newest, record)
     if (data.nlink > 1 && !inode.isDir) {
-      // Its other names lead to it by number alone.
+      // Its remote dentries refer to it only by number.
       const hex = inode.ino.toString(16)
       txn.put(TABLES.snapIndex, versionKey(hex, newest), record)
       txn.put(TABLES.snapIndex, `j${hex13(newest)}.${hex}`, HERE)
@@ -144,7 +145,7 @@ export class Snaps {
     txn.put(frag.oid, key, record)
     txn.put(TABLES.snapIndex, `k${hex13(last)}.${frag.dir.ino.toString(16)}/${key}`, HERE)
   }
-  /** An inode is about to be somewhere else: its data still belongs to the snapshots it has been in. */
+  /** Called before an inode moves or is unlinked. Its data continues to belong to the snapshots that covered it. */
   leavesRealm(txn: Txn, inode: Inode): void {
     if (this.#records.size === 0) return
     const covering = this.covering(inode)
@@ -152,14 +153,14 @@ export class Snaps {
     txn.touch(inode)
     inode.data.pastSnaps = [...covering].sort((a, b) => a - b)
   }
-  /** A removed directory whose names a snapshot still leads to: its objects stay until that is gone. */
+  /** Keeps the objects of a removed directory until no snapshot contains it. */
   keepDirectory(txn: Txn, dir: Inode, last: number): void {
     const hex = dir.ino.toString(16)
     txn.put(TABLES.snapIndex, `d${hex}`, sealDentry({ kind: 'primary', first: dir.data.born, inode: dir.data }))
     txn.put(TABLES.snapIndex, `x${hex13(last)}.${hex}`, HERE)
   }
 
-  // --- making and removing ---
+  // --- creating and removing ---
   add(txn: Txn, dir: Inode, snapid: number, name: string): void {
     const snap: Snap = { snapid, name, ino: dir.ino, stamp: this.#core.now() }
     const record: SnapRecord = { ...snap, inode: { ...dir.data }, removing: false }
@@ -192,7 +193,7 @@ export class Snaps {
     this.#put(txn, gone)
   }
 
-  // --- what no snapshot needs any more ---
+  // --- trimming ---
   get isTrimming(): boolean {
     return this.#trimming || [...this.#records.values()].some((record) => record.removing)
   }
@@ -228,7 +229,7 @@ export class Snaps {
     })
     this.#trimming = false
   }
-  /** The newest snapshot that an old version good for [first, last) is still needed by; 0: none. */
+  /** Returns the newest remaining snapshot in [first, last), which still needs the old version, or 0. */
   #heir(first: number, last: number): number {
     let heir = 0
     for (const { snapid, removing } of this.#records.values())
@@ -349,7 +350,7 @@ export class Snaps {
       )
     }
   }
-  /** Where the versions of an inode from a snapshot on are. */
+  /** Returns the key range of an inode's old versions from a snapshot onwards. */
   versionsFrom(ino: number, snapid: number): { oid: string; after: string; prefix: string } {
     const hex = ino.toString(16)
     return { oid: TABLES.snapIndex, after: versionKey(hex, snapid - 1), prefix: `i${hex}.` }
@@ -391,9 +392,9 @@ export class Snaps {
     this.#core.tasks.start(task)
   }
 
-  // --- directories that are gone ---
+  // --- removed directories ---
   readonly #kept = new Map<number, InodeData>()
-  /** A directory as it is, or as it was when it was removed. @throws Need, Wait; MdsError ESTALE. */
+  /** Returns a directory's current inode, or its last version if it was removed. @throws LoadNeeded, WaitNeeded; MdsError ESTALE. */
   directoryAt(ino: number): InodeData {
     const { cache } = this.#core
     const cached = cache.peek(ino)
@@ -415,6 +416,6 @@ export class Snaps {
       })
     }
   }
-  /** Just looked for, and not there. */
+  /** The directories that the last read did not find. */
   readonly #absent = new Set<number>()
 }

@@ -1,5 +1,5 @@
-// Changes a file's size. What is cut off is removed from the objects before anybody may read or write again, also after a crash: the journal
-// says how far it reached.
+// File truncation. The truncated data is removed from the objects before any client may read or write the file again. The journal records
+// the old extent, so this also holds after a crash.
 import { PurgeKind, pb } from '../../../../proto/mod.ts'
 import { type Caps, FILE } from '../clients/caps.ts'
 import { seal, TABLES } from '../format/records.ts'
@@ -21,8 +21,9 @@ export interface TruncateHost extends PartHost {
 export const truncateKey = (ino: number): string => `t${ino.toString(16).padStart(13, '0')}`
 
 /**
- * Sets the size of a file for a request. False: the request runs again when the objects have been cut. True: done, nothing was left to
- * cut, or it was extended. @throws Wait while others hold it.
+ * Sets a file's size for a request. Returns true if that is complete, or false if the request will run again after the objects have been
+ * truncated.
+ * @throws WaitNeeded while clients hold caps on the file's data.
  */
 export function truncateFile(request: Request, inode: Inode, size: number): boolean {
   const { core } = request
@@ -54,7 +55,7 @@ export function truncateFile(request: Request, inode: Inode, size: number): bool
   return false
 }
 
-/** Removes what is beyond the size; retried until the OSDs have done it. */
+/** Removes the data beyond the file's size, and retries until that succeeds. */
 export function finishTruncate(core: TruncateHost, inode: Inode, done: () => void): void {
   inode.truncating = true
   inode.pins++
@@ -65,7 +66,7 @@ export function finishTruncate(core: TruncateHost, inode: Inode, done: () => voi
       inode.seq,
       (_value, error) => {
         if (error !== undefined) {
-          core.log('warn', `the end of ${ino.toString(16)} could not be removed, trying again: ${error}`)
+          core.log('warn', `cannot truncate the data of inode ${ino.toString(16)}, retrying: ${error}`)
           attempt()
           return
         }

@@ -1,11 +1,13 @@
-// Checks what a client's key allows on an inode, by where it is in the tree.
+// Path-based access checks against the `mds` caps of a client's key.
 import { type MdsCaller, MdsMay, type MdsNewOwner } from '../../../base/mod.ts'
 import { STRAY_INO } from '../format/records.ts'
 import type { Inode } from '../metadata/inode.ts'
 import { WRITE } from './caps.ts'
 import type { Session } from './session.ts'
 
-/** Names from the root on; of what has no name any more, those that it had. Undefined: that was in a predecessor's time. */
+/**
+ * Returns the inode's path components. For an unlinked inode, returns its last path, or undefined if it was unlinked under an earlier MDS.
+ */
 export function pathOf(inode: Inode): readonly string[] | undefined {
   const names: string[] = []
   for (let at: Inode | undefined = inode; at?.dentry; at = at.parent) {
@@ -13,7 +15,7 @@ export function pathOf(inode: Inode): readonly string[] | undefined {
     if (at.parent?.ino === STRAY_INO) return undefined
     names.unshift(at.dentry.name)
   }
-  // The first is the root's own.
+  // The first component is the root's own name.
   return names.slice(1)
 }
 
@@ -26,7 +28,7 @@ export function isAllowed(session: Session, inode: Inode, want: number, caller: 
   return access.allows(want, { path, uid, gid, mode }, caller, newOwner)
 }
 
-/** The caps that a client asks for or claims, without those to write where no user of it may write. */
+/** Filters the caps that a client requests or reclaims. Removes the write caps if the key allows no user to write at this path. */
 export function allowedCaps(session: Session, inode: Inode, caps: number): number {
   if ((caps & WRITE) === 0 || session.access.isFree(MdsMay.write)) return caps
   return session.access.mayEver(MdsMay.write, pathOf(inode)) ? caps : caps & ~WRITE

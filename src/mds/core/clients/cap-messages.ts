@@ -1,8 +1,9 @@
-// Takes clients' messages about their capabilities: what they keep, want and have changed under them. Sizes and times count only while the client may write.
+// The handlers of clients' cap messages, which report the caps that a client keeps and wants and the changes made under them. Sizes and
+// times are accepted only while the client holds write caps.
 import { Cap, CapOp, type pb } from '../../../../proto/mod.ts'
 import { laterTime, timeFrom } from '../format/records.ts'
 import { MalformedMessage } from '../metadata/errors.ts'
-import type { Cap as Held, Inode } from '../metadata/inode.ts'
+import type { Cap as HeldCap, Inode } from '../metadata/inode.ts'
 import type { RecursiveStats } from '../metadata/recursive-stats.ts'
 import type { CoreOptions } from '../runtime/core-options.ts'
 import type { PartHost } from '../runtime/part-host.ts'
@@ -31,16 +32,16 @@ export class CapMessages {
   constructor(core: CapMessagesHost) {
     this.#core = core
   }
-  /** The client gives a whole cap back. */
+  /** Handles the release of a whole cap. */
   release(session: Session, release: pb.CapRelease): void {
     const cap = session.caps.get(release.ino)
     if (!cap || cap.id !== release.capId || release.seq < cap.seq) return
     this.#core.caps.drop(cap)
   }
-  /** The client says what it keeps, wants and has changed. */
+  /** Handles a cap update: the caps that the client keeps and wants, and its dirty attributes. */
   update(session: Session, body: pb.ClientCaps): void {
     const core = this.#core
-    if (body.op !== CapOp.update && body.op !== CapOp.flush) throw new MalformedMessage(`cap op ${body.op}`)
+    if (body.op !== CapOp.update && body.op !== CapOp.flush) throw new MalformedMessage(`unexpected cap op ${body.op}`)
     const ack = (gate: number): void => {
       if (body.flushTid > 0) {
         const answer = { op: CapOp.flushAck, ino: body.ino, capId: body.capId, flushTid: body.flushTid, dirty: body.dirty }
@@ -50,13 +51,13 @@ export class CapMessages {
     const cap = session.caps.get(body.ino)
     if (!cap && core.replay.keepCaps(session, body)) return
     if (!cap || cap.id !== body.capId) {
-      // The inode is gone, or the cap is from an earlier life: there is nothing that the flush could change.
+      // The inode no longer exists or the cap id is stale, so the flush has nothing to change.
       ack(0)
       if (!cap) core.outgoing.send(session, { type: 'ClientCaps', body: { op: CapOp.drop, ino: body.ino, capId: body.capId } }, 0)
       return
     }
     const { inode } = cap
-    // What has been removed lately leaves room.
+    // Recent removals may have freed quota.
     if (body.maxSize > inode.data.maxSize && core.sizes.quotaBytesLeft(inode) !== undefined) core.rstats.propagate()
     const apply = (): void => {
       if (body.dirty !== 0) this.#flushed(cap, body)
@@ -67,14 +68,14 @@ export class CapMessages {
       if (!wasRevoking && cap.wanted & ~cap.pending) core.caps.ask(cap, cap.wanted, core.tasks.ticket())
       core.capsChanged(inode)
     }
-    // After a crash the client tells its sizes and times again.
+    // After an MDS crash, the client resends its sizes and times.
     if (body.dirty !== 0 && inode.dentry) core.change('flush', apply, session.id)
     else apply()
     ack(inode.seq)
     core.tasks.wake(inode)
   }
-  /** Size and times that a writer has made. They count only while it may write. */
-  #flushed(cap: Held, body: pb.ClientCaps): void {
+  /** Applies a writer's size and times. They are ignored unless it holds write caps. */
+  #flushed(cap: HeldCap, body: pb.ClientCaps): void {
     const core = this.#core
     const { inode } = cap
     if ((cap.issued & WRITE) === 0 || !inode.dentry || !inode.isFile) return
@@ -91,7 +92,10 @@ export class CapMessages {
       txn.changed(inode, core.now())
     })
   }
-  /** A flush that the predecessor did not acknowledge. It may have taken the caps back with it: only a later cut of the file undoes it. */
+  /**
+   * Applies a flush that the previous MDS did not acknowledge. The client may have released its caps with that flush, so only a later
+   * truncation invalidates it.
+   */
   flushedBefore(inode: Inode, { size, mtime, truncateSeq, timeWarpSeq }: pb.ReconnectCap): void {
     const core = this.#core
     const { data } = inode
@@ -103,11 +107,11 @@ export class CapMessages {
       txn.changed(inode, core.now())
     })
   }
-  /** What was said of an inode that only the replay of its client's changes has brought back. */
+  /** Handles a deferred cap update for an inode that client replay has re-created. */
   afterReplay(session: Session, body: pb.ClientCaps): void {
     if (session.state === 'open') this.update(session, body)
   }
-  #raiseMaxSize(cap: Held, asked: number): void {
+  #raiseMaxSize(cap: HeldCap, asked: number): void {
     const core = this.#core
     const { inode } = cap
     core.sizes.prepareWriter(inode, Math.min(asked, core.options.maxFileSize))

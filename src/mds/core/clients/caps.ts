@@ -1,7 +1,8 @@
-// Capabilities: what clients may cache and do without asking. On file data many may read, or one client reads and writes; shared bits let
-// any number cache. Whoever changes something, or needs to know what a writer has done, demands bits back from the others first.
+// Capabilities (caps): what a client may cache and do without contacting the MDS. File data has either many readers or one client that
+// reads and writes. Any number of clients may hold shared caps.
+// An operation that changes an inode, or needs a writer's size, first demands that other clients release the conflicting caps.
 import { Cap } from '../../../../proto/mod.ts'
-import type { Demand, Cap as Held, Inode } from '../metadata/inode.ts'
+import type { Demand, Cap as HeldCap, Inode } from '../metadata/inode.ts'
 import type { Session } from './session.ts'
 
 export const READ = Cap.fileRd | Cap.fileCache | Cap.fileShared
@@ -10,7 +11,7 @@ export const FILE = READ | WRITE
 const SHARED = Cap.authShared | Cap.linkShared | Cap.xattrShared
 const ALL = Cap.pin | SHARED | FILE
 
-/** A message that changed what the client holds, while a revoke is unanswered. */
+/** A cap message that was sent while a revoke was unacknowledged. */
 interface SentCaps {
   readonly seq: number
   readonly caps: number
@@ -19,9 +20,9 @@ interface SentCaps {
 export interface CapsHost {
   readonly monoMs: number
   session(client: number): Session | undefined
-  /** Tells the client what it holds; `gate`: see Session.queue. */
-  sendCap(cap: Held, op: 'grant' | 'revoke'): void
-  /** Raises what may be written up to, durably, when a client gets to write. */
+  /** Sends the client a grant or revoke with its current caps. */
+  sendCap(cap: HeldCap, op: 'grant' | 'revoke'): void
+  /** Raises and journals max_size when a client receives write caps. */
   prepareWriter(inode: Inode): void
   wake(inode: Inode): void
   changed(inode: Inode): void
@@ -29,9 +30,9 @@ export interface CapsHost {
 
 export class Caps {
   readonly #host: CapsHost
-  readonly #sent = new Map<Held, SentCaps[]>()
-  /** Caps with an unanswered revoke. */
-  readonly revoking = new Set<Held>()
+  readonly #sent = new Map<HeldCap, SentCaps[]>()
+  /** The caps with an unacknowledged revoke. */
+  readonly revoking = new Set<HeldCap>()
   #nextId: number
 
   constructor(host: CapsHost, firstId: number) {
@@ -39,8 +40,8 @@ export class Caps {
     this.#nextId = firstId
   }
 
-  /** The client's cap on it; made when there is none. */
-  of(inode: Inode, session: Session, id?: number): Held {
+  /** Returns the client's cap on the inode, creating it if necessary. */
+  of(inode: Inode, session: Session, id?: number): HeldCap {
     let cap = inode.caps.get(session.id)
     if (!cap) {
       cap = {
@@ -59,8 +60,8 @@ export class Caps {
     }
     return cap
   }
-  /** One from before a take-over, with what the client says it holds. */
-  adopt(inode: Inode, session: Session, id: number, issued: number, wanted: number): Held {
+  /** Restores a cap from a client's reconnect, with the bits that the client claims. */
+  adopt(inode: Inode, session: Session, id: number, issued: number, wanted: number): HeldCap {
     const cap = this.of(inode, session, id)
     cap.issued = (issued & ALL) | Cap.pin
     cap.pending = cap.issued
@@ -68,7 +69,7 @@ export class Caps {
     return cap
   }
 
-  /** Bits that `client` may have now. `ticket`: later demands do not count; `own`: nor does that one. */
+  /** Returns the bits that `client` may be granted now. Ignores the demand with ticket `own` and all demands from `ticket` on. */
   #grantable(inode: Inode, client: number, ticket: number, own = 0): number {
     let bits = inode.isDir || !inode.isFile ? Cap.pin | SHARED | Cap.fileShared : ALL
     if (inode.truncating || inode.recovering) bits &= ~FILE
@@ -83,8 +84,11 @@ export class Caps {
     return bits
   }
 
-  /** Gives a client along with a reply what can be given at once: shared bits, and what it wants. `own`: the ticket that is being answered. */
-  issue(inode: Inode, session: Session, wanted = 0, own = 0): Held {
+  /**
+   * Issues the caps that can accompany a reply without waiting: the shared caps and, if possible, the wanted caps. `own` is the ticket of
+   * the request being answered.
+   */
+  issue(inode: Inode, session: Session, wanted = 0, own = 0): HeldCap {
     const cap = this.of(inode, session)
     cap.wanted |= wanted & FILE
     const grantable = this.#grantable(inode, session.id, Number.POSITIVE_INFINITY, own)
@@ -93,33 +97,33 @@ export class Caps {
     if (wanted !== 0) cap.wantedSeq = cap.seq
     return cap
   }
-  /** Everything a writer gets, it gets at once. */
+  /** Returns the file caps to issue. A writer receives either all write caps or none. */
   #fileBits(inode: Inode, wanted: number, grantable: number): number {
     if (!inode.isFile) return 0
     if (wanted & WRITE) return (grantable & WRITE) === WRITE ? FILE : wanted & READ ? READ : 0
     return wanted & READ ? READ : 0
   }
-  #give(cap: Held, bits: number): void {
+  #give(cap: HeldCap, bits: number): void {
     const before = cap.pending
-    // What is being taken back is not given again before the client has answered.
+    // Bits that are being revoked are not granted again until the client acknowledges the revoke.
     const taken = cap.issued & ~cap.pending
     cap.pending |= bits & ~taken
     cap.issued |= cap.pending
     this.#nextSeq(cap)
     if (cap.pending & WRITE && !(before & WRITE)) this.#host.prepareWriter(cap.inode)
   }
-  /** Says again what it holds: something else about the inode is new. */
-  resend(cap: Held): void {
+  /** Sends a grant with unchanged caps, to deliver other changes to the inode. */
+  resend(cap: HeldCap): void {
     this.#nextSeq(cap)
     this.#host.sendCap(cap, 'grant')
   }
-  #nextSeq(cap: Held): void {
+  #nextSeq(cap: HeldCap): void {
     cap.seq++
     if (this.revoking.has(cap)) this.#sent.get(cap)?.push({ seq: cap.seq, caps: cap.pending })
   }
 
-  /** A client asks for what it needs now and lacks. */
-  ask(cap: Held, wanted: number, ticket: number): void {
+  /** Queues a client's request for caps that it needs and does not hold. */
+  ask(cap: HeldCap, wanted: number, ticket: number): void {
     const { inode } = cap
     if (!inode.isFile) return
     const grant = wanted & WRITE ? FILE : wanted & READ ? READ : 0
@@ -133,7 +137,10 @@ export class Caps {
     this.#evaluate(inode)
   }
 
-  /** Whether nobody else holds any of these bits; asks for them back otherwise, in the name of the ticket. */
+  /**
+   * Returns true if no other client holds any of the `deny` bits. Otherwise records a demand under `ticket`, revokes the bits and returns
+   * false.
+   */
   demand(inode: Inode, deny: number, client: number, ticket: number): boolean {
     const mine = inode.demands.find((d) => d.ticket === ticket && d.grant === 0)
     if (mine) mine.deny |= deny
@@ -146,7 +153,7 @@ export class Caps {
     for (const cap of inode.caps.values()) if ((client === 0 || cap.client !== client) && cap.issued & deny) return true
     return false
   }
-  /** A task is through: its demand no longer stands in the way. */
+  /** Removes the demand of a finished task. */
   release(inode: Inode, ticket: number): void {
     const at = inode.demands.findIndex((d) => d.ticket === ticket)
     if (at < 0) return
@@ -154,18 +161,18 @@ export class Caps {
     this.evaluate(inode)
   }
 
-  /** Something about it has changed: what demands ask for may have come to pass. */
+  /** Re-evaluates an inode's demands after a change, and wakes the tasks that wait for it. */
   evaluate(inode: Inode): void {
     this.#evaluate(inode)
     this.#host.wake(inode)
   }
-  /** Takes back what demands deny, and grants the asks that have come to pass. */
+  /** Revokes the caps that demands deny, and grants the requests that can now be satisfied. */
   #evaluate(inode: Inode): void {
     for (const demand of [...inode.demands]) {
       if (!inode.demands.includes(demand)) continue
       for (const cap of inode.caps.values()) {
         if (demand.client !== 0 && cap.client === demand.client) continue
-        // An older ask of that client is answered first, so that it gets to use what it waited for.
+        // Grant this client's older request first, so that it can use the caps that it waited for.
         if (inode.demands.some((d) => d.client === cap.client && d.grant !== 0 && d.ticket < demand.ticket)) continue
         if (cap.pending & demand.deny) this.#revoke(cap, cap.pending & demand.deny)
       }
@@ -182,8 +189,8 @@ export class Caps {
       this.#host.sendCap(asker, 'grant')
     }
   }
-  #revoke(cap: Held, bits: number): void {
-    // A writer that loses anything of it loses all of it: the others may then read.
+  #revoke(cap: HeldCap, bits: number): void {
+    // A writer that loses one write cap loses all of them, so that other clients can read.
     const file = bits & FILE && cap.pending & WRITE && bits & WRITE ? WRITE : 0
     if (!this.revoking.has(cap)) {
       this.revoking.add(cap)
@@ -195,33 +202,33 @@ export class Caps {
     this.#host.sendCap(cap, 'revoke')
   }
 
-  /** What the client says it keeps, as of the message with this seq. */
-  kept(cap: Held, seq: number, caps: number): void {
+  /** Records the caps that the client reports keeping, as of the message with this `seq`. */
+  kept(cap: HeldCap, seq: number, caps: number): void {
     const before = cap.issued
     if (seq >= cap.seq) {
       cap.issued &= caps | Cap.pin
       cap.pending &= cap.issued
-      // What it may keep and was not told to give up is not more than it has.
+      // The client has seen every message, so it holds exactly the pending caps.
       cap.issued = cap.pending
       this.#settled(cap)
     } else {
-      const told = this.#sent.get(cap)
-      if (!told) return
-      const later = told.filter((t) => t.seq > seq)
-      if (later.length === told.length) return
+      const sent = this.#sent.get(cap)
+      if (!sent) return
+      const later = sent.filter((t) => t.seq > seq)
+      if (later.length === sent.length) return
       this.#sent.set(cap, later)
       cap.issued &= later.reduce((bits, t) => bits | t.caps, caps | Cap.pin | cap.pending)
       if (cap.issued === cap.pending) this.#settled(cap)
     }
     if (cap.issued !== before) this.#lost(cap.inode)
   }
-  #settled(cap: Held): void {
+  #settled(cap: HeldCap): void {
     this.revoking.delete(cap)
     this.#sent.delete(cap)
     cap.revokedAt = 0
   }
-  /** The client holds nothing of it any more. */
-  drop(cap: Held): void {
+  /** Removes a cap entirely. */
+  drop(cap: HeldCap): void {
     const { inode } = cap
     this.#settled(cap)
     inode.caps.delete(cap.client)
@@ -230,14 +237,14 @@ export class Caps {
     for (const ask of asks) inode.demands.splice(inode.demands.indexOf(ask), 1)
     this.#lost(inode)
   }
-  /** A client wants less, or holds less. */
+  /** Called when a client wants or holds fewer caps. */
   #lost(inode: Inode): void {
     this.evaluate(inode)
     this.#host.changed(inode)
   }
 }
 
-/** Whether anybody may be writing to it. */
+/** Returns whether any client may be writing to the inode. */
 export function hasWriter(inode: Inode): boolean {
   for (const cap of inode.caps.values()) if (cap.issued & WRITE) return true
   return false

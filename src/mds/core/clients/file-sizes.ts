@@ -1,5 +1,5 @@
-// Keeps the sizes of files to which clients write without asking. How far a writer may get is journaled before it begins; when it goes without a word, the size is
-// found out from the objects.
+// File sizes under write caps. A writer's max_size is journaled before it may write. If the writer disappears without a flush, the MDS
+// recovers the size by probing the objects up to that limit.
 
 import { isEarlier, laterTime, timeOfMs } from '../format/records.ts'
 import type { Inode } from '../metadata/inode.ts'
@@ -9,7 +9,7 @@ import type { Jobs } from '../runtime/jobs.ts'
 import type { PartHost } from '../runtime/part-host.ts'
 import { type Caps, hasWriter } from './caps.ts'
 
-/** What a writer may write beyond the end at first. */
+/** The minimum distance by which max_size is set beyond the end of the file. */
 export const WRITE_SIZE_MIN = 64 << 20
 
 export interface FileSizesHost extends PartHost {
@@ -25,14 +25,17 @@ export class FileSizes {
   constructor(core: FileSizesHost) {
     this.#core = core
   }
-  /** A client gets to write, or asks for room: how far it may write is journaled first, so that the size can be found out without it. */
+  /**
+   * Raises max_size when a client receives write caps or requests an increase. It is journaled first, so that the size can be recovered
+   * without the client.
+   */
   prepareWriter(inode: Inode, asked: number): void {
     const { data } = inode
     const reach = Math.max(asked, data.size)
     if (data.maxSize > 0 && reach < data.maxSize - (WRITE_SIZE_MIN >> 1)) return
     const unit = Math.max(1, data.layout.objectSize)
-    const room = Math.max(WRITE_SIZE_MIN, reach)
-    let max = Math.min(this.#core.options.maxFileSize, Math.ceil((reach + room) / unit) * unit)
+    const margin = Math.max(WRITE_SIZE_MIN, reach)
+    let max = Math.min(this.#core.options.maxFileSize, Math.ceil((reach + margin) / unit) * unit)
     const left = this.quotaBytesLeft(inode)
     if (left !== undefined) max = Math.min(max, data.size + left)
     max = Math.max(max, data.size, data.maxSize)
@@ -43,16 +46,18 @@ export class FileSizes {
       data.maxSize = max
     })
   }
-  /** Bytes that quotas leave above a file; undefined: no quota. */
+  /** Returns the number of bytes that the quotas of the file's ancestors still allow, or undefined if there is no quota. */
   quotaBytesLeft(inode: Inode): number | undefined {
-    let room: number | undefined
+    let left: number | undefined
     for (let at = inode.parent; at; at = at.parent) {
       const { quotaMaxBytes, rstat } = at.data
-      if (quotaMaxBytes > 0) room = Math.min(room ?? Number.POSITIVE_INFINITY, Math.max(0, quotaMaxBytes - rstat.rbytes))
+      if (quotaMaxBytes > 0) left = Math.min(left ?? Number.POSITIVE_INFINITY, Math.max(0, quotaMaxBytes - rstat.rbytes))
     }
-    return room
+    return left
   }
-  /** The last writer has gone, in order: what it wrote up to is known. And what nobody has open needs no note. */
+  /**
+   * Resets max_size after the last writer has released its caps cleanly. Removes the file from the open file table if it is no longer open.
+   */
   considerClosed(inode: Inode): void {
     const { data } = inode
     if (!inode.dentry || inode.recovering || hasWriter(inode)) return
@@ -67,20 +72,20 @@ export class FileSizes {
       if (forget) forgetOpenFile(txn, inode)
     })
   }
-  /** A writer went without a word: its file's size is looked for in the objects. */
+  /** Recovers a file's size from its objects after a writer disappeared without a flush. */
   recover(inode: Inode): void {
     if (inode.recovering || inode.data.maxSize === 0 || !inode.dentry) return
     inode.recovering = true
     const { ino, layout, size, maxSize } = inode.data
     this.#core.jobs.start({ kind: 'probe', ino, layout, from: size, to: maxSize }, 0, (found, error, mtimeMs) => {
       inode.recovering = false
-      if (error !== undefined) this.#core.log('warn', `the size of ${ino.toString(16)} could not be found out: ${error}`)
+      if (error !== undefined) this.#core.log('warn', `cannot recover the size of inode ${ino.toString(16)}: ${error}`)
       if (!inode.dentry) return
       this.#core.change('recover size', (txn) => {
         txn.touch(inode)
         const { size, mtime, ctime } = inode.data
         const written = timeOfMs(mtimeMs)
-        // Its times may have been set since it was written.
+        // The times may have been set explicitly after the last write.
         if (error === undefined && (found > size || !isEarlier(written, ctime))) {
           inode.data.mtime = laterTime(written, mtime)
           txn.resize(inode, Math.max(found, size))

@@ -1,12 +1,14 @@
-// Finds out which clients' processes have ended. Those do not come back: what they hold is given up at once, where others would wait out the timeout of one that may
-// be alive. It is known from the client's own last word, or from the machine, where the client runs on that of this MDS. A connection that ends says nothing by itself.
+// Client liveness. When a client's process has exited, its session is evicted immediately, so that other clients need not wait for the
+// session timeout.
+// The MDS learns of an exit from the client's final message, or by checking the process if it runs on the same host. A closed connection
+// alone does not prove an exit.
 
 import type { Jobs } from '../runtime/jobs.ts'
 import type { PartHost } from '../runtime/part-host.ts'
 import type { Session } from './session.ts'
 import type { Sessions } from './sessions.ts'
 
-const ENDED = 'its process has ended'
+const ENDED = 'its process has exited'
 
 export interface LivenessHost extends PartHost {
   readonly jobs: Pick<Jobs, 'start'>
@@ -15,17 +17,17 @@ export interface LivenessHost extends PartHost {
 
 export class Liveness {
   readonly #core: LivenessHost
-  /** Sessions that nobody can be reached by, and whose processes are being looked for. */
+  /** The disconnected sessions whose processes are being checked. */
   readonly #checking = new Set<Session>()
 
   constructor(core: LivenessHost) {
     this.#core = core
   }
-  /** It has said so itself. */
+  /** Evicts a session whose process is known to have exited. */
   ended(session: Session): void {
     this.#core.sessions.evict(session, ENDED)
   }
-  /** Looks once whether there still is somebody to come back. */
+  /** Checks once whether a disconnected session's process still exists. */
   check(session: Session): void {
     if (session.process === '' || this.#checking.has(session) || !mayEnd(session)) return
     this.#checking.add(session)

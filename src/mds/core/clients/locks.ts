@@ -1,4 +1,4 @@
-// flock and byte-range locks (fcntl). They are kept in memory, and clients claim them again after a take-over. As on Linux, only a lock
+// flock and byte-range locks (fcntl). They are kept in memory, and clients reclaim them after a failover. As on Linux, only a lock
 // that is held blocks a request. Waiting requests are retried in order of arrival whenever the held locks change.
 import { LockRule, LockType, pb } from '../../../../proto/mod.ts'
 import { withoutRange, withRange } from '../../../base/mod.ts'
@@ -9,7 +9,7 @@ import type { Request } from '../ops/request.ts'
 import type { PartHost } from '../runtime/part-host.ts'
 import type { Session } from './session.ts'
 
-/** Locks held and waited for on one inode. A waiting request may exceed it by the one range that it splits off. */
+/** The maximum number of held and waiting locks on one inode. A waiting request may exceed it by the one range that it splits off. */
 const LOCKS_MAX = 4096
 const WHOLE = Number.MAX_SAFE_INTEGER
 
@@ -20,7 +20,7 @@ export interface Lock {
   readonly rule: number
   readonly type: number
   readonly start: number
-  /** Exclusive. */
+  /** The end of the range, exclusive. */
   readonly end: number
 }
 interface LockWaiter {
@@ -36,7 +36,7 @@ interface State {
 export function lockOf(session: Session, lock: pb.FileLock.$Properties | null | undefined): Lock {
   const { rule, type, start, length, owner, pid } = new pb.FileLock(lock ?? {})
   if ((rule !== LockRule.fcntl && rule !== LockRule.flock) || type < LockType.shared || type > LockType.unlock)
-    throw new MdsError('EINVAL', 'not a lock')
+    throw new MdsError('EINVAL', 'invalid lock rule or type')
   const end = rule === LockRule.flock || length === 0 ? WHOLE : start + length
   if (!Number.isSafeInteger(end) || (rule === LockRule.fcntl && start >= end)) throw new MdsError('EINVAL', 'the range is too large')
   return { client: session.id, owner, pid, rule, type, start: rule === LockRule.flock ? 0 : start, end }
@@ -56,7 +56,7 @@ const toFileLock = (inode: Inode, lock: Lock): pb.FileLock.$Properties => ({
   clientId: lock.client,
 })
 
-/** The locks that are held once a request is carried out. */
+/** Returns the locks that are held after a request is applied. */
 function heldAfter(held: readonly Lock[], lock: Lock): Lock[] {
   const own = held.filter((other) => isSameOwner(other, lock))
   const changed = lock.type === LockType.unlock ? withoutRange(own, lock) : withRange(own, lock)
@@ -98,13 +98,13 @@ export class Locks {
     }
   }
 
-  /** What stands in the way of a lock, or the lock as type unlock. */
+  /** Returns a conflicting lock, or the given lock with type unlock if there is none. */
   test(inode: Inode, lock: Lock): pb.FileLock.$Properties {
     const blocking = this.#states.get(inode)?.held.find((held) => conflict(held, lock))
     return toFileLock(inode, blocking ?? { ...lock, type: LockType.unlock })
   }
 
-  /** Answers the request now, or when the lock is granted. @throws MdsError EAGAIN, ENOMEM. */
+  /** Replies to the request now, or when the lock is granted. @throws MdsError EAGAIN, ENOMEM. */
   set(request: Request, inode: Inode, lock: Lock, wait: boolean): void {
     const state = this.#state(inode)
     const mustWait = isBlocked(state, lock)
@@ -119,18 +119,18 @@ export class Locks {
       return
     }
     state.held = held
-    // Earlier clients give up a wait by unlocking its range.
+    // Older clients cancel a wait by unlocking its range.
     if (lock.type === LockType.unlock)
       this.#interrupt(state, (w) => !w.request.msg.lock?.waitId && isSameOwner(w.lock, lock) && overlap(w.lock, lock))
     request.reply({ lock: toFileLock(inode, lock) })
     this.#serve(inode, state)
   }
-  /** Ends a request that still waits. The locks that its owner holds do not change. */
+  /** Cancels a waiting request. The locks that its owner holds do not change. */
   cancel(session: Session, inode: Inode, { owner }: Lock, waitId: number): void {
     const isMeant = ({ msg: { lock } }: Request): boolean => lock?.wait === true && lock.waitId === waitId && lock.owner === owner
     const state = this.#states.get(inode)
     if (state) this.#interrupt(state, ({ request }) => request.session === session && isMeant(request))
-    // After a take-over, the request may still be waiting for its inode to load.
+    // After a failover, the request may still be waiting for its inode to load.
     for (const request of session.requests.values())
       if (request.msg.ino === inode.ino && isMeant(request)) request.fail(new MdsError('EINTR'))
   }
@@ -139,7 +139,7 @@ export class Locks {
     state.waiting = state.waiting.filter((waiting) => !meant.includes(waiting))
     for (const { request } of meant) request.fail(new MdsError('EINTR'))
   }
-  /** A lock that was held before a take-over. */
+  /** Restores a lock that a client held before a failover. */
   restore(session: Session, inode: Inode, lock: Lock): void {
     if (lock.type === LockType.unlock) return
     const state = this.#state(inode)
@@ -166,7 +166,7 @@ export class Locks {
     for (const { waiting } of this.#states.values()) if (waiting.length > 0) return true
     return false
   }
-  /** Requests that wait for a lock, each with a client that holds what stands in its way. */
+  /** Yields each waiting request with a client that holds a conflicting lock. */
   *waits(): Iterable<{ request: Request; inode: Inode; client: number }> {
     for (const [inode, { held, waiting }] of this.#states) {
       for (const { lock, request } of waiting) {
@@ -186,7 +186,7 @@ export class Locks {
     }
     session.locked.clear()
   }
-  /** The inode is gone, and its locks with it. */
+  /** Drops the locks of a removed inode. */
   forget(inode: Inode): void {
     const state = this.#states.get(inode)
     if (!state) return

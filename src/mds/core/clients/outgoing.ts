@@ -1,16 +1,16 @@
-// Messages to clients: they leave at the end of a step, in order, each once what it tells is in the journal.
+// Outgoing messages to clients. They are sent at the end of a step, in order, once the event that each depends on is durable.
 import type { pb } from '../../../../proto/mod.ts'
 import type { Effect, OutMessage } from '../runtime/effects.ts'
 import type { Session } from './session.ts'
 
 /**
- * Nobody is told of an event so far ahead of the journal's end. A new MDS counts events and inodes from as far behind its predecessor's journal, so that none
- * of their numbers comes again with another meaning.
+ * The maximum number of events by which a message may be ahead of the journal. A new MDS skips this many event and inode numbers after the
+ * end of the journal, so that it never reuses a number that a client has seen.
  */
 export const UNSAFE_EVENTS_MAX = 1024
 
 export interface OutgoingHost {
-  /** The newest event, and the newest that is in the journal. */
+  /** `seq` is the newest event, and `durable` is the newest event in the journal. */
   readonly seq: number
   readonly durable: number
   emit(effect: Effect): void
@@ -18,26 +18,26 @@ export interface OutgoingHost {
 
 export class Outgoing {
   readonly #host: OutgoingHost
-  /** Those with something to say. */
+  /** The sessions with queued messages. */
   readonly #sessions = new Set<Session>()
-  /** Acknowledgements wait for events up to this one. */
+  /** The newest event whose acknowledgement a client is waiting for. */
   #awaited = 0
 
   constructor(host: OutgoingHost) {
     this.#host = host
   }
-  /** `gate`: the event that it tells of; `isNews`: it can wait for the next message, or tick. */
+  /** Queues a message until event `gate` is durable. With `isNews`, it may also wait for the next message or tick. */
   send(session: Session, message: OutMessage, gate: number, isNews = false): void {
     session.queue(message, Math.max(gate, this.#host.seq - UNSAFE_EVENTS_MAX), false, isNews)
     this.#sessions.add(session)
   }
-  /** Tells a client that something is in the journal; with `isAwaited` it waits for that. */
+  /** Queues an acknowledgement that event `gate` is durable. `isAwaited` means that the client is blocked on it. */
   acknowledge(session: Session, message: OutMessage, gate: number, isAwaited: boolean): void {
     session.queue(message, gate, true)
     this.#sessions.add(session)
     if (isAwaited) this.#awaited = Math.max(this.#awaited, gate)
   }
-  /** @returns whether somebody waits for the journal. */
+  /** Sends the messages that are due. @returns whether a client is waiting for the journal. */
   flush(isTick: boolean): boolean {
     const { durable } = this.#host
     let isBlocked = false

@@ -1,4 +1,4 @@
-// Clients' sessions: who they are, what they hold, what was answered, and the messages that wait for the journal.
+// A client session: the client's identity, its caps, its completed requests, and the messages that wait for the journal.
 import { FULL_MDS_ACCESS } from '../../../base/mod.ts'
 import type { Cap, Inode } from '../metadata/inode.ts'
 import type { Request } from '../ops/request.ts'
@@ -12,18 +12,21 @@ export interface CompletedRequest {
 }
 interface QueuedMessage {
   readonly message: OutMessage
-  /** Not before this event is durable. */
+  /** The message must not be sent before this event is durable. */
   readonly gate: number
-  /** Tells only that something is durable: what comes after it need not wait for it. */
+  /** The message only acknowledges durability, so later messages may overtake it. */
   readonly isAck: boolean
 }
 
-/** Requests of one client that may be under way; more end its session. */
+/** The maximum number of requests in flight per client. A client that exceeds it is evicted. */
 export const REQUESTS_MAX = 4096
-/** Changes of one client that are remembered for retries; a client that never says what it has settled loses the oldest. */
+/**
+ * The maximum number of completed requests remembered per client for retries. If a client never advances its oldest tid, the oldest entries
+ * are dropped.
+ */
 export const COMPLETED_MAX = 8192
 
-/** The id of who will not ask again: an MDS makes the files again that lost clients had synced. */
+/** The session id under which the MDS re-creates files that lost clients had synced. No client retries these requests. */
 export const NO_SESSION_ID = 0
 
 export class Session {
@@ -32,24 +35,24 @@ export class Session {
   readonly nonce: number
   radosAddr: string
   readonly metadata: Readonly<Record<string, string>>
-  /** For `Env.processes`; '': not known. */
+  /** The client's process identity for `Env.processes`, or '' if unknown. */
   readonly process: string
-  /** Its connection stands, as far as is known. */
+  /** Whether the client's connection is believed to be up. */
   isConnected = false
-  /** The shell's name for its connection; 0: none now. */
+  /** The daemon's id for the connection, or 0 if there is none. */
   connection = 0
-  /** 'reconnecting': known from the predecessor, and not heard from yet. */
+  /** 'reconnecting' means that the session was loaded from the table and its client has not reconnected yet. */
   state: 'open' | 'reconnecting' | 'evicting' | 'closed' = 'open'
   readonly caps = new Map<number, Cap>()
   readonly completed = new Map<number, CompletedRequest>()
-  /** Every tid below is settled at the client. */
+  /** The client will not retry any tid below this value. */
   settled = 0
   readonly requests = new Map<number, Request>()
-  /** Inodes whose byte-range and whole-file locks it holds or waits for. */
+  /** The inodes on which the client holds or waits for file locks. */
   readonly locked = new Set<Inode>()
-  /** Monotonic ms. */
+  /** The monotonic time of the last renewal, in milliseconds. */
   renewedAt = 0
-  /** What its client's key allows. */
+  /** The access that the client's key allows. */
   access = FULL_MDS_ACCESS
   recalledAt = 0
   #outbox: QueuedMessage[] = []
@@ -65,12 +68,12 @@ export class Session {
   get key(): string {
     return sessionKey(this.peer, this.nonce)
   }
-  /** Messages leave in order; each once what it tells is durable, acknowledgements aside. */
+  /** Queues a message. Messages are sent in order, each once event `gate` is durable. Acknowledgements are exempt from the ordering. */
   queue(message: OutMessage, gate: number, isAck: boolean, isNews = false): void {
     this.#outbox.push({ message, gate, isAck })
     if (!isNews) this.isDue = true
   }
-  /** What may leave now. */
+  /** Removes and returns the messages that may be sent now. */
   take(durable: number): OutMessage[] {
     const due: OutMessage[] = []
     const left: QueuedMessage[] = []
@@ -90,9 +93,9 @@ export class Session {
   get isEmpty(): boolean {
     return this.#outbox.length === 0
   }
-  /** There is more than news that can wait for the next message or tick. */
+  /** Whether the queue has a message that should not wait for the next message or tick. */
   isDue = false
-  /** Something that the client needs to go on waits for the journal. */
+  /** Whether a message that the client needs is waiting for the journal. */
   isBlocked = false
   discard(): void {
     this.#outbox = []

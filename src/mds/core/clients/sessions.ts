@@ -1,5 +1,6 @@
-// The sessions of all clients: opened, renewed, taken up again after a take-over, and ended. An unresponsive client is shut out from the OSDs before what it held is
-// given to others. A client is its messenger name and nonce, which it has proved; what it sends is checked before it is believed.
+// The session table. It opens, renews, reconnects and closes client sessions. An unresponsive client is blocklisted before its caps are
+// issued to other clients.
+// A client is identified by its authenticated messenger name and nonce. Its messages are validated before they are used.
 import { CapOp, pb, SessionOp } from '../../../../proto/mod.ts'
 import { mdsAccess } from '../../../base/mod.ts'
 import { seal, TABLES, unseal } from '../format/records.ts'
@@ -40,7 +41,7 @@ export interface SessionsHost extends PartHost {
     'cacheMax' | 'capsPerClientMax' | 'fsName' | 'osdEpoch' | 'restoredMs' | 'isRestoredWhole' | 'sessionAutocloseMs' | 'sessionTimeoutMs'
   >
   readonly outgoing: Pick<Outgoing, 'acknowledge' | 'send'>
-  readonly presence: Pick<Liveness, 'ended' | 'check'>
+  readonly liveness: Pick<Liveness, 'ended' | 'check'>
   readonly replay: Pick<ClientReplay, 'hasLostClient'>
   request(session: Session, msg: pb.ClientRequest, replayed?: () => void): void
   readonly sizes: Pick<FileSizes, 'recover'>
@@ -55,7 +56,7 @@ export class Sessions {
   readonly #byConnection = new Map<number, Session>()
   #nextId = 1
 
-  /** The OSDMap in which everybody evicted so far is fenced off. */
+  /** The OSD epoch barrier: an OSDMap epoch in which every client evicted so far is blocklisted. */
   #barrier: number
 
   constructor(core: SessionsHost) {
@@ -72,8 +73,8 @@ export class Sessions {
     return this.#byId.size
   }
 
-  // --- from the table ---
-  /** What the predecessor knew. */
+  // --- loading ---
+  /** Loads the sessions of the previous MDS. */
   load(records: Iterable<readonly [string, Uint8Array]>): void {
     for (const [key, value] of records) {
       if (key === 'next') this.#nextId = unseal(pb.MdsCounter, value, TABLES.sessions, key).value
@@ -100,9 +101,9 @@ export class Sessions {
       this.#message(connection, message)
     } catch (thrown) {
       if (!(thrown instanceof MalformedMessage)) throw thrown
-      this.#core.log('warn', `${connection.peer} sent a bad ${message.type}: ${thrown.why}`)
+      this.#core.log('warn', `${connection.peer} sent an invalid ${message.type}: ${thrown.why}`)
       const session = this.#byConnection.get(connection.id)
-      if (session) this.evict(session, `a bad ${message.type}`)
+      if (session) this.evict(session, `it sent an invalid ${message.type}`)
       this.#core.emit({ type: 'close', connection: connection.id })
     }
   }
@@ -117,7 +118,7 @@ export class Sessions {
     }
     const session = this.#byConnection.get(connection.id)
     if (!session || session.state === 'closed') {
-      // Late words of a session that has ended.
+      // A late message for a closed session.
       this.#core.emit({ type: 'send', connection: connection.id, message: { type: 'ClientSession', body: { op: SessionOp.close } } })
       return
     }
@@ -150,21 +151,22 @@ export class Sessions {
       this.#refuse(connection, `EAGAIN: this MDS is ${core.state}`)
       return
     }
-    if (!connection.peer.startsWith('client.') && !connection.peer.startsWith('mds.')) throw new MalformedMessage('not a client')
+    if (!connection.peer.startsWith('client.') && !connection.peer.startsWith('mds.'))
+      throw new MalformedMessage('the peer is not a client')
     const access = mdsAccess(connection.caps, core.options.fsName, connection.host)
     if (!access) {
-      this.#refuse(connection, `EACCES: the mds caps of ${connection.peer} do not allow this file system`)
+      this.#refuse(connection, `EACCES: the mds caps of ${connection.peer} do not allow access to this file system`)
       return
     }
     if (body.fs !== '' && body.fs !== core.options.fsName) {
       this.#refuse(connection, `ENOENT: this MDS serves ${core.options.fsName}, not ${body.fs}`)
       return
     }
-    if (!ADDRESS.test(body.radosAddr)) throw new MalformedMessage('no rados_addr')
+    if (!ADDRESS.test(body.radosAddr)) throw new MalformedMessage('rados_addr is missing or invalid')
     if (Object.keys(body.metadata).length > METADATA_MAX || JSON.stringify(body.metadata).length > 16_384)
       throw new MalformedMessage('too much metadata')
     const earlier = this.#byKey.get(sessionKey(connection.peer, connection.nonce))
-    if (earlier) this.#end(earlier, 'begun anew')
+    if (earlier) this.#end(earlier, 'the client opened a new session')
     if (this.#byId.size >= SESSIONS_MAX) {
       this.#refuse(connection, 'ENOMEM: too many sessions')
       return
@@ -231,43 +233,43 @@ export class Sessions {
         this.#core.waits.isGone(session, body.process)
         return
       default:
-        throw new MalformedMessage(`session op ${body.op}`)
+        throw new MalformedMessage(`unexpected session op ${body.op}`)
     }
   }
 
   sendWait(session: Session, wait: pb.ClientSession.$Properties): void {
     this.#sendSession(session, { op: SessionOp.waits, ...wait })
   }
-  /** Says that an event is in the journal as soon as it is. */
+  /** Notifies the client as soon as an event is durable. */
   sendSafe(session: Session, event: number): void {
     const core = this.#core
     const seq = Math.min(event, core.seq)
     core.outgoing.acknowledge(session, { type: 'ClientSession', body: { op: SessionOp.safe, seq } }, seq, true)
   }
 
-  /** A client's connection has ended for good; it may come back with another until the session times out. */
+  /** Handles a permanently closed connection. The session remains until it times out, unless the client's process has exited. */
   disconnected(connection: number, isLast: boolean): void {
     const session = this.#byConnection.get(connection)
     if (!session) return
     this.#byConnection.delete(connection)
     session.connection = 0
     session.isConnected = false
-    // What was queued for that connection is lost, and with it what the client knows: it has to begin anew.
+    // The queued messages are lost, so the client's state is incomplete and it must open a new session.
     session.discard()
-    if (isLast) this.#core.presence.ended(session)
-    else this.#core.presence.check(session)
+    if (isLast) this.#core.liveness.ended(session)
+    else this.#core.liveness.check(session)
   }
   interrupted(connection: number): void {
     const session = this.#byConnection.get(connection)
     if (!session) return
     session.isConnected = false
-    this.#core.presence.check(session)
+    this.#core.liveness.check(session)
   }
 
   // --- requests ---
   request(session: Session, msg: pb.ClientRequest): void {
     const core = this.#core
-    if (msg.tid === 0) throw new MalformedMessage('a request without tid')
+    if (msg.tid === 0) throw new MalformedMessage('the request has no tid')
     for (const release of msg.releases) this.#core.capMessages.release(session, new pb.CapRelease(release))
     if (msg.oldestTid > session.settled) session.settled = msg.oldestTid
     if (session.requests.has(msg.tid)) return
@@ -276,16 +278,16 @@ export class Sessions {
       core.outgoing.send(session, { type: 'ClientReply', body: { tid: msg.tid, result: done.result } }, core.seq)
       return
     }
-    if (msg.tid < session.settled) throw new MalformedMessage('a request of before what is settled')
-    if (session.requests.size >= REQUESTS_MAX) throw new MalformedMessage('too many requests under way')
-    if (session.state === 'reconnecting') throw new MalformedMessage('a request before it has reconnected')
+    if (msg.tid < session.settled) throw new MalformedMessage("the request's tid is below the client's oldest tid")
+    if (session.requests.size >= REQUESTS_MAX) throw new MalformedMessage('too many requests in flight')
+    if (session.state === 'reconnecting') throw new MalformedMessage('the request was sent before the reconnect')
     if (core.state !== 'active') {
       if (!core.startup.keep(session, msg)) throw new MalformedMessage('too many requests before the MDS is active')
       return
     }
     core.request(session, msg)
   }
-  /** Forgets what the client has settled, in a change that is under way. */
+  /** Trims the completed requests that the client will not retry, as part of this transaction. */
   settle(session: Session, txn: Txn): void {
     const { completed } = session
     for (const tid of completed.keys()) {
@@ -295,7 +297,7 @@ export class Sessions {
     }
   }
 
-  // --- after a take-over ---
+  // --- after a failover ---
   #reconnect(connection: Connection, body: pb.ClientReconnect): void {
     const core = this.#core
     const session = this.#byKey.get(sessionKey(connection.peer, connection.nonce))
@@ -309,12 +311,15 @@ export class Sessions {
       return
     }
     const access = mdsAccess(connection.caps, core.options.fsName, connection.host)
-    if (!access) throw new MalformedMessage('its key allows it no more')
+    if (!access) throw new MalformedMessage("the client's key no longer allows access to this file system")
     session.access = access
     this.#attach(session, connection)
     core.startup.reconnected(session, body)
   }
-  /** Ends the sessions that came with a restored state. Nobody is fenced off: their clients have mounted anew, or were never in this cluster. */
+  /**
+   * Closes the sessions that came from a restored state. Their clients are not blocklisted, because they have remounted or were never in
+   * this cluster.
+   */
   endRestored(): void {
     const { options, replay } = this.#core
     const { restoredMs = 0, isRestoredWhole } = options
@@ -322,29 +327,29 @@ export class Sessions {
     for (const session of [...this.#byId.values()]) {
       if (Number(session.metadata['restored_ms'] ?? 0) < restoredMs) this.#end(session, 'the cluster has been restored')
     }
-    // To look for what they may have made beside the journal takes a thousand reads.
+    // Skip the search for lost files, which takes about a thousand reads.
     if (isRestoredWhole) replay.hasLostClient = someoneIsLost
   }
-  /** The client's state is whole again. */
+  /** Reopens a session once its client's state is fully restored. */
   reopen(session: Session): void {
     session.state = 'open'
     session.renewedAt = this.#core.monoMs
     this.#sendSession(session, { op: SessionOp.open })
   }
 
-  // --- the end ---
-  /** Ends a session that has been given up in order: what it held is free. */
+  // --- closing and eviction ---
+  /** Closes a session and releases its caps and locks. */
   #end(session: Session, why: string, seq = 0): void {
     const core = this.#core
     if (session.state === 'closed') return
     session.state = 'closed'
     if (core.state !== 'active') core.replay.hasLostClient = true
-    core.log('info', `session ${session.id} of ${session.peer} ends: ${why}`)
+    core.log('info', `closing session ${session.id} of ${session.peer}: ${why}`)
     for (const request of [...session.requests.values()]) request.settle()
     core.locks.dropSession(session)
     for (const cap of [...session.caps.values()]) {
       const { inode } = cap
-      // An end without a flush: only the objects know how far it wrote.
+      // The client did not flush, so the size must be recovered from the objects.
       if ((cap.issued & WRITE) !== 0 && why !== CLOSED) core.sizes.recover(inode)
       core.caps.drop(cap)
     }
@@ -362,7 +367,7 @@ export class Sessions {
       this.#sendSession(session, { op: SessionOp.close, seq }, gate)
     }
   }
-  /** Ends a session against its will: OSDs refuse its client before anybody else gets what it held. */
+  /** Evicts a session. The client is blocklisted before any other client receives its caps. */
   evict(session: Session, why: string): void {
     const core = this.#core
     if (session.state === 'evicting' || session.state === 'closed') return
@@ -371,12 +376,12 @@ export class Sessions {
     core.jobs.start({ kind: 'blocklist', addr: session.radosAddr }, 0, (epoch, error) => {
       if (session.state !== 'evicting') return
       if (error !== undefined) {
-        core.log('warn', `${session.radosAddr} could not be blocklisted: ${error}`)
+        core.log('warn', `cannot blocklist ${session.radosAddr}: ${error}`)
         session.state = 'open'
         session.renewedAt = Math.min(session.renewedAt, core.monoMs - core.options.sessionAutocloseMs - 1)
         return
       }
-      // OSDs that do not have that map yet get it from whoever uses what the client held.
+      // Other clients use this map for their I/O, so an OSD must have it before it serves them the evicted client's files.
       this.#barrier = Math.max(this.#barrier, epoch)
       for (const other of this.#byId.values())
         if (other !== session && other.state === 'open') this.#sendSession(other, { op: SessionOp.barrier })
@@ -388,19 +393,19 @@ export class Sessions {
   tick(): void {
     const core = this.#core
     const { sessionTimeoutMs, sessionAutocloseMs, capsPerClientMax } = core.options
-    // Before it is active, changes that are done again may wait for what a client holds.
+    // Timeouts also apply during client replay, because a replayed request may wait for a client's caps.
     if (core.state !== 'active' && core.state !== 'clientreplay') return
     for (const session of [...this.#byId.values()]) {
       if (session.state !== 'open') continue
       const silentMs = core.monoMs - session.renewedAt
-      if (silentMs > sessionAutocloseMs) this.evict(session, `silent for ${Math.round(silentMs / 1000)} s`)
+      if (silentMs > sessionAutocloseMs) this.evict(session, `no cap renewal for ${Math.round(silentMs / 1000)} s`)
       else if (silentMs > sessionTimeoutMs && this.#isBlockingOthers(session))
-        this.evict(session, 'silent, and others wait for what it holds')
+        this.evict(session, 'the client is unresponsive and other clients are waiting for its caps')
     }
     for (const cap of core.caps.revoking) {
       const session = this.#byId.get(cap.client)
       if (session?.state === 'open' && core.monoMs - cap.revokedAt > sessionAutocloseMs)
-        this.evict(session, 'it does not give back what it was asked for')
+        this.evict(session, 'the client has not responded to a cap revoke')
     }
     const crowded = core.cache.size > core.options.cacheMax
     for (const session of this.#byId.values()) {
@@ -414,7 +419,7 @@ export class Sessions {
     for (const cap of this.#core.caps.revoking) if (cap.client === session.id) return true
     return false
   }
-  /** Tells holders that an inode is gone. */
+  /** Drops all caps on a removed inode and notifies their clients. */
   dropHolders(inode: Inode): void {
     for (const cap of [...inode.caps.values()]) {
       const session = this.#byId.get(cap.client)

@@ -1,4 +1,4 @@
-// Puts inodes into the form that clients get.
+// The encoding of inodes for clients (InodeStat).
 import { Buffer } from 'node:buffer'
 import type { pb } from '../../../../proto/mod.ts'
 import type { Snaps } from '../background/snaps.ts'
@@ -22,10 +22,10 @@ export function inodeStat(
   return stat
 }
 
-/** What is told of one that its client's key does not let it read: enough to go on to what is below. */
+/** Returns the attributes for a client whose key may not read the inode. They are just enough to walk through it. */
 export const minimalStat = ({ data: { ino, mode, uid, gid } }: Inode): pb.InodeStat.$Properties => ({ ino, mode, uid, gid, nlink: 1 })
 
-/** What is stored of an inode, now (snapid 0) or at a snapshot. */
+/** Returns the stored attributes of an inode, for the head (snapid 0) or a snapshot. */
 export function dataStat(data: InodeData, snapid: number): pb.InodeStat.$Properties {
   const type = data.mode & S_IFMT
   const stat: pb.InodeStat.$Properties = {
@@ -59,7 +59,7 @@ export function dataStat(data: InodeData, snapid: number): pb.InodeStat.$Propert
   return stat
 }
 
-/** The nearest directory with a quota, itself included; 0: none. */
+/** Returns the inode number of the nearest directory with a quota, starting at the inode itself, or 0. */
 export function quotaIno(inode: Inode): number {
   for (let at: Inode | undefined = inode; at; at = at.parent) {
     if (at.isDir && (at.data.quotaMaxBytes > 0 || at.data.quotaMaxFiles > 0)) return at.ino

@@ -1,5 +1,6 @@
-// Vouchers (MdsVoucher): with one, a file that has just been made, written and synced need not wait for the journal. Its client writes it along with the data. Should the
-// journal lose the file and its client not come back, an MDS that takes over makes the file again from there (`client-replay.ts`).
+// Vouchers (MdsVoucher) let the sync of a newly created file return without waiting for the journal. The client writes the voucher with the
+// file's data. If the journal loses the file and the client does not reconnect, the next MDS re-creates the file from the voucher
+// (`client-replay.ts`).
 import { createHmac, createSecretKey, type KeyObject, timingSafeEqual } from 'node:crypto'
 import { pb } from '../../../../proto/mod.ts'
 import { sameLayout, seal, TABLES, unseal } from '../format/records.ts'
@@ -17,13 +18,13 @@ export interface VouchersHost extends PartHost {
 
 export class Vouchers {
   readonly #core: VouchersHost
-  /** As an object: Node takes six times as long to sign with bytes. */
+  /** The signing key. Node signs six times faster with a KeyObject than with raw bytes. */
   #key: KeyObject | undefined
 
   constructor(core: VouchersHost) {
     this.#core = core
   }
-  /** The file system's key, as the table has it; one that has none yet gets it now. */
+  /** Loads the file system's key from the table, or stores a new key if there is none. */
   load(rows: readonly (readonly [string, Uint8Array])[]): void {
     const core = this.#core
     const row = rows.find(([key]) => key === KEY)
@@ -32,14 +33,16 @@ export class Vouchers {
     if (!row) core.change('voucher key', (txn) => txn.put(TABLES.inotable, KEY, seal(pb.MdsVoucherKey, { value })))
   }
 
-  /** For a file that this request makes with that event. Only files in the default layout are looked for after a take-over. */
+  /**
+   * Creates the voucher for a new file. Only files with the default layout get one, because only those are searched for after a failover.
+   */
   make(msg: pb.ClientRequest, inode: Inode, event: number): Uint8Array | undefined {
     const { ino, layout, btime } = inode.data
     if (!msg.vouch || !inode.isFile || !sameLayout(layout, this.#core.pools.defaultLayout)) return undefined
     const request = pb.ClientRequest.encode({ ...msg, releases: [], event, made: ino, stamp: btime })
     return pb.MdsVoucher.encode({ request, signature: this.#sign(request) })
   }
-  /** The request that made the file with this number; undefined: none that an MDS has vouched for. */
+  /** Returns the request that created this inode, or undefined if the voucher is invalid. */
   read(voucher: Uint8Array, ino: number): pb.ClientRequest | undefined {
     try {
       const { request, signature } = pb.MdsVoucher.decode(voucher)

@@ -1,4 +1,5 @@
-// Tells who waits for whom: the clients that wait, after a moment, and the administrator, when it lasts (Ceph's MDS_CLIENT_LATE_RELEASE, MDS_SLOW_REQUEST).
+// Wait reports. After a second, a blocked client is notified of the client that blocks it. Longer waits raise health warnings (Ceph's
+// MDS_CLIENT_LATE_RELEASE and MDS_SLOW_REQUEST).
 
 import type { Inode } from '../metadata/inode.ts'
 import type { PartHost } from '../runtime/part-host.ts'
@@ -10,16 +11,16 @@ import type { Session } from './session.ts'
 import type { Sessions } from './sessions.ts'
 
 const REPORT_AFTER_MS = 1000
-/** A client that does not give back what it is asked for. */
+/** The age at which an unacknowledged revoke raises a health warning. */
 const LATE_MS = 15_000
 /** mds_op_complaint_time */
 const SLOW_MS = 30_000
-/** As many are looked at and told of in a tick. */
+/** The maximum number of waits examined and reported per tick. */
 const WAITS_MAX = 1000
 
 interface BlockedWait {
   readonly session: Session
-  /** Of the request that waits; 0: it waits for caps. */
+  /** The tid of the waiting request, or 0 if the client is waiting for caps. */
   readonly tid: number
   readonly inode: Inode
   readonly holder: Session
@@ -39,13 +40,13 @@ const placeOf = (inode: Inode): string => {
 export interface WaitReportsHost extends PartHost {
   readonly caps: Pick<Caps, 'revoking'>
   readonly locks: Pick<Locks, 'isAwaited' | 'waits'>
-  readonly presence: Pick<Liveness, 'ended'>
+  readonly liveness: Pick<Liveness, 'ended'>
   readonly sessions: Pick<Sessions, 'all' | 'byId' | 'sendWait'>
 }
 
 export class WaitReports {
   readonly #core: WaitReportsHost
-  /** What was told and still holds. */
+  /** The reported waits that are still blocked. */
   #reported = new Set<string>()
 
   constructor(core: WaitReportsHost) {
@@ -57,16 +58,16 @@ export class WaitReports {
       if (this.#reported.size > 0) this.#reported = new Set()
       return
     }
-    const told = new Set<string>()
+    const reported = new Set<string>()
     for (const { session, tid, inode, holder, what } of this.#all()) {
       const key = `${session.id} ${tid} ${inode.ino} ${holder.id}`
-      told.add(key)
+      reported.add(key)
       if (!this.#reported.has(key)) {
         this.#core.sessions.sendWait(session, { seq: tid, ino: inode.ino, waitsFor: what, process: holder.process })
       }
-      if (told.size >= WAITS_MAX) break
+      if (reported.size >= WAITS_MAX) break
     }
-    this.#reported = told
+    this.#reported = reported
   }
   *#all(): Iterable<BlockedWait> {
     const { caps, locks, sessions, monoMs } = this.#core
@@ -83,20 +84,20 @@ export class WaitReports {
     for (const { request, inode, client } of locks.waits()) {
       const holder = sessions.byId(client)
       if (!holder || monoMs - request.sinceMs < REPORT_AFTER_MS) continue
-      const what = `the lock on ${placeOf(inode)} that ${nameOf(holder)} holds`
+      const what = `the lock on ${placeOf(inode)} held by ${nameOf(holder)}`
       yield { session: request.session, tid: request.msg.tid, inode, holder, what }
     }
   }
-  /** A client has looked for the process of another that it waits for, on the machine of both. */
+  /** Handles a client's report that the process blocking it, on the same host, has exited. */
   isGone(asker: Session, process: string): void {
     if (process === '') return
     for (const session of [...this.#core.sessions.all]) {
-      // Whoever has the same key could end that session anyway. One that can be reached lives.
-      if (session.process === process && session.peer === asker.peer && !session.isConnected) this.#core.presence.ended(session)
+      // Accept the report only from a client with the same key, which could end that session anyway. A connected client is alive.
+      if (session.process === process && session.peer === asker.peer && !session.isConnected) this.#core.liveness.ended(session)
     }
   }
 
-  /** Lines of the daemon's health. */
+  /** Returns the daemon's health messages. */
   health(): string[] {
     const { caps, sessions, monoMs } = this.#core
     const late = new Set([...caps.revoking].flatMap(({ client, revokedAt }) => (monoMs - revokedAt > LATE_MS ? [client] : [])))

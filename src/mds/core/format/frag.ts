@@ -1,17 +1,17 @@
-// Directory fragments (Ceph's frag_t): a directory's names are spread by hash over the leaves of a binary tree. A fragment's code is
-// its depth in bits 24-31 and the hash bits that its names share, left-aligned, in bits 0-23.
+// Dirfrag identifiers (Ceph's frag_t). A directory's entries are distributed by name hash over the leaves of a binary tree. A dirfrag's
+// code has its depth in bits 24-31, and the hash prefix of its names, left-aligned, in bits 0-23.
 import { utf8, xxh32 } from '../../../base/mod.ts'
 
 export const ROOT_FRAG = 0
 const HASH_BITS = 24
-/** Deeper than this a fragment is not split, however long it grows. */
+/** The maximum depth. A dirfrag at this depth is never split. */
 export const FRAG_BITS_MAX = 16
 
 const bitsOf = (code: number): number => code >>> HASH_BITS
 const prefixOf = (code: number): number => code & 0xff_ffff
 const codeOf = (bits: number, value: number): number => ((bits << HASH_BITS) | value) >>> 0
 
-/** Where a name falls: 24 bits. */
+/** Returns the 24-bit hash of a name. */
 export const nameHash = (name: string): number => xxh32(utf8(name)) >>> 8
 
 export function fragContains(code: number, hash: number): boolean {
@@ -24,7 +24,7 @@ export function splitFrag(code: number): [number, number] {
   return [codeOf(bits, value), codeOf(bits, value | (1 << (HASH_BITS - bits)))]
 }
 export const canSplit = (code: number): boolean => bitsOf(code) < FRAG_BITS_MAX
-/** The parent of a fragment, and the other half of that. Not for the root. */
+/** Returns a dirfrag's parent and sibling. Not valid for the root. */
 export function parentFrag(code: number): { parent: number; sibling: number } {
   const bits = bitsOf(code)
   const bit = 1 << (HASH_BITS - bits)
@@ -32,10 +32,10 @@ export function parentFrag(code: number): { parent: number; sibling: number } {
   return { parent: codeOf(bits - 1, value & ~bit), sibling: codeOf(bits, value ^ bit) }
 }
 
-/** Leaves in the order in which a listing goes through them. */
+/** Sorts leaves into listing order. */
 export const sortFrags = (codes: readonly number[]): number[] => [...codes].sort((a, b) => prefixOf(a) - prefixOf(b))
 
-/** The leaf that holds a hash; leaves as sortFrags gives them, none for an unsplit directory. */
+/** Returns the leaf that contains a hash. `leaves` must be sorted by `sortFrags`, and is empty for an unfragmented directory. */
 export function leafOf(leaves: readonly number[], hash: number): number {
   let low = 0
   let high = leaves.length - 1
@@ -47,20 +47,20 @@ export function leafOf(leaves: readonly number[], hash: number): number {
   return leaves[low] ?? ROOT_FRAG
 }
 const endOf = (code: number): number => prefixOf(code) + 2 ** (HASH_BITS - bitsOf(code))
-/** The leaves that hold names of a fragment, which may have been split or merged since: those below it, or the one above. */
+/** Returns the current leaves that cover a dirfrag: its descendants if it has been split, or its ancestor if it has been merged. */
 export function leavesWithin(leaves: readonly number[], code: number): number[] {
   if (leaves.length === 0) return [ROOT_FRAG]
   const below = leaves.filter((leaf) => prefixOf(leaf) >= prefixOf(code) && endOf(leaf) <= endOf(code))
   return below.length > 0 ? below : [leafOf(leaves, prefixOf(code))]
 }
-/** Where a listing goes on behind a fragment; undefined: that was the last. */
+/** Returns the dirfrag at which a listing continues after `code`, or undefined at the end. */
 export function nextFrag(leaves: readonly number[], code: number): number | undefined {
   const next = endOf(code)
   if (next >= 2 ** HASH_BITS) return undefined
   const leaf = leaves.length === 0 ? ROOT_FRAG : leafOf(leaves, next)
   return prefixOf(leaf) === next ? leaf : codeOf(bitsOf(code), next)
 }
-/** Whether the leaves cover every hash once. */
+/** Returns whether the leaves cover every hash exactly once. */
 export function isFragTree(leaves: readonly number[]): boolean {
   let next = 0
   for (const leaf of leaves) {
@@ -72,10 +72,12 @@ export function isFragTree(leaves: readonly number[]): boolean {
 
 export const fragOid = (ino: number, code: number): string => `${ino.toString(16)}.${code.toString(16).padStart(8, '0')}`
 
-/** Omap keys of dentries: NAME_head, and NAME_SNAPHEX13 for what snapshots keep, up to that one. */
+/**
+ * The omap keys of dentries: NAME_head for the current version, and NAME_SNAPHEX13 for an old version that is valid up to that snapshot.
+ */
 export const headKey = (name: string): string => `${name}_head`
 export const snapKey = (name: string, last: number): string => `${name}_${last.toString(16).padStart(13, '0')}`
-/** last 0: the head. Undefined: not a dentry's key. */
+/** Parses a dentry key. `last` is 0 for the head. Returns undefined for any other key. */
 export function parseKey(key: string): { name: string; last: number } | undefined {
   const at = key.lastIndexOf('_')
   if (at <= 0) return undefined
@@ -84,7 +86,10 @@ export function parseKey(key: string): { name: string; last: number } | undefine
   return /^[0-9a-f]{13}$/.test(tail) ? { name: key.slice(0, at), last: Number.parseInt(tail, 16) } : undefined
 }
 
-/** The object and omap key of a name in a directory. @param leaves of the directory's fragment tree; none: one fragment. */
+/**
+ * Returns the object and omap key of a directory entry. @param leaves the leaves of the directory's dirfrag tree, or none if it is
+ * unfragmented.
+ */
 export const dentryPlace = (ino: number, leaves: readonly number[], name: string): { oid: string; key: string } => ({
   oid: fragOid(ino, leaves.length === 0 ? ROOT_FRAG : leafOf(sortFrags(leaves), nameHash(name))),
   key: headKey(name),

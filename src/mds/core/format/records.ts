@@ -1,4 +1,4 @@
-// Records of the metadata pool: their frame, and the inode as the MDS handles it.
+// The records of the metadata pool: their framing, and the MDS's representation of an inode.
 // record := v u8, compat u8, sum u32 (XXH32 of the protobuf message), message
 import { pb } from '../../../../proto/mod.ts'
 import { xxh32 } from '../../../base/mod.ts'
@@ -20,7 +20,7 @@ export function seal<T>(codec: Codec<T>, message: T): Uint8Array {
   return record
 }
 
-/** What is stored cannot be what was written. */
+/** A stored record is damaged or unreadable. */
 export class CorruptRecord {
   readonly oid: string
   readonly key: string
@@ -35,18 +35,22 @@ export class CorruptRecord {
   }
 }
 
-/** @throws Corrupt, naming the object and key. */
+/** @throws CorruptRecord, which names the object and key. */
 export function unseal<T>(codec: { decode(bytes: Uint8Array): T }, record: Uint8Array, oid: string, key: string): T {
-  if (record.byteLength < FRAME_BYTES) throw new CorruptRecord(oid, key, `${record.byteLength} bytes are too short for a record`)
+  if (record.byteLength < FRAME_BYTES) throw new CorruptRecord(oid, key, `the record is too short (${record.byteLength} bytes)`)
   if ((record[1] as number) > VERSION)
-    throw new CorruptRecord(oid, key, `written by a newer version (${record[0]}, readable from ${record[1]})`)
+    throw new CorruptRecord(
+      oid,
+      key,
+      `the record was written by a newer release (format ${record[0]}; reading it requires format ${record[1]})`,
+    )
   const body = record.subarray(FRAME_BYTES)
   const sum = new DataView(record.buffer, record.byteOffset).getUint32(2, true)
-  if (sum !== xxh32(body)) throw new CorruptRecord(oid, key, 'its checksum is wrong')
+  if (sum !== xxh32(body)) throw new CorruptRecord(oid, key, 'checksum mismatch')
   try {
     return codec.decode(body)
   } catch {
-    throw new CorruptRecord(oid, key, 'it cannot be decoded')
+    throw new CorruptRecord(oid, key, 'the record cannot be decoded')
   }
 }
 
@@ -89,7 +93,7 @@ export interface Snap {
   readonly stamp: Time
 }
 
-/** What is stored of an inode. */
+/** The stored fields of an inode. */
 export interface InodeData {
   ino: number
   mode: number
@@ -168,7 +172,7 @@ export function inodeFrom(from: pb.MdsInode.$Properties): InodeData {
     truncateFrom: m.truncateFrom,
     layout: layoutFrom(m.layout),
     symlink: m.symlink,
-    // Copied: what was read is a view into a receive buffer.
+    // Copy the values, because they are views of a receive buffer.
     xattrs: m.xattrs.map((x) => ({ key: x.key ?? '', value: Uint8Array.from(x.value ?? []) })),
     files: m.files,
     subdirs: m.subdirs,
@@ -203,15 +207,15 @@ export const sealDentry = (dentry: DentryRecord): Uint8Array =>
       ? { first: dentry.first, inode: inodeToPb(dentry.inode) }
       : { first: dentry.first, remoteIno: dentry.ino, remoteType: dentry.type },
   )
-/** @throws Corrupt. */
+/** @throws CorruptRecord. */
 export function unsealDentry(record: Uint8Array, oid: string, key: string): DentryRecord {
   const m = unseal(pb.MdsDentry, record, oid, key)
   if (m.inode) {
     const inode = inodeFrom(m.inode)
-    if (inode.ino === 0 || (inode.mode & S_IFMT) === 0) throw new CorruptRecord(oid, key, 'an inode without number or type')
+    if (inode.ino === 0 || (inode.mode & S_IFMT) === 0) throw new CorruptRecord(oid, key, 'the inode has no number or no file type')
     return { kind: 'primary', first: m.first, inode }
   }
-  if (m.remoteIno === 0) throw new CorruptRecord(oid, key, 'neither an inode nor the number of one')
+  if (m.remoteIno === 0) throw new CorruptRecord(oid, key, 'the dentry has neither an inode nor an inode number')
   return { kind: 'remote', first: m.first, ino: m.remoteIno, type: m.remoteType }
 }
 
@@ -223,7 +227,7 @@ export const S_ISVTX = 0o1000
 export const S_ISGID = 0o2000
 export const S_ISUID = 0o4000
 
-/** Objects of the metadata pool that are no directory fragments. */
+/** The tables: the objects of the metadata pool other than dirfrags and the journal. */
 export const TABLES = {
   inotable: 'mds0_inotable',
   sessions: 'mds0_sessionmap',
@@ -231,9 +235,12 @@ export const TABLES = {
   purge: 'mds0_purge',
   openFiles: 'mds0_openfiles',
   snaps: 'mds_snaptable',
-  /** What old versions there are, by the last snapshot that needs them. */
+  /** The index of old versions, by the newest snapshot that needs them. */
   snapIndex: 'mds_snapindex',
 } as const
-/** Directories that no name leads to: the one that holds the root and the strays, and the strays (unlinked and still open). */
+/**
+ * The internal directories. The system directory contains the root and the stray directory. The stray directory holds unlinked files that
+ * are still open.
+ */
 export const SYSTEM_INO = 0x100
 export const STRAY_INO = 0x600

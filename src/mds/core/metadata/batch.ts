@@ -1,5 +1,5 @@
-// Changes that go to the journal together, as one event: each key once, each inode once, as they are in the end. A directory in which a hundred files are made
-// is written once for all of them, and what came and went in between not at all.
+// A batch of changes that are journaled as one event, with only the final value of each key and inode. A directory in which a hundred files
+// are created is written once. A key that is created and removed within the batch is not written at all.
 
 import { pb } from '../../../../proto/mod.ts'
 import { isBytes } from '../../../base/mod.ts'
@@ -9,27 +9,27 @@ import type { Frag, Inode } from './inode.ts'
 import type { Overlay, Value } from './overlay.ts'
 import { fnode } from './txn.ts'
 
-/** What comes to an omap; a function makes it when it is journaled, for it may be replaced before. */
+/** An omap value, or a function that encodes it at journaling time. The function avoids encoding a value that is replaced before then. */
 export type LazyValue = Value | (() => Uint8Array)
 export interface Put {
   readonly value: LazyValue
-  /** The omap never had the key. */
+  /** The key has never been in the omap. */
   readonly fresh: boolean
 }
-/** What one transaction changed. */
+/** The changes of one transaction. */
 export interface Changes {
   readonly op: string
-  /** Their records are made when the batch is. */
+  /** The changed inodes. Their records are encoded when the batch is sealed. */
   readonly inodes: Iterable<Inode>
   readonly frags: Iterable<Frag>
-  /** By object and key. */
+  /** Indexed by object and key. */
   readonly puts: ReadonlyMap<string, ReadonlyMap<string, Put>>
-  /** Objects that are about to be removed, or emptied: nothing more is written to them. */
+  /** The objects that are about to be removed or cleared. No further updates are written to them. */
   readonly drops: ReadonlySet<string>
 }
 type Update = pb.MdsUpdate.$Properties & { set: pb.KeyValue.$Properties[]; remove: string[] }
 
-/** A record without xattrs and the like, and a change beside its records. */
+/** The estimated size of a transaction, excluding variable-length fields such as xattrs. */
 const RECORD_BYTES = 300
 
 export class Batch {
@@ -38,7 +38,7 @@ export class Batch {
   readonly #frags = new Set<Frag>()
   readonly #puts = new Map<string, Map<string, Put>>()
   readonly #drops = new Set<string>()
-  /** About so many will be written. */
+  /** The estimated size of the event. */
   bytes = 0
 
   get isEmpty(): boolean {
@@ -75,11 +75,11 @@ export class Batch {
     this.bytes += isBytes(put.value) ? put.value.byteLength : 0
   }
 
-  /** The event, which the overlay has from now on. */
+  /** Encodes the batch as a journal event and applies it to the overlay. */
   seal(overlay: Overlay, seq: number): Uint8Array {
     for (const inode of this.#inodes) {
       const { dentry } = inode
-      // The system directory itself, and what has lost its last name.
+      // The system directory and fully unlinked inodes have no dentry.
       if (!dentry) continue
       const value = sealDentry({ kind: 'primary', first: dentry.first, inode: inode.data })
       this.#put(dentry.frag.oid, headKey(dentry.name), { value, fresh: false })
@@ -108,7 +108,7 @@ export class Batch {
       }
     }
     for (const frag of this.#frags) {
-      // Of a directory that is gone; the first object of one that is split keeps its header.
+      // Skip the dirfrags of a removed directory. The first object of a fragmented directory keeps its header.
       if (this.#drops.has(frag.oid) && !frag.dir.dentry) continue
       const header = fnode(frag)
       const update = updateOf(frag.oid)

@@ -1,5 +1,5 @@
-// The cache: inodes by number, dentries by directory fragment. What is not in it is asked for with a Need. Its size is bounded: what no client
-// holds and nothing depends on is dropped, longest unused first; what is not written back yet is in the overlay.
+// The metadata cache: inodes by number, and dentries by dirfrag. A cache miss throws LoadNeeded. The cache is bounded and evicts, in LRU
+// order, inodes that have no caps and no dependants. Changes that are not written back yet remain in the overlay.
 import { pb, ROOT_INO } from '../../../../proto/mod.ts'
 import { assert, compareUtf8 } from '../../../base/mod.ts'
 import { fragOid, headKey, parseKey, ROOT_FRAG } from '../format/frag.ts'
@@ -20,16 +20,16 @@ import { LoadNeeded, MdsError, WaitNeeded } from './errors.ts'
 import { type Dentry, type Frag, Inode, isNull, type Link, newDentry } from './inode.ts'
 import type { OmapRead } from './overlay.ts'
 
-/** Names read at once: a fragment up to this size is read whole when it is first looked at. */
+/** The maximum number of entries per read. A dirfrag up to this size is read completely on first access. */
 export const PAGE_MAX = 1000
-/** Names known to be absent that an incomplete fragment remembers. */
+/** The maximum number of negative dentries in an incomplete dirfrag. */
 const ABSENT_MAX = 2000
 const DEPTH_MAX = 4000
 
 export interface CacheHost {
   damaged(corrupt: CorruptRecord): void
   isAwaited(inode: Inode): boolean
-  /** The newest event that is in the journal. */
+  /** The newest durable journal event. */
   readonly durable: number
 }
 
@@ -70,10 +70,10 @@ const systemData = (ino: number): InodeData => ({
 
 export class Cache {
   readonly #host: CacheHost
-  /** In order of last use. */
+  /** Ordered from least to most recently used. */
   readonly #inodes = new Map<number, Inode>()
   readonly system = new Inode(systemData(SYSTEM_INO))
-  /** Where inodes outside the cache are, as far as it was just read. */
+  /** The locations of uncached inodes, from lookups in progress. */
   readonly #where = new Map<number, { dir: number; name: string } | 'not linked twice'>()
 
   constructor(host: CacheHost) {
@@ -97,8 +97,8 @@ export class Cache {
     return inode
   }
 
-  // --- finding ---
-  /** The dentry of a name; of an absent one too. @throws Need, Wait. */
+  // --- lookups ---
+  /** Returns the dentry for a name, which is a negative dentry if the name is absent. @throws LoadNeeded, WaitNeeded. */
   lookup(dir: Inode, name: string): Dentry {
     const frag = this.open(dir, dir.fragOf(name))
     const known = frag.dentries.get(name)
@@ -113,7 +113,7 @@ export class Cache {
       else this.#addAbsent(frag, name)
     })
   }
-  /** A fragment whose header and first names are here. @throws Need, Wait. */
+  /** Returns the dirfrag once its header and first page are loaded. @throws LoadNeeded, WaitNeeded. */
   open(dir: Inode, frag: Frag): Frag {
     if (frag.frozen) throw new WaitNeeded([dir])
     if (frag.state === 'unknown') throw this.#needFrag(frag)
@@ -134,15 +134,15 @@ export class Cache {
   #addPage(frag: Frag, read: OmapRead): void {
     const records = read.entries.flatMap(([key, value]) => {
       const parsed = parseKey(key)
-      if (!parsed) throw new CorruptRecord(frag.oid, key, 'not the key of a dentry')
+      if (!parsed) throw new CorruptRecord(frag.oid, key, 'invalid dentry key')
       return parsed.last === 0 ? [{ name: parsed.name, record: unsealDentry(value, frag.oid, key) }] : []
     })
     for (const { name, record } of records) this.#add(frag, name, record)
   }
 
   /**
-   * Names of a fragment in its order, strictly after `after`: up to `max`. `more`: there are others behind the last.
-   * `stash` keeps a page that had to be read over the runs of one task. @throws Need, Wait.
+   * Returns up to `max` dentries of a dirfrag that sort strictly after `after`. `more` is true if further entries follow.
+   * `stash` keeps a loaded page across the retries of one task. @throws LoadNeeded, WaitNeeded.
    */
   page(
     frag: Frag,
@@ -187,15 +187,15 @@ export class Cache {
     const end = read.entries.at(-1)?.[0]
     return { dentries, more: read.more, last: (end !== undefined ? parseKey(end)?.name : undefined) ?? after }
   }
-  /** An inode by its number. @throws Need, Wait; MdsError ESTALE when it is nowhere to be found. */
+  /** Returns an inode by number. @throws LoadNeeded, WaitNeeded; MdsError ESTALE if it cannot be found. */
   byIno(ino: number, depth = 0): Inode {
     const cached = this.get(ino)
     if (cached) return cached
     const oid = fragOid(ino, ROOT_FRAG)
-    if (depth > DEPTH_MAX) throw new CorruptRecord(oid, '', 'the way up from it does not end')
+    if (depth > DEPTH_MAX) throw new CorruptRecord(oid, '', 'the chain of parent directories does not end')
     const where = this.#where.get(ino)
     const hex = ino.toString(16)
-    // First among the links of inodes with several, then where a directory says it is, then among the strays.
+    // Search the hard link table first, then the directory's own backtrace, then the stray directory.
     if (where === undefined) {
       throw new LoadNeeded(TABLES.links, { keys: [hex] }, (read) => {
         const found = read.entries[0]
@@ -211,22 +211,22 @@ export class Cache {
     }
     const found = ino === STRAY_INO || ino === ROOT_INO ? undefined : this.lookup(this.byIno(where.dir, depth + 1), where.name)
     this.#where.delete(ino)
-    if (found?.inode?.ino !== ino) throw new MdsError('ESTALE', `inode ${hex} is not to be found`)
+    if (found?.inode?.ino !== ino) throw new MdsError('ESTALE', `inode ${hex} was not found`)
     return found.inode
   }
 
-  /** The names of an inode with several, the primary first. @throws Need. */
+  /** Returns the links of a hard-linked inode, with the primary link first. @throws LoadNeeded. */
   links(inode: Inode): readonly Link[] {
     if (inode.links) return inode.links
     const hex = inode.ino.toString(16)
     throw new LoadNeeded(TABLES.links, { keys: [hex] }, (read) => {
       const found = read.entries[0]
-      if (!found) throw new CorruptRecord(TABLES.links, hex, `the names of an inode with ${inode.data.nlink} links are missing`)
+      if (!found) throw new CorruptRecord(TABLES.links, hex, `the link table has no entry for an inode with ${inode.data.nlink} links`)
       inode.links = unseal(pb.MdsLinks, found[1], TABLES.links, hex).links.map((l) => ({ dir: l.dir ?? 0, name: l.name ?? '' }))
     })
   }
 
-  // --- filling ---
+  // --- loading ---
   #add(frag: Frag, name: string, record: DentryRecord): void {
     if (frag.dentries.has(name)) return
     const dentry = newDentry(frag, name, record.first)
@@ -240,7 +240,7 @@ export class Cache {
         throw new CorruptRecord(
           frag.oid,
           headKey(name),
-          `inode ${there.ino.toString(16)} is also ${at ? `${at.frag.oid} ${JSON.stringify(at.name)}` : 'a system directory'}`,
+          `inode ${there.ino.toString(16)} is already in use as ${at ? `${at.frag.oid} ${JSON.stringify(at.name)}` : 'a system directory'}`,
         )
       }
       this.attach(dentry, new Inode(record.inode))
@@ -254,7 +254,7 @@ export class Cache {
     if (absent >= ABSENT_MAX) for (const [key, dentry] of frag.dentries) if (isNull(dentry)) frag.dentries.delete(key)
     frag.dentries.set(name, newDentry(frag, name))
   }
-  /** Makes an inode the primary one of a dentry. */
+  /** Makes this dentry the inode's primary dentry. */
   attach(dentry: Dentry, inode: Inode): void {
     assert(dentry.inode === undefined && inode.dentry === undefined, 'an inode has one primary dentry')
     dentry.inode = inode
@@ -264,7 +264,7 @@ export class Cache {
   }
   detach(inode: Inode): void {
     const { dentry } = inode
-    assert(dentry, 'only what is linked can be unlinked')
+    assert(dentry, 'only a linked inode can be detached')
     dentry.inode = undefined
     inode.dentry = undefined
     dentry.frag.dir.children--
@@ -273,14 +273,15 @@ export class Cache {
     this.#inodes.delete(inode.ino)
   }
 
-  // --- making room ---
+  // --- eviction ---
   #isIdle(inode: Inode): boolean {
     return (
       inode.caps.size === 0 &&
       inode.children === 0 &&
       inode.pins === 0 &&
       inode.demands.length === 0 &&
-      // It is yet to be written, and who asks for it must not hear too early what has become of it.
+      // Keep an inode with unjournaled changes. Its record is not encoded yet, and its event numbers keep replies from revealing those
+      // changes early.
       inode.data.version <= this.#host.durable &&
       (inode.dentry?.seq ?? 0) <= this.#host.durable &&
       !inode.nestDirty &&
@@ -289,7 +290,7 @@ export class Cache {
       !this.#host.isAwaited(inode)
     )
   }
-  /** Drops what is idle until no more than `max` inodes are left, or so many have been looked at. */
+  /** Evicts idle inodes until at most `max` remain or `looksMax` have been examined. */
   trim(max: number, looksMax: number): void {
     let looks = Math.min(looksMax, this.#inodes.size)
     while (this.#inodes.size > max && looks-- > 0) {
@@ -303,7 +304,7 @@ export class Cache {
       if (!dentry) continue
       this.detach(inode)
       dentry.frag.dentries.delete(dentry.name)
-      // Read whole again only when nothing of it is left.
+      // A dirfrag is read from the start again only when none of its entries is cached.
       dentry.frag.state = dentry.frag.dentries.size === 0 ? 'unknown' : 'partial'
       dentry.frag.sorted = undefined
     }

@@ -1,5 +1,5 @@
-// The reasons for which a transition stops: it fails (MdsError), it needs something from the metadata pool (Need), or it has to wait for clients (Wait). Nothing has
-// been changed by then: a task that needs or waits is run again from its beginning.
+// The values that a task throws: MdsError if it fails, LoadNeeded if it needs data from the metadata pool, and WaitNeeded if it must wait
+// for clients. A task throws before it changes anything, so after a load or wait it is run again from the start.
 import type { ErrorCode } from '../../../base/mod.ts'
 import type { Inode } from './inode.ts'
 import type { OmapRead } from './overlay.ts'
@@ -14,14 +14,14 @@ export class MdsError {
 }
 
 export type ReadRange = { readonly after: string; readonly max: number } | { readonly keys: readonly string[] }
-/** One read of one object; tasks that need the same share it. */
+/** A request to read one object. Tasks that need the same read share it. */
 export class LoadNeeded {
   readonly key: string
   readonly oid: string
   readonly range: ReadRange
-  /** Takes what was read, as it is with what is not written back yet. @throws Corrupt. */
+  /** Receives the result, merged with the overlay. @throws CorruptRecord. */
   readonly apply: (read: OmapRead) => void
-  /** `tag`: shared with those of the same tag alone. */
+  /** Only reads with the same `tag` are shared. */
   constructor(oid: string, range: ReadRange, apply: (read: OmapRead) => void, tag = '') {
     this.key = `${tag}\u0002${'keys' in range ? `${oid}\u0000${range.keys.join('\u0000')}` : `${oid}\u0001${range.after}`}`
     this.oid = oid
@@ -29,14 +29,14 @@ export class LoadNeeded {
     this.apply = apply
   }
 }
-/** Run again when one of these inodes has changed in what its clients hold, or has thawed. */
+/** Suspends a task until the caps on one of these inodes change or its dirfrags are unfrozen. */
 export class WaitNeeded {
   readonly inodes: readonly Inode[]
   constructor(inodes: readonly Inode[]) {
     this.inodes = inodes
   }
 }
-/** The sender does not keep to the protocol: its session ends, and nothing else. */
+/** A protocol violation. It ends only the sender's session. */
 export class MalformedMessage {
   readonly why: string
   constructor(why: string) {

@@ -1,48 +1,53 @@
-// The cache's objects: inodes, the fragments of directories, and dentries in them. Parents of whatever is cached are cached.
+// The cached objects: inodes, dirfrags and dentries. The ancestors of a cached object are always cached.
 import { fragOid, leafOf, nameHash, ROOT_FRAG } from '../format/frag.ts'
 import { type InodeData, S_IFDIR, S_IFLNK, S_IFMT, S_IFREG } from '../format/records.ts'
 
-/** A name of an inode. */
+/** A hard link: one name of an inode. */
 export interface Link {
   readonly dir: number
   readonly name: string
 }
-/** What one client holds on one inode. */
+/** One client's capability on one inode. */
 export interface Cap {
   readonly client: number
   readonly id: number
   readonly inode: Inode
-  /** All that it may believe to hold: more than `pending` while a revoke is unanswered. */
+  /** The bits that the client may believe it holds. This is a superset of `pending` while a revoke is unacknowledged. */
   issued: number
-  /** What it was told last. */
+  /** The bits last sent to the client. */
   pending: number
-  /** What its open files need. */
+  /** The bits that the client's open files need. */
   wanted: number
-  /** The answer to an open that wants more: what the client said before it had that does not count against it. */
+  /**
+   * The `seq` of the last open reply that added to `wanted`. Updates that the client sent before it saw that reply cannot reduce `wanted`.
+   */
   wantedSeq: number
   seq: number
-  /** Monotonic ms of the oldest unanswered revoke; 0: none. */
+  /** The monotonic time of the oldest unacknowledged revoke, or 0 if there is none. */
   revokedAt: number
 }
 
-/** Something that waits until others hold none of some bits. Served in order of ticket; on one inode only the first is pursued. */
+/** A demand that other clients release certain caps. The demands on an inode are served in ticket order. */
 export interface Demand {
   readonly ticket: number
-  /** Whose own caps are let alone; 0: nobody's. */
+  /** The client whose caps are exempt, or 0 for none. */
   readonly client: number
-  /** Bits that the others must not hold. */
+  /** The bits that other clients must not hold. */
   deny: number
-  /** Bits that the client gets when it comes to pass. */
+  /** The bits that the client is granted when the demand is satisfied. */
   readonly grant: number
 }
 
-/** What events change. A client's own changes it would ask for again after a crash; those of others it may hear of only once they are durable. */
+/**
+ * Records which events changed an object. A client may see its own changes early, because it would replay them after a crash. It may see
+ * other changes only once they are durable.
+ */
 export interface ChangeStamp {
-  /** The event that changed it last. */
+  /** The last event that changed the object. */
   seq: number
-  /** The session whose change that was; 0: of the MDS itself, or one that its client would not ask for again. */
+  /** The session that made that change, or 0 if the MDS made it or the client would not replay it. */
   by: number
-  /** The newest event before it that was anybody else's. */
+  /** The newest earlier event that was not made by `by`. */
   seqOfOthers: number
 }
 export function mark(what: ChangeStamp, seq: number, by: number): void {
@@ -52,7 +57,7 @@ export function mark(what: ChangeStamp, seq: number, by: number): void {
   }
   what.seq = seq
 }
-/** What must be durable before this client hears of it. */
+/** Returns the event that must be durable before this client may see the object. */
 export const awaitedBy = (what: ChangeStamp, client: number): number => (client !== 0 && what.by === client ? what.seqOfOthers : what.seq)
 
 export interface Dentry extends ChangeStamp {
@@ -60,7 +65,7 @@ export interface Dentry extends ChangeStamp {
   readonly name: string
   /** The inode, when this is its primary dentry. */
   inode: Inode | undefined
-  /** The number of an inode that is elsewhere; 0: none. Neither: the name is known to be absent. */
+  /** The inode number of a remote dentry, or 0. A dentry with neither `inode` nor `remoteIno` is negative. */
   remoteIno: number
   remoteType: number
   first: number
@@ -82,18 +87,18 @@ export class Frag {
   readonly dir: Inode
   readonly code: number
   readonly oid: string
-  /** 'complete': every name is in `dentries`, and what is not there does not exist. */
+  /** 'complete' means that `dentries` has every entry, so any other name is absent. */
   state: 'unknown' | 'partial' | 'complete' = 'unknown'
-  /** Names in it, once its header has been read. */
+  /** The number of entries. Valid once the header has been read. */
   entries = 0
   isCounted = false
   readonly dentries = new Map<string, Dentry>()
-  /** Names in the order of a listing, while it is complete and unchanged. */
+  /** The keys in listing order, cached while the dirfrag is complete and unchanged. */
   sorted: string[] | undefined
-  /** It is being split or merged: nobody may use it. */
+  /** The dirfrag is being split or merged, and must not be used. */
   frozen = false
 
-  /** A new one: nothing is in it. */
+  /** Initialises a new, empty dirfrag. */
   makeEmpty(): void {
     this.state = 'complete'
     this.isCounted = true
@@ -108,32 +113,32 @@ export class Frag {
 
 export class Inode implements ChangeStamp {
   readonly data: InodeData
-  /** Its primary dentry. Undefined for the system directory alone. */
+  /** The primary dentry. Undefined for the system directory and for an inode that has been removed. */
   dentry: Dentry | undefined
   seq = 0
   by = 0
   seqOfOthers = 0
   readonly caps = new Map<number, Cap>()
   readonly demands: Demand[] = []
-  /** Directories: fragments by code. */
+  /** A directory's dirfrags, by code. */
   readonly frags = new Map<number, Frag>()
-  /** Cached dentries below with an inode of their own. */
+  /** The number of cached primary dentries in this directory. */
   children = 0
-  /** Keeps it in the cache. */
+  /** The number of references that prevent eviction. */
   pins = 0
-  /** All its names, when it has several and they have been read. */
+  /** All links of a hard-linked inode, once they have been read. */
   links: readonly Link[] | undefined
-  /** The table of open files says where it is. */
+  /** Whether the open file table has the inode's location. */
   isNoted = false
-  /** It has been renamed while clients held it: they know it by a name that leads nowhere. */
+  /** Whether it was renamed while clients held caps, so that they know it by an outdated name. */
   isMoved = false
-  /** Where it was when it lost its last name. */
+  /** The path of its last link, after it has been unlinked. */
   lastPath: readonly string[] | undefined
-  /** Its end is being cut off. */
+  /** A truncation is in progress. */
   truncating = false
-  /** Its size is being found out: a writer has gone without a word. */
+  /** Its size is being recovered after a writer disappeared. */
   recovering = false
-  /** rstat is ahead of what its parent has been told. */
+  /** Its rstat has changes that are not yet propagated to the parent. */
   nestDirty = false
 
   constructor(data: InodeData) {
@@ -151,7 +156,7 @@ export class Inode implements ChangeStamp {
   get isSymlink(): boolean {
     return (this.data.mode & S_IFMT) === S_IFLNK
   }
-  /** The directory that its primary dentry is in. */
+  /** The directory that contains the primary dentry. */
   get parent(): Inode | undefined {
     return this.dentry?.frag.dir
   }
@@ -172,7 +177,7 @@ export class Inode implements ChangeStamp {
     }
     return frag
   }
-  /** Whether `other` is this directory or below it. */
+  /** Returns whether `other` is this directory or one of its descendants. */
   contains(other: Inode): boolean {
     for (let at: Inode | undefined = other; at; at = at.parent) if (at === this) return true
     return false

@@ -1,11 +1,11 @@
-// The table of open files: where a file is that clients may come back for after a take-over, when they know it by another name, or by none.
+// The open file table. It records the location of files that clients may reclaim after a failover under an outdated name or without a name.
 
 import { pb } from '../../../../proto/mod.ts'
 import { seal, TABLES } from '../format/records.ts'
 import type { Inode } from './inode.ts'
 import type { Txn } from './txn.ts'
 
-/** Where a file is that may be written to, or that is open while its name changes: clients that come back know it by another name, or none. */
+/** Records the location of a file that has write caps, or that is renamed while it is open. */
 export function noteOpenFile(txn: Txn, inode: Inode): void {
   const { dentry } = inode
   if (!dentry) return

@@ -1,22 +1,23 @@
-// The overlay: changes that are journaled and not yet in the omaps, by object the newest value of each changed key. It lies over everything that is
-// read from the omaps, so that cached inodes can be dropped at any time. The journal may be trimmed up to what is not in here any more.
+// The overlay holds journaled changes that are not in the omaps yet: the newest value of each changed key, by object. It is merged into
+// every omap read, so cached inodes can be evicted before they are written back. The journal can be trimmed up to the oldest event in the
+// overlay.
 import { pb } from '../../../../proto/mod.ts'
 import { compareUtf8 as compare } from '../../../base/mod.ts'
 
-/** undefined: the key is removed. */
+/** An omap value, or undefined for a removed key. */
 export type Value = Uint8Array | undefined
-/** The omap header's key here; no name can be it. */
+/** The key under which the omap header is kept. It cannot collide with a name. */
 const HEADER = '\u0000'
 
 interface Entry {
   value: Value
-  /** The newest event that changed it. */
+  /** The newest event that changed the key. */
   seq: number
-  /** The oldest event that is not in the omap yet. */
+  /** The oldest change to the key that is not in the omap yet. */
   firstSeq: number
-  /** In the omap, and kept because a read may be under way that began before. */
+  /** The value is in the omap. It is kept because a read that started earlier may still be in flight. */
   clean: boolean
-  /** The omap never had it. */
+  /** The key has never been in the omap. */
   fresh: boolean
 }
 interface DirtyObject {
@@ -31,12 +32,12 @@ export interface ObjectUpdate {
   readonly header: Uint8Array | undefined
 }
 export interface Writeback {
-  /** Everything of these objects as of event `seq`. */
+  /** The updates reflect the state as of this event. */
   readonly seq: number
   readonly updates: readonly ObjectUpdate[]
 }
 
-/** What was read of one object: keys in order, up to and with `upTo` (absent: to the end). */
+/** The result of reading one object's omap, in key order. `more` is true if further keys follow. */
 export interface OmapRead {
   readonly exists: boolean
   readonly header: Uint8Array | undefined
@@ -48,7 +49,7 @@ export class Overlay {
   readonly #objects = new Map<string, DirtyObject>()
   #dirty = 0
 
-  /** Keys that are not in their omap yet. */
+  /** The number of keys that are not written back yet. */
   get size(): number {
     return this.#dirty
   }
@@ -83,7 +84,7 @@ export class Overlay {
   putHeader(oid: string, value: Uint8Array, seq: number): void {
     this.put(oid, HEADER, value, seq)
   }
-  /** The object is about to be removed: nothing of it is written any more. */
+  /** Discards the changes to an object that is about to be removed. */
   drop(oid: string): void {
     const object = this.#objects.get(oid)
     if (!object) return
@@ -107,7 +108,7 @@ export class Overlay {
   beginRead(oid: string): void {
     this.#object(oid).readers++
   }
-  /** Lays what is here over what was read of [after, its last key]; ends the read. */
+  /** Ends a read and merges the overlay into the range that it covered. */
   endRead(oid: string, read: OmapRead, range: { after: string; keys?: readonly string[] } | undefined): OmapRead {
     const object = this.#objects.get(oid)
     if (!object) return read
@@ -140,7 +141,7 @@ export class Overlay {
   }
 
   // --- writing back ---
-  /** The oldest event that is still needed; Infinity: none. */
+  /** Returns the oldest event that is not written back, or Infinity if there is none. */
   oldest(): number {
     let oldest = Number.POSITIVE_INFINITY
     for (const object of this.#objects.values()) {
@@ -148,7 +149,10 @@ export class Overlay {
     }
     return oldest
   }
-  /** Objects that hold something of an event up to `upTo`, oldest first, until `keysMax` is reached; `seq`: the newest event. To be written once that is durable. */
+  /**
+   * Collects up to `keysMax` dirty keys from the objects that have changes up to event `upTo`, oldest object first. `seq` is the newest
+   * event, which must be durable before the result is written.
+   */
   collect(upTo: number, seq: number, keysMax: number): Writeback | undefined {
     const updates: ObjectUpdate[] = []
     let keys = 0
@@ -166,7 +170,7 @@ export class Overlay {
       for (const [key, entry] of object.entries) {
         if (entry.clean || keys >= keysMax) continue
         keys++
-        // From here on the omap may have it.
+        // From now on the key may be in the omap.
         entry.fresh = false
         if (key === HEADER) update.header = entry.value
         else if (entry.value === undefined) update.remove.push(key)
@@ -176,7 +180,7 @@ export class Overlay {
     }
     return updates.length === 0 ? undefined : { seq, updates }
   }
-  /** A writeback is in the omaps. What has changed since stays. */
+  /** Marks a write-back as complete. Keys that changed in the meantime stay dirty. */
   written({ seq, updates }: Writeback): void {
     for (const { oid, set, remove, header } of updates) {
       const object = this.#objects.get(oid)
@@ -195,17 +199,17 @@ export class Overlay {
       for (const { key } of set) clean(key)
       for (const key of remove) clean(key)
       if (header) clean(HEADER)
-      // What was touched last comes last: the oldest are written first.
+      // Move the object to the end, so that the oldest objects are written first.
       this.#objects.delete(oid)
       if (object.entries.size > 0 || object.readers > 0) this.#objects.set(oid, object)
     }
   }
 
-  /** Every key set in one object, for start-up and inspection. */
+  /** Yields an object's keys in the overlay, for startup and inspection. */
   *keys(oid: string): Iterable<[string, Value]> {
     for (const [key, entry] of this.#objects.get(oid)?.entries ?? []) if (key !== HEADER) yield [key, entry.value]
   }
-  /** What events behind `seq` have changed in an object that has been read from since. */
+  /** Yields the keys that events after `seq` changed. A read of the object must have been open since then. */
   *changedSince(oid: string, seq: number): Iterable<[string, Value]> {
     for (const [key, entry] of this.#objects.get(oid)?.entries ?? []) if (key !== HEADER && entry.seq > seq) yield [key, entry.value]
   }

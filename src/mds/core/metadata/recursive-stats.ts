@@ -1,18 +1,18 @@
-// Recursive statistics (Ceph's rstat): what lies in a whole tree, summed up at its top. A change adds to its own directory at once; parents are told together, from
-// the deepest directory up, whenever somebody looks or writes back.
+// Recursive statistics (Ceph's rstat): the totals of a directory's subtree. A change updates its own directory immediately. Ancestors are
+// updated in one batch, deepest directory first, before the statistics are read or written back.
 import type { Inode } from './inode.ts'
 import type { Txn } from './txn.ts'
 
 export class RecursiveStats {
   readonly #begin: (op: string) => Txn
-  /** Directories whose parents have not been told. */
-  readonly behind = new Set<Inode>()
+  /** The directories whose statistics are not yet propagated to their parents. */
+  readonly unpropagated = new Set<Inode>()
 
   constructor(begin: (op: string) => Txn) {
     this.#begin = begin
   }
   propagate(): void {
-    if (this.behind.size === 0) return
+    if (this.unpropagated.size === 0) return
     const txn = this.#begin('nest')
     const depth = (inode: Inode): number => {
       let n = 0
@@ -28,15 +28,15 @@ export class RecursiveStats {
       if (list) list.push(inode)
       else byDepth.set(d, [inode])
     }
-    for (const inode of this.behind) add(inode)
+    for (const inode of this.unpropagated) add(inode)
     for (let d = deepest; d > 0; d--) {
       for (const inode of new Set(byDepth.get(d) ?? [])) {
-        if (!this.behind.has(inode)) continue
+        if (!this.unpropagated.has(inode)) continue
         txn.propagate(inode)
-        if (inode.parent && this.behind.has(inode.parent)) add(inode.parent)
+        if (inode.parent && this.unpropagated.has(inode.parent)) add(inode.parent)
       }
     }
-    this.behind.clear()
+    this.unpropagated.clear()
     txn.commit()
   }
 }

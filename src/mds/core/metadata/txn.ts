@@ -1,5 +1,5 @@
-// One change of the namespace: the cache has it at once, overlay and journal get it with the batch. Begun only when nothing can fail any more, committed in the
-// same transition.
+// A metadata transaction. It changes the cache immediately, and reaches the overlay and the journal with its batch. A transaction begins
+// only when the operation can no longer fail, and commits in the same transition.
 import { pb } from '../../../../proto/mod.ts'
 import { assert } from '../../../base/mod.ts'
 import { headKey, ROOT_FRAG } from '../format/frag.ts'
@@ -13,27 +13,27 @@ export interface TxnHost {
   readonly journaling: { add(changes: Changes): void }
   nextSeq(): number
   txn: Txn | undefined
-  /** Directories whose parents have not been told of their statistics. */
-  readonly rstats: { readonly behind: Set<Inode> }
-  /** Keeps what snapshots need of an inode, or of a name, before it is changed. */
+  /** The directories whose statistics are not yet propagated to their parents. */
+  readonly rstats: { readonly unpropagated: Set<Inode> }
+  /** Preserves the version of an inode or dentry that snapshots need, before it changes. */
   readonly snaps: { preserve(txn: Txn, inode: Inode): void; preserveRemote(txn: Txn, dentry: Dentry): void; newestOver(dir: Inode): number }
 }
 
 export class Txn {
   readonly op: string
   readonly seq: number
-  /** The session that would ask for this again after a crash; 0: none. */
+  /** The session that would replay this change after a crash, or 0. */
   readonly by: number
   readonly #host: TxnHost
   readonly #inodes = new Set<Inode>()
-  /** Looked at for snapshots before they were changed. */
+  /** The inodes that have already been preserved for snapshots. */
   readonly #preserved = new Set<Inode>()
   readonly #frags = new Set<Frag>()
   readonly #puts = new Map<string, Map<string, Put>>()
   readonly #drops = new Set<string>()
 
   constructor(host: TxnHost, op: string, by = 0) {
-    assert(host.txn === undefined, 'one change at a time')
+    assert(host.txn === undefined, 'only one transaction may be open')
     this.#host = host
     this.op = op
     this.by = by
@@ -50,23 +50,23 @@ export class Txn {
     }
     keys.set(key, { value, fresh })
   }
-  /** The objects of a directory that is gone, or of fragments that are not used any more: nothing more is written to them. */
+  /** Stops further writes to an object of a removed directory or an unused dirfrag. */
   drop(oid: string): void {
     this.#drops.add(oid)
   }
-  /** An inode whose data is changed by this: said before it is. */
+  /** Marks an inode as changed. Call this before changing its data. */
   touch(inode: Inode): void {
     this.#preserve(inode)
     this.#inodes.add(inode)
     mark(inode, this.seq, this.by)
     inode.data.version = this.seq
   }
-  /** The same where clients can tell no difference: their answers need not wait until it is durable. */
+  /** Like `touch`, for a change that clients cannot observe. Replies need not wait for it to become durable. */
   note(inode: Inode): void {
     this.#inodes.add(inode)
     inode.data.version = this.seq
   }
-  /** Its recursive statistics change: they are summed up again after a crash, so nobody need wait for them. */
+  /** Marks a change to recursive statistics. They are propagated again after a crash, so replies need not wait for it. */
   #sum(dir: Inode): void {
     this.#preserve(dir)
     this.note(dir)
@@ -81,11 +81,11 @@ export class Txn {
   }
 
   // --- the namespace ---
-  /** A new name in a directory for an inode that has no primary dentry yet; its statistics go to the parent. */
+  /** Links an inode that has no primary dentry yet, and adds its statistics to the directory. */
   link(dentry: Dentry, inode: Inode): void {
     assert(isNull(dentry), 'the name is free')
     const { frag } = dentry
-    // No snapshot from before has it under this name.
+    // No earlier snapshot contains the inode under this name.
     inode.data.first = Math.max(inode.data.first, this.#host.snaps.newestOver(frag.dir) + 1)
     dentry.first = inode.data.first
     this.#host.cache.attach(dentry, inode)
@@ -115,7 +115,7 @@ export class Txn {
     if ((mode & S_IFMT) === S_IFDIR) data.subdirs++
     else data.files++
   }
-  /** The name is free afterwards; an inode loses its primary dentry. */
+  /** Removes an entry. If it was a primary dentry, the inode is detached. */
   unlink(dentry: Dentry): void {
     assert(!isNull(dentry), 'the name is taken')
     const { frag, inode } = dentry
@@ -137,14 +137,14 @@ export class Txn {
     frag.dentries.set(dentry.name, dentry)
     frag.entries--
     frag.sorted = undefined
-    assert(frag.entries >= 0, `${frag.oid} cannot have ${frag.entries} names`)
+    assert(frag.entries >= 0, `${frag.oid} cannot have ${frag.entries} entries`)
     this.touchFrag(frag)
     this.put(frag.oid, headKey(dentry.name), undefined)
   }
 
-  /** A remote dentry takes over an inode whose primary one is gone. */
+  /** Turns a remote dentry into the primary dentry, after the old primary dentry was removed. */
   promote(dentry: Dentry, inode: Inode): void {
-    assert(dentry.remoteIno === inode.ino, 'it names this inode')
+    assert(dentry.remoteIno === inode.ino, 'the dentry refers to this inode')
     this.#host.snaps.preserveRemote(this, dentry)
     inode.data.first = Math.max(inode.data.first, this.#host.snaps.newestOver(dentry.frag.dir) + 1)
     dentry.first = inode.data.first
@@ -156,7 +156,7 @@ export class Txn {
     this.touch(inode)
   }
 
-  /** A file's size changes: so do its directory's recursive statistics. */
+  /** Sets a file's size and updates its directory's recursive statistics. */
   resize(inode: Inode, size: number): void {
     const delta = size - inode.data.size
     this.touch(inode)
@@ -164,7 +164,7 @@ export class Txn {
     if (inode.parent && delta !== 0)
       this.#nest(inode.parent, { rbytes: delta, rfiles: 0, rsubdirs: 0, rctime: inode.data.ctime, rsnaps: 0 }, 1)
   }
-  /** ctime: of every change; the directory's rctime follows. */
+  /** Updates the inode's ctime and the directory's rctime. */
   changed(inode: Inode, now: Time): void {
     this.touch(inode)
     inode.data.ctime = laterTime(now, inode.data.ctime)
@@ -177,10 +177,10 @@ export class Txn {
     }
   }
 
-  /** Tells the parent what a directory's rstat has become. */
+  /** Propagates a directory's rstat to its parent. */
   propagate(dir: Inode): void {
     const { data, parent } = dir
-    this.#host.rstats.behind.delete(dir)
+    this.#host.rstats.unpropagated.delete(dir)
     dir.nestDirty = false
     const { rstat, accounted } = data
     this.#sum(dir)
@@ -211,7 +211,7 @@ export class Txn {
   #dirtyNest(dir: Inode): void {
     if (dir.dentry?.frag.dir.ino === SYSTEM_INO) return
     dir.nestDirty = true
-    this.#host.rstats.behind.add(dir)
+    this.#host.rstats.unpropagated.add(dir)
   }
 
   /** @returns the event's number. */
@@ -223,7 +223,7 @@ export class Txn {
   }
 }
 
-/** What an inode adds to its directory's recursive statistics. */
+/** Returns an inode's contribution to its directory's recursive statistics. */
 function contribution(inode: Inode): RStat {
   const { data } = inode
   if (inode.isDir) return data.accounted
@@ -232,7 +232,7 @@ function contribution(inode: Inode): RStat {
 
 export function fnode(frag: Frag): Uint8Array {
   const { dir } = frag
-  // A directory's first object says where it is, also when its names are in other fragments.
+  // A directory's first object holds its backtrace, even when its entries are in other dirfrags.
   const at = frag.code === ROOT_FRAG ? dir.dentry : undefined
   return seal(pb.MdsFnode, { entries: frag.entries, parent: at?.frag.dir.ino ?? 0, name: at?.name ?? '' })
 }

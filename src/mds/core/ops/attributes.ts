@@ -1,4 +1,4 @@
-// The operation setattr: mode, owner, times, size.
+// The setattr operation: mode, owner, times and size.
 import { Cap, SetattrMask } from '../../../../proto/mod.ts'
 import { MdsMay } from '../../../base/mod.ts'
 import { truncateFile } from '../background/truncate.ts'
@@ -60,9 +60,9 @@ export function setattr(request: Request): void {
   txn.changed(inode, core.now())
   core.complete(txn, request, { ino: inode.ino })
   const target = request.stat(inode)
-  const told = request.trace(walk)
+  const resolved = request.trace(walk)
   request.changed(txn.commit())
-  request.reply({ ...told, target })
+  request.reply({ ...resolved, target })
 }
 
 /** @throws MdsError EPERM, EACCES, EISDIR, EINVAL, EFBIG. */
@@ -81,7 +81,7 @@ function check(request: Request, inode: Inode): void {
     if (inode.isDir) throw new MdsError('EISDIR')
     if (!inode.isFile) throw new MdsError('EINVAL')
     if (msg.size > core.options.maxFileSize) throw new MdsError('EFBIG')
-    // Whoever has it open for writing may cut it, whatever its mode has become.
+    // A client that has the file open for writing may truncate it, regardless of the current mode.
     const opened = ((inode.caps.get(session.id)?.wanted ?? 0) & WRITE & ~READ) !== 0
     if (!opened) request.access(inode, W_OK)
   }

@@ -1,4 +1,4 @@
-// Answers a change that was done before and is asked for again: it is not done twice, and the answer tells what is there now.
+// Replies to retries of completed requests. The change is not applied again, and the reply shows the current state.
 import { MdsOp, type pb } from '../../../../proto/mod.ts'
 import type { CompletedRequest } from '../clients/session.ts'
 import { MdsError } from '../metadata/errors.ts'
@@ -10,9 +10,9 @@ export function replyToCompleted(request: Request, done: CompletedRequest): void
     request.reply({ result: done.result })
     return
   }
-  const target = done.ino === 0 ? undefined : ifThere(() => core.cache.byIno(done.ino))
-  const dir = isNameOp(msg.op) ? ifThere(() => request.walk(msg.ino, msg.path).parent) : undefined
-  const dir2 = msg.op === MdsOp.rename ? ifThere(() => request.walk(msg.ino2, msg.path2).parent) : undefined
+  const target = done.ino === 0 ? undefined : ifExists(() => core.cache.byIno(done.ino))
+  const dir = isNameOp(msg.op) ? ifExists(() => request.walk(msg.ino, msg.path).parent) : undefined
+  const dir2 = msg.op === MdsOp.rename ? ifExists(() => request.walk(msg.ino2, msg.path2).parent) : undefined
   const reply: pb.ClientReply.$Properties = { result: done.result, created: done.created }
   if (target) reply.target = request.stat(target, msg.wanted)
   if (dir) reply.dir = request.stat(dir)
@@ -35,8 +35,8 @@ const nameOps: ReadonlySet<number> = new Set([
 ])
 const isNameOp = (op: number): boolean => nameOps.has(op)
 
-/** Somebody may have removed or moved it since. @throws Need, Wait. */
-function ifThere<T>(find: () => T): T | undefined {
+/** Returns undefined if the entry has been removed or moved in the meantime. @throws LoadNeeded, WaitNeeded. */
+function ifExists<T>(find: () => T): T | undefined {
   try {
     return find()
   } catch (thrown) {

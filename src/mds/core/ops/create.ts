@@ -1,4 +1,4 @@
-// Operations that make names, or open what they name: create, open, mkdir, symlink, mknod.
+// The operations that create or open entries: create, open, mkdir, symlink and mknod.
 import { Buffer } from 'node:buffer'
 import { Cap, type pb } from '../../../../proto/mod.ts'
 import { MdsMay } from '../../../base/mod.ts'
@@ -11,7 +11,7 @@ import { type Dentry, Inode } from '../metadata/inode.ts'
 import type { Txn } from '../metadata/txn.ts'
 import { R_OK, type Request, W_OK } from './request.ts'
 
-/** Linux' numbers. */
+/** The Linux values of the open flags. */
 const O_ACCMODE = 3
 const O_WRONLY = 1
 const O_RDWR = 2
@@ -21,16 +21,16 @@ const O_DIRECTORY = 0o200000
 const SYMLINK_MAX = 4095
 const MODE_BITS = 0o7777
 
-/** Names may be made here. @throws MdsError EACCES, EROFS, ENOSPC, ENOENT, EDQUOT. */
+/** Checks that an entry may be created in this directory. @throws MdsError EACCES, EROFS, ENOSPC, ENOENT, EDQUOT. */
 export function mayAdd(request: Request, dir: Inode): void {
   request.mayChange(dir)
   request.mayGrow()
-  // It was removed while somebody held it.
+  // The directory was removed while a client held it.
   if (dir.data.nlink === 0 || isStray(request, dir)) throw new MdsError('ENOENT')
   checkQuota(request, dir, 1)
 }
 const isStray = (request: Request, dir: Inode): boolean => dir.parent === request.core.stray
-/** @throws MdsError EDQUOT: so many more files or directories are too many. */
+/** @throws MdsError EDQUOT if `more` further entries or `bytes` further bytes would exceed a quota. */
 export function checkQuota(request: Request, dir: Inode, more: number, bytes = 0): void {
   if (request.isReplay) return
   for (let at: Inode | undefined = dir; at; at = at.parent) {
@@ -43,7 +43,7 @@ export function checkQuota(request: Request, dir: Inode, more: number, bytes = 0
   }
 }
 
-/** What files below a directory get. */
+/** Returns the layout that new files in a directory inherit. */
 function layoutFor(request: Request, dir: Inode): Layout {
   for (let at: Inode | undefined = dir; at; at = at.parent) if (at.data.layoutSet) return at.data.layout
   return request.core.pools.defaultLayout
@@ -96,7 +96,7 @@ function newInode(request: Request, txn: Txn, dir: Inode, mode: number): Inode {
   if (isDir) inode.frag(ROOT_FRAG).makeEmpty()
   return inode
 }
-/** A directory's times after a name in it has come or gone. */
+/** Updates a directory's times after an entry was added or removed. */
 export function dirChanged(request: Request, txn: Txn, dir: Inode): void {
   txn.touch(dir)
   dir.data.mtime = request.core.now()
@@ -114,7 +114,7 @@ function make(request: Request, dir: Inode, dentry: Dentry, mode: number, fill: 
   txn.link(dentry, inode)
   dirChanged(request, txn, dir)
   core.complete(txn, request, { ino: inode.ino, created: true })
-  // Its data may have been written, and its client may say nothing more of it.
+  // The client may already have written data, and may never report the size.
   if (request.isReplay && wanted & WRITE) core.sizes.prepareWriter(inode, 0)
   const target = request.stat(inode, wanted)
   const dirStat = request.stat(dir)
@@ -123,7 +123,7 @@ function make(request: Request, dir: Inode, dentry: Dentry, mode: number, fill: 
   request.reply({ target, dir: dirStat, created: true, ...(voucher && { voucher }) })
 }
 
-/** Open with O_CREAT: makes a regular file, or opens what is there. */
+/** Handles open with O_CREAT: creates a regular file or opens the existing file. */
 export function create(request: Request): void {
   const { msg } = request
   const { last, parent, inode } = request.entry(msg.ino, msg.path)
@@ -186,7 +186,7 @@ export function symlink(request: Request): void {
     made.data.symlink = msg.name
   })
 }
-/** A regular file without opening it, or a pipe or socket; devices for root alone. */
+/** Creates a regular file, FIFO or socket without opening it. Only root may create devices. */
 export function mknod(request: Request): void {
   const { msg } = request
   const { last, parent, inode } = request.entry(msg.ino, msg.path)

@@ -1,4 +1,4 @@
-// Finds the operation that a request asks for, and runs it.
+// Request dispatch: selects the operation for a request and runs it.
 import { MdsOp } from '../../../../proto/mod.ts'
 import { MdsError } from '../metadata/errors.ts'
 import { setattr } from './attributes.ts'
@@ -40,10 +40,10 @@ const operations: Readonly<Record<number, (request: Request) => void>> = {
   [MdsOp.mknod]: mknod,
 }
 
-/** @throws Need, Wait, MdsError. */
+/** @throws LoadNeeded, WaitNeeded, MdsError. */
 export function perform(request: Request): void {
   const { msg, session } = request
-  // Answered once before, and asked again: the answer was lost on its way.
+  // A completed request is retried when its reply was lost.
   const done = session.completed.get(msg.tid)
   if (done && request.stage === 0) {
     replyToCompleted(request, done)
@@ -51,6 +51,6 @@ export function perform(request: Request): void {
   }
   if (snapRequest(request)) return
   const operation = operations[msg.op]
-  if (!operation) throw new MdsError('EOPNOTSUPP', `operation ${msg.op}`)
+  if (!operation) throw new MdsError('EOPNOTSUPP', `unknown operation ${msg.op}`)
   operation(request)
 }

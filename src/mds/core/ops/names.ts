@@ -1,4 +1,4 @@
-// Operations that take names away or move them: unlink, rmdir, link, rename.
+// The operations that add, remove or move links: unlink, rmdir, link and rename.
 import { Cap, pb } from '../../../../proto/mod.ts'
 import { MdsMay } from '../../../base/mod.ts'
 import { pathOf } from '../clients/access.ts'
@@ -11,12 +11,12 @@ import type { Txn } from '../metadata/txn.ts'
 import { checkQuota, dirChanged, mayAdd } from './create.ts'
 import type { Request, Step } from './request.ts'
 
-/** Names of one inode. */
+/** The maximum number of hard links to one inode. */
 const LINKS_MAX = 1000
 const RENAME_NOREPLACE = 1
 const RENAME_EXCHANGE = 2
 
-/** In a sticky directory only owners take names away. @throws MdsError EPERM. */
+/** In a sticky directory, only the owner of the directory or of the inode may remove an entry. @throws MdsError EPERM. */
 function checkSticky(request: Request, dir: Inode, inode: Inode): void {
   if (dir.data.mode & S_ISVTX && !request.isOwner(dir) && !request.isOwner(inode)) throw new MdsError('EPERM')
 }
@@ -29,7 +29,7 @@ const putLinks = (txn: Txn, inode: Inode): void => {
 
 const isOpen = (inode: Inode): boolean => inode.data.maxSize > 0 || inode.wanted !== 0
 
-/** Others that hold it will ask a new MDS for it by the old name. */
+/** Records a moved inode in the open file table, because clients that hold it would reclaim it by its old name. */
 function noteMove({ session }: Request, txn: Txn, inode: Inode): void {
   const others = inode.caps.size - (inode.caps.has(session.id) ? 1 : 0)
   if (others === 0 && !isOpen(inode)) return
@@ -37,7 +37,7 @@ function noteMove({ session }: Request, txn: Txn, inode: Inode): void {
   inode.isMoved = true
 }
 
-/** Makes ready to take a name of an inode away. What is given back does it, and cannot fail. @throws Need, Wait. */
+/** Prepares the removal of a link. The returned function performs it and cannot fail. @throws LoadNeeded, WaitNeeded. */
 function dropName(request: Request, step: Step): (txn: Txn) => void {
   const { core } = request
   const { dentry, name } = step
@@ -70,8 +70,8 @@ function dropName(request: Request, step: Step): (txn: Txn) => void {
       core.purge.directory(txn, inode, keep)
     }
   }
-  const atOnce = core.purge.isUnused(inode)
-  const stray = atOnce ? undefined : core.cache.lookup(core.stray, inode.ino.toString(16))
+  const isUnused = core.purge.isUnused(inode)
+  const stray = isUnused ? undefined : core.cache.lookup(core.stray, inode.ino.toString(16))
   return (txn) => {
     txn.touch(inode)
     core.snaps.leavesRealm(txn, inode)
@@ -87,22 +87,22 @@ function dropName(request: Request, step: Step): (txn: Txn) => void {
 export function unlink(request: Request): void {
   const { core, msg } = request
   const { last, parent, inode } = request.entry(msg.ino, msg.path)
-  if (!inode) throw notThere(request, parent)
+  if (!inode) throw notFound(request, parent)
   if (inode.isDir) throw new MdsError('EISDIR')
   request.mayChange(parent)
   checkSticky(request, parent, inode)
   remove(request, parent, last)
   core.purge.consider(inode)
 }
-/** The name is absent, and the client may remember that. */
-function notThere(request: Request, parent: Inode): MdsError {
+/** Returns ENOENT with the parent's caps, so that the client may cache a negative dentry. */
+function notFound(request: Request, parent: Inode): MdsError {
   request.extra = { dir: request.stat(parent) }
   return new MdsError('ENOENT')
 }
 export function rmdir(request: Request): void {
   const { msg } = request
   const { last, parent, inode } = request.entry(msg.ino, msg.path)
-  if (!inode) throw notThere(request, parent)
+  if (!inode) throw notFound(request, parent)
   if (!inode.isDir) throw new MdsError('ENOTDIR')
   request.mayChange(parent)
   checkSticky(request, parent, inode)
@@ -112,7 +112,7 @@ export function rmdir(request: Request): void {
 /** @throws MdsError ENOTEMPTY. */
 function mustBeEmpty(request: Request, dir: Inode): void {
   if (dir.data.files + dir.data.subdirs > 0 || dir.data.snaps.length > 0) throw new MdsError('ENOTEMPTY')
-  // Its fragments are about to be given up: none of them may be on the move.
+  // Its dirfrags are about to be purged, so no split or merge may be in progress.
   request.core.fragments.waitUnlessStable(dir)
 }
 function remove(request: Request, parent: Inode, step: Step): void {
@@ -133,12 +133,12 @@ function remove(request: Request, parent: Inode, step: Step): void {
   core.purge.released(inode)
 }
 
-/** path: the new name; path2: what it is to name as well. */
+/** `path` is the new link, and `path2` is the existing file. */
 export function link(request: Request): void {
   const { core, msg } = request
   const { inode } = request.target(msg.ino2, msg.path2)
   const { last, parent, inode: there } = request.entry(msg.ino, msg.path)
-  // As Linux: what is in the way counts before what cannot be linked.
+  // As on Linux, EEXIST takes precedence over errors about the source.
   if (there) throw new MdsError('EEXIST')
   if (inode.isDir) throw new MdsError('EPERM')
   if (inode.data.nlink === 0) throw new MdsError('ENOENT')
@@ -166,19 +166,19 @@ export function link(request: Request): void {
   request.reply({ target, dir })
 }
 
-/** path: the new name; path2: the old one. */
+/** `path` is the new name, and `path2` is the old name. */
 export function rename(request: Request): void {
   const { core, msg } = request
   const from = request.entry(msg.ino2, msg.path2)
   const to = request.entry(msg.ino, msg.path)
   const moved = from.inode
-  if (!moved) throw notThere(request, from.parent)
+  if (!moved) throw notFound(request, from.parent)
   const exchange = (msg.flags & RENAME_EXCHANGE) !== 0
   if (exchange && msg.flags & RENAME_NOREPLACE) throw new MdsError('EINVAL')
-  if (exchange && !to.inode) throw notThere(request, to.parent)
+  if (exchange && !to.inode) throw notFound(request, to.parent)
   if (to.inode && msg.flags & RENAME_NOREPLACE) throw new MdsError('EEXIST')
   if (moved.isDir) {
-    // Whether it would contain itself rests on where they all are.
+    // The loop check depends on the location of every ancestor, so the reply must wait until those are durable.
     for (let at: Inode | undefined = to.parent; at; at = at.parent) request.see(at)
     if (moved.contains(to.parent)) throw new MdsError('EINVAL')
   }
@@ -188,7 +188,7 @@ export function rename(request: Request): void {
   checkSticky(request, from.parent, moved)
   if (exchange && to.inode?.isDir && to.inode.contains(from.parent)) throw new MdsError('EINVAL')
   if (to.inode === moved) {
-    // Two names of one inode: both stay, as POSIX has it.
+    // Both names are links to one inode. POSIX requires that both remain.
     request.reply({ target: request.stat(moved), dir: request.stat(to.parent), dir2: request.stat(from.parent) })
     return
   }
@@ -209,7 +209,8 @@ export function rename(request: Request): void {
   request.demand([
     [from.parent, Cap.fileShared],
     [to.parent, Cap.fileShared],
-    // The answer tells of the one that was moved: whoever has the other open asks anew.
+    // The reply describes only the moved inode. If the replaced inode is open, revoke linkShared from this client too, so that it refreshes
+    // the link count.
     ...(to.inode && !exchange ? ([[to.inode, Cap.linkShared, isOpen(to.inode)]] as const) : []),
   ])
   const lift = prepareMove(request, from.last)
@@ -234,7 +235,7 @@ export function rename(request: Request): void {
     core.purge.consider(to.inode)
   }
 }
-/** The nearest directory with a quota above both is the same. */
+/** Returns whether both directories have the same nearest ancestor with a quota. */
 function shareQuota(a: Inode, b: Inode): boolean {
   const realm = (dir: Inode): Inode | undefined => {
     for (let at: Inode | undefined = dir; at; at = at.parent) if (at.data.quotaMaxBytes > 0 || at.data.quotaMaxFiles > 0) return at
@@ -243,7 +244,10 @@ function shareQuota(a: Inode, b: Inode): boolean {
   return realm(a) === realm(b)
 }
 
-/** Makes ready to take an inode off its name; what is given back does it and tells how to put it under another. @throws Need, Wait. */
+/**
+ * Prepares to move a link. The returned function unlinks the inode and returns a function that links it under another name. @throws
+ * LoadNeeded, WaitNeeded.
+ */
 function prepareMove(request: Request, step: Step): (txn: Txn) => (to: Dentry) => void {
   const { core } = request
   const { dentry, name } = step
@@ -251,7 +255,7 @@ function prepareMove(request: Request, step: Step): (txn: Txn) => (to: Dentry) =
   const dir = dentry.frag.dir
   const isPrimary = dentry.inode === inode
   const links = inode.data.nlink > 1 && !inode.isDir ? core.cache.links(inode) : undefined
-  // The first object of a directory tells where it is, and how many names are in it.
+  // The header of a directory's first object holds its backtrace and entry count. Load it, because it will be rewritten.
   if (inode.isDir && inode.data.frags.length === 0) core.cache.open(inode, inode.frag(ROOT_FRAG))
   if (inode.isDir) core.fragments.waitUnlessStable(inode)
   return (txn) => {

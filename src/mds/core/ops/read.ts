@@ -1,4 +1,4 @@
-// Operations that change nothing: lookup, getattr, readdir, statfs.
+// The read-only operations: lookup, getattr, readdir and statfs.
 import { Cap, type pb } from '../../../../proto/mod.ts'
 import { compareUtf8, MdsMay } from '../../../base/mod.ts'
 import { WRITE } from '../clients/caps.ts'
@@ -9,10 +9,10 @@ import { MdsError } from '../metadata/errors.ts'
 import type { Dentry, Inode } from '../metadata/inode.ts'
 import { R_OK, type Request } from './request.ts'
 
-/** Roughly the bytes of one entry with its inode; a page of a listing stays below a messenger frame by far. */
+/** The maximum number of entries per readdir reply. It keeps a reply far below the messenger's frame limit. */
 const ENTRIES_MAX = PAGE_MAX
 
-/** What somebody else may be writing is stable while the request is answered. */
+/** Revokes other clients' write caps if the request needs the file's size, so that the size is exact. */
 export function settleSize(request: Request, inode: Inode): void {
   if (inode.isFile && (request.msg.mask & (Cap.fileShared | Cap.fileExcl)) !== 0) request.demand([[inode, WRITE]])
 }
@@ -21,8 +21,8 @@ export function lookup(request: Request): void {
   const { msg } = request
   const walk = request.target(msg.ino, msg.path)
   settleSize(request, walk.inode)
-  const told = request.trace(walk)
-  request.reply({ ...told, target: request.stat(walk.inode, 0), ...parentStat(request, walk.parent) })
+  const resolved = request.trace(walk)
+  request.reply({ ...resolved, target: request.stat(walk.inode, 0), ...parentStat(request, walk.parent) })
 }
 const parentStat = (request: Request, dir: Inode | undefined): { dir?: pb.InodeStat.$Properties } => (dir ? { dir: request.stat(dir) } : {})
 
@@ -35,18 +35,18 @@ export function getattr(request: Request): void {
 
 export function lookupIno(request: Request): void {
   const inode = request.see(request.core.cache.byIno(request.msg.ino))
-  request.core.mustBeOfClients(inode)
+  request.core.checkNotInternal(inode)
   request.may(inode, MdsMay.read)
   if (inode.data.nlink === 0) throw new MdsError('ESTALE')
   settleSize(request, inode)
   request.reply({ target: request.stat(inode) })
 }
-/** The directory that an inode is in; the root's is the root. */
+/** Returns an inode's parent directory. The root is its own parent. */
 export function lookupParent(request: Request): void {
   const { core, msg } = request
   const inode = request.see(core.cache.byIno(msg.ino))
   const parent = inode === core.root || !inode.parent || inode.parent === core.cache.system ? inode : inode.parent
-  core.mustBeOfClients(parent)
+  core.checkNotInternal(parent)
   request.may(parent, MdsMay.read)
   request.reply({ target: request.stat(parent) })
 }
@@ -66,11 +66,11 @@ export function readdir(request: Request): void {
   const max = Math.min(msg.max || ENTRIES_MAX, ENTRIES_MAX)
   const page = readNames(request, dir, msg.frag, msg.after, max)
   const resolved = page.dentries.map((dentry) => ({ dentry, inode: dentry.inode ?? core.cache.byIno(dentry.remoteIno) }))
-  // Whoever lists more than it may hold gets the attributes alone.
-  const roomy = request.session.caps.size < core.options.capsPerClientMax / 2
+  // A client with many caps receives only attributes, without further caps.
+  const mayIssueCaps = request.session.caps.size < core.options.capsPerClientMax / 2
   const entries = resolved.map(({ dentry, inode }) => {
     request.saw(dentry)
-    return { name: dentry.name, inode: roomy ? request.stat(inode) : core.bareStat(request.see(inode)) }
+    return { name: dentry.name, inode: mayIssueCaps ? request.stat(inode) : core.bareStat(request.see(inode)) }
   })
   request.saw(dir)
   const dirEnd = page.nextFrag === undefined
@@ -79,7 +79,7 @@ export function readdir(request: Request): void {
     target: request.stat(dir),
     entries,
     dirEnd,
-    // The names of the whole directory at one moment.
+    // The reply lists the whole directory at a single point in time.
     dirComplete: dirEnd && msg.after === '' && page.isWhole,
     nextAfter: page.more ? page.last : '',
     nextFrag: page.nextFrag ?? 0,
@@ -89,14 +89,14 @@ export function readdir(request: Request): void {
 interface Names {
   readonly dentries: readonly Dentry[]
   readonly more: boolean
-  /** The listing goes on behind this name of this fragment, or at the beginning of it. */
+  /** The listing continues after this name in `nextFrag`, or at the start of that dirfrag. */
   readonly last: string
   readonly nextFrag: number | undefined
   readonly isWhole: boolean
 }
 /**
- * Names of the part of a directory that fragment `code` stood for when the listing reached it, in key order, strictly after `after`. The
- * directory may have been split or merged since: what is there now is put together to the same order.
+ * Returns the entries of dirfrag `code` that sort strictly after `after`, in key order. The directory may have been split or merged since
+ * the listing reached that dirfrag, so the current leaves are combined into the same order.
  */
 function readNames(request: Request, dir: Inode, code: number, after: string, max: number): Names {
   const { core, stash, ticket } = request
@@ -108,7 +108,7 @@ function readNames(request: Request, dir: Inode, code: number, after: string, ma
   let more = pages.some((page) => page.more)
   let last = pages[0]?.last ?? after
   if (within.length > 1) {
-    // Behind the last name of a page that goes on, its fragment may have names that come before those of the others.
+    // Stop at the earliest end of an incomplete page. Beyond it, that dirfrag may have names that sort before those of the other pages.
     const ends = pages.filter((page) => page.more).map((page) => headKey(page.last))
     const end = ends.sort(compareUtf8)[0]
     dentries.sort((a, b) => compareUtf8(headKey(a.name), headKey(b.name)))

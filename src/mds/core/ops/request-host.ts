@@ -1,4 +1,5 @@
-// The hosts of requests: operations ask the `RequestHost` for what they need, and a request is answered by way of the `AnswerHost`.
+// The interfaces through which requests use the core: `RequestHost` for operations, and `ReplyHost` for running a request and replying to
+// it.
 import type { pb } from '../../../../proto/mod.ts'
 import type { Fragments } from '../background/fragments.ts'
 import type { Purge } from '../background/purge.ts'
@@ -23,15 +24,15 @@ import type { Tasks } from '../runtime/tasks.ts'
 import type { ClientReplay } from '../startup/client-replay.ts'
 import type { Request } from './request.ts'
 
-/** An operation looks at the tree, makes one change of it, and tells the other parts what has changed. */
+/** The dependencies of an operation, which reads the tree, makes one change, and notifies the other parts. */
 export interface RequestHost extends PartHost {
   // the tree
   readonly root: Inode
-  /** The directory of what has no name any more and is still open. */
+  /** The stray directory, which holds unlinked files that are still open. */
   readonly stray: Inode
   readonly cache: Pick<Cache, 'byIno' | 'links' | 'lookup' | 'open' | 'page' | 'peek' | 'system'>
-  /** The MDS's own directories are nobody's. @throws MdsError ESTALE. */
-  mustBeOfClients(inode: Inode): void
+  /** Rejects the MDS's internal directories, which clients must not access. @throws MdsError ESTALE. */
+  checkNotInternal(inode: Inode): void
   readonly rstats: Pick<RecursiveStats, 'propagate'>
   readonly snaps: Pick<
     Snaps,
@@ -44,8 +45,8 @@ export interface RequestHost extends PartHost {
   readonly replay: Pick<ClientReplay, 'isLost'>
   readonly vouchers: Pick<Vouchers, 'make'>
 
-  // what follows from a change
-  /** Notes in the change that it answered this request. */
+  // consequences of a change
+  /** Records in the transaction that this request is completed. */
   complete(txn: Txn, request: Request, what: { ino?: number; created?: boolean; snapid?: number; result?: number }): void
   readonly fragments: Pick<Fragments, 'consider' | 'waitUnlessStable'>
   readonly purge: Pick<Purge, 'consider' | 'directory' | 'file' | 'isGone' | 'isUnused' | 'released'>
@@ -56,25 +57,25 @@ export interface RequestHost extends PartHost {
   readonly sessions: Pick<Sessions, 'all'>
   readonly caps: Pick<Caps, 'evaluate'>
   readonly locks: Pick<Locks, 'cancel' | 'set' | 'test'>
-  /** Attributes for a client that gets no hold on the inode: true at this moment. */
+  /** Returns the inode's current attributes without issuing caps. */
   bareStat(inode: Inode): pb.InodeStat.$Properties
 
-  // operations of several stages
+  // multi-stage operations
   readonly jobs: Pick<Jobs, 'start'>
   readonly tasks: Pick<Tasks, 'start'>
 }
 
 export interface ReplyHost extends PartHost {
-  /** Runs something that happened then. */
+  /** Runs a function with `now()` fixed at `stamp`. */
   at(stamp: Time, run: () => void): void
   readonly cache: Pick<Cache, 'byIno' | 'lookup'>
   readonly caps: Pick<Caps, 'ask' | 'demand' | 'release'>
   readonly full: boolean
-  /** The MDS's own directories are nobody's. @throws MdsError ESTALE. */
-  mustBeOfClients(inode: Inode): void
+  /** Rejects the MDS's internal directories, which clients must not access. @throws MdsError ESTALE. */
+  checkNotInternal(inode: Inode): void
   readonly outgoing: Pick<Outgoing, 'acknowledge' | 'send'>
   readonly sessions: Pick<Sessions, 'sendSafe'>
-  /** An inode as the client may see it, with what it now holds on it. */
+  /** Returns the inode's attributes for a client, and issues caps with them. */
   stat(inode: Inode, session: Session, wanted?: number, own?: number): pb.InodeStat.$Properties
   readonly tasks: Pick<Tasks, 'ticket'>
 }

@@ -1,4 +1,4 @@
-// One client request: run, perhaps several times, until it is answered once.
+// A client request. It may run several times, but is answered once.
 
 import { Buffer } from 'node:buffer'
 import type { pb } from '../../../../proto/mod.ts'
@@ -25,20 +25,20 @@ export const X_OK = 1
 export interface Step {
   readonly name: string
   readonly dentry: Dentry
-  /** Undefined: the name is not there. */
+  /** Undefined if the name does not exist. */
   readonly inode: Inode | undefined
 }
 export interface Walk {
   readonly base: Inode
   readonly trace: readonly Step[]
-  /** The directory of the last name, and that name; undefined for an empty path. */
+  /** The last component, with its directory in `parent`. Undefined for an empty path. */
   readonly last: Step | undefined
   readonly parent: Inode | undefined
   readonly inode: Inode | undefined
 }
 
 export class Request implements Task {
-  /** For operations. */
+  /** The core as operations see it. */
   readonly core: RequestHost
   readonly #core: ReplyHost
   readonly session: Session
@@ -48,19 +48,22 @@ export class Request implements Task {
   settled = false
   /** Pages that this request has read. */
   readonly stash = new Map<string, OmapRead>()
-  /** Kept between runs by operations of several stages. */
+  /** The progress of a multi-stage operation, kept across runs. */
   stage = 0
-  /** The id that a new snapshot has got. */
+  /** The id allocated for a new snapshot. */
   snapid = 0
-  /** Inodes on which it has asked others to give way. */
+  /** The inodes on which this request has demanded caps. */
   readonly #demanded = new Set<Inode>()
-  /** The newest event that must be durable before it is answered: of those that the answer tells of, the client's own aside. */
+  /**
+   * The newest event that must be durable before the reply is sent. It covers everything that the reply reveals, except the client's own
+   * replayable changes.
+   */
   gate = 0
-  /** What it has changed, where the client keeps it until that is durable. */
+  /** The event of this request's change, if the client keeps the request until it is safe. */
   #event = 0
-  /** It was answered by a predecessor whose journal may have lost it; called when it is done. */
+  /** Set if a previous MDS acknowledged the request and its journal may have lost it. Called when the replay has finished. */
   readonly #replayed: (() => void) | undefined
-  /** Goes with an error that says where a path ended. */
+  /** Additional fields for an error reply, such as where the path walk stopped. */
   extra: Partial<pb.ClientReply.$Properties> = {}
 
   constructor(core: RequestHost & ReplyHost, session: Session, msg: pb.ClientRequest, replayed?: () => void) {
@@ -82,11 +85,11 @@ export class Request implements Task {
   get isReplay(): boolean {
     return this.#replayed !== undefined
   }
-  /** Whose change this is: see `Txn.by`. */
+  /** The session that would replay this change. See `Txn.by`. */
   get by(): number {
     return isReplayable(this.msg.op) ? this.session.id : 0
   }
-  /** It has made this change, and is about to be answered. */
+  /** Records the event of this request's change, before the reply. */
   changed(seq: number): void {
     if (this.by === 0) this.gate = seq
     else this.#event = seq
@@ -94,7 +97,7 @@ export class Request implements Task {
   fail(error: MdsError): void {
     this.reply({ ...this.extra, result: negativeErrno(error.code) })
   }
-  /** The answer; `extra` names what it tells. */
+  /** Sends the reply, unless the request has already finished. */
   reply(body: pb.ClientReply.$Properties): void {
     if (this.settled) return
     this.settle()
@@ -103,7 +106,8 @@ export class Request implements Task {
     const { tid } = msg
     if (this.isReplay) {
       const result = body.result ?? 0
-      if (result < 0) core.log('warn', `${session.peer} was told of a change that cannot be made again: operation ${msg.op}, ${result}`)
+      if (result < 0)
+        core.log('warn', `cannot replay a request that was acknowledged to ${session.peer}: operation ${msg.op} failed with ${result}`)
       core.outgoing.acknowledge(session, { type: 'ClientReply', body: { tid, result } }, core.seq, true)
       return
     }
@@ -111,12 +115,12 @@ export class Request implements Task {
     core.outgoing.send(session, { type: 'ClientReply', body: event === 0 ? { ...body, tid } : { ...body, tid, event } }, this.gate)
     if (event > 0 && (msg.sync || (msg.vouch && !body.voucher))) core.sessions.sendSafe(session, event)
   }
-  /** What the client wants and did not get with the answer comes with a grant, when the others have given way. */
+  /** Requests the wanted caps that the reply did not include. They are granted once other clients have released theirs. */
   askRest(inode: Inode): void {
     const cap = inode.caps.get(this.session.id)
     if (cap && cap.wanted & ~cap.pending) this.#core.caps.ask(cap, cap.wanted, this.#core.tasks.ticket())
   }
-  /** Over, answered or not. */
+  /** Finishes the request, with or without a reply. */
   settle(): void {
     this.settled = true
     this.session.requests.delete(this.msg.tid)
@@ -125,7 +129,7 @@ export class Request implements Task {
     this.#replayed?.()
   }
 
-  // --- who asks ---
+  // --- permissions ---
   isOwner(inode: Inode): boolean {
     return this.msg.uid === 0 || this.msg.uid === inode.data.uid
   }
@@ -146,7 +150,7 @@ export class Request implements Task {
     if (((mode >> shift) & mask) !== mask) throw new MdsError('EACCES')
   }
 
-  // --- what it looks at ---
+  // --- lookups ---
   see(inode: Inode): Inode {
     this.saw(inode)
     if (inode.dentry) this.saw(inode.dentry)
@@ -164,10 +168,13 @@ export class Request implements Task {
     }
     return { name, dentry, inode: this.see(dentry.inode ?? this.#core.cache.byIno(dentry.remoteIno)) }
   }
-  /** Follows a path of names; only the last may be missing. @throws Need, Wait; MdsError ESTALE, ENOENT, ENOTDIR, EACCES, ELOOP, ENAMETOOLONG, EINVAL. */
+  /**
+   * Resolves a path. Only the last component may be missing. @throws LoadNeeded, WaitNeeded; MdsError ESTALE, ENOENT, ENOTDIR, EACCES,
+   * ELOOP, ENAMETOOLONG, EINVAL.
+   */
   walk(ino: number, path: string): Walk {
     const base = this.see(this.#core.cache.byIno(ino))
-    this.#core.mustBeOfClients(base)
+    this.#core.checkNotInternal(base)
     const names = splitPath(path)
     const trace: Step[] = []
     let at = base
@@ -193,7 +200,7 @@ export class Request implements Task {
     }
     return { base, trace, last: trace.at(-1), parent, inode: at }
   }
-  /** A path whose last name must be there. */
+  /** Resolves a path that must exist. */
   target(ino: number, path: string): Walk & { inode: Inode } {
     const walk = this.walk(ino, path)
     if (!walk.inode) {
@@ -203,29 +210,31 @@ export class Request implements Task {
     this.may(walk.inode, MdsMay.read)
     return { ...walk, inode: walk.inode }
   }
-  /** The last name of a path. @throws MdsError EINVAL, EACCES. */
+  /** Resolves a path to a directory entry, which need not exist. @throws MdsError EINVAL, EACCES. */
   entry(ino: number, path: string): Walk & { last: Step; parent: Inode } {
     const walk = this.walk(ino, path)
     const { last, parent } = walk
-    if (!last || !parent) throw new MdsError('EINVAL', 'a name is needed')
+    if (!last || !parent) throw new MdsError('EINVAL', 'the path has no name')
     return { ...walk, last, parent }
   }
   mayChange(dir: Inode): void {
     this.may(dir, MdsMay.write)
     this.access(dir, W_OK | X_OK)
   }
-  /** What its client's key must allow, whatever the modes say. @throws MdsError EACCES. */
+  /** Checks the `mds` caps of the client's key, which apply in addition to file modes. @throws MdsError EACCES. */
   may(inode: Inode, want: number, newOwner?: MdsNewOwner): void {
     if (!isAllowed(this.session, inode, want, this.msg, newOwner)) throw new MdsError('EACCES')
   }
-  /** What takes room for good; what makes some goes on in a full pool. @throws MdsError ENOSPC. */
+  /**
+   * Rejects an operation that consumes space while the pool is full. Operations that free space skip this check. @throws MdsError ENOSPC.
+   */
   mayGrow(): void {
     if (this.#core.full && !this.isReplay && !this.session.access.isFree(MdsMay.full)) throw new MdsError('ENOSPC')
   }
 
-  // --- what it tells ---
+  // --- reply contents ---
   stat(inode: Inode, wanted = 0): pb.InodeStat.$Properties {
-    // What its client holds it has told us.
+    // In a replay, the client has already reported its caps in the reconnect.
     if (this.isReplay) return {}
     if (!isAllowed(this.session, inode, MdsMay.read, this.msg)) return minimalStat(inode)
     const stat = this.#core.stat(inode, this.session, wanted, this.ticket)
@@ -239,8 +248,11 @@ export class Request implements Task {
     }
   }
 
-  // --- giving way ---
-  /** Others must hold none of the bits on any of these inodes. `own`: this client neither. @throws Wait. */
+  // --- revoking caps ---
+  /**
+   * Requires that no other client holds the `deny` bits on these inodes. With `own`, this client must not hold them either. @throws
+   * WaitNeeded.
+   */
   demand(wants: readonly (readonly [inode: Inode, deny: number, own?: boolean])[]): void {
     const waiting: Inode[] = []
     for (const [inode, deny, own] of wants) {
@@ -266,5 +278,5 @@ export function checkName(name: string): void {
   if (!name.isWellFormed()) throw new MdsError('EILSEQ')
   if (name.length > NAME_BYTES_MAX || Buffer.byteLength(name) > NAME_BYTES_MAX) throw new MdsError('ENAMETOOLONG')
   if (name === '' || name === '.' || name === '..' || name === '.snap' || name.includes('/') || name.includes('\u0000'))
-    throw new MdsError('EINVAL', 'not a name')
+    throw new MdsError('EINVAL', 'invalid name')
 }

@@ -1,4 +1,4 @@
-// Reads a directory as it was at a snapshot: of each name the version that was good then.
+// Snapshot views: reads a directory as of a snapshot by selecting the version of each entry that was current then.
 import { compareUtf8 } from '../../../base/mod.ts'
 import { fragContains, fragOid, headKey, leafOf, leavesWithin, nameHash, nextFrag, parseKey, ROOT_FRAG, snapKey } from '../format/frag.ts'
 import { type DentryRecord, type InodeData, unsealDentry } from '../format/records.ts'
@@ -7,7 +7,7 @@ import { LoadNeeded, MdsError, WaitNeeded } from '../metadata/errors.ts'
 import type { OmapRead } from '../metadata/overlay.ts'
 import type { Request } from './request.ts'
 
-/** Reads a page of a fragment as it is stored, old versions and all. @throws Need. */
+/** Reads a raw page of a dirfrag, including old versions. @throws LoadNeeded. */
 function rawPage(request: Request, oid: string, after: string, max: number): OmapRead {
   const key = `raw ${oid} ${after}`
   const read = request.stash.get(key)
@@ -22,14 +22,16 @@ function rawPage(request: Request, oid: string, after: string, max: number): Oma
     `snapshot ${request.ticket}`,
   )
 }
-/** A removed directory is not in the cache: its fragments do not move. @throws Wait. */
+/**
+ * Waits while the directory is being split or merged. A removed directory is not cached, and its dirfrags never change. @throws WaitNeeded.
+ */
 function waitUnlessStable(request: Request, ino: number): void {
   const dir = request.core.cache.peek(ino)
   if (!dir) return
   for (const frag of dir.frags.values()) if (frag.frozen) throw new WaitNeeded([dir])
 }
 
-/** What a name was at a snapshot; undefined: it was not there. @throws Need, Wait, Corrupt. */
+/** Looks up a name as of a snapshot. Returns undefined if it did not exist. @throws LoadNeeded, WaitNeeded, CorruptRecord. */
 export function lookupAt(request: Request, dir: InodeData, name: string, snapid: number): InodeData | undefined {
   waitUnlessStable(request, dir.ino)
   const oid = fragOid(dir.ino, dir.frags.length === 0 ? ROOT_FRAG : leafOf(dir.frags, nameHash(name)))
@@ -39,7 +41,7 @@ export function lookupAt(request: Request, dir: InodeData, name: string, snapid:
     const read = rawPage(request, oid, after, 50)
     for (const [key, value] of read.entries) {
       if (compareUtf8(key, end) > 0) return undefined
-      // Versions come oldest first, so the first that reaches so far decides. Keys of other names may lie between.
+      // Versions sort oldest first, so the first version that reaches the snapshot decides. Keys of other names may be interleaved.
       if (parseKey(key)?.name !== name) continue
       const record = unsealDentry(value, oid, key)
       return record.first <= snapid ? inodeAt(request, record, snapid) : undefined
@@ -48,7 +50,7 @@ export function lookupAt(request: Request, dir: InodeData, name: string, snapid:
     after = read.entries.at(-1)?.[0] ?? end
   }
 }
-/** The inode of a version of a dentry. @throws Need, Wait. */
+/** Returns the inode of a dentry version. @throws LoadNeeded, WaitNeeded. */
 function inodeAt(request: Request, record: DentryRecord, snapid: number): InodeData | undefined {
   if (record.kind === 'primary') return record.inode
   const { oid, after, prefix } = request.core.snaps.versionsFrom(record.ino, snapid)
@@ -67,11 +69,14 @@ function inodeAt(request: Request, record: DentryRecord, snapid: number): InodeD
 
 export interface SnapPage {
   readonly entries: readonly { readonly name: string; readonly inode: InodeData }[]
-  /** Where the listing goes on: after this key of this fragment. */
+  /** The listing continues after this key in `nextFrag`. */
   readonly nextAfter: string
   readonly nextFrag: number | undefined
 }
-/** `after`: a key, as an earlier page gave it. @throws Need, Wait, Corrupt. */
+/**
+ * Lists a page of a directory as of a snapshot. `after` is the key that the previous page returned. @throws LoadNeeded, WaitNeeded,
+ * CorruptRecord.
+ */
 export function listAt(request: Request, dir: InodeData, snapid: number, code: number, after: string): SnapPage {
   waitUnlessStable(request, dir.ino)
   const leaves = dir.frags

@@ -20,7 +20,7 @@ interface SnapshotWalk {
   readonly rest: readonly string[]
 }
 
-/** Takes what is asked of the past; false: the request is about the present. @throws Need, Wait, MdsError. */
+/** Handles a request that addresses a snapshot. Returns false if it addresses the head. @throws LoadNeeded, WaitNeeded, MdsError. */
 export function snapRequest(request: Request): boolean {
   const { msg } = request
   const names = splitPath(msg.path)
@@ -41,7 +41,7 @@ export function snapRequest(request: Request): boolean {
     const snap = dir.data.snaps.find((s) => s.name === name)
     const record = snap && request.core.snaps.record(snap.snapid)
     if (!record) throw new MdsError('ENOENT')
-    // Its fragments are where they are now.
+    // Old versions are stored in the directory's current dirfrags.
     answer(request, record.snapid, { ...record.inode, frags: dir.data.frags }, false, names.slice(at + 2))
     return true
   }
@@ -60,7 +60,7 @@ function walkAt(request: Request, data: InodeData, names: readonly string[], sna
     request.accessData(at, X_OK)
     const next = lookupAt(request, at, name, snapid)
     if (!next) throw new MdsError('ENOENT')
-    // A directory's fragments are where they are now.
+    // Old versions are stored in the directory's current dirfrags.
     at = (next.mode & S_IFMT) === S_IFDIR ? { ...next, frags: fragsNow(request, next) } : next
     trace.push({ name, data: at })
   }
@@ -79,20 +79,20 @@ function answer(request: Request, snapid: number, base: InodeData, isBase: boole
     request.extra = { target: stat(data), stoppedAt: rest.join('/') }
     throw new MdsError('ELOOP')
   }
-  // The names of a path through .snap are no names of the directory that it begins at.
+  // The components of a path through .snap are not entries of the base directory, so the client must not cache them there.
   const steps = isBase ? trace.map((t) => ({ name: t.name, inode: stat(t.data) })) : []
-  const told = { trace: steps, target: stat(data) }
+  const resolved = { trace: steps, target: stat(data) }
   const isDir = (data.mode & S_IFMT) === S_IFDIR
   switch (msg.op) {
     case MdsOp.lookup:
     case MdsOp.getattr:
     case MdsOp.lookupIno:
-      request.reply(told)
+      request.reply(resolved)
       return
     case MdsOp.open:
       if ((msg.flags & 3) !== 0) throw new MdsError('EROFS')
       request.accessData(data, R_OK)
-      request.reply(told)
+      request.reply(resolved)
       return
     case MdsOp.readdir: {
       if (!isDir) throw new MdsError('ENOTDIR')
@@ -101,7 +101,7 @@ function answer(request: Request, snapid: number, base: InodeData, isBase: boole
       const entries = page.entries.map(({ name, inode }) => ({ name, inode: stat(inode) }))
       const dirEnd = page.nextFrag === undefined
       request.reply({
-        ...told,
+        ...resolved,
         entries,
         dirEnd,
         dirComplete: dirEnd && msg.after === '' && msg.frag === 0,
@@ -111,12 +111,12 @@ function answer(request: Request, snapid: number, base: InodeData, isBase: boole
       return
     }
     case MdsOp.listxattr:
-      request.reply({ ...told, pairs: [...data.xattrs] })
+      request.reply({ ...resolved, pairs: [...data.xattrs] })
       return
     case MdsOp.getxattr: {
       const found = data.xattrs.find(({ key }) => key === msg.name)
       if (!found) throw new MdsError('ENODATA')
-      request.reply({ ...told, value: found.value })
+      request.reply({ ...resolved, value: found.value })
       return
     }
     default:
@@ -134,7 +134,7 @@ export function lsSnap(request: Request): void {
   lsSnapOf(request, inode)
 }
 
-// --- making, removing, renaming ---
+// --- creating, removing and renaming ---
 
 function snapDirectory(request: Request): Inode {
   const { inode } = request.target(request.msg.ino, request.msg.path)
@@ -144,7 +144,7 @@ function snapDirectory(request: Request): Inode {
   return inode
 }
 
-/** Files below a directory that somebody may be writing to. */
+/** Returns the files in a subtree on which a client holds write caps. */
 function writtenBelow(request: Request, dir: Inode): Inode[] {
   const found = new Set<Inode>()
   for (const session of request.core.sessions.all) {
@@ -158,10 +158,11 @@ export function mkSnap(request: Request): void {
   const dir = snapDirectory(request)
   request.mayGrow()
   checkName(msg.name)
-  if (msg.name.startsWith('_')) throw new MdsError('EINVAL', 'names that begin with _ are of snapshots above')
+  if (msg.name.startsWith('_'))
+    throw new MdsError('EINVAL', 'snapshot names that start with _ are reserved for snapshots of parent directories')
   if (dir.data.snaps.some(({ name }) => name === msg.name)) throw new MdsError('EEXIST')
   if (dir.data.snaps.length >= SNAPS_PER_DIRECTORY_MAX) throw new MdsError('EMLINK')
-  // Writers give up what they have not written; their next writes are after the snapshot, and told so with the grant.
+  // Revoke all write caps. Later writes come after the snapshot, and the next grant carries the new snapshot context.
   request.demand(writtenBelow(request, dir).map((inode) => [inode, WRITE, true] as const))
   if (request.stage === 0) {
     request.stage = 1
@@ -203,7 +204,7 @@ export function rmSnap(request: Request): void {
   request.reply({ target })
 }
 
-/** name: the old one; path2: the new one. */
+/** `name` is the old name, and `path2` is the new name. */
 export function renameSnap(request: Request): void {
   const { core, msg } = request
   const dir = snapDirectory(request)

@@ -1,4 +1,4 @@
-// Extended attributes: those that users set, and Ceph's virtual ones for statistics, layouts and quotas.
+// Extended attributes: user-defined attributes, and Ceph's virtual attributes for statistics, layouts and quotas.
 import { Buffer } from 'node:buffer'
 import { Cap } from '../../../../proto/mod.ts'
 import { fromUtf8, MdsMay, utf8 } from '../../../base/mod.ts'
@@ -22,7 +22,7 @@ function layoutOf(inode: Inode): Layout | undefined {
   return inode.isDir && inode.data.layoutSet ? inode.data.layout : undefined
 }
 
-/** The value of a virtual attribute; undefined: there is none of that name here. */
+/** Returns the value of a virtual attribute, or undefined if the inode does not have it. */
 function virtual(request: Request, inode: Inode, name: string): Uint8Array | undefined {
   const { core } = request
   const { data } = inode
@@ -127,7 +127,7 @@ function checkName(request: Request, inode: Inode, name: string): void {
 
 export function setxattr(request: Request): void {
   const { msg } = request
-  // Quotas are how one gets out of trouble: they take next to nothing.
+  // Virtual attributes may be set while the pool is full. They use almost no space, and quotas help to resolve the problem.
   if (!msg.name.startsWith('ceph.')) request.mayGrow()
   if (msg.name.startsWith('ceph.')) setVirtual(request)
   else
@@ -135,7 +135,7 @@ export function setxattr(request: Request): void {
       const at = pairs.findIndex(({ key }) => key === msg.name)
       if (msg.flags & CREATE && at >= 0) throw new MdsError('EEXIST')
       if (msg.flags & REPLACE && at < 0) throw new MdsError('ENODATA')
-      // Copied: the value is a view into a receive buffer.
+      // Copy the value, because it is a view of a receive buffer.
       const pair = { key: msg.name, value: Uint8Array.from(msg.value) }
       const next = at < 0 ? [...pairs, pair] : pairs.with(at, pair)
       const bytes = next.reduce((n, { key, value }) => n + Buffer.byteLength(key) + value.byteLength, 0)
@@ -183,7 +183,7 @@ function setVirtual(request: Request): void {
   const quota = /^ceph\.quota(?:\.(max_bytes|max_files))?$/.exec(msg.name)
   const layout = /^ceph\.(file|dir)\.layout(?:\.(\w+))?$/.exec(msg.name)
   if (quota) {
-    if (!inode.isDir) throw new MdsError('EINVAL', 'a quota is a directory\u2019s')
+    if (!inode.isDir) throw new MdsError('EINVAL', 'a quota can only be set on a directory')
     if (!request.isOwner(inode)) throw new MdsError('EPERM')
     const next = parseQuota(inode, quota[1], value)
     request.demand([[inode, Cap.xattrShared]])
@@ -202,7 +202,7 @@ function setVirtual(request: Request): void {
   const next = removed ? undefined : parseLayout(request, layoutOf(inode) ?? core.pools.defaultLayout, layout[2], value)
   if (inode.isFile) {
     request.demand([[inode, WRITE]])
-    // Data lies where the layout said when it was written.
+    // Existing data is stored according to the old layout.
     if (inode.data.size > 0 || inode.data.truncateFrom > 0 || hasWriter(inode)) throw new MdsError('ENOTEMPTY')
   }
   const txn = core.begin('layout')
@@ -221,7 +221,7 @@ function finish(request: Request, inode: Inode, txn: Txn): void {
 }
 
 const wholeNumber = (text: string): number => {
-  if (!/^\d{1,15}$/.test(text.trim())) throw new MdsError('EINVAL', `not a number: ${text}`)
+  if (!/^\d{1,15}$/.test(text.trim())) throw new MdsError('EINVAL', `invalid value '${text}': expected a non-negative integer`)
   return Number(text)
 }
 function parseQuota(inode: Inode, field: string | undefined, value: string): { maxBytes: number; maxFiles: number } {
@@ -231,7 +231,7 @@ function parseQuota(inode: Inode, field: string | undefined, value: string): { m
   for (const [key, text = ''] of pairs) {
     if (key === 'max_bytes') next.maxBytes = wholeNumber(text)
     else if (key === 'max_files') next.maxFiles = wholeNumber(text)
-    else throw new MdsError('EINVAL', `no quota ${key}`)
+    else throw new MdsError('EINVAL', `unknown quota field '${key}'`)
   }
   return next
 }
@@ -244,16 +244,17 @@ function parseLayout(request: Request, now: Layout, field: string | undefined, v
     else if (key === 'object_size') next = { ...next, objectSize: wholeNumber(text) }
     else if (key === 'pool' || key === 'pool_name' || key === 'pool_id') {
       const pool = core.pools.find(text)
-      if (pool === undefined) throw new MdsError('EINVAL', `${text} is no data pool of this file system`)
+      if (pool === undefined) throw new MdsError('EINVAL', `'${text}' is not a data pool of this file system`)
       next = { ...next, pool }
     } else if (key === 'pool_namespace') next = { ...next, poolNamespace: text }
-    else throw new MdsError('EINVAL', `no layout field ${key}`)
+    else throw new MdsError('EINVAL', `unknown layout field '${key}'`)
   }
   if (field !== undefined) set(field, value)
   else for (const pair of value.trim().split(/\s+/)) set(...(pair.split('=', 2).concat('') as [string, string]))
   const { stripeUnit, stripeCount, objectSize } = next
   const fits =
     stripeUnit >= KIB64 && stripeUnit % KIB64 === 0 && objectSize >= stripeUnit && objectSize % stripeUnit === 0 && stripeCount >= 1
-  if (!fits || stripeCount > 1024 || objectSize > 64 << 20) throw new MdsError('EINVAL', 'the sizes do not fit one another')
+  if (!fits || stripeCount > 1024 || objectSize > 64 << 20)
+    throw new MdsError('EINVAL', 'invalid combination of stripe_unit, stripe_count and object_size')
   return next
 }

@@ -1,27 +1,27 @@
-// The options with which an MDS takes a rank. Settings of the file system may change while it holds it.
+// The options of an MDS that holds a rank. The file system's settings may change while it runs.
 export interface CoreOptions {
-  /** Counts holders of the rank. */
+  /** Incremented each time that an MDS takes over the rank. */
   readonly incarnation: number
   readonly metadataPool: number
-  /** The first is the default one. */
+  /** The first pool is the default. */
   readonly dataPools: readonly { readonly id: number; readonly name: string }[]
   readonly maxFileSize: number
   readonly sessionTimeoutMs: number
   readonly sessionAutocloseMs: number
-  /** Inodes in the cache. */
+  /** The maximum number of cached inodes. */
   readonly cacheMax: number
   readonly capsPerClientMax: number
-  /** Names in a fragment above which it is split, and below which two are merged. */
+  /** A dirfrag with more than `splitSize` entries is split. Two siblings with fewer than `mergeSize` in total are merged. */
   readonly splitSize: number
   readonly mergeSize: number
   readonly reconnectTimeoutMs: number
-  /** When the cluster was last put back to a state; absent or 0: never. Sessions from before that are of another world. */
+  /** The time when the cluster was last restored to a saved state, or 0 or absent if never. Older sessions are invalid. */
   readonly restoredMs?: number
-  /** The journal of that state has all that clients were told. */
+  /** Whether the restored journal contains every change that was acknowledged to clients. */
   readonly isRestoredWhole?: boolean
   readonly fsName: string
-  /** The OSDMap at take-over: it has all that was fenced off before. */
+  /** The OSDMap epoch at takeover. That map includes all earlier blocklist entries. */
   readonly osdEpoch: number
-  /** Random bytes, for a file system that has no key of its own yet. */
+  /** Random bytes for the voucher key, used if the file system has none yet. */
   readonly newKey: Uint8Array
 }

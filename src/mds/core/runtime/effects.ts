@@ -1,4 +1,4 @@
-// Events and effects: all that goes into the core, and all that comes out of it.
+// Events and effects: all inputs and outputs of the MDS core.
 import type { MessageBody } from '../../../../proto/mod.ts'
 import type { Layout } from '../format/records.ts'
 import type { OmapRead, Writeback } from '../metadata/overlay.ts'
@@ -12,33 +12,36 @@ export type ClientMessage = {
   }
 }['ClientSession' | 'ClientReconnect' | 'ClientRequest' | 'ClientCaps' | 'ClientCapRelease' | 'ClientSnapAck' | 'MdsCommand']
 
-/** Who is at the other end of a connection; `id` is the shell's. */
+/** The peer of a client connection. The daemon assigns `id`. */
 export interface Connection {
   readonly id: number
   /** "client.NAME" */
   readonly peer: string
   readonly nonce: number
   readonly host: string
-  /** For `Env.processes`; '': not known. */
+  /** The peer's process identity for `Env.processes`, or '' if unknown. */
   readonly process: string
-  /** Its `mds` caps. */
+  /** The `mds` caps of the peer's key. */
   readonly caps: string
 }
 
 export type Event =
   | { readonly type: 'message'; readonly connection: Connection; readonly message: ClientMessage }
-  /** A connection has ended for good; `isLast`: and with it the client's process, which said so. */
+  /** A connection has closed permanently. `isLast` means that the client announced the exit of its process. */
   | { readonly type: 'gone'; readonly connection: number; readonly isLast?: boolean }
-  /** A connection is interrupted: its client may come back, or not. */
+  /** A connection is interrupted. The client may or may not reconnect. */
   | { readonly type: 'interrupted'; readonly connection: number }
   | { readonly type: 'loaded'; readonly id: number; readonly read: OmapRead }
   | { readonly type: 'loadFailed'; readonly id: number; readonly code: string; readonly text: string }
   /** Every event up to `seq` is durable in the journal. */
   | { readonly type: 'journaled'; readonly seq: number }
-  /** Time to journal what there is; `all`: at once, for this is the end. */
+  /** The batching delay has passed. `all` means journal immediately, even if an append is in flight. */
   | { readonly type: 'gathered'; readonly all?: boolean }
   | { readonly type: 'written'; readonly writeback: Writeback }
-  /** The answer to a job; `value` or `data`: what was asked for; `mtimeMs`: a probe's, when the end of the data was written, 0: there is none. */
+  /**
+   * The result of a job, in `value` or `data`. For a probe, `mtimeMs` is the time when the end of the data was written, or 0 if there is no
+   * data.
+   */
   | {
       readonly type: 'done'
       readonly id: number
@@ -48,23 +51,23 @@ export type Event =
       readonly error?: string
     }
   | { readonly type: 'state'; readonly state: ServingState }
-  /** Room in the data pools. */
+  /** The free space in the data pools. */
   | { readonly type: 'capacity'; readonly availBytes: number }
-  /** What `fs set` and `fs add_data_pool` change while a rank is held. */
+  /** `fs set` or `fs add_data_pool` has changed the settings. */
   | { readonly type: 'settings'; readonly settings: Pick<CoreOptions, 'dataPools' | 'maxFileSize'> }
-  /** The metadata pool takes nothing more, or does again. */
+  /** The metadata pool has become full, or is no longer full. */
   | { readonly type: 'full'; readonly full: boolean }
   | { readonly type: 'tick' }
 export type ServingState = 'starting' | 'reconnect' | 'rejoin' | 'clientreplay' | 'active'
 
-/** Long work on data that the shell does, resumed after a crash where the purge queue says so. */
+/** A long-running operation that the daemon performs for the core. Jobs in the purge queue are resumed after a crash. */
 export type Job =
-  /** Removes the objects of a file that reach up to `bytes`. */
+  /** Removes the objects that hold the first `bytes` bytes of a file. */
   | { readonly kind: 'removeData'; readonly ino: number; readonly layout: Layout; readonly bytes: number; readonly snaps: SnapSet }
   | { readonly kind: 'removeObjects'; readonly oids: readonly string[] }
-  /** Removes all keys of an object's omap; its header stays. */
+  /** Removes all keys from an object's omap and keeps its header. */
   | { readonly kind: 'clearObject'; readonly oid: string }
-  /** Removes data of a file from `size` up to `from`. */
+  /** Removes a file's data between `size` and `from`. */
   | {
       readonly kind: 'truncate'
       readonly ino: number
@@ -73,17 +76,17 @@ export type Job =
       readonly from: number
       readonly snaps: SnapSet
     }
-  /** How far the data of a file reaches: at least `from`, at most `to`. */
+  /** Finds the end of a file's data, which is between `from` and `to`. */
   | { readonly kind: 'probe'; readonly ino: number; readonly layout: Layout; readonly from: number; readonly to: number }
-  /** How long the first object of a file is, and what it says of how the file was made. */
+  /** Reads the size and the voucher of a file's first object. */
   | { readonly kind: 'voucher'; readonly ino: number; readonly layout: Layout }
-  /** Resolves once no OSD takes anything from that client any more. */
+  /** Blocklists a client and returns the OSDMap epoch that contains the entry. */
   | { readonly kind: 'blocklist'; readonly addr: string }
-  /** 1: the process has ended for certain. */
+  /** Returns 1 if the process has definitely exited. */
   | { readonly kind: 'process'; readonly name: string }
   | { readonly kind: 'createSnap' }
   | { readonly kind: 'removeSnap'; readonly snapid: number }
-  /** Makes objects anew that nothing refers to yet, whatever a crash has left there. */
+  /** Writes objects that are not referenced yet, replacing anything that a crash left there. */
   | { readonly kind: 'writeObjects'; readonly objects: readonly NewObject[] }
 export interface NewObject {
   readonly oid: string
@@ -105,10 +108,10 @@ export type Effect =
     }
   /** Appends an event to the journal. Events come in order. */
   | { readonly type: 'journal'; readonly seq: number; readonly event: Uint8Array }
-  /** There are changes that nobody waits for: `gathered` is due in a while. */
+  /** There are changes that no client waits for. The daemon must send `gathered` after the batching delay. */
   | { readonly type: 'gather' }
   | { readonly type: 'write'; readonly writeback: Writeback }
-  /** Everything up to here is in the omaps: the journal before it is not needed. */
+  /** All events up to `seq` are in the omaps, so the journal can be trimmed up to there. */
   | { readonly type: 'expire'; readonly seq: number }
   | { readonly type: 'send'; readonly connection: number; readonly message: OutMessage }
   | { readonly type: 'close'; readonly connection: number }

@@ -1,10 +1,11 @@
-// Jobs: work that the core has done outside, by the shell around it. Whatever else must wait until an event is in the journal waits here, too.
+// Jobs: asynchronous work that the daemon performs for the core. This module also holds the callbacks that wait for a journal event to
+// become durable.
 import type { Effect, Event, Job } from './effects.ts'
 
 export type JobDone = (value: number, error: string | undefined, mtimeMs: number, data: Uint8Array | undefined) => void
 
 export interface JobsHost {
-  /** The newest event that is in the journal. */
+  /** The newest durable journal event. */
   readonly durable: number
   emit(effect: Effect): void
 }
@@ -12,7 +13,7 @@ export interface JobsHost {
 export class Jobs {
   readonly #host: JobsHost
   readonly #running = new Map<number, JobDone>()
-  /** Jobs that wait until what orders them is durable. */
+  /** The jobs that wait for their journal event to become durable. */
   #gated: { readonly gate: number; readonly id: number; readonly job: Job }[] = []
   #next = 1
   #whenDurable: { readonly seq: number; readonly run: () => void }[] = []
@@ -20,7 +21,7 @@ export class Jobs {
   constructor(host: JobsHost) {
     this.#host = host
   }
-  /** Begins it once event `gate` is durable. */
+  /** Starts a job once event `gate` is durable. */
   start(job: Job, gate: number, done: JobDone): void {
     const id = this.#next++
     this.#running.set(id, done)
@@ -32,7 +33,7 @@ export class Jobs {
     this.#running.delete(event.id)
     done?.(event.value ?? 0, event.error, event.mtimeMs ?? 0, event.data)
   }
-  /** More is durable: jobs that waited for it begin. */
+  /** Starts the jobs whose events have become durable. */
   startDue(): void {
     const { durable } = this.#host
     const due = this.#gated.filter((j) => j.gate <= durable)
@@ -51,7 +52,7 @@ export class Jobs {
     this.#whenDurable = waiting.filter(({ seq }) => seq > durable)
     for (const { seq, run } of waiting) if (seq <= durable) run()
   }
-  /** Something waits for the journal. */
+  /** Whether a job or callback is waiting for the journal. */
   get isWaiting(): boolean {
     return this.#gated.length + this.#whenDurable.length > 0
   }

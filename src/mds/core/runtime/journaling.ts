@@ -1,17 +1,18 @@
-// Gives changes to the journal: together, as late as nobody waits for them. What the omaps will have in the end is in the overlay, once it has been journaled.
+// Journal batching. Changes are collected until a client waits for them or the batching delay passes. A batch enters the overlay when it is
+// handed to the journal.
 import { assert } from '../../../base/mod.ts'
 import { Batch, type Changes } from '../metadata/batch.ts'
 import { Overlay } from '../metadata/overlay.ts'
 import type { Effect } from './effects.ts'
 
-/** A batch is journaled when it has become so large, whatever is under way. */
+/** A batch of this size is journaled immediately, even if an append is in flight. */
 const BATCH_BYTES_MAX = 1 << 20
 
 export interface JournalingHost {
-  /** The newest event, and the newest that is in the journal. */
+  /** `seq` is the newest event, and `durable` is the newest event in the journal. */
   readonly seq: number
   readonly durable: number
-  /** A change is in its middle. */
+  /** The open transaction, if any. */
   readonly txn: unknown
   emit(effect: Effect): void
 }
@@ -20,9 +21,9 @@ export class Journaling {
   readonly #host: JournalingHost
   readonly #overlay = new Overlay()
   #batch = new Batch()
-  /** The last event that the journal was given. */
+  /** The last event handed to the journal. */
   #given = 0
-  /** The shell has been asked to say when it is time; it has said so. */
+  /** Whether the batching delay is running, and whether it has passed. */
   #isGathering = false
   #isGathered = false
 
@@ -32,29 +33,32 @@ export class Journaling {
   add(changes: Changes): void {
     this.#batch.add(changes)
   }
-  /** With all that has been changed so far. */
+  /** The overlay, after sealing the current batch into it. */
   get overlay(): Overlay {
     this.seal()
     return this.#overlay
   }
-  /** What has been gathered becomes an event. */
+  /** Turns the current batch into a journal event. */
   seal(): void {
     if (this.#batch.isEmpty) return
     const { seq, txn } = this.#host
-    assert(txn === undefined, 'a change goes to the journal whole')
+    assert(txn === undefined, 'a batch cannot be sealed inside a transaction')
     const batch = this.#batch
     this.#batch = new Batch()
     this.#isGathered = false
     this.#given = seq
     this.#host.emit({ type: 'journal', seq, event: batch.seal(this.#overlay, seq) })
   }
-  /** `all`: whatever is under way. */
+  /** Called when the batching delay has passed. With `all`, seals the batch even if an append is in flight. */
   gathered(all: boolean): void {
     this.#isGathering = false
     this.#isGathered = true
     if (all) this.seal()
   }
-  /** One append at a time, so that each takes along what comes meanwhile; at once where somebody waits. */
+  /**
+   * Decides whether to seal the batch. Only one append is in flight at a time, so that the next includes everything that arrives meanwhile.
+   * If a client is waiting, the batching delay is skipped.
+   */
   consider(isAwaited: boolean): void {
     if (this.#batch.isEmpty) return
     const isIdle = this.#given <= this.#host.durable

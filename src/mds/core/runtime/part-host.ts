@@ -1,4 +1,5 @@
-// PartHost: the time, the journal's numbers and changes, on which every part of the core may count. What else a part needs of the others it lists itself.
+// PartHost: the clock, event numbers and transactions that every part of the core can use. Each part declares its further dependencies in
+// its own host interface.
 
 import type { Time } from '../format/records.ts'
 import type { Txn } from '../metadata/txn.ts'
@@ -7,13 +8,13 @@ import type { Effect, ServingState } from './effects.ts'
 export interface PartHost {
   readonly state: ServingState
   readonly monoMs: number
-  /** The newest event, and the newest that is in the journal. */
+  /** `seq` is the newest event, and `durable` is the newest event in the journal. */
   readonly seq: number
   readonly durable: number
   now(): Time
-  /** A change of its own. `by`: the session that would ask for it again after a crash. */
+  /** Begins a transaction. `by` is the session that would replay it after a crash. */
   begin(op: string, by?: number): Txn
-  /** As a part of the change under way, or as one of its own. */
+  /** Makes a change in the current transaction, or in a new transaction if there is none. */
   change(op: string, make: (txn: Txn) => void, by?: number): void
   emit(effect: Effect): void
   log(level: 'info' | 'warn', text: string): void

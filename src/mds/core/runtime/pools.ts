@@ -1,16 +1,16 @@
-// The data pools of the file system: where files go by default, and how much room there is.
+// The file system's data pools: the default layout and the free space.
 import type { Layout } from '../format/records.ts'
 
 const OBJECT_SIZE = 4 << 20
 
 export interface PoolsHost {
-  /** The first is the default one. */
+  /** The first pool is the default. */
   readonly options: { readonly dataPools: readonly { readonly id: number; readonly name: string }[] }
 }
 
 export class DataPools {
   readonly #host: PoolsHost
-  /** As far as it was last heard of. */
+  /** The last reported free space. */
   capacity: { readonly availBytes: number } | undefined
 
   constructor(host: PoolsHost) {
@@ -28,7 +28,7 @@ export class DataPools {
   nameOf(id: number): string {
     return this.#host.options.dataPools.find((pool) => pool.id === id)?.name ?? String(id)
   }
-  /** By name or number; undefined: not of this file system. */
+  /** Returns the id of a data pool given by name or id, or undefined if it does not belong to this file system. */
   find(nameOrId: string): number | undefined {
     return this.#host.options.dataPools.find((pool) => pool.name === nameOrId || String(pool.id) === nameOrId)?.id
   }

@@ -1,4 +1,4 @@
-// Runs tasks, several times where need be: until everything that one looks at is in the cache, and nobody holds what it takes away.
+// The task runner. It retries a task until all its data is cached and no client holds conflicting caps.
 
 import { CorruptRecord } from '../format/records.ts'
 import { LoadNeeded, MdsError, WaitNeeded } from '../metadata/errors.ts'
@@ -7,9 +7,9 @@ import type { OmapRead, Overlay } from '../metadata/overlay.ts'
 import type { Effect } from './effects.ts'
 
 export interface Task {
-  /** Order of arrival. */
+  /** The position in arrival order. */
   readonly ticket: number
-  /** @throws Need, Wait, MdsError, Corrupt before anything has been changed. */
+  /** @throws LoadNeeded, WaitNeeded, MdsError or CorruptRecord, but only before it has changed anything. */
   run(): void
   fail(error: MdsError): void
   settled: boolean
@@ -19,7 +19,7 @@ export interface TasksHost {
   readonly overlay: Overlay
   emit(effect: Effect): void
   damaged(corrupt: CorruptRecord): void
-  /** A change has been begun and not committed: it must not be left like that. */
+  /** Asserts that no transaction is open. A task must not throw inside a transaction. */
   assertNoTxn(): void
 }
 
@@ -47,11 +47,11 @@ export class Tasks {
     return this.#loads.size
   }
 
-  /** Runs it within this step. */
+  /** Schedules a task to run in the current step. */
   start(task: Task): void {
     this.#runnable.push(task)
   }
-  /** Runs until it neither needs nor waits; what it gives back is called once. */
+  /** Retries `run` until it completes, then calls the function that it returned, once. */
   once(run: () => (() => void) | undefined, fail: (error: MdsError) => void): void {
     const task: Task = {
       ticket: this.ticket(),
@@ -68,7 +68,7 @@ export class Tasks {
     }
     this.start(task)
   }
-  /** Whoever waits for this inode looks again. */
+  /** Reschedules the tasks that wait for this inode. */
   wake(inode: Inode): void {
     const waiting = this.#waiting.get(inode)
     if (!waiting) return
@@ -78,7 +78,7 @@ export class Tasks {
   isAwaited(inode: Inode): boolean {
     return this.#waiting.has(inode)
   }
-  /** Runs what can run. */
+  /** Runs tasks until none is runnable. */
   drain(): void {
     while (this.#runnable.length > 0) {
       const batch = this.#runnable

@@ -1,17 +1,17 @@
-// Writes what has been journaled back to the omaps, in batches and behind everything else; then the journal may be trimmed.
+// Write-back. It copies journaled changes to the omaps in background batches, after which the journal can be trimmed.
 
 import type { Overlay, Writeback } from '../metadata/overlay.ts'
 import type { RecursiveStats } from '../metadata/recursive-stats.ts'
 import type { Effect } from './effects.ts'
 import type { Journaling } from './journaling.ts'
 
-/** Dirty keys above which writing back begins, and how old a dirty key gets at most. */
+/** Write-back starts when there are more than DIRTY_KEYS_MAX dirty keys, or after WRITE_BACK_AFTER_TICKS ticks. */
 const DIRTY_KEYS_MAX = 20_000
 const WRITE_BACK_AFTER_TICKS = 10
 const WRITE_BATCH_KEYS = 2000
 
 export interface WriteBackHost {
-  /** The newest event, and the newest that is in the journal. */
+  /** `seq` is the newest event, and `durable` is the newest event in the journal. */
   readonly seq: number
   readonly durable: number
   readonly overlay: Overlay
@@ -36,7 +36,7 @@ export class WriteBack {
   get isWriting(): boolean {
     return this.#writing
   }
-  /** Something waits for the journal. */
+  /** Whether a batch is waiting for the journal. */
   get isWaiting(): boolean {
     return this.#pending !== undefined
   }
@@ -45,7 +45,7 @@ export class WriteBack {
     this.#ticks = 0
     this.#writeNext(true)
   }
-  /** More is durable: a batch that waited for it leaves. */
+  /** Sends the pending batch once its events are durable. */
   journaled(): void {
     if (!this.#pending || this.#pending.seq > this.#core.durable) return
     this.#core.emit({ type: 'write', writeback: this.#pending })
@@ -60,12 +60,12 @@ export class WriteBack {
     this.#writeNext(false)
   }
 
-  /** Writes the next batch; `begin`: all that is old by now follows. */
+  /** Writes the next batch. With `begin`, starts a round that writes back everything changed so far. */
   #writeNext(begin: boolean): void {
     if (this.#writing || (!begin && this.#core.overlay.size <= DIRTY_KEYS_MAX / 2 && !this.#flushUpTo)) return
-    // Before it is said up to which event: the overlay has what it changes under the number of the last of its batch.
+    // Seal before choosing the last event to flush, because the overlay files a batch's changes under the batch's last event.
     this.#core.journaling.seal()
-    // No statistics leave the overlay that a parent has not been told: a replay finds those that have not in there.
+    // Unpropagated statistics must not leave the overlay, because a new MDS finds them only there.
     this.#core.rstats.propagate()
     if (begin && this.#flushUpTo === 0) this.#flushUpTo = this.#core.seq
     const writeback = this.#core.overlay.collect(this.#flushUpTo || this.#core.seq, this.#core.seq, WRITE_BATCH_KEYS)
@@ -79,7 +79,7 @@ export class WriteBack {
     if (writeback.seq <= this.#core.durable) this.#core.emit({ type: 'write', writeback })
     else this.#pending = writeback
   }
-  /** Calls once all that has been changed so far is in the omaps. */
+  /** Calls `done` once all changes so far are in the omaps. */
   flush(done: () => void): void {
     this.#flushWaiters.push(done)
     this.#core.journaling.seal()
@@ -91,7 +91,7 @@ export class WriteBack {
     this.#flushWaiters = []
     for (const done of waiters) done()
   }
-  /** The journal may forget what is in the omaps. */
+  /** Lets the journal expire the events that are in the omaps. */
   #expire(): void {
     const seq = Math.min(this.#core.overlay.oldest() - 1, this.#core.durable)
     if (seq <= this.#expired) return

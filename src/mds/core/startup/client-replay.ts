@@ -1,8 +1,8 @@
-// Changes that clients were told of before they were in the journal (Ceph's early replies). A new MDS has those done again that its predecessor's journal
-// lost, in the order of their first time and before anybody else is served: nobody sees a state that later vanishes.
+// Client replay. The MDS acknowledges some changes before they are journaled (Ceph's early replies). A new MDS replays those missing from
+// the journal, in their original order and before it serves any other request. No client therefore sees a state that later disappears.
 //
-// That comes out the same because a client is answered early only where all that its answer tells is durable or its own (`awaitedBy`): what was lost of
-// others' changes no early answer rested on.
+// Replay gives the same result because a reply is sent early only if everything that it reveals is durable or the client's own change
+// (`awaitedBy`). No early reply depends on another client's lost change.
 
 import { CapOp, MdsOp, pb } from '../../../../proto/mod.ts'
 import type { Purge } from '../background/purge.ts'
@@ -22,15 +22,15 @@ import type { PartHost } from '../runtime/part-host.ts'
 import type { DataPools } from '../runtime/pools.ts'
 import type { Startup } from './startup.ts'
 
-/** Of one client; it may not have heard yet what is safe. */
+/** The maximum number of replayed requests per client. A client may not have learnt yet which of its requests are safe. */
 const REPLAYS_MAX = 4 * UNSAFE_EVENTS_MAX
-/** What clients say meanwhile of inodes that are not there yet. */
+/** The maximum number of deferred cap updates for inodes that do not exist yet. */
 const KEPT_CAPS_MAX = 100_000
-/** Files looked for at a time. */
+/** The number of lost files that are searched for concurrently. */
 const PARALLEL = 64
 const NO_CLIENT = { id: NO_SESSION_ID, peer: 'a lost client', nonce: 0, radosAddr: '', metadata: {}, process: '' }
 
-/** Changes that need nothing but directories, which are found by their numbers, and names. */
+/** The operations that need only a directory, which can be found by inode number, and names. */
 const replayable: ReadonlySet<number> = new Set([
   MdsOp.create,
   MdsOp.mkdir,
@@ -42,7 +42,7 @@ const replayable: ReadonlySet<number> = new Set([
 ])
 export const isReplayable = (op: number): boolean => replayable.has(op)
 
-/** What a client holds on an inode that is not there, or not where it says, before the replay. */
+/** A reclaimed cap whose inode cannot be found before the replay. */
 interface MissingCap {
   readonly session: Session
   readonly cap: pb.ReconnectCap
@@ -69,18 +69,21 @@ export class ClientReplay {
   #replays: { readonly session: Session; readonly msg: pb.ClientRequest }[] = []
   readonly #missing = new Map<number, MissingCap[]>()
   readonly #keptCaps: { readonly session: Session; readonly body: pb.ClientCaps }[] = []
-  /** Inode numbers from here up to `to` may have been told to clients, and are nowhere but for those that were made again. */
+  /** The inode numbers in [from, to) may have been given to clients. They are unused, except for those that replay has re-created. */
   #numbers = { from: 0, to: 0 }
   readonly #made = new Set<number>()
-  /** A client that may have made some of them does not come back. */
+  /** Whether a client that may have created some of those inodes has failed to reconnect. */
   hasLostClient = false
-  /** What waits until a session is open again or gone. */
+  /** Continues the replay once a session's eviction has succeeded or failed. */
   #resume: (() => void) | undefined
 
   constructor(core: ClientReplayHost) {
     this.#core = core
   }
-  /** The counter of inode numbers, as it was journaled last; `lostFrom`: of a predecessor that had not got through with this. */
+  /**
+   * Skips the inode numbers that the journal may have lost. `nextIno` is the last journaled counter. `lostFrom` is set if the previous MDS
+   * did not finish its own replay.
+   */
   countFrom(nextIno: number, lostFrom: number | undefined): void {
     const core = this.#core
     const from = lostFrom ?? nextIno
@@ -90,18 +93,20 @@ export class ClientReplay {
       for (const { inode } of core.startup.journaled()) if (inode.ino >= from) this.#made.add(inode.ino)
     }
     core.nextIno = this.#numbers.to
-    // In the journal before anybody is served: see `UNSAFE_EVENTS_MAX`.
+    // This must be journaled before any client is served. See `UNSAFE_EVENTS_MAX`.
     core.change('numbers', (txn) => {
       core.putNextIno(txn)
       txn.put(TABLES.inotable, 'lost', seal(pb.MdsCounter, { value: from }))
     })
   }
-  /** Whether a file that is made again can have had this number. */
+  /** Returns whether a replayed create may use this inode number. */
   isLost(ino: number): boolean {
     return ino >= this.#numbers.from && ino < this.#numbers.to && !this.#made.has(ino)
   }
 
-  /** What a client that reconnects wants to be done again. False: it was never answered like that. */
+  /**
+   * Queues a reconnecting client's unsafe requests. Returns false if there are too many, or if a request cannot have had an early reply.
+   */
   take(session: Session, requests: readonly pb.ClientRequest.$Properties[]): boolean {
     const taken = this.#replays.filter((replay) => replay.session === session).length
     if (taken + requests.length > REPLAYS_MAX) return false
@@ -112,20 +117,20 @@ export class ClientReplay {
     }
     return true
   }
-  /** A cap on an inode that cannot be found yet. */
+  /** Records a cap whose inode cannot be found yet. */
   miss(session: Session, cap: pb.ReconnectCap, found: (inode: Inode) => void): void {
     const missing = this.#missing.get(cap.ino)
     if (missing) missing.push({ session, cap, found: [found] })
     else this.#missing.set(cap.ino, [{ session, cap, found: [found] }])
   }
-  /** For what else its client says of such an inode. */
+  /** Registers a further callback for such an inode, for example to restore a lock. */
   whenFound(session: Session, ino: number, found: (inode: Inode) => void): void {
     for (const missing of this.#missing.get(ino) ?? []) if (missing.session === session) missing.found.push(found)
   }
-  /** Whether it is about an inode that the replay may bring back; then it is heard after that. */
+  /** Defers a cap update until after the replay if the replay may re-create its inode. Returns whether it was deferred. */
   keepCaps(session: Session, body: pb.ClientCaps): boolean {
     if (!this.#missing.has(body.ino)) return false
-    if (this.#keptCaps.length >= KEPT_CAPS_MAX) throw new MalformedMessage('too many caps before the MDS is active')
+    if (this.#keptCaps.length >= KEPT_CAPS_MAX) throw new MalformedMessage('too many cap updates before the MDS is active')
     this.#keptCaps.push({ session, body })
     return true
   }
@@ -133,7 +138,7 @@ export class ClientReplay {
   run(done: () => void): void {
     this.#replayAll(() => this.#findLost(() => this.#replayAll(() => this.#end(done))))
   }
-  /** Whoever is being shut out may still write, and may yet be let in: that is decided first. */
+  /** Resumes a replay that waits for an eviction. Until that is decided, the client may still write, and its session may be reopened. */
   tick(): void {
     const resume = this.#resume
     this.#resume = undefined
@@ -163,7 +168,7 @@ export class ClientReplay {
     core.request(session, msg, () => {
       const completed = session.completed.get(msg.tid)
       const { ino = 0, created = false } = completed ?? {}
-      // It is lost, too, or may not do that any more: what it had synced stays.
+      // The replay failed, for example because the client lost permission. Search for the files that it synced, so that they are kept.
       if (!completed) this.hasLostClient = true
       if (created) this.#made.add(ino)
       else if (session.id === NO_SESSION_ID) this.#purge(msg.made)
@@ -171,7 +176,7 @@ export class ClientReplay {
       this.#next(done)
     })
   }
-  /** Who held it before holds it now. */
+  /** Restores the reclaimed caps on an inode that now exists. */
   #found(inode: Inode | undefined): void {
     if (!inode) return
     const missing = this.#missing.get(inode.ino)
@@ -184,13 +189,13 @@ export class ClientReplay {
     const one = (): void => {
       if (--left > 0) return
       for (const { session, body } of this.#keptCaps.splice(0)) core.capMessages.afterReplay(session, body)
-      // Files that their clients may have written to, and do not hold any more.
+      // Recover the sizes of re-created files that have no writer any more.
       for (const ino of this.#made) {
         const inode = core.cache.peek(ino)
         if (inode?.isFile && !hasWriter(inode)) core.sizes.recover(inode)
       }
       this.settle()
-      // Clients need not replay the same twice.
+      // Journal the result first, so that clients need not replay the same requests again.
       core.jobs.whenDurable(core.seq, done)
     }
     for (const [ino, missing] of [...this.#missing]) {
@@ -208,15 +213,17 @@ export class ClientReplay {
     }
     one()
   }
-  /** Nothing is lost any more. Before anybody is served: files that are made from now on are none of those. */
+  /**
+   * Clears the range of lost inode numbers. This must happen before clients are served, so that new files are not mistaken for lost files.
+   */
   settle(): void {
     if (this.#numbers.to === 0) return
     this.#numbers = { from: 0, to: 0 }
     this.#core.change('replayed', (txn) => txn.put(TABLES.inotable, 'lost', undefined))
   }
   /**
-   * Data of files that nobody knows any more, written by a client that had just made them and is lost, too: what it may have synced is made again. What is in
-   * other layouts than the default, or has nothing in its first object, is not found.
+   * Searches for the data of files that are lost from the journal and whose client did not reconnect. A file with a voucher may have been
+   * synced, so it is re-created. Other data is purged. The search misses files with a non-default layout or an empty first object.
    */
   #findLost(done: () => void): void {
     const { from, to } = this.#numbers
@@ -237,12 +244,12 @@ export class ClientReplay {
   #find(ino: number, done: () => void): void {
     const core = this.#core
     core.jobs.start({ kind: 'voucher', ino, layout: core.pools.defaultLayout }, 0, (size, error, _, voucher) => {
-      // It may have been synced: it is not given up before that is known.
+      // The file may have been synced, so retry until the object can be read.
       if (error !== undefined) {
         this.#find(ino, done)
         return
       }
-      // One that is being purged was made again for its client, and removed by it, before a predecessor had got through with this.
+      // A file in the purge queue was already replayed and then removed by its client, under a previous MDS that did not finish the replay.
       const msg = voucher && !core.purge.hasFile(ino) ? core.vouchers.read(voucher, ino) : undefined
       if (msg) this.#replays.push({ session: new Session(NO_CLIENT), msg })
       else if (size > 0) this.#purge(ino)

@@ -1,4 +1,4 @@
-// Makes a file system's first metadata.
+// The initial metadata of a new file system.
 import { pb, ROOT_INO } from '../../../../proto/mod.ts'
 import { ROOT_FRAG } from '../format/frag.ts'
 import { type InodeData, S_IFDIR, S_ISVTX, STRAY_INO, seal, TABLES, ZERO_RSTAT, ZERO_TIME } from '../format/records.ts'
@@ -13,7 +13,7 @@ export interface NewFileSystemHost extends PartHost {
   nextIno: number
 }
 
-/** The first event of a new file system: a root that everybody may look into, and the strays. */
+/** Creates the first event of a file system: a world-readable root and the stray directory. */
 export function createFileSystem(core: NewFileSystemHost): void {
   const { system } = core.cache
   const frag = system.frag(ROOT_FRAG)

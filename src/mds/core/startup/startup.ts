@@ -1,10 +1,10 @@
-// Brings an MDS from a replayed journal to serving:
+// The startup sequence of an MDS after journal replay:
 //
-//   starting      the tables, the root and the strays are read
-//   reconnect     clients say what they hold, and it is found
-//   rejoin        files whose writers have not come back, ends that were being cut off, and statistics are looked after
-//   clientreplay  changes that the journal has lost are done again (client-replay.ts)
-//   active        requests that came meanwhile are run
+//   starting      reads the tables, the root and the stray directory
+//   reconnect     restores the caps and locks that clients report
+//   rejoin        recovers file sizes, resumes truncations and finds unpropagated statistics
+//   clientreplay  replays the changes that the journal lost (client-replay.ts)
+//   active        runs the requests that arrived in the meantime
 import { CapOp, pb, ROOT_INO } from '../../../../proto/mod.ts'
 import type { Purge } from '../background/purge.ts'
 import type { Snaps } from '../background/snaps.ts'
@@ -43,9 +43,9 @@ import type { ClientReplay } from './client-replay.ts'
 
 const KEPT_MAX = 20_000
 const RECONNECT_CAPS_MAX = 200_000
-/** Caps of one client that are restored though nothing is open. */
+/** The maximum number of caps per client that are restored for files that are not open. */
 const RESTORED_UNUSED_MAX = 500
-/** Inodes looked for at a time. */
+/** The number of inodes looked up concurrently. */
 const PARALLEL = 64
 
 interface ReconnectProgress {
@@ -68,11 +68,11 @@ export interface StartupHost extends PartHost {
   readonly purge: Pick<Purge, 'consider' | 'load' | 'pump' | 'resumeTruncates'>
   readonly replay: Pick<ClientReplay, 'countFrom' | 'miss' | 'run' | 'settle' | 'take' | 'whenFound'>
   readonly root: Inode
-  readonly rstats: Pick<RecursiveStats, 'behind'>
+  readonly rstats: Pick<RecursiveStats, 'unpropagated'>
   readonly sessions: Pick<Sessions, 'all' | 'endRestored' | 'evict' | 'reopen' | 'load' | 'request'>
   readonly sizes: Pick<FileSizes, 'considerClosed' | 'prepareWriter' | 'recover'>
   readonly snaps: Pick<Snaps, 'load'>
-  /** The directory of what has no name any more and is still open. */
+  /** The stray directory, which holds unlinked files that are still open. */
   readonly stray: Inode
   readonly tasks: Pick<Tasks, 'once' | 'ticket'>
   readonly vouchers: Pick<Vouchers, 'load'>
@@ -83,16 +83,16 @@ export class Startup {
   readonly #tables = new Map<string, [string, Uint8Array][]>()
   readonly #returning = new Map<Session, ReconnectProgress>()
   readonly #kept: { readonly session: Session; readonly msg: pb.ClientRequest }[] = []
-  /** Where open files were. */
+  /** The locations from the open file table. */
   readonly #noted = new Map<number, { readonly dir: number; readonly name: string }>()
-  /** Files that a client could write to, had closed, and did not take up again. */
+  /** The files that a client with write caps had closed cleanly, and whose caps were not restored. */
   readonly #closed = new Set<number>()
   #truncates: number[] = []
   #reconnectUntil = Number.POSITIVE_INFINITY
   #rejoining = 0
   #queue: (() => void)[] = []
   #running = 0
-  /** Why it cannot serve. */
+  /** The reason why the rank cannot start, if any. */
   failed: string | undefined
 
   constructor(core: StartupHost) {
@@ -143,7 +143,8 @@ export class Startup {
       this.#core.tasks.once(
         () => {
           const { inode } = this.#core.cache.lookup(this.#core.cache.system, name)
-          if (inode?.ino !== ino) throw new CorruptRecord(this.#core.cache.system.frag(ROOT_FRAG).oid, headKey(name), 'it is missing')
+          if (inode?.ino !== ino)
+            throw new CorruptRecord(this.#core.cache.system.frag(ROOT_FRAG).oid, headKey(name), 'the entry is missing')
           inode.pins++
           return one
         },
@@ -175,7 +176,7 @@ export class Startup {
     const rows = (oid: string): [string, Uint8Array][] => this.#tables.get(oid) ?? []
     try {
       const next = rows(TABLES.inotable).find(([key]) => key === 'next')
-      if (!next) throw new CorruptRecord(TABLES.inotable, 'next', 'it is missing')
+      if (!next) throw new CorruptRecord(TABLES.inotable, 'next', 'the key is missing')
       const lost = rows(TABLES.inotable).find(([key]) => key === 'lost')
       const counter = ([key, record]: [string, Uint8Array]): number => unseal(pb.MdsCounter, record, TABLES.inotable, key).value
       core.replay.countFrom(counter(next), lost && counter(lost))
@@ -193,7 +194,7 @@ export class Startup {
       return
     }
     this.#tables.clear()
-    // A new file system's root has to be there before anybody counts on it, and so have the numbers.
+    // A new file system's root and the inode counter must be durable before any client depends on them.
     core.jobs.whenDurable(core.seq, () => core.emit({ type: 'wantState', state: 'up:reconnect' }))
   }
 
@@ -206,18 +207,19 @@ export class Startup {
       this.#returning.set(session, returning)
     }
     if (returning.last || session.caps.size + body.caps.length > RECONNECT_CAPS_MAX) {
-      core.sessions.evict(session, 'it reconnects with more than it can hold')
+      core.sessions.evict(session, 'its reconnect has too many caps or was already complete')
       return
     }
     if (!core.replay.take(session, body.unsafe)) {
-      core.sessions.evict(session, 'it was never told of what it wants to be done again')
+      core.sessions.evict(session, 'its reconnect has invalid or too many unsafe requests')
       return
     }
     returning.locks.push(...body.locks)
     const known = returning
     for (const c of body.caps) {
       const cap = new pb.ReconnectCap(c)
-      // What is cached and not open is looked up again when it is needed: a take-over does not wait for all that clients once saw.
+      // Drop surplus caps on files that are cached but not open, so that a failover does not load everything that clients once saw. The
+      // client looks them up again when needed.
       const isNeeded = cap.wanted !== 0 || cap.dirty !== 0 || cap.opens !== 0
       if (!isNeeded && session.caps.size + known.pending > RESTORED_UNUSED_MAX) {
         known.lost.push({ ino: cap.ino, capId: cap.capId })
@@ -259,7 +261,7 @@ export class Startup {
     })
     this.#pump()
   }
-  /** The inode of a cap from before the take-over. */
+  /** Finds the inode of a reclaimed cap. */
   findInode({ ino, pathBase, path }: pb.ReconnectCap, found: (inode: Inode | undefined) => void): void {
     this.#core.tasks.once(
       () => {
@@ -277,7 +279,7 @@ export class Startup {
       next()
     }
   }
-  /** An inode by its number, or where its client saw it last. @throws Need, Wait, MdsError. */
+  /** Finds an inode by number or by its last known location. @throws LoadNeeded, WaitNeeded, MdsError. */
   #find(ino: number, dir: number, path: string): Inode {
     const { cache } = this.#core
     const cached = cache.get(ino)
@@ -293,7 +295,7 @@ export class Startup {
     }
     return cache.byIno(ino)
   }
-  /** What a path names now; undefined: nothing, or it cannot be followed. @throws Need, Wait. */
+  /** Returns the inode at a path, or undefined if the path does not resolve. @throws LoadNeeded, WaitNeeded. */
   #follow(dir: number, path: string): Inode | undefined {
     const { cache } = this.#core
     try {
@@ -328,10 +330,10 @@ export class Startup {
     core.sessions.reopen(session)
     for (const { ino, capId } of returning.lost)
       core.outgoing.send(session, { type: 'ClientCaps', body: { op: CapOp.drop, ino, capId } }, 0)
-    // What it asked for while there was nobody to answer comes to pass.
+    // This may have been the last client to reconnect.
     this.considerReconnected()
   }
-  /** Everybody is back, or has been given up. */
+  /** Requests the rejoin state once every client has reconnected or been evicted. */
   considerReconnected(): void {
     const core = this.#core
     if (core.state !== 'reconnect') return
@@ -343,13 +345,13 @@ export class Startup {
     if (core.state !== 'reconnect') return
     if (core.monoMs < this.#reconnectUntil) return
     for (const session of [...core.sessions.all]) {
-      // One that has said all it holds waits for us, not we for it.
+      // Do not evict a client that has sent its whole reconnect and is waiting for the MDS.
       if (session.state === 'reconnecting' && !this.#returning.get(session)?.last)
-        core.sessions.evict(session, 'it has not reconnected in time')
+        core.sessions.evict(session, 'the client did not reconnect before the timeout')
     }
     this.considerReconnected()
   }
-  /** A request of before there is somebody to run it. False: too many. */
+  /** Queues a request until the MDS is active. Returns false if the queue is full. */
   keep(session: Session, msg: pb.ClientRequest): boolean {
     if (this.#kept.length >= KEPT_MAX) return false
     this.#kept.push({ session, msg })
@@ -363,7 +365,7 @@ export class Startup {
     const done = (): void => {
       if (--this.#rejoining === 0) core.emit({ type: 'wantState', state: 'up:clientreplay' })
     }
-    // Files with a writer that has not come back: how far they were written only the objects know.
+    // If a file's writer has not reconnected, its size must be recovered from the objects.
     for (const ino of [...this.#noted.keys()]) {
       this.#rejoining++
       this.#core.tasks.once(
@@ -388,7 +390,7 @@ export class Startup {
     this.#rejoinStatistics(done)
     done()
   }
-  /** Nobody writes to it any more: its size is known where its last writer has come back and says that nothing is left to tell. */
+  /** Handles a file that no longer has a writer. Its size is recovered, unless the last writer reconnected and reported no dirty state. */
   #withoutWriter(inode: Inode): void {
     const core = this.#core
     if (!this.#closed.has(inode.ino)) core.sizes.recover(inode)
@@ -399,7 +401,7 @@ export class Startup {
       })
     }
   }
-  /** Inodes whose records are in the journal and not written back yet, and where they are. @throws Corrupt. */
+  /** Yields the inodes that are journaled but not written back, with their locations. @throws CorruptRecord. */
   *journaled(): Iterable<{ readonly dir: number; readonly name: string; readonly inode: InodeData }> {
     const { overlay } = this.#core
     for (const oid of overlay.objects()) {
@@ -413,21 +415,24 @@ export class Startup {
       }
     }
   }
-  /** Directories whose parents have not been told: they are in the overlay, because nothing else is ever written back. */
+  /**
+   * Finds the directories with unpropagated statistics. They are all in the overlay, because statistics are propagated before every
+   * write-back.
+   */
   #rejoinStatistics(done: () => void): void {
     const core = this.#core
-    const behind = [...this.journaled()].filter(({ dir, inode }) => {
+    const unpropagated = [...this.journaled()].filter(({ dir, inode }) => {
       const { mode, rstat, accounted } = inode
       return dir !== SYSTEM_INO && (mode & S_IFDIR) !== 0 && !sameRStat(rstat, accounted)
     })
-    for (const { dir, name, inode: data } of behind) {
+    for (const { dir, name, inode: data } of unpropagated) {
       const { ino } = data
       this.#rejoining++
       this.#core.tasks.once(() => {
         const inode = this.#find(ino, dir, name)
         return () => {
           inode.nestDirty = true
-          core.rstats.behind.add(inode)
+          core.rstats.unpropagated.add(inode)
           done()
         }
       }, done)
@@ -437,7 +442,7 @@ export class Startup {
   // --- active ---
   #activate(): void {
     const core = this.#core
-    // A new file system has come here without a replay.
+    // A new file system skips the clientreplay state.
     core.replay.settle()
     this.#noted.clear()
     this.#closed.clear()
@@ -448,7 +453,7 @@ export class Startup {
     for (const inode of [...core.cache.inodes]) core.caps.evaluate(inode)
     core.purge.pump()
   }
-  /** Unlinked files that nobody came back for. */
+  /** Purges the strays that no client has reclaimed. */
   #considerStrays(): void {
     const core = this.#core
     for (const code of core.stray.data.frags.length === 0 ? [ROOT_FRAG] : core.stray.data.frags) {
@@ -465,7 +470,7 @@ export class Startup {
             after = page.last
           }
         },
-        (error) => core.log('warn', `strays: ${error.code} ${error.text}`),
+        (error) => core.log('warn', `cannot read the stray directory: ${error.code} ${error.text}`),
       )
     }
   }

@@ -201,5 +201,5 @@ test('a pattern that bash would take for ever to match, or to spell out, is answ
   const [[part] = []] = parseGlob('+(+(a|aa)|*(a*))*a*a*a*ab')
   expect((part as (name: string) => boolean)('a'.repeat(250))).toBe(false)
   expect(expandBraces('{1..9}{a..j}')).toHaveLength(90)
-  expect(() => parseGlob('{1..99999}{1..99999}')).toThrow('100,000 patterns at most')
+  expect(() => parseGlob('{1..99999}{1..99999}')).toThrow('more than 100,000 patterns')
 })

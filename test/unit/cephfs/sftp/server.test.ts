@@ -285,7 +285,7 @@ e8zUC81bbHwZGnIAAAA/BFOTwKN1qNXMjsvgjNR+4z2CSNyQPUMT228pKqF34XZc
 SDvv8v5p+OQBvcdsQYds9W7XunvM1AvNW2x8GRpyAAAAB3NlcGlvbGE=
 -----END OPENSSH PRIVATE KEY-----
 `
-    expect(() => fingerprintOf(unreadable)).toThrow('no private key that can be read')
+    expect(() => fingerprintOf(unreadable)).toThrow('the host key is not a valid private key')
     const drawn = vi.spyOn(utils, 'generateKeyPairSync').mockReturnValueOnce({ private: unreadable, public: '' })
     try {
       expect(fingerprintOf(generateHostKey())).toMatch(/^SHA256:/)

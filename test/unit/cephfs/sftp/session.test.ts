@@ -377,7 +377,7 @@ describe('many in flight', () => {
     const client = new Client(slowFiles().files, { handlesMax: 2 })
     await client.open('/a', read)
     await client.open('/b', read)
-    await expect(client.open('/c', read)).rejects.toThrow('Too many open files: 2 is the limit')
+    await expect(client.open('/c', read)).rejects.toThrow('Too many open files (the limit is 2)')
   })
 
   test('the end waits for what is under way and closes what is open; errors of a close are told', async () => {
@@ -436,7 +436,7 @@ describe('bytes that are no SFTP', () => {
       { send: () => {}, onReady: () => {}, onMalformed: (e) => (malformed = e.message) },
     )
     session.receive(encode(16, 1, '/'))
-    expect(malformed).toContain('before INIT')
+    expect(malformed).toContain('expected INIT as the first packet')
   })
   test('thousands of mutated streams: an answer or an end, never an exception, and nothing outside of the root', async () => {
     let seed = 12345

@@ -33,7 +33,7 @@ test('a record', () => {
     try {
       if (i > 1) unseal(pb.MdsCounter, bad, 'o', 'k')
     } catch (thrown) {
-      expect((thrown as CorruptRecord).text).toBe('o "k": its checksum is wrong')
+      expect((thrown as CorruptRecord).text).toBe('o "k": checksum mismatch')
     }
   }
   expect(() => unseal(pb.MdsCounter, record.subarray(0, 5), 'o', '')).toThrow()

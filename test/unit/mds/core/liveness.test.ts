@@ -71,14 +71,14 @@ test('whoever waits is told for whom, and may know of the end of a process that 
   const locked = expect(handle.lock('shared', { signal: given.signal })).rejects.toMatchObject({
     name: 'AbortError',
     message: expect.stringMatching(
-      /^The operation was aborted while it waited for the lock on \/d\/f that client\.dead \(pid 7 on .*, session 1\) holds$/,
+      /^The operation was aborted while waiting for the lock on \/d\/f held by client\.dead \(pid 7 on .*, session 1\)$/,
     ),
   })
   const read = handle.readFile('utf8')
   await mds.until(() => told.length === 2)
   expect(told.sort()).toEqual([
     expect.stringMatching(/^client\.dead \(pid 7 on .*, session 1\) to let go of \/d\/f$/),
-    expect.stringMatching(/^the lock on \/d\/f that client\.dead/),
+    expect.stringMatching(/^the lock on \/d\/f held by client\.dead/),
   ])
   given.abort()
   await locked
@@ -135,7 +135,7 @@ test('whoever waits for an MDS is told so', async () => {
   mds.kill()
   const made = fs.mkdir('/x')
   await mds.until(() => told.length > 0)
-  expect(told).toEqual(['an active metadata server of file system cephfs: mds.a does not answer'])
+  expect(told).toEqual(['an active metadata server for file system cephfs (mds.a is not responding)'])
   await mds.start()
   await made
 })

@@ -352,7 +352,7 @@ describe('damage', () => {
     expect((await d.ask({ op: MdsOp.lookup, ino: ROOT_INO, path: 'd/f' })).result).toBe(-errno.EIO)
     expect((await d.ask({ op: MdsOp.create, ino: ROOT_INO, path: 'd/g', mode: 0o644, flags: 2 })).result).toBe(-errno.EIO)
     await d.do({ op: MdsOp.mkdir, ino: ROOT_INO, path: 'elsewhere', mode: 0o755 })
-    expect([...mds.core.damages.keys()]).toEqual([`${oid} "f_head": its checksum is wrong`])
+    expect([...mds.core.damages.keys()]).toEqual([`${oid} "f_head": checksum mismatch`])
     await flush()
     expect((await meta.omapGetByKeys(oid, ['f_head'])).get('f_head')).toEqual(bytes)
   })
@@ -371,7 +371,7 @@ describe('damage', () => {
     broken[100] = (broken[100] as number) ^ 1
     await meta.writeFull(oid, broken)
     await mds.start()
-    expect(mds.life?.damage).toMatch(/^200\.00000001 "offset \d+": a wrong checksum$/)
+    expect(mds.life?.damage).toMatch(/^200\.00000001 "offset \d+": checksum mismatch$/)
     expect(await meta.read(oid)).toEqual(broken)
     mds.kill()
     await meta.writeFull(oid, torn)
@@ -396,7 +396,7 @@ describe('damage', () => {
     const found = await mds.findings()
     expect(found).toContain('/d: files is 7, should be 1')
     expect(found).toContain('/d: rbytes is 3, should be 0')
-    expect(found.some((text) => text.includes('the number of names in'))).toBe(true)
+    expect(found.some((text) => text.includes('the number of entries in'))).toBe(true)
   })
   test('a scrub halts between two directories, goes on, and ends when it is told to', async () => {
     const c = await client()
