@@ -1,4 +1,4 @@
-// Cluster: a whole cluster to embed in a program or a test run, its daemons as processes or inside this one.
+// Cluster: runs a complete cluster inside a program or a test run, with its daemons in this process or in child processes.
 
 import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -10,7 +10,7 @@ import { abandonCreation, removeTemporaryCluster } from '../src/datadir/creation
 import { type DaemonState, isAlive } from '../src/datadir/daemon-state.ts'
 import { type DirectoryLock, lockDirectory } from '../src/datadir/directory-lock.ts'
 import type { AdminCommand } from '../src/datadir/keys.ts'
-import { type ClusterLayout, daemonsOf, followLayout, hasCluster, parseDaemonId, readLayout, writeLayout } from '../src/datadir/layout.ts'
+import { type ClusterLayout, daemonsOf, followLayout, hasCluster, parseDaemonId } from '../src/datadir/layout.ts'
 import { disown, own } from '../src/datadir/owner-process.ts'
 import { freeSpaceToStart } from '../src/datadir/reserves.ts'
 import { daemonTls } from '../src/datadir/tls.ts'
@@ -31,61 +31,52 @@ import { faultAdvice } from './faults/advice.ts'
 import { checkFaults, type Faults } from './faults/injected.ts'
 import type { Partition } from './faults/partitions.ts'
 import { checkS3Faults } from './faults/s3-faults.ts'
-import { Lifeline } from './keep-alive.ts'
+import { ClusterKeepAlive } from './keep-alive.ts'
 import { addOsd, addServer } from './machines/add-daemon.ts'
 import { awaitMonitor } from './provision/monitors.ts'
 import type { OsdPlace } from './provision/osds.ts'
-import { type PreparedCluster, prepare } from './provision/prepare.ts'
+import { type PreparedCluster, prepare, rollBackStart } from './provision/prepare.ts'
 import { rebuildMonitor } from './provision/rebuild-monitor.ts'
+import { cancelRemovalAtExit, removeAtExit } from './remove-at-exit.ts'
 import { type S3Access, s3Access } from './s3.ts'
 import type { SeedsOptions, SimulatedRun, Simulation, SimulationOptions } from './simulation/types.ts'
 import { SnapshotManager } from './snapshots/snapshot-manager.ts'
 import { makeFromState, type Origin } from './snapshots/start-from.ts'
-import { describeMissing, namesOf } from './startup/missing-daemons.ts'
-import { type StartupResult, startCluster } from './startup/startup.ts'
-import { allActive, type ClusterStatus, describe } from './startup/status.ts'
+import { startCluster } from './startup/startup.ts'
+import type { ClusterStatus } from './startup/status.ts'
+import type { StartingCluster } from './startup/types.ts'
 import { upgradeClusterImages } from './startup/upgrade-images.ts'
+import { emitWarning, warnAboutStartup } from './startup/warnings.ts'
 import type { ClusterState } from './state-file/cluster-state.ts'
 import { waitForClean, watchDaemons } from './waiting.ts'
 
-/** Temporary directories of clusters inside this process: nobody else takes them away when it ends without `stop`. */
-const leftAtExit = new Set<string>()
-let willRemove = false
-function removeAtExit(dir: string): void {
-  leftAtExit.add(dir)
-  if (willRemove) return
-  willRemove = true
-  process.once('exit', () => {
-    for (const left of leftAtExit) removeTemporaryCluster(left)
-  })
-}
-
-/** As Node tells a program of what is no error: on stderr, unless it listens to `process.on('warning')`. */
-function emitWarning(text: string): void {
-  const [first = '', ...rest] = text.split('\n')
-  process.emitWarning(first, { type: 'SepiolaWarning', detail: rest.join('\n') })
-}
-
-/** However the program ends, its daemons end with it, unless it has let go of them (`disconnect`). Whether it may end is up to `keepAlive`. */
+/**
+ * A running cluster. Create it with `Cluster.start`.
+ *
+ * The daemons exit when the program exits, for any reason, unless `disconnect` was called. The `keepAlive` option controls whether a
+ * running cluster keeps the program from exiting.
+ */
 export class Cluster implements AsyncDisposable {
+  /** The absolute path of the data directory. */
   readonly dir: string
   readonly #layout: () => ClusterLayout
+  /** Whether the daemons run inside this process or in their own processes. */
   readonly mode: 'inline' | 'processes'
   readonly #runner: Runner
   readonly #temporary: boolean
-  readonly #keepAlive: Lifeline
+  readonly #keepAlive: ClusterKeepAlive
   readonly #clock: MovableClock | undefined
   readonly #connections: Connections
   readonly #snapshots: SnapshotManager
   #dashboard: RunningDashboard | undefined
-  /** Ends what is still being started. */
+  /** Aborts daemons that are still starting when the cluster is stopped. */
   readonly #shutdown = new AbortController()
   readonly #starting = new Set<Promise<void>>()
-  /** From the call of `start` until it resolved. */
+  /** The time that `Cluster.start` took, in milliseconds. */
   startedInMs = 0
-  /** What the monitors said then. HEALTH_OK, unless this is a cluster that there was: see `start`. */
+  /** The health status when `Cluster.start` resolved, usually HEALTH_OK. It is 'NO_QUORUM' while waiting for other machines. */
   startedHealth = 'HEALTH_OK'
-  /** What `start` was asked for and has not done, in a sentence each. */
+  /** Notices from `Cluster.start`, one sentence each, such as an option that could not be applied. */
   readonly notes: readonly string[]
 
   private constructor(dir: string, { layout, notes }: PreparedCluster, options: ClusterOptions) {
@@ -95,23 +86,23 @@ export class Cluster implements AsyncDisposable {
     this.mode = options.mode ?? 'inline'
     this.#temporary = options.dir === undefined
     const log = options.log ?? silentLogger
-    const lifeline = new Lifeline(options)
-    const env = createNodeEnv({ logger: log, tls: daemonTls(dir, layout), isBackground: !lifeline.isPermanent })
+    const keepAlive = new ClusterKeepAlive(options)
+    const env = createNodeEnv({ logger: log, tls: daemonTls(dir, layout), isBackground: !keepAlive.isPermanent })
     const clock = this.mode === 'inline' ? new MovableClock(env, options.now ?? (() => Date.now()), () => dueWork(this.#runner)) : undefined
-    this.#keepAlive = lifeline
+    this.#keepAlive = keepAlive
     this.#clock = clock
     this.#runner = clock
       ? inlineRunner((kind) => clock.lane(env, LANES[kind]), dir, this.#layout, {
           onFatal: (name, error) => log.error({ daemon: name, err: error.message }, 'daemon failed'),
           onEvent: options.onS3Event,
           beforeRequest: () => {
-            lifeline.touch()
+            keepAlive.touch()
             return clock.moving
           },
         })
       : processRunner(dir, this.#layout)
     const host = { dir, layout: this.#layout, signal: this.#shutdown.signal, clock }
-    this.#connections = new Connections({ ...host, lifeline })
+    this.#connections = new Connections({ ...host, keepAlive })
     this.#snapshots = new SnapshotManager({
       ...host,
       env,
@@ -122,15 +113,20 @@ export class Cluster implements AsyncDisposable {
     if (this.mode === 'processes') own(dir, this.#temporary)
     else if (this.#temporary) removeAtExit(dir)
   }
+  /** The daemons, addresses and saved settings, as stored in cluster.json. */
   get layout(): ClusterLayout {
     return this.#layout()
   }
 
   /**
-   * Makes a cluster, or starts the one that is in `dir` with what the options change of it, and resolves at HEALTH_OK. One that there was is also started
-   * when a daemon cannot start without which data is served, or when health warns of something that no waiting mends: `onWarning` is told.
-   * @throws SepiolaError EINVAL (options, and what cannot be changed), EBUSY (a port, or the directory's cluster is running), EEXIST (the directory
-   * holds something else), EACCES and the like (it cannot be written to), EIO (daemons could not start that it needs), ETIMEDOUT.
+   * Creates a cluster, or restarts the existing cluster in `dir`, and resolves at HEALTH_OK. An existing cluster keeps its saved settings,
+   * unless the options change them.
+   *
+   * An existing cluster also starts if it can serve data although a daemon fails to start or a health warning persists. `onWarning` then
+   * receives the details.
+   * @throws SepiolaError EINVAL (an invalid option, or a setting that cannot be changed), EBUSY (a port is in use, or the cluster is
+   * already running), EEXIST (`dir` contains other files), EACCES or similar (`dir` is not writable), EIO (required daemons could not
+   * start), ETIMEDOUT.
    */
   static async start(given: ClusterOptions = {}): Promise<Cluster> {
     checkClusterOptions(given)
@@ -138,14 +134,18 @@ export class Cluster implements AsyncDisposable {
     try {
       return await Cluster.#attempt(options)
     } catch (error) {
-      // A port that was free when it was chosen may have gone to a cluster that starts beside this one.
-      const mayChooseAnew = !options.portBase && (options.dir === undefined || !hasCluster(options.dir))
-      if (mayChooseAnew && isPortTaken(error)) return Cluster.#attempt(options)
+      // A cluster that starts concurrently may have taken a port that was free when it was chosen.
+      const mayRetry = !options.portBase && (options.dir === undefined || !hasCluster(options.dir))
+      if (mayRetry && isPortTaken(error)) return Cluster.#attempt(options)
       throw error
     }
   }
 
-  /** A cluster on virtual time, with faults drawn from a seed. With a body: once for each seed. @throws SimulationFailure of the first that fails. */
+  /**
+   * Starts a simulated cluster that runs on virtual time, with random faults determined by a seed. If a body is given, runs it once per
+   * seed and returns the runs.
+   * @throws SimulationFailure for the first seed that fails.
+   */
   static simulate(options?: SimulationOptions): Promise<Simulation>
   static simulate(options: SeedsOptions, body: (sim: Simulation) => unknown): Promise<SimulatedRun[]>
   static simulate(options?: SeedsOptions, body?: (sim: Simulation) => unknown): Promise<Simulation | SimulatedRun[]> {
@@ -158,36 +158,37 @@ export class Cluster implements AsyncDisposable {
     await registerClasses(options)
     const dir = options.dir === undefined ? mkdtempSync(join(tmpdir(), 'sepiola-')) : resolve(options.dir)
     const env = createNodeEnv({ logger: options.log ?? silentLogger })
-    let claim: DirectoryLock | undefined
+    let lock: DirectoryLock | undefined
     let prepared: PreparedCluster | undefined
     let cluster: Cluster | undefined
     let origin: Origin | undefined
     let dashboard: Promise<void> | undefined
     let ran = false
-    // Neither the daemons' processes nor an Env's timers keep a program alive that waits for the cluster.
+    // Keep the program alive during startup. Neither the daemons' processes nor an Env's timers do that.
     anchor.hold()
     try {
       await freeSpaceToStart(env.disk, dir)
-      claim = await lockDirectory(env.disk, dir)
+      lock = await lockDirectory(env.disk, dir)
       origin = options.from === undefined ? undefined : await makeFromState(env, dir, options.from, options)
       prepared = await prepare(env, dir, options)
       cluster = new Cluster(dir, prepared, options)
       if (origin?.osds && isInlineRunner(cluster.#runner)) cluster.#runner.startFrom(origin.osds)
       if (origin && cluster.#clock) cluster.#clock.offsetMs = origin.source.head.clockOffsetMs
       dashboard = cluster.#startDashboard(options)
-      // One with settings of its own may refuse them, which no daemon has to start for.
+      // Explicit dashboard settings may be rejected. Find that out before starting any daemon.
       if (options.dashboard !== true) await dashboard
-      const risen = await startCluster(cluster.#startingCluster(), prepared, options, () => {
+      const starting = cluster.#startingCluster()
+      const result = await startCluster(starting, prepared, options, () => {
         ran = true
       })
       await dashboard
       await upgradeClusterImages(dir, cluster.layout, options.onWarning ?? emitWarning)
       writeCephFiles(dir, cluster.layout)
-      if (risen.status) await cluster.#snapshots.started(origin?.source, risen.status.health.status === 'HEALTH_OK')
+      if (result.status) await cluster.#snapshots.started(origin?.source, result.status.health.status === 'HEALTH_OK')
       cluster.#keepAlive.touch()
       cluster.startedInMs = performance.now() - startedAt
-      cluster.startedHealth = risen.status?.health.status ?? 'NO_QUORUM'
-      cluster.#warn(risen, options.onWarning ?? emitWarning)
+      cluster.startedHealth = result.status?.health.status ?? 'NO_QUORUM'
+      warnAboutStartup(starting, result, options.onWarning ?? emitWarning)
       keepCompiledCode()
       return cluster
     } catch (error) {
@@ -200,12 +201,12 @@ export class Cluster implements AsyncDisposable {
       if (faults.length === 0 || !(error instanceof SepiolaError)) throw error
       throw new SepiolaError(error.code, [error.message, ...faults].join('\n'), { cause: error })
     } finally {
-      await claim?.release()
+      await lock?.release()
       anchor.release()
     }
   }
 
-  /** Where nothing in particular was asked of it, a cluster starts without a dashboard that cannot. */
+  /** With `dashboard: true`, a failure is only a warning. With explicit settings it fails the startup. */
   async #startDashboard({ dashboard, log = silentLogger, onWarning = emitWarning }: ClusterOptions): Promise<void> {
     if (!dashboard) return
     const served = { dir: this.dir, runner: this.#runner, layout: this.#layout, log }
@@ -216,7 +217,7 @@ export class Cluster implements AsyncDisposable {
       onWarning(`the dashboard could not start: ${(error as Error).message}`)
     }
   }
-  #startingCluster(): Parameters<typeof startCluster>[0] {
+  #startingCluster(): StartingCluster & Pick<Cluster, 'log'> {
     const cluster = this
     return {
       dir: this.dir,
@@ -228,18 +229,8 @@ export class Cluster implements AsyncDisposable {
       states: () => this.daemons(),
       status: () => this.status(),
       command: this.#command,
+      log: (text) => this.log(text),
     }
-  }
-  #warn({ status, missing, waiting }: StartupResult, tell: (text: string) => void): void {
-    const ways = { dir: this.dir, isInline: this.mode === 'inline' }
-    for (const one of missing) {
-      const text = describeMissing(ways, one, status && allActive(status) ? 'all' : 'some')
-      tell(text)
-      if (status) this.log(text.split('\n', 1)[0] as string).catch(() => {}) // the warning has been given
-    }
-    const without = missing.length > 0 ? ` without ${namesOf(missing)}` : ''
-    if (!status) tell(`${waiting}: this machine's daemons run, and serve as soon as there is one`)
-    else if (without || status.health.status !== 'HEALTH_OK') tell(`the cluster is up${without}: ${describe(status)}`)
   }
   async #start(name: string): Promise<void> {
     const started = this.#runner.start(name, this.#shutdown.signal)
@@ -249,15 +240,18 @@ export class Cluster implements AsyncDisposable {
 
   readonly #command: AdminCommand = (args, data) => this.#connections.command(args, data)
 
-  /** Of the first gateway that runs; `new S3Client(cluster.s3.client)` connects to it. @throws SepiolaError ENOENT without any. */
+  /**
+   * The endpoint and credentials of the first running S3 gateway. Connect with `new S3Client(cluster.s3.client)`.
+   * @throws SepiolaError ENOENT if the cluster has no gateway.
+   */
   get s3(): S3Access {
     return s3Access(this.dir, this.#served())
   }
-  /** The variables by which programs find the cluster. `applyVariables(process.env, cluster.env)` also removes those that would lead them elsewhere. */
+  /** The environment variables with which other programs find the cluster. Set them with `applyVariables(process.env, cluster.env)`. */
   get env(): Variables {
     return variablesOf(this.dir, this.#served())
   }
-  /** The layout with the gateways that run, if any does. */
+  /** Returns the layout with only the running gateways, or with all gateways if none is running. */
   #served(): ClusterLayout {
     const { rgws } = this.layout
     const down = this.daemons().flatMap((daemon) => (isAlive(daemon) ? [] : [daemon.name]))
@@ -265,80 +259,105 @@ export class Cluster implements AsyncDisposable {
     return { ...this.layout, rgws: running.length > 0 ? running : rgws }
   }
 
-  /** For Ceph's own programs and libraries: `ceph -c ${cluster.ceph.conf} -s`. @throws SepiolaError ENOENT with `cephProtocol: false`. */
+  /**
+   * The configuration for Ceph's own tools and libraries, as in `ceph -c ${cluster.ceph.conf} -s`.
+   * @throws SepiolaError ENOENT if the cluster was started with `cephProtocol: false`.
+   */
   get ceph(): CephAccess {
     return cephAccess(this.dir, this.layout)
   }
 
-  /** The address of the page, and the password that it asks for. @throws SepiolaError ENOENT without one. */
+  /**
+   * The dashboard's URL and password.
+   * @throws SepiolaError ENOENT if the cluster was started without a dashboard.
+   */
   get dashboard(): DashboardAccess {
     if (!this.#dashboard) throw new SepiolaError('ENOENT', 'this cluster has no dashboard: start it with { dashboard: true }')
     return this.#dashboard.access
   }
+  /** Whether the dashboard is running. */
   get hasDashboard(): boolean {
     return this.#dashboard !== undefined
   }
 
+  /** The monitors' addresses, as HOST:PORT. */
   get monHosts(): readonly string[] {
     return this.layout.monHosts
   }
 
-  /** The time of a cluster inside this process. @throws SepiolaError EINVAL for daemons in processes of their own. */
+  /**
+   * The cluster's clock, which tests can move forward. It is available in 'inline' mode only.
+   * @throws SepiolaError EINVAL in 'processes' mode.
+   */
   get clock(): ClusterClock {
     if (!this.#clock)
-      throw new SepiolaError('EINVAL', "daemons in processes of their own go by the machine's clock: start with mode 'inline'")
+      throw new SepiolaError('EINVAL', "cluster.clock needs mode 'inline': in mode 'processes', daemons use the machine's clock")
     return this.#clock
   }
 
-  /** A librados connection of its own, as client.admin and on the cluster's clock; the caller closes it. */
+  /** Opens a new librados connection as client.admin, using the cluster's clock. The caller must close it. */
   connect(): Promise<Rados>
   async connect(...given: unknown[]): Promise<Rados> {
     refuseOptions('connect()', given[0])
     return this.#connections.connect()
   }
 
-  /** `ceph status --format json`. */
+  /** Returns the cluster status, as `ceph status --format json` does. */
   status(): Promise<ClusterStatus> {
     return this.#connections.status()
   }
 
-  /** The cluster as it is now: data, pools, users, keys, settings, and how far its clock has been moved. Unless it is inline and in memory, its daemons restart. */
+  /**
+   * Takes a snapshot of the whole cluster: data, pools, users, keys, settings and clock offset. The daemons restart unless the cluster is
+   * inline and uses the memory store.
+   */
   snapshot(): Promise<ClusterState> {
     return this.#keepAlive.during(() => this.#snapshots.snapshot())
   }
 
   /**
-   * Puts the cluster back to a state, its own or another's, with every daemon running and no fault. Addresses stay; S3 clients, connections and mounts go on.
-   * @param state or the file that one was saved to. @throws SepiolaError ENOENT, EINVAL, EIO (the file): nothing has changed then.
+   * Restores a snapshot of this cluster or of another cluster. Afterwards every daemon is running and all injected faults are cleared.
+   * Addresses do not change, so S3 clients, connections and mounts keep working.
+   * @param state a snapshot, or the path of a file to which a snapshot was saved.
+   * @throws SepiolaError ENOENT, EINVAL or EIO if the file is missing, invalid or damaged. The cluster is unchanged in that case.
    */
   restore(state: ClusterState | string): Promise<void> {
     return this.#keepAlive.during(() => this.#snapshots.restore(state))
   }
 
-  /** Empties it: pools, buckets, files and users go, but for those that it started with (`buckets`, `users`, `from`). Otherwise as `restore`. */
+  /**
+   * Resets the cluster to its initial contents. Pools, buckets, files and users are deleted, except for those from the `buckets`, `users`
+   * and `from` options. In other respects it behaves like `restore`.
+   */
   reset(): Promise<void>
   async reset(...given: unknown[]): Promise<void> {
     refuseOptions('reset()', given[0])
     return this.#keepAlive.during(() => this.#snapshots.reset())
   }
 
+  /** Returns the name, pid and state of each daemon. */
   daemons(): DaemonState[] {
     return this.#runner.states()
   }
 
-  /** Ends a daemon at once, as `kill -9`. @throws SepiolaError EINVAL, ESHUTDOWN. */
+  /**
+   * Sends a signal to a daemon such as 'osd.1'. The default, SIGKILL, terminates it immediately. In-process daemons accept only SIGKILL and
+   * SIGTERM.
+   * @throws SepiolaError EINVAL (an invalid name or signal), ENOENT (no such daemon), ESHUTDOWN (it is not running).
+   */
   async kill(daemon: string, signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
     await this.#keepAlive.during(() => this.#runner.kill(this.#known(daemon), signal))
   }
 
-  /** Starts a daemon that is down. */
+  /** Starts a daemon that is not running, and resolves when it is ready. */
   async start(daemon: string): Promise<void> {
     await this.#keepAlive.during(() => this.#runner.start(this.#known(daemon)))
   }
 
   /**
-   * Makes a new OSD and starts it: data moves to it as CRUSH says. @returns its name.
-   * @throws SepiolaError EINVAL for a place that cannot be.
+   * Creates and starts a new OSD. CRUSH then moves data to it.
+   * @returns its name, such as 'osd.3'.
+   * @throws SepiolaError EINVAL if the CRUSH location is invalid.
    */
   async addOsd(place: OsdPlace = {}): Promise<string> {
     const { name } = await addOsd(this.dir, place, this.#command)
@@ -346,47 +365,57 @@ export class Cluster implements AsyncDisposable {
     return name
   }
 
-  /** Makes one more monitor, metadata server or gateway and starts it; the first metadata server brings the file system. @returns its name. */
+  /**
+   * Creates and starts another monitor, metadata server or S3 gateway. Adding the first metadata server also creates the file system.
+   * @returns its name, such as 'mon.b'.
+   */
   async addServer(kind: 'mon' | 'mds' | 'rgw'): Promise<string> {
-    if (!['mon', 'mds', 'rgw'].includes(kind)) throw new SepiolaError('EINVAL', `a server is mon, mds or rgw, not ${JSON.stringify(kind)}`)
+    if (!['mon', 'mds', 'rgw'].includes(kind))
+      throw new SepiolaError('EINVAL', `invalid kind of server ${JSON.stringify(kind)}: expected mon, mds or rgw`)
     const name = await addServer(this.dir, kind, this.#command)
     await this.#keepAlive.during(() => this.#runner.start(name))
     if (kind === 'mon') await awaitMonitor(this.#command, parseDaemonId(name).id)
     return name
   }
 
-  /** Makes the store of a monitor anew that cannot start, and starts it: it learns all from the others. @throws SepiolaError EINVAL, EBUSY. */
+  /**
+   * Rebuilds a damaged monitor from the other monitors, and starts it.
+   * @throws SepiolaError EINVAL (it is not a monitor, or is the only monitor), EBUSY (it is running).
+   */
   async rebuildMonitor(monitor: string): Promise<void> {
     await rebuildMonitor(this.dir, this.#known(monitor), this.#command)
     await this.#keepAlive.during(() => this.#runner.start(monitor))
   }
 
-  /** Ends a daemon in order. */
+  /** Stops a daemon gracefully. */
   async stopDaemon(daemon: string): Promise<void> {
     await this.#keepAlive.during(() => this.#runner.stop(this.#known(daemon)))
   }
 
-  /** Freezes a daemon: it keeps its connections and answers nothing. */
+  /** Freezes a daemon until `resume` is called. Its connections stay open, but it does not respond. */
   async pause(daemon: string): Promise<void> {
     await this.#runner.pause(this.#known(daemon))
   }
 
+  /** Resumes a paused daemon. */
   async resume(daemon: string): Promise<void> {
     await this.#runner.resume(this.#known(daemon))
   }
 
-  /** Separates groups of daemons; those in no group still reach all. Replaces the partition in force. */
+  /** Cuts the network between groups of daemons, replacing any earlier partition. A daemon that is in no group reaches all others. */
   async partition(groups: Partition): Promise<void> {
     for (const group of groups) for (const name of group) this.#known(name)
     await this.#runner.partition(groups)
   }
 
+  /** Removes the network partition. */
   async heal(): Promise<void> {
     await this.#runner.partition([])
   }
 
   /**
-   * Faults of one daemon's disk and network, and of the answers of a gateway, in place of those in force; {} ends them. They outlive its process.
+   * Injects disk and network faults into a daemon, or S3 errors into a gateway. This replaces the daemon's current faults, so `{}` clears
+   * them. Faults persist when the daemon restarts.
    * @throws SepiolaError EINVAL.
    */
   async inject(daemon: string, faults: Faults): Promise<void> {
@@ -395,35 +424,41 @@ export class Cluster implements AsyncDisposable {
     await this.#runner.inject(this.#known(daemon), faults)
   }
 
-  /** Those that have been injected into a daemon. */
+  /** Returns the faults that are currently injected into a daemon. */
   faults(daemon: string): Faults {
     return this.#runner.faults()[this.#known(daemon)] ?? {}
   }
 
-  /** Resolves once all running OSDs are up and every PG is active+clean. @throws SepiolaError ETIMEDOUT with the last status. */
+  /**
+   * Resolves when all running OSDs are up and every PG is active+clean. The default timeout is 60 seconds.
+   * @throws SepiolaError ETIMEDOUT, with the last status in its message.
+   */
   async waitForClean(options: { timeoutMs?: number } = {}): Promise<void> {
     checkOptions(options, { timeoutMs: 'number' })
     await waitForClean(this, options.timeoutMs ?? 60_000)
   }
 
-  /** Tells of each daemon whose state changes until the signal aborts (false) or all daemons have been stopped in order (true). */
+  /**
+   * Calls `onChange` whenever the state of a daemon changes, checking once per second.
+   * @returns true when all daemons have been stopped gracefully, or false when the signal aborts.
+   */
   watch(signal: AbortSignal, onChange: (daemon: DaemonState) => Promise<void>): Promise<boolean> {
     return watchDaemons(this, signal, onChange)
   }
 
-  /** Writes a line to the cluster's log. */
+  /** Writes a line to the cluster log. */
   async log(text: string): Promise<void> {
     await this.#command({ prefix: 'log', logtext: [text] })
   }
 
-  /** Lets go of the cluster: its processes go on when this program has ended, until `sepiola down`. */
+  /** Detaches from the cluster. In 'processes' mode the daemons then outlive this program, until `sepiola down` stops them. */
   async disconnect(): Promise<void> {
     if (this.mode === 'processes') disown(this.dir)
     await this.#connections.closeAdmin()
     if (this.mode === 'processes') this.#keepAlive.stop()
   }
 
-  /** Stops every daemon in order: gateways, metadata servers, OSDs, monitors. A temporary directory goes too. */
+  /** Stops all daemons gracefully: gateways and metadata servers first, then OSDs, then monitors. A temporary data directory is deleted. */
   stop(): Promise<void> {
     return this.#keepAlive.during(() => this.#stop()).finally(() => this.#keepAlive.stop())
   }
@@ -437,7 +472,7 @@ export class Cluster implements AsyncDisposable {
     KeepAlive.letGoOf(this.layout.fsid)
     if (this.mode === 'processes') disown(this.dir)
     if (this.#temporary) removeTemporaryCluster(this.dir)
-    leftAtExit.delete(this.dir)
+    cancelRemovalAtExit(this.dir)
   }
 
   [Symbol.asyncDispose](): Promise<void> {
@@ -446,20 +481,8 @@ export class Cluster implements AsyncDisposable {
 
   #known(daemon: string): string {
     const { name } = parseDaemonId(daemon)
-    if (!daemonsOf(this.layout).some((d) => d.name === name)) {
-      throw new SepiolaError(
-        'ENOENT',
-        `this cluster has no ${name}: it has ${daemonsOf(this.layout)
-          .map((d) => d.name)
-          .join(', ')}`,
-      )
-    }
-    return name
+    const names = daemonsOf(this.layout).map((one) => one.name)
+    if (names.includes(name)) return name
+    throw new SepiolaError('ENOENT', `${name} does not exist in this cluster; its daemons are ${names.join(', ')}`)
   }
-}
-
-/** So that a start which failed does not spoil the next: a new cluster is none, and one that there was is as it had been. */
-function rollBackStart(dir: string, { before, layout }: PreparedCluster): void {
-  if (!before) abandonCreation(dir)
-  else if (hasCluster(dir) && readLayout(dir).osds.length === layout.osds.length) writeLayout(dir, before)
 }

@@ -1,4 +1,5 @@
-// The connections of a program to its cluster, as client.admin: the one for the cluster's own commands, and those that the program has asked for.
+// A program's client.admin connections to its cluster: an internal connection for monitor commands, and the connections returned by
+// `Cluster.connect`.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../src/base/mod.ts'
 import { clientCredentials } from '../src/datadir/identity.ts'
@@ -9,7 +10,7 @@ import type { Env } from '../src/env/mod.ts'
 import { anchor, createNodeEnv } from '../src/env/node/mod.ts'
 import { Rados, RadosError } from '../src/librados/mod.ts'
 import type { MovableClock } from './clock/clock.ts'
-import type { Lifeline } from './keep-alive.ts'
+import type { ClusterKeepAlive } from './keep-alive.ts'
 import type { ClusterStatus } from './startup/status.ts'
 
 const FLUSH_MS_MAX = 15_000
@@ -19,14 +20,14 @@ interface ConnectionsHost {
   layout(): ClusterLayout
   readonly signal?: AbortSignal | undefined
   readonly clock?: MovableClock | undefined
-  /** Without it an open connection keeps the program alive. */
-  readonly lifeline?: Lifeline | undefined
+  /** If absent, an open connection keeps the program alive. */
+  readonly keepAlive?: ClusterKeepAlive | undefined
 }
 
 export class Connections {
   readonly #host: ConnectionsHost
   #admin: Promise<Rados> | undefined
-  /** With the key that each goes by. */
+  /** The connections returned to the program, with the key that each uses. */
   readonly #userConnections = new Map<Rados, Uint8Array>()
 
   constructor(host: ConnectionsHost) {
@@ -37,17 +38,17 @@ export class Connections {
     return clientCredentials(this.#host.dir, this.#host.layout()).key
   }
   async #connect(onClock: (env: Env) => Env, signal?: AbortSignal): Promise<Rados> {
-    const { dir, layout, lifeline } = this.#host
-    const env = onClock(createNodeEnv({ tls: clientTls(dir, layout()), isBackground: lifeline?.isPermanent === false }))
+    const { dir, layout, keepAlive } = this.#host
+    const env = onClock(createNodeEnv({ tls: clientTls(dir, layout()), isBackground: keepAlive?.isPermanent === false }))
     const connect = { monHosts: [...layout().monHosts], ...clientCredentials(dir, layout()), signal }
-    return Rados.connect(connect, { env, anchor: lifeline ?? anchor })
+    return Rados.connect(connect, { env, anchor: keepAlive ?? anchor })
   }
 
   async connect(): Promise<Rados> {
-    // The sockets of a temporary cluster's connection do not keep the program alive while it waits for the monitors.
+    // Keep the program alive while waiting for the monitors. The sockets of a temporary cluster's connection do not.
     anchor.hold()
     const rados = await this.#connect((env) => this.#host.clock?.lane(env, 'client') ?? env).finally(anchor.release)
-    this.#host.lifeline?.touch()
+    this.#host.keepAlive?.touch()
     this.#open()
     this.#userConnections.set(rados, this.#key())
     return rados
@@ -57,7 +58,7 @@ export class Connections {
     return [...this.#userConnections.keys()]
   }
 
-  /** Resolves with its output. @throws RadosError. */
+  /** Runs a monitor command and returns its output. @throws RadosError. */
   readonly command: AdminCommand = async (args, data) => {
     this.#admin ??= this.#connect((env) => env, this.#host.signal).catch((error) => {
       this.#admin = undefined // the next command tries again
@@ -77,15 +78,18 @@ export class Connections {
   }
 
   async followMaps(): Promise<void> {
-    // One may be closed meanwhile.
+    // A connection may be closed meanwhile.
     await Promise.allSettled(this.#open().map((rados) => rados.waitForLatestOsdMap()))
   }
-  /** Takes a state that has all which mounts and open images held back. @throws SepiolaError ETIMEDOUT. */
+  /** Flushes the caches of all mounts and open images, and then calls `take`. @throws SepiolaError ETIMEDOUT. */
   async withCachesFlushed<T>(take: () => Promise<T>): Promise<T> {
     const caches = this.#open().flatMap((rados) => [...rados.caches])
     const over = new AbortController()
     const late = sleep(FLUSH_MS_MAX, undefined, { signal: over.signal }).then(() => {
-      throw new SepiolaError('ETIMEDOUT', 'a mount or an open image has changes that the cluster does not take: do its daemons run?')
+      throw new SepiolaError(
+        'ETIMEDOUT',
+        'timed out flushing the changes of a mounted file system or an open image: check that all daemons are running',
+      )
     })
     await Promise.race([Promise.all(caches.map((cache) => cache.flush())), late])
       .catch((error: unknown) => {
@@ -98,7 +102,7 @@ export class Connections {
   dropCaches(): void {
     for (const { caches } of this.#open()) for (const cache of [...caches]) cache.drop()
   }
-  /** The state of another cluster has brought its own. */
+  /** Switches the open connections to the current client.admin key, which changes when another cluster's snapshot is restored. */
   useKey(): void {
     const key = this.#key()
     for (const rados of this.#open()) {

@@ -1,5 +1,5 @@
-// The control port of a cluster that serves tests in other processes: a POST to SEPIOLA_CONTROL/NAME, with a JSON list of arguments or none, calls
-// that method. It listens on loopback, and its address holds a secret.
+// The control server, through which tests in other processes control a shared cluster. A POST to SEPIOLA_CONTROL/NAME calls that method of
+// Cluster, with an optional JSON array of arguments as its body. The server listens on loopback, and its URL contains a secret.
 
 import { randomBytes, timingSafeEqual } from 'node:crypto'
 import { once } from 'node:events'
@@ -29,20 +29,20 @@ async function argumentsOf(request: IncomingMessage): Promise<unknown[]> {
     const parsed: unknown = bytes === 0 ? [] : JSON.parse(Buffer.concat(chunks).toString())
     if (Array.isArray(parsed) && bytes <= BODY_BYTES_MAX) return parsed
   } catch {
-    // as below
+    // Rejected below.
   }
-  throw new SepiolaError('EINVAL', 'the body is a JSON list of arguments, such as ["osd.1"], of 1 MiB at most')
+  throw new SepiolaError('EINVAL', 'invalid request body: expected a JSON array of arguments, such as ["osd.1"], of at most 1 MiB')
 }
 
 async function call(cluster: Cluster, name: string, request: IncomingMessage): Promise<unknown> {
   const method = CONTROLLED.find((one) => one === name)
   if (request.method !== 'POST' || (!method && name !== 'advance'))
-    throw new SepiolaError('EINVAL', `this takes a POST to one of ${[...CONTROLLED, 'advance'].join(', ')}`)
+    throw new SepiolaError('EINVAL', `invalid request: expected a POST to one of ${[...CONTROLLED, 'advance'].join(', ')}`)
   const args = await argumentsOf(request)
   return method ? Reflect.apply(cluster[method], cluster, args) : cluster.clock.advance(args[0] as number)
 }
 
-/** It keeps no program alive. */
+/** Starts the control server of a cluster. The server does not keep the program alive. */
 export async function serveControl(cluster: Cluster): Promise<Control> {
   const secret = Buffer.from(`/${randomBytes(16).toString('hex')}`)
   const { createServer } = process.getBuiltinModule('node:http')
@@ -51,11 +51,11 @@ export async function serveControl(cluster: Cluster): Promise<Control> {
       void response.writeHead(status, { 'content-type': 'application/json' }).end(`${JSON.stringify(body ?? null)}\n`)
     const path = Buffer.from(request.url ?? '')
     if (path.length < secret.length || !timingSafeEqual(path.subarray(0, secret.length), secret))
-      return answer(403, { code: 'EACCES', message: `the address is that of ${CONTROL_VARIABLE}` })
+      return answer(403, { code: 'EACCES', message: `access denied: use the URL in ${CONTROL_VARIABLE}` })
     try {
       answer(200, await call(cluster, path.subarray(secret.length + 1).toString(), request))
     } catch (error) {
-      // Arguments of the wrong kind are a TypeError.
+      // Arguments of the wrong type cause a TypeError.
       const code = error instanceof SepiolaError ? error.code : 'EINVAL'
       answer(code === 'EINVAL' || code === 'ENOENT' ? 400 : 500, { code, message: (error as Error).message })
     }

@@ -1,4 +1,4 @@
-// The environment variables by which programs in any language find a cluster.
+// The environment variables with which programs in any language find a cluster.
 import { speaksCeph } from '../src/datadir/ceph-files.ts'
 import { type ClusterLayout, paths } from '../src/datadir/layout.ts'
 import { s3Access } from './s3.ts'
@@ -6,7 +6,7 @@ import { s3Access } from './s3.ts'
 export type Variables = Readonly<Record<string, string>>
 type Environment = Readonly<Record<string, string | undefined>>
 
-/** For AWS's SDKs and command line, for Sepiola's own commands, and for Ceph's. */
+/** Returns the variables for the AWS SDKs and CLI, for Sepiola's commands and for Ceph's tools. */
 export function variablesOf(dir: string, layout: ClusterLayout): Variables {
   const s3 = layout.rgws.length > 0 ? s3Access(dir, layout) : undefined
   return {
@@ -24,7 +24,7 @@ export function variablesOf(dir: string, layout: ClusterLayout): Variables {
   }
 }
 
-/** A developer's own settings for AWS: SDKs would prefer them to the cluster's, or add them to its keys. */
+/** A developer's own AWS settings, which SDKs would prefer to the cluster's or combine with its keys. */
 const CONFLICTING_VARIABLES = [
   'AWS_PROFILE',
   'AWS_DEFAULT_PROFILE',
@@ -37,7 +37,10 @@ const CONFLICTING_VARIABLES = [
 ]
 const PROXIES = ['HTTP_PROXY', 'HTTPS_PROXY', 'ALL_PROXY'].flatMap((name) => [name, name.toLowerCase()])
 
-/** The changes that point an environment at the cluster, and at nothing else; undefined: the variable goes. A proxy is told to leave the endpoint alone. */
+/**
+ * Returns the changes that point an environment at the cluster only. An undefined value removes the variable. If a proxy is set, the
+ * endpoint is added to NO_PROXY.
+ */
 function changesOf(environment: Environment, variables: Variables): Environment {
   const endpoint = variables['AWS_ENDPOINT_URL']
   if (endpoint === undefined) return variables
@@ -48,7 +51,10 @@ function changesOf(environment: Environment, variables: Variables): Environment 
   return { ...Object.fromEntries(rivals), ...(hasProxy ? { NO_PROXY: list, no_proxy: list } : {}), ...variables }
 }
 
-/** Points an environment, such as `process.env` or a copy for a child, at the cluster. @returns what puts it back. */
+/**
+ * Points an environment, such as `process.env` or a copy for a child process, at the cluster. It also removes conflicting AWS variables.
+ * @returns a function that restores the previous values.
+ */
 export function applyVariables(environment: Record<string, string | undefined>, variables: Variables): () => void {
   const assign = (values: Environment): void => {
     for (const [name, value] of Object.entries(values)) {

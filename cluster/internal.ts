@@ -2,5 +2,6 @@
 
 export { removeTemporaryCluster } from '../src/datadir/creation.ts'
 export { assertNotInUseElsewhere, assertRunFilesKept, assertStatesKnown } from '../src/datadir/in-use.ts'
+export { checkClusterOptions } from './config/options.ts'
 export { removeAfterKill } from './daemons/sweeper.ts'
 export { addedButStopped } from './startup/missing-daemons.ts'

@@ -1,5 +1,5 @@
-// `joinCluster`: makes this machine part of a cluster that runs elsewhere, or starts it again. A join that fails has either left nothing, here and at the
-// monitors, or, once data may have come to its OSDs, a whole machine that is stopped.
+// `joinCluster`: adds this machine to a cluster that runs elsewhere, or restarts a machine that has joined. A failed join leaves nothing
+// behind, either here or at the monitors. The exception is a machine whose OSDs may already hold data: it remains a member and is stopped.
 import { resolve } from 'node:path'
 import { checkOptions, hostPort, SepiolaError } from '../src/base/mod.ts'
 import { abandonCreation, clearDirectory } from '../src/datadir/creation.ts'
@@ -23,9 +23,9 @@ import { withDirectoryLock } from './provision/osds.ts'
 
 export interface JoinOptions extends Omit<ClusterOptions, 'mode' | 'dir'> {
   readonly dir: string
-  /** Asked for only where it is needed: by a machine that is new, or is to have more monitors. */
+  /** Returns the credentials for joining. It is called only for a new machine, or to add monitors. */
   invitation(): Invitation
-  /** One that is at hand: it must be of the cluster that the directory has joined. */
+  /** A token, if the caller has one. It must belong to the cluster that the directory has joined. */
   readonly token?: string | undefined
 }
 
@@ -34,29 +34,29 @@ const QUORUM_MS = 15_000
 /** @throws SepiolaError EEXIST. */
 async function joinedIn(dir: string, token: string | undefined): Promise<JoinedLayout> {
   const layout = readLayout(dir)
-  const other = 'name another directory with --dir'
-  if (!hasJoined(layout)) throw new SepiolaError('EEXIST', `${dir} holds a cluster of its own, which 'sepiola up' starts: ${other}`)
+  const other = 'choose another directory with --dir'
+  if (!hasJoined(layout)) throw new SepiolaError('EEXIST', `${dir} holds its own cluster: start it with 'sepiola up', or ${other}`)
   const cluster = token === undefined ? '' : (await readToken(token).catch(() => undefined))?.cluster
   if (!layout.fsid.startsWith(cluster ?? ''))
-    throw new SepiolaError('EEXIST', `${dir} has joined another cluster than the token's: ${other}`)
+    throw new SepiolaError('EEXIST', `${dir} has already joined a cluster, and the token is for a different one: ${other}`)
   return layout
 }
 
 async function enrolIn(dir: string, options: JoinOptions): Promise<JoinReply> {
   const invitation = options.invitation()
-  const claim = await lockDirectory(createNodeEnv().disk, dir)
+  const lock = await lockDirectory(createNodeEnv().disk, dir)
   try {
-    if (hasCluster(dir)) throw new SepiolaError('EBUSY', `another program has just made a cluster in ${dir}`)
-    options.onProgress?.('asking the monitors')
+    if (hasCluster(dir)) throw new SepiolaError('EBUSY', `another program has just created a cluster in ${dir}`)
+    options.onProgress?.('contacting the monitors')
     const entry = await openJoinSession(invitation, options.signal)
     await using _session = entry.session
     return await enrol(dir, entry, options)
   } finally {
-    await claim.release()
+    await lock.release()
   }
 }
 
-/** Of a machine whose daemons have been stopped. @returns the error, with what has become of the machine. */
+/** Rolls back the join of a machine whose daemons have been stopped. @returns the error, extended with the machine's resulting state. */
 async function rollBackJoin(dir: string, error: unknown): Promise<unknown> {
   const layout = readLayout(dir) as JoinedLayout
   const { name } = layout.machine
@@ -68,11 +68,14 @@ async function rollBackJoin(dir: string, error: unknown): Promise<unknown> {
   const at = `--dir ${commandWord(dir)}`
   const outcome = isForgotten
     ? 'this machine has not joined'
-    : `this machine has joined as ${name}, and is stopped: 'sepiola join ${at}' starts it, 'sepiola leave ${at}' takes it out`
+    : `this machine has joined as ${name} but is stopped: start it with 'sepiola join ${at}', or remove it with 'sepiola leave ${at}'`
   return error instanceof SepiolaError ? new SepiolaError(error.code, `${error.message}\n${outcome}`, { cause: error }) : error
 }
 
-/** One at a time, and not to be interrupted: a monitor that is in the map and does not run may cost the quorum. */
+/**
+ * Adds monitors one at a time. An addition is never interrupted, because a monitor that is in the monmap and not running may break the
+ * quorum.
+ */
 async function addMonitors(cluster: Cluster, options: JoinOptions, admitted: JoinReply | undefined): Promise<void> {
   const { dir } = cluster
   const { mons = 0, signal } = options
@@ -87,7 +90,7 @@ async function addMonitors(cluster: Cluster, options: JoinOptions, admitted: Joi
   await using session = await openSession(current().monHosts, ownCaller(dir, current()), QUORUM_MS)
   while (current().mons.length < mons && !signal?.aborted) {
     const id = admission.mons.find((one) => !current().mons.some((mon) => mon.id === one)) as string
-    options.onProgress?.(`mon.${id} joins the quorum`)
+    options.onProgress?.(`mon.${id} is joining the quorum`)
     await assertMonitorMayJoin(session.command)
     await withDirectoryLock(dir, async () => {
       const layout = current()
@@ -104,8 +107,10 @@ async function addMonitors(cluster: Cluster, options: JoinOptions, admitted: Joi
 }
 
 /**
- * Resolves when this machine's daemons have their places in the cluster, or wait for it. Monitors that cannot be added are told to `onWarning`.
- * @throws SepiolaError EINVAL, ECONNREFUSED (no monitor is reached), EACCES (the token or key), EEXIST (the directory, the name), and as `Cluster.start`.
+ * Joins this machine to a cluster, or restarts a machine that has joined. Resolves when its daemons are part of the cluster or are waiting
+ * for a quorum. A failure to add monitors is reported to `onWarning`.
+ * @throws SepiolaError EINVAL, ECONNREFUSED (no monitor is reachable), EACCES (the token or key is rejected), EEXIST (the directory or the
+ * name is in use), and the errors of `Cluster.start`.
  */
 export async function joinCluster(options: JoinOptions): Promise<Cluster> {
   checkOptions<JoinOptions & ClusterOptions>(options, { ...CLUSTER_OPTIONS, invitation: 'function', token: 'string' })
@@ -118,7 +123,7 @@ export async function joinCluster(options: JoinOptions): Promise<Cluster> {
   await checkS3(options)
   if (typeof machine === 'string') checkMachineName(machine)
   const isNew = !hasCluster(dir)
-  if (isNew && !(mons || options.osds || options.mds || options.rgw)) throw invalid('a machine joins with one daemon at least')
+  if (isNew && !(mons || options.osds || options.mds || options.rgw)) throw invalid('a machine needs at least one daemon to join a cluster')
   if (!isNew) await joinedIn(dir, token)
   const admission = isNew ? await enrolIn(dir, options) : undefined
   let cluster: Cluster | undefined
@@ -131,7 +136,7 @@ export async function joinCluster(options: JoinOptions): Promise<Cluster> {
     throw isNew ? await rollBackJoin(dir, error) : error
   }
   await addMonitors(cluster, options, admission).catch((error: Error) =>
-    options.onWarning?.(`this machine runs with fewer monitors than were asked for: ${error.message}`),
+    options.onWarning?.(`this machine is running with fewer monitors than requested: ${error.message}`),
   )
   cluster.startedInMs = performance.now() - startedAt
   return cluster

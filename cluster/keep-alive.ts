@@ -1,22 +1,22 @@
-// Lifeline: keeps the program of a cluster alive, for as long as the cluster runs or only while it is used.
+// ClusterKeepAlive: keeps a cluster's program from exiting, either while the cluster runs or only while it is in use.
 import { setTimeout } from 'node:timers'
 import { anchor } from '../src/env/node/mod.ts'
 import type { ClusterOptions } from './config/options.ts'
 
-/** After its last use: a program may still wait for what follows from that, such as a notification. */
+/** The time for which the program stays alive after the last use. It may be waiting for a consequence, such as a notification. */
 const LINGER_MS = 1000
-/** An event whose listener throws is told again after a while. */
+/** The linger time with `onS3Event`. An event whose listener throws is redelivered after a delay. */
 const LINGER_FOR_EVENTS_MS = 5000
 /** Set by `node --test`, Vitest and Jest. */
 const TEST_RUNNER_VARIABLES = ['NODE_TEST_CONTEXT', 'VITEST_WORKER_ID', 'JEST_WORKER_ID']
 
-/** A cluster is a server for other programs if it is where they could look for it. */
+/** Whether the options make the cluster reachable by other programs, outside a test runner. */
 function servesOtherPrograms({ dir, host, portBase, s3Host, s3Port, dashboard }: ClusterOptions): boolean {
   return Boolean(dir || host || portBase || s3Host || s3Port || dashboard) && !TEST_RUNNER_VARIABLES.some((name) => name in process.env)
 }
 
-export class Lifeline {
-  /** The program lives for as long as the cluster runs. */
+export class ClusterKeepAlive {
+  /** Whether the program stays alive for as long as the cluster runs. */
   readonly isPermanent: boolean
   #lingering: NodeJS.Timeout | undefined
 
@@ -26,11 +26,11 @@ export class Lifeline {
     this.#lingering = setTimeout(() => this.isPermanent && this.touch(), lingerMs)
   }
 
-  /** The cluster is being used. */
+  /** Records a use of the cluster. */
   touch(): void {
     this.#lingering?.refresh()
   }
-  // As an Anchor of librados.
+  // `hold` and `release` implement the Anchor interface of librados.
   hold(): void {
     anchor.hold()
   }

@@ -1,4 +1,4 @@
-// Start, stop and break whole clusters: `Cluster` for programs, the rest for the command line.
+// Starts and stops clusters and injects faults into them. Programs use `Cluster`; most other exports serve the command line.
 
 export { type CephAccess, cephTakesPath, speaksCeph } from '../src/datadir/ceph-files.ts'
 export { type DaemonState, daemonState, isAlive } from '../src/datadir/daemon-state.ts'
@@ -22,8 +22,7 @@ export type { ClassMethod, ClassObject, ObjectClass } from '../src/osd/mod.ts'
 export type { S3Event, S3Fault } from '../src/rgw/mod.ts'
 export type { ClusterClock } from './clock/clock.ts'
 export { Cluster } from './cluster.ts'
-export type { ClusterOptions, DashboardOptions, S3TlsChoice } from './config/options.ts'
-export type { S3User } from './config/s3-settings.ts'
+export type { ClusterOptions, DashboardOptions, S3TlsChoice, S3User } from './config/options.ts'
 export type { TlsChoice } from './config/tls-settings.ts'
 export { readTopology, type Topology, type TopologyHost } from './config/topology.ts'
 export { CONTROL_VARIABLE, serveControl } from './control.ts'

@@ -1,36 +1,40 @@
-// S3Access: the address of a cluster's S3 gateway, and the keys to it.
+// S3Access: the endpoint and credentials of a cluster's S3 gateway.
 import { existsSync, readFileSync } from 'node:fs'
 import { SepiolaError } from '../src/base/mod.ts'
 import { type ClusterLayout, paths } from '../src/datadir/layout.ts'
 
-/** The settings of AWS's SDK, and nothing else: `new S3Client(cluster.s3.client)`. */
+/** The client configuration for the AWS SDK: `new S3Client(cluster.s3.client)`. */
 export interface S3ClientSettings {
   readonly endpoint: string
   readonly region: string
   readonly credentials: { readonly accessKeyId: string; readonly secretAccessKey: string }
-  /** The gateway's host name has no buckets before it. */
+  /** The bucket name goes in the path, not in the host name. */
   readonly forcePathStyle: true
-  /** With HTTPS, unless a public authority vouches for it: whom to trust. */
+  /** The CA to trust. It is set for HTTPS, unless a public CA signed the certificate. */
   readonly requestHandler?: { readonly httpsAgent: { readonly ca: string } }
-  /** With `requestHandler`: a large upload that asks first would go by another agent, which lacks the CA. */
+  /** Set together with `requestHandler`. A large upload with `Expect: 100-continue` would use another agent, which lacks the CA. */
   readonly expectContinueHeader?: false
 }
 
-/** AWS's SDK takes this as well. */
+/** The endpoint and credentials of the S3 gateway. The AWS SDK also accepts this object as its configuration. */
 export interface S3Access extends S3ClientSettings {
+  /** The configuration for the admin user: `new S3Client(cluster.s3.client)`. */
   readonly client: S3ClientSettings
-  /** The same for each of `users`, by uid. */
+  /** The client configuration for each entry of the `users` option, by uid. */
   readonly users: Readonly<Record<string, S3ClientSettings>>
-  /** The credentials once more, for other programs. */
+  /** The same access key as in `credentials`, for other clients. */
   readonly accessKeyId: string
   readonly secretAccessKey: string
-  /** With HTTPS, unless a public authority vouches for it: the PEM file with which clients trust the endpoint's certificate (AWS_CA_BUNDLE, NODE_EXTRA_CA_CERTS). */
+  /**
+   * The PEM file of the CA that clients must trust (AWS_CA_BUNDLE, NODE_EXTRA_CA_CERTS). It is set for HTTPS, unless a public CA signed the
+   * certificate.
+   */
   readonly caFile?: string
 }
 
 const reachable: Readonly<Record<string, string>> = { '0.0.0.0': '127.0.0.1', '::': '::1' }
 
-/** @throws SepiolaError ENOENT without a gateway. */
+/** Returns the endpoint and credentials of the first gateway. @throws SepiolaError ENOENT if there is no gateway. */
 export function s3Access(dir: string, { rgws: [gateway], s3 }: ClusterLayout): S3Access {
   if (!gateway) throw new SepiolaError('ENOENT', 'this cluster has no S3 gateway')
   const address = reachable[gateway.host] ?? gateway.host

@@ -1,4 +1,4 @@
-// Waits for a running cluster: until it is clean, or its daemons change.
+// Waits for a running cluster to become clean, and watches its daemons for state changes.
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../src/base/mod.ts'
@@ -24,8 +24,11 @@ export async function waitForClean(cluster: WatchedCluster, timeoutMs: number): 
     await sleep(50)
   }
   const up = last?.osdmap.num_up_osds ?? running
-  const unnoticed = up === running ? '' : `; ${running} OSDs run, and the monitors have yet to notice`
-  throw new SepiolaError('ETIMEDOUT', `the cluster is not clean after ${timeoutMs} ms: ${last ? describe(last) : 'no answer'}${unnoticed}`)
+  const unnoticed = up === running ? '' : `; ${running} OSDs are running, but the monitors have not noticed yet`
+  throw new SepiolaError(
+    'ETIMEDOUT',
+    `the cluster is not clean after ${timeoutMs} ms: ${last ? describe(last) : 'no reply from the monitors'}${unnoticed}`,
+  )
 }
 
 export async function watchDaemons(
@@ -38,7 +41,7 @@ export async function watchDaemons(
     await sleep(1000, undefined, { signal }).catch(() => {})
     if (signal.aborted) break
     const states = cluster.daemons()
-    // A state is being taken or restored: the daemons come back.
+    // A snapshot or restore is in progress, so the daemons will restart.
     if (isStarting(cluster.dir)) continue
     if (states.every((d) => d.state === 'stopped')) return true
     for (const daemon of states) {

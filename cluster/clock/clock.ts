@@ -1,46 +1,54 @@
-// The clock of a cluster inside this process, which tests move: by `advance`, or by fake timers that replace Date.
+// The clock of an in-process cluster. Tests move it with `advance`, or with fake timers that replace Date.
 //
-// It promises
-// - Wall time jumps at once. Expiry dates follow by that alone: signed URLs, locks, retention, lifecycle, the blocklist.
-// - Intervals follow in leaps, for up to LIVED_MAX_MS: watches, sessions with an MDS, tickets. Whoever lives on this clock renews first, so that
-//   only the silent lose anything.
-// - Monitors have the wall time alone. Their leases are between themselves, and a leap would only make them vote.
+// Guarantees:
+// - Wall time jumps immediately. That alone expires presigned URLs, locks, retention periods, lifecycle rules and blocklist entries.
+// - Timers catch up in leaps, by at most TIMER_CATCH_UP_MS_MAX. This affects watches, MDS sessions and tickets. Clients and daemons on this
+//   clock renew first, so only unresponsive peers time out.
+// - Monitors see only the wall time. Their leases are among themselves, and a leap would only cause an election.
 //
-//   a leap:   clients renew -> daemons renew their own leases, and answer -> those that were cut off connect again -> daemons' timeouts
-//   the end:  steps shorter than any grace, in which a daemon that is paused or cut off is missed
+//   each leap:    clients renew -> daemons renew their leases and reply -> disconnected clients reconnect -> daemons run their timeouts
+//   at the end:   steps shorter than any grace period, during which a paused or partitioned daemon is detected
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep, setImmediate as turn } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
 import type { Clock, Env } from '../../src/env/mod.ts'
 import { LeapingTimers } from './leaping-timers.ts'
 
-/** `cluster.clock`. */
+/** The clock of an in-process cluster, available as `cluster.clock`. */
 export interface ClusterClock {
-  /** The cluster's time, in milliseconds since 1970. */
+  /** Returns the cluster's time, in milliseconds since 1970. */
   now(): number
-  /** Lets time pass. Resolves when what was due has happened, the day's lifecycle rules among it. @throws SepiolaError EINVAL. */
+  /**
+   * Moves the clock forward, and resolves when the work that became due has run, including lifecycle rules. The date moves by the full
+   * amount, but one call runs at most 90 minutes of timers.
+   * @throws SepiolaError EINVAL.
+   */
   advance(ms: number): Promise<void>
-  /** Advances to a later time. To an earlier one only the date goes: what has expired and gone stays gone. @throws SepiolaError EINVAL. */
+  /**
+   * Sets the time. A later time has the same effect as `advance`. An earlier time changes only the date, and does not bring back anything
+   * that has expired.
+   * @throws SepiolaError EINVAL.
+   */
   set(time: Date | number): Promise<void>
 }
 
 export type Lane = 'monitor' | 'daemon' | 'client'
 
-/** Longer than every interval by default: a ticket's life of an hour is the longest. Of more, only the date tells. */
+/** Longer than every default interval, of which the one-hour ticket lifetime is the longest. Beyond this only the date moves. */
 const TIMER_CATCH_UP_MS_MAX = 90 * 60_000
-/** More than half a ticket's life, so that each leap renews it, and less than all of it. */
+/** More than half the ticket lifetime, so that each leap renews tickets, and less than the whole lifetime. */
 const LEAP_MAX_MS = 45 * 60_000
-/** A client whose ticket has ended connects again after a short wait, and so has some of these before timeouts count. */
+/** A client whose ticket has expired reconnects after a short delay, so it gets several small steps before timeouts run. */
 const NUDGE_MS = 150
 const NUDGES = 8
 const STEP_MS = 500
 const STEPPED_MS = 3000
-/** Date has whole milliseconds, and is read a moment apart from the real time. */
+/** The tolerance for Date, which has whole milliseconds and is read slightly before the real time. */
 const NOISE_MS = 5
-/** So far off, a client's clock is no longer taken to agree with the cluster's. */
+/** Beyond this offset, clients' clocks are no longer expected to agree with the cluster's. */
 const MOVED_MS = 60_000
 const QUIET_TURNS_MAX = 100
-/** Dates of S3 have years of four digits. */
+/** S3 dates have four-digit years. */
 const LATEST_MS = Date.UTC(9999, 0, 1)
 
 const realNow = (): number => performance.timeOrigin + performance.now()
@@ -51,16 +59,19 @@ export class MovableClock implements ClusterClock {
   readonly #timers: Readonly<Record<'daemon' | 'client', LeapingTimers>>
   #offsetMs = 0
   #leaptMs = 0
-  /** By how much the source differed from the real time when it was last read. */
+  /** The difference between the source and the real time at the last reading. */
   #skewMs: number
   #isMoved = false
-  /** Time that has passed on the wall, and not yet for timers. */
+  /** The wall time that has passed and that timers have not yet caught up with. */
   #owedMs = 0
   #moving: Promise<void> | undefined
-  /** Counts the signs of work: whoever handles a message reads the clock, or sends. */
+  /** A counter of activity. Any code that handles a message reads the clock or sends something. */
   #activity = 0
 
-  /** @param source the time that is added to: Date's, faked or not. @param afterMove waits for work that the time has made due. */
+  /**
+   * @param source the base time, usually from Date, which may be faked.
+   * @param afterMove waits for the work that has become due.
+   */
   constructor(real: Pick<Env, 'timers'>, source: () => number, afterMove: () => Promise<void>) {
     this.#source = source
     this.#afterMove = afterMove
@@ -80,14 +91,14 @@ export class MovableClock implements ClusterClock {
     const passedMs = skewMs - this.#skewMs
     this.#skewMs = skewMs
     if (Math.abs(skewMs + this.#offsetMs) > MOVED_MS) this.#isMoved = true
-    // Fake timers that are taken away let no time pass.
+    // Removing fake timers does not count as time passing.
     if (passedMs > NOISE_MS && Math.abs(skewMs) > NOISE_MS) void this.#catchUp(passedMs)
     return given + this.#offsetMs
   }
 
   async advance(ms: number): Promise<void> {
     if (typeof ms !== 'number' || !(ms >= 0))
-      throw new SepiolaError('EINVAL', `the clock advances by a number of milliseconds from 0 on, not by ${String(ms)}`)
+      throw new SepiolaError('EINVAL', `cannot advance the clock by ${String(ms)}: expected a number of milliseconds, 0 or more`)
     this.#check(this.now() + ms)
     this.#offsetMs += Math.round(ms)
     await this.#catchUp(ms)
@@ -100,10 +111,13 @@ export class MovableClock implements ClusterClock {
   }
   #check(ms: number): number {
     if (typeof ms === 'number' && ms >= 0 && ms < LATEST_MS) return ms
-    throw new SepiolaError('EINVAL', `the clock shows a Date, or milliseconds since 1970, up to the year 9998: not ${String(ms)}`)
+    throw new SepiolaError(
+      'EINVAL',
+      `cannot set the clock to ${String(ms)}: expected a Date or milliseconds since 1970, up to the year 9998`,
+    )
   }
 
-  /** How far `advance` and `set` have moved it; a state keeps that. */
+  /** The total offset from `advance` and `set`. Snapshots include it. */
   get offsetMs(): number {
     return this.#offsetMs
   }
@@ -111,13 +125,13 @@ export class MovableClock implements ClusterClock {
     this.#offsetMs = ms
   }
 
-  /** Undefined, unless timers have yet to follow the wall time. */
+  /** Resolves when the timers have caught up with the wall time. Undefined if they already have. */
   get moving(): Promise<void> | undefined {
     this.now()
     return this.#moving
   }
 
-  /** The Env on this clock. */
+  /** Returns an Env that uses this clock. */
   lane(env: Env, lane: Lane): Env {
     const self = this
     const clock: Clock = {
@@ -139,7 +153,7 @@ export class MovableClock implements ClusterClock {
     return this.#moving
   }
   async #follow(): Promise<void> {
-    // Whoever has read the clock is in the middle of something.
+    // Let the code that has just read the clock finish first.
     await turn()
     do {
       while (this.#owedMs > 0) await (this.#owedMs > 2 * STEPPED_MS ? this.#leap() : this.#step(STEP_MS))
@@ -167,7 +181,7 @@ export class MovableClock implements ClusterClock {
     this.#timers.daemon.follow()
     await this.#quiet()
   }
-  /** Resolves when the messages that are on their way have been handled. */
+  /** Resolves when the messages in flight have been handled. */
   async #quiet(): Promise<void> {
     for (let turns = 0, seen = -1; seen !== this.#activity && turns < QUIET_TURNS_MAX; turns++) {
       seen = this.#activity

@@ -1,4 +1,4 @@
-// The daemons' part in a move of the clock.
+// Waits for the daemons' background work after the clock has moved.
 import { setTimeout as sleep } from 'node:timers/promises'
 import type { DaemonKind } from '../../src/datadir/layout.ts'
 import { isInlineRunner } from '../daemons/inline-runner.ts'
@@ -8,10 +8,10 @@ import type { Lane } from './clock.ts'
 export const LANES: Readonly<Record<DaemonKind, Lane>> = { mon: 'monitor', osd: 'daemon', mds: 'daemon', rgw: 'client' }
 
 const WORK_MS_MAX = 60_000
-/** Where daemons are missing, the work may wait for them. */
+/** A shorter limit for when daemons are down, because the work may be blocked on them. */
 const DEGRADED_WORK_MS_MAX = 1000
 
-/** Resolves when the gateways have carried out the lifecycle rules that have become due. */
+/** Resolves when the gateways have applied the lifecycle rules that became due. */
 export async function dueWork(runner: Runner): Promise<void> {
   if (!isInlineRunner(runner)) return
   const runs = [...runner.insides().values()].flatMap(({ rgw }) => rgw?.store.lifecycle.running ?? [])

@@ -1,4 +1,4 @@
-// Timers on a monotonic clock that runs as the real one does, and leaps.
+// LeapingTimers: timers on a monotonic clock that runs in real time and can also jump forward.
 import type { TimerHandle, Timers } from '../../src/env/mod.ts'
 
 interface Timer {
@@ -21,7 +21,7 @@ export class LeapingTimers implements Timers {
     this.#onSoon = onSoon
   }
 
-  // Properties, as those of every Timers: they are taken off their object.
+  // These are properties, as in every Timers, because callers detach them from the object.
   readonly after: Timers['after'] = (delayMs, callback) => this.#add(delayMs, callback, false)
   readonly every: Timers['every'] = (intervalMs, callback) => {
     const again = (): void => {
@@ -36,7 +36,7 @@ export class LeapingTimers implements Timers {
     this.#real.soon(callback)
   }
 
-  /** The clock has leapt: timers that are due by that fire, in their order. */
+  /** Fires, in order, the timers that a jump of the clock has made due. */
   follow(): void {
     const nowMs = this.#now()
     for (const timer of [...this.#running].sort((a, b) => a.dueMs - b.dueMs)) {
@@ -45,7 +45,7 @@ export class LeapingTimers implements Timers {
       else if (this.#running.has(timer)) this.#arm(timer, timer.dueMs - nowMs)
     }
   }
-  /** The timers that there are wait for `release`; new ones do not. */
+  /** Suspends the existing timers until `release`. New timers are not affected. */
   hold(): void {
     for (const timer of this.#running) {
       timer.real?.cancel()
@@ -74,7 +74,7 @@ export class LeapingTimers implements Timers {
     }
   }
   #arm(timer: Timer, delayMs: number): void {
-    // Whole milliseconds: Node keeps a list for each delay.
+    // Round to whole milliseconds, because Node keeps a list for each distinct delay.
     timer.real = this.#real.after(Math.ceil(delayMs), () => this.#fire(timer))
   }
   #fire(timer: Timer): void {

@@ -1,4 +1,4 @@
-// A directory as one machine among several: the defaults of one that others are to join, and what may change of one that has joined.
+// Settings for a cluster with several machines: the defaults of the first machine, and the options that a machine may change after joining.
 
 import { crushLocation } from '../../src/datadir/identity.ts'
 import { type ClusterLayout, hostOf } from '../../src/datadir/layout.ts'
@@ -8,9 +8,9 @@ import { type ClusterOptions, checkRange, invalid } from './options.ts'
 
 /** @throws SepiolaError EINVAL. */
 export function checkMachineName(name: string): void {
-  if (!isMachineName(name)) throw invalid(`'${name}' is no name for a machine: up to 48 letters, digits, '_' and '-'`)
+  if (!isMachineName(name)) throw invalid(`invalid machine name '${name}': use up to 48 letters, digits, '_' and '-'`)
 }
-/** Its hostname, as far as a name may have it. */
+/** Returns the hostname, converted to a valid machine name. */
 export const defaultMachineName = (): string =>
   (crushLocation()['host'] as string)
     .replace(/[^\w-]/g, '-')
@@ -18,8 +18,9 @@ export const defaultMachineName = (): string =>
     .slice(0, 48) || 'machine'
 
 /**
- * When a machine that others are to join leaves loopback, it speaks TLS. A new one has one monitor: more of them here would outvote those on other machines.
- * @throws SepiolaError EINVAL, ENOENT (the host).
+ * Applies the defaults for a machine that others will join. It uses TLS when it leaves loopback. A new cluster gets one monitor, because
+ * more monitors here would outvote those on other machines.
+ * @throws SepiolaError EINVAL or ENOENT (the host).
  */
 export async function withMachineDefaults(asked: ClusterOptions, before: ClusterLayout | undefined): Promise<ClusterOptions> {
   const { machine, host } = asked
@@ -33,36 +34,40 @@ export async function withMachineDefaults(asked: ClusterOptions, before: Cluster
   return { ...asked, tls, s3Tls, ...(before ? {} : { mons: asked.mons ?? 1 }) }
 }
 
-/** With a name for good: the hostname of a container is another at each start. @throws SepiolaError EINVAL. */
+/** Gives the machine a permanent name, because the hostname of a container changes at each start. @throws SepiolaError EINVAL. */
 export function asMachine(layout: ClusterLayout, { machine }: ClusterOptions, isNew: boolean): ClusterLayout {
   const kept = layout.machine?.name ?? (isNew ? undefined : (crushLocation()['host'] as string))
   if (typeof machine === 'string' && kept !== undefined && kept !== machine)
-    throw invalid(`this machine is named ${kept} for good, not ${machine}: leave --machine out`)
+    throw invalid(`cannot rename this machine from ${kept} to ${machine}: omit --machine`)
   if (!machine || layout.machine) return layout
   const name = kept ?? (machine === true ? defaultMachineName() : machine)
   const osds = layout.osds.map((osd) => ({ ...osd, location: osd.location ?? { root: 'default', host: name } }))
   return { ...layout, osds, machine: { name, host: hostOf(layout) } }
 }
 
-/** Daemons elsewhere find the monitors by their addresses, and cannot be told anything that they do not understand. @throws SepiolaError EINVAL. */
+/** Rejects changes that would cut off the daemons on other machines: the monitor addresses and TLS. @throws SepiolaError EINVAL. */
 export function checkMultiHostChanges(before: ClusterLayout, next: ClusterLayout, { tls }: ClusterOptions): void {
   const places = ({ mons }: ClusterLayout): string => mons.map(({ host, port }) => `${host} ${port}`).join()
   if (places(before) !== places(next))
-    throw invalid(`other machines know the monitors of this one at ${hostOf(before)}:${before.mons[0]?.port}: their host and ports stay`)
+    throw invalid(
+      `cannot change the host or ports of this machine's monitors, because other machines connect to them at ${hostOf(before)}:${before.mons[0]?.port}`,
+    )
   if (tls !== undefined && Boolean(tls) !== Boolean(before.tls))
-    throw invalid(`the other machines of this cluster speak ${before.tls ? 'TLS' : 'no TLS'}, and so must this one`)
+    throw invalid(
+      `the other machines of this cluster ${before.tls ? 'use' : 'do not use'} TLS, and this machine must have the same setting`,
+    )
 }
 
-/** Those that the first machine decides for all. */
+/** The options that the first machine sets for the whole cluster. */
 const CLUSTER_WIDE_OPTIONS: Readonly<Partial<Record<keyof ClusterOptions, string>>> = {
-  size: 'the size of pools',
+  size: 'the pool size',
   store: 'the store',
   topology: 'the topology',
   accessKey: 'the S3 keys',
   s3Region: 'the S3 region',
   s3Domains: 'the S3 domains',
   s3Tls: 'HTTPS for S3',
-  s3Anonymous: 'S3 without signatures',
+  s3Anonymous: 'anonymous S3 access',
   buckets: 'the buckets',
   users: 'the S3 users',
 }
@@ -70,7 +75,10 @@ const CLUSTER_WIDE_OPTIONS: Readonly<Partial<Record<keyof ClusterOptions, string
 /** @throws SepiolaError EINVAL. */
 export function checkJoined(asked: ClusterOptions): void {
   const [, what] = Object.entries(CLUSTER_WIDE_OPTIONS).find(([option]) => asked[option as keyof ClusterOptions] !== undefined) ?? []
-  if (what) throw invalid(`this machine has joined a cluster, whose first machine decides on ${what}: leave that out here`)
+  if (what)
+    throw invalid(
+      `cannot set ${what} on a machine that has joined a cluster: omit that option here, and set it on the cluster's first machine`,
+    )
   checkRange('the number of OSDs', asked.osds, 0, 100)
   checkRange('the number of metadata servers', asked.mds, 0, 16)
   checkRange('the number of gateways', asked.rgw, 0, 16)

@@ -1,110 +1,145 @@
-// ClusterOptions, and their checks, before anything is written.
+// ClusterOptions and their validation, which runs before anything is written.
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { checkOptions, describeValue, type Logger, OptionError, type OptionTypes, parseOption, SepiolaError } from '../../src/base/mod.ts'
 import type { ObjectClass } from '../../src/osd/mod.ts'
 import type { S3EventListener } from '../../src/rgw/mod.ts'
 import type { ClusterState } from '../state-file/cluster-state.ts'
-import type { S3User } from './s3-settings.ts'
 import type { TlsChoice } from './tls-settings.ts'
 import type { Topology } from './topology.ts'
 
+/** The options of `Cluster.start`. */
 export interface ClusterOptions {
-  /** Monitors; odd numbers survive best. Default 1 inline, 3 as processes. */
+  /** The number of monitors, from 1 to 25. An odd number is recommended. Default: 1 in 'inline' mode, 3 in 'processes' mode. */
   mons?: number
-  osds?: number // default 3
-  rgw?: number // S3 gateways, default 1
-  /** Metadata servers; with any there is the file system `cephfs`. One is active, the others stand by. Default 0. */
+  /** The number of OSDs, from 1 to 100. Default: 3. */
+  osds?: number
+  /** The number of S3 gateways, from 0 to 16. Default: 1. */
+  rgw?: number
+  /**
+   * The number of metadata servers, from 0 to 16. If there are any, the file system `cephfs` is created. One server is active and the
+   * others are standbys. Default: 0.
+   */
   mds?: number
-  size?: number // replicas of a pool, default min(3, osds)
-  /** 'inline': all daemons inside this process. 'processes': each in one of its own. Default 'inline'. */
+  /** The number of replicas of new pools. Default: 3, or the number of OSDs if that is smaller. */
+  size?: number
+  /** 'inline' runs all daemons inside this process. 'processes' runs each daemon in its own process. Default: 'inline'. */
   mode?: 'inline' | 'processes'
-  /** 'block' keeps data in files, 'memory' in the daemons' memory. Default 'memory' inline, 'block' as processes. */
+  /**
+   * 'block' stores the OSDs' data in files, and 'memory' keeps it in memory. Default: 'memory' in 'inline' mode, 'block' in 'processes'
+   * mode.
+   */
   store?: 'block' | 'memory'
   /**
-   * Where the cluster lives. One that is there is started, with what the other options change of it; defaults are those of a new one. Default: a
-   * temporary directory, which goes with the cluster.
+   * The data directory. If it already holds a cluster, that cluster restarts with its saved settings, unless other options change
+   * them. The defaults apply only to a new cluster. Default: a temporary directory, which is deleted when the cluster stops.
    */
   dir?: string
-  host?: string // default 127.0.0.1
+  /** The address on which the daemons listen. Default: 127.0.0.1. */
+  host?: string
   /**
-   * Other machines are to join this one, as after `sepiola up --host`; a text is its name in place of the hostname. With a `host` beyond loopback the
-   * defaults are then TLS, HTTPS and one monitor (docs/operations/multiple-machines.md).
+   * Lets other machines join this cluster, as `sepiola up --host` does. A string sets the machine's name, which defaults to the hostname.
+   * If `host` is not a loopback address, the defaults change to TLS, HTTPS and one monitor.
    */
   machine?: boolean | string
-  portBase?: number // default 0: any free ports
-  s3Port?: number // default 0: any free port
+  /** The port of the first monitor. The gRPC, OSD and MDS ports start 100, 200 and 300 higher. Default: 0, which picks free ports. */
+  portBase?: number
+  /** The port of the first S3 gateway. Further gateways use the next ports. Default: 0, which picks free ports. */
+  s3Port?: number
+  /** The admin user's S3 access key, which requires `secretKey`. Default: a random key. */
   accessKey?: string
+  /** The admin user's S3 secret key, which requires `accessKey`. Default: a random key. */
   secretKey?: string
-  /** Where the S3 gateways listen: an address, or a name that has one. Default: `host`. */
+  /** The address or host name on which the S3 gateways listen. Default: `host`. */
   s3Host?: string
-  /** The region that the gateways say they are in; requests of any other are served as well. Default us-east-1. */
+  /** The region that the gateways report. Requests signed for other regions are accepted too. Default: us-east-1. */
   s3Region?: string
-  /** Names of the gateways' host, below which each bucket has its own (BUCKET.NAME), as it has below localhost. */
+  /** Domains for virtual-hosted-style requests (BUCKET.DOMAIN), in addition to localhost. */
   s3Domains?: readonly string[]
-  /** HTTPS at the S3 endpoint: with a certificate of the cluster's own (true), or with PEM files by their paths; false: HTTP. */
+  /**
+   * Enables HTTPS for the S3 endpoint. `true` generates a certificate, an object gives the paths of PEM files, and `false` selects HTTP.
+   */
   s3Tls?: S3TlsChoice
   /**
-   * Whoever reaches the S3 endpoint and does not sign is its first user, who may do everything. Pages of other origins are not, unless a
-   * bucket's CORS rules name them. Names of buckets keep that to their objects, and these buckets exist from the start.
+   * Runs unsigned S3 requests as the admin user, with full access. This does not apply to web pages from other origins, unless a bucket's
+   * CORS rules allow them. A list of bucket names limits anonymous access to the objects in those buckets, and creates the buckets at
+   * startup.
    */
   s3Anonymous?: boolean | readonly string[]
-  /** Buckets of the first user that exist whenever the cluster has started. */
+  /** The names of buckets to create at each startup if they are missing. The admin user owns them. */
   buckets?: readonly string[]
-  /** Users of the S3 gateways, beside the first, that exist whenever the cluster has started. */
+  /** S3 users to create at each startup if they are missing, in addition to the admin user. */
   users?: readonly S3User[]
   /**
-   * Hears of every change of an object in S3, at least once, and of each key in order; one that throws is called again. For daemons inside this
-   * process; others tell topics (docs/s3/notifications.md).
+   * Called for every change to an S3 object, at least once, and in order for each key. If it throws, the event is delivered again. It
+   * requires 'inline' mode. In 'processes' mode, use bucket notifications with a topic.
    */
   onS3Event?: S3EventListener
-  /** Serves the page that shows and breaks the cluster, and /metrics (`cluster.dashboard`). Default false. */
+  /** Serves the web dashboard and /metrics. See `cluster.dashboard` for the URL and password. Default: false. */
   dashboard?: boolean | DashboardOptions
-  /** Options for every daemon, by Ceph's names (src/base/config/options.ts). */
+  /** Configuration options for all daemons, by their Ceph names, such as `{ osd_max_backfills: 1 }`. */
   options?: Record<string, string | number | boolean>
-  /** Whether Ceph's own clients may connect (`cluster.ceph`); kept with the cluster. Default true. */
+  /** Whether Ceph's own clients may connect (see `cluster.ceph`). The setting is saved with the cluster. Default: true. */
   cephProtocol?: boolean
-  /** TLS between all daemons and clients: with certificates of the cluster's own (true), or with PEM files by their paths; false: plain TCP. */
+  /**
+   * Enables TLS between all daemons and librados clients. `true` generates certificates, an object gives the paths of PEM files, and
+   * `false` selects plain TCP.
+   */
   tls?: TlsChoice | false
   /**
-   * Object classes of one's own, for all OSDs: themselves, where these are inside this process, or modules that export them by name as their
-   * default (option osd_class_modules, kept with the cluster).
+   * Custom object classes for all OSDs. Give either the classes by name, in 'inline' mode only, or the paths of modules whose default
+   * export holds the classes by name. Paths are saved with the cluster, in the option osd_class_modules.
    */
   classes?: Readonly<Record<string, ObjectClass>> | readonly string[]
-  /** Hosts and racks, and how many OSDs each has, in place of `osds`. */
+  /** The hosts and racks of the CRUSH map, with the number of OSDs on each host. It replaces `osds`. */
   topology?: Topology
-  /** A state of `snapshot()`, or the file that one was saved to: the cluster starts as that one was. */
+  /** Starts the cluster from a snapshot: the result of `snapshot()`, or the path of a snapshot file. */
   from?: ClusterState | string
-  /** The time that `cluster.clock` starts from and follows. Default: `Date.now`, also when fake timers replace it. */
+  /** The time source of `cluster.clock`. Default: `Date.now`, including any replacement by fake timers. */
   now?: () => number
   /**
-   * Whether the program lives on until `stop()`, as with a server. False: it ends once it has nothing else to do. Default: true if `dir`, a host, a port or
-   * `dashboard` is given, unless it runs under a test runner.
+   * Whether the cluster keeps the program alive until `stop()`, as a server does. If false, the program exits when it has nothing else to
+   * do. Default: true if `dir`, a host, a port or `dashboard` is given and the program is not run by a test runner.
    */
   keepAlive?: boolean
-  /** How long to wait for HEALTH_OK. Default 60,000 ms. */
+  /** The timeout for reaching HEALTH_OK, in milliseconds. Default: 60,000. */
   timeoutMs?: number
+  /** Receives progress messages during startup. */
   onProgress?: (message: string) => void
-  /** Told of what is wrong with a cluster that serves all the same: which daemon could not start, why, and what to do. Default: `process.emitWarning`. */
+  /**
+   * Receives warnings about a cluster that starts despite a problem, such as a daemon that could not start, with the cause and a remedy.
+   * Default: `process.emitWarning`.
+   */
   onWarning?: (message: string) => void
-  /** Gives up starting and stops what has been started. */
+  /** Cancels the startup and stops the daemons that have already started. */
   signal?: AbortSignal
+  /** The logger for in-process daemons. Default: their logs are discarded. */
   log?: Logger
 }
 
-/** Kept with the cluster. */
+/** An S3 user to create. Keys are generated if they are omitted. */
+export interface S3User {
+  readonly uid: string
+  readonly accessKey?: string | undefined
+  readonly secretKey?: string | undefined
+}
+
+/** The settings of the dashboard. They are saved with the cluster. */
 export interface DashboardOptions {
-  /** Where it listens. Default 127.0.0.1. */
+  /** The address to listen on. Default: 127.0.0.1. */
   readonly host?: string
-  /** Default: any free one. */
+  /** The port to listen on. Default: a free port. */
   readonly port?: number
-  /** Default: a random one. */
+  /** The login password, of at least 8 characters. Default: a random password. */
   readonly password?: string
-  /** Under which it is reached beside its addresses and localhost: https://NAME of a proxy. */
+  /** The origins at which the dashboard is reached in addition to its own addresses and localhost, such as https://NAME of a proxy. */
   readonly origins?: readonly string[]
 }
 
-/** Files by their paths; `ca` for clients, where the certificate is neither its own authority's nor a public one. */
+/**
+ * Whether S3 uses HTTPS, or the paths of its PEM files. Clients need `ca` if the certificate is neither self-signed nor signed by a public
+ * CA.
+ */
 export type S3TlsChoice = boolean | { readonly cert: string; readonly key: string; readonly ca?: string }
 
 export const CLUSTER_OPTIONS: OptionTypes<ClusterOptions> = {
@@ -156,8 +191,8 @@ export function checkClusterOptions(options: ClusterOptions): void {
   if (typeof dashboard === 'object') checkOptions(dashboard, DASHBOARD_OPTIONS, 'dashboard option')
   for (const user of users ?? []) {
     if (typeof user !== 'object' || user === null)
-      throw invalid(`option 'users' takes objects such as { uid: 'alice' }, not ${describeValue(user)}`)
-    // The entries of `cluster.s3.users` have these names.
+      throw invalid(`option 'users' must be an array of objects such as { uid: 'alice' }, but it contains ${describeValue(user)}`)
+    // A likely mistake, because the credentials in `cluster.s3.users` have these names.
     if ('accessKeyId' in user && !user.accessKey)
       throw invalid("a user's keys are called accessKey and secretKey, not accessKeyId and secretAccessKey")
     checkOptions(user, { uid: 'string', accessKey: 'string', secretKey: 'string' }, 'user option')
@@ -165,7 +200,7 @@ export function checkClusterOptions(options: ClusterOptions): void {
   }
 }
 
-/** The checks count `null` as absent, but the code behind them tests for `undefined`. */
+/** Removes null values. Validation treats `null` as absent, but later code tests for `undefined`. */
 export const withoutNulls = (options: ClusterOptions): ClusterOptions =>
   Object.values(options).includes(null) ? Object.fromEntries(Object.entries(options).filter(([, value]) => value !== null)) : options
 
@@ -180,12 +215,13 @@ export function checkRange(what: string, value: number | undefined, min: number,
   }
 }
 
-/** What types alone would hold a program to. @throws SepiolaError EINVAL. */
+/** Validates at run time the choices that TypeScript checks at compile time. @throws SepiolaError EINVAL. */
 export function checkChoices({ mode, store, onS3Event }: Pick<ClusterOptions, 'mode' | 'store' | 'onS3Event'>): void {
   if (onS3Event && mode === 'processes')
-    throw invalid('onS3Event hears of gateways inside this process alone: others send their events to a topic with a push-endpoint')
+    throw invalid("onS3Event cannot be used with mode 'processes': send the events to a topic with a push-endpoint instead")
   const one = (what: string, value: string | undefined, choices: readonly string[]): void => {
-    if (value !== undefined && !choices.includes(value)) throw invalid(`${what} is ${choices.join(' or ')}, not ${JSON.stringify(value)}`)
+    if (value !== undefined && !choices.includes(value))
+      throw invalid(`${what} must be ${choices.join(' or ')}, not ${JSON.stringify(value)}`)
   }
   one('mode', mode, ['inline', 'processes'])
   one('store', store, ['block', 'memory'])
@@ -194,8 +230,8 @@ export function checkChoices({ mode, store, onS3Event }: Pick<ClusterOptions, 'm
 const isPaths = (classes: ClusterOptions['classes']): classes is readonly string[] => Array.isArray(classes)
 
 /**
- * Options as every daemon takes them, with the modules of object classes among them by their full paths.
- * @throws SepiolaError EINVAL (an option that there is not, or a value that it does not take), ENOENT (a module).
+ * Returns the validated options for all daemons, including the absolute paths of object class modules.
+ * @throws SepiolaError EINVAL (an unknown option or an invalid value), ENOENT (a missing module).
  */
 export function daemonOptions({
   options = {},
@@ -220,16 +256,16 @@ export function daemonOptions({
       .filter((path) => path !== '')
       .map((path) => resolve(path))
     const missing = modules.find((path) => !existsSync(path))
-    if (missing !== undefined) throw new SepiolaError('ENOENT', `object classes of ${missing} cannot be loaded: there is no such file`)
+    if (missing !== undefined) throw new SepiolaError('ENOENT', `cannot load object classes from ${missing}: the file does not exist`)
     given['osd_class_modules'] = modules.join(',')
   }
   return given
 }
 
-/** Those inside this process have them from here. @throws TypeError. */
+/** Registers the object classes for in-process OSDs. @throws TypeError. */
 export async function registerClasses({ mode, classes }: Pick<ClusterOptions, 'mode' | 'classes'>): Promise<void> {
   if (classes === undefined || isPaths(classes)) return
-  if (mode === 'processes') throw new TypeError('daemons in processes of their own take object classes as paths of modules')
+  if (mode === 'processes') throw new TypeError("in mode 'processes', option 'classes' must be an array of module paths")
   const { registerClass } = await import('../../src/osd/mod.ts')
   for (const [name, methods] of Object.entries(classes)) registerClass(name, methods)
 }

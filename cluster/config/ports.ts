@@ -1,4 +1,4 @@
-// Finds free TCP ports on loopback, and says which are taken.
+// Finds free TCP ports, and reports the ports that are in use.
 import { randomInt } from 'node:crypto'
 import { createServer, type Server } from 'node:net'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -13,7 +13,7 @@ function tryListen(host: string, port: number): Promise<Server | undefined> {
       if (error.code === 'EADDRINUSE') resolve(undefined)
       else if (error.code === 'EADDRNOTAVAIL')
         reject(
-          new SepiolaError('EINVAL', `cannot listen on ${host}: that is no address of this machine (${ownAddressesText()})`, {
+          new SepiolaError('EINVAL', `cannot listen on ${host}: it is not a local address (${ownAddressesText()})`, {
             cause: error,
           }),
         )
@@ -36,16 +36,17 @@ export async function isFree(host: string, port: number): Promise<boolean> {
 }
 
 /**
- * By default below the range that systems give to outgoing connections, so that a daemon finds its port free again when it restarts.
+ * Returns the range from which free ports are chosen. The default is below the ephemeral range, so that a restarting daemon finds its port
+ * still free.
  * @throws SepiolaError EINVAL.
  */
 export function freeRange(text = process.env['SEPIOLA_FREE_PORTS'] || '10000-31999'): readonly [first: number, last: number] {
   const [first = 0, last = 0] = /^\s*(\d+)-(\d+)\s*$/.exec(text)?.slice(1).map(Number) ?? []
   if (first >= 1 && first <= last && last <= 65_535) return [first, last]
-  throw new SepiolaError('EINVAL', `SEPIOLA_FREE_PORTS is a range of ports such as 20000-20999, not ${JSON.stringify(text)}`)
+  throw new SepiolaError('EINVAL', `SEPIOLA_FREE_PORTS must be a range of ports such as 20000-20999, not ${JSON.stringify(text)}`)
 }
 
-/** That many different free ports, none of those `taken`. */
+/** Returns `count` distinct free ports that are not in `taken`. */
 export async function freePorts(host: string, count: number, taken: readonly number[] = []): Promise<number[]> {
   const found = new Map<number, Server>()
   const [first, last] = freeRange()
@@ -62,7 +63,7 @@ export async function freePorts(host: string, count: number, taken: readonly num
   return [...found.keys()]
 }
 
-/** Free ports that follow one on their host, or any where those are `taken` or in use. */
+/** Returns the ports that follow `port`, or any free ports if one of those is `taken` or in use. */
 export async function portsAfter(host: string, port: number, count: number, taken: readonly number[]): Promise<number[]> {
   const next = Array.from({ length: count }, (_, i) => port + 1 + i)
   const servers = await Promise.all(next.map((one) => (one > 65_535 || taken.includes(one) ? undefined : tryListen(host, one))))
@@ -70,10 +71,10 @@ export async function portsAfter(host: string, port: number, count: number, take
   return servers.every(Boolean) ? next : freePorts(host, count, taken)
 }
 
-/** Whether a daemon has found its port taken. Of one in another process only the words come. */
+/** Whether a daemon failed because its port was in use. It matches the text, which is all that arrives from another process. */
 export const isPortTaken = (error: unknown): boolean => /EADDRINUSE|port \d+ on \S+ is in use/.test(String(error))
 
-/** The first port of each kind of daemon, from that of the monitors. 0: any free ones. */
+/** Returns the first port of each kind of daemon, given the first monitor port. 0 means any free port. */
 export const portSeries = (base: number): Record<'mon' | 'grpc' | 'osd' | 'mds', number> =>
   base === 0 ? { mon: 0, grpc: 0, osd: 0, mds: 0 } : { mon: base, grpc: base + 100, osd: base + 200, mds: base + 300 }
 
@@ -94,7 +95,7 @@ const requiredPorts = (layout: ClusterLayout): PortRequirement[] => [
 ]
 export const portsOf = (layout: ClusterLayout): number[] => requiredPorts(layout).map(({ port }) => port)
 
-/** Whether all daemons of a cluster could listen. @throws SepiolaError EINVAL, EBUSY naming a port that is taken and what wanted it. */
+/** Checks that all daemons of a cluster can listen. @throws SepiolaError EINVAL or EBUSY, naming the port and the daemon that needs it. */
 export async function assertPorts(layout: ClusterLayout): Promise<void> {
   const takers = new Map<string, PortRequirement>()
   for (const wanted of requiredPorts(layout)) {
@@ -102,13 +103,13 @@ export async function assertPorts(layout: ClusterLayout): Promise<void> {
     if (port < 1 || port > 65_535)
       throw new SepiolaError('EINVAL', `port ${port}, for ${what}, is out of range: choose a lower one with ${flag}`)
     const other = takers.get(`${host}:${port}`)
-    if (other) throw new SepiolaError('EINVAL', `port ${port} is wanted for ${other.what} and for ${what}: choose another with ${flag}`)
+    if (other) throw new SepiolaError('EINVAL', `port ${port} is needed for both ${other.what} and ${what}: choose another with ${flag}`)
     takers.set(`${host}:${port}`, wanted)
   }
   await Promise.all(
     [...takers.values()].map(async ({ host, port, what, flag }) => {
       let server = await tryListen(host, port)
-      // Whoever looks for free ports has one for a moment.
+      // Retry, because another process that probes for free ports holds each for a moment.
       for (let tries = 0; !server && tries < 5; tries++) {
         await sleep(100)
         server = await tryListen(host, port)
@@ -116,7 +117,7 @@ export async function assertPorts(layout: ClusterLayout): Promise<void> {
       if (!server) {
         throw new SepiolaError(
           'EBUSY',
-          `port ${port} on ${host}, wanted for ${what}, is in use by another program: choose another with ${flag}`,
+          `port ${port} on ${host}, needed for ${what}, is in use by another program: choose another with ${flag}`,
         )
       }
       await close(server)

@@ -1,4 +1,5 @@
-// The settings of a cluster's S3 endpoint: checked, put together with the earlier ones, and its certificate made or taken over.
+// The settings of a cluster's S3 endpoint. This module validates them, merges them with the saved settings, and generates or installs the
+// certificate.
 import { randomBytes, X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
@@ -8,32 +9,25 @@ import { type ClusterLayout, paths, type S3Settings, type S3UserRecord, writeLay
 import { ownAuthority, s3Tls } from '../../src/datadir/tls.ts'
 import { removeFile } from '../../src/env/node/mod.ts'
 import { isAnyAddress, isHostName, isLoopback } from './addresses.ts'
-import { type ClusterOptions, invalid, type S3TlsChoice } from './options.ts'
-
-/** Without keys it gets some. */
-export interface S3User {
-  readonly uid: string
-  readonly accessKey?: string | undefined
-  readonly secretKey?: string | undefined
-}
+import { type ClusterOptions, invalid, type S3TlsChoice, type S3User } from './options.ts'
 
 const randomText = (alphabet: string, length: number): string =>
   Array.from(randomBytes(length), (byte) => alphabet[byte % alphabet.length] as string).join('')
 export const newAccessKey = (): string => randomText('ABCDEFGHIJKLMNOPQRSTUVWXYZ234567', 20)
 export const newSecretKey = (): string => randomText('ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+-', 40)
 
-/** @throws SepiolaError EINVAL: the gateways would not take it. */
+/** Validates the S3 options. @throws SepiolaError EINVAL for a value that the gateways would reject. */
 export async function checkS3(asked: ClusterOptions): Promise<void> {
   const { accessKey, secretKey, s3Region, s3Host, s3Domains = [], buckets = [], users = [] } = asked
   const keys = [{ accessKey, secretKey }, ...users]
   if (keys.some((one) => (one.accessKey === undefined) !== (one.secretKey === undefined)))
-    throw invalid('an access key and its secret key are given together or not at all')
+    throw invalid('an access key and a secret key must be given together')
   if (s3Region !== undefined && !/^[a-z0-9][a-z0-9-]{0,62}$/.test(s3Region))
-    throw invalid(`'${s3Region}' is no S3 region: letters a-z, digits and '-', such as eu-west-1`)
+    throw invalid(`invalid S3 region '${s3Region}': use letters a-z, digits and '-', as in eu-west-1`)
   if (s3Host !== undefined && isIP(s3Host) === 0 && !isHostName(s3Host.toLowerCase()))
-    throw invalid(`the S3 endpoint cannot be at '${s3Host}': an address is wanted, or a host's name, without port and brackets`)
+    throw invalid(`invalid S3 host '${s3Host}': expected an IP address or a host name, without a port or brackets`)
   for (const name of s3Domains) {
-    if (!isHostName(name.toLowerCase())) throw invalid(`'${name}' is no domain for S3: a host's name is wanted, without port and '*'`)
+    if (!isHostName(name.toLowerCase())) throw invalid(`invalid S3 domain '${name}': expected a host name, without a port or '*'`)
   }
   if (typeof asked.s3Tls === 'object') await readFiles(asked.s3Tls)
   const named = typeof asked.s3Anonymous === 'object' ? [...buckets, ...asked.s3Anonymous] : buckets
@@ -44,13 +38,14 @@ export async function checkS3(asked: ClusterOptions): Promise<void> {
   }
   for (const { uid } of users) {
     checkUid(uid)
-    if (uid === 'admin') throw invalid("the user 'admin' is the first one: --access-key and --secret-key are for its keys")
+    if (uid === 'admin')
+      throw invalid("the user 'admin' always exists and cannot be added: set its keys with --access-key and --secret-key")
   }
   for (const name of named) {
-    if (!isBucketName(name)) throw invalid(`'${name}' is no name for a bucket: 3 to 63 of a-z, 0-9, '.' and '-', as S3 has it`)
+    if (!isBucketName(name)) throw invalid(`invalid bucket name '${name}': use 3 to 63 characters from a-z, 0-9, '.' and '-'`)
   }
   const twice = keys.find(({ accessKey: key }, i) => key !== undefined && keys.findIndex((other) => other.accessKey === key) !== i)
-  if (twice) throw invalid(`the access key ${twice.accessKey} is given to two users`)
+  if (twice) throw invalid(`the access key ${twice.accessKey} is assigned to two users; each user needs its own`)
 }
 
 async function readFiles({ cert, key, ca = cert }: Exclude<S3TlsChoice, boolean>) {
@@ -67,7 +62,7 @@ function userRecord({ uid, accessKey, secretKey }: S3User, before: readonly S3Us
   }
 }
 
-/** @param before of a cluster that there is: what is not asked for stays. */
+/** @param before the settings of an existing cluster. They are kept unless the options change them. */
 export function s3SettingsOf(asked: ClusterOptions, before?: S3Settings): S3Settings {
   const { accessKey, secretKey, s3Region, s3Domains, s3Anonymous, buckets, users } = asked
   return {
@@ -82,16 +77,16 @@ export function s3SettingsOf(asked: ClusterOptions, before?: S3Settings): S3Sett
   }
 }
 
-/** What whoever starts the cluster should know of its endpoint. */
+/** Returns notices about the S3 endpoint, to be shown at startup. */
 export function s3Notes({ s3, rgws }: ClusterLayout): string[] {
   const open = s3.anonymous ? rgws.find(({ host }) => !isLoopback(host)) : undefined
   if (!open) return []
   return [
-    `whoever reaches ${open.host} over the network may read, change and delete everything in ${s3.anonymous === true ? 'S3' : s3.anonymous}: requests need no signature`,
+    `anonymous access is enabled: anyone who can reach ${open.host} can read, change and delete everything in ${s3.anonymous === true ? 'S3' : s3.anonymous}`,
   ]
 }
 
-/** Those under which every gateway of a cluster is called. */
+/** Returns the host names that all gateways of a cluster share. */
 export const sharedNames = ({ domains = [] }: S3Settings): string[] => [
   ...['localhost', '127.0.0.1', '::1'],
   ...domains,
@@ -118,8 +113,8 @@ const isSelfSigned = (pem: string): boolean => {
 }
 
 /**
- * Gives a stopped cluster's S3 endpoint the certificate that it is to have. One of the cluster's own is made anew where the endpoint has got other names.
- * @throws SepiolaError ENOENT, EINVAL (files).
+ * Installs the S3 certificate of a stopped cluster. A generated certificate is reissued if the endpoint's names have changed.
+ * @throws SepiolaError ENOENT or EINVAL (the files).
  */
 export async function useS3Tls(dir: string, layout: ClusterLayout, choice: S3TlsChoice | undefined): Promise<ClusterLayout> {
   const { tls, ...s3 } = layout.s3
@@ -132,7 +127,7 @@ export async function useS3Tls(dir: string, layout: ClusterLayout, choice: S3Tls
   const files = typeof choice === 'object' ? choice : undefined
   if (!files && tls === 'given') return layout
   const names = namesOf(layout)
-  // Clients trust the gateways of all machines by one file.
+  // Use the cluster's CA, so that one file lets clients trust the gateways of all machines.
   const authority = layout.machine && layout.tls ? ownAuthority(dir) : undefined
   const isGood = (): boolean =>
     covers(s3Tls(dir, layout)?.cert ?? '', names) && (!authority || authority.ca === readFileSync(paths.s3TlsFile(dir, 'ca'), 'utf8'))
@@ -141,7 +136,7 @@ export async function useS3Tls(dir: string, layout: ClusterLayout, choice: S3Tls
   const made = files ? await readFiles(files) : issue(authority ?? makeAuthority(`${layout.fsid} S3`), names)
   makeFolderDurably(paths.tls(dir), 0o700)
   for (const name of ['cert', 'key'] as const) writeFileDurably(paths.s3TlsFile(dir, name), made[name])
-  // Clients know by themselves whom else to trust.
+  // Clients already trust public CAs, so no CA file is written for those.
   if (!files || files.ca !== undefined || isSelfSigned(made.cert)) writeFileDurably(paths.s3TlsFile(dir, 'ca'), made.ca)
   else removeFile(paths.s3TlsFile(dir, 'ca'))
   const next = { ...layout, s3: { ...s3, tls: files ? ('given' as const) : ('own' as const) } }

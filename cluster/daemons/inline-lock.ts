@@ -1,9 +1,9 @@
-// The lock that tells other processes that the daemons inside this process are running. They share one lock, held from the first start to the last stop.
+// The lock that shows other processes that the daemons inside this process are running. They share one lock, held from the first start to the last stop.
 
 import { paths } from '../../src/datadir/layout.ts'
 import { type HeldLock, takeLock } from '../../src/env/node/mod.ts'
 
-/** One daemon's part in the lock. */
+/** One daemon's share of the lock. */
 export interface LockShare {
   /** @throws SepiolaError EBUSY if another program runs daemons of the directory. The share must be released even then. */
   readonly held: Promise<unknown>

@@ -20,17 +20,17 @@ interface InlineDaemon {
   paused: boolean
 }
 
-/** What daemons inside this process tell whoever has started them. */
+/** Callbacks through which in-process daemons notify the program that started them. */
 export interface InlineListeners extends Pick<InlineParts, 'onEvent' | 'beforeRequest'> {
   onFatal(name: string, error: Error): void
 }
 
 export interface InlineRunner extends Runner {
-  /** Of the daemons that run. */
+  /** Returns the internals of the running daemons, by name. */
   insides(): ReadonlyMap<string, DaemonInternals>
-  /** The store of a monitor that runs, also while it is paused or its disk fails. */
+  /** Returns the store of a running monitor. It is readable even while the monitor is paused or has disk faults. */
   kvOf(monitor: string): Kv | undefined
-  /** These OSDs begin their next life with data. */
+  /** Sets the data with which these OSDs start the next time. */
   startFrom(osds: ReadonlyMap<string, { readonly image: DiskImage }>): void
 }
 export const isInlineRunner = (runner: Runner): runner is InlineRunner => runner.isInline
@@ -42,7 +42,7 @@ export function inlineRunner(
   listeners: InlineListeners,
 ): InlineRunner {
   const daemons = new Map<string, InlineDaemon>()
-  /** How those ended that could not go on. */
+  /** The exit causes of daemons that failed, by name. */
   const failed = new Map<string, string>()
   let partition: Partition = []
   const faults = new Map<string, Faults>()
@@ -54,7 +54,7 @@ export function inlineRunner(
     if (!daemon) throw new SepiolaError('ESHUTDOWN', `${name} is not running`)
     return daemon
   }
-  /** Those with a number of times count down here, so that they outlive the gateway as the others do. */
+  /** Passes the S3 faults to a gateway. `times` is counted down here, so that the remaining count survives a restart of the gateway. */
   const setS3Faults = (name: string, { setS3Faults: set }: RunningDaemon): void => {
     set?.(faults.get(name)?.s3 ?? [], (used) => {
       const { s3 = [], ...others } = faults.get(name) ?? {}
@@ -80,7 +80,7 @@ export function inlineRunner(
       control.set(partition)
       const share = lock.share()
       const onFatal = (error: Error): void => {
-        failed.set(name, `ended: ${error.message}`)
+        failed.set(name, `exited: ${error.message}`)
         daemons.delete(name)
         removePidFile(dir, name)
         void life.kill().then(share.release)
@@ -114,7 +114,7 @@ export function inlineRunner(
     },
     async kill(name, signal = 'SIGKILL'): Promise<void> {
       if (signal !== 'SIGKILL' && signal !== 'SIGTERM')
-        throw new SepiolaError('EINVAL', `a daemon inside this process takes SIGKILL or SIGTERM, not ${signal}`)
+        throw new SepiolaError('EINVAL', `cannot send ${signal} to an in-process daemon: use SIGKILL or SIGTERM`)
       const daemon = held(name)
       if (signal === 'SIGTERM') return this.stop(name)
       daemons.delete(name)
@@ -162,7 +162,7 @@ export function inlineRunner(
 
 function unlessAborted<T>(name: string, starting: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
   return new Promise((resolve, reject) => {
-    const giveUp = (): void => reject(new SepiolaError('ECANCELED', `${name} was given up while it started`))
+    const giveUp = (): void => reject(new SepiolaError('ECANCELED', `the start of ${name} was cancelled`))
     if (signal?.aborted) giveUp()
     signal?.addEventListener('abort', giveUp, { once: true })
     starting.then(resolve, reject).finally(() => signal?.removeEventListener('abort', giveUp))

@@ -1,4 +1,4 @@
-// The body of a daemon's process: `sepiola daemon NAME --dir D`, started by `up`, `cluster start` and Cluster.start.
+// The entry point of a daemon's process, `sepiola daemon NAME --dir D`. It is started by `up`, `cluster start` and Cluster.start.
 
 import { existsSync } from 'node:fs'
 import { clearInterval, setInterval, setTimeout } from 'node:timers'
@@ -39,16 +39,22 @@ import { readUses, remainingFaults, usesWith } from '../faults/s3-faults.ts'
 import { becomeDaemon, notifyParent, wakePaused } from './processes.ts'
 import { type RunningDaemon, startDaemon } from './start.ts'
 
-/** What daemons have in memory is mostly buffers. With 200 an OSD under small writes takes 60 MiB more than with 100, with which large writes cost a tenth more CPU. */
+/**
+ * Most of a daemon's memory is buffers. At 200 an OSD under small writes uses 60 MiB more than at 100. At 100, large writes cost a tenth
+ * more CPU.
+ */
 const HEAP_GROWING_PERCENT = 125
-/** A gateway's memory budget, and room for buffers that wait for the collector. */
+/** A gateway's memory budget, plus an allowance for buffers that await garbage collection. */
 const GATEWAY_BUFFER_BYTES = 192 << 20
-/** So long after it is ready a daemon has run what a start needs: V8's flags end the loading and keeping of compiled code. */
+/**
+ * The delay between becoming ready and setting V8 flags. The flags stop the loading and caching of compiled code, so the startup code must
+ * have run by then.
+ */
 const STARTED_AFTER_MS = 1500
 
 /**
- * Each use is on disk before the request is answered: whoever has seen a fault finds it counted, after a restart too. The same file tells whoever
- * has injected faults that the gateway knows of them.
+ * Passes the S3 faults to a gateway and counts their uses in a file. Each use is written before the response is sent, so a client that has
+ * seen a fault finds it counted, even after a restart. The file also shows the injecting process that the gateway has loaded the faults.
  */
 function followS3Faults(dir: string, name: string, { s3 = [] }: Faults, set: NonNullable<RunningDaemon['setS3Faults']>): void {
   const path = paths.faultUses(dir, name)
@@ -57,7 +63,7 @@ function followS3Faults(dir: string, name: string, { s3 = [] }: Faults, set: Non
   if (s3.length > 0 || existsSync(path)) count()
 }
 
-/** How long a daemon that nobody looks after any more may take to end in order. */
+/** The time that an orphaned daemon may take to stop gracefully. */
 const ABANDONED_STOP_MS = 20_000
 const STOPS_AFTER: Readonly<Record<DaemonKind, readonly DaemonKind[]>> = {
   rgw: [],
@@ -67,14 +73,17 @@ const STOPS_AFTER: Readonly<Record<DaemonKind, readonly DaemonKind[]>> = {
 }
 const alive = (dir: string, layout: ClusterLayout): DaemonId[] => daemonsOf(layout).filter(({ name }) => isAlive(daemonState(dir, name)))
 
-/** Waits for those that need this one to end. */
+/** Waits until the daemons that depend on this daemon have exited. */
 async function waitForDependents(dir: string, layout: ClusterLayout, { kind }: DaemonId): Promise<void> {
   for (const until = performance.now() + ABANDONED_STOP_MS / 2; performance.now() < until; await sleep(50)) {
     if (!alive(dir, layout).some((other) => STOPS_AFTER[kind].includes(other.kind))) return
   }
 }
 
-/** Runs until told to stop; the returned promise is for the start only. Exit codes: 0 stopped in order, 1 failed. */
+/**
+ * Runs a daemon in this process until it is signalled to stop. The promise resolves once the daemon has started. The exit code is 0 after a
+ * graceful stop and 1 after a failure.
+ */
 export async function daemonMain(dir: string, name: string): Promise<void> {
   const log = createPinoLogger({ level: process.env['SEPIOLA_LOG_LEVEL'] ?? 'info' })
   createPrivateFiles()
@@ -86,11 +95,11 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
     await notifyParent({ error: `${name}: ${message}`, code: (error as { code?: unknown } | undefined)?.code })
     process.exit(1)
   }
-  process.on('uncaughtException', (error) => void fail('ended by an unexpected error', error))
+  process.on('uncaughtException', (error) => void fail('exiting after an unexpected error', error))
   process.on('unhandledRejection', (error) => {
-    // A gateway keeps no state that abandoned work could damage, so a defect in one request must not cost the others.
+    // A gateway has no state that abandoned work could corrupt, so a bug in one request must not affect the others.
     if (name.startsWith('rgw.')) log.error({ daemon: name, err: isError(error) ? error.stack : String(error) }, 'unexpected rejection')
-    else void fail('ended by an unexpected rejection', error)
+    else void fail('exiting after an unexpected rejection', error)
   })
   try {
     const daemon = parseDaemonId(name)
@@ -102,7 +111,7 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
     const injected = injectable(base, name)
     const control = partitionable(injected.env, name, (to) => names.get(hostPort(to)))
     const followFaults = (): void => {
-      names = daemonsByAddress(readLayout(dir)) // OSDs may have come since
+      names = daemonsByAddress(readLayout(dir)) // OSDs may have been added since
       const faults = readFaults(paths.faults(dir))[name] ?? {}
       injected.set(faults)
       if (started?.setS3Faults) followS3Faults(dir, name, faults, started.setS3Faults)
@@ -122,7 +131,7 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
         await reserving
         await started?.stop()
       } catch (error) {
-        await fail('could not stop in order', error)
+        await fail('could not stop gracefully', error)
       }
       clearInterval(keepAlive)
       removePidFile(dir, name)
@@ -148,15 +157,15 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
       dir,
       layout,
       daemon,
-      (error) => void fail('cannot go on', error),
+      (error) => void fail('exiting after a fatal error', error),
     )
     followFaults()
     signals.on('SIGHUP', () => {
       try {
         started?.useKey?.()
-        log.info({ daemon: name }, 'the keyring has been read again')
+        log.info({ daemon: name }, 'reloaded the keyring')
       } catch (error) {
-        log.error({ daemon: name, err: (error as Error).message }, 'the keyring cannot be read: the key stays')
+        log.error({ daemon: name, err: (error as Error).message }, 'could not reload the keyring; keeping the current key')
       }
     })
     writePidFile(dir, name, { ready: true, logFrom })

@@ -1,5 +1,6 @@
-// The stores of new monitors and OSDs. Each daemon makes its own when it first starts, so that all are made at once and nobody else loads
-// what that takes. `mkfs.json` in its folder asks for it: a store that is missing without it has been lost, and is not made anew.
+// Store creation (mkfs) for new monitors and OSDs. Each daemon creates its own store at its first start, so stores are created in parallel
+// and no other process loads that code. The file `mkfs.json` in the daemon's directory requests this. If a store is missing without that
+// file, it has been lost and is not re-created.
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { daemonContents, MARK } from '../../src/datadir/contents.ts'
@@ -10,31 +11,31 @@ import { removeContents, removeFile } from '../../src/env/node/mod.ts'
 import type { MonMapSeed } from '../../src/mon/mod.ts'
 import { parseKeyring } from '../../src/msg/mod.ts'
 
-/** What a monitor is born with, and the layout does not say. */
+/** The initial data of a monitor that is not part of the layout. */
 export interface MonitorSeed {
   readonly monmap: MonMapSeed
-  /** Of `mon.` and the entities that the cluster is born with. */
+  /** The keys of `mon.` and of the cluster's initial entities. */
   readonly keyring: string
-  /** It takes the place of one that has voted: see `mkfsMonitor`. */
+  /** The monitor replaces an earlier monitor that may have voted. See `mkfsMonitor`. */
   readonly hasForgotten?: boolean
 }
 
-/** Has the daemon make its store when it starts. */
+/** Requests that the daemon create its store at its next start. */
 export function requestMkfs(dir: string, daemon: string, write = writeFileDurably, seed?: MonitorSeed): void {
   write(paths.mkfs(dir, daemon), JSON.stringify(seed ?? {}))
 }
 
-/** Makes the store if that has been asked for and not been finished. */
+/** Creates the store if that was requested and has not been completed. */
 export async function mkfsIfNew(env: Env, dir: string, layout: ClusterLayout, { kind, id, name }: DaemonId): Promise<void> {
   const request = paths.mkfs(dir, name)
   if (!existsSync(request)) return
   const dataDir = paths.data(dir, name)
-  // What an attempt that did not end has left.
+  // Remove the remains of an interrupted attempt.
   removeContents(dataDir, daemonContents[kind], [paths.daemonKeyring(dir, name), request, join(dataDir, MARK)])
   if (kind === 'mon') {
     const { monmap, keyring, hasForgotten } = JSON.parse(readFileSync(request, 'utf8')) as MonitorSeed
     const { mkfsMonitor } = await import('../../src/mon/mod.ts')
-    // In the monitors' configuration these would hide the next restore.
+    // In the monitors' configuration, these options would override the marks of the next restore.
     const { mon_restored_ms: _mon, mds_restored_ms: _mds, ...initialConfig } = layout.options
     await mkfsMonitor({ env, dataDir, name: id, monmap, keyring: parseKeyring(keyring), initialConfig, hasForgotten })
   }
@@ -45,6 +46,6 @@ export async function mkfsIfNew(env: Env, dir: string, layout: ClusterLayout, { 
     await mkfsOsd({ env, dataDir, id: osd.id, fsid: layout.fsid, uuid: osd.uuid, store: layout.store, sizeBytes })
   }
   removeFile(request)
-  // The request must not come back with a power failure, once the store holds what has been acknowledged.
+  // The request must not reappear after a power failure, because the store will hold acknowledged data by then.
   await env.disk.syncDirectory(dataDir)
 }

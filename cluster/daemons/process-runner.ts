@@ -1,4 +1,4 @@
-// The runner of daemons that have a process each.
+// The Runner for daemons that each have their own process.
 
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -18,7 +18,7 @@ import { signalDaemon, spawnDaemon, stopDaemon, waitForExit } from './processes.
 import { type Runner, sharedPid, stopAll } from './runner.ts'
 
 const FAULTS_KNOWN_MS = 2000
-/** Resolves when a gateway goes by the faults in force; one that is paused hears of them later. */
+/** Waits until a gateway has loaded the current faults. A paused gateway loads them later. */
 async function s3FaultsKnown(dir: string, name: string): Promise<void> {
   const wanted = (readFaults(paths.faults(dir))[name]?.s3 ?? []).filter(isStoredFault).map(({ id }) => id)
   for (const until = performance.now() + FAULTS_KNOWN_MS; performance.now() < until; await sleep(10)) {
@@ -27,15 +27,15 @@ async function s3FaultsKnown(dir: string, name: string): Promise<void> {
 }
 
 export function processRunner(dir: string, layout: () => ClusterLayout): Runner {
-  const tell = (name: string, signal: NodeJS.Signals): Promise<void> => signalTaken(signalDaemon(dir, name, signal), signal)
+  const send = (name: string, signal: NodeJS.Signals): Promise<void> => signalTaken(signalDaemon(dir, name, signal), signal)
   const states: Runner['states'] = () => daemonsOf(layout()).map(({ name }) => daemonState(dir, name))
-  /** Daemons that share a process are inside a program, which a signal for one of them would hit. */
+  /** Daemons that share a process are embedded in a program, and a signal for one of them would hit that program. */
   const assertApart = (): void => {
     const shared = sharedPid(states())
     if (shared === undefined) return
     throw new SepiolaError(
       'EOPNOTSUPP',
-      `the daemons are inside process ${shared}, which alone can break them: start them apart, with 'sepiola test --processes' or { mode: 'processes' }`,
+      `cannot inject faults from here, because the daemons run inside process ${shared}: start them as separate processes with 'sepiola test --processes' or { mode: 'processes' }`,
     )
   }
   return {
@@ -53,14 +53,14 @@ export function processRunner(dir: string, layout: () => ClusterLayout): Runner 
       assertApart()
       const to = signalDaemon(dir, name, signal)
       if ((signal === 'SIGKILL' || signal === 'SIGTERM') && !(await waitForExit(to, 30_000))) {
-        throw new SepiolaError('ETIMEDOUT', `${name} still runs after ${signal}`)
+        throw new SepiolaError('ETIMEDOUT', `${name} is still running after ${signal}`)
       }
-      // The shell that waits for it notes this a moment later, and not every system has one.
+      // The wrapper shell records this only a moment later, and some systems have no such shell.
       if (signal === 'SIGKILL') replaceFile(paths.ended(dir, name), String(statusOf(signal)))
     },
     async pause(name): Promise<void> {
       assertApart()
-      await tell(name, 'SIGSTOP')
+      await send(name, 'SIGSTOP')
     },
     async resume(name): Promise<void> {
       signalDaemon(dir, name, 'SIGCONT')
@@ -69,7 +69,7 @@ export function processRunner(dir: string, layout: () => ClusterLayout): Runner 
       assertApart()
       writeFileDurably(paths.partition(dir), JSON.stringify(partition))
       const alive = daemonsOf(layout()).filter(({ name }) => isAlive(daemonState(dir, name)))
-      await Promise.all(alive.map(({ name }) => tell(name, 'SIGUSR2')))
+      await Promise.all(alive.map(({ name }) => send(name, 'SIGUSR2')))
     },
     partitioned: () => readPartition(paths.partition(dir)),
     async inject(name, faults): Promise<void> {
@@ -77,13 +77,13 @@ export function processRunner(dir: string, layout: () => ClusterLayout): Runner 
       const all: Record<string, Faults> = { ...readFaults(paths.faults(dir)), [name]: faults }
       const entries = (daemon: string, own: Faults): unknown[] => [
         ...machineFaults(own),
-        // What is injected counts from now on; what others have goes on.
+        // The use counts of the newly injected faults start from zero. Those of other daemons continue.
         ...(own.s3 ?? []).map((fault) => (daemon !== name && isStoredFault(fault) ? fault : stored(fault))),
       ]
       const texts = Object.entries(all).flatMap(([daemon, own]) => (faultTexts(own).length > 0 ? [[daemon, entries(daemon, own)]] : []))
       writeFileDurably(paths.faults(dir), JSON.stringify(Object.fromEntries(texts)))
       if (!isAlive(daemonState(dir, name))) return
-      await tell(name, 'SIGUSR2')
+      await send(name, 'SIGUSR2')
       if (name.startsWith('rgw.')) await s3FaultsKnown(dir, name)
     },
     faults() {
@@ -99,7 +99,10 @@ export function processRunner(dir: string, layout: () => ClusterLayout): Runner 
   }
 }
 
-/** Daemons whose program is gone are about to end: helps them along, so that others can take their place. @throws SepiolaError EBUSY (they run elsewhere). */
+/**
+ * Stops daemons whose owning program has exited, so that new daemons can start without waiting for them to notice.
+ * @throws SepiolaError EBUSY if they run in another container or on another machine.
+ */
 export async function endAbandoned(dir: string, layout: ClusterLayout): Promise<void> {
   await assertNotInUseElsewhere(dir, layout)
   if (!lostOwner(dir)) return

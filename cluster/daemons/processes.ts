@@ -1,4 +1,4 @@
-// Daemons as processes of their own: starting, signalling and ending them.
+// Starts, signals and stops daemons that run in their own processes.
 
 import { closeSync, openSync, writeSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
@@ -22,23 +22,23 @@ import {
   takeLock,
 } from '../../src/env/node/mod.ts'
 
-/** What to run for a daemon: this program as it was shipped (this file is then bundled into a chunk of dist/), or its sources. */
+/** Returns the script that runs a daemon: the built program if this file is bundled into a chunk of dist/, otherwise its source. */
 export function entryPoint(): string {
   const here = import.meta.url
   return fileURLToPath(new URL(here.endsWith('.ts') ? '../../src/entry/program.ts' : '../sepiola.js', here))
 }
 
 /**
- * For glibc: buffers of megabytes come and go with each large write. Given back to the system, they would be filled with zeros again each time.
- * Larger ones are given back: an OSD that starts reads its store's log in pieces of 8 MiB.
+ * glibc settings. Each large write allocates and frees buffers of several megabytes. If they were returned to the system, they would be
+ * zeroed again each time. Larger buffers are returned, because a starting OSD reads its store's log in pieces of 8 MiB.
  */
 const KEPT_MEMORY = { MALLOC_MMAP_THRESHOLD_: String(8 << 20), MALLOC_TRIM_THRESHOLD_: String(128 << 20) }
-/** For glibc, too: each thread would have its own memory, and keep what it once needed. */
+/** Another glibc setting. By default each thread has its own arena and keeps its peak memory. */
 const FEW_ARENAS = { MALLOC_ARENA_MAX: '2' }
 /**
- * V8 would let its young generation grow with the machine's memory. With half of this an OSD under small writes takes 12 MiB less, and collects twice as often.
- * A gateway with 1,000 slow clients takes 100 MiB less than without it.
- * Node's own option: those that V8 alone knows come and go, and Node does not start with one it does not know.
+ * Limits V8's young generation, which otherwise grows with the machine's memory. A gateway with 1,000 slow clients uses 100 MiB less with
+ * this limit. With half the limit an OSD under small writes uses 12 MiB less, but collects twice as often.
+ * This is a Node option rather than a V8 flag, because V8's flags change between versions and Node refuses to start with an unknown flag.
  */
 const SMALL_YOUNG_GENERATION = ['--max-semi-space-size=16']
 
@@ -50,7 +50,7 @@ function openLog(dir: string, daemon: string): number {
   }
 }
 
-/** What a daemon tells whoever starts it. */
+/** The message that a daemon sends to its parent process when it has started or failed. */
 export type DaemonMessage = { readonly ready: true } | { readonly error: string; readonly code?: unknown }
 
 export function notifyParent(message: DaemonMessage): Promise<void> {
@@ -60,9 +60,12 @@ export function notifyParent(message: DaemonMessage): Promise<void> {
   })
 }
 
-/** Makes this process the daemon, for as long as it holds the returned lock. @throws SepiolaError EBUSY if another process is. */
+/**
+ * Registers this process as the daemon for as long as it holds the returned lock. @throws SepiolaError EBUSY if another process runs that
+ * daemon.
+ */
 export async function becomeDaemon(dir: string, daemon: string, logFrom?: number): Promise<HeldLock> {
-  // Daemons of older releases, and those inside a program, do not hold this lock.
+  // Daemons of older releases and in-process daemons do not hold this lock.
   const running = processOf(dir, daemon)
   if (running) throw new SepiolaError('EBUSY', `already running as process ${running.pid}`)
   const lock = await takeLock(paths.processLock(dir, daemon))
@@ -71,13 +74,16 @@ export async function becomeDaemon(dir: string, daemon: string, logFrom?: number
   return lock
 }
 
-/** Starts a daemon and resolves once it says that it is ready. @throws SepiolaError with the daemon's own words when it ends before, or is given up. */
+/**
+ * Starts a daemon and resolves when it reports that it is ready. @throws SepiolaError with the daemon's own message if it exits first, or
+ * ECANCELED.
+ */
 export async function spawnDaemon(dir: string, daemon: string, signal?: AbortSignal): Promise<void> {
-  if (signal?.aborted) throw new SepiolaError('ECANCELED', `${daemon} was given up`)
+  if (signal?.aborted) throw new SepiolaError('ECANCELED', `the start of ${daemon} was cancelled`)
   const logFrom = logBytes(dir, daemon)
   const { ended } = daemonState(dir, daemon)
   const log = openLog(dir, daemon)
-  if (ended !== undefined) writeSync(log, `${JSON.stringify({ level: 40, time: new Date(), daemon, msg: `its last run ${ended}` })}\n`)
+  if (ended !== undefined) writeSync(log, `${JSON.stringify({ level: 40, time: new Date(), daemon, msg: `the previous run ${ended}` })}\n`)
   removeFile(paths.ended(dir, daemon))
   const isOsd = daemon.startsWith('osd.')
   const { child, giveUp } = startInBackground({
@@ -86,7 +92,7 @@ export async function spawnDaemon(dir: string, daemon: string, signal?: AbortSig
     env: { ...FEW_ARENAS, ...(isOsd ? KEPT_MEMORY : {}), ...process.env, SEPIOLA_DIR: '' },
     log,
     name: daemon,
-    // An error of the disk under a file that is mapped into memory, as the ordered store's are, ends a process by SIGBUS without a word.
+    // A disk error under a memory-mapped file, such as LevelDB's, kills the process with SIGBUS and leaves nothing in the log.
     note: paths.ended(dir, daemon),
   })
   closeSync(log)
@@ -103,7 +109,7 @@ export async function spawnDaemon(dir: string, daemon: string, signal?: AbortSig
       const by = signal ?? signalIn(code ?? 0)
       const why = by
         ? describeSignalExit(dir, daemon, by)
-        : (lastError(path, logFrom) ?? `ended with code ${code} while starting: see ${path}`)
+        : (lastError(path, logFrom) ?? `exited with code ${code} during startup: see ${path}`)
       const error = new SepiolaError('EIO', said?.error ?? `${daemon}: ${why}`)
       reject(Object.defineProperty(error, 'daemonCode', { value: said?.code }))
     })
@@ -113,7 +119,7 @@ export async function spawnDaemon(dir: string, daemon: string, signal?: AbortSig
   child.unref()
 }
 
-/** @returns its process. @throws SepiolaError ESHUTDOWN when it is not running, EBUSY when it runs in another container. */
+/** @returns the daemon's process. @throws SepiolaError ESHUTDOWN if it is not running, EBUSY if it runs in another container. */
 export function signalDaemon(dir: string, daemon: string, signal: NodeJS.Signals): Receiver {
   const to = processOf(dir, daemon)
   if (!to) throw new SepiolaError('ESHUTDOWN', `${daemon} is not running (${daemonState(dir, daemon).state})`)
@@ -126,23 +132,26 @@ export function signalDaemon(dir: string, daemon: string, signal: NodeJS.Signals
     if (signal === 'SIGSTOP') replaceFile(paths.paused(dir, daemon), '')
     if (signal === 'SIGCONT') removeFile(paths.paused(dir, daemon))
   } catch {
-    // The disk is full. Only other containers read the note.
+    // The disk is full. Only other containers read this file.
   }
   return to
 }
 
-/** For when their owner has ended: paused daemons cannot see that, and would stay for ever. */
+/** Resumes paused daemons after their owner has exited. A paused daemon cannot notice that, and would never exit. */
 export function wakePaused(dir: string, layout: ClusterLayout): void {
   for (const { name } of daemonsOf(layout)) {
     try {
       if (daemonState(dir, name).state === 'paused') signalDaemon(dir, name, 'SIGCONT')
     } catch {
-      // Another has woken it, and it has ended.
+      // Another daemon has already resumed it, and it has exited.
     }
   }
 }
 
-/** Resolves when the process is gone; false when it still lives after `timeoutMs`. A daemon that stops takes its pid file away first. */
+/**
+ * Waits for a process to exit, and returns false after `timeoutMs`. It checks the process itself, because a stopping daemon removes its pid
+ * file first.
+ */
 export async function waitForExit(name: ProcessName, timeoutMs: number): Promise<boolean> {
   const deadline = performance.now() + timeoutMs
   while (isRunning(name)) {
@@ -152,7 +161,7 @@ export async function waitForExit(name: ProcessName, timeoutMs: number): Promise
   return true
 }
 
-/** SIGTERM, and after `patienceMs` SIGKILL. */
+/** Sends SIGTERM, and SIGKILL if the daemon is still running after `patienceMs`. */
 export async function stopDaemon(dir: string, daemon: string, patienceMs = 10_000): Promise<void> {
   const found = daemonState(dir, daemon)
   if (isAlive(found)) {

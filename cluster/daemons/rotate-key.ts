@@ -1,5 +1,6 @@
-// Replaces the key of a running daemon. The new key is pending at the monitors first, then in the daemon's keyring file, then with the daemon, whose
-// first use of it makes it the key: whatever is interrupted, the file holds a key that the monitors take.
+// Key rotation for running daemons. The new key first becomes pending at the monitors, is then written to the daemon's keyring file, and is
+// finally loaded by the daemon, whose first use commits it. If any step is interrupted, the file still holds a key that the monitors
+// accept.
 
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
@@ -14,7 +15,10 @@ import { signalDaemon } from './processes.ts'
 
 const USED_MS_MAX = 15_000
 
-/** Replaces the key of client.admin, that of the directory's own keyring. @param connect with what is in that file by then: the first use makes it the key. */
+/**
+ * Replaces the client.admin key in the data directory's keyring. @param connect connects with the key in that file. This first use commits
+ * the new key.
+ */
 export async function rotateAdminKey(dir: string, command: AdminCommand, connect: () => Promise<AsyncDisposable>): Promise<void> {
   const pending = await command({ prefix: 'auth get-or-create-pending', entity: 'client.admin' })
   writeFileDurably(paths.keyring(dir), new TextDecoder().decode(pending))
@@ -24,12 +28,17 @@ export async function rotateAdminKey(dir: string, command: AdminCommand, connect
 }
 
 /**
- * @returns whether the daemon has used it already; otherwise it will when it starts.
- * @throws SepiolaError EINVAL for monitors, who share one key for good; ETIMEDOUT: it runs, and has not used the new key in time (it will when the monitors can be reached).
+ * Replaces the key of a daemon.
+ * @returns whether the daemon already uses the new key. Otherwise it will at its next start.
+ * @throws SepiolaError EINVAL for monitors, which share one permanent key. ETIMEDOUT if a running daemon has not used the new key yet; it
+ * will once it reaches the monitors.
  */
 export async function rotateKey(dir: string, daemon: string, command: AdminCommand): Promise<boolean> {
   if (parseDaemonId(daemon).kind === 'mon')
-    throw new SepiolaError('EINVAL', 'monitors share one key, which cannot be replaced while they run')
+    throw new SepiolaError(
+      'EINVAL',
+      "cannot rotate a monitor's key: all monitors share one key, which cannot be replaced while they are running",
+    )
   const entity = entityOf(daemon)
   const answer = async (args: Readonly<Record<string, unknown>>): Promise<string> => new TextDecoder().decode(await command(args))
   writeDaemonKeyring(dir, daemon, await answer({ prefix: 'auth get-or-create-pending', entity }))
@@ -40,5 +49,8 @@ export async function rotateKey(dir: string, daemon: string, command: AdminComma
     const [shown] = JSON.parse(await answer({ prefix: 'auth get', entity, format: 'json' })) as { pending_key?: string }[]
     if (shown?.pending_key === undefined) return true
   }
-  throw new SepiolaError('ETIMEDOUT', `${daemon} has its new key, and has not used it within ${USED_MS_MAX / 1000} s`)
+  throw new SepiolaError(
+    'ETIMEDOUT',
+    `${daemon} received its new key but has not used it within ${USED_MS_MAX / 1000} s; it will switch when it reaches the monitors`,
+  )
 }

@@ -3,44 +3,45 @@ import { type ClusterLayout, DASHBOARD, daemonsOf } from '../../src/datadir/layo
 import type { Faults } from '../faults/injected.ts'
 import type { Partition } from '../faults/partitions.ts'
 
+/** Starts and stops the daemons of a data directory, and injects faults into them. */
 export interface Runner {
-  /** The daemons are inside this process. */
+  /** Whether the daemons run inside this process. */
   readonly isInline: boolean
-  /** Resolves once it is ready. @param signal gives up, and ends what has been started. */
+  /** Starts a daemon and resolves when it is ready. @param signal cancels the start and stops the daemon. */
   start(name: string, signal?: AbortSignal): Promise<void>
-  /** Ends it in order. */
+  /** Stops a daemon gracefully. */
   stop(name: string): Promise<void>
-  /** Ends it at once, as kill -9 does. */
+  /** Terminates a daemon immediately, like kill -9, or sends it the given signal. */
   kill(name: string, signal?: NodeJS.Signals): Promise<void>
   pause(name: string): Promise<void>
   resume(name: string): Promise<void>
   partition(partition: Partition): Promise<void>
-  /** The partition in force. */
+  /** Returns the current partition. */
   partitioned(): Partition
-  /** Replaces the faults of one daemon; {}: none. They outlive the daemon's process until they are cleared. */
+  /** Replaces the faults of a daemon; `{}` clears them. Faults persist when the daemon restarts. */
   inject(name: string, faults: Faults): Promise<void>
-  /** Of every daemon that has any. */
+  /** Returns the faults of every daemon that has any. */
   faults(): Readonly<Record<string, Faults>>
   states(): DaemonState[]
 }
 
-/** Every daemon runs, and none is cut off by a partition. */
+/** Whether every daemon is running and the network is not partitioned. */
 export const isFullyRunning = (runner: Runner): boolean =>
   runner.states().every(({ state }) => state === 'running') && runner.partitioned().length === 0
 
-/** The process of a program that has daemons inside it; undefined: each has its own. */
+/** Returns the pid of the program in which the daemons are embedded, or undefined if each has its own process. */
 export const sharedPid = (states: readonly DaemonState[]): number | undefined =>
   states.flatMap(({ pid }) => pid ?? []).find((pid, n, all) => all.indexOf(pid) < n)
 
 type Stopper = Pick<Runner, 'stop'> & Partial<Runner>
 
-/** With the dashboard's process. */
+/** Stops the dashboard's process and all daemons. */
 export async function stopAll(layout: ClusterLayout, runner: Stopper): Promise<void> {
   await runner.stop(DASHBOARD)
   await stopDaemons(layout, runner)
 }
 
-/** Gateways and metadata servers first, so that they finish with the cluster still there; monitors last. */
+/** Stops gateways and metadata servers first, so that they can finish their writes, and monitors last. */
 export async function stopDaemons(layout: ClusterLayout, runner: Stopper): Promise<void> {
   const daemons = daemonsOf(layout)
   for (const kinds of [['rgw', 'mds'], ['osd'], ['mon']]) {

@@ -1,4 +1,4 @@
-// Starts one daemon of a cluster directory in this process, on whatever Env it is given. A process loads what its kind of daemon needs, and no more.
+// Starts one daemon of a data directory in this process, on the given Env. Only the modules for that kind of daemon are loaded.
 import { existsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { performance } from 'node:perf_hooks'
@@ -18,36 +18,39 @@ import type { DiskImage, MemoryDisk } from '../../src/store/mod.ts'
 import { mkfsIfNew } from './mkfs.ts'
 import { trackMonitorsAsClient, trackMonitorsAsMonitor } from './track-monitors.ts'
 
-/** Of a daemon, by its kind: what states and the clock need of one inside this process. */
+/** The parts of an in-process daemon that snapshots and the clock need, by kind of daemon. */
 export interface DaemonInternals {
   readonly mon?: { readonly lastCommitted: number }
-  /** Of a monitor. */
+  /** Set for monitors. */
   readonly options?: Options
-  /** With its data in memory. */
+  /** Set for OSDs with the memory store. */
   readonly osd?: Rewinder
   readonly mds?: Pick<Mds, 'hasHadClients' | 'isJournaled' | 'journalNow' | 'state' | 'daemon'>
   readonly rgw?: Pick<Rgw, 'isReady' | 'comeToRest' | 'renew' | 'store'>
 }
 
-/** For a daemon inside the process of whoever starts it. */
+/** Additional settings for an in-process daemon. */
 export interface InlineParts extends Pick<RgwOptions, 'onEvent' | 'beforeRequest' | 'givenUp'> {
-  /** An OSD in memory begins with this. */
+  /** The initial data of an OSD with the memory store. */
   readonly image?: DiskImage | undefined
 }
 
 export interface RunningDaemon {
   readonly inside: DaemonInternals
-  /** Ends in order: what was accepted is durable, peers are told. */
+  /** Stops gracefully: accepted writes are durable, and peers are notified. */
   stop(): Promise<void>
-  /** Reads its keyring file again, and goes by the key in it. @throws SepiolaError (the file). */
+  /** Reloads the keyring file and switches to its key. @throws SepiolaError if the file cannot be read. */
   useKey?(): void
-  /** Of a gateway: errors on demand, in place of those in force. */
+  /** Replaces the injected S3 faults of a gateway. */
   setS3Faults?: Rgw['setFaults']
-  /** Lets go at once of what does not go through the Env, before that Env is killed. */
+  /** Immediately releases the resources that do not go through the Env. Called before that Env is killed. */
   abandon?(): Promise<void>
 }
 
-/** @throws SepiolaError EINVAL when a module cannot be loaded, or exports no classes: an OSD without them would refuse what others take. */
+/**
+ * @throws SepiolaError EINVAL if a module cannot be loaded or exports no classes. Without them this OSD would reject calls that the others
+ * accept.
+ */
 async function loadClasses(modules: string): Promise<void> {
   for (const path of modules.split(',').filter((one) => one !== '')) {
     const { registerModule } = await import('../../src/osd/mod.ts')
@@ -55,7 +58,7 @@ async function loadClasses(modules: string): Promise<void> {
       const loaded = (await import(pathToFileURL(resolve(path)).href)) as { default?: unknown }
       registerModule(path, loaded.default)
     } catch (cause) {
-      throw new SepiolaError('EINVAL', `object classes of ${path} cannot be loaded: ${(cause as Error).message}`, { cause })
+      throw new SepiolaError('EINVAL', `cannot load object classes from ${path}: ${(cause as Error).message}`, { cause })
     }
   }
 }
@@ -68,16 +71,16 @@ async function diskOf(dir: string, osd: string, image: DiskImage | undefined): P
 }
 
 const OSDS_WAIT_MS = 3000
-/** A new cluster's first pools wait for its OSDs, though not for long: their PGs would peer again with each one that comes. */
+/** Briefly delays the first pools of a new cluster until its OSDs are up. Otherwise their PGs would peer again for each OSD that boots. */
 async function waitForOsds(rados: Rados, { osds }: ClusterLayout): Promise<void> {
   const isEarly = (): boolean => rados.osdMap.pools.size === 0 && !osds.every(({ id }) => rados.osdMap.isUp(id))
   for (const until = performance.now() + OSDS_WAIT_MS; isEarly() && performance.now() < until; ) await sleep(4)
 }
 
-/** @param onFatal the daemon cannot go on (a failed store, a broken invariant); its process must end. */
+/** @param onFatal called when the daemon cannot continue, after a store failure or a broken invariant. Its process must then exit. */
 export async function startDaemon(...given: Parameters<typeof startOne>): Promise<RunningDaemon> {
   const [base, dir, layout, ...rest] = given
-  // Machines may have one hostname.
+  // Several machines may have the same hostname.
   const env = layout.machine ? { ...base, machine: { ...base.machine, hostname: layout.machine.name } } : base
   const daemon = await startOne(env, dir, layout, ...rest)
   return hasJoined(layout) && layout.mons.length === 0 ? stoppingFirst(trackMonitorsAsClient(env, dir, layout), daemon) : daemon
@@ -117,7 +120,7 @@ async function startOne(
     }
     case 'osd': {
       const self = layout.osds.find((o) => String(o.id) === daemon.id)
-      if (!self) throw new SepiolaError('ENOENT', `${daemon.name} is not in this cluster`)
+      if (!self) throw new SepiolaError('ENOENT', `${daemon.name} does not exist in this cluster`)
       const secret = readKey(paths.daemonKeyring(dir, daemon.name), daemon.name)
       const { Rewinder, startOsd } = await import('../../src/osd/mod.ts')
       await loadClasses(options.get('osd_class_modules'))
@@ -148,7 +151,7 @@ async function startOne(
     }
     case 'mds': {
       const self = layout.mdss.find((m) => m.id === daemon.id)
-      if (!self) throw new SepiolaError('ENOENT', `${daemon.name} is not in this cluster`)
+      if (!self) throw new SepiolaError('ENOENT', `${daemon.name} does not exist in this cluster`)
       const secret = readKey(paths.daemonKeyring(dir, daemon.name), daemon.name)
       const { startMds } = await import('../../src/mds/mod.ts')
       const mds = await startMds({ env, name: daemon.id, monHosts, secret, host: self.host, port: self.port, options, log, onFatal })
@@ -160,7 +163,7 @@ async function startOne(
     }
     case 'rgw': {
       const self = layout.rgws.find((r) => r.id === daemon.id)
-      if (!self) throw new SepiolaError('ENOENT', `${daemon.name} is not in this cluster`)
+      if (!self) throw new SepiolaError('ENOENT', `${daemon.name} does not exist in this cluster`)
       const name = `client.rgw.${daemon.id}`
       const key = readKey(paths.daemonKeyring(dir, daemon.name), name)
       const [{ Rados }, { startRgw }, { Tracer }] = await Promise.all([
@@ -169,14 +172,14 @@ async function startOne(
         import('../../src/trace/mod.ts'),
       ])
       const tracer = new Tracer({ env, options, log }, daemon.name)
-      // The machines that have the monitors may come at any time.
+      // The machines with the monitors may start at any time.
       const patience = isAmongOthers(dir, layout) ? { timeoutMs: 0 } : {}
       const rados = await Rados.connect(
         { monHosts: [...layout.monHosts], name, key, options: layout.options, ...patience },
         { env, tracer },
       )
       rados.monClient.onConfig = ({ values }) =>
-        options.configure(values, (option, why) => log.warn({ option, error: why }, 'an option from the monitors is not understood'))
+        options.configure(values, (option, why) => log.warn({ option, error: why }, 'ignoring an invalid option from the monitors'))
       rados.monClient.subscribe('config', 0)
       const initialUser = { uid: 'admin', displayName: 'Admin', accessKey: layout.s3.accessKeyId, secretKey: layout.s3.secretAccessKey }
       const { region, domains, anonymous, buckets, users } = layout.s3

@@ -1,4 +1,5 @@
-// Keeps others.json while daemons run. A monitor knows by itself; on a machine without one, each daemon has a session for it.
+// Keeps the monitor addresses in others.json current while daemons run. A monitor reads them from its own monmap. On a machine without a
+// monitor, each daemon opens a session for this.
 import { entity, hostPort, type Logger, Options, parseMonHosts } from '../../src/base/mod.ts'
 import { ownCredentials } from '../../src/datadir/identity.ts'
 import { type ClusterLayout, hasJoined } from '../../src/datadir/layout.ts'
@@ -21,7 +22,7 @@ function note(dir: string, mons: Mons | undefined, log: Logger): void {
       mons?.map(({ addr }) => hostPort({ host: addr?.host ?? '', port: addr?.port ?? 0 })),
     )
   } catch (error) {
-    log.warn({ err: (error as Error).message }, 'the addresses of the monitors could not be kept')
+    log.warn({ err: (error as Error).message }, 'could not save the monitor addresses')
   }
 }
 
@@ -31,7 +32,7 @@ export function trackMonitorsAsMonitor({ timers, log }: Env, dir: string, layout
     const { machines, monmap } = monitor.daemon.services
     const isAlone = !hasJoined(layout) && machines.joined === 0
     const now = `${isAlone} ${monmap.map.epoch}`
-    // Out of the quorum it may know less than the file does.
+    // Outside the quorum, the monitor's map may be older than the file.
     if (now === seen || monitor.quorum.length === 0) return
     seen = now
     note(dir, isAlone ? undefined : monmap.map.mons, log)
@@ -58,6 +59,6 @@ export function trackMonitorsAsClient(env: Env, dir: string, layout: ClusterLayo
     onMonMap: ({ mons }) => note(dir, mons ?? [], env.log),
   })
   client.subscribe('monmap', 0)
-  client.start().catch(() => {}) // the daemon's own session fails likewise, and says why
+  client.start().catch(() => {}) // the daemon's own session fails too, and reports the reason
   return client
 }

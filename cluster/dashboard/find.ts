@@ -1,4 +1,4 @@
-// Finds the dashboard of a cluster that runs, and starts it where there is none.
+// Finds the dashboard of a running cluster, and starts it if necessary.
 import { existsSync } from 'node:fs'
 import { SepiolaError } from '../../src/base/mod.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
@@ -17,11 +17,15 @@ async function ofProgram(dir: string, changes: DashboardOptions | undefined): Pr
   if (settings && !changes && !(await isFree(settings.host, settings.port))) return accessBy(settings)
   throw new SepiolaError(
     'EINVAL',
-    'the daemons of this cluster are inside a program, which says what its dashboard is: Cluster.start({ dashboard })',
+    'the daemons of this cluster run inside a program, so only that program can start or configure the dashboard: use Cluster.start({ dashboard })',
   )
 }
 
-/** @param changes start it anew, which ends all sessions. @throws SepiolaError ENOENT, ESHUTDOWN (the cluster), EINVAL, EBUSY (the changes). */
+/**
+ * Returns the URL and password of the dashboard, and starts it if it is not running.
+ * @param changes new settings. They restart the dashboard, which ends all sessions.
+ * @throws SepiolaError ENOENT or ESHUTDOWN (the cluster does not exist or is stopped), EINVAL or EBUSY (the settings).
+ */
 export async function findDashboard(dir: string, changes?: DashboardOptions): Promise<DashboardAccess> {
   checkDashboard(changes)
   const layout = readLayout(dir)

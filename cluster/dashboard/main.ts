@@ -1,4 +1,5 @@
-// The body of the dashboard's process. It is no daemon of the cluster: no fault reaches it, so that it can show and end them all.
+// The entry point of the dashboard's process. The dashboard is not a cluster daemon: faults do not affect it, so it can always show and
+// clear them.
 import { setInterval } from 'node:timers'
 import { daemonState, isAlive, isStarting, removePidFile, writePidFile } from '../../src/datadir/daemon-state.ts'
 import { DASHBOARD, daemonsOf, followLayout, paths, readLayout } from '../../src/datadir/layout.ts'
@@ -10,10 +11,13 @@ import { readSettings } from './settings.ts'
 import { startDashboardServer } from './starter.ts'
 
 const LOOK_EVERY_MS = 1000
-/** For so long after its last use it outlives all daemons: a page that has killed them can start them again. */
+/**
+ * The time after its last use for which the dashboard keeps running without any daemon. This lets a user who killed them all start them
+ * again.
+ */
 const OUTLIVES_MS = 60_000
 
-/** Runs until told to stop; the returned promise is for the start only. */
+/** Runs the dashboard until it is signalled to stop. The promise resolves once it has started. */
 export async function dashboardMain(dir: string): Promise<void> {
   const log = createPinoLogger({ level: process.env['SEPIOLA_LOG_LEVEL'] ?? 'info' }).child({ daemon: DASHBOARD })
   try {

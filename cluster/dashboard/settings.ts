@@ -1,4 +1,4 @@
-// The dashboard's address and password: chosen at its first start, changed by options, kept in dashboard.json.
+// The dashboard's address and password. They are chosen at its first start, can be changed by options, and are stored in dashboard.json.
 import { randomBytes } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
@@ -9,29 +9,30 @@ import { freePorts, isFree, portsOf } from '../config/ports.ts'
 
 export type DashboardSettings = Required<DashboardOptions>
 
+/** The URL and login password of the dashboard. */
 export interface DashboardAccess {
   readonly url: string
   readonly password: string
 }
 
-/** A cluster whose monitors have Ceph's port has its metrics at that of Ceph's exporter. */
+/** If the monitors use Ceph's standard port, the metrics are served on the port of Ceph's exporter. */
 const CEPH_PORTS = { monitor: 6789, exporter: 9283 }
 const PASSWORD_MIN = 8
 
-/** @throws SepiolaError EINVAL. */
+/** Validates the `dashboard` option. @throws SepiolaError EINVAL. */
 export function checkDashboard(options: boolean | DashboardOptions | undefined): void {
   if (options === undefined || typeof options === 'boolean') return
   if (typeof options !== 'object' || options === null)
-    throw invalid(`dashboard is true, false or its settings, not ${JSON.stringify(options)}`)
+    throw invalid(`option 'dashboard' must be true, false or an object, not ${JSON.stringify(options)}`)
   checkOptions(options, DASHBOARD_OPTIONS, 'dashboard option')
   const { host, port, password, origins = [] } = options
   checkRange("the dashboard's port", port, 0, 65_535)
   if (host !== undefined && (typeof host !== 'string' || !(isIP(host) || /^[\w.-]+$/.test(host))))
-    throw invalid("the dashboard's host is an address without a port, such as 127.0.0.1")
+    throw invalid("the dashboard's host must be an address without a port, such as 127.0.0.1")
   if (password !== undefined && (typeof password !== 'string' || password.trim().length < PASSWORD_MIN))
-    throw invalid(`the dashboard's password has ${PASSWORD_MIN} characters at least`)
+    throw invalid(`the dashboard's password must have at least ${PASSWORD_MIN} characters`)
   const wrong = origins.find((origin) => !/^https?:$/.test(URL.parse(origin)?.protocol ?? ''))
-  if (wrong !== undefined) throw invalid(`an origin of the dashboard is written as https://NAME[:PORT], not '${wrong}'`)
+  if (wrong !== undefined) throw invalid(`invalid dashboard origin '${wrong}': expected https://NAME[:PORT]`)
 }
 
 /** @throws SepiolaError EIO. */
@@ -43,13 +44,17 @@ export function readSettings(dir: string): DashboardSettings {
     checkDashboard(settings)
     return settings
   } catch (cause) {
-    throw new SepiolaError('EIO', `${path} cannot be read (${(cause as Error).message}): without it, it is made anew`, { cause })
+    throw new SepiolaError(
+      'EIO',
+      `cannot read ${path} (${(cause as Error).message}): delete the file, and the dashboard creates it again`,
+      { cause },
+    )
   }
 }
 
 /**
- * A port that nobody has asked for now gives way to a free one.
- * @param ownPort is about to be let go.
+ * Merges the given options with the saved settings. If the port is in use and was not requested explicitly, a free port is chosen.
+ * @param ownPort the port of the running dashboard, which is about to be released.
  * @throws SepiolaError EBUSY, EINVAL, EIO.
  */
 export async function chooseSettings(
@@ -64,7 +69,7 @@ export async function chooseSettings(
   const wanted = asked.port ?? before?.port ?? (layout.mons[0]?.port === CEPH_PORTS.monitor ? CEPH_PORTS.exporter : 0)
   const mayHave = wanted > 0 && !taken.includes(wanted) && ((await isFree(host, wanted)) || wanted === ownPort)
   if (asked.port && !mayHave)
-    throw new SepiolaError('EBUSY', `port ${wanted} on ${host}, wanted for the dashboard, is in use: choose another with --dashboard-port`)
+    throw new SepiolaError('EBUSY', `port ${wanted} on ${host}, needed for the dashboard, is in use: choose another with --dashboard-port`)
   return {
     host,
     port: mayHave ? wanted : ((await freePorts(host, 1, taken))[0] as number),

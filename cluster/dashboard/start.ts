@@ -1,4 +1,4 @@
-// Starts a cluster's dashboard where its daemons are: inside this process, or in one of its own.
+// Starts a cluster's dashboard in the same way as its daemons: inside this process, or in its own process.
 import { existsSync, readFileSync } from 'node:fs'
 import { writeFileDurably } from '../../src/datadir/files.ts'
 import { DASHBOARD, paths } from '../../src/datadir/layout.ts'
@@ -12,7 +12,10 @@ export interface RunningDashboard {
   stop(): Promise<void>
 }
 
-/** Settings that it could not start with are not kept. @throws SepiolaError when it cannot listen. */
+/**
+ * Saves the settings and starts the dashboard. If it fails to start, the previous settings are restored. @throws SepiolaError if it cannot
+ * listen.
+ */
 async function startWith(
   dir: string,
   settings: DashboardSettings,

@@ -1,4 +1,5 @@
-// Names the faults on purpose that are in force, and what ends each. They outlive their daemons, so a start may fail by one that has been forgotten.
+// Describes the injected faults that are still active, and how to clear each. Faults persist across restarts, so a forgotten fault can make
+// a start fail.
 
 import { commandWord } from '../../src/env/node/mod.ts'
 import { type Faults, faultTexts } from './injected.ts'
@@ -10,16 +11,20 @@ interface FaultKeeper {
   partitioned(): Partition
 }
 
-/** A line for each daemon with faults, and one for the partition. @param only the daemon whose faults are wanted. */
+/** Returns one line for each daemon with faults, and one for the partition. @param only restricts the result to this daemon. */
 export function faultAdvice(dir: string, runner: FaultKeeper, only?: string): string[] {
   const isWanted = (name: string): boolean => name === (only ?? name)
-  const cure = (words: string, call: string): string =>
-    `${runner.isInline ? `cluster.${call}` : `'sepiola cluster ${words} --dir ${commandWord(dir)}'`} ends that`
+  const remedy = (words: string, call: string): string =>
+    `to clear it, run ${runner.isInline ? `cluster.${call}` : `'sepiola cluster ${words} --dir ${commandWord(dir)}'`}`
   const lines = Object.entries(runner.faults()).flatMap(([name, faults]) =>
-    isWanted(name) ? [`${name} still has ${faultTexts(faults).join(', ')}: ${cure(`inject ${name} clear`, `inject('${name}', {})`)}`] : [],
+    isWanted(name)
+      ? [
+          `${name} still has an injected fault (${faultTexts(faults).join(', ')}): ${remedy(`inject ${name} clear`, `inject('${name}', {})`)}`,
+        ]
+      : [],
   )
   const groups = runner.partitioned()
   if (groups.flat().some(isWanted))
-    lines.push(`the network is still partitioned (${groups.map((group) => group.join('+')).join(' | ')}): ${cure('heal', 'heal()')}`)
+    lines.push(`the network is still partitioned (${groups.map((group) => group.join('+')).join(' | ')}): ${remedy('heal', 'heal()')}`)
   return lines
 }

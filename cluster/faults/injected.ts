@@ -1,21 +1,22 @@
-// Faults on purpose in one daemon's disk and network, beyond kill, pause and partition. An Env is wrapped; what it does depends on the faults in
-// force, which may change at any time. Without faults calls go straight through.
+// Fault injection for one daemon's disk and network, in addition to kill, pause and partition. It wraps an Env whose behaviour follows the
+// current faults, which may change at any time. Without faults, calls pass straight through.
 import { readFileSync } from 'node:fs'
 import { checkOptions, INJECTED, SepiolaError, unknownName } from '../../src/base/mod.ts'
 import type { Connection, Disk, DiskFaults, DiskFile, Env, Kv, Network } from '../../src/env/mod.ts'
 import type { S3Fault } from '../../src/rgw/mod.ts'
 import { isStoredFault, s3FaultText } from './s3-faults.ts'
 
+/** The faults that `Cluster.inject` can inject into one daemon. */
 export interface Faults extends DiskFaults {
-  /** Everything that it sends and receives comes this much later, ms. */
+  /** Delays everything that the daemon sends and receives by this many milliseconds. */
   readonly netDelayMs?: number
-  /** Nothing that it sends or is sent arrives, to and from whomever; its connections stay. */
+  /** Blocks all traffic to and from the daemon. Its connections stay open. */
   readonly netDrop?: boolean
-  /** Of a gateway: requests that are answered otherwise than they would be. */
+  /** For a gateway only: errors and delays to inject into matching S3 requests. */
   readonly s3?: readonly S3Fault[]
 }
 
-/** A day: long enough to stand for a disk or a network that hangs. */
+/** One day, which is long enough to simulate a hung disk or network. */
 const MS_MAX = 86_400_000
 const faultKeys = {
   'disk-error': 'diskError',
@@ -26,10 +27,10 @@ const faultKeys = {
 } as const
 export const faultNames = Object.keys(faultKeys) as (keyof typeof faultKeys)[]
 
-/** Checks what a program injects. `checkS3Faults` checks the entries of `s3`. @throws SepiolaError EINVAL. */
+/** Validates faults given through the API. `checkS3Faults` validates the entries of `s3`. @throws SepiolaError EINVAL. */
 export function checkFaults(faults: Faults): void {
   if (faults === undefined || faults === null)
-    throw new SepiolaError('EINVAL', `the faults must be an object, not ${faults}; {} ends all faults`)
+    throw new SepiolaError('EINVAL', `the faults must be an object, not ${faults}; use {} to clear all faults`)
   checkOptions(
     faults,
     { diskError: 'boolean', diskFull: 'boolean', diskSlowMs: 'number', netDelayMs: 'number', netDrop: 'boolean', s3: 'array' },
@@ -37,7 +38,7 @@ export function checkFaults(faults: Faults): void {
   )
   for (const name of ['diskSlowMs', 'netDelayMs'] as const) {
     const ms = faults[name] ?? 0
-    if (!(ms >= 0 && ms <= MS_MAX)) throw new SepiolaError('EINVAL', `fault '${name}' takes milliseconds from 0 to ${MS_MAX}, not ${ms}`)
+    if (!(ms >= 0 && ms <= MS_MAX)) throw new SepiolaError('EINVAL', `fault '${name}' must be from 0 to ${MS_MAX} milliseconds, not ${ms}`)
   }
 }
 
@@ -46,31 +47,35 @@ function keyOf(name: string): keyof Faults {
   return faultKeys[name as keyof typeof faultKeys]
 }
 
-/** One more fault by its name on the command line: "disk-slow" with "50". @throws SepiolaError EINVAL. */
+/** Adds a fault by its command-line name, such as "disk-slow" with the value "50". @throws SepiolaError EINVAL. */
 export function withFault(faults: Faults, name: string, value: string | undefined): Faults {
   const key = keyOf(name)
   if (key !== 'diskSlowMs' && key !== 'netDelayMs') {
-    if (value !== undefined) throw new SepiolaError('EINVAL', `${name} takes no value, not '${value}'`)
+    if (value !== undefined) throw new SepiolaError('EINVAL', `${name} does not accept a value, but '${value}' was given`)
     return { ...faults, [key]: true }
   }
   const ms = /^\d{1,8}$/.test(value ?? '') ? Number(value) : Number.NaN
-  if (!(ms >= 1 && ms <= MS_MAX)) throw new SepiolaError('EINVAL', `${name} takes milliseconds from 1 to ${MS_MAX}, not '${value ?? ''}'`)
+  if (!(ms >= 1 && ms <= MS_MAX))
+    throw new SepiolaError('EINVAL', `invalid value '${value ?? ''}' for ${name}: expected milliseconds from 1 to ${MS_MAX}`)
   return { ...faults, [key]: ms }
 }
-/** One fault less, by its name; "s3" takes all of a gateway's requests. @throws SepiolaError EINVAL. */
+/** Removes a fault by its command-line name. "s3" removes all S3 faults. @throws SepiolaError EINVAL. */
 export function withoutFault(faults: Faults, name: string): Faults {
   const { [name === 's3' ? name : keyOf(name)]: _, ...others } = faults
   return others
 }
-/** Faults as the command line names them: ["disk-slow 50"]. */
+/** Formats faults as the command line names them: ["disk-slow 50"]. */
 export const faultTexts = (faults: Faults): string[] => [...machineFaults(faults), ...(faults.s3 ?? []).map(s3FaultText)]
-/** Those of its disk and network. */
+/** Formats only the disk and network faults. */
 export const machineFaults = (faults: Faults): string[] =>
   faultNames.flatMap((name) => {
     const value = faults[faultKeys[name]]
     return value === undefined || value === false ? [] : [value === true ? name : `${name} ${value}`]
   })
-/** What run/faults.json says of each daemon: {"osd.0": ["disk-slow 50"], "rgw.a": [{"id": "...", "on": "PutObject", "status": 503}]}. What is no fault in it counts for nothing. */
+/**
+ * Reads run/faults.json, and ignores invalid entries. The format is
+ * {"osd.0": ["disk-slow 50"], "rgw.a": [{"id": "...", "on": "PutObject", "status": 503}]}.
+ */
 export function readFaults(path: string): Record<string, Faults> {
   let stored: unknown
   try {
@@ -133,7 +138,7 @@ export function injectable(env: Env, daemon = ''): FaultControl {
     env: { ...env, network, disk: disk.disk, kv: disk.kv, diskFaults: () => faults },
     set(next): void {
       faults = next
-      // An OSD sees a real disk fill up, and refuses writes while those under way still fit.
+      // As on a real disk that fills up, an OSD rejects new writes while the writes in flight still succeed.
       ofFiles = daemon.startsWith('osd.') ? { ...next, diskFull: false } : next
       for (const connection of connections) connection.changed()
     },
@@ -142,11 +147,11 @@ export function injectable(env: Env, daemon = ''): FaultControl {
 
 interface DelayedChunk {
   readonly dueMs: number
-  /** undefined: the end of the stream. */
+  /** Undefined marks the end of the stream. */
   readonly chunks: readonly Uint8Array[] | undefined
 }
 
-/** Delays and withholds in both directions, in order. What waits was once read or written in good faith: it arrives when the fault ends. */
+/** Delays or withholds data in both directions, preserving its order. Withheld data is delivered when the fault is cleared. */
 class FaultyConnection implements Connection {
   readonly remote: Connection['remote']
   readonly mustEncrypt: Connection['mustEncrypt']
@@ -174,7 +179,7 @@ class FaultyConnection implements Connection {
     this.mustEncrypt = inner.mustEncrypt
     this.isForDaemonsOnly = inner.isForDaemonsOnly
     inner.onData = (chunk) => this.#received(chunk)
-    // While anything is held, what comes next is not what the receiver waits for next.
+    // While data is queued, the next bytes on the socket are not the bytes that the receiver expects next.
     inner.place = () => (this.#isClear && this.#in.length === 0 && !this.#isPaused ? this.place?.() : undefined)
     inner.onDrain = () => {
       if (this.#out.length === 0) this.onDrain?.()
@@ -187,7 +192,7 @@ class FaultyConnection implements Connection {
         onGone()
         this.onClose?.(error)
       }
-      // The end comes after what was said before it.
+      // Deliver the close after the queued data.
       if (this.#in.length === 0) this.#finish()
       else this.#hold(this.#in, undefined)
     }
@@ -205,13 +210,13 @@ class FaultyConnection implements Connection {
     this.#regulate()
     this.#flush()
   }
-  /** The delay does not run while everything is dropped. */
+  /** No timer is set while `netDrop` blocks all traffic. */
   #hold(queue: DelayedChunk[], chunks: DelayedChunk['chunks']): void {
     const delayMs = this.#faults().netDelayMs ?? 0
     queue.push({ dueMs: this.#env.clock.monotonic() + delayMs, chunks })
     if (!this.#faults().netDrop) this.#env.timers.after(delayMs, () => this.#flush())
   }
-  /** A timer may be early by less than it can tell. */
+  /** Retries shortly if a timer fired a fraction of a millisecond early. */
   #again(queue: readonly DelayedChunk[], now: number): void {
     const [first] = queue
     if (first && first.dueMs > now && first.dueMs - now < 2) this.#env.timers.after(1, () => this.#flush())
@@ -295,9 +300,9 @@ class FaultyConnection implements Connection {
 const HELD_BYTES_MAX = 4 << 20
 
 function faultyDisk(env: Env, faults: () => DiskFaults): { disk: Disk; kv: Env['kv'] } {
-  const failed = (path: string): SepiolaError => new SepiolaError('EIO', `${path}: the disk fails ${INJECTED}`)
+  const failed = (path: string): SepiolaError => new SepiolaError('EIO', `${path}: disk I/O error ${INJECTED}`)
   const full = (path: string): SepiolaError => new SepiolaError('ENOSPC', `${path}: no space left on the disk ${INJECTED}`)
-  /** Before each call: slowness and errors. */
+  /** Applies the injected delay and error before a call. */
   async function before<T>(path: string, run: () => Promise<T>): Promise<T> {
     const { diskSlowMs, diskError } = faults()
     if (diskSlowMs) await new Promise<void>((resolve) => env.timers.after(diskSlowMs, resolve))

@@ -2,15 +2,15 @@
 import type { Connection, Disk, DiskFile, Env, Kv, Listener, TimerHandle } from '../../src/env/mod.ts'
 
 /**
- * An Env for a daemon inside a shared process that can be killed as a process can: from `kill()` on, no timer, connection, disk or
- * store call of that life does or answers anything. What was handed to the operating system before stays, as with SIGKILL.
+ * Wraps an Env so that an in-process daemon can be killed like a process. After `kill()`, none of its timers, connections, disk calls or
+ * store calls has any effect or completes. As with SIGKILL, data that was already handed to the operating system is kept.
  */
 export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused(paused: boolean): void } {
   let alive = true
   let paused = false
   const parked: (() => void)[] = []
   const cleanups = new Set<() => void | Promise<void>>()
-  const underWay = new Set<Promise<unknown>>()
+  const inFlight = new Set<Promise<unknown>>()
   const never = <T>(): Promise<T> => new Promise<T>(() => {})
   const run = (callback: () => void): void => {
     if (!alive) return
@@ -26,11 +26,14 @@ export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused
       )
     })
   }
-  /** For calls that take or give back what a process holds: a kill waits for them, so that the next life finds no store, lock or port taken. */
+  /**
+   * Wraps calls that acquire or release a resource. A kill waits for them, so that the restarted daemon finds its store, lock and port
+   * free.
+   */
   const holding = <T>(start: () => Promise<T>): Promise<T> =>
     whileAlive(() => {
-      const call = start().finally(() => underWay.delete(call))
-      underWay.add(call)
+      const call = start().finally(() => inFlight.delete(call))
+      inFlight.add(call)
       return call
     })
   const track = (timer: TimerHandle): TimerHandle => {
@@ -44,7 +47,7 @@ export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused
   const after = (delayMs: number, callback: () => void): TimerHandle => {
     const timer = track(
       env.timers.after(delayMs, () => {
-        timer.cancel() // one that has fired is not kept
+        timer.cancel() // stop tracking a timer that has fired
         run(callback)
       }),
     )
@@ -73,7 +76,7 @@ export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused
       const kept = paused ? chunk.slice() : chunk
       run(() => connection.onData?.(kept))
     }
-    // While chunks are parked, what comes next is not what the receiver waits for next.
+    // While chunks are parked, the next bytes on the socket are not the bytes that the receiver expects next.
     inner.place = () => (paused ? undefined : connection.place?.())
     inner.onDrain = () => run(() => connection.onDrain?.())
     inner.onClose = (error) => {
@@ -193,10 +196,10 @@ export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused
       const cleanUp = (): Promise<unknown> => {
         const all = [...cleanups]
         cleanups.clear()
-        return Promise.allSettled([...underWay, ...all.map(async (cleanup) => cleanup())])
+        return Promise.allSettled([...inFlight, ...all.map(async (cleanup) => cleanup())])
       }
       await cleanUp()
-      // What was being opened is open by now.
+      // Close the resources that were still being opened during the first pass.
       await cleanUp()
     },
   }

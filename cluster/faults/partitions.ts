@@ -1,15 +1,15 @@
 // Network partitions between daemons on the real Env.
 //
-// Every connection has one initiator, and it knows whom it calls by the port. So a partition is enforced by initiators alone:
-// new calls across it hang until they time out, established ones carry nothing in either direction until it heals.
+// The initiator of a connection knows from the address which daemon it calls, so only initiators enforce a partition. New connections
+// across it hang until they time out. Established connections carry no data in either direction until it heals.
 import { readFileSync } from 'node:fs'
 import { SepiolaError } from '../../src/base/mod.ts'
 import type { Connection, Endpoint, Env, Network } from '../../src/env/mod.ts'
 
-/** Groups of daemon names; daemons in different groups cannot reach each other, whoever is in no group reaches all. */
+/** Groups of daemon names. Daemons in different groups cannot reach each other. A daemon that is in no group reaches all others. */
 export type Partition = readonly (readonly string[])[]
 
-/** What run/partition.json says. */
+/** Reads run/partition.json. */
 export function readPartition(path: string): Partition {
   try {
     const value: unknown = JSON.parse(readFileSync(path, 'utf8'))
@@ -97,7 +97,7 @@ export interface PartitionControl {
   set(partition: Partition): void
 }
 
-/** Wraps a daemon's network. `nameOf` tells which daemon listens on a port; undefined: never separated. */
+/** Wraps a daemon's network. `nameOf` returns the daemon at an address, or undefined for an address that is never partitioned. */
 export function partitionable(env: Env, self: string, nameOf: (to: Endpoint) => string | undefined): PartitionControl {
   let partition: Partition = []
   const open = new Map<StallableConnection, string>()

@@ -1,11 +1,11 @@
-// S3 faults of a gateway between whoever injects them and the gateway: in words, in run/faults.json, and how often each has happened. The file of faults
-// is written by those who inject, the file of uses by the gateway alone: neither undoes what the other says.
+// Formatting, storage and use counts of injected S3 faults. Only the injecting process writes run/faults.json, and only the gateway writes
+// its file of use counts, so neither overwrites the other's changes.
 import { randomUUID } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { SepiolaError } from '../../src/base/mod.ts'
 import type { S3Fault } from '../../src/rgw/mod.ts'
 
-/** As it is kept: uses are counted by its id. */
+/** A stored fault. Its uses are counted by id. */
 export interface StoredS3Fault extends S3Fault {
   readonly id: string
 }
@@ -38,7 +38,7 @@ export function readUses(path: string): FaultUses {
   }
 }
 
-/** What is left of faults after their uses: those that have happened often enough are over. */
+/** Subtracts the uses from each fault's `times`, and drops the faults that are used up. */
 export const remainingFaults = (faults: readonly S3Fault[], uses: FaultUses): S3Fault[] =>
   faults.flatMap((fault) => {
     if (fault.times === undefined) return [fault]
@@ -46,13 +46,13 @@ export const remainingFaults = (faults: readonly S3Fault[], uses: FaultUses): S3
     return times > 0 ? [{ ...fault, times }] : []
   })
 
-/** With one more, if any; those of faults that are no more are forgotten. */
+/** Returns the counts with `used` incremented, and without the faults that no longer exist. */
 export const usesWith = (uses: FaultUses, faults: readonly S3Fault[], used?: S3Fault): FaultUses =>
   Object.fromEntries(
     faults.filter(isStoredFault).map(({ id }) => [id, (uses[id] ?? 0) + (used && isStoredFault(used) && used.id === id ? 1 : 0)]),
   )
 
-/** As the command line takes it: s3 'PutObject photos/*' --status 503 --times 2. */
+/** Formats a fault in command-line syntax: s3 'PutObject photos/*' --status 503 --times 2. */
 export function s3FaultText({ on, status, code, cut, half, after, delayMs, times }: S3Fault): string {
   const flags = [
     status !== undefined && `--status ${status}`,
@@ -66,11 +66,11 @@ export function s3FaultText({ on, status, code, cut, half, after, delayMs, times
   return ['s3', `'${on}'`, ...flags.filter(Boolean)].join(' ')
 }
 
-/** @throws SepiolaError EINVAL for faults that no gateway takes, and for those of another daemon. */
+/** Validates the S3 faults for a daemon. @throws SepiolaError EINVAL if a fault is invalid or the daemon is not a gateway. */
 export async function checkS3Faults(daemon: string, { s3 }: { readonly s3?: readonly S3Fault[] }): Promise<void> {
   if (!s3?.length) return
   if (!daemon.startsWith('rgw.'))
-    throw new SepiolaError('EINVAL', `${daemon} answers no S3 requests: faults of S3 are for rgw.a and the like`)
+    throw new SepiolaError('EINVAL', `cannot inject S3 faults into ${daemon}: they apply only to gateways, such as rgw.a`)
   const { checkFault } = await import('../../src/rgw/mod.ts')
   for (const fault of s3) checkFault(fault)
 }

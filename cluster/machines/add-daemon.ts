@@ -1,4 +1,5 @@
-// Adds a daemon while a cluster lives. The first machine makes it by client.admin's rights; one that has joined asks the monitors for it.
+// Adds a daemon to a running cluster. The first machine creates it as client.admin. A machine that has joined requests it from the
+// monitors.
 import type { AdminCommand } from '../../src/datadir/keys.ts'
 import { type ClusterLayout, daemonsOf, hasJoined, type JoinedLayout, readLayout } from '../../src/datadir/layout.ts'
 import { checkJoined } from '../config/machine-settings.ts'
@@ -13,7 +14,7 @@ const QUORUM_MS = 30_000
 async function requestDaemon(dir: string, kind: 'osd' | 'mds' | 'rgw'): Promise<{ name: string; layout: ClusterLayout }> {
   const was = readLayout(dir) as JoinedLayout
   await using session = await openSession(was.monHosts, ownCaller(dir, was), QUORUM_MS)
-  // Without the OSDs that have been purged.
+  // This update drops the OSDs that have been purged.
   const before = (await updateMembership(dir, was, {}, session)) as JoinedLayout
   const wanted = { [kind === 'osd' ? 'osds' : kind]: before[`${kind}s`].length + 1 }
   checkJoined(wanted)
@@ -22,22 +23,29 @@ async function requestDaemon(dir: string, kind: 'osd' | 'mds' | 'rgw'): Promise<
   return { name: added?.name as string, layout }
 }
 
-/** It is part of the directory once this resolves, and starts like any other. @throws SepiolaError EINVAL, EBUSY. */
+/** Creates an OSD in the data directory, without starting it. @throws SepiolaError EINVAL, EBUSY. */
 export const addOsd = (dir: string, place: OsdPlace, command: AdminCommand): Promise<{ name: string; layout: ClusterLayout }> =>
   withDirectoryLock(dir, () => {
     if (!hasJoined(readLayout(dir))) return makeOsd(dir, place, command)
     if (Object.values(place).some((bucket) => bucket !== undefined))
-      throw invalid("the OSDs of a machine that has joined are in its own host, which 'osd crush move' puts into a rack")
+      throw invalid(
+        "cannot choose a CRUSH location on a machine that has joined: its OSDs are always in its own host. Move that host with 'osd crush move'",
+      )
     return requestDaemon(dir, 'osd')
   })
 
-/** Likewise. @param id of a monitor. @returns its name. @throws SepiolaError EINVAL, EEXIST, EBUSY. */
+/**
+ * Creates a monitor, metadata server or gateway in the data directory, without starting it.
+ * @param id the id for a monitor.
+ * @returns the daemon's name.
+ * @throws SepiolaError EINVAL, EEXIST, EBUSY.
+ */
 export const addServer = (dir: string, kind: 'mon' | 'mds' | 'rgw', command: AdminCommand, id?: string): Promise<string> =>
   withDirectoryLock(dir, async () => {
     const layout = readLayout(dir)
     if (!hasJoined(layout)) return makeServer(dir, kind, command, id)
     if (kind !== 'mon') return (await requestDaemon(dir, kind)).name
     throw invalid(
-      `a machine that has joined gets a monitor by 'sepiola down', then 'sepiola join --token TOKEN --mons ${layout.mons.length + 1}'`,
+      `to add a monitor to a machine that has joined, run 'sepiola down', then 'sepiola join --token TOKEN --mons ${layout.mons.length + 1}'`,
     )
   })

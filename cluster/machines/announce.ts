@@ -1,4 +1,4 @@
-// The first machine tells the monitors what it runs, and what machines that join need to know.
+// The announcement with which the first machine reports its daemons to the monitors, along with the settings that joining machines need.
 
 import { utf8 } from '../../src/base/mod.ts'
 import { crushLocation } from '../../src/datadir/identity.ts'
@@ -15,7 +15,7 @@ async function tlsOf(dir: string, layout: ClusterLayout): Promise<SharedTlsSetti
   return { ca: files.ca, pin: pinOf(anchorOf(files) ?? files.ca), names: sharedNames(layout.s3) }
 }
 
-/** Nothing is written where the monitors know it already. */
+/** The monitors commit nothing if the announcement is unchanged. */
 export async function announce(dir: string, layout: ClusterLayout, command: AdminCommand): Promise<void> {
   const { store, size, sizeGrows, options, s3 } = layout
   const ids = (daemons: readonly { readonly id: string }[]): string[] => daemons.map(({ id }) => id)

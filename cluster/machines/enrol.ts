@@ -1,8 +1,9 @@
-// Makes the directory of a machine that joins. No daemon runs yet, so whatever fails is taken back whole.
+// Creates the data directory of a joining machine. No daemon is running yet, so any failure is rolled back completely.
 //
 //   joining.json (uuid, key) -> machine join -> keys and certificates -> machine update -> cluster.json
 //
-// A join that was killed has left joining.json, and the next one is the same machine to the monitors. They forget one that never gets to `update`.
+// A join that was killed leaves joining.json, so the monitors recognise the next attempt as the same machine. They forget a machine that
+// never reaches `update`.
 
 import { randomBytes, randomUUID } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
@@ -41,14 +42,13 @@ function identityIn(dir: string): Identity {
 /** @throws SepiolaError EINVAL, ENOENT. */
 async function check(dir: string, host: string, { from, caller }: JoinSession, { tls }: ClusterOptions): Promise<void> {
   await checkHost(host)
-  if (isLoopback(host) && !isLoopback(from))
-    throw invalid(`the cluster's other machines cannot call ${host}: leave --host out, and it is ${from}`)
+  if (isLoopback(host) && !isLoopback(from)) throw invalid(`the cluster's other machines cannot reach ${host}: omit --host to use ${from}`)
   if (tls !== undefined && Boolean(tls) !== Boolean(caller.tls))
-    throw invalid(`the cluster speaks ${caller.tls ? 'TLS' : 'no TLS'}, and so must this machine`)
+    throw invalid(`the cluster ${caller.tls ? 'uses' : 'does not use'} TLS, and this machine must have the same setting`)
   if (typeof tls === 'object') assertCertificateFor(dir, host, undefined, tls)
 }
 
-/** In a directory that has been claimed, and has no cluster. @returns what the monitors have answered first. */
+/** The caller must hold the lock of a directory that has no cluster. @returns the monitors' reply to `machine join`. */
 export async function enrol(dir: string, entry: JoinSession, asked: ClusterOptions): Promise<JoinReply> {
   const { host = entry.from, machine, tls } = asked
   await check(dir, host, entry, asked)
@@ -85,7 +85,7 @@ export async function enrol(dir: string, entry: JoinSession, asked: ClusterOptio
     noteAuthority(dir, layout)
     await using session = await openSession(entry.monHosts, own, CONFIRM_MS, asked.signal)
     await session.send({ prefix: 'machine update', name }, application)
-    // Its certificate for S3, where it makes its own, comes with the start.
+    // If the machine generates its own S3 certificate, it does so at startup.
     finishCreation(dir, layout.s3.tls === 'own' ? { ...layout, s3: { ...layout.s3, tls: undefined } } : layout, true)
     removeFile(paths.joining(dir))
     return admission
@@ -93,7 +93,10 @@ export async function enrol(dir: string, entry: JoinSession, asked: ClusterOptio
     const isKnown = own ? !(await withdraw(entry.monHosts, own, name)) : wasBegun
     if (!isKnown) clearDirectory(dir)
     if (error instanceof SepiolaError && error.code === 'EACCES' && error.message.startsWith('access denied'))
-      throw new SepiolaError('EACCES', `${entry.caller.name} may not let machines in: use a token, or the keyring of client.admin`)
+      throw new SepiolaError(
+        'EACCES',
+        `${entry.caller.name} does not have permission to add machines: use a token, or the keyring of client.admin`,
+      )
     throw error
   }
 }
@@ -102,7 +105,7 @@ const writeKeyring = (path: string, { name, key }: Caller): void =>
   writeFileDurably(path, formatKeyring(new Map([[name, { key, caps: {} }]])))
 
 const WITHDRAW_MS = 5000
-/** @returns whether the monitors have forgotten the machine. They refuse where it may hold data. */
+/** @returns whether the monitors removed the machine. They refuse if it may hold data. */
 export async function withdraw(monHosts: readonly string[], caller: Caller, name: string): Promise<boolean> {
   try {
     await using session = await openSession(monHosts, caller, WITHDRAW_MS, AbortSignal.timeout(2 * WITHDRAW_MS))

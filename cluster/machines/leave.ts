@@ -1,4 +1,5 @@
-// A machine leaves its cluster for good: data moves away while its daemons run, then they stop, the monitors forget it, and its files go.
+// Permanent removal of a machine from its cluster. Its data is drained while its daemons run. Then the daemons stop, the monitors remove
+// the machine, and its files are deleted.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { checkOptions, fromUtf8, hostPort, SepiolaError } from '../../src/base/mod.ts'
 import { abandonCreation, clearDirectory } from '../../src/datadir/creation.ts'
@@ -25,7 +26,7 @@ async function untilDrained({ command }: Session, { osds }: ClusterLayout, { sig
   for (; osds.length > 0; await sleep(POLL_MS, undefined, { signal })) {
     const { pgmap } = await askMonitors<{ pgmap: { pgs_by_state: { state_name: string; count: number }[] } }>(command, { prefix: 'status' })
     const unclean = pgmap.pgs_by_state.filter(({ state_name }) => !state_name.split('+').includes('clean'))
-    onProgress?.(`data leaves this machine: ${unclean.map(({ count, state_name }) => `${count} PGs ${state_name}`).join(', ')}`)
+    onProgress?.(`moving data off this machine: ${unclean.map(({ count, state_name }) => `${count} PGs ${state_name}`).join(', ')}`)
     if (unclean.length > 0) continue
     try {
       await command({ prefix: 'osd safe-to-destroy', ids: osds.map(({ id }) => id) })
@@ -36,13 +37,13 @@ async function untilDrained({ command }: Session, { osds }: ClusterLayout, { sig
   }
 }
 
-/** Monitors go one at a time, and OSDs that have just stopped may still be up in the map. */
+/** Repeats `machine rm`, because monitors are removed one at a time and OSDs that have just stopped may still be up in the map. */
 async function untilRemoved({ command }: Session, name: string, signal: AbortSignal | undefined): Promise<void> {
   for (const until = performance.now() + 4 * QUORUM_MS; ; await sleep(POLL_MS, undefined, { signal })) {
     try {
       if (fromUtf8(await command({ prefix: 'machine rm', name })) === '') return
     } catch (error) {
-      // The answer was lost with the monitor that gave it, and the machine's key has gone.
+      // The reply was lost with the monitor that sent it, and the machine's key has been removed.
       if (codeOf(error) === 'EACCES') return
       if ((codeOf(error) !== 'EBUSY' && codeOf(error) !== 'EAGAIN') || performance.now() > until) throw error
     }
@@ -50,14 +51,16 @@ async function untilRemoved({ command }: Session, name: string, signal: AbortSig
 }
 
 /**
- * Interrupted, it goes on when it is called again. The keyring of client.admin stays: it may be the only one. So does every file that Sepiola did not create.
- * @returns the machine's name. @throws SepiolaError EBUSY (the cluster cannot do without it), EEXIST (a daemon's folder holds foreign files), ETIMEDOUT, EINVAL.
+ * Removes this machine from its cluster. If it is interrupted, call it again to continue. The client.admin keyring is kept, because it may
+ * be the only copy. Files that Sepiola did not create are kept too.
+ * @returns the machine's name.
+ * @throws SepiolaError EBUSY (the cluster needs the machine), EEXIST (a daemon's folder holds foreign files), ETIMEDOUT, EINVAL.
  */
-export async function leave(dir: string, leaving: LeaveOptions = {}): Promise<string> {
-  checkOptions(leaving, { signal: 'signal', onProgress: 'function' })
+export async function leave(dir: string, options: LeaveOptions = {}): Promise<string> {
+  checkOptions(options, { signal: 'signal', onProgress: 'function' })
   const layout = readLayout(dir)
   if (!isAmongOthers(dir, layout))
-    throw new SepiolaError('EINVAL', `no other machine is part of the cluster in ${dir}: 'sepiola down' stops it`)
+    throw new SepiolaError('EINVAL', `cannot leave: the cluster in ${dir} has no other machines; to stop it, use 'sepiola down'`)
   return withDirectoryLock(dir, async () => {
     await assertRunFilesKept(dir, layout)
     assertReplaceable(
@@ -65,17 +68,17 @@ export async function leave(dir: string, leaving: LeaveOptions = {}): Promise<st
       daemonsOf(layout).map((daemon) => daemon.name),
     )
     const name = layout.machine?.name ?? (crushLocation()['host'] as string)
-    const { monHosts, failures } = await probeMonitors(layout.monHosts, leaving.signal)
+    const { monHosts, failures } = await probeMonitors(layout.monHosts, options.signal)
     if (monHosts.length === 0) throw new SepiolaError('ETIMEDOUT', `no monitor can be reached (${failures.join('; ')})`)
     const caller = ownCaller(dir, layout)
     const runner = processRunner(dir, () => layout)
-    // Its own monitors are about to go: those that stay tell how that has ended.
+    // This machine's monitors are about to be removed, so use the remaining monitors to learn the outcome.
     const staying = monHosts.filter((at) => !layout.mons.map(hostPort).includes(at))
-    await using session = await openSession(staying.length > 0 ? staying : monHosts, caller, QUORUM_MS, leaving.signal)
+    await using session = await openSession(staying.length > 0 ? staying : monHosts, caller, QUORUM_MS, options.signal)
     await session.command({ prefix: 'machine drain', name })
-    await untilDrained(session, layout, leaving)
+    await untilDrained(session, layout, options)
     await stopAll({ ...layout, mons: [] }, runner)
-    await untilRemoved(session, name, leaving.signal)
+    await untilRemoved(session, name, options.signal)
     await stopAll(layout, runner)
     abandonCreation(dir)
     clearDirectory(dir, hasJoined(layout) ? [] : [paths.keyring(dir)])

@@ -1,4 +1,4 @@
-// The daemons of a machine that has joined: it asks the monitors for those that it is to have, and keeps what they answer.
+// The daemons of a machine that has joined. The machine requests them from the monitors and stores the reply.
 import { createHash, createPublicKey } from 'node:crypto'
 import { existsSync, readFileSync } from 'node:fs'
 import { SepiolaError } from '../../src/base/mod.ts'
@@ -27,21 +27,21 @@ import type { Session } from './session.ts'
 
 export type DaemonRequest = Pick<ClusterOptions, 'osds' | 'mds' | 'rgw' | 'portBase' | 's3Port' | 's3Host'>
 
-/** The layout that a machine is to have. New daemons have their ports, and no ids yet. */
+/** The target layout of a machine. New daemons have ports but no ids yet. */
 export type PlannedLayout = JoinedLayout
 const NO_ID = -1
 
-/** Without a gateway a machine is not told the S3 keys. */
+/** Placeholder settings. A machine without a gateway does not receive the S3 keys. */
 export const NO_S3: S3Settings = { region: 'us-east-1', accessKeyId: '', secretAccessKey: '' }
 const DEFAULT_PORTS = { portBase: 6789, s3Port: 9000 }
 
-/** The same whenever it is asked for again. */
+/** The uuid is deterministic, so that a repeated request names the same OSD. */
 function uuidOfOsd(machine: string, n: number): string {
   const hex = createHash('sha256').update(`${machine} ${n}`).digest('hex')
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-8${hex.slice(13, 16)}-a${hex.slice(17, 20)}-${hex.slice(20, 32)}`
 }
 
-/** Hands out ports: those that were asked for, else the usual ones where they are free, else any. */
+/** Returns a port allocator. It uses the requested ports, otherwise the default ports if they are free, otherwise any free port. */
 export function portChooser(layout: ClusterLayout, { portBase, s3Port }: DaemonRequest) {
   const taken = portsOf(layout)
   return async (kind: 'mon' | 'grpc' | 'osd' | 'mds' | 'rgw', host: string): Promise<number> => {
@@ -54,7 +54,10 @@ export function portChooser(layout: ClusterLayout, { portBase, s3Port }: DaemonR
   }
 }
 
-/** OSDs stay; metadata servers and gateways come and go. @throws SepiolaError EBUSY, EINVAL (ports). */
+/**
+ * Plans the layout. OSDs are only added, whereas metadata servers and gateways are added or removed. @throws SepiolaError EBUSY or EINVAL
+ * (ports).
+ */
 export async function planFor(layout: JoinedLayout, wanted: DaemonRequest): Promise<PlannedLayout> {
   const { host, name, joined } = layout.machine
   const choose = portChooser(layout, wanted)
@@ -77,10 +80,10 @@ export async function planFor(layout: JoinedLayout, wanted: DaemonRequest): Prom
   }
 }
 
-/** @param key the machine's. */
+/** @param key the machine's key. */
 export function applicationFor(dir: string, { machine, osds, mdss, rgws, tls }: PlannedLayout, key: Uint8Array, mons = 0): JoinRequest {
   const { name, host, joined } = machine
-  // The private key stays here.
+  // The private key never leaves this machine.
   const secret = tls && !joined.bringsCertificate ? readFileSync(paths.tlsFile(dir, 'key')) : undefined
   const publicKey = secret && (createPublicKey(secret).export({ type: 'spki', format: 'pem' }) as string)
   return {
@@ -96,7 +99,7 @@ export function applicationFor(dir: string, { machine, osds, mdss, rgws, tls }: 
   }
 }
 
-/** Writes keys, certificates and requests for new stores. @returns the layout that goes with them, which is not written yet. */
+/** Writes keys, certificates and mkfs requests. @returns the matching layout, which the caller must write. */
 export async function storeAdmission(dir: string, plan: PlannedLayout, admission: JoinReply): Promise<JoinedLayout> {
   const { fsid, name, charter, certificate } = admission
   const { machine } = plan
@@ -137,7 +140,7 @@ function storeKey(dir: string, daemon: string, keyring: string, isNewOsd: boolea
   const data = paths.data(dir, daemon)
   if (isNewOsd) {
     if (isAlive(daemonState(dir, daemon)))
-      throw new SepiolaError('EBUSY', `${daemon} has been purged and still runs: end it with 'sepiola cluster kill ${daemon}'`)
+      throw new SepiolaError('EBUSY', `${daemon} has been purged but is still running: stop it with 'sepiola cluster kill ${daemon}'`)
     assertReplaceable(dir, [daemon])
     emptyDaemonFolder(dir, daemon)
   } else if (daemon.startsWith('osd.') && !(existsSync(data) && isOwned(dir, daemon))) return // its disk is missing, or is the wrong disk
@@ -145,7 +148,10 @@ function storeKey(dir: string, daemon: string, keyring: string, isNewOsd: boolea
   if (isNewOsd) requestMkfs(dir, daemon)
 }
 
-/** In a directory that has been claimed: brings it and the monitors to what is wanted. @throws SepiolaError EACCES, EBUSY, EINVAL. */
+/**
+ * Applies the requested daemon counts to the monitors and the directory. The caller must hold the directory lock. @throws SepiolaError
+ * EACCES, EBUSY, EINVAL.
+ */
 export async function updateMembership(dir: string, before: JoinedLayout, wanted: DaemonRequest, session: Session): Promise<ClusterLayout> {
   const plan = await planFor(before, wanted)
   // The monitors choose the ids, and must not create a daemon whose folder is then refused.
@@ -159,7 +165,7 @@ export async function updateMembership(dir: string, before: JoinedLayout, wanted
   const application = applicationFor(dir, plan, ownCredentials(dir, before).key)
   const admission = await session.send<JoinReply>({ prefix: 'machine update', name: before.machine.name }, application)
   const layout = await storeAdmission(dir, plan, admission)
-  // Of a cluster without an authority, each machine makes its own for S3.
+  // If the cluster has no CA, each machine creates its own for S3.
   if (layout.s3.tls === 'own') await useS3Tls(dir, { ...layout, s3: before.s3.tls ? layout.s3 : { ...layout.s3, tls: undefined } }, true)
   writeLayout(dir, layout)
   const gone = daemonsOf(before).filter(({ name, kind }) => kind !== 'osd' && !daemonsOf(layout).some((one) => one.name === name))

@@ -1,4 +1,4 @@
-// Finds out within seconds which monitors can be reached from here, and why the others cannot.
+// Probes the monitors from this machine, and reports within seconds which are reachable and why the others are not.
 import { connect } from 'node:net'
 import type { DetailedPeerCertificate } from 'node:tls'
 import { hostPort, parseMonHosts, SepiolaError } from '../../src/base/mod.ts'
@@ -8,20 +8,20 @@ import type { Endpoint } from '../../src/env/mod.ts'
 const PROBE_TIMEOUT_MS = 3000
 
 export interface Reachability {
-  /** Those at which something listens. */
+  /** The addresses that accepted a connection. */
   readonly monHosts: readonly string[]
-  /** The address of this machine from which they were called. */
+  /** This machine's source address for those connections. */
   readonly from: string | undefined
-  /** Of each other one. */
+  /** The reason for each unreachable address. */
   readonly failures: readonly string[]
 }
 
 const REASONS: Readonly<Record<string, string>> = {
-  ECONNREFUSED: 'nothing listens there',
-  ENETUNREACH: 'this machine has no route to it',
-  EHOSTUNREACH: 'its host cannot be reached',
-  ENOTFOUND: 'no address is known for that name',
-  EAI_AGAIN: 'no address is known for that name',
+  ECONNREFUSED: 'connection refused',
+  ENETUNREACH: 'network is unreachable',
+  EHOSTUNREACH: 'host is unreachable',
+  ENOTFOUND: 'cannot resolve the host name',
+  EAI_AGAIN: 'cannot resolve the host name',
 }
 
 function call(to: Endpoint, signal: AbortSignal | undefined): Promise<{ readonly from: string } | { readonly failure: string }> {
@@ -33,7 +33,7 @@ function call(to: Endpoint, signal: AbortSignal | undefined): Promise<{ readonly
     }
     const fail = (why: string): void => end({ failure: `${hostPort(to)}: ${why}` })
     socket.once('connect', () => end({ from: socket.localAddress ?? '' }))
-    socket.once('timeout', () => fail(`no answer in ${PROBE_TIMEOUT_MS / 1000} s`))
+    socket.once('timeout', () => fail(`no response within ${PROBE_TIMEOUT_MS / 1000} s`))
     socket.on('error', ({ code = '', message }: NodeJS.ErrnoException) => fail(REASONS[code] ?? message))
   })
 }
@@ -48,7 +48,7 @@ export async function probeMonitors(monHosts: readonly string[], signal?: AbortS
   }
 }
 
-/** The certificates that a server shows, unchecked; none where it speaks no TLS. Nothing is sent to it. */
+/** Returns a server's unverified certificate chain, or an empty list if it does not use TLS. No application data is sent. */
 function chainOf(to: Endpoint): Promise<string[]> {
   return new Promise((resolve) => {
     const socket = process.getBuiltinModule('node:tls').connect({ ...to, rejectUnauthorized: false, timeout: PROBE_TIMEOUT_MS })
@@ -64,11 +64,14 @@ function chainOf(to: Endpoint): Promise<string[]> {
   })
 }
 
-/** The certificate that a token pins, from any monitor that shows it: connections are then checked against it. @throws SepiolaError EACCES. */
+/**
+ * Fetches the CA certificate that a token pins from any monitor that presents it. Later connections are verified against it. @throws
+ * SepiolaError EACCES.
+ */
 export async function pinnedAuthority(monHosts: readonly string[], pin: string): Promise<string> {
   const shown = (await Promise.all(parseMonHosts(monHosts).map(chainOf))).flat()
   const ca = shown.find((pem) => pinOf(pem) === pin)
   if (ca) return ca
-  const what = shown.length > 0 ? 'shows a certificate of another authority' : 'speaks no TLS'
-  throw new SepiolaError('EACCES', `${monHosts.join(', ')} ${what}: it is no monitor of the cluster that made the token`)
+  const what = shown.length > 0 ? 'presents a certificate from a different CA' : 'does not use TLS'
+  throw new SepiolaError('EACCES', `${monHosts.join(', ')} ${what}, so it is not a monitor of the cluster that issued the token`)
 }

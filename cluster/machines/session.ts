@@ -1,4 +1,4 @@
-// A session with the monitors for commands alone: it needs no right to any map, which a token does not have.
+// A monitor session for commands only. It needs no capability to read maps, which a token does not grant.
 import { entity, errorCodeOf, fromUtf8, Options, parseMonHosts, SepiolaError, silentLogger, utf8 } from '../../src/base/mod.ts'
 import { ownCredentials } from '../../src/datadir/identity.ts'
 import type { AdminCommand } from '../../src/datadir/keys.ts'
@@ -11,12 +11,12 @@ export interface Caller {
   readonly name: string
   readonly key: Uint8Array
   readonly tls: { readonly ca: string } | undefined
-  /** In place of the monitors' words for a key that they do not know. */
+  /** The message to use instead of the monitors' if they reject the key. */
   readonly refused?: string | undefined
 }
 export interface Session extends AsyncDisposable {
   readonly command: AdminCommand
-  /** With JSON as the command's data, and as its answer. */
+  /** Runs a command with JSON input and parses its JSON output. */
   send<T>(args: Readonly<Record<string, unknown>>, data: object): Promise<T>
 }
 
@@ -52,8 +52,8 @@ export async function openSession(monHosts: readonly string[], caller: Caller, t
   }
 }
 
-/** The machine of a directory itself. */
+/** Returns the credentials of the directory's own machine. */
 export function ownCaller(dir: string, layout: ClusterLayout): Caller {
-  const refused = `the cluster no longer knows the machine ${layout.machine?.name}: it has been removed. To join again, delete ${dir} first`
+  const refused = `the machine ${layout.machine?.name} has been removed from the cluster. To join again, delete ${dir} first`
   return { ...ownCredentials(dir, layout), tls: clientTls(dir, layout), refused: hasJoined(layout) ? refused : undefined }
 }

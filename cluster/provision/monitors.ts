@@ -1,4 +1,5 @@
-// Monitors that come and go while a cluster lives. A new one is only prepared here: once started, it copies the others' store and asks to be added.
+// Adds and removes monitors in a running cluster. A new monitor is only prepared here. Once started, it copies the store from the others
+// and asks to be added.
 import { existsSync, readFileSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { pb } from '../../proto/mod.ts'
@@ -17,10 +18,10 @@ import { requestMkfs } from '../daemons/mkfs.ts'
 type Place = ClusterLayout['mons'][number]
 
 const POLL_MS = 50
-/** Among a removed monitor's last words (src/mon/quorum/members.ts). */
+/** Part of the error with which a removed monitor exits (see src/mon). */
 export const REMOVED = 'has been removed from the cluster'
 
-/** The current one, whole: `mon dump` does not show all that a new monitor needs. */
+/** Fetches the complete current monmap. `mon dump` omits fields that a new monitor needs. */
 export async function fetchMonMap(command: AdminCommand): Promise<MonMapSeed> {
   const { fsid, epoch, createdMs, modifiedMs, membersEpoch, mons } = pb.MonMap.decode(await command({ prefix: 'mon getmap' }))
   const at = (addr: pb.Addr.$Properties | null | undefined) => ({ host: addr?.host ?? '', port: addr?.port ?? 0 })
@@ -40,13 +41,13 @@ export function monitorsKey(dir: string): Uint8Array {
       const entry = parseKeyring(textOf(readFileSync(paths.daemonKeyring(dir, `mon.${id}`)))).get(MON_KEY)
       if (entry) return entry.key
     } catch {
-      // Damaged, like its store: another monitor's has the same key.
+      // The keyring is damaged. Every other monitor's keyring has the same key.
     }
   }
-  throw new SepiolaError('ENOENT', `no monitor's keyring in ${dir} holds the monitors' key`)
+  throw new SepiolaError('ENOENT', `cannot find the shared monitor key in any monitor's keyring in ${dir}`)
 }
 
-/** The first of a, b, ..., z, a2, b2, ... that nobody has. */
+/** Returns the first unused name of a, b, ..., z, a2, b2, ... */
 export function freeMonitorName({ mons }: MonMapSeed, taken: readonly string[] = []): string {
   for (let i = 0; ; i++) {
     const name = `${String.fromCharCode(97 + (i % 26))}${i < 26 ? '' : Math.floor(i / 26) + 1}`
@@ -54,16 +55,17 @@ export function freeMonitorName({ mons }: MonMapSeed, taken: readonly string[] =
   }
 }
 
-/** The leader would keep a monitor waiting that may not. @throws as `command` does, with the monitors' sentence. */
+/** Checks in advance that a monitor may join, because the leader would otherwise keep it waiting. @throws the monitors' error. */
 export async function assertMonitorMayJoin(command: AdminCommand): Promise<void> {
   const { num_mons } = await askMonitors<{ num_mons: number }>(command, { prefix: 'mon stat' })
   if (num_mons > 1) await command({ prefix: 'mon ok-to-add-offline' })
 }
 
 /**
- * Any earlier store in its folder is removed when the monitor starts. One that the monmap has already, at this address, may have voted: it takes part only
- * once the others have a quorum without it.
- * @throws SepiolaError EINVAL (the name), EEXIST (the monmap has the name at another address, or the address).
+ * Prepares a monitor's folder. Any earlier store in it is removed when the monitor starts. If the monmap already has the monitor at this
+ * address, it may have voted, so it participates only after the others have a quorum without it.
+ * @throws SepiolaError EINVAL (the name is invalid), EEXIST (the monmap has the name at another address, or the address under another
+ * name).
  */
 export function prepareMonitor(dir: string, place: Place, monmap: MonMapSeed, key: Uint8Array): void {
   const { name } = parseDaemonId(`mon.${place.id}`)
@@ -71,12 +73,12 @@ export function prepareMonitor(dir: string, place: Place, monmap: MonMapSeed, ke
   if (clash)
     throw new SepiolaError(
       'EEXIST',
-      `the cluster has mon.${clash.name} at ${hostPort(clash.addr)}: ${name} cannot be at ${hostPort(place)}`,
+      `cannot add ${name} at ${hostPort(place)}: the cluster already has mon.${clash.name} at ${hostPort(clash.addr)}`,
     )
   requestMonitorStore(dir, place.id, monmap, key)
 }
 
-/** Has a monitor begin with an empty store at its next start. @throws SepiolaError EEXIST if its folder holds foreign files. */
+/** Requests that a monitor begin with an empty store at its next start. @throws SepiolaError EEXIST if its folder holds foreign files. */
 export function requestMonitorStore(dir: string, id: string, monmap: MonMapSeed, key: Uint8Array): void {
   const name = `mon.${id}`
   const keyring = formatKeyring(new Map([[MON_KEY, { key, caps: { mon: 'allow *' } }]]))
@@ -94,12 +96,12 @@ export async function awaitMonitor(command: AdminCommand, id: string, options: {
   const { timeoutMs = 60_000 } = options
   const deadline = performance.now() + timeoutMs
   for (; performance.now() < deadline; await sleep(POLL_MS)) if ((await quorumOf(command)).includes(id)) return
-  throw new SepiolaError('ETIMEDOUT', `mon.${id} has not come to the quorum in ${timeoutMs / 1000} s: its log says what it waits for`)
+  throw new SepiolaError('ETIMEDOUT', `mon.${id} did not join the quorum within ${timeoutMs / 1000} s: see its log for the reason`)
 }
 
 /**
- * Has cluster.json follow the monmap: `monHosts` are those of all monitors, and this directory's own are forgotten once they have been removed.
- * Their folders stay until a monitor takes the name again. For whoever has claimed the directory.
+ * Updates cluster.json from the monmap. `monHosts` lists all monitors, and this directory's monitors are dropped once they have been
+ * removed. Their folders are kept until a monitor reuses the name. The caller must hold the directory lock.
  */
 function follow(dir: string, monmap: MonMapSeed): ClusterLayout {
   const layout = readLayout(dir)
@@ -110,15 +112,18 @@ function follow(dir: string, monmap: MonMapSeed): ClusterLayout {
   return next
 }
 
-/** By its address too, unless it does not run: another machine's monitor may have the name now, but one that has moved has yet to say so. */
+/**
+ * Whether the monitor is in the monmap. A different address counts only if the monitor exited as removed: another machine's monitor may
+ * have taken the name, but a monitor that moved may not have reported its new address yet.
+ */
 const isIn = ({ mons }: MonMapSeed, dir: string, place: Place): boolean =>
   mons.some(({ name, addr }) => name === place.id && (hostPort(addr) === hostPort(place) || !exitedAsRemoved(dir, place)))
 const exitedAsRemoved = (dir: string, { id }: Place): boolean => daemonState(dir, `mon.${id}`).ended?.includes(REMOVED) === true
-/** It is about to be added, or to hear that it has been removed. */
+/** Whether the monitor may still be added, or may still learn that it has been removed. */
 const isUndecided = (dir: string, { id }: Place): boolean =>
   existsSync(paths.mkfs(dir, `mon.${id}`)) || isAlive(daemonState(dir, `mon.${id}`))
 
-/** As `follow`, at a start: waits a while for monitors that run and are not in the monmap to be added, or to end. */
+/** Like `follow`, at startup. It waits up to `withinMs` for running monitors that are not in the monmap to be added or to exit. */
 export async function settleMonitors(dir: string, command: AdminCommand, withinMs: number): Promise<void> {
   const deadline = performance.now() + withinMs
   for (; ; await sleep(POLL_MS)) {
@@ -128,18 +133,20 @@ export async function settleMonitors(dir: string, command: AdminCommand, withinM
 }
 
 /**
- * Makes a place for one more monitor beside this directory's, for whoever has claimed it. It joins when it is started.
- * @param id where `mon add` has entered that name, the monitor takes that address.
- * @returns its name. @throws SepiolaError EINVAL, EEXIST, EBUSY, ENOENT (the directory has no monitor whose key it could have).
+ * Prepares another monitor in this directory. The monitor joins when it is started. The caller must hold the directory lock.
+ * @param id if `mon add` has already registered this name, the monitor uses that address.
+ * @returns its name.
+ * @throws SepiolaError EINVAL, EEXIST, EBUSY, ENOENT (the directory has no monitor from which to copy the key).
  */
 export async function makeMonitor(dir: string, command: AdminCommand, id?: string): Promise<string> {
-  // Before the last one that has it is forgotten.
+  // Read the key before `follow` drops the last monitor that has it.
   const key = monitorsKey(dir)
   const monmap = await fetchMonMap(command)
   const layout = follow(dir, monmap)
   const ids = layout.mons.map((mon) => mon.id)
   const { name, id: chosen } = parseDaemonId(`mon.${id ?? freeMonitorName(monmap, ids)}`)
-  if (ids.includes(chosen) || (await quorumOf(command)).includes(chosen)) throw new SepiolaError('EEXIST', `this cluster has a ${name}`)
+  if (ids.includes(chosen) || (await quorumOf(command)).includes(chosen))
+    throw new SepiolaError('EEXIST', `${name} already exists in this cluster`)
   const entered = monmap.mons.find((mon) => mon.name === chosen)?.addr
   if (!entered) await assertMonitorMayJoin(command)
   else if (!(await isFree(entered.host, entered.port)))

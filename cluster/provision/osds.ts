@@ -1,4 +1,4 @@
-// Adds and forgets OSDs while a cluster lives: a new one gets its id and key from the monitors; those that have been purged are forgotten.
+// Adds and removes OSDs in a running cluster. A new OSD gets its id and key from the monitors. Purged OSDs are dropped from cluster.json.
 import { randomUUID } from 'node:crypto'
 import { checkOptions, SepiolaError } from '../../src/base/mod.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
@@ -13,10 +13,10 @@ import { freePorts, portsOf } from '../config/ports.ts'
 import { LEVELS, locationFrom } from '../config/topology.ts'
 import { requestMkfs } from '../daemons/mkfs.ts'
 
-/** Where a new OSD is to stand; a host that has OSDs already stands where they say. */
+/** The CRUSH location of a new OSD. A host that already has OSDs keeps its location. */
 export interface OsdPlace {
   readonly host?: string
-  /** Any other CRUSH type above hosts likewise. */
+  /** The host's rack. Any other CRUSH type above host can be given in the same way. */
   readonly rack?: string
   readonly [level: string]: string | undefined
 }
@@ -29,19 +29,22 @@ function locationOf(layout: ClusterLayout, place: OsdPlace): Readonly<Record<str
   const { host, ...above } = place
   const own = layout.machine ? { root: 'default', host: layout.machine.name } : crushLocation()
   const name = host ?? (Object.keys(above).length === 0 ? (own['host'] as string) : undefined)
-  if (name === undefined) throw new SepiolaError('EINVAL', 'an OSD in a rack needs a host there: name it with --host')
+  if (name === undefined) throw new SepiolaError('EINVAL', 'a CRUSH location such as a rack also needs a host: specify it with --host')
   const known = layout.osds.map((osd) => osd.location ?? own).find((location) => location['host'] === name)
   const asked = locationFrom(name, above)
   if (!known) return asked
   for (const [type, bucket] of Object.entries(above)) {
     if (bucket !== undefined && known[type] !== bucket) {
-      throw new SepiolaError('EINVAL', `host ${name} is ${known[type] ? `in ${type} ${known[type]}` : `in no ${type}`}, not in ${bucket}`)
+      throw new SepiolaError(
+        'EINVAL',
+        `host ${name} already exists and is ${known[type] ? `in ${type} ${known[type]}` : `not in any ${type}`}, so it cannot be placed in ${bucket}`,
+      )
     }
   }
   return known
 }
 
-/** The monitors give a new OSD the lowest id that is free. */
+/** Predicts the names of new OSDs. The monitors assign the lowest free ids. */
 export function nextOsdNames(taken: readonly number[], count: number): string[] {
   const names: string[] = []
   for (let id = 0; names.length < count; id++) if (!taken.includes(id)) names.push(`osd.${id}`)
@@ -50,28 +53,29 @@ export function nextOsdNames(taken: readonly number[], count: number): string[] 
 
 const LOCK_TIMEOUT_MS = 20_000
 
-/** Changes a directory that others may be about to change. @throws SepiolaError EBUSY. */
+/** Runs `change` under the directory lock, and waits for the lock if another program holds it. @throws SepiolaError EBUSY. */
 export async function withDirectoryLock<T>(dir: string, change: () => Promise<T>): Promise<T> {
-  const claim = await lockDirectory(createNodeEnv().disk, dir, LOCK_TIMEOUT_MS)
+  const lock = await lockDirectory(createNodeEnv().disk, dir, LOCK_TIMEOUT_MS)
   try {
     return await change()
   } finally {
-    await claim.release()
+    await lock.release()
   }
 }
 
-/** Makes a place for a new OSD; it is part of the cluster's directory once this resolves, and starts like any other. */
+/** Creates a new OSD at the monitors and in the data directory, without starting it. */
 export async function makeOsd(dir: string, place: OsdPlace, command: AdminCommand): Promise<{ name: string; layout: ClusterLayout }> {
   const before = await forgetPurged(dir, readLayout(dir), command)
   const location = locationOf(before, place)
-  if (before.osds.length >= OSDS_MAX) throw new SepiolaError('ENOSPC', `this cluster has ${OSDS_MAX} OSDs`)
+  if (before.osds.length >= OSDS_MAX)
+    throw new SepiolaError('ENOSPC', `cannot add an OSD: this cluster already has the maximum of ${OSDS_MAX}`)
   // Checked before the monitors create an OSD that would never start.
   const expected = nextOsdNames(await askMonitors<number[]>(command, { prefix: 'osd ls' }), 1)
   assertReplaceable(dir, expected)
   await assertStoresClosed(dir, expected)
   const uuid = randomUUID()
   const id = Number(text(await command({ prefix: 'osd new', uuid })).trim())
-  if (!Number.isInteger(id)) throw new SepiolaError('EIO', 'the monitors gave no id for the new OSD')
+  if (!Number.isInteger(id)) throw new SepiolaError('EIO', 'the monitors did not return an id for the new OSD')
   const name = `osd.${id}`
   const keyring = await requestKey(name, command)
   // The folder may hold the data of a purged OSD, or of an attempt that did not finish.
@@ -88,8 +92,9 @@ export async function makeOsd(dir: string, place: OsdPlace, command: AdminComman
 }
 
 /**
- * Forgets OSDs that the monitors have no key for: they have been purged. Their data stays until an OSD takes the id again.
- * @throws SepiolaError EBUSY when the process of one still runs.
+ * Drops from cluster.json the OSDs that have been purged, which have no key at the monitors. Their data is kept until a new OSD reuses the
+ * id.
+ * @throws SepiolaError EBUSY if a purged OSD is still running.
  */
 export async function forgetPurged(dir: string, layout: ClusterLayout, command: AdminCommand): Promise<ClusterLayout> {
   const { auth_dump: entities } = JSON.parse(text(await command({ prefix: 'auth ls', format: 'json' }))) as {
@@ -102,7 +107,7 @@ export async function forgetPurged(dir: string, layout: ClusterLayout, command: 
   if (running)
     throw new SepiolaError(
       'EBUSY',
-      `osd.${running.id} has been purged and still runs: end it with 'sepiola cluster kill osd.${running.id}'`,
+      `osd.${running.id} has been purged but is still running: stop it with 'sepiola cluster kill osd.${running.id}'`,
     )
   const next = { ...layout, osds }
   writeLayout(dir, next)

@@ -1,9 +1,10 @@
-// Prepares the cluster of a directory for its start: makes it, or reads it and compares it with the options. Everything is checked before anything is
-// written.
+// Prepares a data directory for startup: creates a new cluster, or reads the existing cluster and applies the options. Everything is
+// validated before anything is written.
 
 import { existsSync } from 'node:fs'
 import { SepiolaError } from '../../src/base/mod.ts'
 import { cephNotes } from '../../src/datadir/ceph-files.ts'
+import { abandonCreation } from '../../src/datadir/creation.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
 import { assertReplaceable, assertSpareFoldersReplaceable } from '../../src/datadir/folder-ownership.ts'
 import {
@@ -38,13 +39,13 @@ import { MEMORY_STORE_NOTE } from './recreate-file-systems.ts'
 
 export interface PreparedCluster extends Omit<Changes, 'layout'> {
   readonly layout: ClusterLayout
-  /** As it was before; undefined: it is new. */
+  /** The layout before the options were applied. Undefined for a new cluster. */
   readonly before: ClusterLayout | undefined
-  /** OSDs in memory begin with the data of a state. */
+  /** Whether memory-store OSDs start with the data of a snapshot. */
   readonly isRestored?: boolean
 }
 
-/** Checks the spelling of hosts and names, which needs no file and no network. @throws SepiolaError EINVAL. */
+/** Checks the syntax of hosts and names, without using files or the network. @throws SepiolaError EINVAL. */
 export async function checkWords(asked: ClusterOptions): Promise<void> {
   if (asked.machine && asked.host !== undefined) checkHostText(asked.host)
   if (typeof asked.machine === 'string') checkMachineName(asked.machine)
@@ -52,7 +53,10 @@ export async function checkWords(asked: ClusterOptions): Promise<void> {
   await checkS3({ s3Host, s3Region, s3Domains })
 }
 
-/** In a directory that has been claimed. @throws SepiolaError EINVAL (options), ENOENT (files that they name), EBUSY (a port, or the cluster runs). */
+/**
+ * The caller must hold the directory lock.
+ * @throws SepiolaError EINVAL (an option), ENOENT (a file named by an option), EBUSY (a port is in use, or the cluster is running).
+ */
 export async function prepare(env: Env, dir: string, given: ClusterOptions): Promise<PreparedCluster> {
   checkChoices(given)
   if (given.mode === 'processes') assertRunsDaemons()
@@ -67,7 +71,7 @@ export async function prepare(env: Env, dir: string, given: ClusterOptions): Pro
     const layout = await withTls(await make(env, dir, asked, options))
     return { layout, before, newOsds: [], gone: [], options: {}, notes: [...s3Notes(layout), ...cephNotes(layout)] }
   }
-  asked.onProgress?.('reading the cluster directory')
+  asked.onProgress?.('reading the data directory')
   await assertStopped(dir, before)
   const changes = hasJoined(before) ? compareJoined(before, asked, options) : await planChanges(before, asked, options)
   const next = asMachine(changes.layout, asked, false)
@@ -91,10 +95,14 @@ function assertFoldersUsable(dir: string, before: ClusterLayout, { layout, gone,
   if (leastMons > before.mons.length) assertSpareFoldersReplaceable(dir, before, 'mon')
 }
 
-/** @returns what gives a layout its certificates, once all else has been checked too. @throws SepiolaError ENOENT, EINVAL (files). */
+/**
+ * Validates the TLS options.
+ * @returns a function that installs the certificates for a layout, to be called after all other checks.
+ * @throws SepiolaError ENOENT or EINVAL (the files).
+ */
 async function checkTls(dir: string, asked: ClusterOptions, before: ClusterLayout | undefined) {
   const { machine, host } = asked
-  // The certificate of a machine follows its host.
+  // A machine's certificate is reissued when its host changes.
   const tls = asked.tls ?? (machine && before?.tls ? true : undefined)
   const module = tls ? await import('../config/tls-settings.ts') : undefined
   if (typeof tls === 'object') module?.readTlsFiles(tls)
@@ -102,7 +110,7 @@ async function checkTls(dir: string, asked: ClusterOptions, before: ClusterLayou
   const ca = before && hasJoined(before) ? clientTls(dir, before)?.ca : undefined
   const brought = typeof tls === 'object' && ca !== undefined ? module?.readSignedBy(ca, tls) : undefined
   return async (layout: ClusterLayout): Promise<ClusterLayout> => {
-    // Its CA is the cluster's, and the monitors sign unless it brings a certificate.
+    // A machine that has joined uses the cluster's CA. The monitors issue its certificate unless the user supplies it.
     if (hasJoined(layout)) {
       if (brought) writeTlsFiles(dir, brought)
       return layout
@@ -117,12 +125,15 @@ async function checkTls(dir: string, asked: ClusterOptions, before: ClusterLayou
   }
 }
 
-/** How many daemons it has is settled with the monitors (machines/membership.ts). @throws SepiolaError EINVAL. */
+/**
+ * Plans the changes for a machine that has joined. Its daemon counts are agreed with the monitors later (machines/membership.ts). @throws
+ * SepiolaError EINVAL.
+ */
 function compareJoined(before: JoinedLayout, asked: ClusterOptions, given: Changes['options']): Changes {
   checkJoined(asked)
   if (asked.mons !== undefined && asked.mons !== before.mons.length)
     throw invalid(
-      `this machine has ${before.mons.length} of the cluster's monitors: 'sepiola join --mons N' adds some, 'mon remove' takes one away`,
+      `this machine has ${before.mons.length} of the cluster's monitors: add more with 'sepiola join --mons N', or remove one with 'mon remove'`,
     )
   const { machine, ...rest } = withNewAddresses(before, { ...asked, machine: true })
   const bringsCertificate = machine.joined.bringsCertificate || typeof asked.tls === 'object'
@@ -166,6 +177,15 @@ async function assertStopped(dir: string, layout: ClusterLayout): Promise<void> 
       `the cluster in ${dir} is already running (${running.map((d) => d.name).join(', ')}): stop it with 'sepiola down --dir ${commandWord(dir)}' first`,
     )
   }
-  // It outlives daemons that were all killed.
+  // The dashboard may still be running after all daemons were killed.
   await stopDaemon(dir, DASHBOARD)
+}
+
+/**
+ * Rolls back a failed startup, so that it does not affect the next: a new cluster is discarded, and an existing cluster gets its previous
+ * layout back.
+ */
+export function rollBackStart(dir: string, { before, layout }: PreparedCluster): void {
+  if (!before) abandonCreation(dir)
+  else if (hasCluster(dir) && readLayout(dir).osds.length === layout.osds.length) writeLayout(dir, before)
 }

@@ -1,4 +1,4 @@
-// Makes a new cluster's directory: identity, keys and ports. The daemons make their stores themselves (mkfs.ts).
+// Creates the data directory of a new cluster, with its identity, keys and ports. The daemons create their own stores (daemons/mkfs.ts).
 
 import { randomUUID } from 'node:crypto'
 import { dirname, join } from 'node:path'
@@ -23,20 +23,23 @@ export interface ProvisionOptions {
   readonly rgw: number
   readonly size: number
   readonly store: 'block' | 'memory'
-  /** The directory is of no use to anybody after a power failure. */
+  /** The directory need not survive a power failure. */
   readonly temporary?: boolean
   readonly host: string
-  /** First monitor port; the others follow, their gRPC ports 100, the OSDs' 200 and the MDSs' 300 above. 0: any free ports. */
+  /**
+   * The first monitor port. The other monitors follow it. The gRPC ports start 100 higher, the OSD ports 200 and the MDS ports 300. 0 means
+   * any free ports.
+   */
   readonly portBase: number
-  /** First gateway's port; the others follow. 0: any free ports. */
+  /** The first gateway's port. The other gateways follow it. 0 means any free ports. */
   readonly s3Port: number
-  /** Where the gateways listen; default: `host`. */
+  /** The address on which the gateways listen. Default: `host`. */
   readonly s3Host?: string
   readonly s3: ClusterLayout['s3']
   readonly options: DaemonOptions
-  /** Says how many OSDs there are, and where. */
+  /** The number and locations of the OSDs, from a topology. */
   readonly placement?: Placement
-  /** Last changes of the layout, before anything is written. */
+  /** Makes final changes to the layout before anything is written. */
   readonly finish?: (layout: ClusterLayout) => ClusterLayout
 }
 
@@ -56,14 +59,14 @@ function check(options: ProvisionOptions): void {
   const apart = Number(options.options['osd_crush_chooseleaf_type'] ?? 0) > 0
   const domains = options.placement?.domains ?? (apart ? 1 : options.osds)
   if (size > domains) {
-    const where = options.placement ? `the topology has ${domains} with OSDs` : 'all OSDs are on one host'
-    throw invalid(`pools of size ${size} need as many failure domains, and ${where}: use --size ${domains}`)
+    const where = options.placement ? `the topology has only ${domains} with OSDs` : 'all OSDs are on one host'
+    throw invalid(`pools of size ${size} need ${size} failure domains, but ${where}: use --size ${domains}`)
   }
   const least = Number(options.options['osd_pool_default_min_size'] ?? 0)
-  if (least > size) throw invalid(`osd_pool_default_min_size ${least} is more than the ${size} copies that there are`)
+  if (least > size) throw invalid(`osd_pool_default_min_size ${least} is greater than the pool size ${size}`)
 }
 
-/** Where the daemons are to listen. */
+/** Chooses the ports of all daemons. */
 async function choosePorts({ mons, osds, mds, rgw, portBase, s3Port, host, s3Host = host }: ProvisionOptions) {
   const series = (count: number, base: number): number[] => Array.from({ length: count }, (_, i) => base + i)
   const givenForS3 = s3Port === 0 ? undefined : series(rgw, s3Port)
@@ -74,7 +77,7 @@ async function choosePorts({ mons, osds, mds, rgw, portBase, s3Port, host, s3Hos
   return { ...ports, s3: givenForS3 ?? (await freePorts(s3Host, rgw, Object.values(ports).flat())) }
 }
 
-/** In a directory that has been claimed. @throws SepiolaError EINVAL (arguments), EBUSY (a port), ENOSPC. */
+/** The caller must hold the directory lock. @throws SepiolaError EINVAL (an option), EBUSY (a port), ENOSPC. */
 export async function provision(env: Env, dir: string, options: ProvisionOptions): Promise<ClusterLayout> {
   check(options)
   const ports = await choosePorts(options)
@@ -123,7 +126,8 @@ export async function provision(env: Env, dir: string, options: ProvisionOptions
     if (kind === 'mon') requestMkfs(dir, name, write, { monmap, keyring: formatKeyring(keys) })
     if (kind === 'osd') requestMkfs(dir, name, write)
   }
-  // The names in `dir` before that of cluster.json, with which it counts as whole; and its own name: whoever made it may have left that to us.
+  // Sync all other names before cluster.json, which marks the directory as complete. Then sync the directory's own name, which its creator
+  // may not have done.
   if (!options.temporary) await syncAll([...written, dir])
   finishCreation(dir, layout, !options.temporary)
   if (!options.temporary) syncFolder(dirname(dir))

@@ -1,4 +1,5 @@
-// Makes the store of a monitor anew that nothing can repair. It knows nothing, takes what the others know, and takes part only then.
+// Rebuilds a monitor whose store cannot be repaired. It starts empty, copies the store from the other monitors, and only then joins the
+// quorum.
 import { SepiolaError } from '../../src/base/mod.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
 import { assertStoresClosed } from '../../src/datadir/in-use.ts'
@@ -7,16 +8,23 @@ import { parseDaemonId, readLayout } from '../../src/datadir/layout.ts'
 import { fetchMonMap, monitorsKey, requestMonitorStore } from './monitors.ts'
 
 /**
- * The monitor's store goes when it starts next; `command` needs a quorum without it, which has whatever was ever committed.
- * @throws SepiolaError EINVAL (no monitor, or the only one), EBUSY (it runs), ENOENT (no monitor has a keyring left).
+ * Schedules a monitor's store to be replaced at its next start. `command` needs a quorum without that monitor, and such a quorum has every
+ * committed value.
+ * @throws SepiolaError EINVAL (it is not a monitor, or is the only monitor), EBUSY (it is running), ENOENT (no monitor has a keyring).
  */
 export async function rebuildMonitor(dir: string, daemon: string, command: AdminCommand): Promise<void> {
   const { kind, name, id } = parseDaemonId(daemon)
-  if (kind !== 'mon') throw new SepiolaError('EINVAL', `${name} is no monitor: 'osd purge' and 'cluster add-osd' replace an OSD`)
-  if (readLayout(dir).monHosts.length === 1) throw new SepiolaError('EINVAL', `${name} is the only monitor: nobody else knows what it knew`)
-  if (isAlive(daemonState(dir, name))) throw new SepiolaError('EBUSY', `${name} runs: end it first, with 'sepiola cluster kill ${name}'`)
+  if (kind !== 'mon')
+    throw new SepiolaError(
+      'EINVAL',
+      `cannot rebuild ${name}: it is not a monitor; to replace an OSD, use 'osd purge' and 'cluster add-osd'`,
+    )
+  if (readLayout(dir).monHosts.length === 1)
+    throw new SepiolaError('EINVAL', `cannot rebuild ${name}: it is the only monitor, so there is no other copy of its data`)
+  if (isAlive(daemonState(dir, name)))
+    throw new SepiolaError('EBUSY', `${name} is running: stop it first with 'sepiola cluster kill ${name}'`)
   await assertStoresClosed(dir, [name])
   const monmap = await fetchMonMap(command)
-  if (!monmap.mons.some((one) => one.name === id)) throw new SepiolaError('ENOENT', `the monitors know no ${name}`)
+  if (!monmap.mons.some((one) => one.name === id)) throw new SepiolaError('ENOENT', `${name} is not in the monitor map`)
   requestMonitorStore(dir, id, monmap, monitorsKey(dir))
 }

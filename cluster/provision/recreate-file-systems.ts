@@ -1,8 +1,8 @@
-// Makes the file systems anew of a cluster whose OSDs kept data in memory, which ended with them. Monitors keep theirs on disk, so that pools, keys and
-// settings are as they were.
+// Re-creates the file systems when a cluster with the memory store restarts. The OSDs have lost their data, but the monitors store theirs
+// on disk, so pools, keys and settings remain.
 import { type AdminCommand, askMonitors } from '../../src/datadir/keys.ts'
 
-export const MEMORY_STORE_NOTE = 'the OSDs of this cluster keep data in memory: it is empty again, with the pools and settings that it had'
+export const MEMORY_STORE_NOTE = 'this cluster uses the memory store, so it has restarted without its data; its pools and settings are kept'
 
 interface FileSystems {
   readonly filesystems: readonly {
@@ -19,7 +19,7 @@ interface FileSystems {
   }[]
 }
 
-/** Before metadata servers start. */
+/** Must run before the metadata servers start. */
 export async function recreateFileSystems(command: AdminCommand): Promise<void> {
   const { filesystems } = await askMonitors<FileSystems>(command, { prefix: 'fs dump' })
   for (const { mdsmap } of filesystems) {

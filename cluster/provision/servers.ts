@@ -1,4 +1,4 @@
-// Adds a monitor, a metadata server or a gateway while a cluster lives.
+// Adds a monitor, a metadata server or a gateway to a running cluster.
 
 import { assertReplaceable, emptyDaemonFolder } from '../../src/datadir/folder-ownership.ts'
 import { type AdminCommand, askMonitors, ensureKey } from '../../src/datadir/keys.ts'
@@ -6,18 +6,20 @@ import { readLayout, writeLayout } from '../../src/datadir/layout.ts'
 import { makeMonitor } from './monitors.ts'
 import { resize } from './plan-changes.ts'
 
-/** What `Cluster.start` and `sepiola up` call the file system they make. */
+/** The name of the file system that `Cluster.start` and `sepiola up` create. */
 export const FILE_SYSTEM = 'cephfs'
 
-/** Where there has ever been a file system, none is made. */
+/** Creates the file system, unless the cluster has ever had one. */
 export async function makeFirstFileSystem(command: AdminCommand): Promise<void> {
   const { next_fscid } = await askMonitors<{ next_fscid: number }>(command, { prefix: 'fs dump' })
   if (next_fscid === 1) await command({ prefix: 'fs volume create', name: FILE_SYSTEM })
 }
 
 /**
- * For whoever has claimed the directory. It is part of the cluster's directory once this resolves, and starts like any other.
- * @param id of a monitor. @returns its name. @throws SepiolaError EINVAL, EEXIST, EBUSY.
+ * Creates the daemon in the data directory, without starting it. The caller must hold the directory lock.
+ * @param id the id for a monitor.
+ * @returns the daemon's name.
+ * @throws SepiolaError EINVAL, EEXIST, EBUSY.
  */
 export async function makeServer(dir: string, kind: 'mon' | 'mds' | 'rgw', command: AdminCommand, id?: string): Promise<string> {
   if (kind === 'mon') return makeMonitor(dir, command, id)

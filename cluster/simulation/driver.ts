@@ -1,19 +1,24 @@
-// Runs a world while a program waits for it, and not otherwise. So ordinary awaits drive it, what the program does between two calls takes no
-// virtual time, and a simulation that is forgotten keeps nothing alive. It uses no timer and no clock that a test runner can fake.
+// Driver: runs a simulated world only while the program is waiting for it. Ordinary awaits therefore drive the world, the program's own
+// work takes no virtual time, and a forgotten simulation keeps nothing alive. It uses no timer or clock that a test runner can fake.
 import { MessageChannel } from 'node:worker_threads'
 import { SepiolaError } from '../../src/base/mod.ts'
 import type { SimWorld } from '../../src/env/sim/mod.ts'
 
-/** The world waits so long for files: one that never answers, a terminal say, must not stop it. */
+/**
+ * The maximum time for which the world pauses for real file I/O. A read that never completes, such as from a terminal, must not stop it.
+ */
 const FILES_WAIT_S = 1
-/** Calls after the end are refused so often, then left waiting: a loop that tries again at once would never let anything else run. */
+/**
+ * The number of calls that are rejected after the end. Later calls hang, because a loop that retries immediately would starve the event
+ * loop.
+ */
 const REFUSALS_MAX = 100
 const CONDITION_POLL_MS = 10
 
 export interface DriverHost {
-  /** Whether the world must not go on. */
+  /** Whether the world must stop. */
   isBroken(): boolean
-  /** It does not go on, though somebody waits: it is broken, it has thrown, or the time is up. */
+  /** Called when the world stops while a caller is waiting, because it is broken, has thrown, or has reached the deadline. */
   onHalt(error?: unknown): void
 }
 
@@ -21,9 +26,9 @@ const readsFiles = (): boolean =>
   process.getActiveResourcesInfo?.().some((name) => name.startsWith('FSReq') || name === 'CloseReq') ?? false
 
 export class Driver {
-  /** Virtual time does not pass this. */
+  /** The limit of virtual time. */
   deadlineMs = Number.POSITIVE_INFINITY
-  /** Why calls are refused. */
+  /** The error with which calls are rejected after the end. */
   ended: Error | undefined
   readonly #world: SimWorld
   readonly #host: DriverHost
@@ -35,7 +40,7 @@ export class Driver {
   #running: Promise<void> | undefined
   #ignoresFiles = false
   #refusals = 0
-  #stall: { readonly ms: number; readonly tell: () => void; readonly bell: Int32Array } | undefined
+  #stall: { readonly ms: number; readonly notify: () => void; readonly bell: Int32Array } | undefined
 
   constructor(world: SimWorld, host: DriverHost) {
     this.#world = world
@@ -48,7 +53,7 @@ export class Driver {
     world.scheduler.nextTurn = (step) => this.#nextTurn(step)
   }
 
-  /** What is waited for, but for calls of librados. */
+  /** Descriptions of the pending waits, excluding librados calls. */
   get waits(): string[] {
     return [...this.#waits].map(({ what }) => what)
   }
@@ -61,7 +66,7 @@ export class Driver {
     this.#holds--
   }
 
-  /** The world runs until the work is done. */
+  /** Runs the world until the work is done. */
   wait<T>(what: string, work: () => PromiseLike<T>): Promise<T> {
     return new Promise((resolve, reject) => {
       if (this.ended) return this.#refusals++ < REFUSALS_MAX ? reject(this.ended) : undefined
@@ -85,25 +90,25 @@ export class Driver {
     })
   }
 
-  /** From now on the program is kept alive, and `tell` is called once nobody has waited for the world for so much real time. */
-  watchForStall(ms: number, tell: () => void): void {
-    this.#stall = { ms, tell, bell: new Int32Array(new SharedArrayBuffer(4)) }
+  /** Keeps the program alive from now on, and calls `notify` if nothing waits for the world for `ms` of real time. */
+  watchForStall(ms: number, notify: () => void): void {
+    this.#stall = { ms, notify, bell: new Int32Array(new SharedArrayBuffer(4)) }
     this.#keepAlive()
     if (!this.#isRunning) void this.#awaitStall()
   }
 
-  /** The world stands still for ever, and those who wait wait on. */
+  /** Stops the world permanently. Pending waits never settle. */
   end(why: Error): void {
     this.ended ??= why
     if (this.#stall) Atomics.notify(this.#stall.bell, 0)
     this.#channel.port1.close()
   }
-  /** Those who wait are told, and the world has its last milliseconds, in which clients that are closing tell theirs. */
+  /** Rejects the pending waits, and runs the world for `lastMs` more so that closing clients can reject their own calls. */
   async fail(why: Error, lastMs: number): Promise<void> {
     this.ended = why
     for (const { reject } of this.#waits) reject(why)
     await this.#running
-    await this.#world.run(lastMs).catch(() => {}) // it is broken, and `why` says so
+    await this.#world.run(lastMs).catch(() => {}) // `why` already reports the failure
   }
 
   async #run(): Promise<void> {
@@ -126,7 +131,7 @@ export class Driver {
     void this.#awaitStall()
   }
 
-  /** Files take no virtual time: AWS's SDK reads some before its first request, while another request may be under way. */
+  /** Real file I/O takes no virtual time. The AWS SDK reads files before its first request, possibly while another request is in flight. */
   #mustWaitForFiles(): boolean {
     const reads = readsFiles()
     this.#ignoresFiles &&= reads
@@ -142,11 +147,11 @@ export class Driver {
 
   async #awaitStall(): Promise<void> {
     if (!this.#stall || this.ended) return
-    const { ms, tell, bell } = this.#stall
-    if ((await Atomics.waitAsync(bell, 0, 0, ms).value) === 'timed-out' && !this.#isRunning && !this.ended) tell()
+    const { ms, notify, bell } = this.#stall
+    if ((await Atomics.waitAsync(bell, 0, 0, ms).value) === 'timed-out' && !this.#isRunning && !this.ended) notify()
   }
 
-  /** As after an immediate, Node runs all microtasks after a message. */
+  /** Uses a message port. As after an immediate, Node runs all microtasks after each message. */
   #nextTurn(step: () => void): void {
     if (this.#turns.push(step) === 1) this.#keepAlive()
     this.#channel.port2.postMessage(undefined)
@@ -159,6 +164,7 @@ export class Driver {
 
 /** @throws SepiolaError EINVAL. */
 export function lengthOf(ms: number): number {
-  if (typeof ms !== 'number' || !Number.isFinite(ms)) throw new SepiolaError('EINVAL', `a time is a number of milliseconds, not ${ms}`)
+  if (typeof ms !== 'number' || !Number.isFinite(ms))
+    throw new SepiolaError('EINVAL', `a duration must be a number of milliseconds, not ${ms}`)
   return Math.max(0, ms)
 }

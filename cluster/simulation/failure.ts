@@ -1,4 +1,4 @@
-// The report of a failed simulation: its seed, its faults, and the command that runs it again under the test runner that is at work.
+// The report of a failed simulation: its seed, its faults, and the command that replays it under the current test runner.
 import { basename, isAbsolute, relative } from 'node:path'
 import { fileURLToPath } from 'node:url'
 import { inspect } from 'node:util'
@@ -8,11 +8,11 @@ import type { SimulatedRun, SimulationFailure } from './types.ts'
 const FAULTS_SHOWN = 12
 const LINES_AT_EXIT_MAX = 5
 
-/** Vitest's record of the test that runs. It is no promise of Vitest's: without it the line names the file alone. */
+/** Vitest's record of the current test. It is not a public API. Without it the replay command names only the file. */
 interface VitestTest {
   readonly type?: string
   readonly name?: string
-  /** Then the record may be that of another test. */
+  /** If true, the record may belong to another test. */
   readonly concurrent?: boolean
   readonly context?: { readonly signal?: AbortSignal; onTestFailed?(handler: () => void): void }
 }
@@ -21,12 +21,12 @@ const vitestTest = (): VitestTest | undefined => {
   return current?.type === 'test' && !current.concurrent ? current : undefined
 }
 
-/** Aborts when Vitest gives the test up. */
+/** Returns a signal that aborts when Vitest cancels the test. */
 export const runnersSignal = (): AbortSignal | undefined => vitestTest()?.context?.signal
 
 const shortPath = (path: string): string => (isAbsolute(path) && !relative('.', path).startsWith('..') ? relative('.', path) : path)
 
-/** The file in the stack that is named as tests are, if there is one. */
+/** Returns the first file in the stack that is named like a test file, if any. */
 function testFileOf(stack: string): string[] {
   const files = stack
     .split('\n')
@@ -37,14 +37,14 @@ function testFileOf(stack: string): string[] {
   return file === undefined ? [] : [shortPath(file)]
 }
 
-/** Gives the command for a seed. @param stack of the call of `Cluster.simulate`. */
+/** Returns a function that builds the replay command for a seed. @param stack the stack of the call to `Cluster.simulate`. */
 export function replayOf(stack: string): (seed: number) => string {
   const { NODE_OPTIONS } = process.env
   const words = commandOf(stack)
   return (seed) => commandLine({ SEPIOLA_SEED: String(seed), ...(NODE_OPTIONS?.trim() ? { NODE_OPTIONS } : {}) }, words)
 }
 
-/** Variables of a runner reach the programs that its tests start, so the nearest is asked for first. */
+/** A test runner's variables are inherited by the programs that its tests start, so the innermost runner is checked first. */
 function commandOf(stack: string): string[] {
   const [, script, ...args] = process.argv
   if ('__vitest_worker__' in globalThis) {
@@ -57,7 +57,7 @@ function commandOf(stack: string): string[] {
   return [basename(process.argv0), ...ownRuntimeWords(), ...file, ...args]
 }
 
-/** Node's test runner gives its processes dozens of options; the file needs those that load something. */
+/** Node's test runner passes dozens of options to its processes. A replay needs only the options that load code. */
 function loaders(): string[] {
   const given = ownRuntimeWords().flatMap((word, i, all) =>
     /^(--import|--require|--loader|-r)$/.test(word) ? `${word}=${all[i + 1]}` : word,
@@ -82,12 +82,12 @@ export interface FailureDetails {
   readonly note?: string | undefined
 }
 
-/** @param stack of the call of `Cluster.simulate`: where the failure was made says nothing. */
+/** @param stack the stack of the call to `Cluster.simulate`, which is more useful than the place where the failure was detected. */
 export function failureOf(run: SimulatedRun, stack: string, what: string, more: FailureDetails = {}): SimulationFailure {
   const head = `seed ${run.seed} failed after ${(run.elapsedMs / 1000).toFixed(3)} s of virtual time: ${what.trimEnd()}`
   const message = [head, ...(more.note ? [more.note] : []), describeRun(run)].join('\n')
   const error = new Error(message, 'cause' in more ? { cause: more.cause } : {})
-  // Not enumerable: runners would print all of it once more.
+  // Not enumerable, because test runners would print all of it again.
   const fields = Object.entries({ name: 'SimulationFailure', ...recordOf(run) }).map(([name, value]) => [
     name,
     { value, configurable: true },
@@ -103,7 +103,10 @@ export const textOf = (thrown: unknown): string => {
 
 const reportsAtExit: (() => string)[] = []
 
-/** A simulation without a body does not see its test fail. Vitest says when it does; elsewhere the exit status of the process has to. */
+/**
+ * Prints the seed if the test fails. A simulation without a body cannot see that itself, so this uses Vitest's hook or the process's exit
+ * status.
+ */
 export function reportIfTestFails(run: () => SimulatedRun): void {
   const text = (): string => `The simulation had seed ${run().seed}. ${describeRun(run())}\n`
   const context = vitestTest()?.context

@@ -1,4 +1,4 @@
-// The S3 gateway as a process of a simulated cluster: the production gateway, with whole requests in place of HTTP.
+// The S3 gateway as a process of a simulated cluster. It is the production gateway, called with complete requests instead of through HTTP.
 import { Options } from '../../src/base/mod.ts'
 import type { Env } from '../../src/env/mod.ts'
 import { type InProcessRequest, type InProcessResponse, type Rgw, type S3Fault, startRgw } from '../../src/rgw/mod.ts'
@@ -8,14 +8,14 @@ import type { SimCluster } from './sim-cluster.ts'
 export const GATEWAY = 'rgw.a'
 export const REGION = 'us-east-1'
 export const CREDENTIALS = { accessKeyId: 'SIMULATED', secretAccessKey: 'simulated-secret-key' } as const
-/** An idle PG costs time in every run. */
+/** Few PGs, because even an idle PG costs time in every run. */
 const PG_NUM = 2
 const RESTART_MS = 1000
 
 interface Incarnation {
   readonly env: Env
   readonly started: Promise<Rgw>
-  /** Of the requests under way. */
+  /** A callback for each request in flight. */
   readonly onDeath: Set<() => void>
 }
 
@@ -25,7 +25,7 @@ export class GatewayProcess {
   #life: Incarnation | undefined
   #rgw: Rgw | undefined
   #hasStarted = false
-  /** They outlive its process. */
+  /** The injected faults, which persist across restarts. */
   #faults: { -readonly [Key in keyof S3Fault]: S3Fault[Key] }[] = []
 
   constructor(cluster: SimCluster, settings: Settings) {
@@ -33,7 +33,7 @@ export class GatewayProcess {
     this.#settings = settings
     cluster.world.onDeath((process) => {
       if (process !== GATEWAY) return
-      for (const tell of this.#life?.onDeath ?? []) tell()
+      for (const notify of this.#life?.onDeath ?? []) notify()
       this.#life = this.#rgw = undefined
     })
   }
@@ -41,7 +41,7 @@ export class GatewayProcess {
     return this.#rgw !== undefined
   }
 
-  /** Requests wait for it from now on. One that gives up, for monitors that are away say, is started again. */
+  /** Starts the gateway. Requests wait for it from now on. A failed start, for example without a quorum, is retried. */
   start(): void {
     if (this.#life) return
     const { world } = this.#cluster
@@ -69,7 +69,7 @@ export class GatewayProcess {
         options: new Options(options),
         log: env.log,
         initialUser: { uid: 'admin', displayName: 'Admin', accessKey: CREDENTIALS.accessKeyId, secretKey: CREDENTIALS.secretAccessKey },
-        // Once: one that the test has removed stays away.
+        // Only at the first start, so that a bucket that the test deleted is not re-created.
         buckets: this.#hasStarted ? [] : buckets,
         onEvent: onS3Event,
       })
@@ -87,14 +87,14 @@ export class GatewayProcess {
     this.#rgw?.setFaults(this.#faults, (used) => Object.assign(used, { times: (used.times ?? 1) - 1 }))
   }
 
-  /** 'refused': it is down. 'died': before it had answered. */
+  /** Returns 'refused' if the gateway is down, and 'died' if it dies before responding. */
   answer(request: InProcessRequest): Promise<InProcessResponse | 'refused' | 'died'> {
     const life = this.#life
     if (!life) return Promise.resolve('refused')
     return new Promise((resolve, reject) => {
       const died = (): void => resolve('died')
       life.onDeath.add(died)
-      // In a turn of its own life, which waits while it is paused.
+      // Run as an event of the gateway's process, so that the request waits while it is paused.
       life.env.timers.soon(() => {
         life.started
           .then((rgw) => rgw.answer(request))

@@ -1,4 +1,4 @@
-// The faults that a test makes itself in a simulation, by the names that they have on a Cluster.
+// The faults that a test injects manually in a simulation. They have the same names as the methods of Cluster.
 
 import { SepiolaError } from '../../src/base/mod.ts'
 import { checkFault } from '../../src/rgw/mod.ts'
@@ -13,23 +13,24 @@ import type { Simulation } from './types.ts'
 
 type ManualFaults = Pick<Simulation, 'kill' | 'start' | 'pause' | 'resume' | 'partition' | 'heal' | 'inject'>
 
-export function manualFaults(cluster: SimCluster, gateway: GatewayProcess, weather: RandomFaults, driver: Driver): ManualFaults {
+export function manualFaults(cluster: SimCluster, gateway: GatewayProcess, randomFaults: RandomFaults, driver: Driver): ManualFaults {
   const { world } = cluster
-  const { busy } = weather
+  const { busy } = randomFaults
   const held = new Set<string>()
 
   const check = (name: string, clients: readonly string[] = cluster.clients.filter((one) => one === GATEWAY)): void => {
     const all = [...cluster.daemons, ...clients]
-    if (!all.includes(name)) throw new SepiolaError('ENOENT', `this cluster has no ${name}: it has ${all.join(', ')}`)
+    if (!all.includes(name))
+      throw new SepiolaError('ENOENT', `${name} does not exist in this simulation: expected one of ${all.join(', ')}`)
   }
-  /** A drawn fault would undo it at its own end. */
-  const change = (what: string, thing: string, isAmiss: () => boolean, work: () => void): Promise<void> =>
+  /** Waits until no random fault uses the target, because that fault would undo the change when it ends. */
+  const change = (what: string, thing: string, isFaulty: () => boolean, work: () => void): Promise<void> =>
     driver.wait(what, async () => {
       if (thing !== NETWORK) check(thing)
       while (busy.has(thing) && !held.has(thing)) await world.sleep(10)
       work()
-      weather.note('by hand', what)
-      for (const set of [busy, held]) isAmiss() ? set.add(thing) : set.delete(thing)
+      randomFaults.note('by hand', what)
+      for (const set of [busy, held]) isFaulty() ? set.add(thing) : set.delete(thing)
     })
   const onDaemon = (verb: string, work: (daemon: string) => void) => (daemon: string) =>
     change(
@@ -48,7 +49,7 @@ export function manualFaults(cluster: SimCluster, gateway: GatewayProcess, weath
     heal: () => onNetwork('heal', () => world.heal()),
     async partition(groups) {
       if (!Array.isArray(groups) || !groups.every(Array.isArray))
-        throw new SepiolaError('EINVAL', "a partition is a list of groups: [['osd.0'], ['osd.1', 'osd.2']]")
+        throw new SepiolaError('EINVAL', "invalid partition: expected an array of groups, such as [['osd.0'], ['osd.1', 'osd.2']]")
       for (const name of groups.flat()) check(name, cluster.clients)
       await onNetwork(`partition ${groups.map((group) => group.join(' ')).join(' | ')}`, () => world.partition(groups))
     },
@@ -58,10 +59,13 @@ export function manualFaults(cluster: SimCluster, gateway: GatewayProcess, weath
       check(daemon)
       const [other] = Object.keys(others)
       if (other)
-        throw new SepiolaError('EINVAL', `a simulation is injected with s3 alone, not ${other}: its seed draws faults of disks and links`)
-      if (daemon !== GATEWAY) throw new SepiolaError('EINVAL', `${daemon} answers no S3 requests: faults of S3 are for ${GATEWAY}`)
+        throw new SepiolaError(
+          'EINVAL',
+          `cannot inject ${other} into a simulation: only s3 is supported, and disk and network faults come from the seed`,
+        )
+      if (daemon !== GATEWAY) throw new SepiolaError('EINVAL', `cannot inject S3 faults into ${daemon}: they apply only to ${GATEWAY}`)
       gateway.inject(s3.map(checkFault))
-      weather.note('by hand', `inject ${s3.map(s3FaultText).join(', ') || 'nothing'}`)
+      randomFaults.note('by hand', `inject ${s3.map(s3FaultText).join(', ') || 'nothing'}`)
     },
   }
 }

@@ -1,4 +1,4 @@
-// One run of a user's simulation: a cluster booted from a seed, the handle that the test holds, and how the run ends.
+// One run of a user's simulation: it boots a cluster from a seed, provides the test's `Simulation` handle, and ends the run.
 import { SepiolaError } from '../../src/base/mod.ts'
 import { FileSystem } from '../../src/cephfs/mod.ts'
 import { SimRandom } from '../../src/env/sim/mod.ts'
@@ -16,13 +16,13 @@ import { SimCluster } from './sim-cluster.ts'
 import type { Simulation, SimulationFailure } from './types.ts'
 
 const BOOT_MS_MAX = 120_000
-/** A mount gives up twice after five seconds. */
+/** The time allowed for closing clients. An unmount may hit two timeouts of five seconds. */
 const CLOSING_MS = 11_000
 const STATUS_POLL_MS = 100
-/** A block store reads its whole log at each start. */
+/** A small log, because a block store reads its whole log at each start. */
 const LOG_BYTES = 1 << 20
 
-/** The call of `Cluster.simulate`. */
+/** Information about the call to `Cluster.simulate`. */
 export interface Caller {
   readonly stack: string
   readonly hasBody: boolean
@@ -31,7 +31,7 @@ export interface Caller {
 
 export class Run {
   readonly sim: Simulation
-  /** Resolves when the run cannot go on: it hangs, its signal has aborted, or the cluster is at fault. */
+  /** Resolves when the run cannot continue, because it hangs, its signal has aborted, or the cluster has violated an invariant. */
   readonly broken: Promise<SimulationFailure>
   readonly #settings: Settings
   readonly #caller: Caller
@@ -41,7 +41,7 @@ export class Run {
   readonly #randomFaults: RandomFaults
   readonly #connections = new Map<string, Rados>()
   readonly #mounts: FileSystem[] = []
-  /** The clients that wait for the cluster. */
+  /** The clients that are waiting for the cluster. */
   readonly #waiting = new Set<string>()
   readonly #reportBroken: (failure: SimulationFailure) => void
   #failure: SimulationFailure | undefined
@@ -75,7 +75,7 @@ export class Run {
     const booting = driver.wait('the start of the cluster', async () => {
       cluster.startAll()
       this.#admin = await cluster.connect('client.admin')
-      // Pools that are made before the OSDs are up would have to peer twice.
+      // Pools that are created before the OSDs are up would have to peer twice.
       await driver.until(
         'the OSDs',
         () => [...cluster.osds.values()].filter(({ state }) => state === 'active').length === cluster.osdIds.length,
@@ -99,13 +99,13 @@ export class Run {
     this.#driver.end(new SepiolaError('ESHUTDOWN', 'this simulation has ended'))
     this.#isOver = true
     for (const rados of this.#connections.values()) {
-      // The anchor refuses the call, so nothing under way is told; a later `close` finds it done.
+      // The anchor rejects the call, so pending operations are not notified. A later `close` does nothing.
       rados.close().catch(() => {})
       rados.awaited.forget()
     }
   }
 
-  readonly #onAbort = (): void => this.#break('its signal has aborted', { cause: this.#settings.signal?.reason })
+  readonly #onAbort = (): void => this.#break('the simulation was aborted by its signal', { cause: this.#settings.signal?.reason })
 
   #halted(error: unknown): void {
     const [violation] = this.#cluster.violations
@@ -113,13 +113,13 @@ export class Run {
     else if (error) this.#break((error as Error).message, { cause: error })
     else {
       const waits = [...this.#driver.waits, ...[...this.#waiting].map((name) => this.#waitOf(name))]
-      const note = `The cluster: ${this.#cluster.unconverged ?? 'all is clean'}.`
-      this.#break(`it has not ended in time (timeoutMs), and waits for ${waits.slice(0, 5).join(', ')}`, { note })
+      const note = `Cluster state: ${this.#cluster.unconverged ?? 'clean'}.`
+      this.#break(`the simulation timed out (timeoutMs) while waiting for ${waits.slice(0, 5).join(', ')}`, { note })
     }
   }
   #waitOf(client: string): string {
     const objects = this.#connections.get(client)?.unanswered() ?? []
-    return objects[0] ? `a call of ${client} on '${objects[0].name}'` : `a call, a watch or an open image of ${client}`
+    return objects[0] ? `a call by ${client} on '${objects[0].name}'` : `a call, a watch or an open image of ${client}`
   }
   #break(what: string, more?: FailureDetails): void {
     if (this.#driver.ended) return
@@ -128,7 +128,10 @@ export class Run {
     if (this.#caller.hasBody) this.end()
     else void this.#failCalls(this.#failure)
   }
-  /** Nobody else can tell a test without a body that is waiting. librados has errors of its own, so the reason is printed too. */
+  /**
+   * Rejects the pending calls, which is the only way to notify a test without a body. librados substitutes its own errors, so the reason is
+   * printed too.
+   */
   async #failCalls(failure: SimulationFailure): Promise<void> {
     if (this.#waiting.size > 0) process.stderr.write(`${failure.stack}\n`)
     this.#randomFaults.calm()
@@ -157,7 +160,7 @@ export class Run {
   }
 
   #connect(): Promise<Rados> {
-    const [cluster, driver, weather] = [this.#cluster, this.#driver, this.#randomFaults]
+    const [cluster, driver, randomFaults] = [this.#cluster, this.#driver, this.#randomFaults]
     const name = `client.${++this.#clients}`
     const anchor: Anchor = {
       hold: () => {
@@ -167,11 +170,11 @@ export class Run {
       release: () => {
         this.#waiting.delete(name)
         driver.release()
-        if (!driver.ended) weather.onAnswer()
+        if (!driver.ended) randomFaults.onAnswer()
       },
       onCall: () => {
         if (this.#isOver) throw driver.ended
-        weather.onCall()
+        randomFaults.onCall()
       },
     }
     return driver.wait(`the connection of ${name}`, async () => {
@@ -183,8 +186,8 @@ export class Run {
   }
 
   #handle(replay: string): Simulation {
-    const [settings, driver, weather, { world }] = [this.#settings, this.#driver, this.#randomFaults, this.#cluster]
-    const link = new S3Link(world, driver, this.#gateway, weather)
+    const [settings, driver, randomFaults, { world }] = [this.#settings, this.#driver, this.#randomFaults, this.#cluster]
+    const link = new S3Link(world, driver, this.#gateway, randomFaults)
     const s3 = sdkSettings(link, driver, new SimRandom(world.seed, 'retries'))
     const needs = (option: 'rgw' | 'mds', what: string): void => {
       if (settings[option] === 0) throw new SepiolaError('ENOENT', `this simulation has no ${what}: start it with { ${option}: 1 }`)
@@ -196,12 +199,12 @@ export class Run {
     return {
       seed: world.seed,
       replay,
-      faults: weather.events,
+      faults: randomFaults.events,
       get traceHash() {
         return world.traceHash
       },
       get elapsedMs() {
-        return Math.round(world.nowMs - weather.sinceMs)
+        return Math.round(world.nowMs - randomFaults.sinceMs)
       },
       get s3() {
         needs('rgw', 'S3 gateway')
@@ -233,10 +236,10 @@ export class Run {
         typeof what === 'function'
           ? (driver.until('the condition of sim.until', () => conditionOf(what())) as Promise<T>)
           : driver.wait('the promise of sim.until', () => Promise.resolve(what)),
-      ...manualFaults(this.#cluster, this.#gateway, weather, driver),
+      ...manualFaults(this.#cluster, this.#gateway, randomFaults, driver),
       calm: () => {
-        weather.calm()
-        return driver.until('the end of the faults', () => weather.isOver)
+        randomFaults.calm()
+        return driver.until('the end of the faults', () => randomFaults.isOver)
       },
       status: () => driver.wait('the status', () => this.#status()),
       waitForClean: () => driver.wait('a clean cluster', () => this.#untilClean()),
@@ -246,12 +249,12 @@ export class Run {
   }
 }
 
-/** A promise would count as true. */
+/** Rejects a promise, which would always be truthy. */
 function conditionOf(result: unknown): boolean {
   if (typeof (result as PromiseLike<unknown> | undefined)?.then !== 'function') return Boolean(result)
   throw new TypeError('the condition of sim.until cannot be async: write a loop with sim.sleep')
 }
 
 const stalled = (ms: number): string =>
-  `for ${ms} ms of real time (stallMs) the body has waited for something outside the simulation: a timer, a socket, or a promise that nobody settles. ` +
+  `the body has waited for ${ms} ms of real time (stallMs) for something outside the simulation, such as a timer, a socket or a promise that never settles. ` +
   'Virtual time passes only during calls to the cluster, sim.sleep and sim.until'

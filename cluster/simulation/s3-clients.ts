@@ -1,4 +1,4 @@
-// A request handler and retries for AWS's SDK, and a fetch: S3 clients take them in place of the network.
+// A request handler and a retry strategy for the AWS SDK, and a `fetch`. S3 clients use them instead of the network.
 
 import { Readable } from 'node:stream'
 import { isAbortSignal } from '../../src/base/mod.ts'
@@ -9,15 +9,18 @@ import { CREDENTIALS, REGION } from './gateway.ts'
 import { type S3Link, socketError } from './s3-link.ts'
 import type { SdkRequest, SdkRetryToken, SimulatedS3, SimulatedS3Settings, Simulation } from './types.ts'
 
-/** A name that never resolves: a client that was given the address alone reaches nobody. */
+/** A name that never resolves, so that a client that was given only the endpoint cannot reach a real server. */
 const ENDPOINT = 'http://simulation.invalid'
-/** As the SDK's standard mode has them. */
+/** The values of the SDK's standard retry mode. */
 const ATTEMPTS = 3
 const BACK_OFF_MS: Readonly<Record<string, number>> = { TRANSIENT: 50, THROTTLING: 1000 }
 const BACK_OFF_MS_MAX = 20_000
 
 export function sdkSettings(link: S3Link, driver: Driver, random: Random): SimulatedS3 {
-  /** The SDK tells a strategy of its user nothing of `maxAttempts`. Each request names it, and is known by its error or its response. */
+  /**
+   * The SDK does not pass `maxAttempts` to a custom strategy. It is read from each request's header, and looked up by the error or
+   * response.
+   */
   const attemptsOf = new WeakMap<object, number>()
   const tokenOf = (retries: number): SdkRetryToken => ({ getRetryCount: () => retries, getRetryDelay: () => 0 })
 
@@ -62,10 +65,10 @@ export function sdkSettings(link: S3Link, driver: Driver, random: Random): Simul
 export const fetchOver =
   (link: S3Link): Simulation['fetch'] =>
   async (input, init) => {
-    // Request refuses the signal of another realm, such as jsdom's.
+    // Request rejects a signal from another realm, such as jsdom's.
     const request = new Request(input, init?.signal ? { ...init, signal: null } : init)
     const { origin, host, pathname, search } = new URL(request.url)
-    if (origin !== ENDPOINT) throw new TypeError(`a simulation's fetch reaches ${ENDPOINT} alone, not ${origin}`)
+    if (origin !== ENDPOINT) throw new TypeError(`sim.fetch can only reach ${ENDPOINT}, not ${origin}`)
     const { method } = request
     const signal = init?.signal ?? request.signal
     const body = new Uint8Array(await request.arrayBuffer())
@@ -91,7 +94,7 @@ function targetOf({ path, query = {} }: SdkRequest): string {
   return pairs.length === 0 ? path : `${path}?${pairs.join('&')}`
 }
 
-/** A copy. Buffers may be of another realm, as under Jest. */
+/** Returns a copy of the body. Buffers may come from another realm, as under Jest. */
 async function bytesOf(body: unknown): Promise<Uint8Array> {
   if (ArrayBuffer.isView(body)) return Buffer.from(new Uint8Array(body.buffer, body.byteOffset, body.byteLength))
   if (typeof body === 'string' || !body) return Buffer.from((body as string | undefined) ?? '')

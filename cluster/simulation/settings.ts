@@ -1,4 +1,4 @@
-// The settings of a simulation: checked, with their defaults, and with the seeds that the environment asks for.
+// The settings of a simulation: validation, defaults, and the seeds selected by environment variables.
 import { checkOptions, type OptionTypes, unknownName } from '../../src/base/mod.ts'
 import { isBucketName } from '../../src/rgw/mod.ts'
 import { checkChoices, checkRange, daemonOptions, invalid } from '../config/options.ts'
@@ -39,12 +39,14 @@ const SIMULATION_OPTIONS: OptionTypes<SeedsOptions> = {
 
 /** @throws SepiolaError EINVAL. */
 export function settingsOf(asked: SeedsOptions, hasBody: boolean) {
-  if (typeof asked !== 'object' || asked === null) throw invalid('Cluster.simulate takes options first: ({ seeds: 20 }, async (sim) => {})')
+  if (typeof asked !== 'object' || asked === null)
+    throw invalid('the first argument of Cluster.simulate must be the options: Cluster.simulate({ seeds: 20 }, async (sim) => {})')
   checkOptions(asked, SIMULATION_OPTIONS)
   const { seed = 1, seeds = 1, faults, intensity = 1, timeoutMs = 300_000, stallMs = 3000, signal, onS3Event, ...ofCluster } = asked
   const { mons = 3, osds = 3, mds = 0, rgw = 1, size = Math.min(3, osds), store = 'block', buckets = [], options } = ofCluster
   const forBody = (['seeds', 'stallMs'] as const).find((name) => asked[name] !== undefined)
-  if (forBody && !hasBody) throw invalid(`'${forBody}' is for a body: Cluster.simulate({ seeds: 20 }, async (sim) => {})`)
+  if (forBody && !hasBody)
+    throw invalid(`option '${forBody}' requires a function as the second argument: Cluster.simulate({ seeds: 20 }, async (sim) => {})`)
   checkRange('the number of monitors', mons, 1, 7)
   checkRange('the number of OSDs', osds, 1, 10)
   checkRange('the number of metadata servers', mds, 0, 3)
@@ -53,11 +55,12 @@ export function settingsOf(asked: SeedsOptions, hasBody: boolean) {
   checkRange('timeoutMs', timeoutMs, 1, YEAR_MS)
   checkRange('stallMs', stallMs, 1, 86_400_000)
   checkChoices({ store })
-  if (typeof intensity !== 'number' || !(intensity >= 0 && intensity <= 10)) throw invalid(`intensity is from 0 to 10, not ${intensity}`)
+  if (typeof intensity !== 'number' || !(intensity >= 0 && intensity <= 10))
+    throw invalid(`intensity must be from 0 to 10, not ${intensity}`)
   for (const name of buckets) {
-    if (!isBucketName(name)) throw invalid(`'${name}' is no name for a bucket: 3 to 63 of a-z, 0-9, '.' and '-', as S3 has it`)
+    if (!isBucketName(name)) throw invalid(`invalid bucket name '${name}': use 3 to 63 characters from a-z, 0-9, '.' and '-'`)
   }
-  if (rgw === 0 && buckets.length > 0) throw invalid('buckets need a gateway, and rgw is 0')
+  if (rgw === 0 && buckets.length > 0) throw invalid("option 'buckets' needs a gateway, but rgw is 0")
   return {
     ...{ mons, osds, mds, rgw, store, buckets: buckets as readonly string[], onS3Event, intensity, timeoutMs, stallMs, signal },
     options: { osd_pool_default_size: size, ...daemonOptions({ options }) },
@@ -67,11 +70,11 @@ export function settingsOf(asked: SeedsOptions, hasBody: boolean) {
 }
 export type Settings = ReturnType<typeof settingsOf>
 
-/** In one order, however they were listed. */
+/** Returns the kinds in a fixed order, regardless of how they were listed. */
 function kindsOf(faults: SeedsOptions['faults']): readonly FaultKind[] {
   if (faults === undefined) return DEFAULT_FAULTS
   if (faults === 'none' || faults === 'all') return faults === 'all' ? ALL : []
-  if (!Array.isArray(faults)) throw invalid(`faults is 'none', 'all' or a list of ${ALL.join(', ')}; not ${JSON.stringify(faults)}`)
+  if (!Array.isArray(faults)) throw invalid(`faults must be 'none', 'all' or an array of ${ALL.join(', ')}; got ${JSON.stringify(faults)}`)
   const unknown = faults.find((kind) => !ALL.includes(kind))
   if (unknown !== undefined) throw invalid(unknownName('fault', unknown, ALL))
   return ALL.filter((kind) => faults.includes(kind))
@@ -85,7 +88,7 @@ function fromEnvironment(name: string, min: number, max: number): number | undef
   return Number(text)
 }
 
-/** The one seed that is to run again, if there is one. */
+/** Returns the seed to replay, from SEPIOLA_SEED. */
 export const replayedSeed = (): number | undefined => fromEnvironment('SEPIOLA_SEED', 0, Number.MAX_SAFE_INTEGER)
 
 function seedsOf(first: number, seeds: number | readonly number[], hasBody: boolean): readonly number[] {

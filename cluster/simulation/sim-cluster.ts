@@ -1,4 +1,4 @@
-// A whole cluster in a simulated machine room: the production monitors, OSDs and clients, each in a process of its own.
+// SimCluster: a complete cluster in a simulated world. The production monitors, OSDs and clients each run in their own simulated process.
 import { type EntityName, errno, Options, utf8 } from '../../src/base/mod.ts'
 import type { Endpoint, Env } from '../../src/env/mod.ts'
 import { type KillOptions, type LogSink, type ProcessOptions, SimRandom, SimStorage, SimWorld } from '../../src/env/sim/mod.ts'
@@ -13,16 +13,16 @@ export interface SimClusterOptions {
   readonly seed: number
   readonly mons: number
   readonly osds: number
-  /** Metadata servers; default none. */
+  /** The number of metadata servers. Default: 0. */
   readonly mdss?: number
   readonly store: 'block' | 'memory'
-  /** What a commit takes in a memory store. */
+  /** The duration of a commit in a memory store. */
   readonly commitMs: number
-  /** Of each block store's write-ahead log. A short one is soon written around, and quick to read. */
+  /** The size of each block store's write-ahead log. A small log wraps around sooner and is faster to read. */
   readonly logBytes?: number | undefined
   readonly options: Readonly<Record<string, string | number | boolean>>
   readonly log?: LogSink
-  /** SimWorldOptions.rareSites. */
+  /** See SimWorldOptions.rareSites. */
   readonly rareSites?: number
 }
 
@@ -35,7 +35,7 @@ const FSID = '5e91a000-0000-4000-8000-000000000001'
 const MON_PORT = 6789
 const OSD_PORT = 6800
 const MDS_PORT = 6850
-/** A memory store's disk is so many times slower at most. */
+/** The maximum slowdown factor of a memory store. */
 const SLOWNESS_MAX = 30
 const OSD_CAPS = { mon: 'allow profile osd', osd: 'allow *' }
 const mdsHost = (index: number): string => `10.3.0.${index + 1}`
@@ -44,7 +44,7 @@ const osdHost = (id: number): string => `10.2.0.${id + 1}`
 export const DATA = '/data'
 
 export class SimCluster {
-  /** Told of each new cluster before anything runs in it: for watching a run that makes its own. */
+  /** Called with each new cluster before anything runs in it, to observe a run that creates its own cluster. */
   static onMade: ((cluster: SimCluster) => void) | undefined
   readonly world: SimWorld
   readonly monNames: readonly string[]
@@ -54,31 +54,31 @@ export class SimCluster {
   readonly mdsNames: readonly string[]
   readonly mdss = new Map<string, Mds>()
   readonly keyring = new Map<EntityName, KeyringEntry>()
-  /** What must not happen, as it happened. */
+  /** The invariant violations so far. */
   readonly violations: Violation[] = []
-  /** Processes that ended themselves because of a fault that was injected. */
+  /** The number of processes that exited because of an injected fault. */
   expectedDeaths = 0
-  /** A client has just been told that a write is safe. */
+  /** Called just after a write has been acknowledged to a client. */
   onAcknowledged: (() => void) | undefined
-  /** Likewise, once. */
+  /** Called once, at the next acknowledgement. */
   readonly atNextAcknowledgement = new Set<() => void>()
-  /** A fault of this kind begins. */
+  /** Called when a fault begins. */
   onFault: ((kind: string) => void) | undefined
-  /** While a disk fails, daemons may end themselves. */
+  /** The daemons whose disks are failing. They are allowed to exit. */
   readonly failing = new Set<string>()
-  /** Disks that cannot be read are among the faults. */
+  /** Whether the faults include read errors. */
   mayFailReads = false
-  /** Some OSD loses records of its store in silence. */
+  /** Whether an OSD may silently lose records of its store. */
   mayLoseRecords = false
-  /** The daemon whose disk rots. It may end itself over what it reads, at any time. */
+  /** The daemon whose disk has bit rot. It may exit at any time because of what it reads. */
   rotten: string | undefined
-  /** Grows whenever all stores have been put back to a state. */
+  /** The restore mark. It increases whenever all stores are restored from a snapshot. */
   restoredMs = 0
-  /** Processes of the workload. */
+  /** The processes of the workload. */
   readonly clients: string[] = []
-  /** Commands that take back what faults have changed, for when all is healed. */
+  /** The commands that revert the changes made by faults, to run when the cluster is healed. */
   readonly undo: object[] = []
-  /** The workload's pool, once it is there. */
+  /** The workload's pool, once it exists. */
   pool: { readonly id: number; readonly name: string; readonly pgNum: number; readonly size: number; readonly erasure?: true } | undefined
   readonly #options: SimClusterOptions
   readonly #disks: MemoryDisk[]
@@ -139,12 +139,12 @@ export class SimCluster {
     for (const hook of hooks) hook()
   }
 
-  /** A process' clock: what it is off by stays with its machine. */
+  /** Sets a process's clock skew and drift, which persist across restarts. */
   setClock(process: string, clock: ProcessOptions): void {
     this.#clocks.set(process, clock)
   }
 
-  /** Makes every daemon's data; all of it is durable afterwards. */
+  /** Creates the stores of all daemons, durably. */
   async mkfs(): Promise<void> {
     const { world, keyring } = this
     const add = (name: string, caps: Record<string, string>): void =>
@@ -183,15 +183,15 @@ export class SimCluster {
     }
   }
 
-  /** What a memory store of an OSD lies on. */
+  /** Returns the disk of an OSD's memory store. */
   memoryDisk(id: number): MemoryDisk {
     return this.#disks[id] as MemoryDisk
   }
-  /** Of an OSD that does not run. */
+  /** The OSD must not be running. */
   setMemoryDisk(id: number, disk: MemoryDisk): void {
     this.#disks[id] = disk
   }
-  /** A dead OSD's disk is lost, and there is an empty one in its place. @returns the name that the new one is to have. */
+  /** Replaces a dead OSD's disk with an empty disk. @returns the uuid for the new OSD. */
   emptyDisk(id: number): string {
     const { world } = this
     world.setStorage(`osd.${id}`, new SimStorage(world.machine(`osd.${id}`).config.capacityBytes))
@@ -199,11 +199,11 @@ export class SimCluster {
     const uuid = `5e91a000-0000-4000-8000-${String(++this.#replaced).padStart(11, '0')}${id}`
     return uuid
   }
-  /** Where block stores have their logs. */
+  /** The byte range of a block store's log. */
   get logPlace(): { from: number; to: number } {
     return logPlace(this.#options.logBytes)
   }
-  /** Makes the data of an OSD whose disk is empty, while the others run. */
+  /** Creates the store of an OSD with an empty disk, while the other daemons run. */
   async mkfsOsd(id: number, uuid: string): Promise<void> {
     const process = `osd.${id}`
     const { store, logBytes } = this.#options
@@ -212,7 +212,7 @@ export class SimCluster {
     this.world.kill(process, { powerLoss: false })
   }
 
-  /** Makes and starts one more OSD, once `register` has told the monitors of its keyring. */
+  /** Creates and starts another OSD, after `register` has sent its keyring to the monitors. */
   async addOsd(id: number, register: (keyring: Uint8Array) => Promise<unknown>): Promise<void> {
     const name = `osd.${id}` as EntityName
     const entry = { key: generateKey(this.#random), caps: OSD_CAPS }
@@ -223,7 +223,7 @@ export class SimCluster {
     this.start(name)
   }
 
-  /** Starts a daemon's next life. It listens and joins behind this call. */
+  /** Starts a daemon. It listens and joins the cluster after this call returns. */
   start(process: string): void {
     const { world } = this
     if (world.alive(process)) return
@@ -234,7 +234,7 @@ export class SimCluster {
       if (over) return
       over = true
       if (this.failing.has(process) || process === this.rotten) this.expectedDeaths++
-      else this.violation(`${process} ended itself: ${error.stack ?? error.message}`)
+      else this.violation(`${process} exited unexpectedly: ${error.stack ?? error.message}`)
       world.scheduler.soon(undefined, () => world.kill(process, { powerLoss: false }))
     }
     const restored = this.restoredMs > 0 ? { mon_restored_ms: this.restoredMs } : {}
@@ -269,7 +269,7 @@ export class SimCluster {
   kill(process: string, options?: KillOptions): void {
     this.world.kill(process, options)
   }
-  /** An orderly end: the process is gone when it resolves. */
+  /** Stops a daemon gracefully, and resolves when its process has exited. */
   async stop(process: string): Promise<void> {
     const { kind, id } = split(process)
     const daemon = kind === 'mon' ? this.monitors.get(id) : kind === 'mds' ? this.mdss.get(id) : this.osds.get(Number(id))
@@ -286,19 +286,22 @@ export class SimCluster {
     )
   }
 
-  /** Gives a command to some monitor that leads; nobody waits for the answer. */
+  /** Sends a command to a monitor, preferably the leader, without waiting for the reply. */
   command(args: object): void {
     const monitors = [...this.monitors.values()]
     const monitor = monitors.find((m) => m.isLeader) ?? monitors[0]
     monitor?.command(args).catch(() => {})
   }
 
-  /** What has been destroyed, its key with it, may log in again. */
+  /** Imports the key of a destroyed daemon again, so that it can authenticate. */
   renewKey(name: string): Promise<void> {
     const entry = this.keyring.get(name as EntityName) as KeyringEntry
     return this.insist({ prefix: 'auth import' }, { input: utf8(formatKeyring(new Map([[name as EntityName, entry]]))) })
   }
-  /** Gives a command until a monitor has carried it out; one that is refused has failed. `mayBeGone`: what it is about, a PG since merged say. */
+  /**
+   * Retries a command until a monitor replies. A rejection is a violation. `mayBeGone` tolerates ENOENT, for example for a PG that has been
+   * merged.
+   */
   async insist(args: object, { mayBeGone = false, input }: { mayBeGone?: boolean; input?: Uint8Array } = {}): Promise<void> {
     for (;;) {
       const monitors = [...this.monitors.values()]
@@ -316,7 +319,10 @@ export class SimCluster {
     }
   }
 
-  /** Every daemon runs, all monitors are in quorum, all OSDs are up, every PG is active and clean: undefined. Otherwise what is amiss. */
+  /**
+   * Describes what is not yet healthy. Undefined if every daemon runs, all monitors are in the quorum, all OSDs are up and every PG is
+   * active+clean.
+   */
   get unconverged(): string | undefined {
     const quorums = new Set([...this.monitors.values()].map((m) => m.quorum.join()))
     if (this.monitors.size < this.monNames.length) return 'monitors are missing'
@@ -344,7 +350,7 @@ export class SimCluster {
         const state = held.core.states(held.recovery.recovering, held.recovery.backfilling).join('+')
         if (state !== 'active+clean' || acting.length < pool.size) return `${name} is ${state} on ${acting.join()}`
         if (held.writes.inFlight.size > 0) return `${name} has writes in flight`
-        if (held.core.info.statsInvalid || held.core.snapIndexStale) return `${name} has yet to be looked through`
+        if (held.core.info.statsInvalid || held.core.snapIndexStale) return `${name} has invalid statistics or a stale snapshot index`
       }
     }
     const serving = [...this.mdss.values()].filter(({ state }) => state === 'up:active').length
@@ -352,7 +358,7 @@ export class SimCluster {
     return undefined
   }
 
-  /** What everybody thinks, for a failure's report. */
+  /** Describes the state of every daemon, for a failure report. */
   describe(): string {
     const lines: string[] = []
     for (const process of this.daemons) {

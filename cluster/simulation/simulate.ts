@@ -1,4 +1,4 @@
-// Cluster.simulate: one simulation for the caller to hold, or a body through seed after seed until one fails.
+// Cluster.simulate: returns one simulation to the caller, or runs a body with one seed after another until a seed fails.
 import { invalid } from '../config/options.ts'
 import { failureOf, recordOf, replayOf, reportIfTestFails, runnersSignal, textOf } from './failure.ts'
 import { type Caller, Run } from './run.ts'
@@ -8,12 +8,12 @@ import type { SeedsOptions, SimulatedRun, Simulation } from './types.ts'
 type Body = (sim: Simulation) => unknown
 
 const DIFFERS =
-  'Run once more, this seed went differently, so the replay may too. The body uses real timers, sockets, Date.now, Math.random or what an earlier seed left: ' +
-  'give it sim.sleep, sim.now and sim.random.'
+  'A second run of this seed behaved differently, so the replay may differ too. The body depends on real timers, sockets, Date.now, Math.random or state from an earlier seed: ' +
+  'use sim.sleep, sim.now and sim.random instead.'
 
-/** @param stack of the caller. */
+/** @param stack the caller's stack. */
 export async function simulate(stack: string, options: SeedsOptions = {}, body?: Body): Promise<Simulation | SimulatedRun[]> {
-  if (body !== undefined && typeof body !== 'function') throw invalid('the body of a simulation is a function: async (sim) => {}')
+  if (body !== undefined && typeof body !== 'function') throw invalid('the body of a simulation must be a function: async (sim) => {}')
   const settings = settingsOf(options, body !== undefined)
   const caller = { stack, hasBody: body !== undefined, replay: replayOf(stack) }
   if (body) return throughSeeds(settings, caller, body)
@@ -32,7 +32,7 @@ async function throughSeeds(given: Settings, caller: Caller, body: Body): Promis
     for (const seed of settings.seeds) {
       const first = await once(seed)
       if ('cause' in first) {
-        // Whoever replays may be in a debugger, or reading what the body prints.
+        // Do not run a replayed seed twice, because the user may be debugging it or reading its output.
         const second = replayedSeed() === undefined ? await once(seed).catch(() => undefined) : first
         const isSame = second?.record.traceHash === first.record.traceHash && 'cause' in second
         const note = isSame || settings.signal?.aborted ? undefined : DIFFERS
@@ -42,14 +42,14 @@ async function throughSeeds(given: Settings, caller: Caller, body: Body): Promis
     }
     return runs
   } catch (error) {
-    // Vitest tells of its timeout alone.
-    const passed = `${runs.length} of ${settings.seeds.length} seeds had passed when the test was given up: it may need a longer timeout.`
+    // Vitest reports only its own timeout.
+    const passed = `${runs.length} of ${settings.seeds.length} seeds had passed when the test was cancelled: it may need a longer timeout.`
     if (givenUp?.aborted) process.stderr.write(`${passed}\n${(error as Error).message}\n`)
     throw error
   }
 }
 
-/** `cause`: what the body threw. @throws SimulationFailure if the run could not go on. */
+/** Runs the body once. `cause` is the error that it threw. @throws SimulationFailure if the run could not continue. */
 async function attempt(run: Run, body: Body): Promise<{ record: SimulatedRun; cause?: unknown }> {
   await run.boot()
   const ending = (async () => body(run.sim))().then(

@@ -1,4 +1,4 @@
-// The options and results of `Cluster.simulate`. Types alone: the simulator is loaded when it is called.
+// The options and results of `Cluster.simulate`. This file has only types, so that the simulator is loaded on first use.
 import type { FileSystem, MountOptions } from '../../src/cephfs/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
 import type { S3Fault } from '../../src/rgw/mod.ts'
@@ -6,57 +6,72 @@ import type { ClusterOptions } from '../config/options.ts'
 import type { S3ClientSettings } from '../s3.ts'
 import type { ClusterStatus } from '../startup/status.ts'
 
-/** Between an S3 client and the gateway. */
+/** The kinds of fault between an S3 client and the gateway. */
 export type S3FaultKind = 'lost-request' | 'lost-answer' | 'slow-down' | 'delay' | 'half-answer' | 'late-request'
+/** The kinds of fault inside the cluster. */
 export type ClusterFaultKind = 'crash' | 'pause' | 'partition' | 'network' | 'disk'
 export type FaultKind = S3FaultKind | ClusterFaultKind
 
+/** The options of `Cluster.simulate`. By default the cluster has 3 monitors, 3 OSDs with the block store, and a gateway. */
 export interface SimulationOptions
   extends Pick<ClusterOptions, 'mons' | 'osds' | 'mds' | 'size' | 'store' | 'buckets' | 'options' | 'onS3Event'> {
-  /** Default 1; SEPIOLA_SEED goes before it. */
+  /** The random seed. The variable SEPIOLA_SEED overrides it. Default: 1. */
   readonly seed?: number | undefined
-  /** 0 or 1; default 1. */
+  /** The number of S3 gateways, 0 or 1. Default: 1. */
   readonly rgw?: number | undefined
-  /** What the seed may draw. Default: all but 'half-answer' and 'late-request', against which the retries of AWS's SDK do not help. */
+  /**
+   * The kinds of random fault to allow. Default: all except 'half-answer' and 'late-request', which the retries of the AWS SDK do not
+   * handle.
+   */
   readonly faults?: 'none' | 'all' | readonly FaultKind[] | undefined
-  /** How often, from 0 to 10; default 1. Up to 1 no S3 call fails by drawn faults more than twice. */
+  /** The frequency of faults, from 0 to 10. Up to 1, random faults make no S3 call fail more than twice. Default: 1. */
   readonly intensity?: number | undefined
-  /** Of virtual time, after which the run counts as hung; default 300,000. */
+  /** The virtual time after which the run counts as hung, in milliseconds. Default: 300,000. */
   readonly timeoutMs?: number | undefined
-  /** Ends the run: the test's own, for when its runner gives up. */
+  /** Aborts the run. Pass the test's own signal, so that the run ends when the test runner cancels the test. */
   readonly signal?: AbortSignal | undefined
 }
 
+/** The options of `Cluster.simulate` with a body. */
 export interface SeedsOptions extends SimulationOptions {
-  /** So many from `seed` on, or these; default 1. SEPIOLA_SEEDS goes before a count, SEPIOLA_SEED before all. */
+  /**
+   * The number of consecutive seeds to run, starting at `seed`, or a list of seeds. SEPIOLA_SEEDS overrides a number, and SEPIOLA_SEED
+   * overrides both forms. Default: 1.
+   */
   readonly seeds?: number | readonly number[] | undefined
-  /** Of real time, that a body may wait for something outside the simulation; default 3,000. */
+  /** The real time for which the body may wait for something outside the simulation, in milliseconds. Default: 3,000. */
   readonly stallMs?: number | undefined
 }
 
+/** A fault that occurred in a simulation. */
 export interface FaultEvent {
-  /** Virtual time since the cluster was ready. */
+  /** The virtual time since the cluster became ready, in milliseconds. */
   readonly atMs: number
   readonly kind: FaultKind | 'by hand'
   readonly what: string
 }
 
+/** The record of a simulation with one seed. */
 export interface SimulatedRun {
   readonly seed: number
-  /** Over every event and every byte between the daemons: two runs with one hash were the same. */
+  /** A hash of every event and of every byte sent between the daemons. Two runs with the same hash were identical. */
   readonly traceHash: string
+  /** The virtual time since the cluster became ready, in milliseconds. */
   readonly elapsedMs: number
   readonly faults: readonly FaultEvent[]
-  /** The command that runs this seed alone. */
+  /** The shell command that replays only this seed. */
   readonly replay: string
 }
 
-/** Its message tells all of this. `cause` is what the body threw. */
+/**
+ * The error of a failed simulation. Its message includes the seed, the last faults and the replay command. `cause` is the error that the
+ * body threw.
+ */
 export interface SimulationFailure extends Error, SimulatedRun {
   readonly name: 'SimulationFailure'
 }
 
-/** A request as AWS's SDK hands it to its `requestHandler`. */
+/** A request as the AWS SDK passes it to its `requestHandler`. */
 export interface SdkRequest {
   readonly method: string
   readonly path: string
@@ -73,7 +88,7 @@ export interface SimulatedS3Settings extends Omit<S3ClientSettings, 'requestHand
   readonly requestHandler: {
     handle(request: SdkRequest, options?: { abortSignal?: unknown }): Promise<{ response: unknown }>
   }
-  /** The SDK's standard retries, on virtual time; `maxAttempts` is heeded. */
+  /** The SDK's standard retry strategy, on virtual time. It honours `maxAttempts`. */
   readonly retryStrategy: {
     acquireInitialRetryToken(): Promise<SdkRetryToken>
     refreshRetryTokenForRetry(token: SdkRetryToken, info: { errorType: string; error?: unknown }): Promise<SdkRetryToken>
@@ -86,44 +101,69 @@ export interface SimulatedS3 extends SimulatedS3Settings {
   readonly secretAccessKey: string
 }
 
-/** Virtual time passes only while a call to the cluster, `sleep` or `until` is waited for. Functions need no `this`: hand them to the code under test. */
+/**
+ * A running simulation. Virtual time passes only while the program awaits a call to the cluster, `sleep` or `until`. The functions do not
+ * use `this`, so you can pass them to the code under test.
+ */
 export interface Simulation extends SimulatedRun, AsyncDisposable {
-  /** `new S3Client(sim.s3.client)`. @throws SepiolaError ENOENT with `rgw: 0`. */
+  /**
+   * The configuration for the AWS SDK: `new S3Client(sim.s3.client)`.
+   * @throws SepiolaError ENOENT with `rgw: 0`.
+   */
   readonly s3: SimulatedS3
-  /** For addresses below `s3.endpoint`: signed URLs, and other S3 clients. */
+  /** A `fetch` for URLs at `s3.endpoint`, for presigned URLs and other S3 clients. */
   readonly fetch: (input: string | URL | Request, init?: RequestInit) => Promise<Response>
-  /** A librados connection on a machine of its own: client.1, client.2 and so on. */
+  /** Opens a librados connection on its own simulated machine. The clients are named client.1, client.2 and so on. */
   readonly connect: () => Promise<Rados>
-  /** The file system, over a connection of its own. @throws SepiolaError ENOENT without `mds`. */
+  /**
+   * Mounts the file system through a new connection.
+   * @throws SepiolaError ENOENT without `mds`.
+   */
   readonly mount: (options?: MountOptions) => Promise<FileSystem>
 
-  /** In place of Date.now; a run begins on 1 January 2026. */
+  /** A replacement for Date.now. Every run begins on 1 January 2026. */
   readonly now: () => number
-  /** In place of Math.random. */
+  /** A seeded replacement for Math.random. */
   readonly random: () => number
+  /** A seeded replacement for crypto.randomUUID. */
   readonly randomUUID: () => string
+  /** Resolves after this much virtual time. */
   readonly sleep: (ms: number) => Promise<void>
-  /** In place of AbortSignal.timeout. */
+  /** A replacement for AbortSignal.timeout, on virtual time. */
   readonly timeout: (ms: number) => AbortSignal
-  /** Lets time pass until a promise settles or a condition holds: for what the cluster does by itself, such as an event. */
+  /**
+   * Lets virtual time pass until a promise settles or a condition holds. Use it to wait for background work, such as the delivery of an
+   * event.
+   */
   readonly until: <T = void>(what: PromiseLike<T> | (() => boolean)) => Promise<T>
 
-  /** By hand, as on a Cluster. Each waits until no drawn fault has what it needs, and keeps drawn faults off it. A kill cuts the power. */
+  /**
+   * Cuts the power of a daemon's machine. Like the other manual faults, it waits until no random fault affects its target, and then keeps
+   * random faults away from it.
+   */
   readonly kill: (daemon: string) => Promise<void>
+  /** Starts a daemon that was killed. */
   readonly start: (daemon: string) => Promise<void>
+  /** Freezes a daemon until `resume` is called. */
   readonly pause: (daemon: string) => Promise<void>
+  /** Resumes a paused daemon. */
   readonly resume: (daemon: string) => Promise<void>
-  /** Of daemons, and of clients that `connect` or `mount` made. */
+  /** Partitions the network. The groups may name daemons and the clients created by `connect` or `mount`. */
   readonly partition: (groups: readonly (readonly string[])[]) => Promise<void>
+  /** Removes the network partition. */
   readonly heal: () => Promise<void>
-  /** Answers of the gateway, in place of those in force; {} ends them. */
+  /** Replaces the injected S3 faults of the gateway; `{}` clears them. */
   readonly inject: (gateway: string, faults: { readonly s3?: readonly S3Fault[] }) => Promise<void>
-  /** No more faults are drawn; resolves when those under way are over. For the checks at a test's end. */
+  /** Stops the random faults, and resolves when the active faults have ended. Call it before the final checks of a test. */
   readonly calm: () => Promise<void>
+  /** Returns the cluster status, as `ceph status --format json` does. */
   readonly status: () => Promise<ClusterStatus>
   /** Resolves once all running OSDs are up and every PG is active+clean. */
   readonly waitForClean: () => Promise<void>
 
-  /** What is under way never ends, and later calls are refused. @throws SimulationFailure if the run has hung, or the cluster was at fault. */
+  /**
+   * Ends the simulation. Pending calls never settle, and later calls are rejected.
+   * @throws SimulationFailure if the run hung or the cluster violated an invariant.
+   */
   readonly stop: () => Promise<void>
 }

@@ -1,4 +1,5 @@
-// States of the cluster of a directory, for the command line: one that runs goes on running, one that is stopped stays so.
+// Snapshot and restore of a data directory, for the command line. A running cluster is running again afterwards, and a stopped cluster
+// stays stopped.
 import { SepiolaError } from '../../src/base/mod.ts'
 import { isAlive } from '../../src/datadir/daemon-state.ts'
 import { lockDirectory } from '../../src/datadir/directory-lock.ts'
@@ -10,7 +11,7 @@ import { sharedPid } from '../daemons/runner.ts'
 import { SnapshotManager } from './snapshot-manager.ts'
 import { makeFromState } from './start-from.ts'
 
-/** @returns whether the cluster runs. */
+/** @returns whether the cluster is running. */
 async function withStates(
   dir: string,
   signal: AbortSignal,
@@ -22,7 +23,7 @@ async function withStates(
   const running = runner.states().filter(isAlive)
   const shared = sharedPid(running)
   if (shared !== undefined) {
-    const text = `the cluster in ${dir} runs inside a program (process ${shared}): cluster.snapshot() and cluster.restore() do this there`
+    const text = `the cluster in ${dir} runs inside a program (process ${shared}): call cluster.snapshot() or cluster.restore() in that program`
     throw new SepiolaError('EBUSY', text)
   }
   const connections = new Connections({ dir, layout, signal })
@@ -31,20 +32,28 @@ async function withStates(
   return running.length > 0
 }
 
-/** @throws SepiolaError ENOENT (no cluster), ESHUTDOWN (its data was in memory), and what the file does. */
+/**
+ * Saves a snapshot of the cluster in a directory to a file.
+ * @returns whether the cluster is running.
+ * @throws SepiolaError ENOENT (no cluster), ESHUTDOWN (a stopped cluster with the memory store), and errors from writing the file.
+ */
 export function saveDirectory(dir: string, file: string, signal: AbortSignal): Promise<boolean> {
   return withStates(dir, signal, async (states, isRunning) => {
     if (!isRunning && readLayout(dir).store === 'memory')
-      throw new SepiolaError('ESHUTDOWN', `the cluster in ${dir} kept its data in memory and is not running: there is nothing to save`)
+      throw new SepiolaError('ESHUTDOWN', `there is nothing to save: the cluster in ${dir} uses the memory store and is not running`)
     await states.save(file)
   })
 }
 
-/** A directory without a cluster gets one. @returns whether the cluster runs. @throws SepiolaError as `ClusterState.load`. */
+/**
+ * Restores a snapshot file into a directory, and creates the cluster if the directory has none.
+ * @returns whether the cluster is running.
+ * @throws SepiolaError as `ClusterState.load` does.
+ */
 export async function restoreDirectory(dir: string, file: string, signal: AbortSignal): Promise<boolean> {
   if (hasCluster(dir)) return withStates(dir, signal, (states, isRunning) => states.restore(file, isRunning))
   const env = createNodeEnv()
-  const claim = await lockDirectory(env.disk, dir)
-  await makeFromState(env, dir, file, { dir, mode: 'processes' }).finally(() => claim.release())
+  const lock = await lockDirectory(env.disk, dir)
+  await makeFromState(env, dir, file, { dir, mode: 'processes' }).finally(() => lock.release())
   return false
 }

@@ -1,11 +1,11 @@
-// Takes and restores states of a cluster that is inside this process and in memory, while its monitors and OSDs run on.
+// In-place snapshots of an in-process cluster with the memory store. Its monitors and OSDs keep running.
 //
-// A restore:
-//   1. gateways hold new requests back; metadata servers end, unless the file systems are untouched
-//   2. pools that are not in the state are removed
-//   3. in one turn, with every PG at rest, all OSDs put their objects back (src/osd/daemon/rewind.ts)
-//   4. gateways forget what they knew; metadata servers start and read their journals
-// Whatever else differs, or does not come to rest, is left to a restart of all daemons.
+// A restore has four steps:
+//   1. Gateways hold back new requests. Metadata servers are killed, unless the file systems are unchanged.
+//   2. Pools that are not in the snapshot are removed.
+//   3. When every PG is quiescent, all OSDs roll back their objects in one turn of the event loop (Rewinder, in src/osd).
+//   4. Gateways drop their caches. Metadata servers start and replay their journals.
+// If anything else differs, or the cluster does not quiesce, the caller falls back to restarting all daemons.
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep, setImmediate as turn } from 'node:timers/promises'
 import { replaceFile } from '../../src/datadir/files.ts'
@@ -31,11 +31,11 @@ export interface InPlaceHost {
   readonly command: AdminCommand
   /** Resolves when the program's connections have the newest map. */
   followMaps(): Promise<void>
-  /** Mounts of the program's connections end their sessions, and its open images end. */
+  /** Ends the sessions of the program's mounts, and closes its open images. */
   dropCaches(): void
 }
 
-/** A restart takes about as long. */
+/** The time to wait for quiescence. A restart takes about as long. */
 const QUIESCE_WITHIN_MS = 250
 const ACTIVE_WITHIN_MS = 10_000
 const SERVING = ['up:active', 'up:standby']
@@ -43,7 +43,7 @@ const SERVING = ['up:active', 'up:standby']
 async function until(isDone: () => boolean | Promise<boolean>, withinMs = QUIESCE_WITHIN_MS): Promise<boolean> {
   const deadline = performance.now() + withinMs
   for (let turns = 0; !(await isDone()); turns++) {
-    // A busy machine gets its turns, too.
+    // Allow a minimum number of turns, for busy machines.
     if (performance.now() > deadline && turns > 50) return false
     await (turns < 20 ? turn() : sleep(1))
   }
@@ -52,9 +52,9 @@ async function until(isDone: () => boolean | Promise<boolean>, withinMs = QUIESC
 
 export class InPlaceSnapshots {
   readonly #host: InPlaceHost
-  /** Of the states that were taken of a cluster that was well. */
+  /** The monitor settings of each snapshot that was taken of a healthy cluster. */
   readonly #settings = new WeakMap<CapturedState, MonitorSettings>()
-  /** They hold for as long as the monitors commit nothing. */
+  /** The cached settings. They are valid until the monitors' next commit. */
   #known: { readonly version: number; readonly settings: MonitorSettings } | undefined
   /** The file systems matched this state while these servers ran and the metadata pools had this version. */
   #files: { readonly state: CapturedState; readonly servers: readonly unknown[]; readonly version: string } | undefined
@@ -82,7 +82,7 @@ export class InPlaceSnapshots {
     return Math.max(...this.#all('mon').map(({ daemon }) => daemon.lastCommitted))
   }
 
-  /** A command to a daemon has changed what it keeps in memory. */
+  /** Whether a command has changed a daemon's in-memory state. */
   get #isAltered(): boolean {
     const hasOverride = ({ options }: DaemonInternals): boolean => Object.values(options?.diff() ?? {}).some((said) => 'override' in said)
     return this.#all('osd').some(({ daemon }) => daemon.needsRestart) || [...this.#host.runner.insides().values()].some(hasOverride)
@@ -92,7 +92,10 @@ export class InPlaceSnapshots {
     const version = this.#all('osd').map(({ daemon }) => daemon.versionOf(metadataPools))
     return { servers: this.#all('mds').map(({ daemon }) => daemon), version: version.join() }
   }
-  /** A server that has been restarted does not know what its predecessor's clients have done, and librados can write to a metadata pool directly. */
+  /**
+   * A restarted server does not know what its predecessor's clients did, and librados can write to a metadata pool directly, so both are
+   * checked.
+   */
   #areFilesUntouched(state: CapturedState, settings: MonitorSettings): boolean {
     const [then, now] = [this.#files, this.#filesNow(settings)]
     if (then?.state !== state || then.version !== now.version) return false
@@ -105,13 +108,16 @@ export class InPlaceSnapshots {
     if (this.#known?.version !== version) this.#known = { version, settings: await settingsOf(this.#host.command, this.#ownServers) }
     return this.#known.settings
   }
-  /** All daemons have been restarted. */
+  /** Called after all daemons have been restarted. */
   restarted(): void {
     this.#known = undefined
     this.#files = undefined
   }
 
-  /** Of a cluster that is not well, or busy, as a power failure would leave it. @param isIdle nobody uses it yet, so it will come to rest. */
+  /**
+   * Takes a snapshot. If the cluster is unhealthy or busy, the snapshot is only crash-consistent.
+   * @param isIdle the cluster has no clients yet, so it is certain to quiesce.
+   */
   async take(clockOffsetMs: number, isIdle = false): Promise<CapturedState> {
     const { env, dir, runner, layout } = this.#host
     let settings: MonitorSettings | undefined
@@ -120,12 +126,12 @@ export class InPlaceSnapshots {
       for (const { daemon } of this.#all('mds')) daemon.journalNow()
       const flushed = Promise.allSettled(this.#all('rgw').map(({ daemon }) => daemon.store.index.flush()))
       await Promise.race([flushed, sleep(QUIESCE_WITHIN_MS, undefined, { ref: false })])
-      // All three in the turn in which the state is taken.
+      // All three conditions must hold in the turn in which the snapshot is taken.
       const isStill = (): boolean => this.#isQuiescent() && this.#areServersDone && this.#known?.version === this.#version
       await until(() => this.#settingsNow().then(isStill), isIdle ? ACTIVE_WITHIN_MS : QUIESCE_WITHIN_MS)
       if (isStill()) settings = this.#known?.settings
     }
-    // OSDs first: monitors may know of later maps than they do, never the other way.
+    // Capture the OSDs first. The monitors may have newer maps than the OSDs, but never the reverse.
     const osds = new Map(this.#all('osd').map(({ name, daemon }) => [name, daemon.contents()]))
     const monitors = layout().mons.map(async ({ id }): Promise<[string, Pairs]> => {
       const kv = runner.kvOf(`mon.${id}`)
@@ -138,7 +144,7 @@ export class InPlaceSnapshots {
     return state
   }
 
-  /** @returns false: only a restart brings the state back, and the cluster may not serve until then. */
+  /** @returns false if restoring requires a restart. The cluster may not serve requests until then. */
   async restore(state: CapturedState): Promise<boolean> {
     const { runner, layout, command } = this.#host
     const then = this.#settings.get(state)
@@ -154,7 +160,7 @@ export class InPlaceSnapshots {
     const servers = isUntouched ? [] : this.#all('mds')
     this.#host.dropCaches()
     for (const { name } of servers) await runner.kill(name)
-    // An append to the journal that came after the restore would bring its files back.
+    // A journal append that arrived after the restore would bring its files back.
     const areSilent = (): boolean => servers.every(({ name }) => !this.#all('osd').some(({ daemon }) => daemon.mayHearFrom(name)))
     if (!(await until(areSilent))) return false
     for (const pool of added) await command({ prefix: 'osd pool rm', pool, pool2: pool, yes_i_really_really_mean_it: true })

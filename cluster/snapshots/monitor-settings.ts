@@ -1,14 +1,15 @@
-// The settings of a cluster: all that its monitors hold that a test can have changed, without what changes by itself.
+// The monitor state that a test may have changed, excluding values that change on their own. An in-place restore compares it with the
+// snapshot's.
 import { type AdminCommand, askMonitors } from '../../src/datadir/keys.ts'
 
 export interface MonitorSettings {
-  /** By id. */
+  /** By pool id. */
   readonly pools: ReadonlyMap<number, { readonly name: string; readonly text: string }>
   readonly metadataPools: readonly number[]
-  /** By file system. The monitors raise it from 0 to 1 by themselves if `hasStandby`. */
+  /** By file system. The monitors raise it from 0 to 1 automatically if `hasStandby`. */
   readonly standbysWanted: readonly number[]
   readonly hasStandby: boolean
-  /** Of all but pools. */
+  /** Everything except the pools, serialised. */
   readonly text: string
 }
 
@@ -21,19 +22,21 @@ interface FsDump {
   readonly standbys: readonly unknown[]
 }
 
-/** Epochs, stamps, and which life of a daemon is where. What is not named here counts as a setting, which costs time at worst. */
+/**
+ * Epochs, timestamps and daemon addresses. Any key that is not listed counts as a setting, which at worst causes an unnecessary restart.
+ */
 const VOLATILE_KEYS = new Set([
   ...['epoch', 'modified', 'last_up_change', 'last_in_change', 'pool_max', 'crush_version', 'osd_xinfo', 'blocklist'],
   ...['up_from', 'up_thru', 'down_at', 'last_clean_begin', 'last_clean_end', 'nonce'],
   ...['public_addr', 'cluster_addr', 'heartbeat_back_addr', 'heartbeat_front_addr'],
   ...['standbys', 'info', 'last_failure', 'last_failure_osd_epoch', 'standby_count_wanted'],
 ])
-/** Users choose the keys below these, so nothing there is left out. */
+/** Users choose the keys inside these objects, so nothing in them is ignored. */
 const NAMED_BY_USERS = new Set(['application_metadata', 'erasure_code_profiles'])
 
 function settingIn(key: string, value: unknown): unknown {
   if (NAMED_BY_USERS.has(key)) return JSON.stringify(value)
-  // `up` as an object says which MDS has which rank.
+  // As an object, `up` maps ranks to metadata servers.
   return VOLATILE_KEYS.has(key) || (key === 'up' && typeof value === 'object') ? undefined : value
 }
 const textOf = (value: unknown): string => JSON.stringify(value, settingIn)
@@ -57,7 +60,7 @@ export async function settingsOf(command: AdminCommand, ownServers: ReadonlySet<
   }
 }
 
-/** The pools that have been made since; undefined: more than that has changed. */
+/** Returns the pools created since `then`, or undefined if anything else has changed. */
 export function poolsAdded(then: MonitorSettings, now: MonitorSettings): string[] | undefined {
   if (then.text !== now.text || [...then.pools].some(([id, { text }]) => now.pools.get(id)?.text !== text)) return undefined
   const isAsWanted = (wanted: number, n: number): boolean =>

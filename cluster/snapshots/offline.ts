@@ -1,4 +1,4 @@
-// Reads a state from the directory of a cluster whose daemons have ended, and writes one for a directory.
+// Offline snapshots: reads a snapshot from the stores of stopped daemons, and stages a snapshot's files for a data directory.
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { SepiolaError } from '../../src/base/mod.ts'
@@ -30,7 +30,7 @@ import {
 const monitorStore = (dir: string, name: string): string => join(paths.data(dir, name), 'store.db')
 
 export async function readMonitorPairs(env: Env, dir: string, monitor: string): Promise<Pairs> {
-  if (!existsSync(monitorStore(dir, monitor))) throw new SepiolaError('ENOENT', `${monitor} has no store: start it, or remove it`)
+  if (!existsSync(monitorStore(dir, monitor))) throw new SepiolaError('ENOENT', `${monitor} has no store: start the monitor or remove it`)
   const kv = await env.kv.open(monitorStore(dir, monitor))
   return pairsOf(kv).finally(() => kv.close())
 }
@@ -50,16 +50,16 @@ export async function* readStoreRecords(env: Env, dir: string, layout: ClusterLa
       } else if (kind === 'osd' && existsSync(paths.memory(dir, name))) yield* readRecords(paths.memory(dir, name))
     } catch (cause) {
       throw cause instanceof SepiolaError
-        ? new SepiolaError(cause.code, `no state can be taken of ${name}: ${cause.message}`, { cause })
+        ? new SepiolaError(cause.code, `cannot take a snapshot of ${name}: ${cause.message}`, { cause })
         : cause
     }
   }
 }
 
-/** The folders of a cluster that is to take another's place (datadir/restore-staging.ts). */
+/** The parameters for staging the files that will replace a cluster's data (src/datadir/restore-staging.ts). */
 export interface StagingContext {
   readonly env: Env
-  /** The cluster's own directory. */
+  /** The data directory. */
   readonly dir: string
   readonly layout: ClusterLayout
   readonly durably: boolean
@@ -89,7 +89,7 @@ async function stage(
   }
 }
 
-/** @param records an OSD that has none comes back empty. */
+/** @param records an OSD without records is restored empty. */
 export function stageState(staging: StagingContext, head: StateHead, records: Records): Promise<void> {
   const { env, layout } = staging
   return stage(staging, head.keyrings, async ({ dirOf }) => {
@@ -110,9 +110,13 @@ async function fillerOf({ env, layout, durably }: StagingContext, folder: string
     const put = (pairs: Pairs) => pairs.map(([key, value]) => ({ type: 'put' as const, key, value }))
     return { add: (one) => kv.batch(put(pairsIn(one)), { sync: durably }), close: () => kv.close() }
   }
-  if (kind !== 'osd') throw new SepiolaError('EIO', `the state is damaged: it has a store of ${JSON.stringify(daemon)}, and no such daemon`)
+  if (kind !== 'osd')
+    throw new SepiolaError(
+      'EIO',
+      `the snapshot is damaged: it contains a store for ${JSON.stringify(daemon)}, which is not one of its daemons`,
+    )
   if (layout.store === 'memory') {
-    // The OSD will hold all of it in memory, too.
+    // Buffering is acceptable, because the OSD will hold all of this in memory too.
     const kept: Parameters<Filler['add']>[0][] = []
     async function* all(): Records {
       yield* kept
@@ -124,7 +128,7 @@ async function fillerOf({ env, layout, durably }: StagingContext, folder: string
   return new OsdFiller(store)
 }
 
-/** undefined: its keyring has been lost or damaged. */
+/** Returns a daemon's current key, or undefined if its keyring is lost or damaged. */
 function keptKey(dir: string, path: string, entity: string): Uint8Array | undefined {
   try {
     return entity === MON_KEY ? monitorsKey(dir) : readKey(path, entity)
@@ -133,7 +137,7 @@ function keptKey(dir: string, path: string, entity: string): Uint8Array | undefi
   }
 }
 
-/** The cluster as it was born: the same daemons and keys, and stores that they have yet to make. */
+/** Stages an empty cluster with the same daemons and keys. The daemons create new stores when they start. */
 export function stageNew(staging: StagingContext): Promise<void> {
   const { env, dir, layout } = staging
   const keys = makeKeys(env, layout)

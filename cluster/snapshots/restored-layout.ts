@@ -1,4 +1,5 @@
-// The layout of a cluster that is restored: daemons, keys and options are the state's; addresses, certificates and the kind of store are this machine's.
+// The layout of a restored cluster. Daemons, keys and options come from the snapshot. Addresses, certificates and the kind of store stay as
+// they are on this machine.
 import { performance } from 'node:perf_hooks'
 import { hostPort } from '../../src/base/mod.ts'
 import type { ClusterLayout } from '../../src/datadir/layout.ts'
@@ -6,7 +7,10 @@ import { freePorts, portsOf } from '../config/ports.ts'
 
 type Mark = 'mon_restored_ms' | 'mds_restored_ms'
 
-/** Tells daemons that what they find of clients is from before a restore. Marks only grow, also where clocks differ or are faked. */
+/**
+ * Sets the options from which daemons learn that stored client state predates a restore. The marks always increase, even if clocks differ
+ * or are faked.
+ */
 export function withRestoreMarks(layout: ClusterLayout, marks: readonly Mark[], before = layout): ClusterLayout {
   const last = [layout, before].flatMap(({ options }) => ALL_MARKS.map((mark) => Number(options[mark] ?? 0)))
   const next = Math.max(...last.map((ms) => ms + 1), Math.round(performance.timeOrigin + performance.now()))
@@ -14,13 +18,13 @@ export function withRestoreMarks(layout: ClusterLayout, marks: readonly Mark[], 
 }
 const ALL_MARKS: readonly Mark[] = ['mon_restored_ms', 'mds_restored_ms']
 
-/** A directory that has no cluster yet. */
+/** Returns the starting layout for a directory that has no cluster yet. */
 export function emptyLayout(state: ClusterLayout, store: ClusterLayout['store']): ClusterLayout {
   const { tls: _, ...s3 } = state.s3
   return { ...state, machine: undefined, mons: [], osds: [], mdss: [], rgws: [], tls: false, store, s3 }
 }
 
-/** @param own the cluster whose place it takes: a daemon that this has too stays at its address. */
+/** @param own the cluster that is replaced. A daemon that exists in both keeps its address. */
 export async function restoredLayout(state: ClusterLayout, own: ClusterLayout): Promise<ClusterLayout> {
   const host = own.mons[0]?.host ?? '127.0.0.1'
   const taken = portsOf(own)
@@ -52,7 +56,7 @@ export async function restoredLayout(state: ClusterLayout, own: ClusterLayout): 
     monHosts: mons.map(hostPort),
     osds: await placed(state.osds, own.osds),
     mdss: await placed(state.mdss, own.mdss),
-    // Gateways keep nothing, and programs have their endpoint.
+    // Keep the existing gateways: they are stateless, and programs already have their endpoint.
     rgws: own.mons.length > 0 && own.fsid !== state.fsid ? own.rgws : await placed(state.rgws, own.rgws),
     sharesImages: state.sharesImages ?? false,
     size: state.size,

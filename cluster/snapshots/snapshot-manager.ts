@@ -1,4 +1,5 @@
-// Takes states of a cluster and brings them back: in place where that can be done (in-place.ts), else with its daemons ended (offline.ts).
+// SnapshotManager: takes and restores snapshots of a cluster, in place if possible (in-place.ts), and otherwise with its daemons stopped
+// (offline.ts).
 
 import { SepiolaError } from '../../src/base/mod.ts'
 import { writeCephFiles } from '../../src/datadir/ceph-files.ts'
@@ -27,7 +28,7 @@ import { restoredLayout } from './restored-layout.ts'
 export interface SnapshotHost {
   readonly env: Env
   readonly dir: string
-  /** The directory is of no use to anybody after a power failure. */
+  /** The directory need not survive a power failure. */
   readonly isTemporary: boolean
   readonly runner: Runner
   readonly connections: Connections
@@ -36,19 +37,22 @@ export interface SnapshotHost {
   layout(): ClusterLayout
 }
 
-/** For somebody else who starts or changes the cluster. */
+/** The time to wait for another program that is starting or changing the cluster. */
 const LOCK_TIMEOUT_MS = 30_000
 
-/** @param inMemory for OSDs in memory inside this process, which take their data from there. @throws SepiolaError EINVAL, and as `ClusterState.load`. */
+/**
+ * @param inMemory load the snapshot into memory, for in-process memory-store OSDs.
+ * @throws SepiolaError EINVAL, and the errors of `ClusterState.load`.
+ */
 export async function sourceOf(state: ClusterState | string, inMemory: boolean): Promise<StateSource> {
   if (typeof state === 'string' && !inMemory) return checkFile(state).then(() => openFile(state))
   const captured = contentsOf(typeof state === 'string' ? await ClusterState.load(state) : state)
   if (!captured)
-    throw new SepiolaError('EINVAL', 'a state is what `await cluster.snapshot()` gives, or the name of a file that one was saved to')
+    throw new SepiolaError('EINVAL', 'invalid snapshot: expected the result of `await cluster.snapshot()` or the path of a snapshot file')
   return captured
 }
 
-/** @returns the state, if its OSDs' data is not staged but to be handed to their runner. */
+/** @returns the snapshot if its OSD data was not staged and must be passed to the runner instead. */
 export async function stageSource(staging: StagingContext, source: StateSource, isInline: boolean): Promise<CapturedState | undefined> {
   const kept = isInline && staging.layout.store === 'memory' && source instanceof CapturedState ? source : undefined
   await stageState(staging, source.head, kept ? kept.recordsOfMonitors() : source.records())
@@ -58,9 +62,9 @@ export async function stageSource(staging: StagingContext, source: StateSource, 
 export class SnapshotManager {
   readonly #host: SnapshotHost
   readonly #inPlace: InPlaceSnapshots | undefined
-  /** `reset` goes back to this. Undefined: to stores that are made anew. */
+  /** The snapshot that `reset` restores. If undefined, `reset` creates empty stores. */
   #first: StateSource | undefined
-  /** The daemons and options that such a reset goes back to. */
+  /** The daemons and options that a reset to empty stores returns to. */
   #firstLayout: ClusterLayout | undefined
   #last: Promise<unknown> = Promise.resolve()
 
@@ -72,12 +76,12 @@ export class SnapshotManager {
     this.#inPlace = new InPlaceSnapshots({ env, dir, runner, layout, command: connections.command, followMaps, dropCaches })
   }
 
-  /** The cluster has started, from this state or from none. */
+  /** Records the initial state after startup. `from` is the snapshot that the cluster started from, if any. */
   async started(from: StateSource | undefined, isHealthy: boolean): Promise<void> {
     this.#firstLayout = this.#host.layout()
     this.#first = this.#inPlace ? await this.#inPlace.take(this.#host.clock?.offsetMs ?? 0, isHealthy) : from
   }
-  /** Resolves when nothing is being taken or restored. */
+  /** Resolves when no snapshot or restore is in progress. */
   get idle(): Promise<unknown> {
     return this.#last
   }
@@ -86,7 +90,7 @@ export class SnapshotManager {
     const done = this.#last.then(async () => {
       if (this.#host.signal?.aborted) throw new SepiolaError('ESHUTDOWN', 'the cluster has been stopped')
       if (isAmongOthers(this.#host.dir, this.#host.layout()))
-        throw new SepiolaError('EINVAL', 'this cluster has daemons on other machines: a state is of a cluster on one')
+        throw new SepiolaError('EINVAL', 'snapshot, restore and reset are not supported for a cluster with daemons on other machines')
       await this.#host.clock?.moving
       return work()
     })
@@ -102,7 +106,7 @@ export class SnapshotManager {
       return new ClusterState(await connections.withCachesFlushed(take))
     })
   }
-  /** Not through memory: the state may be larger. */
+  /** Streams a snapshot to a file, because it may not fit in memory. */
   save(file: string): Promise<void> {
     return this.#serialized(async () => {
       await assertMayHoldState(file)
@@ -110,7 +114,7 @@ export class SnapshotManager {
     })
   }
 
-  /** @param start false: the cluster is left stopped. */
+  /** @param start if false, the cluster is left stopped. */
   restore(state: ClusterState | string, start = true): Promise<void> {
     return this.#serialized(async () => this.#restore(await sourceOf(state, this.#inPlace !== undefined), start))
   }
@@ -125,7 +129,7 @@ export class SnapshotManager {
     let isCommitted = false
     // Monitors refuse to remove some pools.
     const byRestart = (error: Error): false => {
-      this.#host.env.log.debug({ err: error.message }, 'a restore in place failed: the daemons restart')
+      this.#host.env.log.debug({ err: error.message }, 'in-place restore failed; restarting the daemons instead')
       return false
     }
     if (source instanceof CapturedState && (await this.#inPlace?.restore(source).catch(byRestart))) return
@@ -160,7 +164,7 @@ export class SnapshotManager {
 
   async #killAll(): Promise<void> {
     const { runner } = this.#host
-    // Each is dead before any of them could tell of another's end.
+    // Kill them all together, so that none can report another's failure.
     await Promise.all(runner.states().map((daemon) => (isAlive(daemon) ? runner.kill(daemon.name) : undefined)))
     await Promise.all(runner.states().map(({ name }) => runner.stop(name)))
     for (const name of Object.keys(runner.faults())) await runner.inject(name, {})
@@ -169,7 +173,7 @@ export class SnapshotManager {
 
   async #bringUp(isNew: boolean): Promise<void> {
     const { dir, runner, connections, layout, signal } = this.#host
-    const rising = {
+    const cluster = {
       dir,
       isInline: runner.isInline,
       get layout() {
@@ -189,7 +193,7 @@ export class SnapshotManager {
       options: {},
       notes: [],
     }
-    await startCluster(rising, prepared, signal ? { signal } : {}, () => {})
+    await startCluster(cluster, prepared, signal ? { signal } : {}, () => {})
     await upgradeClusterImages(dir, layout(), (warning) => this.#host.env.log.warn({}, warning))
     writeCephFiles(dir, layout())
     await connections.followMaps()
@@ -197,15 +201,15 @@ export class SnapshotManager {
 
   async #withDirectoryLock<T>(work: () => Promise<T>): Promise<T> {
     const { env, dir } = this.#host
-    const claim = await lockDirectory(env.disk, dir, LOCK_TIMEOUT_MS)
+    const lock = await lockDirectory(env.disk, dir, LOCK_TIMEOUT_MS)
     try {
       return await work()
     } finally {
-      await claim.release()
+      await lock.release()
     }
   }
 
-  /** Stops the daemons in order, reads their stores, and starts those that ran, whatever has happened. */
+  /** Stops the daemons gracefully, reads their stores, and restarts the daemons that were running, even after an error. */
   #withDaemonsStopped<T>(read: (source: StateSource) => Promise<T>): Promise<T> {
     return this.#withDirectoryLock(async () => {
       const { env, dir, runner, connections, clock } = this.#host

@@ -1,4 +1,4 @@
-// Makes the directory of a new cluster from a state.
+// Creates the data directory of a new cluster from a snapshot.
 import { SepiolaError } from '../../src/base/mod.ts'
 import { beginCreation } from '../../src/datadir/creation.ts'
 import { replaceFile, writeFileDurably } from '../../src/datadir/files.ts'
@@ -14,14 +14,17 @@ import { sourceOf, stageSource } from './snapshot-manager.ts'
 
 export interface Origin {
   readonly source: StateSource
-  /** The data of OSDs in memory inside this process, which is not in the directory. */
+  /** The data of in-process memory-store OSDs, which is not written to the directory. */
   readonly osds: CapturedState['osds'] | undefined
 }
 
-/** In a directory that has been claimed. @throws SepiolaError EEXIST (it has a cluster), and as `ClusterState.load`. */
+/**
+ * The caller must hold the directory lock. @throws SepiolaError EEXIST (it already has a cluster), and the errors of `ClusterState.load`.
+ */
 export async function makeFromState(env: Env, dir: string, state: ClusterState | string, asked: ClusterOptions): Promise<Origin> {
   checkChoices(asked)
-  if (hasCluster(dir)) throw new SepiolaError('EEXIST', `${dir} has a cluster already: restore the state in it, or name a new directory`)
+  if (hasCluster(dir))
+    throw new SepiolaError('EEXIST', `${dir} already contains a cluster: restore the snapshot into that cluster, or choose a new directory`)
   const isInline = asked.mode !== 'processes'
   const { store = isInline ? 'memory' : 'block' } = asked
   const source = await sourceOf(state, isInline && store === 'memory')

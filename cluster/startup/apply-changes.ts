@@ -1,4 +1,4 @@
-// Tells the monitors of a cluster that starts what the options have changed of it.
+// Applies changed start options at the monitors when an existing cluster starts.
 
 import { removeDaemonFolder } from '../../src/datadir/folder-ownership.ts'
 import { type AdminCommand, askMonitors, entityOf } from '../../src/datadir/keys.ts'
@@ -10,7 +10,7 @@ import { FILE_SYSTEM, makeFirstFileSystem } from '../provision/servers.ts'
 
 interface Directory {
   readonly dir: string
-  /** As it is now. */
+  /** The current contents of cluster.json. */
   readonly layout: ClusterLayout
 }
 interface FsDump {
@@ -24,19 +24,22 @@ export async function applyChanges(directory: Directory, { gone, options }: Prep
   for (const [name, value] of Object.entries(options)) await command({ prefix: 'config set', who: 'global', name, value: String(value) })
 }
 
-/** At every start: a creation that was interrupted is made good. */
+/** Creates the first file system. It runs at every start, so that an interrupted creation is completed. */
 export async function makeFileSystem({ mdss }: ClusterLayout, command: AdminCommand): Promise<void> {
   if (mdss.length > 0) await makeFirstFileSystem(command)
 }
 
-/** @throws SepiolaError EINVAL when the file systems need more metadata servers than are left. */
+/**
+ * Removes the keys and directories of daemons that the options dropped. @throws SepiolaError EINVAL if the file systems need more metadata
+ * servers than remain.
+ */
 async function removeDaemons({ dir, layout }: Directory, gone: readonly string[], command: AdminCommand): Promise<void> {
   if (gone.some((name) => name.startsWith('mds.'))) {
     const { filesystems } = await askMonitors<FsDump>(command, { prefix: 'fs dump' })
     const ranks = filesystems.reduce((sum, { mdsmap }) => sum + mdsmap.max_mds, 0)
     if (ranks > layout.mdss.length) {
       throw invalid(
-        `the file systems have ${ranks} active metadata servers: lower it with 'fs set ${FILE_SYSTEM} max_mds N', or use --mds ${ranks}`,
+        `the file systems need ${ranks} active metadata servers: lower that number with 'fs set ${FILE_SYSTEM} max_mds N', or use --mds ${ranks}`,
       )
     }
   }

@@ -1,5 +1,5 @@
-// Starts the daemons of a machine that is not the only one of its cluster. The others may all be down, and come in any order: what cannot be had yet is
-// no failure. Daemons wait for it by themselves, for as long as it takes.
+// Startup of one machine of a cluster that has several. The other machines may be down and may start in any order, so a missing quorum is
+// not a failure. The daemons wait for it indefinitely.
 import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
@@ -15,17 +15,17 @@ import { makeOsd } from '../provision/osds.ts'
 import type { PreparedCluster } from '../provision/prepare.ts'
 import { applyChanges, makeFileSystem } from './apply-changes.ts'
 import { cannotServe, type MissingDaemon, missingFor } from './missing-daemons.ts'
-import type { StartingCluster, StartupOptions, StartupResult } from './startup.ts'
 import { allActive, allClean, type ClusterStatus, describe } from './status.ts'
+import type { StartingCluster, StartupOptions, StartupResult } from './types.ts'
 
 const POLL_MS = 100
-/** How long a quorum is waited for where it is likely or needed; otherwise for one turn. */
+/** The time to wait for a quorum when it is likely or required. Otherwise only one attempt is made. */
 const QUORUM_MS = 20_000
 const ATTEMPT_MS = 2000
-/** Once this machine's daemons have their places: for so long nothing may change, or for so long at most things may. */
+/** After this machine's daemons have joined, startup ends when the status is stable for SETTLED_MS, or after CHANGING_MS at the latest. */
 const SETTLED_MS = 2000
 const CHANGING_MS = 20_000
-/** How long a monitor may take to hear that it has been removed meanwhile. */
+/** The time that a monitor may need to learn that it was removed while it was down. */
 const REMOVED_MS = 5000
 
 export class MultiHostStartup {
@@ -36,39 +36,39 @@ export class MultiHostStartup {
   readonly #missing = new Map<string, MissingDaemon>()
   readonly #tried = new Set<string>()
 
-  constructor(rising: StartingCluster, prepared: PreparedCluster, given: StartupOptions & DaemonRequest) {
-    this.#cluster = rising
+  constructor(cluster: StartingCluster, prepared: PreparedCluster, options: StartupOptions & DaemonRequest) {
+    this.#cluster = cluster
     this.#prepared = prepared
-    this.#options = given
-    this.#deadline = performance.now() + (given.timeoutMs ?? 60_000)
+    this.#options = options
+    this.#deadline = performance.now() + (options.timeoutMs ?? 60_000)
   }
 
   async run(ran: () => void): Promise<StartupResult> {
     try {
       return await this.#work(ran)
     } catch (error) {
-      throw this.#options.signal?.aborted ? new SepiolaError('ECANCELED', 'interrupted while the daemons started') : error
+      throw this.#options.signal?.aborted ? new SepiolaError('ECANCELED', 'interrupted while the daemons were starting') : error
     }
   }
 
   async #work(ran: () => void): Promise<StartupResult> {
-    const rising = this.#cluster
+    const cluster = this.#cluster
     const named = (...kinds: string[]): string[] =>
-      daemonsOf(rising.layout).flatMap(({ name, kind }) => (kinds.includes(kind) ? [name] : []))
+      daemonsOf(cluster.layout).flatMap(({ name, kind }) => (kinds.includes(kind) ? [name] : []))
     this.#options.onProgress?.('starting daemons')
     await Promise.all(named('mon').map((name) => this.#start(name)))
-    if (rising.layout.mons.length === rising.layout.monHosts.length && this.#missing.size * 2 >= rising.layout.mons.length)
-      throw cannotServe(rising, [...this.#missing.values()], 'the monitors have no quorum')
+    if (cluster.layout.mons.length === cluster.layout.monHosts.length && this.#missing.size * 2 >= cluster.layout.mons.length)
+      throw cannotServe(cluster, [...this.#missing.values()], 'the monitors have no quorum')
     const found = await this.#findQuorum()
     await using session = typeof found === 'string' ? undefined : found
     if (session) await this.#syncWithMonitors(session)
     ran()
     this.#options.signal?.throwIfAborted()
-    // A gateway is ready only once the monitors have answered.
+    // Not awaited: a gateway becomes ready only after the monitors have replied.
     for (const name of named('rgw')) void this.#start(name)
     await Promise.all(named('osd', 'mds').map((name) => this.#start(name)))
     if (!session) return { status: undefined, missing: [...this.#missing.values()], waiting: found as string }
-    for (const place of this.#prepared.newOsds) await this.#start((await makeOsd(rising.dir, place, session.command)).name)
+    for (const place of this.#prepared.newOsds) await this.#start((await makeOsd(cluster.dir, place, session.command)).name)
     return { status: await this.#settle(session), missing: [...this.#missing.values()] }
   }
 
@@ -81,7 +81,7 @@ export class MultiHostStartup {
     this.#tried.add(name)
   }
 
-  /** Whether the monitors have to hear of something before the daemons start. */
+  /** Whether the options change something that the monitors must apply before the daemons start. */
   get #hasChanges(): boolean {
     const { layout, before, newOsds, leastMons = 0 } = this.#prepared
     const { osds = 0, mds = layout.mdss.length, rgw = layout.rgws.length } = this.#options
@@ -89,14 +89,15 @@ export class MultiHostStartup {
     return wantsOthers || leastMons > layout.mons.length || newOsds.length > 0 || JSON.stringify(layout) !== JSON.stringify(before)
   }
 
-  /** @returns a session, or a sentence on why there is none yet. */
+  /** @returns a session, or a sentence that explains why there is no quorum yet. */
   async #findQuorum(): Promise<Session | string> {
     const { dir, layout } = this.#cluster
     const { signal, onProgress } = this.#options
     onProgress?.('looking for the monitors')
     const began = performance.now()
     let failures: readonly string[]
-    // In turns, for monitors come and go meanwhile: a key counts as refused only when all that are asked have refused it.
+    // Retry in rounds, because monitors start and stop meanwhile. A key counts as rejected only if every monitor that was contacted rejects
+    // it.
     for (let waitMs = 0; ; await sleep(POLL_MS, undefined, { signal })) {
       const { monHosts, failures: unreached } = await probeMonitors(layout.monHosts, signal)
       failures = unreached
@@ -112,33 +113,36 @@ export class MultiHostStartup {
     if (!this.#hasChanges) return why
     throw new SepiolaError(
       'ETIMEDOUT',
-      `${why}, and have to agree to what the flags change: start this machine as it was, or the others first`,
+      `${why}, so the changes requested by the flags cannot be applied: start this machine without those flags, or start the other machines first`,
     )
   }
 
   async #syncWithMonitors(session: Session): Promise<void> {
-    const rising = this.#cluster
-    const { dir } = rising
+    const cluster = this.#cluster
+    const { dir } = cluster
     const { command } = session
     await settleMonitors(dir, command, REMOVED_MS)
-    for (const name of this.#missing.keys()) if (!daemonsOf(rising.layout).some((one) => one.name === name)) this.#missing.delete(name)
-    const { layout } = rising
+    for (const name of this.#missing.keys()) if (!daemonsOf(cluster.layout).some((one) => one.name === name)) this.#missing.delete(name)
+    const { layout } = cluster
     if (hasJoined(layout)) await updateMembership(dir, layout, this.#options, session)
     else {
-      while (rising.layout.mons.length < (this.#prepared.leastMons ?? 0)) {
+      while (cluster.layout.mons.length < (this.#prepared.leastMons ?? 0)) {
         const name = await makeMonitor(dir, command)
         await this.#start(name)
         await awaitMonitor(command, parseDaemonId(name).id)
       }
-      await applyChanges(rising, this.#prepared, command)
-      await Promise.all([makeFileSystem(rising.layout, command), announce(dir, rising.layout, command)])
-      for (const { name, kind } of daemonsOf(rising.layout)) {
+      await applyChanges(cluster, this.#prepared, command)
+      await Promise.all([makeFileSystem(cluster.layout, command), announce(dir, cluster.layout, command)])
+      for (const { name, kind } of daemonsOf(cluster.layout)) {
         if (kind !== 'mon' && (kind !== 'osd' || existsSync(paths.data(dir, name)))) await ensureKey(dir, name, command)
       }
     }
   }
 
-  /** Resolves when this machine's daemons have their places, and the cluster is well or as well as it gets soon: data may move for hours. */
+  /**
+   * Resolves when this machine's daemons have joined and the cluster is healthy or stable. It does not wait for rebalancing, which may take
+   * hours.
+   */
   async #settle(session: Session): Promise<ClusterStatus> {
     const { signal, onProgress } = this.#options
     let placedAt: number | undefined
@@ -148,7 +152,7 @@ export class MultiHostStartup {
       if (placedAt === undefined && late.length === 0) {
         placedAt = performance.now()
         const { dir, layout } = this.#cluster
-        // With its OSDs in the map, copies are spread over it at once.
+        // The machine's OSDs are now in the map, so this update makes the monitors spread replicas over it.
         if (hasJoined(layout) && layout.osds.length > 0) await updateMembership(dir, layout, {}, session)
         continue
       }
@@ -158,23 +162,24 @@ export class MultiHostStartup {
       if (text !== held.text) held = { text, since: now }
       onProgress?.(text)
       if (placedAt === undefined) {
-        if (now > this.#deadline) throw new SepiolaError('ETIMEDOUT', `${late.join(', ')} did not take part in time: ${text}`)
+        if (now > this.#deadline)
+          throw new SepiolaError('ETIMEDOUT', `timed out waiting for ${late.join(', ')} to join the cluster: ${text}`)
         continue
       }
       if (status.health.status === 'HEALTH_OK' && allClean(status)) return status
-      // With OSDs down elsewhere, waiting mends nothing.
+      // Waiting does not help while OSDs on other machines are down.
       const mayStay = status.osdmap.num_up_osds < status.osdmap.num_osds || allActive(status)
       if ((mayStay && now - held.since > SETTLED_MS) || now - placedAt > CHANGING_MS) return status
     }
   }
 
-  /** Daemons of this machine that run, and are not ready, up or in the quorum yet. */
+  /** Returns this machine's running daemons that are not yet ready, up or in the quorum. */
   async #pendingDaemons({ command }: Session): Promise<string[]> {
     const rows = await askMonitors<MachineRow[]>(command, { prefix: 'machine ls' })
     const down = rows.flatMap((row) => row.down)
     for (const { name, pid, ended } of this.#cluster.states()) {
       if (pid === undefined && this.#tried.has(name) && !this.#missing.has(name))
-        this.#missing.set(name, missingFor(this.#cluster.dir, name, new Error(ended ?? 'was stopped while the cluster started')))
+        this.#missing.set(name, missingFor(this.#cluster.dir, name, new Error(ended ?? 'was stopped while the cluster was starting')))
     }
     const names = daemonsOf(this.#cluster.layout).map(({ name }) => name)
     return names.filter((name) => !this.#missing.has(name) && (!this.#tried.has(name) || down.includes(name)))

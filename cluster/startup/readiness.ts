@@ -1,10 +1,12 @@
-// The outlook of a cluster that starts: well, on its way, or as well as it will get, with or without data that is served. Pure.
+// Readiness of a starting cluster, computed from its status by pure functions.
 import type { DaemonId, DaemonKind } from '../../src/datadir/layout.ts'
 import { type ClusterStatus, hasState } from './status.ts'
 
 /**
- * healthy: all is well. changing: something that runs is on its way to where it should be. For the other two waiting changes nothing, and either data is
- * served in spite of what is wrong, or none is.
+ * - healthy: HEALTH_OK, and all PGs have recovered.
+ * - changing: a running daemon or a PG is still in transition.
+ * - serving: waiting will not improve anything, but data is served.
+ * - useless: waiting will not improve anything, and no data is served.
  */
 export type Readiness = 'healthy' | 'changing' | 'serving' | 'useless'
 
@@ -14,22 +16,22 @@ export interface PgView {
 }
 
 const TRANSITIONAL_STATES = ['peering', 'activating', 'creating', 'unknown', 'stale', 'wait', 'laggy']
-/** A PG without any running OSD has nobody to tell of it, and stays as it was last heard of. */
+/** A PG without a running OSD is not reported any more, so it keeps its last state and is not in transition. */
 const isInTransition = ({ state, acting }: PgView): boolean =>
   acting.some((osd) => osd >= 0) && TRANSITIONAL_STATES.some((one) => hasState(state, one))
 
-/** All that its OSDs can do for it is done: it may lack a copy that no OSD is there for. */
+/** Whether the PG's OSDs have nothing left to do. It may be undersized because no OSD is available for a replica. */
 const isDone = (state: string): boolean =>
   hasState(state, 'clean') ||
   (hasState(state, 'active') && hasState(state, 'undersized') && !/recover|backfill|activating|wait|laggy/.test(state))
 
-/** What health says while daemons come, and no longer once all are there. */
+/** Health checks that appear while daemons start and clear once all have joined. */
 const TRANSIENT_CHECKS = ['MON_DOWN', 'OSD_DOWN', 'SLOW_OPS', 'MDS_SLOW_REQUEST']
 const TRANSIENT_FS_CHECKS = ['MDS_ALL_DOWN', 'FS_DEGRADED', 'FS_WITH_FAILED_MDS']
 const hasTransientChecks = ({ health: { checks } }: ClusterStatus): boolean =>
   [...TRANSIENT_CHECKS, ...('MDS_DAMAGE' in checks ? [] : TRANSIENT_FS_CHECKS)].some((code) => code in checks)
 
-/** Every metadata server that runs has what it can get: a rank, or a place among the standbys. */
+/** Whether every running metadata server is active or a standby, with no rank left that it could take. */
 function areServersPlaced({ fsmap, health }: ClusterStatus, servers: readonly string[]): boolean {
   if (servers.length === 0) return true
   const held = fsmap.by_rank.filter(({ name }) => servers.includes(name))
@@ -40,8 +42,8 @@ function areServersPlaced({ fsmap, health }: ClusterStatus, servers: readonly st
 }
 
 /**
- * @param isRecovered whether PGs are as they should be when all OSDs are there.
- * @param pgs where daemons are missing: every PG.
+ * @param isRecovered whether the PGs are in the state expected with all OSDs present.
+ * @param pgs every PG if daemons are missing, otherwise undefined.
  */
 export function readinessOf(
   status: ClusterStatus,
@@ -54,7 +56,7 @@ export function readinessOf(
   const isPlaced = ids('mon').every((id) => quorum.includes(id)) && osdmap.num_up_osds >= ids('osd').length
   if (!isPlaced || pgs?.some(isInTransition)) return 'changing'
   if (pgs && !isServing(status)) return 'useless'
-  // A metadata server waits for the data that it needs, for ever where that is gone.
+  // A metadata server waits indefinitely for inactive PGs, so do not wait for it in that case.
   const isHeldUp = pgs?.some(({ state }) => !hasState(state, 'active')) ?? false
   if (!isHeldUp && !areServersPlaced(status, ids('mds'))) return 'changing'
   if (pgs) return 'serving'

@@ -1,13 +1,12 @@
-// Starts the daemons of a prepared cluster and waits until it is well, or as well as it will get.
+// Cluster startup: starts the daemons of a prepared cluster and waits until it is healthy, or until waiting no longer helps.
 
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
-import type { DaemonState } from '../../src/datadir/daemon-state.ts'
-import { type AdminCommand, askMonitors, ensureKey } from '../../src/datadir/keys.ts'
-import { type ClusterLayout, daemonsOf, isAmongOthers, parseDaemonId, paths } from '../../src/datadir/layout.ts'
+import { askMonitors, ensureKey } from '../../src/datadir/keys.ts'
+import { daemonsOf, isAmongOthers, parseDaemonId, paths } from '../../src/datadir/layout.ts'
 import type { ClusterOptions } from '../config/options.ts'
 import { announce } from '../machines/announce.ts'
 import { awaitMonitor, makeMonitor, settleMonitors } from '../provision/monitors.ts'
@@ -15,55 +14,36 @@ import { makeOsd } from '../provision/osds.ts'
 import type { PreparedCluster } from '../provision/prepare.ts'
 import { recreateFileSystems } from '../provision/recreate-file-systems.ts'
 import { applyChanges, makeFileSystem } from './apply-changes.ts'
-import { type AdviceContext, cannotServe, describeMissing, type MissingDaemon, missingFor } from './missing-daemons.ts'
+import { cannotServe, describeMissing, type MissingDaemon, missingFor } from './missing-daemons.ts'
 import { isServing, type PgView, type Readiness, readinessOf } from './readiness.ts'
 import { allActive, allClean, type ClusterStatus, describe } from './status.ts'
-
-/** The cluster that is being started. */
-export interface StartingCluster extends AdviceContext {
-  /** As the directory has it now. */
-  readonly layout: ClusterLayout
-  /** Resolves once the daemon is ready. */
-  start(name: string): Promise<void>
-  states(): DaemonState[]
-  status(): Promise<ClusterStatus>
-  readonly command: AdminCommand
-}
-export type StartupOptions = Pick<ClusterOptions, 'onProgress' | 'signal' | 'timeoutMs'>
-
-/** How a cluster is that serves. */
-export interface StartupResult {
-  /** undefined: the monitors on other machines are waited for, and `waiting` says which. */
-  readonly status: ClusterStatus | undefined
-  readonly missing: readonly MissingDaemon[]
-  readonly waiting?: string
-}
+import type { StartingCluster, StartupOptions, StartupResult } from './types.ts'
 
 const POLL_MS = 100
-/** For how long nothing may change before a cluster counts as being as well as it will get. */
+/** The time for which readiness must stay unchanged before startup stops waiting for HEALTH_OK. */
 const SETTLED_MS = 2000
-/** For how long monitors may take to answer where most of the directory's are missing: those may have been removed. */
+/** The time to wait for a quorum when most of the directory's monitors are missing. They may have been removed from the cluster. */
 const QUORUM_MS = 5000
 
 const FAST_POLLS = 25
-/** Between two looks at the cluster. Most starts are over within a few, and somebody waits for each. */
-const pause = (looks: number): Promise<void> => sleep(looks < FAST_POLLS ? 4 : 25)
+/** The delay between status polls. The first polls are fast because most startups finish within a few of them. */
+const pause = (polls: number): Promise<void> => sleep(polls < FAST_POLLS ? 4 : 25)
 
 /**
- * Resolves at HEALTH_OK. A cluster that there was is also up when data is served and waiting changes nothing more: without daemons that cannot start, or with
- * other warnings. Of a new one every daemon has to start.
- * @param ran when the cluster is one that has run.
- * @throws SepiolaError EIO (daemons are missing without which it is no use), ETIMEDOUT, ECANCELED, EINVAL.
+ * Starts all daemons and resolves at HEALTH_OK. An existing cluster also counts as started if it serves data and its status is stable, even
+ * with missing daemons or health warnings. In a new cluster every daemon must start.
+ * @param ran called once the cluster has run. From then on a failed startup must not be rolled back.
+ * @throws SepiolaError EIO (required daemons are missing), ETIMEDOUT, ECANCELED, EINVAL.
  */
 export async function startCluster(
-  rising: StartingCluster,
+  cluster: StartingCluster,
   prepared: PreparedCluster,
   options: ClusterOptions,
   ran: () => void,
 ): Promise<StartupResult> {
-  if (isAmongOthers(rising.dir, prepared.layout))
-    return new (await import('./multi-host.ts')).MultiHostStartup(rising, prepared, options).run(ran)
-  const start = new Startup(rising, prepared, options)
+  if (isAmongOthers(cluster.dir, prepared.layout))
+    return new (await import('./multi-host.ts')).MultiHostStartup(cluster, prepared, options).run(ran)
+  const start = new Startup(cluster, prepared, options)
   return start.run(ran)
 }
 
@@ -72,18 +52,18 @@ class Startup {
   readonly #prepared: PreparedCluster
   readonly #options: StartupOptions
   readonly #deadline: number
-  /** Daemons that have been ready. */
+  /** The daemons that became ready during this startup. */
   readonly #ready = new Set<string>()
   readonly #missing = new Map<string, MissingDaemon>()
-  /** From then on a start is given up where most monitors are missing. */
+  /** The deadline after which startup fails if most monitors are missing. */
   #quorumBy: number | undefined
   #isOver = false
 
-  constructor(rising: StartingCluster, prepared: PreparedCluster, given: StartupOptions) {
-    this.#cluster = rising
+  constructor(cluster: StartingCluster, prepared: PreparedCluster, options: StartupOptions) {
+    this.#cluster = cluster
     this.#prepared = prepared
-    this.#options = given
-    this.#deadline = performance.now() + (given.timeoutMs ?? 60_000)
+    this.#options = options
+    this.#deadline = performance.now() + (options.timeoutMs ?? 60_000)
   }
 
   async run(ran: () => void): Promise<StartupResult> {
@@ -106,17 +86,17 @@ class Startup {
       const { name } = await makeOsd(this.#cluster.dir, place, this.#cluster.command)
       await this.#start(name)
     }
-    // Data goes to them for as long as it takes.
+    // Do not wait for backfill to the new OSDs.
     if (newOsds.length > 0) status = await this.#settle(allActive)
     return { status, missing: this.#absent() }
   }
 
-  /** Those that do not run though they were to: one may have been repaired and started meanwhile. */
+  /** Returns the daemons that should be running and are not. A daemon that failed earlier may have been repaired and started since. */
   #absent(): MissingDaemon[] {
     const { dir } = this.#cluster
     return this.#cluster.states().flatMap(({ name, pid, ended }) => {
       if (pid !== undefined) return []
-      if (this.#ready.has(name)) return [missingFor(dir, name, new Error(ended ?? 'was stopped while the cluster started'))]
+      if (this.#ready.has(name)) return [missingFor(dir, name, new Error(ended ?? 'was stopped while the cluster was starting'))]
       return this.#missing.get(name) ?? []
     })
   }
@@ -131,7 +111,7 @@ class Startup {
     return new Promise(() => {})
   }
 
-  /** `monHosts` are those of other machines too. */
+  /** `monHosts` includes the monitors of other machines. */
   #assertQuorum(absent: readonly MissingDaemon[]): void {
     const lost = absent.filter(({ name }) => name.startsWith('mon.'))
     const count = this.#cluster.layout.monHosts.length
@@ -140,101 +120,110 @@ class Startup {
 
   /** Monitors may have been removed since the last start. */
   async #followMonitors(): Promise<void> {
-    const rising = this.#cluster
-    const mayAnswer = this.#missing.size < rising.layout.monHosts.length
+    const cluster = this.#cluster
+    const mayAnswer = this.#missing.size < cluster.layout.monHosts.length
     this.#quorumBy = performance.now() + (mayAnswer ? QUORUM_MS : 0)
-    await settleMonitors(rising.dir, rising.command, QUORUM_MS)
+    await settleMonitors(cluster.dir, cluster.command, QUORUM_MS)
   }
 
-  /** Once the cluster has run: a start that fails earlier is taken back, and would leave a member that the directory does not know. */
+  /**
+   * Runs only after the cluster has run. An earlier failure is rolled back, which would leave a monitor in the monmap that cluster.json
+   * does not list.
+   */
   async #addMonitors(): Promise<void> {
-    const rising = this.#cluster
-    while (rising.layout.mons.length < (this.#prepared.leastMons ?? 0)) {
-      const name = await makeMonitor(rising.dir, rising.command)
-      // Of one that had the name.
+    const cluster = this.#cluster
+    while (cluster.layout.mons.length < (this.#prepared.leastMons ?? 0)) {
+      const name = await makeMonitor(cluster.dir, cluster.command)
+      // Forget any earlier monitor with the same name.
       this.#missing.delete(name)
       this.#ready.delete(name)
-      await rising.start(name)
+      await cluster.start(name)
       this.#ready.add(name)
-      await awaitMonitor(rising.command, parseDaemonId(name).id)
+      await awaitMonitor(cluster.command, parseDaemonId(name).id)
     }
   }
 
-  /** Of a cluster that there was the others go on without a daemon that cannot start. */
+  /** Starts one daemon. An existing cluster continues without a daemon that cannot start. */
   async #start(name: string): Promise<void> {
     const { dir, command } = this.#cluster
     try {
       const { kind } = parseDaemonId(name)
-      // An OSD without a store would be none with a key either.
+      // Do not create a key for an OSD whose directory is missing: it cannot start anyway.
       if (kind !== 'mon' && (kind !== 'osd' || existsSync(paths.data(dir, name)))) await ensureKey(dir, name, command)
       await this.#cluster.start(name)
       this.#ready.add(name)
     } catch (error) {
       if (!this.#prepared.before || this.#isOver) throw withDaemonName(name, error)
       this.#missing.set(name, missingFor(dir, name, error as Error))
-      // Others would wait for it until they have missed it for long enough.
+      // Otherwise the other OSDs would wait for it until the heartbeat grace period expires.
       if (name.startsWith('osd.')) await command({ prefix: 'osd down', ids: [name.slice(4)] }).catch(() => {})
     }
   }
 
   async #startAll(): Promise<void> {
-    const rising = this.#cluster
+    const cluster = this.#cluster
     const { before } = this.#prepared
-    const all = daemonsOf(rising.layout)
+    const all = daemonsOf(cluster.layout)
     const mons = all.filter(({ kind }) => kind === 'mon').map(({ name }) => this.#start(name))
     if (before) {
       await Promise.all(mons)
       await this.#followMonitors()
-      await applyChanges(rising, this.#prepared, rising.command)
-      if (before.store === 'memory' && !this.#prepared.isRestored) await recreateFileSystems(rising.command)
+      await applyChanges(cluster, this.#prepared, cluster.command)
+      if (before.store === 'memory' && !this.#prepared.isRestored) await recreateFileSystems(cluster.command)
     }
-    const there = new Set(daemonsOf(rising.layout).map(({ name }) => name))
+    const there = new Set(daemonsOf(cluster.layout).map(({ name }) => name))
     const others = all.filter(({ name, kind }) => kind !== 'mon' && there.has(name))
     const started = new Map(others.map(({ name }) => [name, this.#start(name)]))
-    const osds = rising.layout.osds.map(({ id }) => started.get(`osd.${id}`))
+    const osds = cluster.layout.osds.map(({ id }) => started.get(`osd.${id}`))
     const forPools = before ? Promise.resolve() : Promise.all(osds).then(() => this.#osdsUp())
-    const told = [forPools.then(() => makeFileSystem(rising.layout, rising.command)), announce(rising.dir, rising.layout, rising.command)]
+    const told = [
+      forPools.then(() => makeFileSystem(cluster.layout, cluster.command)),
+      announce(cluster.dir, cluster.layout, cluster.command),
+    ]
     await Promise.all([...mons, ...started.values(), ...told])
   }
 
-  /** The first pools wait for this, those of a gateway too (daemons/start.ts): their PGs would peer again with each OSD that comes. */
+  /**
+   * Waits until all OSDs are up. The first pools, including a gateway's (daemons/start.ts), are created afterwards, so that their PGs peer
+   * only once.
+   */
   async #osdsUp(): Promise<void> {
     const { command, layout } = this.#cluster
     const upNow = async (): Promise<number> => (await askMonitors<{ num_up_osds: number }>(command, { prefix: 'osd stat' })).num_up_osds
-    for (let looks = 0; performance.now() < this.#deadline && !this.#isOver; looks++) {
+    for (let polls = 0; performance.now() < this.#deadline && !this.#isOver; polls++) {
       if ((await upNow()) >= layout.osds.length) return
-      await pause(looks)
+      await pause(polls)
     }
   }
 
-  /** Resolves when the cluster is as well as it will get, and of use. */
+  /** Resolves when the cluster is healthy, or serves data and has stopped changing. */
   async #settle(isRecovered: (status: ClusterStatus) => boolean): Promise<ClusterStatus> {
-    const rising = this.#cluster
+    const cluster = this.#cluster
     let last: ClusterStatus | undefined
-    let held: { readonly outlook: Readiness; readonly since: number } | undefined
-    let looks = 0
+    let held: { readonly readiness: Readiness; readonly since: number } | undefined
+    let polls = 0
     while (performance.now() < this.#deadline && !this.#isOver) {
-      last = await rising.status()
+      last = await cluster.status()
       const absent = this.#absent()
-      const running = daemonsOf(rising.layout).filter(({ name }) => !absent.some((one) => one.name === name))
-      const outlook = readinessOf(last, running, isRecovered, absent.length > 0 ? await pgViews(rising) : undefined)
-      if (outlook === 'healthy') return last
-      if (outlook !== held?.outlook) held = { outlook, since: performance.now() }
+      const running = daemonsOf(cluster.layout).filter(({ name }) => !absent.some((one) => one.name === name))
+      const readiness = readinessOf(last, running, isRecovered, absent.length > 0 ? await pgViews(cluster) : undefined)
+      if (readiness === 'healthy') return last
+      if (readiness !== held?.readiness) held = { readiness, since: performance.now() }
       if (performance.now() - held.since > SETTLED_MS) {
-        if (outlook === 'serving') return last
-        if (outlook === 'useless') throw cannotServe(rising, absent, 'no data can be served')
+        if (readiness === 'serving') return last
+        if (readiness === 'useless') throw cannotServe(cluster, absent, 'the cluster cannot serve any data')
       }
       this.#options.onProgress?.(describe(last))
-      await pause(looks++)
+      await pause(polls++)
     }
     if (last && this.#prepared.before && isServing(last)) return last
     const absent = this.#absent()
-    const why = `the cluster did not reach HEALTH_OK in time: ${last ? describe(last) : 'no answer from the monitors'}; logs are in ${join(rising.dir, 'log')}`
-    throw new SepiolaError('ETIMEDOUT', [why, ...absent.map((one) => describeMissing(rising, one, 'none'))].join('\n'))
+    const why = `timed out waiting for HEALTH_OK: ${last ? describe(last) : 'no reply from the monitors'}; the logs are in ${join(cluster.dir, 'log')}`
+    throw new SepiolaError('ETIMEDOUT', [why, ...absent.map((one) => describeMissing(cluster, one, 'none'))].join('\n'))
   }
 }
 
-/** Daemons in processes of their own say who they are. */
+/** Prefixes an error with the daemon's name. Errors from daemons in their own processes already contain it. */
 const withDaemonName = (name: string, error: unknown): unknown =>
   error instanceof SepiolaError && !error.message.includes(name) ? new SepiolaError(error.code, `${name}: ${error.message}`) : error
 

@@ -1,4 +1,5 @@
-// The fields of `ceph status` that a program looks at that starts a cluster.
+// The fields of `ceph status` that are used to start and monitor a cluster.
+/** The main fields of `ceph status --format json`. */
 export interface ClusterStatus {
   readonly health: { readonly status: string; readonly checks: Record<string, { summary: { message: string } }> }
   readonly osdmap: { readonly num_osds: number; readonly num_up_osds: number; readonly num_in_osds: number; readonly epoch: number }
@@ -7,14 +8,15 @@ export interface ClusterStatus {
   readonly fsmap: { readonly by_rank: readonly { name: string; status: string }[]; readonly 'up:standby': number }
 }
 
-/** "active+undersized": one of its words. */
+/** Whether a PG state such as "active+undersized" includes the given flag. */
 export const hasState = (state: string, one: string): boolean => state.split('+').includes(one)
 const allAre = (states: readonly string[], { pgmap }: ClusterStatus): boolean =>
   pgmap.pgs_by_state.every(({ state_name }) => states.every((state) => hasState(state_name, state)))
 export const allClean = (status: ClusterStatus): boolean => allAre(['active', 'clean'], status)
-/** Every PG serves, though its data may still be on its way to another OSD. */
+/** Whether every PG is active. Recovery or backfill may still be in progress. */
 export const allActive = (status: ClusterStatus): boolean => allAre(['active'], status)
 
+/** Summarises a status in one line: health, OSDs and PG states. */
 export function describe(status: ClusterStatus): string {
   const pgs = status.pgmap.pgs_by_state.map(({ state_name, count }) => `${count} ${state_name}`).join(', ')
   const checks = Object.values(status.health.checks).map((check) => check.summary.message)

@@ -1,4 +1,4 @@
-// ClusterState: a whole cluster as it was at one moment, in memory.
+// ClusterState: an in-memory snapshot of a whole cluster.
 import type { OsdContents } from '../../src/osd/mod.ts'
 import { MemoryDisk } from '../../src/store/mod.ts'
 import { checkFile, writeRecords } from './file.ts'
@@ -6,11 +6,11 @@ import { allRecords, openFile, type StateHead, type StateSource } from './head.t
 import { diskFiller, imageRecords } from './memory-file.ts'
 import { fill, monitorRecords, type Pairs, pairsIn, type Records } from './records.ts'
 
-/** All that a state holds. It never changes: any number of clusters may go back to it, any number of times. */
+/** The contents of a snapshot. They are immutable, so any number of clusters can restore them repeatedly. */
 export class CapturedState implements StateSource {
   readonly head: StateHead
   readonly monitors: ReadonlyMap<string, Pairs>
-  /** One that is not here was down, and had forgotten its data. */
+  /** An OSD that is absent here was down and had lost its data. */
   readonly osds: ReadonlyMap<string, OsdContents>
 
   constructor(head: StateHead, monitors: CapturedState['monitors'], osds: CapturedState['osds']) {
@@ -48,10 +48,12 @@ export class CapturedState implements StateSource {
 }
 
 const contents = new WeakMap<object, CapturedState>()
-/** Undefined for what is no ClusterState. */
+/** Returns undefined if the value is not a ClusterState. */
 export const contentsOf = (state: unknown): CapturedState | undefined => contents.get(state as object)
 
+/** A snapshot of a whole cluster, from `Cluster.snapshot` or `ClusterState.load`. Pass it to `Cluster.restore` or to the `from` option. */
 export class ClusterState {
+  /** The real time at which the snapshot was taken. */
   readonly takenAt: Date
 
   /** @internal */
@@ -60,13 +62,19 @@ export class ClusterState {
     contents.set(this, captured)
   }
 
-  /** Reads a file once, for many restores. @throws SepiolaError ENOENT, EINVAL (it is no state), EIO (it is damaged). */
+  /**
+   * Loads a snapshot file into memory, so that it can be restored many times.
+   * @throws SepiolaError ENOENT, EINVAL (not a snapshot), EIO (damaged).
+   */
   static async load(file: string): Promise<ClusterState> {
     const source = await openFile(file)
     return new ClusterState(await CapturedState.of(source).catch((error) => checkFile(file).then(() => Promise.reject(error))))
   }
 
-  /** Writes it to a file, which opens on any machine and holds the cluster's keys. @throws SepiolaError EACCES, ENOSPC and the like. */
+  /**
+   * Saves the snapshot to a file, which can be restored on any machine. The file contains the cluster's keys.
+   * @throws SepiolaError EACCES, ENOSPC or similar.
+   */
   save(file: string): Promise<void> {
     return writeRecords(file, allRecords(contentsOf(this) as CapturedState))
   }

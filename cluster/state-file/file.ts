@@ -1,4 +1,4 @@
-// The file of a state (proto/FORMATS.md, "States"). It is written whole or not at all, and read as a stream: its size is not bounded by memory.
+// The snapshot file format (proto/FORMATS.md). A file is written atomically and read as a stream, so it may be larger than memory.
 import { randomUUID } from 'node:crypto'
 import { createReadStream, createWriteStream, statSync } from 'node:fs'
 import { open } from 'node:fs/promises'
@@ -13,18 +13,18 @@ import { type Records, record } from './records.ts'
 
 const VERSION = 1
 const FIRST_LINE = /^sepiola state (\d{1,4})(\r?)\n/
-/** Above the largest value that an OSD takes. */
+/** Larger than the largest value that an OSD accepts. */
 const RECORD_BYTES_MAX = 512 << 20
 const CHUNK_BYTES = 256 << 10
 
 const reasons: Readonly<Record<string, readonly [ErrorCode, string]>> = {
-  ENOENT: ['ENOENT', 'there is no such file'],
-  EISDIR: ['EISDIR', 'it is a folder'],
-  ENOTDIR: ['ENOTDIR', 'a part of its path is a file'],
+  ENOENT: ['ENOENT', 'no such file or directory'],
+  EISDIR: ['EISDIR', 'it is a directory'],
+  ENOTDIR: ['ENOTDIR', 'a component of its path is a file'],
   EACCES: ['EACCES', 'permission denied'],
   EROFS: ['EROFS', 'its file system is read-only'],
   ENOSPC: ['ENOSPC', 'its file system is full'],
-  Z_BUF_ERROR: ['EIO', 'it is cut short'],
+  Z_BUF_ERROR: ['EIO', 'it is truncated'],
   Z_DATA_ERROR: ['EIO', 'it is damaged'],
 }
 function failure(what: string, cause: unknown): unknown {
@@ -53,7 +53,7 @@ async function* framesOf(records: Records): AsyncGenerator<Buffer> {
   yield Buffer.concat(parts)
 }
 
-/** A state replaces only an earlier state, or an empty file. @throws SepiolaError EEXIST, EISDIR. */
+/** Checks that saving would overwrite only an earlier snapshot or an empty file. @throws SepiolaError EEXIST, EISDIR. */
 export async function assertMayHoldState(file: string): Promise<void> {
   try {
     const found = statSync(file, { throwIfNoEntry: false })
@@ -62,14 +62,17 @@ export async function assertMayHoldState(file: string): Promise<void> {
       return
     throw new SepiolaError(
       'EEXIST',
-      `${file} exists and is not a saved state, so it is not overwritten. Name another file, or delete it first.`,
+      `${file} exists and is not a snapshot, so it is not overwritten. Choose another file, or delete it first.`,
     )
   } catch (cause) {
-    throw failure(`the state cannot be saved to ${file}`, cause)
+    throw failure(`cannot save the snapshot to ${file}`, cause)
   }
 }
 
-/** For its owner alone: it has the cluster's keys. @throws SepiolaError; a file that was there stays. */
+/**
+ * Writes a file that only its owner can read, because it contains the cluster's keys. @throws SepiolaError; an existing file is then
+ * unchanged.
+ */
 export async function writeRecords(file: string, records: Records, signal?: AbortSignal): Promise<void> {
   await assertMayHoldState(file)
   const path = replaceablePath(resolve(file))
@@ -84,7 +87,7 @@ export async function writeRecords(file: string, records: Records, signal?: Abor
     syncFolder(dirname(path))
   } catch (cause) {
     await unlinkFile(temporary).catch(() => {})
-    throw failure(`the state cannot be saved to ${file}`, cause)
+    throw failure(`cannot save the snapshot to ${file}`, cause)
   }
 }
 
@@ -94,27 +97,34 @@ async function firstBytes(file: string): Promise<string> {
   return buffer.toString('latin1')
 }
 
-/** @returns where the records begin. */
+/** @returns the offset of the first record. */
 async function checkFirstLine(file: string): Promise<number> {
   const text = await firstBytes(file)
   const [line, version, carriageReturn] = FIRST_LINE.exec(text) ?? []
   if (text.startsWith('version https://git-lfs'))
-    throw new SepiolaError('EINVAL', `${file} is a pointer of Git LFS: 'git lfs pull' fetches the state`)
+    throw new SepiolaError('EINVAL', `${file} is a Git LFS pointer: fetch the snapshot with 'git lfs pull'`)
   if (!line)
-    throw new SepiolaError('EINVAL', `${file} is no state of a cluster: 'sepiola cluster snapshot FILE' or state.save(FILE) makes one`)
-  if (carriageReturn) throw new SepiolaError('EIO', `${file} is damaged: its line ends were changed as those of a text; mark it as binary`)
+    throw new SepiolaError(
+      'EINVAL',
+      `${file} is not a cluster snapshot: create one with 'sepiola cluster snapshot FILE' or state.save(FILE)`,
+    )
+  if (carriageReturn)
+    throw new SepiolaError(
+      'EIO',
+      `${file} is damaged: its line endings were converted as if it were text; mark it as binary in version control`,
+    )
   if (Number(version) > VERSION)
-    throw new SepiolaError('EINVAL', `${file} is a state of format ${version}, and this release reads up to ${VERSION}`)
+    throw new SepiolaError('EINVAL', `${file} has snapshot format ${version}, but this release supports only formats up to ${VERSION}`)
   return line.length
 }
 
-/** @throws SepiolaError ENOENT, EINVAL (it is something else), EIO (damaged: at the latest with its last record). */
+/** @throws SepiolaError ENOENT, EINVAL (not a snapshot), EIO (damaged, which may be detected only at the last record). */
 export async function* readRecords(file: string): Records {
-  const damaged = new SepiolaError('EIO', `the state ${file} cannot be read: it is damaged`)
+  const damaged = new SepiolaError('EIO', `cannot read the snapshot ${file}: it is damaged`)
   try {
     const start = await checkFirstLine(file)
     const bytes = createGunzip({ chunkSize: CHUNK_BYTES })
-    pipeline(createReadStream(file, { start }), bytes).catch(() => {}) // whoever reads `bytes` hears of it
+    pipeline(createReadStream(file, { start }), bytes).catch(() => {}) // the reader of `bytes` gets the error
     let parts: Buffer[] = []
     let [held, needed, hasEnded] = [0, 4, false]
     for await (const chunk of bytes as AsyncIterable<Buffer>) {
@@ -136,7 +146,7 @@ export async function* readRecords(file: string): Records {
     }
     if (!hasEnded || held > 0) throw damaged
   } catch (cause) {
-    throw failure(`the state ${file} cannot be read`, cause)
+    throw failure(`cannot read the snapshot ${file}`, cause)
   }
 }
 
@@ -148,7 +158,7 @@ function decoded(bytes: Uint8Array): pb.StateRecord | undefined {
   }
 }
 
-/** Reads it to its end: the checksum is there, and before it damage may look like anything. @throws as `readRecords`. */
+/** Reads a file to its end, where the checksum is. Before that point, damage can cause any kind of error. @throws as `readRecords` does. */
 export async function checkFile(file: string): Promise<void> {
   for await (const _ of readRecords(file));
 }

@@ -1,4 +1,4 @@
-// The head of a state: all that it has beside the daemons' stores.
+// The head of a snapshot: everything except the daemons' stores.
 import { readFileSync } from 'node:fs'
 import { SepiolaError } from '../../src/base/mod.ts'
 import { crushLocation } from '../../src/datadir/identity.ts'
@@ -12,33 +12,33 @@ export interface StateHead {
   readonly takenMs: number
   readonly clockOffsetMs: number
   readonly layout: ClusterLayout
-  /** Texts of keyring files, by daemon and ADMIN. */
+  /** The contents of the keyring files, by daemon name and ADMIN. */
   readonly keyrings: Readonly<Record<string, string>>
 }
 
-/** A state, wherever it is. */
+/** A snapshot, in memory, in a file or in a data directory. */
 export interface StateSource {
   readonly head: StateHead
-  /** Of the stores. */
+  /** Returns the records of the stores. */
   records(): Records
 }
 
-/** Of the cluster of a directory, now. */
+/** Returns the head for the current state of a data directory. */
 export function headOf(dir: string, layout: ClusterLayout, clockOffsetMs = 0): StateHead {
   const keyrings: Record<string, string> = { [ADMIN]: readFileSync(paths.keyring(dir), 'utf8') }
   for (const { name } of daemonsOf(layout)) {
     try {
       keyrings[name] = readFileSync(paths.daemonKeyring(dir, name), 'utf8')
     } catch {
-      // The monitors give it again at the next start.
+      // The monitors provide the key again at the next start.
     }
   }
-  // On a machine of another name they stay where CRUSH has them, and no data moves.
+  // Record the locations, so that no data moves when the snapshot is restored on a machine with another name.
   const osds = layout.osds.map((osd) => ({ ...osd, location: osd.location ?? crushLocation() }))
   return { takenMs: Date.now(), clockOffsetMs, layout: { ...layout, osds }, keyrings }
 }
 
-/** With the head first, as a file has them. */
+/** Yields the records in file order, with the head first. */
 export async function* allRecords(source: StateSource): Records {
   const { layout, ...head } = source.head
   yield record({ head: { ...head, layout: JSON.stringify(layout) } })
@@ -48,7 +48,7 @@ export async function* allRecords(source: StateSource): Records {
 function headIn({ head }: StateRecord): StateHead | undefined {
   try {
     const layout = JSON.parse(head?.layout ?? '') as ClusterLayout
-    // Names become paths.
+    // Validate the daemon names, because they become paths.
     daemonsOf(layout)
     return { takenMs: head?.takenMs ?? 0, clockOffsetMs: head?.clockOffsetMs ?? 0, layout, keyrings: { ...head?.keyrings } }
   } catch {
@@ -56,12 +56,12 @@ function headIn({ head }: StateRecord): StateHead | undefined {
   }
 }
 
-/** @throws SepiolaError as `readRecords`. */
+/** @throws SepiolaError as `readRecords` does. */
 export async function openFile(file: string): Promise<StateSource> {
   for await (const first of readRecords(file)) {
     const head = headIn(first)
     if (head) return { head, records: () => readRecords(file) }
     break
   }
-  throw new SepiolaError('EIO', `the state ${file} cannot be read: it is damaged`)
+  throw new SepiolaError('EIO', `cannot read the snapshot ${file}: it is damaged`)
 }

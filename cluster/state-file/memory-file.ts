@@ -1,4 +1,5 @@
-// The file by which an OSD that keeps its data in memory hands it to a state, and gets it from one. It is there only between two lives of the OSD.
+// The file through which a memory-store OSD passes its data to a snapshot, and receives it from a restore. It exists only while the OSD is
+// stopped.
 
 import { paths } from '../../src/datadir/layout.ts'
 import { removeFile } from '../../src/env/node/mod.ts'
@@ -18,6 +19,6 @@ export async function takeMemoryFile(dir: string, osd: string): Promise<MemoryDi
   return disk
 }
 
-/** Once the OSD has stopped. */
+/** Must be called after the OSD has stopped. */
 export const leaveMemoryFile = (dir: string, osd: string, disk: MemoryDisk): Promise<void> =>
   writeRecords(paths.memory(dir, osd), imageRecords(osd, disk.image()))

@@ -1,4 +1,5 @@
-// The stores of monitors and OSDs as records of a state, and back. Records say nothing of the kind of store: what was in files may come back in memory.
+// Converts the stores of monitors and OSDs to snapshot records and back. Records do not depend on the kind of store, so a block store can
+// be restored into memory.
 import { pb } from '../../proto/mod.ts'
 import { fromUtf8, SepiolaError, utf8 } from '../../src/base/mod.ts'
 import type { Kv } from '../../src/env/mod.ts'
@@ -14,10 +15,10 @@ export interface Filler {
   close(): Promise<void>
 }
 
-/** A record ends, and a transaction, once it has this many bytes. */
+/** The size at which a record or a transaction is completed. */
 const BATCH_BYTES = 1 << 20
 const PAGE = 500
-/** An ObjectStore does not list these: all that an OSD sets. */
+/** All metadata keys that an OSD sets. An ObjectStore cannot list them. */
 const META_KEYS = ['whoami', 'ceph_fsid', 'osd_fsid', 'lost_records']
 
 export const record = (fields: pb.StateRecord.$Properties): StateRecord => new pb.StateRecord(fields) as StateRecord
@@ -50,7 +51,7 @@ export function* monitorRecords(daemon: string, pairs: Pairs): Generator<StateRe
 export const pairsIn = ({ pairs }: StateRecord): Pairs =>
   pairs.map(({ key, value }) => [Uint8Array.from(key ?? []), Uint8Array.from(value ?? [])])
 
-/** @throws what the store does. */
+/** @throws the store's errors. */
 export async function* osdRecords(daemon: string, store: ObjectStore): Records {
   const meta: pb.KeyValue.$Properties[] = []
   for (const key of META_KEYS) {
@@ -87,7 +88,7 @@ async function* objectRecords(store: ObjectStore, cid: string, oid: ObjectKey): 
   }
 }
 
-/** Copies: a store in memory keeps what it is given, and a record is a view of a larger buffer. */
+/** Copies bytes, because a memory store keeps what it is given and a record is a view of a larger buffer. */
 const copy = (bytes: Uint8Array | null | undefined): Uint8Array => new Uint8Array(bytes ?? [])
 const entriesOf = (pairs: readonly pb.KeyValue.$Properties[]): [string, Uint8Array][] =>
   pairs.map(({ key, value }) => [key ?? '', copy(value)])
@@ -124,7 +125,8 @@ export class OsdFiller implements Filler {
     if (this.#bytes >= BATCH_BYTES || this.#ops.length >= PAGE) await this.#commit()
   }
   #at(): { cid: string; oid: ObjectKey } {
-    if (this.#cid === undefined || !this.#oid) throw new SepiolaError('EIO', 'the state is damaged: it has data of no object')
+    if (this.#cid === undefined || !this.#oid)
+      throw new SepiolaError('EIO', 'the snapshot is damaged: it contains data that belongs to no object')
     return { cid: this.#cid, oid: this.#oid }
   }
   async #commit(): Promise<void> {
@@ -138,7 +140,7 @@ export class OsdFiller implements Filler {
   }
 }
 
-/** Hands each daemon's records to a filler of its own. */
+/** Passes each daemon's records to its own filler. */
 export async function fill(records: Records, fillerOf: (daemon: string) => Promise<Filler>): Promise<void> {
   let filler: Filler | undefined
   const close = async (): Promise<void> => {

@@ -1,5 +1,6 @@
-// Faults of a run: one lane of faults for the OSDs, one for the monitors and the rest, each fault over before the next of its lane begins. One OSD at a
-// time is in trouble, so that with three copies nothing may be lost; damage to bytes on disk stays with one victim for the whole run.
+// The faults of a thrash run. One lane affects the OSDs and another the remaining daemons. Within a lane, each fault ends before the next
+// begins. Only one OSD is affected at a time, so three replicas must not lose anything. Disk corruption hits the same OSD for the whole
+// run.
 
 import { closeSync, existsSync, openSync, readSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
@@ -21,7 +22,7 @@ export class Thrasher {
   readonly #dir: string
   readonly #layout: ClusterLayout
   readonly #runner: Runner
-  readonly #account: RunStats
+  readonly #stats: RunStats
   readonly #seed: number
   readonly #osds: readonly string[]
   readonly #others: readonly string[]
@@ -30,11 +31,11 @@ export class Thrasher {
   damaged = 0
   stopped = false
 
-  constructor(dir: string, layout: ClusterLayout, runner: Runner, account: RunStats, seed: number) {
+  constructor(dir: string, layout: ClusterLayout, runner: Runner, stats: RunStats, seed: number) {
     this.#dir = dir
     this.#layout = layout
     this.#runner = runner
-    this.#account = account
+    this.#stats = stats
     this.#seed = seed
     const all = daemonsOf(layout)
     this.#osds = all.filter(({ kind }) => kind === 'osd').map(({ name }) => name)
@@ -47,8 +48,8 @@ export class Thrasher {
   }
 
   async osdLane(): Promise<void> {
-    const dice = new SeededRandom(this.#seed, 'osd lane')
-    const kinds: ((osd: string, dice: SeededRandom) => Promise<void>)[] = [
+    const random = new SeededRandom(this.#seed, 'osd lane')
+    const kinds: ((osd: string, random: SeededRandom) => Promise<void>)[] = [
       (osd, d) => this.#kill(osd, d),
       (osd, d) => this.#kill(osd, d),
       (osd, d) => this.#pause(osd, d.between(1000, 9000)),
@@ -58,28 +59,28 @@ export class Thrasher {
       (osd, d) => this.#inject(osd, { diskSlowMs: 5 + d.below(100) }, d.between(2000, 8000)),
       (osd, d) => this.#inject(osd, { diskFull: true }, d.between(2000, 6000)),
       (osd, d) => this.#failingDisk(osd, d),
-      () => this.#damage(dice),
+      () => this.#damage(random),
     ]
-    // Each kind comes once before any comes again.
+    // Each kind is used once before any kind is repeated.
     let left: typeof kinds = []
-    await this.#damage(dice)
+    await this.#damage(random)
     while (!this.stopped) {
       if (left.length === 0) left = [...kinds]
-      const [fault] = left.splice(dice.below(left.length), 1)
-      await fault?.(dice.pick(this.#osds), dice)
-      await sleep(dice.between(300, 4000))
+      const [fault] = left.splice(random.below(left.length), 1)
+      await fault?.(random.pick(this.#osds), random)
+      await sleep(random.between(300, 4000))
     }
   }
   async otherLane(): Promise<void> {
-    const dice = new SeededRandom(this.#seed, 'other lane')
+    const random = new SeededRandom(this.#seed, 'other lane')
     while (!this.stopped) {
-      await sleep(dice.between(2000, 8000))
+      await sleep(random.between(2000, 8000))
       if (this.stopped) break
-      const daemon = dice.pick(this.#others)
-      const roll = dice.float()
-      if (roll < 0.5) await this.#kill(daemon, dice)
-      else if (roll < 0.8) await this.#pause(daemon, dice.between(1000, 6000))
-      else await this.#inject(daemon, { netDelayMs: 10 + dice.below(100) }, dice.between(2000, 6000))
+      const daemon = random.pick(this.#others)
+      const roll = random.float()
+      if (roll < 0.5) await this.#kill(daemon, random)
+      else if (roll < 0.8) await this.#pause(daemon, random.between(1000, 6000))
+      else await this.#inject(daemon, { netDelayMs: 10 + random.below(100) }, random.between(2000, 6000))
     }
   }
 
@@ -87,7 +88,7 @@ export class Thrasher {
     for (const until = performance.now() + ms; performance.now() < until && !this.stopped; )
       await sleep(Math.min(200, until - performance.now()))
   }
-  /** It may be there already, or on its way out still. */
+  /** Starts a daemon, with retries. It may already be running, or may still be exiting. */
   async #start(daemon: string): Promise<void> {
     for (let attempt = 0; ; attempt++) {
       try {
@@ -95,23 +96,23 @@ export class Thrasher {
         return
       } catch (error) {
         if (attempt >= 20) {
-          this.#account.violation(`${daemon} does not start: ${(error as Error).message}`)
+          this.#stats.violation(`${daemon} could not start: ${(error as Error).message}`)
           return
         }
         await sleep(500)
       }
     }
   }
-  async #kill(daemon: string, dice: SeededRandom): Promise<void> {
-    const downMs = dice.float() < 0.3 ? 0 : dice.between(300, 8000)
-    const end = this.#account.fault(`kill ${daemon}`)
+  async #kill(daemon: string, random: SeededRandom): Promise<void> {
+    const downMs = random.float() < 0.3 ? 0 : random.between(300, 8000)
+    const end = this.#stats.fault(`kill ${daemon}`)
     if (isAlive(daemonState(this.#dir, daemon))) await this.#runner.kill(daemon).catch(() => {})
     await this.#lasting(downMs)
     await this.#start(daemon)
     end()
   }
   async #pause(daemon: string, ms: number): Promise<void> {
-    const end = this.#account.fault(`pause ${daemon}`)
+    const end = this.#stats.fault(`pause ${daemon}`)
     await this.#runner.pause(daemon).catch(() => {})
     await this.#lasting(ms)
     await this.#runner.resume(daemon).catch(() => {})
@@ -119,28 +120,28 @@ export class Thrasher {
   }
   async #partition(osd: string, ms: number): Promise<void> {
     const rest = daemonsOf(this.#layout).flatMap(({ name, kind }) => (name === osd || kind === 'rgw' ? [] : [name]))
-    const end = this.#account.fault(`partition ${osd} | the other daemons`)
+    const end = this.#stats.fault(`partition ${osd} | the other daemons`)
     await this.#runner.partition([[osd], rest])
     await this.#lasting(ms)
     await this.#runner.partition([])
     end()
   }
   async #inject(daemon: string, faults: Faults, ms: number): Promise<void> {
-    const end = this.#account.fault(`inject ${daemon} ${JSON.stringify(faults)}`)
+    const end = this.#stats.fault(`inject ${daemon} ${JSON.stringify(faults)}`)
     await this.#runner.inject(daemon, faults)
     await this.#lasting(ms)
     await this.#runner.inject(daemon, {})
     end()
   }
-  /** It ends by itself at its next write, and is started again on a disk that works. */
-  async #failingDisk(osd: string, dice: SeededRandom): Promise<void> {
-    await this.#inject(osd, { diskError: true }, dice.between(500, 4000))
+  /** The OSD exits at its next write, and is then restarted with a working disk. */
+  async #failingDisk(osd: string, random: SeededRandom): Promise<void> {
+    await this.#inject(osd, { diskError: true }, random.between(500, 4000))
     await sleep(500)
     await this.#start(osd)
   }
 
-  /** Flips bytes of fixed objects in the victim's block file, behind its back. */
-  async #damage(dice: SeededRandom): Promise<void> {
+  /** Corrupts bytes of the fixed objects directly in the victim's block file. */
+  async #damage(random: SeededRandom): Promise<void> {
     if (!this.#victim) return
     const path = join(paths.data(this.#dir, this.#victim), 'block')
     if (!existsSync(path)) return
@@ -157,9 +158,9 @@ export class Thrasher {
         await new Promise<void>((resolve) => setImmediate(resolve))
       }
       if (found.length === 0) return
-      const end = this.#account.fault(`damage ${DAMAGED_BLOCKS} blocks on the disk of ${this.#victim}`)
+      const end = this.#stats.fault(`damage ${DAMAGED_BLOCKS} blocks on the disk of ${this.#victim}`)
       for (let n = 0; n < DAMAGED_BLOCKS; n++) {
-        writeSync(fd, Buffer.from([0xde, 0xad, dice.below(256), dice.below(256)]), 0, 4, dice.pick(found) + 64 + dice.below(4000))
+        writeSync(fd, Buffer.from([0xde, 0xad, random.below(256), random.below(256)]), 0, 4, random.pick(found) + 64 + random.below(4000))
         this.damaged++
       }
       end()
@@ -168,7 +169,7 @@ export class Thrasher {
     }
   }
 
-  /** Ends every fault, whatever is in force. */
+  /** Clears all faults and starts all daemons. */
   async heal(): Promise<void> {
     await this.#runner.partition([])
     for (const { name } of daemonsOf(this.#layout)) {

@@ -1,18 +1,18 @@
-// Decides whether a history of concurrent operations on one object could have happened one at a time, each between its call and its
-// return. After Wing and Gong's search with Lowe's memoisation ("Testing for linearizability", 2017): take, in every way that
-// the times allow, a next operation that the model accepts, and never try twice the same set of taken operations in the same state.
+// A linearizability checker. It decides whether the concurrent operations on one object could have happened one at a time, each between its
+// call and its return. It uses Wing and Gong's search with Lowe's memoisation ("Testing for linearizability", 2017): try each next
+// operation that the times and the model allow, and never revisit the same set of operations in the same state.
 
 export interface Operation<In, Out> {
   readonly client: string
   readonly input: In
-  /** What the caller was told. undefined: it never learnt, so the operation may have happened at any time after its call, or not at all. */
+  /** The result that the caller received. If undefined, the operation may have happened at any time after its call, or not at all. */
   readonly output: Out | undefined
   readonly call: number
   /** Ignored without an output. */
   readonly return: number
 }
 
-/** A sequential object: `apply` gives the next state, or undefined when the output (if known) cannot be. */
+/** A sequential object. `apply` returns the next state, or undefined if the known output is impossible. */
 export interface Model<State, In, Out> {
   readonly initial: State
   apply(state: State, input: In, output: Out | undefined): { state: State } | undefined
@@ -74,7 +74,7 @@ export function checkLinearizable<State, In, Out>(
       entry = entry.next
       continue
     }
-    // A return whose call has not been taken: whatever comes later may not come before it. Or the end: only unknown ones were left.
+    // Backtrack. This is either a return whose call has not been taken, which no later operation may precede, or the end of the list.
     const last = stack.pop()
     if (!last) {
       const placed = new Set(longest)
@@ -94,7 +94,7 @@ const flip = (bits: Uint32Array, id: number): void => {
   bits[id >> 5] = ((bits[id >> 5] as number) ^ (1 << (id & 31))) >>> 0
 }
 
-/** The list of calls and returns by time; at equal times calls come first, so that touching operations count as concurrent. */
+/** Links the calls and returns by time. At equal times calls come first, so that touching operations count as concurrent. */
 function link<In, Out>(history: readonly Operation<In, Out>[]): Entry<In, Out> {
   const entries: (Entry<In, Out> & { at: number })[] = []
   history.forEach((operation, id) => {
@@ -161,8 +161,8 @@ export const objectModel: Model<string | null, ObjectInput, ObjectOutput> = {
 }
 
 /**
- * `checkLinearizable` for one object whose writes all carry different values. Writes of unknown outcome that nobody ever read are
- * first taken not to have happened, for each doubles the search; only where that fails are they all considered.
+ * `checkLinearizable` for one object whose writes all carry different values. Writes of unknown outcome that were never read are first
+ * assumed not to have happened, because each doubles the search. They are all considered only if that fails.
  */
 export function checkObjectHistory(
   history: readonly Operation<ObjectInput, ObjectOutput>[],
@@ -176,7 +176,7 @@ export function checkObjectHistory(
   return quick.ok || seen.length === history.length ? quick : checkLinearizable(history, objectModel, maxSteps)
 }
 
-/** One line per operation, by call time: what a failure prints. */
+/** Formats a history for a failure report, with one line per operation in call order. */
 export function describeHistory(history: readonly Operation<ObjectInput, ObjectOutput>[]): string {
   return [...history]
     .sort((a, b) => a.call - b.call)

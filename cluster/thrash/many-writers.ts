@@ -1,5 +1,6 @@
-// Clients that change a few objects together. Each change is one compound operation on content, an attribute and an omap key, each read looks at all
-// three: they must agree, and the history of every object must be linearizable. Objects are new every round, so that histories stay short enough to decide.
+// A workload in which several clients write to the same few objects. Each write is one compound operation on the content, an attribute and
+// an omap key. Each read fetches all three, which must agree, and every object's history must be linearizable. Each round uses new objects,
+// so that histories stay short enough to check.
 import type { IoCtx } from '../../src/librados/mod.ts'
 import { RadosError } from '../../src/librados/mod.ts'
 import { checkObjectHistory, describeHistory, type ObjectInput, type ObjectOutput, type Operation } from './linearizability.ts'
@@ -15,16 +16,16 @@ const STEPS_MAX = 5_000_000
 const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes)
 
 export class SharedObjects {
-  readonly #account: RunStats
+  readonly #stats: RunStats
   readonly #seed: number
   readonly #histories = new Map<string, History>()
-  /** Clients that may still have an operation on a round's objects, by round. */
+  /** The number of operations in flight, by round. */
   readonly #busy = new Map<number, number>()
   #checked = 0
   stopped = false
 
-  constructor(account: RunStats, seed: number) {
-    this.#account = account
+  constructor(stats: RunStats, seed: number) {
+    this.#stats = stats
     this.#seed = seed
   }
 
@@ -33,24 +34,24 @@ export class SharedObjects {
   }
 
   async client(name: string, io: IoCtx): Promise<void> {
-    const dice = new SeededRandom(this.#seed, name)
+    const random = new SeededRandom(this.#seed, name)
     for (let n = 0; !this.stopped; n++) {
-      const round = Math.floor((this.#account.seconds * 1000) / ROUND_MS)
-      const oid = `round-${round}-object-${dice.below(OBJECTS)}`
+      const round = Math.floor((this.#stats.seconds * 1000) / ROUND_MS)
+      const oid = `round-${round}-object-${random.below(OBJECTS)}`
       const value = `${name}.${n};`
-      const roll = dice.float()
+      const roll = random.float()
       const input: ObjectInput =
         roll < 0.3 ? { kind: 'write', value } : roll < 0.45 ? { kind: 'append', value } : roll < 0.5 ? { kind: 'remove' } : { kind: 'read' }
       this.#busy.set(round, (this.#busy.get(round) ?? 0) + 1)
       const call = performance.now()
       let output: ObjectOutput | undefined
       try {
-        output = await this.#account.timed('rados', `${input.kind} ${oid}`, () => this.#once(io, oid, input, value))
+        output = await this.#stats.timed('rados', `${input.kind} ${oid}`, () => this.#once(io, oid, input, value))
       } catch (error) {
         if (!(error instanceof RadosError)) throw error
-        this.#account.unknown.rados++
+        this.#stats.unknown.rados++
       }
-      // A read that told nothing constrains nothing.
+      // A read without a result adds no constraint.
       if (output !== undefined || input.kind !== 'read') {
         const history = this.#histories.get(oid) ?? []
         this.#histories.set(oid, history)
@@ -58,7 +59,7 @@ export class SharedObjects {
       }
       this.#busy.set(round, (this.#busy.get(round) as number) - 1)
       this.#check(round)
-      await sleep(dice.between(5, 120))
+      await sleep(random.between(5, 120))
     }
   }
 
@@ -98,7 +99,9 @@ export class SharedObjects {
           const last = `${whole.split(';').at(-2)};`
           const [inXattr, inOmap] = [text(xattr), text(omap.get('tag') ?? new Uint8Array(0))]
           if (last !== inXattr || last !== inOmap)
-            this.#account.violation(`${oid} was read torn: content ends with ${last}, attribute ${inXattr}, omap ${inOmap}`)
+            this.#stats.violation(
+              `torn read of ${oid}: the content ends with ${last}, but the attribute is ${inXattr} and the omap value is ${inOmap}`,
+            )
           return whole
         }
       }
@@ -108,7 +111,7 @@ export class SharedObjects {
     }
   }
 
-  /** Rounds before this one that nobody is busy with any more; at the end all. */
+  /** Checks the earlier rounds that have no operation in flight. */
   #check(present: number): void {
     for (const [round, busy] of this.#busy) {
       if (round >= present || busy > 0) continue
@@ -125,9 +128,9 @@ export class SharedObjects {
     try {
       const verdict = checkObjectHistory(history, STEPS_MAX)
       if (verdict.ok) return
-      this.#account.violation(`${oid} is not linearizable; stuck at ${JSON.stringify(verdict.stuckAt)}\n${describeHistory(history)}`)
+      this.#stats.violation(`${oid} is not linearizable; stuck at ${JSON.stringify(verdict.stuckAt)}\n${describeHistory(history)}`)
     } catch (error) {
-      this.#account.violation(`${oid}: ${(error as Error).message}`)
+      this.#stats.violation(`${oid}: ${(error as Error).message}`)
     }
   }
   finish(): void {

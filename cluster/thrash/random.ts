@@ -1,4 +1,4 @@
-// Choices from a seed: the same seed asks for the same faults and the same operations, in the same order per worker.
+// A seeded random generator. The same seed gives the same faults and operations, in the same order per worker.
 export class SeededRandom {
   #state: number
   constructor(seed: number, name: string) {

@@ -1,9 +1,9 @@
-// The account of a run, over all its workers: operations, the longest wait of a client, and violations.
+// The statistics of a thrash run, over all its workers: operations, the longest client stall, and violations.
 import { setTimeout } from 'node:timers'
 export type Protocol = 'rados' | 's3'
 
 export interface Fault {
-  /** Seconds from the beginning. */
+  /** Seconds since the start of the run. */
   readonly at: number
   readonly what: string
   seconds: number
@@ -34,7 +34,7 @@ export class RunStats {
     this.violations.push(text)
     this.onViolation?.(text)
   }
-  /** @returns what ends it. */
+  /** Records the start of a fault. @returns a function that records its end. */
   fault(what: string): () => void {
     const fault: Fault = { at: Number(this.seconds.toFixed(2)), what, seconds: 0 }
     this.faults.push(fault)
@@ -43,16 +43,16 @@ export class RunStats {
       fault.seconds = Number((this.seconds - fault.at).toFixed(2))
     }
   }
-  /** Times one operation, however it ends. */
-  async timed<T>(door: Protocol, what: string, work: () => Promise<T>): Promise<T> {
+  /** Times one operation, whether it succeeds or fails. */
+  async timed<T>(protocol: Protocol, what: string, work: () => Promise<T>): Promise<T> {
     const begun = performance.now()
     const at = this.seconds
     try {
       return await work()
     } finally {
-      this.operations[door]++
+      this.operations[protocol]++
       const ms = performance.now() - begun
-      if (ms > this.longestStall[door].ms) this.longestStall[door] = { ms: Math.round(ms), at: Number(at.toFixed(1)), what }
+      if (ms > this.longestStall[protocol].ms) this.longestStall[protocol] = { ms: Math.round(ms), at: Number(at.toFixed(1)), what }
     }
   }
 }

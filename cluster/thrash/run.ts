@@ -1,5 +1,6 @@
-// `sepiola thrash` (the role of teuthology's thrashosds): real daemons are killed, paused, separated, filled, slowed and their disks damaged while
-// clients whose every answer is checked go on; then all is healed, becomes clean, is deep-scrubbed and read back, and there is a verdict.
+// `sepiola thrash`, the counterpart of teuthology's thrashosds. It kills, pauses, partitions and slows real daemons, and fills and corrupts
+// their disks, while clients verify every response. It then heals the cluster, waits until it is clean, deep-scrubs it, reads everything
+// back and returns a verdict.
 import { checkOptions, SepiolaError } from '../../src/base/mod.ts'
 import { type ClusterLayout, isAmongOthers } from '../../src/datadir/layout.ts'
 import { Rados } from '../../src/librados/mod.ts'
@@ -13,7 +14,7 @@ import { S3Work } from './s3.ts'
 import { type ScrubVerdict, scrubAll, waitForClean } from './verify.ts'
 
 export interface ThrashOptions {
-  /** Of a cluster whose daemons run, as processes. */
+  /** The data directory of a running cluster whose daemons are separate processes. */
   readonly dir: string
   readonly layout: ClusterLayout
   readonly seconds: number
@@ -21,12 +22,13 @@ export interface ThrashOptions {
   readonly onProgress?: (text: string) => void
   readonly signal?: AbortSignal
 }
+/** The result of a thrash run. `ok` is true if there were no violations. */
 export interface ThrashVerdict {
   readonly ok: boolean
   readonly seed: number
-  /** Of faults. */
+  /** The duration of the faults. */
   readonly minutes: number
-  /** All in all. */
+  /** The duration of the whole run. */
   readonly seconds: number
   readonly operations: Readonly<Record<'rados' | 's3', number>>
   /** Operations whose outcome their client never learnt. */
@@ -36,7 +38,7 @@ export interface ThrashVerdict {
   readonly longest_stall: Readonly<Record<'rados' | 's3', { readonly ms: number; readonly at: number; readonly what: string }>>
   readonly faults: readonly Fault[]
   readonly damaged_blocks: number
-  /** Seconds from the end of the faults; null: not in time. */
+  /** Seconds from the end of the faults until the cluster was clean, or null after a timeout. */
   readonly clean_after: number | null
   readonly deep_scrub: ScrubVerdict | null
   readonly violations: readonly string[]
@@ -48,20 +50,23 @@ const S3_WORKERS = 2
 const PG_NUM = 16
 const SETTLE_MS = 300_000
 
-/** Leaves the cluster healed, whatever happens; its pool and bucket go. */
+/**
+ * Runs random faults and verified workloads against a running cluster. The faults are always cleared afterwards. The test pool is deleted
+ * after a completed run.
+ */
 export async function thrash(options: ThrashOptions): Promise<ThrashVerdict> {
   checkOptions(options, { dir: 'string', layout: 'object', seconds: 'number', seed: 'number', onProgress: 'function', signal: 'signal' })
   const { dir, layout, seconds, seed, onProgress, signal } = options
-  if (isAmongOthers(dir, layout))
-    throw new SepiolaError('EINVAL', 'this cluster has daemons on other machines, which cannot be thrashed from here')
-  if (layout.store !== 'block') throw new SepiolaError('EINVAL', `the OSDs in ${dir} keep their data in memory: to kill them is to lose it`)
+  if (isAmongOthers(dir, layout)) throw new SepiolaError('EINVAL', 'cannot thrash a cluster that has daemons on other machines')
+  if (layout.store !== 'block')
+    throw new SepiolaError('EINVAL', `cannot thrash the cluster in ${dir}: it uses the memory store, so killing an OSD loses its data`)
   if (layout.osds.length < 3)
-    throw new SepiolaError('EINVAL', 'with fewer than 3 OSDs nothing survives the loss of one while bytes of another are damaged')
+    throw new SepiolaError('EINVAL', 'thrashing needs at least 3 OSDs, because it takes one OSD down while it corrupts data on another')
   const runner = processRunner(dir, () => layout)
-  const account = new RunStats()
-  account.onFault = ({ at, what }) => onProgress?.(`${at.toFixed(1)} s: ${what}`)
-  account.onViolation = (what) => onProgress?.(`VIOLATION ${what}`)
-  const thrasher = new Thrasher(dir, layout, runner, account, seed)
+  const stats = new RunStats()
+  stats.onFault = ({ at, what }) => onProgress?.(`${at.toFixed(1)} s: ${what}`)
+  stats.onViolation = (what) => onProgress?.(`VIOLATION ${what}`)
+  const thrasher = new Thrasher(dir, layout, runner, stats, seed)
   const connections: Rados[] = []
   const connect = async (): Promise<Rados> => {
     const rados = await Rados.connect({ dir, timeoutMs: 60_000 })
@@ -74,23 +79,23 @@ export async function thrash(options: ThrashOptions): Promise<ThrashVerdict> {
   let cleanAfter: number | undefined
   let scrub: ScrubVerdict | undefined
   let s3Checked = 0
-  const shared = new SharedObjects(account, seed)
+  const shared = new SharedObjects(stats, seed)
   const admin = await connect()
   try {
     await admin.createPool(run, { pgNum: PG_NUM, size: 3, application: 'rados' })
     const io = await admin.openPool(run)
     await writeFixed(io)
-    const s3 = layout.rgws[0] ? new S3Work(account, s3Access(dir, layout), run) : undefined
+    const s3 = layout.rgws[0] ? new S3Work(stats, s3Access(dir, layout), run) : undefined
     await s3?.begin()
     const workers: Promise<void>[] = []
     for (let n = 0; n < CLIENTS; n++) workers.push(shared.client(`client${n}`, await (await connect()).openPool(run)))
     for (let n = 0; n < SNAPSHOTTERS; n++) {
-      workers.push(snapshotter(account, await (await connect()).openPool(run), seed, `snapshotter${n}`, isStopped))
+      workers.push(snapshotter(stats, await (await connect()).openPool(run), seed, `snapshotter${n}`, isStopped))
     }
-    workers.push(fixedReader(account, await (await connect()).openPool(run), seed, isStopped))
+    workers.push(fixedReader(stats, await (await connect()).openPool(run), seed, isStopped))
     for (let n = 0; s3 && n < S3_WORKERS; n++) workers.push(s3.worker(seed, `worker${n}`, isStopped))
     const lanes = [thrasher.osdLane(), thrasher.otherLane()]
-    // What fails here is this program, not the cluster: it ends the run.
+    // A rejection here is a bug in this program rather than in the cluster, and ends the run.
     const failed = new Promise<never>((_resolve, reject) => {
       for (const each of [...workers, ...lanes]) each.catch(reject)
     })
@@ -98,16 +103,16 @@ export async function thrash(options: ThrashOptions): Promise<ThrashVerdict> {
     thrasher.stopped = true
     await Promise.all(lanes)
     await thrasher.heal()
-    onProgress?.('healed; clients finish')
+    onProgress?.('faults cleared; waiting for the clients to finish')
     stopped = shared.stopped = true
     await Promise.all(workers)
     shared.finish()
-    cleanAfter = await waitForClean(account, admin, layout.osds.length, SETTLE_MS)
+    cleanAfter = await waitForClean(stats, admin, layout.osds.length, SETTLE_MS)
     if (cleanAfter !== undefined) {
-      onProgress?.('clean; deep scrub')
-      scrub = await scrubAll(account, admin, thrasher.damaged, SETTLE_MS)
+      onProgress?.('the cluster is clean; running a deep scrub')
+      scrub = await scrubAll(stats, admin, thrasher.damaged, SETTLE_MS)
     }
-    for (let n = 0; n < FIXED_OBJECTS; n++) await readFixed(account, io, n)
+    for (let n = 0; n < FIXED_OBJECTS; n++) await readFixed(stats, io, n)
     s3Checked = (await s3?.check()) ?? 0
     await admin.deletePool(run)
   } finally {
@@ -116,20 +121,20 @@ export async function thrash(options: ThrashOptions): Promise<ThrashVerdict> {
     await Promise.all(connections.map((rados) => rados.close()))
   }
   return {
-    ok: account.violations.length === 0,
+    ok: stats.violations.length === 0,
     seed,
     minutes: Number((seconds / 60).toFixed(2)),
-    seconds: Math.round(account.seconds),
-    operations: account.operations,
-    unknown: account.unknown,
+    seconds: Math.round(stats.seconds),
+    operations: stats.operations,
+    unknown: stats.unknown,
     histories_checked: shared.checkedObjects,
     s3_objects_checked: s3Checked,
-    longest_stall: account.longestStall,
-    faults: account.faults,
+    longest_stall: stats.longestStall,
+    faults: stats.faults,
     damaged_blocks: thrasher.damaged,
     clean_after: cleanAfter ?? null,
     deep_scrub: scrub ?? null,
-    violations: account.violations,
+    violations: stats.violations,
   }
 }
 

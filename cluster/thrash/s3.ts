@@ -1,4 +1,5 @@
-// S3 clients that put, read, overwrite and delete objects of known hashes, each under a prefix of its own; at the end everything is listed and read back.
+// The S3 workload of a thrash run. Each client puts, reads, overwrites and deletes objects with known hashes under its own prefix. At the
+// end everything is listed and read back.
 import { createHash, createHmac, randomBytes } from 'node:crypto'
 import type { Agent, request } from 'node:http'
 import type { S3Access } from '../s3.ts'
@@ -28,7 +29,7 @@ class S3Client {
     this.#agent = new protocol.Agent({ ...settings, ...(isTls && access.requestHandler?.httpsAgent) })
     this.#request = protocol.request
   }
-  /** @param query sorted, encoded. */
+  /** @param query already sorted and encoded. */
   #once(method: string, path: string, query: string, body: Uint8Array): Promise<Answer> {
     const { endpoint, region, accessKeyId, secretAccessKey } = this.#access
     const { host, hostname, port } = new URL(endpoint)
@@ -67,12 +68,12 @@ class S3Client {
         res.on('error', reject)
         res.on('end', () => resolve({ status: res.statusCode ?? 0, body: Buffer.concat(parts) }))
       })
-      req.on('timeout', () => req.destroy(new Error('no answer')))
+      req.on('timeout', () => req.destroy(new Error('no response')))
       req.on('error', reject)
       req.end(body)
     })
   }
-  /** Tries again what can be tried again, as SDKs do. undefined: to no avail. */
+  /** Sends a request with retries, as SDKs do. Returns undefined if all attempts fail. */
   async ask(method: string, path: string, query = '', body: Uint8Array = new Uint8Array(0)): Promise<Answer | undefined> {
     for (const until = performance.now() + RETRY_MS; performance.now() < until; await sleep(150)) {
       const answer = await this.#once(method, path, query, body).catch(() => undefined)
@@ -86,62 +87,63 @@ class S3Client {
 }
 
 export class S3Work {
-  readonly #account: RunStats
+  readonly #stats: RunStats
   readonly #client: S3Client
   readonly #bucket: string
-  /** Hash of what is there, null: nothing is; undefined: unknown, since a change had no answer. */
+  /** The expected hash of each key. It is null if the key is deleted, and undefined if a change got no response. */
   readonly #keys = new Map<string, string | null | undefined>()
 
-  constructor(account: RunStats, access: S3Access, bucket: string) {
-    this.#account = account
+  constructor(stats: RunStats, access: S3Access, bucket: string) {
+    this.#stats = stats
     this.#client = new S3Client(access)
     this.#bucket = bucket
   }
 
   async begin(): Promise<void> {
     const made = await this.#client.ask('PUT', `/${this.#bucket}`)
-    if (made?.status !== 200) throw new Error(`the bucket ${this.#bucket} could not be made: ${made?.status ?? 'no answer'}`)
+    if (made?.status !== 200) throw new Error(`could not create the bucket ${this.#bucket}: ${made?.status ?? 'no response'}`)
   }
 
   async worker(seed: number, name: string, isStopped: () => boolean): Promise<void> {
-    const dice = new SeededRandom(seed, name)
+    const random = new SeededRandom(seed, name)
     while (!isStopped()) {
-      const key = `${name}/${dice.below(KEYS_EACH)}`
+      const key = `${name}/${random.below(KEYS_EACH)}`
       const known = this.#keys.get(key) ?? null
-      const roll = dice.float()
-      await sleep(dice.between(20, 250))
+      const roll = random.float()
+      await sleep(random.between(20, 250))
       if (this.#keys.has(key) && this.#keys.get(key) === undefined) continue
-      if (known === null || roll < 0.35) await this.#put(key, dice)
+      if (known === null || roll < 0.35) await this.#put(key, random)
       else if (roll < 0.42) await this.#delete(key)
       else await this.#get(key, known)
     }
   }
-  async #put(key: string, dice: SeededRandom): Promise<void> {
-    const size = dice.float() < 0.1 ? 5 << 20 : 1 + dice.below(200_000)
+  async #put(key: string, random: SeededRandom): Promise<void> {
+    const size = random.float() < 0.1 ? 5 << 20 : 1 + random.below(200_000)
     const body = randomBytes(size)
     this.#keys.set(key, undefined)
-    const answer = await this.#account.timed('s3', `PUT ${key}`, () => this.#client.ask('PUT', `/${this.#bucket}/${key}`, '', body))
+    const answer = await this.#stats.timed('s3', `PUT ${key}`, () => this.#client.ask('PUT', `/${this.#bucket}/${key}`, '', body))
     if (answer?.status === 200) this.#keys.set(key, sha256(body))
     else this.#failed('PUT', key, answer)
   }
   async #delete(key: string): Promise<void> {
     this.#keys.set(key, undefined)
-    const answer = await this.#account.timed('s3', `DELETE ${key}`, () => this.#client.ask('DELETE', `/${this.#bucket}/${key}`))
+    const answer = await this.#stats.timed('s3', `DELETE ${key}`, () => this.#client.ask('DELETE', `/${this.#bucket}/${key}`))
     if (answer?.status === 204) this.#keys.set(key, null)
     else this.#failed('DELETE', key, answer)
   }
   async #get(key: string, expected: string): Promise<void> {
-    const answer = await this.#account.timed('s3', `GET ${key}`, () => this.#client.ask('GET', `/${this.#bucket}/${key}`))
-    if (answer?.status === 200 && sha256(answer.body) !== expected) this.#account.violation(`s3 ${key} has other content than was put`)
-    else if (answer?.status === 404) this.#account.violation(`s3 ${key} is gone`)
+    const answer = await this.#stats.timed('s3', `GET ${key}`, () => this.#client.ask('GET', `/${this.#bucket}/${key}`))
+    if (answer?.status === 200 && sha256(answer.body) !== expected)
+      this.#stats.violation(`the content of s3 ${key} differs from what was written`)
+    else if (answer?.status === 404) this.#stats.violation(`s3 ${key} is missing`)
     else if (answer?.status !== 200) this.#failed('GET', key, answer)
   }
   #failed(method: string, key: string, answer: Answer | undefined): void {
-    this.#account.unknown.s3++
-    if (answer) this.#account.violation(`s3 ${method} ${key} was answered with ${answer.status}: ${answer.body.toString().slice(0, 200)}`)
+    this.#stats.unknown.s3++
+    if (answer) this.#stats.violation(`s3 ${method} ${key} returned ${answer.status}: ${answer.body.toString().slice(0, 200)}`)
   }
 
-  /** After healing: everything listed that must be, nothing that must not, every hash right. */
+  /** Verifies after healing that exactly the expected keys are listed and that every hash matches. */
   async check(): Promise<number> {
     const listed = new Set<string>()
     let token = ''
@@ -149,12 +151,12 @@ export class S3Work {
       const query = `${token ? `continuation-token=${encodeURIComponent(token)}&` : ''}list-type=2&max-keys=20`
       const answer = await this.#client.ask('GET', `/${this.#bucket}`, query)
       if (answer?.status !== 200) {
-        this.#account.violation(`the bucket cannot be listed: ${answer?.status ?? 'no answer'}`)
+        this.#stats.violation(`could not list the bucket: ${answer?.status ?? 'no response'}`)
         return 0
       }
       const xml = answer.body.toString()
       for (const [, key = ''] of xml.matchAll(/<Key>([^<]*)<\/Key>/g)) {
-        if (listed.has(key)) this.#account.violation(`s3 ${key} is listed twice`)
+        if (listed.has(key)) this.#stats.violation(`s3 ${key} is listed twice`)
         listed.add(key)
       }
       token = /<NextContinuationToken>([^<]*)</.exec(xml)?.[1] ?? ''
@@ -165,14 +167,16 @@ export class S3Work {
       if (hash === undefined) continue
       checked++
       if (listed.has(key) !== (hash !== null))
-        this.#account.violation(`s3 ${key} is ${listed.has(key) ? '' : 'not '}listed, but ${hash === null ? 'deleted' : 'there'}`)
+        this.#stats.violation(
+          `s3 ${key} is ${listed.has(key) ? '' : 'not '}listed, but it ${hash === null ? 'was deleted' : 'should exist'}`,
+        )
       const answer = await this.#client.ask('GET', `/${this.#bucket}/${key}`)
       if (hash === null ? answer?.status !== 404 : answer?.status !== 200 || sha256(answer.body) !== hash)
-        this.#account.violation(
-          `s3 ${key} read back: ${answer?.status ?? 'no answer'}, ${hash === null ? 'though deleted' : 'not what was put'}`,
+        this.#stats.violation(
+          `reading s3 ${key} back returned ${answer?.status ?? 'no response'}, ${hash === null ? 'although it was deleted' : 'without the content that was written'}`,
         )
     }
-    for (const key of listed) if (!this.#keys.has(key)) this.#account.violation(`s3 ${key} is listed, and nobody has put it`)
+    for (const key of listed) if (!this.#keys.has(key)) this.#stats.violation(`s3 ${key} is listed, but it was never written`)
     this.#client.close()
     return checked
   }

@@ -1,4 +1,4 @@
-// Settles a cluster after the faults: waits until every PG is clean, has every copy read and compared (deep scrub), repairs damage, and looks again.
+// Verification after the faults: waits until every PG is clean, deep-scrubs all replicas, repairs any damage, and scrubs again.
 import { type Rados, RadosError } from '../../src/librados/mod.ts'
 import { type RunStats, sleep } from './run-stats.ts'
 
@@ -23,8 +23,8 @@ async function pgsOf(rados: Rados): Promise<readonly PgRow[]> {
 }
 const isClean = ({ state }: PgRow): boolean => /(^|\+)active\+clean(\+|$)/.test(state)
 
-/** @returns after how many seconds; undefined: not in time, which is a violation. */
-export async function waitForClean(account: RunStats, rados: Rados, osds: number, timeoutMs: number): Promise<number | undefined> {
+/** @returns the elapsed seconds, or undefined after a timeout, which is a violation. */
+export async function waitForClean(stats: RunStats, rados: Rados, osds: number, timeoutMs: number): Promise<number | undefined> {
   const begun = performance.now()
   let last = ''
   while (performance.now() - begun < timeoutMs) {
@@ -41,41 +41,44 @@ export async function waitForClean(account: RunStats, rados: Rados, osds: number
     }
     await sleep(POLL_MS)
   }
-  account.violation(`not clean after ${timeoutMs / 1000} s: ${last}`)
+  stats.violation(`not clean after ${timeoutMs / 1000} s: ${last}`)
   return undefined
 }
 
-/** Has every PG deep-scrubbed after this call. @returns the PGs with errors; undefined: not all in time. */
-async function deepScrub(account: RunStats, rados: Rados, timeoutMs: number): Promise<readonly PgRow[] | undefined> {
+/** Deep-scrubs every PG. @returns the PGs with errors, or undefined after a timeout. */
+async function deepScrub(stats: RunStats, rados: Rados, timeoutMs: number): Promise<readonly PgRow[] | undefined> {
   const before = new Map((await pgsOf(rados)).map((pg) => [pg.pgid, pg.last_deep_scrub_stamp]))
   const begun = performance.now()
   for (let asked = Number.NEGATIVE_INFINITY; performance.now() - begun < timeoutMs; await sleep(POLL_MS)) {
     const pgs = await pgsOf(rados)
     const waiting = pgs.filter((pg) => before.get(pg.pgid) === pg.last_deep_scrub_stamp || /scrubbing|repair/.test(pg.state))
     if (waiting.length === 0) return pgs.filter((pg) => pg.stat_sum.num_scrub_errors > 0)
-    // A request is lost where its primary changes.
+    // Repeat the request, because it is lost if the primary changes.
     if (performance.now() - asked < 15_000) continue
     asked = performance.now()
     for (const { pgid } of waiting) await rados.monCommand({ prefix: 'pg deep-scrub', pgid })
   }
-  account.violation(`not every PG was deep-scrubbed within ${timeoutMs / 1000} s`)
+  stats.violation(`not every PG was deep-scrubbed within ${timeoutMs / 1000} s`)
   return undefined
 }
 
 export interface ScrubVerdict {
   readonly pgs: number
-  /** PGs that the first deep scrub found errors in, and after repair. */
+  /** The number of PGs in which the first deep scrub found errors. */
   readonly inconsistent: number
   readonly inconsistentAfterRepair: number
 }
-/** @param damaged blocks that were damaged on purpose: without any, an error is a violation; with some, what repair leaves is. */
-export async function scrubAll(account: RunStats, rados: Rados, damaged: number, timeoutMs: number): Promise<ScrubVerdict | undefined> {
+/**
+ * @param damaged the number of deliberately corrupted blocks. If it is 0, any scrub error is a violation. Otherwise only errors that remain
+ * after repair are.
+ */
+export async function scrubAll(stats: RunStats, rados: Rados, damaged: number, timeoutMs: number): Promise<ScrubVerdict | undefined> {
   const { length: pgs } = await pgsOf(rados)
-  const found = await deepScrub(account, rados, timeoutMs)
+  const found = await deepScrub(stats, rados, timeoutMs)
   if (!found) return undefined
   if (found.length > 0 && damaged === 0)
-    account.violation(
-      `deep scrub finds errors, though no disk was damaged: ${found.map((pg) => `${pg.pgid} ${pg.stat_sum.num_scrub_errors}`).join(', ')}`,
+    stats.violation(
+      `deep scrub found errors although no disk was damaged: ${found.map((pg) => `${pg.pgid} ${pg.stat_sum.num_scrub_errors}`).join(', ')}`,
     )
   if (found.length === 0) return { pgs, inconsistent: 0, inconsistentAfterRepair: 0 }
   for (const { pgid } of found) await rados.monCommand({ prefix: 'pg repair', pgid })
@@ -86,7 +89,7 @@ export async function scrubAll(account: RunStats, rados: Rados, damaged: number,
     const names = new Set(found.map(({ pgid }) => pgid))
     left = (await pgsOf(rados)).filter((pg) => names.has(pg.pgid) && (pg.stat_sum.num_scrub_errors > 0 || !isClean(pg)))
   }
-  const again = await deepScrub(account, rados, timeoutMs)
-  for (const pg of again ?? []) account.violation(`${pg.pgid} is inconsistent after repair: ${pg.stat_sum.num_scrub_errors} errors`)
+  const again = await deepScrub(stats, rados, timeoutMs)
+  for (const pg of again ?? []) stats.violation(`${pg.pgid} is inconsistent after repair: ${pg.stat_sum.num_scrub_errors} errors`)
   return { pgs, inconsistent: found.length, inconsistentAfterRepair: again?.length ?? found.length }
 }

@@ -1,4 +1,4 @@
-// Invariants that stay checked in production. A failed one means that this process can no longer be trusted: it must end.
+// Assertions that stay enabled in production. After a failed assertion the process cannot be trusted and must exit.
 export class AssertionFailed extends Error {
   override readonly name = 'AssertionFailed'
 }

@@ -1,4 +1,4 @@
-// Small helpers over Uint8Array. Chunk lists stay lists: payloads are joined only where a consumer needs one piece.
+// Helpers for Uint8Array and lists of chunks. Payloads stay as lists, and are joined only where a consumer needs contiguous bytes.
 export type Chunks = readonly Uint8Array[]
 
 export const EMPTY_BYTES = new Uint8Array(0)
@@ -13,7 +13,7 @@ export function chunksLength(chunks: Chunks): number {
   return total
 }
 
-/** One piece out of many; a single chunk is returned as it is, not copied. */
+/** Concatenates chunks. A single chunk is returned without copying. */
 export function joinChunks(chunks: Chunks): Uint8Array {
   if (chunks.length === 1) return chunks[0] as Uint8Array
   const joined = new Uint8Array(chunksLength(chunks))
@@ -25,7 +25,7 @@ export function joinChunks(chunks: Chunks): Uint8Array {
   return joined
 }
 
-/** The part [offset, offset+length) of a chunk list as views, no copy. */
+/** Returns the range [offset, offset+length) of a chunk list as views, without copying. */
 export function sliceChunks(chunks: Chunks, offset: number, length: number): Uint8Array[] {
   const out: Uint8Array[] = []
   let skip = offset
@@ -44,7 +44,7 @@ export function sliceChunks(chunks: Chunks, offset: number, length: number): Uin
   return out
 }
 
-/** Lexicographic by byte, the order of keys everywhere. */
+/** Compares lexicographically by byte, which is the order of all keys. */
 export function compareBytes(a: Uint8Array, b: Uint8Array): number {
   const shared = Math.min(a.length, b.length)
   for (let i = 0; i < shared; i++) {

@@ -45,10 +45,10 @@ type JoinedKinds<Kinds, Order = KindOrder, Text extends string = ''> = Order ext
   ? JoinedKinds<Kinds, Rest, First extends Kinds ? (Text extends '' ? First : `${Text}|${First}`) : Text>
   : Text
 
-/** Every key of `T` with the kinds of value that it takes. Exactly one table satisfies this type. */
+/** Every key of `T` with the kinds of value that it accepts. Exactly one table satisfies this type. */
 export type OptionTypes<T> = { readonly [K in keyof Required<T>]: unknown extends T[K] ? 'any' : JoinedKinds<KindOf<NonNullable<T[K]>>> }
 
-/** The fields of a value that the library returns. `true` marks those that are always present. */
+/** The fields of a value that the library returns. `true` marks the fields that are always present. */
 export type ResultFields<T> = { readonly [K in keyof Required<T>]: Partial<Pick<T, K>> extends Pick<T, K> ? false : true }
 type Fields = Readonly<Record<string, boolean>>
 
@@ -107,7 +107,7 @@ export function checkOverrides<T extends object>(overrides: NoInfer<Partial<T>> 
 export function refuseOptions(callee: string, given: unknown): void {
   if (typeof given !== 'object' || given === null || given.constructor?.name !== 'Object') return
   const [key] = Object.keys(given)
-  if (key !== undefined) throw new SepiolaError('EINVAL', `unknown option '${key}'; ${callee} takes no options`)
+  if (key !== undefined) throw new SepiolaError('EINVAL', `unknown option '${key}'; ${callee} does not accept options`)
 }
 
 function refuseKey(options: object, key: string, known: readonly string[], noun: string, result: Fields = {}): void {

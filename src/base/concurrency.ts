@@ -1,9 +1,9 @@
-// Runs operations side by side, up to a limit.
+// Helpers that run operations concurrently, up to a limit.
 import { isPromise } from './realms.ts'
 
 /**
- * Runs `action` for each item, at most `limit` at a time; an item is taken when its turn comes. After the first failure, of an action or of
- * the items' own source, nothing more begins; it is thrown once all that had begun has ended.
+ * Runs `action` for each item, at most `limit` at a time. Items are fetched lazily. After the first failure of an action or of the
+ * iterator, no more actions start. That error is thrown when the running actions have finished.
  */
 export async function forEachLimit<T>(
   items: Iterable<T> | AsyncIterable<T>,
@@ -34,12 +34,12 @@ export async function forEachLimit<T>(
   throw failure.error
 }
 
-/** Results in the order of the items, with at most `limit` of them made ahead of the reader. */
+/** Yields the results in item order, computing at most `limit` of them ahead of the consumer. */
 export async function* mapAhead<T, R>(items: Iterable<T>, limit: number, make: (item: T) => Promise<R>): AsyncGenerator<R> {
   const ahead: Promise<R>[] = []
   const start = (item: T): void => {
     const made = make(item)
-    // Its failure is told when its turn comes, or not at all when an earlier one ends the iteration.
+    // A failure is thrown when its result is due, or never if an earlier failure ends the iteration.
     made.catch(() => {})
     ahead.push(made)
   }

@@ -1,5 +1,6 @@
-// Operating errors: a stable code (POSIX names, as librados returns them), whether a retry can help, and the cause kept.
-/** POSIX errno values that travel on the wire as negative numbers (Linux numbering, as Ceph's). */
+// SepiolaError and its error codes. An error has a stable POSIX code, as librados returns, a flag for whether a retry can help, and its
+// cause.
+/** POSIX errno values with Linux numbering, as in Ceph. They are sent as negative numbers. */
 export const errno = {
   EPERM: 1,
   ENOENT: 2,
@@ -44,7 +45,7 @@ export const errno = {
   EDQUOT: 122,
   ECANCELED: 125,
 } as const
-/** No errno is above it: a comparison of bytes that fails answers -MAX_ERRNO less the offset of the first that differs. */
+/** The upper bound of errno values. A failed byte comparison returns -MAX_ERRNO minus the offset of the first difference. */
 export const MAX_ERRNO = 4095
 export type ErrorCode = keyof typeof errno
 
@@ -52,7 +53,7 @@ const byNumber = new Map<number, ErrorCode>(Object.entries(errno).map(([code, n]
 export const errorCodeOf = (negativeErrno: number): ErrorCode => byNumber.get(-negativeErrno) ?? 'EIO'
 export const negativeErrno = (code: ErrorCode): number => -errno[code]
 
-/** What the C library says of them, and so Ceph's tools. */
+/** The C library's messages, which Ceph's tools print. */
 const texts: Readonly<Record<ErrorCode, string>> = {
   EPERM: 'Operation not permitted',
   ENOENT: 'No such file or directory',
@@ -97,9 +98,9 @@ const texts: Readonly<Record<ErrorCode, string>> = {
   EDQUOT: 'Disk quota exceeded',
   ECANCELED: 'Operation canceled',
 }
-/** "(2) No such file or directory", as Ceph's tools have it. */
+/** Formats an errno as Ceph's tools do: "(2) No such file or directory". */
 export function errorText(negative: number): string {
-  if (negative <= -MAX_ERRNO) return `the bytes differ from offset ${-MAX_ERRNO - negative} on`
+  if (negative <= -MAX_ERRNO) return `the bytes differ at offset ${-MAX_ERRNO - negative}`
   const code = errorCodeOf(negative)
   return `(${errno[code]}) ${texts[code]}`
 }
@@ -107,7 +108,7 @@ export function errorText(negative: number): string {
 export class SepiolaError extends Error {
   override readonly name: string = 'SepiolaError'
   readonly code: ErrorCode
-  /** Whether the same call may succeed later without anything being changed by the caller. */
+  /** Whether the same call may succeed later without any change by the caller. */
   readonly retriable: boolean
   constructor(code: ErrorCode, message: string, options: { cause?: unknown; retriable?: boolean } = {}) {
     super(message, options.cause === undefined ? undefined : { cause: options.cause })
@@ -116,7 +117,7 @@ export class SepiolaError extends Error {
   }
 }
 
-/** Ends the message of an error that was made on purpose: nothing is damaged. */
+/** The suffix of an injected error's message. It shows that nothing is really damaged. */
 export const INJECTED = '(injected)'
 
 /** An invalid command line or argument. The `sepiola` program prints the message and exits with code 2. */

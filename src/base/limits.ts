@@ -1,10 +1,10 @@
-// Bounds of single operations that clients and OSDs must agree on.
+// Limits of single operations, on which clients and OSDs must agree.
 
 /**
- * Omap keys that one operation may set, remove or ask for by name. An OSD does nothing else while it takes them in, some 4 us for each, and must be heard
- * of again within `osd_heartbeat_grace_ms`.
+ * The maximum number of omap keys that one operation may set, remove or fetch by name. An OSD is blocked for about 4 us per key, and must
+ * respond again within `osd_heartbeat_grace_ms`.
  */
 export const OMAP_KEYS_PER_OPERATION_MAX = 262_144
 
-/** In all lists and maps of one message from a client. Each becomes an object, which is far larger than its encoding. */
+/** The maximum number of items in all lists and maps of one client message. Each becomes an object that is far larger than its encoding. */
 export const MESSAGE_ITEMS_MAX = 1 << 19

@@ -1,4 +1,4 @@
-// The logger every room uses. `env/node` makes it from pino; simulation collects lines in memory.
+// The Logger interface that all modules use. `env/node` implements it with pino, and the simulation collects lines in memory.
 export interface Logger {
   debug(fields: object, message: string): void
   info(fields: object, message: string): void

@@ -1,9 +1,9 @@
-// Later: a value that is mostly there already, else a promise of it. Waiting for a promise costs a turn through the queue of microtasks even when there
-// is nothing to wait for; on paths that every operation takes, that adds up.
+// MaybePromise: a value that is usually available synchronously, and otherwise a promise. Awaiting always costs a microtask, which adds up
+// on hot paths.
 import { isPromise } from './realms.ts'
 
 export type MaybePromise<T> = T | Promise<T>
 
-/** Goes on with the value: at once if it is there. */
+/** Calls `next` with the value, synchronously if it is not a promise. */
 export const whenReady = <T, R>(value: MaybePromise<T>, next: (value: T) => MaybePromise<R>): MaybePromise<R> =>
   isPromise(value) ? value.then(next) : next(value)

@@ -1,4 +1,4 @@
-// Shared by every room: assertions, identifiers, error codes, options, the logger's shape, bytes.
+// Code shared by all modules: assertions, identifiers, error codes, options, the logger interface, and helpers for bytes, text and memory.
 
 export * from './assert.ts'
 export * from './bytes.ts'
@@ -23,6 +23,7 @@ export * from './concurrency.ts'
 export { parseConf } from './config/conf.ts'
 export * from './config/option-values.ts'
 export * from './config/options.ts'
+export * from './config/parse-option.ts'
 export * from './errors.ts'
 export { md5Wasm } from './generated/wasm.ts'
 export * from './global-ids.ts'

@@ -1,6 +1,6 @@
-// Compiles WebAssembly while its module loads, so that nobody has to wait for it.
+// Synchronous compilation of WebAssembly, so that modules can use it while they load.
 
-/** What of it is used here: Node's types leave it out. */
+/** The parts of WebAssembly used here, which Node's types omit. */
 declare global {
   namespace WebAssembly {
     class Module {
@@ -13,7 +13,7 @@ declare global {
   }
 }
 
-/** @returns what makes an instance, each with a memory of its own. */
+/** @returns a factory for instances, each with its own memory. */
 export function compile<Exports>(base64: string): () => Exports {
   const module = new WebAssembly.Module(Buffer.from(base64, 'base64'))
   return () => new WebAssembly.Instance(module).exports as Exports

@@ -1,4 +1,4 @@
-// Access of clients to the cluster of a directory: the monitors' addresses, a key, and whether any daemon runs at all.
+// Client access to the cluster in a data directory: the monitor addresses, a key, and a check that the cluster is running.
 import { existsSync, statfsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -10,14 +10,14 @@ import { followLayout, hasCluster, paths, readLayout } from './layout.ts'
 import { assertRunning, downMonitors } from './running.ts'
 import { clientTls } from './tls.ts'
 
-/** Whom to connect to, with what. */
+/** The addresses and credentials for a connection. */
 export interface Access {
   readonly monHosts: readonly string[]
   readonly name: string
   readonly key: Uint8Array | string
   readonly tls: { readonly ca: string } | undefined
 }
-/** What the caller has, and the directory need not say. */
+/** Values that the caller supplies instead of reading them from the directory. */
 type Given = Partial<Pick<Access, 'monHosts' | 'key'>> & { readonly signal?: AbortSignal | undefined }
 
 const LOOK_EVERY_MS = 50
@@ -25,8 +25,9 @@ const LOOK_EVERY_MS = 50
 const FULL_BYTES = 256 << 10
 
 /**
- * Resolves when a monitor may answer. One that is being started at this moment is waited for by whoever connects; a cluster that is being made, here.
- * @throws SepiolaError ENOENT (no cluster, no key), ESHUTDOWN (it is stopped), EIO (its files).
+ * Resolves when a monitor may be reachable. It waits here while the cluster is being created. The connection itself waits for a monitor
+ * that is still starting.
+ * @throws SepiolaError ENOENT (no cluster or no key), ESHUTDOWN (the cluster is stopped), EIO (its files are damaged).
  */
 export async function accessTo(folder: string, name: string, { monHosts, key, signal }: Given = {}): Promise<Access> {
   const dir = resolve(folder)
@@ -39,7 +40,10 @@ export async function accessTo(folder: string, name: string, { monHosts, key, si
   return access
 }
 
-/** A sentence that names a monitor of the directory whose file system is full. Such a monitor may be unable to answer, so it cannot report that. */
+/**
+ * Returns a sentence that names a monitor of the directory whose file system is full. Such a monitor may be unable to reply, so it cannot
+ * report that itself.
+ */
 export function fullDiskNote(folder: string): string | undefined {
   const dir = resolve(folder)
   try {
@@ -50,13 +54,13 @@ export function fullDiskNote(folder: string): string | undefined {
         if (!space) return false
         return (space.blocks > 0 && space.bavail * space.bsize < FULL_BYTES) || (space.files > 0 && space.ffree === 0)
       })
-    return full && `the file system of ${full} is full, and the monitor cannot work until there is space: remove other files from it`
+    return full && `the file system of ${full} is full, and the monitor cannot work until there is free space: remove other files from it`
   } catch {
     return undefined
   }
 }
 
-/** An error of whoever tried to connect: where no monitor has answered, with those that are down or have a full disk. */
+/** Extends a connection timeout error with the monitors that are down or have a full disk. */
 export function withDownMonitors(folder: string, error: SepiolaError): SepiolaError {
   const dir = resolve(folder)
   const down = error.code === 'ETIMEDOUT' && hasCluster(dir) ? downMonitors(dir, readLayout(dir)) : []
@@ -66,14 +70,16 @@ export function withDownMonitors(folder: string, error: SepiolaError): SepiolaEr
   }
   return new SepiolaError(
     'ETIMEDOUT',
-    `${error.message}; ${down.join('; ')}: 'sepiola cluster start ID --dir ${commandWord(dir)}' starts one`,
+    `${error.message}; ${down.join('; ')}: start a monitor with 'sepiola cluster start ID --dir ${commandWord(dir)}'`,
     {
       cause: error,
     },
   )
 }
 
-/** For a client that is connected to the cluster of a directory: asks whether that still runs, has been stopped, or is not there any more. */
+/**
+ * Returns a function with which a connected client checks whether the directory's cluster is still running, was stopped, or was removed.
+ */
 export function followFate(folder: string): () => Promise<'there' | 'removed' | { readonly stopped: string }> {
   const dir = resolve(folder)
   const first = readLayout(dir)

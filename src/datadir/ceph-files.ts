@@ -1,5 +1,5 @@
-// ceph.conf and ceph.client.admin.keyring, with which Ceph's own programs find the cluster. They follow from the layout and from
-// client.admin's key, and are made anew at every start.
+// The files ceph.conf and ceph.client.admin.keyring, with which Ceph's own tools find the cluster. They are generated from the layout and
+// the client.admin key at every start.
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { hostPort, Options, parseAddress, parseMonHosts, SepiolaError, textOf } from '../base/mod.ts'
 import { cephKeyOf, formatKey, formatKeyring } from '../msg/mod.ts'
@@ -7,12 +7,13 @@ import { replaceFile, writeFileDurably } from './files.ts'
 import { hasAdminKey, readKey } from './identity.ts'
 import { type ClusterLayout, paths } from './layout.ts'
 
+/** The configuration with which Ceph's own tools and libraries connect to the cluster. */
 export interface CephAccess {
-  /** The path of ceph.conf: for `-c`, `CEPH_CONF` or `conffile`. */
+  /** The path of ceph.conf, for `-c`, `CEPH_CONF` or `conffile`. */
   readonly conf: string
-  /** The path of client.admin's keyring, which that file names. */
+  /** The path of the client.admin keyring, to which ceph.conf refers. */
   readonly keyring: string
-  /** For programs that are given no files: the options `mon_host` and `key`. */
+  /** The value of the `mon_host` option. Together with `key` it configures clients that read no files. */
   readonly monHost: string
   readonly key: string
 }
@@ -23,33 +24,31 @@ const END = '# Lines below this one are yours: they stay, and they win.'
 export const speaksCeph = (layout: ClusterLayout): boolean => new Options(layout.options).get('ms_ceph_protocol')
 const authMethodsOf = (layout: ClusterLayout): string => new Options(layout.options).get('auth_service_required')
 
-/** What whoever starts the cluster may not expect of it, in a sentence each. */
+/** Returns notices about access by Ceph's clients, one sentence each, to be shown at startup. */
 export function cephNotes(layout: ClusterLayout): string[] {
   if (!speaksCeph(layout)) return []
   const named = [...layout.mons, ...layout.osds].find(({ host }) => host !== 'localhost' && !parseAddress(host)?.address)
   const isOpen = !layout.tls && authMethodsOf(layout).includes('none')
   return [
-    ...(named ? [`Ceph's own clients cannot connect: they need the IP address of one host, which ${named.host} is not`] : []),
-    ...(isOpen
-      ? ["whoever reaches a monitor's or an OSD's port with one of Ceph's clients may do everything: auth_service_required has 'none'"]
-      : []),
+    ...(named ? [`Ceph's own clients cannot connect, because they need a specific IP address and ${named.host} is not one`] : []),
+    ...(isOpen ? ["auth_service_required includes 'none', so any Ceph client that can reach a monitor or an OSD has full access"] : []),
   ]
 }
 
-/** Without `v2:` clients would try messenger v1 first at port 6789. */
+/** Without `v2:`, clients would try messenger v1 first on port 6789. */
 const monHostOf = ({ monHosts }: ClusterLayout): string =>
   parseMonHosts(monHosts)
     .map(({ host, port }) => `[v2:${hostPort({ host: host === 'localhost' ? '127.0.0.1' : host, port })}]`)
     .join(',')
 const adminKey = (dir: string): Uint8Array => cephKeyOf(readKey(paths.keyring(dir), 'client.admin'))
 
-/** @throws SepiolaError ENOENT where the protocol is turned off. */
+/** @throws SepiolaError ENOENT if Ceph's protocol is disabled. */
 export function cephAccess(dir: string, layout: ClusterLayout): CephAccess {
-  if (!speaksCeph(layout)) throw new SepiolaError('ENOENT', "this cluster was started without Ceph's protocol")
+  if (!speaksCeph(layout)) throw new SepiolaError('ENOENT', "this cluster was started with Ceph's protocol disabled")
   return { conf: paths.cephConf(dir), keyring: paths.cephKeyring(dir), monHost: monHostOf(layout), key: formatKey(adminKey(dir)) }
 }
 
-/** Ceph reads paths as lists with variables, and knows no way to escape either. */
+/** Whether a path can be used in ceph.conf. Ceph parses paths as lists with variables, and has no way to escape those characters. */
 export const cephTakesPath = (path: string): boolean => !/[\s,;=$#"\\[\]]/.test(path)
 
 function confText(dir: string, layout: ClusterLayout, key: Uint8Array): string {

@@ -1,5 +1,5 @@
-// A cluster's own certificate authority and the certificate of its daemons: X.509 version 3 with ECDSA over P-256 (RFC 5280, RFC 5480), written
-// as DER by hand. Node reads certificates but makes none; the libraries that do bring some twenty packages for these two.
+// Creates a cluster's own certificate authority and its daemons' certificates: X.509 version 3 with ECDSA over P-256 (RFC 5280, RFC 5480).
+// The DER is encoded here because Node cannot create certificates, and the libraries that can would add about twenty packages.
 import {
   createHash,
   createPrivateKey,
@@ -14,14 +14,14 @@ import { isIP } from 'node:net'
 import { SepiolaError } from '../base/mod.ts'
 
 export interface TlsFiles {
-  /** PEM, all. */
+  /** All three are PEM. */
   readonly ca: string
   readonly cert: string
   readonly key: string
 }
 
 const YEARS_VALID = 10
-/** Clocks of the cluster's machines may be this far behind. */
+/** Certificates are backdated by this much, because the clocks of the cluster's machines may be behind. */
 const BACKDATE_MS = 86_400_000
 
 // --- DER ---
@@ -47,7 +47,7 @@ function oid(text: string): Buffer {
   }
   return der(0x06, Buffer.from(bytes))
 }
-/** Until 2050 as UTCTime, afterwards as GeneralizedTime. */
+/** Encodes a time as UTCTime before 2050, and as GeneralizedTime from then on. */
 function time(ms: number): Buffer {
   const digits = new Date(ms).toISOString().replace(/[-:T]|\.\d+/g, '')
   return digits < '2050' ? der(0x17, Buffer.from(digits.slice(2), 'latin1')) : der(0x18, Buffer.from(digits, 'latin1'))
@@ -78,7 +78,7 @@ interface Subject {
   readonly publicKey: KeyObject
   readonly issuer: string
   readonly issuerKey: { readonly publicKey: KeyObject; readonly privateKey: KeyObject }
-  /** None: it is an authority. */
+  /** Absent for a certificate authority. */
   readonly hosts?: readonly string[]
 }
 function certificate({ name, publicKey, issuer, issuerKey, hosts }: Subject): string {
@@ -115,10 +115,10 @@ export function pemOf(certificate: Buffer): string {
   const lines = certificate.toString('base64').replace(/(.{64})(?=.)/g, '$1\n')
   return `-----BEGIN CERTIFICATE-----\n${lines}\n-----END CERTIFICATE-----\n`
 }
-/** The SHA-256 of the first certificate, in hex. */
+/** Returns the SHA-256 of the first certificate, in hex. */
 export const pinOf = (pem: string): string => createHash('sha256').update(new X509Certificate(pem).raw).digest('hex')
 
-/** PEM, both. */
+/** A CA certificate and its private key, both PEM. */
 export interface Authority {
   readonly ca: string
   readonly key: string
@@ -134,23 +134,23 @@ export function makeAuthority(name: string): Authority {
   const issuer = `Sepiola ${name}`
   return { ca: certificate({ name: issuer, publicKey: createPublicKey(key), issuer, issuerKey: pairOf(key) }), key }
 }
-/** Whether `makeAuthority(name)` has made it. */
+/** Whether the CA was created by `makeAuthority(name)`. */
 export const isMadeFor = (name: string, ca: string): boolean => issuerOf(ca) === `Sepiola ${name}`
 
-/** A certificate for daemons on these hosts. @param key of P-256, public or private. @throws SepiolaError EINVAL. */
+/** Issues a certificate for daemons on these hosts. @param key a public or private P-256 key. @throws SepiolaError EINVAL. */
 export function certify(authority: Authority, key: string, hosts: readonly string[]): string {
   let publicKey: KeyObject | undefined
   try {
     publicKey = createPublicKey(key)
   } catch {
-    // Refused below.
+    // Rejected below.
   }
   if (publicKey?.asymmetricKeyDetails?.namedCurve !== 'prime256v1')
-    throw new SepiolaError('EINVAL', 'a key of P-256 is wanted for a certificate')
+    throw new SepiolaError('EINVAL', 'cannot issue a certificate: the key must be a P-256 key')
   const issuer = { issuer: issuerOf(authority.ca), issuerKey: pairOf(authority.key) }
   return certificate({ name: 'Sepiola daemon', publicKey, ...issuer, hosts: [...new Set(hosts)] })
 }
-/** With a new key. */
+/** Issues a certificate with a new key. */
 export function issue(authority: Authority, hosts: readonly string[]): TlsFiles {
   const key = newPrivateKey()
   return { ca: authority.ca, cert: certify(authority, key, hosts), key }
@@ -161,7 +161,10 @@ export function isFor(cert: string, host: string): boolean {
   return (isIP(host) ? read.checkIP(host) : read.checkHost(host)) !== undefined
 }
 
-/** The last certificate of `ca` on the way up from `cert`, either of which may hold several; undefined: none of them has signed. */
+/**
+ * Returns the topmost certificate of `ca` in the chain of `cert`, or undefined if `ca` did not sign it. Both may contain several
+ * certificates.
+ */
 export function anchorOf({ ca, cert }: Pick<TlsFiles, 'ca' | 'cert'>): string | undefined {
   const all = (pems: string): X509Certificate[] =>
     (pems.match(/-----BEGIN CERTIFICATE-----[^-]+-----END CERTIFICATE-----/g) ?? []).map((pem) => new X509Certificate(pem))
@@ -175,19 +178,19 @@ export function anchorOf({ ca, cert }: Pick<TlsFiles, 'ca' | 'cert'>): string | 
   return way.findLast((one) => trusted.some(({ raw }) => raw.equals(one.raw)))?.toString()
 }
 
-/** @throws SepiolaError EINVAL, saying what is wrong with files that a user has given. */
+/** Validates certificate files supplied by a user. @throws SepiolaError EINVAL. */
 export function checkCertificates({ ca, cert, key }: TlsFiles): void {
   const read = <T>(what: string, make: () => T): T => {
     try {
       return make()
     } catch (cause) {
-      throw new SepiolaError('EINVAL', `TLS: the ${what} cannot be read: ${(cause as Error).message}`, { cause })
+      throw new SepiolaError('EINVAL', `TLS: cannot read the ${what}: ${(cause as Error).message}`, { cause })
     }
   }
   read('CA certificate', () => new X509Certificate(ca))
   const leaf = read('certificate', () => new X509Certificate(cert))
   const secret = read('private key', () => createPrivateKey(key))
-  if (!leaf.checkPrivateKey(secret)) throw new SepiolaError('EINVAL', 'TLS: the private key is not that of the certificate')
-  if (Date.parse(leaf.validTo) < Date.now()) throw new SepiolaError('EINVAL', `TLS: the certificate was valid until ${leaf.validTo}`)
+  if (!leaf.checkPrivateKey(secret)) throw new SepiolaError('EINVAL', 'TLS: the private key does not match the certificate')
+  if (Date.parse(leaf.validTo) < Date.now()) throw new SepiolaError('EINVAL', `TLS: the certificate expired on ${leaf.validTo}`)
   read('certificate and key together', () => process.getBuiltinModule('node:tls').createSecureContext({ ca, cert, key }))
 }

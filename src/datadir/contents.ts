@@ -1,11 +1,12 @@
-// Every name that Sepiola creates in a cluster's directory (layout.ts describes them). A name that is not listed here is never removed.
+// The list of every name that Sepiola creates in a data directory (layout.ts describes them). A name that is not listed here is never
+// removed.
 import { KV_FILE } from '../env/mod.ts'
 import type { FolderContents } from '../env/node/mod.ts'
 import type { DaemonKind } from './layout.ts'
 
-/** The ownership mark of a directory and of the folders in it (folder-ownership.ts). */
+/** The ownership mark of a data directory and of the folders in it (folder-ownership.ts). */
 export const MARK = 'directory.id'
-/** In a daemon's folder that is or contains a symbolic link: the directory that uses it (linked-folders.ts). */
+/** The file that records which data directory uses a daemon's folder, if that folder is or contains a symbolic link (linked-folders.ts). */
 export const HOME = 'directory.path'
 export const DAEMON_FOLDER = /^(mon|osd|mds|rgw)\.[\w-]{1,64}$/
 
@@ -34,7 +35,7 @@ export const daemonContents: Readonly<Record<DaemonKind, FolderContents>> = {
   rgw: { files: named(...OF_EVERY_DAEMON) },
 }
 
-/** A state that is being restored (restore-staging.ts). */
+/** The files of a snapshot that is being restored (restore-staging.ts). */
 export const stagingContents: FolderContents = {
   files: named(MARK, 'cluster.json', 'keyring', /^(mon|osd|mds|rgw)\.[\w-]{1,64}~apart$/),
   folders: Object.entries(daemonContents).map(([kind, contents]) => [
@@ -49,7 +50,7 @@ const runFiles = named(
   'inline.lock',
 )
 
-/** The directory itself, without the folders that have an ownership mark. */
+/** The files of the data directory itself, excluding the folders that have an ownership mark. */
 export const directoryContents: FolderContents = {
   files: named(
     MARK,

@@ -1,5 +1,5 @@
-// The beginning and the end of a cluster's directory: which folder may become one, and what is removed after a failed creation, when a machine
-// leaves, and when a temporary cluster stops. Only Sepiola's own files are removed (contents.ts, folder-ownership.ts).
+// Creation and removal of a data directory. It checks whether a directory may hold a new cluster, and cleans up after a failed creation,
+// when a machine leaves, and when a temporary cluster stops. Only Sepiola's own files are removed (contents.ts, folder-ownership.ts).
 import { basename, join } from 'node:path'
 import { SepiolaError } from '../base/mod.ts'
 import { entriesOf, mayBeLockFile, removeContents, removeEmptyFolder, removeFile, surveyFolder } from '../env/node/mod.ts'
@@ -21,8 +21,9 @@ import { discardRestore, stagingFoldersIn } from './restore-staging.ts'
 const isLockFile = (path: string): boolean => isLock(basename(path)) && mayBeLockFile(path)
 
 /**
- * Checks a directory that has no cluster. It may hold empty disks for daemons and logs, and the remains of a creation that did not finish.
- * @throws SepiolaError EEXIST with the names of everything else.
+ * Checks that a cluster may be created in a directory. The directory may contain empty disks for daemons and logs, and the remains of an
+ * unfinished creation.
+ * @throws SepiolaError EEXIST with the names of any other files.
  */
 export function assertMayCreateIn(dir: string): void {
   const { files, foreign } = surveyFolder(dir, directoryContents)
@@ -37,12 +38,12 @@ export function assertMayCreateIn(dir: string): void {
   if (others.length > 0)
     throw new SepiolaError(
       'EEXIST',
-      `${dir} is not empty and holds no Sepiola cluster: it contains ${listOf(dir, others)}. Name an empty or new directory with --dir.`,
+      `${dir} is not empty and holds no Sepiola cluster: it contains ${listOf(dir, others)}. Choose an empty or new directory with --dir.`,
     )
   assertReplaceable(dir, daemons)
 }
 
-/** @param kept paths of files that stay. */
+/** @param kept the paths of files to keep. */
 function removeClusterFiles(dir: string, kept: readonly string[]): void {
   discardRestore(dir)
   for (const name of daemonFoldersIn(dir)) removeDaemonFolder(dir, name)
@@ -52,8 +53,9 @@ function removeClusterFiles(dir: string, kept: readonly string[]): void {
 }
 
 /**
- * Begins a creation in a directory that has been claimed, in place of any earlier creation that did not finish.
- * @param write a writer that does not sync leaves that to the caller. @param kept paths of files of the earlier creation that stay.
+ * Begins to create a cluster in a locked directory, and discards any unfinished earlier creation.
+ * @param write if this writer does not sync, the caller must.
+ * @param kept the paths of files to keep from the earlier creation.
  */
 export function beginCreation(dir: string, write: (path: string, text: string) => void = replaceFile, kept: readonly string[] = []): void {
   if (isUnfinished(dir)) removeClusterFiles(dir, kept)
@@ -62,21 +64,21 @@ export function beginCreation(dir: string, write: (path: string, text: string) =
   for (const folder of [paths.run(dir), join(dir, 'log')]) makePrivateFolder(folder)
 }
 
-/** Forgets a cluster that has never run: the next cluster is created in its place. Its logs stay until then. */
+/** Discards a cluster that has never run, so that the next cluster is created in its place. Its logs are kept until then. */
 export function abandonCreation(dir: string): void {
   writeFileDurably(paths.provisioning(dir), '')
   removeFile(paths.layout(dir))
   syncFolder(dir)
 }
 
-/** Removes all of Sepiola's files from a directory whose creation has been abandoned. @param kept paths of files that stay. */
+/** Removes all of Sepiola's files from a directory whose creation was abandoned. @param kept the paths of files to keep. */
 export function clearDirectory(dir: string, kept: readonly string[] = []): void {
   removeClusterFiles(dir, kept)
   removeFile(join(dir, MARK))
   removeFile(paths.provisioning(dir))
 }
 
-/** Removes the directory of a temporary cluster. If it holds anything else, that stays, with the folders above it. */
+/** Removes the directory of a temporary cluster. Foreign files are kept, along with the folders that contain them. */
 export function removeTemporaryCluster(dir: string): void {
   try {
     clearDirectory(dir)

@@ -1,5 +1,5 @@
-// States of a directory's daemons: running, starting, paused, stopped or dead. A daemon writes run/NAME.json about itself, and runs for as long as it
-// holds the lock that this file names.
+// The process state of a directory's daemons: running, starting, paused, stopped or dead. Each daemon writes run/NAME.json, and counts as
+// running for as long as it holds the lock named in that file.
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { SepiolaError } from '../base/mod.ts'
 import { isRunning, lockHolder, type ProcessName, pidNamespace, type Receiver, removeFile, stateOf, thisProcess } from '../env/node/mod.ts'
@@ -7,27 +7,28 @@ import { exitCauseOf } from './exit-cause.ts'
 import { replaceFile } from './files.ts'
 import { paths } from './layout.ts'
 
+/** The state of one daemon's process. */
 export interface DaemonState {
   readonly name: string
-  /** undefined if it does not run, or runs elsewhere. */
+  /** Undefined if the daemon is not running, or runs elsewhere. */
   readonly pid: number | undefined
-  /** It runs in another container or on another machine that shares the directory, and cannot be signalled from here. */
+  /** The daemon runs in another container or on another machine that shares the directory, and cannot be signalled from here. */
   readonly isElsewhere?: true
-  /** stopped: ended in order or never started; dead: its process vanished. */
+  /** 'stopped' means that it was stopped gracefully or never started. 'dead' means that it crashed or was killed. */
   readonly state: 'running' | 'starting' | 'paused' | 'stopped' | 'dead'
-  /** Of one that is dead: how it ended, and why. */
+  /** The exit cause of a dead daemon, as a phrase that follows its name. */
   readonly ended?: string
 }
 interface PidFile extends ProcessName {
   readonly ready: boolean
-  /** How long its log was when it started. */
+  /** The size of the daemon's log when it started. */
   readonly logFrom?: number
   /** Older releases held no lock, and wrote neither this nor `namespace`. */
   readonly lock?: 'own' | 'inline'
   readonly namespace?: string
 }
 
-/** For the holder of the daemon's `processLock`, or with `lock: 'inline'` of the `inlineLock`. */
+/** The caller must hold the daemon's `processLock`, or the `inlineLock` if `lock` is 'inline'. */
 export function writePidFile(
   dir: string,
   daemon: string,
@@ -54,7 +55,7 @@ function whereItRuns(dir: string, daemon: string, file: PidFile): 'here' | 'else
   const lock = file.lock === 'inline' ? paths.inlineLock(dir) : paths.processLock(dir, daemon)
   const holder = lockHolder(lock)
   if (holder?.pid === file.pid && holder.startTime === file.startTime) return holder.isElsewhere ? 'elsewhere' : 'here'
-  // A full disk leaves the lock without a name, and a user may have deleted the lock file.
+  // On a full disk the lock file does not name its holder, and a user may have deleted the lock file.
   const isUnnamed = holder ? !(holder.pid > 0) : !existsSync(lock)
   if (!isUnnamed) return undefined
   if (file.namespace === pidNamespace) return isRunning(file) ? 'here' : undefined
@@ -67,7 +68,7 @@ export const runsElsewhere = (what: string, daemons: readonly string[] = []): Se
     `${what} is running in another container or on another machine${daemons.length > 0 ? ` (${daemons.join(', ')})` : ''}, and cannot be controlled from here: run this command there`,
   )
 
-/** The process to signal. undefined: the daemon does not run. @throws SepiolaError EBUSY if it runs elsewhere. */
+/** Returns the process to signal, or undefined if the daemon is not running. @throws SepiolaError EBUSY if it runs elsewhere. */
 export function processOf(dir: string, daemon: string): Receiver | undefined {
   const file = readPidFile(dir, daemon)
   const place = file && whereItRuns(dir, daemon, file)
@@ -83,7 +84,7 @@ export function daemonState(dir: string, name: string): DaemonState {
   if (place === 'elsewhere') return { name, pid: undefined, state: unlessPaused(existsSync(paths.paused(dir, name))), isElsewhere: true }
   const state = place && stateOf(file)
   if (state) return { name, pid: file.pid, state: unlessPaused(state === 'paused') }
-  // It may have stopped in order, or started again, since the file was read.
+  // It may have stopped gracefully or restarted since the file was read.
   if (JSON.stringify(readPidFile(dir, name)) !== JSON.stringify(file)) return daemonState(dir, name)
   return { name, pid: undefined, state: 'dead', ended: exitCauseOf(dir, name, file.ready, file.logFrom) }
 }
@@ -96,5 +97,5 @@ export function mayRunUnseen(dir: string, daemon: string): boolean {
   return file !== undefined && file.namespace !== pidNamespace && whereItRuns(dir, daemon, file) === undefined
 }
 
-/** Some program holds the directory's lock. */
+/** Whether any program holds the directory lock. */
 export const isStarting = (dir: string): boolean => lockHolder(paths.lock(dir)) !== undefined

@@ -1,4 +1,4 @@
-// Takes a cluster's directory: one program at a time starts or changes the cluster in it.
+// The lock on a data directory. Only one program at a time may start or change the cluster in it.
 
 import { lstatSync } from 'node:fs'
 import { join } from 'node:path'
@@ -17,11 +17,11 @@ import { assertLinksNotShared } from './linked-folders.ts'
 import { finishRestore } from './restore-staging.ts'
 
 export interface DirectoryLock {
-  /** Lets others have the directory; one that has been made for nothing goes. */
+  /** Releases the lock. A directory that was created for the lock and is still empty is removed. */
   release(): Promise<void>
 }
 
-/** Before the lock file is created: a foreign directory is not written to at all. */
+/** Runs before the lock file is created, so that nothing is written to a directory with foreign files. */
 function assertMayLock(dir: string): void {
   try {
     if (!hasCluster(dir)) assertMayCreateIn(dir)
@@ -31,7 +31,10 @@ function assertMayLock(dir: string): void {
   }
 }
 
-/** What a start of any daemon needs, also of a directory that has been copied or taken from a backup. @throws SepiolaError EEXIST. */
+/**
+ * Checks and creates what every daemon needs to start, even in a directory that was copied or restored from a backup. @throws SepiolaError
+ * EEXIST.
+ */
 export function prepareForDaemons(dir: string): void {
   if (!hasCluster(dir)) return
   assertLinksNotShared(dir)
@@ -39,7 +42,7 @@ export function prepareForDaemons(dir: string): void {
   for (const folder of [paths.run(dir), join(dir, 'log')]) if (!lstatSync(folder, { throwIfNoEntry: false })) makePrivateFolder(folder)
 }
 
-/** Under the lock: finishes what a crash has interrupted, and brings a directory of an older release up to date. */
+/** Runs under the lock. Completes work that a crash interrupted, and upgrades a directory from an older release. */
 async function takeOver(dir: string): Promise<void> {
   if (!hasCluster(dir)) return assertMayCreateIn(dir)
   await assertNotInUseElsewhere(dir, readLayout(dir))
@@ -48,12 +51,17 @@ async function takeOver(dir: string): Promise<void> {
   try {
     markExistingFolders(dir, readLayout(dir))
   } catch {
-    // A disk is full or fails. The cluster can start without the marks, and the next claim writes them.
+    // A disk is full or failing. The cluster can start without the marks, and the next holder of the lock writes them.
   }
   makeContentsPrivate(dir)
 }
 
-/** @param patienceMs how long to wait for somebody else. @throws SepiolaError EBUSY (another program has it, or the cluster runs in another container), EEXIST (it holds something else), EACCES, EROFS and the like (it cannot be written to). */
+/**
+ * Locks a data directory, and creates it if necessary.
+ * @param patienceMs the time to wait if another program holds the lock.
+ * @throws SepiolaError EBUSY (it is locked, or the cluster runs in another container), EEXIST (it contains other files), EACCES, EROFS or
+ * similar (it is not writable).
+ */
 export async function lockDirectory(disk: Disk, dir: string, patienceMs = 0): Promise<DirectoryLock> {
   let made: string[]
   let lock: { release(): Promise<void> }
@@ -72,7 +80,7 @@ export async function lockDirectory(disk: Disk, dir: string, patienceMs = 0): Pr
       if ((cause as { code?: unknown }).code !== 'EBUSY') throw unwritable(dir, cause)
       if (performance.now() >= until) {
         const who = /by (.*)/.exec((cause as Error).message)?.[1] ?? 'another process'
-        const text = `${who} is starting or changing the cluster in ${dir} at this moment: let it finish, or end it`
+        const text = `${who} is currently starting or changing the cluster in ${dir}: wait for it to finish, or stop it`
         throw new SepiolaError('EBUSY', text, { cause })
       }
       await sleep(100)

@@ -1,11 +1,12 @@
-// The cause of a daemon's end when it was not in order: a signal, of which its own log has no word, or the last error in its log.
+// Determines why a daemon exited abnormally: from the signal that killed it, which its log does not show, or from the last error in its
+// log.
 import { closeSync, fstatSync, openSync, readFileSync, readSync } from 'node:fs'
 import { signalIn } from '../env/node/mod.ts'
 import { paths } from './layout.ts'
 
 const LOG_TAIL_BYTES = 64 << 10
 
-/** The last error in a log from an offset on. */
+/** Returns the last error in a log, searching from the given offset. */
 export function lastError(path: string, from = 0): string | undefined {
   let fd: number
   try {
@@ -41,26 +42,30 @@ function errorIn(line: string): string | undefined {
   }
 }
 
-/** What a signal means for whoever looks for the cause. */
+/** Describes an exit caused by a signal, with the likely cause. */
 export function describeSignalExit(dir: string, daemon: string, signal: string): string {
   if (signal === 'SIGBUS')
-    return `ended by SIGBUS: the disk under ${paths.data(dir, daemon)} failed while a file was read (the system's log has more of it)`
-  if (signal === 'SIGKILL') return "ended by SIGKILL: by 'kill -9', or by the system for want of memory"
+    return `was killed by SIGBUS: the disk that holds ${paths.data(dir, daemon)} failed during a read (see the system log for details)`
+  if (signal === 'SIGKILL') return "was killed by SIGKILL, either with 'kill -9' or because the system ran out of memory"
   const error = lastError(paths.log(dir, daemon))
-  return `ended by ${signal}: ${error ?? `see ${paths.log(dir, daemon)}`}`
+  return `was killed by ${signal}: ${error ?? `see ${paths.log(dir, daemon)}`}`
 }
 
-/** Of a daemon whose process has vanished. @param isStarted it had been ready. @param logFrom where this life of it begins in its log. */
+/**
+ * Describes why a daemon's process no longer exists.
+ * @param isStarted whether the daemon had become ready.
+ * @param logFrom the offset in its log at which its last run begins.
+ */
 export function exitCauseOf(dir: string, daemon: string, isStarted: boolean, logFrom?: number): string {
   let status = 0
   try {
     status = Number(readFileSync(paths.ended(dir, daemon), 'utf8'))
   } catch {
-    // No signal, or nobody to note it.
+    // There was no signal, or no shell recorded it.
   }
   const signal = signalIn(status)
   if (signal !== undefined) return describeSignalExit(dir, daemon, signal)
   const error = lastError(paths.log(dir, daemon), logFrom)
-  if (error === undefined) return 'ended without a word, as with the whole machine'
-  return `${isStarted ? 'ended' : 'could not start'}: ${error}`
+  if (error === undefined) return 'exited without logging an error, possibly because the machine went down'
+  return `${isStarted ? 'exited' : 'could not start'}: ${error}`
 }

@@ -1,5 +1,5 @@
-// Writes files of a cluster's directory so that they are whole and under their names after a power failure: a file's content is durable with its fsync,
-// its name with that of its folder alone (POSIX).
+// Atomic and durable file writes in a data directory. Under POSIX, a file's content is durable after its own fsync, but its name only after
+// an fsync of its folder.
 import { randomUUID } from 'node:crypto'
 import { closeSync, existsSync, mkdirSync, openSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { dirname, resolve } from 'node:path'
@@ -17,18 +17,18 @@ import {
 
 const reasons: Partial<Record<ErrorCode, string>> = {
   EACCES: 'permission denied',
-  EPERM: 'not permitted',
+  EPERM: 'operation not permitted',
   EROFS: 'its file system is read-only',
   ENOSPC: 'its file system is full',
-  ENOTDIR: 'it, or a part of its path, is a file',
-  ENOENT: 'no folder can be made there',
+  ENOTDIR: 'the path or one of its parents is a file',
+  ENOENT: 'a directory cannot be created there',
 }
-/** An error of the system in the words of whoever has named the directory; others as they are. */
+/** Converts a system error into a message about the data directory. Other errors are returned unchanged. */
 export function unwritable(dir: string, cause: unknown): unknown {
   const code = (cause as { code?: ErrorCode }).code
   const why = code && reasons[code]
   if (!code || !why) return cause
-  return new SepiolaError(code, `cannot write to ${dir}: ${why}; name another folder with --dir, or make this one writable`, { cause })
+  return new SepiolaError(code, `cannot write to ${dir}: ${why}; choose another directory with --dir, or make this one writable`, { cause })
 }
 
 /** Whether a path is a symbolic link to a file with this content. @throws SepiolaError EEXIST for a dangling link, or anything other than a file. */
@@ -39,8 +39,9 @@ export function linksToSame(path: string, content: Buffer | string): boolean {
 }
 
 /**
- * Replaces a file whole or not at all. Only its owner can read it. Without `durably` it may be empty after a power failure.
- * The target of a link is never written, because it may belong to the user or to another cluster: the link is replaced unless its target has this text.
+ * Replaces a file atomically. Only its owner can read it. Without `durably` it may be empty after a power failure.
+ * The target of a link is never written, because it may belong to the user or to another cluster. The link is replaced instead, unless its
+ * target already has this text.
  */
 export function replaceFile(path: string, text: string, durably = false): void {
   if (linksToSame(path, text)) return
@@ -67,7 +68,7 @@ export function writeFileDurably(path: string, text: string): void {
   replaceFile(path, text, true)
   syncFolder(dirname(path))
 }
-/** One above the cluster's may be somebody else's, who does not let it be read: that cannot be synced. */
+/** Syncs a folder. EACCES is ignored, because a parent of the data directory may belong to another user and be unreadable. */
 export function syncFolder(path: string): void {
   try {
     syncFolderSync(path)
@@ -75,7 +76,7 @@ export function syncFolder(path: string): void {
     if ((error as NodeJS.ErrnoException).code !== 'EACCES') throw error
   }
 }
-/** Files and folders all at once, which takes a disk hardly longer than one. */
+/** Syncs files and folders concurrently, which takes hardly longer than a single sync. */
 export async function syncAll(paths: Iterable<string>): Promise<void> {
   await Promise.all([...paths].map((path) => (statSync(path).isDirectory() ? syncNames(path) : syncFile(path))))
 }
@@ -86,7 +87,11 @@ export function makePrivateFolder(path: string): void {
   else mkdirSync(path, { recursive: true, mode: 0o700 })
 }
 
-/** Makes a folder and those above it that are missing, and their names durable. @param mode of the innermost. @returns those that it has made, the innermost first. */
+/**
+ * Creates a folder and any missing parents, and makes their names durable.
+ * @param mode the mode of the innermost folder.
+ * @returns the folders that were created, innermost first.
+ */
 export function makeFolderDurably(path: string, mode = 0o777): string[] {
   const missing: string[] = []
   for (let at = resolve(path); !existsSync(at); at = dirname(at)) missing.push(at)
@@ -99,7 +104,7 @@ function makeOne(folder: string, mode: number): boolean {
   try {
     mkdirSync(folder, mode)
   } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false // somebody else was quicker
+    if ((error as NodeJS.ErrnoException).code === 'EEXIST') return false // another process created it first
     throw error
   }
   syncFolder(dirname(folder))

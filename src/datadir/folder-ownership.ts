@@ -15,7 +15,7 @@ import { type ClusterLayout, type DaemonKind, daemonsOf, hasCluster, parseDaemon
 const NAMES_SHOWN = 5
 const WELL_FORMED_MARK = /^[0-9a-f-]{36}( [\w.-]{1,68})?$/
 
-/** '' if the folder has no mark, or a power failure or a failing disk has damaged it. */
+/** Returns the folder's mark, or '' if it has none or the mark was damaged by a power failure or a failing disk. */
 export function readMark(folder: string): string {
   try {
     const mark = readFileSync(join(folder, MARK), 'utf8').trim()
@@ -37,13 +37,13 @@ export function ensureDirectoryId(dir: string, write: Writer, id: string = rando
   if (readMark(dir) === '') write(join(dir, MARK), `${id}\n`)
 }
 
-/** A link, or the mount point of another file system. */
+/** Whether a folder is a link or the mount point of another file system. */
 export function isOnOwnDisk(folder: string): boolean {
   const found = lstatSync(folder, { throwIfNoEntry: false })
   return found !== undefined && (found.isSymbolicLink() || found.dev !== statSync(dirname(folder)).dev)
 }
 
-/** The empty file `provisioning` says that a creation has begun and has not finished. */
+/** Whether a creation has begun and not finished, as indicated by the empty file `provisioning`. */
 export function isUnfinished(dir: string): boolean {
   const found = lstatSync(paths.provisioning(dir), { throwIfNoEntry: false })
   return found?.isFile() === true && found.size === 0
@@ -57,7 +57,7 @@ function osdIdentity(folder: string): { whoami?: unknown; ceph_fsid?: unknown } 
   }
 }
 
-/** Whether the files of Sepiola in a daemon's folder are this directory's. */
+/** Whether Sepiola's files in a daemon's folder belong to this directory. */
 export function isOwned(dir: string, name: string): boolean {
   const folder = paths.data(dir, name)
   if (readMark(folder) !== '') return hasMark(dir, folder)
@@ -85,20 +85,20 @@ function survey(dir: string, name: string): FolderSurvey {
   return { ...found, foreign: found.foreign.filter((path) => !isStaging(path)) }
 }
 
-/** "a, b and 3 more", relative to the folder. */
+/** Formats paths as "a, b and 3 more", relative to the folder. */
 export function listOf(folder: string, all: readonly string[]): string {
   const names = all.map((path) => relative(folder, path)).sort()
   const more = names.length > NAMES_SHOWN ? [`${names.length - NAMES_SHOWN} more`] : []
   return new Intl.ListFormat('en').format([...names.slice(0, NAMES_SHOWN), ...more])
 }
 
-/** Why the path is not usable as a folder. undefined: it is a folder, a link to a folder, or absent. */
+/** Returns the reason why a path is not usable as a folder, or undefined if it is a folder, a link to a folder, or absent. */
 export function whyNoFolder(path: string): string | undefined {
   const found = lstatSync(path, { throwIfNoEntry: false })
   if (!found || found.isDirectory()) return undefined
   if (found.isSymbolicLink() && !existsSync(path))
     return `${path} is a symbolic link to ${readlinkSync(path)}, which does not exist. Mount the disk or remove the link, then try again.`
-  return statSync(path).isDirectory() ? undefined : `${path} is not a folder. Move it away, then try again.`
+  return statSync(path).isDirectory() ? undefined : `${path} is not a directory. Move it away, then try again.`
 }
 
 function whyNotReplaceable(dir: string, name: string): string | undefined {
@@ -120,7 +120,7 @@ export function assertReplaceable(dir: string, names: Iterable<string>): void {
   if (problems.length > 0) throw new SepiolaError('EEXIST', problems.join('\n'))
 }
 
-/** The names in a directory that are those of daemons. */
+/** Returns the entries of a directory that are named like daemons. */
 export const daemonFoldersIn = (dir: string): string[] => entriesOf(dir).flatMap(({ name }) => (DAEMON_FOLDER.test(name) ? [name] : []))
 
 /** As `assertReplaceable`, for every folder that a new daemon of this kind could get when its id is not known yet. */
@@ -130,7 +130,11 @@ export function assertSpareFoldersReplaceable(dir: string, layout: ClusterLayout
   assertReplaceable(dir, daemonFoldersIn(dir).filter(isSpare))
 }
 
-/** Creates a daemon's folder, or marks an existing folder that is empty. @param write a writer other than the default must sync. @throws SepiolaError EEXIST. */
+/**
+ * Creates a daemon's folder, or marks an existing empty folder.
+ * @param write a writer other than the default must do its own syncing.
+ * @throws SepiolaError EEXIST.
+ */
 export function ensureDaemonFolder(dir: string, name: string, write: Writer = writeFileDurably): void {
   const folder = paths.data(dir, name)
   if (hasMark(dir, folder)) return
@@ -140,13 +144,17 @@ export function ensureDaemonFolder(dir: string, name: string, write: Writer = wr
   writeMark(dir, folder, name, write)
 }
 
-/** @throws SepiolaError EEXIST if the folder is not this directory's. */
+/** @throws SepiolaError EEXIST if the folder does not belong to this directory. */
 export function writeDaemonKeyring(dir: string, name: string, keyring: string): void {
   ensureDaemonFolder(dir, name)
   writeFileDurably(paths.daemonKeyring(dir, name), keyring)
 }
 
-/** Removes a daemon's files and keeps its folder. @param kept paths that stay. @throws SepiolaError EEXIST if the folder is not this directory's. */
+/**
+ * Removes a daemon's files and keeps its folder.
+ * @param kept the paths to keep.
+ * @throws SepiolaError EEXIST if the folder does not belong to this directory.
+ */
 export function emptyDaemonFolder(dir: string, name: string, kept: readonly string[] = [], write: Writer = writeFileDurably): void {
   const folder = paths.data(dir, name)
   ensureDaemonFolder(dir, name, write)
@@ -167,7 +175,7 @@ export function removeDaemonFolder(dir: string, name: string): void {
 const foldersInUse = (dir: string, layout: ClusterLayout): string[] =>
   daemonsOf(layout).flatMap(({ name }) => (existsSync(paths.daemonKeyring(dir, name)) ? [name] : []))
 
-/** Gives a cluster of an older release its id and marks. For the holder of the directory's lock. */
+/** Adds the id and the marks to a directory from an older release. The caller must hold the directory lock. */
 export function markExistingFolders(dir: string, layout: ClusterLayout): void {
   const names = foldersInUse(dir, layout)
   // A directory that was copied without its id gets it back from its folders.

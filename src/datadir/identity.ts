@@ -1,4 +1,4 @@
-// The identity of a daemon or client: its key, read from a keyring file, and this machine as its place in CRUSH.
+// The identity of a daemon or client: its key, read from a keyring file, and its default CRUSH location.
 
 import { existsSync, readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
@@ -6,7 +6,7 @@ import { entity, machineEntity, SepiolaError, textOf } from '../base/mod.ts'
 import { parseKeyring } from '../msg/mod.ts'
 import { type ClusterLayout, hasJoined, paths } from './layout.ts'
 
-/** The secret of an entity from a keyring file. @throws SepiolaError ENOENT, EACCES, EINVAL with the file's name. */
+/** Reads an entity's key from a keyring file. @throws SepiolaError ENOENT, EACCES or EINVAL, with the file's name. */
 export function readKey(path: string, name: string): Uint8Array {
   let text: string
   try {
@@ -16,7 +16,7 @@ export function readKey(path: string, name: string): Uint8Array {
     throw new SepiolaError(code, `cannot read keyring ${path}: ${(cause as Error).message}`, { cause })
   }
   const entry = entriesOf(path, text).get(entity(name))
-  if (!entry) throw new SepiolaError('ENOENT', `keyring ${path} holds no key for ${name}`)
+  if (!entry) throw new SepiolaError('ENOENT', `keyring ${path} has no key for ${name}`)
   return entry.key
 }
 
@@ -26,14 +26,14 @@ interface Credentials {
 }
 const credentialsIn = (path: string, name: string): Credentials => ({ name, key: readKey(path, name) })
 
-/** With which a directory's machine itself asks the monitors. */
+/** Returns the credentials with which a directory's machine authenticates to the monitors. */
 export const ownCredentials = (dir: string, layout: ClusterLayout): Credentials =>
   hasJoined(layout)
     ? credentialsIn(paths.machineKeyring(dir), machineEntity(layout.machine.name))
     : credentialsIn(paths.keyring(dir), 'client.admin')
-/** A machine that has joined with a token has no such key, unless somebody has put it there. */
+/** Whether the directory has the client.admin key. A machine that joined with a token has it only if a user copied it there. */
 export const hasAdminKey = (dir: string, layout: ClusterLayout): boolean => !hasJoined(layout) || existsSync(paths.keyring(dir))
-/** For whoever names a directory and nobody in particular: client.admin's, else the machine's, which may look and no more. */
+/** Returns the default credentials for clients of a directory: client.admin if available, otherwise the machine's read-only key. */
 export const clientCredentials = (dir: string, layout: ClusterLayout): Credentials =>
   hasAdminKey(dir, layout) ? credentialsIn(paths.keyring(dir), 'client.admin') : ownCredentials(dir, layout)
 

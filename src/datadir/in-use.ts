@@ -15,7 +15,7 @@ async function withOpenStore(dir: string, daemons: readonly string[]): Promise<s
   return found
 }
 
-/** Without their files in run/, running daemons look stopped. Their stores are locked all the same. @throws SepiolaError EBUSY. */
+/** Detects daemons that are running although their files in run/ were deleted, by the locks on their stores. @throws SepiolaError EBUSY. */
 export async function assertRunFilesKept(dir: string, layout: ClusterLayout): Promise<void> {
   const areGone = (): boolean => entriesOf(paths.run(dir)).length === 0
   if (!areGone()) return
@@ -29,7 +29,8 @@ export async function assertRunFilesKept(dir: string, layout: ClusterLayout): Pr
 }
 
 /**
- * Older releases have no lock for each daemon, so from another container their daemons look dead. Their stores are locked all the same.
+ * Detects daemons of older releases in another container, by the locks on their stores. They hold no per-daemon lock, so they look dead
+ * from here.
  * @throws SepiolaError EBUSY.
  */
 export async function assertStatesKnown(dir: string, layout: ClusterLayout): Promise<void> {

@@ -1,4 +1,4 @@
-// The keys of a cluster's daemons: their capabilities and keyring files.
+// The keys of a cluster's daemons, with their capabilities and keyring files.
 import { DAEMON_CAPS } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
 import { cephKeyOf, generateKey, type KeyringEntry } from '../msg/mod.ts'
@@ -8,17 +8,17 @@ import { readKey } from './identity.ts'
 import { type ClusterLayout, daemonsOf, parseDaemonId, paths } from './layout.ts'
 
 export type AdminCommand = (args: Readonly<Record<string, unknown>>, data?: Uint8Array) => Promise<Uint8Array>
-/** What the monitors answer in JSON. */
+/** Runs a monitor command and parses its JSON output. */
 export const askMonitors = async <T>(command: AdminCommand, args: Readonly<Record<string, unknown>>): Promise<T> =>
   JSON.parse(new TextDecoder().decode(await command({ ...args, format: 'json' }))) as T
 
-/** Whose key a daemon has; the monitors share one. */
+/** Returns the entity whose key a daemon uses. All monitors share one key. */
 export function entityOf(daemon: string): string {
   const { kind, id } = parseDaemonId(daemon)
   return kind === 'mon' ? 'mon.' : kind === 'rgw' ? `client.rgw.${id}` : daemon
 }
 
-/** Keys a cluster is born with: every daemon's and client.admin's. */
+/** Generates the initial keys of a cluster: one for each daemon, and client.admin's. */
 export function makeKeys(env: Env, layout: ClusterLayout): Map<string, KeyringEntry> {
   const keys = new Map<string, KeyringEntry>()
   const add = (name: string, caps: Readonly<Record<string, string>>): void => void keys.set(name, { key: generateKey(env.random), caps })
@@ -29,13 +29,13 @@ export function makeKeys(env: Env, layout: ClusterLayout): Map<string, KeyringEn
   return keys
 }
 
-/** A daemon's keyring from the monitors, who make its key if there is none yet. */
+/** Fetches a daemon's keyring from the monitors, which create the key if it does not exist. */
 export async function requestKey(daemon: string, command: AdminCommand): Promise<string> {
   const caps = Object.entries(DAEMON_CAPS[parseDaemonId(daemon).kind]).flat()
   return new TextDecoder().decode(await command({ prefix: 'auth get-or-create', entity: entityOf(daemon), caps }))
 }
 
-/** Gives a daemon its folder and its key, unless it has them: it came after the cluster, or its keyring has been lost or damaged. */
+/** Creates a daemon's folder and keyring if they are missing, because the daemon was added later or its keyring was lost or damaged. */
 export async function ensureKey(dir: string, daemon: string, command: AdminCommand): Promise<void> {
   const path = paths.daemonKeyring(dir, daemon)
   try {

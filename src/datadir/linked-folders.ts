@@ -1,6 +1,6 @@
-// A copy of a directory has the same id and the same symbolic links as the original, so both would take linked data for their own. A daemon's folder
-// that is a link, or whose store or block file is, therefore records the directory from which the daemon last started. Another directory may use the
-// data once that one no longer links to it.
+// Protects symlinked daemon data from being used by two data directories. A copy of a directory has the same id and the same links as the
+// original. A daemon's folder that is a link, or whose store or block file is a link, therefore records the directory from which the daemon
+// last started. Another directory may use the data only when that directory no longer links to it.
 import { existsSync, lstatSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { SepiolaError } from '../base/mod.ts'
@@ -28,7 +28,7 @@ function readHome(folder: string): string {
   }
 }
 
-/** By device and inode, because a directory can be mounted at several paths. */
+/** Compares by device and inode, because a directory can be mounted at several paths. */
 function isSameFile(a: string, b: string): boolean {
   if (!existsSync(a) || !existsSync(b)) return false
   const [first, second] = [statSync(a, { bigint: true }), statSync(b, { bigint: true })]

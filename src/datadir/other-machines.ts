@@ -1,5 +1,6 @@
-// others.json: there while other machines are part of the cluster, with the addresses of all monitors. Daemons keep it as they hear of changes, so that a
-// machine knows at its next start, before any monitor answers, that it is not alone and whom to ask.
+// The file others.json, which exists while the cluster has other machines and lists the addresses of all monitors. Daemons update it when
+// the monmap changes. At its next start the machine therefore knows, before any monitor replies, that other machines exist and where the
+// monitors are.
 import { existsSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { removeFile } from '../env/node/mod.ts'
@@ -9,7 +10,7 @@ const pathIn = (dir: string): string => join(dir, 'others.json')
 
 export const hasOtherMachines = (dir: string): boolean => existsSync(pathIn(dir))
 
-/** None where the file is missing or damaged: cluster.json has those of the last start. */
+/** Returns an empty list if the file is missing or damaged. cluster.json still has the addresses from the last start. */
 export function recordedMonHosts(dir: string): string[] {
   if (!hasOtherMachines(dir)) return []
   try {
@@ -19,7 +20,7 @@ export function recordedMonHosts(dir: string): string[] {
   }
 }
 
-/** @param monHosts undefined: this machine is the only one. */
+/** @param monHosts undefined if this is the only machine. */
 export function recordOtherMachines(dir: string, monHosts: readonly string[] | undefined): void {
   if (!monHosts) removeFile(pathIn(dir))
   else if (recordedMonHosts(dir).join() !== monHosts.join())

@@ -1,5 +1,5 @@
-// The owner of a directory's daemons: those that a program started (`sepiola up` in the foreground, Cluster.start) end with it, however it ends.
-// run/owner.json names it by pid and start time; without that file daemons go on by themselves.
+// The process that owns a directory's daemons. Daemons started by `sepiola up` in the foreground or by Cluster.start exit when that process
+// exits, for any reason. run/owner.json identifies it by pid and start time. Without that file the daemons keep running independently.
 import { readFileSync, realpathSync, statSync } from 'node:fs'
 import { clearInterval, setInterval } from 'node:timers'
 import { isRunning, type ProcessName, pidNamespace, removeFile, thisProcess } from '../env/node/mod.ts'
@@ -7,9 +7,9 @@ import { replaceFile } from './files.ts'
 import { paths } from './layout.ts'
 
 interface Owner extends ProcessName {
-  /** The directory is of no use to anybody without it. */
+  /** The directory is removed when the owner exits. */
   readonly temporary: boolean
-  /** The file says nothing in another pid namespace, or in a copy of the directory. Older releases wrote neither field. */
+  /** The file is ignored in another pid namespace and in a copy of the directory. Older releases wrote neither field. */
   readonly namespace?: string
   readonly dir?: string
 }
@@ -31,7 +31,7 @@ function readOwner(dir: string): Owner | undefined {
 }
 export const isTemporary = (dir: string): boolean => readOwner(dir)?.temporary === true
 
-/** The owner that has ended without stopping its daemons. */
+/** Returns the owner if it has exited without stopping its daemons. */
 export function lostOwner(dir: string): Owner | undefined {
   const owner = readOwner(dir)
   return owner && !isRunning(owner) ? owner : undefined
@@ -39,23 +39,23 @@ export function lostOwner(dir: string): Owner | undefined {
 
 const POLL_MS = 500
 
-/** A daemon whose directory is gone finds its files no more, and nobody finds the daemon. */
+/** Whether the directory was moved or removed. Its daemons then cannot find their files, and commands cannot find the daemons. */
 export function isMoved(dir: string): boolean {
   try {
     return statSync(paths.layout(dir), { throwIfNoEntry: false }) === undefined
   } catch {
-    return false // it cannot be told
+    return false // unknown
   }
 }
 export const movedText = (dir: string): string =>
-  `${dir} was moved or removed while the cluster ran: start it where it is now, with 'sepiola up --dir'`
+  `${dir} was moved or removed while the cluster was running: start it at its new location with 'sepiola up --dir'`
 
-/** Tells a daemon once when it should end by itself: its owner has, or its directory is gone. */
+/** Calls `end` once, when the owner has exited or the directory no longer exists. */
 export function whenAbandoned(dir: string, end: (owner: { isTemporary: boolean; why: string } | undefined) => void): void {
   const timer = setInterval(() => {
     const owner = lostOwner(dir)
     if (!owner && !isMoved(dir)) return
     clearInterval(timer)
-    end(owner && { isTemporary: owner.temporary, why: `the program that started it has ended (process ${owner.pid})` })
+    end(owner && { isTemporary: owner.temporary, why: `the program that started it has exited (process ${owner.pid})` })
   }, POLL_MS).unref()
 }

@@ -1,5 +1,5 @@
-// The reserve files that monitors and OSDs keep (src/store/space-reserve.ts): creates them in advance, and makes a start possible on a full file
-// system. Locks and pid files are written before any daemon opens its store, so the space for them is taken from the reserves.
+// The reserve files of monitors and OSDs (src/store/space-reserve.ts). This module creates them in advance and makes startup possible on a
+// full file system. Locks and pid files are written before any daemon opens its store, so the space for them is taken from the reserves.
 import type { Disk, Env } from '../env/mod.ts'
 import { type ClusterLayout, type DaemonId, daemonsOf, hasCluster, paths, readLayout } from './layout.ts'
 

@@ -1,9 +1,10 @@
-// Replaces a cluster's data with that of a restored state, so that a crash at any moment leaves either the old or the new data, whole.
+// Crash-safe replacement of a cluster's data with a restored snapshot. A crash at any moment leaves either all of the old data or all of
+// the new.
 //
 //   restoring/        is filled while the cluster may still run. The next command that finds it discards it.
 //   restored/         the same folder, renamed once the daemons have exited. The next command that finds it finishes the move.
-//     osd.0/          a daemon's new files. It is renamed to osd.0~moving once the old files are gone.
-//     osd.1~apart     says that osd.1 is a link or a mount point: its new files are on its own disk, in osd.1/restoring/osd.1/.
+//     osd.0/          a daemon's new files. It is renamed to osd.0~moving once the old files are removed.
+//     osd.1~apart     indicates that osd.1 is a link or a mount point. Its new files are on its own disk, in osd.1/restoring/osd.1/.
 //
 // The files move into the daemon's existing folder, which is never replaced.
 import { existsSync, lstatSync, readFileSync, statSync } from 'node:fs'
@@ -84,15 +85,19 @@ export function assertRestorable(dir: string, layout: ClusterLayout): void {
   }
 }
 
-/** Where the files of a restore are written. */
+/** The location to which the files of a restore are written. */
 export interface StagingArea {
-  /** For cluster.json and the keyring. */
+  /** The folder for cluster.json and the keyring. */
   readonly folder: string
-  /** The folder that takes the place of the cluster's directory in the paths of a daemon. */
+  /** Returns the folder that replaces the data directory in a daemon's paths. */
   dirOf(daemon: string): string
 }
 
-/** Creates the staging folders. @param durably false for a directory that is of no use after a power failure. @throws SepiolaError EEXIST. */
+/**
+ * Creates the staging folders.
+ * @param durably false for a temporary directory, which need not survive a power failure.
+ * @throws SepiolaError EEXIST.
+ */
 export function beginRestore(dir: string, layout: ClusterLayout, durably: boolean): StagingArea {
   assertRestorable(dir, layout)
   const write = durably ? writeFileDurably : replaceFile
@@ -121,7 +126,7 @@ export function commitRestore(dir: string, durably: boolean): void {
   finishRestore(dir, durably)
 }
 
-/** Finishes a restore that has been committed, and discards any other. In a directory that has been claimed. */
+/** Finishes a committed restore, and discards an uncommitted restore. The caller must hold the directory lock. */
 export function finishRestore(dir: string, durably = true): void {
   const from = restored(dir)
   if (stagingFoldersIn(dir).includes(from) && hasCluster(from)) moveIn(dir, from, durably)
@@ -141,7 +146,7 @@ function moveIn(dir: string, from: string, durably: boolean): void {
   for (const { name } of before) if (!daemons.some((daemon) => daemon.name === name)) removeDaemonFolder(dir, name)
   for (const path of [paths.faults(dir), paths.partition(dir)]) removeFile(path)
   for (const daemon of daemons) moveDaemonIn(dir, from, daemon, durably, sync)
-  // cluster.json goes last: until it has moved, the restore is unfinished.
+  // cluster.json moves last, because the restore counts as unfinished until it has moved.
   for (const path of [paths.keyring(from), paths.layout(from)]) {
     if (!existsSync(path)) continue
     const target = join(dir, basename(path))

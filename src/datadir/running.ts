@@ -1,4 +1,4 @@
-// Tells a client immediately that the cluster of a directory is not running, or cannot be reached from this container.
+// Detects immediately that the cluster in a directory is not running or cannot be reached from this container.
 import { connect } from 'node:net'
 import { parseMonHosts, SepiolaError } from '../base/mod.ts'
 import { commandWord } from '../env/node/mod.ts'
@@ -6,7 +6,7 @@ import { daemonState, isAlive, isStarting } from './daemon-state.ts'
 import { assertStatesKnown } from './in-use.ts'
 import { type ClusterLayout, daemonsOf } from './layout.ts'
 
-/** Whether anything may answer there: only a refusal says for sure that nothing does. */
+/** Whether a server may be listening at the address. Only a refused connection proves that there is none. */
 function mayAnswer(host: string, port: number): Promise<boolean> {
   return new Promise((resolve) => {
     const socket = connect({ host, port, timeout: 1000 })
@@ -18,14 +18,17 @@ function mayAnswer(host: string, port: number): Promise<boolean> {
     socket.once('error', (error: NodeJS.ErrnoException) => done(error.code !== 'ECONNREFUSED')())
   })
 }
-/** Of the monitors that do not run here, how they ended. */
+/** Describes each monitor of the directory that is not running, with its exit cause. */
 export const downMonitors = (dir: string, { mons }: ClusterLayout): string[] =>
   mons
     .map(({ id }) => daemonState(dir, `mon.${id}`))
     .filter((state) => !isAlive(state))
     .map(({ name, ended }) => `${name} ${ended ?? 'is stopped'}`)
 
-/** At once, where clients would go on trying: monitors may come back. @throws SepiolaError ESHUTDOWN when none runs, here or elsewhere; ECONNREFUSED, EBUSY when they run out of reach. */
+/**
+ * Fails immediately if no monitor is running. A client would otherwise keep retrying, because monitors may come back.
+ * @throws SepiolaError ESHUTDOWN if no monitor is running anywhere, ECONNREFUSED or EBUSY if the monitors cannot be reached from here.
+ */
 export async function assertRunning(dir: string, layout: ClusterLayout): Promise<void> {
   const alive = layout.mons.map(({ id }) => daemonState(dir, `mon.${id}`)).filter(isAlive)
   if (alive.some(({ isElsewhere, state }) => !isElsewhere || state === 'starting') || isStarting(dir)) return
@@ -39,15 +42,15 @@ export async function assertRunning(dir: string, layout: ClusterLayout): Promise
   const down = downMonitors(dir, layout)
   const ended = down.find((text) => !text.endsWith(' is stopped'))
   if (layout.monHosts.length > layout.mons.length && daemonsOf(layout).some(({ name }) => isAlive(daemonState(dir, name))))
-    throw new SepiolaError('ESHUTDOWN', `no monitor is running, at ${layout.monHosts.join(', ')}: start the machines that have them`)
-  // `up` refuses a cluster of which any daemon runs.
+    throw new SepiolaError('ESHUTDOWN', `no monitor is running at ${layout.monHosts.join(', ')}: start the machines that host the monitors`)
+  // Do not suggest `up`, which refuses to start while any daemon is running.
   if (daemonsOf(layout).some(({ name }) => isAlive(daemonState(dir, name))))
     throw new SepiolaError(
       'ESHUTDOWN',
-      `no monitor is running (${down.join('; ')}): 'sepiola cluster start ID --dir ${commandWord(dir)}' starts one`,
+      `no monitor is running (${down.join('; ')}): start one with 'sepiola cluster start ID --dir ${commandWord(dir)}'`,
     )
   throw new SepiolaError(
     'ESHUTDOWN',
-    `the cluster in ${dir} is not running${ended ? ` (${ended})` : ''}: 'sepiola up --dir ${commandWord(dir)}' starts it`,
+    `the cluster in ${dir} is not running${ended ? ` (${ended})` : ''}: start it with 'sepiola up --dir ${commandWord(dir)}'`,
   )
 }

@@ -1,5 +1,5 @@
-// TLS of a cluster's directory (Ceph's ms_cluster_mode and ms_client_mode `secure`): tls/ca.pem, tls/cert.pem and tls/key.pem, for the messenger and gRPC
-// of every daemon of the directory; clients need tls/ca.pem alone. tls/ca-key.pem is where the cluster has made its own authority.
+// The TLS files of a data directory (Ceph's ms_cluster_mode and ms_client_mode `secure`). Every daemon uses tls/ca.pem, tls/cert.pem and
+// tls/key.pem for the messenger and gRPC. Clients need only tls/ca.pem. tls/ca-key.pem exists if the cluster created its own CA.
 import { existsSync, readFileSync } from 'node:fs'
 import { SepiolaError, textOf } from '../base/mod.ts'
 import type { TlsSettings } from '../env/node/mod.ts'
@@ -12,18 +12,18 @@ const readFile = (path: string): string => {
   try {
     return readFileSync(path, 'utf8')
   } catch (cause) {
-    throw new SepiolaError('ENOENT', `this cluster speaks TLS, but ${path} cannot be read`, { cause })
+    throw new SepiolaError('ENOENT', `this cluster uses TLS, but ${path} cannot be read`, { cause })
   }
 }
 const read = (dir: string, name: TlsFile): string => readFile(paths.tlsFile(dir, name))
-/** What a daemon of the directory listens with; undefined: plain TCP. */
+/** Returns the TLS files for the directory's daemons, or undefined for plain TCP. */
 export const daemonTls = (dir: string, { tls }: ClusterLayout): Readonly<Record<keyof TlsSettings, string>> | undefined =>
   tls ? { ca: read(dir, 'ca'), cert: read(dir, 'cert'), key: read(dir, 'key') } : undefined
-/** What a client of the directory's cluster needs. */
+/** Returns the CA certificate that a client needs, or undefined if the cluster does not use TLS. */
 export const clientTls = (dir: string, { tls }: ClusterLayout): { readonly ca: string } | undefined =>
   tls ? { ca: read(dir, 'ca') } : undefined
 
-/** What the S3 gateways of the directory listen with; undefined: HTTP. */
+/** Returns the certificate and key of the S3 gateways, or undefined for HTTP. */
 export const s3Tls = (dir: string, { s3 }: ClusterLayout): { readonly cert: string; readonly key: string } | undefined =>
   s3.tls ? { cert: readFile(paths.s3TlsFile(dir, 'cert')), key: readFile(paths.s3TlsFile(dir, 'key')) } : undefined
 
@@ -35,10 +35,10 @@ export function writeTlsFiles(dir: string, files: Readonly<Partial<Record<TlsFil
   for (const [name, text] of Object.entries(files)) writeFileDurably(paths.tlsFile(dir, name as TlsFile), text)
 }
 
-/** A comment to whoever else reads keyrings. */
+/** Other programs that read keyrings treat this line as a comment. */
 const AUTHORITY_LINE = /^# tls-ca = (\S+)\s*/m
 
-/** Has the keyring of a machine among several name the authority: that one file is then all that a client elsewhere needs. */
+/** Embeds the CA certificate in the keyring of a cluster with several machines, so that a remote client needs only that file. */
 export function noteAuthority(dir: string, layout: ClusterLayout): void {
   const path = paths.keyring(dir)
   if (!layout.machine || !existsSync(path)) return
@@ -47,7 +47,7 @@ export function noteAuthority(dir: string, layout: ClusterLayout): void {
   const text = `${before.replace(AUTHORITY_LINE, '').trimEnd()}\n${line}`
   if (text !== before) writeFileDurably(path, text)
 }
-/** PEM; undefined: it names none. */
+/** Returns the PEM of the CA embedded in a keyring, if there is one. */
 export function authorityInKeyring(path: string): string | undefined {
   const [, base64] = AUTHORITY_LINE.exec(textOf(readFileSync(path))) ?? []
   return base64 && Buffer.from(base64, 'base64').toString()

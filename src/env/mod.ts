@@ -1,3 +1,4 @@
-// Time, randomness, network and disk as every daemon and client sees them. `env/node` is the real environment, `env/sim` a simulated one.
+// The interfaces to time, randomness, network and disk that all daemons and clients use. `env/node` is the real environment, and `env/sim`
+// is the simulated environment.
 export { KV_FILE } from './kv/files.ts'
 export type * from './types.ts'

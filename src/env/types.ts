@@ -1,5 +1,5 @@
-// The ports through which time, randomness, network and disk reach every daemon and client.
-// `env/node` is the real one, `env/sim` a whole machine room on virtual time. Nothing else touches the outside.
+// Env: the interfaces through which every daemon and client uses time, randomness, the network and the disk.
+// `env/node` is the real implementation, and `env/sim` simulates machines on virtual time. No other code accesses the outside world.
 import type { Chunks, Logger } from '../base/mod.ts'
 
 export interface Env {
@@ -11,74 +11,86 @@ export interface Env {
   readonly kv: KvProvider
   readonly log: Logger
   /**
-   * Whether something rare but allowed is to happen at this place now, such as an answer that is lost or a batch of one. Never in `env/node`; in
-   * simulation at places and rates that hang on the seed. It must never change what is promised, only when and how.
+   * Whether a rare but legal event should happen at this site now, such as a lost reply or a batch of one. It is always false in
+   * `env/node`. In simulation the seed determines the sites and rates. It may change timing and code paths, but never a guarantee.
    */
   rare(site: string): boolean
-  /** Its sockets keep no program alive, and those that a daemon opens beside it must not either. */
+  /** If true, the Env's sockets do not keep the program alive, and any other socket that a daemon opens must not either. */
   readonly isBackground?: boolean
-  /** What is known of the machine, by Ceph's names (hostname, arch, cpu, os, kernel_version, mem_total_kb, ...). */
+  /** The machine's metadata, with Ceph's names (hostname, arch, cpu, os, kernel_version, mem_total_kb, ...). */
   readonly machine?: Readonly<Record<string, string>>
-  /** How busy the machine is. undefined, or not there: that is not known. */
+  /** Returns the machine's load. The function is absent or returns undefined if that is unknown. */
   loadPerCpu?(): LoadPerCpu | undefined
-  /** Undefined where nothing is known of processes. */
+  /** Undefined if the environment has no information about processes. */
   readonly processes?: Processes
-  /** Undefined where no collector of traces can be reached. */
+  /** Undefined if traces cannot be exported. */
   readonly tracing?: Tracing
-  /** Undefined where there are no threads. */
+  /** Undefined if there are no threads. */
   readonly digests?: Digests
-  /** Those in force, for what `disk` cannot show: a store in memory, and an OSD's free space. Undefined where none can be injected. */
+  /**
+   * Returns the injected disk faults, for effects that `disk` cannot show: a memory store, and an OSD's free space. Absent if faults cannot
+   * be injected.
+   */
   diskFaults?(): DiskFaults
 }
 
-/** MD5 and SHA-256 of long messages, worked out beside the caller's thread. */
+/** MD5 and SHA-256 of long messages, computed on other threads. */
 export interface Digests {
-  /** Undefined, now or later: the caller is to hash this one by itself. @param length how long the message will be, about. */
+  /**
+   * Begins a digest. If the result is undefined, synchronously or not, the caller must hash the message itself.
+   * @param length the approximate length of the message.
+   */
   begin(length: number, withSha256: boolean): Promise<RunningDigests | undefined> | undefined
 }
-/** One call at a time, and `end` or `drop` as the last. Calls reject with SepiolaError EIO when the thread has failed. */
+/**
+ * A digest in progress. Make one call at a time, and finish with `end` or `drop`. Calls reject with SepiolaError EIO if the thread has
+ * failed.
+ */
 export interface RunningDigests {
-  /** Resolves when the bytes have been taken over, which is before they are hashed. */
+  /** Resolves when the bytes have been copied, which is before they are hashed. */
   update(bytes: Uint8Array): Promise<void>
   end(): Promise<Digested>
-  /** May come at any time, also after `end`. */
+  /** Discards the digest. It may be called at any time, even after `end`. */
   drop(): void
 }
-/** In hexadecimal. */
+/** The digests of a message, in hexadecimal. */
 export interface Digested {
   readonly md5: string
   readonly sha256: string | undefined
 }
 
-/** Faults on purpose in a daemon's disk. */
+/** The faults injected into a daemon's disk. */
 export interface DiskFaults {
-  /** Every read and write of its disk fails with EIO. */
+  /** Every read and write fails with EIO. */
   readonly diskError?: boolean
-  /** No byte is free: an OSD finishes what it has accepted and reports itself full; the files of other daemons do not grow. */
+  /**
+   * The disk has no free space. An OSD completes the writes that it has accepted and reports itself full. The files of other daemons cannot
+   * grow.
+   */
   readonly diskFull?: boolean
-  /** Every disk call takes this much longer, ms. */
+  /** Delays every disk call by this many milliseconds. */
   readonly diskSlowMs?: number
 }
 
-/** The way of spans to an OpenTelemetry collector. */
+/** The export of spans to an OpenTelemetry collector. */
 export interface Tracing {
-  /** Where the process was told to send spans, '' for nowhere, and which share of operations to trace. Options go before both. */
+  /** The collector URL ('' for none) and the sampling ratio from the process's environment. The `otel_*` options override both. */
   readonly url: string
   readonly ratio: number
   /** Wall time, with fractions of a millisecond. */
   now(): number
-  /** Runs `work` so that `scope` gives this scope in all that it calls and awaits. */
+  /** Runs `work` so that `scope()` returns this scope in everything that it calls and awaits. */
   within<T>(scope: TraceScope, work: () => T): T
   scope(): TraceScope | undefined
-  /** Rejects unless the collector has taken them. @param source "osd.3". */
+  /** Rejects unless the collector accepted the spans. @param source a name such as "osd.3". */
   send(url: string, source: string, spans: readonly SpanRecord[]): Promise<void>
 }
 export interface TraceScope {
   readonly traceparent: string
-  /** Monotonic. */
+  /** The monotonic time at which the scope expires. */
   readonly untilMs: number
 }
-/** A span that has ended. Ids are in hex. */
+/** A finished span. Ids are in hex. */
 export interface SpanRecord {
   readonly traceId: string
   readonly spanId: string
@@ -91,16 +103,18 @@ export interface SpanRecord {
   readonly error: string | undefined
 }
 
-/** This process, and what the machine knows of others on it. */
+/** Information about this process and the other processes on its machine. */
 export interface Processes {
-  /** Names this process for ever, also on a machine that has been started anew; '' where that cannot be said. */
+  /** A unique name for this process, even across reboots. It is '' if none is available. */
   readonly self: string
   readonly pid: number
-  /** Whether the process of that name has ended for certain. False: it lives, or is on another machine, or nobody can tell. */
+  /** Whether the named process has certainly exited. False if it is running, is on another machine, or its state is unknown. */
   isGone(name: string): boolean
   /**
-   * Calls when this process ends by itself: by `exit`, by an error, or with nothing left to do. Not when it is killed. The last that asked is called first.
-   * Nothing runs after the callbacks, but what they write to a connection still leaves. @returns what takes the callback back.
+   * Registers a callback for when this process exits by `exit`, by an error, or with nothing left to do. It is not called if the process is
+   * killed. Callbacks run in reverse order of registration. Nothing runs after them, but data that they write to a connection is still
+   * sent.
+   * @returns a function that unregisters the callback.
    */
   onExit(callback: () => void): () => void
 }
@@ -108,11 +122,11 @@ export interface Processes {
 export type LoadPerCpu = readonly [one: number, five: number, fifteen: number]
 
 export interface Clock {
-  /** Wall time, milliseconds since 1970. May jump and differ between machines: for display and timestamps only. */
+  /** Wall time in milliseconds since 1970. It may jump and differ between machines, so use it only for display and timestamps. */
   now(): number
-  /** Milliseconds since an arbitrary start, fractional, never going back: for every interval and lease. */
+  /** Fractional milliseconds since an arbitrary start. It never goes back, so use it for all intervals and leases. */
   monotonic(): number
-  /** A test has moved it: the clocks of others may show any time. */
+  /** Whether a test has moved this clock, so that other clocks may differ from it by any amount. */
   readonly isMoved?: boolean
 }
 
@@ -120,11 +134,11 @@ export interface TimerHandle {
   cancel(): void
 }
 export interface Timers {
-  /** Calls once after at least `delayMs` (monotonic). A pending timer does not keep a process alive by itself. */
+  /** Calls back once, after at least `delayMs` of monotonic time. A pending timer does not keep the process alive. */
   after(delayMs: number, callback: () => void): TimerHandle
-  /** Calls repeatedly; a late tick is not made up for. */
+  /** Calls back repeatedly. Missed ticks are skipped. */
   every(intervalMs: number, callback: () => void): TimerHandle
-  /** Calls once this turn's work and its microtasks are done: the place to gather writes into one syscall. */
+  /** Calls back after this turn and its microtasks. Use it to batch writes into one system call. */
   soon(callback: () => void): void
 }
 
@@ -141,11 +155,11 @@ export interface Endpoint {
   readonly port: number
 }
 
-/** Reliable ordered byte streams, as TCP. */
+/** Reliable ordered byte streams, like TCP. */
 export interface Network {
-  /** port 0 picks a free one; the Listener tells it. @throws SepiolaError EBUSY when the port is taken. */
+  /** Port 0 picks a free port, which the Listener reports. @throws SepiolaError EBUSY if the port is in use. */
   listen(at: Endpoint, onConnection: (connection: Connection) => void): Promise<Listener>
-  /** @throws SepiolaError ECONNREFUSED when nothing listens there (the process is dead), ETIMEDOUT otherwise. */
+  /** @throws SepiolaError ECONNREFUSED if nothing listens there, which means that the process is dead, and ETIMEDOUT otherwise. */
   connect(to: Endpoint, options?: { timeoutMs?: number }): Promise<Connection>
 }
 export interface Listener {
@@ -154,33 +168,33 @@ export interface Listener {
 }
 export interface Connection {
   readonly remote: Endpoint
-  /** It has come without TLS to a port that speaks TLS: its protocol has to encrypt by itself. */
+  /** The connection arrived without TLS on a TLS port, so its protocol must provide its own encryption. */
   readonly mustEncrypt?: boolean | undefined
-  /** It was accepted while file descriptors were short. Another daemon may keep it; a client must be refused. */
+  /** The connection was accepted while file descriptors were running out. Another daemon may keep it, but a client must be refused. */
   readonly isForDaemonsOnly?: boolean | undefined
   /**
-   * Queues the chunks, in order, without copying: the caller must not change them before `bufferedBytes` has been 0. `sent` may be called once they
-   * are not needed here any more.
+   * Queues the chunks in order, without copying. The caller must not change them until `bufferedBytes` has been 0. `sent` may be called
+   * once they are no longer needed.
    */
   write(chunks: Chunks, sent?: () => void): void
   /** Bytes queued and not yet handed to the operating system. */
   readonly bufferedBytes: number
-  /** Set once, before the turn in which the connection was handed over ends. Each chunk is the receiver's to keep. */
+  /** Must be set once, in the turn in which the connection is handed over. The receiver may keep each chunk. */
   onData: ((chunk: Uint8Array) => void) | undefined
   /**
-   * Set by a receiver that has a place for the next bytes of the stream: there they are read, if the connection can do so, and the chunk is the
-   * beginning of that place. Asked after each chunk. Connections may share a place, so whoever hands such a chunk on later must copy it.
+   * Lets the receiver supply the buffer for the next bytes. If the connection supports that, the next chunk is a prefix of this buffer. It
+   * is called after each chunk. Connections may share a buffer, so code that delivers such a chunk later must copy it.
    */
   place?: (() => Uint8Array | undefined) | undefined
-  /** The queue has gone down to nothing. */
+  /** Called when the write queue has become empty. */
   onDrain: (() => void) | undefined
-  /** Called exactly once, also after destroy(): an error when the stream did not end in order. */
+  /** Called exactly once, even after destroy(). It receives an error unless the stream closed gracefully. */
   onClose: ((error: Error | undefined) => void) | undefined
   pause(): void
   resume(): void
-  /** Sends what is queued, then ends. */
+  /** Sends the queued data, then closes. */
   end(): void
-  /** Drops what is queued and ends at once. */
+  /** Drops the queued data and closes immediately. */
   destroy(error?: Error): void
 }
 
@@ -190,31 +204,34 @@ export interface FileStat {
   /** The path is a symbolic link, or one of several hard links to a file. The other fields describe its target. */
   readonly isLink?: true
 }
-/** Files. A write is durable only after `sync`; a name only after `syncDirectory` of its directory. Errors: SepiolaError with ENOENT, EEXIST, ENOSPC, EIO. */
+/**
+ * File access. A write is durable only after `sync`, and a name only after `syncDirectory` of its directory. Errors are SepiolaErrors with
+ * ENOENT, EEXIST, ENOSPC or EIO.
+ */
 export interface Disk {
-  /** 'r' must exist, 'rw' must exist, 'create' makes it or opens it, 'exclusive' must not exist. */
+  /** With 'r' and 'rw' the file must exist. 'create' creates it if necessary. With 'exclusive' it must not exist. */
   open(path: string, mode: 'r' | 'rw' | 'create' | 'exclusive'): Promise<DiskFile>
-  mkdir(path: string): Promise<void> // parents too; fine when it is there
+  mkdir(path: string): Promise<void> // also creates parents; succeeds if it exists
   list(path: string): Promise<string[]>
   stat(path: string): Promise<FileStat | undefined>
   rename(from: string, to: string): Promise<void>
   unlink(path: string): Promise<void>
   removeTree(path: string): Promise<void>
   syncDirectory(path: string): Promise<void>
-  /** Free and total bytes of the file system that holds the path, and what tells it from all others, if that can be known. */
+  /** Returns the free and total bytes of the file system that holds the path, and a unique id of that file system if it is known. */
   space(path: string): Promise<{ totalBytes: number; freeBytes: number; fileSystem?: string }>
-  /** An advisory lock that dies with the process. @throws SepiolaError EBUSY when another holds it. */
+  /** Takes an advisory lock that is released when the process exits. @throws SepiolaError EBUSY if it is already held. */
   lock(path: string): Promise<{ release(): Promise<void> }>
 }
 export interface DiskFile {
-  /** Up to `length` bytes; short only at the end of the file. */
+  /** Reads up to `length` bytes. The result is short only at the end of the file. */
   read(offset: number, length: number): Promise<Uint8Array>
   /**
-   * All chunks, back to back, from `offset` on. It keeps none of them once it resolves.
-   * @param isBulk they need not stay in the system's cache.
+   * Writes all chunks contiguously, starting at `offset`. No chunk is retained after it resolves.
+   * @param isBulk the data need not stay in the page cache.
    */
   write(offset: number, chunks: Chunks, isBulk?: boolean): Promise<void>
-  /** fdatasync: what was written before this call survives power loss once it resolves. */
+  /** fdatasync. Once it resolves, everything written before the call survives a power loss. */
   sync(): Promise<void>
   truncate(size: number): Promise<void>
   size(): Promise<number>
@@ -233,19 +250,19 @@ export interface KvRange {
   readonly limit?: number
 }
 /**
- * An ordered store of byte keys (LevelDB). A batch is atomic; it is durable when its own or a later `sync: true` batch resolves. Of what no sync has
- * covered a power loss leaves a beginning, in the order of the calls. After a write has failed all later ones do, until the store is
- * opened again. A full file system is ENOSPC.
+ * An ordered store with byte keys (LevelDB). A batch is atomic. It is durable once it, or a later batch, resolves with `sync: true`. A
+ * power loss keeps a prefix of the unsynced batches, in call order. After a failed write all later writes fail, until the store is
+ * reopened. A full file system causes ENOSPC.
  */
 export interface Kv {
-  /** At once: one key is microseconds from memory. @throws SepiolaError EIO. */
+  /** Synchronous, because reading one key from memory takes microseconds. @throws SepiolaError EIO. */
   get(key: Uint8Array): Uint8Array | undefined
   getMany(keys: readonly Uint8Array[]): Promise<(Uint8Array | undefined)[]>
   batch(ops: readonly KvOp[], options: { sync: boolean }): Promise<void>
   /** A consistent view of the range as of the call. */
   iterate(range: KvRange): AsyncIterable<[key: Uint8Array, value: Uint8Array]>
   deleteRange(range: { gte: Uint8Array; lt: Uint8Array }): Promise<void>
-  /** About how many bytes of the files a range takes, without reading it. What was written last may be in memory alone and not count. */
+  /** Estimates the on-disk size of a range without reading it. Recent writes may be only in memory and not be counted. */
   approximateSize(range: { gte: Uint8Array; lt: Uint8Array }): Promise<number>
   /** Rewrites the files of a range without the deleted and replaced values. Needs free space for the new files meanwhile. */
   compact?(range: { gte: Uint8Array; lt: Uint8Array }): Promise<void>
@@ -253,13 +270,16 @@ export interface Kv {
 }
 export interface KvOpenOptions {
   /**
-   * Opens a store that has lost what had been durable, and says what. It stays refused to whoever does not give this, until the loss is accepted.
+   * Allows opening a store that has lost durable data, and receives a description of the loss. Without it, opening fails until the loss is
+   * accepted.
    */
   readonly onDamage?: (what: string) => void
-  /** The loss is accepted: nobody is told of it any more. */
+  /** Accepts the loss, so that it is not reported again. */
   readonly acceptDamage?: boolean
 }
 export interface KvProvider {
-  /** Opens or creates; the directory belongs to this store alone. @throws SepiolaError EIO for a damaged store, EBUSY when it is open elsewhere. */
+  /**
+   * Opens or creates a store, which needs its own directory. @throws SepiolaError EIO for a damaged store, EBUSY if it is open elsewhere.
+   */
   open(path: string, options?: KvOpenOptions): Promise<Kv>
 }

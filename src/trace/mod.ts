@@ -1,4 +1,4 @@
-// OpenTelemetry traces of operations: spans, the choice of which are kept, and their way to a collector.
+// OpenTelemetry tracing of operations: spans, sampling, and export to a collector.
 
 export { beginOp } from './rados.ts'
 export type { Span } from './span.ts'

@@ -1,6 +1,6 @@
-// Gathers spans that have ended, and sends them in batches, one batch at a time.
+// SpanQueue: collects finished spans and sends them in batches, one batch at a time.
 // - No operation waits for the collector.
-// - Spans that find the queue full, or that the collector does not take, are dropped. The log tells so once a minute.
+// - Spans are dropped if the queue is full or the collector rejects them. This is logged at most once a minute.
 import type { Logger } from '../base/mod.ts'
 import type { Env, SpanRecord, TimerHandle } from '../env/mod.ts'
 
@@ -33,7 +33,7 @@ export class SpanQueue {
   }
   add(span: SpanRecord): void {
     if (this.#spans.length >= QUEUED_MAX) {
-      this.#drop(1, 'the collector takes them more slowly than they come')
+      this.#drop(1, 'the collector cannot keep up')
       return
     }
     const count = this.#spans.push(span)
@@ -43,7 +43,7 @@ export class SpanQueue {
     this.#spans.length = 0
     this.#timer?.cancel()
   }
-  /** Sends what is left, for CLOSE_MS at most. */
+  /** Sends the remaining spans, for at most CLOSE_MS. */
   async close(): Promise<void> {
     const drain = async (): Promise<void> => {
       while (!this.isIdle) await this.#sendBatch()
@@ -76,6 +76,6 @@ export class SpanQueue {
     const now = this.#env.clock.monotonic()
     if (now - this.#complainedMs < COMPLAIN_EVERY_MS) return
     this.#complainedMs = now
-    this.#log.warn({ dropped: this.#dropped, error: why }, 'spans of traces are dropped')
+    this.#log.warn({ dropped: this.#dropped, error: why }, 'dropping trace spans')
   }
 }

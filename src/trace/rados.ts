@@ -1,4 +1,4 @@
-// The span of an operation on a RADOS object, which a client and a primary describe alike.
+// The span of an operation on a RADOS object, with the same attributes on the client and on the primary.
 import { OpCode, type pb } from '../../proto/mod.ts'
 import type { Span } from './span.ts'
 import type { Tracer } from './tracer.ts'
@@ -13,7 +13,7 @@ export interface TracedOp {
 
 const stepNames = new Map<unknown, string>(Object.entries(OpCode).map(([name, code]) => [code, name]))
 
-/** Watches are left out: their pings would bury all else. */
+/** Watch operations are not traced, because their pings would drown out everything else. */
 export function beginOp(tracer: Tracer, kind: 'client' | 'server', traceparent: string, op: TracedOp): Span | undefined {
   if (op.steps.every(({ code }) => code === OpCode.watch)) return undefined
   return tracer.begin(kind, traceparent)?.describe(`${kind === 'client' ? 'rados' : 'primary'} ${op.isWrite ? 'write' : 'read'}`, {

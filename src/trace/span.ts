@@ -1,11 +1,11 @@
-// A span under way: one stretch of work of one daemon or client.
+// Span: one unit of work in progress in a daemon or client.
 import { errorCodeOf } from '../base/mod.ts'
 import type { SpanRecord } from '../env/mod.ts'
 import { formatTraceparent } from './traceparent.ts'
 
-/** Clients choose names, and a queue of spans is to stay small. */
+/** The maximum length of an attribute. Clients choose the names, and the span queue must stay small. */
 const TEXT_MAX = 1024
-/** Other codes are answers that callers reckon with, such as "no such object". */
+/** The codes that mark a span as failed. Other codes are expected results, such as ENOENT. */
 const FAILURES: ReadonlySet<string> = new Set(['EIO', 'ENOSPC', 'EDQUOT', 'EPERM', 'EACCES', 'ESHUTDOWN', 'ETIMEDOUT', 'EINVAL'])
 
 type SpanStart = Pick<SpanRecord, 'traceId' | 'spanId' | 'parentId' | 'kind' | 'startMs'>
@@ -13,7 +13,7 @@ type Attributes = Readonly<Record<string, string | number | undefined>>
 type OnEnd = (span: Omit<SpanRecord, 'endMs'>) => void
 
 export class Span {
-  /** For the spans that are part of this one. */
+  /** The traceparent for this span's children. */
   readonly traceparent: string
   readonly #begun: SpanStart
   readonly #attributes: Record<string, string | number> = {}
@@ -30,22 +30,22 @@ export class Span {
     this.#name = name
     return this.set(attributes)
   }
-  /** Empty values are left out. Never data, keys or signatures. */
+  /** Sets attributes, and skips empty values. Never pass data, keys or signatures. */
   set(attributes: Attributes): this {
     for (const [key, value] of Object.entries(attributes)) {
       if (typeof value === 'number') this.#attributes[key] = value
-      // Names of objects may hold any bytes, and a collector refuses a whole batch for one text that is not UTF-8.
+      // Object names may contain any bytes, and a collector rejects a whole batch if one string is not UTF-8.
       else if (value) this.#attributes[key] = value.slice(0, TEXT_MAX).replace(/\p{Cs}/gu, '\ufffd')
     }
     return this
   }
 
-  /** Only the first end counts. @param error a short code of why the work has failed. */
+  /** Ends the span. Later calls are ignored. @param error a short error code if the work failed. */
   end(error?: string): void {
     this.#onEnd?.({ ...this.#begun, name: this.#name, attributes: { ...this.#attributes }, error })
     this.#onEnd = undefined
   }
-  /** @param result an OSD's: negative for an errno. */
+  /** @param result an OSD's result, which is a negative errno on failure. */
   endWith(result: number): void {
     const code = result < 0 ? errorCodeOf(result) : 'OK'
     this.set({ 'rados.result': code }).end(FAILURES.has(code) ? code : undefined)

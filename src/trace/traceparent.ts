@@ -1,4 +1,4 @@
-// W3C's `traceparent`: names the span that a request is part of, in an HTTP header and in messages between daemons.
+// The W3C `traceparent`, which identifies a request's parent span in HTTP headers and in messages between daemons.
 
 export interface Parent {
   readonly traceId: string
@@ -6,10 +6,10 @@ export interface Parent {
   readonly isSampled: boolean
 }
 
-/** Ids are not all zeros. A later version than 00 may have more fields. */
+/** Ids must not be all zeros. A version after 00 may have more fields. */
 const FORM = /^(?!ff)([\da-f]{2})-(?!0{32})([\da-f]{32})-(?!0{16})([\da-f]{16})-([\da-f]{2})(-|$)/
 
-/** Undefined for what is not valid: a new trace may begin then. */
+/** Returns undefined for an invalid value, in which case a new trace may begin. */
 export function parseTraceparent(text: string): Parent | undefined {
   const [, version, traceId = '', spanId = '', flags = '', more] = FORM.exec(text) ?? []
   if (version === undefined || (version === '00' && more)) return undefined
@@ -18,5 +18,5 @@ export function parseTraceparent(text: string): Parent | undefined {
 
 export const formatTraceparent = ({ traceId, spanId, isSampled }: Parent): string => `00-${traceId}-${spanId}-${isSampled ? '01' : '00'}`
 
-/** Tells the next daemon that the choice has been made against a trace, so that it begins none of its own. */
+/** Signals to the next daemon that the operation is not sampled, so that it does not start its own trace. */
 export const UNSAMPLED = formatTraceparent({ traceId: '1'.repeat(32), spanId: '1'.repeat(16), isSampled: false })

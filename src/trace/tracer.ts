@@ -1,13 +1,16 @@
-// The tracer of one daemon or client. It follows the options `otel_*`, and else what its process was started with.
-// - Without a collector it draws no random number, sets no timer and makes no object.
-// - The first tracer on an operation's way decides whether it is traced; the others follow.
+// The tracer of one daemon or client. The `otel_*` options configure it, and the process's environment supplies the defaults.
+// - Without a collector it draws no random numbers, sets no timers and allocates nothing.
+// - The first tracer on an operation's path makes the sampling decision, and the others follow it.
 import type { Logger, Options } from '../base/mod.ts'
 import type { Env, SpanRecord } from '../env/mod.ts'
 import { SpanQueue } from './queue.ts'
 import { Span } from './span.ts'
 import { parseTraceparent, UNSAMPLED } from './traceparent.ts'
 
-/** Work that a request has left behind, such as the completion of an index, belongs to its trace for so long. A loop that it began does not for ever. */
+/**
+ * The time for which background work started by a request, such as completing an index update, still belongs to its trace. The limit
+ * excludes long-running loops.
+ */
 const AFTERMATH_MS = 1000
 
 interface TracerHost {
@@ -20,11 +23,11 @@ export class Tracer {
   readonly #host: TracerHost
   readonly #queue: SpanQueue
   readonly #unwatch: () => void
-  /** '': off. */
+  /** '' if tracing is off. */
   #url = ''
   #ratio = 1
 
-  /** @param name "osd.3", "client.admin". */
+  /** @param name such as "osd.3" or "client.admin". */
   constructor(host: TracerHost, name: string) {
     this.#host = host
     this.#queue = new SpanQueue(host.env, host.log, async (spans) => host.env.tracing?.send(this.#url, name, spans))
@@ -44,7 +47,7 @@ export class Tracer {
     return this.#url !== ''
   }
 
-  /** A span within `traceparent`, or without one the first of a new trace. Undefined: this work is not traced. */
+  /** Begins a child span of `traceparent`, or the root of a new trace if there is none. Returns undefined if the work is not traced. */
   begin(kind: SpanRecord['kind'], traceparent: string): Span | undefined {
     const { tracing, random } = this.#host.env
     if (!this.isOn || !tracing) return undefined
@@ -54,12 +57,12 @@ export class Tracer {
     const begun = { traceId: parent?.traceId ?? id(16), spanId: id(8), parentId: parent?.spanId, kind, startMs: tracing.now() }
     return new Span(begun, (span) => this.isOn && this.#queue.add({ ...span, endMs: tracing.now() }))
   }
-  /** The same for work that is only ever part of other work. */
+  /** Like `begin`, but never starts a new trace. */
   follow(kind: SpanRecord['kind'], traceparent: string | undefined): Span | undefined {
     return traceparent ? this.begin(kind, traceparent) : undefined
   }
 
-  /** Serves a request so that `ofRequest` names its span, in all that it calls and awaits. */
+  /** Serves a request so that `ofRequest` returns its span in everything that it calls and awaits. */
   async serve({ traceparent }: Span, work: () => Promise<void>): Promise<void> {
     const { tracing, clock } = this.#host.env
     const scope = { traceparent, untilMs: Number.POSITIVE_INFINITY }
@@ -69,14 +72,14 @@ export class Tracer {
       scope.untilMs = clock.monotonic() + AFTERMATH_MS
     }
   }
-  /** The traceparent of the request that is being served. A server's chores are not traced. */
+  /** The traceparent of the current request. A server's background work is not traced. */
   get ofRequest(): string {
     const { tracing, clock } = this.#host.env
     const scope = tracing?.scope()
     return scope && clock.monotonic() < scope.untilMs ? scope.traceparent : UNSAMPLED
   }
 
-  /** Sends what is left. Undefined: there is nothing to wait for. */
+  /** Sends the remaining spans. Returns undefined if there is nothing to wait for. */
   close(): Promise<void> | undefined {
     this.#unwatch()
     return this.#queue.isIdle ? undefined : this.#queue.close()

@@ -19,6 +19,6 @@ test('node:fs answers below the mount point as it does on a disk, and refuses wh
 
 test.skipIf(process.getBuiltinModule('node:vfs'))('without node:vfs the error says what is needed', async () => {
   await expect(mountVfs(undefined as never)).rejects.toThrow(
-    /there is no node:vfs .* Node 26\.10 or later, started with --experimental-vfs/,
+    /node:vfs is not available .* Node 26\.10 or later, started with --experimental-vfs/,
   )
 })

@@ -24,9 +24,9 @@ test('a monitor whose log is damaged is refused, repaired and one of the quorum 
 
   const refused = await cluster.run('cluster', 'start', 'mon.c')
   expect(refused.code).not.toBe(0)
-  expect(refused.stderr).toMatch(/had been durable are missing.*fsck .*mon\.c --repair/s)
+  expect(refused.stderr).toMatch(/committed changes are missing.*fsck .*mon\.c --repair/s)
   const found = await cluster.run('objectstore', 'fsck', folder)
-  expect([found.code, found.stdout]).toEqual([1, expect.stringContaining('had been durable')])
+  expect([found.code, found.stdout]).toEqual([1, expect.stringContaining('committed changes are missing')])
   expect(await cluster.ok('objectstore', 'fsck', folder, '--repair')).toContain('(repaired)')
 
   await cluster.ok('cluster', 'start', 'mon.c')

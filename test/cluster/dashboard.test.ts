@@ -61,5 +61,5 @@ test('it ends by itself when all daemons have died and nobody looks', async () =
 
 test('a cluster starts without it where its file is damaged', async () => {
   writeFileSync(join(cluster.dir, 'dashboard.json'), '{')
-  expect(await cluster.run('up', '--detach')).toMatchObject({ code: 0, stderr: expect.stringContaining('dashboard.json cannot be read') })
+  expect(await cluster.run('up', '--detach')).toMatchObject({ code: 0, stderr: expect.stringMatching(/cannot read .*dashboard\.json/) })
 })

@@ -97,8 +97,8 @@ test('a command of any language resets and breaks its cluster by HTTP, and nobod
   expect(stdout.trim().split('\n'), stderr).toEqual([
     '200 null',
     '200 null',
-    expect.stringMatching(/^400 .*has no osd.9/),
-    expect.stringMatching(/^400 .*JSON list/),
+    expect.stringMatching(/^400 .*osd.9 does not exist/),
+    expect.stringMatching(/^400 .*JSON array/),
     expect.stringMatching(/^400 .*POST to one of/),
     expect.stringMatching(/^403 /),
   ])

@@ -53,11 +53,11 @@ test('a first start that fails spoils nothing, and of two at one moment one wins
   // What only the daemon itself finds out.
   const classes = join(import.meta.dirname, 'life.test.ts')
   const failed = await sepiola(['up', '--dir', dir, ...small, '--option', `osd_class_modules=${classes}`, '--detach'])
-  expect([failed.code, failed.stderr]).toEqual([1, expect.stringMatching(/osd\.0: object classes of .* cannot be loaded/)])
+  expect([failed.code, failed.stderr]).toEqual([1, expect.stringMatching(/osd\.0: cannot load object classes from /)])
 
   const both = await Promise.all([1, 2].map(() => sepiola(['up', '--dir', dir, ...small, '--detach'])))
   expect(both.map(({ code }) => code).sort()).toEqual([0, 1])
-  expect(both.find(({ code }) => code === 1)?.stderr).toMatch(/is starting or changing the cluster|already running/)
+  expect(both.find(({ code }) => code === 1)?.stderr).toMatch(/is currently starting or changing the cluster|already running/)
   expect((await daemons()).map(({ id, state }) => `${id} ${state}`)).toEqual(['mon.a running', 'osd.0 running'])
 })
 
@@ -68,7 +68,7 @@ test('a daemon that a signal ended is shown with the signal and its folder', asy
   await sepiolaOk(['cluster', 'start', 'osd.0', '--dir', dir])
   const { pid } = (await osd()) as Row
   process.kill(pid as number, 'SIGBUS')
-  await expect.poll(async () => (await osd())?.ended, { timeout: 30_000 }).toContain(`SIGBUS: the disk under ${join(dir, 'osd.0')}`)
+  await expect.poll(async () => (await osd())?.ended, { timeout: 30_000 }).toContain(`SIGBUS: the disk that holds ${join(dir, 'osd.0')}`)
 })
 
 test('daemons whose directory moves end, say why, and start where it is now', async () => {
@@ -97,7 +97,7 @@ test('daemons end with `up` when its terminal closes and when it is killed; the 
   expect((await daemons()).every(({ state }) => state === 'running')).toBe(true)
   await sepiolaOk(['down', '--dir', dir])
   const status = await sepiola(['status', '--dir', dir], { timeoutMs: 20_000 })
-  expect(status.stderr).toMatch(/is not running: 'sepiola up --dir/)
+  expect(status.stderr).toMatch(/is not running: start it with 'sepiola up --dir/)
 })
 
 test('a program that crashes leaves neither daemons, though one is paused, nor their directory', async () => {

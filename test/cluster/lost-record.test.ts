@@ -67,7 +67,7 @@ test('all that came behind a damaged batch: the store makes good what its own lo
   const at = Math.floor(bytes.length / 3)
   bytes[at] = (bytes[at] as number) ^ 4
   writeFileSync(log, bytes)
-  await expect(cluster.start('osd.1')).rejects.toThrow(/had been durable are missing.*fsck .*osd\.1 --repair/)
+  await expect(cluster.start('osd.1')).rejects.toThrow(/committed changes are missing.*fsck .*osd\.1 --repair/)
   expect((await fsckBlockStore(env, folderOf(1), { repair: true })).errors.length).toBeGreaterThan(0)
   await cluster.start('osd.1')
   await cluster.waitForClean()

@@ -186,8 +186,8 @@ test('misspellings inside an option, and misspelled values, are refused', async 
     "did you mean 'secretKey'?": () => api.startRgw({ users: [{ uid: 'alice', secretkey: 'secret' }] }),
     "did you mean 'size'?": () => receivers.Rados.setPool(io.poolName, 'siez', 1),
     "did you mean 'scrub_min_interval'?": () => receivers.Rados.setPool(io.poolName, 'scrub_min_intervall', 1),
-    'connect() takes no options': () => cluster.connect({ name: 'client.guest' }),
-    'reset() takes no options': () => cluster.reset({ keep: ['photos'] }),
+    'connect() does not accept options': () => cluster.connect({ name: 'client.guest' }),
+    'reset() does not accept options': () => cluster.reset({ keep: ['photos'] }),
     'needs a uid': () => api.Cluster.start({ users: [{}] }),
   }
   for (const [message, call] of Object.entries(calls)) await expect.soft((async () => call())(), message).rejects.toThrow(message)

@@ -49,7 +49,7 @@ test('address, region, TLS, buckets and users outlive a restart, and change with
       await third.kill('rgw.a')
       await third.start('rgw.a')
       expect([await get(), await get()]).toEqual([503, 200])
-      await expect(third.inject('osd.0', { s3: [{ on: 'GetObject', status: 503 }] })).rejects.toThrow(/osd\.0 answers no S3/)
+      await expect(third.inject('osd.0', { s3: [{ on: 'GetObject', status: 503 }] })).rejects.toThrow(/cannot inject S3 faults into osd\.0/)
     } finally {
       await third.stop()
     }

@@ -60,7 +60,9 @@ test('copies are kept apart by rack, and the tree shows racks and hosts', async 
       .sort(),
   ).toEqual(['a1', 'b1', 'c1'])
   for (const up of upSets()) expect([...up].sort()).toEqual([0, 1, 2])
-  expect((await sepiola(['cluster', 'add-osd', '--dir', dir, '--host', 'a1', '--rack', 'b'])).stderr).toContain('a1 is in rack a')
+  expect((await sepiola(['cluster', 'add-osd', '--dir', dir, '--host', 'a1', '--rack', 'b'])).stderr).toContain(
+    'a1 already exists and is in rack a',
+  )
 })
 
 test('an OSD comes and goes, and a pool gets another name, under a client that writes', async () => {

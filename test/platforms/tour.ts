@@ -150,7 +150,7 @@ async function processes(): Promise<void> {
     })
     await stop('rotate-key', async () => {
       await sepiola('cluster', 'rotate-key', 'osd.0')
-      assert.match(log('osd.0'), /the keyring has been read again/)
+      assert.match(log('osd.0'), /reloaded the keyring/)
     })
     await stop('down, in order, though one is paused', async () => {
       await sepiola('cluster', 'pause', 'osd.0')

@@ -92,7 +92,7 @@ describe('the way to the gateway', () => {
     await sim.sleep(6000)
     expect((await sim.fetch(url)).status).toBe(403)
     expect((await sim.fetch(await getSignedUrl(s3, get))).status).toBe(200)
-    await expect(sim.fetch('http://elsewhere.invalid/')).rejects.toThrow('reaches http://simulation.invalid alone')
+    await expect(sim.fetch('http://elsewhere.invalid/')).rejects.toThrow('can only reach http://simulation.invalid')
   })
 
   test.each([
@@ -123,7 +123,7 @@ describe('the way to the gateway', () => {
       for (;;) expect(await (await sim.fetch(get)).text()).toBe('some text')
     }
     await expect(readUntilItFails()).rejects.toThrow('terminated')
-    expect(sim.faults).toMatchObject([{ kind: 'half-answer', what: 'the answer to GET /bucket/k ended in the middle' }])
+    expect(sim.faults).toMatchObject([{ kind: 'half-answer', what: 'the response to GET /bucket/k was truncated' }])
   })
 
   test('retries heed maxAttempts, faults by hand outlive the gateway, and a call can be given up', async () => {
@@ -183,7 +183,7 @@ test('a write waits while its OSDs are away by hand, and time stands still betwe
   const hash = sim.traceHash
   await new Promise((resolve) => setTimeout(resolve, 20))
   expect(sim.traceHash).toBe(hash)
-  await expect(sim.kill('osd.7')).rejects.toThrow('this cluster has no osd.7: it has mon.a, osd.0, osd.1, osd.2')
+  await expect(sim.kill('osd.7')).rejects.toThrow('osd.7 does not exist in this simulation: expected one of mon.a, osd.0, osd.1, osd.2')
   await expect(sim.mount()).rejects.toThrow('start it with { mds: 1 }')
   await sim.stop()
   await expect(io.read('a')).rejects.toThrow('this simulation has ended')
@@ -215,7 +215,7 @@ describe('a failure', () => {
   test('says so when the body does not run alike twice', async () => {
     let runs = 0
     const failure = await failureOf(bare, ({ sleep }) => sleep(++runs).then(() => Promise.reject('no Error')))
-    expect(failure.message).toMatch(/'no Error'\nRun once more, this seed went differently/)
+    expect(failure.message).toMatch(/'no Error'\nA second run of this seed behaved differently/)
   })
 
   test('is what a body comes to that waits for the cluster in vain, for something else, or beyond its signal', async () => {
@@ -223,13 +223,13 @@ describe('a failure', () => {
       await sim.kill('osd.0')
       await new S3(sim.s3).putObject({ Bucket, Key: 'k', Body: 'x' })
     })
-    expect(hung.message).toMatch(/after 5.000 s .* waits for PUT \/bucket\/k\nThe cluster: OSDs are missing/)
+    expect(hung.message).toMatch(/after 5.000 s .* waiting for PUT \/bucket\/k\nCluster state: OSDs are missing/)
     vi.useFakeTimers()
     const stalled = await failureOf({ ...bare, stallMs: 20 }, () => new Promise((resolve) => setTimeout(resolve, 1)))
-    expect(stalled.message).toContain('has waited for something outside the simulation')
+    expect(stalled.message).toContain('(stallMs) for something outside the simulation')
     const controller = new AbortController()
     const aborted = await failureOf({ ...bare, signal: controller.signal }, ({ sleep }) => sleep(1).then(() => controller.abort()))
-    expect(aborted.message).toContain('its signal has aborted')
+    expect(aborted.message).toContain('aborted by its signal')
   })
 
   test('without a body, ends the calls that wait', async () => {
@@ -241,7 +241,7 @@ describe('a failure', () => {
     await sim.kill('mds.a')
     const calls = await Promise.allSettled([new S3(sim.s3).putObject({ Bucket, Key: 'k', Body: 'x' }), io.read('a'), fs.mkdir('/a')])
     expect(calls.map(({ status }) => status)).toEqual(['rejected', 'rejected', 'rejected'])
-    expect(String(printed.mock.calls)).toContain("a call of client.1 on 'a'")
+    expect(String(printed.mock.calls)).toContain("a call by client.1 on 'a'")
     printed.mockRestore()
     await expect(sim.stop()).rejects.toMatchObject({ name: 'SimulationFailure', seed: 1 })
   })
@@ -249,13 +249,13 @@ describe('a failure', () => {
 
 test.each([
   [{ sed: 1 }, "unknown option 'sed'; did you mean 'seed'?"],
-  [{ seeds: 5 }, "'seeds' is for a body"],
+  [{ seeds: 5 }, "'seeds' requires a function"],
   [{ seed: 1.5 }, 'a seed must be a whole number'],
   [{ faults: ['lost-answers'] }, "unknown fault 'lost-answers'; did you mean 'lost-answer'?"],
   [{ faults: true }, 'not the boolean true'],
   [{ intensity: 11 }, 'from 0 to 10'],
   [{ osds: 2, size: 3 }, 'the pool size'],
-  [{ buckets: ['A'] }, 'no name for a bucket'],
+  [{ buckets: ['A'] }, 'invalid bucket name'],
   [{ options: { nothing: 1 } }, 'nothing'],
 ])('%j is refused', async (options, words) => {
   await expect(Cluster.simulate(options as object)).rejects.toMatchObject({ code: 'EINVAL', message: expect.stringContaining(words) })

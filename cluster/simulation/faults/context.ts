@@ -1,4 +1,4 @@
-// FaultContext, which every kind of fault is given: the cluster, its own stream of randomness, and what other faults have in their hands.
+// FaultContext, which every fault receives: the cluster, a random stream, and the daemons that other faults are using.
 import type { SimRandom } from '../../../src/env/sim/mod.ts'
 import type { SimCluster } from '../sim-cluster.ts'
 
@@ -6,9 +6,9 @@ export interface FaultContext {
   readonly cluster: SimCluster
   readonly random: SimRandom
   readonly sleep: (ms: number) => Promise<void>
-  /** Daemons that a fault has in its hands: another leaves them alone. */
+  /** The daemons that a fault is using. Other faults leave them alone. */
   readonly busy: Set<string>
-  /** What a fault leaves to go on when it is over: the faults have ended only once that has, too. */
+  /** Runs work that continues after the fault returns. The faults count as finished only when that work has finished too. */
   readonly beside: (work: () => Promise<void>) => void
 }
 
@@ -19,10 +19,10 @@ export type Fault = (context: FaultContext) => Promise<void>
 
 export const idOf = (osd: string): string => osd.slice('osd.'.length)
 
-/** An operator takes an OSD for dead, whether it is or not. */
+/** Marks an OSD down as an operator would, whether it is dead or not. */
 export const markDown = (cluster: SimCluster, osd: string): void => cluster.command({ prefix: 'osd down', ids: [idOf(osd)] })
 
-/** Takes a daemon that no other fault has, by kind. */
+/** Runs `work` on a random daemon of this kind that no other fault is using. */
 export async function withDaemon(
   { cluster, random, busy }: FaultContext,
   kind: string,
@@ -47,7 +47,7 @@ export async function withNetwork({ busy }: FaultContext, work: () => Promise<vo
   busy.delete(NETWORK)
 }
 
-/** A client hears nothing of the monitors and goes on by the map that it has, or nothing of the OSDs. */
+/** Cuts the links from the monitors or the OSDs to a client. Without the monitors, the client keeps using its current map. */
 export const deafen = (context: FaultContext, client: string, to: 'mon' | 'osd', ms: number): Promise<void> =>
   withNetwork(context, async () => {
     const { cluster, sleep } = context

@@ -1,4 +1,4 @@
-// Processes that end, restart or stand still: one, several at once, or the moment somebody has heard that a write is safe.
+// Faults that crash, restart or pause processes: individually, together, or just after a write was acknowledged.
 import { anyKind, type Fault, withDaemon } from './context.ts'
 
 export const crash =
@@ -11,7 +11,7 @@ export const crash =
       cluster.start(daemon)
     })
 
-/** Power goes in the middle of an operation that changes the disk. */
+/** Cuts the power in the middle of a disk write. */
 export const crashInWrite: Fault = (context) =>
   withDaemon(context, anyKind(context.random), async (daemon) => {
     const { cluster, random, sleep } = context
@@ -68,7 +68,7 @@ export const pause: Fault = (context) =>
     cluster.world.resume(daemon)
   })
 
-/** Power goes the moment a client hears that its write is safe, on one OSD or on several; they come back one by one. */
+/** Cuts the power of one or more OSDs just after a write was acknowledged. They restart one by one. */
 export const crashAfterAck: Fault = async ({ cluster, random, sleep, busy, beside }) => {
   let acknowledged = false
   cluster.onAcknowledged = () => {

@@ -1,10 +1,10 @@
-// Disks that are slow, full, fail, rot or are lost.
+// Disk faults: slow, full, failing, corrupted and lost disks.
 import { DATA } from '../sim-cluster.ts'
 import { anyKind, type Fault, idOf, markDown, withDaemon } from './context.ts'
 
 const BLOCKS = `${DATA}/block`
 
-/** Data blocks, so many as are in use in a run. */
+/** The range of data blocks that a run typically uses. */
 const ROT_FROM = 16 * 4096
 
 const ROT_BYTES = 300 * 4096
@@ -16,7 +16,7 @@ export const slowDisk: Fault = async ({ cluster, random, sleep }) => {
   machine.slowness = 1
 }
 
-/** Power goes from OSDs with slow disks the moment a client hears that its write is safe; who has it for certain comes back last. */
+/** Cuts the power of OSDs with slow disks just after a write was acknowledged. The OSDs that certainly have the write restart last. */
 export const slowDisksAfterAck: Fault = async ({ cluster, random, sleep, busy }) => {
   const osds = random.shuffle(cluster.osdIds.map((id) => `osd.${id}`).filter((osd) => !busy.has(osd)))
   if (osds.length < 2) return
@@ -35,7 +35,7 @@ export const slowDisksAfterAck: Fault = async ({ cluster, random, sleep, busy })
       }
       resolve()
     }
-    // Or at any time: what somebody has read of a write that is under way must not be lost either.
+    // Sometimes cut at a random time instead, because an in-flight write that a client has read must not be lost either.
     const atAcknowledgement = random.chance(0.6)
     if (atAcknowledgement) cluster.atNextAcknowledgement.add(cut)
     cluster.world.scheduler.after(atAcknowledgement ? 4000 : random.float() * 1500, undefined, 'world', cut)
@@ -47,7 +47,7 @@ export const slowDisksAfterAck: Fault = async ({ cluster, random, sleep, busy })
   }
 }
 
-/** Two OSDs with slow disks lose power once the third has asked them what they have: what they told must have been durable. */
+/** Two OSDs with slow disks lose power after the third has queried them during peering. What they reported must have been durable. */
 export const lateDisks: Fault = async ({ cluster, random, sleep, busy }) => {
   const osds = random.shuffle(cluster.osdIds.map((id) => `osd.${id}`)).slice(0, 3)
   if (osds.length < 3 || busy.has('links') || osds.some((osd) => busy.has(osd))) return
@@ -73,7 +73,7 @@ export const lateDisks: Fault = async ({ cluster, random, sleep, busy }) => {
   for (const what of [...osds, 'links']) busy.delete(what)
 }
 
-/** Writes and syncs fail: the daemon must end rather than go on with a store it cannot trust. */
+/** Writes and syncs fail. The daemon must exit rather than continue with a store that it cannot trust. */
 export const failingDisk: Fault = (context) =>
   withDaemon(context, anyKind(context.random), async (daemon) => {
     const { cluster, random, sleep } = context
@@ -101,7 +101,7 @@ export const fullDisk: Fault = (context) =>
     cluster.start(daemon)
   })
 
-/** A disk that cannot be read for moments: what is asked of it is got elsewhere, or the daemon ends. */
+/** Reads fail for a while. The OSD must fetch the data from another replica or exit. */
 export const unreadable: Fault = (context) =>
   withDaemon(context, 'osd', async (daemon) => {
     const { cluster, random, sleep } = context
@@ -115,12 +115,12 @@ export const unreadable: Fault = (context) =>
     cluster.start(daemon)
   })
 
-/** Bytes turn over on the disk of one OSD, always the same: of whatever lies there the others have good copies. */
+/** Flips bits on the disk of one OSD. It is always the same OSD, so the others have good replicas. */
 export const bitRot: Fault = async ({ cluster, random, sleep }) => {
   const { rotten } = cluster
   if (rotten === undefined) return
   const machine = cluster.world.machine(rotten)
-  // Not in the log: an OSD whose log is damaged does not start without a repair.
+  // Avoid the log, because an OSD with a damaged log does not start without a repair.
   const { from, to } = cluster.logPlace
   for (let i = 1 + random.below(60); i > 0; i--) {
     const at = ROT_FROM + random.below(ROT_BYTES)
@@ -129,7 +129,7 @@ export const bitRot: Fault = async ({ cluster, random, sleep }) => {
   await sleep(random.float() * 3000)
 }
 
-/** An OSD's disk is lost, and an operator puts an empty one in its place, under the same id: while everything is clean, so that copies remain. */
+/** Replaces an OSD's disk with an empty disk under the same id. It runs only while the cluster is clean, so that other replicas exist. */
 export const replaced: Fault = async (context) => {
   const { cluster, sleep, busy } = context
   if (busy.has('replacing')) return

@@ -1,4 +1,4 @@
-// Links that are cut, in one direction or both, slow, or reset.
+// Network faults: links that are cut in one or both directions, slowed down, or reset.
 import { defaultNetwork } from '../../../src/env/sim/mod.ts'
 import { type Fault, markDown, READER, withNetwork } from './context.ts'
 
@@ -7,7 +7,7 @@ export const partition: Fault = (context) =>
     const { cluster, random, sleep } = context
     const everyone = random.shuffle([...cluster.daemons, ...cluster.clients])
     const cut = 1 + random.below(everyone.length - 1)
-    // Half of the time one daemon alone is cut off.
+    // Half of the time, isolate a single daemon.
     const [first] = random.shuffle(cluster.daemons)
     const groups = random.chance(0.5)
       ? [everyone.slice(0, cut), everyone.slice(cut)]
@@ -17,7 +17,7 @@ export const partition: Fault = (context) =>
     cluster.world.heal()
   })
 
-/** An OSD and some clients on an island of their own: if it goes on serving them once others have taken over, they read what is no longer true. */
+/** Isolates an OSD together with some clients. If it keeps serving them after another primary has taken over, they read stale data. */
 export const island: Fault = (context) =>
   withNetwork(context, async () => {
     const { cluster, random, sleep } = context
@@ -26,7 +26,7 @@ export const island: Fault = (context) =>
     const inside = [osd, READER, ...random.shuffle(cluster.clients).slice(0, random.below(3))]
     cluster.world.partition([inside, [...cluster.daemons, ...cluster.clients].filter((p) => !inside.includes(p))])
     if (random.chance(0.5)) {
-      // Taken for dead at once: whoever takes over must sit out the lease that it still has.
+      // Mark it down early, so that the new primary must wait for its read lease to expire.
       await sleep(random.float() * 800)
       markDown(cluster, osd)
     }
@@ -105,7 +105,7 @@ export const slowNetwork: Fault = async ({ cluster, random, sleep }) => {
   network.config = { ...network.config, tailChance, tailMs, fragmentChance }
 }
 
-/** What goes between some pairs comes late, each direction by a measure of its own: messages of one session stay in order, those of several do not. */
+/** Delays some links, each direction separately. Messages stay in order within a session, but not across sessions. */
 export const slowLinks: Fault = async ({ cluster, random, sleep, busy }) => {
   if (busy.has('links')) return
   busy.add('links')

@@ -1,5 +1,5 @@
-// The faults of a user's simulation: which of the allowed kinds a seed has, when each begins, and the record of what happened.
-// A test may be over within milliseconds of virtual time, so faults begin at its calls, and by the clock only beside that.
+// The random faults of a user's simulation: which of the allowed kinds a seed uses, when each fault begins, and the log of faults.
+// A test may last only milliseconds of virtual time, so faults are triggered mainly by its calls, and additionally by a timer.
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 import { GATEWAY, type GatewayProcess } from '../gateway.ts'
 import type { Settings } from '../settings.ts'
@@ -10,15 +10,15 @@ import { crash, crashAfterAck, crashAll, crashInWrite, pause } from './crashes.t
 import { failingDisk, slowDisk } from './disks.ts'
 import { oneWay, partition, resets, slowLinks, slowNetwork } from './network.ts'
 
-/** Each seed has a rate of its own: some bugs need one fault and then peace, others several in a row. */
+/** Each seed picks its own rate. Some bugs need a single fault followed by calm, and others need several consecutive faults. */
 const CHANCES_AT_REQUEST = [0.1, 0.25, 0.4]
 const CHANCES_AT_CALL = [0.05, 0.15, 0.4]
 const CHANCE_OF_KIND = 0.6
 const TICK_MS = 1000
-/** A fault begins up to so long after a call: before it has arrived, or in the middle of it. */
+/** The maximum delay from a call to its fault, so that the fault hits before or during the operation. */
 const START_DELAY_MS_MAX = 8
 const CONCURRENT_FAULTS_MAX = 2
-/** By how much faults are shorter than in the project's own runs. */
+/** The factor by which faults are shorter than in the project's own simulations. */
 const SPEED_UP = 2
 
 type NamedFault = readonly [words: string, fault: Fault]
@@ -32,39 +32,39 @@ const crashMds: Fault = (context) =>
 
 const ofCluster: Readonly<Record<ClusterFaultKind, readonly NamedFault[]>> = {
   crash: [
-    ['power is cut', crash(true)],
+    ['power loss', crash(true)],
     ['kill -9', crash(false)],
-    ['power is cut in a write', crashInWrite],
-    ['power is cut', crashAll('osd')],
-    ['power of OSDs is cut at the next answer', crashAfterAck],
+    ['power loss during a write', crashInWrite],
+    ['power loss', crashAll('osd')],
+    ['OSDs lose power at the next acknowledgement', crashAfterAck],
   ],
-  pause: [['a daemon stands still', pause]],
+  pause: [['daemon paused', pause]],
   partition: [
-    ['the network is split', partition],
-    ['links are cut one way', oneWay],
+    ['network partition', partition],
+    ['one-way link failure', oneWay],
   ],
   network: [
-    ['connections are reset', resets],
-    ['the network is slow', slowNetwork],
-    ['some links are slow', slowLinks],
+    ['connection resets', resets],
+    ['slow network', slowNetwork],
+    ['slow links', slowLinks],
   ],
   disk: [
-    ['a disk is slow', slowDisk],
-    ['a disk fails', failingDisk],
+    ['slow disk', slowDisk],
+    ['disk failure', failingDisk],
   ],
 }
 const isOfCluster = (kind: FaultKind): kind is ClusterFaultKind => kind in ofCluster
 
 export class RandomFaults {
   readonly events: FaultEvent[] = []
-  /** Daemons, and NETWORK, that a fault or the test has in its hands. */
+  /** The daemons, and NETWORK, that a fault or the test is using. */
   readonly busy = new Set<string>()
   readonly isMild: boolean
-  /** When the cluster was ready. */
+  /** The virtual time at which the cluster became ready. */
   sinceMs = 0
   readonly #context: FaultContext
   readonly #gateway: GatewayProcess
-  /** A stream of its own: which requests are hit does not hang on the cluster's timing. */
+  /** A separate stream, so that the choice of affected requests does not depend on the cluster's timing. */
   readonly #forRequests: SimRandom
   readonly #atRequest: { readonly kinds: readonly S3FaultKind[]; readonly chance: number }
   readonly #atCall: { readonly kinds: readonly ClusterFaultKind[]; readonly chance: number }
@@ -80,7 +80,7 @@ export class RandomFaults {
     this.#gateway = gateway
     this.#forRequests = new SimRandom(world.seed, 'requests')
     this.isMild = intensity <= 1
-    // A few kinds at a time go deeper than all of them together.
+    // A few kinds per seed find more bugs than all kinds together.
     const some = <Kind>(allowed: readonly Kind[], chances: readonly number[]): { kinds: readonly Kind[]; chance: number } => {
       const drawn = allowed.filter(() => random.chance(CHANCE_OF_KIND))
       const chance = allowed.length === 0 ? 0 : Math.min(0.9, random.pick(chances) * intensity)
@@ -91,8 +91,8 @@ export class RandomFaults {
       CHANCES_AT_REQUEST,
     )
     this.#atCall = some(kinds.filter(isOfCluster), CHANCES_AT_CALL)
-    const ofMds: NamedFault = ['power is cut', crashMds]
-    const ofGateway: NamedFault = ['kill -9 and a new start', () => this.#crashGateway()]
+    const ofMds: NamedFault = ['power loss', crashMds]
+    const ofGateway: NamedFault = ['kill -9 and restart', () => this.#crashGateway()]
     this.#moreCrashes = [...(mds > 0 ? [ofMds, ofMds] : []), ...(rgw > 0 ? [ofGateway, ofGateway] : [])]
   }
   get isOver(): boolean {
@@ -128,15 +128,15 @@ export class RandomFaults {
       if (!this.#isCalm) await this.#strike(random.pick(this.#atCall.kinds))
     })
   }
-  /** A client has been told that something is done. */
+  /** Called when a client receives an acknowledgement. */
   onAnswer(): void {
     const { cluster } = this.#context
     const before = new Set(this.busy)
     cluster.acknowledged()
     const hit = [...this.busy].filter((daemon) => !before.has(daemon))
-    if (hit.length > 0) this.note('crash', `power is cut: ${hit.join(' ')}`)
+    if (hit.length > 0) this.note('crash', `power loss: ${hit.join(' ')}`)
   }
-  /** No fault ends the gateway meanwhile. */
+  /** Runs `work` while no fault may kill the gateway. */
   async sparingGateway<T>(work: () => Promise<T>): Promise<T> {
     this.#spared++
     try {
@@ -145,7 +145,7 @@ export class RandomFaults {
       this.#spared--
     }
   }
-  /** The faults are not over before this is. */
+  /** Runs work in the background. The faults count as finished only when it has finished. */
   beside(work: () => Promise<unknown>): void {
     this.#running++
     work()
@@ -158,14 +158,14 @@ export class RandomFaults {
     const [words, fault] = random.pick([...ofCluster[kind], ...(kind === 'crash' ? this.#moreCrashes : [])])
     const before = new Set(this.busy)
     const over = fault(this.#context)
-    // A fault takes at once whom it is for.
+    // A fault claims its targets synchronously.
     const taken = [...this.busy].filter((name) => !before.has(name))
     const whom = taken.includes(NETWORK) ? cutsOf(cluster) : taken.filter((name) => name.includes('.')).join(' ')
     const needsNobody = kind === 'network' || fault === slowDisk
     if (whom !== '' || needsNobody) this.note(kind, whom === '' ? words : `${words}: ${whom}`)
     await over
   }
-  /** As behind a proxy: what is under way is cut, and what comes meanwhile waits. */
+  /** Restarts the gateway as if it were behind a proxy: requests in flight are cut, and new requests wait. */
   async #crashGateway(): Promise<void> {
     if (this.busy.has(GATEWAY) || this.#spared > 0) return
     this.busy.add(GATEWAY)
@@ -176,7 +176,7 @@ export class RandomFaults {
   }
 }
 
-/** "mon.a osd.0 | osd.1 rgw.a": the first do not reach the second. */
+/** Describes the cut links. "mon.a osd.0 | osd.1 rgw.a" means that the first group cannot reach the second. */
 function cutsOf({ world: { network } }: SimCluster): string {
   const targets = new Map<string, string[]>()
   for (const [from = '', to = ''] of [...network.cuts].map((link) => link.split('>'))) {

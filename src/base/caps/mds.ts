@@ -1,11 +1,12 @@
-// Capabilities for metadata servers: Ceph's grammar and meaning (MDSAuthCaps). Grants are separated by commas or semicolons, and each thing that is
-// asked must be allowed by one of them:
+// Capabilities for metadata servers, with Ceph's grammar and semantics (MDSAuthCaps). Grants are separated by commas or semicolons, and a
+// single grant must allow each request:
 //   allow r|rw[f][p][s]|*|all [fsname=NAME] [path=DIR] [root_squash] [uid=N [gids=N,...]] [network CIDR]
-// Rights: r; w; f to add in a full pool; p for quotas and layouts; s for snapshots. A bare "allow" is rwps, as daemons' keys had it.
+// The rights are r (read), w (write), f (write to a full pool), p (quotas and layouts) and s (snapshots). A bare "allow", as in older
+// daemon keys, means rwps.
 import { isInNetwork, type NetworkRange, parseNetwork } from './network.ts'
 import { type CapParse, type CapReader, capProblem, parseGrants } from './words.ts'
 
-/** What can be asked for, as bits. */
+/** The rights, as bits. */
 export const MdsMay = { read: 1, write: 2, full: 4, vxattr: 8, snapshot: 16 } as const
 const RIGHTS: Readonly<Record<string, number>> = {
   r: MdsMay.read,
@@ -14,14 +15,14 @@ const RIGHTS: Readonly<Record<string, number>> = {
   p: MdsMay.vxattr,
   s: MdsMay.snapshot,
 }
-/** All but `full`: the key that most clients have is not to fill a pool. */
+/** All rights except `full`, so that the usual client key cannot overfill a pool. */
 const ALL = MdsMay.read | MdsMay.write | MdsMay.vxattr | MdsMay.snapshot
 
 export interface MdsGrant {
   readonly rights: number
-  /** "*": commands to the MDS itself, too. */
+  /** "*" also allows commands to the MDS itself. */
   readonly isAll: boolean
-  /** Names from the root on; none: everywhere. */
+  /** The path components from the root. Empty for the whole file system. */
   readonly path: readonly string[]
   readonly fsName: string | undefined
   readonly rootSquash: boolean
@@ -65,7 +66,7 @@ function parseGrant(reader: CapReader): MdsGrant {
         break
       case 'uid':
         if (!reader.equals()) reader.fail()
-        // As Ceph has it, where 0 is what a grant without a uid says.
+        // As in Ceph, uid 0 is the same as a grant without a uid.
         uid = id(reader) || undefined
         break
       case 'gids':
@@ -87,22 +88,22 @@ const grantsOf = (text: string): readonly MdsGrant[] => {
   return 'grants' in parsed ? parsed.grants : []
 }
 export const mdsCapsProblem = (text: string): string | undefined => capProblem('mds', text, parse(text))
-/** Whether it may give commands to an MDS: "allow *" without a condition. */
+/** Whether the capabilities allow commands to an MDS, which requires "allow *" without conditions. */
 export const mayCommandMds = (text: string): boolean =>
   grantsOf(text).some(
     ({ isAll, path, fsName, rootSquash, uid, network }) =>
       isAll && path.length === 0 && !fsName && !rootSquash && uid === undefined && !network,
   )
 
-/** On whose behalf something is asked. */
+/** The user on whose behalf a request is made. */
 export interface MdsCaller {
   readonly uid: number
   readonly gid: number
   readonly gids: readonly number[]
 }
-/** What it is asked about. */
+/** The file or directory that a request concerns. */
 export interface MdsSubject {
-  /** Names from the root on; undefined: it had them before anybody remembers, and the caller has had it since. */
+  /** The path components from the root. Undefined if the path is no longer known and the caller has held the inode since it was. */
   readonly path: readonly string[] | undefined
   readonly uid: number
   readonly gid: number
@@ -118,26 +119,26 @@ const isBelow = (path: MdsSubject['path'], directory: readonly string[]): boolea
   path === undefined || directory.every((name, i) => path[i] === name)
 const has = (rights: number, want: number): boolean => (rights & want) === want
 
-/** The grants of a key that hold for one file system and one client. Exported for declarations, which name it. */
+/** The grants of a key that apply to one file system and one client. It is exported because type declarations refer to it. */
 export class MdsAccess {
   readonly #grants: readonly MdsGrant[]
-  /** Rights to everything, whoever asks: what most keys have, and quick to look at. */
+  /** The rights that apply to every path and user. This is the fast path for most keys. */
   readonly #everywhere: number
 
   constructor(grants: readonly MdsGrant[]) {
     this.#grants = grants
     const plain = grants.filter(({ path, rootSquash, uid }) => path.length === 0 && !rootSquash && uid === undefined)
-    // One grant must allow all of what is asked at once.
+    // A single grant must allow all of the requested rights.
     this.#everywhere = plain.reduce((most, { rights }) => (has(rights, most) ? rights : most), 0)
   }
   isFree(want: number): boolean {
     return has(this.#everywhere, want)
   }
-  /** Whether one grant allows all of it. */
+  /** Whether a single grant allows all of the requested rights. */
   allows(want: number, subject: MdsSubject, caller: MdsCaller, newOwner: MdsNewOwner = {}): boolean {
     return this.isFree(want) || this.#grants.some((grant) => allows(grant, want, subject, caller, newOwner))
   }
-  /** Whether somebody with this key could be allowed it there. */
+  /** Whether any user with this key could have these rights on the path. */
   mayEver(want: number, path: MdsSubject['path']): boolean {
     return this.isFree(want) || this.#grants.some((grant) => has(grant.rights, want) && isBelow(path, grant.path))
   }
@@ -151,7 +152,7 @@ function allows(grant: MdsGrant, want: number, subject: MdsSubject, { uid, gid, 
   if (grant.uid !== uid) return false
   const groups = [gid, ...gids].filter((one) => grant.gids.includes(one))
   if (grant.gids.length > 0 && groups.length === 0) return false
-  // What a grant to one user allows, the file's mode must allow that user, too.
+  // With a grant for one user, the file's mode must also allow that user the access.
   const isOwner = subject.uid === uid
   if (newOwner.uid !== undefined && newOwner.uid !== subject.uid) return false
   if (newOwner.gid !== undefined && newOwner.gid !== subject.gid && !(isOwner && groups.includes(newOwner.gid))) return false
@@ -159,7 +160,7 @@ function allows(grant: MdsGrant, want: number, subject: MdsSubject, { uid, gid, 
   return ((want & MdsMay.read) === 0 || (bits & 4) !== 0) && ((want & MdsMay.write) === 0 || (bits & 2) !== 0)
 }
 
-/** What a key allows on this file system from this host. Undefined: nothing, or the string cannot be understood. */
+/** Returns a key's access to this file system from this host, or undefined if it has none or the string is invalid. */
 export function mdsAccess(text: string, fsName: string, host?: string): MdsAccess | undefined {
   const grants = grantsOf(text).filter(
     (grant) =>

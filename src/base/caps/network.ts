@@ -1,4 +1,4 @@
-// Networks in capabilities, as in "network 10.0.0.0/8": whether a host's address lies in one (CIDR, IPv4 and IPv6).
+// IPv4 and IPv6 networks in capabilities, as in "network 10.0.0.0/8".
 export interface NetworkRange {
   readonly address: bigint
   readonly prefix: number
@@ -11,7 +11,7 @@ function ipv4(text: string): bigint | undefined {
   return parts.reduce((sum, p) => sum * 256n + BigInt(p), 0n)
 }
 function ipv6(text: string): bigint | undefined {
-  // The last 32 bits may stand as IPv4.
+  // The last 32 bits may be written as IPv4.
   const last = /^(.*:)(\d+\.\d+\.\d+\.\d+)$/.exec(text)
   const v4 = last ? ipv4(last[2] as string) : undefined
   if (last && v4 === undefined) return undefined
@@ -26,7 +26,7 @@ function ipv6(text: string): bigint | undefined {
   return all.reduce((sum, g) => (sum << 16n) + BigInt(`0x${g}`), 0n)
 }
 
-/** An IP address as a number; undefined: it is none. */
+/** Parses an IP address to a number. Returns undefined if it is invalid. */
 export function parseAddress(text: string): { address: bigint; bits: 32 | 128 } | undefined {
   const bare = text.replace(/^\[(.*)\]$/, '$1').replace(/%.*/s, '')
   const v4 = ipv4(bare.replace(/^::ffff:(?=\d+\.)/i, ''))
@@ -35,17 +35,17 @@ export function parseAddress(text: string): { address: bigint; bits: 32 | 128 } 
   return v6 === undefined ? undefined : { address: v6, bits: 128 }
 }
 
-/** Whether it is an IP address, and not a name. */
+/** Whether the text is an IP address rather than a host name. */
 export const isAddress = (text: string): boolean => parseAddress(text) !== undefined
 
-/** "ADDRESS/BITS"; undefined: it is none. */
+/** Parses "ADDRESS/BITS". Returns undefined if it is invalid. */
 export function parseNetwork(text: string): NetworkRange | undefined {
   const found = /^(.+)\/(\d{1,3})$/.exec(text)
   const parsed = found && parseAddress(found[1] as string)
   const prefix = Number(found?.[2])
   return parsed && prefix <= parsed.bits ? { ...parsed, prefix } : undefined
 }
-/** A host that is unknown, or a name, is in no network. */
+/** An unknown host or a host name is not in any network. */
 export function isInNetwork(host: string | undefined, network: NetworkRange): boolean {
   const parsed = host === undefined ? undefined : parseAddress(host)
   if (parsed?.bits !== network.bits) return false

@@ -1,9 +1,10 @@
-// Capabilities for OSDs (after Ceph's OSDCap). Of grants, separated by commas or semicolons, one must cover all that an operation reads and writes;
-// class methods may be allowed by several of those that do.
+// Capabilities for OSDs, modelled on Ceph's OSDCap. Grants are separated by commas or semicolons. A single grant must cover everything that
+// an operation reads and writes. Its class methods may be allowed by several such grants.
 //   allow SPEC [pool=NAME] [namespace=NAME] [object_prefix PREFIX] [tag APPLICATION KEY=VALUE] [network CIDR]
 //   [allow] profile read-only|read-write|rbd|rbd-read-only [pool=NAME] [namespace=NAME] [network CIDR]
-// Profiles of other services (osd, mds, mon, admin) may be named, and grant nothing here.
-// SPEC: "*" or "all"; any of r, w, x, class-read, class-write; or class NAME [METHOD]. A namespace may end in "*". KEY and VALUE may be "*".
+// The profiles of other services (osd, mds, mon, admin) are accepted and grant nothing here.
+// SPEC: "*" or "all"; any of r, w, x, class-read, class-write; or class NAME [METHOD]. A namespace may end in "*". KEY and VALUE may be
+// "*".
 import { isInNetwork, type NetworkRange, parseNetwork } from './network.ts'
 import { type CapParse, type CapReader, capProblem, parseGrants } from './words.ts'
 
@@ -14,19 +15,19 @@ export interface ClassCall {
 }
 export interface OsdAccess {
   readonly pool: string
-  /** Of the pool: by application, JSON of its keys and values, or '' without any. */
+  /** The pool's application metadata: for each application, its keys and values as JSON, or '' if it has none. */
   readonly applications?: Readonly<Record<string, string>>
-  /** ALL_NAMESPACES: whichever there are. */
+  /** ALL_NAMESPACES for an operation on all namespaces. */
   readonly namespace: string
-  /** undefined: no single object, as of a listing. */
+  /** Undefined for an operation that has no single object, such as a listing. */
   readonly object?: string
   readonly read: boolean
   readonly write: boolean
   readonly classes?: readonly ClassCall[]
-  /** Where the client calls from. */
+  /** The client's address. */
   readonly host?: string | undefined
 }
-/** No name of a namespace: a grant for one namespace does not cover it. */
+/** Not a valid namespace name, so a grant for one namespace does not cover it. */
 export const ALL_NAMESPACES = '\u0001'
 
 interface Rights {
@@ -34,7 +35,7 @@ interface Rights {
   write: boolean
   classRead: boolean
   classWrite: boolean
-  /** Commands to the daemon, too. */
+  /** Also allows commands to the daemon. */
   all: boolean
 }
 interface OsdGrant extends Readonly<Rights> {
@@ -51,12 +52,12 @@ const RWX: Rights = { read: true, write: true, classRead: true, classWrite: true
 const ALL: Rights = { ...RWX, all: true }
 
 const NOTHING: readonly OsdGrant[] = []
-/** A profile's grants, but for where they hold. */
+/** The grants of each profile, before pool, namespace and network restrictions. */
 const profiles: Readonly<Record<string, readonly OsdGrant[]>> = {
   'read-only': [{ ...NONE, read: true }],
   'read-write': [{ ...NONE, read: true, write: true }],
   rbd: [RWX],
-  // Who opens an image may look at its lock, and be noted as a clone's child.
+  // A client that opens an image may inspect its lock and register a clone as its child.
   'rbd-read-only': [
     { ...NONE, read: true, classRead: true },
     { ...NONE, objectPrefix: 'rbd_header.', cls: { name: 'rbd', method: 'child_attach' } },
@@ -67,7 +68,7 @@ const profiles: Readonly<Record<string, readonly OsdGrant[]>> = {
   mon: NOTHING,
   admin: NOTHING,
 }
-/** Of the whole cluster, whatever pool a profile is confined to: a clone's parent may be in another. */
+/** Grants that apply to all pools even if the profile is restricted to one, because a clone's parent may be in another pool. */
 const profileExtras: Readonly<Record<string, readonly OsdGrant[]>> = {
   rbd: [
     { ...NONE, read: true, objectPrefix: 'rbd_info' },
@@ -154,7 +155,7 @@ function addRights(reader: CapReader, rights: Rights): void {
   }
 }
 
-/** "key=value" in an application's metadata; "*" stands for any. */
+/** Whether an application's metadata has "key=value". "*" matches anything. */
 function hasTag(applications: OsdAccess['applications'], { application, key, value }: NonNullable<OsdGrant['tag']>): boolean {
   const names = application === '*' ? Object.keys(applications ?? {}) : [application]
   return names.some((name) => {
@@ -164,7 +165,7 @@ function hasTag(applications: OsdAccess['applications'], { application, key, val
     return pairs.some(([k, v]) => (key === '*' || k === key) && (value === '*' || v === value))
   })
 }
-/** What a pool's map entry says of one application. */
+/** Parses one application's metadata from a pool's map entry. */
 export function applicationMetadata(text: string): Record<string, string> {
   if (text === '') return {}
   try {
@@ -177,10 +178,10 @@ export function applicationMetadata(text: string): Record<string, string> {
 }
 
 const parse = (text: string): CapParse<readonly OsdGrant[]> => parseGrants(text, parseGrant)
-/** A sentence when these are no OSD capabilities. */
+/** Returns an error message if the text is not a valid OSD capability. */
 export const osdCapsProblem = (text: string): string | undefined => capProblem('osd', text, parse(text))
 
-/** A string that cannot be understood grants nothing. */
+/** Parsed OSD capabilities. An invalid string grants nothing. */
 export class OsdCaps {
   readonly #grants: readonly OsdGrant[]
 
@@ -205,7 +206,7 @@ export class OsdCaps {
       return named ? named === pool && (!tag || hasTag(applications, tag)) : namespace === undefined && objectPrefix === undefined && !tag
     })
   }
-  /** Everything, everywhere, commands to the daemon included. */
+  /** Whether everything is allowed everywhere, including commands to the daemon. */
   allowsAll(host: string | undefined): boolean {
     return this.#grants.some(
       (g) =>

@@ -1,14 +1,14 @@
-// Splits a capability string into words, for Ceph's grammars: bare words, quoted ones, "=", and "," or ";" between grants.
+// The tokeniser for Ceph's capability grammars: bare words, quoted words, "=", and "," or ";" between grants.
 export interface CapWord {
   readonly text: string
-  /** Where it begins in the string. */
+  /** The offset in the string. */
   readonly at: number
   readonly kind: 'word' | '=' | 'end of grant'
-  /** A quoted word is a name, never a key word. */
+  /** A quoted word is always a name, never a keyword. */
   readonly quoted: boolean
 }
 
-/** The string cannot be read from here on. */
+/** A syntax error at the given offset. */
 class CapSyntax extends Error {
   readonly at: number
   constructor(at: number) {
@@ -32,7 +32,7 @@ function split(text: string): CapWord[] {
     else if (c === '"' || c === "'") {
       const end = text.indexOf(c, i + 1)
       if (end < 0) throw new CapSyntax(i)
-      // A wildcard behind the quotes belongs to the name.
+      // A wildcard after the closing quote is part of the name.
       const star = text[end + 1] === '*' ? '*' : ''
       words.push({ text: text.slice(i + 1, end) + star, at: i, kind: 'word', quoted: true })
       i = end + 1 + star.length
@@ -63,33 +63,33 @@ export class CapReader {
   get isDone(): boolean {
     return this.#next === this.#words.length
   }
-  /** At the end of a grant, or of all. */
+  /** Whether the reader is at the end of a grant or of the input. */
   get isGrantDone(): boolean {
     return this.#word === undefined || this.#word.kind === 'end of grant'
   }
   fail(): never {
     throw new CapSyntax(this.#word?.at ?? this.#length)
   }
-  /** The key word at this place, if it is one of these; it is taken. */
+  /** Consumes and returns the next word if it is one of these keywords. */
   key<K extends string>(...keys: readonly K[]): K | undefined {
     const word = this.#word
     if (word?.kind !== 'word' || word.quoted || !keys.includes(word.text as K)) return undefined
     this.#next++
     return word.text as K
   }
-  /** Whether one of these key words is next; it is left. */
+  /** Whether the next word is one of these keywords. It is not consumed. */
   sees(...keys: readonly string[]): boolean {
     const word = this.#word
     return word?.kind === 'word' && !word.quoted && keys.includes(word.text)
   }
-  /** A bare word that matches; it is taken. */
+  /** Consumes and returns the next word if it is bare and matches. */
   match(pattern: RegExp): string | undefined {
     const word = this.#word
     if (word?.kind !== 'word' || word.quoted || !pattern.test(word.text)) return undefined
     this.#next++
     return word.text
   }
-  /** Whether a list goes on behind a comma with a bare word that matches: then the comma is taken. */
+  /** Consumes a comma if a matching bare word follows it, which continues a list. */
   continuesWith(pattern: RegExp): boolean {
     const next = this.#words[this.#next + 1]
     if (this.#word?.kind !== 'end of grant' || this.#word.text !== ',' || next?.kind !== 'word' || next.quoted || !pattern.test(next.text))
@@ -102,14 +102,14 @@ export class CapReader {
     this.#next++
     return true
   }
-  /** A name, quoted or not. */
+  /** Consumes a name, quoted or not. */
   name(): string {
     const word = this.#word
     if (word?.kind !== 'word') return this.fail()
     this.#next++
     return word.text
   }
-  /** What comes after a key: "=NAME" or " NAME". */
+  /** Consumes the value after a key: "=NAME" or " NAME". */
   value(): string {
     this.equals()
     return this.name()
@@ -139,7 +139,7 @@ export function parseGrants<T>(text: string, grant: (reader: CapReader) => T): C
     throw error
   }
 }
-/** Ceph's sentence for what does not parse; undefined: it does. */
+/** Returns Ceph's error message if parsing failed. */
 export function capProblem(service: string, text: string, parsed: CapParse<unknown>): string | undefined {
   return 'stoppedAt' in parsed ? `${service} capability parse failed, stopped at '${text.slice(parsed.stoppedAt)}' of '${text}'` : undefined
 }

@@ -1,4 +1,4 @@
-// CRC-32C (Castagnoli), by `assembly/crc32c.ts`.
+// CRC-32C (Castagnoli), computed by `assembly/crc32c.ts`.
 import { crc32cWasm } from '../generated/wasm.ts'
 import { instantiate } from '../wasm.ts'
 
@@ -7,16 +7,16 @@ interface Exports {
   prepare(): number
   update(crc: number, length: number): number
 }
-/** So much is copied in at a time: it is still in the processor's cache when it is read. */
+/** The size of each copy into WebAssembly memory, small enough to stay in the CPU cache. */
 const BATCH_BYTES = 64 << 10
-/** Less is summed sooner than it is copied. */
+/** Shorter input is faster to checksum in JavaScript than to copy. */
 const COPY_BYTES_MIN = 40
 
 const { memory, prepare, update } = instantiate<Exports>(crc32cWasm)
 const batch = new Uint8Array(memory.buffer, prepare(), BATCH_BYTES)
 const tables = new Int32Array(memory.buffer.slice(0, 4 * 1024))
 
-/** @param previous the checksum of what came before; 0 to begin. */
+/** @param previous the checksum of the preceding data, or 0 at the start. */
 export function crc32c(data: Uint8Array, previous = 0): number {
   return ~(data.length < COPY_BYTES_MIN ? inPlace(~previous, data) : inBatches(~previous, data)) >>> 0
 }

@@ -1,5 +1,5 @@
-// Checksums of data in pieces, XXH32 of each 4 KiB: with large data the messenger sends a sum over them, and the block store keeps one with each block.
-// What has been summed once is noted with its memory, so that a write is hashed once by each OSD that has it, and so is what an OSD reads.
+// Piecewise checksums: the XXH32 of each 4 KiB of data. For large data the messenger sends a checksum of these, and the block store keeps
+// one per block. Checksums are cached with the buffer, so each OSD hashes a write or a read only once.
 
 import { type Chunks, chunksLength, joinChunks } from '../bytes.ts'
 import { arenaOf, newArena } from '../memory/arenas.ts'
@@ -8,12 +8,12 @@ import { xxh32 } from './xxhash.ts'
 
 export const PIECE_BYTES = 4096
 
-/** Only for data that nobody will change: whoever hands it on hands on these sums, unseen. */
+/** Caches the checksums of data that will never change. They are reused later without verification. */
 export function noteSums(data: Uint8Array, sums: Uint32Array): void {
   ensureMetadata(data.buffer).summed = { from: data.byteOffset, length: data.byteLength, sums }
 }
 
-/** Of a part of what was noted that is cut where its pieces are. */
+/** Returns the cached checksums if the view is aligned with the cached pieces. */
 function notedSums({ buffer, byteOffset, byteLength }: Uint8Array): Uint32Array | undefined {
   const found = metadataOf(buffer)?.summed
   if (!found) return undefined
@@ -24,7 +24,10 @@ function notedSums({ buffer, byteOffset, byteLength }: Uint8Array): Uint32Array 
   return isCutSo ? found.sums.subarray(start / PIECE_BYTES, Math.ceil(end / PIECE_BYTES)) : undefined
 }
 
-/** Pieces that are copied into the memory of `assembly/piece-sums.ts` at a time. It hashes four in half the time that `xxh32` takes. */
+/**
+ * The number of pieces copied into the memory of `assembly/piece-sums.ts` at a time. It hashes four pieces in half the time that `xxh32`
+ * needs.
+ */
 const BATCH = 16
 function load(): { hash(count: number): void; data: Uint8Array; sums: Uint32Array } {
   const { memory, sums } = newArena()
@@ -37,14 +40,14 @@ function load(): { hash(count: number): void; data: Uint8Array; sums: Uint32Arra
 }
 let hasher: ReturnType<typeof load> | undefined
 
-/** By reading it, whatever is noted. The last piece may be shorter. */
+/** Hashes the data, ignoring any cached checksums. The last piece may be shorter. */
 export function hashPieces(data: Uint8Array): Uint32Array<ArrayBuffer> {
   const sums = new Uint32Array(Math.ceil(data.length / PIECE_BYTES))
   hashPiecesInto(sums, data, 0, sums.length)
   return sums
 }
 
-/** As `hashPieces`, for the pieces from `first` to before `end`. */
+/** Like `hashPieces`, for the pieces in [first, end). */
 export function hashPiecesInto(sums: Uint32Array, data: Uint8Array, first: number, end: number): void {
   const whole = Math.min(end, Math.floor(data.length / PIECE_BYTES))
   let at = first
@@ -65,7 +68,7 @@ export function hashPiecesInto(sums: Uint32Array, data: Uint8Array, first: numbe
   for (; at < end; at++) sums[at] = xxh32(data.length <= PIECE_BYTES ? data : data.subarray(at * PIECE_BYTES, (at + 1) * PIECE_BYTES))
 }
 
-/** Of the chunks as one. Only pieces that span chunks are copied. */
+/** Returns the checksums of the concatenated chunks. Only pieces that span chunks are copied. */
 export function pieceSums(data: Chunks): Uint32Array {
   const sums = new Uint32Array(Math.ceil(chunksLength(data) / PIECE_BYTES))
   let at = 0

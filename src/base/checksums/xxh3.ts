@@ -1,13 +1,14 @@
-// XXH3 of data in chunks, 64 or 128 bits, by the WebAssembly of `assembly/xxh3.ts`. One instance serves all sums: each brings its accumulators along.
+// Streaming XXH3 with 64 or 128 bits, computed by `assembly/xxh3.ts`. All hashes share one instance, and each copies its accumulators in
+// and out.
 import { xxh3Wasm } from '../generated/wasm.ts'
 import { instantiate } from '../wasm.ts'
 
 const BLOCK = 1024
-/** The bytes before the last block, which the last stripe may reach back to. */
+/** The number of bytes before the last block that the last stripe may overlap. */
 const BEFORE = 64
 const SHORT_MAX = 240
 
-// Places in the module's memory, behind its constants. What is hashed is copied there in pieces.
+// Offsets in the module's memory, after its constants. Input is copied there in pieces.
 const ACC = 4096
 const INPUT = 8192
 const INPUT_BYTES = 256 << 10
@@ -31,7 +32,7 @@ export class Xxh3 {
   readonly #wasm = loaded ?? load()
   readonly #bits: 64 | 128
   readonly #acc = new Uint8Array(64)
-  /** The bytes before, then what is not hashed yet: nothing at first, later 1 to 1024 bytes. */
+  /** The preceding BEFORE bytes, followed by the unhashed input: none at first, later 1 to 1024 bytes. */
   readonly #kept = new Uint8Array(BEFORE + BLOCK)
   #waiting = 0
   #total = 0
@@ -56,7 +57,7 @@ export class Xxh3 {
     }
   }
 
-  /** @returns how many bytes wait now. */
+  /** @returns the number of bytes that remain unhashed. */
   #hash(some: Uint8Array): number {
     const { run, memory } = this.#wasm
     memory.set(this.#acc, ACC)
@@ -70,7 +71,7 @@ export class Xxh3 {
     return have - blocks * BLOCK
   }
 
-  /** In the canonical form, the most significant byte first. */
+  /** Returns the hash in canonical form, most significant byte first. */
   digest(): Buffer {
     const { run, memory } = this.#wasm
     memory.set(this.#acc, ACC)

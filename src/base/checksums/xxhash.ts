@@ -1,5 +1,5 @@
-// xxHash (XXH64, XXH32): the WebAssembly of the xxhash-wasm package. Its own JavaScript compiles it asynchronously, and a module that waited for that
-// could not be loaded with require().
+// xxHash (XXH64, XXH32), using the WebAssembly of the xxhash-wasm package. The package's own JavaScript compiles it asynchronously, which
+// would prevent loading with require().
 
 import { xxhashWasm } from '../generated/wasm.ts'
 import { arenaOf } from '../memory/arenas.ts'
@@ -16,11 +16,11 @@ interface Exports {
 const { mem, xxh32: hash32, xxh64: hash64, init64, update64, digest64 } = instantiate<Exports>(xxhashWasm)
 const STATE_BYTES = 88
 const PAGE_BYTES = 65_536
-/** XXH64 copies so much in at a time: it is still in the processor's cache when it is read, and WebAssembly's memory never shrinks. */
+/** The size of each copy for XXH64. It stays in the CPU cache and bounds the WebAssembly memory, which never shrinks. */
 const BATCH_BYTES = 64 << 10
 let memory = new Uint8Array(mem.buffer)
 
-/** Copies the bytes to where the functions can read them. */
+/** Copies the bytes into the WebAssembly memory. */
 function place(bytes: Uint8Array, at = 0): void {
   const end = at + bytes.length
   if (end > memory.length) {
@@ -47,7 +47,7 @@ export function xxh64(bytes: Uint8Array, seed = 0n): bigint {
   place(bytes)
   return BigInt.asUintN(64, hash64(0, bytes.length, seed))
 }
-/** A running XXH64 for data in chunks. */
+/** Creates a streaming XXH64. */
 export function createXxh64(seed = 0n): { update(chunk: Uint8Array): void; digest(): bigint } {
   memory.fill(0, 0, STATE_BYTES)
   init64(0, seed)

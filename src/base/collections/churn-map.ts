@@ -1,10 +1,10 @@
-// Collections of what comes and goes all the time, such as operations in flight.
+// A Map and a Set for entries with high churn, such as operations in flight.
 //
-// V8 replaces the table of a Map or Set after a few removals. The old table keeps its entries and points to the new one. Once one of them has reached
-// the old generation, all that ever passes through is held by that chain until the next full collection, and is copied twice on its way there. These
-// begin anew often, which breaks the chain. Whoever iterates over one must not add to it meanwhile.
+// V8 replaces the table of a Map or Set after a few removals. The old table keeps its entries and points to the new table. Once a table in
+// this chain reaches the old generation, every later entry is retained until the next full collection, and is copied twice on the way.
+// These classes re-create their Map often, which breaks the chain. Do not add entries while iterating.
 
-/** One that is never empty begins anew after so many removals, or as many as it has entries. */
+/** A map that never becomes empty is re-created after this many removals, or after as many as it has entries. */
 const REMOVALS = 64
 
 export class ChurnMap<K, V> {

@@ -1,5 +1,5 @@
-// Sets of whole numbers as ranges, written flat as on the wire: [first, count, first, count, ...], rising, disjoint and not touching
-// (after Ceph's interval_set). Sets are never changed in place.
+// Immutable sets of integers, stored as ranges like Ceph's interval_set. The form is flat, as on the wire: [first, count, first, count,
+// ...]. The ranges are ascending, disjoint and not adjacent.
 
 export type Intervals = readonly number[]
 
@@ -25,10 +25,10 @@ export function intervalsHave(set: Intervals, n: number): boolean {
   return low > 0 && n < (set[low * 2 - 2] as number) + (set[low * 2 - 1] as number)
 }
 
-/** Sweeps over the borders of both sets; `keep` says of a stretch whether it belongs, by whether it is in a and in b. */
+/** Sweeps over the boundaries of both sets. `keep` decides whether a range is in the result, given whether it is in a and in b. */
 function combine(a: Intervals, b: Intervals, keep: (inA: boolean, inB: boolean) => boolean): number[] {
   const out: number[] = []
-  let [i, j] = [0, 0] // borders passed
+  let [i, j] = [0, 0] // the number of boundaries passed
   const border = (set: Intervals, at: number): number =>
     at >= set.length ? Number.POSITIVE_INFINITY : at % 2 === 0 ? (set[at] as number) : (set[at - 1] as number) + (set[at] as number)
   let start: number | undefined
@@ -50,7 +50,7 @@ export const unionOf = (a: Intervals, b: Intervals): Intervals =>
 export const intersectionOf = (a: Intervals, b: Intervals): Intervals => combine(a, b, (x, y) => x && y)
 export const differenceOf = (a: Intervals, b: Intervals): Intervals =>
   a.length === 0 || b.length === 0 ? a : combine(a, b, (x, y) => x && !y)
-/** How many numbers are in it. */
+/** Returns the number of integers in the set. */
 export function sizeOfIntervals(set: Intervals): number {
   let size = 0
   for (let i = 1; i < set.length; i += 2) size += set[i] as number

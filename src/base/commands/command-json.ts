@@ -10,12 +10,12 @@ const isScalar = (value: unknown): boolean => typeof value !== 'object' || value
 
 /** @throws SepiolaError EINVAL. */
 export function parseCommandJson(text: string): CommandArguments {
-  if (text.length > COMMAND_CHARS_MAX) throw new SepiolaError('EINVAL', `a command has at most ${COMMAND_CHARS_MAX} characters`)
+  if (text.length > COMMAND_CHARS_MAX) throw new SepiolaError('EINVAL', `a command must not be longer than ${COMMAND_CHARS_MAX} characters`)
   let command: Partial<CommandArguments> | null | undefined
   try {
     command = JSON.parse(text)
   } catch {
-    // Refused below.
+    // Rejected below.
   }
   if (typeof command?.prefix !== 'string') throw new SepiolaError('EINVAL', 'a command is a JSON object with a prefix')
   for (const [name, value] of Object.entries(command)) {

@@ -1,7 +1,8 @@
-// `ceph tell DAEMON config ...`: commands on a daemon's own options, the same for monitors and OSDs.
+// `ceph tell DAEMON config ...`: the commands for a daemon's own options, shared by monitors and OSDs.
 
 import type { Options } from '../config/option-values.ts'
-import { OptionError, type OptionName, optionNames, optionSpecs, parseOption } from '../config/options.ts'
+import { type OptionName, optionNames, optionSpecs } from '../config/options.ts'
+import { OptionError, parseOption } from '../config/parse-option.ts'
 import { unknownOption } from '../config/unknown-option.ts'
 import { SepiolaError } from '../errors.ts'
 
@@ -9,7 +10,7 @@ export interface ConfigCommand {
   readonly permission: 'r' | 'rw'
   /** Argument names in order. */
   readonly args: readonly string[]
-  /** @throws SepiolaError ENOENT for an unknown option, EINVAL for a value that it does not take. */
+  /** @throws SepiolaError ENOENT for an unknown option, EINVAL for an invalid value. */
   run(options: Options, args: Readonly<Record<string, unknown>>): object
 }
 
@@ -20,8 +21,9 @@ function named({ var: name }: Readonly<Record<string, unknown>>): OptionName {
 }
 
 /**
- * `ceph tell DAEMON injectargs '--osd-max-backfills 3 --debug=1'`: all of them, or none when one is wrong.
- * @throws SepiolaError EINVAL. @returns what Ceph says of it.
+ * Implements `ceph tell DAEMON injectargs '--osd-max-backfills 3 --debug=1'`. It sets all options, or none if any is invalid.
+ * @returns Ceph's output for the command.
+ * @throws SepiolaError EINVAL.
  */
 export function injectArgs(options: Options, given: unknown): string {
   const words = (Array.isArray(given) ? given.map(String) : [String(given ?? '')]).join(' ').split(/\s+/).filter(Boolean)
@@ -40,7 +42,7 @@ export function injectArgs(options: Options, given: unknown): string {
     }
     wanted.push([name, value])
   }
-  if (wanted.length === 0) throw new SepiolaError('EINVAL', "injectargs takes options and values: '--osd-max-backfills 3'")
+  if (wanted.length === 0) throw new SepiolaError('EINVAL', "injectargs needs options and values, such as '--osd-max-backfills 3'")
   return wanted
     .map(([name, value]) => {
       options.set(name, value, 'override')

@@ -1,77 +1,78 @@
-// Commands that daemons and PGs answer themselves, as they are described to people: by `sepiola tell`, and by an OSD to Ceph's `ceph`.
+// The help texts of the commands that daemons and PGs handle themselves. `sepiola tell` shows them, and OSDs send them to Ceph's `ceph`
+// tool.
 
-/** By command: the names of what may follow it, in order ("?" may be left out, "*" takes the rest), and what it does. */
+/** For each command, its argument names in order and its description. "?" marks an optional argument, and "*" takes all remaining words. */
 export type CommandDescriptions = Readonly<Record<string, readonly [args: string, does: string]>>
 
 const config: CommandDescriptions = {
   'config show': ['', 'Shows every option with its value.'],
-  'config diff': ['', 'Shows the options that are not at their defaults, and who set them.'],
-  'config get': ['var', 'Shows one option.'],
-  'config set': ['var val', 'Sets an option of this daemon, until it stops.'],
-  'config unset': ['var', 'Takes back what config set has set.'],
-  injectargs: ['injected_args*', "Sets options of this daemon, until it stops: '--osd-max-backfills 3'."],
+  'config diff': ['', 'Shows the options that differ from their defaults, and where each was set.'],
+  'config get': ['var', 'Shows the value of one option.'],
+  'config set': ['var val', 'Sets an option on this daemon until it exits.'],
+  'config unset': ['var', 'Removes a value that was set with config set.'],
+  injectargs: ['injected_args*', "Sets options on this daemon until it exits, such as '--osd-max-backfills 3'."],
 }
-const perf: CommandDescriptions = { 'perf dump': ['logger? counter?', 'Shows what it has counted.'] }
-const common: CommandDescriptions = { help: ['', 'Lists the commands.'], version: ['', 'Shows the version that runs.'] }
+const perf: CommandDescriptions = { 'perf dump': ['logger? counter?', 'Shows the performance counters.'] }
+const common: CommandDescriptions = { help: ['', 'Lists the commands.'], version: ['', 'Shows the running version.'] }
 
 export const osdCommandDescriptions: CommandDescriptions = {
   ...common,
-  status: ['', 'Shows its map and how many PGs it has.'],
+  status: ['', "Shows the OSD's map epoch and number of PGs."],
   ...config,
-  dump_ops_in_flight: ['', "Shows clients' operations that are not answered yet."],
-  ops: ['', 'The same.'],
-  dump_blocked_ops: ['', 'Shows those of them that are slow.'],
-  dump_historic_ops: ['', 'Shows the last operations, and how long they took.'],
-  dump_historic_slow_ops: ['', 'Shows the last slow ones.'],
-  'stopwatch start': ['objname nonce?', 'Times the next operation on an object, of any client or of one.'],
-  'stopwatch stop': ['', 'Shows the stages of that operation.'],
+  dump_ops_in_flight: ['', 'Shows the client operations in flight.'],
+  ops: ['', 'Same as dump_ops_in_flight.'],
+  dump_blocked_ops: ['', 'Shows the slow operations in flight.'],
+  dump_historic_ops: ['', 'Shows recent operations and their durations.'],
+  dump_historic_slow_ops: ['', 'Shows recent slow operations.'],
+  'stopwatch start': ['objname nonce?', 'Times the next operation on an object, optionally from one client only.'],
+  'stopwatch stop': ['', 'Shows the stages of the timed operation.'],
   ...perf,
-  'perf reset': ['var?', 'Counts from nothing again.'],
-  bench: ['count? size?', 'Measures how fast its store writes.'],
-  injectdataerr: ['pool objname', 'Makes its copy of an object unreadable, until a repair or until it stops.'],
-  clear_shards_repaired: ['count?', 'Ends the warning of too many repaired reads.'],
+  'perf reset': ['var?', 'Resets the performance counters.'],
+  bench: ['count? size?', "Measures the write speed of the OSD's store."],
+  injectdataerr: ['pool objname', "Makes this OSD's replica of an object unreadable until it is repaired or the OSD exits."],
+  clear_shards_repaired: ['count?', 'Clears the warning about too many repaired reads.'],
 }
 export const monCommandDescriptions: CommandDescriptions = {
   ...common,
-  mon_status: ['', 'Shows how it sees the others.'],
-  quorum_status: ['', 'Shows who is in the quorum.'],
-  sessions: ['', 'Lists the clients and daemons that are connected to it.'],
+  mon_status: ['', "Shows this monitor's view of the monitor cluster."],
+  quorum_status: ['', 'Shows the monitors in the quorum.'],
+  sessions: ['', 'Lists the connected clients and daemons.'],
   ...config,
 }
 export const mdsCommandDescriptions: CommandDescriptions = {
   ...common,
-  status: ['', 'Shows its rank and state.'],
+  status: ['', 'Shows the rank and state of the MDS.'],
   ...perf,
-  'session ls': ['', 'Lists the clients.'],
-  'session evict': ['id', 'Ends the session of a client, and fences it.'],
-  'client ls': ['', 'Lists the clients.'],
-  'client evict': ['id', 'Ends the session of a client, and fences it.'],
-  'cache status': ['', 'Shows how large its cache is.'],
-  'dump inode': ['number', 'Shows what it knows of an inode.'],
-  'dump locks': ['', 'Lists the locks of files that clients hold or wait for.'],
-  'flush journal': ['', 'Writes what the journal holds to its place.'],
-  'damage ls': ['', 'Lists what it has found damaged.'],
-  'scrub start': ['path scrubops', 'Looks through a tree for what is damaged.'],
-  'scrub status': ['', 'Shows how far it has come.'],
-  'scrub abort': ['', 'Ends it.'],
-  'scrub pause': ['', 'Halts it.'],
-  'scrub resume': ['', 'Lets it go on.'],
+  'session ls': ['', 'Lists the client sessions.'],
+  'session evict': ['id', 'Evicts a client and blocklists it.'],
+  'client ls': ['', 'Lists the client sessions.'],
+  'client evict': ['id', 'Evicts a client and blocklists it.'],
+  'cache status': ['', 'Shows the size of the metadata cache.'],
+  'dump inode': ['number', "Shows an inode's cached state."],
+  'dump locks': ['', 'Lists the file locks that clients hold or are waiting for.'],
+  'flush journal': ['', 'Flushes the journal to the metadata pool.'],
+  'damage ls': ['', 'Lists the damaged metadata that was found.'],
+  'scrub start': ['path scrubops', 'Checks a directory tree for damaged metadata.'],
+  'scrub status': ['', 'Shows the progress of the scrub.'],
+  'scrub abort': ['', 'Aborts the scrub.'],
+  'scrub pause': ['', 'Pauses the scrub.'],
+  'scrub resume': ['', 'Resumes a paused scrub.'],
 }
-/** Also `pg COMMAND PGID...`, as Ceph has it. */
+/** These are also available as `pg COMMAND PGID...`, as in Ceph. */
 export const forceCommandDescriptions: CommandDescriptions = {
-  'force-recovery': ['', 'Has it recovered before others.'],
-  'force-backfill': ['', 'Has it backfilled before others.'],
-  'cancel-force-recovery': ['', 'Takes that back.'],
-  'cancel-force-backfill': ['', 'Takes that back.'],
+  'force-recovery': ['', 'Recovers the PG before other PGs.'],
+  'force-backfill': ['', 'Backfills the PG before other PGs.'],
+  'cancel-force-recovery': ['', 'Cancels force-recovery.'],
+  'cancel-force-backfill': ['', 'Cancels force-backfill.'],
 }
 export const pgCommandDescriptions: CommandDescriptions = {
-  query: ['', 'Shows all that its primary knows of it.'],
-  list_unfound: ['offset?', 'Lists objects of which no copy is there.'],
-  mark_unfound_lost: ['mulcmd', 'Gives them up: revert to an older copy, or delete.'],
+  query: ['', "Shows the PG's detailed state, from its primary."],
+  list_unfound: ['offset?', 'Lists the objects that have no available replica.'],
+  mark_unfound_lost: ['mulcmd', 'Gives up on unfound objects: revert rolls them back to an older version, and delete removes them.'],
   ...forceCommandDescriptions,
-  scrub: ['', 'Compares the copies of its objects.'],
-  'deep-scrub': ['', 'Compares them with their data.'],
-  repair: ['', 'Puts good copies in the place of bad ones.'],
-  'list-inconsistent-obj': ['', 'Shows which copies the last scrub found wrong.'],
-  'list-inconsistent-snapset': ['', 'Lists objects whose clones are not what their heads say.'],
+  scrub: ['', "Compares the metadata of the PG's replicas."],
+  'deep-scrub': ['', "Compares the metadata and the data of the PG's replicas."],
+  repair: ['', 'Replaces damaged replicas with good ones.'],
+  'list-inconsistent-obj': ['', 'Lists the inconsistent objects that the last scrub found.'],
+  'list-inconsistent-snapset': ['', 'Lists the objects whose clones do not match their snapshot metadata.'],
 }

@@ -1,7 +1,7 @@
-// Counters of daemons as `perf dump` shows them, by Ceph's names. They rise from the start of the daemon on.
+// The performance counters that `perf dump` shows, with Ceph's names. They count from the start of the daemon.
 import { SepiolaError } from '../errors.ts'
 
-/** Durations in seconds: how many, their sum and their mean. */
+/** The count, sum and mean of durations, in seconds. */
 export interface PerfLatency {
   readonly avgcount: number
   readonly sum: number
@@ -13,7 +13,7 @@ export const perfLatency = (count: number, sumMs: number): PerfLatency => ({
   avgtime: count > 0 ? sumMs / count / 1000 : 0,
 })
 
-/** Clients' reads and writes that an OSD has answered as a primary. */
+/** The client reads and writes that an OSD has served as a primary. */
 export interface PerfOps {
   readonly op_r: number
   readonly op_r_out_bytes: number
@@ -22,7 +22,7 @@ export interface PerfOps {
   readonly op_w_in_bytes: number
   readonly op_w_latency: PerfLatency
 }
-/** With the objects that it has recovered or backfilled as a primary. */
+/** PerfOps, plus the objects that the OSD has recovered or backfilled as a primary. */
 export interface PerfWork extends PerfOps {
   readonly recovery_ops: number
   readonly recovery_bytes: number
@@ -35,7 +35,7 @@ export interface OsdPerfDump {
     readonly op_out_bytes: number
     readonly op_latency: PerfLatency
     readonly op_wip: number
-    /** Of these, how many are older than osd_op_complaint_time_ms. */
+    /** The operations in flight that are older than osd_op_complaint_time_ms. */
     readonly op_slow: number
     readonly numpg: number
     readonly numpg_primary: number
@@ -46,11 +46,11 @@ export interface OsdPerfDump {
     readonly stat_bytes_avail: number
   }
   readonly objectstore: { readonly commit_lat: Pick<PerfLatency, 'avgtime'> }
-  /** By pool id. A pool for which the OSD has done nothing is absent. */
+  /** By pool id. Pools without any activity on this OSD are absent. */
   readonly pools: Readonly<Record<string, PerfWork>>
-  /** Of the data objects of RBD images, by "POOL_ID/NAMESPACE/IMAGE_ID". The pool is that of the image's header. */
+  /** The operations on the data objects of RBD images, by "POOL_ID/NAMESPACE/IMAGE_ID". The pool is that of the image's header. */
   readonly images: Readonly<Record<string, PerfOps>>
-  /** What recovery and backfill have brought here, by the id of the OSD that sent it. */
+  /** The data received through recovery and backfill, by the id of the sending OSD. */
   readonly recovery_from: Readonly<Record<string, { readonly objects: number; readonly bytes: number }>>
 }
 
@@ -61,31 +61,31 @@ export interface MdsPerfDump {
   readonly objecter: { readonly op_r: number; readonly op_w: number; readonly op_active: number }
 }
 
-/** Seconds. */
+/** The bucket bounds of the latency histogram, in seconds. */
 export const RGW_LATENCY_BOUNDS: readonly number[] = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30]
 export interface RgwOperationCounters {
-  /** Requests by the HTTP status of their answers. */
+  /** The number of requests by HTTP status. */
   readonly statuses: Readonly<Record<string, number>>
   readonly latency: PerfLatency
-  /** For each of RGW_LATENCY_BOUNDS, the requests that took no longer. */
+  /** For each of RGW_LATENCY_BOUNDS, the number of requests that took at most that long. */
   readonly within: readonly number[]
-  /** Of bodies. */
+  /** Body bytes only. */
   readonly received_bytes: number
   readonly sent_bytes: number
 }
-/** A gateway reports these to the monitors: `service perf`. */
+/** The counters that a gateway reports to the monitors, shown by `service perf`. */
 export interface RgwPerfDump {
-  /** Requests under way. */
+  /** The number of requests in flight. */
   readonly qactive: number
-  /** By AWS's name of the operation. */
+  /** By AWS operation name. */
   readonly operations: Readonly<Record<string, RgwOperationCounters>>
 }
 
-/** All, or the group that the command names, or one counter of it. @throws SepiolaError ENOENT. */
+/** Selects all counters, the group that the command names, or one counter of that group. @throws SepiolaError ENOENT. */
 export function perfSelection(all: object, { logger, counter }: Readonly<Record<string, unknown>>): object {
   if (logger === undefined) return all
   const group: object | undefined = new Map(Object.entries(all)).get(String(logger))
-  if (!group) throw new SepiolaError('ENOENT', `there are no counters '${logger}', only ${Object.keys(all).join(', ')}`)
+  if (!group) throw new SepiolaError('ENOENT', `unknown counter group '${logger}': expected one of ${Object.keys(all).join(', ')}`)
   if (counter === undefined) return { [String(logger)]: group }
   const value: unknown = new Map(Object.entries(group)).get(String(counter))
   if (value === undefined) throw new SepiolaError('ENOENT', `${logger} has no counter '${counter}'`)

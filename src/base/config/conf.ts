@@ -1,4 +1,4 @@
-// Parses the form of a ceph.conf: options by section, names with underscores. Comments begin with # or ;.
+// The parser for ceph.conf syntax. It returns options by section, with names normalised to underscores. Comments begin with # or ;.
 export function parseConf(text: string): Map<string, Map<string, string>> {
   const sections = new Map<string, Map<string, string>>()
   let section = new Map<string, string>()

@@ -1,9 +1,10 @@
-// The options of one process: what each is now, and who said so. The last of these that names an option counts, by Ceph's words:
+// The option values of one process, and the source of each. The sources have Ceph's names, and later sources override earlier ones:
 //   default      the options table
 //   file         start-up arguments
 //   mon          the monitors' central configuration
-//   override     what this process was told by itself (`tell DAEMON config set`); gone with it
-import { type OptionName, optionNames, optionSpecs, parseOption, parseStoredOption, type ValueOf } from './options.ts'
+//   override     set on this process with `tell DAEMON config set`; lost when it exits
+import { type OptionName, optionNames, optionSpecs, type ValueOf } from './options.ts'
+import { parseOption, parseStoredOption } from './parse-option.ts'
 
 type Value = number | string | boolean
 export type OptionSource = 'file' | 'mon' | 'override'
@@ -13,7 +14,7 @@ const defaults: readonly (readonly [OptionName, Value])[] = optionNames.map((nam
 
 export class Options {
   readonly #bySource: Readonly<Record<OptionSource, Map<OptionName, Value>>> = { file: new Map(), mon: new Map(), override: new Map() }
-  /** What counts, of all: `get` is on the way of every operation. */
+  /** The effective values, precomputed because every operation calls `get`. */
   readonly #values = new Map<OptionName, Value>(defaults)
   readonly #watchers = new Set<(name: OptionName) => void>()
 
@@ -25,18 +26,18 @@ export class Options {
     return this.#values.get(name) as ValueOf<N>
   }
 
-  /** Sets from a value or its text. @throws OptionError for an unknown name or a value out of type or bounds. */
+  /** Sets an option from a value or its text. @throws OptionError for an unknown name, a wrong type or a value out of range. */
   set(name: string, value: unknown, source: OptionSource = 'file'): void {
     const parsed = source === 'override' ? parseOption(name, value) : parseStoredOption(name, value)
     this.#bySource[source].set(name as OptionName, parsed)
     this.#recompute(name as OptionName)
   }
-  /** Takes back what a source said. */
+  /** Removes the value that a source has set. */
   unset(name: string, source: OptionSource = 'file'): void {
     if (this.#bySource[source].delete(name as OptionName)) this.#recompute(name as OptionName)
   }
 
-  /** The central configuration as it is now: what it no longer names is as it was without it. `refused` hears of what is not valid here. */
+  /** Replaces all values from the central configuration. `refused` is called for each option that is invalid in this process. */
   configure(values: Readonly<Record<string, string>>, refused: (name: string, why: string) => void): void {
     for (const name of [...this.#bySource.mon.keys()]) if (!Object.hasOwn(values, name)) this.unset(name, 'mon')
     for (const [name, value] of Object.entries(values)) {
@@ -48,7 +49,7 @@ export class Options {
     }
   }
 
-  /** Each option that some source names: what they say, and what counts. */
+  /** Returns every option that a source has set, with its value per source and its effective value. */
   diff(): Record<string, Partial<Record<OptionSource | 'default' | 'final', Value>>> {
     const named = optionNames.filter((name) => sources.some((source) => this.#bySource[source].has(name)))
     return Object.fromEntries(

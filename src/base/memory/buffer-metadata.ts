@@ -1,16 +1,17 @@
-// Notes about a large buffer, kept in a private field of the buffer itself. A WeakMap would do, but each of its entries costs the collector a visit.
-import type { Arena } from './arenas.ts'
+// Metadata about a large buffer, stored in a private field of the buffer itself. A WeakMap would also work, but each of its entries adds
+// work for the garbage collector.
+import type { Arena } from './arena-type.ts'
 
 export class BufferMetadata {
-  /** The one whose memory it is. */
+  /** The arena to which the buffer belongs. */
   arena: Arena | undefined
-  /** Who may give it back (buffer-pool.ts). */
+  /** The party that may release the buffer (buffer-pool.ts). */
   owner: 'holder' | 'receiver' | undefined
-  /** The sums of the pieces of `length` bytes at `from` (checksums/piece-sums.ts). */
+  /** The cached checksums of the `length` bytes at `from` (checksums/piece-sums.ts). */
   summed: { readonly from: number; readonly length: number; readonly sums: Uint32Array } | undefined
 }
 
-/** A class that extends this one adds its fields to the object that it is given. */
+/** A subclass of this class adds its fields to the object passed to the constructor. */
 class ReturnsArgument {
   constructor(object: object) {
     // biome-ignore lint/correctness/noConstructorReturn: that is its purpose
@@ -18,15 +19,15 @@ class ReturnsArgument {
   }
 }
 class MetadataCarrier extends ReturnsArgument {
-  readonly #notes = new BufferMetadata()
-  static notesOf(buffer: object): BufferMetadata | undefined {
-    return #notes in buffer ? buffer.#notes : undefined
+  readonly #metadata = new BufferMetadata()
+  static metadataOf(buffer: object): BufferMetadata | undefined {
+    return #metadata in buffer ? buffer.#metadata : undefined
   }
-  static notesFor(buffer: object): BufferMetadata {
-    return (#notes in buffer ? buffer : new MetadataCarrier(buffer)).#notes
+  static ensureMetadata(buffer: object): BufferMetadata {
+    return (#metadata in buffer ? buffer : new MetadataCarrier(buffer)).#metadata
   }
 }
 
-export const metadataOf: (buffer: ArrayBufferLike) => BufferMetadata | undefined = MetadataCarrier.notesOf
-/** Empty ones, if it has none yet. */
-export const ensureMetadata: (buffer: ArrayBufferLike) => BufferMetadata = MetadataCarrier.notesFor
+export const metadataOf: (buffer: ArrayBufferLike) => BufferMetadata | undefined = MetadataCarrier.metadataOf
+/** Returns a buffer's metadata, and creates it if necessary. */
+export const ensureMetadata: (buffer: ArrayBufferLike) => BufferMetadata = MetadataCarrier.ensureMetadata

@@ -1,19 +1,21 @@
-// Gives the memory of large data back as soon as the data is done with, and hands it out again. Left to the garbage collector, a buffer of 4 MiB costs
-// 0.5 ms of CPU: for every so many megabytes V8 goes through the whole heap, and the system fetches and zeroes pages anew for each buffer.
+// A pool of large buffers, which are released explicitly and reused. Left to the garbage collector, a 4 MiB buffer costs 0.5 ms of CPU: V8
+// runs a full collection after a fixed amount of external memory, and the system zeroes new pages for each buffer.
 
 import { freeArena } from './arenas.ts'
 import { type BufferMetadata, ensureMetadata, metadataOf } from './buffer-metadata.ts'
 
-/** For less it does not pay. */
+/** Pooling does not pay off for smaller buffers. */
 export const POOLED_BYTES_MIN = 32 << 10
 const SPARES_MAX = 64
 const SPARE_BYTES_MAX = 16 << 20
 
-/** Memory that was given back, the oldest first. */
+/** The released buffers, oldest first. */
 const spares: ArrayBuffer[] = []
 let spareBytes = 0
 
-/** Memory of just this length that was given back, with the bytes that it had. The newest is taken: it may still be in the processor's cache. */
+/**
+ * Returns a released buffer of exactly this length, with its old contents. The newest is chosen, because it may still be in the CPU cache.
+ */
 export function takeSpare(length: number): ArrayBuffer | undefined {
   for (let i = spares.length - 1; i >= 0; i--) {
     if ((spares[i] as ArrayBuffer).byteLength !== length) continue
@@ -23,13 +25,13 @@ export function takeSpare(length: number): ArrayBuffer | undefined {
   return undefined
 }
 
-/** The memory moves to another buffer, so that whoever still has a view of this one sees nothing, never another's data. */
-function free(buffer: ArrayBuffer, notes: BufferMetadata): void {
-  notes.owner = undefined
-  notes.summed = undefined
-  const { arena } = notes
+/** Transfers the memory to a new buffer, so that existing views become empty and never show other data. */
+function free(buffer: ArrayBuffer, metadata: BufferMetadata): void {
+  metadata.owner = undefined
+  metadata.summed = undefined
+  const { arena } = metadata
   if (arena) {
-    notes.arena = undefined
+    metadata.arena = undefined
     freeArena(arena)
     return
   }
@@ -46,26 +48,28 @@ function free(buffer: ArrayBuffer, notes: BufferMetadata): void {
   }
 }
 
-/** Notes that nobody else has any part of this data's buffer, or will have: whoever it is handed to may give it back. */
+/** Marks data whose buffer is not shared and never will be. Any code that receives the data may then release it. */
 export function markExclusive<T extends Uint8Array>(data: T): T {
   const { buffer } = data
   if (buffer.byteLength >= POOLED_BYTES_MIN) ensureMetadata(buffer).owner = 'holder'
   return data
 }
 
-/** Frees the memory of data that is its holder's alone; nothing of it can be read afterwards. Other data stays as it is. */
+/** Releases data that was marked exclusive, which makes it unreadable. Other data is not affected. */
 export function releaseBuffer({ buffer }: Uint8Array): void {
-  const notes = metadataOf(buffer)
-  if (notes?.owner === 'holder') free(buffer as ArrayBuffer, notes)
+  const metadata = metadataOf(buffer)
+  if (metadata?.owner === 'holder') free(buffer as ArrayBuffer, metadata)
 }
 
-/** Notes that a message's data has its buffer to itself, but may be stored as it is: whoever reads it from the store must not give it back. */
+/**
+ * Marks a message's data that has its own buffer but may be stored without copying. Code that reads it from the store must not release it.
+ */
 export function markReceived({ buffer }: Uint8Array): void {
   ensureMetadata(buffer).owner = 'receiver'
 }
 
-/** As `giveBack`, for the one who took the message, once nobody whom it handed the data to has any part of it. */
+/** Like `releaseBuffer`, for the receiver of a message. No other code may still refer to any part of the data. */
 export function releaseReceived({ buffer }: Uint8Array): void {
-  const notes = metadataOf(buffer)
-  if (notes?.owner === 'receiver') free(buffer as ArrayBuffer, notes)
+  const metadata = metadataOf(buffer)
+  if (metadata?.owner === 'receiver') free(buffer as ArrayBuffer, metadata)
 }

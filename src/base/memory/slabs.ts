@@ -1,11 +1,11 @@
-// Small byte arrays cut from shared buffers: a buffer of its own costs each a call of malloc, and the collector a call of free.
+// Slab allocation of small byte arrays from shared buffers, which avoids a malloc and a free for each.
 
 import { EMPTY_BYTES } from '../bytes.ts'
 import { allocateArena } from './arenas.ts'
 import { POOLED_BYTES_MIN, takeSpare } from './buffer-pool.ts'
 
 const SMALL_BYTES_MAX = 4096
-/** Too small ever to be given back, which would take the neighbours' bytes away. */
+/** A slab is too small ever to be released to the pool, which would detach the other arrays in it. */
 const SLAB_BYTES = POOLED_BYTES_MIN - SMALL_BYTES_MAX
 
 class Slabs {
@@ -25,16 +25,21 @@ class Slabs {
 const shortLived = new Slabs()
 const longLived = new Slabs()
 
-/** Not zeroed: whoever asks fills it before anybody sees it. */
+/** Allocates uninitialised bytes. The caller must fill them before exposing them. */
 export function allocateBytes(length: number): Uint8Array {
   if (length >= POOLED_BYTES_MIN) return new Uint8Array(takeSpare(length) ?? Buffer.allocUnsafeSlow(length).buffer)
   return length === 0 || length > SMALL_BYTES_MAX ? new Uint8Array(Buffer.allocUnsafeSlow(length).buffer) : shortLived.cut(length)
 }
 
-/** The same for data that comes from a disk or goes to one. Its buffer may be longer, and cannot be moved to a thread: not for users' data. */
+/**
+ * Like `allocateBytes`, for disk I/O. The underlying buffer may be longer and cannot be transferred to a thread, so do not return it to
+ * users.
+ */
 export const allocateForDisk = (length: number): Uint8Array => allocateArena(length) ?? allocateBytes(length)
 
-/** For bytes that stay a while. Small ones move in among their like: where they are, they would keep a buffer of things that are long done with. */
+/**
+ * Prepares bytes for long-term storage. Small arrays are copied to a separate slab, so that they do not retain a slab of short-lived data.
+ */
 export function toLongLived(bytes: Uint8Array): Uint8Array {
   if (bytes.length === 0) return EMPTY_BYTES
   if (bytes.length > SMALL_BYTES_MAX) return bytes

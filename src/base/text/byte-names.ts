@@ -1,20 +1,20 @@
-// Names and keys of RADOS, which are any bytes, as strings. What is UTF-8 is its text; each other byte is escaped as one of the lone surrogates
-// U+DC80 to U+DCFF, which no text has.
+// RADOS names and keys, which may be arbitrary bytes, represented as strings. Valid UTF-8 is decoded as text. Every other byte is escaped
+// as one of the lone surrogates U+DC80 to U+DCFF, which valid text never contains.
 //
-// - `nameBytes(keptName(bytes))` is `bytes`, whatever they are.
-// - Only the strings that `keptName` makes are names (`isName`), so two names never have the same bytes.
-// - Names may be joined and cut next to an ASCII character. Elsewhere two escapes may meet that are one character together.
+// - `nameBytes(decodeName(bytes))` equals `bytes` for any input.
+// - Only strings that `decodeName` can produce are names (`isName`), so two different names never have the same bytes.
+// - Names may be joined or split next to an ASCII character. Elsewhere, two adjacent escapes may combine into one valid character.
 import { compareBytes, equalBytes, utf8 } from '../bytes.ts'
 
 /** Added to a byte to escape it. */
 const ESCAPE = 0xdc00
 const utf8Slice = (Buffer.prototype as unknown as { utf8Slice: (from: number, to: number) => string }).utf8Slice
 
-/** The name that these bytes are. A byte-order mark is a part of it. */
+/** Decodes bytes to a name. A byte-order mark is kept. */
 export function decodeName(bytes: Uint8Array): string {
   return decodeNameAt(bytes, 0, bytes.length)
 }
-/** The same for a part of the bytes, without the cost of a view. */
+/** Like `decodeName` for a range of the bytes, without the cost of creating a view. */
 export function decodeNameAt(bytes: Uint8Array, from: number, to: number): string {
   if (from === to) return ''
   const text = utf8Slice.call(bytes, from, to)
@@ -33,7 +33,7 @@ function withEscapes(bytes: Uint8Array): string {
   return units.toString('utf16le', 0, end)
 }
 
-/** The character that begins there, or else the escape of that byte. */
+/** Returns the code point at this offset, or the escape of the byte if the sequence is invalid. */
 function pointAt(bytes: Uint8Array, at: number): number {
   const first = bytes[at] as number
   if (first < 0x80) return first
@@ -52,11 +52,11 @@ const isSurrogate = (point: number): boolean => point >= 0xd800 && point <= 0xdf
 const isEscape = (point: number): boolean => point >= ESCAPE + 0x80 && point <= ESCAPE + 0xff
 const sizeOf = (point: number): number => (point < 0x80 || isEscape(point) ? 1 : point < 0x800 ? 2 : point < 0x10000 ? 3 : 4)
 
-/** The bytes of a name. A lone surrogate that is no escape becomes U+FFFD. */
+/** Encodes a name to bytes. A lone surrogate that is not an escape becomes U+FFFD. */
 export function nameBytes(name: string): Uint8Array {
   const bytes = utf8(name)
   if (name.isWellFormed()) return bytes
-  // The encoder has written the three bytes of U+FFFD for each escape: the rest moves up.
+  // The encoder wrote the three bytes of U+FFFD for each escape. Replace them with the single byte, in place.
   let end = 0
   for (let i = 0, at = 0; i < name.length; i++) {
     const point = name.codePointAt(i) as number
@@ -69,21 +69,23 @@ export function nameBytes(name: string): Uint8Array {
   return bytes.slice(0, end)
 }
 
-/** Whether a string is the same again after it was bytes. */
+/** Whether a string survives a round trip through bytes. */
 export const isName = (text: string): boolean => text.isWellFormed() || decodeName(nameBytes(text)) === text
 
-/** A unit of a string takes one to three bytes, so most names need not be encoded to tell. */
+/**
+ * Whether a name is longer than `bytes` when encoded. A code unit takes one to three bytes, so most names need not be encoded to decide.
+ */
 export const isNameLonger = (name: string, bytes: number): boolean =>
   name.length * 3 > bytes && (name.length > bytes || nameBytes(name).length > bytes)
 
-/** By their bytes: a prefix may end inside a character of the name. */
+/** Compares by bytes, because a prefix may end inside a character of the name. */
 export function nameStartsWith(name: string, prefix: string): boolean {
   if (prefix.isWellFormed()) return name.startsWith(prefix)
   const start = nameBytes(prefix)
   return equalBytes(nameBytes(name).subarray(0, start.length), start)
 }
 
-/** The order of the bytes of two names or texts. It differs from that of their UTF-16 for escapes, and above the basic plane. */
+/** Compares two names or texts in byte order. This differs from UTF-16 order for escapes and for characters above the basic plane. */
 export function compareUtf8(a: string, b: string): number {
   if (a === b) return 0
   const shared = Math.min(a.length, b.length)
@@ -92,12 +94,12 @@ export function compareUtf8(a: string, b: string): number {
     const y = b.charCodeAt(i)
     if (x === y) continue
     if (x < 0x80 || y < 0x80 || (isEscape(x) && isEscape(y))) return x - y
-    // An escape may be the first byte of the other's character: then what follows decides.
+    // An escape may equal the first byte of the other name's character, in which case later bytes decide.
     if (isEscape(x) || isEscape(y)) return compareBytes(nameBytes(a), nameBytes(b))
     return isSurrogate(x) === isSurrogate(y) ? x - y : isSurrogate(x) ? 1 : -1
   }
   return a.length - b.length
 }
 
-/** For Node's paths and streams, which would make U+FFFD of an escape. */
+/** Converts a name for Node's paths and streams, which would turn an escape into U+FFFD. */
 export const textOrBytes = (name: string): string | Buffer => (name.isWellFormed() ? name : Buffer.from(nameBytes(name)))

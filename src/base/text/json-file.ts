@@ -2,7 +2,7 @@
 import { SepiolaError } from '../errors.ts'
 import { textOf } from './text-file.ts'
 
-/** What the grammar allows next. */
+/** The token that the grammar allows next. */
 type ExpectedToken = 'value' | 'key' | 'colon' | 'separator'
 interface JsonProblem {
   readonly at: number
@@ -93,6 +93,6 @@ export function parseJsonFile(file: Uint8Array | string, what: string): unknown 
     const { at, cause } = findProblem(text)
     const lines = text.slice(0, at).split('\n')
     const place = `line ${lines.length}, column ${(lines.at(-1) as string).length + 1}`
-    throw new SepiolaError('EINVAL', `${what} is not JSON: ${place}: ${cause}`, { cause: error })
+    throw new SepiolaError('EINVAL', `${what} is not valid JSON: ${place}: ${cause}`, { cause: error })
   }
 }

@@ -1,5 +1,5 @@
-// Finds the commands whose names are nearest to what was typed, for "did you mean ...?".
-/** Letters added, left out, changed or swapped with their neighbour between two words. */
+// Suggestions for "did you mean ...?": finds the command names and keys that are closest to what was typed.
+/** The edit distance: insertions, deletions, substitutions and swaps of adjacent letters. */
 function distance(a: string, b: string): number {
   let [before, last]: [number[], number[]] = [[], Array.from({ length: b.length + 1 }, (_, j) => j)]
   for (let i = 1; i <= a.length; i++) {
@@ -16,14 +16,14 @@ function distance(a: string, b: string): number {
 }
 
 const WORD_CHARS_MAX = 40
-/** A word of the name that was left out; one typed that does not belong there. */
-const [LEFT_OUT, TOO_MUCH] = [0.7, 0.9]
-/** Two words that share less than half of their letters are different words. */
+/** The costs of an omitted word and of an extra word. */
+const [MISSING_WORD, EXTRA_WORD] = [0.7, 0.9]
+/** Words that differ in at least this fraction of their letters are unrelated. */
 const DIFFERENT = 0.5
-/** Of the words of a name, by this share they may differ. */
+/** The maximum average distance per word for a suggestion. */
 const NEAR = 0.4
 
-/** Words that people use for one another. */
+/** Words that users substitute for each other. */
 const synonyms = [
   ['rm', 'remove', 'delete', 'del'],
   ['ls', 'list'],
@@ -41,18 +41,18 @@ function wordDistance(typed: string, word: string): number {
   return share < DIFFERENT ? Math.max(share, 0.1) : Number.POSITIVE_INFINITY
 }
 
-/** How far the beginning of what was typed is from a name; what follows may be arguments. */
+/** The distance from the beginning of the typed words to a name. The remaining words may be arguments. */
 function nameDistance(typed: readonly string[], name: readonly string[]): number {
-  let last = Array.from({ length: name.length + 1 }, (_, j) => j * LEFT_OUT)
+  let last = Array.from({ length: name.length + 1 }, (_, j) => j * MISSING_WORD)
   let least = Number.POSITIVE_INFINITY
   const end = name.length
   for (let i = 1; i <= Math.min(typed.length, name.length + 1); i++) {
-    const row = [i * TOO_MUCH]
+    const row = [i * EXTRA_WORD]
     for (let j = 1; j <= name.length; j++) {
       const changed = (last[j - 1] as number) + wordDistance(typed[i - 1] as string, name[j - 1] as string)
-      row.push(Math.min(changed, (last[j] as number) + TOO_MUCH, (row[j - 1] as number) + LEFT_OUT))
+      row.push(Math.min(changed, (last[j] as number) + EXTRA_WORD, (row[j - 1] as number) + MISSING_WORD))
     }
-    // Whoever has typed more has typed the name's last word, too.
+    // If more words follow, the name's last word must have been typed.
     const ending = (last[end - 1] as number) + wordDistance(typed[i - 1] as string, name[end - 1] as string)
     least = Math.min(least, i === typed.length ? (row[end] as number) : ending)
     last = row
@@ -60,7 +60,7 @@ function nameDistance(typed: readonly string[], name: readonly string[]): number
   return least / end
 }
 
-/** The likest names, at most `max`, and only those that are about as near as the nearest; none when nothing is. */
+/** Returns up to `max` of the closest names that are about as close as the best match. The result is empty if no name is close. */
 export function nearestNames(typed: readonly string[], names: readonly string[], max = 3): string[] {
   const near = names
     .map((name) => ({ name, cost: nameDistance(typed, name.split(' ')) }))

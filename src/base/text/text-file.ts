@@ -1,7 +1,6 @@
-// Decodes text files as people and their editors save them: UTF-8 or UTF-16, with or without a byte-order mark, an older Windows encoding, any line
-// ends.
+// Decodes text files as editors save them: UTF-8 or UTF-16 with or without a byte-order mark, or Windows-1252, with any line endings.
 
-/** UTF-16 without a mark: in texts of keys, numbers and names every other byte is zero. */
+/** Detects UTF-16. Without a byte-order mark it relies on every other byte of ASCII text being zero. */
 function utf16Of(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {
   const [first, second] = bytes
   if (first === 0xff && second === 0xfe) return 'utf-16le'
@@ -13,7 +12,7 @@ function utf16Of(bytes: Uint8Array): 'utf-16le' | 'utf-16be' | undefined {
   return zeros(0) && second !== 0 ? 'utf-16be' : undefined
 }
 
-/** What a file says, its lines ended by LF. Bytes that are no UTF-8 are taken for Windows-1252. */
+/** Returns a file's text with LF line endings. Bytes that are not UTF-8 are decoded as Windows-1252. */
 export function textOf(bytes: Uint8Array): string {
   const decode = (): string => {
     const wide = utf16Of(bytes)

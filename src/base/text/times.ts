@@ -1,4 +1,4 @@
-// Times as text in Ceph's format, and as utimes takes them.
+// Conversions of times to Ceph's text format and to the arguments of utimes.
 
 const DATE_MS_MAX = 8.64e15
 
@@ -6,5 +6,5 @@ const DATE_MS_MAX = 8.64e15
 export const isoStamp = (ms: number): string => new Date(Math.max(-DATE_MS_MAX, Math.min(ms, DATE_MS_MAX))).toISOString()
 /** Ceph's time format, in UTC. */
 export const stamp = (ms: number): string => isoStamp(ms).replace(/(\.\d{3})Z$/, '$1000+0000')
-/** What utimes takes for a time that stat gave, as node:fs has both: a negative number would mean now. */
+/** Converts a time from stat to an argument of node:fs utimes, for which a negative number would mean now. */
 export const utimeOf = (ms: number): number | Date => (ms < 0 ? new Date(ms) : ms / 1000)

@@ -1,30 +1,33 @@
-// Decides what a power loss has left of an ordered store's logs, so that its batches stay in order.
+// Crash recovery for an ordered store's logs, which keeps its batches in order after a power loss.
 //
-// Pages that no sync had covered reach a disk in any order, and LevelDB reads on behind a batch that is missing. So each batch says how many
-// operations before it no sync had covered when it was written: whatever came before those was durable. Of the logs then stays what comes before
-// the first missing batch; and if that batch was durable once, the store is damaged.
+// Unsynced pages reach the disk in any order, and LevelDB continues reading after a missing batch. Each batch therefore records how many of
+// the preceding operations were unsynced when it was written, which implies that all earlier operations were durable. Recovery keeps
+// everything before the first missing batch. If that batch had been durable, the store is damaged.
 
-/** A batch that can be read, as it stands in a log. */
+/** A readable batch in a log. */
 export interface LoggedBatch {
-  /** Number of its first operation. The next batch's is `sequence + operations`. */
+  /** The sequence number of its first operation. The next batch's is `sequence + operations`. */
   readonly sequence: number
   readonly operations: number
-  /** How many operations before it were not known to be durable; undefined in a batch that does not say. */
+  /** The number of preceding operations that were not known to be durable. Undefined if the batch does not record it. */
   readonly uncovered: number | undefined
 }
 
 export type Verdict =
   | { readonly kind: 'whole' }
-  /** Something is missing before this batch, the first that does not follow on: `cut` when it had never been durable, as nothing behind it had. */
+  /**
+   * Something is missing before the batch at index `before`. 'cut' means that the missing part had never been durable, and neither had
+   * anything after it.
+   */
   | { readonly kind: 'cut' | 'damaged'; readonly before: number }
 
-/** @param headMissing something that cannot be read stands before the first of the batches. */
+/** @param headMissing whether unreadable data precedes the first batch. */
 export function judgeLogs(batches: readonly LoggedBatch[], headMissing: boolean): Verdict {
   let durableBelow: number | undefined
   for (const { sequence, uncovered } of batches) {
     if (uncovered !== undefined) durableBelow = Math.max(durableBelow ?? 0, sequence - uncovered)
   }
-  // Nobody counted: a store of version 1, whose batches keep whatever order they have.
+  // No batch has a count, so this is a store of version 1, whose batches are accepted as they are.
   if (durableBelow === undefined) return { kind: 'whole' }
   let expected = headMissing ? undefined : batches[0]?.sequence
   for (const [i, { sequence, operations }] of batches.entries()) {

@@ -1,24 +1,24 @@
-// Keeps what `Kv` promises of its writes, over an engine that promises less.
+// Implements the write guarantees of `Kv` on an engine with weaker guarantees.
 //
-// LevelDB writes one log after the other. A synced batch makes the log durable that it is written to, and no older one: a full log is closed without
-// a sync (google/leveldb issue 193). So when a new log has begun since the last sync, the older ones and the names of the logs are synced
-// as well before the batch counts as durable. What a power loss between the two leaves is put in order when the store is opened (recovery.ts).
+// LevelDB writes a sequence of logs. A synced batch makes only its own log durable, because a full log is closed without a sync
+// (google/leveldb issue 193). If a new log has begun since the last sync, the older logs and the directory are therefore synced too before
+// the batch counts as durable. A power loss between these steps is repaired when the store is opened (recovery.ts).
 import type { KvOp } from '../types.ts'
 
-/** An ordered store as LevelDB makes it. */
+/** An ordered store that behaves like LevelDB. */
 export interface LogEngine {
-  /** `first` is written as an operation of the batch. `sync` covers the log that it is written to. */
+  /** Writes `first` and `ops` as one batch. `sync` covers only the log that receives the batch. */
   write(first: KvOp, ops: readonly KvOp[], sync: boolean): Promise<void>
   deleteRange(range: { gte: Uint8Array; lt: Uint8Array }): Promise<void>
-  /** Numbers of the logs that are there, the one in use last. */
+  /** Returns the numbers of the existing logs, with the active log last. */
   logs(): readonly number[]
-  /** Fine when the log is gone: a synced table has its content by then. */
+  /** Succeeds if the log no longer exists, because a synced table has its content by then. */
   syncLog(log: number): Promise<void>
   /** Makes the logs' names durable. */
   syncNames(): Promise<void>
 }
 
-/** In each batch the removal of a key that is never there says how many operations before it no sync had covered, in four bytes. */
+/** Each batch starts by deleting a key that never exists. The key's last four bytes hold the number of preceding unsynced operations. */
 const COUNT_PREFIX = [0, 0, 0] as const
 const UNKNOWN = 0xffffffff
 
@@ -28,24 +28,24 @@ function countOf(uncovered: number): KvOp {
   new DataView(key.buffer).setUint32(COUNT_PREFIX.length, Math.min(uncovered, UNKNOWN))
   return { type: 'del', key }
 }
-/** What the first key that a batch removes says; undefined: it is an ordinary key. */
+/** Returns the count encoded in the first key that a batch deletes, or undefined for an ordinary key. */
 export function uncoveredIn(key: Uint8Array): number | undefined {
   if (key.length !== COUNT_PREFIX.length + 4 || COUNT_PREFIX.some((byte, i) => key[i] !== byte)) return undefined
   const count = new DataView(key.buffer, key.byteOffset).getUint32(COUNT_PREFIX.length)
   return count === UNKNOWN ? Number.POSITIVE_INFINITY : count
 }
 
-/** One write at a time, in the order of the calls. After one has failed none is taken: what came after it would stand behind a gap. */
+/** Serialises writes in call order. After a failure all later writes are rejected, because they would follow a gap in the log. */
 export class OrderedWrites {
   readonly #engine: LogEngine
   #last: Promise<void> = Promise.resolve()
-  /** The log that was in use at the last sync: older ones are durable. */
+  /** The log that was active at the last sync. Older logs are durable. */
   #log: number | undefined
-  /** Operations written since then. */
+  /** The number of operations written since the last sync. */
   #uncovered = 0
   #failure: unknown
 
-  /** @param engine whose logs are all empty or durable. */
+  /** @param engine its logs must all be empty or durable. */
   constructor(engine: LogEngine) {
     this.#engine = engine
     this.#log = engine.logs().at(-1)
@@ -62,17 +62,17 @@ export class OrderedWrites {
 
   deleteRange(range: { gte: Uint8Array; lt: Uint8Array }): Promise<void> {
     return this.#inTurn(async () => {
-      this.#uncovered = Number.POSITIVE_INFINITY // the engine does not say how many
+      this.#uncovered = Number.POSITIVE_INFINITY // the engine does not report the number
       await this.#engine.deleteRange(range)
     })
   }
 
-  /** Says of the last synced batches that they were: a batch that is missing then is a damage. */
+  /** Records that the last synced batches were durable, so that their loss is detected as damage. */
   close(): Promise<void> {
     return this.#failure === undefined ? this.batch([], false) : Promise.resolve()
   }
 
-  /** A synced batch has been written: whatever stands in older logs must be durable, too. */
+  /** Makes the older logs durable after a synced batch has been written. */
   async #cover(): Promise<void> {
     const logs = this.#engine.logs()
     const log = logs.at(-1)

@@ -1,7 +1,7 @@
-// File descriptors: keeps a reserve of them from clients, and writes to a socket's descriptor directly.
+// File descriptors: reserves some that clients cannot take, and writes directly to a socket's descriptor.
 //
-// LevelDB opens files at any time and stops for good when it cannot, so clients must never take the last descriptors. The system always assigns the
-// lowest free number. A socket's number therefore says how many descriptors are in use, in the whole process and without counting:
+// LevelDB opens files at any time and fails permanently if it cannot, so clients must never take the last descriptors. The system always
+// assigns the lowest free number, so a new socket's number shows how many descriptors the whole process uses:
 //
 //   0 ... any connection ... | other daemons only | stores, and connections that this process opens | the limit (ulimit -n)
 import { readFileSync, writeSync, writevSync } from 'node:fs'
@@ -13,11 +13,11 @@ const RESERVE_SHARE = 1 / 4
 const RESERVE_MAX = 1024
 const DAEMONS_SHARE = 1 / 16
 const DAEMONS_MAX = 256
-/** An operator may change the limit of a running process. */
+/** The limit is reread at this interval, because an operator may change it in a running process. */
 const LIMIT_KEPT_MS = 1000
 const WARN_EVERY_MS = 10_000
 
-/** The file descriptor of a TCP socket; undefined where there is none, as on Windows. */
+/** Returns the file descriptor of a TCP socket, or undefined if there is none, as on Windows. */
 export function descriptorOf(socket: Socket): number | undefined {
   const fd = (socket as unknown as { _handle?: { fd?: unknown } })._handle?.fd
   return thisRuntime.name === 'Node' && typeof fd === 'number' && fd >= 0 ? fd : undefined
@@ -46,23 +46,23 @@ function descriptorLimit(): number {
     const [, soft] = /^Max open files +(\d+)/m.exec(readFileSync('/proc/self/limits', 'latin1')) ?? []
     known = { limit: Number(soft) || Number.POSITIVE_INFINITY, untilMs: now + LIMIT_KEPT_MS }
   } catch (error) {
-    // Without /proc, Node's report has the limit. It is slow to make, so it is read once.
+    // Without /proc, use Node's diagnostic report. It is slow to generate, so it is read once.
     if ((error as NodeJS.ErrnoException).code === 'EMFILE' && known.untilMs > 0) return known.limit
     known = { limit: Number(reportedLimit()) || Number.POSITIVE_INFINITY, untilMs: Number.POSITIVE_INFINITY }
   }
   return known.limit
 }
 
-export type Admission = 'anyone' | 'daemons' | 'nobody'
+export type Admission = 'anyone' | 'daemons' | 'none'
 
-/** Who may keep the descriptor with this number. */
+/** Returns the kind of peer that may keep the descriptor with this number. */
 function admissionOf(fd: number, limit: number): Admission {
   const reserveFrom = limit - Math.min(RESERVE_MAX, limit * RESERVE_SHARE)
-  if (fd >= reserveFrom) return 'nobody'
+  if (fd >= reserveFrom) return 'none'
   return fd >= reserveFrom - Math.min(DAEMONS_MAX, limit * DAEMONS_SHARE) ? 'daemons' : 'anyone'
 }
 
-/** Who may keep a socket that has just been accepted. */
+/** Returns the kind of peer that may keep a newly accepted socket. */
 export function admissionFor(socket: Socket): Admission {
   const fd = descriptorOf(socket)
   return fd === undefined ? 'anyone' : admissionOf(fd, descriptorLimit())
@@ -70,7 +70,7 @@ export function admissionFor(socket: Socket): Admission {
 
 let warnedMs = Number.NEGATIVE_INFINITY
 
-/** Every listener calls this with each accepted socket. @returns false if descriptors are short; the socket is closed then. */
+/** Every listener calls this for each accepted socket. @returns false, after closing the socket, if descriptors are running out. */
 export function admitClient(socket: Socket, log?: Logger): boolean {
   if (admissionFor(socket) === 'anyone') return true
   socket.destroy()
@@ -81,7 +81,10 @@ export function admitClient(socket: Socket, log?: Logger): boolean {
   return false
 }
 
-/** Writes past Node's stream, which makes a request and a callback for each write. The socket does not block. @returns how many bytes it took. */
+/**
+ * Writes without blocking and bypasses Node's stream, which allocates a request and a callback per write. @returns the number of bytes
+ * written.
+ */
 export function writeToDescriptor(socket: Socket, fd: number, chunks: Chunks): number {
   try {
     return chunks.length === 1 ? writeSync(fd, chunks[0] as Uint8Array) : writevSync(fd, chunks)
@@ -92,7 +95,10 @@ export function writeToDescriptor(socket: Socket, fd: number, chunks: Chunks): n
   }
 }
 
-/** As `writeToDescriptor`, behind what the socket has queued. @returns undefined for a socket that cannot be written directly. */
+/**
+ * Like `writeToDescriptor`, but writes nothing while the socket has queued data. @returns undefined if the socket cannot be written
+ * directly.
+ */
 export function writeDirectly(socket: Socket, chunks: Chunks): number | undefined {
   const fd = 'encrypted' in socket ? undefined : descriptorOf(socket)
   if (fd === undefined) return undefined

@@ -1,5 +1,5 @@
-// The Env of a real process. Its timers keep no program alive: sockets do, or whoever holds `anchor`. They are Node's own, not the globals, which
-// a test may have replaced by fakes that stand still.
+// The Env of a real process. Its timers do not keep the program alive; only sockets and `anchor` do. It uses node:timers rather than the
+// globals, which a test may have replaced with fakes.
 
 import { randomBytes, randomFillSync, randomInt } from 'node:crypto'
 import {
@@ -28,7 +28,7 @@ import { nodeTracing } from './tracing.ts'
 
 let alive: NodeJS.Timeout | undefined
 let holders = 0
-/** Whoever waits with nothing but timers, such as for a cluster that starts, ends with its program otherwise. Each `hold` takes one `release`. */
+/** Keeps the program alive while it waits only on timers, for example for a cluster to start. Each `hold` needs one `release`. */
 export const anchor = {
   hold(): void {
     alive ??= setInterval(() => {}, DELAY_MS_MAX)
@@ -41,10 +41,10 @@ export const anchor = {
 
 const clock: Clock = { now: () => Date.now(), monotonic: () => performance.now() }
 
-/** Node takes a longer delay for none at all. */
+/** Node treats a longer delay as 1 ms. */
 const DELAY_MS_MAX = 2 ** 31 - 1
 
-/** Timers are unref'd: what keeps a daemon's process alive is its sockets, or its entry point's say. */
+/** Timers are unref'd. A daemon's process is kept alive by its sockets or its entry point. */
 const timers: Timers = {
   after(delayMs, callback) {
     if (delayMs > DELAY_MS_MAX) {
@@ -71,7 +71,7 @@ const timers: Timers = {
   soon: (callback) => void setImmediate(callback),
 }
 
-/** Few bytes at a time come out of a larger draw: a call to the system's generator costs several microseconds whatever its length. */
+/** Small requests are served from a pool, because each call to the system's generator costs several microseconds regardless of length. */
 const drawn = new Uint8Array(4096)
 let drawnAt = drawn.length
 
@@ -108,18 +108,18 @@ function loadPerCpu(): LoadPerCpu {
   return [one / cpuCount, five / cpuCount, fifteen / cpuCount]
 }
 
-/** All daemons of a process share them. */
+/** Shared by all daemons of a process. */
 const digests = new DigestThreads()
 
 interface NodeEnvOptions {
   logger?: Logger
-  /** Every connection is TLS. */
+  /** Enables TLS for every connection. */
   tls?: TlsSettings
-  /** Its sockets keep no program alive. */
+  /** If true, its sockets do not keep the program alive. */
   isBackground?: boolean
 }
 
-/** @throws SepiolaError EINVAL when it cannot be set up. */
+/** Creates an Env on this machine's clock, network and disk. @throws SepiolaError EINVAL for invalid options or TLS files. */
 export function createNodeEnv(options: NodeEnvOptions = {}): Env {
   checkOptions(options, { logger: 'object', tls: 'object', isBackground: 'boolean' })
   checkOptions(options.tls, { ca: 'string|object', cert: 'string|object', key: 'string|object' }, 'tls option')

@@ -1,4 +1,4 @@
-// Turns errors of the operating system into SepiolaErrors: the code when it is one we know, EIO otherwise, the cause kept.
+// Converts system errors to SepiolaErrors. A known code is kept, any other becomes EIO, and the original error is the cause.
 import { type ErrorCode, errno, SepiolaError } from '../../base/mod.ts'
 
 export function systemError(what: string, cause: unknown, as?: ErrorCode): SepiolaError {

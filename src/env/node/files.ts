@@ -1,13 +1,13 @@
-// Syncs and names of files, each as its system needs it.
+// Platform-specific helpers for syncing files and validating file names.
 import { closeSync, fsyncSync, openSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { SepiolaError } from '../../base/mod.ts'
 import { codeOf, type System, thisSystem } from './system.ts'
 
-/** Windows flushes only what is open for writing. */
+/** Windows can flush only a file that is open for writing. */
 const flagsToSync = (system: System): string => (system === 'windows' ? 'r+' : 'r')
-/** NTFS flushes a folder; other file systems of Windows, and shares, refuse to open or to flush one. */
+/** NTFS can flush a folder. Other Windows file systems and network shares refuse to open or flush it. */
 const isFolderRefused = (error: unknown, system: System): boolean =>
   system === 'windows' && ['EPERM', 'EACCES', 'EISDIR', 'EINVAL', 'ENOTSUP', 'EBADF'].includes(codeOf(error))
 
@@ -43,23 +43,30 @@ export function syncFolderSync(path: string, system = thisSystem): void {
   }
 }
 
-/** Of `sun_path`, less the NUL that ends it. */
+/** The size of `sun_path`, minus the terminating NUL. */
 const SOCKET_BYTES_MAX: Readonly<Record<System, number>> = { linux: 107, macos: 103, posix: 103, windows: 256 }
 
-/** The place of a local socket that a user has named. @throws SepiolaError EINVAL where the system would cut the name off, or has no such sockets. */
+/**
+ * Returns the path for a local socket that a user has named.
+ * @throws SepiolaError EINVAL if the system would truncate the path or has no such sockets.
+ */
 export function socketPath(name: string, system = thisSystem): string {
   if (system === 'windows' && !/^\\\\[.?]\\pipe\\./.test(name))
-    throw new SepiolaError('EINVAL', `Node on Windows cannot listen on a file such as ${name}: name a pipe, \\\\.\\pipe\\NAME, or a port`)
+    throw new SepiolaError('EINVAL', `Node on Windows cannot listen on a file such as ${name}: use a pipe (\\\\.\\pipe\\NAME) or a port`)
   const path = system === 'windows' ? name : resolve(name)
   if (Buffer.byteLength(path) <= SOCKET_BYTES_MAX[system]) return path
-  throw new SepiolaError('EINVAL', `${path} is too long for a socket: this system takes ${SOCKET_BYTES_MAX[system]} bytes`)
+  throw new SepiolaError('EINVAL', `the socket path ${path} is too long: the limit on this system is ${SOCKET_BYTES_MAX[system]} bytes`)
 }
 
 /**
- * A name from elsewhere as that of a file in a folder here. Windows would take `..\x` for another folder's, `a:b` for a hidden part of `a`, and drop a last
- * dot or blank. @throws SepiolaError EINVAL.
+ * Checks that a remote name is safe as a local file name. Windows would treat `..\x` as a path and `a:b` as a stream of `a`, and would drop
+ * a trailing dot or space.
+ * @throws SepiolaError EINVAL.
  */
 export function localName(name: string, system = thisSystem): string {
   if (system !== 'windows' || !/[\\:*?"<>|\p{Cc}]|[. ]$|^(con|prn|aux|nul|com\d|lpt\d)(\.|$)/iu.test(name)) return name
-  throw new SepiolaError('EINVAL', `Windows has no file name such as ${JSON.stringify(name)}: copy that one by itself, to another name`)
+  throw new SepiolaError(
+    'EINVAL',
+    `${JSON.stringify(name)} is not a valid file name on Windows: copy that file separately, under another name`,
+  )
 }

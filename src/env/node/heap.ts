@@ -1,15 +1,19 @@
-// Sets V8 for programs that hold much in buffers. To be called once a program has loaded: V8 takes compiled code only from where its settings were the
-// same, and Node's own modules come compiled for the usual ones. Without them each process takes 60 ms longer to start.
+// V8 tuning for programs that hold a lot of data in buffers. Call these functions after the program has loaded. V8 accepts cached code only
+// under the flags that it was compiled with, and Node's own modules are compiled for the defaults. Without that cached code each process
+// takes 60 ms longer to start.
 import { setInterval } from 'node:timers'
 import { getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { KEEP_CODE } from './chunks/script.ts'
 import { thisRuntime } from './runtime.ts'
 
-/** For the next process, if this one found none kept. It counts once, and has to come before any flag is set. */
+/**
+ * Saves the compiled code for the next process, if it was not cached yet. Only the first call has an effect, and it must come before any
+ * flag is set.
+ */
 export const keepCompiledCode = (): void => void (process as NodeJS.EventEmitter).emit(KEEP_CODE)
 
-/** The versions of V8 that are known to have the flags. V8 tells of one that it does not know on standard error, and has no way to ask. */
+/** The V8 versions that are known to have the flags. V8 prints a warning for an unknown flag, and offers no way to query them. */
 const KNOWN_V8 = { from: 13.6, to: 14.6 }
 function hasKnownFlags(): boolean {
   const v8 = Number.parseFloat(process.versions.v8)
@@ -17,14 +21,15 @@ function hasKnownFlags(): boolean {
 }
 
 /**
- * Options for a new process of this Node. What a start makes stays, so to collect meanwhile is work for nothing: from a young generation of 1 MiB V8 does
- * it five times, and then goes through the whole heap. Unlike most flags this one leaves compiled code valid.
+ * Returns heap options for a new Node process. Objects created at startup stay alive, so collecting them is wasted work. With a young
+ * generation of 1 MiB, V8 collects five times and then runs a full collection. Unlike most flags, this flag keeps cached code valid.
  */
 export const startupHeapOptions = (): string[] => (hasKnownFlags() ? ['--min-semi-space-size=8'] : [])
 
 /**
- * V8 goes through the whole heap whenever 64 MiB of buffers have come, four times a second under large writes, unless they count as the heap does (other
- * versions may not be able to). With `growingPercent` heap and buffers may grow by so much of what was left of them, before it does.
+ * Makes V8 count buffers as part of the heap, where its version supports that. Otherwise it runs a full collection after every 64 MiB of
+ * buffers, which is four times per second under large writes.
+ * @param growingPercent the growth of heap and buffers after a collection that triggers the next.
  */
 export function countBuffers(growingPercent?: number): void {
   keepCompiledCode()
@@ -34,9 +39,9 @@ export function countBuffers(growingPercent?: number): void {
 }
 
 /**
- * For a daemon, nearly all of whose objects end with their operation. V8 makes those of a place in the code old from their birth once it has seen most of
- * them outlive a collection, as in a burst, and seldom takes that back. Dead ones then keep what they point to alive: twice as much grows old.
- * So little is alive among the young that threads cost more to wake than they help to collect.
+ * Tunes the young generation for a daemon, whose objects nearly all die with their operation. After a burst V8 allocates a site's objects
+ * directly in the old generation, and rarely reverts that. Dead objects there keep their referents alive, which doubles promotion. Parallel
+ * scavenging is disabled too, because waking threads costs more than it saves with so few live objects.
  */
 export function tuneYoungGeneration(): void {
   if (!hasKnownFlags()) return
@@ -48,14 +53,14 @@ export function tuneYoungGeneration(): void {
 const REDUCER_IDLE_S = 7
 
 /**
- * V8 shrinks its heap by itself after 8 s of rest, and loses its optimized code with that: work that comes in bursts would never get warm. For a program
- * that calls `shrinkAtRest` instead. Too late it does nothing: V8 aborts where it finds that it has made more such collections than the flag allows.
+ * Stops V8 from shrinking its heap after 8 idle seconds, which discards optimised code so that bursty workloads never warm up. Call
+ * `shrinkAtRest` instead. A late call does nothing, because V8 aborts if it has already run more such collections than the flag allows.
  */
 export function keepCodeInPauses(): void {
   if (hasKnownFlags() && process.uptime() < REDUCER_IDLE_S) setFlagsFromString('--memory-reducer-gc-count=0')
 }
 
-/** Gives back what V8 would keep until much has come on top. It takes 0.1 to 0.3 s, and most optimized code is lost. */
+/** Returns unused heap memory to the system. It takes 0.1 to 0.3 s and discards most optimised code. */
 export const shrinkHeap = (): void => collect({ type: 'major', execution: 'async', flavor: 'last-resort' })
 
 let gc: ((options: object) => unknown) | undefined
@@ -69,8 +74,8 @@ const BUFFERS_EVERY_MS = 100
 const GARBAGE_BYTES = 48 << 20
 
 /**
- * V8 lets unreachable buffers pile up in proportion to those in use, which would more than double a memory budget. Above `maxBytes` of buffers this
- * collects whenever 48 MiB have been added. Below that it does nothing.
+ * V8 lets unreachable buffers pile up in proportion to the buffers in use, which would more than double a memory budget. Above `maxBytes`
+ * of buffers this collects whenever 48 MiB have been added. Below that it does nothing.
  */
 export function limitBufferGarbage(
   maxBytes: number,
@@ -78,7 +83,7 @@ export function limitBufferGarbage(
   collectNow = (): void => collect({ type: 'major', execution: 'sync' }),
 ): void {
   if (thisRuntime.name !== 'Node') return
-  /** The least since the last collection: V8 frees buffers in the background. */
+  /** The minimum since the last collection, because V8 frees buffers in the background. */
   let inUse = 0
   setInterval(() => {
     const bytes = bufferBytes()
@@ -92,9 +97,9 @@ export function limitBufferGarbage(
 const POLL_MS = 2000
 /** A tenth of a core. */
 const IDLE_CPU_MS = POLL_MS / 10
-/** Who has used more is at work, and needs its memory and its code. */
+/** A process that has used more CPU than this is doing real work, and needs its memory and optimised code. */
 const STARTING_CPU_MS = 3000
-/** Two minutes: after work a shorter rest is a pause. */
+/** Two minutes. After real work, a shorter idle period is only a pause. */
 const IDLE_POLLS = 60
 
 function usedCpuMs(): number {
@@ -103,13 +108,13 @@ function usedCpuMs(): number {
 }
 
 /**
- * Gives back what starting took, at the first rest, unless work comes first; and what work took, after a long one. It goes by CPU: the event loop's own
- * utilization is low under a full load of small messages, too.
+ * Shrinks the heap at the first idle moment after startup, unless work comes first, and after each long idle period that follows work. It
+ * measures CPU time, because event loop utilisation is low even under a full load of small messages.
  */
 export function shrinkAtRest(cpuMs = usedCpuMs, shrink = shrinkHeap, runtime = thisRuntime.name): void {
   if (runtime !== 'Node') return
   let before = cpuMs()
-  /** When it started, or shrank last. */
+  /** The CPU time at startup or at the last shrink. */
   let since = before
   let isStarting = true
   let restedLooks = 0

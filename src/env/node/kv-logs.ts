@@ -1,4 +1,5 @@
-// Reads LevelDB's logs before LevelDB does, and cuts off what stands behind a missing batch (LevelDB would read on there).
+// Repairs LevelDB's logs before LevelDB opens them, by truncating everything after a missing batch. LevelDB itself would continue reading
+// there.
 // Formats: LevelDB's doc/log_format.md, db/log_reader.cc, db/write_batch.cc, db/version_edit.cc.
 import { readdirSync } from 'node:fs'
 import { open, readFile } from 'node:fs/promises'
@@ -8,16 +9,16 @@ import { uncoveredIn } from '../kv/writes.ts'
 
 const BLOCK = 32_768
 const HEADER = 7
-/** Kinds of records: a whole batch, or its first part; 3 are middle parts. */
+/** Record types: a complete batch, its first part and its last part. Type 3 is a middle part. */
 const FULL = 1
 const FIRST = 2
 const LAST = 4
-/** LevelDB keeps checksums rotated and with this added. */
+/** LevelDB stores checksums rotated, with this constant added. */
 const MASK = 0xa282ead8
 
 const nameOf = (log: number): string => `${String(log).padStart(6, '0')}.log`
 
-/** Numbers of the logs in a store's folder, the one in use last. */
+/** Returns the numbers of the logs in a store's folder, with the active log last. */
 export function logNumbers(path: string): number[] {
   const numbers: number[] = []
   for (const name of readdirSync(path)) if (name.endsWith('.log')) numbers.push(Number.parseInt(name, 10))
@@ -27,13 +28,14 @@ export const logPath = (path: string, log: number): string => `${path}/${nameOf(
 
 interface LogRecord {
   readonly bytes: Uint8Array
-  /** Where it ends in the file. */
+  /** The end offset in the file. */
   readonly end: number
 }
 
 /**
- * The records of a log. Behind one that is damaged LevelDB passes over the rest of the block; here what can be read in it counts, since it tells
- * whether what is missing had been durable. @returns whether anything before the first record cannot be read.
+ * Reads the records of a log. After a damaged record LevelDB skips the rest of the block. This function keeps scanning, because later
+ * records show whether the missing data had been durable.
+ * @returns whether anything before the first record is unreadable.
  */
 function readRecords(file: Uint8Array, records: LogRecord[]): { headMissing: boolean } {
   let parts: Uint8Array[] | undefined
@@ -66,7 +68,9 @@ function readRecords(file: Uint8Array, records: LogRecord[]): { headMissing: boo
   return { headMissing: headMissing || records.length === 0 }
 }
 
-/** Checksum (4 bytes), length (2), kind, content. undefined: there is no record at this place. */
+/**
+ * A record is a checksum (4 bytes), a length (2), a type (1) and the content. Returns undefined if there is no valid record at this offset.
+ */
 function recordEnd(file: Uint8Array, at: number, blockEnd: number): number | undefined {
   const type = file[at + 6] as number
   const end = at + HEADER + ((file[at + 4] as number) | ((file[at + 5] as number) << 8))
@@ -80,7 +84,10 @@ function maskedCrc(bytes: Uint8Array): number {
   return (((crc >>> 15) | (crc << 17)) + MASK) >>> 0
 }
 
-/** A write batch: number of its first operation (8 bytes), how many (4), the operations. The first of ours removes the key that counts. */
+/**
+ * A write batch is its first sequence number (8 bytes), a count (4) and the operations. In Sepiola's batches, the first operation deletes
+ * the key that encodes the unsynced count.
+ */
 function batchOf({ bytes }: LogRecord): LoggedBatch | undefined {
   if (bytes.length < 12) return undefined
   const view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length)
@@ -89,7 +96,10 @@ function batchOf({ bytes }: LogRecord): LoggedBatch | undefined {
   return { sequence: Number(view.getBigUint64(0, true)), operations: view.getUint32(8, true), uncovered }
 }
 
-/** The oldest log whose content is not in tables, as the manifest says; 0 when there is no store yet, or LevelDB will have to say what is wrong. */
+/**
+ * Returns the oldest log that is not yet in tables, according to the manifest. Returns 0 if there is no store yet, or if LevelDB must
+ * report the problem itself.
+ */
 async function oldestLog(path: string): Promise<number> {
   let manifest: Uint8Array
   try {
@@ -104,7 +114,7 @@ async function oldestLog(path: string): Promise<number> {
   return log
 }
 
-/** An edit is tags with values in the order of their numbers: 1 the comparator's name, 2 the log's number. */
+/** An edit is a list of tagged values in tag order. Tag 1 is the comparator's name, and tag 2 is the log number. */
 function logNumberOf(edit: Uint8Array): number | undefined {
   let at = 0
   const varint = (): number => {
@@ -123,7 +133,10 @@ function logNumberOf(edit: Uint8Array): number | undefined {
   return tag === 2 ? varint() : undefined
 }
 
-/** Leaves the batches in order that a power loss has left. @returns what is missing that had been durable; undefined: nothing. */
+/**
+ * Truncates the logs after a power loss, so that the remaining batches have no gaps. @returns a description of any durable data that is
+ * missing.
+ */
 export async function repairLogs(path: string): Promise<string | undefined> {
   const oldest = await oldestLog(path)
   if (oldest === 0) return undefined
@@ -145,7 +158,7 @@ export async function repairLogs(path: string): Promise<string | undefined> {
   const last = batches[verdict.before - 1]
   if (verdict.kind === 'damaged') {
     const at = last?.log === next.log ? last.end : 0
-    return `changes that had been durable are missing from ${nameOf(next.log)}, between bytes ${at} and ${next.end}`
+    return `committed changes are missing from ${nameOf(next.log)}, between bytes ${at} and ${next.end}`
   }
   for (const log of logs) {
     if (last === undefined || log > last.log) await cut(path, log, 0)
@@ -154,7 +167,7 @@ export async function repairLogs(path: string): Promise<string | undefined> {
   return undefined
 }
 
-/** Emptied, not removed: its number must not be given again. */
+/** A log is truncated rather than removed, so that its number is not reused. */
 async function cut(path: string, log: number, size: number): Promise<void> {
   const file = await open(logPath(path, log), 'r+')
   try {

@@ -1,4 +1,4 @@
-// The Kv port on LevelDB.
+// The Kv interface on LevelDB.
 
 import { existsSync, readdirSync } from 'node:fs'
 import { open, readFile } from 'node:fs/promises'
@@ -40,10 +40,10 @@ async function guard<T>(what: string, action: Promise<T>): Promise<T> {
   }
 }
 
-/** A batch of more is put together over several turns of the event loop. */
+/** A larger batch is assembled over several turns of the event loop. */
 const OPS_IN_TURN = 4096
 
-/** Op by op: `db.batch(ops)` copies each into an object of its own first, and takes up to ten times as long. */
+/** Adds the operations one by one, because `db.batch(ops)` copies each into a new object and is up to ten times slower. */
 async function write(db: Db, first: KvOp, ops: readonly KvOp[], sync: boolean): Promise<void> {
   const batch = db.batch().del(first.key)
   for (let i = 0; i < ops.length; i++) {
@@ -71,7 +71,7 @@ export const engineOf = (db: Db, path: string, system = thisSystem, sync = syncL
   },
   deleteRange: ({ gte, lt }) => db.clear({ gte, lt }),
   logs: () => logNumbers(path),
-  // On Windows LevelDB syncs a log as it closes it, and could not remove one that is open here.
+  // On Windows LevelDB syncs a log when it closes it, and could not remove a log that is open here.
   syncLog: async (log) => (system === 'windows' ? undefined : sync(path, log)),
   syncNames: () => nodeDisk.syncDirectory(path),
 })
@@ -106,7 +106,7 @@ function wrap(db: Db, path: string, release: () => void): Kv {
     approximateSize: ({ gte, lt }) => guard(`reading ${path}`, db.approximateSize(gte, lt)),
     compact: ({ gte, lt }) => guard(`compacting ${path}`, db.compactRange(gte, lt)),
     async close() {
-      await writes.close().catch(() => {}) // what has failed has been told
+      await writes.close().catch(() => {}) // any failure has already been reported
       const wasOpen = db.status === 'open'
       await guard(`closing ${path}`, db.close()).finally(() => wasOpen && release())
       // A compaction may have added files since the store was opened.
@@ -115,7 +115,7 @@ function wrap(db: Db, path: string, release: () => void): Kv {
   }
 }
 
-/** Says what a store has lost, in its folder: LevelDB keeps no trace of it once it has opened the store. */
+/** The file that records what a store has lost. LevelDB keeps no trace of the loss once it has opened the store. */
 const damageFile = (path: string): string => `${path}/DAMAGED`
 
 async function knownDamage(path: string): Promise<string | undefined> {
@@ -134,7 +134,7 @@ async function knownDamage(path: string): Promise<string | undefined> {
   return found
 }
 
-/** A store can hold keys, and LevelDB creates its files with the umask. The mode of the folder protects those that come later. */
+/** A store can hold secret keys, and LevelDB creates its files with the umask. The folder's mode protects files that are created later. */
 function makeStorePrivate(path: string): void {
   makePrivate(path)
   for (const name of readdirSync(path)) if (KV_FILE.test(name)) makePrivate(`${path}/${name}`)

@@ -1,13 +1,17 @@
-// The logger of real daemons: pino, one JSON line per entry. A log that cannot be written, on a full disk for example, never ends a daemon.
+// The logger of real daemons: pino, with one JSON line per entry. A log that cannot be written, on a full disk for example, never stops a
+// daemon.
 import { openSync, writeSync } from 'node:fs'
 import { checkOptions, type Logger } from '../../base/mod.ts'
 import { loadPino } from './pino.ts'
 import { block, codeOf } from './system.ts'
 
-/** How long to wait for the reader of a full pipe. */
+/** The time to wait for the reader of a full pipe. */
 const PIPE_RETRY_MS = 10
 
-/** To a file, or to standard output. Lines are written at once: the last ones before a crash are those that matter. */
+/**
+ * Creates a logger that writes to a file or to standard output. Lines are written synchronously, so that the last lines before a crash are
+ * not lost.
+ */
 export function createPinoLogger(options: { level?: string; file?: string } = {}): Logger {
   checkOptions(options, { level: 'string', file: 'string' })
   const { level = 'info', file } = options

@@ -1,4 +1,5 @@
-// The real environment: this machine's clock, timers, randomness, sockets, files and LevelDB. All that differs between systems and runtimes is in this folder.
+// The real environment: this machine's clock, timers, randomness, sockets, files and LevelDB. All code that depends on the system or the
+// runtime is in this folder.
 
 export * from './deprecated.ts'
 export { anchor, createNodeEnv } from './env.ts'

@@ -1,4 +1,4 @@
-// The Network port on TCP. What is written in one call leaves in one system call, then and there; small messages do not wait (TCP_NODELAY).
+// The Network interface on TCP. Each write is sent immediately in one system call, and small messages are not delayed (TCP_NODELAY).
 import { createServer, connect as netConnect, type OnReadOpts, type Server, Socket } from 'node:net'
 import { clearTimeout, setTimeout } from 'node:timers'
 import { type Chunks, chunksLength, SepiolaError, sliceChunks } from '../../base/mod.ts'
@@ -8,7 +8,9 @@ import { systemError } from './errors.ts'
 
 export const CONNECT_TIMEOUT_MS = 10_000
 
-/** All sockets read here unless the receiver has a place of its own; what came is copied out at once. So no idle connection holds a buffer. */
+/**
+ * The shared read buffer, used unless the receiver supplies its own. Data is copied out immediately, so idle connections hold no buffer.
+ */
 const landing = new Uint8Array(Buffer.allocUnsafeSlow(256 << 10).buffer)
 /** Small chunks share buffers of this size. */
 const SHARED_BYTES = 64 << 10
@@ -30,7 +32,7 @@ function copyOut(length: number): Uint8Array {
   return chunk
 }
 
-/** What a socket reads, without Node's streams and their buffer for each read: a third of the CPU on large data. */
+/** Reads a socket without Node's streams, whose buffer per read costs a third of the CPU for large data. */
 class Reader {
   connection: SocketConnection | undefined
   readonly onread: OnReadOpts = {
@@ -43,8 +45,8 @@ class Reader {
 }
 
 /**
- * An accepted socket again, with a reader. Node offers that to sockets that connect alone, so this takes the handle over, as Node does when it passes
- * sockets between processes; undefined where that is not to be had.
+ * Re-creates an accepted socket with a reader. Node supports `onread` only for outgoing sockets, so this takes over the handle, as Node
+ * does when it passes sockets between processes. Returns undefined if the runtime does not allow that.
  */
 function withReader(accepted: Socket, { onread }: Reader): Socket | undefined {
   const from = accepted as unknown as { _handle: { useUserBuffer?: unknown } | null }
@@ -128,7 +130,7 @@ export class SocketConnection implements Connection {
   }
 }
 
-/** The connection of a socket that a messenger's port has accepted. */
+/** Wraps a socket that a messenger's listener has accepted. */
 export function acceptedConnection(socket: Socket, reader?: Reader): SocketConnection {
   const connection = new SocketConnection(socket, reader)
   connection.isForDaemonsOnly = admissionFor(socket) !== 'anyone'
@@ -137,7 +139,7 @@ export function acceptedConnection(socket: Socket, reader?: Reader): SocketConne
 
 const servers = new WeakMap<Listener, Server>()
 
-/** One of this folder's networks, with sockets that keep no program alive. */
+/** Wraps the TCP or TLS network so that its sockets do not keep the program alive. */
 export const inBackground = (network: Network): Network => ({
   async listen(at, onConnection): Promise<Listener> {
     const listener = await network.listen(at, (connection) => onConnection((connection as SocketConnection).unref()))
@@ -147,12 +149,12 @@ export const inBackground = (network: Network): Network => ({
   connect: async (to, options) => ((await network.connect(to, options)) as SocketConnection).unref(),
 })
 
-/** Closing it cuts what it accepted; `accept` gives the socket that is to be cut. @throws SepiolaError EBUSY when the port is taken. */
+/** Starts a listener. Closing it destroys the sockets that `accept` returned. @throws SepiolaError EBUSY if the port is in use. */
 export function listenOn(server: Server, at: Endpoint, accept: (socket: Socket) => Socket): Promise<Listener> {
   return new Promise((resolve, reject) => {
     const open = new Set<Socket>()
     server.on('connection', (accepted: Socket) => {
-      if (admissionFor(accepted) === 'nobody') return void accepted.destroy()
+      if (admissionFor(accepted) === 'none') return void accepted.destroy()
       const socket = accept(accepted)
       open.add(socket)
       socket.once('close', () => open.delete(socket))
@@ -162,7 +164,7 @@ export function listenOn(server: Server, at: Endpoint, accept: (socket: Socket) 
     server.once('error', onFailure)
     server.listen({ host: at.host, port: at.port }, () => {
       server.off('error', onFailure)
-      // Out of file descriptors, say: the connection that asked is lost, those we have go on.
+      // A failed accept, for example without free descriptors, loses only that connection.
       server.on('error', () => {})
       const { port } = server.address() as { port: number }
       const listener: Listener = {

@@ -7,7 +7,7 @@ import type { SpanRecord } from '../types.ts'
 
 type ExportedSpan = Parameters<OTLPTraceExporter['export']>[0][number]
 
-/** In place of the usual 10 s: the exporter's retries keep a program from ending. */
+/** Shorter than the default of 10 s, because the exporter's retries keep a program from exiting. */
 const TIMEOUT_MS = 2000
 const KINDS = { internal: 0, server: 1, client: 2 } as const
 const STATUS = { unset: 0, error: 2 } as const
@@ -16,7 +16,7 @@ const instrumentationScope = { name: 'sepiola', version }
 
 const hrTime = (ms: number): [seconds: number, nanoseconds: number] => [Math.floor(ms / 1000), Math.floor((ms % 1000) * 1e6)]
 
-/** Daemons inherit the variables of whoever starts them: OTEL_SERVICE_NAME names a client alone. */
+/** Daemons inherit their parent's variables, so OTEL_SERVICE_NAME applies only to clients. */
 function resourceOf(source: string): Resource {
   const [kind] = source.split('.')
   const service = { 'service.name': `sepiola-${kind}`, 'service.instance.id': source, 'service.version': version }
@@ -48,12 +48,12 @@ function exported(span: SpanRecord, resource: Resource): ExportedSpan {
   }
 }
 
-/** The last one is kept, with its connections. */
+/** The last exporter is cached, with its connections. */
 let last: { readonly url: string; readonly exporter: OTLPTraceExporter } | undefined
 function exporterTo(url: string): OTLPTraceExporter {
   if (last?.url === url) return last.exporter
   const hasTimeout = process.env['OTEL_EXPORTER_OTLP_TRACES_TIMEOUT'] || process.env['OTEL_EXPORTER_OTLP_TIMEOUT']
-  // Each daemon of an inline cluster has one batch under way at most.
+  // Each daemon of an inline cluster has at most one batch in flight.
   const settings = { url, concurrencyLimit: Number.POSITIVE_INFINITY, ...(hasTimeout ? {} : { timeoutMillis: TIMEOUT_MS }) }
   last = { url, exporter: new OTLPTraceExporter(settings) }
   return last.exporter

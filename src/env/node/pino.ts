@@ -1,4 +1,5 @@
-// Loads pino, late: only daemons log, and every command would pay for it at its start. scripts/build.ts puts the bundled one here.
+// Loads pino lazily, because only daemons log and it would slow the start of every command. scripts/build.ts substitutes the bundled copy
+// here.
 import { createRequire } from 'node:module'
 
 export const loadPino = (): typeof import('pino') => createRequire(import.meta.url)('pino') as typeof import('pino')

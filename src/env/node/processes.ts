@@ -1,4 +1,4 @@
-// The Processes port: names of processes that are never used again, and whether their owners have ended.
+// The Processes interface: unique names for processes, and a check whether a named process has exited.
 import { readFileSync, readlinkSync } from 'node:fs'
 import type { Processes } from '../types.ts'
 import { exists } from './process/identity.ts'
@@ -12,10 +12,10 @@ function bootId(): string | undefined {
     return undefined
   }
 }
-/** Names this start of the kernel: containers on it share the name, and machines with one hostname do not. */
+/** Identifies this boot of the kernel. Containers on one kernel share it, and machines with the same hostname do not. */
 export const thisBoot = bootId()
 
-/** This start of the machine, and the space that pids are counted in: elsewhere the same pid is another process. */
+/** Identifies this boot and this pid namespace. Elsewhere, the same pid is a different process. */
 function placeOfPids(): string | undefined {
   try {
     const [, space] = /^pid:\[(\d+)\]$/.exec(readlinkSync('/proc/self/ns/pid')) ?? []
@@ -40,7 +40,7 @@ function hasEnded(pid: number, startTime: string): boolean {
   try {
     const stat = processStat(pid)
     if (stat.startTime === '') return false
-    // The first thread may have ended while others go on.
+    // The main thread may have exited while other threads continue.
     return stat.startTime !== startTime || stat.state === 'X' || (stat.state === 'Z' && stat.threads <= 1)
   } catch {
     return !exists(pid)
@@ -48,13 +48,13 @@ function hasEnded(pid: number, startTime: string): boolean {
 }
 
 const callbacks = new Set<() => void>()
-/** One listener for all: Node warns of more than a few. */
+/** One listener for all callbacks, because Node warns about many listeners. */
 function atExit(): void {
   for (const callback of [...callbacks].reverse()) {
     try {
       callback()
     } catch {
-      // The process ends all the same, and the others are to be called.
+      // The process is exiting anyway, and the remaining callbacks must still run.
     }
   }
 }

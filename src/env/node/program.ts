@@ -1,15 +1,15 @@
-// The arguments and the interrupts of a program. Loaded before all else, so it imports next to nothing.
+// A program's arguments and interrupt signals. This file is loaded first, so it imports almost nothing.
 import { readFileSync } from 'node:fs'
 import { decodeName } from '../../base/text/byte-names.ts'
 
 /**
- * The arguments as they were typed, with bytes escaped that are not UTF-8: Node makes U+FFFD of those, and two names would become one. Only Linux shows a
- * process its bytes; elsewhere file names are UTF-8 anyway.
+ * Returns the arguments with non-UTF-8 bytes escaped. Node replaces such bytes with U+FFFD, which would make different names equal. Only
+ * Linux exposes the original bytes. On other systems, file names are UTF-8 anyway.
  */
 export function typedArguments(args: readonly string[]): readonly string[] {
   if (!args.some((arg) => arg.includes('\ufffd'))) return args
   try {
-    // A NUL ends each, and Node's own come first.
+    // Each argument ends with a NUL, and Node's own arguments come first.
     const all = decodeName(readFileSync('/proc/self/cmdline')).split('\0').slice(0, -1)
     return all.length > args.length ? all.slice(-args.length) : args
   } catch {
@@ -17,10 +17,12 @@ export function typedArguments(args: readonly string[]): readonly string[] {
   }
 }
 
-/** Ctrl-C, the request to end, the end of the terminal, and Windows' Ctrl-Break, which is an event like any other elsewhere. */
+/**
+ * Ctrl-C, a termination request, a closed terminal, and Ctrl-Break on Windows. On other systems SIGBREAK is just an event that never fires.
+ */
 export const INTERRUPTS = ['SIGINT', 'SIGTERM', 'SIGHUP', 'SIGBREAK'] as const
 
-/** Once for each of them: the second of a kind ends the process. */
+/** Calls back once per kind of signal. A second signal of the same kind terminates the process. */
 export function onInterrupt(callback: () => void): void {
   for (const signal of INTERRUPTS) process.once(signal, callback)
 }

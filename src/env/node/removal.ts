@@ -29,7 +29,7 @@ export interface FolderContents {
   readonly mayBeLinked?: boolean
 }
 
-/** File systems and file managers create these by themselves. They are neither removed nor a reason to refuse a folder. */
+/** Entries that file systems and file managers create automatically. They are neither removed nor a reason to refuse a folder. */
 const SYSTEM_ENTRY =
   /^(lost\+found|\.snapshots?|\.zfs|\.nfs[0-9a-f]{8,}|\.DS_Store|\.fseventsd|\.Trashes|\.Spotlight-V100|Thumbs\.db|desktop\.ini|System Volume Information|\$RECYCLE\.BIN)$/
 
@@ -127,7 +127,7 @@ function contentsOf(folder: string, entry: Dirent, { folders = [] }: FolderConte
   return isFollowed && statSync(join(folder, entry.name), { throwIfNoEntry: false })?.isDirectory() ? contents : undefined
 }
 
-/** What a folder holds, as full paths, sorted by whether `contents` describes it. */
+/** The contents of a folder as full paths, grouped by whether `contents` describes them. */
 export interface FolderSurvey {
   readonly files: string[]
   /** Inner folders come first. */
@@ -157,7 +157,7 @@ export function removeContents(folder: string, contents: FolderContents, kept: r
 
 // The rest serves programs that import `sepiola/env/node`. Sepiola itself does not call it.
 
-/** On Windows the files of a process that has just ended stay open for a moment. */
+/** On Windows the files of a process that has just exited stay open for a moment. */
 const WHOLE_TREE = { recursive: true, force: true, maxRetries: thisSystem === 'windows' ? 5 : 0, retryDelay: 50 } as const
 export const removeTree = (path: string): Promise<void> => rm(path, WHOLE_TREE)
 /** Removes a path and everything below it. */

@@ -4,11 +4,11 @@ import { SepiolaError } from '../../base/errors.ts'
 export interface Runtime {
   readonly name: 'Node' | 'Bun' | 'Deno'
   readonly version: string
-  /** Deno has been given less than --allow-all. */
+  /** Whether Deno was started without --allow-all. */
   isConfined(): boolean
 }
 
-/** Deno has no way to ask for --allow-all itself, but gives /proc to nobody else. */
+/** Deno cannot query --allow-all directly, but it allows access to /proc only with that flag. */
 function isDenoConfined(): boolean {
   const { Deno } = globalThis as unknown as {
     Deno: { permissions: { querySync(of: { name: string }): { state: string } }; readTextFileSync(path: string): string }
@@ -29,14 +29,14 @@ export const thisRuntime: Runtime =
     ? { name: bun === undefined ? 'Node' : 'Bun', version: bun ?? node, isConfined: () => false }
     : { name: 'Deno', version: deno, isConfined: isDenoConfined }
 
-/** The oldest version of each that runs daemons, and what those before it lack. */
+/** The oldest version of each runtime that can run daemons, and what earlier versions lack. */
 const OLDEST: Readonly<Record<Runtime['name'], readonly [major: number, minor: number, lacks: string]>> = {
-  Node: [22, 18, 'parts of the language and of the library that Sepiola uses'],
+  Node: [22, 18, 'language and library features that Sepiola uses'],
   Bun: [1, 4, "parts of Node's HTTP/2 and TLS servers"],
   Deno: [2, 8, "Node's timers"],
 }
 
-/** @throws SepiolaError EINVAL, with what is lacking and what would help. */
+/** Checks that the runtime can run daemons. @throws SepiolaError EINVAL, naming what is missing and the remedy. */
 export function assertRunsDaemons({ name, version, isConfined }: Runtime = thisRuntime): void {
   const [major, minor, lacks] = OLDEST[name]
   const [hasMajor = 0, hasMinor = 0] = version.split('.').map(Number)
@@ -45,10 +45,10 @@ export function assertRunsDaemons({ name, version, isConfined }: Runtime = thisR
   if (isConfined()) throw new SepiolaError('EINVAL', "daemons need all of Deno's permissions: use 'deno run -A'")
 }
 
-/** What stands between the runtime's program and a script. */
+/** Returns the arguments between the runtime's executable and a script. */
 export function runtimeWords(nodeOptions: readonly string[]): readonly string[] {
   return { Node: nodeOptions, Bun: [], Deno: ['run', '--allow-all'] }[thisRuntime.name]
 }
 
-/** Those that this process was started with. */
+/** Returns the runtime arguments with which this process was started. */
 export const ownRuntimeWords = (): readonly string[] => runtimeWords(process.execArgv)

@@ -1,10 +1,10 @@
-// Commands that are shown to be pasted, for the shell of this machine: a POSIX one, or cmd and PowerShell.
+// Formats commands for the user to paste, for this machine's shell: POSIX, cmd or PowerShell.
 
 import { trimTrailing } from '../../base/mod.ts'
 import { shellWord } from '../../base/text/shell-word.ts'
 import { thisSystem } from './system.ts'
 
-/** Double quotes are what both shells of Windows know. No path there holds one. */
+/** Quotes a word. On Windows it uses double quotes, which both shells support and which no path contains. */
 export function commandWord(text: string, system = thisSystem): string {
   if (system !== 'windows') return shellWord(text)
   if (/^[\w./\\:+-]+$/.test(text)) return text
@@ -12,16 +12,17 @@ export function commandWord(text: string, system = thisSystem): string {
   return `"${text.replaceAll('"', '""')}${lastBackslashes}"`
 }
 
-/** The lines that set variables for the commands after them. */
+/** Returns the lines that set environment variables for later commands. */
 export function setVariables(variables: Readonly<Record<string, string>>, system = thisSystem, env = process.env): string[] {
   const all = Object.entries(variables)
   if (system !== 'windows') return [`export ${all.map(([name, value]) => `${name}=${shellWord(value)}`).join(' ')}`]
-  // cmd sets PROMPT, PowerShell does not. npm runs everything through cmd, but PowerShell has put a folder of the user's before the system's modules.
+  // cmd sets PROMPT, and PowerShell does not. npm runs everything through cmd, but PowerShell can still be detected by the user's folder in
+  // PSModulePath.
   const isPowerShell = env['PROMPT'] === undefined || /\\Documents\\(Windows)?PowerShell\\Modules/i.test(env['PSModulePath'] ?? '')
   return all.map(([name, value]) => (isPowerShell ? `$env:${name} = '${value.replaceAll("'", "''")}'` : `set "${name}=${value}"`))
 }
 
-/** One line that runs a command with variables. On Windows they stay set. */
+/** Returns one line that runs a command with variables. On Windows the variables stay set. */
 export function commandLine(
   variables: Readonly<Record<string, string>>,
   words: readonly string[],

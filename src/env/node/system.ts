@@ -1,13 +1,13 @@
-// The kind of system that this process runs on. What differs by it takes it as an argument, so that tests can name another.
+// The operating system of this process. Platform-dependent functions take it as an argument, so that tests can pass another.
 
-/** `posix`: one of the BSDs, or another that has signals and `ps`. */
+/** `posix` is a BSD or any other system with signals and `ps`. */
 export type System = 'linux' | 'macos' | 'windows' | 'posix'
 
 const systems: Partial<Record<NodeJS.Platform, System>> = { linux: 'linux', android: 'linux', darwin: 'macos', win32: 'windows' }
 export const thisSystem: System = systems[process.platform] ?? 'posix'
 
 const never = new Int32Array(new SharedArrayBuffer(4))
-/** Holds up this thread, with its timers and sockets. */
+/** Blocks this thread, including its timers and sockets. */
 export const block = (ms: number): void => void Atomics.wait(never, 0, 0, ms)
 
 export const codeOf = (error: unknown): string => (error as NodeJS.ErrnoException | undefined)?.code ?? ''

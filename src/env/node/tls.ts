@@ -1,4 +1,4 @@
-// The Network port on TLS, in both directions: what listens shows its certificate, what connects believes the given authority alone.
+// The Network interface on TLS. A listener presents its certificate, and a client trusts only the given CA.
 
 import { createServer as createTcpServer, isIP, type Socket } from 'node:net'
 import { clearTimeout, setTimeout } from 'node:timers'
@@ -8,26 +8,26 @@ import { systemError } from './errors.ts'
 import { acceptedConnection, CONNECT_TIMEOUT_MS, listenOn, SocketConnection } from './network.ts'
 
 export interface TlsSettings {
-  /** The authority that signed what others show, PEM. */
+  /** The CA that signed the peers' certificates, as PEM. */
   readonly ca: string | Uint8Array
-  /** For who listens, PEM. */
+  /** The certificate for listening, as PEM. */
   readonly cert?: string | Uint8Array
   readonly key?: string | Uint8Array
 }
 
 const HANDSHAKE_TIMEOUT_MS = 5000
-/** Connections that have not finished their TLS handshake; the oldest make room. */
+/** The maximum number of connections in the TLS handshake. The oldest is dropped when it is reached. */
 const HANDSHAKES_MAX = 512
-/** What a client says first. */
+/** The first byte that a TLS client sends. */
 const TLS_HANDSHAKE = 0x16
-/** What Ceph's clients say first, who know no TLS and have a secure mode of their own. Sepiola's own banner begins otherwise. */
+/** The first byte from Ceph's clients, which use their own secure mode instead of TLS. Sepiola's own banner begins differently. */
 const CEPH_BANNER = 0x63
-/** The alert protocol_version, for who speaks something else: OpenSSL only hangs up on it. */
+/** The protocol_version alert, for clients that use another protocol. OpenSSL would just close the connection. */
 const NO_TLS = Uint8Array.of(0x15, 0x03, 0x01, 0x00, 0x02, 0x02, 0x46)
 const peerOf = (socket: Socket): string => `${socket.remoteAddress} ${socket.remotePort}`
 const pem = (text: string | Uint8Array): Buffer => Buffer.from(text as Uint8Array)
 
-/** Why a server is not believed, from OpenSSL's codes. */
+/** Explains an OpenSSL certificate error. */
 function distrust(cause: NodeJS.ErrnoException): string | undefined {
   switch (cause.code) {
     case 'SELF_SIGNED_CERT_IN_CHAIN':
@@ -36,21 +36,21 @@ function distrust(cause: NodeJS.ErrnoException): string | undefined {
     case 'UNABLE_TO_GET_ISSUER_CERT':
     case 'UNABLE_TO_GET_ISSUER_CERT_LOCALLY':
     case 'CERT_SIGNATURE_FAILURE':
-      return 'it is not signed by the CA given'
+      return 'it is not signed by the given CA'
     case 'CERT_HAS_EXPIRED':
       return 'it has expired'
     case 'CERT_NOT_YET_VALID':
-      return 'it is not valid yet: is the clock right?'
+      return "it is not valid yet; check this machine's clock"
     case 'ERR_TLS_CERT_ALTNAME_INVALID':
-      return `it is for other hosts (${cause.message})`
+      return `it was issued for other hosts (${cause.message})`
     default:
       return undefined
   }
 }
 
-/** @throws SepiolaError EINVAL for an authority, certificate or key that cannot be used. */
+/** @throws SepiolaError EINVAL for an unusable CA, certificate or key. */
 export function tlsNetwork(settings: TlsSettings): Network {
-  // Loaded when it is wanted: it takes 20 ms and 5 MiB.
+  // Loaded lazily, because it takes 20 ms and 5 MiB.
   const { createSecureContext, createServer, connect: tlsConnect } = process.getBuiltinModule('node:tls')
   const ca = pem(settings.ca)
   const own = settings.cert && settings.key ? { cert: pem(settings.cert), key: pem(settings.key) } : undefined
@@ -58,13 +58,13 @@ export function tlsNetwork(settings: TlsSettings): Network {
   try {
     context = createSecureContext({ ca, minVersion: 'TLSv1.2', ...own })
   } catch (cause) {
-    throw new SepiolaError('EINVAL', `TLS cannot be set up: ${(cause as Error).message}`, { cause })
+    throw new SepiolaError('EINVAL', `cannot set up TLS: ${(cause as Error).message}`, { cause })
   }
   return {
     async listen(at, onConnection): Promise<Listener> {
-      if (!own) throw new SepiolaError('EINVAL', 'to listen with TLS takes a certificate and its key')
+      if (!own) throw new SepiolaError('EINVAL', 'listening with TLS requires a certificate and its key')
       const shaking = new Map<string, Socket>()
-      // With `ca` it shows the authority's certificate behind its own: whoever knows that by its hash alone finds it there.
+      // With `ca`, the server sends the CA certificate after its own, so that a client that has only the CA's hash can obtain it.
       const server = createServer({ ...own, ca, minVersion: 'TLSv1.2', handshakeTimeout: HANDSHAKE_TIMEOUT_MS }, (socket) => {
         shaking.delete(peerOf(socket))
         onConnection(acceptedConnection(socket))
@@ -109,7 +109,11 @@ export function tlsNetwork(settings: TlsSettings): Network {
           const why = distrust(cause)
           if (why) reject(new SepiolaError('EACCES', `the certificate of ${host}:${port} is not trusted: ${why}`, { cause }))
           else if (cause.code === 'ERR_SSL_WRONG_VERSION_NUMBER' || /before secure TLS connection/.test(cause.message))
-            reject(new SepiolaError('ECONNRESET', `${host}:${port} ended the TLS handshake: perhaps it speaks no TLS`, { cause }))
+            reject(
+              new SepiolaError('ECONNRESET', `${host}:${port} closed the connection during the TLS handshake: it may not be using TLS`, {
+                cause,
+              }),
+            )
           else reject(systemError(`cannot connect to ${host}:${port}`, cause))
         }
         socket.once('error', onError)

@@ -1,10 +1,10 @@
-// Tracing in a real process: OpenTelemetry's environment variables, and the scope that follows a request. Nothing is loaded before it is used.
+// Tracing in a real process: OpenTelemetry's environment variables, and the async scope of a request. Everything is loaded lazily.
 import type { AsyncLocalStorage } from 'node:async_hooks'
 import type { TraceScope, Tracing } from '../types.ts'
 
 type Variables = Readonly<Record<string, string | undefined>>
 
-/** An endpoint that is meant for gRPC would not understand what is sent. */
+/** Returns '' if tracing is disabled or the endpoint is for gRPC, which is not supported. */
 function urlOf(variables: Variables): string {
   const word = (name: string): string | undefined => variables[name]?.toLowerCase()
   const protocol = word('OTEL_EXPORTER_OTLP_TRACES_PROTOCOL') || word('OTEL_EXPORTER_OTLP_PROTOCOL')
@@ -21,7 +21,7 @@ function ratioOf({ OTEL_TRACES_SAMPLER: sampler = '', OTEL_TRACES_SAMPLER_ARG: a
 
 const DRIFT_MS_MAX = 20
 let originMs: number | undefined
-/** The fine clock stands still while the machine sleeps: then it is set by the coarse one. */
+/** The high-resolution clock stops while the machine sleeps, so it is resynchronised with Date. */
 function now(): number {
   const sinceMs = performance.now()
   originMs ??= performance.timeOrigin

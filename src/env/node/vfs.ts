@@ -1,8 +1,9 @@
-// A mount point of node:vfs whose calls may wait.
+// A node:vfs mount point with asynchronous calls.
 //
-// node:vfs (26.10) takes a path below the mount point to the mount's object, from every reference to node:fs that a program holds. But it serves
-// several asynchronous calls (open, opendir, statfs, watch, chmod, utimes, streams) by a provider's synchronous methods, which no client of a
-// network has. So the mount's own `promises` and streams are replaced, and so are the functions of node:fs/promises, for paths below it.
+// node:vfs (26.10) routes paths below the mount point to the mount's object, from every reference to node:fs that a program holds. However,
+// it serves several asynchronous calls (open, opendir, statfs, watch, chmod, utimes, streams) through a provider's synchronous methods,
+// which a network client cannot offer. This module therefore replaces the mount's `promises` and streams, and the functions of
+// node:fs/promises for paths below it.
 import { createRequire, syncBuiltinESMExports } from 'node:module'
 import { join, resolve, sep } from 'node:path'
 import { callbackify } from 'node:util'
@@ -10,13 +11,13 @@ import { SepiolaError } from '../../base/mod.ts'
 
 export type Call = (...args: unknown[]) => unknown
 export interface VfsCalls {
-  /** By the names of node:fs/promises. */
+  /** The functions, by their names in node:fs/promises. */
   readonly promises: Readonly<Record<string, Call>>
-  /** Whether a call of node:fs/promises is the mount's. */
+  /** Whether the mount handles a call of node:fs/promises. */
   claims(name: string, args: readonly unknown[]): boolean
   readonly createReadStream: Call
   readonly createWriteStream: Call
-  /** The error of a call that cannot wait. */
+  /** Returns the error for a synchronous call. */
   refusal(path: string): Error
 }
 export interface VfsPoint {
@@ -24,7 +25,7 @@ export interface VfsPoint {
   /** node:fs/promises, as the program sees it. */
   readonly programs: typeof import('node:fs/promises')
   readonly absolute: (path: string) => string
-  /** A path of the program as one of the mounted file system; undefined: it is not below the mount point. */
+  /** Converts a program's path to a path in the mounted file system. Returns undefined if it is not below the mount point. */
   inside(path: string): string | undefined
   outside(path: string): string
   serve(calls: VfsCalls): void
@@ -35,16 +36,18 @@ interface NodeVfs {
   create(provider: object): { mount?(): string; unmount(): void }
   readonly VirtualProvider: new () => object
 }
-const NEEDS = 'it needs Node 26.10 or later, started with --experimental-vfs; without that, hand a FileSystem to the code as its fs'
+const NEEDS =
+  'this requires Node 26.10 or later, started with --experimental-vfs; otherwise pass a FileSystem to your code in place of node:fs'
 const lacking = (what: string): SepiolaError => new SepiolaError('EOPNOTSUPP', `${what} (Node ${process.version}): ${NEEDS}`)
 
-/** Calls with a callback that do not reach the mount's `promises`, or only by their first path. */
+/** The callback functions that are not routed to the mount's `promises`, or are routed only by their first path. */
 const NOT_ROUTED = ['cp', 'copyFile', 'rename', 'link', 'opendir', 'statfs']
 const NO_FD = 2 ** 28
 
 /**
- * While anything is mounted, fs.writev and fs.readv of Node 26.10 throw a TypeError for every descriptor, and streams to real files with them.
- * @returns the same by fs.write and fs.read, on such a Node.
+ * While anything is mounted, fs.writev and fs.readv in Node 26.10 throw a TypeError for every descriptor, which also breaks streams to real
+ * files.
+ * @returns replacements based on fs.write and fs.read if this Node has the bug.
  */
 function vectorCalls(fs: typeof import('node:fs')): Record<string, Call> {
   try {
@@ -66,14 +69,16 @@ function vectorCalls(fs: typeof import('node:fs')): Record<string, Call> {
   return { readv: by('read'), writev: by('write') }
 }
 
-/** @returns what puts the functions back. One that somebody has wrapped since stays, and passes everything on. */
+/**
+ * @returns a function that restores the originals. A function that other code has wrapped since stays in place and passes calls through.
+ */
 function divert(module: object, calls: Readonly<Record<string, Call>>, claims: VfsCalls['claims']): () => void {
   const functions = module as Record<string, Call>
   let isOn = true
   const diverted = Object.entries(calls).flatMap(([name, ours]) => {
     const before = functions[name]
     if (!before) return []
-    // A proxy keeps its name, and what util.promisify looks for.
+    // A proxy preserves the function's name and the properties that util.promisify uses.
     functions[name] = new Proxy(before, { apply: (_, self, args) => Reflect.apply(isOn && claims(name, args) ? ours : before, self, args) })
     return [{ name, before, now: functions[name] }]
   })
@@ -85,12 +90,12 @@ function divert(module: object, calls: Readonly<Record<string, Call>>, claims: V
   }
 }
 
-/** @throws SepiolaError EOPNOTSUPP where Node has no node:vfs. */
+/** @throws SepiolaError EOPNOTSUPP if Node has no node:vfs. */
 export function mountVfsPoint(): VfsPoint {
   const node = process.getBuiltinModule('node:vfs') as NodeVfs | undefined
-  if (!node) throw lacking('there is no node:vfs')
+  if (!node) throw lacking('node:vfs is not available')
   const vfs = node.create(new node.VirtualProvider())
-  if (!vfs.mount) throw lacking('this node:vfs cannot mount')
+  if (!vfs.mount) throw lacking('this version of node:vfs cannot mount')
   const point = vfs.mount()
   const fs = createRequire(import.meta.url)('node:fs') as typeof import('node:fs')
   let putBack: (() => void)[] = []
@@ -101,7 +106,7 @@ export function mountVfsPoint(): VfsPoint {
     inside(path) {
       const whole = resolve(path)
       if (whole !== point && !whole.startsWith(point + sep)) return undefined
-      // A slash at the end asks for a directory.
+      // A trailing slash requires a directory.
       return whole === point ? '/' : whole.slice(point.length).replaceAll(sep, '/') + (path.endsWith(sep) ? '/' : '')
     },
     outside: (path) => (path === '/' ? point : join(point, path)),

@@ -1,4 +1,5 @@
-// The Disk port of one process life over its machine's storage (kv.ts has the Kv port). How long an operation takes, and whether it fails, is the driver's say.
+// The simulated Disk of one process, on its machine's storage (kv.ts has the Kv). The driver decides how long each operation takes and
+// whether it fails.
 import { type Chunks, chunksLength, SepiolaError, sliceChunks } from '../../base/mod.ts'
 import type { Disk, DiskFile } from '../types.ts'
 import type { SimRandom } from './random.ts'
@@ -20,7 +21,7 @@ export type StorageOp =
   | 'kvWrite'
   | 'kvSync'
 
-/** Operations after which the medium may differ: the points at which a power loss is worth trying. */
+/** The operations that may change the medium, which are the points at which a power loss is worth testing. */
 const writeOps: ReadonlySet<StorageOp> = new Set([
   'write',
   'sync',
@@ -35,11 +36,11 @@ const writeOps: ReadonlySet<StorageOp> = new Set([
 export const isWritePoint = (op: StorageOp): boolean => writeOps.has(op)
 
 export interface StorageDriver {
-  /** `begin` takes effect now and returns what is to be done on completion. */
+  /** `begin` runs immediately, and returns the function to run on completion. */
   perform<T>(op: StorageOp, bytes: number, begin: () => () => T): Promise<T>
-  /** Takes no time. @throws SepiolaError EIO as the machine's disk does. */
+  /** Runs an operation that takes no time. @throws SepiolaError EIO if the machine's disk fails. */
   now<T>(op: StorageOp, action: () => T): T
-  /** Decides how much fits into the logs of ordered stores, and when they become tables. */
+  /** The random stream that decides the capacity of the ordered stores' logs, and when they become tables. */
   readonly logs: SimRandom
 }
 
@@ -139,7 +140,7 @@ export function createSimDisk(storage: SimStorage, driver: StorageDriver, locks:
 }
 
 const PAGE_SIZE = 4096
-/** A larger write takes effect as it ends: Node leaves it to a thread, so a sync that is called meanwhile need not cover it. */
+/** A larger write takes effect only on completion. Node runs it on a thread, so a concurrent sync need not cover it. */
 const IMMEDIATE_BYTES_MAX = 32 << 10
 
 function renameDirectory(storage: SimStorage, from: string, to: string): void {

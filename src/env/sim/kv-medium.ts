@@ -1,7 +1,8 @@
-// An ordered store's medium, as LevelDB uses it: batches go into a log, a full log is closed without a sync and becomes a synced table a little later.
+// The medium of a simulated ordered store, modelled on LevelDB. Batches go into a log. A full log is closed without a sync, and becomes a
+// synced table a little later.
 //
-// What survives `crash`: tables; of each log, if its name was durable, what a sync had covered of it; of its later batches any, for their pages reach the
-// disk in any order. What is left is then read as a start reads it (kv/recovery.ts).
+// Tables survive `crash`. If a log's name was durable, its synced batches survive. Any subset of its later batches may survive, because
+// pages reach the disk in any order. The survivors then go through normal recovery (kv/recovery.ts).
 import { judgeLogs, type LoggedBatch } from '../kv/recovery.ts'
 import type { SimRandom } from './random.ts'
 import { SortedMap } from './sorted-map.ts'
@@ -27,16 +28,16 @@ function copyMap(map: SortedMap): SortedMap {
 class SimLog {
   readonly number: number
   readonly batches: Batch[] = []
-  /** So many of them a sync has covered. */
+  /** The number of batches that a sync has covered. */
   #synced = 0
-  /** So many of them fit into it. */
+  /** The number of batches that fit into the log. */
   readonly capacity: number
   named = false
   bytes = 0
 
-  constructor(number: number, room: number) {
+  constructor(number: number, capacity: number) {
     this.number = number
-    this.capacity = room
+    this.capacity = capacity
   }
   synced(batches: number): void {
     this.#synced = Math.max(this.#synced, batches)
@@ -63,18 +64,18 @@ class SimLog {
 export class KvMedium {
   #tables: SortedMap
   #current: SortedMap
-  /** Those whose content is not in tables yet, the one in use last. */
+  /** The logs that are not yet in tables, with the active log last. */
   #logs: SimLog[] = []
   #sequence = 1
   open = false
-  /** Set when a power loss has taken what had been durable. */
+  /** Set when a power loss has destroyed durable data. */
   damage: string | undefined
 
   constructor(tables = new SortedMap(), current = new SortedMap()) {
     this.#tables = tables
     this.#current = current
   }
-  /** What a reader sees. */
+  /** The contents that a reader sees. */
   get current(): SortedMap {
     return this.#current
   }
@@ -82,7 +83,7 @@ export class KvMedium {
     return this.#logs
   }
 
-  /** Space that the logs take beside the tables, replaced and deleted values included. */
+  /** The space that the logs use in addition to the tables, including replaced and deleted values. */
   get logBytes(): number {
     return this.#logs.reduce((sum, { bytes }) => sum + bytes, 0)
   }
@@ -107,16 +108,16 @@ export class KvMedium {
     this.#logs = [this.#newLog(random)]
     this.settle()
   }
-  /** Everything as it is now is durable. */
+  /** Makes the current contents durable. */
   settle(): void {
     for (const log of this.#logs) log.settle()
   }
 
-  /** @returns the log that has the batch. */
+  /** @returns the log that received the batch. */
   write(changes: readonly KvChange[], uncovered: number | undefined, random: SimRandom): SimLog {
     let log = this.#logs.at(-1) as SimLog
     if (log.batches.length >= log.capacity) {
-      this.#toTables() // a full log waits until the one before it is in tables
+      this.#toTables() // a full log waits until the previous log is in tables
       log = this.#newLog(random)
       this.#logs.push(log)
     } else if (this.#logs.length > 1 && random.chance(0.2)) this.#toTables()

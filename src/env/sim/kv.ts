@@ -1,4 +1,4 @@
-// The Kv port of one process life: an engine with LevelDB's ways (kv-medium.ts) under the writes that keep what Kv promises (kv/writes.ts).
+// The simulated Kv of one process: a LevelDB-like engine (kv-medium.ts) below the production write ordering (kv/writes.ts).
 import { SepiolaError } from '../../base/mod.ts'
 import { type LogEngine, OrderedWrites, uncoveredIn } from '../kv/writes.ts'
 import type { Kv, KvOp, KvProvider, KvRange } from '../types.ts'
@@ -83,7 +83,7 @@ class SimKv implements Kv {
   deleteRange(range: { gte: Uint8Array; lt: Uint8Array }): Promise<void> {
     return this.#writes.deleteRange(range)
   }
-  /** LevelDB answers from its index: no time passes. */
+  /** LevelDB uses only its index for this, so no time passes. */
   async approximateSize({ gte, lt }: { gte: Uint8Array; lt: Uint8Array }): Promise<number> {
     this.#mustBeOpen()
     let bytes = 0

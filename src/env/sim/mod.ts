@@ -1,4 +1,5 @@
-// The simulated environment: a machine room on virtual time from one seed (world.ts), and power loss at every write point (power-loss.ts).
+// The simulated environment: machines and a network on virtual time, driven by one seed (world.ts), and power-loss testing at every write
+// point (power-loss.ts).
 export type { StorageOp } from './disk.ts'
 export { defaultNetwork, type NetworkConfig, type StreamTap } from './network.ts'
 export { atEveryWritePoint, type PowerLossOptions } from './power-loss.ts'

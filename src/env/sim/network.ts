@@ -1,22 +1,22 @@
-// Byte streams between the world's processes: delay, cutting into pieces, bounded windows, resets, and links that are cut for a while.
-// A stream is reliable and ordered like TCP: across a cut link it waits, and goes on when the link is back.
+// The simulated network: byte streams with latency, fragmentation, bounded windows, resets and temporarily cut links.
+// A stream is reliable and ordered like TCP. It stalls while its link is cut, and resumes when the link is restored.
 import { chunksLength, SepiolaError, xxh32 } from '../../base/mod.ts'
 import type { Connection, Endpoint, Listener, Network } from '../types.ts'
 import type { SimRandom } from './random.ts'
 import type { Life, Scheduler, SimEvent } from './scheduler.ts'
 
 export interface NetworkConfig {
-  /** One way, uniformly from this range. */
+  /** The range of the one-way latency, which is uniformly distributed. */
   latencyMs: readonly [min: number, max: number]
-  /** So often a segment takes this long instead. */
+  /** The probability that a segment's latency comes from `tailMs` instead. */
   tailChance: number
   tailMs: readonly [min: number, max: number]
   bytesPerMs: number
-  /** A segment arrives in several pieces. */
+  /** The probability that a segment arrives in several pieces. */
   fragmentChance: number
-  /** A segment's arrival breaks the connection instead. */
+  /** The probability that the connection is reset instead of delivering a segment. */
   resetChance: number
-  /** Bytes that may be on their way before the sender has to queue. */
+  /** The number of bytes that may be in flight before the sender must queue. */
   windowBytes: number
 }
 export const defaultNetwork: NetworkConfig = {
@@ -33,12 +33,12 @@ const FIRST_EPHEMERAL_PORT = 40_000
 
 type Segment = { readonly kind: 'data'; readonly bytes: Uint8Array } | { readonly kind: 'fin' | 'rst' }
 
-/** Listens in on one direction of a connection. */
+/** An observer of one direction of a connection. */
 export interface StreamTap {
-  /** The bytes are the receiver's: copy what is kept. */
+  /** The bytes belong to the receiver, so copy them to keep them. */
   sent(bytes: Uint8Array): void
   arrived(byteCount: number): void
-  /** Nothing more arrives, though more may be sent. */
+  /** Called when nothing more will arrive, although more may be sent. */
   ended(): void
 }
 
@@ -57,7 +57,7 @@ class End implements Connection {
   readonly life: Life
   readonly remote: Endpoint
   other!: End
-  /** What comes to this end. */
+  /** The data in flight to this end. */
   readonly incoming = new Pipe()
   onData: Connection['onData']
   onDrain: Connection['onDrain']
@@ -93,13 +93,13 @@ class End implements Connection {
     })
   }
 
-  /** Hands over what the window has room for. */
+  /** Sends as much as the window allows. */
   flush(): void {
     if (this.closed) return
     const pipe = this.other.incoming
-    const room = this.net.config.windowBytes - pipe.inFlightBytes
-    if (this.bufferedBytes > 0 && room > 0) {
-      const bytes = this.#take(Math.min(room, this.bufferedBytes))
+    const available = this.net.config.windowBytes - pipe.inFlightBytes
+    if (this.bufferedBytes > 0 && available > 0) {
+      const bytes = this.#take(Math.min(available, this.bufferedBytes))
       pipe.inFlightBytes += bytes.length
       pipe.tap?.sent(bytes)
       this.net.send(this, { kind: 'data', bytes })
@@ -151,7 +151,7 @@ class End implements Connection {
     this.#close(error ?? new SepiolaError('ECONNRESET', 'the connection was cut'))
   }
 
-  /** The next segment is here. */
+  /** Delivers the next segment. */
   arrive(segment: Segment): void {
     if (this.closed) return
     if (segment.kind === 'data') {
@@ -225,16 +225,16 @@ export class SimNetwork {
   config: NetworkConfig
   readonly #hostOf: (process: string) => string
   readonly #listeners = new Map<string, SimListener>()
-  /** Who listens or last listened where: the machine a connection attempt must reach. */
+  /** The process that listens or last listened at each address. A connection attempt must be able to reach its machine. */
   readonly #owners = new Map<string, string>()
   readonly #ends = new Map<Life, Set<End>>()
   readonly #stalled = new Set<End>()
   readonly #waiting = new Set<Attempt>()
   /** "from>to", by process name. */
   #cut: ReadonlySet<string> = new Set()
-  /** What everything on a link takes in addition, "from>to": milliseconds, uniformly up to so many. */
+  /** The maximum extra delay of each link "from>to", in milliseconds. The delay is uniformly distributed. */
   readonly slowLinks = new Map<string, number>()
-  /** Asked for each direction of every new connection, by process names. */
+  /** Called for each direction of every new connection, with the process names. */
   tap: ((from: string, to: string) => StreamTap) | undefined
   #nextPort = FIRST_EPHEMERAL_PORT
 
@@ -271,14 +271,14 @@ export class SimNetwork {
 
   // --- faults ---
 
-  /** Another set after every change. */
+  /** The cut links. Every change creates a new set. */
   get cuts(): ReadonlySet<string> {
     return this.#cut
   }
   isCut(from: string, to: string): boolean {
     return this.#cut.has(`${from}>${to}`)
   }
-  /** The links that are cut from now on, "from>to" by process name. Whatever waited tries again, each stream after a delay of its own. */
+  /** Replaces the cut links, given as "from>to" by process name. Stalled streams retry, each after its own delay. */
   cutLinks(links: Iterable<string>): void {
     this.#cut = new Set(links)
     const stalled = [...this.#stalled]
@@ -297,11 +297,11 @@ export class SimNetwork {
     if (ends.length > 0) this.breakConnection(this.random.pick(ends))
   }
 
-  /** What a process has written leaves now, as far as there is room. */
+  /** Sends a process's buffered data now, as far as the windows allow. */
   flush(life: Life): void {
     for (const end of [...(this.#ends.get(life) ?? [])]) end.flush()
   }
-  /** The process is gone: its ports are closed, its peers see a part of what was on the way and then a reset. */
+  /** Handles the death of a process. Its ports close, and its peers receive part of the data in flight and then a FIN or a reset. */
   died(life: Life): void {
     for (const [key, listener] of this.#listeners) if (listener.life === life) this.#listeners.delete(key)
     for (const attempt of [...this.#waiting]) if (attempt.life === life) this.#waiting.delete(attempt)
@@ -380,7 +380,7 @@ export class SimNetwork {
 
   // --- connecting ---
 
-  /** A connection request is where it is meant for, if the links there and back work. */
+  /** Delivers a connection request, if the links in both directions work. */
   #knock(attempt: Attempt): void {
     const { life, to, timeout } = attempt
     if (!life.alive || !timeout.run) return

@@ -1,11 +1,11 @@
-// Power loss at every write point: runs a workload again and again on one simulated machine, cuts power in the middle of its first, second, ...
-// operation that changes the medium, starts a new life on what survived, and lets the caller check it.
+// Power-loss testing at every write point. It runs a workload repeatedly on one simulated machine, and cuts the power during its first,
+// second, ... operation that changes the medium. It then restarts the process on the surviving data for the caller to check.
 //
 //   await atEveryWritePoint({
 //     seed: 1,
 //     async prepare(env) { await mkfsBlockStore(env, '/osd') },        // power stays on, and everything is durable afterwards
-//     async workload(env, note) { ...; note({ key, value }) },          // note what has been acknowledged, as soon as it is
-//     async check(env, noted, point) { ...open again, compare... },     // the new life
+//     async workload(env, note) { ...; note({ key, value }) },          // note each write as soon as it is acknowledged
+//     async check(env, noted, point) { ...open again, compare... },     // runs after the restart
 //   })
 import { checkOptions } from '../../base/mod.ts'
 import type { Env } from '../types.ts'
@@ -18,14 +18,14 @@ export interface PowerLossOptions<Note> extends KillOptions {
   seed: number
   prepare?: (env: Env) => Promise<void>
   workload: (env: Env, note: (what: Note) => void) => Promise<void>
-  /** What was noted before the power went. `point` 0: it went after the workload had ended. */
+  /** Receives the notes made before the power loss. `point` is 0 if the power was cut after the workload finished. */
   check: (env: Env, noted: readonly Note[], point: number) => Promise<void>
-  /** Try every n-th write point; default 1. */
+  /** Tests every nth write point. Default: 1. */
   step?: number
   world?: Omit<SimWorldOptions, 'seed'>
 }
 
-/** Returns the number of write points. A failed check names its point in the error's message. */
+/** Runs the test and returns the number of write points. The error of a failed check names its write point. */
 export async function atEveryWritePoint<Note>(options: PowerLossOptions<Note>): Promise<number> {
   checkOptions(options, {
     seed: 'number',

@@ -14,7 +14,7 @@ export class SimRandom implements Random {
   #c: number
   #counter = 1
 
-  /** The stream is named by the run's seed and a text: "network", "osd.0 life 2". */
+  /** The stream is determined by the run's seed and a name, such as "network" or "osd.0 life 2". */
   constructor(seed: number, stream = '') {
     this.#a = seed | 0
     this.#b = Math.floor(seed / 2 ** 32) | 0

@@ -1,11 +1,11 @@
-// Virtual time: a queue of events ordered by time, then by the order they were scheduled. Between two events every microtask runs,
-// so what an event sets off is over before the next begins. Each delivered event is folded into the trace hash.
+// The virtual-time scheduler: a queue of events ordered by time, and then by scheduling order. All microtasks run between two events, so
+// the effects of one event are complete before the next begins. Each delivered event is folded into the trace hash.
 import { assert } from '../../base/mod.ts'
 
-/** A process life: events of a dead one vanish, those of a paused one wait. */
+/** One incarnation of a process. Its events are dropped once it is dead, and held while it is paused. */
 export interface Life {
   readonly process: string
-  /** A small number that names the process in the trace. */
+  /** A small number that identifies the process in the trace. */
   readonly traceId: number
   alive: boolean
   paused: boolean
@@ -18,7 +18,7 @@ export interface SimEvent {
   seq: number
   readonly life: Life | undefined
   readonly kind: EventKind
-  /** Undefined: cancelled. */
+  /** Undefined if the event was cancelled. */
   run: (() => void) | undefined
 }
 
@@ -26,23 +26,26 @@ const eventKinds = ['timer', 'soon', 'accept', 'connected', 'data', 'drain', 'cl
 export type EventKind = (typeof eventKinds)[number]
 const kindNumber = new Map<EventKind, number>(eventKinds.map((kind, i) => [kind, i + 1]))
 
-/** How many events may follow one another without time passing: more is a livelock in the code under test. */
+/** The maximum number of events without time passing. More indicates a livelock in the code under test. */
 const EVENTS_AT_ONE_TIME_MAX = 500_000
-/** Immediates queued at once; Node runs all microtasks between two of them. */
+/** The number of immediates queued together. Node runs all microtasks between two of them. */
 const BATCH = 64
 
 export class Scheduler {
   nowMs = 0
   delivered = 0
-  /** The process of the last event; undefined: the world itself. */
+  /** The process of the last event, or undefined for an event of the world itself. */
   lastProcess: string | undefined
-  /** Asked between any two events, perhaps more than once. A promise holds the run until it settles, and changes nothing in it. */
+  /**
+   * Called between any two events, possibly more than once. A returned promise suspends the run until it settles, without affecting the
+   * run.
+   */
   gate: (() => Promise<void> | undefined) | undefined
-  /** Told of an exception that an event let escape; the default ends the run. */
+  /** Called with an exception that escaped from an event. The default ends the run. */
   onUncaught: (life: Life | undefined, error: unknown) => void = (_, error) => {
     throw error
   }
-  /** Calls in a turn of its own, with every microtask run before it. */
+  /** Calls `step` in a new turn, after all microtasks. */
   nextTurn: (step: () => void) => void = (step) => void setImmediate(step)
   readonly #heap: SimEvent[] = []
   readonly #soon: SimEvent[] = []
@@ -57,7 +60,7 @@ export class Scheduler {
     return (this.#hashA >>> 0).toString(16).padStart(8, '0') + (this.#hashB >>> 0).toString(16).padStart(8, '0')
   }
 
-  /** Folds something observable into the trace. */
+  /** Folds an observable value into the trace hash. */
   trace(value: number): void {
     const v = value | 0
     this.#hashA = Math.imul(this.#hashA ^ v, 0x01000193) ^ (this.#hashB >>> 15)
@@ -72,12 +75,12 @@ export class Scheduler {
   after(delayMs: number, life: Life | undefined, kind: EventKind, run: () => void): SimEvent {
     return this.at(this.nowMs + Math.max(0, delayMs), life, kind, run)
   }
-  /** Before anything else that is scheduled, once the microtasks of the current event are done. */
+  /** Schedules an event ahead of all others, after the microtasks of the current event. */
   soon(life: Life | undefined, run: () => void): void {
     this.#soon.push({ timeMs: this.nowMs, seq: this.#seq++, life, kind: 'soon', run })
   }
 
-  /** A paused life goes on: what was held comes due now, in order. */
+  /** Makes the held events of a resumed process due now, in order. */
   release(life: Life): void {
     const held = life.held
     life.held = []
@@ -88,7 +91,10 @@ export class Scheduler {
     }
   }
 
-  /** Runs until `done` says so or nothing is left before `deadlineMs`; then time stands at the deadline. Returns whether `done` did. */
+  /**
+   * Runs until `done` returns true, or until no event is left before `deadlineMs`, in which case time advances to the deadline. Returns the
+   * last result of `done`.
+   */
   drive(done: () => boolean, deadlineMs: number): Promise<boolean> {
     return this.gate ? this.#driveGated(done, deadlineMs) : this.#drive(done, deadlineMs)
   }
@@ -133,7 +139,7 @@ export class Scheduler {
     })
   }
 
-  /** Delivers one event; false when there is none up to the deadline. */
+  /** Delivers one event. Returns false if there is none before the deadline. */
   #step(deadlineMs: number): boolean {
     for (;;) {
       let event: SimEvent | undefined

@@ -1,9 +1,9 @@
-// An ordered map of byte keys for the simulated Kv: keys as latin-1 strings (their order is byte order) in chunks of bounded size.
-// An iteration sees the map as it was when it began: a chunk that an iteration may still read is copied before it changes.
+// An ordered map for the simulated Kv. Keys are latin-1 strings, which sort in byte order, stored in chunks of bounded size.
+// An iteration sees the map as it was at its start, because chunks are copied on write.
 interface Chunk {
   keys: string[]
   values: Uint8Array[]
-  /** Made after the iterations numbered up to this began: they do not see it. */
+  /** The number of iterations that had begun when the chunk was created. Those iterations do not see it. */
   bornAfter: number
 }
 
@@ -63,7 +63,7 @@ export class SortedMap {
     this.#chunks.splice(at, 1)
   }
 
-  /** Entries with from <= key < to (undefined: no bound), as they are at this call, whatever changes while they are read. */
+  /** Iterates over the entries with from <= key < to, as they are at this call. An undefined bound is open. */
   snapshot(from: string | undefined, to: string | undefined, reverse: boolean): Generator<[string, Uint8Array]> {
     this.#iterations++
     this.#listShared = true

@@ -1,10 +1,10 @@
-// One machine's storage: files and ordered stores, with what power loss leaves of them.
+// The storage of one simulated machine: files and ordered stores, with a model of power loss.
 //
-// What survives `crash`:
-// - File data: every write that had ended before a `sync` was called that has resolved. Of later writes any part may survive: each is kept, lost or
-//   (with `tear`) torn by sector, independently of the others.
-// - Names (create, rename, unlink): as of the last `syncDirectory`; of later changes in a directory a prefix in order. A file whose name is
-//   lost is lost with it, synced or not. Directories made by mkdir are there at once.
+// These survive `crash`:
+// - File data: every write that completed before the call of a `sync` that has resolved. Each later write is independently kept, lost or
+//   (with `tear`) torn by sector.
+// - Names (create, rename, unlink): the state at the last `syncDirectory`, plus a prefix of the directory's later changes. A file whose
+//   name is lost is lost too, even if it was synced. Directories created by mkdir are durable immediately.
 // - Ordered stores: see kv-medium.ts.
 import { type Chunks, chunksLength, SepiolaError } from '../../base/mod.ts'
 import type { KvMedium } from './kv-medium.ts'
@@ -33,7 +33,7 @@ class Content {
     return out
   }
 
-  /** @param other whose pages must not change with ours. */
+  /** @param other the copy that may share pages with this content and must not change. */
   apply(change: FileChange, other: Content): void {
     if ('truncate' in change) {
       const { truncate: size } = change
@@ -55,7 +55,7 @@ class Content {
     this.size = Math.max(this.size, offset + bytes.length)
   }
 
-  /** Becomes the same as the other, from which it differs by these changes. */
+  /** Makes this content equal to `other`, from which it differs by these changes. */
   share(other: Content, changes: readonly FileChange[]): void {
     this.size = other.size
     if (changes.some((change) => 'truncate' in change)) {
@@ -71,7 +71,7 @@ class Content {
     }
   }
 
-  /** Where pages are that hold anything, from `offset` on. */
+  /** Returns the offsets of the non-zero pages from `offset` onwards. */
   used(offset: number): number[] {
     const used = [...this.pages].filter(([index, page]) => index * PAGE >= offset && page.some((byte) => byte !== 0))
     return used.map(([index]) => index * PAGE).sort((a, b) => a - b)
@@ -98,7 +98,7 @@ export class Inode {
   #durable = new Content()
   /** Changes that no completed sync covers, oldest first. */
   #unsynced: FileChange[] = []
-  /** Changes that completed syncs have covered. */
+  /** The number of changes that completed syncs have covered. */
   #synced = 0
 
   get size(): number {
@@ -107,13 +107,13 @@ export class Inode {
   get allocatedBytes(): number {
     return this.#current.pages.size * PAGE
   }
-  /** Of the pages that this range touches. */
+  /** Returns the size of the unallocated pages that this range touches. */
   unallocatedBytes(offset: number, length: number): number {
     let bytes = 0
     for (let index = Math.floor(offset / PAGE); index * PAGE < offset + length; index++) if (!this.#current.pages.has(index)) bytes += PAGE
     return bytes
   }
-  /** How many bytes of a write at `offset` can be stored with so much free space. */
+  /** Returns the number of bytes of a write that fit into the given free space. */
   fittingBytes(offset: number, length: number, freeBytes: number): number {
     let left = freeBytes
     for (let index = Math.floor(offset / PAGE); index * PAGE < offset + length; index++) {
@@ -146,7 +146,7 @@ export class Inode {
     this.#current.apply(change, this.#durable)
   }
 
-  /** What a sync that starts now will cover, to be handed to `synced`. */
+  /** Returns a mark for the changes that a sync starting now will cover. Pass it to `synced`. */
   mark(): number {
     return this.#synced + this.#unsynced.length
   }
@@ -172,14 +172,14 @@ export class Inode {
     this.#current.size = this.#durable.size
   }
 
-  /** Bit rot: one bit of what lies behind `offset` turns over, wherever that may be but in `spared`. False: there is nothing. */
+  /** Simulates bit rot by flipping one random bit after `offset` and outside `spared`. Returns false if there is no data there. */
   rot(offset: number, random: SimRandom, spared = { from: 0, to: 0 }): boolean {
     const pages = this.#durable.used(offset).filter((at) => at < spared.from || at >= spared.to)
     if (pages.length === 0) return false
     this.corrupt(random.pick(pages) + random.below(PAGE))
     return true
   }
-  /** Silent damage, on the medium itself. */
+  /** Silently corrupts one byte on the medium. */
   corrupt(offset: number): void {
     this.#current.flip(offset)
     this.#durable.flip(offset)
@@ -215,7 +215,7 @@ export function normalize(path: string): string {
   return `/${parts.join('/')}`
 }
 
-/** A change of names that happens whole or not at all: paths and what they name afterwards. */
+/** An atomic change of names: each path with the inode that it refers to afterwards. */
 interface NameChange {
   readonly directories: ReadonlySet<string>
   readonly entries: readonly (readonly [path: string, inode: Inode | undefined])[]
@@ -229,7 +229,7 @@ export interface CrashOptions {
 
 export class SimStorage {
   readonly volume: SimVolume
-  /** Taken by large writes that have begun and not ended. */
+  /** The space reserved by large writes in flight. */
   claimedBytes = 0
   readonly directories = new Set<string>(['/'])
   readonly files = new Map<string, Inode>()
@@ -237,7 +237,7 @@ export class SimStorage {
   #durableNames = new Map<string, Inode>()
   #unsyncedNames: NameChange[] = []
 
-  /** @param volume a file system that it may share with others, or the capacity of its own. */
+  /** @param volume a file system that may be shared with other storages, or the capacity of a private file system. */
   constructor(volume: SimVolume | number) {
     this.volume = typeof volume === 'number' ? new SimVolume(volume) : volume
     this.volume.add(this)
@@ -263,7 +263,7 @@ export class SimStorage {
   markNames(): number {
     return this.#unsyncedNames.length
   }
-  /** Changes up to the mark that touch the directory are durable. */
+  /** Makes the given changes durable if they affect the directory. */
   syncedNames(directory: string, changes: readonly NameChange[]): void {
     for (const change of changes) {
       const at = this.#unsyncedNames.indexOf(change)
@@ -282,7 +282,7 @@ export class SimStorage {
     }
   }
 
-  /** Everything as it is now is durable. */
+  /** Makes the current contents durable. */
   settle(): void {
     for (const change of this.#unsyncedNames.splice(0)) this.#keep(change)
     for (const inode of this.files.values()) inode.synced(inode.mark())
@@ -317,7 +317,7 @@ export class SimStorage {
     return inode
   }
 
-  /** An independent copy of everything, as a disk image. */
+  /** Returns an independent copy, like a disk image. */
   copy(): SimStorage {
     const copy = new SimStorage(this.capacityBytes)
     const inodes = new Map<Inode, Inode>()

@@ -5,9 +5,9 @@
 
 export class SimVolume {
   readonly capacityBytes: number
-  /** What `Disk.space` reports as the file system's identity. */
+  /** The identity of the file system that `Disk.space` reports. */
   readonly name: string | undefined
-  /** Taken by another program. */
+  /** The space used by another program. */
   foreignBytes = 0
   readonly #users = new Set<{ readonly usedBytes: number }>()
 
@@ -24,7 +24,7 @@ export class SimVolume {
     for (const user of this.#users) usedBytes += user.usedBytes
     return Math.max(0, this.capacityBytes - usedBytes)
   }
-  /** Another program takes all free space. */
+  /** Simulates another program taking all free space. */
   fill(): void {
     this.foreignBytes += this.freeBytes
   }

@@ -1,7 +1,7 @@
-// A machine room on virtual time: processes, their machines' disks, the network between them, and everything that can go wrong, from one seed.
-// The same seed and the same code make the same run, event for event; `traceHash` shows it.
+// SimWorld: simulated processes, their machines' disks, the network between them and their faults, on virtual time and driven by one seed.
+// The same seed and the same code give the same run, event for event, which `traceHash` confirms.
 //
-// Code under simulation must wait for nothing but its Env: real I/O or timers would come back at another event in each run.
+// Simulated code must wait only on its Env. Real I/O or timers would complete at a different event in each run.
 import { assert, checkOptions, checkOverrides, isError, type Logger, SepiolaError, silentLogger } from '../../base/mod.ts'
 import type { Env, LoadPerCpu, Network, TimerHandle } from '../types.ts'
 import { createSimDisk, isWritePoint, type StorageDriver, type StorageOp } from './disk.ts'
@@ -31,45 +31,48 @@ export const defaultDisk: DiskConfig = {
 
 export interface SimWorldOptions {
   seed: number
-  /** Wall clock at the start, milliseconds since 1970. */
+  /** The wall clock at the start, in milliseconds since 1970. */
   epochMs?: number
   network?: Partial<NetworkConfig>
   disk?: Partial<DiskConfig>
   log?: LogSink
-  /** Lets rare timings happen (Env.rare): about so great a part of the places, each at a rate of its own. Default 0. */
+  /** The fraction of `Env.rare` sites that are enabled, each at its own rate. Default: 0. */
   rareSites?: number
 }
 
 export interface ProcessOptions {
-  /** Its wall clock is off by so much. */
+  /** The offset of the process's wall clock. */
   clockSkewMs?: number
-  /** Its monotonic clock and timers run faster (or slower, below 0) by so many parts per million. */
+  /** The drift of its monotonic clock and timers, in parts per million. A negative value makes them slower. */
   clockDriftPpm?: number
 }
 
 export interface KillOptions {
-  /** true (default): the machine loses power, and what was not synced may be lost. false: kill -9, and the operating system keeps every write. */
+  /**
+   * If true (the default), the machine loses power and unsynced data may be lost. If false, it is a kill -9, and the operating system keeps
+   * every write.
+   */
   powerLoss?: boolean
-  /** An unsynced write may survive in part, by sector (default true). */
+  /** Whether an unsynced write may survive in part, by sector. Default: true. */
   tear?: boolean
 }
 
-/** A machine's disk as a test sees it. */
+/** A simulated machine's disk, with the controls for its faults. */
 export class SimMachine {
   readonly storage: SimStorage
   readonly config: DiskConfig
-  /** Every operation takes so many times as long. */
+  /** The factor by which every operation is slowed down. */
   slowness = 1
-  /** Operations of a kind fail with EIO at this rate. */
+  /** The probability of EIO for each kind of operation. */
   readonly errorChance = new Map<StorageOp, number>()
-  /** Writes fail with ENOSPC. */
+  /** If true, writes fail with ENOSPC. */
   full = false
-  /** Operations so far that change the medium. */
+  /** The number of operations so far that changed the medium. */
   writePoints = 0
-  /** The last operations that changed the medium, to say where power was cut. */
+  /** The last operation that changed the medium, for reporting where the power was cut. */
   lastWritePoint: StorageOp | undefined
   crashAtPoint: number | undefined
-  /** As its processes are told. */
+  /** The load average that the machine's processes see. */
   loadPerCpu: LoadPerCpu = [0, 0, 0]
   crashOptions: KillOptions = {}
 
@@ -78,26 +81,29 @@ export class SimMachine {
     this.config = config
   }
 
-  /** Cuts power (or kills) in the middle of the n-th operation from now that changes the medium: it has begun and will not complete. */
+  /**
+   * Cuts the power, or kills the process, during the nth operation from now that changes the medium. That operation begins but never
+   * completes.
+   */
   crashAt(n: number, options: KillOptions = {}): void {
     checkOptions(options, { powerLoss: 'boolean', tear: 'boolean' })
     this.crashAtPoint = this.writePoints + n
     this.crashOptions = options
   }
-  /** Damages one byte of a file, on the medium itself. */
+  /** Corrupts one byte of a file on the medium. */
   corrupt(path: string, offset: number): void {
     this.storage.inode(path).corrupt(offset)
   }
 }
 
 interface SimLife extends Life {
-  /** Wall clock minus the world's. */
+  /** The process's wall clock minus the world's. */
   skewMs: number
   drift: number
-  /** The monotonic clock at a moment of the world's, since when `drift` holds. */
+  /** The monotonic clock's value at the world time from which `drift` applies. */
   monotonic: { readonly ms: number; readonly atMs: number }
   locks: Set<string>
-  /** For ever this life's, see `Env.processes`. */
+  /** The unique name of this incarnation. See `Env.processes`. */
   readonly name: string
   readonly onExit: Set<() => void>
 }
@@ -108,9 +114,9 @@ export class SimWorld {
   readonly seed: number
   readonly scheduler = new Scheduler()
   readonly network: SimNetwork
-  /** For the test itself: its choices do not disturb the world's. */
+  /** A random stream for the test itself, which does not disturb the world's streams. */
   readonly random: SimRandom
-  /** The last lines of every process, newest last. */
+  /** The most recent log lines of all processes, newest last. */
   readonly logLines: string[] = []
   readonly #epochMs: number
   readonly #diskConfig: DiskConfig
@@ -123,7 +129,7 @@ export class SimWorld {
   readonly #traceIds = new Map<string, number>()
   readonly #rareSites: number
   readonly #rareRates = new Map<string, number>()
-  /** How often something rare happened, by site. */
+  /** The number of rare events, by site. */
   readonly rareCounts: Record<string, number> = {}
   readonly #deathWatchers = new Set<(process: string) => void>()
 
@@ -157,8 +163,9 @@ export class SimWorld {
   // --- time ---
 
   /**
-   * Lets the world run: for so many milliseconds, until a predicate (looked at before each event) holds, or until a promise settles,
-   * whose value is returned. @throws SepiolaError ETIMEDOUT when `maxMs` of virtual time pass first, or the promise's reason.
+   * Runs the world for a number of milliseconds, until a predicate holds, or until a promise settles. A predicate is checked before each
+   * event. A promise's value is returned.
+   * @throws SepiolaError ETIMEDOUT if `maxMs` of virtual time pass first, or the promise's rejection.
    */
   async run(forMs: number): Promise<void>
   async run(until: () => boolean, maxMs?: number): Promise<void>
@@ -169,7 +176,7 @@ export class SimWorld {
       return undefined
     }
     const deadlineMs = this.nowMs + maxMs
-    const late = (): SepiolaError => new SepiolaError('ETIMEDOUT', `not within ${maxMs} ms of virtual time`)
+    const late = (): SepiolaError => new SepiolaError('ETIMEDOUT', `timed out after ${maxMs} ms of virtual time`)
     if (typeof until === 'function') {
       if (!(await this.scheduler.drive(until, deadlineMs))) throw late()
       return undefined
@@ -183,17 +190,17 @@ export class SimWorld {
     return until
   }
 
-  /** For the test's own scripts while `run` drives: resolves after so much virtual time. */
+  /** Resolves after this much virtual time. It is for the test's own code, while `run` is driving the world. */
   sleep(ms: number): Promise<void> {
     return new Promise((resolve) => this.scheduler.after(ms, undefined, 'world', resolve))
   }
 
   // --- processes ---
 
-  /** Starts a life of a process on the machine of its name. The disk is what the last life left. */
+  /** Starts a process on the machine with the same name, and returns its Env. The disk is as the previous incarnation left it. */
   process(name: string, options: ProcessOptions = {}): Env {
     checkOptions(options, { clockSkewMs: 'number', clockDriftPpm: 'number' })
-    assert(!this.#lives.has(name), `${name} lives already`)
+    assert(!this.#lives.has(name), `${name} is already running`)
     const count = (this.#lifeCount.get(name) ?? 0) + 1
     this.#lifeCount.set(name, count)
     const life: SimLife = {
@@ -230,16 +237,16 @@ export class SimWorld {
     }
     return machine
   }
-  /** Gives a process (before it starts) a disk, such as another machine's copy. */
+  /** Sets the disk of a process that is not running, for example to a copy of another machine's disk. */
   setStorage(name: string, storage: SimStorage): void {
-    assert(!this.#lives.has(name), `${name} lives`)
+    assert(!this.#lives.has(name), `cannot replace the storage of ${name} while it is running`)
     this.#machines.set(name, new SimMachine(storage, { ...this.#diskConfig }))
   }
   onDeath(watcher: (process: string) => void): void {
     this.#deathWatchers.add(watcher)
   }
 
-  /** Ends a life between two of its steps. Nothing of it runs again: no promise of its Env settles any more. */
+  /** Kills a process between two of its events. None of its code runs again, and no promise from its Env settles. */
   kill(name: string, options: KillOptions = {}): void {
     checkOptions(options, { powerLoss: 'boolean', tear: 'boolean' })
     const { powerLoss = true, tear = true } = options
@@ -256,7 +263,7 @@ export class SimWorld {
     if (powerLoss) storage.crash({ random: this.#diskRandom, tear })
     for (const watcher of this.#deathWatchers) watcher(name)
   }
-  /** A process ends by itself: it says its last words, and the operating system sends what it can of them. */
+  /** Exits a process normally. Its exit callbacks run, and the operating system sends as much of its buffered data as it can. */
   exit(name: string): void {
     const life = this.#lives.get(name)
     if (!life) return
@@ -264,13 +271,13 @@ export class SimWorld {
     this.network.flush(life)
     this.kill(name, { powerLoss: false })
   }
-  /** Half of the processes run on one machine, whose daemons know of one another's ends; which half hangs on the seed. */
+  /** Half of the processes, chosen by the seed, count as sharing one machine, so they can detect each other's exits. */
   #isGone(asker: string, name: string): boolean {
     const [process = ''] = name.split('#')
     const isNear = (one: string): boolean => new SimRandom(this.seed, `machine of ${one}`).chance(0.5)
     return this.#lives.get(process)?.name !== name && isNear(asker) && isNear(process)
   }
-  /** SIGSTOP: nothing of it runs; its connections stay open and fill up. */
+  /** Pauses a process, like SIGSTOP. Its connections stay open and fill up. */
   pause(name: string): void {
     const life = this.#lives.get(name)
     if (life) life.paused = true
@@ -282,16 +289,16 @@ export class SimWorld {
     this.scheduler.release(life)
   }
 
-  /** Its wall clock is set forward or back. The monotonic one goes on. */
+  /** Moves a process's wall clock forward or back. Its monotonic clock is not affected. */
   jumpClock(name: string, ms: number): void {
     const life = this.#lives.get(name)
     if (life) life.skewMs += ms
   }
-  /** How far its wall clock is ahead. */
+  /** Returns how far a process's wall clock is ahead. */
   clockSkewMs(name: string): number {
     return this.#lives.get(name)?.skewMs ?? 0
   }
-  /** From now on its monotonic clock runs at another rate. */
+  /** Changes the rate of a process's monotonic clock from now on. */
   setDrift(name: string, ppm: number): void {
     const life = this.#lives.get(name)
     if (!life) return
@@ -304,7 +311,10 @@ export class SimWorld {
 
   // --- links ---
 
-  /** Only processes in the same group reach one another; processes in no group reach everyone. Replaces what was cut before. */
+  /**
+   * Partitions the network. Processes in different groups cannot reach each other, and a process in no group reaches all others. This
+   * replaces all earlier cuts.
+   */
   partition(groups: readonly (readonly string[])[]): void {
     const cuts: [string, string][] = []
     for (const group of groups) {
@@ -312,7 +322,7 @@ export class SimWorld {
     }
     this.cutLinks(cuts)
   }
-  /** Cuts single directions: what `from` sends does not reach `to`. Replaces what was cut before. */
+  /** Cuts links in one direction, so that data from `from` does not reach `to`. This replaces all earlier cuts. */
   cutLinks(links: readonly (readonly [from: string, to: string])[]): void {
     this.network.cutLinks(links.map(([from, to]) => `${from}>${to}`))
   }
@@ -320,7 +330,7 @@ export class SimWorld {
     this.network.cutLinks([])
   }
 
-  // --- the ports of one life ---
+  // --- the Env of one incarnation ---
 
   #traceId(process: string): number {
     const known = this.#traceIds.get(process) ?? this.#traceIds.size + 1
@@ -328,7 +338,7 @@ export class SimWorld {
     return known
   }
 
-  /** A site is in use or not for the whole run, at a rate that is its own. */
+  /** A site is enabled or disabled for the whole run, and has its own rate. */
   #rareRate(site: string): number {
     let rate = this.#rareRates.get(site)
     if (rate === undefined) {
@@ -364,7 +374,7 @@ export class SimWorld {
       },
       timers: {
         after: (delayMs, callback) => {
-          // As libuv: whole milliseconds, and never at once.
+          // As in libuv, delays are whole milliseconds and at least 1 ms.
           const event = scheduler.after(Math.max(1, Math.trunc(delayMs) || 1) / life.drift, life, 'timer', callback)
           return {
             cancel: () => {
@@ -428,7 +438,7 @@ export class SimWorld {
             machine.lastWritePoint = op
             if (machine.writePoints === machine.crashAtPoint) {
               machine.crashAtPoint = undefined
-              // The caller's turn may still run on; nothing it asks for from here on happens.
+              // The caller's turn may continue, but none of its further requests takes effect.
               this.kill(life.process, machine.crashOptions)
               return
             }

@@ -95,7 +95,7 @@ describe('options', () => {
   })
   test('a fractional count or size is refused, and rounded down where it was stored', () => {
     const name = 'rgw_obj_stripe_size_bytes'
-    expect(() => parseOption(name, '65536.5')).toThrow('takes a whole number, not 65536.5')
+    expect(() => parseOption(name, '65536.5')).toThrow('must be a whole number, not 65536.5')
     expect(() => new Options().set(name, 65_536.5, 'override')).toThrow(OptionError)
     const options = new Options({ osd_max_backfills: 2.5 })
     options.configure({ [name]: '65536.5' }, expect.unreachable)

@@ -35,12 +35,12 @@ test('a stopped one is named with what starts it, an absent one with what makes 
   await expect(Rados.connect({ dir, timeoutMs })).rejects.toMatchObject({
     name: 'RadosError',
     code: 'ESHUTDOWN',
-    message: `the cluster in ${dir} is not running: 'sepiola up --dir ${dir}' starts it`,
+    message: `the cluster in ${dir} is not running: start it with 'sepiola up --dir ${dir}'`,
   })
   await expect(Rados.connect({ dir: parent, timeoutMs })).rejects.toMatchObject({
     name: 'RadosError',
     code: 'ENOENT',
-    message: expect.stringContaining(`no cluster in ${parent}: start one with 'sepiola up --dir ${parent}'`),
+    message: expect.stringContaining(`no cluster in ${parent}: create one with 'sepiola up --dir ${parent}'`),
   })
   await expect(Rados.connect({ dir, name: 'client.nobody', timeoutMs })).rejects.toMatchObject({
     code: 'ENOENT',

@@ -70,7 +70,10 @@ describe("an ordered store's logs", () => {
       const at = random.below(Math.floor(content.length * 0.8))
       content[at] = (content[at] as number) ^ (1 << random.below(8))
       writeFileSync(log, content)
-      await expect(keysOf(path)).rejects.toMatchObject({ code: 'EIO', message: expect.stringMatching(/had been durable.*\.log/) })
+      await expect(keysOf(path)).rejects.toMatchObject({
+        code: 'EIO',
+        message: expect.stringMatching(/committed changes are missing.*\.log/),
+      })
       await expect(keysOf(path)).rejects.toMatchObject({ code: 'EIO' })
       const told: string[] = []
       const left = await keysOf(path, { onDamage: (what) => told.push(what) })

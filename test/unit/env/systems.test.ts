@@ -71,7 +71,7 @@ describe('macOS', () => {
   test('the path of a socket is refused where the system would cut it off', () => {
     const path = `/${'ü'.repeat(52)}`
     expect(socketPath(path, 'linux')).toBe(path)
-    expect(() => socketPath(path, 'macos')).toThrow('this system takes 103 bytes')
+    expect(() => socketPath(path, 'macos')).toThrow('the limit on this system is 103 bytes')
   })
 })
 
@@ -127,12 +127,12 @@ describe('Windows', () => {
 
   test('names that would be another file are refused, and so is a socket that is no pipe', () => {
     for (const name of ['..\\up', 'a:b', 'NUL.txt', 'a.', 'a?']) {
-      expect(() => localName(name, 'windows')).toThrow('Windows has no file name such as')
+      expect(() => localName(name, 'windows')).toThrow('is not a valid file name on Windows')
       expect(localName(name, 'linux')).toBe(name)
     }
     expect(localName('console ü.txt', 'windows')).toBe('console ü.txt')
     expect(socketPath('\\\\.\\pipe\\disk', 'windows')).toBe('\\\\.\\pipe\\disk')
-    expect(() => socketPath('disk.sock', 'windows')).toThrow('name a pipe')
+    expect(() => socketPath('disk.sock', 'windows')).toThrow('use a pipe')
   })
 
   test('a command is found by PATHEXT, and a .cmd file is run by cmd with its arguments as text', () => {
@@ -142,7 +142,7 @@ describe('Windows', () => {
     expect(launch('go', 'a&b')).toEqual({ program: 'C:\\go\\go.EXE', args: ['a&b'], verbatim: false })
     expect(launch('npm', 'a&b', 'c\\').args).toEqual(['/d', '/s', '/c', '"C:\\my^ tools\\npm.CMD ^^^"a^^^&b^^^" ^^^"c\\\\^^^""'])
     expect(launch('none.cmd').program).toBe('none.cmd')
-    expect(() => launch('npm', 'a\nb')).toThrow('several lines')
+    expect(() => launch('npm', 'a\nb')).toThrow('contains a line break')
   })
 
   test("advice is in the words of the user's shell", () => {

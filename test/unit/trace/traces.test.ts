@@ -144,5 +144,5 @@ test("OpenTelemetry's variables name the collector and the ratio, or switch trac
 })
 
 test('an endpoint that is no URL is refused', () => {
-  expect(() => new Options({ [ENDPOINT]: 'localhost:4318' })).toThrow('takes a URL')
+  expect(() => new Options({ [ENDPOINT]: 'localhost:4318' })).toThrow('must be a URL')
 })

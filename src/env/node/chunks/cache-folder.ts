@@ -1,5 +1,5 @@
-// The place of compiled code: a folder of the user's own within the installed package, with which it goes. Whoever could write there could run
-// code as the user.
+// The folder of the compiled-code cache. It is inside the installed package, so it is removed with the package. It must be private to the
+// user, because write access to it allows running code as that user.
 import { lstatSync, mkdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { removeFile, surveyFolder } from '../removal.ts'
@@ -9,10 +9,10 @@ const OTHERS_MAY_WRITE = 0o022
 const CACHE_FILES = { files: /^[\w.-]+-[0-9a-f]{1,8}(\.\d+\.\d+)?$/ }
 const KEPT_MS = 14 * 24 * 3600_000
 
-/** It follows the variables of Node's own compile cache. undefined: there is none, or none that can be trusted. */
+/** Returns the cache folder, honouring the variables of Node's own compile cache. Returns undefined if there is no trustworthy folder. */
 export function cacheFolder(variables: NodeJS.ProcessEnv, packageRoot: string): string | undefined {
   if (variables['NODE_DISABLE_COMPILE_CACHE']) return undefined
-  // Windows has none.
+  // Windows has no uid.
   const user = process.geteuid?.()
   try {
     const folder = join(
@@ -27,7 +27,10 @@ export function cacheFolder(variables: NodeJS.ProcessEnv, packageRoot: string): 
   }
 }
 
-/** Each installation and version of Node has files of its own, and nobody tells when one is gone. Those still in use are written again. */
+/**
+ * Removes old cache files. Each installation and Node version has its own files, and nothing signals when they become unused. A file that
+ * is still needed is written again.
+ */
 export function removeOld(folder: string): void {
   for (const path of surveyFolder(folder, CACHE_FILES).files) if (Date.now() - lstatSync(path).mtimeMs > KEPT_MS) removeFile(path)
 }

@@ -1,7 +1,9 @@
-// Keeps the code that V8 has compiled of chunks, for the next process of the same kind. Node's own cache is made as a file is loaded, when hardly a
-// function has been compiled; this one when they have run. A cache that is missing, damaged, or of other sources or settings only costs time.
+// A cache of the code that V8 has compiled for chunks, for the next process of the same kind. Node's own cache is created at load time,
+// when few functions have been compiled. This cache is written after they have run. A cache that is missing, damaged or outdated only costs
+// time.
 //
-// The file:  CRC-32 of the rest, length of the index (4 bytes each) | index, JSON: [chunk, CRC-32 of its source, length of its code][] | the codes
+// File format:  CRC-32 of the rest, length of the index (4 bytes each) | index, JSON: [chunk, CRC-32 of its source, length of its code][] |
+// the code
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { dirname } from 'node:path'
 import { Script } from 'node:vm'
@@ -29,7 +31,7 @@ function readCodes(path: string): Map<string, Code> {
       at += length
     }
   } catch {
-    // There is none yet.
+    // There is no cache yet.
   }
   return codes
 }
@@ -39,7 +41,7 @@ function writeCodes(path: string, codes: readonly (readonly [string, Code])[]): 
   const file = Buffer.concat([Buffer.alloc(HEAD_BYTES), index, ...codes.map(([, { bytes }]) => bytes)])
   file.writeUInt32LE(index.length, 4)
   file.writeUInt32LE(crc32(file.subarray(4)), 0)
-  // Others of the kind write it at the same time.
+  // Other processes of the same kind may be writing it concurrently.
   const own = `${path}.${process.pid}.${process.hrtime.bigint()}`
   try {
     try {
@@ -55,7 +57,7 @@ function writeCodes(path: string, codes: readonly (readonly [string, Code])[]): 
 }
 
 export class CodeCache {
-  /** undefined: it is not open, and chunks are compiled from their sources. */
+  /** Undefined while the cache is closed, in which case chunks are compiled from source. */
   #path: string | undefined
   #codes = new Map<string, Code>()
   readonly #compiled = new Map<string, { readonly sourceSum: number; readonly script: Script }>()
@@ -66,7 +68,7 @@ export class CodeCache {
     this.#codes = readCodes(path)
   }
 
-  /** @param url names it in stack traces. */
+  /** @param url the chunk's name in stack traces. */
   compile(chunk: string, url: string): Script {
     const source = readFileSync(chunk)
     const sourceSum = crc32(source)
@@ -79,7 +81,7 @@ export class CodeCache {
     return script
   }
 
-  /** Writes the file anew if it lacked a chunk, with all that has been compiled by now. */
+  /** Rewrites the file with everything compiled so far, if any chunk was missing from it. */
   close(): void {
     if (this.#path !== undefined && this.#hasMissed) {
       for (const [chunk, { sourceSum, script }] of this.#compiled) this.#codes.set(chunk, { sourceSum, bytes: script.createCachedData() })

@@ -1,4 +1,4 @@
-// Runs the chunks of the build in place of Node's loader of modules.
+// The linker that runs the chunks of the build instead of Node's module loader.
 import { createRequire } from 'node:module'
 import { dirname, join } from 'node:path'
 import { pathToFileURL } from 'node:url'
@@ -6,8 +6,8 @@ import type { CodeCache } from './code-cache.ts'
 import type { ChunkBody, Exports } from './script.ts'
 
 /**
- * Each chunk runs once, after those that it imports. Other modules, such as a user's object classes, are Node's to load.
- * @returns what runs a chunk and gives its exports. `packages` are those that this chunk itself imports, by name.
+ * Each chunk runs once, after the chunks that it imports. Node loads all other modules, such as a user's object classes.
+ * @returns a function that runs a chunk and returns its exports. `packages` holds the packages that the chunk imports, by name.
  */
 export function linker(cache: CodeCache): (chunk: string, packages?: Readonly<Record<string, Exports>>) => Exports {
   const linked = new Map<string, Exports>()

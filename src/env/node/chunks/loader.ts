@@ -1,4 +1,5 @@
-// dist/loader.js, through which the command and every export of the package get their chunks. A process has it once, and so each chunk once.
+// dist/loader.js, through which the command and every export of the package load their chunks. A process has one loader, so it loads each
+// chunk once.
 
 import module from 'node:module'
 import { join } from 'node:path'
@@ -16,13 +17,13 @@ const cache = new CodeCache()
 const link = linker(cache)
 let isCached = false
 
-/** @param kind processes of one kind run the same code, and share a file. */
+/** @param kind processes of the same kind run the same code and share a cache file. */
 function useCache(kind: string): void {
   if (isCached || thisRuntime.name !== 'Node') return
   isCached = true
   const folder = cacheFolder(process.env, fileURLToPath(new URL('..', import.meta.url)))
   if (folder === undefined) return
-  // The tag is of V8's version and flags.
+  // The tag depends on V8's version and flags.
   cache.open(join(folder, `${kind}-${crc32(`${import.meta.url} ${process.version} ${cachedDataVersionTag()}`).toString(16)}`))
   process.once(KEEP_CODE, () => cache.close())
 }
@@ -40,10 +41,10 @@ function mainLoader(): { library: Library; cachedLibrary: Library } | undefined 
   return main.process.getBuiltinModule('node:module').createRequire(path)(path)
 }
 
-/** An export of the package that leaves nothing on the disk. */
+/** Loads an export of the package without writing a cache to disk. */
 export const library: Library = (chunk, packages) => mainLoader()?.library(chunk, packages) ?? link(fileURLToPath(chunk.href), packages)
 
-/** An export that starts clusters: its code is kept once one has started. */
+/** Loads an export that starts clusters. Its compiled code is cached once a cluster has started. */
 export const cachedLibrary: Library = (chunk, packages) => {
   const main = mainLoader()
   if (main) return main.cachedLibrary(chunk, packages)

@@ -1,9 +1,9 @@
-// Turns a chunk of the build, an ES module, into a script: only of scripts does Node give out the code that V8 has compiled while they ran.
-// It knows the few forms that the build writes, and scripts/build-entries.ts checks that a chunk has no others. Every line keeps its number.
+// Converts a chunk of the build from an ES module to a script, because Node exposes V8's lazily compiled code only for scripts. It supports
+// only the forms that the build emits, which scripts/build-entries.ts verifies. Line numbers are preserved.
 
 export type Exports = Readonly<Record<string, unknown>>
 
-/** What stands in for the syntax of modules. */
+/** The replacements for module syntax. */
 export interface ModuleScope {
   readonly url: string
   require(name: string): unknown
@@ -15,7 +15,7 @@ export interface ModuleScope {
 /** The value of the script. */
 export type ChunkBody = (scope: ModuleScope) => Exports
 
-/** The first line of every chunk. No import, which a browser could not follow: in the laboratory `process` is a stand-in. */
+/** The first line of every chunk. It avoids an import, which a browser could not resolve. In the dashboard's lab, `process` is a stub. */
 export const FIRST_LINE = "const require = globalThis.process.getBuiltinModule('node:module').createRequire(import.meta.url);"
 
 const IMPORT = /import (?:\{([^}]*)\} from )?("[^"]+");\n/y
@@ -37,5 +37,5 @@ export function asScript(chunk: string): string {
   return `${head}${body.replace(IN_BODY, (word) => (word === 'import' ? '$module.import' : '$module'))}return {${names}} })`
 }
 
-/** An event of `process`, by which a chunk tells the loader to keep what has been compiled by now. */
+/** The `process` event with which a chunk asks the loader to save the code compiled so far. */
 export const KEEP_CODE = 'sepiola:keep-code'

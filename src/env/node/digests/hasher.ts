@@ -1,5 +1,5 @@
-// One thread that hashes, as the main thread sees it. Bytes are copied into one batch while the thread works on the one before: so the more
-// there is to do, the more messages a batch has, which the thread hashes side by side. A message whose sender is slow holds up no other.
+// The main thread's handle to one hashing thread. Bytes are copied into a batch while the thread works on the previous batch. Under load a
+// batch therefore holds more messages, which the thread hashes in parallel lanes. A message from a slow sender does not delay the others.
 import { setImmediate } from 'node:timers'
 import type { Worker } from 'node:worker_threads'
 import { md5Wasm, SepiolaError } from '../../../base/mod.ts'
@@ -7,37 +7,37 @@ import type { Digested, RunningDigests } from '../../types.ts'
 import { type Batch, type BatchReply, hashInThread, type Step } from './thread.ts'
 
 const BATCH_BYTES_MAX = 8 << 20
-/** Unless a digest is waited for, a batch leaves when it has so much for each message that is open. */
+/** Unless a digest is awaited, a batch is sent when it holds this many bytes per open message. */
 const BATCH_BYTES_EACH = 512 << 10
-/** And at the latest with so many steps, however few bytes they bring. */
+/** A batch is also sent when it has this many steps, regardless of its size. */
 const BATCH_STEPS = 1024
 
 export class Hasher {
-  /** False: the thread could not be started. */
+  /** Resolves to false if the thread could not be started. */
   readonly ready: Promise<boolean>
-  /** Messages that have begun and are neither hashed nor dropped. */
+  /** The number of messages that have begun and are neither finished nor dropped. */
   open = 0
-  /** Set once the thread has ended. */
+  /** Set once the thread has exited. */
   failure: Error | undefined
   readonly #worker: Worker
   readonly #onIdle: () => void
   readonly #digests = new Map<number, PromiseWithResolvers<Digested>>()
   #lastId = 0
-  /** The batch that gathers, and the part of the memory that it has filled. */
+  /** The batch being collected, and the filled part of its memory. */
   #steps: Step[] = []
   #memory = new Uint8Array(BATCH_BYTES_MAX)
   #filled = 0
-  /** The other batch's memory; undefined while the thread has it. */
+  /** The other batch's memory. Undefined while the thread has it. */
   #spare: ArrayBuffer | undefined
   #isAwaited = false
   #isDue = false
-  /** For those who wait for room in the next batch. */
+  /** Resolves when the next batch has free space. */
   #spaceAvailable: PromiseWithResolvers<void> | undefined
 
-  /** @param onIdle called whenever no message is open any more. @throws where threads are not to be had. */
+  /** @param onIdle called whenever the last open message is closed. @throws if threads are not available. */
   constructor(onIdle: () => void) {
     this.#onIdle = onIdle
-    // Without what the program was told to load first, or how to read its own text.
+    // The thread must not inherit the program's preloaded modules or input type.
     const { Worker } = process.getBuiltinModule('node:worker_threads')
     const worker = new Worker(`(${hashInThread})()`, { eval: true, workerData: md5Wasm, execArgv: [], env: {} })
     this.#worker = worker
@@ -52,7 +52,7 @@ export class Hasher {
         this.#onReply(answer)
       })
     })
-    // The answer to this empty batch says that the thread is ready.
+    // The reply to this empty batch shows that the thread is ready.
     this.#post({ steps: [], memory: new ArrayBuffer(BATCH_BYTES_MAX) })
   }
 
@@ -93,7 +93,7 @@ export class Hasher {
     void this.#worker.terminate()
   }
 
-  /** @returns how many of the bytes found room. */
+  /** @returns the number of bytes that fitted into the batch. */
   #add(id: number, bytes: Uint8Array): number {
     const part = bytes.subarray(0, BATCH_BYTES_MAX - this.#filled)
     if (part.length === 0) return 0
@@ -108,7 +108,7 @@ export class Hasher {
     return this.#spaceAvailable.promise
   }
 
-  /** Sends the batch if its time has come, with what else this turn brings. */
+  /** Schedules the batch for sending if it is due. Steps added later in this turn are included. */
   #sendIfDue(): void {
     const spare = this.#spare
     if (!spare || this.#isDue) return
@@ -132,7 +132,7 @@ export class Hasher {
   }
 
   #post(batch: Batch): void {
-    // Somebody may wait for the answer and for nothing else.
+    // The reply may be the only thing that the program is waiting for.
     this.#worker.ref()
     this.#worker.postMessage(batch, [batch.memory])
   }
@@ -152,7 +152,7 @@ export class Hasher {
   }
 
   #fail(cause: unknown): void {
-    this.failure ??= new SepiolaError('EIO', 'the thread that hashes has ended', { cause })
+    this.failure ??= new SepiolaError('EIO', 'the hashing thread has exited', { cause })
     for (const { reject } of this.#digests.values()) reject(this.failure)
     this.#digests.clear()
     this.#spaceAvailable?.resolve()

@@ -1,6 +1,9 @@
-// The program of a thread that hashes: it takes batches of bytes, and answers each with the digests of the messages that ended in it.
+// The code of a hashing thread. It receives batches of bytes, and replies to each with the digests of the messages that ended in it.
 
-/** Its memory moves to the thread, and comes back with the answer. Shared memory would not do: V8 copies into it and out of it five times as slowly. */
+/**
+ * A batch of steps. Its memory is transferred to the thread and returned with the reply. Shared memory is not used, because V8 copies to
+ * and from it five times more slowly.
+ */
 export interface Batch {
   readonly steps: readonly Step[]
   readonly memory: ArrayBuffer
@@ -9,16 +12,17 @@ export interface BatchReply {
   readonly ended: readonly DigestResult[]
   readonly memory: ArrayBuffer
 }
-/** What happens to one message, in order. `bytes`: the next are at [from, to) of the batch's memory. */
+/** One step of a message. For `bytes`, the next bytes are at [from, to) of the batch's memory. */
 export type Step =
   | readonly [what: 'begin', id: number, withSha256: boolean]
   | readonly [what: 'bytes', id: number, from: number, to: number]
   | readonly [what: 'end' | 'drop', id: number]
-/** In hexadecimal. */
+/** The digests of a message, in hexadecimal. */
 export type DigestResult = readonly [id: number, md5: string, sha256: string | undefined]
 
 /**
- * Runs from its own text, so that no bundle has to carry a file for it: it uses nothing of this module. Its `workerData` is `assembly/md5.ts` in base64.
+ * The thread runs this function's source text, so that bundles need no separate file for it. It must not refer to anything else in this
+ * module. Its `workerData` is `assembly/md5.ts` in base64.
  */
 export function hashInThread(): void {
   interface Md5Module {
@@ -30,10 +34,10 @@ export function hashInThread(): void {
   interface Message {
     readonly state: Uint32Array
     readonly sha256: import('node:crypto').Hash | undefined
-    /** Not hashed yet; between batches less than a block. */
+    /** The bytes not yet hashed. Between batches this is less than a block. */
     queue: Uint8Array[]
     queued: number
-    /** Of the message, without MD5's padding. */
+    /** The length of the message, without MD5's padding. */
     length: number
     hashed: number
   }
@@ -67,7 +71,7 @@ export function hashInThread(): void {
     add(message, padding)
   }
 
-  /** Moves a message's next bytes to this place in the module's memory. */
+  /** Moves a message's next bytes to this offset in the module's memory. */
   function take(message: Message, to: number, length: number): void {
     for (let at = 0; at < length; ) {
       const first = message.queue[0] as Uint8Array
@@ -80,7 +84,9 @@ export function hashInThread(): void {
     message.queued -= length
   }
 
-  /** As many blocks of each as all of them have, and as fit. SHA-256 reads them while they are in the processor's cache. */
+  /**
+   * Hashes the same number of blocks of each message, as many as are available and fit. SHA-256 reads them while they are in the CPU cache.
+   */
   function hashSome(some: readonly Message[]): void {
     const length = Math.min(laneBytes, ...some.map(({ queued }) => queued - (queued % BLOCK)))
     for (const [lane, message] of some.entries()) {
@@ -102,7 +108,7 @@ export function hashInThread(): void {
       if (left.length === 0) break
       hashSome(left.slice(0, LANES))
     }
-    // The batch's memory is about to leave.
+    // Copy the remainders, because the batch's memory is about to be transferred back.
     for (const message of touched) message.queue = message.queue.map((bytes) => bytes.slice())
   }
 

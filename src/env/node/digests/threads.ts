@@ -1,4 +1,4 @@
-// The Digests port on worker threads. They start when much is being hashed, end when nothing has been for a while, and keep no program alive.
+// The Digests interface on worker threads. Threads start under heavy hashing load, exit when idle, and do not keep the program alive.
 import { availableParallelism } from 'node:os'
 import { performance } from 'node:perf_hooks'
 import { clearTimeout, setTimeout } from 'node:timers'
@@ -6,23 +6,23 @@ import type { Digests, RunningDigests } from '../../types.ts'
 import { Hasher } from './hasher.ts'
 
 export interface ThreadLimits {
-  /** A shorter message is hashed sooner than it is handed over. */
+  /** The minimum message length. A shorter message is faster to hash than to hand over. */
   readonly lengthMin: number
-  /** A thread starts once so many bytes have come without a rest: its start costs about as much as hashing them. */
+  /** The first thread starts after this many bytes without an idle period. Starting it costs about as much as hashing them. */
   readonly startBytes: number
   readonly restMs: number
-  /** Another thread starts when each has so many messages. */
+  /** Another thread starts when each thread has this many open messages. */
   readonly messagesEach: number
-  /** Undefined: one for each core but the first, up to four. */
+  /** Default: the number of cores minus one, up to four. */
   readonly threadsMax?: number
 }
 const defaultLimits: ThreadLimits = { lengthMin: 256 << 10, startBytes: 16 << 20, restMs: 10_000, messagesEach: 8 }
 
 export class DigestThreads implements Digests {
   readonly #limits: ThreadLimits
-  /** With the timer that ends each. */
+  /** The threads, each with its idle timer. */
   readonly #hashers = new Map<Hasher, NodeJS.Timeout | undefined>()
-  /** What callers were left to hash since the last rest, and when last. */
+  /** The bytes that callers have hashed themselves since the last idle period, and the time of the last message. */
   #recent = { bytes: 0, atMs: 0 }
   #isRefused = false
 
@@ -71,7 +71,7 @@ export class DigestThreads implements Digests {
       })
       return hasher
     } catch {
-      // As under Node's permission model.
+      // Threads are unavailable, for example under Node's permission model.
       this.#isRefused = true
       return undefined
     }

@@ -1,16 +1,19 @@
-// Allows arenas (src/base/memory/arenas.ts) for as long as large data is read or written: a daemon that rests keeps none.
+// Enables arenas (src/base/memory/arenas.ts) while large data is being read or written, so that an idle daemon keeps none.
 import { readFileSync } from 'node:fs'
 import nodeTimers from 'node:timers'
 import { allowArenas, forbidArenas } from '../../../base/mod.ts'
 
-/** In place of those that are never given back. */
+/** The budget per second for replacing arenas that are never released. */
 const EACH_SECOND_BYTES = 8 << 20
-/** Long, for each page of a new one has to be fetched. They are let go before a daemon shrinks its heap (../heap.ts), which frees them. */
+/**
+ * The idle time before arenas are dropped. It is long, because each page of a new arena causes a page fault. It ends before a daemon
+ * shrinks its heap (../heap.ts), which frees them.
+ */
 const REST_SECONDS = 100
-/** Each takes some 8 GiB of addresses. Other WebAssembly cannot start once those are used up. */
+/** Each arena reserves about 8 GiB of address space. Other WebAssembly cannot start once that is exhausted. */
 const LIVING_MAX = 512
 
-/** By the texts of /proc/self/limits and /proc/self/maps: not under `ulimit -v`, nor on a kernel with fewer than 47 bits of addresses. */
+/** Decides from /proc/self/limits and /proc/self/maps. It is false under `ulimit -v`, and on a kernel with fewer than 47 address bits. */
 export const hasAmpleAddresses = (limits: string, maps: string): boolean =>
   /^Max address space +unlimited/m.test(limits) && Number.parseInt(/^(\w+)-.*\[stack\]$/m.exec(maps)?.[1] ?? '0', 16) >= 2 ** 46
 
@@ -59,5 +62,5 @@ export class ArenaAllowance {
   }
 }
 
-/** This process's. */
+/** The allowance of this process. */
 export const arenaAllowance = new ArenaAllowance(nodeTimers)

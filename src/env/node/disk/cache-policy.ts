@@ -1,18 +1,18 @@
-// The choice of which reads and writes go past the page cache. New pages for a fast stream cost more CPU than all else that is done to its data. Whatever
-// comes slowly stays in the cache: there it costs little, and spares a slow disk the reads.
+// The policy for which reads and writes bypass the page cache. For a fast stream, allocating new pages costs more CPU than all other
+// processing of its data. Slower traffic stays in the cache, where it is cheap and saves reads from a slow disk.
 import { DIRECT_UNIT } from './direct-file.ts'
 
-/** Less always goes through the cache. The file is remembered in regions of this size. */
+/** Smaller I/O always uses the cache. The file is tracked in regions of this size. */
 export const LARGE_BYTES = 512 << 10
-/** Large writes are a stream once they are so far ahead of this rate, 64 MiB a second. */
+/** Large writes count as a stream once they are this far ahead of a rate of 64 MiB per second. */
 const AHEAD_BYTES = 16 << 20
 const BYTES_PER_MS = (64 << 20) / 1000
-/** What was written past the cache comes into it with this read. Whoever asks so often will ask again. */
+/** Data that bypassed the cache is cached on its third read, because further reads are then likely. */
 const FETCHING_READ = 3
 
 const isLarge = (offset: number, length: number): boolean =>
   length >= LARGE_BYTES && offset % DIRECT_UNIT === 0 && length % DIRECT_UNIT === 0
-/** The first region that begins at this offset or behind it: large ranges that do not overlap never share one. */
+/** The first region that begins at or after this offset. Large ranges that do not overlap never share a region. */
 const regionFrom = (offset: number): number => Math.ceil(offset / LARGE_BYTES)
 
 export class CachePolicy {
@@ -20,7 +20,7 @@ export class CachePolicy {
   readonly #isAlways: boolean
   #aheadBytes = 0
   #lastMs = 0
-  /** By region, how many more reads bring it into the cache; 0: it is there, or nothing is known of it. */
+  /** By region, the number of reads left until it is cached. 0 means that it is cached or unknown. */
   #readsLeft = new Uint8Array(0)
 
   /** @param isAlways every large write counts as a stream. */
@@ -29,7 +29,7 @@ export class CachePolicy {
     this.#nowMs = nowMs
   }
 
-  /** Asked once for each write of bulk data. */
+  /** Must be called exactly once for each write of bulk data. */
   bypassesWrite(offset: number, length: number): boolean {
     if (!isLarge(offset, length)) return false
     const now = this.#nowMs()
@@ -47,7 +47,7 @@ export class CachePolicy {
     return isStream
   }
 
-  /** Asked once for each read. */
+  /** Must be called exactly once for each read. */
   bypassesRead(offset: number, length: number): boolean {
     const left = isLarge(offset, length) ? this.#readsLeft[regionFrom(offset)] : 0
     if (!left) return false
@@ -56,8 +56,9 @@ export class CachePolicy {
   }
 
   /**
-   * Asked for small reads. A region that has gone past the cache and is read in little pieces is fetched whole, once: that costs less than a dozen of them.
-   * @returns where the region begins, when its time has come.
+   * Called for small reads. An uncached region that is read in small pieces is prefetched once as a whole, which costs less than a dozen
+   * small reads.
+   * @returns the region's offset when it should be prefetched.
    */
   regionToFetch(offset: number): number | undefined {
     const region = Math.floor(offset / LARGE_BYTES)

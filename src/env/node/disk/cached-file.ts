@@ -1,5 +1,5 @@
-// A file through the page cache. Writes are positional and gathered (pwritev); `sync` is fdatasync, of which libuv makes F_FULLFSYNC on macOS and
-// FlushFileBuffers on Windows.
+// File I/O through the page cache. Writes use pwritev. `sync` is fdatasync, which libuv maps to F_FULLFSYNC on macOS and FlushFileBuffers
+// on Windows.
 import { close, fdatasync, fdatasyncSync, fstat, ftruncate, read, readSync, writev, writevSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
 import { promisify } from 'node:util'
@@ -10,11 +10,11 @@ import { LatencyEstimator } from './latency-estimator.ts'
 
 const fs = { close: promisify(close), fdatasync: promisify(fdatasync), fstat: promisify(fstat), ftruncate: promisify(ftruncate) }
 
-/** The most buffers one writev takes on Linux (IOV_MAX). */
+/** The maximum number of buffers per writev on Linux (IOV_MAX). */
 const IOV_MAX = 1024
-/** A write up to this size is a copy into the page cache: done on this thread, it costs less than its way to the pool and back. */
+/** A write up to this size is just a copy into the page cache, which is cheaper on this thread than through the thread pool. */
 const COPY_BYTES = 128 << 10
-/** Above these, reads and syncs are left to the pool. */
+/** If reads or syncs are slower than these limits, they go to the thread pool. */
 const QUICK_READ_MS = 0.2
 const QUICK_SYNC_MS = 1
 
@@ -30,7 +30,7 @@ export class CachedFile implements DiskFile {
   }
 
   read(offset: number, length: number): Promise<Uint8Array> {
-    // Not zeroed first: only what was read into it is handed out.
+    // The buffer is uninitialised, so only the part that was read is returned.
     const buffer = allocateForDisk(length)
     if (length <= COPY_BYTES && this.#reads.shouldRunInline()) {
       const begun = performance.now()
@@ -78,7 +78,7 @@ export class CachedFile implements DiskFile {
       writev(this.#fd, batch, at, (error, written) => (error ? reject(systemError(`writing ${this.#path}`, error)) : resolve(written)))
     })
   }
-  /** So much has been written to the file another way: its sync will not be a quick one. */
+  /** Records bytes that were written through another descriptor, so that the next sync is not assumed to be fast. */
   noteWritten(bytes: number): void {
     this.#unsyncedBytes += bytes
   }
@@ -98,14 +98,14 @@ export class CachedFile implements DiskFile {
     return guard(`truncating ${this.#path}`, fs.ftruncate(this.#fd, size))
   }
   async size(): Promise<number> {
-    return (await guard(`looking at ${this.#path}`, fs.fstat(this.#fd))).size
+    return (await guard(`checking the size of ${this.#path}`, fs.fstat(this.#fd))).size
   }
   close(): Promise<void> {
     return guard(`closing ${this.#path}`, fs.close(this.#fd))
   }
 }
 
-/** What is left of the chunks after a short write. */
+/** Returns the rest of the chunks after a short write. */
 function dropBytes(chunks: Uint8Array[], count: number): Uint8Array[] {
   let left = count
   let i = 0

@@ -1,5 +1,5 @@
-// A file past the page cache (O_DIRECT): the disk takes the bytes from this process's memory. That memory has to begin on a page, which no ordinary
-// buffer does, so data that lies in no arena passes through a few that all files share.
+// Direct file I/O (O_DIRECT), which bypasses the page cache. It needs page-aligned memory, which ordinary buffers are not, so data outside
+// an arena is copied through a few aligned buffers that all files share.
 import { close, constants, open, read, statfs, write } from 'node:fs'
 import { promisify } from 'node:util'
 import { guard, systemError } from '../errors.ts'
@@ -7,16 +7,16 @@ import { thisRuntime } from '../runtime.ts'
 
 const fs = { close: promisify(close), open: promisify(open), statfs: promisify(statfs) }
 
-/** Offsets and lengths are multiples of it. */
+/** Offsets and lengths must be multiples of this. */
 export const DIRECT_UNIT = 4096
-/** Of an aligned buffer. */
+/** The size of an aligned buffer. */
 export const ALIGNED_BYTES = 1 << 20
-/** One of libuv's four threads is left to syncs and LevelDB. */
+/** One of libuv's four threads stays free for syncs and LevelDB. */
 export const ALIGNED_BUFFERS = 3
-/** ext4 and XFS, as statfs calls them: both drop what the cache has of a range that is written past it, before the write and after. */
+/** The statfs types of ext4 and XFS. Both invalidate the cached pages of a range before and after a direct write to it. */
 const FILE_SYSTEMS = new Set([0xef53, 0x58465342])
 
-/** `read` and `write` take a part of an aligned buffer, and say how many bytes they moved: 0 where the system refuses the alignment. */
+/** `read` and `write` need aligned memory. They return the number of bytes transferred, or 0 if the system rejects the alignment. */
 export interface DirectFile {
   read(offset: number, into: Uint8Array): Promise<number>
   write(offset: number, from: Uint8Array): Promise<number>
@@ -27,10 +27,10 @@ const idle: Uint8Array[] = []
 const waiting: ((buffer: Uint8Array) => void)[] = []
 let made = 0
 
-/** Lends one, in the order of the calls. */
+/** Lends an aligned buffer. Callers are served in order. */
 export async function withAlignedBuffer<T>(use: (buffer: Uint8Array) => Promise<T>): Promise<T> {
   if (idle.length === 0 && made < ALIGNED_BUFFERS) {
-    // V8 maps whole pages for a buffer that can be resized.
+    // V8 maps whole pages for a resizable buffer.
     idle.push(new Uint8Array(new ArrayBuffer(ALIGNED_BYTES, { maxByteLength: ALIGNED_BYTES })))
     made++
   }
@@ -44,7 +44,7 @@ export async function withAlignedBuffer<T>(use: (buffer: Uint8Array) => Promise<
   }
 }
 
-/** undefined where the system, the runtime or the file system has no such way. */
+/** Returns undefined if the system, the runtime or the file system does not support direct I/O. */
 export async function openDirect(path: string): Promise<DirectFile | undefined> {
   if (thisRuntime.name !== 'Node' || !constants.O_DIRECT) return undefined
   const found = await fs.statfs(path).catch(() => undefined)

@@ -1,4 +1,4 @@
-// The Disk port on this machine's files.
+// The Disk interface on the local file system.
 
 import { constants, lstat, mkdir, open, readdir, stat, statfs } from 'node:fs'
 import { hostname } from 'node:os'
@@ -45,7 +45,7 @@ export const nodeDisk: Disk = {
       return { size: found.size, isDirectory: found.isDirectory(), ...(isLink && { isLink }) }
     } catch (cause) {
       if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return undefined
-      throw systemError(`looking at ${path}`, cause)
+      throw systemError(`checking ${path}`, cause)
     }
   },
   rename: (from, to) => guard(`renaming ${from}`, renameOver(from, to)),
@@ -53,8 +53,8 @@ export const nodeDisk: Disk = {
   removeTree: (path) => guard(`removing ${path}`, removeTree(path)),
   syncDirectory: (path) => guard(`syncing ${path}`, syncFolder(path)),
   async space(path) {
-    const found = await guard(`looking at ${path}`, fs.statfs(path))
-    const { dev } = await guard(`looking at ${path}`, fs.stat(path))
+    const found = await guard(`checking the free space of ${path}`, fs.statfs(path))
+    const { dev } = await guard(`checking ${path}`, fs.stat(path))
     return { totalBytes: found.blocks * found.bsize, freeBytes: found.bavail * found.bsize, fileSystem: `${thisBoot ?? hostname()}:${dev}` }
   },
   lock: takeLock,

@@ -1,11 +1,12 @@
-// Kinds of work that must not overlap. Any number of one kind run together; once another kind waits, it is next.
+// GroupLock: mutual exclusion between kinds of work. Any amount of work of one kind may run concurrently. Once another kind is waiting, it
+// goes next.
 
 export class GroupLock<Kind> {
   #kind: Kind | undefined
   #running = 0
   readonly #waiting: { readonly kind: Kind; readonly begin: () => void }[] = []
 
-  /** Begins the work in this call if nothing stands against it. */
+  /** Runs the work, starting synchronously if the lock allows it. */
   async take<T>(kind: Kind, work: () => Promise<T>): Promise<T> {
     if (this.#running > 0 && (kind !== this.#kind || this.#waiting.length > 0)) {
       await new Promise<void>((begin) => this.#waiting.push({ kind, begin }))

@@ -1,15 +1,15 @@
-// Makes disk calls on this thread for as long as the disk is quick. To hand a call to the thread pool and hear of its end costs two wake-ups of threads:
-// as much as a disk with a good cache takes for the call itself.
+// Decides whether to make disk calls on this thread, based on their recent latency. A call through the thread pool costs two thread
+// wake-ups, which is as much as the call itself on a disk with a good cache.
 
 const STEP = 1 / 16
-/** How far beyond the limit the estimate goes: so that a disk that is quick again is soon taken for quick. */
+/** The maximum by which the estimate exceeds the limit, so that it recovers soon when the disk is fast again. */
 const BEYOND = 4 * STEP
-/** Of the calls that go to the pool so many are made here, to see. */
+/** While calls go to the pool, every nth call is made on this thread as a probe. */
 const PROBE_EVERY = 32
 
 /**
- * Whether calls of one kind are quick: the median of those made on this thread. Not their mean: on a busy machine some wait long for a
- * processor, and would drive all that follow to the pool, which needs more of it.
+ * Estimates the median latency of one kind of call on this thread. The mean is unsuitable: on a busy machine a few calls wait long for a
+ * CPU, and would push all later calls to the pool, which needs even more CPU.
  */
 export class LatencyEstimator {
   readonly #limitMs: number
@@ -23,7 +23,7 @@ export class LatencyEstimator {
   shouldRunInline(): boolean {
     return this.#medianMs <= this.#limitMs || ++this.#elsewhere % PROBE_EVERY === 0
   }
-  /** One has been made on this thread. */
+  /** Records the duration of a call made on this thread. */
   record(ms: number): void {
     const step = ms > this.#medianMs ? STEP : -STEP
     this.#medianMs = Math.min(Math.max(0, this.#medianMs + step * this.#limitMs), (1 + BEYOND) * this.#limitMs)

@@ -1,7 +1,8 @@
-// A file whose streams of bulk data go past the page cache (cache-policy.ts). One sync covers both ways: it is the file's, not a descriptor's.
+// A file whose streams of bulk data bypass the page cache (cache-policy.ts). One sync covers both paths, because it applies to the file
+// rather than to a descriptor.
 //
-// Writes into the cache take turns with all that goes past it. Linux cannot drop a stale page that is dirty, and where it prevents that by a lock,
-// a small write would hold the event loop until the disk has done a large one.
+// Cached writes never overlap with direct I/O. Linux cannot invalidate a stale page that is dirty. Where it prevents that with a lock, a
+// small write would block the event loop until a large write has reached the disk.
 import { performance } from 'node:perf_hooks'
 import {
   ARENA_BYTES_MIN,
@@ -27,7 +28,9 @@ export class StreamingFile implements DiskFile {
   readonly #direct: DirectFile
   readonly #policy: CachePolicy
   readonly #lock = new GroupLock<'cached' | 'direct' | 'closing'>()
-  /** Large reads and writes under way. They may wait for a buffer, and their descriptor must not be another file's by then. */
+  /**
+   * The large reads and writes in flight. They may be waiting for a buffer, so their descriptor must not be closed and reused meanwhile.
+   */
   readonly #streaming = new Set<Promise<unknown>>()
 
   constructor(
@@ -45,7 +48,7 @@ export class StreamingFile implements DiskFile {
     else if (this.#streaming.size < ALIGNED_BUFFERS) this.#fetch(this.#policy.regionToFetch(offset))
     return this.#policy.bypassesRead(offset, length) ? this.#stream(this.#readDirect(offset, length)) : this.#cached.read(offset, length)
   }
-  /** Into the cache. Whoever needs the bytes hears of an error. */
+  /** Prefetches a region into the cache. Errors are left to the read that needs the bytes. */
   #fetch(region: number | undefined): void {
     if (region === undefined) return
     const fetched = this.#stream(this.#cached.read(region, LARGE_BYTES))
@@ -80,7 +83,7 @@ export class StreamingFile implements DiskFile {
       return this.#lock.take('direct', () => this.#direct.write(offset + at, own ?? buffer))
     })
     this.#cached.noteWritten(chunksLength(chunks))
-    // The other way does it, or says what stands against it.
+    // The cached path either completes the write or reports the error.
     if (!isWhole) await this.#writeCached(offset, chunks)
   }
 
@@ -104,14 +107,14 @@ export class StreamingFile implements DiskFile {
   }
 }
 
-/** What the disk moves in one call. */
+/** The data of one system call. */
 interface Piece {
   readonly at: number
   readonly length: number
-  /** Its bytes, where they are aligned as they lie. */
+  /** The piece's own bytes, if they are already aligned. */
   readonly own: Uint8Array | undefined
 }
-/** A small write waits for no more than a few of these. */
+/** The maximum piece size. A small write waits for at most a few such pieces. */
 const OWN_BYTES_MAX = 4 << 20
 
 function* piecesOf(chunks: Chunks): Generator<Piece> {
@@ -126,8 +129,9 @@ function* piecesOf(chunks: Chunks): Generator<Piece> {
 }
 
 /**
- * Each piece has an aligned buffer meanwhile, needed or not: that bounds the calls under way.
- * @param move says how many bytes it has moved. @returns whether all have been.
+ * Each piece holds an aligned buffer, even if it needs none, which bounds the calls in flight.
+ * @param move returns the number of bytes transferred.
+ * @returns whether all bytes were transferred.
  */
 async function inPieces(chunks: Chunks, move: (piece: Piece, buffer: Uint8Array) => Promise<number>): Promise<boolean> {
   let isWhole = true

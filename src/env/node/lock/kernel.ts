@@ -73,7 +73,7 @@ export function openLocked(path: string, kind: LockKind): LockAttempt {
   return 'unsupported'
 }
 
-/** Whether a process holds the exclusive lock. undefined: the system cannot tell. */
+/** Whether a process holds the exclusive lock. Returns undefined if the system cannot report that. */
 export function isLocked(path: string): boolean | undefined {
   const attempt = openLocked(path, 'shared')
   if (typeof attempt === 'number') closeSync(attempt)

@@ -43,7 +43,7 @@ function inTurn<T>(work: () => Promise<T>): Promise<T> {
   return done
 }
 
-/** @param ifFree is called with the store's real path, before any other probe runs. */
+/** @param ifFree called with the store's real path, before any other probe runs. */
 async function staysOpen(store: string, ifFree: (realPath: string) => void): Promise<boolean> {
   const realPath = realpathSync(store)
   const isOpen = async (): Promise<boolean> => {
@@ -58,7 +58,10 @@ async function staysOpen(store: string, ifFree: (realPath: string) => void): Pro
 /** Whether any process, in any container, has the LevelDB store in this folder open. */
 export const isStoreOpen = async (store: string): Promise<boolean> => existsSync(store) && staysOpen(store, () => {})
 
-/** To be called before anything reads or repairs the files of a store. @returns a function to call once it is closed; undefined: it is open elsewhere. */
+/**
+ * Call this before reading or repairing a store's files. @returns a function to call once the store is closed, or undefined if it is open
+ * elsewhere.
+ */
 export async function reserveStore(store: string): Promise<(() => void) | undefined> {
   let release: (() => void) | undefined
   await staysOpen(store, (realPath) => {

@@ -48,7 +48,9 @@ function isAt(path: string, identity: string | undefined): boolean {
 const recordFor = (fd: number): string =>
   `${process.pid} ${thisProcess().startTime} ${pidNamespace} ${identityOfOpen(fd)} ${randomUUID()}\n`
 
-/** By path. A holder that has exited stays in the file, and asking the kernel about it again costs a process. */
+/**
+ * The last record seen released, by path. A holder that has exited stays in the file, and querying the kernel again would cost a process.
+ */
 const lastReleased = new Map<string, string>()
 
 /** @param askKernel false when the caller has the kernel's lock itself. */
@@ -69,7 +71,7 @@ function holderOf(path: string, askKernel: boolean): LockHolder | undefined {
     return undefined // There is no such file, or it belongs to another user.
   }
 }
-/** The process that holds a lock. undefined: the lock is free. */
+/** Returns the process that holds a lock, or undefined if the lock is free. */
 export const lockHolder = (path: string): LockHolder | undefined => holderOf(path, true)
 
 const RECORD_BYTES_MAX = 256
@@ -109,7 +111,7 @@ function tryLock(path: string): (() => void) | undefined {
   }
 }
 
-/** The file appears complete: it is written aside and linked into place, which fails if the name exists. */
+/** Creates the lock file atomically: it is written under another name and then linked into place, which fails if the name exists. */
 function tryLink(path: string): (() => void) | undefined {
   const aside = `${path}.${randomUUID()}`
   const fd = openSync(aside, 'wx', 0o600)
@@ -137,7 +139,7 @@ export function describeHolder(holder: LockHolder | undefined): string {
 /** @throws SepiolaError EBUSY, EEXIST (another file has that name), and the errors of the file system. */
 export async function takeLock(path: string): Promise<HeldLock> {
   if (!mayBeLockFile(path) && !isLockOfOsd(path))
-    throw new SepiolaError('EEXIST', `${path} is not a lock file of Sepiola, which needs that name. Move it away, then try again.`)
+    throw new SepiolaError('EEXIST', `${path} is not a Sepiola lock file, but Sepiola needs that name. Move it away, then try again.`)
   for (let attempt = 1; ; attempt++) {
     let release: (() => void) | undefined
     try {

@@ -1,4 +1,4 @@
-// Starts a script in a process that outlives this one and its terminal, on the runtime that runs this one.
+// Starts a script on the current runtime, in a process that outlives this process and its terminal.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { constants } from 'node:os'
@@ -8,21 +8,21 @@ import { thisSystem } from '../system.ts'
 export interface BackgroundOptions {
   /** The script and its arguments. */
   readonly args: readonly string[]
-  /** Left out where the runtime is not Node. */
+  /** Ignored if the runtime is not Node. */
   readonly nodeOptions: readonly string[]
   readonly env: NodeJS.ProcessEnv
-  /** Takes standard output and error. */
+  /** The descriptor for standard output and standard error. */
   readonly log: number
-  /** Shown by `ps` for the shell that waits for it. */
+  /** The name that `ps` shows for the wrapper shell. */
   readonly name: string
-  /** Gets the exit status if a signal ends it, whoever started it and is gone by then. Not on Windows. */
+  /** The file that receives the exit status if a signal kills the process, even after the parent has exited. Not supported on Windows. */
   readonly note: string
 }
 
 const SHELL = '/bin/sh'
 const NOTE_SIGNAL = 'umask 077; note=$1; shift; "$@"; status=$?; [ $status -le 128 ] || echo $status > "$note"; exit $status'
 
-/** It can send messages until it is disconnected. `giveUp` ends it, in order where that can be. */
+/** The child can send IPC messages until it is disconnected. `giveUp` stops it, gracefully if possible. */
 export function startInBackground({ args, nodeOptions, env, log, name, note }: BackgroundOptions): { child: ChildProcess; giveUp(): void } {
   const command = [process.execPath, ...runtimeWords(nodeOptions), ...args]
   const hasShell = thisSystem !== 'windows' && existsSync(SHELL)
@@ -30,17 +30,17 @@ export function startInBackground({ args, nodeOptions, env, log, name, note }: B
   const child = spawn(program as string, words, { detached: true, windowsHide: true, stdio: ['ignore', log, log, 'ipc'], env })
   const giveUp = (): void => {
     try {
-      // It leads a group of its own, with the script in it.
+      // The shell leads its own process group, which includes the script.
       if (hasShell && child.pid !== undefined) process.kill(-child.pid, 'SIGTERM')
       else child.kill()
     } catch {
-      // It has ended by itself.
+      // It has already exited.
     }
   }
   return { child, giveUp }
 }
 
-/** The signal in a shell's exit status, and the other way round. */
+/** Converts a shell's exit status to a signal name. `statusOf` is the inverse. */
 export const signalIn = (status: number): string | undefined =>
   Object.entries(constants.signals).find(([, number]) => number === status - 128)?.[0]
 export const statusOf = (signal: NodeJS.Signals): number => 128 + (constants.signals[signal] ?? constants.signals.SIGKILL)

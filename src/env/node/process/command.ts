@@ -1,4 +1,4 @@
-// Runs a command of the user's on this terminal, as a shell would.
+// Runs a user's command on this terminal, as a shell would.
 
 import { spawn } from 'node:child_process'
 import { statSync } from 'node:fs'
@@ -28,13 +28,13 @@ const isFileHere = (path: string): boolean => {
 }
 const escaped = (text: string): string => text.replace(/[()[\]%!^"`<>&|;, *?]/g, '^$&')
 const withLastBackslashesDoubled = (text: string): string => text + text.slice(trimTrailing(text, '\\').length)
-/** As the C runtime of a program reads a word: backslashes count double before a quote. */
+/** Quotes a word for the Windows C runtime, for which backslashes before a quote must be doubled. */
 const quoted = (word: string): string => `"${word.split('"').map(withLastBackslashesDoubled).join('\\"')}"`
 
 /**
- * Windows starts only `.exe` files by a bare name. npm, npx and what packages install are `.cmd` files, which need cmd.exe. It reads their arguments
- * twice: in the command, and where the file passes them on.
- * @throws SepiolaError EINVAL for an argument that cmd.exe would cut off.
+ * Windows starts only `.exe` files by a bare name. npm, npx and package binaries are `.cmd` files, which need cmd.exe. It parses their
+ * arguments twice: on the command line, and where the file passes them on.
+ * @throws SepiolaError EINVAL for an argument that cmd.exe would truncate.
  */
 export function windowsLaunch([name = '', ...args]: readonly string[], env: NodeJS.ProcessEnv, cwd: string, isFile = isFileHere): Launch {
   const variable = (wanted: string): string | undefined => Object.entries(env).findLast(([key]) => key.toUpperCase() === wanted)?.[1]
@@ -44,14 +44,16 @@ export function windowsLaunch([name = '', ...args]: readonly string[], env: Node
   const program = folders.flatMap((folder) => names.map((one) => win32.resolve(cwd, folder, one))).find(isFile)
   if (program === undefined) return { program: name, args, verbatim: false }
   if (!/\.(bat|cmd)$/i.test(program)) return { program, args, verbatim: false }
-  if (args.some((arg) => /[\r\n]/.test(arg))) throw new SepiolaError('EINVAL', `${program} cannot be given an argument of several lines`)
+  if (args.some((arg) => /[\r\n]/.test(arg)))
+    throw new SepiolaError('EINVAL', `cannot pass an argument that contains a line break to ${program}`)
   const line = [escaped(program), ...args.map((arg) => escaped(escaped(quoted(arg))))].join(' ')
   return { program: variable('COMSPEC') ?? 'cmd.exe', args: ['/d', '/s', '/c', `"${line}"`], verbatim: true }
 }
 
 /**
- * Signals that would end this process go to the command while it runs.
- * @returns its status; 128 and the number of a signal that ended it. @throws SepiolaError ENOENT (no such program), EACCES (it cannot be run), EINVAL.
+ * Runs a command, and forwards termination signals to it while it runs.
+ * @returns its exit status, or 128 plus the number of the signal that killed it.
+ * @throws SepiolaError ENOENT (no such program), EACCES (it is not executable), EINVAL.
  */
 export async function runCommand(command: readonly string[], options: CommandOptions = {}): Promise<number> {
   checkOptions(options, { env: 'object', cwd: 'string' })
@@ -64,7 +66,8 @@ export async function runCommand(command: readonly string[], options: CommandOpt
   try {
     const child = spawn(program, args, { env, cwd, stdio: 'inherit', windowsVerbatimArguments: verbatim })
     for (const signal of INTERRUPTS) {
-      // Ctrl-C reaches all who have the terminal, and many programs take a second one as the order to end at once. On Windows, passing on is killing.
+      // Ctrl-C already reaches every process on the terminal, and many programs exit immediately on a second one. On Windows, forwarding a
+      // signal kills the process.
       const hasIt = isWindows || (signal === 'SIGINT' && process.stdin.isTTY === true)
       const passOn = (): void => void (hasIt || child.kill(signal))
       process.on(signal, passOn)

@@ -1,4 +1,4 @@
-// Names a process so that no later one with its pid is taken for it, and tells whether it still runs.
+// Process identity: identifies a process even if its pid is reused, and checks whether it is still running.
 import { codeOf, type System, thisSystem } from '../system.ts'
 import { openPipe, visit } from './pipes.ts'
 import { processStat } from './procfs.ts'
@@ -6,20 +6,20 @@ import { psTable } from './ps.ts'
 
 export interface ProcessName {
   readonly pid: number
-  /** One word, to be compared and nothing else. '': only the pid is known. */
+  /** An opaque word, only for comparison. It is '' if only the pid is known. */
   readonly startTime: string
 }
 export interface ProcessIdentity {
-  /** '' where only existence is known. */
+  /** '' if only the existence of the process is known. */
   readonly startTime: string
   readonly stopped: boolean
 }
 
-/** How old an answer of `ps` may be. Whether the pid exists is asked anew each time. */
+/** The maximum age of cached `ps` output. The existence of the pid is checked every time. */
 const STATE_AGE_MS = 500
 const LIFE_AGE_MS = 10_000
 
-/** Whether anything has this pid. What belongs to others counts, also where /proc hides it. */
+/** Whether any process has this pid, including another user's process that /proc hides. */
 export function exists(pid: number): boolean {
   try {
     process.kill(pid, 0)
@@ -44,7 +44,7 @@ function identify(pid: number, system: System, ageMsMax: number): ProcessIdentit
   return /^[ZX]/.test(state) ? undefined : { startTime, stopped: state.startsWith('T') }
 }
 
-/** Of the process that has a pid now. undefined: none, or one that has ended and only waits for its parent to notice. */
+/** Returns the identity of the process with this pid, or undefined if there is none or it is a zombie. */
 export const processIdentity = (pid: number, system = thisSystem): ProcessIdentity | undefined => identify(pid, system, 0)
 
 let own: ProcessName | undefined
@@ -56,11 +56,11 @@ function find({ pid, startTime }: ProcessName, system: System, ageMsMax: number)
   if (!found || found.startTime === startTime) return found
   if (system === 'linux') return undefined
   if (system === 'windows') return (pid === own?.pid && startTime === own.startTime) || visit(pid, startTime) ? found : undefined
-  // What has been kept may be of an earlier process.
+  // The cached row may belong to an earlier process.
   found = identify(pid, system, 0)
   return found && (found.startTime === startTime || found.startTime === '' || startTime === '') ? found : undefined
 }
 
 export const isRunning = (name: ProcessName, system = thisSystem): boolean => find(name, system, LIFE_AGE_MS) !== undefined
-/** undefined: it has ended. */
+/** Returns undefined if the process has exited. */
 export const lookAt = (name: ProcessName, system = thisSystem): ProcessIdentity | undefined => find(name, system, STATE_AGE_MS)

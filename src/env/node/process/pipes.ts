@@ -1,5 +1,6 @@
-// Processes as Windows shows them. It gives a pid to the next process at once, and Node cannot ask when one has started. So a process draws a word for its
-// life and listens on a pipe of that name, which the system takes away with it. Nothing is said there: a visit tells the process to look for signals.
+// Process identity on Windows, which reuses pids immediately and where Node cannot query a start time. Each process picks a random word and
+// listens on a pipe with that name, which the system removes when the process exits. No data is sent: a connection only prompts the process
+// to check for signals.
 import { randomBytes } from 'node:crypto'
 import { closeSync, openSync } from 'node:fs'
 import { createServer } from 'node:net'
@@ -10,21 +11,21 @@ const pipeOf = (pid: number, life: string): string => `\\\\.\\pipe\\sepiola-${pi
 const visited = new Set<() => void>()
 export const onVisit = (callback: () => void): void => void visited.add(callback)
 
-/** The pipe is there when this returns. @returns the word. */
+/** The pipe exists when this returns. @returns the random word. */
 export function openPipe(): string {
   const life = randomBytes(8).toString('hex')
   const server = createServer((socket) => {
     socket.destroy()
     for (const callback of visited) callback()
   })
-  // A visitor may be gone before it is let in.
+  // A client may disconnect before it is accepted.
   server.on('error', () => {})
   // Exclusive: a worker of node:cluster would ask its primary to listen.
   server.listen({ path: pipeOf(process.pid, life), exclusive: true }).unref()
   return life
 }
 
-/** Whether the pipe is there. That of a process which is paused is busy, that of another user's is refused. */
+/** Whether the pipe exists. A paused process's pipe is busy and another user's is refused, and both count as existing. */
 export function visit(pid: number, life: string): boolean {
   if (!/^[0-9a-f]{16}$/.test(life)) return false
   try {

@@ -1,17 +1,17 @@
-// Processes as Linux shows them in /proc.
+// Process information from /proc on Linux.
 import { readFileSync } from 'node:fs'
 
-/** What /proc tells of a process. */
+/** Fields of /proc/PID/stat. */
 export interface ProcessStat {
-  /** 'Z' has ended and waits for its parent to notice, 'X' likewise, 'T' is stopped. */
+  /** 'Z' and 'X' mean that it has exited, and 'T' that it is stopped. */
   readonly state: string
   readonly threads: number
   /** Field 22 of /proc/PID/stat. */
   readonly startTime: string
 }
-/** @throws ENOENT or ESRCH where there is nothing to read: no such process, one that is hidden, or no /proc. */
+/** @throws ENOENT or ESRCH if the process does not exist or is hidden, or if there is no /proc. */
 export function processStat(pid: number): ProcessStat {
-  // The name in parentheses may hold anything.
+  // The name in parentheses may contain any character.
   const [state = '', ...fields] = readFileSync(`/proc/${pid}/stat`, 'utf8')
     .replace(/^.*\) /s, '')
     .split(' ')

@@ -1,17 +1,17 @@
-// Processes as `ps` shows them, for macOS and the BSDs. A call takes some milliseconds, so one asks for all that were lately of interest, and its answer is
-// kept for a while.
+// Process information from `ps`, for macOS and the BSDs. A call takes several milliseconds, so it queries all recently requested pids, and
+// its output is cached.
 import { spawnSync } from 'node:child_process'
 
 export interface PsRow {
-  /** Begins with 'Z' for one that has ended, with 'T' for one that is stopped. */
+  /** Begins with 'Z' for a process that has exited, and with 'T' for a stopped process. */
   readonly state: string
-  /** To the second, and without blanks. */
+  /** Accurate to the second, without spaces. */
   readonly startTime: string
 }
 
-/** undefined: there is no `ps`, or it cannot be run now. */
+/** Returns undefined if `ps` is missing or cannot be run. */
 function runPs(pids: readonly number[]): string | undefined {
-  // The time must read the same for every user.
+  // The time must be formatted identically for every user.
   const env = { LC_ALL: 'C', TZ: 'UTC', PATH: '/bin:/usr/bin' }
   const { stdout, status } = spawnSync('ps', ['-o', 'pid=', '-o', 'state=', '-o', 'lstart=', '-p', pids.join()], { env, encoding: 'utf8' })
   return status === null ? undefined : stdout
@@ -28,7 +28,7 @@ export class PsTable {
     this.#now = now
   }
 
-  /** Of a pid that exists. @param ageMsMax how old the answer may be. @returns undefined when it cannot be told. */
+  /** The pid must exist. @param ageMsMax the maximum age of a cached row. @returns undefined if `ps` gives no result. */
   row(pid: number, ageMsMax: number): PsRow | undefined {
     if (this.#rows.has(pid) && this.#now() - this.#at < ageMsMax) return this.#rows.get(pid)
     const text = this.#run([...new Set([pid, ...this.#rows.keys()])]) ?? ''
@@ -41,7 +41,7 @@ export class PsTable {
     return this.#rows.get(pid)
   }
 
-  /** For whoever has changed the state of a process. */
+  /** Invalidates the cache. Call it after changing the state of a process. */
   forget(): void {
     this.#at = Number.NEGATIVE_INFINITY
   }

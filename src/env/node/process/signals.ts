@@ -1,10 +1,10 @@
-// Signals from one of Sepiola's processes to another. Windows has none: there `process.kill` ends a process at once, whatever the signal. So a signal is a
-// file beside the receiver's `inbox` that holds its start time, and the receiver acts as POSIX would:
+// Signals between Sepiola's processes. Windows has no signals, and `process.kill` there always terminates the process. A signal is
+// therefore emulated by a file next to the receiver's `inbox` that contains its start time. The receiver then behaves as under POSIX:
 //
 //   INBOX.SIGTERM, .SIGINT, .SIGHUP, .SIGUSR2   it removes the file and calls its handler
-//   INBOX.SIGSTOP                               it renames the file to INBOX.stopped, and stands still until that is gone
+//   INBOX.SIGSTOP                               it renames the file to INBOX.stopped, and blocks until that file is removed
 //
-// SIGCONT removes those two. Every other signal ends the process.
+// SIGCONT removes the last two files. Every other signal terminates the process.
 import { existsSync, readFileSync, writeFileSync } from 'node:fs'
 import { setInterval } from 'node:timers'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -15,21 +15,21 @@ import { onVisit } from './pipes.ts'
 import { psTable } from './ps.ts'
 
 export interface Receiver extends ProcessName {
-  /** A path in a folder that only those can write to who may signal it. */
+  /** A path in a folder that is writable only by users who may signal the process. */
   readonly inbox: string
 }
 
-/** In this order: what changes a process comes before what ends it. */
+/** Handled in this order, so that signals that reconfigure a process come before signals that stop it. */
 const HANDLED = ['SIGUSR2', 'SIGHUP', 'SIGINT', 'SIGTERM'] as const
 type HandledSignal = (typeof HANDLED)[number]
 const isHandled = (signal: string): signal is HandledSignal => (HANDLED as readonly string[]).includes(signal)
 
-/** For a visit that got lost. */
+/** The polling interval, in case a pipe notification is lost. */
 const POLL_MS = 500
 const STOPPED_POLL_MS = 20
 const TAKEN_MS_MAX = 2000
 
-/** A file of an earlier process says nothing to this one. */
+/** A file that was meant for an earlier process is ignored. */
 function has({ inbox, startTime }: Receiver, what: string): boolean {
   try {
     return existsSync(`${inbox}.${what}`) && readFileSync(`${inbox}.${what}`, 'utf8') === startTime
@@ -39,14 +39,14 @@ function has({ inbox, startTime }: Receiver, what: string): boolean {
 }
 const remove = ({ inbox }: Receiver, what: string): void => removeFile(`${inbox}.${what}`)
 
-/** undefined: it has ended. */
+/** Returns undefined if the process has exited. */
 export function stateOf(receiver: Receiver, system = thisSystem): 'running' | 'paused' | undefined {
   const found = lookAt(receiver, system)
   if (!found) return undefined
   return (system === 'windows' ? has(receiver, 'SIGSTOP') || has(receiver, 'stopped') : found.stopped) ? 'paused' : 'running'
 }
 
-/** @throws the system's error when there is no such process, or it is another user's. */
+/** @throws the system's error if the process does not exist or belongs to another user. */
 export function sendSignal(to: Receiver, signal: NodeJS.Signals, system = thisSystem): void {
   if (system !== 'windows') {
     process.kill(to.pid, signal)
@@ -57,18 +57,18 @@ export function sendSignal(to: Receiver, signal: NodeJS.Signals, system = thisSy
   } else if (signal === 'SIGSTOP' || isHandled(signal)) {
     if (signal === 'SIGSTOP' && has(to, 'stopped')) return
     writeFileSync(`${to.inbox}.${signal}`, to.startTime, { mode: 0o600 })
-    isRunning(to, system) // the visit
+    isRunning(to, system) // connects to its pipe, which notifies it
   } else process.kill(to.pid, 'SIGKILL')
 }
 
-/** Resolves when a signal that was sent acts before whatever else is sent to the process from now on; at once for one that stands still. */
+/** Resolves when a sent signal is certain to take effect before any later input. It resolves immediately for a paused process. */
 export async function signalTaken(to: Receiver, signal: NodeJS.Signals, system = thisSystem): Promise<void> {
   if (system !== 'windows') return
   const until = performance.now() + TAKEN_MS_MAX
   while (has(to, signal) && !has(to, 'stopped') && performance.now() < until) await sleep(5)
 }
 
-/** This process as a receiver. A signal without a handler ends it. */
+/** Makes this process a receiver of signals. A signal without a handler terminates it. */
 export function receiveSignals(inbox: string, system: System = thisSystem): { on(signal: HandledSignal, handler: () => void): void } {
   const handlers = new Map<HandledSignal, () => void>()
   if (system === 'windows') {
@@ -87,7 +87,7 @@ export function receiveSignals(inbox: string, system: System = thisSystem): { on
   return {
     on(signal, handler) {
       handlers.set(signal, handler)
-      // Of the system's own, Windows has Ctrl-C. Its SIGHUP says that the console is closed.
+      // The only native signal used on Windows is Ctrl-C. Its SIGHUP means that the console was closed.
       if (system !== 'windows' || signal === 'SIGINT') process.on(signal, handler)
     },
   }
@@ -97,7 +97,7 @@ function standStill(self: Receiver): void {
   try {
     renameOverSync(`${self.inbox}.SIGSTOP`, `${self.inbox}.stopped`)
   } catch {
-    return // SIGCONT was quicker
+    return // SIGCONT came first
   }
   while (existsSync(`${self.inbox}.stopped`)) block(STOPPED_POLL_MS)
 }

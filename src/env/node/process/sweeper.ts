@@ -6,7 +6,7 @@ import { thisSystem } from '../system.ts'
 
 function afterExit(command: readonly string[]): () => Promise<void> {
   if (thisSystem === 'windows') return async () => {}
-  // In a group of its own: Ctrl-C is not for it.
+  // Use a separate process group, so that Ctrl-C does not reach the shell.
   const shell = spawn('/bin/sh', ['-c', 'read -r word || exec "$@"', 'sepiola-sweeper', ...command], {
     detached: true,
     stdio: ['pipe', 'ignore', 'ignore'],

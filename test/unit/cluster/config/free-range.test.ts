@@ -9,5 +9,5 @@ test('free ports lie in the range that the environment names', async () => {
 })
 
 test.each(['20000', '3-2', '0-10', '1-65536', 'a-b'])('%s is no range', (text) => {
-  expect(() => freeRange(text)).toThrow(/SEPIOLA_FREE_PORTS is a range/)
+  expect(() => freeRange(text)).toThrow(/SEPIOLA_FREE_PORTS must be a range/)
 })

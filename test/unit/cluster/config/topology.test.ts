@@ -22,13 +22,13 @@ test('racks and hosts give every OSD its place, and the rule its failure domain'
 })
 
 test.each<[string, unknown]>([
-  ["is no object with 'hosts'", []],
-  ["needs a list 'hosts'", {}],
+  ["must be an object with a 'hosts' list", []],
+  ["needs a 'hosts' list", {}],
   ["has an unknown key 'racks'", { racks: [], hosts: [{ name: 'a', osds: 1 }] }],
-  ["has failureDomain 'shelf'", { failureDomain: 'shelf', hosts: [{ name: 'a', osds: 1 }] }],
-  ["has failureDomain 'root'", { failureDomain: 'root', hosts: [{ name: 'a', osds: 1 }] }],
+  ["has an invalid failureDomain 'shelf'", { failureDomain: 'shelf', hosts: [{ name: 'a', osds: 1 }] }],
+  ["has an invalid failureDomain 'root'", { failureDomain: 'root', hosts: [{ name: 'a', osds: 1 }] }],
   [
-    "has 'a' twice",
+    "lists the host 'a' twice",
     {
       hosts: [
         { name: 'a', osds: 1 },
@@ -37,10 +37,10 @@ test.each<[string, unknown]>([
     },
   ],
   ["has a host with an unknown key 'disks'", { hosts: [{ name: 'a', disks: 1 }] }],
-  ['gives host', { hosts: [{ name: 'a', osds: 1.5 }] }],
+  ['has an invalid value', { hosts: [{ name: 'a', osds: 1.5 }] }],
   ['has no OSDs', { hosts: [{ name: 'a', mons: 1 }] }],
   [
-    'is in no rack',
+    'is not in any rack',
     {
       failureDomain: 'rack',
       hosts: [
@@ -49,9 +49,9 @@ test.each<[string, unknown]>([
       ],
     },
   ],
-  ["'a b' cannot be the name of a host", { hosts: [{ name: 'a b', osds: 1 }] }],
+  ["invalid host name 'a b'", { hosts: [{ name: 'a b', osds: 1 }] }],
   [
-    'both as',
+    'for both a',
     {
       hosts: [
         { name: 'a', rack: 'x', osds: 1 },
@@ -60,7 +60,7 @@ test.each<[string, unknown]>([
     },
   ],
   [
-    "has rack 'r' in",
+    "places rack 'r' in both",
     {
       hosts: [
         { name: 'a', rack: 'r', room: 'one', osds: 1 },

@@ -80,7 +80,7 @@ test('ports, servers, options and keys change', async () => {
   })
   expect((await changes({ rgw: 2 })).layout.rgws.map(({ id }) => id)).toEqual(['a', 'b'])
   expect(await changes({ rgw: 0 })).toMatchObject({ gone: ['rgw.a'], layout: { rgws: [] } })
-  expect((await changes({ osds: 1 })).notes).toEqual([expect.stringMatching(/has 2 OSDs and keeps them/)])
+  expect((await changes({ osds: 1 })).notes).toEqual([expect.stringMatching(/keeps its 2 OSDs/)])
 })
 
 test('a topology gets the OSDs that are missing', async () => {
@@ -90,33 +90,33 @@ test('a topology gets the OSDs that are missing', async () => {
     { name: 'h2', rack: 'r', osds: 1 },
   ]
   expect((await changes({ topology: { hosts } })).newOsds).toEqual([{ host: 'h0' }, { host: 'h2', rack: 'r' }])
-  await expect(changes({ topology: { hosts: [{ name: 'h0', rack: 'r', osds: 1 }] } })).rejects.toThrow(/host h0 .* stands elsewhere/)
+  await expect(changes({ topology: { hosts: [{ name: 'h0', rack: 'r', osds: 1 }] } })).rejects.toThrow(/host h0 a different location/)
 })
 
 describe('refused', () => {
   const cases: readonly [asked: ClusterOptions, why: RegExp][] = [
     [{ mons: 26 }, /number of monitors/],
-    [{ store: 'memory' }, /'block' for good/],
-    [{ size: 1 }, /pools of size 2, not 1/],
-    [{ mds: 0 }, /needs a metadata server/],
+    [{ store: 'memory' }, /from 'block' to 'memory'/],
+    [{ size: 1 }, /from size 2 to 1/],
+    [{ mds: 0 }, /--mds must be at least 1/],
     [{ rgw: 99 }, /from 0 to 16, not 99/],
     [{ osds: 0 }, /from 1 to 100, not 0/],
-    [{ options: { osd_crush_chooseleaf_type: 0 } }, /read when a cluster is made/],
-    [{ topology: { failureDomain: 'osd', hosts: [{ name: 'h0', osds: 1 }] } }, /read when a cluster is made/],
+    [{ options: { osd_crush_chooseleaf_type: 0 } }, /only be set when a cluster is created/],
+    [{ topology: { failureDomain: 'osd', hosts: [{ name: 'h0', osds: 1 }] } }, /only be set when a cluster is created/],
   ]
   test.each(cases)('%j', async (asked, why) => {
     await expect(changes(asked)).rejects.toThrow(why)
   })
   test('options that there are not, and modules', () => {
-    expect(() => checkChoices({ mode: 'process' as never })).toThrow('mode is inline or processes, not "process"')
-    expect(() => checkChoices({ store: 'disk' as never })).toThrow('store is block or memory')
+    expect(() => checkChoices({ mode: 'process' as never })).toThrow('mode must be inline or processes, not "process"')
+    expect(() => checkChoices({ store: 'disk' as never })).toThrow('store must be block or memory')
     expect(() => daemonOptions({ options: { nope: 1 } })).toThrow(/unrecognized option 'nope'/)
-    expect(() => daemonOptions({ options: { osd_max_scrubs: 'x' } })).toThrow(/takes a number, not 'x'/)
-    expect(() => daemonOptions({ classes: ['./nowhere.js'] })).toThrow(/nowhere\.js cannot be loaded: there is no such file/)
+    expect(() => daemonOptions({ options: { osd_max_scrubs: 'x' } })).toThrow(/must be a number, not 'x'/)
+    expect(() => daemonOptions({ classes: ['./nowhere.js'] })).toThrow(/nowhere\.js: the file does not exist/)
   })
   test('one port for two', async () => {
     await expect(assertPorts((await changes({ s3Port: 7200 })).layout)).rejects.toThrow(
-      /port 7200 is wanted for osd\.0 and for the S3 endpoint/,
+      /port 7200 is needed for both osd\.0 and the S3 endpoint/,
     )
   })
 })
@@ -138,13 +138,13 @@ describe('the S3 endpoint', () => {
     expect(again.layout.s3).toMatchObject({ anonymous: false, users: [zoe, { uid: 'max', accessKeyId: 'M', secretAccessKey: 'N' }] })
   })
   const wrong: readonly [asked: ClusterOptions, why: RegExp][] = [
-    [{ s3Region: 'EU!' }, /'EU!' is no S3 region/],
-    [{ s3Host: '127.0.0.1:9000' }, /without port and brackets/],
-    [{ s3Domains: ['*.localhost'] }, /without port and '\*'/],
-    [{ buckets: ['a_b'] }, /'a_b' is no name for a bucket/],
+    [{ s3Region: 'EU!' }, /invalid S3 region 'EU!'/],
+    [{ s3Host: '127.0.0.1:9000' }, /without a port or brackets/],
+    [{ s3Domains: ['*.localhost'] }, /without a port or '\*'/],
+    [{ buckets: ['a_b'] }, /invalid bucket name 'a_b'/],
     [{ users: [{ uid: 'zoe', accessKey: 'Z' }] }, /together/],
-    [{ users: [{ uid: 'admin' }] }, /'admin' is the first one/],
-    [{ accessKey: 'A', secretKey: 'S', users: [{ uid: 'zoe', accessKey: 'A', secretKey: 'S' }] }, /A is given to two users/],
+    [{ users: [{ uid: 'admin' }] }, /'admin' always exists/],
+    [{ accessKey: 'A', secretKey: 'S', users: [{ uid: 'zoe', accessKey: 'A', secretKey: 'S' }] }, /A is assigned to two users/],
     [{ s3Tls: { cert: '/nowhere/cert.pem', key: '/nowhere/key.pem' } }, /cannot read the certificate \/nowhere/],
   ]
   test.each(wrong)('refuses %j', async (asked, why) => {

@@ -13,7 +13,7 @@ test('it begins empty, and its file system takes files again', async () => {
     for (const life of [1, 2, 3]) {
       await using cluster = await start()
       expect(cluster.startedHealth).toBe('HEALTH_OK')
-      expect(cluster.notes).toEqual(life === 1 ? [] : [expect.stringContaining('it is empty again')])
+      expect(cluster.notes).toEqual(life === 1 ? [] : [expect.stringContaining('it has restarted without its data')])
       await using rados = await cluster.connect()
       if (life === 1) {
         await rados.createPool('data', { pgNum: 4 })

@@ -78,7 +78,7 @@ describe('inside a program', () => {
     await expect(Cluster.start({ ...options, dir, options: { osd_max_scrubs: 3 } })).rejects.toMatchObject({
       code: 'EIO',
       message: expect.stringMatching(
-        /^no data can be served without osd\.0 and osd\.2: .*\nosd\.0 could not start: .*\n.*\nosd\.2 could not start: /,
+        /^the cluster cannot serve any data without osd\.0 and osd\.2, so all daemons have been stopped\nosd\.0 could not start: .*\n.*\nosd\.2 could not start: /,
       ),
     })
     expect(readLayout(dir)).toEqual(before)
@@ -91,7 +91,7 @@ describe('inside a program', () => {
     writeFileSync(module, 'export default 5')
     const first = { ...options, dir: join(parent, 'first'), osds: 2, size: 1, rgw: 0 }
     await expect(Cluster.start({ ...first, classes: [module] })).rejects.toMatchObject({
-      message: expect.stringMatching(/^osd\.\d: object classes of .* cannot be loaded/),
+      message: expect.stringMatching(/^osd\.\d: cannot load object classes from /),
     })
     expect(hasCluster(first.dir)).toBe(false)
     await using again = await Cluster.start(first)

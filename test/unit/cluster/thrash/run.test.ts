@@ -71,9 +71,9 @@ test('an honest store passes', async () => {
   expect(await shared('none')).toEqual([])
 })
 test.each<[Lie, RegExp]>([
-  ['torn', /was read torn/],
+  ['torn', /torn read/],
   ['lost', /is not linearizable/],
-  ['stale', /is not linearizable|was read torn/],
+  ['stale', /is not linearizable|torn read/],
 ])('a %s write or read is found', async (lie, what) => {
   expect((await shared(lie)).join('\n')).toMatch(what)
 })
@@ -87,7 +87,7 @@ test('fixed objects with other bytes, or that cannot be read, are found; silence
   const wrong = fixedContent(3)
   wrong[5000] = (wrong[5000] as number) ^ 1
   expect(await verdict(async () => fixedContent(3))).toBe('')
-  expect(await verdict(async () => wrong)).toMatch(/other content/)
+  expect(await verdict(async () => wrong)).toMatch(/differs from what was written/)
   expect(await verdict(() => Promise.reject(new RadosError('EIO', 'bad checksum')))).toMatch(/cannot be read: EIO/)
   expect(await verdict(() => Promise.reject(new RadosError('ETIMEDOUT', 'late')))).toBe('')
 })

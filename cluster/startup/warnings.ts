@@ -1,0 +1,26 @@
+// The warnings about a cluster that has started with missing daemons, without a quorum, or without HEALTH_OK.
+import { type AdviceContext, describeMissing, namesOf } from './missing-daemons.ts'
+import { allActive, describe } from './status.ts'
+import type { StartupResult } from './types.ts'
+
+/** Emits a Node warning, which is printed to stderr and delivered to `process.on('warning')`. */
+export function emitWarning(text: string): void {
+  const [first = '', ...rest] = text.split('\n')
+  process.emitWarning(first, { type: 'SepiolaWarning', detail: rest.join('\n') })
+}
+
+/** Passes each warning to `warn`. Missing daemons are also written to the cluster log if there is a quorum. */
+export function warnAboutStartup(
+  cluster: AdviceContext & { log(text: string): Promise<void> },
+  { status, missing, waiting }: StartupResult,
+  warn: (text: string) => void,
+): void {
+  for (const daemon of missing) {
+    const text = describeMissing(cluster, daemon, status && allActive(status) ? 'all' : 'some')
+    warn(text)
+    if (status) cluster.log(text.split('\n', 1)[0] as string).catch(() => {}) // the warning has already been reported
+  }
+  const without = missing.length > 0 ? ` without ${namesOf(missing)}` : ''
+  if (!status) warn(`${waiting}; this machine's daemons are running and will serve requests as soon as there is a quorum`)
+  else if (without || status.health.status !== 'HEALTH_OK') warn(`the cluster is up${without}: ${describe(status)}`)
+}

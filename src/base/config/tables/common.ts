@@ -1,0 +1,89 @@
+// The options of Paxos, authentication, the messenger, tracing and librados clients.
+import type { OptionSpec } from './option-spec.ts'
+
+export const commonOptions = {
+  paxos_max_versions: {
+    type: 'number',
+    default: 500,
+    min: 10,
+    max: 100_000,
+    description: 'The number of committed Paxos values and map epochs that are kept before trimming.',
+    takesEffect: 'immediately',
+  },
+  auth_service_ticket_ttl_ms: {
+    type: 'number',
+    default: 3_600_000,
+    min: 1000,
+    max: 30 * 86_400_000,
+    description: 'The lifetime of a ticket, and the interval at which the service secrets that encrypt tickets are rotated.',
+    takesEffect: 'immediately',
+  },
+  auth_service_required: {
+    type: 'string',
+    default: 'cephx',
+    words: ['cephx', 'none'],
+    description:
+      "The authentication methods allowed for Ceph's own clients: cephx, none, or both. With none, every client is client.admin.",
+    takesEffect: 'immediately',
+  },
+  ms_ceph_protocol: {
+    type: 'boolean',
+    default: true,
+    description: "Whether monitors and OSDs accept new connections from Ceph's own clients.",
+    takesEffect: 'immediately',
+  },
+  ms_service_mode: {
+    type: 'string',
+    default: 'crc secure',
+    words: ['crc', 'secure'],
+    description: "The messenger v2 modes that Ceph's own clients may choose. With TLS, only secure is allowed.",
+    takesEffect: 'immediately',
+  },
+  ms_max_frame_bytes: {
+    type: 'number',
+    default: 160 << 20,
+    min: 1 << 20,
+    max: 1 << 30,
+    description: 'The maximum size of a messenger frame. Keep it above osd_max_object_size_bytes, so that a whole object can be read.',
+    takesEffect: 'on restart',
+  },
+  ms_max_send_queue_bytes: {
+    type: 'number',
+    default: 512 << 20,
+    min: 1 << 20,
+    max: 8 * 2 ** 30,
+    description: 'The amount of queued or unacknowledged data at which a messenger session is reset.',
+    takesEffect: 'on restart',
+  },
+  otel_exporter_otlp_endpoint: {
+    type: 'string',
+    default: '',
+    isUrl: true,
+    description: 'The URL of the OpenTelemetry collector that receives traces by OTLP over HTTP, such as http://127.0.0.1:4318.',
+    takesEffect: 'immediately',
+  },
+  otel_traces_sample_ratio: {
+    type: 'number',
+    default: 1,
+    min: 0,
+    max: 1,
+    description: 'The fraction of operations that are traced, unless the caller has already made a sampling decision.',
+    takesEffect: 'immediately',
+  },
+  rados_osd_op_timeout_ms: {
+    type: 'number',
+    default: 0,
+    min: 0,
+    max: 86_400_000,
+    description: 'The timeout of client operations on OSDs. 0 waits indefinitely, as librados does.',
+    takesEffect: 'immediately',
+  },
+  rados_mon_op_timeout_ms: {
+    type: 'number',
+    default: 30_000,
+    min: 0,
+    max: 86_400_000,
+    description: 'The timeout of monitor commands. 0 waits indefinitely.',
+    takesEffect: 'immediately',
+  },
+} as const satisfies Record<string, OptionSpec>

@@ -1,0 +1,92 @@
+// The options of metadata servers, and the marks that a restore of a cluster snapshot sets.
+import type { OptionSpec } from './option-spec.ts'
+
+export const mdsOptions = {
+  mds_beacon_interval_ms: {
+    type: 'number',
+    default: 500,
+    min: 50,
+    max: 60_000,
+    description: 'The interval between the beacons that an MDS sends to the monitors.',
+    takesEffect: 'immediately',
+  },
+  mds_beacon_grace_ms: {
+    type: 'number',
+    default: 5000,
+    min: 200,
+    max: 600_000,
+    description:
+      'The time without a beacon after which an MDS is replaced and stops serving. An MDS whose port refuses connections is replaced immediately.',
+    takesEffect: 'immediately',
+  },
+  mds_cache_inodes_max: {
+    type: 'number',
+    default: 100_000,
+    min: 100,
+    max: 100_000_000,
+    description: 'The maximum number of inodes in the cache of an MDS. Inodes that clients still hold can exceed it.',
+    takesEffect: 'on restart',
+  },
+  mds_max_caps_per_client: {
+    type: 'number',
+    default: 50_000,
+    min: 100,
+    max: 10_000_000,
+    description: 'The maximum number of inodes on which one client may hold capabilities.',
+    takesEffect: 'on restart',
+  },
+  mds_bal_split_size: {
+    type: 'number',
+    default: 10_000,
+    min: 10,
+    max: 1_000_000,
+    description: 'The number of entries above which a directory fragment is split.',
+    takesEffect: 'on restart',
+  },
+  mds_bal_merge_size: {
+    type: 'number',
+    default: 50,
+    min: 0,
+    max: 100_000,
+    description: 'The combined number of entries below which two sibling directory fragments are merged.',
+    takesEffect: 'on restart',
+  },
+  mds_reconnect_timeout_ms: {
+    type: 'number',
+    default: 10_000,
+    min: 100,
+    max: 600_000,
+    description: 'The time for which a new active MDS waits for the clients of its predecessor to reconnect.',
+    takesEffect: 'on restart',
+  },
+  mds_restored_ms: {
+    type: 'number',
+    default: 0,
+    min: 0,
+    description: 'Set automatically when a cluster snapshot is restored. An MDS does not wait for sessions from before this time.',
+    takesEffect: 'on restart',
+  },
+  mon_restored_ms: {
+    type: 'number',
+    default: 0,
+    min: 0,
+    description: 'Set automatically when a cluster snapshot is restored. Clients that connected before this time fetch their maps again.',
+    takesEffect: 'on restart',
+  },
+  mds_log_object_size_bytes: {
+    type: 'number',
+    default: 4 << 20,
+    min: 64 << 10,
+    max: 64 << 20,
+    description: 'The object size of a new MDS journal.',
+    takesEffect: 'on restart',
+  },
+  mon_mds_blocklist_interval_ms: {
+    type: 'number',
+    default: 86_400_000,
+    min: 60_000,
+    max: 2_592_000_000,
+    description: 'The time for which a replaced MDS is blocklisted from the OSDs.',
+    takesEffect: 'immediately',
+  },
+} as const satisfies Record<string, OptionSpec>

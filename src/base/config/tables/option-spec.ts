@@ -1,0 +1,14 @@
+// OptionSpec: the declaration of one configuration option.
+
+export interface OptionSpec {
+  readonly type: 'number' | 'string' | 'boolean'
+  readonly default: number | string | boolean
+  readonly min?: number
+  readonly max?: number
+  /** For a string that is a list: the allowed words. At least one is required. */
+  readonly words?: readonly string[]
+  /** For a string: it must be empty or an HTTP or HTTPS URL. */
+  readonly isUrl?: true
+  readonly description: string
+  readonly takesEffect: 'immediately' | 'on restart'
+}
