@@ -1,6 +1,7 @@
 // The effects of peering, collected in order until the step ends. The PG (pg/pg.ts) executes them.
 
-import type { Effect, PeeringMessage, Restore } from './events.ts'
+import type { Effect, PeeringMessage } from './events.ts'
+import type { Restore } from './log.ts'
 import { lastCompleteOf } from './log.ts'
 import type { PgState } from './pg-state.ts'
 import type { ObjectKey } from './types.ts'

@@ -1,18 +1,10 @@
 // Events and effects: the input and the output of a PG's peering.
 import type { Eversion, PgId } from '../../base/mod.ts'
 import type { MapView } from './intervals.ts'
-import type { PgLog } from './log.ts'
+import type { PgLog, Restore } from './log.ts'
 import type { LogDup } from './log-dups.ts'
 import type { MissingSet } from './missing.ts'
 import type { LogEntry, ObjectKey, PastInterval, PgHistory, PgInfo } from './types.ts'
-
-/** The restoration of an object that a divergent write replaced. */
-export interface Restore {
-  readonly from: ObjectKey
-  readonly to: ObjectKey
-  /** For a clone, the snapshots that it belongs to again. */
-  readonly snaps: readonly number[]
-}
 
 export type Phase =
   | 'reset'
@@ -121,3 +113,6 @@ export interface PgCoreOptions {
   /** The time by which every lease confirmed by an earlier incarnation of this OSD has expired. */
   readonly leaseHorizon: number
 }
+
+/** The options that all PGs of one OSD share. */
+export type CommonOptions = Pick<PgCoreOptions, 'now' | 'leaseMs' | 'leaseHorizon' | 'dupsTracked'>

@@ -2,7 +2,6 @@
 // Ceph's PGLog). In a replicated pool, a divergent change is never undone in place. The object is removed and recovered at the version that
 // both logs share.
 import { assert, compareEversion, type Eversion, ZERO_VERSION } from '../../base/mod.ts'
-import type { Restore } from './events.ts'
 import { type LogDup, LogDups } from './log-dups.ts'
 import { hasRollbackObject, rollbackObjectOf } from './members.ts'
 import type { MissingSet } from './missing.ts'
@@ -29,6 +28,14 @@ interface PeerLog {
   readonly entries: readonly LogEntry[]
   readonly dups?: readonly LogDup[]
 }
+/** The restoration of an object that a divergent write replaced. */
+export interface Restore {
+  readonly from: ObjectKey
+  readonly to: ObjectKey
+  /** For a clone, the snapshots that it belongs to again. */
+  readonly snaps: readonly number[]
+}
+
 /** The store changes that a log merge requires: first `remove`, then `restore`. */
 export interface Repairs {
   readonly remove: ObjectKey[]

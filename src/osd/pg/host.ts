@@ -12,7 +12,6 @@ import type { Stopwatch } from '../stats/stopwatch.ts'
 import type { LargeReadThrottle } from '../throttling/large-reads.ts'
 import type { Reserver } from '../throttling/reserver.ts'
 import type { Throttle } from '../throttling/throttle.ts'
-import type { Pg } from './pg.ts'
 
 export interface PgHost extends PgOsd {
   readonly commits: CommitLatency
@@ -39,5 +38,4 @@ export interface PgHost extends PgOsd {
   wantPgTemp(pg: PgId, osds: readonly number[]): void
   /** Sends a message to the monitors. */
   report<N extends MessageName>(type: N, body: MessageBody<N> | object): void
-  publish(pg: Pg): void
 }

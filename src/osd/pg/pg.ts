@@ -38,10 +38,15 @@ import { watchHost } from './watch-host.ts'
 import { PgWatches } from './watches.ts'
 import { PgWrites } from './writes.ts'
 
+/** The OSD that hosts a PG and reports its state. */
+export interface PgOwner extends PgHost {
+  publish(pg: Pg): void
+}
+
 export class Pg {
   readonly core: PgCore
   readonly cid: string
-  readonly host: PgHost
+  readonly host: PgOwner
   /** Set in an erasure-coded pool. */
   readonly shards: PgShards | undefined
   readonly ops: PgOps
@@ -72,7 +77,7 @@ export class Pg {
 
   readonly #store: StoreQueue
 
-  constructor(host: PgHost, core: PgCore) {
+  constructor(host: PgOwner, core: PgCore) {
     this.host = host
     this.core = core
     this.#store = new StoreQueue(host)

@@ -1,12 +1,17 @@
 // The adapter between a PG and its watches. It also lets the OSD change an object's watcher list on its own behalf.
 import { SepiolaError } from '../../base/mod.ts'
+import type { RunningPg } from '../common/running-pg.ts'
 import { planWatchers } from '../common/write-plan.ts'
 import type { ObjectKey, WatchRecord } from '../core/mod.ts'
 import { NO_WATCHERS } from '../ops/watch.ts'
-import type { Pg } from './pg.ts'
 import type { WatchHost } from './watches.ts'
 
-export const watchHost = (pg: Pg): WatchHost => ({
+interface WatchedPg extends Pick<RunningPg, 'contextOf' | 'core' | 'host' | 'interval' | 'objects' | 'writes'> {
+  readonly ops: Pick<WatchHost, 'answer' | 'abandon'>
+  readonly recovery: { recovered(oid: ObjectKey): Promise<void> }
+}
+
+export const watchHost = (pg: WatchedPg): WatchHost => ({
   env: pg.host.env,
   log: pg.host.log,
   pool: pg.core.pg.pool,
@@ -24,7 +29,7 @@ export const watchHost = (pg: Pg): WatchHost => ({
 type ChangeWatchers = (watchers: readonly WatchRecord[]) => readonly WatchRecord[] | undefined
 
 /** Changes the watchers with a logged, replicated write that queues with client writes. Does nothing if the interval ends first. */
-function changeWatchers(pg: Pg, oid: ObjectKey, change: ChangeWatchers): Promise<void> {
+function changeWatchers(pg: WatchedPg, oid: ObjectKey, change: ChangeWatchers): Promise<void> {
   const { interval, core } = pg
   const state = pg.objects.get(oid)
   const run = async (): Promise<void> => {

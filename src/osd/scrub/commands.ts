@@ -1,10 +1,7 @@
-// Commands that start scrubs and return their results: `pg PGID scrub|deep-scrub|repair`, the monitors' `pg scrub PGID` and `osd scrub N`,
-// and `rados list-inconsistent-obj`.
-import type { MessageBody } from '../../../proto/mod.ts'
+// Commands that start scrubs and return their results: `pg PGID scrub|deep-scrub|repair` and `rados list-inconsistent-obj`.
 import { SepiolaError } from '../../base/mod.ts'
-import type { OSDMap } from '../../maps/mod.ts'
 import type { PgCommand } from '../common/pg-command.ts'
-import { type PgCore, pgFromPb, servedPg } from '../core/mod.ts'
+import type { PgCore } from '../core/mod.ts'
 import { objectsJson, snapsetsJson } from './report.ts'
 import type { Scrubber, ScrubKind } from './scrubber.ts'
 
@@ -38,17 +35,4 @@ export const scrubCommands: Readonly<Record<string, PgCommand<ScrubbablePg>>> = 
     permission: 'r',
     run: (pg) => found(pg, ({ scrubber }) => scrubber.report && snapsetsJson(scrubber.report)),
   },
-}
-
-interface ScrubCommandHost {
-  readonly whoami: number
-  readonly map: OSDMap
-  readonly pgs: ReadonlyMap<string, ScrubbablePg>
-}
-/** Handles a scrub request that a monitor has forwarded. */
-export function onScrubCommand(host: ScrubCommandHost, body: MessageBody<'OsdScrub'>): void {
-  for (const pgid of body.pgs) {
-    const pg = servedPg(host, host.map, pgFromPb(pgid))
-    if (pg && pg !== 'wait') pg.scrubber.request(body.repair ? 'repair' : body.deep ? 'deep-scrub' : 'scrub')
-  }
 }

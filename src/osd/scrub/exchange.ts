@@ -1,6 +1,7 @@
 // The exchange of scrub maps. The primary requests the maps of a chunk or of single objects, and each member builds them from its own
 // store.
 import type { MessageBody, pb } from '../../../proto/mod.ts'
+import type { RunningPg } from '../common/running-pg.ts'
 import {
   keyOf,
   type LoggedObject,
@@ -12,7 +13,6 @@ import {
   type ScrubCopy,
   versionFromPb,
 } from '../core/mod.ts'
-import type { RepairHost } from './host.ts'
 import { buildScrubMap, copyFromPb, isInRange, type ScrubRange, scanObjects } from './map.ts'
 
 /** By object, then by member. */
@@ -38,15 +38,20 @@ interface Preemption {
   readonly preemption: Promise<void>
 }
 
+interface ExchangeHost extends Pick<RunningPg, 'cid' | 'core' | 'host' | 'interval'> {
+  /** Set in an erasure-coded pool. */
+  readonly shards: object | undefined
+}
+
 export class ScrubExchange {
-  readonly #pg: RepairHost
+  readonly #pg: ExchangeHost
   #tid = 0
   /** The pending replies, by transaction id and member. */
   readonly #awaited = new Map<string, (reply: MemberScrubMap) => void>()
   /** On a member: the sequence number of the latest requested chunk. */
   #serving = 0
 
-  constructor(pg: RepairHost) {
+  constructor(pg: ExchangeHost) {
     this.#pg = pg
   }
   reset(): void {

@@ -1,15 +1,16 @@
 // The state that all scrubs of one OSD share: slots, the cluster log, the OSD's load, and the number of replicas that have been repaired.
-import type { MessageName } from '../../../proto/mod.ts'
+import type { MessageBody, MessageName } from '../../../proto/mod.ts'
 import type { Options } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { OSDMap } from '../../maps/mod.ts'
 import type { Message } from '../../msg/types.ts'
+import { pgFromPb, servedPg } from '../core/mod.ts'
 import { type ClogLevel, ClusterLog } from '../stats/cluster-log.ts'
 import { Throttle } from '../throttling/throttle.ts'
-import { onScrubCommand, type ScrubbablePg } from './commands.ts'
 import { MachineLoad } from './load.ts'
 
-interface BusyPg extends ScrubbablePg {
+interface BusyPg {
+  readonly scrubber: { request(kind: 'scrub' | 'deep-scrub' | 'repair'): void }
   readonly recovery: { readonly recovering: boolean; readonly backfilling: boolean }
   /** The pending client operations. */
   readonly ops: { readonly size: number }
@@ -71,5 +72,13 @@ export class OsdScrubs {
   onMonitor(message: Message): void {
     if (message.type === 'ClusterLogAck') this.#log.acknowledged(message.body.lastSeq)
     else if (message.type === 'OsdScrub') this.#host.guard(() => onScrubCommand(this.#host, message.body))
+  }
+}
+
+/** Handles `pg scrub PGID` or `osd scrub N`, which a monitor has forwarded. */
+function onScrubCommand(host: Host, body: MessageBody<'OsdScrub'>): void {
+  for (const pgid of body.pgs) {
+    const pg = servedPg(host, host.map, pgFromPb(pgid))
+    if (pg && pg !== 'wait') pg.scrubber.request(body.repair ? 'repair' : body.deep ? 'deep-scrub' : 'scrub')
   }
 }

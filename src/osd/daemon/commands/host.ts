@@ -2,12 +2,11 @@
 import type { ClientHost } from '../../clients/accept.ts'
 import type { OpHistory } from '../../clients/op-history.ts'
 import type { Stopwatch } from '../../stats/stopwatch.ts'
-import type { LostRecords } from '../pgs/lost-records.ts'
 
 export interface CommandHost extends ClientHost {
   readonly history: OpHistory
   readonly stopwatch: Stopwatch
-  readonly lostRecords: LostRecords
+  readonly lostRecords: { takenNoteOf(): void }
   /** Whether a command may have changed the OSD's in-memory state, such as its options. Only a restart undoes that (rewind.ts). */
   isAlteredByCommand: boolean
 }

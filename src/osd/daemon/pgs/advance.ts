@@ -6,11 +6,10 @@ import { ancestorOf, childrenOf, isOfPg, type OSDMap, type Pool, pgBits } from '
 import type { StoreOp } from '../../../store/types.ts'
 import { mergeCore, osdMapOf, PgCore, splitCore, viewFor } from '../../core/mod.ts'
 import { PG_META, persistOps } from '../../disk/pg-store.ts'
-import type { PgHost } from '../../pg/host.ts'
-import { Pg } from '../../pg/pg.ts'
+import { Pg, type PgOwner } from '../../pg/pg.ts'
 import { dropTemps } from '../../recovery/pieces.ts'
 
-export interface PgsHost extends PgHost {
+export interface PgsHost extends PgOwner {
   readonly pgs: Map<string, Pg>
 }
 

@@ -4,12 +4,11 @@
 import { type PgId, parsePgId } from '../../../base/mod.ts'
 import type { OSDMap } from '../../../maps/mod.ts'
 import type { ObjectKey } from '../../../store/types.ts'
-import { blankInfo, memberOf, PgCore, viewFor } from '../../core/mod.ts'
+import { blankInfo, type CommonOptions, memberOf, PgCore, viewFor } from '../../core/mod.ts'
 import type { MapStore } from '../../disk/map-store.ts'
 import { isMember, PG_META } from '../../disk/pg-store.ts'
 import { Pg } from '../../pg/pg.ts'
 import type { PgsHost } from './advance.ts'
-import type { CommonOptions } from './load.ts'
 
 const PAGE = 1000
 

@@ -2,11 +2,10 @@
 // advances through all later maps. This is synchronous if the maps are in memory, and otherwise waits for the store.
 import { type PgId, pgIdString, SepiolaError } from '../../../base/mod.ts'
 import type { OSDMap } from '../../../maps/mod.ts'
-import { createdInfo, memberOf, type PastInterval, PgCore, type PgHistory, servedAs, viewFor } from '../../core/mod.ts'
+import { type CommonOptions, createdInfo, memberOf, type PastInterval, PgCore, type PgHistory, servedAs, viewFor } from '../../core/mod.ts'
 import type { MapStore } from '../../disk/map-store.ts'
 import { Pg } from '../../pg/pg.ts'
 import type { PgsHost } from './advance.ts'
-import type { CommonOptions } from './load.ts'
 import type { LostRecords } from './lost-records.ts'
 
 export interface CreateHost extends PgsHost {

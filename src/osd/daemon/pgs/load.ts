@@ -3,7 +3,7 @@ import { parsePgId } from '../../../base/mod.ts'
 import type { OSDMap } from '../../../maps/mod.ts'
 import { isLostCollection } from '../../../store/mod.ts'
 import type { ObjectStore } from '../../../store/types.ts'
-import { memberOf, PgCore, type PgCoreOptions, viewFor } from '../../core/mod.ts'
+import { type CommonOptions, memberOf, PgCore, viewFor } from '../../core/mod.ts'
 import type { MapStore } from '../../disk/map-store.ts'
 import { loadPg, PG_META, type StoredPg, tempKey } from '../../disk/pg-store.ts'
 import { Pg } from '../../pg/pg.ts'
@@ -14,9 +14,6 @@ import { loadBlank } from './blank.ts'
 
 /** Returns the first key that sorts after all keys with this prefix. */
 const afterKind = (kind: string): string => kind.slice(0, -1) + String.fromCharCode(kind.charCodeAt(kind.length - 1) + 1)
-
-/** The options that all PGs of one OSD share. */
-export type CommonOptions = Pick<PgCoreOptions, 'now' | 'leaseMs' | 'leaseHorizon' | 'dupsTracked'>
 
 async function readPgs(store: ObjectStore): Promise<Map<string, StoredPg | string>> {
   const found = new Map<string, StoredPg | string>()

@@ -3,9 +3,10 @@
 import type { MessageBody } from '../../../../proto/mod.ts'
 import { SepiolaError } from '../../../base/mod.ts'
 import type { OSDMap } from '../../../maps/mod.ts'
+import type { CommonOptions } from '../../core/mod.ts'
 import type { MapStore } from '../../disk/map-store.ts'
 import type { PgsHost } from './advance.ts'
-import { type CommonOptions, loadPgs } from './load.ts'
+import { loadPgs } from './load.ts'
 import type { LostRecords } from './lost-records.ts'
 
 interface Host extends PgsHost {
