@@ -8,6 +8,11 @@ const shown = (argument: string): string => {
   return argument.endsWith('?') ? `[${name}]` : argument.endsWith('*') ? `[${name}...]` : name
 }
 
+/** The same description of one argument for several commands. */
+const forCommands = (commands: readonly string[], argument: string, text: string): Record<string, string> =>
+  Object.fromEntries(commands.map((command) => [`${command} ${argument}`, text]))
+const commandsOf = (prefix: string, verbs: string): string[] => verbs.split(' ').map((verb) => `${prefix} ${verb}`)
+
 /** Descriptions by argument name. A key that includes the command overrides the general description. */
 const words: Readonly<Record<string, string>> = {
   ADDR: "a client address as shown by 'osd blocklist ls', such as 10.0.0.7:0/4123",
@@ -98,6 +103,26 @@ const words: Readonly<Record<string, string>> = {
   WEIGHTS: 'a JSON object that maps OSD IDs to weights, such as {"0":0.8,"3":1}',
   WHO: 'the daemon or client that the command applies to',
   NEWMAX: 'the highest possible OSD ID plus one',
+  ...forCommands(commandsOf('mon', 'add rm remove'), 'NAME', 'the name of the monitor'),
+  ...forCommands(commandsOf('machine', 'drain rm update'), 'NAME', "the machine name, as shown by 'machine ls'"),
+  ...forCommands(
+    commandsOf('osd crush rule', 'dump rm create-simple create-replicated create-erasure'),
+    'NAME',
+    'the name of the CRUSH rule',
+  ),
+  ...forCommands(
+    commandsOf('osd crush', 'move rm remove unlink reweight reweight-subtree'),
+    'NAME',
+    'the name of an item in the CRUSH map',
+  ),
+  ...forCommands(commandsOf('osd erasure-code-profile', 'set get rm'), 'NAME', 'the name of the profile'),
+  ...forCommands(commandsOf('osd blocklist range', 'add rm'), 'ADDR', 'a network in CIDR notation, such as 10.0.0.0/24'),
+  'osd crush add-bucket NAME': 'the name of the new CRUSH bucket',
+  'osd ls-tree NAME': 'the name of a CRUSH bucket',
+  'fs volume create NAME': 'the file system name',
+  'mon add ADDR': 'the address of the monitor, as HOST:PORT',
+  'mon ok-to-rm ID': 'the name of a monitor',
+  'config reset NUM': "the version to revert to, as shown by 'config log'",
   'fs authorize CAPS': 'pairs of a path and its permissions, such as / r /home rw',
   'osd crush tunables PROFILE': 'the profile: optimal, default, or the name of a Ceph release',
   'osd erasure-code-profile set PROFILE': 'the settings, such as k=4 m=2 crush-failure-domain=host',
