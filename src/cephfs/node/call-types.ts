@@ -1,6 +1,8 @@
 // The option and result types that several node:fs calls share.
-import type { EncodingOptions } from './args.ts'
+
+import type { EncodingOptions, TimeArgument } from './args.ts'
 import type { OptionNames } from './option-names.ts'
+import type { BigIntStats, Dirent, Stats } from './stats.ts'
 
 export interface StatOptions {
   bigint?: boolean
@@ -41,4 +43,23 @@ export interface ReadResult<B = NodeJS.ArrayBufferView> {
 export interface WriteResult<B = NodeJS.ArrayBufferView | string> {
   bytesWritten: number
   buffer: B
+}
+
+/** The basic calls on which cp, glob and rm are built. */
+export interface BasicCalls {
+  stat(path: string): Promise<Stats>
+  stat(path: string, options: { bigint: true }): Promise<BigIntStats>
+  lstat(path: string): Promise<Stats>
+  lstat(path: string, options: { bigint: true }): Promise<BigIntStats>
+  chmod(path: string, mode: number): Promise<void>
+  utimes(path: string, atime: TimeArgument, mtime: TimeArgument): Promise<void>
+  copyFile(source: string, destination: string, mode: number): Promise<void>
+  mkdir(path: string, options?: { recursive: true }): Promise<unknown>
+  rmdir(path: string): Promise<void>
+  unlink(path: string): Promise<void>
+  symlink(target: string, path: string): Promise<void>
+  readlink(path: string): Promise<string>
+  realpath(path: string): Promise<string>
+  readdir(path: string, options: { withFileTypes: true }): Promise<Dirent[]>
+  opendir(path: string): Promise<AsyncIterable<Dirent>>
 }

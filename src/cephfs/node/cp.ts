@@ -6,7 +6,7 @@ import { constants } from '../client/constants.ts'
 import { Errno } from '../client/errors.ts'
 import { readData, writeData } from '../client/file-data.ts'
 import type { CpOptions } from './args.ts'
-import type { FsCalls } from './calls.ts'
+import type { BasicCalls } from './call-types.ts'
 import { systemError } from './errors.ts'
 import { absolutePath, dirname, joinPath } from './paths.ts'
 import type { BigIntStats } from './stats.ts'
@@ -54,7 +54,7 @@ const isBelow = (path: string, ancestor: string): boolean => {
   return inner === outer || outer === '/' || inner.startsWith(`${outer}/`)
 }
 
-export async function cp(fs: FsCalls, source: string, destination: string, options: Options): Promise<void> {
+export async function cp(fs: BasicCalls, source: string, destination: string, options: Options): Promise<void> {
   const found = await check(fs, source, destination, options)
   if (!found) return
   await checkParents(fs, source, found.from, destination)
@@ -77,7 +77,7 @@ async function statOrNothing(stat: () => Promise<BigIntStats>): Promise<BigIntSt
 }
 
 /** Stats both paths and checks that the copy is allowed. Returns undefined if the filter excludes the source. */
-async function check(fs: FsCalls, source: string, destination: string, options: Options): Promise<CopyStats | undefined> {
+async function check(fs: BasicCalls, source: string, destination: string, options: Options): Promise<CopyStats | undefined> {
   if (options.filter && !(await options.filter(source, destination))) return undefined
   const stat = (path: string): Promise<BigIntStats> =>
     options.dereference ? fs.stat(path, { bigint: true }) : fs.lstat(path, { bigint: true })
@@ -101,7 +101,7 @@ const intoItself = (source: string, destination: string): Error =>
   refuse('ERR_FS_CP_EINVAL', 'Invalid src or dest', 'EINVAL', destination, `cannot copy ${source} to a subdirectory of self ${destination}`)
 
 /** Compares the destination's ancestors with the source by inode, because a symlink may lead back into the source. */
-async function checkParents(fs: FsCalls, source: string, from: BigIntStats, destination: string): Promise<void> {
+async function checkParents(fs: BasicCalls, source: string, from: BigIntStats, destination: string): Promise<void> {
   const stop = absolutePath(dirname(source))
   for (let parent = absolutePath(dirname(destination)); parent !== stop && parent !== '/'; parent = dirname(parent)) {
     const at = await statOrNothing(() => fs.stat(parent, { bigint: true }))
@@ -110,7 +110,7 @@ async function checkParents(fs: FsCalls, source: string, from: BigIntStats, dest
   }
 }
 
-async function copy(fs: FsCalls, { from, to }: CopyStats, source: string, destination: string, options: Options): Promise<void> {
+async function copy(fs: BasicCalls, { from, to }: CopyStats, source: string, destination: string, options: Options): Promise<void> {
   if (from.isDirectory()) {
     if (!options.recursive) throw refuse('ERR_FS_EISDIR', 'Path is a directory', 'EISDIR', source, `${source} is a directory (not copied)`)
     await copyDirectory(fs, { from, to }, source, destination, options)
@@ -129,7 +129,7 @@ async function copy(fs: FsCalls, { from, to }: CopyStats, source: string, destin
 const exists = (destination: string): Error =>
   refuse('ERR_FS_CP_EEXIST', 'Target already exists', 'EEXIST', destination, `${destination} already exists`)
 
-async function copyFile(fs: FsCalls, { from, to }: CopyStats, source: string, destination: string, options: Options): Promise<void> {
+async function copyFile(fs: BasicCalls, { from, to }: CopyStats, source: string, destination: string, options: Options): Promise<void> {
   if (to) {
     if (!options.force) {
       if (options.errorOnExist) throw exists(destination)
@@ -146,7 +146,13 @@ async function copyFile(fs: FsCalls, { from, to }: CopyStats, source: string, de
   await fs.chmod(destination, mode)
 }
 
-async function copyDirectory(fs: FsCalls, { from, to }: CopyStats, source: string, destination: string, options: Options): Promise<void> {
+async function copyDirectory(
+  fs: BasicCalls,
+  { from, to }: CopyStats,
+  source: string,
+  destination: string,
+  options: Options,
+): Promise<void> {
   if (!to) await fs.mkdir(destination)
   else if (options.errorOnExist && !options.force) throw exists(destination)
   for await (const { name } of await fs.opendir(source)) {
@@ -157,7 +163,7 @@ async function copyDirectory(fs: FsCalls, { from, to }: CopyStats, source: strin
   if (!to) await fs.chmod(destination, Number(from.mode) & 0o7777)
 }
 
-async function copyLink(fs: FsCalls, to: BigIntStats | undefined, source: string, destination: string, options: Options): Promise<void> {
+async function copyLink(fs: BasicCalls, to: BigIntStats | undefined, source: string, destination: string, options: Options): Promise<void> {
   const resolved = (link: string, target: string): string => (target.startsWith('/') ? target : absolutePath(`${dirname(link)}/${target}`))
   const content = await fs.readlink(source)
   const target = options.verbatimSymlinks ? content : resolved(source, content)

@@ -56,7 +56,6 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
   readonly #client: FsClient
   #inode: Inode
   readonly #flags: number
-  readonly #now: () => number
   readonly #locks: HandleLocks
   readonly #released: () => void
   #fd: number
@@ -77,7 +76,6 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
     this.#inode = inode
     this.#flags = flags
     this.#fd = fd
-    this.#now = () => client.now
     this.#released = released
     this.#locks = new HandleLocks(client, inode, fd)
   }
@@ -320,7 +318,6 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
   sync(): Promise<void> {
     return this.#use('fsync', () => this.#io('fsync', () => this.#client.files.sync(this.#inode)))
   }
-  /** The same as `sync`. */
   datasync(): Promise<void> {
     return this.#use('fdatasync', () => this.#io('fdatasync', () => this.#client.files.sync(this.#inode)))
   }
@@ -362,7 +359,8 @@ export class FileHandle extends EventEmitter implements AsyncDisposable {
   }
   async utimes(atime: TimeArgument, mtime: TimeArgument): Promise<void> {
     return this.#use('futimes', async () => {
-      const times = { atime: timeOf(atime, 'atime', this.#now), mtime: timeOf(mtime, 'mtime', this.#now) }
+      const now = (): number => this.#client.now
+      const times = { atime: timeOf(atime, 'atime', now), mtime: timeOf(mtime, 'mtime', now) }
       await this.#change('futime', times)
     })
   }

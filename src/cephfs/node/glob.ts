@@ -3,7 +3,7 @@
 
 import { isErrno } from '../client/errors.ts'
 import { validateBoolean, validateInteger, validateObject } from './args.ts'
-import type { FsCalls } from './calls.ts'
+import type { BasicCalls } from './call-types.ts'
 import { invalidArgType } from './errors.ts'
 import { GLOBSTAR, matchesPath, type Part, parseGlob } from './glob-pattern.ts'
 import { refuseMisspelled } from './option-names.ts'
@@ -57,7 +57,7 @@ function distance(root: string, path: string): { up: number; down: number } {
   return { up: from.length - common, down: to.length - common }
 }
 
-export async function* glob(fs: FsCalls, patterns: unknown, options: GlobOptions): AsyncGenerator<string | Dirent, undefined> {
+export async function* glob(fs: BasicCalls, patterns: unknown, options: GlobOptions): AsyncGenerator<string | Dirent, undefined> {
   validateObject(options, 'options')
   refuseMisspelled(options, { cwd: true, exclude: true, withFileTypes: true, followSymlinks: true, maxDepth: true })
   const { cwd, followSymlinks, withFileTypes } = options

@@ -3,14 +3,14 @@
 import { forEachLimit, trimTrailing } from '../../base/mod.ts'
 import type { ClusterPort } from '../client/cluster-port.ts'
 import type { RmOptions } from './args.ts'
-import type { FsCalls } from './calls.ts'
+import type { BasicCalls } from './call-types.ts'
 import { systemError } from './errors.ts'
 
 const PARALLEL_MAX = 32
 const RETRIED: readonly unknown[] = ['EBUSY', 'EMFILE', 'ENFILE', 'ENOTEMPTY', 'EPERM']
 const codeOf = (error: unknown): unknown => (error as { code?: unknown }).code
 
-export async function rm(fs: FsCalls, { env, awaited }: ClusterPort, path: string, options: Required<RmOptions>): Promise<void> {
+export async function rm(fs: BasicCalls, { env, awaited }: ClusterPort, path: string, options: Required<RmOptions>): Promise<void> {
   try {
     const isDirectory = (await fs.lstat(path)).isDirectory()
     if (isDirectory && !options.recursive) {
@@ -43,7 +43,7 @@ export async function rm(fs: FsCalls, { env, awaited }: ClusterPort, path: strin
 }
 
 /** Removes a file or tree. Ignores entries that no longer exist. */
-async function remove(fs: FsCalls, path: string): Promise<void> {
+async function remove(fs: BasicCalls, path: string): Promise<void> {
   try {
     await fs.unlink(path)
     return
@@ -69,7 +69,7 @@ async function remove(fs: FsCalls, path: string): Promise<void> {
     if (codeOf(error) !== 'ENOENT') throw error
   }
 }
-async function unlink(fs: FsCalls, path: string): Promise<void> {
+async function unlink(fs: BasicCalls, path: string): Promise<void> {
   try {
     await fs.unlink(path)
   } catch (error) {

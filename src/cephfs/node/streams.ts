@@ -4,7 +4,6 @@ import { addAbortSignal, Readable, Writable } from 'node:stream'
 import { ReadableStream } from 'node:stream/web'
 import { getOptions, validateBoolean, validateInteger } from './args.ts'
 import { outOfRange } from './errors.ts'
-import type { FileHandle } from './file-handle.ts'
 import type { OptionNames } from './option-names.ts'
 
 /** The options of `createReadStream`, as in node:fs. */
@@ -45,8 +44,17 @@ const STREAM_OPTIONS = {
 } as const
 export const READ_STREAM_OPTIONS: OptionNames<ReadStreamOptions> = { ...STREAM_OPTIONS, end: true }
 export const WRITE_STREAM_OPTIONS: OptionNames<WriteStreamOptions> = { ...STREAM_OPTIONS, flush: true }
+/** The part of a FileHandle that streams use. */
+interface StreamFile {
+  readonly fd: number
+  read(buffer: Uint8Array, offset: number, length: number, position?: number): Promise<{ bytesRead: number }>
+  write(buffer: Uint8Array, offset: number, length: number, position?: number): Promise<{ bytesWritten: number }>
+  sync(): Promise<void>
+  close(): Promise<void>
+  once(event: 'close', listener: () => void): unknown
+}
 /** An open file, or a function that opens it. */
-type Source = FileHandle | (() => Promise<FileHandle>)
+type Source = StreamFile | (() => Promise<StreamFile>)
 
 const READ_HIGH_WATER = 64 << 10
 /** Chunks that accumulate during a write are sent together, because a round trip to the OSDs is expensive. */
@@ -63,7 +71,7 @@ export class ReadStream extends Readable {
   readonly flags: string | undefined
   readonly mode: number | undefined
   readonly #source: Source
-  #handle: FileHandle | undefined
+  #handle: StreamFile | undefined
 
   constructor(path: string | undefined, source: Source, options?: ReadStreamOptions | BufferEncoding | null) {
     const given = getOptions<ReadStreamOptions>(options, READ_STREAM_OPTIONS)
@@ -105,7 +113,7 @@ export class ReadStream extends Readable {
   override _construct(callback: (error?: Error | null) => void): void {
     construct(this, this.#source, callback, (handle) => this.#take(handle))
   }
-  #take(handle: FileHandle): void {
+  #take(handle: StreamFile): void {
     this.#handle = handle
     handle.once('close', () => this.destroy())
   }
@@ -148,7 +156,7 @@ export class WriteStream extends Writable {
   pos: number | undefined
   readonly flags: string | undefined
   readonly mode: number | undefined
-  #handle: FileHandle | undefined
+  #handle: StreamFile | undefined
 
   constructor(path: string | undefined, source: Source, options?: WriteStreamOptions | BufferEncoding | null) {
     const given = getOptions<WriteStreamOptions>(options, WRITE_STREAM_OPTIONS)
@@ -187,7 +195,7 @@ export class WriteStream extends Writable {
   override _construct(callback: (error?: Error | null) => void): void {
     construct(this, this.#source, callback, (handle) => this.#take(handle))
   }
-  #take(handle: FileHandle): void {
+  #take(handle: StreamFile): void {
     this.#handle = handle
     handle.once('close', () => this.destroy())
   }
@@ -198,7 +206,7 @@ export class WriteStream extends Writable {
     this.#writeAll(Buffer.concat(chunks.map(({ chunk }) => chunk))).then(() => callback(), callback)
   }
   async #writeAll(data: Buffer): Promise<void> {
-    const handle = this.#handle as FileHandle
+    const handle = this.#handle as StreamFile
     for (let at = 0; at < data.byteLength; ) {
       const { bytesWritten } = await handle.write(data, at, data.byteLength - at, this.pos)
       at += bytesWritten
@@ -232,7 +240,7 @@ function construct(
   stream: Readable | Writable,
   source: Source,
   callback: (error?: Error | null) => void,
-  opened: (handle: FileHandle) => void,
+  opened: (handle: StreamFile) => void,
 ): void {
   if (typeof source !== 'function') {
     callback()
@@ -245,7 +253,7 @@ function construct(
     stream.emit('ready')
   }, callback)
 }
-function finish(handle: FileHandle | undefined, flush: boolean, error: Error | null, callback: (error?: Error | null) => void): void {
+function finish(handle: StreamFile | undefined, flush: boolean, error: Error | null, callback: (error?: Error | null) => void): void {
   if (!handle) {
     callback(error)
     return
@@ -270,7 +278,7 @@ function whenClosed(stream: Readable | Writable, callback: (error?: Error | null
 }
 
 /** Creates a web stream that ends at the end of the file or when the handle is closed. */
-export function webStream(handle: FileHandle, autoClose: boolean): ReadableStream {
+export function webStream(handle: StreamFile, autoClose: boolean): ReadableStream {
   let closed = false
   const done = async (): Promise<void> => {
     closed = true

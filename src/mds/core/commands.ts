@@ -1,13 +1,35 @@
 // The admin commands of an MDS rank, in the JSON form of `ceph tell mds.NAME ...`.
+
 import { LockRule, LockType, type pb } from '../../../proto/mod.ts'
 import { mayCommandMds, negativeErrno, parseCommandJson, utf8 } from '../../base/mod.ts'
+import type { Purge } from './background/purge.ts'
+import type { Scrub } from './background/scrub.ts'
 import { pathOf } from './clients/access.ts'
-import type { MdsCore } from './core.ts'
+import type { Locks } from './clients/locks.ts'
+import type { Sessions } from './clients/sessions.ts'
+import type { Cache } from './metadata/cache.ts'
 import { MdsError } from './metadata/errors.ts'
+import type { Inode } from './metadata/inode.ts'
+import type { Overlay } from './metadata/overlay.ts'
 import type { Connection } from './runtime/effects.ts'
+import type { PartHost } from './runtime/part-host.ts'
+import type { WriteBack } from './runtime/write-back.ts'
+
+export interface CommandsHost extends PartHost {
+  readonly cache: Pick<Cache, 'peek' | 'size'>
+  /** The descriptions of damaged records, each with the time when it was found. */
+  readonly damages: ReadonlyMap<string, string>
+  readonly locks: Pick<Locks, 'all'>
+  readonly overlay: Pick<Overlay, 'size'>
+  readonly purge: Pick<Purge, 'size'>
+  readonly scrub: Pick<Scrub, 'abort' | 'pause' | 'report' | 'resume' | 'start'>
+  readonly sessions: Pick<Sessions, 'all' | 'byId' | 'count' | 'evict'>
+  readonly stray: Inode
+  readonly writeBack: Pick<WriteBack, 'flush'>
+}
 
 type Reply = (rc: number, outs: string, out?: unknown) => void
-type Command = (core: MdsCore, args: Readonly<Record<string, unknown>>, reply: Reply) => void
+type Command = (core: CommandsHost, args: Readonly<Record<string, unknown>>, reply: Reply) => void
 
 const LOCKS_LISTED_MAX = 10_000
 
@@ -96,7 +118,7 @@ const commands: Readonly<Record<string, Command>> = {
 }
 /** The commands that only an MDS with a rank accepts. */
 export const rankCommands: readonly string[] = Object.keys(commands)
-const status = (core: MdsCore): object => ({
+const status = (core: CommandsHost): object => ({
   state: core.state,
   inodes: core.cache.size,
   dirty_keys: core.overlay.size,
@@ -106,7 +128,7 @@ const status = (core: MdsCore): object => ({
   last_event: core.seq,
   durable_event: core.durable,
 })
-export function runCommand(core: MdsCore, connection: Connection, { tid, cmd }: pb.MdsCommand): void {
+export function runCommand(core: CommandsHost, connection: Connection, { tid, cmd }: pb.MdsCommand): void {
   const reply: Reply = (rc, outs, out) => {
     const data = out === undefined ? undefined : utf8(JSON.stringify(out))
     core.emit({

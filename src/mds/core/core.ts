@@ -1,5 +1,6 @@
 // The MDS core, a synchronous state machine: step(event) -> effects. Each request runs on the cache in a single transition. Its changes go
 // to the overlay and the journal together, and its reply is held until the state that it depends on is durable.
+
 import { CapOp, pb, ROOT_INO } from '../../../proto/mod.ts'
 import { assert } from '../../base/mod.ts'
 import { Fragments } from './background/fragments.ts'
@@ -12,7 +13,7 @@ import { FileSizes } from './clients/file-sizes.ts'
 import { Liveness } from './clients/liveness.ts'
 import { Locks } from './clients/locks.ts'
 import { Outgoing, UNSAFE_EVENTS_MAX } from './clients/outgoing.ts'
-import { completedKey, NO_SESSION_ID, type Session } from './clients/session.ts'
+import { completedKey, NO_SESSION_ID, type PendingRequest, type Session } from './clients/session.ts'
 import { Sessions } from './clients/sessions.ts'
 import { inodeStat } from './clients/stat.ts'
 import { Vouchers } from './clients/vouchers.ts'
@@ -25,6 +26,7 @@ import type { Cap as HeldCap, Inode } from './metadata/inode.ts'
 import type { Overlay } from './metadata/overlay.ts'
 import { RecursiveStats } from './metadata/recursive-stats.ts'
 import { Txn } from './metadata/txn.ts'
+import { perform } from './ops/dispatch.ts'
 import { Request } from './ops/request.ts'
 import type { CoreOptions } from './runtime/core-options.ts'
 import type { Connection, Effect, Event, ServingState } from './runtime/effects.ts'
@@ -261,12 +263,12 @@ export class MdsCore {
   // --- requests ---
   /** Starts a request. `replayed` marks a request that a previous MDS acknowledged, and is called when its replay has finished. */
   request(session: Session, msg: pb.ClientRequest, replayed?: () => void): void {
-    const request = new Request(this, session, msg, replayed)
+    const request = new Request(this, session, msg, perform, replayed)
     session.requests.set(msg.tid, request)
     this.tasks.start(request)
   }
   /** Records in the transaction that this request is completed. */
-  complete(txn: Txn, request: Request, what: { ino?: number; created?: boolean; snapid?: number; result?: number }): void {
+  complete(txn: Txn, request: PendingRequest, what: { ino?: number; created?: boolean; snapid?: number; result?: number }): void {
     const { session, msg } = request
     const completed = { result: what.result ?? 0, ino: what.ino ?? 0, created: what.created ?? false, snapid: what.snapid ?? 0 }
     session.completed.set(msg.tid, completed)

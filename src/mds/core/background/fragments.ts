@@ -2,11 +2,11 @@
 // before anything refers to them. One journal event then switches the directory to them.
 
 import { canSplit, fragContains, nameHash, parentFrag, parseKey, ROOT_FRAG, sortFrags, splitFrag } from '../format/frag.ts'
+import { fnode } from '../metadata/batch.ts'
 import { PAGE_MAX } from '../metadata/cache.ts'
 import { LoadNeeded, type MdsError, WaitNeeded } from '../metadata/errors.ts'
 import { type Frag, type Inode, isNull } from '../metadata/inode.ts'
 import type { Overlay } from '../metadata/overlay.ts'
-import { fnode } from '../metadata/txn.ts'
 import type { CoreOptions } from '../runtime/core-options.ts'
 import type { NewObject } from '../runtime/effects.ts'
 import type { Jobs } from '../runtime/jobs.ts'

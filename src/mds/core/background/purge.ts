@@ -12,13 +12,12 @@ import type { Inode } from '../metadata/inode.ts'
 import { forgetOpenFile } from '../metadata/open-files.ts'
 import type { RecursiveStats } from '../metadata/recursive-stats.ts'
 import type { Txn } from '../metadata/txn.ts'
-import type { Job } from '../runtime/effects.ts'
+import type { Job, SnapSet } from '../runtime/effects.ts'
 import type { Jobs } from '../runtime/jobs.ts'
 import type { PartHost } from '../runtime/part-host.ts'
 import type { DataPools } from '../runtime/pools.ts'
 import type { Tasks } from '../runtime/tasks.ts'
 import type { WriteBack } from '../runtime/write-back.ts'
-import type { Snaps } from './snaps.ts'
 import { finishTruncate } from './truncate.ts'
 
 /** The number of items purged concurrently. */
@@ -41,7 +40,7 @@ export interface PurgeHost extends PartHost {
   readonly purge: Pick<Purge, 'consider'>
   readonly rstats: Pick<RecursiveStats, 'unpropagated'>
   readonly sessions: Pick<Sessions, 'dropHolders'>
-  readonly snaps: Pick<Snaps, 'contextOf' | 'keepDirectory'>
+  readonly snaps: { contextOf(inode: Inode): SnapSet; keepDirectory(txn: Txn, dir: Inode, last: number): void }
   /** The stray directory, which holds unlinked files that are still open. */
   readonly stray: Inode
   readonly tasks: Pick<Tasks, 'once' | 'wake'>

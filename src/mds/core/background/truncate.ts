@@ -1,59 +1,21 @@
 // File truncation. The truncated data is removed from the objects before any client may read or write the file again. The journal records
 // the old extent, so this also holds after a crash.
-import { PurgeKind, pb } from '../../../../proto/mod.ts'
-import { type Caps, FILE } from '../clients/caps.ts'
-import { seal, TABLES } from '../format/records.ts'
-import { WaitNeeded } from '../metadata/errors.ts'
+
+import type { Caps } from '../clients/caps.ts'
+import { TABLES } from '../format/records.ts'
 import type { Inode } from '../metadata/inode.ts'
-import type { Request } from '../ops/request.ts'
+import type { SnapSet } from '../runtime/effects.ts'
 import type { Jobs } from '../runtime/jobs.ts'
 import type { PartHost } from '../runtime/part-host.ts'
-import type { Purge } from './purge.ts'
-import type { Snaps } from './snaps.ts'
 
 export interface TruncateHost extends PartHost {
   readonly caps: Pick<Caps, 'evaluate'>
   readonly jobs: Pick<Jobs, 'start'>
-  readonly purge: Pick<Purge, 'consider'>
-  readonly snaps: Pick<Snaps, 'contextOf'>
+  readonly purge: { consider(inode: Inode): void }
+  readonly snaps: { contextOf(inode: Inode): SnapSet }
 }
 
 export const truncateKey = (ino: number): string => `t${ino.toString(16).padStart(13, '0')}`
-
-/**
- * Sets a file's size for a request. Returns true if that is complete, or false if the request will run again after the objects have been
- * truncated.
- * @throws WaitNeeded while clients hold caps on the file's data.
- */
-export function truncateFile(request: Request, inode: Inode, size: number): boolean {
-  const { core } = request
-  if (request.stage === 1) return true
-  if (inode.truncating || inode.recovering) throw new WaitNeeded([inode])
-  if (inode.data.size === size && inode.data.maxSize === 0) return true
-  request.demand([[inode, FILE, true]])
-  if (inode.recovering) throw new WaitNeeded([inode])
-  request.stage = 1
-  const { data } = inode
-  const from = Math.max(data.size, data.maxSize)
-  core.change('truncate', (txn) => {
-    txn.touch(inode)
-    const shrinks = size < from
-    txn.resize(inode, size)
-    data.truncateSeq++
-    data.maxSize = 0
-    data.mtime = core.now()
-    txn.changed(inode, core.now())
-    if (shrinks) {
-      data.truncateFrom = from
-      const { ino, layout } = data
-      txn.put(TABLES.purge, truncateKey(ino), seal(pb.MdsPurgeItem, { kind: PurgeKind.end, ino, layout, bytes: size }))
-      inode.truncating = true
-    }
-  })
-  if (!inode.truncating) return true
-  finishTruncate(core, inode, () => core.tasks.start(request))
-  return false
-}
 
 /** Removes the data beyond the file's size, and retries until that succeeds. */
 export function finishTruncate(core: TruncateHost, inode: Inode, done: () => void): void {

@@ -8,7 +8,6 @@ import type { RecursiveStats } from '../metadata/recursive-stats.ts'
 import type { CoreOptions } from '../runtime/core-options.ts'
 import type { PartHost } from '../runtime/part-host.ts'
 import type { Tasks } from '../runtime/tasks.ts'
-import type { ClientReplay } from '../startup/client-replay.ts'
 import { allowedCaps } from './access.ts'
 import { type Caps, FILE, WRITE } from './caps.ts'
 import type { FileSizes } from './file-sizes.ts'
@@ -20,7 +19,7 @@ export interface CapMessagesHost extends PartHost {
   capsChanged(inode: Inode): void
   readonly options: Pick<CoreOptions, 'maxFileSize'>
   readonly outgoing: Pick<Outgoing, 'acknowledge' | 'send'>
-  readonly replay: Pick<ClientReplay, 'keepCaps'>
+  readonly replay: { keepCaps(session: Session, body: pb.ClientCaps): boolean }
   readonly rstats: Pick<RecursiveStats, 'propagate'>
   readonly sizes: Pick<FileSizes, 'prepareWriter' | 'quotaBytesLeft'>
   readonly tasks: Pick<Tasks, 'ticket' | 'wake'>

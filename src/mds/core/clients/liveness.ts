@@ -6,13 +6,12 @@
 import type { Jobs } from '../runtime/jobs.ts'
 import type { PartHost } from '../runtime/part-host.ts'
 import type { Session } from './session.ts'
-import type { Sessions } from './sessions.ts'
 
 const ENDED = 'its process has exited'
 
 export interface LivenessHost extends PartHost {
   readonly jobs: Pick<Jobs, 'start'>
-  readonly sessions: Pick<Sessions, 'all' | 'evict'>
+  readonly sessions: { readonly all: Iterable<Session>; evict(session: Session, why: string): void }
 }
 
 export class Liveness {

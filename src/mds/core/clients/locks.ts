@@ -2,12 +2,10 @@
 // that is held blocks a request. Waiting requests are retried in order of arrival whenever the held locks change.
 import { LockRule, LockType, pb } from '../../../../proto/mod.ts'
 import { withoutRange, withRange } from '../../../base/mod.ts'
-import type { Purge } from '../background/purge.ts'
 import { MdsError } from '../metadata/errors.ts'
 import type { Inode } from '../metadata/inode.ts'
-import type { Request } from '../ops/request.ts'
 import type { PartHost } from '../runtime/part-host.ts'
-import type { Session } from './session.ts'
+import type { PendingRequest, Session } from './session.ts'
 
 /** The maximum number of held and waiting locks on one inode. A waiting request may exceed it by the one range that it splits off. */
 const LOCKS_MAX = 4096
@@ -25,7 +23,7 @@ export interface Lock {
 }
 interface LockWaiter {
   readonly lock: Lock
-  readonly request: Request
+  readonly request: PendingRequest
 }
 interface State {
   held: Lock[]
@@ -65,7 +63,7 @@ function heldAfter(held: readonly Lock[], lock: Lock): Lock[] {
 const isBlocked = ({ held }: State, lock: Lock): boolean => lock.type !== LockType.unlock && held.some((other) => conflict(other, lock))
 
 export interface LocksHost extends PartHost {
-  readonly purge: Pick<Purge, 'consider'>
+  readonly purge: { consider(inode: Inode): void }
 }
 
 export class Locks {
@@ -105,7 +103,7 @@ export class Locks {
   }
 
   /** Replies to the request now, or when the lock is granted. @throws MdsError EAGAIN, ENOMEM. */
-  set(request: Request, inode: Inode, lock: Lock, wait: boolean): void {
+  set(request: PendingRequest, inode: Inode, lock: Lock, wait: boolean): void {
     const state = this.#state(inode)
     const mustWait = isBlocked(state, lock)
     if (mustWait && !wait) throw new MdsError('EAGAIN')
@@ -127,7 +125,7 @@ export class Locks {
   }
   /** Cancels a waiting request. The locks that its owner holds do not change. */
   cancel(session: Session, inode: Inode, { owner }: Lock, waitId: number): void {
-    const isMeant = ({ msg: { lock } }: Request): boolean => lock?.wait === true && lock.waitId === waitId && lock.owner === owner
+    const isMeant = ({ msg: { lock } }: PendingRequest): boolean => lock?.wait === true && lock.waitId === waitId && lock.owner === owner
     const state = this.#states.get(inode)
     if (state) this.#interrupt(state, ({ request }) => request.session === session && isMeant(request))
     // After a failover, the request may still be waiting for its inode to load.
@@ -167,7 +165,7 @@ export class Locks {
     return false
   }
   /** Yields each waiting request with a client that holds a conflicting lock. */
-  *waits(): Iterable<{ request: Request; inode: Inode; client: number }> {
+  *waits(): Iterable<{ request: PendingRequest; inode: Inode; client: number }> {
     for (const [inode, { held, waiting }] of this.#states) {
       for (const { lock, request } of waiting) {
         const blocking = held.find((one) => conflict(one, lock))

@@ -1,7 +1,8 @@
 // A client session: the client's identity, its caps, its completed requests, and the messages that wait for the journal.
+import type { pb } from '../../../../proto/mod.ts'
 import { FULL_MDS_ACCESS } from '../../../base/mod.ts'
+import type { MdsError } from '../metadata/errors.ts'
 import type { Cap, Inode } from '../metadata/inode.ts'
-import type { Request } from '../ops/request.ts'
 import type { OutMessage } from '../runtime/effects.ts'
 
 export interface CompletedRequest {
@@ -10,6 +11,19 @@ export interface CompletedRequest {
   readonly created: boolean
   readonly snapid: number
 }
+/** An unanswered request, as sessions and locks see it. */
+export interface PendingRequest {
+  readonly session: Session
+  readonly msg: pb.ClientRequest
+  readonly ticket: number
+  /** The monotonic time of its arrival. */
+  readonly sinceMs: number
+  reply(body: pb.ClientReply.$Properties): void
+  fail(error: MdsError): void
+  /** Finishes the request without a reply. */
+  settle(): void
+}
+
 interface QueuedMessage {
   readonly message: OutMessage
   /** The message must not be sent before this event is durable. */
@@ -47,7 +61,7 @@ export class Session {
   readonly completed = new Map<number, CompletedRequest>()
   /** The client will not retry any tid below this value. */
   settled = 0
-  readonly requests = new Map<number, Request>()
+  readonly requests = new Map<number, PendingRequest>()
   /** The inodes on which the client holds or waits for file locks. */
   readonly locked = new Set<Inode>()
   /** The monotonic time of the last renewal, in milliseconds. */

@@ -12,8 +12,6 @@ import type { CoreOptions } from '../runtime/core-options.ts'
 import type { ClientMessage, Connection } from '../runtime/effects.ts'
 import type { Jobs } from '../runtime/jobs.ts'
 import type { PartHost } from '../runtime/part-host.ts'
-import type { ClientReplay } from '../startup/client-replay.ts'
-import type { Startup } from '../startup/startup.ts'
 import type { CapMessages } from './cap-messages.ts'
 import { type Caps, WRITE } from './caps.ts'
 import type { FileSizes } from './file-sizes.ts'
@@ -42,10 +40,15 @@ export interface SessionsHost extends PartHost {
   >
   readonly outgoing: Pick<Outgoing, 'acknowledge' | 'send'>
   readonly liveness: Pick<Liveness, 'ended' | 'check'>
-  readonly replay: Pick<ClientReplay, 'hasLostClient'>
+  readonly replay: { hasLostClient: boolean }
   request(session: Session, msg: pb.ClientRequest, replayed?: () => void): void
   readonly sizes: Pick<FileSizes, 'recover'>
-  readonly startup: Pick<Startup, 'considerReconnected' | 'isReconnecting' | 'keep' | 'reconnected'>
+  readonly startup: {
+    readonly isReconnecting: boolean
+    considerReconnected(): void
+    keep(session: Session, msg: pb.ClientRequest): boolean
+    reconnected(session: Session, body: pb.ClientReconnect): void
+  }
   readonly waits: Pick<WaitReports, 'isGone'>
 }
 

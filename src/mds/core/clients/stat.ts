@@ -1,12 +1,13 @@
 // The encoding of inodes for clients (InodeStat).
+
 import { Buffer } from 'node:buffer'
 import type { pb } from '../../../../proto/mod.ts'
-import type { Snaps } from '../background/snaps.ts'
 import { type InodeData, S_IFDIR, S_IFLNK, S_IFMT } from '../format/records.ts'
 import type { Cap, Inode } from '../metadata/inode.ts'
+import type { SnapSet } from '../runtime/effects.ts'
 
 export function inodeStat(
-  core: { readonly snaps: Pick<Snaps, 'contextOf'> },
+  core: { readonly snaps: { contextOf(inode: Inode): SnapSet } },
   inode: Inode,
   cap: Cap | undefined,
 ): pb.InodeStat.$Properties {

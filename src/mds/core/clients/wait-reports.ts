@@ -1,6 +1,7 @@
 // Wait reports. After a second, a blocked client is notified of the client that blocks it. Longer waits raise health warnings (Ceph's
 // MDS_CLIENT_LATE_RELEASE and MDS_SLOW_REQUEST).
 
+import type { pb } from '../../../../proto/mod.ts'
 import type { Inode } from '../metadata/inode.ts'
 import type { PartHost } from '../runtime/part-host.ts'
 import { pathOf } from './access.ts'
@@ -8,7 +9,6 @@ import type { Caps } from './caps.ts'
 import type { Liveness } from './liveness.ts'
 import type { Locks } from './locks.ts'
 import type { Session } from './session.ts'
-import type { Sessions } from './sessions.ts'
 
 const REPORT_AFTER_MS = 1000
 /** The age at which an unacknowledged revoke raises a health warning. */
@@ -41,7 +41,11 @@ export interface WaitReportsHost extends PartHost {
   readonly caps: Pick<Caps, 'revoking'>
   readonly locks: Pick<Locks, 'isAwaited' | 'waits'>
   readonly liveness: Pick<Liveness, 'ended'>
-  readonly sessions: Pick<Sessions, 'all' | 'byId' | 'sendWait'>
+  readonly sessions: {
+    readonly all: Iterable<Session>
+    byId(id: number): Session | undefined
+    sendWait(session: Session, wait: pb.ClientSession.$Properties): void
+  }
 }
 
 export class WaitReports {

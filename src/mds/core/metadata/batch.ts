@@ -3,11 +3,10 @@
 
 import { pb } from '../../../../proto/mod.ts'
 import { isBytes } from '../../../base/mod.ts'
-import { headKey } from '../format/frag.ts'
-import { type InodeData, sealDentry } from '../format/records.ts'
+import { headKey, ROOT_FRAG } from '../format/frag.ts'
+import { type InodeData, seal, sealDentry } from '../format/records.ts'
 import type { Frag, Inode } from './inode.ts'
 import type { Overlay, Value } from './overlay.ts'
-import { fnode } from './txn.ts'
 
 /** An omap value, or a function that encodes it at journaling time. The function avoids encoding a value that is replaced before then. */
 export type LazyValue = Value | (() => Uint8Array)
@@ -124,4 +123,12 @@ function variableBytes({ xattrs, frags, snaps, pastSnaps, symlink }: InodeData):
   let bytes = symlink.length + 4 * frags.length + 8 * pastSnaps.length + 64 * snaps.length
   for (const { value } of xattrs) bytes += value.byteLength
   return bytes
+}
+
+/** Encodes a dirfrag's omap header. */
+export function fnode(frag: Frag): Uint8Array {
+  const { dir } = frag
+  // A directory's first object holds its backtrace, even when its entries are in other dirfrags.
+  const at = frag.code === ROOT_FRAG ? dir.dentry : undefined
+  return seal(pb.MdsFnode, { entries: frag.entries, parent: at?.frag.dir.ino ?? 0, name: at?.name ?? '' })
 }

@@ -1,9 +1,8 @@
 // A metadata transaction. It changes the cache immediately, and reaches the overlay and the journal with its batch. A transaction begins
 // only when the operation can no longer fail, and commits in the same transition.
-import { pb } from '../../../../proto/mod.ts'
 import { assert } from '../../../base/mod.ts'
 import { headKey, ROOT_FRAG } from '../format/frag.ts'
-import { laterTime, type RStat, S_IFDIR, S_IFMT, SYSTEM_INO, seal, sealDentry, type Time } from '../format/records.ts'
+import { laterTime, type RStat, S_IFDIR, S_IFMT, SYSTEM_INO, sealDentry, type Time } from '../format/records.ts'
 import type { Changes, LazyValue, Put } from './batch.ts'
 import type { Cache } from './cache.ts'
 import { type Dentry, type Frag, type Inode, isNull, mark } from './inode.ts'
@@ -228,11 +227,4 @@ function contribution(inode: Inode): RStat {
   const { data } = inode
   if (inode.isDir) return data.accounted
   return { rbytes: data.size, rfiles: 1, rsubdirs: 0, rctime: data.ctime, rsnaps: 0 }
-}
-
-export function fnode(frag: Frag): Uint8Array {
-  const { dir } = frag
-  // A directory's first object holds its backtrace, even when its entries are in other dirfrags.
-  const at = frag.code === ROOT_FRAG ? dir.dentry : undefined
-  return seal(pb.MdsFnode, { entries: frag.entries, parent: at?.frag.dir.ino ?? 0, name: at?.name ?? '' })
 }

@@ -1,13 +1,13 @@
 // The setattr operation: mode, owner, times and size.
 import { Cap, SetattrMask } from '../../../../proto/mod.ts'
 import { MdsMay } from '../../../base/mod.ts'
-import { truncateFile } from '../background/truncate.ts'
 import { READ, WRITE } from '../clients/caps.ts'
 import { S_IFMT, S_ISGID, S_ISUID, timeFrom } from '../format/records.ts'
 import { MdsError, WaitNeeded } from '../metadata/errors.ts'
 import type { Inode } from '../metadata/inode.ts'
 import { checkQuota } from './create.ts'
 import { type Request, W_OK } from './request.ts'
+import { truncateFile } from './truncate.ts'
 
 const MODE_BITS = 0o7777
 const {

@@ -2,7 +2,6 @@
 import { Buffer } from 'node:buffer'
 import { Cap, type pb } from '../../../../proto/mod.ts'
 import { MdsMay } from '../../../base/mod.ts'
-import { truncateFile } from '../background/truncate.ts'
 import { FILE, WRITE } from '../clients/caps.ts'
 import { ROOT_FRAG } from '../format/frag.ts'
 import { type InodeData, type Layout, S_IFDIR, S_IFLNK, S_IFMT, S_IFREG, S_ISGID, S_ISUID, ZERO_RSTAT } from '../format/records.ts'
@@ -10,6 +9,7 @@ import { MdsError } from '../metadata/errors.ts'
 import { type Dentry, Inode } from '../metadata/inode.ts'
 import type { Txn } from '../metadata/txn.ts'
 import { R_OK, type Request, W_OK } from './request.ts'
+import { truncateFile } from './truncate.ts'
 
 /** The Linux values of the open flags. */
 const O_ACCMODE = 3

@@ -8,7 +8,7 @@ import type { Caps } from '../clients/caps.ts'
 import type { FileSizes } from '../clients/file-sizes.ts'
 import type { Locks } from '../clients/locks.ts'
 import type { Outgoing } from '../clients/outgoing.ts'
-import type { Session } from '../clients/session.ts'
+import type { PendingRequest, Session } from '../clients/session.ts'
 import type { Sessions } from '../clients/sessions.ts'
 import type { Vouchers } from '../clients/vouchers.ts'
 import type { Time } from '../format/records.ts'
@@ -21,8 +21,6 @@ import type { Jobs } from '../runtime/jobs.ts'
 import type { PartHost } from '../runtime/part-host.ts'
 import type { DataPools } from '../runtime/pools.ts'
 import type { Tasks } from '../runtime/tasks.ts'
-import type { ClientReplay } from '../startup/client-replay.ts'
-import type { Request } from './request.ts'
 
 /** The dependencies of an operation, which reads the tree, makes one change, and notifies the other parts. */
 export interface RequestHost extends PartHost {
@@ -42,12 +40,12 @@ export interface RequestHost extends PartHost {
   // new inodes
   allocateIno(txn: Txn): number
   readonly pools: Pick<DataPools, 'defaultLayout' | 'find' | 'nameOf' | 'space'>
-  readonly replay: Pick<ClientReplay, 'isLost'>
+  readonly replay: { isLost(ino: number): boolean }
   readonly vouchers: Pick<Vouchers, 'make'>
 
   // consequences of a change
   /** Records in the transaction that this request is completed. */
-  complete(txn: Txn, request: Request, what: { ino?: number; created?: boolean; snapid?: number; result?: number }): void
+  complete(txn: Txn, request: PendingRequest, what: { ino?: number; created?: boolean; snapid?: number; result?: number }): void
   readonly fragments: Pick<Fragments, 'consider' | 'waitUnlessStable'>
   readonly purge: Pick<Purge, 'consider' | 'directory' | 'file' | 'isGone' | 'isUnused' | 'released'>
   readonly sizes: Pick<FileSizes, 'prepareWriter'>

@@ -1,18 +1,16 @@
 // A client request. It may run several times, but is answered once.
 
 import { Buffer } from 'node:buffer'
-import type { pb } from '../../../../proto/mod.ts'
+import { MdsOp, type pb } from '../../../../proto/mod.ts'
 import { MdsMay, type MdsNewOwner, negativeErrno } from '../../../base/mod.ts'
 import { isAllowed } from '../clients/access.ts'
-import type { Session } from '../clients/session.ts'
+import type { PendingRequest, Session } from '../clients/session.ts'
 import { minimalStat } from '../clients/stat.ts'
 import { type InodeData, S_IFDIR, S_IFMT, timeFrom } from '../format/records.ts'
 import { MdsError, WaitNeeded } from '../metadata/errors.ts'
 import { awaitedBy, type ChangeStamp, type Dentry, type Inode, isNull } from '../metadata/inode.ts'
 import type { OmapRead } from '../metadata/overlay.ts'
 import type { Task } from '../runtime/tasks.ts'
-import { isReplayable } from '../startup/client-replay.ts'
-import { perform } from './dispatch.ts'
 import type { ReplyHost, RequestHost } from './request-host.ts'
 
 const NAME_BYTES_MAX = 255
@@ -21,6 +19,18 @@ const PATH_DEPTH_MAX = 1024
 export const R_OK = 4
 export const W_OK = 2
 export const X_OK = 1
+
+/** The operations that need only a directory, which can be found by inode number, and names. */
+const replayable: ReadonlySet<number> = new Set([
+  MdsOp.create,
+  MdsOp.mkdir,
+  MdsOp.symlink,
+  MdsOp.mknod,
+  MdsOp.unlink,
+  MdsOp.rmdir,
+  MdsOp.rename,
+])
+export const isReplayable = (op: number): boolean => replayable.has(op)
 
 export interface Step {
   readonly name: string
@@ -37,10 +47,11 @@ export interface Walk {
   readonly inode: Inode | undefined
 }
 
-export class Request implements Task {
+export class Request implements Task, PendingRequest {
   /** The core as operations see it. */
   readonly core: RequestHost
   readonly #core: ReplyHost
+  readonly #perform: (request: Request) => void
   readonly session: Session
   readonly msg: pb.ClientRequest
   readonly ticket: number
@@ -66,9 +77,16 @@ export class Request implements Task {
   /** Additional fields for an error reply, such as where the path walk stopped. */
   extra: Partial<pb.ClientReply.$Properties> = {}
 
-  constructor(core: RequestHost & ReplyHost, session: Session, msg: pb.ClientRequest, replayed?: () => void) {
+  constructor(
+    core: RequestHost & ReplyHost,
+    session: Session,
+    msg: pb.ClientRequest,
+    perform: (request: Request) => void,
+    replayed?: () => void,
+  ) {
     this.core = core
     this.#core = core
+    this.#perform = perform
     this.#replayed = replayed
     this.session = session
     this.msg = msg
@@ -79,8 +97,8 @@ export class Request implements Task {
   run(): void {
     this.gate = 0
     this.extra = {}
-    if (this.isReplay) this.#core.at(timeFrom(this.msg.stamp), () => perform(this))
-    else perform(this)
+    if (this.isReplay) this.#core.at(timeFrom(this.msg.stamp), () => this.#perform(this))
+    else this.#perform(this)
   }
   get isReplay(): boolean {
     return this.#replayed !== undefined

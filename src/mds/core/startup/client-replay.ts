@@ -4,7 +4,7 @@
 // Replay gives the same result because a reply is sent early only if everything that it reveals is durable or the client's own change
 // (`awaitedBy`). No early reply depends on another client's lost change.
 
-import { CapOp, MdsOp, pb } from '../../../../proto/mod.ts'
+import { CapOp, pb } from '../../../../proto/mod.ts'
 import type { Purge } from '../background/purge.ts'
 import type { CapMessages } from '../clients/cap-messages.ts'
 import { hasWriter } from '../clients/caps.ts'
@@ -12,15 +12,15 @@ import type { FileSizes } from '../clients/file-sizes.ts'
 import { type Outgoing, UNSAFE_EVENTS_MAX } from '../clients/outgoing.ts'
 import { NO_SESSION_ID, Session } from '../clients/session.ts'
 import type { Vouchers } from '../clients/vouchers.ts'
-import { seal, TABLES } from '../format/records.ts'
+import { type InodeData, seal, TABLES } from '../format/records.ts'
 import type { Cache } from '../metadata/cache.ts'
 import { MalformedMessage } from '../metadata/errors.ts'
 import type { Inode } from '../metadata/inode.ts'
 import type { Txn } from '../metadata/txn.ts'
+import { isReplayable } from '../ops/request.ts'
 import type { Jobs } from '../runtime/jobs.ts'
 import type { PartHost } from '../runtime/part-host.ts'
 import type { DataPools } from '../runtime/pools.ts'
-import type { Startup } from './startup.ts'
 
 /** The maximum number of replayed requests per client. A client may not have learnt yet which of its requests are safe. */
 const REPLAYS_MAX = 4 * UNSAFE_EVENTS_MAX
@@ -29,18 +29,6 @@ const KEPT_CAPS_MAX = 100_000
 /** The number of lost files that are searched for concurrently. */
 const PARALLEL = 64
 const NO_CLIENT = { id: NO_SESSION_ID, peer: 'a lost client', nonce: 0, radosAddr: '', metadata: {}, process: '' }
-
-/** The operations that need only a directory, which can be found by inode number, and names. */
-const replayable: ReadonlySet<number> = new Set([
-  MdsOp.create,
-  MdsOp.mkdir,
-  MdsOp.symlink,
-  MdsOp.mknod,
-  MdsOp.unlink,
-  MdsOp.rmdir,
-  MdsOp.rename,
-])
-export const isReplayable = (op: number): boolean => replayable.has(op)
 
 /** A reclaimed cap whose inode cannot be found before the replay. */
 interface MissingCap {
@@ -60,7 +48,10 @@ export interface ClientReplayHost extends PartHost {
   putNextIno(txn: Txn): void
   request(session: Session, msg: pb.ClientRequest, replayed?: () => void): void
   readonly sizes: Pick<FileSizes, 'recover'>
-  readonly startup: Pick<Startup, 'journaled' | 'findInode'>
+  readonly startup: {
+    journaled(): Iterable<{ readonly inode: InodeData }>
+    findInode(cap: pb.ReconnectCap, found: (inode: Inode | undefined) => void): void
+  }
   readonly vouchers: Pick<Vouchers, 'read'>
 }
 
