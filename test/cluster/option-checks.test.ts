@@ -173,7 +173,7 @@ test('misspellings inside an option, and misspelled values, are refused', async 
     "did you mean 'onNotify'?": () => io.watch('name', { onNotfy() {} }),
     "did you mean 'balance_reads'?": () => io.read('name', { flags: ['balance_read'] }),
     "did you mean 'crc32c'?": () => io.checksum('name', 'crc32'),
-    "true, false or 'must', not 'musst'": () => io.lockExclusive('name', 'lock', { renew: 'musst' }),
+    "invalid value 'musst' for option 'renew': expected true, false or 'must'": () => io.lockExclusive('name', 'lock', { renew: 'musst' }),
     "did you mean 'ca'?": () => api.Rados.connect({ dir: cluster.dir, tls: { CA: '' } }),
     "did you mean 'latencyMs'?": () => new api.SimWorld({ seed: 1, network: { latncyMs: [1, 2] } }),
     "did you mean 'syncMs'?": () => new api.SimWorld({ seed: 1, disk: { sncMs: [1, 2] } }),
