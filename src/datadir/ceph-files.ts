@@ -18,8 +18,13 @@ export interface CephAccess {
   readonly key: string
 }
 
-const BEGIN = '# Sepiola writes this part anew at every start.'
-const END = '# Lines below this one are yours: they stay, and they win.'
+const BEGIN = '# Sepiola rewrites this section at every start.'
+const END = '# Add your settings below this line. They are kept, and they override the settings above.'
+/** The lines that enclose Sepiola's section of ceph.conf: the current pair, and the pair that release 18c0c630 wrote. */
+const MARKERS = [
+  [BEGIN, END],
+  ['# Sepiola writes this part anew at every start.', '# Lines below this one are yours: they stay, and they win.'],
+] as const
 
 export const speaksCeph = (layout: ClusterLayout): boolean => new Options(layout.options).get('ms_ceph_protocol')
 const authMethodsOf = (layout: ClusterLayout): string => new Options(layout.options).get('auth_service_required')
@@ -72,8 +77,10 @@ export function hasUserSettings(dir: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isFile() === true && /[^\s\0]/.test(userPart(textOf(readFileSync(path))))
 }
 function userPart(conf: string): string {
-  const [from, to] = [conf.indexOf(BEGIN), conf.indexOf(END)]
-  return from >= 0 && to > from ? conf.slice(0, from) + conf.slice(to + END.length + 1) : conf
+  return MARKERS.reduce((rest, [begin, end]) => {
+    const [from, to] = [rest.indexOf(begin), rest.indexOf(end)]
+    return from >= 0 && to > from ? rest.slice(0, from) + rest.slice(to + end.length + 1) : rest
+  }, conf)
 }
 
 export function writeCephFiles(dir: string, layout: ClusterLayout): void {
