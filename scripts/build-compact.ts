@@ -1,20 +1,46 @@
-// Makes a bundle smaller and leaves its stack traces as they were: functions, classes and methods keep their names, and each statement its line.
-// Node prints the line in which an error that nobody caught was made, so lines must stay short.
-import { minifySync } from 'rolldown/utils'
+// Shrinks a bundle without changing its stack traces: functions, classes and methods keep their names, and no two consecutive statements share a line.
+// Node prints the source line of an uncaught error, so lines must stay short.
+import { minifySync, parseSync, Visitor } from 'rolldown/utils'
 
-/** The minifier renames private members whenever it renames variables. It is shown them as plain ones. */
+/** The minifier renames private members whenever it renames variables. This prefix disguises them as ordinary members. */
 const PRIVATE = '$private$'
 
 const BEYOND_ASCII = /[\u0080-\uffff]/g
 const escaped = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
 
-/** `var X = class _X` is what esbuild makes of a class that speaks of itself; people would see `_X` in errors and in the console. */
+/** esbuild writes a class that refers to itself as `var X = class _X`. Users would see `_X` in errors and in the console. */
 function withClassNames(code: string): string {
   const renamed = new Set([...code.matchAll(/\b([A-Za-z]\w*) = class _\1\b/g)].map(([, name]) => `_${name}`))
   return renamed.size === 0 ? code : code.replace(/(?<![\w$#.])_[A-Za-z]\w*\b/g, (name) => (renamed.has(name) ? name.slice(1) : name))
 }
 
-/** Without comments and indentation, and with short names for local variables. */
+/**
+ * Matches a space next to punctuation, and a line break just inside braces. They separate no tokens.
+ * The space in `a < !--b` stays, because `<!--` starts a comment.
+ */
+const OPTIONAL_SPACE = /(?<=[,;:(){}[\]=?&|>]) | (?=[,;:(){}[\]=?&|<>])|(?<=\{)\n|\n(?=\})/g
+
+/** Removes optional spaces. Literals are preserved, and so are import and export statements, whose form the chunk loader relies on. */
+function withoutOptionalSpaces(file: string, code: string): string {
+  const preserved: { start: number; end: number }[] = []
+  const preserve = (node: { start: number; end: number }): void => void preserved.push(node)
+  new Visitor({
+    Literal: preserve,
+    TemplateElement: preserve,
+    ImportDeclaration: preserve,
+    ExportNamedDeclaration: preserve,
+  }).visit(parseSync(file, code).program)
+  let result = ''
+  let position = 0
+  for (const { start, end } of preserved.sort((a, b) => a.start - b.start)) {
+    if (start < position) continue
+    result += code.slice(position, start).replace(OPTIONAL_SPACE, '') + code.slice(start, end)
+    position = end
+  }
+  return result + code.slice(position).replace(OPTIONAL_SPACE, '')
+}
+
+/** Removes comments, indentation and optional spaces, and shortens the names of local variables. */
 export function compact(file: string, bundle: string): string {
   const { code, errors } = minifySync(
     file,
@@ -27,8 +53,9 @@ export function compact(file: string, bundle: string): string {
     },
   )
   if (errors.length > 0) throw new Error(`${file}: ${errors[0]?.message}`)
-  // esbuild indents by blanks and the minifier by tabs: a tab that began a line before is text of a template.
-  const compacted = (/^\t/m.test(bundle) ? code : code.replace(/^\t+/gm, '')).replaceAll(PRIVATE, '#')
-  // V8 keeps each source, with two bytes for every character if one needs them. What esbuild has not escaped cannot be.
+  // esbuild indents with spaces and the minifier with tabs, so a leading tab in the input belongs to a template literal.
+  const unindented = /^\t/m.test(bundle) ? code : code.replace(/^\t+/gm, '')
+  const compacted = withoutOptionalSpaces(file, unindented).replaceAll(PRIVATE, '#')
+  // V8 stores a source with two bytes per character if any character needs them. Characters that esbuild left unescaped cannot be escaped.
   return bundle.match(BEYOND_ASCII) ? compacted : compacted.replace(BEYOND_ASCII, escaped)
 }
