@@ -1,9 +1,11 @@
 // IoCtx: a handle for a pool or a namespace, with the object operations that gateways and file systems are built on.
 
 import type { Env } from '../../env/mod.ts'
-import type { CallOptions } from './calls.ts'
+import type { CallOptions, StepFlag } from './calls.ts'
 import type { ClientCache, PoolSummary } from './cluster.ts'
 import type {
+  AllocHint,
+  CopyOptions,
   LockInfo,
   LockOptions,
   NotifyResult,
@@ -21,7 +23,7 @@ import type {
   WriteOptions,
   WriteResult,
 } from './objects.ts'
-import type { ReadOp, WriteOp } from './operations.ts'
+import type { Guards, ReadOp } from './operations.ts'
 
 export interface ListedObject {
   readonly oid: string
@@ -200,4 +202,52 @@ export interface IoCtx {
   list(options?: ListOptions): AsyncIterable<ListedObject>
   /** Returns one page of objects and the cursor for the next page. */
   listPage(options?: ListOptions): Promise<ListPage>
+}
+
+/** The builder of an atomic write. Either all steps take effect, in order, or none does. */
+export interface WriteOp extends Guards<WriteOp> {
+  /** Sets flags on the previous step (librados' set_op_flags). */
+  flags(...flags: StepFlag[]): WriteOp
+  /** Creates the object. With `exclusive`, fails with EEXIST if it already exists. Other writes create the object implicitly. */
+  create(options?: { exclusive?: boolean }): WriteOp
+  /** Writes data at an offset (default: 0). Writing past the end fills the gap with zeros. */
+  write(data: Payload, offset?: number): WriteOp
+  /** Replaces the object's data. Its xattrs and omap are kept. */
+  writeFull(data: Payload): WriteOp
+  /** Appends data to the object. */
+  append(data: Payload): WriteOp
+  /** Truncates the object, or extends it with zeros. */
+  truncate(size: number): WriteOp
+  /** Sets a range of the object to zeros. */
+  zero(offset: number, length: number): WriteOp
+  /** Removes the object. Fails with ENOENT if it does not exist. */
+  remove(): WriteOp
+  /** Sets an xattr. A string is encoded as UTF-8. */
+  setXattr(name: string, value: Uint8Array | string): WriteOp
+  /** Removes an xattr. */
+  rmXattr(name: string): WriteOp
+  /** Sets omap entries. An operation with more than 262,144 omap keys fails with E2BIG. */
+  omapSet(entries: Iterable<readonly [string, Uint8Array | string]>): WriteOp
+  /** Removes omap keys. */
+  omapRmKeys(keys: Iterable<string>): WriteOp
+  /** Removes keys with from <= key < to. */
+  omapRmRange(from: string, to: string): WriteOp
+  /** Removes all omap entries and the omap header. */
+  omapClear(): WriteOp
+  /** Sets the omap header. */
+  omapSetHeader(value: Uint8Array): WriteOp
+  /** Writes `data` repeatedly to fill `length` bytes, which must be a multiple of its size. */
+  writeSame(data: Uint8Array, offset: number, length: number): WriteOp
+  /** Rolls the object back to a snapshot. If the object did not exist at that snapshot, it is removed. */
+  rollback(snap: number): WriteOp
+  /**
+   * Replaces the object with a copy of another object's data, xattrs and omap. The OSDs transfer the data directly. An operation can have
+   * only one such step.
+   * `io` provides the source's pool, namespace, locator key and snapshot.
+   */
+  copyFrom(io: IoCtx, oid: string, options?: CopyOptions): WriteOp
+  /** Sets an allocation hint, which is stored with the object and returned by `stat`. */
+  setAllocHint(hint: AllocHint): WriteOp
+  /** Calls an object class method. Its output is discarded. */
+  exec(cls: string, method: string, input?: Uint8Array): WriteOp
 }

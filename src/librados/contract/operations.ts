@@ -1,16 +1,14 @@
 // Compound operations: several steps on one object that are applied atomically, or that read one consistent state.
+// WriteOp is declared in ioctx.ts, because it and IoCtx refer to each other.
 import type { RadosError, StepFlag } from './calls.ts'
 import type {
-  AllocHint,
   ChecksumOptions,
   ChecksumType,
   Comparison,
-  CopyOptions,
   ObjectStat,
   OmapKeys,
   OmapPage,
   OmapRange,
-  Payload,
   SnapSet,
   SparseData,
   Watcher,
@@ -35,62 +33,6 @@ export interface Guards<Self> {
    * cmpext).
    */
   cmpExt(data: Uint8Array, offset: number): Self
-}
-
-/** The location of the source of a copy. Every IoCtx is a CopySource. */
-export interface CopySource {
-  readonly poolId: number
-  readonly namespace: string
-  readonly locatorKey?: string
-  readonly snap: number
-}
-
-/** The builder of an atomic write. Either all steps take effect, in order, or none does. */
-export interface WriteOp extends Guards<WriteOp> {
-  /** Sets flags on the previous step (librados' set_op_flags). */
-  flags(...flags: StepFlag[]): WriteOp
-  /** Creates the object. With `exclusive`, fails with EEXIST if it already exists. Other writes create the object implicitly. */
-  create(options?: { exclusive?: boolean }): WriteOp
-  /** Writes data at an offset (default: 0). Writing past the end fills the gap with zeros. */
-  write(data: Payload, offset?: number): WriteOp
-  /** Replaces the object's data. Its xattrs and omap are kept. */
-  writeFull(data: Payload): WriteOp
-  /** Appends data to the object. */
-  append(data: Payload): WriteOp
-  /** Truncates the object, or extends it with zeros. */
-  truncate(size: number): WriteOp
-  /** Sets a range of the object to zeros. */
-  zero(offset: number, length: number): WriteOp
-  /** Removes the object. Fails with ENOENT if it does not exist. */
-  remove(): WriteOp
-  /** Sets an xattr. A string is encoded as UTF-8. */
-  setXattr(name: string, value: Uint8Array | string): WriteOp
-  /** Removes an xattr. */
-  rmXattr(name: string): WriteOp
-  /** Sets omap entries. An operation with more than 262,144 omap keys fails with E2BIG. */
-  omapSet(entries: Iterable<readonly [string, Uint8Array | string]>): WriteOp
-  /** Removes omap keys. */
-  omapRmKeys(keys: Iterable<string>): WriteOp
-  /** Removes keys with from <= key < to. */
-  omapRmRange(from: string, to: string): WriteOp
-  /** Removes all omap entries and the omap header. */
-  omapClear(): WriteOp
-  /** Sets the omap header. */
-  omapSetHeader(value: Uint8Array): WriteOp
-  /** Writes `data` repeatedly to fill `length` bytes, which must be a multiple of its size. */
-  writeSame(data: Uint8Array, offset: number, length: number): WriteOp
-  /** Rolls the object back to a snapshot. If the object did not exist at that snapshot, it is removed. */
-  rollback(snap: number): WriteOp
-  /**
-   * Replaces the object with a copy of another object's data, xattrs and omap. The OSDs transfer the data directly. An operation can have
-   * only one such step.
-   * `io` provides the source's pool, namespace, locator key and snapshot.
-   */
-  copyFrom(io: CopySource, oid: string, options?: CopyOptions): WriteOp
-  /** Sets an allocation hint, which is stored with the object and returned by `stat`. */
-  setAllocHint(hint: AllocHint): WriteOp
-  /** Calls an object class method. Its output is discarded. */
-  exec(cls: string, method: string, input?: Uint8Array): WriteOp
 }
 
 /** A result list whose last element may be the RadosError of a failed step. */

@@ -7,8 +7,8 @@ import type {
   ChecksumType,
   Comparison,
   CopyOptions,
-  CopySource,
   Extent,
+  IoCtx,
   LastMayFail,
   ObjectStat,
   OmapKeys,
@@ -174,7 +174,7 @@ export class WriteSteps extends Steps implements WriteOp {
   writeSame(data: Uint8Array, offset: number, length: number): this {
     return this.addData({ code: OpCode.writeSame, offset: byteCount('offset', offset), length: byteCount('length', length) }, data)
   }
-  copyFrom(io: CopySource, oid: string, options: CopyOptions = {}): this {
+  copyFrom(io: IoCtx, oid: string, options: CopyOptions = {}): this {
     checkOptions(options, { version: 'number' }, 'option', STAT_FIELDS)
     const { version = 0 } = options
     const src = { name: oid, namespace: io.namespace, key: io.locatorKey ?? '', snap: io.snap }
