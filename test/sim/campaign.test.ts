@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
 import { runCampaign } from './campaign.ts'
-import type { Job } from './workloads.ts'
+import type { Job } from './job.ts'
 
 /** Seed 2 ends its process, seed 4 never answers, seed 5 finds something. */
 const WORKER = `

@@ -1,7 +1,8 @@
 // A campaign: runs many seeds on several processes and sums them up. A worker that ends or does not answer in time fails its seed, and another takes its
 // place; one that has grown large is replaced between two seeds.
 import { type ChildProcess, fork } from 'node:child_process'
-import { type Counts, type Job, merged, type Outcome, replayOf } from './workloads.ts'
+import type { Counts, Job, Outcome } from './job.ts'
+import { merged, replayOf } from './workloads.ts'
 
 const RESULT_MS_MAX = 180_000
 const WORKER_BYTES_MAX = 1 << 30

@@ -5,8 +5,9 @@
 import { writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { type Answer, runCampaign } from './campaign.ts'
+import type { Job, Outcome, WorkloadName } from './job.ts'
 import { regressions } from './regressions.ts'
-import { type Job, laboratoryLine, mixed, type Outcome, replayOf, runJob, type WorkloadName, workloadNames } from './workloads.ts'
+import { laboratoryLine, mixed, replayOf, runJob, workloadNames } from './workloads.ts'
 
 const USAGE = `usage: npm run sim -- --seed N | --seeds COUNT [--from FIRST] [--workers W] [--workload ${workloadNames.join('|')}|all] [--out FILE] [--twice-every N] [--seconds-max S] [--until-failure]\n`
 /** One seed in so many runs twice. */

@@ -1,5 +1,6 @@
 // Runs a simulated job in a test, which fails with the line that replays it.
-import { type Job, replayOf, runJob } from './workloads.ts'
+import type { Job } from './job.ts'
+import { replayOf, runJob } from './workloads.ts'
 
 /** @returns the trace's hash. @throws Error with the line that replays it. */
 export async function pass(job: Job): Promise<string> {

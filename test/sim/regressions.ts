@@ -1,6 +1,6 @@
 // Seeds that once failed, with what they found. They run again in `npm run test:long`; none is ever taken out, though what a seed does changes
 // with the code that it runs.
-import type { Job } from './workloads.ts'
+import type { Job } from './job.ts'
 
 export interface Regression extends Job {
   readonly found: string

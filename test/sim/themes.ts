@@ -1,12 +1,6 @@
 // Themes: runs about one thing, for bugs that show only after several faults of a kind in a row, which are rare among all others.
 import { SimRandom } from '../../src/env/sim/mod.ts'
-import type { Plan } from './scenario.ts'
-
-/**
- * OSDs take over from one another, one upon the next; copies are brought up to date object by object, again and again from where that stopped;
- * monitors lead, follow and are cut off in turn while clients ask all of them; disks fail for moments where one copy may be all there is.
- */
-export type Theme = 'takeOvers' | 'backfills' | 'monitors' | 'disks'
+import type { Plan } from './plan.ts'
 
 const TAKE_OVERS = ['succession', 'crashAfterAck', 'slowDisksAfterAck', 'lateDisks', 'halfDone', 'moved', 'crashOsds', 'kill -9', 'island']
 const BACKFILLS = ['moved', 'kill -9', 'crash', 'crashLoop', 'restart', 'halfDone', 'flags', 'temps']

@@ -2,6 +2,7 @@
 
 import type { LogSink } from '../../src/env/sim/mod.ts'
 import { labLink, workloadNames } from '../../src/lab-contract/seeds.ts'
+import type { Counts, Job, Outcome, RunOptions, WorkloadName } from './job.ts'
 import { runGarbageSeed } from './runs/ceph-garbage.ts'
 import { runFileSystemSeed } from './runs/cephfs.ts'
 import { runFullDiskSeed } from './runs/full-disk.ts'
@@ -16,45 +17,6 @@ import { runSpaceSeed } from './runs/space.ts'
 import { runStatesSeed } from './runs/states.ts'
 
 export { workloadNames }
-export type WorkloadName = (typeof workloadNames)[number]
-
-export interface RunOptions {
-  /** Clients take no snapshots, as before there were any. Objects alone. */
-  readonly snapshots?: boolean
-  /** Objects of an erasure-coded pool. */
-  readonly erasure?: boolean
-  /** Some clients speak Ceph's protocol. */
-  readonly ceph?: boolean
-  /** Nothing that came later than the first frame: kinds of faults, of operations, of cluster changes, rare timings. */
-  readonly plain?: boolean
-  /** pg_num goes up and down, whatever the seed says. Objects alone. */
-  readonly pgNum?: boolean
-}
-export interface Job extends RunOptions {
-  readonly workload: WorkloadName
-  readonly seed: number
-  /** Runs it a second time: the same seed must be the same run. */
-  readonly twice?: boolean
-}
-export type Counts = Readonly<Record<string, number>>
-export interface Outcome {
-  readonly workload: WorkloadName
-  readonly seed: number
-  readonly ok: boolean
-  /** One line of what happened. */
-  readonly line: string
-  /** What went wrong; empty when nothing did. */
-  readonly report: string
-  readonly traceHash: string
-  readonly virtualMs: number
-  readonly wallMs: number
-  /** From healing to everything clean; 0 where that is not measured. */
-  readonly convergedAfterMs: number
-  readonly faults: Counts
-  readonly operations: Counts
-  /** Rare timings inside the code, by site. */
-  readonly rare?: Counts
-}
 
 /** Which kind of run a seed of a mixed campaign is: mostly objects, for everything stands on them. */
 const mixture: readonly (WorkloadName | undefined)[] = [undefined, 'erasure', undefined, 'rbd', undefined, 'poolsnaps', undefined, 'cephfs']

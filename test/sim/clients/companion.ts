@@ -4,7 +4,7 @@ import type { FaultContext } from '../../../cluster/simulation/faults/context.ts
 import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import type { SimRandom } from '../../../src/env/sim/mod.ts'
 import type { Rados, RadosIoCtx } from '../../../src/librados/mod.ts'
-import type { Counts } from '../workloads.ts'
+import type { Counts } from '../job.ts'
 import { type Life, Lives } from './lives.ts'
 
 export abstract class Companion {

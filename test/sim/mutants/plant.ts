@@ -1,6 +1,7 @@
 // A planted bug, and the sources with it in them.
-import type { Plan } from '../scenario.ts'
-import type { WorkloadName } from '../workloads.ts'
+
+import type { WorkloadName } from '../job.ts'
+import type { Plan } from '../plan.ts'
 
 export interface Edit {
   readonly file: string

@@ -9,7 +9,8 @@ import { osdOf, shardOf } from '../../../src/osd/core/mod.ts'
 import { isMember } from '../../../src/osd/disk/pg-store.ts'
 import type { Pg } from '../../../src/osd/pg/pg.ts'
 import type { ObjectKey } from '../../../src/store/mod.ts'
-import { type Plan, step } from '../scenario.ts'
+import type { Plan } from '../plan.ts'
+import { step } from '../scenario.ts'
 
 /** Behind the superblock of a block store. */
 const DATA_FROM = 16 * 4096

@@ -14,8 +14,8 @@ import { BEGINNING, OpFlag, osdOp, pgBytes, positionBytes, type Step } from '../
 import type { Pool } from '../ceph-client/wire/osdmap.ts'
 import { scrubAll } from '../checks/end-checks.ts'
 import { CephClients } from '../clients/ceph-clients.ts'
+import type { Counts } from '../job.ts'
 import { boot, CONVERGE_MS_MAX, clusterOf, judged, makePool, planOf, step, type Verdict } from '../scenario.ts'
-import type { Counts } from '../workloads.ts'
 
 const POOL = 'data'
 const ROUNDS = 20

@@ -1,6 +1,6 @@
 // The plan of a run in which clients of Ceph's protocol work beside Sepiola's own: it has more of all that makes them send again.
 import { SimRandom } from '../../../src/env/sim/mod.ts'
-import type { Plan } from '../scenario.ts'
+import type { Plan } from '../plan.ts'
 
 /** These runs have more clients than others, and are to take no longer. */
 const WORKLOAD_MS_MAX = 10_000

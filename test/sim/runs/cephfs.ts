@@ -7,8 +7,8 @@ import type { Rados } from '../../../src/librados/mod.ts'
 import { Hammer } from '../../support/fs-hammer.ts'
 import { Fencing } from '../checks/fencing.ts'
 import { Lockers } from '../clients/lockers.ts'
+import type { Counts } from '../job.ts'
 import { boot, CONVERGE_MS_MAX, clusterOf, FaultLanes, failing, heal, judged, planOf, step, type Verdict } from '../scenario.ts'
-import type { Counts } from '../workloads.ts'
 
 const CLIENTS = 2
 const ROUNDS = 25

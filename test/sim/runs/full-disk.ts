@@ -4,8 +4,8 @@
 import { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { type LogSink, SimRandom, SimStorage, SimVolume } from '../../../src/env/sim/mod.ts'
 import { type IoCtx, isCode, type Rados } from '../../../src/librados/mod.ts'
+import type { Counts } from '../job.ts'
 import { boot, judged, type Verdict } from '../scenario.ts'
-import type { Counts } from '../workloads.ts'
 
 const MIB = 1 << 20
 const POOL = 'full'

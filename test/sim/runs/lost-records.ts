@@ -8,8 +8,8 @@ import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
 import { SortedMap } from '../../../src/env/sim/sorted-map.ts'
 import { scrubAll } from '../checks/end-checks.ts'
 import { Owners } from '../clients/owners.ts'
+import type { Counts } from '../job.ts'
 import { boot, CONVERGE_MS_MAX, clusterOf, heal, judged, makePool, planOf, step, type Verdict } from '../scenario.ts'
-import type { Counts } from '../workloads.ts'
 
 const POOL = 'lost'
 const ROUNDS = 2

@@ -8,8 +8,8 @@ import { isCode } from '../../../src/librados/mod.ts'
 import { compareReplicas } from '../checks/invariants.ts'
 import { admitCephClients, cephClientsOf, connectEither } from '../clients/ceph-clients.ts'
 import type { AnyIo } from '../clients/either.ts'
+import type { Counts, RunOptions } from '../job.ts'
 import { boot, CONVERGE_MS_MAX, clusterOf, FaultLanes, heal, judged, makePool, planOf, step, type Verdict } from '../scenario.ts'
-import type { Counts, RunOptions } from '../workloads.ts'
 
 const POOL = 'snapped'
 const CLIENTS = 3

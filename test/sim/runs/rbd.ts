@@ -3,8 +3,8 @@
 import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
 import { isCode } from '../../../src/librados/mod.ts'
 import { ImageModel } from '../../support/image-model.ts'
+import type { Counts } from '../job.ts'
 import { boot, CONVERGE_MS_MAX, clusterOf, FaultLanes, heal, judged, makePool, planOf, step, type Verdict } from '../scenario.ts'
-import type { Counts } from '../workloads.ts'
 import { SharedImage } from './rbd-shared.ts'
 
 const POOL = 'rbd'

@@ -1,7 +1,8 @@
 // S3 gateways in simulation, a seed each. A failure prints the line that replays it.
 
 import { expect, test } from 'vitest'
-import { type Counts, merged } from '../workloads.ts'
+import type { Counts } from '../job.ts'
+import { merged } from '../workloads.ts'
 import { runS3Seed } from './s3.ts'
 
 test('versions, locks, lifecycle and events under faults', { timeout: 240_000 }, async () => {

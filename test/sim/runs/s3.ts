@@ -19,8 +19,8 @@ import { topicArn } from '../../../src/rgw/events/topics.ts'
 import { Store } from '../../../src/rgw/store.ts'
 import { COLD, KEPT, KEYS, PLAIN, readData, SimGateway, STRIPE_BYTES } from '../clients/s3-gateway.ts'
 import { EXPIRING_BYTES, S3Ledger } from '../clients/s3-ledger.ts'
+import type { Counts } from '../job.ts'
 import { boot, CONVERGE_MS_MAX, clusterOf, FaultLanes, failing, heal, judged, makePool, planOf, step, type Verdict } from '../scenario.ts'
-import type { Counts } from '../workloads.ts'
 
 const GATEWAYS = 2
 const DAY_MS = 86_400_000

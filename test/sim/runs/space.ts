@@ -6,8 +6,8 @@ import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
 import { type IoCtx, isCode } from '../../../src/librados/mod.ts'
 import { admitCephClients, cephClientsOf } from '../clients/ceph-clients.ts'
 import { Pipelines } from '../clients/pipelines.ts'
+import type { Counts, RunOptions } from '../job.ts'
 import { boot, CONVERGE_MS_MAX, clusterOf, FaultLanes, heal, judged, makePool, planOf, step, type Verdict } from '../scenario.ts'
-import type { Counts, RunOptions } from '../workloads.ts'
 
 const POOL = 'space'
 const CLIENTS = 3
