@@ -1,4 +1,4 @@
-# An image whose entry point is `sepiola`. Alone it is a cluster with S3 at port 9000; deploy/ makes one of several containers (docs/operations/containers.md).
+# The Sepiola image. By default it runs a whole cluster, with S3 on port 9000. For several containers, see deploy/ and docs/operations/containers.md.
 FROM node:24-slim AS build
 WORKDIR /build
 COPY . .
@@ -11,7 +11,7 @@ RUN npm install --global --no-audit --no-fund ./sepiola.tgz && npm cache clean -
 RUN install -d -o 1000 -g 1000 /data /join
 USER 1000:1000
 WORKDIR /data
-# Below the volume's root, which may hold lost+found.
+# The data directory is a subdirectory, because the volume's root may contain lost+found.
 ENV SEPIOLA_DIR=/data/sepiola
 VOLUME /data
 EXPOSE 9000

@@ -1,21 +1,21 @@
 name: Sepiola
-description: Starts an S3 and Ceph-like cluster for the later steps of a job, and gives them its endpoint and keys in the environment
+description: Starts a Ceph-like cluster with S3, and passes its endpoint and keys to the job's later steps in environment variables
 branding:
   icon: database
   color: purple
 inputs:
   buckets:
-    description: Buckets that exist from the start, separated by commas, blanks or lines
+    description: The buckets to create, separated by commas, spaces or newlines
     default: ''
   args:
-    description: Options of `sepiola up`, separated by blanks or lines, such as `--osds 5 --s3-port 9000`
+    description: Options for `sepiola up`, separated by spaces or newlines, such as `--osds 5 --s3-port 9000`
     default: ''
 outputs:
   endpoint:
     description: The URL of the S3 gateway
     value: ${{ steps.start.outputs.endpoint }}
   dir:
-    description: The cluster's directory, with its keyring, ceph.conf and logs
+    description: The cluster's data directory, which contains its keyring, ceph.conf and logs
     value: ${{ steps.start.outputs.dir }}
 runs:
   using: composite
@@ -25,7 +25,7 @@ runs:
       env:
         INPUT_BUCKETS: ${{ inputs.buckets }}
         INPUT_ARGS: ${{ inputs.args }}
-      # The checkout brings its own Node, so the job's stays as it is.
+      # The action uses the Node version from its own dependencies, and does not change the job's version.
       run: |
         [ -f "$GITHUB_ACTION_PATH/dist/sepiola.js" ] || (cd "$GITHUB_ACTION_PATH" && npm ci --include=dev)
         PATH="$(cd "$GITHUB_ACTION_PATH" && pwd)/node_modules/.bin:$PATH" node "$GITHUB_ACTION_PATH/scripts/action.ts"

@@ -1,4 +1,4 @@
-# A cluster of three containers, of which any one may fail: docker compose -f deploy/compose.yaml up --build (docs/operations/containers.md).
+# A cluster of three containers that survives the loss of any one. See docs/operations/containers.md.
 name: sepiola
 
 x-machine: &machine
@@ -20,7 +20,7 @@ services:
     command: up --host one --osds 1 --token-file /join/token --restart
     ports: ["127.0.0.1:9000:9000"]
     volumes: ["one:/data", "join:/join"]
-    # Only that there is a token: after a stop of all, the quorum needs the others.
+    # Checks only that the join token exists. Waiting for a quorum would block a restart, because the quorum needs the other containers.
     healthcheck:
       test: ["CMD", "test", "-s", "/join/token"]
       interval: 2s

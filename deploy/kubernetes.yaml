@@ -1,5 +1,5 @@
-# A cluster of three pods, of which any one may fail: kubectl apply -f deploy/kubernetes.yaml, then the token as a Secret (docs/operations/containers.md).
-# Daemons call each other by their pods' names, which stay when the addresses change.
+# A cluster of three pods that survives the loss of any one. Apply this file, then store a join token in a Secret (docs/operations/containers.md).
+# The daemons connect to each other by pod name, because a pod's IP address can change.
 apiVersion: v1
 kind: Service
 metadata:
@@ -29,7 +29,7 @@ spec:
   selector:
     matchLabels: { app: sepiola }
 ---
-# Makes the cluster. A second replica would make a second one.
+# The pod that creates the cluster. Do not scale it up: a second replica would create a second cluster.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -37,7 +37,7 @@ metadata:
 spec:
   serviceName: sepiola
   replicas: 1
-  # After a stop of all, none is ready without another.
+  # The pods must start in parallel. After a full stop, no pod becomes ready until the monitors have a quorum.
   podManagementPolicy: Parallel
   # Rolling updates ignore the disruption budget, and would restart a monitor of each StatefulSet concurrently.
   updateStrategy: { type: OnDelete }
@@ -53,7 +53,7 @@ spec:
       securityContext:
         runAsNonRoot: true
         fsGroup: 1000
-        # Otherwise every start would open the keys to the group.
+        # Without this, Kubernetes would make the keys readable by the group at every start.
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
       affinity:
@@ -81,7 +81,7 @@ spec:
             - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
           ports:
             - { name: s3, containerPort: 9000 }
-          # A gateway listens once the monitors have answered it.
+          # The gateway opens its port only after it has connected to the monitors.
           readinessProbe:
             tcpSocket: { port: s3 }
             periodSeconds: 5
@@ -103,7 +103,7 @@ spec:
         resources:
           requests: { storage: 10Gi }
 ---
-# Each replica joins. They wait until the Secret is there, and need its token only once.
+# The pods that join the cluster. They wait until the Secret exists, and need its token only for their first start.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -111,7 +111,7 @@ metadata:
 spec:
   serviceName: sepiola
   replicas: 2
-  # After a stop of all, none is ready without another.
+  # The pods must start in parallel. After a full stop, no pod becomes ready until the monitors have a quorum.
   podManagementPolicy: Parallel
   # Rolling updates ignore the disruption budget, and would restart a monitor of each StatefulSet concurrently.
   updateStrategy: { type: OnDelete }
@@ -127,7 +127,7 @@ spec:
       securityContext:
         runAsNonRoot: true
         fsGroup: 1000
-        # Otherwise every start would open the keys to the group.
+        # Without this, Kubernetes would make the keys readable by the group at every start.
         fsGroupChangePolicy: OnRootMismatch
         seccompProfile: { type: RuntimeDefault }
       affinity:
@@ -157,7 +157,7 @@ spec:
             - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
           ports:
             - { name: s3, containerPort: 9000 }
-          # A gateway listens once the monitors have answered it.
+          # The gateway opens its port only after it has connected to the monitors.
           readinessProbe:
             tcpSocket: { port: s3 }
             periodSeconds: 5
