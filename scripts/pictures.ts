@@ -72,6 +72,7 @@ async function enterLesson(): Promise<void> {
 async function open(view: string): Promise<void> {
   await show(view, params[view])
   if (view === 'lab') await enterLesson()
+  if (view === 'follow') await page.locator('#follow-hash').waitFor()
   await work(SETTLE_MS / 1000)
 }
 
@@ -97,7 +98,7 @@ async function forReadme(view: string, colorScheme: 'light' | 'dark'): Promise<v
   await page.emulateMedia({ colorScheme })
   await open(view)
   const devtools = await page.context().newCDPSession(page)
-  const { data } = await devtools.send('Page.captureScreenshot', { format: 'webp', quality: 72 })
+  const { data } = await devtools.send('Page.captureScreenshot', { format: 'webp', quality: 66 })
   writeFileSync(join(folder, `${view}.webp`), data, 'base64')
 }
 

@@ -33,7 +33,7 @@ describe.skipIf(!hasChromium)('the live views', () => {
   const button = (name: string) => tab.page.getByRole('button', { name }).first()
 
   test('show a kill, say what to do, and show the healing with its flow of data', async () => {
-    await sees('.overview-figure', 'mon.a has been the leader since')
+    await sees('.overview-figure', 'Leader: mon.a since')
     await button('Kill osd.2').click()
     await sees('.overview-check', 'PG_DEGRADED')
     await sees('.live-status', 'Warning')

@@ -60,7 +60,9 @@ describe.skipIf(!hasChromium)('in chromium', () => {
     await tab.show('pools')
     expect(await submit(card('All pools'), 'New pool', { Name: pool, 'Placement groups': '2', Application: 'rbd' })).toBe('')
     await tab.show('images')
-    expect(await submit(card('Images in this pool'), 'New image', { Name: MARKUP, Size: 'much' })).toContain("not 'much'")
+    expect(await submit(card('Images in this pool'), 'New image', { Name: MARKUP, Size: 'much' })).toContain(
+      "invalid value 'much' for --size",
+    )
     expect(await submit(card('Images in this pool'), 'New image', { Name: MARKUP, Size: '8M' })).toBe('')
     expect(await submit(card(MARKUP), 'Grow', { Size: '12M' })).toBe('')
     expect(await submit(card('Snapshots'), 'New snapshot', { Name: 'first' })).toBe('')

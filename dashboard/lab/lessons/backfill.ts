@@ -18,7 +18,7 @@ export const backfill: Lesson = {
     t.chapter(old, {
       en: [
         'Every OSD holds all the data',
-        `Alice has stored ${OBJECTS} photos in four PGs. With three replicas on three OSDs, each OSD holds all of them. We now add a fourth OSD with an empty disk. No command tells it what to fetch: the map change alone starts the data movement.`,
+        `Alice has stored ${OBJECTS} photos in four PGs. With three replicas on three OSDs, each OSD holds all of them. We now add a fourth OSD with an empty disk. No command is needed: the map change alone starts the data movement.`,
       ],
       zh: [
         '每个 OSD 都存有全部数据',
