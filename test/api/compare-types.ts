@@ -2,14 +2,14 @@
 // with private fields are never assignable across versions, methods are compared bivariantly, and a removed option is no error to it.
 import { isOwn, isPublic, ts } from './compiler.ts'
 
-/** 'out': the library hands the value to the program. 'in': the program hands it to the library. */
+/** 'out': the library passes the value to the program. 'in': the program passes it to the library. */
 type Direction = 'in' | 'out'
 const flip = (direction: Direction): Direction => (direction === 'in' ? 'out' : 'in')
 
 export interface CompareRules {
-  /** Classes that the declarations lead to but that are no part of the public interface. */
+  /** Whether the symbol is a class that is reachable from the declarations but is not part of the public interface. */
   isInternal(symbol: ts.Symbol): boolean
-  /** Interfaces whose values a program gets from the library and hands back. They may gain members. */
+  /** Interfaces whose values a program obtains from the library and passes back. They may gain members. */
   readonly handles: ReadonlySet<string>
 }
 
@@ -39,7 +39,10 @@ export class TypeComparer {
     return this.#compare(path, this.#checker.getTypeOfSymbol(old), this.#checker.getTypeOfSymbol(now), 'out')
   }
 
-  /** The same for an exported type. Call it after `compareValue` of all exports, which shows whether programs pass the type or receive it. */
+  /**
+   * The breaking changes of an exported type. Call it after `compareValue` of all exports, which shows whether programs pass or receive the
+   * type.
+   */
   compareType(path: string, old: ts.Symbol, now: ts.Symbol): string[] {
     if (!(old.flags & ts.SymbolFlags.Type)) return []
     if (!(now.flags & ts.SymbolFlags.Type)) return [`${path} is no longer a type`]
@@ -65,7 +68,7 @@ export class TypeComparer {
     return known.get(now) as string[]
   }
 
-  /** Each alternative of what is handed over must match an alternative of what is accepted. */
+  /** Each member of the union that is passed must match a member of the union that is accepted. */
   #compareAlternatives(path: string, old: ts.Type, now: ts.Type, direction: Direction): string[] {
     const checker = this.#checker
     const [given, accepted] = direction === 'in' ? [old, now] : [now, old]
@@ -102,7 +105,7 @@ export class TypeComparer {
       if (lacks) return [`${path} changed from ${checker.typeToString(old)} to ${checker.typeToString(now)}`]
       return before.flatMap((type, i) => (after[i] ? this.#compare(path, type, after[i], direction) : []))
     }
-    // Instances of a generic type can lead to ever new instances, so its declaration is compared instead.
+    // Instantiations of a generic type can expand without end, so its declaration is compared instead.
     if (isGeneric(old) && isGeneric(now) && old !== old.target && nameOf(old) === nameOf(now))
       return this.#compare(path, old.target, now.target, direction)
     return [
@@ -135,7 +138,7 @@ export class TypeComparer {
     return [...problems, ...required.map(({ name }) => `${path}.${name} is new and required`)]
   }
 
-  /** Each overload of the release must match an overload of today. */
+  /** Each overload of the release must match a current overload. */
   #compareSignatures(path: string, old: readonly ts.Signature[], now: readonly ts.Signature[], direction: Direction): string[] {
     const isCallable = ({ declaration }: ts.Signature): boolean =>
       !declaration || !(ts.getCombinedModifierFlags(declaration as ts.Declaration) & ts.ModifierFlags.NonPublicAccessibilityModifier)

@@ -1,4 +1,4 @@
-// The TypeScript compiler that API Extractor brings. The project's own compiler has no stable programming interface.
+// The TypeScript compiler that is bundled with API Extractor. The project's own compiler has no stable programming interface.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import ts from '../../node_modules/@microsoft/api-extractor/node_modules/typescript/lib/typescript.js'
@@ -16,7 +16,7 @@ export const COMPILER_OPTIONS = {
 }
 
 export interface Entry {
-  /** 'cluster' for the main entry, else its subpath as an identifier: 'env_node'. */
+  /** 'cluster' for the main entry, otherwise its subpath as an identifier: 'env_node'. */
   readonly name: string
   readonly declarations: string
   readonly module: string

@@ -34,7 +34,7 @@ export function loadDeclarations(root: string): Declarations {
   }
 }
 
-/** One sentence for each declaration of the rollup that the checkout has removed or narrowed. */
+/** Returns a sentence for each declaration of the rollup that the checkout has removed or narrowed. */
 export function typeBreaks({ program, rollupOf }: Declarations, release: string, root: string): string[] {
   const values = new Set(recordedLines(release, 'runtime'))
   const checker = program.getTypeChecker()

@@ -1,4 +1,4 @@
-// Campaigns: a worker that ends or hangs fails its seed alone, and the rest goes on.
+// Campaigns: a worker that exits or hangs fails only its own seed, and the campaign continues.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -6,7 +6,7 @@ import { expect, test } from 'vitest'
 import { runCampaign } from './campaign.ts'
 import type { Job } from './job.ts'
 
-/** Seed 2 ends its process, seed 4 never answers, seed 5 finds something. */
+/** Seed 2 exits its process, seed 4 never replies, and seed 5 reports a failure. */
 const WORKER = `
 process.on('message', ({ seed, workload }) => {
   if (seed === 2) { console.error('boom'); process.exit(3) }
@@ -16,7 +16,7 @@ process.on('message', ({ seed, workload }) => {
   process.send({ outcome, residentBytes: 0 })
 })`
 
-test('workers that end or hang are failures of their seeds, and are replaced', { timeout: 60_000 }, async () => {
+test('a worker that exits or hangs fails its seed and is replaced', { timeout: 60_000 }, async () => {
   const folder = mkdtempSync(join(tmpdir(), 'sepiola-campaign-'))
   try {
     const workerModule = join(folder, 'worker.mjs')

@@ -1,5 +1,5 @@
-// A campaign: runs many seeds on several processes and sums them up. A worker that ends or does not answer in time fails its seed, and another takes its
-// place; one that has grown large is replaced between two seeds.
+// A campaign runs many seeds on several worker processes and summarises the outcomes. A worker that exits or times out fails its seed and
+// is replaced. A worker that uses too much memory is replaced between two seeds.
 import { type ChildProcess, fork } from 'node:child_process'
 import type { Counts, Job, Outcome } from './job.ts'
 import { merged, replayOf } from './workloads.ts'
@@ -9,11 +9,11 @@ const WORKER_BYTES_MAX = 1 << 30
 
 export interface CampaignOptions {
   readonly workers: number
-  /** A seed that takes longer (wall clock) has failed. */
+  /** The wall-clock time limit of a seed. */
   readonly resultMsMax?: number
-  /** Called as each seed ends. */
+  /** Called when a seed finishes. */
   readonly onOutcome?: (outcome: Outcome, job: Job) => void
-  /** Ends the campaign early, between seeds, when it says so. */
+  /** Called between seeds. Returning true stops the campaign early. */
   readonly enough?: () => boolean
   readonly workerModule: string
 }
@@ -22,7 +22,7 @@ export interface Answer {
   readonly residentBytes: number
 }
 
-/** Runs them all, in order of the list so far as several workers keep to it. */
+/** Runs all jobs. They start in the order of the list, but may finish in any order. */
 export async function runCampaign(jobs: readonly Job[], options: CampaignOptions): Promise<Summary> {
   const summary = new Summary()
   let next = 0
@@ -49,7 +49,7 @@ export async function runCampaign(jobs: readonly Job[], options: CampaignOptions
   return summary
 }
 
-/** What a worker answers, or why it did not. */
+/** Sends a job to a worker. Resolves with its reply, or with the reason why there was none. */
 function ask(worker: ChildProcess, job: Job, msMax: number): Promise<Answer | string> {
   return new Promise((resolve) => {
     let said = ''
@@ -65,7 +65,7 @@ function ask(worker: ChildProcess, job: Job, msMax: number): Promise<Answer | st
       resolve(answer)
     }
     const onMessage = (answer: Answer): void => end(answer)
-    const onExit = (code: number | null, signal: string | null): void => end(`the worker ended with ${code ?? signal}\n${said}`)
+    const onExit = (code: number | null, signal: string | null): void => end(`the worker exited with ${code ?? signal}\n${said}`)
     const onError = (error: Error): void => end(`the worker failed: ${error.message}`)
     const timer = setTimeout(() => end(`no result within ${msMax / 1000} s\n${said}`), msMax)
     worker.on('message', onMessage)
@@ -98,7 +98,7 @@ interface Longest {
   readonly ms: number
 }
 
-/** What a campaign comes to. */
+/** The totals of a campaign. */
 export class Summary {
   readonly startedMs: number = performance.now()
   endedMs = 0
@@ -155,7 +155,7 @@ export class Summary {
         .map(([key, n]) => `${key} ${n}`)
         .join(', ') || 'none'
     return [
-      `${s.green} of ${s.seeds} seeds green (${counts(this.green)}), ${s.seedsPerMinute} seeds a minute, ${s.wallSeconds} s; ${s.virtualHours} h of virtual time; ${this.runTwice} seeds run twice with the same trace`,
+      `${s.green} of ${s.seeds} seeds passed (${counts(this.green)}), ${s.seedsPerMinute} seeds per minute, ${s.wallSeconds} s; ${s.virtualHours} h of virtual time; ${this.runTwice} seeds ran twice with the same trace`,
       `- faults: ${counts(this.faults)}`,
       `- operations: ${counts(this.operations)}`,
       `- rare timings: ${counts(this.rare)}`,

@@ -4,21 +4,21 @@ import type { workloadNames } from '../../src/lab-contract/seeds.ts'
 export type WorkloadName = (typeof workloadNames)[number]
 
 export interface RunOptions {
-  /** Clients take no snapshots, as before there were any. Objects alone. */
+  /** False prevents clients from taking snapshots. It applies only to the object workloads. */
   readonly snapshots?: boolean
-  /** Objects of an erasure-coded pool. */
+  /** Uses an erasure-coded pool. */
   readonly erasure?: boolean
-  /** Some clients speak Ceph's protocol. */
+  /** Some clients use Ceph's protocol. */
   readonly ceph?: boolean
-  /** Nothing that came later than the first frame: kinds of faults, of operations, of cluster changes, rare timings. */
+  /** Uses only the basic plan, without the additional faults, operations, cluster changes and rare timings. */
   readonly plain?: boolean
-  /** pg_num goes up and down, whatever the seed says. Objects alone. */
+  /** Raises and lowers pg_num, regardless of the seed. It applies only to the object workloads. */
   readonly pgNum?: boolean
 }
 export interface Job extends RunOptions {
   readonly workload: WorkloadName
   readonly seed: number
-  /** Runs it a second time: the same seed must be the same run. */
+  /** Runs the seed a second time and requires the same trace hash. */
   readonly twice?: boolean
 }
 export type Counts = Readonly<Record<string, number>>
@@ -26,14 +26,14 @@ export interface Outcome {
   readonly workload: WorkloadName
   readonly seed: number
   readonly ok: boolean
-  /** One line of what happened. */
+  /** A one-line summary of the run. */
   readonly line: string
-  /** What went wrong; empty when nothing did. */
+  /** The description of the failure, or '' if the run passed. */
   readonly report: string
   readonly traceHash: string
   readonly virtualMs: number
   readonly wallMs: number
-  /** From healing to everything clean; 0 where that is not measured. */
+  /** The time from healing until all PGs are clean, or 0 if the workload does not measure it. */
   readonly convergedAfterMs: number
   readonly faults: Counts
   readonly operations: Counts

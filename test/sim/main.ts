@@ -1,7 +1,19 @@
-// `npm run sim -- --seed N` replays one simulated run and prints its trace hash; `--seeds COUNT [--from FIRST] [--workers W]` is a campaign with a
-// summary at its end. `--workload rbd`: images in place of plain objects; `cephfs`: a file system; `s3`: gateways; `poolsnaps`: a pool with snapshots of its own; `ceph-objects` and the like: with clients of Ceph's protocol; `all`: a mixture. `--pg-num`: pg_num goes up and down in each. `--no-snapshots`, `--plain`: the runs as
-// they were before there were snapshots, or later kinds of faults. `--out FILE`: the summary, as JSON where the name ends so, else as Markdown.
-// `--quiet`: failures and the summary alone. Ctrl-C: the summary of what has run. `--until-failure`: ends with the first. `--verbose` prints every log line. `--regressions`: the seeds that ever failed. Exit 1 when a run failed.
+// The simulator's command line, `npm run sim -- OPTIONS`. It exits with status 1 if a run failed.
+//
+// --seed N           Replay one run and print its trace hash.
+// --seeds COUNT      Run a campaign and print a summary. `--from FIRST` sets the first seed, `--workers W` the number of processes.
+// --regressions      Run the seeds of regressions.ts as a campaign.
+// --workload NAME    objects (the default), rbd, cephfs, s3, poolsnaps and others, or `all` for a mixture. The ceph-* workloads add
+//                    clients of Ceph's protocol.
+// --pg-num           Raise and lower pg_num in every run.
+// --no-snapshots     Do not let clients take snapshots.
+// --plain            Use only the basic plan, without the additional faults, operations and rare timings.
+// --out FILE         Write the summary to FILE, as JSON if the name ends in .json and otherwise as Markdown.
+// --quiet            Print only failures and the summary.
+// --until-failure    Stop after the first failure.
+// --verbose          Print every log line of a single run.
+//
+// Ctrl-C stops a campaign and prints the summary of the seeds that have run.
 import { writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { type Answer, runCampaign } from './campaign.ts'
@@ -10,7 +22,7 @@ import { regressions } from './regressions.ts'
 import { laboratoryLine, mixed, replayOf, runJob, workloadNames } from './workloads.ts'
 
 const USAGE = `usage: npm run sim -- --seed N | --seeds COUNT [--from FIRST] [--workers W] [--workload ${workloadNames.join('|')}|all] [--out FILE] [--twice-every N] [--seconds-max S] [--until-failure]\n`
-/** One seed in so many runs twice. */
+/** The interval between the seeds that run twice to check determinism. */
 const TWICE_EVERY = '50'
 
 function refuse(text: string): never {
@@ -45,10 +57,12 @@ function parse() {
 }
 function wholeNumber(text: string | undefined, what: string): number {
   const n = Number(text)
-  return text === undefined || !Number.isSafeInteger(n) || n < 0 ? refuse(`${what} takes a whole number`) : n
+  return text === undefined || !Number.isSafeInteger(n) || n < 0
+    ? refuse(`invalid or missing value for ${what}: expected a non-negative integer`)
+    : n
 }
 if (values.workload !== 'all' && !workloadNames.includes(values.workload as WorkloadName)) {
-  refuse(`--workload takes ${workloadNames.join(', ')} or all, not '${values.workload}'`)
+  refuse(`invalid value '${values.workload}' for --workload: expected one of ${workloadNames.join(', ')}, all`)
 }
 
 const jobOf = (seed: number): Job => ({
@@ -74,7 +88,7 @@ function print(outcome: Outcome, job: Job): void {
 }
 
 if (values.worker) {
-  // Ctrl-C reaches the whole group; the campaign ends its workers itself.
+  // Ctrl-C reaches the whole process group. The campaign stops its workers itself.
   process.on('SIGINT', () => {})
   process.on('message', async (job: Job) => {
     const outcome = await runJob(job)
@@ -83,7 +97,7 @@ if (values.worker) {
 } else if (values.seeds !== undefined || values.regressions) {
   let failed = false
   let interrupted = false
-  // The seeds under way end, and the summary tells of what ran; a second signal ends at once.
+  // The first signal lets the running seeds finish and prints the summary. A second signal exits immediately.
   for (const signal of ['SIGINT', 'SIGTERM'] as const) {
     process.once(signal, () => {
       interrupted = true

@@ -1,8 +1,8 @@
-// Runs a simulated job in a test, which fails with the line that replays it.
+// Runs a simulated job inside a test. A failure includes the command that replays it.
 import type { Job } from './job.ts'
 import { replayOf, runJob } from './workloads.ts'
 
-/** @returns the trace's hash. @throws Error with the line that replays it. */
+/** Returns the trace hash. @throws Error with the replay command if the run fails. */
 export async function pass(job: Job): Promise<string> {
   const { ok, report, traceHash } = await runJob(job)
   if (!ok) throw new Error(`replay: ${replayOf(job)}\n${report}`)

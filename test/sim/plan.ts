@@ -1,8 +1,11 @@
 // The plan of a run: the shape of the cluster, the clients and the faults that scenario.ts draws from the seed.
 
 /**
- * OSDs take over from one another, one upon the next; copies are brought up to date object by object, again and again from where that stopped;
- * monitors lead, follow and are cut off in turn while clients ask all of them; disks fail for moments where one copy may be all there is.
+ * The subject of a themed run:
+ * - takeOvers: OSDs take over from one another in quick succession.
+ * - backfills: backfills are interrupted and resumed repeatedly.
+ * - monitors: monitors lead, follow and are partitioned in turn while clients query all of them.
+ * - disks: disks fail briefly while they may hold the only replica.
  */
 export type Theme = 'takeOvers' | 'backfills' | 'monitors' | 'disks'
 
@@ -14,7 +17,7 @@ export interface Plan {
   readonly objects: number
   readonly clients: number
   readonly workloadMs: number
-  /** Of each client, about. */
+  /** The approximate number of operations per client. */
   readonly operations: number
   readonly depth: number
   readonly faults: readonly string[]
@@ -22,35 +25,35 @@ export interface Plan {
   /** Whether clients take snapshots. */
   readonly snapshots: boolean
   readonly faultGapMsMax: number
-  /** Clients with locks, watches and counts beside those that read and write. */
+  /** Whether there are additional clients that use locks, watches and a counter. */
   readonly coordination: boolean
   readonly options: Readonly<Record<string, number>>
   readonly osds: number
   /** SimWorldOptions.rareSites. */
   readonly rareSites: number
-  /** Clients do operations of every kind, not of the first alone. */
+  /** Whether clients use every kind of operation, not only the basic kinds. */
   readonly everyOperation: boolean
-  /** Clients that swap links of a ring; one that makes and removes pools. */
+  /** Whether there are clients that swap the links of a ring. `pools` adds a client that creates and deletes pools. */
   readonly ring: boolean
   readonly pools: boolean
-  /** Clients that write each object once. */
+  /** Whether there are clients that write each object once. */
   readonly arrivals: boolean
-  /** Clients that ask the monitors. */
+  /** Whether there are clients that check the monitors for stale reads. */
   readonly askers: boolean
-  /** One OSD's disk rots while clients use it. */
+  /** Whether one OSD's disk suffers bit rot under load. */
   readonly rot: boolean
-  /** Power is cut before the stores are checked at the end. */
+  /** Whether power is cut before the final check of the stores. */
   readonly endsByPowerLoss: boolean
-  /** pg_num and pgp_num go up and down. */
+  /** Whether pg_num and pgp_num are raised and lowered. */
   readonly changePgNum: boolean
-  /** What the run is about, where it is not about everything. */
+  /** The focus of the run. A run without a theme mixes all kinds of faults. */
   readonly theme?: Theme
-  /** By how much faults are shorter than usual. */
+  /** The factor by which faults are shorter than usual. */
   readonly hurry?: number
-  /** Of each block store's write-ahead log. */
+  /** The size of each block store's write-ahead log. */
   readonly logBytes?: number
-  /** Of the pool; absent: as its size gives it. */
+  /** The pool's min_size. If absent, it is derived from the pool's size. */
   readonly minSize?: number
-  /** Clients give some of their operations up after about so long. */
+  /** The approximate maximum timeout that clients put on some of their writes. */
   readonly patienceMs?: number
 }

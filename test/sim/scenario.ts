@@ -1,4 +1,5 @@
-// The scenario of a run, whatever its workload: a plan drawn from the seed, a boot, lanes of faults, healing, and a verdict.
+// The steps that the runs of all workloads share: drawing a plan from the seed, booting, injecting faults in lanes, healing, and the
+// verdict.
 
 import type { Fault, FaultContext } from '../../cluster/simulation/faults/context.ts'
 import { SimCluster } from '../../cluster/simulation/sim-cluster.ts'
@@ -13,7 +14,7 @@ import type { Plan } from './plan.ts'
 import { themed } from './themes.ts'
 
 type Later = 'rot' | 'osds' | 'rareSites' | 'everyOperation' | 'ring' | 'pools' | 'arrivals' | 'askers' | 'endsByPowerLoss' | 'changePgNum'
-/** What later than the first frame came to a plan, from a stream of its own; nothing for a plain run. */
+/** Draws the additions to the basic plan, from separate random streams. A plain run has none. */
 function laterOf(seed: number, plain: boolean): Pick<Plan, Later | 'faults'> {
   if (plain)
     return {
@@ -30,10 +31,10 @@ function laterOf(seed: number, plain: boolean): Pick<Plan, Later | 'faults'> {
       faults: [],
     }
   const random = new SimRandom(seed, 'later')
-  // Each kind by a stream of its own: one that is added changes only the seeds that draw it.
+  // Each kind has its own stream, so adding a kind changes only the seeds that draw it.
   const chosen = [...Object.keys(drawnSingly), ...FAVOURITES].filter((name) => new SimRandom(seed, `fault ${name}`).chance(FAULT_CHANCE))
   const askers = random.chance(0.25)
-  // A stream of its own leaves what the others drew.
+  // A separate stream does not disturb the other draws.
   const rot = new SimRandom(seed, 'rot').chance(0.15)
   return {
     rot,
@@ -42,7 +43,7 @@ function laterOf(seed: number, plain: boolean): Pick<Plan, Later | 'faults'> {
     everyOperation: random.chance(0.5),
     ring: random.chance(0.25),
     pools: random.chance(0.15),
-    // The name of its stream spares the seeds that once failed.
+    // The name of this stream was chosen so that the plans of the regression seeds do not change.
     arrivals: new SimRandom(seed, 'written once').chance(0.25),
     faults: [...chosen, ...(askers && !chosen.includes('monitorIsland') ? ['monitorIsland'] : [])],
     askers,
@@ -51,14 +52,16 @@ function laterOf(seed: number, plain: boolean): Pick<Plan, Later | 'faults'> {
   }
 }
 
-/** Of the first kinds, those that find most: plans have them more often. */
+/** The probability of each additional fault. FAVOURITES, the basic kinds that find the most bugs, get this extra chance too. */
 const FAULT_CHANCE = 0.13
 const FAVOURITES = ['island', 'crashAfterAck', 'crashOsds']
 const BOOT_MS_MAX = 60_000
 const CLOCK_SKEW_MS_MAX = 120_000
 export const CONVERGE_MS_MAX = 240_000
 
-/** Where disks rot, nothing else takes copies away for good, and what is acknowledged is on another disk too. */
+/**
+ * Bit rot needs three replicas on block stores, and excludes the faults that permanently remove replicas. On other clusters it is dropped.
+ */
 function rotting({ store, size }: FirstPlan, names: readonly string[]): string[] {
   const possible = store === 'block' && size === 3
   return names.filter((name) => (possible ? name !== 'replaced' && name !== 'crush' : name !== 'bitRot'))
@@ -68,14 +71,14 @@ export interface PlanChoices {
   readonly snapshots: boolean
   readonly coordination: boolean
   readonly plain: boolean
-  /** pg_num changes, whatever the seed says. */
+  /** Forces pg_num changes, regardless of the seed. */
   readonly changePgNum: boolean
 }
 export function planOf(seed: number, random: SimRandom, { snapshots, coordination, plain, changePgNum }: PlanChoices): Plan {
   const later = laterOf(seed, plain)
   const first = firstPlan(random, snapshots, coordination)
   const changes = changePgNum || later.changePgNum
-  // Data may move in steps, or all at once.
+  // Data moves either in steps or all together.
   const misplaced: Plan['options'] = changes ? { target_max_misplaced_ratio: seed % 2 === 0 ? 1 : 0.3 } : {}
   const options = { ...first.options, ...misplaced, ...(plain ? {} : rotationOf(seed)) }
   const names = [...first.faults, ...later.faults]
@@ -96,7 +99,7 @@ function firstPlan(random: SimRandom, snapshots: boolean, coordination: boolean)
     workloadMs: random.pick([4000, 10_000, 20_000]),
     operations: 60 + random.below(60),
     depth: random.pick([1, 1, 2, 4]),
-    // A few kinds at a time go deeper than all of them together.
+    // A few kinds per run reach deeper states than all kinds together.
     faults: random.shuffle(names).slice(0, 1 + random.below(6)),
     faultLanes: 1 + random.below(2),
     snapshots,
@@ -104,9 +107,9 @@ function firstPlan(random: SimRandom, snapshots: boolean, coordination: boolean)
     coordination,
     options: {
       osd_pool_default_size: 3,
-      // A short log makes backfill out of what would be log recovery.
+      // A short log turns log-based recovery into backfill.
       ...(random.chance(0.3) ? { osd_min_pg_log_entries: 10, osd_max_pg_log_entries: 20 } : {}),
-      // Take-overs within the run, not after it.
+      // Short timeouts make failovers happen within the run.
       ...(random.chance(0.6) ? { osd_heartbeat_interval_ms: 300, osd_heartbeat_grace_ms: 1500, osd_read_lease_ms: 1000 } : {}),
       ...(random.chance(0.2) ? { paxos_max_versions: 20 } : {}),
       ...(random.chance(0.3) ? { mon_osd_down_out_interval_ms: 5000 } : {}),
@@ -124,23 +127,23 @@ export async function makePool(cluster: SimCluster, rados: Rados, name: string, 
   cluster.pool = { id: (await rados.openPool(name)).poolId, name, pgNum, size }
 }
 
-/** What every run tells of itself. */
+/** The result that every run reports. */
 export interface Verdict {
   readonly seed: number
   readonly ok: boolean
-  /** What went wrong; empty when nothing did. */
+  /** The description of the failure, or '' if the run passed. */
   readonly report: string
   readonly traceHash: string
   readonly virtualMs: number
 }
 
-/** A promise that nobody waits for: that it rejects is a violation. */
+/** Returns a rejection handler for a promise that is not awaited. It reports the rejection as a violation. */
 export const failing =
   (cluster: SimCluster, what: string) =>
   (error: unknown): void =>
     cluster.violation(`${what} failed: ${(error as Error).stack ?? error}`)
 
-/** Runs the scenario; what it throws is a violation too, as is a rejection that nobody handles. `report` adds to what went wrong. */
+/** Runs the scenario and returns its verdict. An exception or an unhandled rejection is a violation. `report` adds context to a failure. */
 export async function judged(seed: number, cluster: SimCluster, scenario: () => Promise<void>, report: () => string): Promise<Verdict> {
   const onRejection = (error: unknown): void => cluster.violation(`unhandled rejection: ${(error as Error)?.stack ?? error}`)
   process.on('unhandledRejection', onRejection)
@@ -163,7 +166,7 @@ export async function judged(seed: number, cluster: SimCluster, scenario: () => 
   }
 }
 
-/** Starts every daemon and makes what the workload needs; over once the cluster is as it should be. */
+/** Starts every daemon, creates what the workload needs, and waits for the cluster to converge. */
 export async function boot(cluster: SimCluster, what: string, make: (rados: Rados) => Promise<unknown>): Promise<void> {
   cluster.startAll()
   let created = false
@@ -178,14 +181,16 @@ export async function boot(cluster: SimCluster, what: string, make: (rados: Rado
   await step(cluster, 'boot', () => created && cluster.unconverged === undefined, BOOT_MS_MAX)
 }
 
-/** Runs until the predicate holds; the first violation ends it. */
+/** Runs the simulation until the predicate holds. @throws Error at the first violation, or after `maxMs`. */
 export async function step(cluster: SimCluster, what: string, until: () => boolean, maxMs: number): Promise<void> {
   const { world } = cluster
   const deadline = world.nowMs + maxMs
   while (cluster.violations.length === 0 && !until()) {
     if (world.nowMs >= deadline) {
       const clients = cluster.clients.filter((client) => world.alive(client))
-      throw new Error(`no ${what} within ${maxMs} ms: ${cluster.unconverged ?? `the cluster has, clients ${clients} wait`}`)
+      throw new Error(
+        `timed out after ${maxMs} ms waiting for: ${what} (${cluster.unconverged ?? `the cluster has converged; running clients: ${clients}`})`,
+      )
     }
     await world.run(50)
   }
@@ -194,14 +199,14 @@ export async function step(cluster: SimCluster, what: string, until: () => boole
 
 const everyFault: Readonly<Record<string, Fault>> = { ...drawnTogether, ...drawnSingly, ...chains, standstill }
 
-/** Faults that happen side by side until they are ended. */
+/** Concurrent loops ("lanes") that inject faults until they are ended. */
 export class FaultLanes {
   readonly context: FaultContext
-  /** How often each kind was begun. */
+  /** The number of times each kind of fault was started. */
   readonly counts: Record<string, number> = {}
   over = false
   #running = 0
-  /** `hurry`: by how much faults are shorter than usual, and nearer to one another. */
+  /** `hurry` is the factor by which faults and the gaps between them are shortened. */
   constructor(cluster: SimCluster, random: SimRandom, hurry = 1) {
     this.context = { cluster, random, sleep: (ms) => cluster.world.sleep(ms / hurry), busy: new Set(), beside: (work) => this.start(work) }
   }
@@ -214,7 +219,7 @@ export class FaultLanes {
       .catch(failing(this.context.cluster, 'a fault'))
       .finally(() => this.#running--)
   }
-  /** One after another of these, with pauses. */
+  /** Starts a lane that injects random faults from `names`, one after another, with pauses. */
   startRandom(names: readonly string[], gapMsMax: number): void {
     const { random, sleep } = this.context
     this.start(async () => {
@@ -227,7 +232,7 @@ export class FaultLanes {
       }
     })
   }
-  /** The same small thing again and again. */
+  /** Starts a lane that calls `work` at random intervals. */
   startEvery(gapMsMax: number, work: () => void): void {
     const { random, sleep } = this.context
     this.start(async () => {
@@ -247,7 +252,7 @@ async function undone(cluster: SimCluster): Promise<void> {
   for (const command of cluster.undo) await cluster.insist(command, { mayBeGone: true })
 }
 
-/** Everything works again and everybody runs. */
+/** Removes all faults and starts every daemon. */
 export function heal(cluster: SimCluster): void {
   const { world } = cluster
   world.heal()
@@ -261,7 +266,7 @@ export function heal(cluster: SimCluster): void {
     machine.crashAtPoint = undefined
     world.resume(daemon)
     cluster.start(daemon)
-    // Tickets bear clocks that are five minutes apart, and no more: one that was set by hours is set right.
+    // Tickets tolerate a clock skew of at most five minutes, so a clock that has jumped by hours is corrected.
     const skewMs = world.clockSkewMs(daemon)
     if (Math.abs(skewMs) > CLOCK_SKEW_MS_MAX) world.jumpClock(daemon, -skewMs)
   }
@@ -271,5 +276,5 @@ export function heal(cluster: SimCluster): void {
   }
   cluster.command({ prefix: 'osd unset', key: 'noup' })
   world.network.slowLinks.clear()
-  undone(cluster).catch(failing(cluster, 'taking back what faults changed'))
+  undone(cluster).catch(failing(cluster, 'undoing the changes of the faults'))
 }

@@ -1,4 +1,4 @@
-// Cluster.simulate as a user's test meets it, with AWS's SDK. SEPIOLA_SEEDS=200 makes a campaign of the tests that have a count of seeds.
+// Cluster.simulate as a user's test calls it, with AWS's SDK. SEPIOLA_SEEDS=200 turns the tests that have a seed count into a campaign.
 import { createReadStream, readFileSync } from 'node:fs'
 import { GetObjectCommand, PutObjectCommand, S3 } from '@aws-sdk/client-s3'
 import { Upload } from '@aws-sdk/lib-storage'
@@ -20,7 +20,7 @@ const failureOf = (options: SeedsOptions, body: (sim: Simulation) => unknown): P
     (error: SimulationFailure) => error,
   )
 
-/** Clients that each have an SDK of their own, at once. */
+/** Runs concurrent clients, each with its own SDK instance. */
 async function writeAndRead(sim: Simulation): Promise<void> {
   const work = async (Key: string): Promise<void> => {
     const s3 = new S3(sim.s3.client)
@@ -38,8 +38,8 @@ afterEach(() => {
   vi.unstubAllEnvs()
 })
 
-describe('a right program passes under the usual faults', () => {
-  test('with S3, and a seed runs alike under fake timers of another year', CAMPAIGN, async () => {
+describe('a correct program passes under the usual faults', () => {
+  test('with S3, and a seed runs identically under fake timers of another year', CAMPAIGN, async () => {
     const runs = await Cluster.simulate({ seeds: 2, buckets: [Bucket] }, writeAndRead)
     expect(runs.flatMap(({ faults }) => faults).length).toBeGreaterThan(0)
     expect(new Set(runs.map(({ traceHash }) => traceHash)).size).toBe(runs.length)
@@ -68,8 +68,8 @@ describe('a right program passes under the usual faults', () => {
   })
 })
 
-describe('the way to the gateway', () => {
-  test('takes streams, parts, ranges, errors and signed URLs, which expire by virtual time', async () => {
+describe('the transport to the gateway', () => {
+  test('supports streams, parts, ranges, errors and signed URLs, which expire by virtual time', async () => {
     await using sim = await Cluster.simulate(quiet)
     const s3 = new S3(sim.s3)
     const file = readFileSync(import.meta.filename)
@@ -126,7 +126,7 @@ describe('the way to the gateway', () => {
     expect(sim.faults).toMatchObject([{ kind: 'half-answer', what: 'the response to GET /bucket/k was truncated' }])
   })
 
-  test('retries heed maxAttempts, faults by hand outlive the gateway, and a call can be given up', async () => {
+  test('retries honour maxAttempts, manually injected faults survive a gateway restart, and a call can be aborted', async () => {
     await using sim = await Cluster.simulate(quiet)
     const s3 = new S3({ ...sim.s3.client, maxAttempts: 5 })
     await sim.inject('rgw.a', { s3: [{ on: 'PutObject', status: 503, times: 9 }] })
@@ -144,7 +144,7 @@ describe('the way to the gateway', () => {
   })
 })
 
-test('time passes for each kind of call, also where it waits for no answer of its own', async () => {
+test('time advances for each kind of call, even if the call waits for no reply of its own', async () => {
   const runs = await Cluster.simulate({ ...bare, mds: 1 }, async (sim) => {
     const [rados, one, other] = [await sim.connect(), await sim.mount(), await sim.mount()]
     await rados.createPool('data', { pgNum: 1 })
@@ -166,7 +166,7 @@ test('time passes for each kind of call, also where it waits for no answer of it
   expect(runs).toMatchObject([{ seed: 1, faults: [] }])
 })
 
-test('a write waits while its OSDs are away by hand, and time stands still between calls', async () => {
+test('a write blocks while its OSDs are killed or partitioned, and time does not advance between calls', async () => {
   await using sim = await Cluster.simulate({ ...bare, osds: 3 })
   const rados = await sim.connect()
   await rados.createPool('data', { pgNum: 1 })
@@ -212,13 +212,13 @@ describe('a failure', () => {
     expect(seen).toEqual([11, 12, 12, 12])
   })
 
-  test('says so when the body does not run alike twice', async () => {
+  test('reports a body that is not deterministic', async () => {
     let runs = 0
     const failure = await failureOf(bare, ({ sleep }) => sleep(++runs).then(() => Promise.reject('no Error')))
     expect(failure.message).toMatch(/'no Error'\nA second run of this seed behaved differently/)
   })
 
-  test('is what a body comes to that waits for the cluster in vain, for something else, or beyond its signal', async () => {
+  test('is reported if the body hangs on the cluster, waits for something else, or is aborted by its signal', async () => {
     const hung = await failureOf({ ...quiet, timeoutMs: 5000 }, async (sim) => {
       await sim.kill('osd.0')
       await new S3(sim.s3).putObject({ Bucket, Key: 'k', Body: 'x' })
@@ -232,7 +232,7 @@ describe('a failure', () => {
     expect(aborted.message).toContain('aborted by its signal')
   })
 
-  test('without a body, ends the calls that wait', async () => {
+  test('without a body, rejects the pending calls', async () => {
     const printed = vi.spyOn(process.stderr, 'write').mockReturnValue(true)
     const sim = await Cluster.simulate({ ...quiet, mds: 1, timeoutMs: 3000 })
     const [rados, fs] = [await sim.connect(), await sim.mount()]

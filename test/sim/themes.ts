@@ -1,4 +1,4 @@
-// Themes: runs about one thing, for bugs that show only after several faults of a kind in a row, which are rare among all others.
+// Themes focus a run on one subject. They find bugs that need several consecutive faults of one kind, which a uniform mix rarely produces.
 import { SimRandom } from '../../src/env/sim/mod.ts'
 import type { Plan } from './plan.ts'
 
@@ -11,7 +11,7 @@ const SHORT_GRACE = { osd_heartbeat_interval_ms: 300, osd_heartbeat_grace_ms: 15
 export function themed(seed: number, plan: Plan): Plan {
   const random = new SimRandom(seed, 'take-overs')
   const patience = random.chance(0.4) ? { patienceMs: random.pick([200, 1000, 3000]) } : {}
-  // One copy alone may take writes.
+  // With min_size 1, a single replica may accept writes.
   const lonely = random.chance(0.5) && !plan.rot && !plan.faults.includes('bitRot') ? { minSize: 1 } : {}
   const varied = { ...plan, ...patience, ...lonely, logBytes: random.pick([1 << 20, 4 << 20]) }
   if (plan.rot) return varied
@@ -42,16 +42,16 @@ export function themed(seed: number, plan: Plan): Plan {
   }
   if (dice < 0.35) {
     const faults = random.shuffle(TAKE_OVERS).slice(0, 2 + random.below(4))
-    // From streams of their own, here and below, whose names spare the seeds that once failed.
+    // Here and below, the names of the separate streams were chosen so that the plans of the regression seeds do not change.
     const falseStarts = new SimRandom(seed, 'starts in vain').chance(0.15)
     return {
       ...varied,
       ...common,
       theme: 'takeOvers',
       faults: falseStarts ? [...faults.slice(0, 1), 'falseStart'] : faults,
-      // Each PG goes through its own.
+      // Each PG goes through its own sequence of failovers.
       pgNum: random.pick([4, 8]),
-      // Of two copies both may be elsewhere from one epoch to the next.
+      // With two replicas, both can move to other OSDs within one epoch.
       size: random.pick([2, 3]),
       objects: 6,
       options: { ...plan.options, ...SHORT_GRACE },
@@ -66,7 +66,7 @@ export function themed(seed: number, plan: Plan): Plan {
       ...common,
       theme: 'backfills',
       faults: heard ? [...faults.slice(0, 1), 'hearsay'] : faults,
-      // Objects enough for a cursor to stand between them, and a log that soon does not reach back.
+      // There are enough objects for the backfill cursor to stop between them, and the log is too short for log-based recovery.
       pgNum: random.pick([1, 2]),
       objects: 40,
       arrivals: true,
@@ -76,7 +76,7 @@ export function themed(seed: number, plan: Plan): Plan {
   }
   if (dice < 0.58) {
     const faults = [...new Set(['monitorIsland', ...random.shuffle(MONITORS).slice(0, 3)])]
-    // Elected quickly, a leader meets the leases of the one before.
+    // After a quick election, the leases of the previous leader are still valid.
     const options = { ...plan.options, mon_lease_ms: random.pick([800, 2000]), mon_election_timeout_ms: random.pick([50, 100, 300]) }
     return { ...varied, ...common, operations: 60, theme: 'monitors', askers: true, faults, options }
   }

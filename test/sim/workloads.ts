@@ -1,4 +1,4 @@
-// The kinds of runs that a campaign mixes; every kind reports on a seed in the same shape.
+// The table of workloads. `runJob` runs one seed of any workload and returns its outcome in a common form.
 
 import type { LogSink } from '../../src/env/sim/mod.ts'
 import { labLink, workloadNames } from '../../src/lab-contract/seeds.ts'
@@ -18,7 +18,7 @@ import { runStatesSeed } from './runs/states.ts'
 
 export { workloadNames }
 
-/** Which kind of run a seed of a mixed campaign is: mostly objects, for everything stands on them. */
+/** The workload of each seed in a mixed campaign. Most seeds run `objects`, because everything else is built on objects. */
 const mixture: readonly (WorkloadName | undefined)[] = [undefined, 'erasure', undefined, 'rbd', undefined, 'poolsnaps', undefined, 'cephfs']
 const withCeph: readonly WorkloadName[] = ['ceph-erasure', 'ceph-poolsnaps', 'ceph-erasure', 'ceph-space', 'ceph-garbage']
 export function mixed(seed: number): WorkloadName {
@@ -27,7 +27,7 @@ export function mixed(seed: number): WorkloadName {
   return mixture[seed % 10] ?? (seed % 20 === 9 ? 'space' : seed % 20 === 19 ? 's3' : 'objects')
 }
 
-/** The command line that runs it again. */
+/** Returns the command that replays a job. */
 export function replayOf({ workload, seed, snapshots, plain, pgNum }: Job): string {
   const flags = [
     workload === 'objects' ? '' : ` --workload ${workload}`,
@@ -38,9 +38,9 @@ export function replayOf({ workload, seed, snapshots, plain, pgNum }: Job): stri
   return `npm run sim --${flags.join('')} --seed ${seed}`
 }
 
-/** The line that leads to a run in the laboratory. */
+/** Returns a line with the link that opens a run in the laboratory. */
 export const laboratoryLine = (job: Job, { traceHash }: Pick<Outcome, 'traceHash'>): string =>
-  `step through it while 'npm run lab' runs: ${labLink({ kind: 'sim', ...job }, { trace: traceHash })}`
+  `to step through this run, start 'npm run lab' and open ${labLink({ kind: 'sim', ...job }, { trace: traceHash })}`
 
 export function merged(a: Counts, b: Counts): Counts {
   const sum: Record<string, number> = { ...a }
@@ -58,7 +58,7 @@ export async function runJob(job: Job, log?: LogSink): Promise<Outcome> {
   const again = await runOnce(job)
   const wallMs = first.wallMs + again.wallMs
   if (again.traceHash === first.traceHash && again.ok) return { ...first, wallMs }
-  const report = `the same seed ran differently: trace ${first.traceHash}, then ${again.traceHash}\n${again.report}`
+  const report = `the run is not deterministic: the same seed produced trace ${first.traceHash}, then ${again.traceHash}\n${again.report}`
   return { ...first, wallMs, ok: false, report, line: first.line.replace(': ok', ': FAILED') }
 }
 
@@ -107,12 +107,12 @@ async function poolSnaps(seed: number, options: RunOptions & { log?: LogSink }):
 }
 async function images(seed: number, options: RunOptions & { log?: LogSink }): Promise<Told> {
   const r = await runImageSeed(seed, options)
-  const told = `${r.steps} steps of images, ${r.lives} clients, ${r.shared} on a shared image, ${r.fenced} fenced`
+  const told = `${r.steps} image operations, ${r.lives} clients, ${r.shared} operations on the shared image, ${r.fenced} clients fenced`
   return { ...r, told, faults: r.faultCounts, operations: { imageSteps: r.steps, sharedImage: r.shared, fenced: r.fenced } }
 }
 async function fileSystem(seed: number, options: RunOptions & { log?: LogSink }): Promise<Told> {
   const r = await runFileSystemSeed(seed, options)
-  return { ...r, told: `${r.takeOvers} take-overs`, faults: r.faultCounts, operations: { takeOvers: r.takeOvers } }
+  return { ...r, told: `${r.takeOvers} failovers`, faults: r.faultCounts, operations: { takeOvers: r.takeOvers } }
 }
 async function smallDisks(seed: number, options: RunOptions & { log?: LogSink }): Promise<Told> {
   const r = await runSpaceSeed(seed, options)

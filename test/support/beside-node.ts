@@ -1,4 +1,5 @@
-// Does one thing with node:fs/promises in a temporary directory and with a mounted file system: what comes of it must be the same.
+// Differential testing of the file system. A step runs with node:fs/promises in a temporary directory and on a mounted file system, and the
+// outcomes must be equal.
 import nodeFs from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -7,7 +8,7 @@ import { FileSystem } from '../../src/cephfs/mod.ts'
 import { MdsHarness } from './mds-harness.ts'
 
 export type Fs = typeof nodeFs
-/** `at` gives a name below the scratch directory its full path. */
+/** `at` returns the full path of a name in the scratch directory. */
 export type Step = (fs: Fs, at: (name: string) => string) => Promise<unknown>
 
 export const sorted = (names: readonly unknown[]): unknown[] => [...names].sort()
@@ -57,7 +58,10 @@ async function outcome(run: () => Promise<unknown>, scratch: string): Promise<Ou
   }
 }
 
-/** Compares in a scratch directory of each call's own, with some files in it. For a test file: it mounts before all tests and unmounts after them. */
+/**
+ * Returns a function that compares a step in a fresh scratch directory with some files. Call it once per test file: it mounts before all
+ * tests and unmounts after them.
+ */
 export function besideNode(): (run: Step) => Promise<void> {
   let ours: FileSystem
   let base: string

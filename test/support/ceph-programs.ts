@@ -1,4 +1,4 @@
-// Ceph's own programs on a cluster: those that are installed, and the newer ones that `.ci/install-ceph-test` unpacks.
+// Runs Ceph's own programs against a cluster: the installed ones, and the newer ones that `.ci/install-ceph-test` unpacks.
 import { join } from 'node:path'
 import { hasProgram, type Ran, root, run } from './program.ts'
 
@@ -7,7 +7,7 @@ export const PYTHON = '/usr/bin/python3'
 /** The path of a program of Debian 13's ceph-test, or of its `rados` or `rbd`. */
 export const unpacked = (name: string): string => join(root, '.tmp/clients/ceph-test/bin', name)
 
-/** Whether a program is missing; says so, since its tests are then skipped. */
+/** Whether a program is missing. It prints a notice in that case, because the tests are then skipped. */
 export async function lacks(...programs: string[]): Promise<boolean> {
   for (const name of programs) {
     if (await hasProgram(name)) continue
@@ -17,7 +17,7 @@ export async function lacks(...programs: string[]): Promise<boolean> {
   return false
 }
 
-/** Debian has the driver in qemu-block-extra. Says so where it is missing. */
+/** Whether qemu has the rbd driver, which Debian ships in qemu-block-extra. It prints a notice if the driver is missing. */
 export async function qemuHasRbd(): Promise<boolean> {
   const found = (await run('qemu-img', ['create', '-f', 'rbd', '-o', 'help'])).code === 0
   if (!found) process.stderr.write("tests with qemu's rbd driver are skipped: it is missing\n")
@@ -27,7 +27,7 @@ export async function qemuHasRbd(): Promise<boolean> {
 export class CephPrograms {
   readonly env: NodeJS.ProcessEnv
 
-  /** `dir`: a cluster's directory. */
+  /** `dir` is the cluster's data directory. */
   constructor(dir: string) {
     this.env = { CEPH_CONF: join(dir, 'ceph.conf'), CEPH_ARGS: undefined, CEPH_KEYRING: undefined }
   }

@@ -1,5 +1,5 @@
-// Certificates for tests that bring their own.
+// Certificates for tests that supply their own.
 import { issue, makeAuthority, type TlsFiles } from '../../src/datadir/certificates.ts'
 
-/** An authority of that name, and a certificate for these hosts. */
+/** Creates a certificate authority with this name, and a certificate for these hosts. */
 export const makeCertificates = (name: string, hosts: readonly string[]): TlsFiles => issue(makeAuthority(name), hosts)

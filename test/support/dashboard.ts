@@ -1,4 +1,4 @@
-// The dashboard in a real browser, and its API without one. The page is that of the last build.
+// Drives the dashboard in a real browser, or its API without one. The dashboard's files come from the last build.
 import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import type { AxeResults } from 'axe-core'
@@ -12,7 +12,7 @@ const chromiumPath = (process.env['PATH'] ?? '')
   .find(existsSync)
 export const hasChromium = chromiumPath !== undefined
 
-/** A name that does harm wherever it is not kept as text: the page would ask for an image that there is not. */
+/** A name that exposes missing escaping: interpreted as HTML, it requests an image that does not exist. */
 export const MARKUP = `<img src=x onerror=alert(1)> "q" 'a' &amp; 名`
 
 export async function launchBrowser(): Promise<Browser> {
@@ -23,13 +23,13 @@ export async function launchBrowser(): Promise<Browser> {
 
 export interface Visit {
   readonly page: Page
-  /** Errors that nobody caught, refusals by the content security policy, markup that has acted, requests to other origins. */
+  /** Uncaught errors, violations of the content security policy, injected markup that took effect, and requests to other origins. */
   readonly problems: string[]
   /** Goes to a view: `show('buckets', { bucket })`. */
   show(view: string, params?: Record<string, string>): Promise<void>
 }
 
-/** Opens the page, and signs in if there is a password. */
+/** Opens the dashboard, and signs in if there is a password. */
 export async function visit(
   browser: Browser,
   { url, password }: { url: string; password?: string },
@@ -57,7 +57,7 @@ export async function visit(
   }
 }
 
-/** What axe-core finds against WCAG 2.1 AA in the page as it is, and whether it is wider than its window. */
+/** Returns the WCAG 2.1 AA violations that axe-core finds in the current view, and reports a view that is wider than its window. */
 export async function barriers(page: Page): Promise<string[]> {
   if (!(await page.evaluate("'axe' in window"))) await page.evaluate((await import('axe-core')).default.source)
   const violations = await page.evaluate<AxeResults['violations']>(
@@ -72,7 +72,7 @@ export async function barriers(page: Page): Promise<string[]> {
 
 export type ApiCaller = (path: string, init?: Omit<RequestInit, 'headers'> & { headers?: Record<string, string> }) => Promise<Response>
 
-/** Signs in as the page does. @returns a `fetch` for the paths behind api/. */
+/** Signs in as the dashboard does. @returns a `fetch` for the paths under api/. */
 export async function apiCaller({ url, password }: DashboardAccess): Promise<ApiCaller> {
   const response = await fetch(`${url}api/session`, { method: 'POST', body: JSON.stringify({ password }) })
   if (!response.ok) throw new Error(await response.text())

@@ -1,5 +1,6 @@
-// Random operations of several clients on one tree, against a model: every call must end as the model says, errors too, and every client must see
-// what any of them has completed. Clients work at the same time on different subtrees, which they change between rounds.
+// Random operations of several clients on one tree, checked against a model. Every call must return what the model predicts, including
+// errors, and every client must see all completed changes. The clients work concurrently on different subtrees, which are reassigned in
+// each round.
 import { Buffer } from 'node:buffer'
 import type { FileSystem } from '../../src/cephfs/mod.ts'
 import type { Random } from '../../src/env/mod.ts'
@@ -33,9 +34,9 @@ export interface HammerOptions {
   readonly clients: readonly FileSystem[]
   readonly random: Random
   readonly rounds: number
-  /** Operations of each client in a round. */
+  /** The number of operations per client and round. */
   readonly operations: number
-  /** Between rounds. */
+  /** Called after each round. */
   readonly between?: (round: number) => Promise<void> | void
   readonly base?: string
 }
@@ -48,7 +49,7 @@ export class Hammer {
   readonly #random: Random
   readonly #base: string
   readonly #root: ModelDir = { kind: 'dir', entries: new Map() }
-  /** The last calls and what came of them, for whoever looks for the reason. */
+  /** The most recent calls and their results, for failure messages. */
   readonly history: string[] = []
 
   constructor(options: HammerOptions) {
@@ -78,7 +79,7 @@ export class Hammer {
       await this.#check(this.#pick(clients), subtree, this.#root.entries.get(subtree) as ModelNode)
     }
   }
-  /** Everything, as this client sees it. */
+  /** Checks the whole tree as this client sees it. */
   async verify(client: FileSystem): Promise<void> {
     for (const [name, node] of this.#root.entries) await this.#check(client, name, node)
   }
@@ -125,7 +126,7 @@ export class Hammer {
     for (let depth = this.#random.below(3); depth >= 0; depth--) path += `/${this.#pick(NAMES)}`
     return path
   }
-  /** What is at a path, without following a last symlink; a code when the way to it fails. */
+  /** Looks up a path without following a final symlink. Returns an error code if its parent cannot be resolved. */
   #find(path: string): Place | string {
     const names = path.split('/')
     const name = names.pop() as string
@@ -139,7 +140,7 @@ export class Hammer {
     return { dir: dir as ModelDir, name, node: (dir as ModelDir).entries.get(name) }
   }
 
-  /** Chooses a call and says how it must end; the model has it done already. */
+  /** Chooses a call, applies it to the model, and returns it with its expected result. */
   #operation(subtree: string): { text: string; expect: string; act: (client: FileSystem) => Promise<unknown> } {
     const path = this.#path(subtree)
     const full = `${this.#base}/${path}`
@@ -168,7 +169,7 @@ export class Hammer {
       case 4:
       case 5:
       case 6: {
-        // Symlinks lead nowhere, into a directory that is never there.
+        // All symlinks dangle: they point into a directory that never exists.
         const expect = way ?? (node?.kind === 'dir' ? 'EISDIR' : node?.kind === 'link' ? 'ENOENT' : 'ok')
         if (expect === 'ok') {
           if (node?.kind === 'file') node.data = data

@@ -1,4 +1,4 @@
-// A git repository over HTTP, by git's own http-backend: what a stock git server is to its clients.
+// Serves git repositories over HTTP with git's own http-backend, as a standard git server does.
 import { spawn } from 'node:child_process'
 import { createServer, type IncomingMessage, type ServerResponse } from 'node:http'
 import type { AddressInfo } from 'node:net'
@@ -17,7 +17,7 @@ export async function serveGit(root: string): Promise<{ url: string; close(): Pr
   }
 }
 
-/** One request as CGI (RFC 3875): the answer's headers come before the body. */
+/** Handles one request as CGI (RFC 3875), whose output has the response headers before the body. */
 function backend(root: string, request: IncomingMessage, response: ServerResponse): void {
   const url = new URL(request.url ?? '/', 'http://localhost')
   const cgi = spawn('git', ['http-backend'], {

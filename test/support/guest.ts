@@ -13,7 +13,7 @@ export interface GuestParts {
   readonly busybox: string
 }
 
-/** What a guest is made of; or, as text, what of it this machine lacks. */
+/** Finds the parts of a guest. If this machine lacks one, returns its description instead. */
 export async function findGuestParts(): Promise<GuestParts | string> {
   if (process.arch !== 'x64') return 'an x86-64 machine'
   for (const name of ['qemu-system-x86_64', 'busybox', 'cpio']) if (!(await hasProgram(name))) return name
@@ -26,7 +26,7 @@ export async function findGuestParts(): Promise<GuestParts | string> {
   return { kernel: `/boot/vmlinuz-${release}`, modules: `/lib/modules/${release}`, busybox }
 }
 
-/** Builds DIR/initrd, whose init runs `script` (busybox sh) once the disk /dev/vda is there; kernel arguments NAME=VALUE are its variables. */
+/** Builds DIR/initrd, whose init runs `script` (busybox sh) once /dev/vda exists. Kernel arguments NAME=VALUE become its variables. */
 export function buildInitrd({ modules, busybox }: GuestParts, dir: string, script: string): string {
   const tree = join(dir, 'initramfs')
   for (const folder of ['bin', 'dev', 'proc', 'mnt', 'lib']) mkdirSync(join(tree, folder), { recursive: true })
@@ -43,7 +43,7 @@ export function buildInitrd({ modules, busybox }: GuestParts, dir: string, scrip
     if (!ordered.includes(file)) ordered.push(file)
   }
   for (const name of MODULES) {
-    // One that is missing is built into the kernel.
+    // A module without a file is built into the kernel.
     const file = [...needs.keys()].find((path) => basename(path).split('.')[0] === name)
     if (file) add(file)
   }
@@ -105,28 +105,28 @@ export class Guest {
   get console(): string {
     return this.#console
   }
-  /** Whole lines that begin with this word, without it. */
+  /** Returns the complete console lines that begin with this word, without the word. */
   lines(word: string): string[] {
     const whole = this.#console.slice(0, this.#console.lastIndexOf('\n') + 1)
     return whole.split(/\r?\n/).flatMap((line) => (line.startsWith(`${word} `) ? [line.slice(word.length + 1)] : []))
   }
-  /** Until so many of such lines have come. @throws with the console when the guest ends first. */
+  /** Waits for `count` such lines. @throws Error with the console output if the guest exits first. */
   async waitFor(word: string, count: number): Promise<string[]> {
     for (;;) {
       const lines = this.lines(word)
       if (lines.length >= count) return lines
-      if (this.#over) throw new Error(`the guest ended before ${count} lines of ${word}:\n${this.#console}`)
+      if (this.#over) throw new Error(`the guest exited before printing ${count} lines of ${word}:\n${this.#console}`)
       await new Promise<void>((resolve) => {
         this.#wake = resolve
       })
     }
   }
-  /** As pulling the plug. */
+  /** Cuts the guest's power. */
   async kill(): Promise<void> {
     this.child.kill('SIGKILL')
     await this.#exited
   }
-  /** Until it has powered itself off. */
+  /** Resolves when the guest has powered itself off. */
   ended(): Promise<void> {
     return this.#exited
   }

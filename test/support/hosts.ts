@@ -1,5 +1,5 @@
-// Hosts for tests: Linux namespaces on a switch of their own, 10.77.0.N. Nothing of them is in the machine's own network or files, and they end with the
-// test's process, however that ends: each is held by a process that reads from it.
+// Hosts for tests: Linux namespaces on a private bridge, 10.77.0.N. They leave no trace in the machine's own network or files. Each is kept
+// alive by a process that reads from the test's process, so they exit with it in every case.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
@@ -7,14 +7,14 @@ import { join } from 'node:path'
 import { program, type Ran, run } from './program.ts'
 
 const OWN_SYSTEM = ['--pid', '--fork', '--kill-child', '--mount-proc', '--uts']
-/** As the first process of a host it also reaps those whose parents have ended. */
+/** As the first process of a host, this shell also reaps orphans. */
 const HOLD = 'echo; exec 3<&0; cat <&3 >/dev/null & wait $!'
 
-/** Why there can be no hosts here; undefined: there can. */
+/** Returns the reason why hosts cannot be created on this machine, or undefined if they can. */
 export async function whyNoHosts(): Promise<string | undefined> {
   const script = 'nsenter --version && ip link add br0 type bridge && ip link add name one type veth peer name two'
   const { code, stderr } = await run('unshare', ['--net', ...OWN_SYSTEM, 'sh', '-c', script])
-  return code === 0 ? undefined : `network namespaces cannot be made (root, util-linux and iproute2 are needed): ${stderr.trim()}`
+  return code === 0 ? undefined : `cannot create network namespaces (root, util-linux and iproute2 are required): ${stderr.trim()}`
 }
 
 export async function hold(command: readonly string[], script = 'true'): Promise<ChildProcess> {
@@ -33,7 +33,7 @@ async function inNet(holder: ChildProcess, script: string): Promise<void> {
 }
 export async function end(child: ChildProcess | undefined): Promise<void> {
   if (!child || child.exitCode !== null || child.signalCode !== null) return
-  // Its pipes close when all processes in it have ended.
+  // Its pipes close when all processes in the namespace have exited.
   const closed = once(child, 'close')
   child.kill('SIGKILL')
   await closed
@@ -58,13 +58,13 @@ export class Host {
     const script = `echo ${this.#hostname} >/proc/sys/kernel/hostname && mount --bind '${this.#etcHosts}' /etc/hosts`
     this.#system = await hold(['nsenter', netOf(this.#net), 'unshare', ...OWN_SYSTEM], script)
   }
-  /** Without a word to anybody: the cable goes first. */
+  /** Takes the link down first, so that no peer sees the connections close. */
   async powerOff(): Promise<void> {
     await inNet(this.#net, 'ip link set eth0 down')
     await end(this.#system)
   }
 
-  /** The words before a command that is to run here. */
+  /** The nsenter arguments that run a command on this host. */
   get #enter(): string[] {
     const ns = `/proc/${this.#system?.pid}/ns`
     return [`--net=${ns}/net`, `--mount=${ns}/mnt`, `--uts=${ns}/uts`, `--pid=${ns}/pid_for_children`]
@@ -78,7 +78,7 @@ export class Host {
   sepiola(...args: string[]): Promise<Ran> {
     return this.run([process.execPath, program, ...args])
   }
-  /** Expects success. @returns the answer in JSON. */
+  /** Expects success. @returns the parsed JSON output. */
   async json<T>(...args: string[]): Promise<T> {
     const { code, stdout, stderr } = await this.sepiola(...args, '--format', 'json')
     if (code !== 0) throw new Error(`sepiola ${args.join(' ')} failed at ${this.address} with ${code}: ${stderr}`)
@@ -90,7 +90,7 @@ export class Network {
   readonly hosts: Host[] = []
   readonly #holders: ChildProcess[] = []
 
-  /** @param names of each host: its hostname, then those under which the others know it. @param folder for their /etc/hosts. */
+  /** Creates the hosts. @param folder for their /etc/hosts. @param names for each host: its hostname, then the names that resolve to it. */
   static async make(folder: string, names: readonly (readonly string[])[]): Promise<Network> {
     const network = new Network()
     const addressOf = (n: number): string => `10.77.0.${n + 1}`

@@ -1,4 +1,4 @@
-// Several clients at one image: what must hold wherever the pools are, in memory or in a cluster.
+// Checks of several clients on one image. They run both on in-memory pools and on a real cluster.
 import { expect } from 'vitest'
 import type { IoCtx } from '../../src/librados/types.ts'
 import { type FeatureName, Image, RBD } from '../../src/rbd/mod.ts'
@@ -8,7 +8,7 @@ const EXCLUSIVE: readonly FeatureName[] = ['layering', 'exclusive-lock', 'object
 const same = (found: Uint8Array, expected: Uint8Array): void => expect(Buffer.compare(found, expected)).toBe(0)
 const block = (n: number): Uint8Array => new Uint8Array(BLOCK).fill(n)
 
-/** Each sees what the other has written; the lock goes to and fro. */
+/** Each client sees the other's writes while the exclusive lock moves back and forth. */
 export async function takeTurns(a: IoCtx, b: IoCtx): Promise<void> {
   await RBD.create(a, 'turns', 64 * BLOCK, { order: 14, features: EXCLUSIVE })
   const images = [await Image.open(a, 'turns'), await Image.open(b, 'turns')] as const
@@ -18,7 +18,7 @@ export async function takeTurns(a: IoCtx, b: IoCtx): Promise<void> {
     expect(writer.session.lockHeld).toBe(true)
     for (let m = 1; m <= n; m++) same(await reader.read(m * BLOCK, BLOCK), block(m))
   }
-  // Both at once.
+  // Both clients write concurrently.
   await Promise.all([1, 2, 3, 4].flatMap((n) => images.map((image, i) => image.write((20 + 2 * n + i) * BLOCK, block(100 + 2 * n + i)))))
   for (let n = 2; n < 10; n++) same(await images[0].read((20 + n) * BLOCK, BLOCK), block(100 + n))
   expect(await images[1].checkObjectMap()).toBe(0)
@@ -26,7 +26,9 @@ export async function takeTurns(a: IoCtx, b: IoCtx): Promise<void> {
   await images[1].close()
 }
 
-/** A snapshot that one client takes holds every write that another was told of before, and none that began after. */
+/**
+ * A snapshot that one client takes contains every write that was acknowledged to another client before it, and none that began after it.
+ */
 export async function snapshotsAcross(a: IoCtx, b: IoCtx, features: readonly FeatureName[]): Promise<void> {
   const name = `across-${features.length}`
   await RBD.create(a, name, 400 * BLOCK, { order: 14, features })
@@ -59,7 +61,7 @@ export async function snapshotsAcross(a: IoCtx, b: IoCtx, features: readonly Fea
     const rest = bytes.subarray((found + 1) * BLOCK)
     same(rest, new Uint8Array(rest.byteLength))
     expect(found).toBeGreaterThanOrEqual(before)
-    // One more may have been under way.
+    // One more write may have been in flight.
     expect(found).toBeLessThanOrEqual(after + 1)
     await at.close()
   }
@@ -69,7 +71,7 @@ export async function snapshotsAcross(a: IoCtx, b: IoCtx, features: readonly Fea
   await taker.close()
 }
 
-/** A resize by one is known to the other. */
+/** A resize by one client is visible to the other. */
 export async function resizeAcross(a: IoCtx, b: IoCtx): Promise<void> {
   await RBD.create(a, 'resized', 10 * BLOCK, { order: 14, features: EXCLUSIVE })
   const [one, other] = [await Image.open(a, 'resized'), await Image.open(b, 'resized', { readOnly: true })]
@@ -86,7 +88,7 @@ export async function resizeAcross(a: IoCtx, b: IoCtx): Promise<void> {
   await other.close()
 }
 
-/** The owner stops answering; another shuts it out and goes on. The first can write no more, and says why. */
+/** The lock owner stops responding, and another client blocklists it and continues. The first client's I/O then fails with the reason. */
 export async function deadOwner(a: IoCtx, b: IoCtx, kill: () => Promise<void> | void): Promise<void> {
   await RBD.create(a, 'orphan', 10 * BLOCK, { order: 14, features: EXCLUSIVE })
   const first = await Image.open(a, 'orphan', { watchTimeoutMs: 1000 })
@@ -95,7 +97,7 @@ export async function deadOwner(a: IoCtx, b: IoCtx, kill: () => Promise<void> | 
   const second = await Image.open(b, 'orphan')
   await second.write(BLOCK, block(2))
   same(await second.read(0, 2 * BLOCK), Buffer.concat([block(1), block(2)]))
-  // An object that the first owner's map says is not there: it must not go by that map any more.
+  // This object does not exist according to the first owner's object map, which that owner must no longer trust.
   await second.write(9 * BLOCK, block(3))
   await expect(first.read(9 * BLOCK, BLOCK)).rejects.toMatchObject({ code: 'ESHUTDOWN' })
   await expect(first.write(BLOCK, block(9))).rejects.toThrow(/image .*orphan: this client was blocklisted/)

@@ -1,5 +1,5 @@
-// Images against a model: a few images of one pool, each a byte array with its snapshots, changed at random and compared. Wherever an
-// operation may have been cut off, what is there must be what was before or what was asked for, and doing it again must finish it.
+// Model-based testing of images. A few images of one pool, each modelled as a byte array with snapshots, are changed at random and
+// compared. After an interrupted operation, the image must hold the old or the new state, and repeating the operation must complete it.
 import type { IoCtx } from '../../src/librados/types.ts'
 import { type FeatureName, Image, RBD } from '../../src/rbd/mod.ts'
 
@@ -43,7 +43,7 @@ export class ImageModel {
   readonly #sleep: ((ms: number) => Promise<void>) | undefined
   #count = 0
   steps = 0
-  /** What was done, for a failure's message. */
+  /** The most recent operations, for failure messages. */
   readonly log: string[] = []
   readonly counts = new Map<string, number>()
 
@@ -85,11 +85,11 @@ export class ImageModel {
     this.images.push(image)
     return image
   }
-  /** An image that was made elsewhere and holds zeros. */
+  /** Adds an image that was created elsewhere and contains only zeros. */
   async adopt(name: string, size: number): Promise<void> {
     this.images.push({ name, bytes: new Uint8Array(size), snaps: [], hasParent: false, handle: undefined })
   }
-  /** Creating is done, or is cleared away and done once more. */
+  /** Creates an image. If that is interrupted, `recover` removes the remains and creates it again. */
   async #again(name: string, make: () => Promise<unknown>): Promise<void> {
     this.#pending = async () => {
       await this.#removeImage(name)
@@ -98,7 +98,7 @@ export class ImageModel {
     await make()
     this.#pending = undefined
   }
-  /** Removes what may not be there. Where clients die for real, their watches outlive them for a while. */
+  /** Removes an image if it exists. It retries on EBUSY, because the watches of a dead client last for a while. */
   async #removeImage(name: string): Promise<void> {
     for (let attempt = 0; ; attempt++) {
       try {
@@ -111,15 +111,17 @@ export class ImageModel {
       }
     }
   }
-  /** Finishes what was cut off, given a new connection. */
+  /** Completes the interrupted operation, using a new connection. */
   #pending: (() => Promise<void>) | undefined
 
-  /** The client died; `io` is another's. What it was doing is finished or undone, and everything must be as the model says. */
+  /**
+   * Continues with `io` after the client has died. Completes or undoes the interrupted operation, then checks all images against the model.
+   */
   async recover(io: IoCtx): Promise<void> {
     this.#io = io
     for (const image of this.images) image.handle = undefined
     this.#note('-- another client --')
-    // Forgotten only when done: this client may die of it, too.
+    // It is cleared only after it succeeds, because this client may die during it too.
     await this.#pending?.()
     this.#pending = undefined
     await this.checkAll()
@@ -160,7 +162,7 @@ export class ImageModel {
     const offset = this.#random.below(image.bytes.byteLength + 1)
     return { offset, length: Math.min(image.bytes.byteLength - offset, this.#random.below(max)) }
   }
-  /** After a cut-off change of bytes: each is the old or the new one; the model takes what is there. */
+  /** After an interrupted write, each byte must have its old or its new value. The model adopts the bytes that are found. */
   #settle(image: ModelImage, next: Uint8Array): () => Promise<void> {
     return async () => {
       const handle = await this.#open(image)
@@ -240,7 +242,7 @@ export class ImageModel {
     await this.#finishing(async () => (await this.#open(image)).resize(size), done)
     done()
   }
-  /** What is to be done again when it was cut off, and then is done. */
+  /** Runs an operation that `recover` repeats if it is interrupted. `adopt` then updates the model. */
   async #finishing(act: () => Promise<void>, adopt?: () => void | Promise<void>): Promise<void> {
     this.#pending = async () => {
       await act()
@@ -274,7 +276,8 @@ export class ImageModel {
             () => 'unprotected',
             (error) => (error.code === 'EBUSY' ? 'EBUSY' : Promise.reject(error)),
           )
-          if (refused !== 'EBUSY') throw new Error(`${image.name}@${snap.name} has clones, and unprotecting says ${refused}`)
+          if (refused !== 'EBUSY')
+            throw new Error(`${image.name}@${snap.name} has clones, but the result of unprotecting it is '${refused}'`)
           return
         }
         await handle.unprotectSnapshot(snap.name)
@@ -355,7 +358,7 @@ export class ImageModel {
     const act = async (): Promise<void> => {
       if (image.name === to) return
       await RBD.rename(this.#io, from, to).catch(async (error) => {
-        // The rest of it had been done.
+        // An earlier attempt has already renamed the image.
         if (error.code !== 'ENOENT' || !(await RBD.list(this.#io)).some(({ name }) => name === to)) throw error
       })
       image.name = to
@@ -368,10 +371,10 @@ export class ImageModel {
     this.#note(`remove ${image.name}`)
     const clones = await (await this.#open(image)).children()
     await this.#reopen(image)
-    // Its snapshots are removed, and stay for clones of format 2.
+    // Its snapshots were removed, but are retained for clones of format 2.
     if (clones.length > 0) {
       return this.#removeImage(image.name).then(
-        () => Promise.reject(new Error(`${image.name} was removed under its clones`)),
+        () => Promise.reject(new Error(`${image.name} was removed although it has clones`)),
         (error) => (error.code === 'ENOTEMPTY' ? undefined : Promise.reject(error)),
       )
     }
@@ -381,7 +384,7 @@ export class ImageModel {
     this.#pending = undefined
   }
 
-  /** What does not differ by the diff is the same in both states, what it calls zeros is zeros, and what it says lies in the image. */
+  /** Checks a diff: unreported ranges are equal in both states, ranges reported as zeros are zeros, and all ranges are within the image. */
   async #diff(image: ModelImage): Promise<void> {
     const older = this.#random.below(3) === 0 ? undefined : image.snaps[this.#random.below(image.snaps.length + 1)]
     const later = older ? image.snaps.slice(image.snaps.indexOf(older) + 1) : image.snaps
@@ -406,7 +409,7 @@ export class ImageModel {
     this.#same(`${image.name} from ${older?.name} to ${newer?.name} by its diff`, then, now)
   }
 
-  /** Every state as diffs into a second image: they are the same there. */
+  /** Copies every snapshot and the head into a second image as diffs, and checks the copy. */
   async #copyByDiffs(image: ModelImage): Promise<void> {
     if (this.images.length >= IMAGES_MAX) return
     const name = `${this.#prefix}copy-${this.#count++}`
@@ -430,7 +433,7 @@ export class ImageModel {
       }
     }
     this.#pending = async () => {
-      // A half-made copy is cleared away, snapshots and all.
+      // Remove a partial copy, including its snapshots.
       const half = await Image.open(this.#io, name).catch(() => undefined)
       for (const snap of half?.snapshots() ?? []) await half?.removeSnapshot(snap.name)
       await half?.close()
@@ -467,7 +470,7 @@ export class ImageModel {
     if (handle.features.includes('object-map')) {
       if (handle.flags.length > 0) throw new Error(`${image.name}: ${handle.flags}`)
       const wrong = await handle.checkObjectMap()
-      if (wrong > 0) throw new Error(`the object map of ${image.name} leaves out ${wrong} objects`)
+      if (wrong > 0) throw new Error(`the object map of ${image.name} omits ${wrong} objects`)
     }
   }
   async checkAll(): Promise<void> {

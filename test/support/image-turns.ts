@@ -1,4 +1,4 @@
-// A clone that Sepiola's library and Ceph's librbd both have open and change in random turns. Both must read what a model says.
+// A clone that Sepiola's library and Ceph's librbd both have open and change in random turns. The reads of both must match a model.
 import { expect } from 'vitest'
 import { SimRandom } from '../../src/env/sim/mod.ts'
 import type { IoCtx } from '../../src/librados/mod.ts'
@@ -54,7 +54,7 @@ export async function changeInTurns(io: IoCtx, librbd: Librbd, seed: number, ste
       await turn(() => image.removeSnapshot(snap), 'remove_snap', snap)
       snaps.delete(snap)
     } else if (dice === 8 && snap && shown) {
-      // librbd does not ask for the lock to roll back.
+      // librbd does not request the lock for a rollback.
       if (!ours) await image.session.releaseLock()
       await turn(() => image.rollback(snap), 'rollback_to_snap', snap)
       bytes = Buffer.from(shown)

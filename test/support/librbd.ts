@@ -1,4 +1,4 @@
-// A process with Ceph's librbd that stays open, and evaluates one expression of Python after the other.
+// A long-running process with Ceph's librbd that evaluates Python expressions one after another.
 import { createInterface } from 'node:readline'
 import { errorCodeOf, SepiolaError } from '../../src/base/mod.ts'
 import { CephPrograms, PYTHON } from './ceph-programs.ts'
@@ -45,16 +45,16 @@ export class Librbd {
     this.#lines = createInterface(this.child.stdout)[Symbol.asyncIterator]()
   }
 
-  /** With the names that the script above defines. @throws SepiolaError with librbd's errno. */
+  /** Evaluates an expression with the names that the script above defines. @throws SepiolaError with librbd's errno. */
   async run<T>(expression: string): Promise<T> {
     this.child.stdin.write(`${expression}\n`)
     const line = await this.#lines.next()
-    if (line.done) throw new Error(`librbd ended at ${expression}\n${this.#log}`)
+    if (line.done) throw new Error(`librbd exited during ${expression}\n${this.#log}`)
     const { value, errno, error } = JSON.parse(line.value) as { value: T; errno?: number; error?: string }
     if (errno) throw new SepiolaError(errorCodeOf(-errno), `${expression}: ${error}\n${this.#log}`)
     return value
   }
-  /** A method of an image in pool rbd, which is opened at its first use. */
+  /** Calls a method of an image in the pool rbd. The image is opened at its first use. */
   call<T>(image: string, method: string, ...args: (string | number)[]): Promise<T> {
     return this.run(`image('${image}').${method}(*${JSON.stringify(args)})`)
   }

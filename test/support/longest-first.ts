@@ -1,6 +1,8 @@
 import { BaseSequencer, type TestSequencerConstructor, type TestSpecification } from 'vitest/node'
 
-/** Begins with the test files of these names (without `.test.ts`): begun last, each would keep one worker busy while the other has nothing left to do. */
+/**
+ * Starts the test files with these names (without `.test.ts`) first. Started last, each would keep one worker busy while the other is idle.
+ */
 export const longestFirst = (names: readonly string[]): TestSequencerConstructor => {
   const rank = ({ moduleId }: TestSpecification): number => {
     const at = names.findIndex((name) => moduleId.endsWith(`/${name}.test.ts`))

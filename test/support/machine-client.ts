@@ -1,5 +1,6 @@
-// A program for a host of its own that writes to a cluster without end, by librados and by S3, and remembers what was acknowledged. Its argument is
-// ClientSettings in JSON. Each line on stdin is answered by one in JSON, after `write N` more of each have been acknowledged, or after `check`.
+// A client program for a separate host. It writes to a cluster continuously, through librados and S3, and records the acknowledged writes.
+// Its argument is ClientSettings as JSON. It replies to each line on stdin with a line of JSON: to `write N` once N more writes of each
+// kind are acknowledged, and to `check` after reading everything back.
 import { readFileSync } from 'node:fs'
 import { createInterface } from 'node:readline'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -15,7 +16,7 @@ export interface ClientSettings {
 }
 export interface ClientAnswer {
   readonly acknowledged: number
-  /** Acknowledged, and not read back as it was written. */
+  /** The acknowledged writes that did not read back correctly. */
   readonly lost: readonly string[]
 }
 
@@ -31,7 +32,7 @@ const gateways = endpoints.map(
   (endpoint) => new S3Client({ endpoint, region: 'us-east-1', credentials, forcePathStyle: true, maxAttempts: 1, requestHandler }),
 )
 let turn = 0
-/** As a balancer would: the gateways in turn, until one answers. */
+/** Tries the gateways in turn until one responds, as a load balancer would. */
 async function byAnyGateway<T>(call: (s3: S3Client, options: { abortSignal: AbortSignal }) => Promise<T>): Promise<T> {
   for (; ; await sleep(100)) {
     try {

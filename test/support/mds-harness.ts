@@ -1,5 +1,5 @@
-// The real MDS core, journal and storage on pools in this process, with real file-system clients on messengers in this process: the monitors are played
-// here. An MDS can be killed at any moment; its pools stay.
+// An in-process harness with the real MDS core, journal and storage on in-memory pools, and real file system clients on fake messengers.
+// The harness plays the monitors. An MDS can be killed at any moment, and its pools survive.
 import { type MessageName, messageTypes } from '../../proto/mod.ts'
 import { type EntityName, type Logger, Options, silentLogger } from '../../src/base/mod.ts'
 import type { ClusterPort } from '../../src/cephfs/client/cluster-port.ts'
@@ -29,7 +29,7 @@ interface Wire {
   readonly lose: () => void
 }
 
-/** One life of the MDS. */
+/** One incarnation of the MDS. */
 class Life implements RankHost {
   readonly isHeard = true
   readonly env: Env
@@ -106,7 +106,7 @@ export class MdsHarness {
   readonly options: Options
   log: Logger = silentLogger
   readonly memory = new MemoryRados()
-  /** Invariants that broke. */
+  /** The violated invariants. */
   readonly failures: Error[] = []
   readonly #listeners = new Set<(map: FSMap) => void>()
   #life: Life | undefined
@@ -114,11 +114,11 @@ export class MdsHarness {
   #gid = 0
   #epoch = 1
   #connection = 1
-  /** Hears of every message, for whoever looks for a bug. */
+  /** Receives a line for every message, for debugging. */
   trace: ((line: string) => void) | undefined
-  /** Of clients that connect from now on. */
+  /** The caps of clients that connect from now on. */
   caps = 'allow *'
-  /** Clients whose processes have ended: their machine knows it, or not. */
+  /** The clients whose processes have exited, and whether their machine can see that. */
   readonly #ended = new Map<string, 'seen' | 'unseen'>()
   sessionTimeoutMs = 60_000
   elapsedMs = 0
@@ -160,7 +160,7 @@ export class MdsHarness {
     await life.rank.start()
     await this.until(() => this.isActive || life.damage !== undefined || life.error !== undefined)
   }
-  /** As SIGKILL: nothing that it has not written yet is written any more. */
+  /** Acts like SIGKILL: the MDS writes nothing more. */
   kill(): void {
     const life = this.#life
     if (!life || life.dead) return
@@ -170,11 +170,11 @@ export class MdsHarness {
     for (const wire of life.wires.values()) setImmediate(() => wire.lose())
     life.wires.clear()
   }
-  /** A client's connection breaks, and it comes back. */
+  /** Breaks a client's connection temporarily. */
   interrupt(client: string): void {
     this.#connectionOf(client, (id) => ({ type: 'interrupted', connection: id }))
   }
-  /** A client's process ends: nothing reaches it any more, and nothing comes from it. */
+  /** Ends a client's process, so that it neither sends nor receives messages. */
   end(client: string, how: 'said' | 'seen' | 'unseen'): void {
     this.#ended.set(client, how === 'seen' ? 'seen' : 'unseen')
     if (how === 'said') this.#connectionOf(client, (id) => ({ type: 'gone', connection: id, isLast: true }))
@@ -201,13 +201,13 @@ export class MdsHarness {
     life.rank.onState(state)
     this.#publish()
   }
-  /** Resolves once all that was changed so far is in the journal. */
+  /** Resolves once all changes so far are in the journal. */
   async safe(): Promise<void> {
     const { core } = this
     const { seq } = core
     await this.until(() => core.durable >= seq)
   }
-  /** What a scrub of everything finds, and whatever is left in the pools that nothing refers to, once the purge queue is empty. */
+  /** Waits for the purge queue to drain, then returns the errors of a full scrub and the orphaned objects in the pools. */
   async findings(): Promise<string[]> {
     const { core } = this
     await this.until(() => {
@@ -233,7 +233,7 @@ export class MdsHarness {
     )
     return [...(report?.errors ?? []), ...left.map((oid) => `orphan ${oid}`)]
   }
-  /** Numbers of the inodes that the tree and the strays lead to. */
+  /** Returns the numbers of the inodes that are reachable from the tree and the strays. */
   async #allInodes(): Promise<string[]> {
     const io = await this.memory.openPool(META)
     const found: string[] = []
@@ -255,7 +255,7 @@ export class MdsHarness {
   tick(): void {
     this.#life?.rank.event({ type: 'tick' })
   }
-  /** So much time passes at once for the MDS alone. */
+  /** Advances the clock of the MDS only. */
   elapse(ms: number): void {
     this.elapsedMs += ms
     this.tick()
@@ -279,7 +279,7 @@ export class MdsHarness {
     for (const listener of [...this.#listeners]) listener(map)
   }
 
-  /** What a client is mounted on; each has pools of its own, so that it can be shut out. */
+  /** Returns a cluster port for a client to mount. Each has its own RADOS client, so that it can be blocklisted. */
   port(name = 'client.admin', process = name): ClusterPort & { readonly memory: MemoryRados } {
     const memory = this.memory.another()
     return {

@@ -1,7 +1,7 @@
-// The MDSs of a cluster that a test started: who is active, and what happens when that one is killed.
+// Helpers that find and kill the active MDS of a test cluster.
 import type { UpCluster } from './program.ts'
 
-/** "mds.a", the holder of rank 0. Waits for one. */
+/** Waits for an active holder of rank 0 and returns its name, such as "mds.a". */
 export async function activeMds(cluster: UpCluster, timeoutMs = 60_000): Promise<string> {
   let last: unknown
   for (const deadline = Date.now() + timeoutMs; Date.now() < deadline; ) {
@@ -14,7 +14,7 @@ export async function activeMds(cluster: UpCluster, timeoutMs = 60_000): Promise
   throw new Error(`no MDS became active within ${timeoutMs} ms: ${JSON.stringify(last)}`)
 }
 
-/** kill -9 of the active MDS; a standby takes over while the caller goes on. @returns who it was. */
+/** Kills the active MDS with SIGKILL, without waiting for a standby to take over. @returns its name. */
 export async function killActiveMds(cluster: UpCluster): Promise<string> {
   const name = await activeMds(cluster)
   await cluster.ok('cluster', 'kill', name)

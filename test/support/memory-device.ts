@@ -1,5 +1,5 @@
-// A block device in memory, for whatever serves block devices: sparse, counts what is written and not yet flushed, and can be slowed,
-// failed, held and resized on purpose.
+// A sparse in-memory block device for tests of block servers. It records every call, and a test can delay or fail operations and resize the
+// device.
 import { chunksLength, joinChunks } from '../../src/base/mod.ts'
 import { type Payload, RadosError } from '../../src/librados/types.ts'
 import type { BlockDevice, BlockExtent, BlockIoOptions, ExportProvider } from '../../src/rbd/types.ts'
@@ -15,7 +15,7 @@ export class MemoryDevice implements BlockDevice {
   /** Every call, in order: 'write 0 4096 fua', ... */
   readonly calls: string[] = []
   closed = 0
-  /** Called before every operation; what it throws the operation fails with. */
+  /** Called before every operation. If it throws, the operation fails with that error. */
   before: ((operation: string) => unknown) | undefined
   #size: number
   readonly #resized = new Set<(size: number) => void>()
@@ -119,7 +119,7 @@ export class MemoryDevice implements BlockDevice {
   }
 }
 
-/** Exports made on demand, as images are opened. */
+/** Exports whose devices are created on demand, as images are opened. */
 export class MemoryExports implements ExportProvider {
   readonly makers = new Map<string, { description: string; make: () => MemoryDevice | Promise<MemoryDevice> }>()
   /** Every device that was opened, in order. */

@@ -1,5 +1,5 @@
-// Pools in this process behind librados' IoCtx: atomic compound operations, guards, versions, snapshots, watches and locks as RADOS has
-// them, and faults on purpose: an operation that fails, or a crash before or after the n-th write.
+// In-memory pools that implement librados' IoCtx, with the atomic compound operations, guards, versions, snapshots, watches and locks of
+// RADOS. A test can inject faults: a failing operation, or a crash before or after the n-th write.
 
 import type { Env } from '../../src/env/mod.ts'
 import { createNodeEnv } from '../../src/env/node/mod.ts'
@@ -38,7 +38,10 @@ import {
 import { Reader, Writer } from './memory-ops.ts'
 import { fail, MemoryPool, type Registered } from './memory-state.ts'
 
-/** What a fault hook sees before an operation: throw to refuse it; `after` runs once it has taken effect, throw to lose the reply. */
+/**
+ * The operation that a fault hook is called for. The hook throws to refuse it. Its `after` runs once the operation is applied, and throws
+ * to lose the reply.
+ */
 export interface OpNotice {
   readonly pool: string
   readonly namespace: string
@@ -47,11 +50,11 @@ export interface OpNotice {
 }
 export type FaultHook = (notice: OpNotice) => undefined | { after: () => void }
 
-/** What all clients of one make-believe cluster share. */
+/** The state that all clients of one fake cluster share. */
 interface SharedCluster {
   readonly pools: Map<string, MemoryPool>
   readonly blocklist: Set<string>
-  /** What the monitors keep under config-key. */
+  /** The monitors' config-key store. */
   readonly configKeys: Map<string, string>
   lastNonce: number
 }
@@ -68,9 +71,9 @@ export class MemoryRados implements RadosClient {
   readonly #watches = new Set<{ end(error: RadosError | undefined): void }>()
   /** Called before every operation. */
   fault: FaultHook | undefined
-  /** Awaited before every operation takes effect: tests mix up concurrent calls with it. */
+  /** Awaited before every operation takes effect. Tests use it to reorder concurrent calls. */
   delay: ((notice: OpNotice) => Promise<void>) | undefined
-  /** Payloads of these objects are counted, not kept. */
+  /** Selects the objects of which only the size is stored, not the data. */
   discard: ((pool: string, oid: string) => boolean) | undefined
   writes = 0
   reads = 0
@@ -89,12 +92,12 @@ export class MemoryRados implements RadosClient {
   another(): MemoryRados {
     return new MemoryRados(this.#shared)
   }
-  /** As after a pause longer than the watches' timeout: the OSDs have forgotten them, and nobody has told the client. */
+  /** Simulates a pause longer than the watch timeout: the OSDs drop the watches without notifying the client. */
   loseWatches(): void {
     for (const watch of this.#watches) watch.end(undefined)
     this.#watches.clear()
   }
-  /** This client is gone as after SIGKILL and the timeout of its watches. */
+  /** Simulates a SIGKILL of this client, followed by the timeout of its watches. */
   vanish(): void {
     this.fault = () => fail('ESHUTDOWN', 'the process is dead')
     this.loseWatches()
@@ -116,7 +119,7 @@ export class MemoryRados implements RadosClient {
     })
   }
   async waitForLatestOsdMap(): Promise<void> {}
-  /** `config-key get` and `set` alone. */
+  /** Supports only `config-key get` and `config-key set`. */
   async monCommand(args: Readonly<Record<string, unknown>>): Promise<CommandResult> {
     const { configKeys } = this.#shared
     const [key, value] = [String(args['key']), args['val']]
@@ -147,7 +150,7 @@ export class MemoryRados implements RadosClient {
     return new MemoryIoCtx(this, pool, options.namespace ?? '')
   }
 
-  /** From the n-th write on (1 = the next) everything fails; that write itself takes effect when `applied`. */
+  /** Makes every operation fail from the n-th write on (1 is the next). That write itself takes effect if `applied` is true. */
   crashAtWrite(n: number, applied: boolean): void {
     let left = n
     let dead = false

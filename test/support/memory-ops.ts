@@ -1,4 +1,4 @@
-// Compound operations on objects in memory: steps, guards and versions as RADOS has them.
+// Compound operations on in-memory objects, with the steps, guards and versions of RADOS.
 import { OpCode, type pb } from '../../proto/mod.ts'
 import { decodeName, joinChunks, markExclusive, textOrBytes, utf8 } from '../../src/base/mod.ts'
 import {
@@ -287,7 +287,7 @@ export class Reader implements ReadOp<readonly unknown[]> {
     const object = this.#must()
     const end = length === undefined ? object.size : Math.min(object.size, offset + length)
     if (object.data.byteLength < object.size) return this.#push(new Uint8Array(Math.max(0, end - offset)))
-    // The reader's alone, as what comes over a connection: who uses it after having given it back finds nothing there.
+    // The reader owns the buffer, as with data from a connection, so a use after its release finds it empty.
     return this.#push(markExclusive(object.data.slice(offset, Math.max(offset, end))))
   }
   getXattr(name: string) {
@@ -347,7 +347,7 @@ export class Reader implements ReadOp<readonly unknown[]> {
   checksum(): never {
     return fail('EOPNOTSUPP', 'no checksums in memory')
   }
-  /** Methods that read the omap alone. */
+  /** Supports only the methods that read nothing but the omap. */
   exec(cls: string, method: string, input: Uint8Array = new Uint8Array(0)) {
     this.#must()
     const known = findMethod(cls, method)

@@ -1,4 +1,4 @@
-// The state of pools in memory: objects with their snapshots' clones, watchers and locks.
+// The state of in-memory pools: objects with their clones, watchers and locks.
 import type { ErrorCode } from '../../src/base/mod.ts'
 import {
   type Locker,
@@ -12,7 +12,7 @@ import {
 
 export interface StoredObject {
   data: Uint8Array
-  /** Of a discarded payload: reads give zeros. */
+  /** It exceeds the length of `data` if the payload was discarded. Reads then return zeros. */
   size: number
   xattrs: Map<string, Uint8Array>
   /** Keys as latin1 text of their UTF-8 bytes, so that plain string order is byte order. */
@@ -50,7 +50,7 @@ export const fail = (code: ErrorCode, what: string): never => {
   throw new RadosError(code, `${code}: ${what}`)
 }
 
-/** Bytes that are the same in both, as extents. */
+/** Returns the extents in which both objects have the same bytes. */
 function sharedExtents(a: StoredObject, b: StoredObject | undefined): { offset: number; length: number }[] {
   const extents: { offset: number; length: number }[] = []
   const end = Math.min(a.data.byteLength, b?.data.byteLength ?? 0)
@@ -79,7 +79,7 @@ export class MemoryPool {
     this.name = name
   }
 
-  /** What reads at a snapshot see; 0: the head. */
+  /** Returns the object at a snapshot. Snapshot 0 is the head. */
   at(key: string, snap: number): StoredObject | undefined {
     const snapshots = this.#snapshots.get(key)
     if (snap === 0) return this.objects.get(key)

@@ -1,4 +1,4 @@
-// File systems mounted on a real MDS in this process, with an eye on what is asked and a hand on what is answered.
+// File systems mounted on a real in-process MDS. A test can observe their requests and drop replies.
 import type { MessageBody } from '../../proto/mod.ts'
 import type { ClusterPort } from '../../src/cephfs/client/cluster-port.ts'
 import { FileSystem, type MountOptions } from '../../src/cephfs/mod.ts'
@@ -10,7 +10,7 @@ export class Mounted {
   readonly mds: MdsHarness
   /** Operations that were sent to the MDS. */
   readonly asked: number[] = []
-  /** The next successful answer to this operation is lost, and the MDS with it. */
+  /** The next successful reply to this operation is dropped, and the MDS restarts. */
   loseAnswerTo: number | undefined
   readonly #mounts: FileSystem[] = []
   readonly #pools: MemoryRados[] = []
@@ -31,7 +31,7 @@ export class Mounted {
     this.#pools.push(port.memory)
     return fs
   }
-  /** The pools as the n-th mount reaches them. */
+  /** Returns the RADOS client of the n-th mount. */
   pools(n: number): MemoryRados {
     return this.#pools[n] as MemoryRados
   }
@@ -71,14 +71,14 @@ export class Mounted {
       },
     }
   }
-  /** How many requests a call takes. */
+  /** Returns the number of MDS requests that a call sends. */
   async requests(run: () => Promise<unknown>): Promise<number> {
     const before = this.asked.length
     await run()
     return this.asked.length - before
   }
 
-  /** As an MDS does with clients that do not answer: the OSDs take nothing from them any more, and their sessions end. */
+  /** Evicts all clients as an MDS evicts unresponsive ones: they are blocklisted and their sessions end. */
   evictAll(): void {
     const { sessions } = this.mds.core
     for (const session of [...sessions.all]) sessions.evict(session, 'for the test')

@@ -1,5 +1,5 @@
-// A small NBD client for tests, written from the protocol document and apart from the server's own code: it can say what is
-// right, and what no client should.
+// A small NBD client for tests, written from the protocol document independently of the server's code. It can send valid and invalid
+// requests.
 import { connect as connectTcp, type Socket } from 'node:net'
 
 export interface OptionReply {
@@ -45,7 +45,7 @@ export class ByteReader {
     this.#buffered = this.#buffered.subarray(length)
     return bytes
   }
-  /** Resolves when the server has ended the connection, with what was left. */
+  /** Resolves with the unread bytes when the server has closed the connection. */
   async end(): Promise<Buffer> {
     while (!this.#ended)
       await new Promise<void>((resolve) => {
@@ -123,7 +123,7 @@ export class NbdClient {
     return client
   }
 
-  /** Goes on over another stream, as after STARTTLS. */
+  /** Continues on another stream, as after STARTTLS. */
   use(socket: Socket): void {
     this.socket = socket
     this.reader = new ByteReader(socket)
@@ -164,7 +164,7 @@ export class NbdClient {
     return cookie
   }
 
-  /** One whole reply; `readLength` is how much a simple reply carries. */
+  /** Reads one complete reply. `readLength` is the length of the data in a simple reply. */
   async reply(readLength = 0): Promise<Reply> {
     const reply = { cookie: 0n, error: 0, message: '', chunks: [] as Reply['chunks'], status: [] as Reply['status'] }
     for (;;) {

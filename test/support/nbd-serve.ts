@@ -1,4 +1,4 @@
-// `sepiola rbd serve` as a process of its own, and images to serve.
+// Runs `sepiola rbd serve` as a separate process, and creates images for it to serve.
 import type { ChildProcess } from 'node:child_process'
 import { Rados } from '../../src/librados/mod.ts'
 import { type CreateOptions, createImage } from '../../src/rbd/mod.ts'
@@ -24,7 +24,7 @@ export class ServeProcess {
     })
   }
 
-  /** Resolves when it listens. @throws with what it said when it ends instead. */
+  /** Resolves when the server listens. @throws Error with its stderr if it exits instead. */
   static start(cluster: UpCluster, args: readonly string[]): Promise<ServeProcess> {
     const child = spawn(process.execPath, [program, 'rbd', 'serve', '--dir', cluster.dir, '--format', 'json', ...args], {
       stdio: ['ignore', 'pipe', 'pipe'],
@@ -40,7 +40,7 @@ export class ServeProcess {
         out += String(chunk)
         if (out.includes('\n')) resolve(new ServeProcess(child, JSON.parse(out) as Served))
       })
-      child.once('exit', (code) => reject(new Error(`rbd serve ended with ${code}: ${err}`)))
+      child.once('exit', (code) => reject(new Error(`rbd serve exited with ${code}: ${err}`)))
     })
   }
 
@@ -52,14 +52,14 @@ export class ServeProcess {
     return `nbd://${this.served.listen[0]}/${name}`
   }
 
-  /** As Ctrl-C. @returns the exit code. */
+  /** Stops the server with a signal. @returns the exit code. */
   async stop(signal: NodeJS.Signals = 'SIGTERM'): Promise<number | null> {
     this.child.kill(signal)
     return exited(this.child)
   }
 }
 
-/** Makes pool rbd where it is not there, and images in it: name -> bytes. */
+/** Creates the pool rbd if it does not exist, and images in it. `images` maps names to sizes in bytes. */
 export async function createImages(
   cluster: UpCluster,
   images: Readonly<Record<string, number>>,
@@ -75,7 +75,7 @@ export async function createImages(
   }
 }
 
-/** Kills one OSD after the other and brings each back, until `work` is done; then waits for the cluster to be whole. */
+/** Kills and restarts one OSD after another until `work` is done, then waits for HEALTH_OK. */
 export async function underOsdKills<T>(cluster: UpCluster, work: () => Promise<T>): Promise<T> {
   let done = false
   const pause = (ms: number): Promise<void> => new Promise((resolve) => setTimeout(resolve, ms))

@@ -1,10 +1,10 @@
-// Asks the owner of an image's lock to do something, as librbd does.
+// Sends a request to the owner of an image's exclusive lock, as librbd does.
 import type { IoCtx } from '../../src/librados/mod.ts'
 import { decodeAnswers, decodeNotify, encodeNotify, type NotifyFields, type Request } from '../../src/rbd/records/notify.ts'
 
 const WAIT_MS = 3000
 
-/** `number` names the request. @returns its result or its refusal; undefined where no owner gave either. */
+/** `number` identifies the request. @returns its result or error code, or undefined if no owner replied. */
 export async function askOwner<Op extends Exclude<Request['op'], 'unknown'>>(
   io: IoCtx,
   headerOid: string,

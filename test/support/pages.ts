@@ -4,9 +4,9 @@ import { dirname, join, relative } from 'node:path'
 
 export const root = join(import.meta.dirname, '..', '..')
 
-/** What an HTML comment in front of a sample may say. */
+/** The annotations that an HTML comment before a sample may contain. */
 export interface SampleNotes {
-  /** Shell commands that make what the reader is taken to have, such as files to upload. */
+  /** Shell commands that create what the reader is assumed to have, such as files to upload. */
   readonly given?: string
   /** Programs without which the sample is skipped. */
   readonly needs?: string
@@ -14,7 +14,7 @@ export interface SampleNotes {
   readonly shown?: string
   /** The name under which a `ts` sample is saved; it runs when a later sample calls it. */
   readonly file?: string
-  /** With any text: numbers that it prints are others each time. */
+  /** If present, the numbers in the sample's output may differ from run to run. */
   readonly numbers?: string
 }
 export interface Sample {
@@ -22,7 +22,7 @@ export interface Sample {
   readonly language: 'sh' | 'ts'
   readonly text: string
   readonly notes: SampleNotes
-  /** What the page says that it prints: a `text` block right behind it. `...` stands for anything. */
+  /** The expected output, from a `text` block directly after the sample. `...` matches anything. */
   readonly prints: string | undefined
 }
 
@@ -30,7 +30,7 @@ interface Fence {
   readonly line: number
   readonly language: string
   readonly text: string
-  /** The line behind the closing fence. */
+  /** The line after the closing fence. */
   readonly end: number
 }
 
@@ -57,7 +57,7 @@ function fencesOf(lines: readonly string[]): Fence[] {
     const language = /^```(\w*)$/.exec(lines[i] as string)?.[1]
     if (language === undefined) continue
     const end = lines.indexOf('```', i + 1)
-    if (end < 0) throw new Error(`line ${i + 1}: a code block without an end`)
+    if (end < 0) throw new Error(`line ${i + 1}: unterminated code block`)
     fences.push({ line: i + 1, language, text: `${lines.slice(i + 1, end).join('\n')}\n`, end: end + 1 })
     i = end
   }
@@ -87,14 +87,14 @@ export function samplesOf(markdown: string): Sample[] {
   })
 }
 
-/** Lines outside of code blocks; those inside are empty, so that numbers of lines stay. */
+/** Returns the lines with code blocks blanked out, so that line numbers are preserved. */
 function proseOf(markdown: string): string[] {
   const lines = markdown.split('\n')
   for (const fence of fencesOf(lines)) lines.fill('', fence.line - 1, fence.end)
   return lines
 }
 
-/** The names by which a link reaches the headings of a page, as GitHub makes them. */
+/** Returns the anchors of a page's headings, as GitHub generates them. */
 export function anchorsOf(markdown: string): Set<string> {
   const seen = new Map<string, number>()
   return new Set(
@@ -120,7 +120,7 @@ function endsOf(file: string): string[] {
   const parts = file.split('/')
   return parts.map((_, i) => parts.slice(i).join('/'))
 }
-/** Whether a file of the project is called so, or a folder: by its whole path, or by the end of it (`core/members.ts`). */
+/** Whether a file or folder of the project has this path, or a path that ends with it (`core/members.ts`). */
 function isNamed(name: string): boolean {
   if (name.includes('*')) {
     const pattern = new RegExp(`(^|/)${name.replace(/[.+]/g, '\\$&').replaceAll('*', '[^/]*')}$`)
@@ -129,7 +129,7 @@ function isNamed(name: string): boolean {
   return byEnd.has(name.replace(/\/$/, ''))
 }
 
-/** Broken links and names of files that there are not, a sentence each. */
+/** Returns a sentence for each broken link and each name of a file that does not exist. */
 export function brokenLinks(page: string): string[] {
   const markdown = readPage(page)
   const own = new Set(samplesOf(markdown).map(({ notes }) => notes.file))
@@ -142,7 +142,7 @@ export function brokenLinks(page: string): string[] {
         if (/^https?:/.test(link)) return []
         const [path, anchor] = link.split('#') as [string, string | undefined]
         const target = path === '' ? page : relative(root, join(root, dirname(page), path))
-        if (!existsSync(join(root, target))) return [`${at}: there is no ${target}`]
+        if (!existsSync(join(root, target))) return [`${at}: ${target} does not exist`]
         if (anchor === undefined || anchorsOf(readPage(target)).has(anchor)) return []
         return [`${at}: ${target} has no heading #${anchor}`]
       }),
@@ -158,7 +158,9 @@ export function brokenLinks(page: string): string[] {
 const squeeze = (line: string): string => line.trim().replace(/\s+/g, ' ')
 const literally = (text: string): string => text.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')
 
-/** Whether output is what a page shows, in which `...` stands for anything: in a line of its own for any lines. Widths of columns do not count. */
+/**
+ * Whether the output matches the shown text. `...` matches any text, or any lines if it stands alone on a line. Column widths are ignored.
+ */
 export function isAsShown(output: string, shown: string, { numbers }: SampleNotes = {}): boolean {
   const pattern = shown
     .trimEnd()
@@ -169,7 +171,7 @@ export function isAsShown(output: string, shown: string, { numbers }: SampleNote
   return new RegExp(`^${pattern}$`).test(`${output.trimEnd().split('\n').map(squeeze).join('\n')}\n`)
 }
 
-/** `console.log(...) // hello` says what is printed. */
+/** Returns the expected output from comments of the form `console.log(...) // hello`. */
 export function promisedLines(text: string): string[] {
   return [...text.matchAll(/^\s*console\.log\(.*\)\s*\/\/ (.+)$/gm)].map((found) => found[1] as string)
 }

@@ -1,8 +1,8 @@
-// Finds the programs of pyenv's Python without its shims: each of those runs a dozen shell scripts first, a quarter of a second for every `aws`.
+// Bypasses pyenv's shims. Each shim runs a dozen shell scripts first, which costs a quarter of a second for every `aws` command.
 import { spawnSync } from 'node:child_process'
 import { delimiter, dirname, join } from 'node:path'
 
-/** @returns the PATH with the folder to which the shim of `aws` leads before that of the shims; without pyenv, the PATH as it is. */
+/** Returns the PATH with the folder of the real `aws` inserted before the folder of the shims. Without pyenv, the PATH is unchanged. */
 export function pastShims(path: string): string {
   const folder = dirname(spawnSync('pyenv', ['which', 'aws'], { encoding: 'utf8' }).stdout ?? '')
   const root = /^(.*)\/versions\/[^/]+\/bin$/.exec(folder)?.[1]

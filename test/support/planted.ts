@@ -1,4 +1,4 @@
-// Things that a user may have at the path of a daemon's folder, and a way to see that they are still exactly as they were.
+// Fixtures for what a user may have at the path of a daemon's directory, with a way to check that it is left unchanged.
 import { spawnSync } from 'node:child_process'
 import { createHash } from 'node:crypto'
 import {
@@ -54,14 +54,14 @@ export interface Site {
   readonly ofAnotherCluster: string
 }
 export interface Planted {
-  /** Everything about it that must not change. */
+  /** Returns a snapshot of everything that must not change. */
   look(): unknown
-  /** Leaves the site as it was before. */
+  /** Restores the site to its previous state. */
   uproot(): void
 }
 type Plant = (site: Site) => Planted
 
-/** Beside whatever the folder holds. */
+/** Plants something inside the folder, in addition to its contents. */
 const inside =
   (name: (path: string) => string, make: (at: string, site: Site) => void): Plant =>
   (site) => {
@@ -70,7 +70,7 @@ const inside =
     make(at, site)
     return { look: () => [treeOf(at), treeOf(site.outside)], uproot: () => rmSync(made, { recursive: true }) }
   }
-/** In place of the folder. */
+/** Plants something in place of the folder. */
 const instead =
   (make: (site: Site) => void): Plant =>
   (site) => {
@@ -120,7 +120,7 @@ export const obstacles: Readonly<Record<string, Plant>> = {
   }),
 }
 
-/** The folder's files, if there are any, move to the disk. */
+/** Attaches a disk at the folder's path, and moves any files of the folder to it. */
 const disk =
   (attach: (site: Site) => void): Plant =>
   (site) => {

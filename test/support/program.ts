@@ -1,5 +1,5 @@
-// Drives the shipped program (dist/sepiola.js, made by `npm run build`) as a user would, in temporary directories. SEPIOLA_PROGRAM names another file
-// to run, such as src/entry/program.ts.
+// Drives the shipped program (dist/sepiola.js, built by `npm run build`) as a user would, in temporary directories. SEPIOLA_PROGRAM names
+// another file to run, such as src/entry/program.ts.
 import { type ChildProcess, execFile, spawn } from 'node:child_process'
 import { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -16,7 +16,7 @@ export interface Ran {
   readonly stderr: string
 }
 
-/** Runs a command to its end; never throws for its exit code. */
+/** Runs a command to completion. A non-zero exit code does not throw. */
 export function run(
   command: string,
   args: readonly string[],
@@ -45,7 +45,7 @@ export function run(
 export const sepiola = (args: readonly string[], options: Parameters<typeof run>[2] = {}): Promise<Ran> =>
   run(process.execPath, [program, ...args], options)
 
-/** What runs the commands of a cluster: `sepiola`, or `commandsInside`. */
+/** The function that runs a cluster's commands: `sepiola` or `commandsInside`. */
 export type Commands = (args: readonly string[]) => Promise<Ran>
 
 function outputOf(args: readonly string[], { code, stdout, stderr }: Ran): string {
@@ -64,7 +64,7 @@ export interface S3Keys {
   readonly secretAccessKey: string
 }
 
-/** A cluster started by `sepiola up --detach` in a directory of its own; `stop` ends all its processes and removes it. */
+/** A cluster started by `sepiola up --detach` in a temporary directory. `stop` terminates its processes and removes the directory. */
 export class UpCluster {
   readonly dir: string
   s3: S3Keys
@@ -134,7 +134,9 @@ export class UpCluster {
     return `mon.${quorum_leader_name}`
   }
 
-  /** Waits until the monitors say HEALTH_OK and all PGs are active+clean. Over one connection: a process for each look would take the CPU from those that recover. */
+  /**
+   * Waits for HEALTH_OK with all PGs active+clean. It polls over one connection, because a process per poll would take CPU from recovery.
+   */
   async waitForHealthOk(timeoutMs = 60_000): Promise<void> {
     const { Rados } = await import('../../src/librados/mod.ts')
     const signal = AbortSignal.timeout(timeoutMs)
@@ -156,7 +158,7 @@ export class UpCluster {
     throw new Error(`no HEALTH_OK within ${timeoutMs} ms: ${last}`)
   }
 
-  /** A program that uses the cluster ends with it at the latest: a test that fails half-way leaves nothing running. */
+  /** Kills this child process when the cluster stops, so that a failed test leaves nothing running. */
   endWith(child: ChildProcess): void {
     this.#users.push(child)
   }
@@ -177,7 +179,7 @@ export class UpCluster {
   }
 }
 
-/** A program that may not be installed: its tests are skipped and say so. */
+/** Whether a program is installed. */
 export async function hasProgram(name: string): Promise<boolean> {
   return (await run('sh', ['-c', `command -v ${name}`])).code === 0
 }

@@ -1,4 +1,5 @@
-// OSDMaps from a seed, with all that makes placement hard: gaps, OSDs down and out, exceptions, and rules that do not fit their pools.
+// Random OSDMaps from a seed, with everything that makes placement hard: gaps, OSDs down and out, upmaps, and rules that do not fit their
+// pools.
 import { addSimpleRule, createDefaultMap, createOrMove, encodeCrushMap } from '../../src/crush/mod.ts'
 import { SimRandom } from '../../src/env/sim/mod.ts'
 import { MapFlag, OSD_IN, OSDMap, PoolFlag, PoolType } from '../../src/maps/mod.ts'

@@ -1,4 +1,4 @@
-// node:fs/promises below a temporary directory, as the SFTP server and the `fs` commands see a file system whose root it is.
+// Wraps node:fs/promises so that a temporary directory is the root of a file system, for the SFTP server and the `fs` commands.
 import * as fs from 'node:fs/promises'
 import { join } from 'node:path'
 import type { Files } from '../../src/cephfs/sftp/files.ts'
@@ -30,7 +30,7 @@ export function rootedFiles(root: string): Files {
 }
 
 const xattrs = new Map<string, Map<string, Uint8Array>>()
-/** The same for the `fs` commands; extended attributes live in memory, by path. */
+/** The variant for the `fs` commands. Extended attributes are kept in memory, by path. */
 export function rootedShellFiles(root: string): ShellFiles {
   const at = (path: string): string => join(root, path)
   const of = (path: string): Map<string, Uint8Array> => {

@@ -1,14 +1,14 @@
-// A tour through every operation of S3 that the gateway has, in the names of the service model, for any client to take.
+// A tour through every S3 operation that the gateway supports. It uses the names of the service model, so that any client can run it.
 import { expect } from 'vitest'
 
 export type Fields = Record<string, unknown>
-/** Makes a call in a bucket of the tour's own; `Body` is text both ways. */
+/** Performs one S3 operation. `Body` is text in both directions. */
 export type Call = (operation: string, input?: Fields) => Promise<Fields>
 
 const Tagging = { TagSet: [{ Key: 'team', Value: 'blue' }] }
 const Id = 'one'
 
-/** By what follows Put and Get: the member that holds the document, the document, and what follows Delete. */
+/** Maps the name after Put and Get to the member that holds the document, the document, and the name after Delete. */
 export const settingsOf = (bucket: string): Record<string, readonly [member: string, document: Fields, deleted?: string]> => ({
   BucketAccelerateConfiguration: ['AccelerateConfiguration', { Status: 'Enabled' }],
   BucketCors: ['CORSConfiguration', { CORSRules: [{ AllowedMethods: ['GET'], AllowedOrigins: ['*'] }] }, 'BucketCors'],
@@ -44,7 +44,7 @@ export const withIds: Record<string, Fields> = {
   Metrics: { Filter: { Prefix: 'a' } },
 }
 
-/** Sets a document, and finds it again. */
+/** Puts a document and expects to get it back. */
 export async function expectKept(call: Call, name: string, member: string, document: Fields, where: Fields = {}): Promise<void> {
   await call(`Put${name}`, { ...where, [member]: document })
   const answer = await call(`Get${name}`, where)
@@ -109,7 +109,7 @@ async function tourObjects(call: Call, bucket: string): Promise<void> {
   expect((await call('DeleteObjects', { Delete: { Objects }, BypassGovernanceRetention: true }))['Deleted']).toHaveLength(4)
 }
 
-/** All but SelectObjectContent, whose answer is a stream of its own kind. */
+/** Runs every operation except SelectObjectContent, whose response is an event stream. */
 export async function tour(send: Call, bucket: string): Promise<void> {
   const call: Call = (operation, input) => send(operation, { Bucket: bucket, ...input })
   for (const Bucket of [bucket, `${bucket}-logs`]) await send('CreateBucket', { Bucket })

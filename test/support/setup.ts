@@ -8,7 +8,7 @@ enableCompileCache()
 
 await useReservedPorts()
 
-/** Vitest compares bytes as it does any list, which takes seconds for a megabyte. Bytes that differ are left to it. */
+/** Vitest compares byte arrays element by element, which takes seconds per megabyte. Arrays that differ are still left to it. */
 function sameBytes(a: unknown, b: unknown): true | undefined {
   const areAlike = a instanceof Uint8Array && b instanceof Uint8Array && a.constructor === b.constructor
   return areAlike && Buffer.compare(a, b) === 0 ? true : undefined

@@ -1,5 +1,5 @@
-// The libraries as `npm run build` made them, for tests of daemons in processes: from the sources, each daemon takes twice as long to load.
-// Their classes are not those of src/, so a test takes all that it hands a connection to from here.
+// The libraries as `npm run build` built them, for tests with daemon processes, which take twice as long to load from the sources. Their
+// classes differ from those of src/, so a test must import everything that it passes a connection to from here.
 import { join } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import type * as cluster from '../../cluster/mod.ts'

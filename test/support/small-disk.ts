@@ -1,5 +1,5 @@
-// A small real file system for tests that fill a disk. It is mounted in mount and process namespaces of its own, so the machine never sees it, and
-// everything that runs on it ends with the test.
+// A small real file system for tests that fill a disk. It is mounted in private mount and PID namespaces, so the machine never sees it and
+// every process on it exits with the test.
 import type { ChildProcess } from 'node:child_process'
 import { closeSync, mkdirSync, mkdtempSync, openSync, rmSync, statfsSync, writeSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -23,7 +23,7 @@ function makeFolder(): string {
   return folder
 }
 
-/** Why such a file system cannot be mounted here; undefined if it can. */
+/** Returns the reason why such a file system cannot be mounted here, or undefined if it can. */
 export async function whyNoDisk(kind: DiskKind): Promise<string | undefined> {
   const folder = makeFolder()
   const { code, stderr } = await run('unshare', [...UNSHARE, 'sh', '-c', `nsenter --version && ${mountScript(kind, folder, 16)}`])

@@ -11,7 +11,7 @@ export interface TarEntry {
   readonly target: string
 }
 
-/** What an unpacker needs of a file system. */
+/** The file system methods that unpacking needs. */
 export interface UnpackTarget {
   mkdir(path: string, options: { recursive: boolean }): Promise<unknown>
   writeFile(path: string, data: Uint8Array, options: { mode: number }): Promise<void>
@@ -68,7 +68,7 @@ export function* readTar(archive: Buffer): Generator<TarEntry> {
   }
 }
 
-/** Unpacks below `into`, `width` entries at a time. @returns how many. */
+/** Unpacks under `into`, `width` entries at a time. @returns the number of entries. */
 export async function unpackTar(
   fs: UnpackTarget,
   archive: Buffer,

@@ -1,4 +1,4 @@
-// For tests of a cluster on three hosts: clients on a fourth, and waits for what the monitors say of the machines.
+// Helpers for tests of a cluster on three hosts: clients on a fourth host, and waits for the machine status that the monitors report.
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { expect, vi } from 'vitest'
@@ -9,11 +9,14 @@ import { formatKey } from '../../src/msg/mod.ts'
 import type { Host } from './hosts.ts'
 import type { ClientAnswer, ClientSettings } from './machine-client.ts'
 
-/** @param dir the first machine's. @returns what asks them; they end with their host. */
+/**
+ * Starts the clients, which exit with their host. @param dir the first machine's data directory. @returns a function that sends them a
+ * command.
+ */
 export function startClients(host: Host, dir: string, endpoints: readonly string[]): (line: string) => Promise<ClientAnswer> {
   const { monHosts, s3 } = readLayout(dir)
   const settings: ClientSettings = {
-    // The others are learnt from this one.
+    // The clients learn the other monitors from this one.
     monHosts: monHosts.slice(0, 1),
     key: formatKey(readKey(join(dir, 'keyring'), 'client.admin')),
     caFile: join(dir, 'tls', 'ca.pem'),
@@ -29,15 +32,17 @@ export function startClients(host: Host, dir: string, endpoints: readonly string
   return async (line) => {
     child.stdin.write(`${line}\n`)
     const { value, done } = await answers.next()
-    if (done) throw new Error(`the clients have ended: ${said}`)
+    if (done) throw new Error(`the clients have exited: ${said}`)
     return JSON.parse(value) as ClientAnswer
   }
 }
 
-/** Each look is a process. */
+/** Each poll starts a process. */
 const SLOWLY = { timeout: 120_000, interval: 1000 }
 
-/** Resolves when there are three machines, all is well, and any one of them may fail. @param ask runs a command of Sepiola. */
+/**
+ * Resolves when there are three machines, the cluster is healthy, and it tolerates the loss of any one. @param ask runs a Sepiola command.
+ */
 export async function untilAnyMayFail(ask: <T>(...words: string[]) => Promise<T>): Promise<MachineRow[]> {
   await vi.waitFor(async () => {
     const { health, pgmap } = await ask<{ health: object; pgmap: { pgs_by_state: { state_name: string }[] } }>('status')

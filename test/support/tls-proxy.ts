@@ -1,4 +1,4 @@
-// A proxy on loopback that ends TLS and passes every byte on as it comes. Over HTTPS some SDKs send their bodies in another form.
+// A loopback proxy that terminates TLS and forwards every byte immediately. Some SDKs encode their bodies differently over HTTPS.
 import { writeFileSync } from 'node:fs'
 import { type AddressInfo, connect } from 'node:net'
 import { join } from 'node:path'
@@ -8,12 +8,12 @@ import { makeCertificates } from './certificates.ts'
 
 export interface TlsProxy {
   readonly endpoint: string
-  /** The authority of its certificate. */
+  /** The file of the authority that issued its certificate. */
   readonly caFile: string
   stop(): Promise<void>
 }
 
-/** @param target an address of HTTP. @param dir gets the file of the authority. */
+/** Starts the proxy. @param target an HTTP URL. @param dir receives the CA file. */
 export async function startTlsProxy(target: string, dir: string): Promise<TlsProxy> {
   const { ca, cert, key } = makeCertificates('clients', ['localhost'])
   const caFile = join(dir, 'ca.pem')

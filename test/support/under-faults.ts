@@ -1,4 +1,4 @@
-// Runs work on a cluster of three monitors while an OSD and the leading monitor are killed and return.
+// Runs work on a cluster with three monitors while an OSD and the leading monitor are killed and restarted.
 import { setTimeout as pause } from 'node:timers/promises'
 import { Rados } from '../../src/librados/mod.ts'
 import type { UpCluster } from './program.ts'
@@ -17,14 +17,14 @@ async function killAndReturn(cluster: UpCluster): Promise<void> {
   }
   await cluster.ok('cluster', 'kill', leader)
   await cluster.ok('cluster', 'kill', `osd.${VICTIM}`)
-  // Only a new leader can say so.
+  // Only a new leader can mark the OSD down.
   await untilUp(0)
   await cluster.ok('cluster', 'start', leader)
   await cluster.ok('cluster', 'start', `osd.${VICTIM}`)
   await untilUp(1)
 }
 
-/** Runs the works side by side, each round after round until both daemons are back: so a quick one meets every fault too. */
+/** Runs the functions concurrently, each repeatedly until both daemons are back, so that even a quick function meets every fault. */
 export async function underFaults(cluster: UpCluster, ...works: ((round: number) => Promise<unknown>)[]): Promise<void> {
   let over = false
   const faults = killAndReturn(cluster).finally(() => {

@@ -1,22 +1,22 @@
-// The context that all parts of one client share: its environment, who it is, its configuration, and its counters.
+// The context that all parts of a client share: its environment, identity, configuration and counters.
 import type { Endpoint, Env } from '../../../src/env/mod.ts'
 
 export interface Settings {
   readonly monitors: readonly Endpoint[]
   /** "admin" for client.admin. */
   readonly id: string
-  /** As a keyring holds it: 28 bytes. */
+  /** The 28-byte key as a keyring stores it. */
   readonly key: Uint8Array
-  /** Secure mode alone, or checksums alone. */
+  /** True for secure mode only, false for CRC mode only. */
   readonly secure: boolean
-  /** Every interval is so many times shorter than Ceph's default, as a ceph.conf may have it. */
+  /** The factor by which every interval is shorter than Ceph's default, as a ceph.conf could set it. */
   readonly haste: number
-  /** Told of what happens, so that a run can show what it has tried. */
+  /** Counts an event, so that a run can report which paths it has covered. */
   readonly count: (what: string) => void
 }
 export interface Context extends Settings {
   readonly env: Env
   readonly nonce: number
-  /** As the first daemon saw it. */
+  /** The client's IP address as the first daemon saw it. */
   host: string | undefined
 }

@@ -1,4 +1,4 @@
-// The objects of one pool, with the requests that Ceph's librados makes of each call.
+// The I/O context of a pool. Each call sends the same request as the corresponding call of Ceph's librados.
 import { errno } from '../../../src/base/mod.ts'
 import { RadosError } from '../../../src/librados/mod.ts'
 import { CephWatch, notify, type Watcher, type WatchHandlers } from './objecter/lingers.ts'
@@ -12,7 +12,7 @@ import { BEGINNING, locatorBytes, OpFlag, positionBytes, type Reply, type Reques
 import type { Pool } from './wire/osdmap.ts'
 
 export interface Patience {
-  /** rados_osd_op_timeout; 0 or absent: none. */
+  /** rados_osd_op_timeout. 0 or absent means no timeout. */
   readonly timeoutMs?: number | undefined
 }
 export interface Holder {
@@ -43,7 +43,7 @@ export class CephIoCtx {
   }
   withNamespace = (namespace: string): CephIoCtx => this.#with({ namespace })
   withLocatorKey = (key: string): CephIoCtx => this.#with({ key })
-  /** 0: the head. */
+  /** Snapshot 0 is the head. */
   withSnap = (snap: number): CephIoCtx => this.#with({ snap: snap || HEAD })
   withSnapContext = (context: View['context']): CephIoCtx => this.#with({ context })
 
@@ -94,7 +94,7 @@ export class CephIoCtx {
   async snapCreate(name: string): Promise<number> {
     await this.#poolOp({ op: PoolOp.createSnap, name })
     const made = this.snapList().find((snap) => snap.name === name)
-    insist(made, `snapshot ${name} is not in the epoch that its reply names`)
+    insist(made, `snapshot ${name} is missing from the map epoch that the reply names`)
     return made.id
   }
 
@@ -136,7 +136,7 @@ export class CephIoCtx {
     return new Promise((resolve, reject) => {
       const op = objecter.submit(request, (reply) => {
         const codes = request.steps.map(({ code }) => `0x${code.toString(16)}`)
-        if (reply.result < 0) reject(RadosError.of(reply.result, `${codes} on '${request.oid}' gave ${reply.result}`))
+        if (reply.result < 0) reject(RadosError.of(reply.result, `${codes} on '${request.oid}' returned ${reply.result}`))
         else resolve(reply)
       })
       if (timeoutMs) objecter.context.env.timers.after(timeoutMs, () => objecter.abort(op, errno.ETIMEDOUT))
@@ -144,7 +144,7 @@ export class CephIoCtx {
   }
   get #pool(): Pool {
     const pool = this.#owner.objecter.map.pools.get(this.#view.pool)
-    if (!pool) throw new RadosError('ENOENT', `pool ${this.#view.pool} is gone`)
+    if (!pool) throw new RadosError('ENOENT', `pool ${this.#view.pool} no longer exists`)
     return pool
   }
   #poolOp(request: PoolRequest): Promise<Buffer> {

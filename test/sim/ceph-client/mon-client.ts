@@ -1,5 +1,6 @@
-// The session with a monitor, as Ceph's MonClient keeps it: all are dialled and the first to answer is kept, until its connection breaks or
-// its keepalives stay out. Requests are sent again on a new session alone, so one that a monitor drops is never answered.
+// The monitor session, which behaves like Ceph's MonClient. The client connects to all monitors and keeps the first to reply, until the
+// connection breaks or keepalives time out. Requests are resent only on a new session, so a request that a monitor drops never gets a
+// reply.
 import type { TimerHandle } from '../../../src/env/mod.ts'
 import type { Context } from './context.ts'
 import { Credentials, Entity } from './wire/cephx.ts'
@@ -12,7 +13,7 @@ import { FromMon, type PoolRequest, SERVICE_BYTES, type Subscription } from './w
 const [HUNT_MS, HUNT_BACKOFF, HUNT_MULTIPLE_MAX] = [3000, 1.5, 10]
 const [PING_MS, PING_TIMEOUT_MS] = [10_000, 30_000]
 
-/** Requests of one kind. Each kind counts its own ids, so a monitor cannot tell requests apart by id alone. */
+/** The requests of one kind. Each kind has its own sequence of ids, so an id alone does not identify a request to a monitor. */
 class Requests {
   readonly open = new Map<number, { readonly message: Message; readonly resolve: (answer: Received) => void }>()
   last = 0
@@ -52,9 +53,9 @@ export class MonClient {
     for (const link of this.#links) link.close()
   }
 
-  /** Unanswered requests, for the report of a run that hangs. */
+  /** The pending requests, for the report of a run that hangs. */
   get waiting(): string[] {
-    return this.#active ? this.#open.map(({ type }) => `message ${type} at ${this.#active?.address.host}`) : ['for a monitor']
+    return this.#active ? this.#open.map(({ type }) => `message ${type} at ${this.#active?.address.host}`) : ['a monitor']
   }
   get #open(): Message[] {
     return [this.#commands, this.#poolOps, this.#versions].flatMap(({ open }) => [...open.values()].map(({ message }) => message))
@@ -115,8 +116,8 @@ export class MonClient {
             credentials = new Credentials(this.#context, this.credentials)
             return credentials.withMonitor()
           },
-          // A stock client gives up for good when all monitors say so.
-          onRefused: (errno) => insist(false, `${at.host} has refused a right key with ${errno}`),
+          // Ceph's client gives up permanently when all monitors refuse it.
+          onRefused: (errno) => insist(false, `${at.host} refused a valid key with error ${errno}`),
           onReady: () => this.#found(link, credentials),
           onMessage: (message) => this.#take(message),
           onReset: () => this.#hunt(),
@@ -128,7 +129,7 @@ export class MonClient {
   #found(link: Link, credentials: Credentials): void {
     const { count, env } = this.#context
     const { globalId } = this.credentials
-    insist(globalId === 0 || globalId === credentials.globalId, 'the global id has changed, and all request ids with it')
+    insist(globalId === 0 || globalId === credentials.globalId, 'the global id changed, which also changes all request ids')
     if (globalId !== 0) count('idsReclaimed')
     env.log.debug({ host: link.address.host, globalId: credentials.globalId }, 'has a monitor')
     for (const other of this.#links) if (other !== link) other.close()

@@ -4,7 +4,7 @@ import type { Reply, Step } from './wire/osd-messages.ts'
 
 const extent = (offset: number, length: number): Out => out().u64(offset).u64(length)
 const lengths = (name: string, value: string): Out => out().u32(Buffer.byteLength(name)).u32(Buffer.byteLength(value))
-/** Ceph has the given value on the left, Sepiola the stored one. */
+/** Ceph compares with the given value on the left, and Sepiola with the stored value on the left. */
 const COMPARISONS = { eq: 1, lt: 3 } as const
 
 export function call(cls: string, method: string, input: Uint8Array): Step {
@@ -69,7 +69,7 @@ interface Sparse {
   readonly extents: readonly { readonly offset: number; readonly length: number }[]
   readonly data: Uint8Array
 }
-/** `Results`: of the steps so far. */
+/** `Results` is the tuple of the results of the steps added so far. */
 export interface Reads<Results extends unknown[]> {
   stat(): Reads<[...Results, { readonly size: number; readonly version: number }]>
   read(): Reads<[...Results, Uint8Array]>
@@ -100,7 +100,7 @@ export class CephReadOp<Results extends unknown[]> implements Reads<Results> {
     return this.steps.map(({ code, read }, i) => {
       const from = new In(reply.outputs[i] ?? NOTHING)
       const result = read(from, reply)
-      insist(from.left === 0, `operation 0x${code.toString(16)} gives more than its fields`)
+      insist(from.left === 0, `operation 0x${code.toString(16)} returned trailing bytes`)
       return result
     })
   }

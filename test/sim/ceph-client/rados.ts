@@ -1,5 +1,5 @@
-// A client of Ceph's protocol on an Env. It behaves as Ceph's librados does, and shares no code of the protocol with the daemons. Its calls
-// are named as those of Sepiola's own librados, so that a workload can use either.
+// A client of Ceph's protocol that runs on an Env. It behaves like Ceph's librados and shares no protocol code with the daemons. Its
+// methods have the names of those of Sepiola's own librados, so that a workload can use either client.
 import type { Env } from '../../../src/env/mod.ts'
 import { RadosError } from '../../../src/librados/mod.ts'
 import type { Context, Settings } from './context.ts'
@@ -52,18 +52,18 @@ export class CephRados {
   async openPool(name: string): Promise<CephIoCtx> {
     return new CephIoCtx(this, { pool: await this.#lookUp(name) })
   }
-  /** By a command: a PoolOp cannot say how many PGs and copies. */
+  /** Uses a command, because a PoolOp cannot specify the number of PGs and replicas. */
   createPool(pool: string, { pgNum, size }: { pgNum: number; size: number }): Promise<void> {
     return this.#order({ prefix: 'osd pool create', pool, pg_num: pgNum, size })
   }
   async deletePool(name: string): Promise<void> {
     await this.poolOp({ op: PoolOp.delete, pool: await this.#lookUp(name), name: 'delete' })
   }
-  /** Ends once the client has the map with the change. */
+  /** Resolves once the client has the map that contains the change. */
   async poolOp(request: PoolRequest): Promise<Buffer> {
     const { rc, epoch, data } = await this.monitors.poolOp(request)
     await this.objecter.waitForMap(epoch)
-    if (rc < 0) throw RadosError.of(rc, `${JSON.stringify(request)} gave ${rc}`)
+    if (rc < 0) throw RadosError.of(rc, `${JSON.stringify(request)} returned ${rc}`)
     return data
   }
 
@@ -74,6 +74,6 @@ export class CephRados {
   async #lookUp(name: string): Promise<number> {
     const known = (): number | undefined => this.listPools().find((pool) => pool.name === name)?.id
     if (known() === undefined) await this.waitForLatestMap()
-    return known() ?? Promise.reject(new RadosError('ENOENT', `there is no pool '${name}'`))
+    return known() ?? Promise.reject(new RadosError('ENOENT', `pool '${name}' does not exist`))
   }
 }

@@ -1,5 +1,5 @@
-// Checks of every OSD once all is clean: nothing is there that nobody needs, everything lies where it belongs, logs are whole and the same everywhere
-// and on disk, and the offline check of each store finds nothing.
+// Checks of every OSD once all PGs are clean: no stray data remains, every object is in the right PG, the PG logs have no gaps and agree
+// between replicas and with the disk, and fsck finds no errors in any store.
 
 import { DATA, type SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { compareEversion, type Eversion } from '../../../src/base/mod.ts'
@@ -13,10 +13,10 @@ const STRAYS_MS_MAX = 60_000
 const REPAIR_MS_MAX = 120_000
 const shown = ({ epoch, version }: Eversion): string => `${epoch}'${version}`
 
-/** Why a log is not whole: undefined when it is. Cheap enough to be looked at all the time. */
+/** Returns the reason why a PG log is inconsistent, or undefined. It is cheap enough to run continuously. */
 export function logFault({ core }: Pick<Pg, 'core'>): string | undefined {
   const { log, info } = core
-  // A log that was split by object has gaps, and its head may have been another's entry.
+  // The log of a split PG has gaps, and its head may be an entry that moved to another PG.
   const gaps = ((core.map as OSDMap).pools.get(core.pg.pool)?.pgNumEpoch ?? 0) > 0
   let last = log.tail
   for (const { version } of log.entries()) {
@@ -25,12 +25,13 @@ export function logFault({ core }: Pick<Pg, 'core'>): string | undefined {
     last = version
   }
   if (gaps ? compareEversion(last, log.head) > 0 : compareEversion(last, log.head) !== 0)
-    return `it ends at ${shown(last)}, its head is ${shown(log.head)}`
-  if (compareEversion(info.lastUpdate, log.head) !== 0) return `its head is ${shown(log.head)}, the last update ${shown(info.lastUpdate)}`
+    return `the log ends at ${shown(last)}, but its head is ${shown(log.head)}`
+  if (compareEversion(info.lastUpdate, log.head) !== 0)
+    return `the log's head is ${shown(log.head)}, but last_update is ${shown(info.lastUpdate)}`
   return undefined
 }
 
-/** Collections that belong to no PG of this OSD. They go a moment after the PG is clean elsewhere. */
+/** Lists the collections of PGs for which the OSD is not in the acting set. They are deleted shortly after the PG is clean elsewhere. */
 async function strayCollections(cluster: SimCluster): Promise<string[]> {
   const found: string[] = []
   for (const [id, { store, daemon }] of cluster.osds) {
@@ -47,7 +48,7 @@ async function misplaced(store: ObjectStore, { core, cid, host }: Pg): Promise<s
   const faults: string[] = []
   const { map } = host
   const pool = map.pools.get(core.pg.pool)
-  if (!pool) return [`the pool is gone`]
+  if (!pool) return [`the pool no longer exists`]
   let after: ObjectKey | undefined
   for (;;) {
     const { objects, end } = await store.listObjects(cid, after ? { after, max: 500 } : { max: 500 })
@@ -56,24 +57,24 @@ async function misplaced(store: ObjectStore, { core, cid, host }: Pg): Promise<s
       if (oid.name === '') continue
       if (!isMember(oid)) faults.push(`${oid.name} snap ${oid.snap} is left over from a recovery`)
       else if (map.objectHash(oid.name, oid.namespace) !== oid.hash || map.hashToPg(pool, oid.hash).seed !== core.pg.seed) {
-        faults.push(`${oid.namespace}/${oid.name} does not belong there`)
+        faults.push(`${oid.namespace}/${oid.name} does not belong to this PG`)
       }
     }
     if (end) return faults
   }
 }
 
-/** Everything here is on disk as it is in memory. */
+/** Compares the state of the PG in memory with its state on disk. */
 async function storedLogFault(store: ObjectStore, { core, cid }: Pg): Promise<string | undefined> {
   const found = await loadPg(store, cid)
   if (typeof found === 'string') return found
   const { log, missing, info, temps } = found
   const [mine, stored] = [core.log.entries(), log.entries()].map((entries) => entries.map(({ version }) => shown(version)).join(' '))
-  if (mine !== stored) return `the log is ${mine}, on disk ${stored}`
-  if (missing.size !== core.missing.size) return `${core.missing.size} objects are missing, on disk ${missing.size}`
+  if (mine !== stored) return `the log is ${mine} in memory, but ${stored} on disk`
+  if (missing.size !== core.missing.size) return `the missing set has ${core.missing.size} objects in memory, but ${missing.size} on disk`
   if (compareEversion(info.lastUpdate, core.info.lastUpdate) !== 0)
-    return `the last update is ${shown(core.info.lastUpdate)}, on disk ${shown(info.lastUpdate)}`
-  if (temps.length > 0) return `half-received objects are noted: ${temps.map(({ name }) => name).join()}`
+    return `last_update is ${shown(core.info.lastUpdate)} in memory, but ${shown(info.lastUpdate)} on disk`
+  if (temps.length > 0) return `partially received objects are still recorded: ${temps.map(({ name }) => name).join()}`
   return undefined
 }
 
@@ -85,7 +86,7 @@ export async function checkOsds(cluster: SimCluster): Promise<void> {
     await world.sleep(500)
     strays = await strayCollections(cluster)
   }
-  if (strays.length > 0) cluster.violation(`collections that nobody needs: ${strays.join(', ')}`)
+  if (strays.length > 0) cluster.violation(`stray collections were not deleted: ${strays.join(', ')}`)
   const logs = new Map<string, { osd: number; pg: Pg }>()
   for (const [id, { store, daemon }] of cluster.osds) {
     for (const pg of daemon.pgs.values()) {
@@ -99,14 +100,14 @@ export async function checkOsds(cluster: SimCluster): Promise<void> {
     }
   }
 }
-/** Copies may have trimmed more or less; what both have is the same. */
+/** Replicas may have trimmed their logs to different points. The entries that both have must be equal. */
 function differ(cluster: SimCluster, a: { osd: number; pg: Pg }, b: { osd: number; pg: Pg }): void {
   const byVersion = ({ pg }: { pg: Pg }): Map<number, LogEntry> =>
     new Map(pg.core.log.entries().map((entry) => [entry.version.version, entry]))
   const [mine, theirs] = [byVersion(a), byVersion(b)]
   if (compareEversion(a.pg.core.log.head, b.pg.core.log.head) !== 0) {
     cluster.violation(
-      `${a.pg.cid}: the log of osd.${a.osd} ends at ${shown(a.pg.core.log.head)}, that of osd.${b.osd} at ${shown(b.pg.core.log.head)}`,
+      `${a.pg.cid}: the log ends at ${shown(a.pg.core.log.head)} on osd.${a.osd}, but at ${shown(b.pg.core.log.head)} on osd.${b.osd}`,
     )
   }
   for (const [version, entry] of mine) {
@@ -119,7 +120,7 @@ function differ(cluster: SimCluster, a: { osd: number; pg: Pg }, b: { osd: numbe
   }
 }
 
-/** Ends every OSD and checks its store: in order, or as a power cut leaves it. Nothing may be damaged, lost or leaked. */
+/** Stops every OSD, cleanly or by a power loss, and checks its store. Nothing may be damaged, lost or leaked. */
 export async function checkStores(cluster: SimCluster, powerLoss: boolean): Promise<void> {
   for (const id of cluster.osdIds) {
     const process = `osd.${id}`
@@ -137,7 +138,7 @@ export async function checkStores(cluster: SimCluster, powerLoss: boolean): Prom
 
 /** Scrubs and repairs every PG until all are clean and nothing is inconsistent. */
 export const repairAll = (cluster: SimCluster): Promise<void> => scrubbed(cluster, 'repair')
-/** Looks at everything that every PG has: nothing is wrong. */
+/** Deep-scrubs every PG and expects no inconsistency. */
 export const scrubAll = (cluster: SimCluster): Promise<void> => scrubbed(cluster, 'deep-scrub')
 
 async function scrubbed(cluster: SimCluster, kind: 'repair' | 'deep-scrub'): Promise<void> {
@@ -149,6 +150,6 @@ async function scrubbed(cluster: SimCluster, kind: 'repair' | 'deep-scrub'): Pro
   while (busy() && cluster.world.nowMs < until) await cluster.world.sleep(250)
   for (const pg of primaries()) {
     const { states } = pg.scrubber
-    if (states.length > 0) cluster.violation(`${pg.cid} is, after a ${kind}, ${states.join('+')}: ${JSON.stringify(pg.scrubber.report)}`)
+    if (states.length > 0) cluster.violation(`${pg.cid} is ${states.join('+')} after a ${kind}: ${JSON.stringify(pg.scrubber.report)}`)
   }
 }

@@ -1,5 +1,5 @@
-// Checks of the holders of an MDS rank: each incarnation belongs to one daemon for ever, and once a successor has written to a PG, nothing of an earlier
-// holder is written there any more. Seen in the FSMaps that clients get, and in the PG logs, which order all writes.
+// Checks of MDS fencing. Each incarnation of a rank belongs to exactly one daemon, and once a successor has written to a PG, no write of an
+// earlier holder is accepted there. The checks use the FSMaps that clients receive, and the PG logs, which order all writes.
 
 import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import type { FSMap } from '../../../src/maps/mod.ts'
@@ -10,7 +10,7 @@ interface Written {
   readonly instance: number
 }
 
-/** The first write of an earlier holder behind one of a later, if any. Writers that never held the rank do not count. */
+/** Returns the first write of an earlier holder that follows a write of a later holder. Writers that never held the rank are ignored. */
 export function unfenced(log: readonly Written[], incarnationOf: (instance: number) => number | undefined): Written | undefined {
   let newest = 0
   for (const written of log) {
@@ -31,7 +31,7 @@ export class Fencing {
   constructor(cluster: SimCluster) {
     this.#cluster = cluster
   }
-  /** Holders of the rank that have been seen. */
+  /** The number of holders of the rank seen so far. */
   get seen(): number {
     return this.#holders.size
   }
@@ -47,7 +47,7 @@ export class Fencing {
       this.#incarnations.set(Number(mds.radosAddr.split('/').at(-1)), mds.incarnation)
     }
   }
-  /** Over every copy's log as it is now. */
+  /** Checks the current log of every replica. */
   look(): void {
     for (const [id, osd] of this.#cluster.osds) {
       for (const pg of osd.daemon.pgs.values()) {
@@ -57,7 +57,7 @@ export class Fencing {
         const late = unfenced(log, (instance) => this.#incarnations.get(instance))
         if (!late || this.#reported) continue
         this.#reported = true
-        this.#cluster.violation(`osd.${id} took a write of ${late.client} into ${pg.cid} after one of its successor`)
+        this.#cluster.violation(`osd.${id} accepted a write of ${late.client} in ${pg.cid} after a write of its successor`)
       }
     }
   }

@@ -1,4 +1,4 @@
-// Invariants, which hold whatever goes wrong: checked while the run goes on, and once it has converged.
+// The invariants that must hold under any fault. They are checked during the run and after the cluster has converged.
 
 import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { compareBytes } from '../../../src/base/mod.ts'
@@ -8,16 +8,16 @@ import { clonedBytes } from '../../../src/osd/core/snapset.ts'
 import type { CollectionId, ObjectKey, ObjectStore } from '../../../src/store/mod.ts'
 import { logFault } from './end-checks.ts'
 
-/** Facts seen so far that may never be contradicted. */
+/** Records the leaders, primaries and maps seen so far, and reports any later state that contradicts them. */
 export class Watch {
   readonly #cluster: SimCluster
   readonly #leaders = new Map<number, string>()
   readonly #primaries = new Map<string, number>()
   readonly #maps = new Map<number, { hash: string; who: string }>()
   readonly #seen = new Map<string, number>()
-  /** Logs looked at, by their heads. */
+  /** The head of each log at its last check. */
   readonly #heads = new Map<string, object>()
-  /** The longest stretch in which an epoch of the OSDMap was the newest; shows that the run got somewhere. */
+  /** The newest OSDMap epoch seen, which shows that the run made progress. */
   newestEpoch = 0
 
   constructor(cluster: SimCluster) {
@@ -31,7 +31,7 @@ export class Watch {
       for (const pg of osd.daemon.pgs.values()) {
         if (pg.core.isPrimary && pg.core.phase === 'active') this.#isPrimary(id, pg.cid, pg.core.info.history.sameIntervalSince)
         if (pg.core.info.doubt > 0 && !this.#cluster.mayLoseRecords)
-          this.#cluster.violation(`osd.${id} is said to have lost records of ${pg.cid}: ${osd.daemon.lostRecords.why}`)
+          this.#cluster.violation(`osd.${id} unexpectedly reports lost records of ${pg.cid}: ${osd.daemon.lostRecords.why}`)
       }
       for (const pg of osd.daemon.pgs.values()) {
         const head = pg.core.log.head
@@ -39,7 +39,7 @@ export class Watch {
         if (pg.removed || this.#heads.get(key) === head) continue
         this.#heads.set(key, head)
         const fault = logFault(pg)
-        if (fault) this.#cluster.violation(`the log of ${key} is not whole: ${fault}`)
+        if (fault) this.#cluster.violation(`the log of ${key} is inconsistent: ${fault}`)
       }
       if (osd.daemon.epoch > 0 && this.#seen.get(`osd.${id}`) !== osd.daemon.epoch) {
         this.#seen.set(`osd.${id}`, osd.daemon.epoch)
@@ -71,13 +71,13 @@ const LINE_TOLD_MAX = 600
 
 interface Copy {
   readonly text: string
-  /** As Ceph counts: heads that are there and clones; their bytes, what clones share counted once. */
+  /** Counted as in Ceph: existing heads and clones, and their bytes, with the bytes that clones share counted once. */
   readonly stats: { readonly objects: number; readonly bytes: number }
-  /** What a copy contradicts itself with. */
+  /** The inconsistencies within this replica. */
   readonly faults: readonly string[]
 }
 
-/** Heads name all clones that are there and no others; none is of a snapshot that has been removed. */
+/** Checks that each head lists exactly the clones that exist, and that no clone belongs to a removed snapshot. */
 export class SnapshotCheck {
   readonly faults: string[] = []
   readonly stats = { objects: 0, bytes: 0 }
@@ -87,9 +87,9 @@ export class SnapshotCheck {
   constructor(removed: ReadonlySet<number>) {
     this.#removed = removed
   }
-  /** In listing order: a head comes behind its clones. */
+  /** Must be called in listing order, in which a head follows its clones. */
   take(oid: ObjectKey, info: ObjectInfo, data: Uint8Array, size: number): void {
-    if (size !== info.size) this.faults.push(`${oid.name}@${oid.snap} has ${size} bytes, its record says ${info.size}`)
+    if (size !== info.size) this.faults.push(`${oid.name}@${oid.snap} has ${size} bytes, but its object info records ${info.size}`)
     if (oid.snap !== 0) {
       this.#clones.push({ oid, info, size, data })
       return
@@ -97,8 +97,8 @@ export class SnapshotCheck {
     const set = info.snapshots ?? { seq: 0, clones: [] }
     const there = this.#clones.map((c) => `${c.oid.name}@${c.oid.snap} of ${c.info.snaps} ${c.size}`).join(', ')
     const named = set.clones.map((c) => `${oid.name}@${c.id} of ${c.snaps} ${c.size}`).join(', ')
-    if (there !== named) this.faults.push(`${oid.name} names clones (${named}), there are (${there})`)
-    if (info.whiteout && set.clones.length === 0) this.faults.push(`${oid.name} is kept for clones that it does not have`)
+    if (there !== named) this.faults.push(`${oid.name} lists the clones (${named}), but the store has (${there})`)
+    if (info.whiteout && set.clones.length === 0) this.faults.push(`${oid.name} is a whiteout without clones`)
     for (const snap of set.clones.flatMap((clone) => clone.snaps)) {
       if (this.#removed.has(snap)) this.faults.push(`${oid.name} has a clone of snapshot ${snap}, which was removed`)
     }
@@ -107,7 +107,7 @@ export class SnapshotCheck {
       for (let k = 0; k < overlap.length; k += 2) {
         const [from, to] = [overlap[k] as number, (overlap[k] as number) + (overlap[k + 1] as number)]
         if (!mine || compareBytes(mine.subarray(from, to), newer.subarray(from, to)) !== 0)
-          this.faults.push(`${oid.name}@${id} does not share ${from}..${to} with what is newer`)
+          this.faults.push(`${oid.name}@${id} differs from the next newer version in its overlap ${from}..${to}`)
       }
     }
     this.stats.objects += set.clones.length + (info.whiteout ? 0 : 1)
@@ -151,7 +151,9 @@ async function copyOf(store: ObjectStore, cid: CollectionId, removed: ReadonlySe
   }
 }
 
-/** Compares what OSDs hold by one map. Where a later map came meanwhile, data may have moved, and what was found is looked for again. */
+/**
+ * Runs a comparison of the OSDs' contents under one map. If it fails and a newer map has arrived, data may have moved, so it runs again.
+ */
 export async function atOneMap(cluster: SimCluster, compare: (map: OSDMap, fault: (what: string) => void) => Promise<void>): Promise<void> {
   const newest = (): OSDMap => [...cluster.osds.values()].map(({ daemon }) => daemon.map).reduce((a, b) => (b.epoch > a.epoch ? b : a))
   for (;;) {
@@ -169,7 +171,10 @@ export async function atOneMap(cluster: SimCluster, compare: (map: OSDMap, fault
   }
 }
 
-/** Every copy of every PG, byte for byte: data, xattrs, omap, clones. Read from the stores directly. `removed`: snapshots that are gone. */
+/**
+ * Compares all replicas of every PG byte for byte (data, xattrs, omap, clones), reading the stores directly. `removed` holds the removed
+ * snapshots.
+ */
 export const compareReplicas = (cluster: SimCluster, removed: ReadonlySet<number>): Promise<void> =>
   atOneMap(cluster, async (map, fault) => {
     for (const pool of map.pools.values()) {
@@ -180,10 +185,12 @@ export const compareReplicas = (cluster: SimCluster, removed: ReadonlySet<number
         for (const osd of map.pgToUpActing(pg).acting) {
           const { store, daemon } = cluster.osds.get(osd)!
           const copy = await copyOf(store, cid, removed)
-          for (const found of copy.faults) fault(`osd.${osd}'s copy of ${cid}: ${found}`)
+          for (const found of copy.faults) fault(`osd.${osd}'s replica of ${cid}: ${found}`)
           const { objects: counted, bytes } = daemon.pgs.get(cid)!.core.info
           if (counted !== copy.stats.objects || bytes !== copy.stats.bytes) {
-            fault(`osd.${osd} counts ${counted} objects, ${bytes} bytes in ${cid}; there are ${copy.stats.objects}, ${copy.stats.bytes}`)
+            fault(
+              `osd.${osd} counts ${counted} objects and ${bytes} bytes in ${cid}, but stores ${copy.stats.objects} and ${copy.stats.bytes}`,
+            )
           }
           if (first && first.copy.text !== copy.text) {
             const [one, other] = [first.copy, copy].map(({ text }) => text.split('\n')) as [string[], string[]]
@@ -192,7 +199,7 @@ export const compareReplicas = (cluster: SimCluster, removed: ReadonlySet<number
                 .filter((line) => !others.includes(line))
                 .map((line) => line.slice(0, LINE_TOLD_MAX))
                 .join('\n')
-            fault(`copies of ${cid} differ:\nosd.${first.osd}:\n${alone(one, other)}\nosd.${osd}:\n${alone(other, one)}`)
+            fault(`replicas of ${cid} differ:\nosd.${first.osd}:\n${alone(one, other)}\nosd.${osd}:\n${alone(other, one)}`)
           }
           first ??= { osd, copy }
         }

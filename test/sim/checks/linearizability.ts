@@ -1,2 +1,2 @@
-// The checker of histories, which is the product's own: `sepiola thrash` uses it too.
+// The linearizability checker. It is part of the product, because `sepiola thrash` uses it too.
 export * from '../../../cluster/thrash/linearizability.ts'

@@ -1,4 +1,5 @@
-// One RADOS object as the checker knows it: content, xattrs, omap and version, now and at snapshots, under atomic compound operations.
+// The checker's model of a RADOS object: its data, xattrs, omap and version, at the head and at snapshots, under atomic compound
+// operations.
 import { xxh64 } from '../../../src/base/mod.ts'
 import { RadosError, type SnapContext } from '../../../src/librados/mod.ts'
 import { type AnyIo, addition, type Patience, type Writes } from '../clients/either.ts'
@@ -17,7 +18,7 @@ export type Step =
   | { readonly op: 'xattrIs'; readonly name: string; readonly value: string }
   | { readonly op: 'rollback'; readonly snap: number }
   | { readonly op: 'writeSame'; readonly data: string; readonly offset: number; readonly times: number }
-  /** Guard: the bytes there are these. */
+  /** A guard: the bytes at `offset` must equal `data`. */
   | { readonly op: 'cmpExt'; readonly data: string; readonly offset: number }
   | { readonly op: 'omapCmp'; readonly key: string; readonly value: string }
   | { readonly op: 'omapRmRange'; readonly from: string; readonly to: string }
@@ -29,17 +30,20 @@ export interface Content {
   readonly data: string
   readonly xattrs: Readonly<Record<string, string>>
   readonly omap: Readonly<Record<string, string>>
-  /** Undefined: not asked for. */
+  /** Undefined if the read did not request it. */
   readonly header?: string | undefined
-  /** Undefined: a write whose answer never came. */
+  /** Undefined after a write that got no reply. */
   readonly version: number | undefined
 }
 export type Input =
-  /** `byCeph`: by its rules, a create, truncate or rollback that alters nothing makes a new version too, and zeros up to the end shorten the object. */
+  /**
+   * `byCeph` selects Ceph's rules: a create, truncate or rollback that changes nothing still creates a version, and zeroing up to the end
+   * truncates the object.
+   */
   | { readonly kind: 'write'; readonly steps: readonly Step[]; readonly context?: SnapContext; readonly byCeph?: boolean }
-  /** `sparse`: by extents, and the omap's header too. */
+  /** `sparse` reads by extents, and also reads the omap header. */
   | { readonly kind: 'read'; readonly snap?: number; readonly sparse?: boolean }
-/** Of a write: its version, or the code it failed with. Of a read: what was there, null for ENOENT. */
+/** For a write, its version or its error code. For a read, the content, or null for ENOENT. */
 export type Output = { readonly version: number } | { readonly failed: string } | { readonly read: Content | null }
 export type ObjectOperation = Operation<Input, Output>
 
@@ -59,8 +63,8 @@ const over = (data: string, piece: string, offset: number): string =>
   data.slice(0, offset).padEnd(offset, NUL) + piece + data.slice(offset + piece.length)
 
 /**
- * The object after the steps and whether they changed anything, or the code with which they fail; then nothing changes.
- * `at` tells what it was at a snapshot.
+ * Returns the object after the steps and whether they changed it, or the error code if they fail, in which case nothing changes. `at`
+ * returns the object at a snapshot.
  */
 function applySteps(
   before: Content | null,
@@ -91,7 +95,7 @@ function applySteps(
     }
     if (step.op === 'rollback') {
       const then = at(step.snap)
-      // To the object as it is: what this operation did so far is undone.
+      // A rollback to the current state undoes the earlier steps of this operation.
       if (then !== null && then === before) changed = byCeph === true
       else if (then !== null || now !== null) changed = true
       now = draftOf(then)
@@ -170,24 +174,24 @@ const latin1 = (s: string): Uint8Array => new Uint8Array(Buffer.from(s, 'latin1'
 const short = (data: string): string => (data.length < 100 ? data : `${data.length} ${xxh64(Buffer.from(data, 'latin1')).toString(36)}`)
 const text = (content: Content | null): string =>
   content ? `${content.data}|${sorted(content.xattrs)}|${sorted(content.omap)}${content.header ? `|${content.header}` : ''}` : '-'
-/** What a read says beside what is there: it may not have asked for the header. */
+/** Compares the result of a read with the content. The header is ignored if the read did not request it. */
 const agrees = (read: Content | null, content: Content | null): boolean =>
   text(read) === text(read && content && read.header === undefined ? { ...content, header: undefined } : content)
 
-/** What a snapshot holds of an object: `unknown` where an old context left it open. */
+/** The content of an object at a snapshot. It is `unknown` if a stale snap context leaves it undetermined. */
 type Kept = Content | null | 'unknown'
 export interface ObjectState {
   readonly head: Content | null
-  /** The newest snapshot that it was written under. */
+  /** The sequence number of the newest snap context that the object was written under. */
   readonly seq: number
-  /** The least that `seq` may be: an object without head whose clones are all trimmed begins anew. */
+  /** The lower bound of `seq`. An object without a head starts from scratch once all its clones are trimmed. */
   readonly low: number
   readonly clones: ReadonlyMap<number, Kept>
-  /** Rolled back to what cannot be known: from here on anything goes. */
+  /** The object was rolled back to unknown content, so every later result is accepted. */
   readonly wild?: boolean
 }
 
-/** At a snapshot; `unknown` when that depends on how far trimming had come. */
+/** Returns the content at a snapshot, or `unknown` if that depends on the progress of snap trimming. */
 function kept(state: ObjectState, snap: number): Kept | 'head' {
   if (snap > state.seq) return 'head'
   const clone = state.clones.get(snap)
@@ -199,7 +203,7 @@ function afterWrite(state: ObjectState, head: Content | null, { seq, snaps }: Sn
     for (const snap of snaps) if (snap > state.low && !clones.has(snap)) clones.set(snap, snap > state.seq ? state.head : 'unknown')
   const top = Math.max(state.seq, seq)
   if (head) return { head, seq: top, low: Math.max(state.low, seq), clones }
-  // What keeps the record of a deleted object is its clones.
+  // The record of a deleted object lasts only as long as it has clones.
   if (clones.size === 0) return { head, seq: 0, low: 0, clones }
   const lasting = [...clones].some(([snap, content]) => content !== 'unknown' && !removed.has(snap))
   return { head, seq: top, low: lasting ? Math.max(state.low, seq) : 0, clones }
@@ -207,7 +211,7 @@ function afterWrite(state: ObjectState, head: Content | null, { seq, snaps }: Sn
 
 const NO_CONTEXT: SnapContext = { seq: 0, snaps: [] }
 const keys = new WeakMap<Content, string>()
-/** Worked out once: the search comes back to the same contents again and again. */
+/** Cached, because the search visits the same contents many times. */
 function keyOf(content: Content): string {
   const known = keys.get(content)
   if (known !== undefined) return known
@@ -216,7 +220,7 @@ function keyOf(content: Content): string {
   return key
 }
 
-/** `removed`: snapshots that somebody has begun to remove at some time. */
+/** `removed` holds the snapshots whose removal was started at any time during the run. */
 export const snapshotModel = (removed: ReadonlySet<number>): Model<ObjectState, Input, Output> => ({
   initial: { head: null, seq: 0, low: 0, clones: new Map() },
   key({ head, seq, low, clones, wild }) {
@@ -237,14 +241,14 @@ export const snapshotModel = (removed: ReadonlySet<number>): Model<ObjectState, 
       const content = found === 'head' ? state.head : found
       if (!agrees(read, content)) return undefined
       if (read && content?.version !== undefined && read.version !== content.version) return undefined
-      // It tells the version of a write whose answer never came.
+      // The read reveals the version of a write that got no reply.
       return found === 'head' && read && content?.version === undefined
         ? { state: { ...state, head: { ...read, header: content?.header } } }
         : { state }
     }
     const context = input.context ?? NO_CONTEXT
     const back = input.steps.find((step) => step.op === 'rollback')
-    // Only an object that was deleted and made again under old contexts comes to this.
+    // This happens only to an object that was deleted and re-created under stale snap contexts.
     if (back && kept(state, back.snap) === 'unknown') return { state: { ...state, wild: true } }
     if (output && 'failed' in output && output.failed === 'ENOENT' && back && removed.has(back.snap)) return { state }
     const next = applySteps(state.head, input, (snap) => {
@@ -353,7 +357,7 @@ async function sparse(io: AnyIo, oid: string): Promise<Content> {
   }
 }
 
-/** Runs it for real. @throws what is no answer of the model's: the outcome is unknown. */
+/** Runs the operation on the cluster. @throws any error that the model does not define, in which case the outcome is unknown. */
 export async function perform(pool: AnyIo, oid: string, input: Input, options: Patience = {}): Promise<Output> {
   try {
     if (input.kind === 'write') {
@@ -370,7 +374,7 @@ export async function perform(pool: AnyIo, oid: string, input: Input, options: P
     const io = input.snap === undefined ? pool : pool.withSnap(input.snap)
     if (input.sparse) return { read: await sparse(io, oid) }
     const [stat, data, xattrs, omap] = await io.operateRead(oid, (op) => op.stat().read().getXattrs().omapGet({ max: 1000 }))
-    if (stat.size !== data.length) throw new Error(`stat says ${stat.size} bytes, read gave ${data.length}`)
+    if (stat.size !== data.length) throw new Error(`stat reports ${stat.size} bytes, but the read returned ${data.length}`)
     return {
       read: {
         data: fromLatin1(data),

@@ -1,4 +1,5 @@
-// Erasure-coded pools in simulated runs: the pool that a seed makes, and the check that its shards fit together once the cluster is clean.
+// Erasure-coded pools in simulated runs: the pool drawn from a seed, and the check that its shards are consistent once the cluster is
+// clean.
 
 import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
@@ -17,7 +18,7 @@ export interface ErasurePlan {
   readonly k: number
   readonly m: number
   readonly osds: number
-  /** Small ones make many stripes of little data. */
+  /** A small stripe unit yields many stripes from little data. */
   readonly stripeUnit: number
 }
 export function erasurePlanOf(seed: number): ErasurePlan {
@@ -55,7 +56,7 @@ interface Shard {
   readonly record: Uint8Array
   readonly data: Uint8Array
 }
-/** Every object of a shard, by name; what is kept of replaced ones is named too. */
+/** Returns every object of a shard by name, and lists the leftovers: rollback data and partially received objects. */
 async function shardOf(
   store: ObjectStore,
   cid: CollectionId,
@@ -68,12 +69,12 @@ async function shardOf(
     for (const oid of page.objects) {
       after = oid
       if (oid.name === '') {
-        if (oid.namespace !== '') left.push(`what ${oid.namespace} replaced`)
+        if (oid.namespace !== '') left.push(`rollback data ${oid.namespace}`)
         continue
       }
       const name = `${oid.namespace}/${oid.name}@${oid.snap}`
       if (oid.snap >= 2 ** 52) {
-        left.push(`${name} half received`)
+        left.push(`the partially received ${name}`)
         continue
       }
       const size = (await store.stat(cid, oid))?.size ?? 0
@@ -86,11 +87,11 @@ async function shardOf(
   }
 }
 
-/** Every shard of every erasure-coded PG: the same objects with the same attributes, coding chunks that fit the data, nothing left over. */
+/** Checks the shards of every erasure-coded PG: the same objects and attributes, coding chunks that match the data, and no leftovers. */
 export async function compareShards(cluster: SimCluster, removed: ReadonlySet<number>): Promise<void> {
   const { map: now } = [...cluster.osds.values()][0]!.daemon
   if (![...now.pools.values()].some(({ dataChunks }) => dataChunks)) return
-  // The last writes have just been answered: what they replaced is kept a moment longer.
+  // The last writes have only just been acknowledged, and their rollback data is kept a little longer.
   await cluster.world.sleep(SETTLE_MS)
   await atOneMap(cluster, (map, fault) => compareAt(cluster, map, removed, fault))
 }
@@ -121,7 +122,7 @@ async function compareAt(cluster: SimCluster, map: OSDMap, removed: ReadonlySet<
         const info = decodeObjectInfo(shard.record)
         const size = layout.shardSize(info.size)
         for (const [i, other] of there.entries()) {
-          if (other.shard.attrs !== shard.attrs) wrong(`${object} has other attributes on shard ${i}`)
+          if (other.shard.attrs !== shard.attrs) wrong(`${object} has different attributes on shard ${i}`)
           if (other.shard.data.length !== size)
             wrong(`${object} of ${info.size} bytes has ${other.shard.data.length} on shard ${i}, not ${size}`)
         }
@@ -129,11 +130,11 @@ async function compareAt(cluster: SimCluster, map: OSDMap, removed: ReadonlySet<
         const chunks = there.map((other) => other.shard.data)
         const coding = code.encode(chunks.slice(0, code.k))
         for (const [i, chunk] of coding.entries()) {
-          if (Buffer.compare(chunk, chunks[code.k + i]!) !== 0) wrong(`${object}: coding chunk ${i} does not fit the data`)
+          if (Buffer.compare(chunk, chunks[code.k + i]!) !== 0) wrong(`${object}: coding chunk ${i} does not match the data`)
         }
         const whole = new Uint8Array(Math.ceil(info.size / layout.width) * layout.width)
         layout.join(new Map(chunks.slice(0, code.k).map((chunk, i) => [i, chunk])), 0, whole, 0)
-        if (whole.subarray(info.size).some((byte) => byte !== 0)) wrong(`${object} does not end in zeros`)
+        if (whole.subarray(info.size).some((byte) => byte !== 0)) wrong(`${object} is not padded with zeros`)
         check.take(oid, info, whole.subarray(0, info.size), info.size)
       }
       check.end()
@@ -141,7 +142,9 @@ async function compareAt(cluster: SimCluster, map: OSDMap, removed: ReadonlySet<
       for (const { osd, cid } of shards) {
         const { objects, bytes } = cluster.osds.get(osd)!.daemon.pgs.get(cid)!.core.info
         if (objects !== check.stats.objects || bytes !== check.stats.bytes)
-          wrong(`osd.${osd} counts ${objects} objects, ${bytes} bytes in ${cid}; there are ${check.stats.objects}, ${check.stats.bytes}`)
+          wrong(
+            `osd.${osd} counts ${objects} objects and ${bytes} bytes in ${cid}, but the shards hold ${check.stats.objects} and ${check.stats.bytes}`,
+          )
       }
     }
   }

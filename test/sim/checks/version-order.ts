@@ -1,17 +1,17 @@
-// Puts acknowledged writes in the order of the versions that they gave the object. Versions only rise, so the search for an order need not try others.
+// Orders acknowledged writes by the versions that they gave the object. Versions only increase, so the search need not try other orders.
 import type { Model } from './linearizability.ts'
 import type { Input, ObjectOperation, Output } from './object-model.ts'
 
 export interface Ordered<State> {
   readonly state: State
-  /** Acknowledged writes so far. */
+  /** The number of acknowledged writes so far. */
   readonly written: number
 }
 
-/** Of a write that changed something, or found something as it was to be; 0 stands for an object that is not there. */
+/** The version that a successful write returned. It is 0 for other results, and for an object that does not exist. */
 const versionOf = (output: Output | undefined): number => (output && 'version' in output ? output.version : 0)
 
-/** The model, for this history alone: nothing that tells a version comes before an acknowledged write of a lower one. */
+/** Restricts the model for this history: a write that returns a version cannot precede an acknowledged write with a lower version. */
 export function inVersionOrder<State>(
   model: Model<State, Input, Output>,
   history: readonly ObjectOperation[],
@@ -26,7 +26,7 @@ export function inVersionOrder<State>(
   })
   return {
     initial: { state: model.initial, written: 0 },
-    // How many are written follows from which operations are taken.
+    // `written` is not part of the key, because it follows from the set of linearized operations.
     key: ({ state }) => model.key(state),
     apply({ state, written }, input, output) {
       const version = versionOf(output)

@@ -1,5 +1,5 @@
-// Clients that write each object once, under a name of its own, and go on to the next, as most programs do: no later write makes good what a copy
-// missed. Some objects are removed, once and for good. What is there is whole; what is gone does not come back.
+// Clients that write each object once under a unique name, as most programs do, so that no later write repairs what a replica missed. Some
+// objects are removed and never re-created. An existing object must be intact, and a removed object must not reappear.
 
 import { fromUtf8, utf8 } from '../../../src/base/mod.ts'
 import { isCode } from '../../../src/librados/mod.ts'
@@ -9,13 +9,16 @@ import type { AnyIo } from './either.ts'
 import type { Life } from './lives.ts'
 
 const CLIENTS = 2
-/** Of each client, side by side. */
+/** The number of concurrent loops per client. */
 const LANES = 2
 const PAUSE_MS_MAX = 150
 const OBJECTS_MAX = 250
 const PATIENCE_MS_MAX = 800
 
-/** Between the call and its answer, and for ever when the client died or gave up in between, either may be true. */
+/**
+ * In the states `coming` and `going` the object may or may not exist. They last until the reply, or indefinitely if the client died or
+ * timed out.
+ */
 type Fate = 'coming' | 'there' | 'going' | 'gone'
 
 export class Arrivals extends Companion {
@@ -31,19 +34,20 @@ export class Arrivals extends Companion {
     if (cephClientsOf(this.cluster)) this.lives.begin('client.ceph-lister', (life, _rados, io) => this.#list(life, io))
   }
 
-  /** A listing has once each object that is there from its beginning to its end, and none that was gone before. */
+  /** A listing must contain, exactly once, each object that exists throughout it, and no object that was removed before it began. */
   async #list(life: Life, io: AnyIo): Promise<void> {
     while (!this.lives.ends(life)) {
       const before = new Map(this.#fates)
       const listed = new Set<string>()
       for await (const { oid } of io.list({ pageSize: this.random.pick([1, 1, 3, 30]) })) {
         if (listed.has(oid)) this.cluster.violation(`${oid} is listed twice`)
-        if (before.get(oid) === 'gone') this.cluster.violation(`${oid} is gone, and listed`)
+        if (before.get(oid) === 'gone') this.cluster.violation(`${oid} was removed, but is listed`)
         listed.add(oid)
         await this.cluster.world.sleep(this.random.float() * 20)
       }
       for (const [oid, fate] of before) {
-        if (fate === 'there' && this.#fates.get(oid) === fate && !listed.has(oid)) this.cluster.violation(`${oid} is there, and not listed`)
+        if (fate === 'there' && this.#fates.get(oid) === fate && !listed.has(oid))
+          this.cluster.violation(`${oid} exists, but is not listed`)
       }
       this.done.arrivalsListed += listed.size
       await this.cluster.world.sleep(this.random.float() * PAUSE_MS_MAX)
@@ -62,13 +66,13 @@ export class Arrivals extends Companion {
   }
   async #write(io: AnyIo, oid: string): Promise<void> {
     this.#fates.set(oid, 'coming')
-    // Nobody else has the name: were the call carried out twice, the second time would fail.
+    // The name is unique, so the exclusive create fails only if the request is executed twice.
     const write = io.operate(oid, (op) => op.create({ exclusive: true }).append(utf8(contentOf(oid))), this.#patience())
     if (!(await answered(write))) return
     if (this.#fates.get(oid) === 'coming') this.#fates.set(oid, 'there')
     this.done.arrivals++
   }
-  /** What is given up is not sent again: what some copies have of it stays as it is, unless they see to it themselves. */
+  /** A request that times out is not resent, so the OSDs must resolve a partially replicated write without the client's help. */
   #patience(): { timeoutMs?: number } {
     return this.random.chance(0.3) ? { timeoutMs: 50 + this.random.float() * PATIENCE_MS_MAX } : {}
   }
@@ -84,8 +88,8 @@ export class Arrivals extends Companion {
     const text = await io.read(oid).then(fromUtf8, (error) => (isCode(error, 'ENOENT') ? undefined : Promise.reject(error)))
     const now = this.#fates.get(oid)
     const right = text === undefined ? before !== 'there' || now !== 'there' : text === contentOf(oid) && before !== 'gone'
-    if (!right) this.cluster.violation(`${oid} is ${before}, and reads ${text?.slice(0, 50) ?? 'as absent'}`)
-    // What somebody has seen stays so, whether its writer ever hears of it or not.
+    if (!right) this.cluster.violation(`${oid} is in state '${before}', but reads ${text?.slice(0, 50) ?? 'as absent'}`)
+    // A state that a reader has observed is final, even if the writer never gets its reply.
     if (text !== undefined && now === 'coming') this.#fates.set(oid, 'there')
     if (text === undefined && before === 'going') this.#fates.set(oid, 'gone')
   }

@@ -1,4 +1,4 @@
-// The clients of a run that speak Ceph's protocol: which ones do, how each is configured, and what happened to them.
+// The clients of a run that use Ceph's protocol: their selection, their configuration and their counters.
 
 import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
@@ -8,16 +8,16 @@ import { CephRados } from '../ceph-client/rados.ts'
 import type { AnyRados } from './either.ts'
 
 const SHARE = 0.65
-/** Ceph's own intervals are as long as a whole run: most clients have shorter ones. */
+/** Ceph's default intervals are as long as a whole run, so most clients shorten them by one of these factors. */
 const HASTES = [1, 5, 10, 10]
 
 const clientsOf = new WeakMap<SimCluster, CephClients>()
 
-/** From now on some clients of the cluster speak Ceph's protocol. */
+/** Makes some of the clients that connect from now on use Ceph's protocol. */
 export const admitCephClients = (cluster: SimCluster): void => void clientsOf.set(cluster, new CephClients(cluster))
 export const cephClientsOf = (cluster: SimCluster): CephClients | undefined => clientsOf.get(cluster)
 
-/** By one protocol or the other, in a run that has both. */
+/** Connects with Sepiola's protocol or, in a run that has both, possibly with Ceph's. */
 export function connectEither(cluster: SimCluster, process: string): Promise<AnyRados> {
   const ceph = clientsOf.get(cluster)
   return ceph?.takes(process) ? ceph.connect(process) : cluster.connect(process)
@@ -34,7 +34,7 @@ export class CephClients {
     this.#random = new SimRandom(cluster.world.seed, "Ceph's clients")
     cluster.world.onDeath((process) => this.#living.delete(process))
   }
-  /** Drawn anew for each life, unless the name says so. */
+  /** Whether this client uses Ceph's protocol. The choice is random for each incarnation, unless the name starts with `client.ceph`. */
   takes(process: string): boolean {
     return process.startsWith('client.ceph') || this.#random.chance(SHARE)
   }
@@ -53,10 +53,10 @@ export class CephClients {
     this.#living.set(process, rados)
     return rados.connect()
   }
-  /** A line for each request that is unanswered. */
+  /** A line for each pending request. */
   get waiting(): string[] {
     return [...this.#living].flatMap(([process, { monitors, objecter }]) =>
-      [...monitors.waiting, ...objecter.waiting].map((what) => `${process} waits: ${what}`),
+      [...monitors.waiting, ...objecter.waiting].map((what) => `${process} is waiting for ${what}`),
     )
   }
 }

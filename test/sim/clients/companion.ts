@@ -1,4 +1,4 @@
-// Companions: clients with a purpose of their own beside those that read and write.
+// The base class of companions: special-purpose clients that run alongside the main read and write workload.
 
 import type { FaultContext } from '../../../cluster/simulation/faults/context.ts'
 import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
@@ -25,7 +25,7 @@ export abstract class Companion {
   get running(): ReadonlySet<string> {
     return this.lives.running
   }
-  /** Once the cluster has converged. */
+  /** The final check, which runs after the cluster has converged. */
   check(_io: RadosIoCtx, _rados: Rados): Promise<void> {
     return Promise.resolve()
   }

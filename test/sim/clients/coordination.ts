@@ -1,7 +1,8 @@
-// Clients that coordinate: contenders for an exclusive lock, who fence and break a holder that they believe dead; watchers and one who notifies
-// them; and a count that everybody raises. What must hold, whatever fails meanwhile: of a fenced holder nothing takes effect after the next
-// holder's first operation; a watcher that is still confirmed later heard every notify that did not name it as late; and
-// every addition counts once.
+// Clients that coordinate through locks, watches and a shared counter. Contenders for an exclusive lock blocklist a holder that seems dead
+// and break its lock. These invariants must hold under any fault:
+// - No write of a fenced holder takes effect after the next holder's first operation.
+// - A watcher whose watch is confirmed later has received every notify that did not report it as timed out.
+// - Every addition to the counter is applied exactly once.
 
 import { deafen, type FaultContext } from '../../../cluster/simulation/faults/context.ts'
 import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
@@ -21,7 +22,7 @@ const WATCHERS = 2
 const WATCH_TIMEOUT_MS = 3000
 const NOTIFY_TIMEOUT_MS = 4000
 
-/** One watch from when it was there until it is lost. */
+/** A watch, from its registration until it is lost. */
 interface Watching {
   readonly life: Life
   readonly watch: AnyWatch
@@ -33,17 +34,17 @@ interface Notified {
   readonly text: string
   readonly callMs: number
   readonly doneMs: number
-  /** "GLOBAL ID/COOKIE" of those who did not answer. */
+  /** "GLOBAL ID/COOKIE" of each watcher that timed out. */
   readonly late: ReadonlySet<string>
 }
 
 const isFenced = (error: unknown): boolean => error instanceof RadosError && error.code === 'ESHUTDOWN'
 
 export class Coordination extends Companion {
-  /** Who took the lock last. */
+  /** The process that acquired the lock last. */
   #holder: string | undefined
   #tokens = 0
-  /** By guarded object, what was acknowledged, in order of acknowledgement. */
+  /** The acknowledged writes of each guarded object, in order of acknowledgement. */
   readonly #acknowledged = new Map<string, string[]>(GUARDED.map((oid) => [oid, []]))
   #added = 0
   #addsUnknown = 0
@@ -64,7 +65,10 @@ export class Coordination extends Companion {
     this.lives.begin('client.notifier', (life, _rados, io) => this.#notify(life, io))
   }
 
-  /** Who holds the lock does not hear that it is fenced, and writes on; who watches does not hear that it is forgotten. */
+  /**
+   * Isolates the lock holder from the monitors, so that it keeps writing after it is fenced, or a watcher from the OSDs, so that its watch
+   * expires unnoticed.
+   */
   async #deafen(context: FaultContext): Promise<void> {
     while (!this.lives.stopped) {
       await this.#pause(1500)
@@ -120,7 +124,7 @@ export class Coordination extends Companion {
       await this.#pause(this.random.pick([20, 100, 300]))
     }
   }
-  /** Fences the holder first, and breaks its lock when that is so. False: we are fenced ourselves. */
+  /** Blocklists the holder and then breaks its lock. Returns false if this client is itself fenced. */
   async #takeAway(rados: AnyRados, io: AnyIo, holder: Holder): Promise<boolean> {
     try {
       await rados.blocklistAdd(holder.addr, 3600)
@@ -128,13 +132,13 @@ export class Coordination extends Companion {
       await io.breakLock(LOCKED, 'l', holder)
     } catch (error) {
       if (isFenced(error)) return false
-      // Somebody else was quicker, or no monitor answered: look again.
+      // Another contender was faster, or no monitor replied. The caller checks the lock again.
       if (!(error instanceof RadosError && (error.code === 'ENOENT' || error.retriable))) throw error
     }
     return true
   }
 
-  // --- the count ---
+  // --- the counter ---
   async #add(io: AnyIo): Promise<void> {
     this.#addsUnknown++
     await io.exec(COUNTER, 'numops', 'add', addition(io, 'n', '1'))
@@ -175,7 +179,7 @@ export class Coordination extends Companion {
   async #stop(life: Life): Promise<void> {
     while (!this.lives.ends(life)) await this.cluster.world.sleep(250)
   }
-  /** So far as the watch is known to have been there. */
+  /** Checks that the watcher received every notify of the period for which its watch is confirmed. */
   #checkHeard({ watch, globalId, sinceMs, heard, life }: Watching): void {
     let confirmedMs: number
     try {
@@ -189,7 +193,7 @@ export class Coordination extends Companion {
       if (callMs <= sinceMs || doneMs >= confirmedMs || late.has(`${globalId}/${watch.cookie}`) || heard.has(text)) continue
       this.cluster.violation(
         `${life.process} watched since ${sinceMs.toFixed(1)}, was confirmed at ${confirmedMs.toFixed(1)}, and missed '${text}' ` +
-          `(${callMs.toFixed(1)} to ${doneMs.toFixed(1)}), late: ${[...late].join() || 'nobody'}`,
+          `(${callMs.toFixed(1)} to ${doneMs.toFixed(1)}); timed out: ${[...late].join() || 'none'}`,
       )
     }
   }
@@ -207,7 +211,7 @@ export class Coordination extends Companion {
     }
   }
 
-  // --- at the end ---
+  // --- final checks ---
   override async check(io: IoCtx): Promise<void> {
     for (const oid of GUARDED) {
       const text = await io.read(oid).then(fromUtf8, (error) => (error.code === 'ENOENT' ? '' : Promise.reject(error)))
@@ -216,7 +220,9 @@ export class Coordination extends Companion {
     const counted = await io.omapGetByKeys(COUNTER, ['n']).catch((error) => (error.code === 'ENOENT' ? undefined : Promise.reject(error)))
     const count = Number(fromUtf8(counted?.get('n') ?? utf8('0')))
     if (count < this.#added || count > this.#added + this.#addsUnknown) {
-      this.cluster.violation(`the count is ${count}: ${this.#added} additions were acknowledged, ${this.#addsUnknown} were not`)
+      this.cluster.violation(
+        `the counter is ${count}, but ${this.#added} additions were acknowledged and ${this.#addsUnknown} have an unknown outcome`,
+      )
     }
   }
   #checkGuarded(oid: string, writes: readonly string[]): void {
@@ -226,16 +232,16 @@ export class Coordination extends Companion {
       const [holder, number] = write.split('.') as [string, string]
       if (holders.at(-1) !== holder) {
         if (holders.includes(holder))
-          this.cluster.violation(`${oid}: ${write} of an earlier holder after the next one's: ${writes.join(' ')}`)
+          this.cluster.violation(`${oid}: write ${write} of an earlier holder follows a write of the next holder: ${writes.join(' ')}`)
         holders.push(holder)
       }
       if (Number(number) !== (next.get(holder) ?? 0))
-        this.cluster.violation(`${oid}: ${write} is out of order or twice: ${writes.join(' ')}`)
+        this.cluster.violation(`${oid}: write ${write} is out of order or duplicated: ${writes.join(' ')}`)
       next.set(holder, Number(number) + 1)
     }
     const there = new Set(writes)
     for (const write of this.#acknowledged.get(oid) ?? []) {
-      if (!there.has(write)) this.cluster.violation(`${oid}: ${write} was acknowledged and is lost: ${writes.join(' ')}`)
+      if (!there.has(write)) this.cluster.violation(`${oid}: the acknowledged write ${write} is lost: ${writes.join(' ')}`)
     }
   }
 }

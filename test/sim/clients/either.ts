@@ -1,4 +1,5 @@
-// The calls that Sepiola's own librados and the client of Ceph's protocol have in common. A workload that keeps to them runs on either.
+// The interface that Sepiola's own librados and the client of Ceph's protocol have in common. A workload that uses only this interface runs
+// on both.
 import { pb } from '../../../proto/mod.ts'
 import { globalIdOf } from '../../../src/base/mod.ts'
 import type { SnapContext } from '../../../src/librados/mod.ts'
@@ -57,7 +58,7 @@ export interface AnyRados {
   close(): Promise<void>
 }
 
-/** A client, as either protocol names it. */
+/** The identity of a client in either protocol. */
 type Known = { readonly globalId: number } | { readonly client?: string; readonly addr: string }
 export const globalIdOfEither = (who: Known): number =>
   'globalId' in who ? who.globalId : globalIdOf(who.client ?? 'client.admin', Number(who.addr.split('/').at(-1)))

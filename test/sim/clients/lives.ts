@@ -1,11 +1,11 @@
-// Clients of a role that outlives them: when the process of one ends, by a fault or by itself, another life begins a little later.
+// Client roles that outlive their processes. When a client's process exits or is killed, a new incarnation starts shortly afterwards.
 
 import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { isCode } from '../../../src/librados/mod.ts'
 import { connectEither } from './ceph-clients.ts'
 import type { AnyIo, AnyRados } from './either.ts'
 
-/** One life of a client process. */
+/** One incarnation of a client process. */
 export interface Life {
   readonly process: string
   over: boolean
@@ -50,10 +50,10 @@ export class Lives {
       const rados = await connectEither(this.#cluster, process)
       await role(life, rados, await rados.openPool(this.#cluster.pool?.name ?? ''))
       await rados.close()
-      if (!life.over) this.#cluster.kill(process) // and another life begins
+      if (!life.over) this.#cluster.kill(process) // which starts the next incarnation
     }
     run().catch((error) => {
-      // No copy could be read: whoever is told so begins again.
+      // No replica could be read, so the client restarts.
       if (!life.over && this.#cluster.mayFailReads && isCode(error, 'EIO')) return this.#cluster.kill(process)
       if (!life.over) this.#cluster.violation(`${process} failed: ${(error as Error).stack ?? error}`)
       this.running.delete(process)

@@ -1,5 +1,6 @@
-// Clients that count in one file, each step under an exclusive lock on it. They end while others wait, by themselves or killed, and others take their places; the
-// connections of those that live break now and then, and cost them nothing. Two that believed they held the lock would both get to the same number.
+// Clients that increment a counter in one file, each time under an exclusive lock. They exit or are killed while others wait, and are
+// replaced. Their connections break at random, which must not cost them the lock. Two clients that both believed they held the lock would
+// reach the same number.
 import { Buffer } from 'node:buffer'
 import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import type { FileSystem } from '../../../src/cephfs/mod.ts'
@@ -16,7 +17,7 @@ const BREAK_MS_MAX = 1500
 export class Lockers {
   readonly #cluster: SimCluster
   readonly #mount: (process: string) => Promise<FileSystem>
-  /** By whom a number was reached, and synced. */
+  /** The process that reached and synced each number. */
   readonly #reached = new Map<number, string>()
   #over = false
   ends = 0
@@ -29,7 +30,7 @@ export class Lockers {
     return this.#reached.size
   }
 
-  /** Lives one after the other, until `isOver`. */
+  /** Keeps restarting the clients until `isOver` returns true. */
   async run(isOver: () => boolean): Promise<void> {
     await Promise.all(Array.from({ length: LOCKERS }, (_, n) => this.#lives(n, isOver)))
     this.#over = true
@@ -72,11 +73,11 @@ export class Lockers {
     }
   }
 
-  /** What was reached and synced is there. */
+  /** Checks that the file holds at least the highest number that was synced. */
   async verify(fs: FileSystem): Promise<void> {
     if (this.#reached.size === 0) return
     const last = Number(await fs.readFile(PATH, 'utf8'))
     const most = Math.max(...this.#reached.keys())
-    if (last < most) throw new Error(`${PATH} says ${last}, and ${this.#reached.get(most)} had counted to ${most}`)
+    if (last < most) throw new Error(`${PATH} holds ${last}, but ${this.#reached.get(most)} had counted to ${most}`)
   }
 }

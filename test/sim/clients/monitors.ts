@@ -1,5 +1,5 @@
-// Clients that change something at the monitors and ask for it: what one has been told is done, nobody is told is not, whichever monitor he asks,
-// cut off or not. What they change is the newest snapshot of a pool: a command that is carried out twice leaves it true that it only grows.
+// Clients that check the monitors for stale reads. Once a change is acknowledged, no monitor may return an older state, even if it is
+// partitioned. The value that they change is a pool's snapshot sequence number, which only increases even if a command is executed twice.
 
 import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import type { SimRandom } from '../../../src/env/sim/mod.ts'
@@ -18,7 +18,7 @@ interface Dumped {
 
 export class Monitors extends Companion {
   readonly #pauseMsMax: number
-  /** Of what has been acknowledged, or seen. */
+  /** The newest snapshot id that was acknowledged or read. */
   #newest = 0
   readonly done = { asked: 0, changedAtMonitors: 0 }
 
@@ -55,7 +55,9 @@ export class Monitors extends Companion {
     const seen = pools.find(({ pool_name }) => pool_name === ASKED_POOL)?.snap_seq ?? 0
     this.done.asked++
     if (seen < before)
-      this.cluster.violation(`${process} asked at ${calledMs.toFixed(1)} and was told of snapshot ${seen}, but ${before} was known before`)
+      this.cluster.violation(
+        `stale read: ${process} queried at ${calledMs.toFixed(1)} and got snapshot ${seen}, but ${before} was already known`,
+      )
     this.#newest = Math.max(this.#newest, seen)
   }
 }

@@ -1,4 +1,4 @@
-// Clients that each have objects of their own, and know at any time what those must hold.
+// Clients that each own a set of objects, and so always know what those objects must contain.
 
 import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
@@ -13,7 +13,7 @@ export interface OwnersOptions {
   readonly objects: number
 }
 
-/** They write, read and remove until they are told to stop. What one reads is what it has last written, or a violation. */
+/** The clients write, read and remove until they are stopped. A read that does not return the last write is a violation. */
 export class Owners {
   readonly model = new Map<string, string>()
   readonly counts = { written: 0, removed: 0, read: 0 }
@@ -37,7 +37,7 @@ export class Owners {
     this.#lives++
     for (let n = 0; n < this.#options.clients; n++) {
       const owner = `client.lost${n}`
-      // A client that has closed is gone: the next one of its name is another.
+      // A closed client cannot be reused, so each restart gets a new process name.
       const client = this.#lives === 1 ? owner : `${owner}/${this.#lives}`
       this.#cluster.clients.push(client)
       this.running++

@@ -1,6 +1,6 @@
-// Clients of Ceph's protocol that append numbered records to objects of their own without waiting for answers, as librbd and journals write.
-// However often they are sent, the appends to an object are answered in their order, and each is in it once, in that order. Some go to a pool
-// whose quota is used up again and again: they wait, and do not fail.
+// Clients of Ceph's protocol that append numbered records to their own objects without waiting for replies, as librbd and journals do.
+// However often the appends are resent, they must be acknowledged in order, and applied in order exactly once. Some go to a pool whose
+// quota is exceeded repeatedly, where they must block instead of failing.
 
 import type { FaultContext } from '../../../cluster/simulation/faults/context.ts'
 import { fromUtf8, utf8 } from '../../../src/base/mod.ts'
@@ -24,7 +24,7 @@ interface Journal {
   sent: number
   answered: number
   version: number
-  /** Answered with EIO by a disk that may fail: each may be there or not. */
+  /** The appends that failed with EIO on a faulty disk. Each may or may not have been applied. */
   readonly failed: Set<number>
 }
 
@@ -54,7 +54,7 @@ export class Pipelines extends Companion {
     }
     void this.#liftAgain()
   }
-  /** A quota that has waited at a monitor without quorum may take effect after healing has lifted it. */
+  /** A quota command that was queued at a monitor without quorum may take effect after healing has lifted the quota. */
   async #liftAgain(): Promise<void> {
     while (this.running.size > 0) {
       await this.cluster.world.sleep(QUOTA_MS_MAX)
@@ -85,8 +85,9 @@ export class Pipelines extends Companion {
     try {
       const { version } = await io.operate(journal.oid, (op) => op.append(utf8(`${number};`)).setXattr('last', String(number)))
       while (journal.failed.has(journal.answered)) journal.answered++
-      if (number !== journal.answered++) throw new Error(`append ${number} is answered before ${journal.answered - 1}`)
-      if (version <= journal.version) throw new Error(`append ${number} has version ${version}, the one before it ${journal.version}`)
+      if (number !== journal.answered++) throw new Error(`append ${number} was acknowledged before append ${journal.answered - 1}`)
+      if (version <= journal.version)
+        throw new Error(`append ${number} has version ${version}, but the previous append has ${journal.version}`)
       journal.version = version
       this.done.pipelined++
     } catch (error) {
@@ -94,12 +95,14 @@ export class Pipelines extends Companion {
       throw error
     }
   }
-  /** Its guard holds only after the next append. Sent again once that is done, it must fail as it did the first time. */
+  /**
+   * Sends a write whose guard holds only after the next append. If it is resent after that append, it must fail as it did the first time.
+   */
   async #tooEarly(io: AnyIo, { oid, sent }: Journal): Promise<void> {
     try {
       await io.operate(oid, (op) => op.cmpXattr('last', 'eq', String(sent)).setXattr('early', 'yes'))
-      // An operation that ended with EIO is in no log.
-      if (!this.cluster.mayFailReads) throw new Error(`a write that was sent before append ${sent} has run behind it`)
+      // An operation that failed with EIO is not in any log.
+      if (!this.cluster.mayFailReads) throw new Error(`a write that was sent before append ${sent} was executed after it`)
     } catch (error) {
       if (!isCode(error, 'ECANCELED', 'ENOENT')) throw error
     }
@@ -109,12 +112,12 @@ export class Pipelines extends Companion {
     let next = 0
     for (const number of text.split(';').slice(0, -1).map(Number)) {
       while (next < number && failed.has(next)) next++
-      // The answer to an append that failed may have been lost.
+      // The reply to a failed append may have been lost.
       const hole = number > next && next >= answered && this.cluster.mayFailReads
-      if (number !== next && !hole) return this.cluster.violation(`${oid} has append ${number} in the place of ${next}: ${text}`)
+      if (number !== next && !hole) return this.cluster.violation(`${oid} has append ${number} where ${next} was expected: ${text}`)
       next = number + 1
     }
-    if (next < answered) this.cluster.violation(`${oid} has ${next} appends, and ${answered} were answered`)
+    if (next < answered) this.cluster.violation(`${oid} has ${next} appends, but ${answered} were acknowledged`)
   }
 
   override async check(io: AnyIo, rados: AnyRados): Promise<void> {

@@ -1,5 +1,5 @@
-// A client that makes pools, fills them, lists them, and removes them under everybody's load. What is in a pool is as it was written until the
-// pool goes; whoever asks of one that is gone is told so.
+// A client that creates, fills, lists and deletes pools while the cluster is under load. A pool's objects must read back as written until
+// the pool is deleted. A write that races with the deletion must succeed or fail with ENOENT.
 import { fromUtf8, utf8 } from '../../../src/base/mod.ts'
 import { isCode } from '../../../src/librados/mod.ts'
 import { Companion } from './companion.ts'
@@ -18,7 +18,7 @@ export class Pools extends Companion {
 
   async #makeAndRemove(life: Life, rados: AnyRados): Promise<void> {
     while (!this.lives.ends(life)) {
-      // Those of an earlier life too.
+      // This includes the pools that an earlier incarnation left.
       for (const { name } of rados.listPools()) if (name.startsWith('brief-')) await this.#remove(rados, name)
       await this.cluster.world.sleep(this.random.float() * 1000)
       if (this.lives.ends(life)) return
@@ -51,17 +51,17 @@ export class Pools extends Companion {
       listed.push(`${namespace}/${oid}`)
     this.done.listings++
     const expected = [...written.keys()].sort().join()
-    if (listed.sort().join() !== expected) this.cluster.violation(`${name} lists ${listed.join()}, it has ${expected}`)
+    if (listed.sort().join() !== expected) this.cluster.violation(`pool ${name} lists ${listed.join()}, but should contain ${expected}`)
     for (const [key, text] of written) {
       const [namespace, oid] = key.split('/') as [string, string]
       const read = fromUtf8(await io.withNamespace(namespace).read(oid))
-      if (read !== text) this.cluster.violation(`${name} ${key} reads ${read.slice(0, 50)}, it was written as ${text.slice(0, 50)}`)
+      if (read !== text) this.cluster.violation(`${name} ${key} reads ${read.slice(0, 50)}, but was written as ${text.slice(0, 50)}`)
     }
   }
   async #remove(rados: AnyRados, name: string): Promise<void> {
     const io = await rados.openPool(name)
     const late = this.random.chance(0.5) ? io.writeFull('late', utf8(name)) : undefined
-    // Either it was written before the pool went, or the pool was gone.
+    // The write either precedes the deletion of the pool or fails with ENOENT.
     late?.catch((error) => isCode(error, 'ENOENT') || this.cluster.violation(`a write into the removed ${name} failed: ${error}`))
     await rados.deletePool(name)
     await late?.catch(() => {})

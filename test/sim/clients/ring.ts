@@ -1,6 +1,9 @@
-// A ring of objects, each naming the next, whose links clients swap all the time (after FoundationDB's Cycle workload). A swap touches three objects
-// in as many PGs: it is first written down, under a version guard, in one object that orders them all; then its links are set, each guarded by the
-// swap's number, by whoever comes by; then it is struck off. A stale read, a lost or a doubled write breaks the ring in two.
+// A ring of objects, each pointing to the next, whose links clients keep swapping (after FoundationDB's Cycle workload). A swap changes
+// three objects, which may be in different PGs. It has three steps:
+// 1. The swap is recorded, under a version guard, in a single object that serialises all swaps.
+// 2. Any client sets its links, each guarded by the swap's number.
+// 3. The swap is marked as done.
+// A stale read, a lost write or a duplicated write splits the ring in two.
 import { fromUtf8, utf8 } from '../../../src/base/mod.ts'
 import { isCode } from '../../../src/librados/mod.ts'
 import { Companion } from './companion.ts'
@@ -12,7 +15,7 @@ const CLIENTS = 3
 const PAUSE_MS_MAX = 500
 const SWAP = 'ring-swap'
 const nameOf = (i: number): string => `ring-${i}`
-/** Compares as bytes. */
+/** Zero-padded, so that byte order is numeric order. */
 const numbered = (n: number): string => String(n).padStart(12, '0')
 
 interface Swap {
@@ -50,7 +53,7 @@ export class Ring extends Companion {
 
   async #finish(io: AnyIo, swap: Swap, version: number): Promise<void> {
     for (const [from, to] of swap.links) {
-      // Done already: another client, or an earlier life of this one.
+      // The guard fails if another client, or an earlier incarnation of this one, has already set the link.
       await guarded(
         io.operate(nameOf(from), (op) =>
           op
@@ -65,7 +68,7 @@ export class Ring extends Companion {
     )
     if (struck) this.done.swaps++
   }
-  /** From a through b and c to d: c comes before b. */
+  /** Records a swap that turns a, b, c, d into a, c, b, d. */
   async #begin(io: AnyIo, swap: Swap, version: number): Promise<void> {
     const links = await readLinks(io)
     const a = this.random.below(SIZE)
@@ -82,7 +85,7 @@ export class Ring extends Companion {
       done: false,
     }
     const begun = await guarded(io.operate(SWAP, (op) => op.assertVersion(version).writeFull(utf8(JSON.stringify(next)))))
-    // No swap was under way from the reading of its record until now.
+    // The guard held, so no swap was in progress while the links were read.
     if (begun) this.#check(links, `before swap ${next.n}`)
   }
   #check(links: readonly number[], when: string): void {
@@ -99,7 +102,7 @@ export class Ring extends Companion {
 
   override async check(io: AnyIo): Promise<void> {
     const { swap, version } = await readSwap(io).catch((error) => {
-      // No client came as far as making it.
+      // No client got as far as creating the ring.
       if (isCode(error, 'ENOENT')) return { swap: undefined, version: 0 }
       throw error
     })
@@ -117,7 +120,7 @@ const readLinks = (io: AnyIo): Promise<number[]> =>
   Promise.all(Array.from({ length: SIZE }, async (_, i) => Number(fromUtf8(await io.read(nameOf(i))))))
 const made = (call: Promise<unknown>): Promise<unknown> =>
   call.catch((error) => (isCode(error, 'EEXIST') ? undefined : Promise.reject(error)))
-/** Whether it was done: the guards held. */
+/** Resolves with true if the guards held and the operation was applied. */
 const guarded = (call: Promise<unknown>): Promise<boolean> =>
   call.then(
     () => true,

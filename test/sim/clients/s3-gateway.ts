@@ -1,4 +1,4 @@
-// A simulated S3 gateway: the store that a real one has, without HTTP, at work on keys that it shares with others.
+// A simulated S3 gateway: the store of a real gateway, without HTTP. It works on keys that it shares with other gateways.
 import type { SimRandom } from '../../../src/env/sim/mod.ts'
 import { collectEarly } from '../../../src/rgw/bucket/gc-early.ts'
 import type { Bucket } from '../../../src/rgw/bucket/layout.ts'
@@ -11,7 +11,7 @@ import type { Store } from '../../../src/rgw/store.ts'
 import { dataOf, EXPIRING_BYTES, etagOf, type KnownVersion, type S3Ledger, type Write } from './s3-ledger.ts'
 
 export const [PLAIN, KEPT] = ['plain', 'kept']
-/** Rules remove old versions below `old/`. */
+/** Lifecycle rules remove the noncurrent versions under `old/`. */
 export const KEYS = ['a', 'b', 'old/a', 'old/b']
 export const STRIPE_BYTES = 64 << 10
 export const COLD = 'STANDARD_IA'
@@ -19,7 +19,7 @@ const SIZES = [EXPIRING_BYTES / 2, 500, 500, 3000, STRIPE_BYTES + 500]
 const CRYPT = { key: Buffer.alloc(32, 7), record: { mode: 'SSE-C' } }
 const WEEK_MS = 7 * 86_400_000
 
-/** Undefined: there is no such object, or version. */
+/** Resolves with undefined if the object or version does not exist. */
 export async function readData(store: Store, bucket: Bucket, key: string, versionId?: string): Promise<Buffer | undefined> {
   try {
     const opened = await store.objects.open(bucket, key, { offset: 0, length: undefined }, undefined, versionId)
@@ -46,7 +46,7 @@ export class SimGateway {
     this.#random = random
   }
 
-  /** One request of a client. */
+  /** Performs one random client request. */
   async request(): Promise<void> {
     const key = this.#random.pick(KEYS)
     const recent = this.#ledger.versions.slice(-8)
@@ -56,7 +56,7 @@ export class SimGateway {
     this.#ledger.count('requests')
   }
 
-  /** Lifecycle rules as they would stand next week, or the collector without its grace. */
+  /** Runs the lifecycle rules as of next week, or the garbage collector without its grace period. */
   async chore(): Promise<void> {
     const { context, gc, lifecycle, buckets } = this.#store
     if (this.#random.chance(0.3)) return this.#ledger.count('collected', (await collectEarly(context, gc)).removed)

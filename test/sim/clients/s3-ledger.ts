@@ -1,10 +1,11 @@
-// The ledger of a simulated run of S3: what gateways have acknowledged, and what may therefore be found. Each write has a number, which is its ETag and its data.
+// The ledger of a simulated S3 run. It records what the gateways have acknowledged, and so which results a read may return. Each write has
+// a serial number, from which its ETag and its data are derived.
 
 export interface Write {
   readonly serial: number
-  /** Undefined: a DELETE. */
+  /** Undefined for a DELETE. */
   readonly size: number | undefined
-  /** By the ledger's own count; a write that was never answered may still happen at any time. */
+  /** In the ledger's logical time. A write that got no reply may still take effect at any later time. */
   readonly begun: number
   ended: number
 }
@@ -12,13 +13,13 @@ export interface KnownVersion {
   readonly key: string
   readonly id: string
   readonly write: Write
-  /** A legal hold was acknowledged; none is ever lifted. */
+  /** A legal hold was acknowledged. Holds are never lifted. */
   held: boolean
-  /** `doubted`: a client or a rule may have removed it. */
+  /** `doubted` means that a client or a lifecycle rule may have removed the version. */
   state: 'there' | 'doubted' | 'gone'
 }
 
-/** Rules expire objects of the bucket without versions that are smaller. */
+/** Lifecycle rules expire the objects of the unversioned bucket that are smaller than this. */
 export const EXPIRING_BYTES = 100
 
 export const dataOf = ({ serial, size = 0 }: Write): Buffer => Buffer.alloc(size, `${serial};`)
@@ -27,11 +28,11 @@ export const etagOf = ({ serial }: Write): string => serial.toString(16).padStar
 export class S3Ledger {
   readonly versions: KnownVersion[] = []
   readonly counts: Record<string, number> = {}
-  /** By key, of the bucket without versions. */
+  /** The writes to the unversioned bucket, by key. */
   readonly #writes = new Map<string, Write[]>()
-  /** ETags of acknowledged events, for each key and gateway in their order. */
+  /** The ETags of acknowledged events, in order, for each key and gateway. */
   readonly #announced = new Map<string, string[]>()
-  /** When each first arrived. */
+  /** The time at which each event first arrived. */
   readonly #arrived = new Map<string, number>()
   #ticks = 0
 
@@ -42,7 +43,7 @@ export class S3Ledger {
     this.counts[what] = (this.counts[what] ?? 0) + by
   }
 
-  /** @param key of the bucket without versions; undefined: it makes a version. */
+  /** Records the start of a write. @param key the key in the unversioned bucket, or undefined for a write that creates a version. */
   begin(size: number | undefined, key?: string): Write {
     const serial = this.tick()
     const write = { serial, size, begun: serial, ended: Number.POSITIVE_INFINITY }
@@ -50,7 +51,9 @@ export class S3Ledger {
     return write
   }
 
-  /** @throws Error unless a read that began at `begun` may find this: a write that no acknowledged one came wholly after. */
+  /**
+   * Checks that a read that began at `begun` returned a write that no acknowledged write had superseded by then. @throws Error otherwise.
+   */
   checkRead(key: string, begun: number, found: Buffer | undefined): void {
     const writes = this.#writes.get(key) ?? []
     const floor = Math.max(0, ...writes.filter(({ ended }) => ended < begun).map((write) => write.begun))
@@ -58,13 +61,14 @@ export class S3Ledger {
     const isRight = found
       ? possible.some((write) => write.size !== undefined && dataOf(write).equals(found))
       : floor === 0 || possible.some(({ size = 0 }) => size < EXPIRING_BYTES)
-    if (!isRight) throw new Error(`${key} has ${found?.subarray(0, 12) ?? 'nothing'}, and may have ${JSON.stringify(possible)}`)
+    if (!isRight)
+      throw new Error(`${key} reads as ${found?.subarray(0, 12) ?? 'nothing'}, but the possible writes are ${JSON.stringify(possible)}`)
   }
 
-  /** @param before its state when the read began. @throws Error. */
+  /** Checks the result of reading a version. @param before its state when the read began. @throws Error if the result is impossible. */
   checkVersion(version: KnownVersion, before: Pick<KnownVersion, 'state' | 'held'>, found: Buffer | undefined): void {
     const isRight = found ? before.state !== 'gone' && found.equals(dataOf(version.write)) : version.state !== 'there' && !before.held
-    if (!isRight) throw new Error(`${JSON.stringify(version)} has ${found?.subarray(0, 12) ?? 'nothing'}`)
+    if (!isRight) throw new Error(`version ${JSON.stringify(version)} reads as ${found?.subarray(0, 12) ?? 'nothing'}`)
   }
 
   announced(stream: string, etag: string): void {
@@ -76,7 +80,7 @@ export class S3Ledger {
   get hasAllEvents(): boolean {
     return [...this.#announced.values()].flat().every((etag) => this.#arrived.has(etag))
   }
-  /** @throws Error. */
+  /** @throws Error if the events of a key and gateway arrived out of order. */
   checkEventOrder(): void {
     for (const [stream, etags] of this.#announced) {
       const times = etags.map((etag) => this.#arrived.get(etag) ?? 0)

@@ -1,4 +1,4 @@
-// Clients that read and change a few objects at random and write down what they called, when, and what they were told.
+// The main workload: clients that read and modify a few objects at random, and record each call with its times and its result.
 
 import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import type { SimRandom } from '../../../src/env/sim/mod.ts'
@@ -10,23 +10,23 @@ import { type AnyIo, speaksCeph } from './either.ts'
 export const POOL = 'data'
 const SNAPSHOT_CHANCE = 0.06
 const SNAPSHOTS_MAX = 6
-/** Of one object: each of unknown outcome makes its history harder to decide. */
+/** The maximum number of timed-out writes per object. Each unknown outcome makes the history more expensive to check. */
 const GIVEN_UP_MAX = 6
 
-/** Clients give half of their writes up after so long, about. */
+/** Clients put a timeout of up to about `ms` on half of their writes. */
 interface Patience {
   readonly random: SimRandom
   readonly ms: number
 }
-/** Each kind of choice is drawn from a stream of its own, so that one more leaves the others as they were. */
+/** Each kind of choice has its own random stream, so that adding a kind does not change the others. */
 export interface Habits {
-  /** Absent: nobody takes snapshots. */
+  /** If absent, clients take no snapshots. */
   readonly snapRandom?: SimRandom | undefined
-  /** Operations of every kind, not of the first alone. */
+  /** If present, clients use every kind of operation, not only the basic kinds. */
   readonly moreRandom?: SimRandom | undefined
-  /** Absent: whoever asks waits until there is an answer. */
+  /** If absent, clients wait for every reply without a timeout. */
   readonly patience?: Patience | undefined
-  /** Whether objects may have one. */
+  /** Whether objects may have an omap. */
   readonly omap: boolean
 }
 
@@ -36,27 +36,27 @@ export class Workload {
   readonly #random: SimRandom
   readonly #objects: readonly string[]
   readonly #omap: boolean
-  /** Operations called and not answered. */
+  /** The operations in flight, by process. */
   readonly #pending = new Map<string, { client: string; oid: string; input: Input; call: number }[]>()
-  /** Clients not yet done. */
+  /** The clients that have not finished. */
   readonly running = new Set<string>()
   #token = 0
   #stopped = false
   readonly #givenUp = new Map<string, number>()
   done = 0
-  /** What was answered, by kind. */
+  /** The number of recorded operations, by kind. */
   readonly counts: Record<string, number> = {}
   readonly #snapRandom: SimRandom | undefined
   readonly #moreRandom: SimRandom | undefined
   readonly #patience: Patience | undefined
-  /** Snapshots that exist for all that the clients know, newest first. */
+  /** The snapshots that exist as far as the clients know, newest first. */
   #snaps: number[] = []
   #snapSeq = 0
-  /** What clients wrote under at some time: they do so still, now and then. */
+  /** Earlier snap contexts. Clients occasionally write under one of these stale contexts. */
   readonly #contexts: SnapContext[] = []
-  /** Somebody has begun to remove them. */
+  /** The snapshots whose removal has been requested. */
   readonly removedSnaps = new Set<number>()
-  /** The monitors have said that they are removed. */
+  /** The snapshots whose removal the monitors have confirmed. */
   readonly gone = new Set<number>()
   snapshots = 0
 
@@ -72,7 +72,7 @@ export class Workload {
     cluster.world.onDeath((process) => this.#died(process))
   }
 
-  /** A client's life until `stop`: `depth` lanes of one operation after another, with pauses between. */
+  /** Starts a client that runs until `stop`. It has `depth` concurrent loops, which pause between operations. */
   client(process: string, pauseMsMax: number, depth: number): void {
     this.#live(
       process,
@@ -80,7 +80,7 @@ export class Workload {
       Array.from({ length: depth }, () => undefined),
     )
   }
-  /** A client that only reads, each object for itself: where one object has to wait, it goes on reading the others. */
+  /** Starts a read-only client with one loop per object, so that a blocked object does not stop the reads of the others. */
   reader(process: string, pauseMsMax: number): void {
     this.#live(process, pauseMsMax, this.#objects)
   }
@@ -111,7 +111,7 @@ export class Workload {
     })
   }
 
-  /** What was called is still answered; nothing new is. */
+  /** Stops issuing operations. Those in flight still complete. */
   stop(): void {
     this.#stopped = true
   }
@@ -129,7 +129,7 @@ export class Workload {
     mine.push(pending)
     const timeoutMs = input.kind === 'write' ? this.#limitMs(oid) : undefined
     const output = await perform(io, oid, input, timeoutMs ? { timeoutMs } : {}).catch((error: unknown) => {
-      // No copy could be read: a read says nothing, and what became of a write is not known.
+      // No replica could be read. A failed read is not recorded, and the outcome of a failed write is unknown.
       if (this.cluster.mayFailReads && isCode(error, 'EIO')) return undefined
       if (timeoutMs && isCode(error, 'ETIMEDOUT')) {
         this.#givenUp.set(oid, (this.#givenUp.get(oid) ?? 0) + 1)
@@ -141,19 +141,19 @@ export class Workload {
     if (output || input.kind === 'write') this.#note(pending, output)
     if (output && 'version' in output) this.cluster.acknowledged()
   }
-  /** After how long a client gives this operation up: what it ordered is not sent again, and may have happened or not. */
+  /** Draws the timeout of a write. A write that times out is not resent, and may or may not have been applied. */
   #limitMs(oid: string): number | undefined {
     if (!this.#patience || (this.#givenUp.get(oid) ?? 0) >= GIVEN_UP_MAX) return undefined
     const { random, ms } = this.#patience
     return random.chance(0.5) ? 50 + random.float() * ms : undefined
   }
-  /** Makes a snapshot, or removes one. */
+  /** Creates or removes a snapshot. */
   async #snapshot(io: AnyIo): Promise<void> {
     const random = this.#snapRandom as SimRandom
     try {
       if (this.#snaps.length < SNAPSHOTS_MAX && random.chance(0.6)) {
         const snap = await io.createSelfManagedSnap({ timeoutMs: 0 })
-        if (snap <= 0) this.cluster.violation(`snapshot ${snap} was made`)
+        if (snap <= 0) this.cluster.violation(`a new snapshot has the invalid id ${snap}`)
         this.#snaps = [...this.#snaps, snap].sort((a, b) => b - a)
         this.#snapSeq = Math.max(this.#snapSeq, snap)
         this.#contexts.push({ seq: this.#snapSeq, snaps: this.#snaps })
@@ -167,11 +167,11 @@ export class Workload {
         this.gone.add(snap)
       }
     } catch (error) {
-      // Whether it was done is not known, and need not be: a number is used by who was told of it, and a removed one by nobody.
+      // The unknown outcome does not matter: clients use only the ids that they were given, and never an id whose removal was requested.
       if (!(error instanceof RadosError) || error.code !== 'ETIMEDOUT') throw error
     }
   }
-  /** The same operation where there are snapshots: read at one, or written under them. */
+  /** Adapts an operation to the snapshots: a read may target a snapshot, and a write gets a snap context. */
   #atSnapshots(io: AnyIo, input: Input): Input {
     const random = this.#snapRandom
     if (!random || this.#snapSeq === 0) return input
@@ -179,12 +179,12 @@ export class Workload {
     const context = random.chance(0.9) ? { seq: this.#snapSeq, snaps: this.#snaps } : random.pick([NO_SNAPS, ...this.#contexts])
     if (this.#snaps.length === 0 || !random.chance(0.1)) return { ...input, context }
     const rollback: Step = { op: 'rollback', snap: random.pick(this.#snaps) }
-    // Ceph refuses a rollback behind a write.
+    // Ceph refuses a rollback that follows a write in the same operation.
     const behind = speaksCeph(io) ? [] : [[...input.steps, rollback]]
     return { ...input, context, steps: random.pick([[rollback], [rollback, ...input.steps], ...behind]) }
   }
 
-  /** Everything as it is at the end, by one read each. */
+  /** Reads the final state of every object, at the head and at each snapshot. */
   async readAll(process: string, io: AnyIo): Promise<void> {
     for (const oid of this.#objects) {
       const call = this.cluster.world.nowMs
@@ -202,7 +202,7 @@ export class Workload {
     }
     this.histories.get(oid)?.push({ client, input, output, call, return: this.cluster.world.nowMs })
   }
-  /** What a dead client had called may or may not happen. */
+  /** The pending writes of a dead client may or may not take effect. */
   #died(process: string): void {
     for (const pending of this.#pending.get(process) ?? []) if (pending.input.kind === 'write') this.#note(pending, undefined)
     this.#pending.delete(process)
@@ -232,7 +232,7 @@ export class Workload {
 /** addNumber keeps its number in the omap. */
 const needsOmap = ({ op }: Step): boolean => op.startsWith('omap') || op === 'addNumber'
 
-/** Kinds of writes, by weight. Every value carries a token of its own. */
+/** The basic kinds of writes, with their weights. Every value carries a unique token. */
 const writes: readonly (readonly [weight: number, make: (random: SimRandom, token: string, name: string) => Step[]])[] = [
   [12, (random, token) => [{ op: 'writeFull', data: token.repeat(1 + random.below(4)) }]],
   [8, (random, token) => [{ op: 'write', data: token, offset: random.below(24) }]],
@@ -263,12 +263,12 @@ const writes: readonly (readonly [weight: number, make: (random: SimRandom, toke
       { op: 'append', data: token },
     ],
   ],
-  // Bytes enough for several blocks: what is torn or lost of them shows.
+  // These writes span several blocks, so that torn or lost blocks are detected.
   [3, (random, token) => [{ op: 'writeFull', data: token.repeat(300 + random.below(3000)) }]],
   [2, (random, token) => [{ op: 'write', data: token.repeat(300 + random.below(3000)), offset: random.below(20_000) }]],
   [1, (random, token) => [{ op: 'writeFull', data: token.repeat(20_000 + random.below(20_000)) }]],
 ]
-/** The other kinds. */
+/** The additional kinds of writes (`moreRandom`). */
 const moreWrites: readonly ((random: SimRandom, token: string, name: string) => Step[])[] = [
   (random, token) => [{ op: 'writeSame', data: token, offset: random.below(40), times: 1 + random.below(4) }],
   (random, token) => [{ op: 'writeSame', data: token, offset: random.below(9000), times: 1000 + random.below(1000) }],
@@ -299,7 +299,7 @@ const moreWrites: readonly ((random: SimRandom, token: string, name: string) => 
     { op: 'append', data: token },
   ],
   (random, token) => [{ op: 'create' }, { op: 'truncate', size: random.below(9000) }, { op: 'append', data: token }],
-  // Many keys: recovery takes several pieces.
+  // With many keys, recovery needs several pieces.
   (random, token) =>
     Array.from({ length: 3 + random.below(12) }, (_, i): Step => ({ op: 'omapSet', key: `k${i}`, value: token.repeat(40) })),
   (random) => [{ op: 'assertExists' }, { op: 'zero', offset: random.below(20_000), length: 1 + random.below(20_000) }],

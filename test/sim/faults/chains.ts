@@ -1,4 +1,4 @@
-// Chains of failures that chance seldom makes, each link at the time that it takes.
+// Scripted sequences of failures that random faults rarely produce. Each step is timed to hit the state that it needs.
 
 import { type Fault, idOf, markDown } from '../../../cluster/simulation/faults/context.ts'
 import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
@@ -12,14 +12,14 @@ function down(cluster: SimCluster, osd: string): void {
   cluster.kill(osd)
   markDown(cluster, osd)
 }
-/** Or until it has taken too long: other faults may be in the way. */
+/** Waits for a condition, with a timeout because other faults may prevent it. */
 async function until(cluster: SimCluster, isSo: () => boolean, pollMs = POLL_MS): Promise<void> {
   for (let waited = 0; waited < PATIENCE_MS && !isSo(); waited += pollMs) await cluster.world.sleep(pollMs)
 }
 
 /**
- * One OSD writes alone; the others hear of it and get nothing, for it dies. Before it returns, its place goes to an OSD that never had the PG:
- * what nobody at hand has is not gone.
+ * One OSD accepts writes alone. The others receive its log but not the objects, because it crashes. Before it returns, the PG moves to an
+ * OSD that never had it. The objects that no running OSD has must not be treated as deleted.
  */
 const hearsay: Fault = async ({ cluster, random, sleep, busy }) => {
   const { pool } = cluster
@@ -46,7 +46,8 @@ const hearsay: Fault = async ({ cluster, random, sleep, busy }) => {
 }
 
 /**
- * An OSD orders writes that reach nobody, begins to lead another interval of which nobody hears, and is gone. Others go on; then it comes back.
+ * A primary orders writes that reach no replica, starts activating another interval that no replica learns of, and crashes. The other OSDs
+ * continue without it, and then it returns.
  */
 const falseStart: Fault = async ({ cluster, random, sleep, busy }) => {
   const { pool } = cluster

@@ -1,4 +1,4 @@
-// Every kind of fault by its name, as plans draw them.
+// The table of fault kinds, by the names that plans use.
 
 import type { Fault } from '../../../cluster/simulation/faults/context.ts'
 import {
@@ -28,7 +28,7 @@ import { monitorFaults } from './monitors.ts'
 import { moved } from './moves.ts'
 import { halfDone, succession } from './take-overs.ts'
 
-/** One stream of randomness chooses among all of these: a new kind here would change every seed. */
+/** One random stream chooses among all of these, so adding a kind here would change every seed. */
 export const drawnTogether: Readonly<Record<string, Fault>> = {
   crash: crash(true),
   'kill -9': crash(false),
@@ -52,7 +52,7 @@ export const drawnTogether: Readonly<Record<string, Fault>> = {
   clientCrash,
 }
 
-/** Each is drawn by a stream of its own: a new kind changes only the seeds that draw it. */
+/** Each of these has its own random stream, so adding a kind changes only the seeds that draw it. */
 export const drawnSingly: Readonly<Record<string, Fault>> = {
   clocks,
   swizzle,

@@ -1,8 +1,8 @@
-// Maps that administrators change while a cluster works: OSDs out and in, flags that hold it still, weights and places in CRUSH, members and primaries
-// named by hand.
+// Map changes that administrators make on a running cluster: OSDs marked out and in, cluster flags, CRUSH weights and locations, and
+// manually set acting sets and primaries.
 import type { Fault } from '../../../cluster/simulation/faults/context.ts'
 
-/** A flag of the map, or of one OSD, for a while. */
+/** Sets a cluster flag or a per-OSD flag for a while. */
 export const flags: Fault = async ({ cluster, random, sleep }) => {
   const osd = String(random.pick(cluster.osdIds))
   const ofMap = [
@@ -31,7 +31,7 @@ export const flags: Fault = async ({ cluster, random, sleep }) => {
         { prefix: `osd add-${flag}`, ids: [osd] },
         { prefix: `osd rm-${flag}`, ids: [osd] },
       ]
-  // A command may be lost with the monitor that had it: healing takes the flag back once more.
+  // A command can be lost with the monitor that received it, so healing unsets the flag again.
   cluster.undo.push(off)
   cluster.command(on)
   await sleep(random.float() * 4000)
@@ -48,7 +48,10 @@ export const standstill: Fault = async ({ cluster, random, sleep }) => {
   cluster.command(off)
 }
 
-/** pg_temp and primary_temp, as a developer sets them; members in another order, or fewer of them. Nobody has to take them back. */
+/**
+ * Sets pg_temp or primary_temp as a developer would, with a reordered or smaller acting set. The cluster must converge even if they are not
+ * removed.
+ */
 export const temps: Fault = async ({ cluster, random, sleep }) => {
   const { pool } = cluster
   if (!pool) return
@@ -62,7 +65,9 @@ export const temps: Fault = async ({ cluster, random, sleep }) => {
     for (const prefix of ['osd pg-temp', 'osd primary-temp']) cluster.command({ prefix, pgid, id: prefix === 'osd pg-temp' ? [] : '-1' })
 }
 
-/** Data moves: weights, places, exceptions to the rules, who leads, and how straws are drawn. Undone once all is healed. */
+/**
+ * Moves data by changing CRUSH weights, locations, tunables, upmap entries, primary affinity or the pool's size. Healing undoes the change.
+ */
 export const crush: Fault = async (context) => {
   const { cluster, random, sleep } = context
   const { pool } = cluster
@@ -94,7 +99,7 @@ export const crush: Fault = async (context) => {
       [{ prefix: 'osd crush tunables', profile: random.pick(['hammer', 'firefly', 'bobtail', 'legacy']) }],
       [{ prefix: 'osd crush tunables', profile: 'optimal' }],
     ],
-    // What is cut into shards keeps its size.
+    // The size of an erasure-coded pool cannot change.
     () =>
       pool.erasure
         ? [[], []]

@@ -1,7 +1,7 @@
-// Faults of monitors: leaders that follow one another in haste, are cut off, or believe that they still lead.
+// Monitor faults: leaders that change in quick succession, are partitioned, or wrongly believe that they still lead.
 import { type Fault, NETWORK, withNetwork } from '../../../cluster/simulation/faults/context.ts'
 
-/** A monitor, the leader more often than not, alone with the clients that ask it: it must tell them nothing that is no longer true. */
+/** Isolates a monitor, usually the leader, together with some clients that query it. It must not serve them stale data. */
 const monitorIsland: Fault = (context) =>
   withNetwork(context, async () => {
     const { cluster, random, sleep } = context
@@ -13,7 +13,7 @@ const monitorIsland: Fault = (context) =>
     cluster.world.heal()
   })
 
-/** The leader dies just when somebody has heard of a change, and its place takes a monitor that had not taken part in it. */
+/** Kills the leader as soon as an OSD has seen a change, and starts a monitor that took no part in that change. */
 const leaderRelay: Fault = async ({ cluster, random, sleep, busy }) => {
   const mons = cluster.monNames.map((name) => `mon.${name}`)
   if (mons.some((mon) => busy.has(mon)) || busy.has('links')) return
@@ -40,7 +40,7 @@ const leaderRelay: Fault = async ({ cluster, random, sleep, busy }) => {
   for (const what of [...mons, 'links']) busy.delete(what)
 }
 
-/** A minority of the monitors is gone until all is healed. */
+/** Keeps a minority of the monitors down until healing. */
 const monitorAway: Fault = async ({ cluster, random, busy }) => {
   const mons = cluster.daemons.filter((daemon) => daemon.startsWith('mon.'))
   const away = [...busy].filter((what) => what.startsWith('away ')).length
@@ -52,7 +52,7 @@ const monitorAway: Fault = async ({ cluster, random, busy }) => {
   cluster.kill(mon)
 }
 
-/** A monitor is cut off together with clients that ask it, and the others have a new leader before it can notice: one of them starts again. */
+/** Isolates a monitor with some clients that query it, and restarts another to force an election before the isolated monitor can notice. */
 const hastyElection: Fault = async ({ cluster, random, sleep, busy }) => {
   const mons = cluster.monNames.map((name) => `mon.${name}`)
   if (mons.some((mon) => busy.has(mon)) || busy.has(NETWORK)) return

@@ -1,4 +1,4 @@
-// Moves PGs to OSDs that do not have them, from one epoch to the next.
+// Faults that move PGs, within one epoch, to OSDs that do not have them.
 
 import type { Fault } from '../../../cluster/simulation/faults/context.ts'
 import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
@@ -6,7 +6,7 @@ import type { PgId } from '../../../src/base/mod.ts'
 import type { SimRandom } from '../../../src/env/sim/mod.ts'
 import type { OSDMap } from '../../../src/maps/mod.ts'
 
-/** The newest that any OSD has; one that is new has none yet. */
+/** Returns the newest map that any OSD has. A newly started OSD has none yet. */
 export const newestMap = (cluster: SimCluster): OSDMap | undefined => {
   const daemons = [...cluster.osds.values()].map(({ daemon }) => daemon).filter(({ epoch }) => epoch > 0)
   return daemons.sort((a, b) => b.epoch - a.epoch)[0]?.map
@@ -14,9 +14,9 @@ export const newestMap = (cluster: SimCluster): OSDMap | undefined => {
 
 interface Move {
   readonly pgid: string
-  /** Those that have it now. */
+  /** The current acting set. */
   readonly from: readonly number[]
-  /** As many as the pool has copies: those that lack it first. */
+  /** The new acting set, which prefers OSDs that do not have the PG. */
   readonly to: readonly number[]
 }
 export function moveAway(cluster: SimCluster, random: SimRandom, map: OSDMap, pg: PgId, size: number): Move {
@@ -24,7 +24,7 @@ export function moveAway(cluster: SimCluster, random: SimRandom, map: OSDMap, pg
   const others = random.shuffle(cluster.osdIds.filter((id) => !acting.includes(id)))
   return { pgid: `${pg.pool}.${pg.seed.toString(16)}`, from: acting, to: [...others, ...random.shuffle([...acting])].slice(0, size) }
 }
-/** Until all is healed at the latest. */
+/** Applies the moves with pg-upmap. Healing removes them at the latest. */
 export function begin(cluster: SimCluster, moves: readonly Move[]): void {
   for (const { pgid, to } of moves) {
     cluster.undo.push({ prefix: 'osd rm-pg-upmap', pgid })
@@ -32,7 +32,7 @@ export function begin(cluster: SimCluster, moves: readonly Move[]): void {
   }
 }
 
-/** All in one epoch, and those that are to have them hear late of whoever has. */
+/** Moves several PGs together, and delays the messages from their old OSDs to the other OSDs. */
 export const moved: Fault = async ({ cluster, random, sleep, busy }) => {
   const { pool } = cluster
   const map = newestMap(cluster)

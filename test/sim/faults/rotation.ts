@@ -1,5 +1,5 @@
-// Rotation of the service secrets every few seconds, in a quarter of the runs: sessions end with their tickets, and whoever was away has missed every
-// secret it knew.
+// Rotates the service secrets every few seconds in a quarter of the runs. Sessions expire with their tickets, and a daemon that was down
+// returns with none of the current secrets.
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 
 export function rotationOf(seed: number): Readonly<Record<string, number>> {

@@ -1,21 +1,23 @@
-// OSDs that take over from one another, so that none has seen all: in turns, or with writes of the last one half done.
+// Faults in which OSDs take over from one another so that none has seen every write: they run in turns, or a primary fails with writes half
+// done.
 import { type Fault, markDown, NETWORK } from '../../../cluster/simulation/faults/context.ts'
 
-/** OSDs take over from one another: now these run, now those, with nobody in between who has seen both. */
+/** Runs changing subsets of the OSDs in turn. Consecutive subsets need not have an OSD in common. */
 export const succession: Fault = async ({ cluster, random, sleep, busy }) => {
   const osds = cluster.osdIds.map((id) => `osd.${id}`)
   if (osds.some((osd) => busy.has(osd))) return
   for (const osd of osds) busy.add(osd)
   let alone: string | undefined
   for (let rounds = 2 + random.below(4); rounds > 0; rounds--) {
-    // Half of the time one alone, and then the others without it.
+    // Half of the time one OSD runs alone, followed by all the others without it.
     const running: readonly string[] = alone
       ? osds.filter((osd) => osd !== alone)
       : random.chance(0.5)
         ? [(alone = random.pick(osds))]
         : random.shuffle(osds).slice(0, 1 + random.below(osds.length))
     if (running.length !== 1) alone = undefined
-    // It learns that it is alone, and can tell the monitors nothing: what they do not know, nobody will ask about later.
+    // The OSD learns that it is alone but cannot reach the monitors. They record nothing about its interval, so later peering does not
+    // query it.
     const mute = alone !== undefined && random.chance(0.6) && !busy.has(NETWORK)
     if (mute) {
       busy.add(NETWORK)
@@ -45,8 +47,8 @@ export const succession: Fault = async ({ cluster, random, sleep, busy }) => {
 }
 
 /**
- * An OSD orders writes that reach nobody else, or not everybody, or not in time, and is dead or taken for dead; others go on without them, and then it
- * comes back. Its answers to clients are late too: by then they have asked another.
+ * A primary orders writes that reach only some replicas, or reach them late, and then crashes or is marked down. The other OSDs continue
+ * without those writes until it returns. Its replies are delayed too, so the clients have already resent their requests to the new primary.
  */
 export const halfDone: Fault = async ({ cluster, random, sleep, busy }) => {
   const osds = random.shuffle(cluster.osdIds.map((id) => `osd.${id}`).filter((osd) => !busy.has(osd)))

@@ -1,4 +1,4 @@
-// Bugs in the steps of Ceph's protocol, for the runs in which clients speak it.
+// Mutants of the code for Ceph's protocol, for the workloads whose clients use it.
 import { type Mutant, where } from './plant.ts'
 
 const mutant = where({ workload: 'ceph-objects' })
@@ -17,13 +17,13 @@ export const cephMutants: readonly Mutant[] = [
     'this.#client.shareMaps()',
   ),
   inTakeOvers(
-    'Ceph: a backoff that cannot be lifted at once is forgotten',
+    'Ceph: a backoff that cannot be lifted immediately is forgotten',
     'src/osd/ceph/backoffs.ts',
     'this.#blocks.size === 0 || this.#wire.closed',
     'true',
   ),
   onSmallDisks(
-    'Ceph: requests that were on their way overtake a dropped one',
+    'Ceph: requests in flight overtake a dropped request',
     'src/osd/ceph/backoffs.ts',
     'this.#blocks.size > 0 && this.#blocks.has(keyOf(op))',
     'false',
@@ -36,7 +36,7 @@ export const cephMutants: readonly Mutant[] = [
     'writeOsdOpReply({ ...op, attempt: 0 },',
   ),
   inTakeOvers(
-    'Ceph: a write that has failed runs anew when it is sent again',
+    'Ceph: a failed write is executed again when it is resent',
     'src/osd/pg/ops.ts',
     'if (logged) {',
     'if (logged && logged.returnCode >= 0) {',
@@ -49,15 +49,15 @@ export const cephMutants: readonly Mutant[] = [
     { file: 'src/osd/clients/access.ts', find: ') return -errno.ESHUTDOWN', put: ' && !session.speaksCeph) return -errno.ESHUTDOWN' },
   ),
   inListedSplits(
-    "Ceph: a PG that has split goes on with a listing at its child's place",
+    'Ceph: a split PG continues a listing at a position of its child',
     'src/osd/ceph/listing.ts',
     'ancestorOf(from.hash, pool.pgNum) !== seed && !isFirst',
     'false',
   ),
   mutant('Ceph: a listing skips the object between two pages', 'src/osd/ceph/listing.ts', 'snap: BEFORE_HEAD', 'snap: 0'),
-  onSmallDisks('Ceph: a write that is to wait for room is refused', 'src/osd/pg/ops.ts', 'dialect?.putOffForRoom()', 'false'),
+  onSmallDisks('Ceph: a write that should wait for free space is refused', 'src/osd/pg/ops.ts', 'dialect?.putOffForRoom()', 'false'),
   mutant(
-    'Ceph: the next monitor gives another global id',
+    'Ceph: the next monitor assigns a different global id',
     'src/ceph/auth/by-key.ts',
     'const holder = { name, globalId,',
     'const holder = { name, globalId: drawGlobalId(random),',
@@ -70,7 +70,7 @@ export const cephMutants: readonly Mutant[] = [
     'epoch: version - 1,',
   ),
   underGarbage(
-    'Ceph: a message that cannot be decoded ends the daemon',
+    'Ceph: a message that cannot be decoded crashes the daemon',
     'src/ceph/messenger/session.ts',
     'this.#fail(error)\n    } finally',
     'throw error\n    } finally',

@@ -1,5 +1,7 @@
-// `npm run mutants [-- --only PATTERN] [--skip COUNT] [--seeds 500] [--from 1] [--workers 1] [--list] [--out FILE]`: plants each bug of mutants.ts in a copy of the sources and runs
-// the campaign on it until it fails. Prints how many seeds that took. Exit 1 when a bug was missed within so many seeds.
+// Mutation testing of the simulator:
+// `npm run mutants [-- --only PATTERN] [--skip COUNT] [--seeds 500] [--from 1] [--workers 1] [--list] [--out FILE]`.
+// It plants each bug of mutants.ts in a copy of the sources, runs a campaign until a seed fails, and prints how many seeds that took. It
+// exits with status 1 if a bug was not found within `--seeds` seeds.
 import { execFileSync, spawnSync } from 'node:child_process'
 import { cpSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -44,9 +46,9 @@ function original(file: string): string {
   return known
 }
 
-/** What the seed itself decides of them does not matter to where a bug can show. */
+/** A campaign draws these choices from the seed, but they do not affect the runs in which a bug can show. */
 const AS_IN_A_CAMPAIGN = { snapshots: true, coordination: false, plain: false, changePgNum: false }
-/** Wall clock: a bug may be a run without end. */
+/** The wall-clock time limit of a seed, because a bug may make a run endless. */
 const SEED_MS_MAX = 600_000
 const from = Number(values.from)
 
@@ -55,7 +57,7 @@ interface Found {
   readonly what: string
 }
 type Kind = Pick<Mutant, 'workload' | 'where' | 'tests'>
-/** What the campaign found first, or undefined. Seeds in which the bug cannot show are passed over; they count. */
+/** Returns the first failure of a campaign, or undefined. Seeds in which the bug cannot show are skipped, but still counted. */
 async function hunt(first: number, seeds: number, { workload = 'objects', where, tests }: Kind): Promise<Found | undefined> {
   if (tests) return huntByTests(tests, first + seeds - 1)
   const jobs = Array.from({ length: seeds }, (_, i): Job => ({ workload, seed: first + i })).filter(
@@ -74,7 +76,7 @@ async function hunt(first: number, seeds: number, { workload = 'objects', where,
   return failed && { seed: failed.seed, what: failed.report.split('\n')[0]?.slice(0, 160) ?? '' }
 }
 
-/** Tests that draw their runs take the seeds up to `last`. */
+/** Runs a test file instead of a campaign. Its randomised tests use the seeds up to `last`. */
 function huntByTests(file: string, last: number): Found | undefined {
   const args = [join(root, 'node_modules/vitest/vitest.mjs'), 'run', file, '--bail=1', '--reporter=dot']
   const env = { ...process.env, NO_COLOR: '1', SEPIOLA_SEEDS: String(last) }
@@ -97,16 +99,16 @@ async function tryOne(mutant: Mutant): Promise<string> {
     missed++
     return line(`MISSED in ${values.seeds}`)
   }
-  if (/ReferenceError|SyntaxError/.test(found.what)) throw new Error(`'${mutant.name}' does not run as it is planted: ${found.what}`)
-  // What fails without the bug too has not found it.
+  if (/ReferenceError|SyntaxError/.test(found.what)) throw new Error(`mutant '${mutant.name}' is not valid code: ${found.what}`)
+  // A seed that also fails without the bug has not detected it.
   const anyway = await hunt(found.seed, 1, { workload: mutant.workload, tests: mutant.tests })
   if (!anyway) return line(String(found.seed - from + 1), found.what)
   missed++
-  return line(`seed ${found.seed} FAILS WITHOUT IT`, anyway.what)
+  return line(`seed ${found.seed} ALSO FAILS WITHOUT THE BUG`, anyway.what)
 }
 
 let missed = 0
-// All of them still stand in the sources, before any is run.
+// Check that every mutant still matches the sources before running any.
 for (const mutant of chosen) planted(original, mutant)
 const commit = execFileSync('git', ['rev-parse', '--short', 'HEAD'], { cwd: root, encoding: 'utf8' }).trim()
 const lines = [

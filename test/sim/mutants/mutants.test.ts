@@ -1,4 +1,4 @@
-// Every planted bug still has its place in the sources. Whether the simulator finds them, `npm run mutants` says.
+// Checks that every mutant still matches the sources. `npm run mutants` checks whether the simulator detects them.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'

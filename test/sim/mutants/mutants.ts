@@ -1,11 +1,13 @@
-// Realistic bugs, planted one at a time: each replaces text that stands exactly once in a source file. The campaign must find every one; a bug that it
-// misses is a hole in the simulator.
+// The mutants: realistic bugs that are planted one at a time. Each replaces text that occurs exactly once in a source file. The campaign
+// must detect every mutant. A missed mutant shows a gap in the simulator.
 //
-// Five that one would think of are not among them, because nobody could tell:
-// - The blocklist is not asked again in the turn that orders a write; a primary goes active before its own commit. In both, what follows waits behind
-//   the object's lock or the store's queue.
-// - The log with the highest version is preferred to the newest. Among copies that took part in the last activation these are the same.
-// - A leading monitor, or another, does not look whether its lease has ended. By then it has left the quorum over the silence that ended the lease.
+// Five obvious candidates are left out, because they have no observable effect:
+// - The blocklist is not checked again when a write is ordered, or a primary goes active before its own commit. In both cases the
+//   subsequent work waits for the object's lock or the store's queue.
+// - The log with the highest version is preferred to the newest log. Among the replicas that took part in the last activation, these are
+//   the same.
+// - The leader, or a peon, does not check whether its lease has expired. The silence that expired the lease has already made it leave the
+//   quorum.
 
 import { cephMutants } from './ceph.ts'
 import { membershipMutants } from './membership.ts'
@@ -19,28 +21,28 @@ const ofGateways = where({ workload: 's3' })
 const ofShards = where({ workload: 'erasure' })
 const ofLostPgs = where({ workload: 'lostpgs' })
 const inTakeOvers = where({ where: ({ theme }) => theme === 'takeOvers' })
-/** PGs move to OSDs that never had them, and nobody who had them is among those. */
+/** PGs move to an acting set in which no OSD has had them before. */
 const inMoves = where({ where: ({ theme, size, faults }) => theme === 'takeOvers' && size === 2 && faults.includes('moved') })
 const inBackfills = where({ where: ({ theme }) => theme === 'backfills' })
-/** Some know of objects only by name when a copy is begun elsewhere. */
+/** A backfill starts while some OSDs have only the log entries of some objects. */
 const inHearsay = where({ where: ({ faults }) => faults.includes('hearsay') })
 const inFalseStarts = where({ where: ({ faults }) => faults.includes('falseStart') })
 const atMonitors = where({ where: ({ theme }) => theme === 'monitors' })
-/** Several writes of a PG get no further than its primary, which comes back; their clients give them up. */
+/** Several writes of a PG reach only its primary, which fails and returns. Their clients time out. */
 const inHalfDone = where({ where: ({ theme, faults, arrivals }) => theme === 'takeOvers' && faults.includes('halfDone') && arrivals })
-/** Leaders follow one another before leases have ended. */
+/** Leaders change before the leases of their predecessors have expired. */
 const inHaste = where({ where: ({ theme, faults }) => theme === 'monitors' && faults.includes('hastyElection') })
 const inSplits = where({ where: ({ changePgNum }) => changePgNum })
 const withTemps = where({ where: ({ faults }) => faults.includes('temps') })
-/** Disks that cannot be read for moments. */
+/** Disks have transient read errors. */
 const onPoorDisks = where({ where: ({ theme }) => theme === 'disks' })
-/** PGs that a split has made move to OSDs that never had them. */
+/** PGs that a split has just created move to OSDs that never had them. */
 const inChases = where({ where: ({ changePgNum, size, osds }) => changePgNum && osds >= 2 * size })
-/** Answers are lost, and whoever sends again what has been done is told. */
+/** Replies are lost, and the clients detect a resent request that is executed twice. */
 const inLossySplits = where({ where: ({ changePgNum, rareSites, arrivals }) => changePgNum && rareSites > 0 && arrivals })
 const onBlocks = where({ where: ({ store }) => store === 'block' })
 
-/** Nobody remembers which copies lack an object. */
+/** Recovery ignores which replicas lack an object. */
 const anySource: Edit = {
   file: 'src/osd/core/pg-state.ts',
   find: 'if (missing ? missing.has(oid) : compareEversion(info.lastComplete, info.lastUpdate) !== 0 || this.strays.has(osd)) continue',
@@ -50,87 +52,87 @@ const anySource: Edit = {
 export const mutants: readonly Mutant[] = [
   // --- disks ---
   onBlocks(
-    'a synced batch of an ordered store leaves the logs before its own unsynced',
+    'a synced batch of an ordered store leaves the older logs unsynced',
     'src/env/kv/writes.ts',
     'await this.#engine.syncLog(older)',
     'void older',
   ),
   // --- file systems ---
   ofFiles(
-    'a sync of a file does not wait for the journal to have it',
+    'a sync of a file does not wait for the journal',
     'src/cephfs/client/open-files.ts',
     'await this.#session.whenSafe(isVouchedFor ? 0 : unsafeTid)',
     '',
   ),
   ofFiles(
-    'what vouches for a file that was synced is not looked at',
+    'the record that vouches for a synced file is ignored',
     'src/mds/core/startup/client-replay.ts',
     'if (msg) this.#replays.push({ session: new Session(NO_CLIENT), msg })',
     'if (msg) this.#purge(ino)',
   ),
   ofFiles(
-    'a file is vouched for whose name is free through a change that can be lost',
+    'a file is vouched for although its name was freed by a change that can be lost',
     'src/cephfs/client/session/unsafe.ts',
     'if (made === ino || (other.ino === ino && other.path === path) || (other.ino2 === ino && other.path2 === path)) return false',
     '',
   ),
   ofFiles(
-    'what a client was told early is not done again by the next MDS',
+    'the next MDS does not replay requests that got an early reply',
     'src/mds/core/startup/client-replay.ts',
     'this.#replays.push({ session, msg })',
     '',
   ),
   ofFiles(
-    'what was lost is done again in any order',
+    'lost requests are replayed in the wrong order',
     'src/mds/core/startup/client-replay.ts',
     'this.#replays.sort((a, b) => a.msg.event - b.msg.event)',
     'this.#replays.reverse()',
   ),
   ofFiles(
-    'the files of a new file system pass for lost ones at its first take-over',
+    'the files of a new file system are treated as lost at its first failover',
     'src/mds/core/startup/startup.ts',
     'core.replay.settle()',
     '',
   ),
   // --- erasure-coded pools ---
   ofShards(
-    'the longest log of the shards decides',
+    'the longest log of the shards is authoritative',
     'src/osd/core/choose-shards.ts',
     'findBest(infos, prefer, (a, b) => compareEversion(b, a), needed)',
     'findBest(infos, prefer, compareEversion, needed)',
   ),
   ofShards(
-    'shards forget what a write replaced before all have the write',
+    'shards discard rollback data before all of them have the write',
     'src/osd/pg/writes.ts',
     'const committedTo = this.#stable',
     'const committedTo = entry.version',
   ),
   ofShards(
-    'a single shard of a past interval is thought to be enough',
+    'a single shard of a past interval is considered enough',
     'src/osd/core/intervals.ts',
     'needed === 1 ? up.length > 0 : shardCount(up) >= needed',
     'up.length > 0',
   ),
   ofShards(
-    'a stripe is coded anew without what it held',
+    'a stripe is re-encoded without its previous content',
     'src/osd/ec/stripes.ts',
     'if (!covered && this.base && start < until)',
     'if (!covered && this.base && start > until)',
   ),
   ofShards(
-    'what a divergent write replaced is not put back',
+    'a divergent write is not rolled back on a shard',
     'src/osd/core/log.ts',
     'restore.push({ from: rollbackObjectOf(first), to: oid, snaps: first.snaps ?? [] })',
     'remove.push(rollbackObjectOf(first))',
   ),
   ofShards(
-    'shards keep what writes replaced for ever',
+    'shards keep rollback data forever',
     'src/osd/ec/shards.ts',
     "return core.rollForward(to).map((oid) => ({ op: 'remove', cid, oid }))",
     "return core.rollForward(to).slice(0, 0).map((oid) => ({ op: 'remove', cid, oid }))",
   ),
   ofShards(
-    'a shard is made of those that lack the object',
+    'a shard is rebuilt from shards that lack the object',
     'src/osd/ec/reads.ts',
     'if (!info || !sameVersion(info.version, version) || core.missing.has(oid)) return failed(-errno.ENOENT)',
     'if (!info) return failed(-errno.ENOENT)',
@@ -144,19 +146,19 @@ export const mutants: readonly Mutant[] = [
     'waitingFor: [core.whoami]',
   ),
   inFalseStarts(
-    'a copy is thought to agree with all up to where it last began to lead',
+    'a replica is assumed to agree with the others up to its last activation as primary',
     'src/osd/core/pg.ts',
     'minVersion(this.log.newestTo(info.lastUpdate), { epoch: info.lastEpochStarted, version: 0 })',
     '{ epoch: info.lastEpochStarted, version: 0 }',
   ),
   mutant(
-    'no check for a request done before',
+    'duplicate requests are not detected',
     'src/osd/pg/ops.ts',
     'const logged = pg.core.log.findRequest(op.reqid)',
     'const logged = undefined as LogEntry | undefined',
   ),
   mutant(
-    'requests of different lives of a client share their names',
+    'different incarnations of a client share request ids',
     'src/osd/core/log.ts',
     'const logged =\n      this.#getRequesters().suspect(reqid) && this.entries().findLast((entry) => entry.reqid && isSameRequest(entry.reqid, reqid))',
     'const logged = this.entries().find(({ reqid: known }) => known?.client === reqid.client && known.tid === reqid.tid)',
@@ -180,13 +182,13 @@ export const mutants: readonly Mutant[] = [
     'if (interval',
   ),
   mutant(
-    'a write does not wait until all copies of the object are whole',
+    'a write does not wait until all replicas of the object are recovered',
     'src/osd/pg/ops.ts',
     'return pg.core.isEverywhere(op.oid) && !op.steps',
     'return !op.steps',
   ),
   mutant(
-    'a read does not wait for writes that are under way',
+    'a read does not wait for writes in flight',
     'src/osd/common/object-table.ts',
     'return exclusive ? this.#readers === 0 : this.inFlight === 0',
     'return exclusive ? this.#readers === 0 : true',
@@ -198,12 +200,12 @@ export const mutants: readonly Mutant[] = [
     "return this.phase === 'active'",
   ),
   inTakeOvers(
-    'the answer to an outdated attempt counts',
+    'the reply to an outdated attempt is accepted',
     'src/librados/objecter/objecter.ts',
     'if (this.#pending.get(reqid?.tid ?? 0)?.attempt === attempt + 1) this',
     'if (attempt >= 0) this',
   ),
-  // Asked where a message comes in, and again where a write is ordered: between the two the object is locked, so that nobody could tell.
+  // The blocklist is checked when a message arrives and again when a write is ordered. This mutant disables both checks.
   mutant(
     'the blocklist is not enforced',
     'src/maps/osdmap.ts',
@@ -219,7 +221,7 @@ export const mutants: readonly Mutant[] = [
     'return this.isWriteable && now >= this.priorReadableUntil',
   ),
   mutant(
-    'a new primary does not sit out the lease of an earlier one',
+    'a new primary does not wait for the lease of its predecessor to expire',
     'src/osd/core/pg.ts',
     'this.priorReadableUntil = earlierLeasesUntil(this, this.#heard)',
     'this.priorReadableUntil = 0',
@@ -251,19 +253,19 @@ export const mutants: readonly Mutant[] = [
     'for (let i = past.length - 2; i >= 0; i--)',
   ),
   inTakeOvers(
-    'nobody waits for the members of a past interval that are down',
+    'peering does not wait for the down OSDs of a past interval',
     'src/osd/core/intervals.ts',
     'if (!enough && waitFor.length > 0) {',
     'if (waitFor.length > 9) {',
   ),
   ofShards(
-    'a copy that missed the last activation may be the authoritative one',
+    'a replica that missed the last activation may be authoritative',
     'src/osd/core/choose-acting.ts',
     'info.lastEpochStarted >= lastStarted && !isIncompleteInfo(info)',
     '!isIncompleteInfo(info)',
   ),
   inTakeOvers(
-    'divergent changes are not taken back',
+    'divergent changes are not rolled back',
     'src/osd/core/log.ts',
     'const repairs = mergeDivergent(divergent, (oid) => this.latest(oid), info, missing)',
     'const repairs = mergeDivergent([], (oid) => this.latest(oid), info, missing)\n    void divergent',
@@ -275,20 +277,20 @@ export const mutants: readonly Mutant[] = [
     'const divergent = peer.entries.filter((e) => compareEversion(e.version, log.head) > 0 && compareEversion(e.version, divergentFrom) < 0)',
   ),
   inTakeOvers(
-    'peering messages leave before what they promise is durable',
+    'peering messages are sent before the state that they report is durable',
     'src/osd/pg/pg.ts',
     'this.whenDurable(() => {\n            if (!this.removed) host.send(effect.to, effect.type, effect.body)\n          })',
     'if (!this.removed) host.send(effect.to, effect.type, effect.body)',
   ),
   inTakeOvers(
-    'an OSD leaves maps out',
+    'an OSD skips maps',
     'src/osd/daemon/daemon.ts',
     'for (const map of fresh) this.#advance(map)',
     'this.#advance(fresh.at(-1) as OSDMap)',
   ),
 
   inMoves(
-    'a stray copy is named only once, by an OSD that may not be up yet',
+    'a stray replica is reported only once, by an OSD that may not be up yet',
     'src/osd/core/replica.ts',
     'if (isStray && this.#notifiedEpoch < map.epoch) this.notifyPrimary()',
     'void isStray',
@@ -307,14 +309,14 @@ export const mutants: readonly Mutant[] = [
     'return minVersion(core.log.versionKeeping(0), core.info.lastUpdate)',
   ),
   inTakeOvers(
-    'an object is fetched from a copy that lacks its version',
+    'an object is pulled from a replica that lacks its version',
     'src/osd/recovery/pieces.ts',
     'if (!info || !sameVersion(info.version, need) || (core.missing.has(oid) && !old)) return undefined',
     'if (!info) return undefined',
     anySource,
   ),
   inBackfills(
-    'backfill moves its cursor before the objects are there',
+    'backfill advances its cursor before the objects are copied',
     'src/osd/recovery/backfill.ts',
     'if (running.size === 0) return',
     'if (running.size >= 0) return',
@@ -326,7 +328,7 @@ export const mutants: readonly Mutant[] = [
     "if (cursor === 'max') return true\n    const started",
   ),
   inHearsay(
-    'a copy that lacks objects itself is one to backfill from',
+    'a replica with missing objects is used as a backfill source',
     'src/osd/recovery/recovery.ts',
     'if (core.needsRecovery) {',
     'if (core.needsRecovery && this.#objects.hasWork) {',
@@ -337,7 +339,7 @@ export const mutants: readonly Mutant[] = [
     },
   ),
   inBackfills(
-    'a write behind the backfill cursor is not noted',
+    'backfill does not record a write beyond its cursor',
     'src/osd/recovery/backfill.ts',
     'if (!there || compareObjects(there, oid) !== 0) window.splice(at, 0, oid)',
     'void there',
@@ -352,13 +354,13 @@ export const mutants: readonly Mutant[] = [
     'const fit = fitting({ ...old, version, priorVersion: old.version }, old.snapshots)',
   ),
   mutant(
-    'a write says too much of what a clone still shares',
+    "a small write does not reduce a clone's overlap",
     'src/osd/core/snapset.ts',
     'else if (change.length > 0) overlap = differenceOf(overlap, [change.offset, change.length])',
     'else if (change.length > 4096) overlap = differenceOf(overlap, [change.offset, change.length])',
   ),
   mutant(
-    'a new primary knows of no watchers',
+    'a new primary does not load the watchers',
     'src/osd/pg/watches.ts',
     'for (const record of records) {',
     'for (const record of this.#objects.size > 99 ? records : []) {',
@@ -373,20 +375,20 @@ export const mutants: readonly Mutant[] = [
     'await this.#kv.batch(ops, { sync: sync && false })',
   ),
   onPoorDisks(
-    'a block that cannot be read for a moment counts as damaged',
+    'a block with a transient read error is treated as damaged',
     'src/store/block/block-changes.ts',
     'if (!(error instanceof DamagedBlock)) throw error',
     '',
   ),
   // --- Paxos ---
   atMonitors(
-    'a value is committed before anybody else has accepted it',
+    'a value is committed before any peon has accepted it',
     'src/paxos/paxos.ts',
     'if (!proposing || proposing.accepted.size < this.#host.quorum.length) return',
     'if (!proposing || proposing.accepted.size < 1) return',
   ),
   atMonitors(
-    'a new leader does not hear of values that were accepted',
+    'a new leader does not learn of accepted values',
     'src/paxos/paxos.ts',
     'pending: this.#ownPending(),\n      valuesFrom',
     'pending: undefined,\n      valuesFrom',
@@ -398,7 +400,7 @@ export const mutants: readonly Mutant[] = [
     'if (this.#host.now < 0) {',
   ),
   withTemps(
-    'a primary that primary_temp names waits for a pg_temp that nobody makes',
+    'a primary set by primary_temp waits for a pg_temp that is never created',
     'src/osd/core/pg.ts',
     'choice.want[0] !== this.now.acting[0] &&',
     'choice.want[0] !== this.whoami &&',
@@ -417,7 +419,7 @@ export const mutants: readonly Mutant[] = [
     'if (children.length > 1000) pg.ops.giveUp(',
   ),
   inSplits(
-    'a copy that is merged counts as whole, however far its two sides were',
+    'a merged replica is treated as complete even if its two sources were not',
     'src/osd/core/split.ts',
     'if (at && isWholeAt(source, at.source) && isWholeAt(target, at.target)) {',
     'if (at) {',
@@ -429,21 +431,21 @@ export const mutants: readonly Mutant[] = [
     'dups: []',
   ),
   inChases(
-    'an OSD makes a PG from nothing although others have what it came of',
+    'an OSD creates an empty PG although other OSDs have its parent',
     'src/osd/daemon/pgs/create.ts',
     'if (pool.pgNumEpoch > 0) continue',
     '',
   ),
   // --- lost records ---
   ofLostPgs(
-    'members that have lost the record of a PG count as having seen that nothing was written',
+    'OSDs that lost the record of a PG are taken as proof that nothing was written',
     'src/osd/core/interval-coverage.ts',
     'if (isEnough) continue',
     'if (isEnough || !isEnough) continue',
   ),
   // --- S3 ---
   ofGateways(
-    "a key's history is changed whatever others have made of it",
+    "a key's history is updated without checking for concurrent changes",
     'src/rgw/bucket/history.ts',
     'op.assertExists().assertVersion(now.version)',
     'op.assertExists()',
@@ -455,13 +457,13 @@ export const mutants: readonly Mutant[] = [
     'undefined',
   ),
   ofGateways(
-    'a move gives its stripes to the object that has taken the place',
+    'a transition assigns its stripes to the object that replaced the original',
     'src/rgw/bucket/transitions.ts',
     'tagValue(current) !== tagValue(head)',
     'false',
   ),
   ofGateways(
-    'an event overtakes one of its key that was refused',
+    'an event overtakes a refused event of the same key',
     'src/rgw/events/queue.ts',
     'refused = true\n          return',
     'refused = true\n          continue',

@@ -1,4 +1,4 @@
-// A planted bug, and the sources with it in them.
+// The definition of a mutant, and the function that applies it to the sources.
 
 import type { WorkloadName } from '../job.ts'
 import type { Plan } from '../plan.ts'
@@ -10,13 +10,13 @@ export interface Edit {
 }
 export interface Mutant extends Edit {
   readonly name: string
-  /** The second defence, which would hide the bug. */
+  /** A second edit, which disables another safeguard that would hide the bug. */
   readonly also?: Edit
-  /** The kind of runs that must find it; plain objects where nothing is said. */
+  /** The workload that must detect the bug. The default is `objects`. */
   readonly workload?: WorkloadName
-  /** Runs in which the bug is likely to show; others are passed over, to save time. */
+  /** Selects the runs in which the bug is likely to show. Other runs are skipped to save time. */
   readonly where?: (plan: Plan) => boolean
-  /** A file of simulated tests that must find it, in place of a campaign. */
+  /** A file of simulated tests that must detect the bug, instead of a campaign. */
   readonly tests?: string
 }
 
@@ -25,12 +25,15 @@ export const where =
   (kind: Pick<Mutant, 'workload' | 'where' | 'tests'>): Planting =>
   (name, file, find, put, also) => ({ name, file, find, put, ...(also ? { also } : {}), ...kind })
 
-/** The sources with the bug in them, by file. @throws Error when a place is not there exactly once: the sources have moved on, and the bug must follow. */
+/** Returns the mutated sources by file. @throws Error if a text to replace does not occur exactly once, so the mutant must be updated. */
 export function planted(read: (file: string) => string, mutant: Mutant): Map<string, string> {
   const sources = new Map<string, string>()
   for (const { file, find, put } of [mutant, ...(mutant.also ? [mutant.also] : [])] satisfies Edit[]) {
     const parts = (sources.get(file) ?? read(file)).split(find)
-    if (parts.length !== 2) throw new Error(`'${mutant.name}': its place stands ${parts.length - 1} times in ${file}, not once:\n${find}`)
+    if (parts.length !== 2)
+      throw new Error(
+        `mutant '${mutant.name}' must match once in ${file}, but matches ${parts.length - 1} times; update it to match the source:\n${find}`,
+      )
     sources.set(file, parts.join(put))
   }
   return sources

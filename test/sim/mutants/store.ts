@@ -1,5 +1,5 @@
-// Bugs in the way of a write through an OSD and its block store. Those of the store alone are hunted by its own simulations, which cut power far
-// more often than a cluster's can.
+// Mutants of the write path through an OSD and its block store. Those that affect only the store must be detected by the store's own
+// simulations, which cut power far more often than a cluster run can.
 import { type Mutant, where } from './plant.ts'
 
 const onBlocks = where({ where: ({ store }) => store === 'block' })
@@ -19,44 +19,54 @@ const bugs: readonly Mutant[] = [
     '  reply()\n  pg.queue(addPersistOps(ops, core, core.map.epoch, aside), undefined,',
   ),
   onBlocks(
-    'peering, recovery and scrub look at objects without applying first',
+    'peering, recovery and scrub read objects without applying deferred writes',
     at('store'),
     '      this.#transactions.deferredApply.applyAll()\n      this.#state.cache.makeRecords()\n',
     '      this.#state.cache.makeRecords()\n',
     { file: at('store'), find: '    this.#transactions.deferredApply.applyFor(cid, oid)\n', put: '' },
   ),
   onBlocks(
-    'a split or a clone overtakes the writes that wait',
+    'a split or a clone overtakes deferred writes',
     at('transactions'),
     '      this.deferredApply.applyAll()\n      const ran',
     '      const ran',
   ),
   inLives(
-    'blocks are free before the checkpoint',
+    'blocks are freed before the checkpoint',
     at('block-changes'),
     '      freed.push(block)\n',
     '      state.allocator.free(block, 1)\n',
   ),
   inLives('a checkpoint does not sync the blocks', at('checkpoint'), 'if (runs.length > 0) await file.sync()', ''),
-  inLives('a checkpoint writes over blocks before the log has why', at('checkpoint'), '  await cut.durable\n', ''),
+  inLives('a checkpoint overwrites blocks before the log is durable', at('checkpoint'), '  await cut.durable\n', ''),
   inLives(
-    'the memory of logged blocks is used again before they are in their places',
+    'the memory of logged blocks is reused before they are written in place',
     at('checkpoint'),
     '  const runs = blockRuns(blocks)\n',
     '  const runs = blockRuns(blocks)\n  blocks.release()\n',
   ),
-  inLives('a checkpoint leaves out what waits', at('checkpoint'), 'if (this.#log.isNeeded) this.#applyAll()', ''),
+  inLives('a checkpoint omits deferred writes', at('checkpoint'), 'if (this.#log.isNeeded) this.#applyAll()', ''),
   inLives(
     'a frame is synced before the data that it has placed is written',
     at('log'),
     'if (written.length > 0) await Promise.all(written)',
     '',
   ),
-  inLives('the log is written over before its checkpoint', at('log'), '    if (this.otherHalfNeedsCheckpoint) return false\n', ''),
-  inLives('a replay puts logged blocks where a record lies', at('replay'), 'frames.flatMap(({ spilled }) => numbersOf(spilled))', '[]'),
-  inReplays("a killed process's last frame is taken for durable", at('mount'), 'durable: state.file.sync()', 'durable: Promise.resolve()'),
+  inLives('the log is overwritten before its checkpoint', at('log'), '    if (this.otherHalfNeedsCheckpoint) return false\n', ''),
   inLives(
-    'a write that ends within the object is taken for plain',
+    'a replay allocates blocks that a spilled record occupies',
+    at('replay'),
+    'frames.flatMap(({ spilled }) => numbersOf(spilled))',
+    '[]',
+  ),
+  inReplays(
+    "a killed process's last frame is assumed to be durable",
+    at('mount'),
+    'durable: state.file.sync()',
+    'durable: Promise.resolve()',
+  ),
+  inLives(
+    'a write that ends within the object is treated as a plain write',
     at('deferred-apply'),
     '(onode?.size ?? 0) <= end',
     'onode !== undefined',
@@ -70,11 +80,11 @@ const bugs: readonly Mutant[] = [
     if (part) return this.#apply({ ...op, data: [part] })
 `,
   ),
-  inReplays('the last frame counts without its data', at('replay'), 'if (mayBeTorn &&', 'if (false &&'),
-  inReplays('any frame with damaged data is taken for torn', at('replay'), 'one.seq === lastSeq && one.seq > checkpoint.whole', 'true'),
-  inReplays('a last frame whose data was written over is taken for torn', at('checkpoint'), 'if (isOverwritten) await', 'if (false) await'),
+  inReplays('the last frame is accepted without its data', at('replay'), 'if (mayBeTorn &&', 'if (false &&'),
+  inReplays('any frame with damaged data is treated as torn', at('replay'), 'one.seq === lastSeq && one.seq > checkpoint.whole', 'true'),
+  inReplays('a last frame whose data was overwritten is treated as torn', at('checkpoint'), 'if (isOverwritten) await', 'if (false) await'),
   inReplays(
-    'no room is kept for writes that wait',
+    'no space is reserved for deferred writes',
     at('deferred-apply'),
     'if (state.allocator.readyBlocks - this.#reserved < count) return undefined\n      this',
     'this',
@@ -87,7 +97,7 @@ const bugs: readonly Mutant[] = [
   ),
   inSegments('requests in old segments are forgotten at a start', 'src/osd/disk/pg-store.ts', 'of isOld ? [] : trimmed', 'of []'),
   inSegments(
-    'a segment goes with its last entry',
+    'a segment is deleted with its last entry',
     'src/osd/core/log.ts',
     ' || (oldest !== undefined && compareEversion(version, oldest) >= 0)',
     '',

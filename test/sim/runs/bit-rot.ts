@@ -1,6 +1,6 @@
-// One OSD's disk rots under load: bits of objects turn over at rest, in its block file or its memory store. Every object has a good copy
-// elsewhere, so no client may notice, and nothing may be lost. In the end a deep scrub must name exactly the copies that cannot be read, and a
-// repair must leave none.
+// Bit rot on one OSD under load: bits flip at rest, in its block file or its memory store. Every object has a good replica elsewhere, so no
+// client may notice and nothing may be lost. At the end, a deep scrub must report exactly the unreadable replicas, and a repair must fix
+// all of them.
 
 import { DATA, type SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { pgIdString } from '../../../src/base/mod.ts'
@@ -12,15 +12,15 @@ import type { ObjectKey } from '../../../src/store/mod.ts'
 import type { Plan } from '../plan.ts'
 import { step } from '../scenario.ts'
 
-/** Behind the superblock of a block store. */
+/** The offset after the superblock of a block store. */
 const DATA_FROM = 16 * 4096
 const SCRUB_MS_MAX = 120_000
 const PARTS = ['data', 'record', 'omap'] as const
 
 const WITH_ROT: ReadonlySet<string> = new Set(['slowNetwork', 'slowDisk', 'slowLinks', 'clientCrash', 'clocks', 'monitorAway'])
 /**
- * A good copy of everything must remain. A write that an interval's end cuts short may be on the rotten disk alone, and the object with it: so no faults
- * that end intervals.
+ * Removes the faults that end intervals from the plan, because a good replica of every object must remain. A write that is interrupted by
+ * the end of an interval may exist only on the corrupted disk.
  */
 export function withRot(plan: Plan): Plan {
   const faults = plan.faults.filter((name) => WITH_ROT.has(name))
@@ -32,7 +32,7 @@ export class BitRot {
   readonly #random: SimRandom
   readonly #store: 'block' | 'memory'
   readonly #victim: number
-  /** Bits that turned over, copies that were named in the end. */
+  /** The number of corruptions injected, and of replicas that the final scrub reported. */
   readonly done = { rotted: 0, named: 0 }
 
   constructor(cluster: SimCluster, random: SimRandom, store: 'block' | 'memory') {
@@ -42,7 +42,7 @@ export class BitRot {
     this.#victim = random.pick(cluster.osdIds)
   }
 
-  /** A moment of it. */
+  /** Injects one corruption. */
   rot(): void {
     this.#cluster.onFault?.('rot')
     const random = this.#random
@@ -61,7 +61,7 @@ export class BitRot {
     if (disk.rot(cid, oid, random.pick(PARTS))) this.done.rotted++
   }
 
-  /** Once all is clean: rots a last time, scrubs, compares what is named with what is so, repairs. */
+  /** Runs once all PGs are clean. Injects more corruption, scrubs, compares the report with the actual damage, and repairs. */
   async check(): Promise<void> {
     const { world } = this.#cluster
     for (let i = 0; i < 3; i++) this.rot()
@@ -78,12 +78,12 @@ export class BitRot {
       }
     }
     this.done.named = named.size
-    for (const one of rotten) if (!named.has(one)) this.#cluster.violation(`scrub did not name ${one}`)
-    for (const one of named) if (!rotten.has(one)) this.#cluster.violation(`scrub named ${one}, which is whole`)
+    for (const one of rotten) if (!named.has(one)) this.#cluster.violation(`scrub did not report the damaged ${one}`)
+    for (const one of named) if (!rotten.has(one)) this.#cluster.violation(`scrub reported ${one}, which is intact`)
     await this.#scrub('repair')
     const left = await world.run(this.#unreadable(), 60_000)
     if (left.length > 0) this.#cluster.violation(`still unreadable after repair: ${left.join(', ')}`)
-    await step(this.#cluster, 'all clean after repair', () => this.#cluster.unconverged === undefined, SCRUB_MS_MAX)
+    await step(this.#cluster, 'clean cluster after the repair', () => this.#cluster.unconverged === undefined, SCRUB_MS_MAX)
   }
 
   *#primaries(): Generator<Pg> {
@@ -98,7 +98,7 @@ export class BitRot {
       SCRUB_MS_MAX,
     )
   }
-  /** Copies of which something cannot be read, from the stores directly. */
+  /** Lists the replicas that cannot be read completely, by reading the stores directly. */
   async #unreadable(): Promise<string[]> {
     const found: string[] = []
     for (const [id, { daemon, store }] of this.#cluster.osds) {

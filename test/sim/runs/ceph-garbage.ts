@@ -1,5 +1,5 @@
-// One seed, one run of bad input: a client shakes hands rightly with a monitor or an OSD, and then sends garbage. That may end its own
-// connection and nothing else: no daemon ends, and another client of the same daemons keeps its connections and its data.
+// The `ceph-garbage` workload. A client completes a valid handshake with a monitor or an OSD and then sends garbage. That may close only
+// its own connection: no daemon may exit, and another client of the same daemons must keep its connections and its data.
 import { fromUtf8, utf8 } from '../../../src/base/mod.ts'
 import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
 import type { CephIoCtx } from '../ceph-client/ioctx.ts'
@@ -20,15 +20,15 @@ import { boot, CONVERGE_MS_MAX, clusterOf, judged, makePool, planOf, step, type 
 const POOL = 'data'
 const ROUNDS = 20
 const CONNECTIONS = 12
-/** Daemons close late, so that a client which dials again at once does not spin. */
+/** Daemons delay the close, so that a client that reconnects immediately does not spin. */
 const ENDS_WITHIN_MS = 3000
-/** Little room for requests: a write of this size gets in only when no garbage has stayed behind. */
+/** A small budget for requests. A write of this size is admitted only if no garbage request has leaked budget. */
 const ROOM_BYTES = 1 << 20
 const OPTIONS = { osd_client_message_size_cap_bytes: ROOM_BYTES }
 const MESSAGE_TYPES = [2, 5, 13, 15, 17, 19, 41, 42, 43, 49, 50, 58, 61, 97]
 
 const noise = (random: SimRandom, bytesMax: number): Buffer => Buffer.from(random.bytes(1 + random.below(bytesMax)))
-/** A few runs of bytes are replaced, often by the extremes of a number. */
+/** Overwrites a few runs of bytes, often with extreme values. */
 function spoiled(random: SimRandom, bytes: Uint8Array = NOTHING): Buffer {
   const copy = Buffer.from(bytes)
   for (let n = copy.length > 0 ? random.below(3) : 0; n > 0; n--) {
@@ -39,7 +39,7 @@ function spoiled(random: SimRandom, bytes: Uint8Array = NOTHING): Buffer {
 }
 
 interface Garbage {
-  /** No daemon can take it for anything. Other garbage may happen to mean something, or be answered with an error. */
+  /** The input is certainly invalid, so the connection must close. Other garbage may happen to be valid, or get an error reply. */
   readonly mustEnd?: true
   send(link: Link, random: SimRandom, right: () => Message): void
 }
@@ -91,7 +91,7 @@ function everyStep(): Step[] {
   ]
 }
 
-/** A daemon, and requests that it can decode; their values may be absurd. */
+/** A daemon, and a generator of requests that it can decode but whose values may be absurd. */
 interface Victim {
   readonly peer: 'mon' | 'osd'
   readonly address: Address
@@ -140,13 +140,13 @@ export async function runGarbageSeed(
 
   const pester = async (rados: CephRados, { peer, address, right }: Victim): Promise<void> => {
     const [name, garbage] = random.pick(Object.entries(kinds))
-    // Under the same nonce, an OSD would end each connection for the next.
+    // With the same nonce, an OSD would close each connection when the next one arrives.
     const context = { ...rados.context, nonce: random.u32(), secure: random.chance(0.5) }
     const what = `${peer}.${name}`
     let ended = false
     const link: Link = new Link(context, Entity[peer], address, {
       authenticate: () => (peer === 'mon' ? new Credentials(context).withMonitor() : rados.monitors.credentials.withOsd()),
-      onRefused: () => cluster.violation(`${address.host} refuses a right handshake`),
+      onRefused: () => cluster.violation(`${address.host} refused a valid handshake`),
       onReady() {
         cluster.countFault(faultCounts, what)
         garbage.send(link, random, right)
@@ -158,7 +158,7 @@ export async function runGarbageSeed(
       },
     })
     await world.sleep(ENDS_WITHIN_MS)
-    if (garbage.mustEnd && !ended) cluster.violation(`${what} has not ended its connection to ${address.host}`)
+    if (garbage.mustEnd && !ended) cluster.violation(`${address.host} did not close the connection after ${what}`)
     link.close()
   }
   const rounds = async (): Promise<void> => {
@@ -173,7 +173,7 @@ export async function runGarbageSeed(
     }
     await Promise.all(pestering)
     for (const oid of kept)
-      if (fromUtf8(await bystander.read(oid)) !== 'x'.repeat(ROUNDS)) cluster.violation(`${oid} is not as it was written`)
+      if (fromUtf8(await bystander.read(oid)) !== 'x'.repeat(ROUNDS)) cluster.violation(`${oid} does not read back as written`)
     await bystander.writeFull('scrap-0', new Uint8Array(ROOM_BYTES))
     await bystander.createSelfManagedSnap()
     if (clients.counts['resets'] || clients.counts['idsReclaimed']) cluster.violation('another client has lost a connection')

@@ -1,8 +1,8 @@
-// The plan of a run in which clients of Ceph's protocol work beside Sepiola's own: it has more of all that makes them send again.
+// The plan of a run in which clients of Ceph's protocol run alongside Sepiola's own. It adds more of the events that make them resend.
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 import type { Plan } from '../plan.ts'
 
-/** These runs have more clients than others, and are to take no longer. */
+/** These runs have more clients than others, and should not take longer. */
 const WORKLOAD_MS_MAX = 10_000
 
 export function forCeph(seed: number, plan: Plan, erasure: boolean): Plan {
@@ -17,9 +17,9 @@ export function forCeph(seed: number, plan: Plan, erasure: boolean): Plan {
     arrivals: plan.arrivals || random.chance(0.2),
     changePgNum: plan.changePgNum || random.chance(0.2),
     options: {
-      // A quota is found to be used up within the run.
+      // An exceeded quota is then detected within the run.
       osd_stats_interval_ms: 1000,
-      // Requests wait at the OSD's gate, and answers to backoffs behind them.
+      // Requests queue at the OSD's admission gate, with backoff acknowledgements queued after them.
       ...(random.chance(0.25) ? { osd_client_message_cap: random.pick([1, 4]) } : {}),
       ...plan.options,
     },

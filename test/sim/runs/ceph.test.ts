@@ -1,11 +1,11 @@
-// Clients of Ceph's protocol in simulation. Erasure-coded pools, full disks and garbage run among the regressions.
+// Clients of Ceph's protocol in simulation. The regression seeds cover erasure-coded pools, full disks and garbage input.
 import { expect, test } from 'vitest'
 import { pass } from '../pass.ts'
 import { replayOf, runJob } from '../workloads.ts'
 
 const RESENDS = ['Primary', 'Reset', 'Backoff', 'Split', 'Unpaused', 'Full'].map((reason) => `resentFor${reason}`)
 const OTHERS = ['lingersResent', 'blocklisted', 'refusedAsFenced', 'ticketsRenewed', 'idsReclaimed', 'arrivalsListed']
-/** Short runs in which much happens. What a seed does changes with the code, so the later ones stand in. */
+/** Short, eventful runs. The behaviour of a seed changes with the code, so the later seeds are fallbacks. */
 const SEEDS = [70, 74, 154, 138, 146, 168, 156]
 
 test('resends, backoffs, fencing and renewals of tickets occur, and do no harm', { timeout: 240_000 }, async () => {
@@ -20,6 +20,6 @@ test('resends, backoffs, fencing and renewals of tickets occur, and do no harm',
   expect(unseen).toEqual([])
 })
 
-test("a pool's snapshots hold, and the same seed is the same run", { timeout: 240_000 }, async () => {
+test("a pool's snapshots are correct, and the same seed produces the same run", { timeout: 240_000 }, async () => {
   await pass({ workload: 'ceph-poolsnaps', seed: 53, twice: true })
 })

@@ -1,9 +1,9 @@
-// A file system in simulation, a seed each. A failure prints the line that replays it.
+// The `cephfs` workload on a few seeds. A failure prints the command that replays it.
 import { expect, test } from 'vitest'
 import { unfenced } from '../checks/fencing.ts'
 import { runFileSystemSeed } from './cephfs.ts'
 
-/** 222: an MDS died between making a session and saying so. The others run until enough has happened. */
+/** In seed 222 an MDS died after creating a session and before replying. The other seeds run until there have been enough failovers. */
 const SEEDS = [222, 8, 10, 17, 1]
 
 test('a file system under faults', { timeout: 240_000 }, async () => {
@@ -20,7 +20,7 @@ test('a file system under faults', { timeout: 240_000 }, async () => {
   expect(successors).toBeGreaterThan(4)
 })
 
-test('writes of an earlier holder behind its successor are told from those before it', () => {
+test('a write of an earlier holder is reported only if it follows a write of its successor', () => {
   const incarnations = new Map([
     [7, 1],
     [8, 2],

@@ -1,5 +1,5 @@
-// One seed, one run of a file system: clients hammer one tree against a model while metadata servers, OSDs and monitors die and return. Every call
-// ends as the model says, every client sees what any has completed, and what is removed leaves no data behind.
+// The `cephfs` workload. Clients run random operations on one tree while metadata servers, OSDs and monitors crash and restart. Every call
+// must return what a model predicts, every client must see all completed changes, and removed files must leave no data behind.
 import { Buffer } from 'node:buffer'
 import { FileSystem } from '../../../src/cephfs/mod.ts'
 import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
@@ -12,27 +12,27 @@ import { boot, CONVERGE_MS_MAX, clusterOf, FaultLanes, failing, heal, judged, pl
 
 const CLIENTS = 2
 const ROUNDS = 25
-/** Often enough that no PG log turns over between two looks. */
+/** Short enough that no PG log is trimmed completely between two checks. */
 const FENCING_LOOK_MS = 1000
 const PAUSE_MS_MAX = 400
 const MORTALS = 2
 const MORTAL_NAMES = 6
 const MORTAL_MS_MAX = 3000
 const MORTAL_PAUSE_MS_MAX = 60
-/** The first has a writer ask for more room ahead; the second lies in that room. */
+/** A write at the first offset makes the writer request a larger maximum size. The second offset is within that size. */
 const FAR_OFFSETS = [40 << 20, 100 << 20]
 const SUCCESSION_MS_MAX = 400
-/** In some runs the first metadata server lives until it has written back what it had journaled. */
+/** In some runs the first metadata server survives until it has written back its journal. */
 const FIRST_LIFE_MS = 12_000
 const PAUSED_MS_MAX = 12_000
 const OPERATIONS = 15
 const DATA_POOL = 'cephfs.cephfs.data'
-/** Faults that refuse writes or end clients have calls end otherwise than the model says. */
+/** Excluded faults. They refuse writes or kill clients, so calls would not return what the model predicts. */
 const OTHERS: readonly string[] = ['fullDisk', 'diskErrors', 'clientCrash', 'admin', 'unreadable']
 
 export interface FileSystemSeedResult extends Verdict {
   readonly takeOvers: number
-  /** Holders of the rank that clients were told of. */
+  /** The number of holders of the rank that clients saw. */
   readonly holders: number
   readonly faults: readonly string[]
   readonly faultCounts: Counts
@@ -84,8 +84,10 @@ export async function runFileSystemSeed(
     for (const fs of mounts) await hammering.verify(fs)
     await hammering.verify(await mount(`client.fs${CLIENTS}`))
     await lockers.verify(first)
-    for (const [path, data] of synced) if (!(await first.readFile(path)).equals(data)) throw new Error(`${path} is not what was synced`)
-    for (const [path, size] of syncedSizes) if ((await first.stat(path)).size < size) throw new Error(`${path} is shorter than was synced`)
+    for (const [path, data] of synced)
+      if (!(await first.readFile(path)).equals(data)) throw new Error(`${path} differs from the data that was synced`)
+    for (const [path, size] of syncedSizes)
+      if ((await first.stat(path)).size < size) throw new Error(`${path} is shorter than its synced size`)
     for (const name of await first.readdir('/')) await first.rm(`/${name}`, { recursive: true })
     verified = true
     const io = await (connections.get('client.fs0') as Rados).openPool(DATA_POOL)
@@ -97,7 +99,7 @@ export async function runFileSystemSeed(
     purged = true
   }
   const firstDeathMs = new SimRandom(seed, 'first life').below(4) === 0 ? world.nowMs + FIRST_LIFE_MS : 0
-  /** Clients that die in the middle of their work, some of them with the metadata server: what they had synced stays. */
+  /** The files synced by clients that die in the middle of their work, sometimes together with the metadata server. They must survive. */
   const synced = new Map<string, Buffer>()
   const syncedSizes = new Map<string, number>()
   const writeFar = async (fs: FileSystem, path: string): Promise<void> => {
@@ -107,7 +109,7 @@ export async function runFileSystemSeed(
       await handle.sync()
       syncedSizes.set(path, offset + 1)
     }
-    // It stays open, so that its size dies with the client.
+    // The file stays open, so that the client dies without reporting its size.
   }
   const mortals = async (): Promise<void> => {
     const fate = new SimRandom(seed, 'mortals')
@@ -120,7 +122,7 @@ export async function runFileSystemSeed(
         for (let i = 0; ; i++) {
           if (far.below(16) === 0) await writeFar(fs, `/mortal${n}.far${i}`)
           await world.sleep(fate.float() * MORTAL_PAUSE_MS_MAX)
-          // Most of the names have been others' before, and some are in a directory that is as new.
+          // Most names were used by earlier files, and some files are in a directory that was just created.
           const dir = names.below(4) === 0 ? `/mortal${n}.dir${i}` : ''
           if (dir !== '') await fs.mkdir(dir)
           const [path, data] = [`${dir}/mortal${n}.${names.below(MORTAL_NAMES)}`, Buffer.from(fate.bytes(1 + fate.below(100_000)))]
@@ -148,7 +150,7 @@ export async function runFileSystemSeed(
       }
       takeOvers++
       cluster.kill(`mds.${active}`, { powerLoss: true })
-      // Together, or while its successor does their changes again.
+      // The client dies with the MDS, or while the successor replays its changes.
       if (fate.below(2) === 0) await world.sleep(fate.float() * SUCCESSION_MS_MAX)
       cluster.kill(process)
       await world.sleep(fate.float() * 1000)
@@ -165,7 +167,8 @@ export async function runFileSystemSeed(
       const mds = `mds.${name}`
       const way = random.float()
       if (way < 0.2) {
-        // Long enough to be replaced, or not: it comes back with calls under way, and must not carry them out behind its successor.
+        // The pause may be long enough for a failover. The MDS then resumes with requests in flight, and must not execute them after its
+        // successor.
         world.pause(mds)
         await world.sleep(random.float() * PAUSED_MS_MAX)
         world.resume(mds)
@@ -188,7 +191,7 @@ export async function runFileSystemSeed(
     looking()
     await boot(cluster, 'file system', (rados) => rados.monCommand({ prefix: 'fs volume create', name: 'cephfs' }))
     const hammering = hammer()
-    hammering.catch(failing(cluster, 'the hammer'))
+    hammering.catch(failing(cluster, 'the random workload'))
     lanes.start(killMds)
     lanes.start(mortals)
     if (new SimRandom(seed, 'lockers').chance(0.5)) lanes.start(() => lockers.run(() => lanes.over))

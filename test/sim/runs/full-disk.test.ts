@@ -1,4 +1,4 @@
-// File systems that fill up, in simulation. A failure prints the line that replays it.
+// The `fulldisk` workload on a few seeds. A failure prints the command that replays it.
 import { expect, test } from 'vitest'
 import { runFullDiskSeed } from './full-disk.ts'
 

@@ -1,5 +1,6 @@
-// One seed of file systems that really fill up: one OSD or three, each on its own file system or all on one with the monitor. Clients fill the
-// cluster, delete a part, and fill it again. Between the cycles the daemons are restarted, or another program takes all free space.
+// The `fulldisk` workload, in which the local file systems really fill up. There are one or three OSDs, each on its own file system or all
+// on one with the monitor. Clients fill the cluster, delete part of the data, and fill it again. Between the cycles the daemons are
+// restarted, or another program takes all free space.
 // No daemon may exit, health must report the full disk, every deletion must succeed, and the freed space must be usable again.
 import { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { type LogSink, SimRandom, SimStorage, SimVolume } from '../../../src/env/sim/mod.ts'
@@ -89,7 +90,7 @@ export async function runFullDiskSeed(seed: number, { log }: { log?: LogSink } =
     for (const daemon of cluster.daemons) cluster.kill(daemon, { powerLoss })
     cluster.startAll()
   }
-  /** Writers that were admitted just before may have to wait until the other program is gone. Deletions must not. */
+  /** Writes that were admitted just before may block until the other program frees its space. Deletions must not block. */
   const fillFromOutside = async (io: IoCtx): Promise<void> => {
     cluster.countFault(faultCounts, 'foreignFiller')
     const names = [...model.keys()]
@@ -112,7 +113,8 @@ export async function runFullDiskSeed(seed: number, { log }: { log?: LogSink } =
       const instances = [...cluster.osds.values()].map(({ daemon }) => daemon)
       await world.run(fill(io, rados), STEP_MS)
       if (instances.some(({ isRunning }) => !isRunning)) cluster.violation('an OSD admitted more than it could store, and restarted')
-      if (storedBytes() < dataBytes / 2) cluster.violation(`cycle ${cycle}: ${storedBytes()} bytes fit into ${dataBytes}`)
+      if (storedBytes() < dataBytes / 2)
+        cluster.violation(`cycle ${cycle}: only ${storedBytes()} bytes fit into a capacity of ${dataBytes}`)
       if (random.chance(0.3)) restartAll()
       const names = random.shuffle([...model.keys()])
       await world.run(remove(io, names.slice(0, Math.ceil(names.length * random.pick([0.2, 0.6, 1])))), STEP_MS)

@@ -1,8 +1,8 @@
-// OSDs that lose the records of PGs, a seed for each kind of run. A failure prints the line that replays it.
+// The `lostpgs` workload, with one seed for each of its variants. A failure prints the command that replays it.
 import { expect, test } from 'vitest'
 import { runLostPgsSeed } from './lost-pgs.ts'
 
-test('PGs whose records are lost go on where somebody has all that was acknowledged, and nowhere else', { timeout: 240_000 }, async () => {
+test('a PG with lost records becomes active only if an OSD has all acknowledged writes', { timeout: 240_000 }, async () => {
   const kinds = new Set<string>()
   for (const seed of [5, 6, 7, 8]) {
     const { ok, report, faultCounts } = await runLostPgsSeed(seed)

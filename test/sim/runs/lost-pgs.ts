@@ -1,6 +1,6 @@
-// One seed, one run in which OSDs lose the records that PGs keep of themselves: on one member, on two of three, on those that took the last writes while
-// another was away, on the only one. A PG goes on where somebody at hand has all that was acknowledged. Where nobody has, it answers nothing and says so;
-// what objects there are stay on the disks.
+// The `lostpgs` workload, in which OSDs lose the metadata records of PGs. The loss affects one replica, two of three, the replicas that
+// took the last writes while the third was down, or the only replica. A PG must become active if a running OSD has all acknowledged writes.
+// Otherwise it must serve no request and report that in health, and its objects must stay on the disks.
 import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
 import type { Pg } from '../../../src/osd/pg/pg.ts'
 import { scrubAll } from '../checks/end-checks.ts'
@@ -17,7 +17,9 @@ const RECORD = 'record'
 const removed = (records: Map<string, Uint8Array>, isGone: (key: string) => boolean): void => {
   for (const key of [...records.keys()]) if (isGone(key)) records.delete(key)
 }
-/** Keys of a block store's records (FORMATS.md): P omap key, O part object, C collection. */
+/**
+ * The kinds of loss. The keys of a block store's records (FORMATS.md) start with P for an omap key, O for an object and C for a collection.
+ */
 const losses: Readonly<Record<string, Loss>> = {
   record: (records, omap) => records.delete(`P${omap}${RECORD}`),
   damagedRecord: (records, omap) => {
@@ -27,14 +29,14 @@ const losses: Readonly<Record<string, Loss>> = {
     records.set(key, bad)
   },
   all: (records, omap) => removed(records, (key) => key.startsWith(`P${omap}`)),
-  /** Of the OSD: some maps, or which there are. */
+  /** Loses some of the OSD's maps, or the superblock that lists them. */
   maps: (records, _omap, random) => {
     const maps = [...records.keys()].filter((key) => key.startsWith('P') && /^(full\.|superblock$)/.test(key.slice(9))).sort()
     const from = random.below(maps.length)
     const gone = new Set(maps.slice(from, from + 1 + random.below(maps.length)))
     removed(records, (key) => gone.has(key))
   },
-  /** Of any PG: the object that has the records. Its name is empty, and its key so long. */
+  /** Loses the metadata object of a random PG. Its name is empty, so its key is 25 bytes long. */
   object: (records, _omap, random) => {
     const metas = [...records.keys()].filter((key) => key.startsWith('O') && key.length === 25 && key.endsWith('\xff'.repeat(8)))
     if (metas.length > 0) records.delete(random.pick(metas))
@@ -62,7 +64,7 @@ export async function runLostPgsSeed(
   const owners = new Owners(cluster, { seed, pool: POOL, clients: 3, objects: 8 })
   const faultCounts: Record<string, number> = { [kind]: 1 }
 
-  /** Of a stopped OSD: some PGs' records, or those of all. */
+  /** Damages the records of some or all PGs of a stopped OSD. */
   const lose = (id: number, ofAll: boolean): void => {
     const records = new Map(recordsOf(cluster, `osd.${id}`))
     const omaps = random.shuffle(omapsOf(records))
@@ -82,7 +84,7 @@ export async function runLostPgsSeed(
   }
   const stopAll = async (ids: readonly number[]): Promise<void> => {
     for (const id of ids) {
-      // In order, so that the store's own log has nothing left that would make the loss good.
+      // A clean shutdown leaves nothing in the store's own log that would restore the lost records.
       await world.run(cluster.stop(`osd.${id}`), 60_000)
       await world.run(random.float() * 1000)
     }
@@ -91,7 +93,7 @@ export async function runLostPgsSeed(
     cluster.unconverged === undefined && [...cluster.osds.values()].every(({ daemon }) => daemon.lostRecords.doubtfulPgs === 0)
   const quiet = async (): Promise<void> => {
     owners.stopped = true
-    await step(cluster, 'the clients\u2019 end', () => owners.running === 0, CONVERGE_MS_MAX)
+    await step(cluster, 'exit of the clients', () => owners.running === 0, CONVERGE_MS_MAX)
   }
   const health = async (): Promise<string> => {
     await world.sleep(6000)
@@ -102,7 +104,7 @@ export async function runLostPgsSeed(
     return new TextDecoder().decode(out)
   }
 
-  /** Some lose records while a third has all, clients go on, and one that is whole may crash meanwhile. */
+  /** Some OSDs lose records while another has everything. The clients continue, and an intact OSD may crash meanwhile. */
   const borne = async (lossy: readonly number[]): Promise<void> => {
     await world.run(random.float() * 1500)
     await stopAll(lossy)
@@ -116,11 +118,11 @@ export async function runLostPgsSeed(
       cluster.start(`osd.${other}`)
     }
     await world.run(500)
-    if (!(await world.run(health(), 60_000)).includes('OSD_RECORDS_LOST')) cluster.violation('health does not say that records were lost')
-    await step(cluster, 'all copies whole again', whole, CONVERGE_MS_MAX)
+    if (!(await world.run(health(), 60_000)).includes('OSD_RECORDS_LOST')) cluster.violation('health does not report the lost records')
+    await step(cluster, 'recovery of all replicas', whole, CONVERGE_MS_MAX)
   }
 
-  /** PGs that have lost all who had what was acknowledged: none may answer, and all that is there stays. */
+  /** Checks the PGs that have lost every up-to-date replica. They must serve no request, and their objects must stay on the disks. */
   const silent = async (isLost: (pg: Pg) => boolean): Promise<void> => {
     const rados = await world.run(cluster.connect('client.hopeful'), 60_000)
     const io = await world.run(rados.openPool(POOL), 60_000)
@@ -134,15 +136,15 @@ export async function runLostPgsSeed(
     for (const pg of serving) {
       if (isLost(pg) === (pg.core.phase === 'active')) cluster.violation(`${pg.cid} is ${pg.core.phase}, lost: ${isLost(pg)}`)
     }
-    if (serving.every(isLost) && answered.size > 0) cluster.violation(`${[...answered]} were answered by what cannot know them`)
+    if (serving.every(isLost) && answered.size > 0) cluster.violation(`${[...answered]} were served by PGs that have lost their records`)
     cluster.kill('client.hopeful')
     const keys = cluster.osdIds.flatMap((id) => [...recordsOf(cluster, `osd.${id}`).keys()]).filter((key) => key.startsWith('O'))
     for (const name of owners.model.keys()) {
-      if (!keys.some((key) => key.includes(`\0\0${name}\0\0`))) cluster.violation(`${name} is on no disk any more`)
+      if (!keys.some((key) => key.includes(`\0\0${name}\0\0`))) cluster.violation(`${name} is no longer on any disk`)
     }
     const said = await world.run(health(), 60_000)
     for (const word of ['OSD_RECORDS_LOST', 'incomplete'])
-      if (!said.includes(word)) cluster.violation(`health does not say ${word}: ${said}`)
+      if (!said.includes(word)) cluster.violation(`health does not report ${word}: ${said}`)
   }
   const latest = async (): Promise<void> => {
     await world.run(1000 + random.float() * 1000)
@@ -159,7 +161,7 @@ export async function runLostPgsSeed(
     for (const id of others) lose(id, true)
     await startAll(cluster.osdIds)
     await silent(() => true)
-    // Given up, what the third has is what there is.
+    // After `osd lost`, the state of the third OSD is authoritative.
     await stopAll(others)
     for (const id of others) await world.run(cluster.insist({ prefix: 'osd lost', id: String(id), sure: '--yes-i-really-mean-it' }), 60_000)
     await startAll(others)
@@ -195,12 +197,13 @@ export async function runLostPgsSeed(
       return
     }
     if (owners.running > 0) await quiet()
-    await step(cluster, 'all copies whole again', whole, CONVERGE_MS_MAX)
-    // What was lost is noticed once.
+    await step(cluster, 'recovery of all replicas', whole, CONVERGE_MS_MAX)
+    // A loss must be detected only once.
     await stopAll([first])
     await startAll([first])
-    await step(cluster, 'all as it was', () => cluster.unconverged === undefined, CONVERGE_MS_MAX)
-    if (cluster.osds.get(first)?.daemon.lostRecords.doubtfulPgs) cluster.violation(`osd.${first} doubts its copies again`)
+    await step(cluster, 'convergence after the restart', () => cluster.unconverged === undefined, CONVERGE_MS_MAX)
+    if (cluster.osds.get(first)?.daemon.lostRecords.doubtfulPgs)
+      cluster.violation(`osd.${first} reports lost records again after a restart`)
     heal(cluster)
     await world.run(scrubAll(cluster), 240_000)
     const rados = await world.run(cluster.connect('client.final'), 60_000)

@@ -1,10 +1,10 @@
-// OSDs that lose records of their stores in silence, a seed each. A failure prints the line that replays it.
+// The `lostrecords` workload on a few seeds. A failure prints the command that replays it.
 import { expect, test } from 'vitest'
 import { runLostRecordsSeed } from './lost-records.ts'
 
 const SEEDS = [4, 7, 8]
 
-test('no answer is wrong and nothing is lost while OSDs lose records, one after another', { timeout: 240_000 }, async () => {
+test('no read is wrong and no data is lost while OSDs lose records one after another', { timeout: 240_000 }, async () => {
   let noticed = 0
   for (const seed of SEEDS) {
     const result = await runLostRecordsSeed(seed)

@@ -1,6 +1,6 @@
-// One seed, one run in which OSDs lose records of their stores in silence, one after another: what was written to an ordered store for a while is gone,
-// and what came later is there, as when a log of LevelDB that was never synced is lost. Clients go on, each with objects of its own. No answer may be wrong
-// at any time, nothing acknowledged may be lost, nothing removed may come back, and health must say whose records are missing.
+// The `lostrecords` workload, in which OSDs silently lose records of their stores, one OSD after another. The writes of some period
+// disappear from the ordered store while later writes remain, as when an unsynced LevelDB log is lost. Clients keep working on their own
+// objects. No read may be wrong, no acknowledged write may be lost, no removed object may reappear, and health must report the loss.
 
 import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { KvMedium } from '../../../src/env/sim/kv-medium.ts'
@@ -23,7 +23,7 @@ const mediumOf = (cluster: SimCluster, process: string): readonly [path: string,
 export const recordsOf = (cluster: SimCluster, process: string): Records =>
   new Map(mediumOf(cluster, process)[1].current.snapshot(undefined, undefined, false))
 
-/** Of a process that does not run: its ordered store has these from now on. */
+/** Replaces the contents of the ordered store of a stopped process. */
 export function putRecords(cluster: SimCluster, process: string, records: Records): void {
   const mapOf = (): SortedMap => {
     const map = new SortedMap()
@@ -33,7 +33,7 @@ export function putRecords(cluster: SimCluster, process: string, records: Record
   cluster.world.machine(process).storage.stores.set(mediumOf(cluster, process)[0], new KvMedium(mapOf(), mapOf()))
 }
 
-/** What changed between the first two moments, and not since, is as it was at the first. @returns how many records that are. */
+/** Reverts the records that changed between `from` and `to` and have not changed since. @returns their number. */
 function lose(cluster: SimCluster, process: string, from: Records, to: Records): number {
   const now = recordsOf(cluster, process)
   const left = new Map(now)
@@ -59,7 +59,7 @@ export async function runLostRecordsSeed(
   const { world } = cluster
   const owners = new Owners(cluster, { seed, pool: POOL, clients: 3, objects: 12 })
   const counts = { recordsLost: 0, noticed: 0 }
-  /** The next OSD loses nothing before all copies of this one are whole again: one loss is borne, not two. */
+  /** The cluster tolerates one loss at a time, so the next round waits until all replicas have recovered. */
   const whole = (): boolean =>
     cluster.unconverged === undefined && [...cluster.osds.values()].every(({ daemon }) => daemon.lostRecords.doubtfulPgs === 0)
 
@@ -75,7 +75,7 @@ export async function runLostRecordsSeed(
       await world.run(100 + random.float() * 1500)
       const to = recordsOf(cluster, process)
       await world.run(random.chance(0.3) ? 0 : random.float() * 1000)
-      // In order, so that the store's own log has nothing left that would make the loss good.
+      // A clean shutdown leaves nothing in the store's own log that would restore the lost records.
       await world.run(cluster.stop(process), 60_000)
       cluster.onFault?.('lostRecords')
       counts.recordsLost += lose(cluster, process, from, to)
@@ -83,10 +83,10 @@ export async function runLostRecordsSeed(
       cluster.start(process)
       await world.run(1000)
       if (cluster.osds.get(id)?.daemon.lostRecords.why) counts.noticed++
-      await step(cluster, 'all copies whole again', whole, CONVERGE_MS_MAX)
+      await step(cluster, 'recovery of all replicas', whole, CONVERGE_MS_MAX)
     }
     owners.stopped = true
-    await step(cluster, 'the clients\u2019 end', () => owners.running === 0, CONVERGE_MS_MAX)
+    await step(cluster, 'exit of the clients', () => owners.running === 0, CONVERGE_MS_MAX)
     heal(cluster)
     await world.run(scrubAll(cluster), 240_000)
     const rados = await world.run(cluster.connect('client.final'), 60_000)
@@ -98,7 +98,7 @@ export async function runLostRecordsSeed(
     }
     const said = (await world.run(health(), 60_000)).includes('OSD_RECORDS_LOST')
     const known = [...cluster.osds.values()].some(({ daemon }) => daemon.lostRecords.why !== '')
-    if (said !== known) cluster.violation(`health ${said ? 'says' : 'does not say'} that records were lost`)
+    if (said !== known) cluster.violation(`health ${said ? 'wrongly reports' : 'does not report'} lost records`)
   }
   const verdict = await judged(
     seed,

@@ -1,4 +1,5 @@
-// One seed, one run: boot, workload under faults, heal, converge, check. Everything follows from the seed.
+// The `objects` and `erasure` workloads. A run boots the cluster, runs clients under faults, heals the faults, waits for convergence and
+// checks the result. The seed determines everything.
 
 import { READER } from '../../../cluster/simulation/faults/context.ts'
 import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
@@ -29,7 +30,7 @@ export interface SeedResult extends Verdict {
   readonly events: number
   readonly operations: number
   readonly convergedAfterMs: number
-  /** What the clients beside those that read and write did. */
+  /** The counters of the companion clients. */
   readonly companions: Counts
   readonly rare: Counts
   readonly plan: Plan
@@ -40,12 +41,15 @@ export interface SeedResult extends Verdict {
 
 const LOOK_EVERY_MS = 100
 const READER_PAUSE_MS_MAX = 400
-/** How long clients of the monitors pause at most: a lease that is over tells only on who asks in time. */
+/** The maximum pauses of the clients that query the monitors. An expired lease is detected only if a query arrives at the right moment. */
 const [OFTEN_MS, SELDOM_MS] = [60, 600]
-/** The reader of more objects reads each less often. */
+/** Above this number of objects, the reader reads each object less often. */
 const READ_AT_A_TIME = 6
 
-/** Without `snapshots`, the seed says whether clients take any; what the rest of the plan is does not hang on that. */
+/**
+ * Runs one seed. If `snapshots` is not given, the seed decides whether clients take snapshots. The rest of the plan does not depend on
+ * that.
+ */
 export async function runSeed(
   seed: number,
   { log, snapshots, plain = false, pgNum = false, erasure = false, ceph }: RunOptions & { log?: LogSink } = {},
@@ -53,7 +57,7 @@ export async function runSeed(
   const random = new SimRandom(seed, 'plan')
   const snapRandom = new SimRandom(seed, 'snapshots')
   const chosen = snapRandom.chance(0.6)
-  // The name of its stream spares the seeds that once failed.
+  // The name of this stream was chosen so that the plans of the regression seeds do not change.
   const coordination = new SimRandom(seed, 'holders b').chance(0.25)
   const shards = erasure ? erasurePlanOf(seed) : undefined
   const drawn = planOf(seed, random, { snapshots: snapshots ?? chosen, coordination: coordination && !erasure, plain, changePgNum: pgNum })
@@ -63,7 +67,7 @@ export async function runSeed(
   const cluster = clusterOf(seed, plan, log)
   if (ceph) admitCephClients(cluster)
   cluster.mayFailReads = plan.faults.includes('unreadable') || plan.faults.includes('bitRot')
-  // With one coding shard, what was written while a shard was away has nothing to spare.
+  // With one coding shard, an object written while a shard was down has no redundancy.
   if (plan.faults.includes('bitRot') && shards?.m !== 1) cluster.rotten = `osd.${new SimRandom(seed, 'rotten').pick(cluster.osdIds)}`
   const { world } = cluster
   const watch = new Watch(cluster)
@@ -111,7 +115,7 @@ export async function runSeed(
     heal(cluster)
     await step(cluster, 'convergence', () => cluster.unconverged === undefined && idle(), CONVERGE_MS_MAX)
     convergedAfterMs = world.nowMs - healedAtMs
-    // Of a block that could not be read when a part of it was written anew, the rest stays damaged.
+    // If a block could not be read during a partial overwrite, the rest of it stays damaged until a repair.
     if (cluster.mayFailReads) await world.run(repairAll(cluster), 240_000)
     await rot?.check()
     if (!rot && !cluster.rotten) await world.run(scrubAll(cluster), 240_000)
@@ -171,14 +175,14 @@ async function finalChecks(cluster: SimCluster, workload: Workload, watch: Watch
       health = parsed.status
       if (health !== 'HEALTH_OK') {
         health += ` ${JSON.stringify(parsed)}`
-        // A warning until somebody has taken note of it.
+        // This warning stays until an operator clears it.
         if ('OSD_TOO_MANY_REPAIRS' in parsed.checks)
           for (const { id } of cluster.osds.values()) await rados.tellOsd(id, { prefix: 'clear_shards_repaired' })
         await world.sleep(500)
       }
     }
   }
-  await world.run(healthy(), 60_000).catch((error) => cluster.violation(`no HEALTH_OK: ${health} ${error}`))
+  await world.run(healthy(), 60_000).catch((error) => cluster.violation(`the cluster did not reach HEALTH_OK: ${health} ${error}`))
   await world.run(compareReplicas(cluster, workload.gone), 60_000)
   await world.run(compareShards(cluster, workload.gone), 60_000)
   await world.run(checkOsds(cluster), 120_000)
@@ -188,7 +192,7 @@ async function finalChecks(cluster: SimCluster, workload: Workload, watch: Watch
     const verdict = checkLinearizable(history, inVersionOrder(model, history), 3_000_000)
     if (!verdict.ok) {
       cluster.violation(
-        `${oid} is not linearizable; stuck at\n${describeOperations([verdict.stuckAt])}\nafter\n${describeOperations(verdict.longest.slice(-5))}\nof\n${describeOperations(history)}`,
+        `${oid} is not linearizable; this operation cannot be ordered:\n${describeOperations([verdict.stuckAt])}\nafter these operations:\n${describeOperations(verdict.longest.slice(-5))}\nfull history:\n${describeOperations(history)}`,
       )
     }
   }
@@ -199,7 +203,7 @@ function report(cluster: SimCluster, plan: Plan, workload: Workload, companions:
     `plan: ${JSON.stringify(plan)}`,
     `clients still waiting: ${workload.waiting || 'none'}; ${companions.flatMap(({ running }) => [...running]).join(', ') || 'none'}`,
     cluster.describe(),
-    'last lines:',
+    'last log lines:',
     ...cluster.world.logLines.slice(-40),
   ].join('\n')
 }

@@ -1,11 +1,11 @@
-// Changes pg_num of the workload's pool, up and down, while everything else happens: PGs split, pgp_num follows, PGs merge.
+// Raises and lowers pg_num of the workload's pool during the other faults, so that PGs split and merge and pgp_num follows.
 import type { SimRandom } from '../../../src/env/sim/mod.ts'
 import { begin, moveAway, newestMap } from '../faults/moves.ts'
 import type { FaultLanes } from '../scenario.ts'
 
 const PG_NUMS = [1, 2, 3, 4, 6, 8, 12, 16]
 
-/** A lane of its own, so that the other faults of a seed stay what they are. */
+/** Uses a separate lane and separate random streams, so that the other faults of a seed do not change. */
 export function changePgNum(lanes: FaultLanes, random: SimRandom, chases: SimRandom): void {
   const { cluster, sleep } = lanes.context
   const { pool } = cluster
@@ -25,7 +25,7 @@ export function changePgNum(lanes: FaultLanes, random: SimRandom, chases: SimRan
   })
 }
 
-/** An OSD misses the change: others take its place, and it comes back with what it had. */
+/** Makes an OSD miss the change. It is marked out, and returns afterwards with its old PGs. */
 async function whileAway(lanes: FaultLanes, random: SimRandom, change: () => void): Promise<void> {
   const { cluster, sleep, busy } = lanes.context
   const id = random.pick(cluster.osdIds)
@@ -44,7 +44,7 @@ async function whileAway(lanes: FaultLanes, random: SimRandom, change: () => voi
 }
 
 const CHASE_MS_MAX = 3000
-/** PGs that a split has just made are to lie elsewhere before any primary of theirs has said a word. */
+/** Moves the PGs that a split has just created to other OSDs, before their first primary has sent any message. */
 async function chase(lanes: FaultLanes, random: SimRandom): Promise<void> {
   const { cluster } = lanes.context
   const { pool } = cluster

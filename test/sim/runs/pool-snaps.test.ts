@@ -1,4 +1,4 @@
-// A pool with snapshots of its own in simulation, a seed each. A failure prints the line that replays it.
+// The `poolsnaps` workload on a few seeds. A failure prints the command that replays it.
 import { expect, test } from 'vitest'
 import { runPoolSnapsSeed } from './pool-snaps.ts'
 

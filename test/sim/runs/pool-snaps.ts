@@ -1,6 +1,7 @@
-// One seed, one run of a pool with snapshots of its own: each client writes objects of its own, makes and removes snapshots, copies its objects
-// from one another on the server, and reads everybody's at snapshots. A snapshot of an object is a version between the one that was there when
-// the snapshot was asked for and the last that its writer began before its map had the snapshot; and it is the same for whoever looks.
+// The `poolsnaps` workload, on a pool with pool snapshots. Each client writes its own objects, creates and removes snapshots, copies
+// between its objects on the server, and reads the objects of all clients at snapshots. A snapshot must show a version between the one that
+// was current when the snapshot was requested and the last one that the writer began before its map had the snapshot. All readers must see
+// the same version.
 
 import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
@@ -33,9 +34,9 @@ interface Snap {
 interface OwnObject {
   readonly oid: string
   readonly key: string
-  /** Oldest first; the first is that it is not there. */
+  /** Oldest first. The first version represents the object before it exists. */
   readonly versions: Version[]
-  /** By snapshot: what it was found to be once no write could change that any more. */
+  /** The value read at each snapshot once no write could change it any more. */
   readonly fixed: Map<number, string | null>
 }
 
@@ -142,10 +143,10 @@ class PoolSnapsRun {
     try {
       const id = await io.snapCreate(name, { timeoutMs: 0 })
       this.#snaps.push({ id, name, calledMs, removing: false })
-      this.#note(`made ${name} ${id}, asked at ${calledMs.toFixed(1)}`)
+      this.#note(`created ${name} ${id}, requested at ${calledMs.toFixed(1)}`)
       this.#count('snapshots')
     } catch (error) {
-      // Asked twice, after a change of leader: it is there, and nobody looks at it.
+      // The request was resent after a leader change. The snapshot exists, but the clients do not use it.
       if (!isCode(error, 'EEXIST', 'ETIMEDOUT')) throw error
     }
   }
@@ -173,7 +174,7 @@ class PoolSnapsRun {
       throw error
     }
   }
-  /** The values that an object may have at a snapshot, and whether no write to come can change that. */
+  /** Returns the values that an object may have at a snapshot, and whether the value can no longer change. */
   #allowed(object: OwnObject, snap: Snap): { values: Set<string | null>; isFixed: boolean } {
     const { versions } = object
     const low = versions.findLastIndex(({ returnedMs }) => returnedMs <= snap.calledMs)
@@ -203,7 +204,7 @@ class PoolSnapsRun {
     if (isFixed) object.fixed.set(snap.id, found)
   }
 
-  /** One change of an object by its only writer, who knows what comes of it. */
+  /** Makes one random change to an object. The object has a single writer, so the result is predictable. */
   async #change(io: AnyIo, object: OwnObject, own: readonly OwnObject[], random: SimRandom): Promise<void> {
     const { oid, versions } = object
     const now = (versions.at(-1) as Version).value
@@ -244,13 +245,15 @@ class PoolSnapsRun {
       if (value !== null) await done(value, () => at.copyFrom(oid, this.#at(io, source), source.oid, call))
       else {
         const refused = await refusedWith(() => at.copyFrom(oid, this.#at(io, source), source.oid, call))
-        if (refused !== 'ENOENT') this.#cluster.violation(`copying ${source.oid}, which is not there, was refused with ${refused}`)
+        if (refused !== 'ENOENT')
+          this.#cluster.violation(`copying the nonexistent ${source.oid} should fail with ENOENT, but failed with ${refused}`)
       }
     } else if (kind === 'rollback') await this.#rollBack(io, object, random, begin)
     else {
       const bytes = Buffer.from(token)
       const refused = await refusedWith(() => at.operate(oid, (op) => op.cmpExt(bytes, 0).writeFull(bytes), call))
-      if (refused !== 'ECANCELED') this.#cluster.violation(`${oid} took a write behind a comparison with what never was there: ${refused}`)
+      if (refused !== 'ECANCELED')
+        this.#cluster.violation(`a write to ${oid} with a false guard should fail with ECANCELED, but failed with ${refused}`)
     }
     const found = await this.#read(io, object)
     const last = (versions.at(-1) as Version).value
@@ -261,12 +264,12 @@ class PoolSnapsRun {
     if (there.length === 0) return
     const snap = random.pick(there)
     const { values } = this.#allowed(object, snap)
-    // Which of them it will be is known only afterwards; until then each may be what another snapshot shows.
+    // The resulting value is known only afterwards. Until then, another snapshot may show any of the candidates.
     const versions = [...values].map((value) => begin(value))
     try {
       await this.#at(io, object).rollback(object.oid, snap.id, { timeoutMs: 0 })
     } catch (error) {
-      // Somebody is removing it: nothing has happened.
+      // Another client is removing the snapshot, so the rollback had no effect.
       if (!isCode(error, 'ENOENT') || !snap.removing) throw error
       object.versions.splice(object.versions.indexOf(versions[0] as Version), versions.length)
       return
@@ -286,7 +289,7 @@ class PoolSnapsRun {
     for (const object of this.#objects) {
       const found = await this.#read(io, object)
       const last = (object.versions.at(-1) as Version).value
-      if (found !== last) this.#cluster.violation(`${object.oid} is ${found} in the end, not ${last}`)
+      if (found !== last) this.#cluster.violation(`${object.oid} is ${found} at the end, not ${last}`)
       for (const snap of this.#snaps) if (!snap.removing) await this.#check(io, object, snap)
     }
   }

@@ -1,6 +1,6 @@
-// One image, several clients that read and write its blocks, each block a register: whoever holds the exclusive lock writes, it goes from one to
-// another while they are paused, cut off and killed, and what one was told is never undone by another that was shut out.
-// Some reads are of a snapshot that the owner is asked for as librbd asks.
+// An image that several clients share, with each block checked as a linearizable register. Only the holder of the exclusive lock writes.
+// The lock moves between clients while they are paused, partitioned and killed, and a blocklisted client must never undo an acknowledged
+// write. Some reads use a snapshot that is requested from the lock owner, as librbd does.
 
 import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import type { SimRandom } from '../../../src/env/sim/mod.ts'
@@ -11,15 +11,15 @@ import { checkLinearizable, type Model, type Operation } from '../checks/lineari
 
 const IMAGE = 'shared'
 const BLOCK = 512
-/** Short, so that who is cut off is shut out within a run. */
+/** Short, so that a partitioned client is blocklisted within a run. */
 const WATCH_MS = 1500
-/** One to an object: a discard of the object's whole use removes it. */
+/** Each block is in its own object, so that a discard of the whole stride removes the object. */
 const BLOCKS = 8
 const STRIDE = 4096
 
-/** undefined: a read. Zeros are ''. */
+/** `written` is undefined for a read, and '' for zeros. */
 type Input = { readonly written: string | undefined }
-/** What was read; true: written. */
+/** The value read, or true for a completed write. */
 type Output = string | true
 type History = Operation<Input, Output>[]
 
@@ -59,7 +59,9 @@ export class SharedImage {
     await RBD.create(await rados.openPool(pool), IMAGE, BLOCKS * STRIDE, { order: 12 })
   }
 
-  /** A client's life until `stopped`. @returns whether it ended so: one that is shut out ends its process, and another takes its place. */
+  /**
+   * Runs a client until `stopped`. @returns false if the client was blocklisted instead, in which case its process exits and is replaced.
+   */
   async live(process: string, pool: string, stopped: () => boolean): Promise<boolean> {
     const { world } = this.#cluster
     const rados = await this.#cluster.connect(process)
@@ -98,7 +100,7 @@ export class SharedImage {
     else {
       const bytes = new Uint8Array(BLOCK)
       new TextEncoder().encodeInto(written, bytes)
-      // The object goes, and the object map says so.
+      // The discard removes the object and updates the object map.
       if (written === '') await image.discard(offset, STRIDE)
       else await image.write(offset, bytes)
       operation.output = true
@@ -116,11 +118,11 @@ export class SharedImage {
     return found
   }
 
-  /** @returns what is wrong; '' when nothing is. */
+  /** Returns a description of the first violation, or '' if there is none. */
   check(): string {
     for (const [n, history] of this.#histories) {
       const seen = new Set(history.map(({ output }) => output))
-      // What nobody was told of and nobody saw need not have happened.
+      // A write that was neither acknowledged nor read need not have happened.
       const relevant = history.filter(
         ({ input, output }) => output !== undefined || (input.written !== undefined && (input.written === '' || seen.has(input.written))),
       )

@@ -1,8 +1,8 @@
-// Images in simulation, a seed each. A failure prints the line that replays it.
+// The `rbd` workload on a few seeds. A failure prints the command that replays it.
 import { expect, test } from 'vitest'
 import { runImageSeed } from './rbd.ts'
 
-/** Such in which clients die, or are shut out while they hold the lock. */
+/** Seeds in which clients die, or are blocklisted while they hold the lock. */
 const SEEDS = [33, 41, 65, 83]
 
 test('images under faults', { timeout: 240_000 }, async () => {

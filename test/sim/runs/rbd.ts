@@ -1,5 +1,5 @@
-// One seed, one run of images: clients that change images at random against a model, each with images of its own, under the faults of the
-// whole-cluster runs. A client that dies is followed by another that finishes or undoes what was under way, and finds all as the model says.
+// The `rbd` workload. Each client changes its own images at random and compares them with a model, under the usual cluster faults. A client
+// that dies is replaced by another, which completes or undoes the interrupted operation and then checks all images against the model.
 import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
 import { isCode } from '../../../src/librados/mod.ts'
 import { ImageModel } from '../../support/image-model.ts'
@@ -15,7 +15,7 @@ const PAUSE_MS_MAX = 60
 export interface ImageSeedResult extends Verdict {
   readonly steps: number
   readonly lives: number
-  /** Operations on the shared image, and clients of it that were shut out. */
+  /** The number of operations on the shared image. `fenced` counts its clients that were blocklisted. */
   readonly shared: number
   readonly fenced: number
   readonly faults: readonly string[]
@@ -39,7 +39,7 @@ export async function runImageSeed(
   const running = new Set<string>()
   const shared = new SharedImage(cluster, new SimRandom(seed, 'shared'))
 
-  /** A client's life; its images outlive it. */
+  /** Runs one incarnation of a client. Its images outlive it. */
   const live = async (owner: string, process: string): Promise<void> => {
     const rados = await cluster.connect(process)
     const io = await rados.openPool(POOL)
@@ -58,7 +58,7 @@ export async function runImageSeed(
           await world.sleep(pauses.float() * PAUSE_MS_MAX)
         }
       } catch (error) {
-        // A full cluster refuses, and so does a lone copy whose disk cannot be read; what was under way is finished once they do not.
+        // A full cluster refuses writes, and so does a single replica on an unreadable disk. The interrupted operation is completed later.
         if (!isCode(error, 'ENOSPC', 'EDQUOT', 'ETIMEDOUT') && !(mayFailReads && isCode(error, 'EIO'))) throw error
         broken = true
         await world.sleep(1000)

@@ -1,4 +1,4 @@
-// S3 gateways in simulation, a seed each. A failure prints the line that replays it.
+// The `s3` workload on a few seeds. A failure prints the command that replays it.
 
 import { expect, test } from 'vitest'
 import type { Counts } from '../job.ts'

@@ -1,8 +1,8 @@
-// One seed, one run of S3: gateways that write, lock and remove the same keys while lifecycle rules expire and move them, the collector works and the
-// receiver of events comes and goes. Gateways die too, beside the faults of the whole-cluster runs. At the end:
-// - what was acknowledged is there, what was removed is not, and nothing that was held has gone;
-// - listings say what heads say, and the collector has left exactly what they name;
-// - every event has arrived, those of a key in order.
+// The `s3` workload. Gateways write, lock and remove the same keys while lifecycle rules expire and transition them, the garbage collector
+// runs, and the event receiver is intermittently unavailable. Gateways are killed in addition to the usual cluster faults. At the end:
+// - Acknowledged objects exist, removed objects do not, and no version under a legal hold has been deleted.
+// - The listings agree with the heads, and the garbage collector has left exactly the RADOS objects that they refer to.
+// - Every event has arrived, and the events of each key are in order.
 import { Options, silentLogger } from '../../../src/base/mod.ts'
 import type { Env } from '../../../src/env/mod.ts'
 import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
@@ -24,7 +24,7 @@ import { boot, CONVERGE_MS_MAX, clusterOf, FaultLanes, failing, heal, judged, ma
 
 const GATEWAYS = 2
 const DAY_MS = 86_400_000
-/** Gateways rely on clocks that agree within a minute, so theirs do not jump with the others. */
+/** Gateways require clocks that agree within a minute, so their clocks do not jump with the others. */
 const SKEW_MS_MAX = 5000
 
 export interface S3SeedResult extends Verdict {
@@ -51,7 +51,7 @@ async function makeBuckets({ buckets, classes, events }: Store): Promise<void> {
   })
 }
 
-/** Once every gateway is gone. @throws Error. */
+/** The final check, which runs after every gateway has stopped. @throws Error on a violation. */
 async function checkEnd(store: Store, ledger: S3Ledger): Promise<void> {
   const { context, index, buckets } = store
   const [plain, kept] = [await buckets.get(PLAIN), await buckets.get(KEPT)]
@@ -68,15 +68,16 @@ async function checkEnd(store: Store, ledger: S3Ledger): Promise<void> {
     for await (const { key, id, marker, entry } of allVersions(context, index, bucket)) {
       if (marker) continue
       const { head, extents } = await whereIsS3Object(store, bucket.name, key, id)
-      if (head.etag !== entry.etag) throw new Error(`${bucket.name}/${key} is listed as ${entry.etag} and is ${head.etag}`)
+      if (head.etag !== entry.etag)
+        throw new Error(`${bucket.name}/${key} is listed with ETag ${entry.etag}, but its head has ${head.etag}`)
       for (const { pool, oid } of [head, ...extents]) named.add(`${pool}/${oid}`)
     }
   }
   for (const pool of [context.pools.data, await context.pools.ofStripes((await store.classes.placementOf(COLD)).pool)]) {
     for await (const { oid } of pool.list())
-      if (!named.delete(`${pool.poolName}/${oid}`)) throw new Error(`nothing that is listed names ${pool.poolName}/${oid}`)
+      if (!named.delete(`${pool.poolName}/${oid}`)) throw new Error(`${pool.poolName}/${oid} is leaked: no listed object refers to it`)
   }
-  if (named.size > 0) throw new Error(`listed objects lack ${[...named]}`)
+  if (named.size > 0) throw new Error(`listed objects refer to missing RADOS objects: ${[...named]}`)
   ledger.checkEventOrder()
 }
 
@@ -111,7 +112,10 @@ export async function runS3Seed(seed: number, { log, plain = false }: { log?: Lo
     const env = world.process(process)
     return openStore(env, await cluster.connect(process, env))
   }
-  /** What a client may be told. ENOENT: the early collector has taken what a reader was still at; the end shows whether it took too much. */
+  /**
+   * The errors that a client may legitimately get. ENOENT means that the early collector removed data during a read. The final check shows
+   * whether it removed too much.
+   */
   const isAnswer = (error: unknown): boolean =>
     error instanceof S3Error ||
     isCode(error, 'ENOSPC', 'EDQUOT', 'ETIMEDOUT', 'ENOENT') ||
@@ -165,13 +169,13 @@ export async function runS3Seed(seed: number, { log, plain = false }: { log?: Lo
       CONVERGE_MS_MAX,
     )
     for (const process of [...running]) cluster.kill(process)
-    // What they had sent still arrives.
+    // Let the requests that the gateways had already sent arrive.
     await world.run(5000)
     let checked = false
     storeOf('client.checker')
       .then((store) => checkEnd(store, ledger))
-      .then(() => (checked = true), failing(cluster, 'the last look'))
-    await step(cluster, 'last look', () => checked, CONVERGE_MS_MAX)
+      .then(() => (checked = true), failing(cluster, 'the final check'))
+    await step(cluster, 'final check', () => checked, CONVERGE_MS_MAX)
   }
   const verdict = await judged(seed, cluster, scenario, () => `faults ${plan.faults.join(' ')}`)
   return { ...verdict, operations: { ...ledger.counts, gateways: lives }, faultCounts: lanes.counts }

@@ -1,4 +1,4 @@
-// Small disks in simulation, a seed each. A failure prints the line that replays it.
+// The `space` workload on a few seeds. A failure prints the command that replays it.
 import { expect, test } from 'vitest'
 import { runSpaceSeed } from './space.ts'
 

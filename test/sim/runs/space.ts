@@ -1,6 +1,6 @@
-// One seed, one run of small disks: clients write until they are told that there is no room, read what was acknowledged, remove some of it
-// and go on, under the faults of the whole-cluster runs. No OSD may end because its disk is full, nothing acknowledged may be lost, and
-// writing must go on by itself once there is room.
+// The `space` workload, on small disks under the usual cluster faults. Clients write until they get ENOSPC, read acknowledged data, remove
+// some of it and continue. No OSD may exit because its disk is full, no acknowledged write may be lost, and writes must resume
+// automatically once there is free space.
 
 import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
 import { type IoCtx, isCode } from '../../../src/librados/mod.ts'
@@ -23,7 +23,7 @@ export interface SpaceSeedResult extends Verdict {
   readonly convergedAfterMs: number
 }
 
-/** Faults that take a whole OSD out by design of the fault, or fill its disk from outside, say nothing here. */
+/** Excluded faults. They take a whole OSD out, fill its disk externally or kill a client, which is not what this workload tests. */
 const LEFT_OUT: ReadonlySet<string> = new Set(['fullDisk', 'failingDisk', 'clientCrash'])
 
 export async function runSpaceSeed(seed: number, { log, ceph }: RunOptions & { log?: LogSink } = {}): Promise<SpaceSeedResult> {
@@ -39,12 +39,12 @@ export async function runSpaceSeed(seed: number, { log, ceph }: RunOptions & { l
   const cluster = clusterOf(seed, { ...plan, options }, log)
   const { world } = cluster
   if (ceph) admitCephClients(cluster)
-  // Ceph's clients are not told that there is no room: they wait for it.
+  // Ceph's clients do not get ENOSPC. They block until there is free space.
   const pipelines = ceph ? new Pipelines(cluster, new SimRandom(seed, 'pipelines')) : undefined
   const counts = { written: 0, refused: 0, removed: 0, read: 0, wentOn: 0 }
   let stopped = false
   let running = 0
-  /** What each object holds: a byte and how many of it. */
+  /** The content of each object: one byte value, repeated `bytes` times. */
   const model = new Map<string, { byte: number; bytes: number }>()
 
   const live = async (client: string): Promise<void> => {
@@ -109,17 +109,18 @@ export async function runSpaceSeed(seed: number, { log, ceph }: RunOptions & { l
     heal(cluster)
     const healedAtMs = world.nowMs
     stopped = true
-    await step(cluster, 'the clients\u2019 end', () => running === 0, CONVERGE_MS_MAX)
+    await step(cluster, 'exit of the clients', () => running === 0, CONVERGE_MS_MAX)
     const rados = await world.run(cluster.connect('client.final'), 60_000)
     const io = await world.run(rados.openPool(POOL), 60_000)
-    // Room is made, and taken. An OSD that was away while others filled up may have no room for all that it lacks: one object after another.
+    // Free some space, one object at a time, because an OSD that was down while the others filled up may lack the space to recover
+    // everything.
     for (const name of [...model.keys()].slice(0, Math.ceil(model.size / 2))) {
       await world.run(check(io, name), 60_000)
       await world.run(io.remove(name), 60_000)
       model.delete(name)
     }
-    // An OSD that missed the removals is full of what nobody needs, and takes no backfill that would tell it so: as Ceph's documentation has it, the
-    // administrator raises the ratios.
+    // An OSD that missed the removals is full of deleted objects, and so refuses the backfill that would delete them. As Ceph's
+    // documentation advises, the administrator raises the full ratios.
     for (const what of ['full', 'backfillfull']) await world.run(cluster.insist({ prefix: `osd set-${what}-ratio`, ratio: '0.98' }), 60_000)
     await step(cluster, 'convergence', () => cluster.unconverged === undefined && !pipelines?.running.size, CONVERGE_MS_MAX)
     convergedAfterMs = world.nowMs - healedAtMs

@@ -1,8 +1,8 @@
-// Clusters that go back to their states, a seed each. A failure prints the line that replays it.
+// The `states` workload on a few seeds. A failure prints the command that replays it.
 import { expect, test } from 'vitest'
 import { runStatesSeed } from './states.ts'
 
-test('a client reads what each restored state had, and all copies agree, whatever OSDs forget afterwards', async () => {
+test('a client reads the contents of each restored state, and all replicas agree, even if OSDs lose data afterwards', async () => {
   const done = { inPlace: 0, restarts: 0 }
   for (const seed of [1, 2, 3]) {
     const { ok, report, operations } = await runStatesSeed(seed)

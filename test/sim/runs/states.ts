@@ -1,6 +1,6 @@
-// One seed, one run in which a cluster in memory goes back to states that were taken of it: in place where its OSDs can, else by a restart of all
-// daemons. Between, OSDs crash, and some come back empty. One client stays connected throughout, and must always read what the last state and its
-// writes since have made; in the end all copies agree.
+// The `states` workload. An in-memory cluster is restored to saved states, in place if its OSDs can do that and otherwise by restarting all
+// daemons. In between, OSDs crash and some return empty. One client stays connected throughout, and must always read the last restored
+// state plus its own later writes. At the end, all replicas must agree.
 import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
 import type { IoCtx } from '../../../src/librados/mod.ts'
 import { type OsdContents, Rewinder } from '../../../src/osd/mod.ts'
@@ -88,7 +88,7 @@ export async function runStatesSeed(
       if (states.length === 0 || random.chance(0.3)) states.push(take())
       else restore(random.pick(states))
       if (random.chance(0.5)) {
-        // At once, before the restore is durable there.
+        // Crash immediately, before the restore is durable on that OSD.
         const id = random.pick(cluster.osdIds)
         const isEmptied = random.chance(0.5)
         cluster.kill(`osd.${id}`)
@@ -98,7 +98,7 @@ export async function runStatesSeed(
         cluster.start(`osd.${id}`)
       }
       const found = await world.run(read(io), CALL_MS_MAX)
-      if (textOf(found) !== textOf(model)) cluster.violation(`round ${round}: there is ${textOf(found)}, not ${textOf(model)}`)
+      if (textOf(found) !== textOf(model)) cluster.violation(`round ${round}: the pool holds ${textOf(found)}, not ${textOf(model)}`)
     }
     await rest()
     await world.run(scrubAll(cluster), 240_000)

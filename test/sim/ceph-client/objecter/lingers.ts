@@ -1,4 +1,4 @@
-// Watches and notifies, which Ceph's Objecter registers anew, under a new tid, in each interval and on each connection.
+// Watches and notifies. Ceph's Objecter registers them again, with a new tid, in each interval and on each connection.
 import { errno } from '../../../../src/base/mod.ts'
 import { RadosError } from '../../../../src/librados/mod.ts'
 import { In, NOTHING, out } from '../wire/encoding.ts'
@@ -9,7 +9,7 @@ import { Target } from './target.ts'
 const WatchOp = { end: 0, begin: 3, reconnect: 5, ping: 7 } as const
 
 export interface WatchHandlers {
-  /** @returns the answer. */
+  /** Returns the payload of the acknowledgement. */
   onNotify(payload: Uint8Array): Promise<Uint8Array>
   onError(): void
 }
@@ -40,7 +40,7 @@ export class CephWatch implements Linger {
     this.send()
     return this.#begun.promise
   }
-  /** Milliseconds since it was last known to be there. @throws RadosError once it is lost. */
+  /** Returns the milliseconds since the watch was last confirmed. @throws RadosError if the watch is lost. */
   check(): number {
     if (this.#error) throw RadosError.of(this.#error, 'the watch is lost')
     return this.#nowMs - this.#confirmedAtMs
@@ -88,7 +88,7 @@ export class CephWatch implements Linger {
     this.#registered = true
     this.#begun.resolve(this)
   }
-  /** Only the first registration names the timeout. */
+  /** Only the first registration carries the timeout. */
   #asking(op: number): Request {
     const seconds = op === WatchOp.begin ? this.#seconds : 0
     return {
@@ -103,7 +103,7 @@ export interface Watcher {
   readonly cookie: number
 }
 
-/** Waits for the reply and for the end, as librados does. @returns the watchers that did not answer in time. */
+/** Waits for both the reply and the completion event, as librados does. @returns the watchers that timed out. */
 export async function notify(objecter: Objecter, request: Request, payload: Uint8Array, seconds: number): Promise<Watcher[]> {
   const [accepted, ended] = [Promise.withResolvers<void>(), Promise.withResolvers<Buffer>()]
   let registration: Op | undefined

@@ -1,5 +1,6 @@
-// Ceph's Objecter, rule for rule: it sends requests to primaries, and again when a map gives a reason (target.ts), when a connection breaks,
-// or when a backoff is lifted. It has no timer that sends again, and asks for maps only when Ceph's does.
+// The Objecter, which follows the rules of Ceph's exactly. It sends requests to primaries, and resends them when a new map requires it
+// (target.ts), when a connection breaks, or when a backoff is lifted. It has no resend timer, and requests maps only when Ceph's Objecter
+// does.
 import { errno } from '../../../../src/base/mod.ts'
 import type { TimerHandle } from '../../../../src/env/mod.ts'
 import type { Context } from '../context.ts'
@@ -27,7 +28,7 @@ export interface Op {
   tid: number
   readonly request: Request
   readonly target: Target
-  /** False for those of a linger, which makes new ones. */
+  /** False for the operations of a linger, which creates new ones instead. */
   readonly resends: boolean
   readonly done: (reply: Reply) => void
   attempts: number
@@ -76,10 +77,10 @@ export class Objecter {
     for (const { link } of this.#sessions.values()) link.close()
   }
   get map(): OsdMap {
-    insist(this.#map, 'no map has come')
+    insist(this.#map, 'no OSD map has arrived')
     return this.#map
   }
-  /** Unanswered requests, for the report of a run that hangs. */
+  /** The pending requests, for the report of a run that hangs. */
   get waiting(): string[] {
     return [...this.#ops.values()].map((op) => {
       const { tid, request, target, attempts } = op
@@ -98,7 +99,7 @@ export class Objecter {
     this.#enter(op)
     return op
   }
-  /** A watch's ping leaves even while writes are paused. */
+  /** A watch's ping is sent even while writes are paused. */
   ping(request: Request, done: (reply: Reply) => void): void {
     const op = this.submit(request, done, false)
     if (op.target.paused) this.#send(op)
@@ -106,11 +107,11 @@ export class Objecter {
   forget(op: Op): void {
     this.#ops.delete(op.tid)
   }
-  /** Ends it with this error, unless it has ended. */
+  /** Fails the operation with this error, unless it has already completed. */
   abort(op: Op, code: number): void {
     if (this.#ops.delete(op.tid)) op.done({ result: -code, version: 0, outputs: [] })
   }
-  /** @returns its cookie. */
+  /** Returns the linger's cookie. */
   addLinger(linger: Linger): number {
     const pool = this.map.pools.get(linger.request.pool)
     if (pool) linger.target.follow(this.map, pool, linger.request, true)
@@ -129,7 +130,7 @@ export class Objecter {
     if (op.target.paused || op.target.osd === NOBODY) this.#askForMap()
     else this.#send(op)
   }
-  /** Pools are opened by a map that has them, so one that is missing has been deleted. */
+  /** A pool is opened with a map that contains it, so a missing pool has been deleted. */
   #follow(op: Op): Reason | undefined {
     const pool = this.map.pools.get(op.request.pool)
     if (!pool) this.abort(op, errno.ENOENT)
@@ -191,7 +192,7 @@ export class Objecter {
       this.context.count('mapsFromOsds')
       this.#onMaps(message.front)
     } else {
-      insist(message.type === wire.FromOsd.watchNotify, `message ${message.type} from an OSD`)
+      insist(message.type === wire.FromOsd.watchNotify, `unexpected message type ${message.type} from an OSD`)
       const event = wire.readWatchEvent(message)
       this.#lingers.get(event.cookie)?.onEvent(event)
     }
@@ -203,7 +204,7 @@ export class Objecter {
     env.log.debug({ tid: message.tid, attempt, osd, result, version }, 'is answered')
     const op = this.#ops.get(message.tid)
     if (op?.target.osd !== osd || attempt !== op.attempts - 1) return
-    insist(reply.outputs.length === op.request.steps.length, 'a reply has other steps than its request')
+    insist(reply.outputs.length === op.request.steps.length, 'a reply and its request have different numbers of steps')
     count(result === -errno.ESHUTDOWN ? 'refusedAsFenced' : 'answered')
     this.forget(op)
     if (result === -errno.EAGAIN) this.#enter(op)
@@ -212,11 +213,11 @@ export class Objecter {
   #onBackoff(osd: number, { link, backoffs }: Session, backoff: Backoff): void {
     this.context.env.log.debug({ osd, id: Number(backoff.id) }, backoff.blocks ? 'is blocked' : 'is unblocked')
     if (backoff.blocks) {
-      // Ceph keeps one for each beginning, and would lift the second by a pointer to freed memory.
+      // Ceph keeps one backoff per start position, and would lift a second one through a pointer to freed memory.
       const twin = [...backoffs.values()].some(
         ({ pg, begin }) => pg.equals(backoff.pg) && wire.comparePositions(begin, backoff.begin) === 0,
       )
-      insist(!twin, 'two backoffs have the same beginning')
+      insist(!twin, 'two backoffs have the same start position')
       this.context.count('backoffs')
       backoffs.set(backoff.id, backoff)
       link.send(wire.backoffAck(backoff))
@@ -241,8 +242,8 @@ export class Objecter {
     )
   }
   #onMaps(front: In): void {
-    insist(front.raw(16).equals(this.#monitors.fsid), 'maps of another cluster')
-    insist(front.u32() === 0, 'this client reads whole maps alone')
+    insist(front.raw(16).equals(this.#monitors.fsid), 'the maps belong to another cluster')
+    insist(front.u32() === 0, 'this client cannot read incremental maps')
     const maps = front.map(() => [front.u32(), front.bytes()])
     const last = maps.get(Math.max(...maps.keys()))
     if (this.#map) this.#advance(maps, front.u32())
@@ -254,7 +255,7 @@ export class Objecter {
     this.#monitors.got('osdmap', epoch)
     if (this.#awaited.length > 0) this.#askForMap()
   }
-  /** Goes through every epoch, and sends again behind the last. Only epochs before the sender's `oldest` may be left out. */
+  /** Applies every epoch in order, and resends after the last. Only epochs before the sender's `oldest` may be skipped. */
   #advance(maps: ReadonlyMap<number, Buffer>, oldest: number): void {
     const stoodStill = standsStill(this.map)
     const full = new Set(fullPools(this.map))
@@ -264,7 +265,7 @@ export class Objecter {
       const bytes = maps.get(epoch)
       if (bytes) {
         this.#map = readOsdMap(bytes)
-        insist(this.#map.epoch === epoch, 'a map has another epoch than it is sent as')
+        insist(this.#map.epoch === epoch, 'a map was sent under the wrong epoch number')
         this.context.env.log.debug({ epoch }, 'has a map')
         for (const id of fullPools(this.#map)) full.add(id)
         this.#scan(due, gap, full)

@@ -1,4 +1,4 @@
-// Placement by Ceph's rules: from a name to a PG, and from CRUSH's answer to the OSDs that serve the PG.
+// Placement by Ceph's rules: from an object name to a PG, and from CRUSH's result to the OSDs that serve the PG.
 import { doRule, hash32_2, ITEM_NONE, strHashRjenkins } from '../../../../src/crush/mod.ts'
 import { type OsdMap, OsdState, type Pool, PoolFlag } from '../wire/osdmap.ts'
 
@@ -14,12 +14,12 @@ export interface Members {
 
 export const hashOf = (namespace: string, name: string): number =>
   strHashRjenkins(Buffer.from(namespace ? `${namespace}\x1f${name}` : name))
-/** The PG of a hash among so many. */
+/** Maps a hash to one of `count` PGs. */
 export function fold(hash: number, count: number): number {
   const mask = 2 ** (32 - Math.clz32(count - 1)) - 1
   return (hash & mask) < count ? hash & mask : hash & (mask >> 1)
 }
-/** Whether the PG gives or takes objects when their count goes from one number to the other. */
+/** Whether the PG loses or gains objects when pg_num changes from one value to the other. */
 export function isReshaped(seed: number, one: number, other: number): boolean {
   const [fewer, more] = [Math.min(one, other), Math.max(one, other)]
   for (let child = fewer; child < more; child++) if (child === seed || fold(child, fewer) === seed) return true
@@ -43,7 +43,7 @@ function upmapped(map: OsdMap, pg: string, raw: readonly number[]): readonly num
 
 export function membersOf(map: OsdMap, pool: Pool, seed: number): Members {
   const pg = `${pool.id}.${seed}`
-  /** Shards keep their places; copies move up. */
+  /** Shards keep their positions. Replicas move up to close the gaps. */
   const only = (osds: readonly number[], stays: (osd: number) => boolean): number[] =>
     pool.erasure ? osds.map((osd) => (stays(osd) ? osd : ITEM_NONE)) : osds.filter(stays)
   const folded = fold(seed, pool.pgpNum)

@@ -1,5 +1,5 @@
-// The target of a request, and the reasons for which Ceph's Objecter sends it again under a new map. There are no others: a request that an
-// OSD drops without one of these waits for ever.
+// The target of a request, and the reasons for which Ceph's Objecter resends it under a new map. There are no other reasons: if an OSD
+// drops a request without one of these, the client waits forever.
 import { OpFlag, type Request } from '../wire/osd-messages.ts'
 import { MapFlag, type OsdMap, type Pool, PoolFlag } from '../wire/osdmap.ts'
 import { fold, isReshaped, membersOf, NOBODY } from './placement.ts'
@@ -25,7 +25,7 @@ export class Target {
   #interval = ''
   #forcedAt = 0
 
-  /** Takes the target to this map. Watches and notifies, which `linger`, are sent again in every new interval; others are not. */
+  /** Recomputes the target for this map. Watches and notifies (`lingers`) are resent in every new interval. Other requests are not. */
   follow(map: OsdMap, pool: Pool, request: Request, lingers = false): Reason | undefined {
     const seed = fold(request.hash, pool.pgNum)
     const members = membersOf(map, pool, seed)
@@ -46,7 +46,7 @@ export class Target {
     this.seed = seed
     this.shard = pool.erasure ? rank : -1
     this.#rank = rank
-    // As in Ceph, the count of PGs is kept as of the last resend, not of the last map.
+    // As in Ceph, this is pg_num at the last resend, not in the last map.
     this.#pgNum = pool.pgNum
     this.#interval = interval
     return reason

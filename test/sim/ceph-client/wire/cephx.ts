@@ -1,4 +1,4 @@
-// The client's side of cephx: it proves its key to a monitor, keeps and renews tickets, and shows one to an OSD.
+// The client side of cephx. It authenticates to a monitor, stores and renews tickets, and presents a ticket to an OSD.
 import { createCipheriv, createDecipheriv } from 'node:crypto'
 import type { Context } from '../context.ts'
 import { In, insist, NOTHING, type Out, out } from './encoding.ts'
@@ -18,7 +18,7 @@ function box(key: Uint8Array, fields: Out): Buffer {
 function unbox(key: Uint8Array, bytes: Buffer): In {
   const cipher = createDecipheriv('aes-128-cbc', key, IV)
   const fields = new In(Buffer.concat([cipher.update(bytes), cipher.final()]))
-  insist(fields.skip(1).big() === MAGIC, 'a box is sealed with another key')
+  insist(fields.skip(1).big() === MAGIC, 'an encrypted payload has the wrong key')
   return fields
 }
 
@@ -31,7 +31,7 @@ export interface Exchange {
 interface Ticket {
   readonly sessionKey: Buffer
   readonly blob: Buffer
-  /** Monotonic. Ceph goes by the wall clock, so its client is shut out when that is set back: no daemon can help it. */
+  /** Monotonic time. Ceph uses the wall clock, so its client is locked out when that clock is set back, which no daemon can prevent. */
   readonly renewAtMs: number
 }
 
@@ -42,7 +42,7 @@ export class Credentials {
   readonly #tickets: Map<number, Ticket>
   #challenge = 0n
 
-  /** Each monitor that is tried gets a copy of the `earlier` ones, by which the global id is claimed again. */
+  /** Each monitor that is tried gets a copy of the `earlier` tickets, which reclaim the global id. */
   constructor(context: Context, earlier?: Credentials) {
     this.#context = context
     this.#key = context.key.subarray(12)
@@ -64,7 +64,7 @@ export class Credentials {
       },
     }
   }
-  /** A ticket is shown whether it has expired or not. */
+  /** The ticket is presented even if it has expired. */
   withOsd(): Exchange {
     const ticket = this.#ticket(Entity.osd)
     const { sessionKey } = ticket
@@ -75,12 +75,12 @@ export class Credentials {
       done: (_, payload) => {
         const reply = unbox(sessionKey, payload.bytes())
         const version = reply.u8()
-        insist(reply.big() === BigInt.asUintN(64, nonce + 1n), 'an OSD has not proved that it can read the ticket')
+        insist(reply.big() === BigInt.asUintN(64, nonce + 1n), 'an OSD did not prove that it can read the ticket')
         return { sessionKey, secret: version >= 2 ? reply.bytes() : NOTHING }
       },
     }
   }
-  /** The payload of an Auth message, if tickets are due. A manager's alone is not worth asking for. */
+  /** Returns the payload of an Auth message if tickets are due for renewal. A due manager ticket alone does not cause a request. */
   renewal(): Buffer | undefined {
     const due = this.#due
     if (due & Entity.auth) return this.#proof()
@@ -88,10 +88,10 @@ export class Credentials {
     const authorizer = this.#authorizer(Entity.auth, this.#ticket(Entity.auth), this.#draw())
     return out().u16(GET_SERVICE_TICKETS).raw(authorizer).u8(1).u32(due).done
   }
-  /** Keeps the tickets of a monitor's answer. @returns the secret of the connection, if the answer has one. */
+  /** Stores the tickets of a monitor's reply. @returns the connection secret, if the reply has one. */
   take(answer: In): Buffer {
     const request = answer.u16()
-    insist(answer.s32() === 0, 'tickets come with an error')
+    insist(answer.s32() === 0, 'the ticket reply carries an error')
     this.#keep(request === GET_AUTH_TICKET ? this.#key : this.#ticket(Entity.auth).sessionKey, answer)
     if (request !== GET_AUTH_TICKET || answer.left === 0) return NOTHING
     const { sessionKey } = this.#ticket(Entity.auth)
@@ -106,7 +106,7 @@ export class Credentials {
   }
   #ticket(service: number): Ticket {
     const ticket = this.#tickets.get(service)
-    insist(ticket, `no ticket for service ${service} was given`)
+    insist(ticket, `the monitor issued no ticket for service ${service}`)
     return ticket
   }
   #draw(): bigint {

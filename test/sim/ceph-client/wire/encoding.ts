@@ -1,8 +1,8 @@
-// Ceph's encoding, as this client reads and writes it. The daemons have their own, so that a mistake in either shows.
+// Ceph's encoding, as this client reads and writes it. The daemons have a separate implementation, so that a mistake in either is detected.
 import { crc32c } from '../../../../src/base/mod.ts'
 
 export const NOTHING = Buffer.alloc(0)
-/** Snapshot 2^64 - 2, read as a signed number like all of 64 bits here. */
+/** Snapshot 2^64 - 2, read as a signed number like all 64-bit values here. */
 export const HEAD = -2
 
 export interface Address {
@@ -17,9 +17,9 @@ export const addressText = ({ host, port, nonce }: Address): string => `${host}:
 /** Ceph's crc32c is not inverted, before or after. */
 export const checksum = (start: number, bytes: Uint8Array): number => ~crc32c(bytes, ~start >>> 0) >>> 0
 
-/** @throws Error where a stock client would end its process, or go wrong. */
+/** Asserts a rule of the protocol. @throws Error where Ceph's client would abort or misbehave. */
 export function insist(holds: unknown, otherwise: string): asserts holds {
-  if (!holds) throw new Error(`Ceph's protocol is broken: ${otherwise}`)
+  if (!holds) throw new Error(`violation of Ceph's protocol: ${otherwise}`)
 }
 
 export class Out {
@@ -85,7 +85,7 @@ export class In {
     return this.#bytes.length - this.#at
   }
   skip(count: number): this {
-    insist(count <= this.left, 'a field lies behind the end')
+    insist(count <= this.left, 'a field extends past the end of the buffer')
     this.#at += count
     return this
   }
@@ -127,20 +127,20 @@ export class In {
   map<K, V>(each: (from: this) => [K, V]): Map<K, V> {
     return new Map(this.list(each))
   }
-  /** The fields of a section that is read as this version. */
+  /** Returns the fields of a section, which is read as the given version. */
   section(version: number): In {
     const [written, compat] = [this.u8(), this.u8()]
     insist(compat <= version && version <= written, `a section ${written}/${compat} cannot be read as version ${version}`)
     return this.nested()
   }
   address(): Address {
-    insist(this.u8() === 1, 'an address of the old form')
+    insist(this.u8() === 1, 'an address has the legacy encoding')
     const fields = this.section(1)
     const [kind, nonce, socket] = [fields.u32(), fields.u32(), fields.bytes()]
     return { kind, nonce, host: socket.subarray(4, 8).join('.'), port: socket.length > 0 ? socket.readUInt16BE(2) : 0 }
   }
   addresses(): Address[] {
-    insist(this.u8() === 2, 'addresses of the old form')
+    insist(this.u8() === 2, 'an address vector has the legacy encoding')
     return this.list(() => this.address())
   }
 }

@@ -1,4 +1,4 @@
-// Frames of messenger v2, revision 1: with checksums, or sealed by AES-GCM.
+// Frames of messenger v2, revision 1: with checksums, or encrypted with AES-GCM.
 import { createCipheriv, createDecipheriv } from 'node:crypto'
 import { checksum, In, insist, NOTHING, out } from './encoding.ts'
 
@@ -41,9 +41,9 @@ function preambleOf({ tag, segments }: Frame): Buffer {
   return fields.u32(checksum(0, fields.done)).done
 }
 function readPreamble(bytes: Buffer): { tag: number; first: number; others: number[] } {
-  insist(bytes.readUInt32LE(28) === checksum(0, bytes.subarray(0, 28)), 'the checksum of a preamble')
+  insist(bytes.readUInt32LE(28) === checksum(0, bytes.subarray(0, 28)), 'a preamble has the wrong checksum')
   const count = bytes.readUInt8(1)
-  insist(count >= 1 && count <= 4, `a frame of ${count} segments`)
+  insist(count >= 1 && count <= 4, `a frame has ${count} segments`)
   const [first = 0, ...others] = Array.from({ length: count }, (_, i) => bytes.readUInt32LE(2 + 6 * i))
   insist(others.at(-1) !== 0, 'the last segment of a frame is empty')
   return { tag: bytes.readUInt8(0), first, others }
@@ -63,13 +63,13 @@ export const checksummed: Framing = {
   *read() {
     const { tag, first, others } = readPreamble(yield PREAMBLE_BYTES)
     const head = yield first
-    if (first > 0) insist((yield 4).readUInt32LE() === checksum(-1, head), 'the checksum of a first segment')
+    if (first > 0) insist((yield 4).readUInt32LE() === checksum(-1, head), 'the first segment of a frame has the wrong checksum')
     const rest: Buffer[] = []
     for (const length of others) rest.push(yield length)
     if (rest.length > 0) {
       const epilogue = new In(yield 13)
-      insist(epilogue.u8() === COMPLETE, 'a frame was given up')
-      for (const segment of rest) insist(epilogue.u32() === checksum(-1, segment), 'the checksum of a later segment')
+      insist(epilogue.u8() === COMPLETE, 'a frame was aborted')
+      for (const segment of rest) insist(epilogue.u32() === checksum(-1, segment), 'a later segment of a frame has the wrong checksum')
     }
     return { tag, segments: [head, ...rest] }
   },
@@ -83,7 +83,7 @@ function noncesFrom(first: Buffer): () => Buffer {
 }
 
 export function sealed(secret: Buffer): Framing {
-  insist(secret.length >= 40, `a secret of ${secret.length} bytes for secure mode`)
+  insist(secret.length >= 40, `a secret of ${secret.length} bytes is too short for secure mode`)
   const key = secret.subarray(0, 16)
   const [theirs, ours] = [noncesFrom(secret.subarray(16, 28)), noncesFrom(secret.subarray(28, 40))]
   function seal(plain: Buffer): Buffer[] {
@@ -111,7 +111,7 @@ export function sealed(secret: Buffer): Framing {
       if (others.length > 0) {
         const rest = new In(yield* open(others.reduce((sum, length) => sum + rounded(length), 16)))
         for (const length of others) segments.push(rest.raw(rounded(length)).subarray(0, length))
-        insist(rest.u8() === COMPLETE, 'a frame was given up')
+        insist(rest.u8() === COMPLETE, 'a frame was aborted')
       }
       return { tag, segments }
     },

@@ -1,4 +1,5 @@
-// A lossy connection to one daemon. Until its handshake is done it dials again and again, and messages wait; after that, a break ends it.
+// A lossy connection to one daemon. Until the handshake completes, it keeps reconnecting and queues messages. After that, any connection
+// failure closes it.
 import { createHmac } from 'node:crypto'
 import type { Connection, TimerHandle } from '../../../../src/env/mod.ts'
 import type { Context } from '../context.ts'
@@ -6,7 +7,7 @@ import { CEPHX, Entity, type Exchange } from './cephx.ts'
 import { type Address, addressText, In, insist, NOTHING, type Out, out } from './encoding.ts'
 import { checksummed, type Frame, type Reading, sealed, Tag } from './frames.ts'
 
-/** Those of Ceph 16. */
+/** The feature bits of Ceph 16. */
 export const FEATURES = 0x3f01cfbdfffdffffn
 const BANNER = out().raw(Buffer.from('ceph v2\n')).u16(16).u64(1).u64(0).done
 /** ms_initial_backoff, ms_max_backoff, ms_connection_ready_timeout. */
@@ -28,7 +29,7 @@ export interface Received {
 }
 export interface LinkOwner {
   authenticate(): Exchange
-  /** The link dials again afterwards. */
+  /** The link reconnects afterwards. */
   onRefused(errno: number): void
   onReady?(): void
   onMessage(message: Received): void
@@ -37,7 +38,7 @@ export interface LinkOwner {
 
 export class Link {
   readonly address: Address
-  /** When a keepalive was last answered. */
+  /** The time of the last keepalive acknowledgement. */
   aliveAtMs = 0
   readonly #context: Context
   readonly #peer: number
@@ -47,7 +48,7 @@ export class Link {
   #connection: Connection | undefined
   #timer: TimerHandle | undefined
   #framing = checksummed
-  /** All bytes of either direction, until they are signed. */
+  /** All bytes sent and received, until the handshake is signed. */
   #transcript: { readonly said: Out; readonly heard: Out } | undefined
   #dials = 0
   #sent = 0
@@ -139,7 +140,7 @@ export class Link {
   }
   *#hear(...tags: number[]): Reading<[fields: In, tag: number, others: Buffer[]]> {
     const { tag, segments } = yield* this.#framing.read()
-    insist(tags.includes(tag), `frame ${tag} in place of ${tags.join(' or ')}`)
+    insist(tags.includes(tag), `expected frame ${tags.join(' or ')}, but received ${tag}`)
     return [new In(segments[0] ?? NOTHING), tag, segments.slice(1)]
   }
 
@@ -156,11 +157,11 @@ export class Link {
       if (tag === Tag.keepalive) this.#say(Tag.keepaliveAck, out().raw(fields.raw(8)))
       if (tag === Tag.keepaliveAck) this.aliveAtMs = clock.monotonic()
       if (tag !== Tag.message) continue
-      insist(fields.s64() === ++this.#received, 'messages are not numbered in their order')
+      insist(fields.s64() === ++this.#received, 'message sequence numbers are out of order')
       this.#owner.onMessage({ tid: fields.s64(), type: fields.u16(), front: new In(front), data })
     }
   }
-  /** False: the daemon has refused. */
+  /** Returns false if the daemon refused the connection. */
   *#shakeHands(): Reading<boolean> {
     const context = this.#context
     const [said, heard] = [out(), out()]
@@ -168,29 +169,29 @@ export class Link {
     this.#framing = checksummed
     this.sendBytes(BANNER)
     const banner = yield BANNER.length
-    insist(banner.subarray(0, 10).equals(BANNER.subarray(0, 10)) && banner.readUInt8(10) & 1, 'no banner of revision 1')
+    insist(banner.subarray(0, 10).equals(BANNER.subarray(0, 10)) && banner.readUInt8(10) & 1, 'the peer did not send a revision 1 banner')
     this.#say(Tag.hello, out().u8(Entity.client).address(this.address))
     const [hello] = yield* this.#hear(Tag.hello)
-    insist(hello.u8() === this.#peer, 'another kind of daemon than the one dialled')
+    insist(hello.u8() === this.#peer, 'the peer is the wrong kind of daemon')
     context.host ??= hello.address().host
 
     const exchange = this.#owner.authenticate()
     const done = yield* this.#authenticate(exchange)
     if (!done) return false
     const globalId = done.s64()
-    insist(done.u32() === this.#mode, 'a mode that was not asked for')
+    insist(done.u32() === this.#mode, 'the peer chose a connection mode that was not requested')
     const { sessionKey, secret } = exchange.done(globalId, done.nested())
     this.#transcript = undefined
     if (context.secure) this.#framing = sealed(secret)
     const signed = (bytes: Out): Buffer => createHmac('sha256', sessionKey).update(bytes.done).digest()
     this.#say(Tag.authSignature, out().raw(signed(heard)))
     const [signature] = yield* this.#hear(Tag.authSignature)
-    insist(signature.raw(32).equals(signed(said)), 'the signature of the handshake')
+    insist(signature.raw(32).equals(signed(said)), 'the handshake has the wrong signature')
 
     const ident = out().u8(2).u32(1).address({ kind: 3, host: context.host, port: 0, nonce: context.nonce }).address(this.address)
     this.#say(Tag.clientIdent, ident.u64(globalId).u64(this.#dials).u64(FEATURES).u64(0).u64(1).u64(0))
     const [theirs] = yield* this.#hear(Tag.serverIdent)
-    // A later life of an OSD has the port, and another nonce.
+    // A restarted OSD has the same port but a different nonce.
     return theirs.addresses().some((one) => one.kind === this.address.kind && addressText(one) === addressText(this.address))
   }
   get #mode(): number {

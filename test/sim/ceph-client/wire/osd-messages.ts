@@ -16,7 +16,7 @@ export interface Name {
   readonly pool: number
   readonly hash: number
   readonly namespace: string
-  /** The locator; mostly empty. */
+  /** The locator key, which is usually empty. */
   readonly key: string
   readonly oid: string
 }
@@ -72,11 +72,11 @@ export function readReply({ front, data }: Received): Reply & { readonly attempt
   const outputs = front.skip(16).list(() => all.raw(front.skip(34).u32()))
   const attempt = front.s32()
   const version = front.skip(4 * outputs.length + 12).s64()
-  insist(front.u8() === 0 && front.left === 24 && all.left === 0, 'a reply has more or less than its fields')
+  insist(front.u8() === 0 && front.left === 24 && all.left === 0, 'a reply has missing or trailing bytes')
   return { result, outputs, attempt, version }
 }
 
-/** A place in the order of all objects: Ceph's hobject. */
+/** A position in the sort order of all objects: Ceph's hobject. */
 export interface Position extends Name {
   readonly snap: number
   readonly end: boolean

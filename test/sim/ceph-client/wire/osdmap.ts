@@ -1,4 +1,4 @@
-// An OSDMap as a client decodes it: the part for clients, under the checksum of the whole.
+// An OSDMap as a client decodes it: only the client section is read, but the checksum covers the whole map.
 import { type CrushMap, decodeCrushMap } from '../../../../src/crush/mod.ts'
 import { type Address, checksum, In, insist } from './encoding.ts'
 
@@ -18,7 +18,7 @@ export interface Pool {
   readonly flags: number
   /** Names by id. */
   readonly snaps: ReadonlyMap<number, string>
-  /** In this epoch clients send all again that is unanswered. */
+  /** The epoch in which clients must resend all pending requests. */
   readonly resendEpoch: number
 }
 /** PGs are named POOL.SEED. */
@@ -56,7 +56,7 @@ function readPool(id: number, from: In): Pool {
   const flags = from.skip(8).s64()
   const minSize = from.skip(4).u8()
   from.skip(16).list(() => from.skip(8)) // quotas, tiers
-  insist(from.skip(9).s64() === -1 && from.s64() === -1, 'a pool sends its clients to a tier')
+  insist(from.skip(9).s64() === -1 && from.s64() === -1, 'a pool redirects its clients to a tier')
   texts(from) // properties
   from.section(1) // hit sets
   from.skip(44).text() // up to the erasure profile
@@ -66,7 +66,7 @@ function readPool(id: number, from: In): Pool {
 }
 
 export function readOsdMap(bytes: Buffer): OsdMap {
-  insist(bytes.readUInt32LE(bytes.length - 4) === checksum(-1, bytes.subarray(0, -4)), 'the checksum of an OSDMap')
+  insist(bytes.readUInt32LE(bytes.length - 4) === checksum(-1, bytes.subarray(0, -4)), 'an OSDMap has the wrong checksum')
   const from = new In(bytes).section(8).section(9)
   const first = {
     epoch: from.skip(16).u32(),

@@ -1,5 +1,6 @@
-// A simulated cluster whose monitors come and go. Each monitor's store has a process and an address of its own, so two may have one name.
-// Before every event: no two monitors have committed different values as one version, and none that may answer lacks a committed one.
+// A simulated cluster in which monitors are added and removed. Each monitor store has its own process and address, so two monitors may have
+// the same name. Two invariants are checked before every event: no two monitors have committed different values for one version, and no
+// readable monitor lacks a committed version.
 import { DATA, SimCluster, type SimClusterOptions } from '../../../../cluster/simulation/sim-cluster.ts'
 import { type EntityName, equalBytes, Options, parseMonHosts } from '../../../../src/base/mod.ts'
 import type { Endpoint } from '../../../../src/env/mod.ts'
@@ -12,15 +13,15 @@ const PORT = 6789
 const LEGAL_ENDS = /has been removed from the cluster|a monitor with that name already exists/
 
 export class ChangingCluster extends SimCluster {
-  /** By process. */
+  /** The name and address of each monitor process. */
   readonly places = new Map<string, MonPlace>()
   /** Processes that are not started again. */
   readonly gone = new Set<string>()
-  /** The newest that anybody has committed. */
+  /** The newest monmap that any monitor has committed. */
   monmap: MonMapSeen | undefined
-  /** The processes at its addresses. */
+  /** The processes at the addresses in `monmap`. */
   members: readonly string[] = []
-  /** The monmap has just become another. */
+  /** Called when the monmap changes. */
   onMonMap: (() => void) | undefined
   readonly counts = { added: 0, removed: 0, toldToEnd: 0 }
   readonly #settings: SimClusterOptions['options']
@@ -37,12 +38,12 @@ export class ChangingCluster extends SimCluster {
     }
   }
 
-  /** Faults are for monitors: OSDs and clients live from the first monmap to the last, and have to follow. */
+  /** Faults hit only monitors. OSDs and clients run from the first monmap to the last, and must follow the changes. */
   override get daemons(): string[] {
     return this.monmap ? [...this.places.keys()].filter((process) => !this.gone.has(process)) : super.daemons
   }
 
-  /** Of a monitor that is yet to be made. @returns its process. */
+  /** Allocates an address for a monitor that is yet to be created. @returns the name of its process. */
   place(name: string): string {
     const number = this.places.size + 1
     const process = `mon.${name}${number}`
@@ -54,7 +55,7 @@ export class ChangingCluster extends SimCluster {
     return [...this.places].find(([, place]) => place.host === host)?.[0]
   }
 
-  /** As `prepareMonitor` does, with whatever map whoever adds it has fetched. */
+  /** Creates a monitor's store as `prepareMonitor` does, from the monmap that the operator has fetched. */
   async make(process: string, { fsid, epoch, membersEpoch, mons }: MonMapSeen): Promise<void> {
     const { name } = this.places.get(process) as MonPlace
     const entries = mons.map((mon) => ({ name: mon.name as string, seat: mon.seat ?? '', addr: mon.addr as Endpoint }))
@@ -80,8 +81,8 @@ export class ChangingCluster extends SimCluster {
     const env = this.world.process(process)
     const onFatal = (error: Error): void => {
       this.check()
-      if (!LEGAL_ENDS.test(error.message)) this.violation(`${process} ended itself: ${error.stack}`)
-      else if (this.isMember(process)) this.violation(`${process} is in the monmap, and says: ${error.message}`)
+      if (!LEGAL_ENDS.test(error.message)) this.violation(`${process} exited with a fatal error: ${error.stack}`)
+      else if (this.isMember(process)) this.violation(`${process} is in the monmap, but exited with: ${error.message}`)
       this.counts.toldToEnd++
       this.gone.add(process)
       this.world.scheduler.soon(undefined, () => this.world.kill(process, { powerLoss: false }))
@@ -110,8 +111,8 @@ export class ChangingCluster extends SimCluster {
     for (const [id, { daemon }] of this.monitors) {
       if (!daemon.isReadable) continue
       if (daemon.lastCommitted < this.#lastCommitted)
-        this.violation(`mon.${id} answers from version ${daemon.lastCommitted} of ${this.#lastCommitted}`)
-      if (!this.isMember(`mon.${id}`)) this.violation(`mon.${id} answers, and is not in the monmap`)
+        this.violation(`mon.${id} serves version ${daemon.lastCommitted}, but ${this.#lastCommitted} is committed`)
+      if (!this.isMember(`mon.${id}`)) this.violation(`mon.${id} is readable, but is not in the monmap`)
     }
   }
   #learn(map: MonMapSeen): void {
@@ -121,7 +122,7 @@ export class ChangingCluster extends SimCluster {
     this.members = map.mons.flatMap(({ addr }) => this.processAt(addr as Endpoint) ?? [])
     this.onMonMap?.()
   }
-  /** As far as its disk has them yet. */
+  /** Compares a monitor's committed values with those of the others, once they have reached its disk. */
   #compareValues(process: string, monitor: Monitor): void {
     const [medium] = this.world.machine(process).storage.stores.values()
     const { lastCommitted } = monitor.daemon
@@ -130,7 +131,8 @@ export class ChangingCluster extends SimCluster {
     for (let version = (this.#checkedUpTo.get(monitor) ?? 0) + 1; version <= lastCommitted; version++) {
       const [own, first] = [stored(version), this.#values.get(version)]
       if (own && !first) this.#values.set(version, own)
-      else if (own && first && !equalBytes(own, first)) this.violation(`${process} has committed another version ${version} than others`)
+      else if (own && first && !equalBytes(own, first))
+        this.violation(`${process} committed a different value for version ${version} than another monitor`)
     }
     this.#checkedUpTo.set(monitor, lastCommitted)
   }

@@ -1,10 +1,10 @@
-// Whoever adds and removes monitors, without regard for what else is going on: the monitors have to refuse what would harm them.
+// An operator who adds and removes monitors regardless of the cluster's state. The monitors must refuse the changes that would harm them.
 import { errno } from '../../../../src/base/mod.ts'
 import type { Endpoint } from '../../../../src/env/mod.ts'
 import type { SimRandom } from '../../../../src/env/sim/mod.ts'
 import type { ChangingCluster, MonMapSeen } from './cluster.ts'
 
-/** Few, so that a name comes again while its last monitor is still about. */
+/** Few names, so that a name is reused while its previous monitor is still running. */
 const NAMES = ['a', 'b', 'c', 'd', 'e', 'f']
 const MEMBERS_MAX = 5
 const ANSWER_MS = 4000
@@ -14,9 +14,9 @@ export class Operator {
   readonly counts = { joins: 0, byHand: 0, abandoned: 0, removals: 0, refused: 0 }
   readonly #cluster: ChangingCluster
   readonly #random: SimRandom
-  /** Whether every client and OSD has heard of a monitor. */
+  /** Whether every client and OSD knows a monitor's address. */
   readonly #isKnown: (addr: Endpoint) => boolean
-  /** Names whose removal has been asked for and not been answered: it may still come. */
+  /** The names whose removal was requested but has had no reply, and so may still happen. */
   readonly #doomed: string[] = []
 
   constructor(cluster: ChangingCluster, random: SimRandom, isKnown: (addr: Endpoint) => boolean) {
@@ -40,7 +40,7 @@ export class Operator {
     else await Promise.all(Array.from({ length: random.chance(0.15) ? 2 : 1 }, () => this.join(name)))
   }
 
-  /** @returns its process. */
+  /** Creates and starts a monitor. @returns the name of its process. */
   async join(name: string): Promise<string> {
     const process = this.#cluster.place(name)
     this.counts.joins++
@@ -49,19 +49,19 @@ export class Operator {
     return process
   }
 
-  /** Its machine is lost for good in the moment in which it is added. */
+  /** Adds a monitor and permanently loses its machine at the moment it enters the monmap. */
   async #abandon(name: string): Promise<void> {
     const cluster = this.#cluster
     const process = await this.join(name)
     for (let waitedMs = 0; waitedMs < ANSWER_MS && !cluster.isMember(process); waitedMs += 0.5) await cluster.world.sleep(0.5)
-    // Later it may have voted, and then two monitors need both.
+    // A monitor that has seen itself in the map may have voted, and a quorum of two monitors then needs both.
     if (cluster.monitorOf(process)?.daemon.services.monmap.map.mons.some((mon) => mon.name === name) !== false) return
     cluster.gone.add(process)
     cluster.kill(process)
     this.counts.abandoned++
   }
 
-  /** The monitor is made from the map before or after, or never. */
+  /** Runs `mon add`. The monitor's store is created from the map before or after that command, or not at all. */
   async #addByHand(name: string): Promise<void> {
     const cluster = this.#cluster
     const process = cluster.place(name)
@@ -74,7 +74,7 @@ export class Operator {
   }
 
   async #remove(name: string): Promise<void> {
-    // Nothing helps a client that knows none of the monitors that are left.
+    // A client that knows none of the remaining monitors cannot recover, so that case is avoided.
     const stays = this.#map.mons.filter((mon) => mon.name !== name && !this.#doomed.includes(mon.name as string))
     const runs = (addr: Endpoint): boolean => !this.#cluster.gone.has(this.#cluster.processAt(addr) as string)
     if (!stays.some(({ addr }) => this.#isKnown(addr as Endpoint) && runs(addr as Endpoint))) return
@@ -83,7 +83,7 @@ export class Operator {
     await this.command({ prefix: 'mon remove', name }, () => this.#doomed.splice(this.#doomed.indexOf(name), 1))
   }
 
-  /** At any monitor in quorum. It may be carried out long after this has given up waiting. */
+  /** Sends a command to a random monitor in quorum. It may be executed long after this call has stopped waiting. */
   async command(args: object, onAnswer?: () => void): Promise<void> {
     const cluster = this.#cluster
     const able = [...cluster.monitors].filter(([id, { quorum }]) => quorum.length > 0 && !cluster.world.paused(`mon.${id}`))

@@ -1,4 +1,4 @@
-// Monitors that come and go under faults. A failure prints the line that replays it.
+// The `membership` workload on one seed. A failure prints the command that replays it.
 import { expect, test } from 'vitest'
 import { runMembershipSeed } from './run.ts'
 

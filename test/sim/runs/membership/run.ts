@@ -1,6 +1,6 @@
-// One seed, one run in which monitors are added and removed while they crash, stand still and lose one another, most often in the moment of a
-// change. Clients write keys at the monitors and objects at the OSDs. In the end one new monitor takes the place of all: it must have every key
-// that was acknowledged, and clients and OSDs, which were started with others, must find it.
+// The `membership` workload. Monitors are added and removed while they crash, pause and are partitioned, most often at the moment of a
+// change. Clients write config keys to the monitors and objects to the OSDs. At the end, one new monitor replaces all others. It must have
+// every acknowledged key, and the clients and OSDs, which were started with other monitors, must find it.
 import { fromUtf8 } from '../../../../src/base/mod.ts'
 import type { Endpoint } from '../../../../src/env/mod.ts'
 import { type LogSink, SimRandom } from '../../../../src/env/sim/mod.ts'
@@ -15,7 +15,7 @@ const FAULTS_MS = 60_000
 const SETTLE_MS_MAX = 120_000
 const FAULTS = ['crash', 'kill -9', 'crashInWrite', 'crashMons', 'restart', 'pause', 'partition', 'oneWay', 'resets', 'slowLinks']
 
-/** A client that notes what has been acknowledged. */
+/** A client that records its acknowledged writes. */
 class Writer {
   readonly keys: string[] = []
   isStopped = false
@@ -40,14 +40,14 @@ class Writer {
   async verify(): Promise<void> {
     const kept = JSON.parse(fromUtf8((await this.rados.monCommand({ prefix: 'config-key dump' })).out)) as Record<string, string>
     const lost = this.keys.filter((key) => kept[key] !== key)
-    if (lost.length > 0) throw new Error(`acknowledged and lost: ${lost.join(' ')}`)
-    // Its PG becomes active only on an OSD that hears of it.
+    if (lost.length > 0) throw new Error(`acknowledged keys are lost: ${lost.join(' ')}`)
+    // The PGs of a new pool become active only if the OSDs still receive maps.
     await this.rados.createPool(this.#name, { pgNum: 2, size: 2 })
     await (await this.rados.openPool(this.#name)).writeFull('last', new Uint8Array(1))
   }
 }
 
-/** In the moment of a change, or a few messages later, a monitor loses power or all others. */
+/** At a monmap change, or a few messages later, cuts the power of a monitor or isolates it from the other monitors. */
 function aimAtChanges(cluster: ChangingCluster, lanes: FaultLanes, random: SimRandom): void {
   const { world } = cluster
   const { busy } = lanes.context
@@ -87,7 +87,7 @@ export async function runMembershipSeed(
   const operator = new Operator(cluster, new SimRandom(seed, 'operator'), isKnown)
   const lanes = new FaultLanes(cluster, new SimRandom(seed, 'faults'), 2)
 
-  /** Lets the world run until the work is done, and checks the monitors before every event. */
+  /** Runs the simulation until the work is done, and checks the monitors before every event. */
   const watched = async (what: string, work: Promise<unknown>, maxMs = SETTLE_MS_MAX): Promise<void> => {
     let isDone = false
     work.then(() => (isDone = true), failing(cluster, what))
@@ -95,7 +95,7 @@ export async function runMembershipSeed(
       cluster.check()
       return isDone || cluster.violations.length > 0
     }
-    await world.run(isOver, maxMs).catch(() => cluster.violation(`no ${what} within ${maxMs} ms`))
+    await world.run(isOver, maxMs).catch(() => cluster.violation(`timed out after ${maxMs} ms waiting for: ${what}`))
     if (cluster.violations.length > 0) throw new Error(`stopped during ${what}`)
   }
   const until = async (holds: () => boolean): Promise<void> => {
@@ -103,7 +103,7 @@ export async function runMembershipSeed(
   }
   const isInQuorum = (process: string): boolean => cluster.monitorOf(process)?.daemon.isReadable === true
 
-  /** Those that do not run first: the others cannot go before. */
+  /** Removes the stopped monitors first, because the running ones cannot be removed before them. */
   const removeAll = async (goes: (process: string) => boolean): Promise<void> => {
     for (;;) {
       const going = cluster.members.filter(goes)
@@ -140,13 +140,13 @@ export async function runMembershipSeed(
     await watched('end of changes', operating(), FAULTS_MS + SETTLE_MS_MAX)
     for (const process of cluster.daemons) cluster.start(process)
     await watched(
-      'quorum of all that run',
+      'quorum of all running monitors',
       until(() => cluster.members.every((process) => cluster.gone.has(process) || isInQuorum(process))),
     )
-    await watched('new monitor in place of all', replaceAll())
+    await watched('replacement of all monitors', replaceAll())
     for (const writer of writers) writer.isStopped = true
     await watched('last write', writing)
-    await watched('proof of what was written', Promise.all(writers.map((writer) => writer.verify())))
+    await watched('verification of the writes', Promise.all(writers.map((writer) => writer.verify())))
   }
   const operations = (): Counts => ({
     ...cluster.counts,
