@@ -1,6 +1,6 @@
 import { defineConfig } from 'vitest/config'
+import { bypassPyenvShims } from './test/support/bypass-pyenv.ts'
 import { longestFirst } from './test/support/longest-first.ts'
-import { pastShims } from './test/support/past-shims.ts'
 
 const LONG = [
   'samples',
@@ -21,12 +21,13 @@ const LONG = [
   'snapshots',
 ]
 
-// Real processes, stock clients and the manual's samples, on what `npm run build` made. Three files at a time: most of them wait for daemons more than they compute.
+// The tests that use real processes, stock clients or the manual's samples. They run against the output of `npm run build`.
+// Three files run concurrently, because most of them spend more time waiting for daemons than computing.
 export default defineConfig({
   test: {
     include: ['test/cluster/**/*.test.ts', 'test/clients/**/*.test.ts', 'test/samples/**/*.test.ts', 'test/browser/**/*.test.ts'],
     setupFiles: ['test/support/setup.ts'],
-    env: { PATH: pastShims(process.env['PATH'] ?? '') },
+    env: { PATH: bypassPyenvShims(process.env['PATH'] ?? '') },
     testTimeout: 240_000,
     hookTimeout: 120_000,
     maxWorkers: 3,

@@ -1,19 +1,19 @@
-// CRC-32C without a carry-less multiplication, which WebAssembly lacks. The idea is that of Sam Russell's "Chorba" (arXiv 2412.16398).
+// CRC-32C without carry-less multiplication, which WebAssembly lacks. The method is Sam Russell's "Chorba" (arXiv 2412.16398).
 //
-// x^209 + x^144 + x^54 + x^39 + x^14 + 1 is a multiple of the CRC's polynomial. So is its eighth power, which has the same terms in bytes.
-// A byte can thus be left out without changing the CRC, if it is XORed into the bytes 65, 155, 170, 195 and 209 places on.
-// That folds all data into its last bytes, a vector at a time, and only these go through tables.
+// x^209 + x^144 + x^54 + x^39 + x^14 + 1 is a multiple of the CRC polynomial. So is its eighth power, which has the same terms in bytes.
+// A byte can therefore be dropped without changing the CRC, if it is XORed into the bytes 65, 155, 170, 195 and 209 positions later.
+// This folds all data into its last bytes, one vector at a time. Only those last bytes need table lookups.
 //
-//   memory:   16 tables | what is left after folding | zeros | data
+//   memory:   16 tables | the remainder after folding | zeros | data
 const POLYNOMIAL: u32 = 0x82f63b78
 const REACH: usize = 209
 const TABLE: usize = 1024
 const LEFT: usize = 16 * TABLE
 const DATA: usize = LEFT + 1024
-/** Below this, tables alone are faster. */
+/** The minimum length for folding. Table lookups are faster for shorter data. */
 const FOLD_MIN: usize = 320
 
-/** Fills the tables: number n has what a byte adds that n bytes follow. @returns where data is expected. */
+/** Fills the tables. Table n holds the contribution of a byte that is followed by n bytes. @returns the address for the input data. */
 export function prepare(): usize {
   for (let byte: u32 = 0; byte < 256; byte++) {
     let crc = byte
@@ -35,7 +35,7 @@ function byTables(crc: u32, at: usize, end: usize): u32 {
   for (; at < end; at++) crc = (crc >>> 8) ^ load<u32>(((crc ^ load<u8>(at)) & 255) << 2)
   return crc
 }
-/** What four bytes add that so many bytes follow. */
+/** Returns the contribution of a four-byte word that is followed by `following` bytes. */
 function ofWord(word: u32, following: usize): u32 {
   const tables = following * TABLE
   return (
@@ -46,8 +46,8 @@ function ofWord(word: u32, following: usize): u32 {
 }
 
 /**
- * Folds into the vector at this offset in the data. Those that are five and four before it come in registers: a load across two recent stores
- * would wait until both have reached the cache.
+ * Folds earlier bytes into the vector at this offset in the data. The fifth and fourth preceding vectors are passed in registers, because a
+ * load that spans two recent stores would stall until both have reached the cache.
  */
 function fold(at: usize, fifth: v128, fourth: v128): v128 {
   const farthest = v128.xor(v128.load(at, DATA - 209), v128.load(at, DATA - 195))
@@ -58,7 +58,7 @@ function fold(at: usize, fifth: v128, fourth: v128): v128 {
   return sum
 }
 
-/** The CRC's register after `length` bytes of data, which are overwritten. */
+/** Returns the CRC register after `length` bytes of data. The data is overwritten. */
 export function update(crc: u32, length: usize): u32 {
   if (length < FOLD_MIN) return inline.always(byTables(crc, DATA, DATA + length))
   store<u32>(DATA, load<u32>(DATA) ^ crc)
@@ -74,7 +74,7 @@ export function update(crc: u32, length: usize): u32 {
   for (; at < length; at += 16) {
     const sum = inline.always(fold(at, v128.load(at, DATA - 80), v128.load(at, DATA - 64)))
     if (at < end) continue
-    // The last bytes take from those before them, but not from one another.
+    // The last bytes receive the bytes before them, but are not folded into one another.
     v128.store(at - end, sum, LEFT)
     v128.store(at, i32x4.splat(0), DATA)
   }

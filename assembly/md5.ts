@@ -1,21 +1,21 @@
-// The blocks of MD5 (RFC 1321), of one message or of eight side by side. Each step of MD5 waits for the one before, so one message leaves most of a
-// processor idle: eight, in the lanes of two vectors, take little longer than one.
+// The MD5 block function (RFC 1321), for one message or for eight in parallel. Each MD5 step depends on the previous step, so a single
+// message leaves most of the processor idle. Eight messages, in the lanes of two vectors, take little longer than one.
 //
-//   memory:   the 64 sines, each four times | the state: A of all lanes, then B, C and D | a block's words, lane by lane | the data of each lane
+//   memory:   the 64 sines, each four times | the state: A of all lanes, then B, C and D | a block's words by lane | each lane's data
 export const SINES: usize = 0
 export const STATE: usize = 1024
 const WORDS: usize = STATE + 128
 export const DATA: usize = 2048
 export const LANE_BYTES: usize = 16 << 10
-/** One cache line more, so that the lanes do not compete for the same lines. */
+/** The distance between lanes. The extra cache line keeps the lanes from competing for the same cache sets. */
 export const LANE_STRIDE: usize = LANE_BYTES + 64
 
-/** Which of a block's words step `n` takes. */
+/** Returns the index of the block's word that step `n` uses. */
 function wordOf(n: usize, round: i32): usize {
   return (round === 0 ? n : round === 1 ? 5 * n + 1 : round === 2 ? 3 * n + 5 : 7 * n) & 15
 }
 
-// --- one lane. `b` is the last to be known, and is added last ---
+// --- one lane; `b` is computed last, so it is added last ---
 
 function step(n: usize, a: u32, b: u32, c: u32, d: u32, block: usize, shift: u32, round: i32): u32 {
   const early = a + load<u32>(SINES + 16 * n) + load<u32>(block + 4 * inline.always(wordOf(n, round)))
@@ -30,7 +30,7 @@ function step(n: usize, a: u32, b: u32, c: u32, d: u32, block: usize, shift: u32
   return b + rotl<u32>(sum, shift)
 }
 
-/** Takes so many bytes, whole blocks, of the first lane. */
+/** Hashes `length` bytes of the first lane. The length must be a whole number of blocks. */
 export function ofOne(length: usize): void {
   let a = load<u32>(STATE)
   let b = load<u32>(STATE + 32)
@@ -92,7 +92,7 @@ function steps(n: usize, a: v128, b: v128, c: v128, d: v128, half: usize, shift:
   return i32x4.add(b, v128.or(i32x4.shl(sum, shift), i32x4.shr_u(sum, 32 - shift)))
 }
 
-/** Four words of four lanes, from rows into columns. */
+/** Transposes four words of four lanes. */
 function turn(from: usize, to: usize): void {
   const first = v128.load(from)
   const second = v128.load(from + LANE_STRIDE)
@@ -112,7 +112,7 @@ function addTo(at: usize, value: v128): void {
   v128.store(at, i32x4.add(v128.load(at), value))
 }
 
-/** Takes so many bytes, whole blocks, of each lane. */
+/** Hashes `length` bytes of each lane. The length must be a whole number of blocks. */
 export function ofEight(length: usize): void {
   for (let block = DATA; block < DATA + length; block += 64) {
     for (let at: usize = 0; at < 64; at += 16) {

@@ -1,11 +1,12 @@
-// XXH32, seed 0, of pieces of 4096 bytes, four pieces at a time: their rounds do not wait for one another, and each round's four lanes are one vector.
+// XXH32 (seed 0) of 4096-byte pieces, four pieces at a time. Their rounds are independent, and each round's four lanes form one vector.
+// biome-ignore-all lint/correctness/noPrecisionLoss: AssemblyScript has 64-bit integers
 // biome-ignore-all lint/correctness/noPrecisionLoss: AssemblyScript has whole numbers of 64 bits
 const PIECE: usize = 4096
 const P1: u32 = 0x9e3779b1
 const P2: u32 = 0x85ebca77
 const P3: u32 = 0xc2b2ae3d
 
-/** The primes as vectors. They are loaded from here once: V8 would build a constant anew in each round of a loop. */
+/** The address of the primes. They are loaded from memory once, because V8 would rebuild a vector constant in every loop iteration. */
 const PRIMES: usize = 300 << 10
 
 function round(lanes: v128, from: usize, p1: v128, p2: v128): v128 {
@@ -24,7 +25,7 @@ function digest(lanes: v128): u32 {
   return hash ^ (hash >>> 16)
 }
 
-/** `count`, a multiple of four, pieces at `from`; their sums, a u32 each, go to `to`. */
+/** Hashes `count` pieces at `from`, and stores one u32 checksum per piece at `to`. `count` must be a multiple of four. */
 export function sums(from: usize, count: i32, to: usize): void {
   store<u32>(PRIMES, P1)
   store<u32>(PRIMES + 4, P2)
@@ -68,7 +69,7 @@ function merged(hash: u64, lane: u64): u64 {
   return (hash ^ round64(0, lane)) * Q1 + Q4
 }
 
-/** XXH64, seed 0, of 32 bytes or more: for data that lies in this module's memory already. */
+/** Returns the XXH64 (seed 0) of at least 32 bytes that are already in this module's memory. */
 export function xxh64(from: usize, length: usize): u64 {
   const end = from + length
   let a = Q1 + Q2

@@ -1,5 +1,6 @@
-// XXH3 of 64 and 128 bits with seed 0, after xxHash's specification. Whoever hashes keeps the eight accumulators (64 bytes at `acc`) and
-// hands in blocks of 1024 bytes as long as at least one byte follows, then the rest, with the 64 bytes before it in their place.
+// XXH3 with 64 and 128 bits and seed 0, following the xxHash specification. The caller keeps the eight accumulators (64 bytes at `acc`).
+// It passes 1024-byte blocks while at least one more byte follows. It then passes the rest, preceded in memory by the previous 64 bytes.
+// biome-ignore-all lint/correctness/noPrecisionLoss: AssemblyScript has 64-bit integers
 // biome-ignore-all lint/correctness/noPrecisionLoss: AssemblyScript has whole numbers of 64 bits
 const P32_1: u64 = 0x9e3779b1
 const P32_2: u64 = 0x85ebca77
@@ -76,7 +77,10 @@ function merge(acc: usize, value: u64, at: usize): u64 {
   for (let i: usize = 0; i < 64; i += 16) value += fold(load<u64>(acc + i) ^ secret(at + i), load<u64>(acc + i, 8) ^ secret(at + i + 8))
   return avalanche(value)
 }
-/** Puts the low and the high half of the 128 bits at `acc`; for 64 bits, the low half is the sum. `length`: of the last block, 1 to 1024. */
+/**
+ * Finishes the hash, and stores the low and then the high half of the 128-bit result at `acc`. The low half is the 64-bit hash.
+ * @param length the length of the last block, from 1 to 1024.
+ */
 export function end(acc: usize, from: usize, length: usize, total: u64): void {
   for (let n: usize = 0; n < (length - 1) / 64; n++) accumulate(acc, from + n * 64, SECRET + n * 8)
   accumulate(acc, from + length - 64, SECRET + SECRET_BYTES - 71)
@@ -87,7 +91,7 @@ export function end(acc: usize, from: usize, length: usize, total: u64): void {
 }
 
 const mix = (from: usize, at: usize): u64 => fold(load<u64>(from) ^ secret(at), load<u64>(from, 8) ^ secret(at + 8))
-/** The 64 bits of up to 240 bytes. */
+/** Returns the 64-bit hash of up to 240 bytes. */
 export function short64(from: usize, length: usize): u64 {
   if (length === 0) return avalanche64(secret(56) ^ secret(64))
   if (length <= 3) return avalanche64((secret(0) & 0xffffffff) ^ (secret(0) >> 32) ^ few(from, length))
@@ -124,7 +128,7 @@ function mixTwo(a: usize, b: usize, at: usize): void {
   one = (one + mix(a, at)) ^ (load<u64>(b) + load<u64>(b, 8))
   two = (two + mix(b, at + 16)) ^ (load<u64>(a) + load<u64>(a, 8))
 }
-/** The 128 bits of up to 240 bytes: low half, then high half, at `to`. */
+/** Stores the 128-bit hash of up to 240 bytes at `to`, low half first. */
 export function short128(from: usize, length: usize, to: usize): void {
   const last = from + length
   if (length === 0) {

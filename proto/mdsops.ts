@@ -1,11 +1,11 @@
-// Numbers on the wire between CephFS clients and MDSs (mds.proto): operations, capability bits, attribute masks, locks. Never reuse one.
+// Wire constants of the CephFS protocol (mds.proto): operations, capability bits, attribute masks and locks. Never reuse a number.
 
 /** ClientRequest.op (Ceph's CEPH_MDS_OP_*). */
 export const MdsOp = {
   // reads
-  lookup: 1, // the path's last name -> inode
+  lookup: 1, // resolves the path's last name to an inode
   getattr: 2,
-  getxattr: 3, // also ceph.* virtual ones; ENODATA
+  getxattr: 3, // includes the virtual ceph.* xattrs; ENODATA if absent
   listxattr: 4,
   readdir: 5,
   lookupIno: 6,
@@ -13,8 +13,8 @@ export const MdsOp = {
   lsSnap: 8,
   getFileLock: 9,
   lookupParent: 10,
-  // changes: in the journal before they are answered, or kept by their client until they are (mds.proto)
-  create: 32, // open with O_CREAT: makes it or opens what is there (O_EXCL: EEXIST)
+  // changes: either journaled before the reply, or kept by the client until they are journaled (mds.proto)
+  create: 32, // open with O_CREAT: creates the file or opens the existing file (EEXIST with O_EXCL)
   open: 33,
   mkdir: 34,
   rmdir: 35,
@@ -33,7 +33,7 @@ export const MdsOp = {
 } as const
 export type MdsOp = (typeof MdsOp)[keyof typeof MdsOp]
 
-/** ClientSession.op; mds.proto says who sends which, and what it carries. */
+/** ClientSession.op. mds.proto describes each operation and its fields. */
 export const SessionOp = {
   requestOpen: 1,
   open: 2,
@@ -55,14 +55,14 @@ export const SessionOp = {
 
 /** ClientCaps.op. */
 export const CapOp = {
-  // of the MDS
+  // sent by the MDS
   grant: 0,
   revoke: 1,
   trunc: 2,
   flushAck: 4,
-  drop: 5, // the inode is gone, or the session may hold no more
-  // of the client
-  update: 3, // what it keeps, wants and has changed
+  drop: 5, // the inode no longer exists, or the session may not hold more caps
+  // sent by the client
+  update: 3, // the caps that the client keeps and wants, and its changed attributes
   flush: 6,
 } as const
 
@@ -71,20 +71,21 @@ export const LockType = { shared: 1, exclusive: 2, unlock: 3 } as const
 export const LockRule = { fcntl: 1, flock: 2 } as const
 
 /**
- * Capabilities on an inode (Ceph's caps, those that Sepiola hands out). Shared bits let a client answer from its cache:
- * A owner and mode, L link count, X xattrs, F size, times and data; on a directory Fs covers its names, absent ones too.
+ * The capability bits of an inode: the subset of Ceph's caps that Sepiola issues. A shared bit lets a client answer from its cache.
+ * A covers the owner and mode, L the link count, X the xattrs, and F the size, times and data. On a directory, Fs covers its names,
+ * including absent names.
  */
 export const Cap = {
   pin: 1,
   authShared: 1 << 1,
   linkShared: 1 << 2,
   xattrShared: 1 << 3,
-  fileShared: 1 << 4, // size and times may be believed
-  fileExcl: 1 << 5, // size and times are this client's to change
+  fileShared: 1 << 4, // the cached size and times are valid
+  fileExcl: 1 << 5, // only this client may change the size and times
   fileCache: 1 << 6, // may serve reads from its cache
   fileRd: 1 << 7,
   fileWr: 1 << 8,
-  fileBuffer: 1 << 9, // may hold written data back
+  fileBuffer: 1 << 9, // may buffer writes
 } as const
 export type Cap = (typeof Cap)[keyof typeof Cap]
 
@@ -101,12 +102,12 @@ export const SetattrMask = {
   btime: 256,
 } as const
 
-/** MdsPurgeItem.kind: what is removed, or cut off. */
+/** MdsPurgeItem.kind: the kind of data to remove or truncate. */
 export const PurgeKind = { file: 1, objects: 2, end: 3, snapshot: 4, names: 5 } as const
 
-/** Reserved inode numbers: the root, the MDS's own directory, and the first that files get (after Ceph's). */
+/** Reserved inode numbers, as in Ceph: the root directory, and the first number that is allocated to files. */
 export const ROOT_INO = 1
 export const FIRST_FREE_INO = 0x100_0000_0000
 
-/** The xattr of a new file's first object that vouches for the file: see MdsVoucher. */
+/** The xattr on a new file's first object that holds its MdsVoucher. */
 export const VOUCHER_XATTR = 'voucher'

@@ -1,5 +1,5 @@
-// The messenger's numbering of messages. Numbers are on the wire: never reuse one. Ranges: 1-15 messenger itself,
-// 16-63 client and OSD data path, 64-127 monitors, 128-191 OSD to OSD, 192-255 MDS.
+// The messenger's message type numbers. They are sent on the wire, so never reuse a number.
+// Ranges: 1-15 the messenger itself, 16-63 client to OSD, 64-127 monitors, 128-191 OSD to OSD, 192-255 MDS.
 import { sepiola as pb } from './generated/sepiola.js'
 
 export interface Codec<T> {

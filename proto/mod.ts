@@ -1,4 +1,4 @@
-// Every wire message and on-disk record. `sepiola` holds the generated codecs, `messageTypes` the messenger's numbering.
+// All wire messages and on-disk records. `pb` holds the generated codecs, and `messageTypes` holds the messenger's type numbers.
 
 export { sepiola as pb } from './generated/sepiola.js'
 export * from './mdsops.ts'

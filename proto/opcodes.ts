@@ -1,4 +1,5 @@
-// OpCode: the steps of a compound operation (client.proto, Op.code). Numbers are on the wire and in PG logs: never reuse one.
+// OpCode: the steps of a compound operation (Op.code in client.proto). They are sent on the wire and stored in PG logs, so never reuse a
+// number.
 export const OpCode = {
   // reads
   read: 1,
@@ -17,7 +18,7 @@ export const OpCode = {
   checksum: 14,
   listWatchers: 15,
   listSnaps: 16,
-  /** Between OSDs alone. */
+  /** Used only between OSDs. */
   copyGet: 17,
   omapGetKeys: 18,
   // writes
@@ -39,7 +40,7 @@ export const OpCode = {
   copyFrom: 47,
   rollback: 48,
   setAllocHint: 49,
-  // either: the method decides
+  // reads or writes, depending on the method
   exec: 64,
   watch: 65,
   notify: 66,
@@ -47,20 +48,20 @@ export const OpCode = {
 } as const
 export type OpCode = (typeof OpCode)[keyof typeof OpCode]
 
-/** OsdOp.flags. `fullTry`: writes are tried although the pool or a disk is full. */
+/** OsdOp.flags. With `fullTry`, a write is attempted even if the pool or a disk is full. */
 export const OpFlag = { write: 1, read: 2, fullTry: 4 } as const
 
-/** Op.cmp: how what is stored must lie to the operand. */
+/** Op.cmp: the required relation between the stored value and the operand. */
 export const CmpOp = { eq: 1, ne: 2, gt: 3, gte: 4, lt: 5, lte: 6 } as const
-/** Op.cmpMode of cmpXattr: bytes, or a number stored as decimal text. */
+/** Op.cmpMode of cmpXattr: compare bytes, or compare a number that is stored as decimal text. */
 export const CmpMode = { bytes: 0, numbers: 1 } as const
 
 /** LockState.type, and LockLockOp.flags, of the object class `lock`. */
 export const ObjectLock = { none: 0, exclusive: 1, shared: 2 } as const
 export const ObjectLockFlag = { mayRenew: 1, mustRenew: 2 } as const
 
-/** Op.watchOp: what `watch` does with the watch of that cookie. */
+/** Op.watchOp: the action of a `watch` step on the watch with that cookie. */
 export const WatchOp = { watch: 1, unwatch: 2, reconnect: 3, ping: 4 } as const
 
-/** Whether a step changes the object (exec is decided by its class method). */
+/** Returns whether a step changes the object. For `exec`, the class method determines this. */
 export const isWriteOp = (code: number): boolean => code >= 32 && code < 64

@@ -1,12 +1,12 @@
-// The bytes of protobuf's fields (protobuf.dev/programming-guides/encoding), for the generated codecs. Writers take a buffer and a position and return
-// the position behind. A buffer may be too short: what does not fit is left out, and the position tells how long it must be.
-// 64-bit numbers are JS numbers, exact up to 2^53. A string may hold any bytes, as names of objects do.
+// Protobuf's wire encoding (protobuf.dev/programming-guides/encoding), for the generated codecs. A writer takes a buffer and a position,
+// and returns the position after the value. If the buffer is too short, the excess is dropped, and the returned position is the required
+// size. 64-bit integers are JavaScript numbers, which are exact up to 2^53. A string may hold any bytes, because object names can.
 import { decodeNameAt, nameBytes } from '../src/base/mod.ts'
 
 const newBuffer = Buffer.allocUnsafeSlow
-/** An encoding larger than this is written into a buffer of its own. */
+/** The size of the shared encoding buffer. A larger message is encoded a second time, into its own buffer. */
 const SCRATCH_BYTES = 64 << 10
-/** Longer texts are handed to Node. */
+/** The maximum length of a string that is encoded in JavaScript. Longer strings use Node's native encoder. */
 const SHORT_TEXT = 48
 
 type Write<T> = (message: T, bytes: Uint8Array, at: number) => number
@@ -14,10 +14,10 @@ type Read<T> = (bytes: Uint8Array, from: number, to: number) => T
 
 let scratch: Buffer | undefined
 
-/** In a buffer of its own, or in a piece of Node's pool. */
+/** Encodes a message into a new buffer, which may be a slice of Node's buffer pool. */
 export function encode<T>(write: Write<T>, message: T): Uint8Array {
   const bytes = scratch ?? newBuffer(SCRATCH_BYTES)
-  // A message may encode another one while it is read.
+  // Reading a message's fields may encode another message, which must not use the same buffer.
   scratch = undefined
   const length = write(message, bytes, 0)
   scratch = bytes
@@ -27,16 +27,16 @@ export function encode<T>(write: Write<T>, message: T): Uint8Array {
   return own
 }
 
-/** @throws RangeError for what is no such message. */
+/** @throws RangeError if the bytes are not a valid message of this type. */
 export const decode = <T>(read: Read<T>, bytes: Uint8Array): T => read(bytes, 0, bytes.length)
 
-/** How many more items of lists and maps may be decoded. An item of two bytes can become an object of hundreds. */
+/** The number of list and map items that may still be decoded. A two-byte item can become an object of hundreds of bytes. */
 let itemsLeft = Number.POSITIVE_INFINITY
 
 export function countItem(): void {
   if (--itemsLeft < 0) throw new RangeError('a message has too many items')
 }
-/** @throws RangeError as `decode`, and if the lists and maps of the message have more than `itemsMax` items together. */
+/** @throws RangeError like `decode`, and if the message's lists and maps have more than `itemsMax` items in total. */
 export function decodeBounded<T>(codec: { decode(bytes: Uint8Array): T }, bytes: Uint8Array, itemsMax: number): T {
   itemsLeft = itemsMax
   try {
@@ -78,7 +78,7 @@ export function writeDouble(bytes: Uint8Array, at: number, value: number): numbe
   return at
 }
 
-/** With its length before it. */
+/** Writes a length-prefixed string. */
 export function writeText(bytes: Uint8Array, at: number, text: string): number {
   const { length } = text
   if (length <= SHORT_TEXT) {
@@ -99,7 +99,7 @@ export function writeText(bytes: Uint8Array, at: number, text: string): number {
   if (from + size <= bytes.length) (bytes as Buffer).write(text, from, size)
   return from + size
 }
-/** With its length before it. */
+/** Writes length-prefixed bytes. */
 export function writeBytes(bytes: Uint8Array, at: number, value: Uint8Array): number {
   const { length } = value
   const from = writeU32(bytes, at, length)
@@ -108,7 +108,7 @@ export function writeBytes(bytes: Uint8Array, at: number, value: Uint8Array): nu
   else for (let i = 0; i < length; i++) bytes[from + i] = value[i] as number
   return from + length
 }
-/** Writes the length of what stands behind the byte kept for it at `start`, and moves that if the length needs more. */
+/** Writes a length prefix into the byte reserved at `start`. If the prefix needs more bytes, the content up to `end` is moved. */
 export function writeLength(bytes: Uint8Array, start: number, end: number): number {
   const length = end - start - 1
   if (length < 128) {
@@ -122,19 +122,19 @@ export function writeLength(bytes: Uint8Array, start: number, end: number): numb
   return end + more
 }
 
-/** Where the last field read by a function below ends. */
+/** The position after the value that one of the functions below has read last. */
 export let readTo = 0
 
 const short = (): never => {
   throw new RangeError('a message ends within a field')
 }
-/** The rest of a number whose first byte said that there is more; `at` is the second. */
+/** Reads the rest of a varint whose `first` byte has the continuation bit. `at` is the position of the second byte. */
 export function readU32(bytes: Uint8Array, at: number, first: number): number {
   let value = first & 127
   for (let shift = 7; shift < 70; shift += 7) {
     const byte = bytes[at++]
     if (byte === undefined) return short()
-    // A number of more than 32 bits is cut, as protobuf does.
+    // As in protobuf, bits above the 32nd are dropped.
     if (shift < 32) value |= (byte & 127) << shift
     if (byte < 128) {
       readTo = at
@@ -156,12 +156,12 @@ export function readU64(bytes: Uint8Array, at: number, first: number): number {
   }
   throw new RangeError('a number is too long')
 }
-/** As `readU64`; with its 64th bit it is a negative number, in two's complement. */
+/** Like `readU64`, but for a signed number in two's complement. */
 export function readI64(bytes: Uint8Array, at: number, first: number): number {
   const value = readU64(bytes, at, first)
-  // The tenth byte has the sign alone.
+  // The tenth byte holds only the sign bit.
   if (readTo < at + 9 || ((bytes[at + 8] as number) & 1) === 0) return value
-  // From the digits: `value`, less 2^64, has lost the last ones.
+  // Compute the result from the bytes, because `value` - 2^64 has lost its low bits to rounding.
   let above = 0
   for (let i = at + 7; i >= at; i--) above = above * 128 + (127 - ((bytes[i] as number) & 127))
   return -(above * 128 + 128 - (first & 127))
@@ -174,7 +174,7 @@ export function readDouble(bytes: Uint8Array, at: number): number {
   return double[0] as number
 }
 
-/** The end of a field with a length before it; `readTo` is its start. */
+/** Returns the end of a length-prefixed field, and sets `readTo` to the start of its content. */
 export function readEnd(bytes: Uint8Array, at: number, to: number): number {
   const first = bytes[at] as number
   const length = first < 128 ? first : readU32(bytes, at + 1, first)
@@ -184,7 +184,7 @@ export function readEnd(bytes: Uint8Array, at: number, to: number): number {
 }
 export const readText = decodeNameAt
 
-/** The end of a field that this version does not know, whose tag ends at `at`. */
+/** Skips an unknown field whose tag ends at `at`, and returns the position after it. */
 export function skip(bytes: Uint8Array, at: number, to: number, tag: number): number {
   const wire = tag & 7
   if (wire === 1) return at + 8
@@ -196,7 +196,7 @@ export function skip(bytes: Uint8Array, at: number, to: number, tag: number): nu
   readU64(bytes, at + 1, first)
   return readTo
 }
-/** A message that was read must end where it was said to. */
+/** Checks that a decoded message ends exactly at its declared end. */
 export function checkEnd(at: number, to: number): void {
   if (at !== to) short()
 }
@@ -205,7 +205,7 @@ export const NO_BYTES = new Uint8Array(0)
 export const NONE: never[] = Object.freeze([]) as unknown as never[]
 export const NO_ENTRIES: Record<string, never> = Object.freeze({})
 
-/** Fields that are given; null and undefined stand for what a message has without them. */
+/** Copies the given fields into a message. Fields that are null or undefined keep their defaults. */
 export function assign(message: object, fields: object): void {
   const to = message as Record<string, unknown>
   for (const [name, value] of Object.entries(fields)) if (value != null && name !== '__proto__') to[name] = value

@@ -1,4 +1,4 @@
-// The GitHub Action's step (action.yml): starts a cluster, and hands its variables and the command to the later steps of the job.
+// The step of the GitHub Action (action.yml). It starts a cluster, and exports its variables and the command to the job's later steps.
 import { spawnSync } from 'node:child_process'
 import { randomUUID } from 'node:crypto'
 import { appendFileSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
@@ -14,10 +14,11 @@ function fail(text: string, code: number): never {
   console.log(`::error::${text.trim().replace(/[%\r\n]/g, encodeURIComponent)}`)
   process.exit(code)
 }
-const fileOf = (name: string): string => process.env[name] || fail(`${name} is not set: this is a step of a GitHub Action`, 2)
+const fileOf = (name: string): string =>
+  process.env[name] || fail(`${name} is not set: this script must run as a step of a GitHub Action`, 2)
 const files = { env: fileOf('GITHUB_ENV'), output: fileOf('GITHUB_OUTPUT'), path: fileOf('GITHUB_PATH') }
 
-function tell(file: string, values: Readonly<Record<string, string>>): void {
+function exportValues(file: string, values: Readonly<Record<string, string>>): void {
   const end = randomUUID()
   for (const [name, value] of Object.entries(values)) appendFileSync(file, `${name}<<${end}\n${value}\n${end}\n`)
 }
@@ -25,12 +26,12 @@ function tell(file: string, values: Readonly<Record<string, string>>): void {
 const args = process.env['INPUT_ARGS']?.match(/\S+/g) ?? []
 const buckets = process.env['INPUT_BUCKETS']?.match(/[^\s,]+/g) ?? []
 const home = mkdtempSync(join(process.env['RUNNER_TEMP'] || tmpdir(), 'sepiola-'))
-// The last of two equal options counts.
+// If an option is repeated, the last value applies, so the user's arguments override these defaults.
 const defaults = ['--dir', join(home, 'cluster'), '--mons', '1', '--store', 'memory', '--port-base', '0', '--s3-port', '0']
 if (!args.some((arg) => arg.startsWith('--dashboard'))) defaults.push('--no-dashboard')
 if (buckets.length > 0) defaults.push(`--bucket=${buckets.join(',')}`)
 const up = spawnSync(process.execPath, [program, 'up', ...defaults, ...args, '--detach', '--format', 'json'], { encoding: 'utf8' })
-if (up.status !== 0) fail(up.stderr || 'sepiola up has failed', up.status ?? 1)
+if (up.status !== 0) fail(up.stderr || 'sepiola up failed', up.status ?? 1)
 
 const { dir, health } = JSON.parse(up.stdout) as { dir: string; health: string }
 const layout = readLayout(dir)
@@ -41,12 +42,13 @@ process.stderr.write(up.stderr)
 
 const after = { ...process.env }
 applyVariables(after, variables)
-// A step cannot unset a variable. An empty token counts as none, but an empty profile as one that is missing.
+// A step cannot unset a variable, so it is set to an empty string. Profiles are excluded: an empty profile name is treated as a profile
+// that does not exist, whereas an empty token is ignored.
 const emptied = Object.keys(process.env).filter((name) => !(name in after) && !name.endsWith('_PROFILE'))
 const changed = Object.entries(after).filter(([name, value]) => name in variables || value !== process.env[name])
-tell(files.env, Object.fromEntries([...emptied.map((name) => [name, '']), ...changed]))
+exportValues(files.env, Object.fromEntries([...emptied.map((name) => [name, '']), ...changed]))
 const endpoint = variables['AWS_ENDPOINT_URL'] ?? ''
-tell(files.output, { endpoint, dir })
+exportValues(files.output, { endpoint, dir })
 
 const bin = join(home, 'bin')
 mkdirSync(bin)

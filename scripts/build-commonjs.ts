@@ -1,22 +1,22 @@
-// The entries for `require()`: beside each bundle a file that hands it to Node's own loader, and the declarations that go with it.
+// Builds the entries for `require()`: for each export, a file that passes it to Node's own loader, and matching type declarations.
 
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { versionCheck } from './build-version-check.ts'
 
 /**
- * Node requires an ES module as it is, so a program that both imports and requires the package has it once. Jest has a loader of its own, which
- * takes no ES modules, and a `process` and `createRequire` that lead back to it: the main context still has the real ones. The fixture for
- * Jest is given the context that the test file runs in. Bun and Deno get the chunk itself, as package.json has it for their imports.
+ * Node can require an ES module, so a program that both imports and requires the package loads it only once. Jest has its own loader, which
+ * does not support ES modules, and its `process` and `createRequire` lead back to that loader. The real ones are therefore taken from the
+ * main context. The Jest fixture receives the context of the test file. Bun and Deno load the chunk directly, as they do for imports.
  */
-const loader = (name: string): string => `// Loads ${name}.js with Node's own loader, also where a test runner has put another in its place.
+const loader = (name: string): string => `// Loads ${name}.js with Node's own loader, even if a test runner has replaced the loader.
 ${versionCheck()}
 const { getBuiltinModule, versions } = require('node:vm').runInThisContext('process')
 const entry = versions.bun || versions.deno ? './chunks/${name}.js' : './${name}.js'
 module.exports = getBuiltinModule('node:module').createRequire(__filename)(entry)${name === 'jest' ? '.inContext(globalThis)' : ''}
 `
 
-/** With `module: node16` TypeScript objects to an ES module's types in CommonJS, but takes them. */
+/** With `module: node16`, TypeScript reports an error for an ES module's types in CommonJS, but still uses the types. */
 const declarations = (source: string, hasDefault: boolean): string =>
   ['*', ...(hasDefault ? ['{ default }'] : [])]
     .map((names) => `// @ts-ignore Node requires ES modules\nexport ${names} from './types/${source.replace(/\.ts$/, '.js')}'\n`)

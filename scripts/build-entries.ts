@@ -1,5 +1,5 @@
-// The files that people run and import: dist/sepiola.js and one for each export. They hand a chunk to dist/loader.js (src/env/node/chunks), which runs it
-// as a script; every chunk is checked to mean the same as one.
+// Builds the files that users run and import: dist/sepiola.js and one file per export. Each passes a chunk to dist/loader.js
+// (src/env/node/chunks), which runs it as a script. The build checks that every chunk behaves the same as a script and as a module.
 
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -14,13 +14,13 @@ export const programEntry = { name: 'program', source: 'src/entry/program.ts' } 
 
 type Outputs = Metafile['outputs']
 const chunkOf = (name: string): string => `dist/chunks/${name}.js`
-/** In this form, tools that gather the files of a deployment find the chunk. */
+/** Deployment tools that trace a program's files recognise this form, and include the chunk. */
 const urlOf = (name: string): string => `new URL('./chunks/${name}.js', import.meta.url)`
 
 /** The loader is evaluated before the version check of an entry, so it must load on a Node without `getBuiltinModule`. */
 const LOADER_BANNER = 'const require = (name) => process.getBuiltinModule?.(name) ?? {};'
 
-/** Bun and Deno have caches of their own, and Deno may not be allowed to read files. */
+/** Bun and Deno bypass the loader. They have their own code caches, and Deno may lack permission to read files. */
 const PROGRAM_FILE = `#!/usr/bin/env node
 import { runProgram } from './loader.js'
 ${versionCheck('console.error(message); process.exit(1)')}
@@ -28,22 +28,30 @@ if (process.versions.bun || process.versions.deno) await import('./chunks/${prog
 else runProgram(${urlOf(programEntry.name)})
 `
 
-/** @throws Error saying what the chunk has that a script cannot. */
+/** @throws Error if the chunk uses a feature that would not work in a script. */
 export function assertLinkable(file: string, chunk: string): void {
-  const { staticExports, dynamicImports, importMetas } = parseSync(file, chunk).module
-  // The first line has an import.meta, too.
+  const { module, program } = parseSync(file, chunk)
+  const { staticExports, dynamicImports, importMetas } = module
+  // The chunk's first line also uses import.meta.
   if (chunk.match(IN_BODY)?.length !== dynamicImports.length + importMetas.length)
-    throw new Error(`${file}: a string holds 'import(' or 'import.meta.url', or import.meta is asked for more than its url`)
-  // Importers get a copy of each variable. esbuild refuses assignments to constants, so it finds those that change afterwards.
+    throw new Error(`${file}: a string holds 'import(' or 'import.meta.url', or the code uses a property of import.meta other than url`)
+  // Importers receive a copy of each variable, so exports must not change. Declaring them as constants makes esbuild report assignments.
   const exported = new Set(staticExports.flatMap(({ entries }) => entries.map(({ localName }) => localName.name)))
-  const constants = chunk.replace(/^(?:var|let) ([\w$]+)( =|;|,)/gm, (declaration, name: string, next: string) =>
-    exported.has(name) ? `const ${name}${next === ' =' ? next : ` = 0${next}`}` : declaration,
-  )
+  const constants = program.body
+    .map((statement) => {
+      const text = (node: { start: number; end: number }): string => chunk.slice(node.start, node.end)
+      if (statement.type !== 'VariableDeclaration') return text(statement)
+      const declarations = statement.declarations.map((variable) =>
+        exported.has(text(variable.id)) ? `const ${text(variable)}${variable.init ? '' : '=0'};` : `${statement.kind} ${text(variable)};`,
+      )
+      return declarations.join('')
+    })
+    .join('\n')
   try {
     transformSync(constants, { logLevel: 'silent', logOverride: { 'assign-to-constant': 'error' } })
     new Script(asScript(chunk))
   } catch (cause) {
-    throw new Error(`${file} exports a variable that changes, or waits while it is loaded: ${(cause as Error).message}`, { cause })
+    throw new Error(`${file} exports a variable that changes, or uses top-level await: ${(cause as Error).message}`, { cause })
   }
 }
 
@@ -64,7 +72,7 @@ function exportFile(name: string, { exports, imports }: Outputs[string], startsC
   ].join('\n')
 }
 
-/** @param exported package export -> source. */
+/** @param exported pairs of a package export and its source file. */
 export async function buildEntries(
   root: string,
   exported: readonly [string, string][],

@@ -1,10 +1,10 @@
-// Bundles what a browser needs to run the laboratory's part of dist/: dashboard/lab/runtime in place of Node, and the worker that loads both.
+// Builds the laboratory's browser files: the replacement for Node (dashboard/lab/runtime), and the worker that loads it and dist/lab.js.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { build, type Metafile } from 'esbuild'
 import { PROGRAM_FOLDER, WORKER_FILE } from '../dashboard/contract/lab-worker.ts'
 
-/** Bundled with the program, whose chunks it shares: daemons of its own would be a third of the package. */
+/** The laboratory shares the program's chunks. A separate copy of the daemons would take up a third of the package. */
 export const labEntry = { name: 'lab', source: 'dashboard/lab/worker.ts' } as const
 export const RUNTIME_ENTRY = 'dashboard/lab/runtime/globals.ts'
 const RUNTIME_FILE = 'lab-runtime.js'

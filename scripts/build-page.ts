@@ -1,4 +1,4 @@
-// Bundles the dashboard's page into dist/page: the frame, a chunk for each view, and one style sheet. Run by itself, it builds nothing else.
+// Bundles the dashboard into dist/page: the frame, one chunk per view, and one style sheet. When run directly, it builds only dist/page.
 import { copyFileSync, mkdirSync, rmSync, writeFileSync } from 'node:fs'
 import { basename, join } from 'node:path'
 import { build, type Metafile } from 'esbuild'
@@ -25,7 +25,7 @@ export async function buildPage(): Promise<Metafile[]> {
   })
   rmSync(outdir, { recursive: true, force: true })
   mkdirSync(outdir, { recursive: true })
-  // main.css has the styles of all views; esbuild writes those of each once more.
+  // main.css contains the styles of all views, so esbuild's per-view style sheets are redundant.
   for (const { path, contents } of outputFiles) if (!path.endsWith('.css') || basename(path) === 'main.css') writeFileSync(path, contents)
   for (const file of ['index.html', 'icon.svg']) copyFileSync(join(root, 'dashboard', 'page', file), join(outdir, file))
   return [metafile, await buildLab(outdir)]

@@ -1,15 +1,15 @@
-// Bundles the JavaScript of ssh2, which only `fs serve` loads. As a dependency it would run a C++ compiler at every install, for parts that it does without.
+// Bundles the JavaScript of ssh2, which only `fs serve` loads. As a dependency, ssh2 would compile optional C++ code at every install.
 import { join } from 'node:path'
 import { build, type Metafile } from 'esbuild'
 
-/** Beside the chunk that requires it. */
+/** The bundle's name. It is in the same folder as the chunk that requires it. */
 export const SSH_FILE = 'ssh2.cjs'
 
 export async function buildSsh(chunks: string): Promise<Metafile> {
   const { metafile } = await build({
     metafile: true,
     stdin: {
-      // Its client is a third of it.
+      // Omit the SSH client, which is a third of the code.
       contents: `module.exports = {
         Server: require('ssh2/lib/server.js'),
         utils: { ...require('ssh2/lib/keygen.js'), parseKey: require('ssh2/lib/protocol/keyParser.js').parseKey },
@@ -20,7 +20,7 @@ export async function buildSsh(chunks: string): Promise<Metafile> {
     bundle: true,
     platform: 'node',
     target: 'node22',
-    // It tries to require them, and goes on without.
+    // ssh2 tries to require these native parts, and works without them.
     external: ['cpu-features', '*.node'],
     minify: true,
     keepNames: true,

@@ -1,4 +1,4 @@
-// Writes the type declarations of the package's exports into dist/types, and only those that an export leads to.
+// Writes the type declarations of the package's exports to dist/types. Declarations that no export refers to are omitted.
 import { execFileSync } from 'node:child_process'
 import { cpSync, mkdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { posix } from 'node:path'
@@ -7,7 +7,9 @@ import { declarationOf, shakeTypes } from './shake-types.ts'
 const { dirname, join } = posix
 const root = `${import.meta.dirname}/..`
 const GENERATED = 'proto/generated/sepiola.d.ts'
-/** The insides of daemons: types lead there, people do not. Only files that an export names keep their comments. */
+/**
+ * The daemons' internals, which public types refer to but users do not read. Their comments are removed, unless an entry imports the file.
+ */
 const INSIDE = /^src\/(ceph|mds|mon|osd|paxos|rgw)\//
 
 export function buildTypes(dist: string, sources: readonly string[]): void {
@@ -25,7 +27,7 @@ export function buildTypes(dist: string, sources: readonly string[]): void {
     const text = INSIDE.test(file) && !named.has(file) ? left.replace(/^ *\/\*\*[\s\S]*?\*\/\n?/gm, '') : left
     const kept = join(dist, 'types', file)
     mkdirSync(dirname(kept), { recursive: true })
-    // Programs that name no types of their own still get Node's, which the declarations speak of.
+    // The declarations use Node's types, so they must be loaded even if the user's configuration does not list them.
     writeFileSync(kept, entries.includes(file) ? `/// <reference types="node" />\n${text}` : text)
   }
   rmSync(all, { recursive: true })

@@ -1,11 +1,15 @@
-// The first statement of every entry in dist/: it refuses a Node that is older than `engines` of package.json, in syntax that old versions parse.
+// The first statement of every entry in dist/. It rejects a Node older than `engines` in package.json, in syntax that old versions can
+// parse.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
 const { engines } = JSON.parse(readFileSync(join(import.meta.dirname, '..', 'package.json'), 'utf8')) as { engines: { node: string } }
 const [major, minor] = engines.node.replace('>=', '').split('.')
 
-/** @param refuse statements that report `message`. Bun and Deno claim a Node version that says nothing about them. */
+/**
+ * Returns the check's source. Bun and Deno are exempt, because the Node version that they report is meaningless.
+ * @param refuse the statements that report `message`.
+ */
 export const versionCheck = (refuse = 'throw new Error(message)'): string => `if (!process.versions.bun && !process.versions.deno) {
   const [major, minor] = process.versions.node.split('.').map(Number)
   if (major < ${major} || (major === ${major} && minor < ${minor})) {

@@ -1,5 +1,6 @@
-// Bundles the program for shipping into dist/: the `sepiola` command, one entry per public room, and their type declarations.
-// Does nothing when dist/ is of the sources as they are. Loading a hundred source files one by one would cost each daemon half a second; shared code goes into chunks loaded when needed.
+// Builds dist/: the `sepiola` command, one entry per package export, and their type declarations. It does nothing if dist/ is up to date.
+// Bundling saves each daemon half a second, compared with loading a hundred source files. Shared code is split into chunks that are loaded
+// on demand.
 
 import { readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { isBuiltin } from 'node:module'
@@ -20,7 +21,7 @@ const root = join(import.meta.dirname, '..')
 const dist = join(root, 'dist')
 const { version } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { version: string }
 
-/** Package export -> source. package.json's "exports" names the same; a test compares them. */
+/** The source file of each package export. A test checks that "exports" in package.json has the same names. */
 export const entryPoints: Readonly<Record<string, string>> = {
   cluster: 'src/entry/library.ts',
   librados: 'src/librados/mod.ts',
@@ -43,17 +44,18 @@ export const entryPoints: Readonly<Record<string, string>> = {
   'global-teardown': 'src/entry/global-teardown.ts',
 }
 
-/** Heavy, and needed by few: gRPC stays a package of its own, and SSH is a bundle of its own. */
+/** Large packages that few processes need. gRPC remains a dependency, and SSH is a separate bundle. */
 const packages = ['@grpc/grpc-js', 'ssh2']
 /**
- * What is not in the bundles is required, not imported. To import CommonJS, Node parses each of its files for exports first. To import a module of its
- * own, it reads all its exports, and some load as they are read: `node:http` brings fetch and WebSocket, 50 ms and 14 MiB for every process.
+ * Loads external modules with `require` instead of `import`. To import CommonJS, Node first parses each file for exports. To import a
+ * built-in module, it reads all exports, and some of them load code lazily. For example, `node:http` then loads fetch and WebSocket, which
+ * costs every process 50 ms and 14 MiB.
  */
 const requireOutside: Plugin = {
   name: 'require-outside',
   setup({ onResolve, onLoad }) {
     onResolve({ filter: /^[^.]/ }, ({ path, namespace, kind }) => {
-      // The user's own, which cannot be required.
+      // This is the user's installation of Vitest, which cannot be required.
       if (path === 'vitest') return { path, external: true }
       if (!isBuiltin(path) && !packages.includes(path)) return undefined
       if (namespace === 'required' || kind === 'require-call') return { path: path === 'ssh2' ? `./${SSH_FILE}` : path, external: true }
@@ -61,7 +63,7 @@ const requireOutside: Plugin = {
     })
     onLoad({ filter: /./, namespace: 'required' }, async ({ path }) => {
       const names = Object.keys((await import(path)) as object).filter((name) => /^(?!default$)[\w$]+$/.test(name))
-      // Those that nobody uses fall out of the bundle, and are not read.
+      // Unused exports are removed from the bundle, so they are never read.
       const exported = names.map((name) => `export const ${name} = /* @__PURE__ */ (() => outside.${name})()`)
       return {
         contents: [`const outside = /* @__PURE__ */ require('${path}')`, 'export default outside', ...exported].join('\n'),
@@ -70,11 +72,14 @@ const requireOutside: Plugin = {
   },
 }
 
-/** Its JavaScript is bundled, its native part is not, so package.json names one version of it. To find and read its 30 files took each daemon 15 ms. */
+/**
+ * Bundles the JavaScript of classic-level, because loading its 30 files would cost each daemon 15 ms. Its native part is not bundled and
+ * must match, so package.json pins its version.
+ */
 const bundleLevel: Plugin = {
   name: 'bundle-level',
   setup({ onResolve, onLoad }) {
-    // A chunk of CommonJS alone would export no names.
+    // A chunk with only CommonJS code would have no named exports.
     onResolve({ filter: /^classic-level$/ }, ({ path }) => ({ path, namespace: 'named' }))
     onLoad({ filter: /./, namespace: 'named' }, () => ({
       contents: "export { ClassicLevel } from 'classic-level/index.js'",
@@ -86,7 +91,10 @@ const bundleLevel: Plugin = {
   },
 }
 
-/** To find and read its 30 files took each daemon a twentieth of its start. Its transports, which run in threads from files of their own, are left out. */
+/**
+ * Bundles pino, because loading its 30 files would take 5% of a daemon's start. Its transports need separate files for their threads, and
+ * are omitted.
+ */
 const bundlePino: Plugin = {
   name: 'bundle-pino',
   setup({ onLoad }) {

@@ -1,9 +1,9 @@
-// Tells whether what was built is of the sources as they are, so that no build is made twice.
+// Detects whether dist/ is up to date with the sources, so that an unnecessary build can be skipped.
 import { createHash } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 
-/** The laboratory is built of the simulator's workloads too. */
+/** The folders that the build depends on. The laboratory bundles the simulator's workloads, so they include two test folders. */
 export const sourceFolders = ['src', 'cluster', 'dashboard', 'proto', 'scripts', 'test/sim', 'test/support']
 const files = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json']
 

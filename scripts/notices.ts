@@ -1,9 +1,9 @@
-// The licences of the libraries that are bundled into dist/: they must go wherever the code goes.
+// Collects the licences of the libraries that are bundled into dist/. They must be distributed with the code.
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { Metafile } from 'esbuild'
 
-/** Its WebAssembly is part of a generated source, so the bundler does not see the package (scripts/gen-wasm.ts). */
+/** The bundler does not see this package, because scripts/gen-wasm.ts copies its WebAssembly into a generated source file. */
 const XXHASH = 'node_modules/xxhash-wasm'
 
 interface Manifest {

@@ -1,15 +1,16 @@
-// Keeps of declaration files what the entries' exports lead to, name by name: a room's mod.d.ts would bring the whole room.
+// Tree shaking for declaration files. It keeps only the names that the entries' exports refer to, because following whole files would
+// include an entire module through its mod.d.ts.
 import { posix } from 'node:path'
 import { parseSync } from 'rolldown/utils'
 
 const ALL = '*'
 
-/** A declaration, or one name of an import or of an export from another file. */
+/** A declaration, or one name in an import or re-export. */
 interface Piece {
-  /** Empty: it is needed whenever its file is. */
+  /** The declared names. A piece without names is needed whenever its file is. */
   readonly names: readonly string[]
   readonly text: string
-  /** Says what it needs, when it is needed for `name`. */
+  /** Marks the piece's dependencies as needed, when the piece is needed for `name`. */
   follow(name: string): void
   isNeeded?: boolean
 }
@@ -20,7 +21,7 @@ interface Statement {
 
 export const declarationOf = (source: string): string => source.replace(/\.[jt]s$/, '.d.ts')
 
-/** @returns the text of each file that is left. */
+/** @returns the remaining text of each needed file. */
 export function shakeTypes(entries: readonly string[], read: (file: string) => string): Map<string, string> {
   const files = new Map<string, readonly Statement[]>()
   const asked = new Set<string>()
@@ -59,7 +60,7 @@ export function shakeTypes(entries: readonly string[], read: (file: string) => s
         const [before, after] = [code.slice(node.start, node.specifiers[0]?.start), code.slice(node.specifiers.at(-1)?.end, node.end)]
         return { pieces, print: (needed) => `\n${before}${needed.join(', ')}${after}` }
       }
-      // Words of strings and members count too: more is kept than is needed, never less.
+      // Words in strings and member names are treated as references too. This may keep too much, but never too little.
       const plain = bare.replace(/^ *\/\*\*[\s\S]*?\*\//gm, '')
       const follow = (name: string): void => {
         if (path !== undefined) needFrom(path, bare.startsWith('export * from') ? name : ALL)
@@ -71,7 +72,7 @@ export function shakeTypes(entries: readonly string[], read: (file: string) => s
       const names = ids.flatMap((one) =>
         one && 'id' in one && one.id?.type === 'Identifier' && one.id.name !== 'global' ? one.id.name : [],
       )
-      // With the comments before it.
+      // Include the preceding comments.
       return { pieces: [{ names, text: code.slice(body[n - 1]?.end ?? 0, node.end), follow }], print: (needed) => needed.join('') }
     })
   }

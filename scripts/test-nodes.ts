@@ -1,4 +1,4 @@
-// `npm run test:nodes -- [VERSION...]`: the tests of the packed package on each Node, as npm's package `node` has it. Exit 1 if one fails.
+// `npm run test:nodes -- [VERSION...]`: tests the packed package on each version of npm's `node` package. Exits with 1 if any fails.
 import { execFileSync, spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 

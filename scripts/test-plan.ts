@@ -1,4 +1,4 @@
-// Which steps and test files belong to `npm test`, and which to `npm run test:long`. Every test file belongs to at least one of them.
+// The test plan: the steps and files of `npm test` and of `npm run test:long`. Every test file belongs to at least one of the two.
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 

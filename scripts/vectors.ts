@@ -1,5 +1,6 @@
-// Checks placement against outputs of Ceph's own crushtool and osdmaptool.
-// DIR holds crush/ (index.json, NAME.bin, NAME.txt, *.out.gz) and osdmap/ (NAME.dump.json.gz, NAME.crush.bin, *.pgs-dump*.txt.gz, *.objects.json.gz).
+// Checks placement against the output of Ceph's crushtool and osdmaptool. The given directory has these folders:
+//   crush/    index.json, NAME.bin, NAME.txt, *.out.gz
+//   osdmap/   NAME.dump.json.gz, NAME.crush.bin, *.pgs-dump*.txt.gz, *.objects.json.gz
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
@@ -54,11 +55,11 @@ function verifyCrush(dir: string): void {
   }
 }
 
-/** Whether the text's three decimal digits tell every weight of the binary map. */
+/** Returns whether the text form's three decimal digits represent every weight of the binary map exactly. */
 const isExact = (bin: string, source: string): boolean => {
-  const told = compileCrushMap(text(source))
+  const compiled = compileCrushMap(text(source))
   return [...decodeCrushMap(readFileSync(bin)).buckets()].every(({ id, weights }) =>
-    weights.every((weight, i) => weight === told.bucket(id)?.weights[i]),
+    weights.every((weight, i) => weight === compiled.bucket(id)?.weights[i]),
   )
 }
 
@@ -71,7 +72,9 @@ function verifyForms(bin: string, source: string): void {
   const want = text(source)
   compare(source, lines(want), lines(decompileCrushMap(map)))
   if (!isExact(bin, source)) {
-    report(`${source}: weights need more than the text's three digits; compiling it gives another map, as with crushtool`)
+    report(
+      `${source}: the weights need more than three digits after the point, so compiling this text gives a different map, as it does with crushtool`,
+    )
     return
   }
   const again = encodeCrushMap(compileCrushMap(want))
@@ -104,7 +107,7 @@ interface Dump {
   pg_upmap_items: { pgid: string; mappings: { from: number; to: number }[] }[]
 }
 
-/** The tool's closing remark may follow the JSON. */
+/** The tool may print a final message after the JSON. */
 const parseDump = (content: string): Dump => JSON.parse(content.slice(0, content.lastIndexOf('}') + 1)) as Dump
 
 const pgOf = (id: string): PgId => ({ pool: Number(id.split('.')[0]), seed: Number.parseInt(id.split('.')[1] as string, 16) })
@@ -127,7 +130,7 @@ function mapOf(dump: Dump, crush: Uint8Array, options: { markUpIn: boolean; out:
       crushRule: p.crush_rule,
       pgNum: p.pg_num,
       pgpNum: p.pg_placement_num,
-      // Placement does not look at how objects are cut, but a map must say it.
+      // Placement does not depend on the erasure code's parameters, but a valid map must have them.
       ...(p.type === PoolType.erasure ? { dataChunks: p.size - 1, codingChunks: 1, stripeWidth: (p.size - 1) * 4096 } : {}),
     })),
     osds: Array.from({ length: dump.max_osd }, (_, id) => {
@@ -198,7 +201,7 @@ function verifyObjects(file: string, map: OSDMap, pool: number, content: string)
   )
 }
 
-/** Compares everything in the folder; `say` hears of each file's first differing line. */
+/** Compares all files in the directory. `say` is called with the first differing line of each file. */
 export function verifyVectors(dir: string, say: (line: string) => void): { files: number; differing: number } {
   files = 0
   differing = 0

@@ -1,5 +1,5 @@
-// `node scripts/verify-vectors.ts DIR`: prints what differs from Ceph's outputs, then how many files were checked and how many lines
-// differ; exits 1 when any does. For what DIR holds see vectors.ts.
+// `node scripts/verify-vectors.ts DIR`: prints the differences from Ceph's output, and then the numbers of checked files and differing
+// lines. It exits with 1 if any line differs. vectors.ts describes the contents of DIR.
 import { verifyVectors } from './vectors.ts'
 
 const dir = process.argv[2]
