@@ -4,14 +4,14 @@ import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
 import { readPage } from '../support/pages.ts'
-import { hasProgram, type Ran, root, run, sepiola } from '../support/program.ts'
+import { hasProgram, type RunResult, root, run, sepiola } from '../support/program.ts'
 
 const dir = mkdtempSync(join(tmpdir(), 'sepiola action-'))
 afterAll(() => rmSync(dir, { recursive: true, force: true }))
 
 const files = { GITHUB_ENV: join(dir, 'env'), GITHUB_OUTPUT: join(dir, 'output'), GITHUB_PATH: join(dir, 'path') }
 const script = readFileSync(join(root, 'action.yml'), 'utf8').split('run: |\n')[1] as string
-const step = (env: NodeJS.ProcessEnv): Promise<Ran> =>
+const step = (env: NodeJS.ProcessEnv): Promise<RunResult> =>
   run('bash', ['--noprofile', '--norc', '-eo', 'pipefail', '-c', script], {
     cwd: dir,
     env: { ...files, GITHUB_ACTION_PATH: root, RUNNER_TEMP: dir, ...env },

@@ -4,7 +4,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { SimRandom } from '../../src/env/sim/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
-import { Hammer } from '../support/fs-hammer.ts'
+import { FsModelChecker } from '../support/fs-model.ts'
 import { Cluster, FileSystem, tellMds } from '../support/shipped.ts'
 
 const DATA_POOL = 'cephfs.cephfs.data'
@@ -59,7 +59,7 @@ test('two clients and a model agree while metadata servers and OSDs die', async 
       kills++
     }
   })()
-  const hammer = new Hammer({ clients, random: new SimRandom(20), rounds: 12, operations: 40 })
+  const hammer = new FsModelChecker({ clients, random: new SimRandom(20), rounds: 12, operations: 40 })
   try {
     await hammer.run()
     while (kills < stages.length) await sleep(100)

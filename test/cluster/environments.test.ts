@@ -3,7 +3,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symli
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, type TestContext, test } from 'vitest'
-import { type Ran, root, run } from '../support/program.ts'
+import { type RunResult, root, run } from '../support/program.ts'
 
 const home = mkdtempSync(join(tmpdir(), 'sepiola-environments-'))
 beforeAll(() => {
@@ -19,13 +19,13 @@ const ofThisRun = Object.keys(process.env).filter((name) => /^(VITEST|NODE_TEST)
 const env = { ...Object.fromEntries(ofThisRun.map((name) => [name, undefined])), NO_COLOR: '1', AWS_EC2_METADATA_DISABLED: 'true' }
 
 /** Runs Node in a new folder that holds these files. */
-function node(files: Record<string, string>, args: string[]): Promise<Ran> {
+function node(files: Record<string, string>, args: string[]): Promise<RunResult> {
   const cwd = mkdtempSync(join(home, 'project-'))
   mkdirSync(join(cwd, 'cache'))
   for (const [name, text] of Object.entries({ 'package.json': '{ "type": "module" }', ...files })) writeFileSync(join(cwd, name), text)
   return run(process.execPath, args, { cwd, env, timeoutMs: 180_000 })
 }
-function passes({ code, stdout, stderr }: Ran): void {
+function passes({ code, stdout, stderr }: RunResult): void {
   expect(code, stdout + stderr).toBe(0)
 }
 /** The folder of a package that .ci/install-clients fetches. */

@@ -3,7 +3,7 @@ import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlin
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
-import { type Ran, root, run, sepiola } from '../support/program.ts'
+import { type RunResult, root, run, sepiola } from '../support/program.ts'
 
 const home = mkdtempSync(join(tmpdir(), 'sepiola-fixtures-'))
 const temporary = join(home, 'tmp')
@@ -22,7 +22,7 @@ afterAll(() => rmSync(home, { recursive: true, force: true }))
 /** As a developer with a profile for the real AWS would, and outside of this suite's runner. */
 const ours = Object.fromEntries(Object.keys(process.env).flatMap((name) => (/^(VITEST|NODE_TEST)/.test(name) ? [[name, undefined]] : [])))
 const env = { ...ours, AWS_PROFILE: 'production', AWS_SESSION_TOKEN: 'stale', NO_COLOR: '1', TMPDIR: temporary }
-async function node(folder: string, args: string[]): Promise<Ran> {
+async function node(folder: string, args: string[]): Promise<RunResult> {
   const ran = await run(process.execPath, args, { cwd: join(home, folder), env, timeoutMs: 180_000 })
   expect(ran.code, ran.stdout + ran.stderr).toBe(0)
   expect(readdirSync(temporary).filter((name) => name.startsWith('sepiola-'))).toEqual([])

@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { isLong } from '../support/length.ts'
-import { exited, program, type Ran, run, sepiola, sepiolaOk, spawn } from '../support/program.ts'
+import { exited, program, type RunResult, run, sepiola, sepiolaOk, spawn } from '../support/program.ts'
 import { Cluster } from '../support/shipped.ts'
 
 const PIDS = ['--map-root-user', '--pid', '--fork', '--kill-child', '--mount-proc']
@@ -14,9 +14,9 @@ afterAll(() => rmSync(parent, { recursive: true, force: true }))
 
 const SMALL = '--mons 1 --osds 1 --mds 0 --rgw 0 --port-base 0 --no-dashboard'.split(' ')
 const OWN_NETWORK = ['--net', 'sh', '-c', 'ip link set lo up && exec "$@"', '-']
-const inContainer = (dir: string, line: string, network = OWN_NETWORK): Promise<Ran> =>
+const inContainer = (dir: string, line: string, network = OWN_NETWORK): Promise<RunResult> =>
   run('unshare', [...PIDS, ...network, process.execPath, program, ...line.split(' '), '--dir', dir])
-const listOf = async (ran: Promise<Ran>): Promise<unknown> => JSON.parse((await ran).stdout)
+const listOf = async (ran: Promise<RunResult>): Promise<unknown> => JSON.parse((await ran).stdout)
 const LS = 'cluster ls --format json'
 const ELSEWHERE = ['mon.a', 'osd.0'].map((id) => ({ id, pid: null, state: 'running', elsewhere: true }))
 

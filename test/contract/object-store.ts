@@ -3,7 +3,7 @@
 import { describe, expect, it } from 'vitest'
 import { decodeName, SepiolaError } from '../../src/base/mod.ts'
 import type { ObjectKey, ObjectStore, StoreOp } from '../../src/store/mod.ts'
-import { awkwardKeys } from '../support/awkward-bytes.ts'
+import { edgeCaseKeys } from '../support/utf8-edge-cases.ts'
 import { applyToModel, dice, dumpModel, dumpStore, type Model, randomOp, staged } from './store-model.ts'
 
 export interface StoreUnderTest {
@@ -84,7 +84,7 @@ export function objectStoreContract(name: string, harness: StoreHarness): void {
     })
 
     test('keeps names and keys of any bytes in their order; prefixes and ranges may end inside a character', async (first, under) => {
-      const keys = awkwardKeys(1, 120)
+      const keys = edgeCaseKeys(1, 120)
       const names = keys.map(decodeName)
       const pairs = keys.map((key) => [decodeName(key), key] as const).reverse()
       const oid = o(names[0] as string)

@@ -17,7 +17,7 @@ export interface CampaignOptions {
   readonly enough?: () => boolean
   readonly workerModule: string
 }
-export interface Answer {
+export interface WorkerReply {
   readonly outcome: Outcome
   readonly residentBytes: number
 }
@@ -50,13 +50,13 @@ export async function runCampaign(jobs: readonly Job[], options: CampaignOptions
 }
 
 /** Sends a job to a worker. Resolves with its reply, or with the reason why there was none. */
-function ask(worker: ChildProcess, job: Job, msMax: number): Promise<Answer | string> {
+function ask(worker: ChildProcess, job: Job, msMax: number): Promise<WorkerReply | string> {
   return new Promise((resolve) => {
     let said = ''
     const hear = (text: Buffer): void => {
       said = (said + text.toString()).slice(-4000)
     }
-    const end = (answer: Answer | string): void => {
+    const end = (answer: WorkerReply | string): void => {
       clearTimeout(timer)
       worker.off('message', onMessage)
       worker.off('exit', onExit)
@@ -64,7 +64,7 @@ function ask(worker: ChildProcess, job: Job, msMax: number): Promise<Answer | st
       worker.stderr?.off('data', hear)
       resolve(answer)
     }
-    const onMessage = (answer: Answer): void => end(answer)
+    const onMessage = (answer: WorkerReply): void => end(answer)
     const onExit = (code: number | null, signal: string | null): void => end(`the worker exited with ${code ?? signal}\n${said}`)
     const onError = (error: Error): void => end(`the worker failed: ${error.message}`)
     const timer = setTimeout(() => end(`no result within ${msMax / 1000} s\n${said}`), msMax)
@@ -93,7 +93,7 @@ function failedBy({ workload, seed }: Job, report: string, wallMs: number): Outc
   }
 }
 
-interface Longest {
+interface JobDuration {
   readonly job: Job
   readonly ms: number
 }
@@ -109,8 +109,8 @@ export class Summary {
   faults: Counts = {}
   operations: Counts = {}
   rare: Counts = {}
-  slowest: Longest | undefined
-  longestConvergence: Longest | undefined
+  slowest: JobDuration | undefined
+  longestConvergence: JobDuration | undefined
 
   take(job: Job, { ok, report, virtualMs, wallMs, convergedAfterMs, faults, operations, rare }: Outcome): void {
     if (ok) this.green[job.workload] = (this.green[job.workload] ?? 0) + 1
@@ -130,7 +130,7 @@ export class Summary {
   get json(): object {
     const seconds = ((this.endedMs || performance.now()) - this.startedMs) / 1000
     const greens = Object.values(this.green).reduce((sum, n) => sum + n, 0)
-    const longest = (l: Longest | undefined): object | undefined => l && { ms: Math.round(l.ms), replay: replayOf(l.job) }
+    const longest = (l: JobDuration | undefined): object | undefined => l && { ms: Math.round(l.ms), replay: replayOf(l.job) }
     return {
       seeds: greens + this.failures.length,
       green: greens,
@@ -149,7 +149,7 @@ export class Summary {
   }
   get markdown(): string {
     const s = this.json as Record<string, number> & { failed: { replay: string; report: string }[] }
-    const one = ({ ms, job }: Longest): string => `${(ms / 1000).toFixed(1)} s (\`${replayOf(job)}\`)`
+    const one = ({ ms, job }: JobDuration): string => `${(ms / 1000).toFixed(1)} s (\`${replayOf(job)}\`)`
     const counts = (what: Counts): string =>
       Object.entries(sortedByCount(what))
         .map(([key, n]) => `${key} ${n}`)

@@ -16,7 +16,7 @@
 // Ctrl-C stops a campaign and prints the summary of the seeds that have run.
 import { writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
-import { type Answer, runCampaign } from './campaign.ts'
+import { runCampaign, type WorkerReply } from './campaign.ts'
 import type { Job, Outcome, WorkloadName } from './job.ts'
 import { regressions } from './regressions.ts'
 import { laboratoryLine, mixed, replayOf, runJob, workloadNames } from './workloads.ts'
@@ -92,7 +92,7 @@ if (values.worker) {
   process.on('SIGINT', () => {})
   process.on('message', async (job: Job) => {
     const outcome = await runJob(job)
-    process.send?.({ outcome, residentBytes: process.memoryUsage.rss() } satisfies Answer)
+    process.send?.({ outcome, residentBytes: process.memoryUsage.rss() } satisfies WorkerReply)
   })
 } else if (values.seeds !== undefined || values.regressions) {
   let failed = false

@@ -13,9 +13,19 @@ import { rotationOf } from './faults/rotation.ts'
 import type { Plan } from './plan.ts'
 import { themed } from './themes.ts'
 
-type Later = 'rot' | 'osds' | 'rareSites' | 'everyOperation' | 'ring' | 'pools' | 'arrivals' | 'askers' | 'endsByPowerLoss' | 'changePgNum'
+type AdditionalKey =
+  | 'rot'
+  | 'osds'
+  | 'rareSites'
+  | 'everyOperation'
+  | 'ring'
+  | 'pools'
+  | 'arrivals'
+  | 'askers'
+  | 'endsByPowerLoss'
+  | 'changePgNum'
 /** Draws the additions to the basic plan, from separate random streams. A plain run has none. */
-function laterOf(seed: number, plain: boolean): Pick<Plan, Later | 'faults'> {
+function additionsOf(seed: number, plain: boolean): Pick<Plan, AdditionalKey | 'faults'> {
   if (plain)
     return {
       rot: false,
@@ -62,7 +72,7 @@ export const CONVERGE_MS_MAX = 240_000
 /**
  * Bit rot needs three replicas on block stores, and excludes the faults that permanently remove replicas. On other clusters it is dropped.
  */
-function rotting({ store, size }: FirstPlan, names: readonly string[]): string[] {
+function rotting({ store, size }: BasicPlan, names: readonly string[]): string[] {
   const possible = store === 'block' && size === 3
   return names.filter((name) => (possible ? name !== 'replaced' && name !== 'crush' : name !== 'bitRot'))
 }
@@ -75,8 +85,8 @@ export interface PlanChoices {
   readonly changePgNum: boolean
 }
 export function planOf(seed: number, random: SimRandom, { snapshots, coordination, plain, changePgNum }: PlanChoices): Plan {
-  const later = laterOf(seed, plain)
-  const first = firstPlan(random, snapshots, coordination)
+  const later = additionsOf(seed, plain)
+  const first = basicPlan(random, snapshots, coordination)
   const changes = changePgNum || later.changePgNum
   // Data moves either in steps or all together.
   const misplaced: Plan['options'] = changes ? { target_max_misplaced_ratio: seed % 2 === 0 ? 1 : 0.3 } : {}
@@ -86,8 +96,8 @@ export function planOf(seed: number, random: SimRandom, { snapshots, coordinatio
   const plan = { ...first, ...later, options, changePgNum: changes, faults }
   return plain ? plan : themed(seed, plan)
 }
-type FirstPlan = Omit<Plan, Later>
-function firstPlan(random: SimRandom, snapshots: boolean, coordination: boolean): FirstPlan {
+type BasicPlan = Omit<Plan, AdditionalKey>
+function basicPlan(random: SimRandom, snapshots: boolean, coordination: boolean): BasicPlan {
   const names = Object.keys(drawnTogether)
   return {
     store: random.chance(0.5) ? 'block' : 'memory',
@@ -138,13 +148,18 @@ export interface Verdict {
 }
 
 /** Returns a rejection handler for a promise that is not awaited. It reports the rejection as a violation. */
-export const failing =
+export const reportFailure =
   (cluster: SimCluster, what: string) =>
   (error: unknown): void =>
     cluster.violation(`${what} failed: ${(error as Error).stack ?? error}`)
 
 /** Runs the scenario and returns its verdict. An exception or an unhandled rejection is a violation. `report` adds context to a failure. */
-export async function judged(seed: number, cluster: SimCluster, scenario: () => Promise<void>, report: () => string): Promise<Verdict> {
+export async function runScenario(
+  seed: number,
+  cluster: SimCluster,
+  scenario: () => Promise<void>,
+  report: () => string,
+): Promise<Verdict> {
   const onRejection = (error: unknown): void => cluster.violation(`unhandled rejection: ${(error as Error)?.stack ?? error}`)
   process.on('unhandledRejection', onRejection)
   try {
@@ -177,7 +192,7 @@ export async function boot(cluster: SimCluster, what: string, make: (rados: Rado
     cluster.kill('client.setup')
     created = true
   }
-  setUp().catch(failing(cluster, `creating the ${what}`))
+  setUp().catch(reportFailure(cluster, `creating the ${what}`))
   await step(cluster, 'boot', () => created && cluster.unconverged === undefined, BOOT_MS_MAX)
 }
 
@@ -216,7 +231,7 @@ export class FaultLanes {
   start(lane: () => Promise<void>): void {
     this.#running++
     lane()
-      .catch(failing(this.context.cluster, 'a fault'))
+      .catch(reportFailure(this.context.cluster, 'a fault'))
       .finally(() => this.#running--)
   }
   /** Starts a lane that injects random faults from `names`, one after another, with pauses. */
@@ -248,7 +263,7 @@ export class FaultLanes {
   }
 }
 
-async function undone(cluster: SimCluster): Promise<void> {
+async function undoFaults(cluster: SimCluster): Promise<void> {
   for (const command of cluster.undo) await cluster.insist(command, { mayBeGone: true })
 }
 
@@ -276,5 +291,5 @@ export function heal(cluster: SimCluster): void {
   }
   cluster.command({ prefix: 'osd unset', key: 'noup' })
   world.network.slowLinks.clear()
-  undone(cluster).catch(failing(cluster, 'undoing the changes of the faults'))
+  undoFaults(cluster).catch(reportFailure(cluster, 'undoing the changes of the faults'))
 }

@@ -66,7 +66,7 @@ async function runOnce({ workload, seed, snapshots, plain, pgNum }: Job, log?: L
   const startedMs = performance.now()
   const common = { ...(log ? { log } : {}), ...(plain ? { plain } : {}), ...(pgNum ? { pgNum } : {}) }
   const ofObjects = { ...common, ...(snapshots === undefined ? {} : { snapshots }) }
-  const runs: Record<WorkloadName, () => Promise<Told>> = {
+  const runs: Record<WorkloadName, () => Promise<RunSummary>> = {
     objects: () => objects(seed, ofObjects),
     erasure: () => objects(seed, { ...ofObjects, erasure: true }),
     rbd: () => images(seed, common),
@@ -88,37 +88,37 @@ async function runOnce({ workload, seed, snapshots, plain, pgNum }: Job, log?: L
   const result = await runs[workload]()
   const wallMs = performance.now() - startedMs
   const { ok, report, traceHash, virtualMs, convergedAfterMs, faults, operations, rare } = result
-  const line = `${workload} seed ${seed}: ${ok ? 'ok' : 'FAILED'}, trace ${traceHash}, ${result.told}, ${(virtualMs / 1000).toFixed(1)} s in ${(wallMs / 1000).toFixed(2)} s, ${listed(faults)}`
+  const line = `${workload} seed ${seed}: ${ok ? 'ok' : 'FAILED'}, trace ${traceHash}, ${result.summary}, ${(virtualMs / 1000).toFixed(1)} s in ${(wallMs / 1000).toFixed(2)} s, ${listed(faults)}`
   return { workload, seed, ok, line, report, traceHash, virtualMs, wallMs, convergedAfterMs, faults, operations, ...(rare ? { rare } : {}) }
 }
 
-type Told = Omit<Outcome, 'workload' | 'line' | 'wallMs'> & { readonly told: string }
+type RunSummary = Omit<Outcome, 'workload' | 'line' | 'wallMs'> & { readonly summary: string }
 
-async function objects(seed: number, options: RunOptions & { log?: LogSink }): Promise<Told> {
+async function objects(seed: number, options: RunOptions & { log?: LogSink }): Promise<RunSummary> {
   const r = await runSeed(seed, options)
-  const told =
+  const summary =
     `${r.operations} operations, ${r.epochs} epochs, ${r.events} events, converged after ${(r.convergedAfterMs / 1000).toFixed(1)} s, ${r.plan.store}` +
     (Object.keys(r.companions).length > 0 ? `, ${listed(r.companions)}` : '')
-  return { ...r, told, faults: r.faultCounts, operations: merged(r.operationCounts, r.companions) }
+  return { ...r, summary, faults: r.faultCounts, operations: merged(r.operationCounts, r.companions) }
 }
-async function poolSnaps(seed: number, options: RunOptions & { log?: LogSink }): Promise<Told> {
+async function poolSnaps(seed: number, options: RunOptions & { log?: LogSink }): Promise<RunSummary> {
   const r = await runPoolSnapsSeed(seed, options)
-  return { ...r, told: `${r.operations['snapshots'] ?? 0} pool snapshots`, faults: r.faultCounts }
+  return { ...r, summary: `${r.operations['snapshots'] ?? 0} pool snapshots`, faults: r.faultCounts }
 }
-async function images(seed: number, options: RunOptions & { log?: LogSink }): Promise<Told> {
+async function images(seed: number, options: RunOptions & { log?: LogSink }): Promise<RunSummary> {
   const r = await runImageSeed(seed, options)
-  const told = `${r.steps} image operations, ${r.lives} clients, ${r.shared} operations on the shared image, ${r.fenced} clients fenced`
-  return { ...r, told, faults: r.faultCounts, operations: { imageSteps: r.steps, sharedImage: r.shared, fenced: r.fenced } }
+  const summary = `${r.steps} image operations, ${r.lives} clients, ${r.shared} operations on the shared image, ${r.fenced} clients fenced`
+  return { ...r, summary, faults: r.faultCounts, operations: { imageSteps: r.steps, sharedImage: r.shared, fenced: r.fenced } }
 }
-async function fileSystem(seed: number, options: RunOptions & { log?: LogSink }): Promise<Told> {
+async function fileSystem(seed: number, options: RunOptions & { log?: LogSink }): Promise<RunSummary> {
   const r = await runFileSystemSeed(seed, options)
-  return { ...r, told: `${r.takeOvers} failovers`, faults: r.faultCounts, operations: { takeOvers: r.takeOvers } }
+  return { ...r, summary: `${r.takeOvers} failovers`, faults: r.faultCounts, operations: { takeOvers: r.takeOvers } }
 }
-async function smallDisks(seed: number, options: RunOptions & { log?: LogSink }): Promise<Told> {
+async function smallDisks(seed: number, options: RunOptions & { log?: LogSink }): Promise<RunSummary> {
   const r = await runSpaceSeed(seed, options)
-  return { ...r, told: listed(r.operations), faults: r.faultCounts }
+  return { ...r, summary: listed(r.operations), faults: r.faultCounts }
 }
-async function counted(run: typeof runS3Seed, seed: number, options: RunOptions & { log?: LogSink }): Promise<Told> {
+async function counted(run: typeof runS3Seed, seed: number, options: RunOptions & { log?: LogSink }): Promise<RunSummary> {
   const r = await run(seed, options)
-  return { ...r, convergedAfterMs: 0, told: listed(r.operations), faults: r.faultCounts }
+  return { ...r, convergedAfterMs: 0, summary: listed(r.operations), faults: r.faultCounts }
 }

@@ -1,6 +1,6 @@
 // Runs Ceph's own programs against a cluster: the installed ones, and the newer ones that `.ci/install-ceph-test` unpacks.
 import { join } from 'node:path'
-import { hasProgram, type Ran, root, run } from './program.ts'
+import { hasProgram, type RunResult, root, run } from './program.ts'
 
 /** Debian's Python, which has python3-rados and python3-rbd. */
 export const PYTHON = '/usr/bin/python3'
@@ -32,7 +32,7 @@ export class CephPrograms {
     this.env = { CEPH_CONF: join(dir, 'ceph.conf'), CEPH_ARGS: undefined, CEPH_KEYRING: undefined }
   }
 
-  run(command: string, args: readonly string[], options: Parameters<typeof run>[2] = {}): Promise<Ran> {
+  run(command: string, args: readonly string[], options: Parameters<typeof run>[2] = {}): Promise<RunResult> {
     return run(command, args, { ...options, env: { ...this.env, ...options.env } })
   }
   /** Expects success. @returns standard output. */

@@ -4,7 +4,7 @@ import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { program, type Ran, run } from './program.ts'
+import { program, type RunResult, run } from './program.ts'
 
 const OWN_SYSTEM = ['--pid', '--fork', '--kill-child', '--mount-proc', '--uts']
 /** As the first process of a host, this shell also reaps orphans. */
@@ -69,13 +69,13 @@ export class Host {
     const ns = `/proc/${this.#system?.pid}/ns`
     return [`--net=${ns}/net`, `--mount=${ns}/mnt`, `--uts=${ns}/uts`, `--pid=${ns}/pid_for_children`]
   }
-  run(command: readonly string[], options?: Parameters<typeof run>[2]): Promise<Ran> {
+  run(command: readonly string[], options?: Parameters<typeof run>[2]): Promise<RunResult> {
     return run('nsenter', [...this.#enter, ...command], options)
   }
   spawn(command: readonly string[], env: NodeJS.ProcessEnv = {}) {
     return spawn('nsenter', [...this.#enter, ...command], { env: { ...process.env, ...env } })
   }
-  sepiola(...args: string[]): Promise<Ran> {
+  sepiola(...args: string[]): Promise<RunResult> {
     return this.run([process.execPath, program, ...args])
   }
   /** Expects success. @returns the parsed JSON output. */

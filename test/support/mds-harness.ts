@@ -30,7 +30,7 @@ interface Wire {
 }
 
 /** One incarnation of the MDS. */
-class Life implements RankHost {
+class MdsInstance implements RankHost {
   readonly isHeard = true
   readonly env: Env
   readonly options: Options
@@ -109,7 +109,7 @@ export class MdsHarness {
   /** The violated invariants. */
   readonly failures: Error[] = []
   readonly #listeners = new Set<(map: FSMap) => void>()
-  #life: Life | undefined
+  #life: MdsInstance | undefined
   #state: MdsState = 'up:creating'
   #gid = 0
   #epoch = 1
@@ -154,7 +154,7 @@ export class MdsHarness {
   async start(): Promise<void> {
     const state: MdsState = this.#gid === 0 ? 'up:creating' : 'up:replay'
     this.#state = state
-    const life = new Life(this, ++this.#gid, this.memory.another(), state)
+    const life = new MdsInstance(this, ++this.#gid, this.memory.another(), state)
     this.#life = life
     this.#publish()
     await life.rank.start()
@@ -195,7 +195,7 @@ export class MdsHarness {
   async until(done: () => boolean): Promise<void> {
     while (!done()) await new Promise((resolve) => setTimeout(resolve, 1))
   }
-  grant(life: Life, state: MdsState): void {
+  grant(life: MdsInstance, state: MdsState): void {
     if (life !== this.#life) return
     this.#state = state
     life.rank.onState(state)

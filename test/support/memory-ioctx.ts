@@ -36,7 +36,7 @@ import {
   type WriteResult,
 } from '../../src/librados/types.ts'
 import { Reader, Writer } from './memory-ops.ts'
-import { fail, MemoryPool, type Registered } from './memory-state.ts'
+import { fail, MemoryPool, type RegisteredWatch } from './memory-state.ts'
 
 /**
  * The operation that a fault hook is called for. The hook throws to refuse it. Its `after` runs once the operation is applied, and throws
@@ -342,7 +342,13 @@ export class MemoryIoCtx implements IoCtx {
     return this.#rados.perform(this.#notice(oid, 'read'), options, () => {
       if (!this.#pool.objects.has(key)) fail('ENOENT', oid)
       const { addr, client } = this.#rados
-      const registered: Registered = { addr, client, cookie: ++this.#rados.lastCookie, timeoutMs: options.timeoutMs ?? 30_000, handlers }
+      const registered: RegisteredWatch = {
+        addr,
+        client,
+        cookie: ++this.#rados.lastCookie,
+        timeoutMs: options.timeoutMs ?? 30_000,
+        handlers,
+      }
       const watchers = this.#pool.watchers.get(key) ?? new Set()
       this.#pool.watchers.set(key, watchers.add(registered))
       this.#rados.track({ end: () => void watchers.delete(registered) })
@@ -365,7 +371,7 @@ export class MemoryIoCtx implements IoCtx {
     ])
     const result = { acks: [] as NotifyResult['acks'][number][], timeouts: [] as NotifyResult['timeouts'][number][] }
     const { addr, client } = this.#rados
-    const tell = async (watcher: Registered): Promise<void> => {
+    const tell = async (watcher: RegisteredWatch): Promise<void> => {
       const answer = { addr: watcher.addr, client: watcher.client, cookie: watcher.cookie }
       let timer: NodeJS.Timeout | undefined
       const late = new Promise<'late'>((resolve) => {

@@ -33,7 +33,7 @@ interface Snapshots {
   /** Oldest first. */
   clones: Clone[]
 }
-export interface Registered {
+export interface RegisteredWatch {
   readonly addr: string
   readonly client: string
   readonly cookie: number
@@ -67,7 +67,7 @@ export class MemoryPool {
   /** The heads. */
   readonly objects = new Map<string, StoredObject>()
   readonly #snapshots = new Map<string, Snapshots>()
-  readonly watchers = new Map<string, Set<Registered>>()
+  readonly watchers = new Map<string, Set<RegisteredWatch>>()
   readonly locks = new Map<string, Map<string, StoredLock>>()
   readonly removedSnaps = new Set<number>()
   lastSnap = 0

@@ -6,17 +6,17 @@ import { exited, program, spawn, type UpCluster } from './program.ts'
 
 export const MIB = 1 << 20
 
-interface Served {
+interface ServeInfo {
   readonly listen: string[]
   readonly exports: { name: string; size: number; read_only: boolean; uris: string[] }[]
 }
 
 export class ServeProcess {
   readonly child: ChildProcess
-  readonly served: Served
+  readonly served: ServeInfo
   #stderr = ''
 
-  private constructor(child: ChildProcess, served: Served) {
+  private constructor(child: ChildProcess, served: ServeInfo) {
     this.child = child
     this.served = served
     child.stderr?.on('data', (chunk: Buffer) => {
@@ -38,7 +38,7 @@ export class ServeProcess {
       })
       child.stdout.on('data', (chunk: Buffer) => {
         out += String(chunk)
-        if (out.includes('\n')) resolve(new ServeProcess(child, JSON.parse(out) as Served))
+        if (out.includes('\n')) resolve(new ServeProcess(child, JSON.parse(out) as ServeInfo))
       })
       child.once('exit', (code) => reject(new Error(`rbd serve exited with ${code}: ${err}`)))
     })

@@ -10,7 +10,7 @@ export const root = join(import.meta.dirname, '..', '..')
 export const program = resolve(root, process.env['SEPIOLA_PROGRAM'] ?? 'dist/sepiola.js')
 if (!existsSync(program)) throw new Error(`${relative(root, program)} is missing: npm run build`)
 
-export interface Ran {
+export interface RunResult {
   readonly code: number
   readonly stdout: string
   readonly stderr: string
@@ -21,7 +21,7 @@ export function run(
   command: string,
   args: readonly string[],
   options: { env?: NodeJS.ProcessEnv; cwd?: string; input?: string | Uint8Array; timeoutMs?: number } = {},
-): Promise<Ran> {
+): Promise<RunResult> {
   return new Promise((resolve) => {
     const child = execFile(
       command,
@@ -42,13 +42,13 @@ export function run(
   })
 }
 
-export const sepiola = (args: readonly string[], options: Parameters<typeof run>[2] = {}): Promise<Ran> =>
+export const sepiola = (args: readonly string[], options: Parameters<typeof run>[2] = {}): Promise<RunResult> =>
   run(process.execPath, [program, ...args], options)
 
 /** The function that runs a cluster's commands: `sepiola` or `commandsInside`. */
-export type Commands = (args: readonly string[]) => Promise<Ran>
+export type Commands = (args: readonly string[]) => Promise<RunResult>
 
-function outputOf(args: readonly string[], { code, stdout, stderr }: Ran): string {
+function outputOf(args: readonly string[], { code, stdout, stderr }: RunResult): string {
   if (code !== 0) throw new Error(`sepiola ${args.join(' ')} failed with ${code}: ${stderr || stdout}`)
   return stdout
 }
@@ -115,7 +115,7 @@ export class UpCluster {
     await UpCluster.up(this.dir, [])
   }
 
-  run(...args: string[]): Promise<Ran> {
+  run(...args: string[]): Promise<RunResult> {
     return this.#commands([...args, '--dir', this.dir])
   }
   async ok(...args: string[]): Promise<string> {

@@ -2,13 +2,13 @@
 import { readFile, writeFile } from 'node:fs/promises'
 import { type CliIo, main } from '../../src/cli/mod.ts'
 
-export interface Ran {
+export interface RunResult {
   readonly code: number
   readonly stdout: string
   readonly stderr: string
 }
 
-export async function runCommandInside(args: readonly string[]): Promise<Ran> {
+export async function runCommandInside(args: readonly string[]): Promise<RunResult> {
   const stdout: Uint8Array[] = []
   let stderr = ''
   const out = (data: string | Uint8Array): void => void stdout.push(Buffer.from(data))

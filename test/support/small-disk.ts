@@ -5,7 +5,7 @@ import { closeSync, mkdirSync, mkdtempSync, openSync, rmSync, statfsSync, writeS
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { end, hold } from './hosts.ts'
-import { program, type Ran, run } from './program.ts'
+import { program, type RunResult, run } from './program.ts'
 
 export type DiskKind = 'tmpfs' | 'ext4'
 
@@ -57,7 +57,7 @@ export class SmallDisk {
     return bavail * bsize
   }
 
-  sepiola(args: readonly string[]): Promise<Ran> {
+  sepiola(args: readonly string[]): Promise<RunResult> {
     return this.#run([process.execPath, program, ...args])
   }
   /** Changes the size of a tmpfs, which takes its free space without using that much memory. */
@@ -65,7 +65,7 @@ export class SmallDisk {
     const { code, stderr } = await this.#run(['mount', '-o', `remount,size=${mebibytes}m`, this.inside('.')])
     if (code !== 0) throw new Error(`the file system could not be resized: ${stderr}`)
   }
-  #run(command: readonly string[]): Promise<Ran> {
+  #run(command: readonly string[]): Promise<RunResult> {
     const ns = `/proc/${this.#holder.pid}/ns`
     const user = isRoot ? [] : [`--user=${ns}/user`, '--preserve-credentials']
     return run('nsenter', [...user, `--mount=${ns}/mnt`, `--pid=${ns}/pid_for_children`, ...command])

@@ -8,7 +8,7 @@ import { KEY, type Simulated } from './simulated.ts'
 const PROCESS = 'client.ceph'
 
 export async function cephClientOf({ cluster, run, runUntil }: Simulated) {
-  const settings = { monitors: cluster.monEndpoints, id: 'fuzz', key: cephKeyOf(KEY), secure: false, haste: 1, count() {} }
+  const settings = { monitors: cluster.monEndpoints, id: 'fuzz', key: cephKeyOf(KEY), secure: false, speedup: 1, count() {} }
   const rados = await run(new CephRados(cluster.world.process(PROCESS), settings).connect())
   // This client throws when an answer is not what it expects, which is normal after a mutation.
   const { scheduler } = cluster.world

@@ -7,7 +7,7 @@ import { COMMAND, GET_POOL_STATS, LOG, MON_COMMAND, OSD_OP, readOsdOp, STATFS } 
 import { Target as Placement } from '../../sim/ceph-client/objecter/target.ts'
 import { call } from '../../sim/ceph-client/operations.ts'
 import { NOTHING } from '../../sim/ceph-client/wire/encoding.ts'
-import { Link, type Message, type Received } from '../../sim/ceph-client/wire/link.ts'
+import { Link, type Message, type ReceivedMessage } from '../../sim/ceph-client/wire/link.ts'
 import { FromMon, PoolOp, poolOp, SERVICE_BYTES } from '../../sim/ceph-client/wire/mon-messages.ts'
 import { BEGINNING, FromOsd, OpFlag, osdOp, pgBytes, positionBytes, readReply, type Step } from '../../sim/ceph-client/wire/osd-messages.ts'
 import { fromHex, readFrames, recording, sessions } from '../../unit/ceph/messenger/recorded.ts'
@@ -41,7 +41,7 @@ const recorded = sessions
   .filter(({ frame, from, leftOut }) => frame === 'MESSAGE' && from === 'client' && !leftOut)
   .map(recordedMessage)
 
-function isRefusal(answer: Received): boolean {
+function isRefusal(answer: ReceivedMessage): boolean {
   if (answer.type === FromOsd.reply) return readReply(answer).result < 0
   if (answer.type !== FromMon.commandAck) return false
   const result = answer.front.skip(SERVICE_BYTES).s32()
@@ -54,7 +54,7 @@ async function start(harness: Harness, peer: 'mon' | 'osd') {
   const client = await cephClientOf(simulated)
   let links = 0
   async function send({ osd, messages, needsAnswer, tid: judged }: Input): Promise<boolean> {
-    const answers: Received[] = []
+    const answers: ReceivedMessage[] = []
     let isClosed = false
     const { context, entity, address, authenticate } = client.approach(peer, ++links, osd)
     const close = (): void => void (isClosed = true)

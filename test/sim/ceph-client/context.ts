@@ -10,7 +10,7 @@ export interface Settings {
   /** True for secure mode only, false for CRC mode only. */
   readonly secure: boolean
   /** The factor by which every interval is shorter than Ceph's default, as a ceph.conf could set it. */
-  readonly haste: number
+  readonly speedup: number
   /** Counts an event, so that a run can report which paths it has covered. */
   readonly count: (what: string) => void
 }

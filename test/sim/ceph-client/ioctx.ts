@@ -11,7 +11,7 @@ import { PoolOp, type PoolRequest } from './wire/mon-messages.ts'
 import { BEGINNING, locatorBytes, OpFlag, positionBytes, type Reply, type Request, readPosition, type Step } from './wire/osd-messages.ts'
 import type { Pool } from './wire/osdmap.ts'
 
-export interface Patience {
+export interface TimeoutOptions {
   /** rados_osd_op_timeout. 0 or absent means no timeout. */
   readonly timeoutMs?: number | undefined
 }
@@ -48,7 +48,7 @@ export class CephIoCtx {
   withSnapContext = (context: View['context']): CephIoCtx => this.#with({ context })
 
   // --- objects ---
-  operate(oid: string, build: (op: CephWriteOp) => unknown, patience?: Patience): Promise<Reply> {
+  operate(oid: string, build: (op: CephWriteOp) => unknown, patience?: TimeoutOptions): Promise<Reply> {
     const op = new CephWriteOp()
     build(op)
     return this.#run(this.request(oid, OpFlag.write, op.steps), patience)
@@ -62,7 +62,7 @@ export class CephIoCtx {
   writeFull = (oid: string, data: Uint8Array): Promise<Reply> => this.operate(oid, (op) => op.writeFull(data))
   append = (oid: string, data: Uint8Array): Promise<Reply> => this.operate(oid, (op) => op.append(data))
   rollback = (oid: string, snap: number): Promise<Reply> => this.operate(oid, (op) => op.rollback(snap))
-  remove(oid: string, patience?: Patience): Promise<Reply> {
+  remove(oid: string, patience?: TimeoutOptions): Promise<Reply> {
     return this.#run(this.request(oid, OpFlag.write | OpFlag.fullTry, new CephWriteOp().remove().steps), patience)
   }
   /** Sent as a read, whatever the method does. */
@@ -131,7 +131,7 @@ export class CephIoCtx {
     const mtimeMs = flags & OpFlag.write ? this.#owner.objecter.context.env.clock.now() : 0
     return { ...this.#view, oid, hash: hashOf(namespace, key || oid), flags, steps, mtimeMs }
   }
-  #run(request: Request, { timeoutMs }: Patience = {}): Promise<Reply> {
+  #run(request: Request, { timeoutMs }: TimeoutOptions = {}): Promise<Reply> {
     const { objecter } = this.#owner
     return new Promise((resolve, reject) => {
       const op = objecter.submit(request, (reply) => {

@@ -5,7 +5,7 @@ import type { TimerHandle } from '../../../src/env/mod.ts'
 import type { Context } from './context.ts'
 import { Credentials, Entity } from './wire/cephx.ts'
 import { type In, insist, NOTHING } from './wire/encoding.ts'
-import { Link, type Message, type Received } from './wire/link.ts'
+import { Link, type Message, type ReceivedMessage } from './wire/link.ts'
 import * as messages from './wire/mon-messages.ts'
 import { FromMon, type PoolRequest, SERVICE_BYTES, type Subscription } from './wire/mon-messages.ts'
 
@@ -15,9 +15,9 @@ const [PING_MS, PING_TIMEOUT_MS] = [10_000, 30_000]
 
 /** The requests of one kind. Each kind has its own sequence of ids, so an id alone does not identify a request to a monitor. */
 class Requests {
-  readonly open = new Map<number, { readonly message: Message; readonly resolve: (answer: Received) => void }>()
+  readonly open = new Map<number, { readonly message: Message; readonly resolve: (answer: ReceivedMessage) => void }>()
   last = 0
-  answer(id: number, answer: Received): void {
+  answer(id: number, answer: ReceivedMessage): void {
     this.open.get(id)?.resolve(answer)
     this.open.delete(id)
   }
@@ -86,20 +86,20 @@ export class MonClient {
   async newestEpoch(): Promise<number> {
     return (await this.#ask(this.#versions, messages.getVersion)).front.s64()
   }
-  #ask(requests: Requests, make: (id: number) => Message): Promise<Received> {
+  #ask(requests: Requests, make: (id: number) => Message): Promise<ReceivedMessage> {
     const message = make(++requests.last)
     this.#active?.send(message)
     return new Promise((resolve) => requests.open.set(requests.last, { message, resolve }))
   }
 
   #tick(): void {
-    const { env, haste } = this.#context
-    if (this.#active && env.clock.monotonic() - this.#active.aliveAtMs <= PING_TIMEOUT_MS / haste) {
+    const { env, speedup } = this.#context
+    if (this.#active && env.clock.monotonic() - this.#active.aliveAtMs <= PING_TIMEOUT_MS / speedup) {
       this.#renewTickets()
       this.#active.keepAlive()
       this.#multiple = Math.max(1, this.#multiple / HUNT_BACKOFF)
     } else this.#hunt()
-    this.#timer = env.timers.after((this.#active ? PING_MS : HUNT_MS * this.#multiple) / haste, () => this.#tick())
+    this.#timer = env.timers.after((this.#active ? PING_MS : HUNT_MS * this.#multiple) / speedup, () => this.#tick())
   }
   #hunt(): void {
     for (const link of this.#links) link.close()
@@ -147,7 +147,7 @@ export class MonClient {
     const payload = this.credentials.renewal()
     if (payload) this.#active?.send(messages.auth(payload))
   }
-  #take(message: Received): void {
+  #take(message: ReceivedMessage): void {
     const { type, tid, front } = message
     if (type === FromMon.osdMap) this.onOsdMaps?.(front)
     else if (type === FromMon.commandAck) this.#commands.answer(tid, message)

@@ -65,7 +65,7 @@ export class CephWriteOp {
 }
 
 type Pair = readonly [string, Uint8Array]
-interface Sparse {
+interface SparseResult {
   readonly extents: readonly { readonly offset: number; readonly length: number }[]
   readonly data: Uint8Array
 }
@@ -73,7 +73,7 @@ interface Sparse {
 export interface Reads<Results extends unknown[]> {
   stat(): Reads<[...Results, { readonly size: number; readonly version: number }]>
   read(): Reads<[...Results, Uint8Array]>
-  sparseRead(): Reads<[...Results, Sparse]>
+  sparseRead(): Reads<[...Results, SparseResult]>
   getXattrs(): Reads<[...Results, Iterable<Pair>]>
   omapGet(options: { max: number }): Reads<[...Results, { readonly entries: readonly Pair[] }]>
   omapGetHeader(): Reads<[...Results, Uint8Array]>
@@ -88,9 +88,13 @@ export class CephReadOp<Results extends unknown[]> implements Reads<Results> {
   stat = () => this.#add(0x1202, (from, { version }) => ({ size: new In(from.raw(16)).s64(), version }))
   read = () => this.#add(0x1201, whole)
   sparseRead = () =>
-    this.#add<Sparse>(0x1205, (from) => ({ extents: from.list(() => ({ offset: from.s64(), length: from.s64() })), data: from.bytes() }), {
-      args: extent(0, 4 << 20).done,
-    })
+    this.#add<SparseResult>(
+      0x1205,
+      (from) => ({ extents: from.list(() => ({ offset: from.s64(), length: from.s64() })), data: from.bytes() }),
+      {
+        args: extent(0, 4 << 20).done,
+      },
+    )
   getXattrs = () => this.#add<Iterable<Pair>>(0x1302, pairs)
   omapGet = ({ max }: { max: number }) =>
     this.#add(0x1212, (from) => ({ entries: pairs(from), more: from.u8() > 0 }), { input: out().bytes('').u64(max).bytes('').done })

@@ -4,14 +4,14 @@
 import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import type { FSMap } from '../../../src/maps/mod.ts'
 
-interface Written {
+interface LoggedWrite {
   readonly client: string
   /** The nonce of the librados instance that wrote. */
   readonly instance: number
 }
 
 /** Returns the first write of an earlier holder that follows a write of a later holder. Writers that never held the rank are ignored. */
-export function unfenced(log: readonly Written[], incarnationOf: (instance: number) => number | undefined): Written | undefined {
+export function unfenced(log: readonly LoggedWrite[], incarnationOf: (instance: number) => number | undefined): LoggedWrite | undefined {
   let newest = 0
   for (const written of log) {
     const incarnation = incarnationOf(written.instance)

@@ -67,7 +67,7 @@ export class Watch {
   }
 }
 
-const LINE_TOLD_MAX = 600
+const LINE_CHARS_MAX = 600
 
 interface Copy {
   readonly text: string
@@ -197,7 +197,7 @@ export const compareReplicas = (cluster: SimCluster, removed: ReadonlySet<number
             const alone = (lines: string[], others: string[]): string =>
               lines
                 .filter((line) => !others.includes(line))
-                .map((line) => line.slice(0, LINE_TOLD_MAX))
+                .map((line) => line.slice(0, LINE_CHARS_MAX))
                 .join('\n')
             fault(`replicas of ${cid} differ:\nosd.${first.osd}:\n${alone(one, other)}\nosd.${osd}:\n${alone(other, one)}`)
           }

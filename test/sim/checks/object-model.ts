@@ -2,7 +2,7 @@
 // operations.
 import { xxh64 } from '../../../src/base/mod.ts'
 import { RadosError, type SnapContext } from '../../../src/librados/mod.ts'
-import { type AnyIo, addition, type Patience, type Writes } from '../clients/either.ts'
+import { type AnyIo, addition, type TimeoutOptions, type Writes } from '../clients/common-api.ts'
 import type { Model, Operation } from './linearizability.ts'
 
 export type Step =
@@ -179,20 +179,20 @@ const agrees = (read: Content | null, content: Content | null): boolean =>
   text(read) === text(read && content && read.header === undefined ? { ...content, header: undefined } : content)
 
 /** The content of an object at a snapshot. It is `unknown` if a stale snap context leaves it undetermined. */
-type Kept = Content | null | 'unknown'
+type SnapshotContent = Content | null | 'unknown'
 export interface ObjectState {
   readonly head: Content | null
   /** The sequence number of the newest snap context that the object was written under. */
   readonly seq: number
   /** The lower bound of `seq`. An object without a head starts from scratch once all its clones are trimmed. */
   readonly low: number
-  readonly clones: ReadonlyMap<number, Kept>
+  readonly clones: ReadonlyMap<number, SnapshotContent>
   /** The object was rolled back to unknown content, so every later result is accepted. */
   readonly wild?: boolean
 }
 
 /** Returns the content at a snapshot, or `unknown` if that depends on the progress of snap trimming. */
-function kept(state: ObjectState, snap: number): Kept | 'head' {
+function kept(state: ObjectState, snap: number): SnapshotContent | 'head' {
   if (snap > state.seq) return 'head'
   const clone = state.clones.get(snap)
   return clone === undefined ? (snap > state.low ? 'unknown' : null) : clone
@@ -225,7 +225,7 @@ export const snapshotModel = (removed: ReadonlySet<number>): Model<ObjectState, 
   initial: { head: null, seq: 0, low: 0, clones: new Map() },
   key({ head, seq, low, clones, wild }) {
     if (wild) return 'wild'
-    const one = (content: Kept): string => (content === 'unknown' ? '?' : content === null ? '-' : keyOf(content))
+    const one = (content: SnapshotContent): string => (content === 'unknown' ? '?' : content === null ? '-' : keyOf(content))
     const at = [...clones].map(([snap, content]) => `@${snap}:${one(content)}`).sort()
     return `${one(head)}${seq === 0 ? '' : ` ${seq} ${low}`}${at.join('')}`
   },
@@ -358,7 +358,7 @@ async function sparse(io: AnyIo, oid: string): Promise<Content> {
 }
 
 /** Runs the operation on the cluster. @throws any error that the model does not define, in which case the outcome is unknown. */
-export async function perform(pool: AnyIo, oid: string, input: Input, options: Patience = {}): Promise<Output> {
+export async function perform(pool: AnyIo, oid: string, input: Input, options: TimeoutOptions = {}): Promise<Output> {
   try {
     if (input.kind === 'write') {
       const io = input.context ? pool.withSnapContext(input.context) : pool

@@ -2,7 +2,7 @@
 import type { Model } from './linearizability.ts'
 import type { Input, ObjectOperation, Output } from './object-model.ts'
 
-export interface Ordered<State> {
+export interface OrderedState<State> {
   readonly state: State
   /** The number of acknowledged writes so far. */
   readonly written: number
@@ -15,7 +15,7 @@ const versionOf = (output: Output | undefined): number => (output && 'version' i
 export function inVersionOrder<State>(
   model: Model<State, Input, Output>,
   history: readonly ObjectOperation[],
-): Model<Ordered<State>, Input, Output> {
+): Model<OrderedState<State>, Input, Output> {
   const versions = history
     .map(({ output }) => versionOf(output))
     .filter((version) => version > 0)

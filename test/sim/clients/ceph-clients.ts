@@ -5,11 +5,11 @@ import { SimRandom } from '../../../src/env/sim/mod.ts'
 import { cephKeyOf } from '../../../src/msg/mod.ts'
 import type { Settings } from '../ceph-client/context.ts'
 import { CephRados } from '../ceph-client/rados.ts'
-import type { AnyRados } from './either.ts'
+import type { AnyRados } from './common-api.ts'
 
 const SHARE = 0.65
 /** Ceph's default intervals are as long as a whole run, so most clients shorten them by one of these factors. */
-const HASTES = [1, 5, 10, 10]
+const SPEEDUPS = [1, 5, 10, 10]
 
 const clientsOf = new WeakMap<SimCluster, CephClients>()
 
@@ -18,7 +18,7 @@ export const admitCephClients = (cluster: SimCluster): void => void clientsOf.se
 export const cephClientsOf = (cluster: SimCluster): CephClients | undefined => clientsOf.get(cluster)
 
 /** Connects with Sepiola's protocol or, in a run that has both, possibly with Ceph's. */
-export function connectEither(cluster: SimCluster, process: string): Promise<AnyRados> {
+export function connectAnyProtocol(cluster: SimCluster, process: string): Promise<AnyRados> {
   const ceph = clientsOf.get(cluster)
   return ceph?.takes(process) ? ceph.connect(process) : cluster.connect(process)
 }
@@ -44,7 +44,7 @@ export class CephClients {
       id: 'admin',
       key: cephKeyOf(this.#cluster.adminSecret),
       secure: this.#random.chance(0.3),
-      haste: this.#random.pick(HASTES),
+      speedup: this.#random.pick(SPEEDUPS),
       count: (what) => {
         this.counts[what] = (this.counts[what] ?? 0) + 1
       },

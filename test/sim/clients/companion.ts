@@ -5,18 +5,18 @@ import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import type { SimRandom } from '../../../src/env/sim/mod.ts'
 import type { Rados, RadosIoCtx } from '../../../src/librados/mod.ts'
 import type { Counts } from '../job.ts'
-import { type Life, Lives } from './lives.ts'
+import { type Incarnation, Incarnations } from './incarnations.ts'
 
 export abstract class Companion {
   readonly cluster: SimCluster
   protected readonly random: SimRandom
-  protected readonly lives: Lives
+  protected readonly lives: Incarnations
   abstract readonly done: Counts
 
-  constructor(cluster: SimCluster, random: SimRandom, onDeath?: (life: Life) => void) {
+  constructor(cluster: SimCluster, random: SimRandom, onDeath?: (life: Incarnation) => void) {
     this.cluster = cluster
     this.random = random
-    this.lives = new Lives(cluster, onDeath)
+    this.lives = new Incarnations(cluster, onDeath)
   }
   abstract start(context: FaultContext): void
   stop(): void {

@@ -9,9 +9,9 @@ import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { fromUtf8, utf8 } from '../../../src/base/mod.ts'
 import type { SimRandom } from '../../../src/env/sim/mod.ts'
 import { type IoCtx, RadosError } from '../../../src/librados/mod.ts'
+import { type AnyIo, type AnyRados, type AnyWatch, addition, globalIdOfClient, type Holder } from './common-api.ts'
 import { Companion } from './companion.ts'
-import { type AnyIo, type AnyRados, type AnyWatch, addition, globalIdOfEither, type Holder } from './either.ts'
-import type { Life } from './lives.ts'
+import type { Incarnation } from './incarnations.ts'
 
 const LOCKED = 'locked'
 const GUARDED = ['guarded-0', 'guarded-1', 'guarded-2']
@@ -23,14 +23,14 @@ const WATCH_TIMEOUT_MS = 3000
 const NOTIFY_TIMEOUT_MS = 4000
 
 /** A watch, from its registration until it is lost. */
-interface Watching {
-  readonly life: Life
+interface ActiveWatch {
+  readonly life: Incarnation
   readonly watch: AnyWatch
   readonly globalId: number
   readonly sinceMs: number
   readonly heard: Set<string>
 }
-interface Notified {
+interface NotifyRecord {
   readonly text: string
   readonly callMs: number
   readonly doneMs: number
@@ -48,8 +48,8 @@ export class Coordination extends Companion {
   readonly #acknowledged = new Map<string, string[]>(GUARDED.map((oid) => [oid, []]))
   #added = 0
   #addsUnknown = 0
-  readonly #watching = new Set<Watching>()
-  readonly #notified: Notified[] = []
+  readonly #watching = new Set<ActiveWatch>()
+  readonly #notified: NotifyRecord[] = []
   readonly done = { holds: 0, fences: 0, adds: 0, notifies: 0, heard: 0, watchesLost: 0 }
 
   constructor(cluster: SimCluster, random: SimRandom) {
@@ -83,7 +83,7 @@ export class Coordination extends Companion {
   }
 
   // --- the lock ---
-  async #contend(life: Life, rados: AnyRados, io: AnyIo): Promise<void> {
+  async #contend(life: Incarnation, rados: AnyRados, io: AnyIo): Promise<void> {
     let seen: { readonly text: string; readonly sinceMs: number } | undefined
     const patienceMs = this.random.pick([200, 600, 1500])
     while (!this.lives.ends(life)) {
@@ -112,7 +112,7 @@ export class Coordination extends Companion {
       }
     }
   }
-  async #hold(life: Life, io: AnyIo, token: string): Promise<void> {
+  async #hold(life: Incarnation, io: AnyIo, token: string): Promise<void> {
     const rounds = this.random.pick([1, 3, 10, 30])
     for (let i = 0; i < rounds && !life.over; i++) {
       await Promise.all(
@@ -148,7 +148,7 @@ export class Coordination extends Companion {
   }
 
   // --- watch and notify ---
-  async #watch(life: Life, rados: AnyRados, io: AnyIo): Promise<void> {
+  async #watch(life: Incarnation, rados: AnyRados, io: AnyIo): Promise<void> {
     await io.operate(WATCHED, (op) => op.create())
     while (!this.lives.ends(life)) {
       const heard = new Set<string>()
@@ -166,7 +166,7 @@ export class Coordination extends Companion {
         onError: () => lost?.(),
       }
       const watch = await io.watch(WATCHED, handlers, { timeoutMs: WATCH_TIMEOUT_MS })
-      const watching: Watching = { life, watch, globalId: globalIdOfEither(rados), sinceMs: this.cluster.world.nowMs, heard }
+      const watching: ActiveWatch = { life, watch, globalId: globalIdOfClient(rados), sinceMs: this.cluster.world.nowMs, heard }
       this.#watching.add(watching)
       const until = this.random.chance(0.3) ? this.#pause(8000) : new Promise<void>(() => {})
       await Promise.race([gone, until, this.#stop(life)])
@@ -176,11 +176,11 @@ export class Coordination extends Companion {
       await watch.close()
     }
   }
-  async #stop(life: Life): Promise<void> {
+  async #stop(life: Incarnation): Promise<void> {
     while (!this.lives.ends(life)) await this.cluster.world.sleep(250)
   }
   /** Checks that the watcher received every notify of the period for which its watch is confirmed. */
-  #checkHeard({ watch, globalId, sinceMs, heard, life }: Watching): void {
+  #checkHeard({ watch, globalId, sinceMs, heard, life }: ActiveWatch): void {
     let confirmedMs: number
     try {
       // Clocks of clients neither drift nor jump.
@@ -197,13 +197,13 @@ export class Coordination extends Companion {
       )
     }
   }
-  async #notify(life: Life, io: AnyIo): Promise<void> {
+  async #notify(life: Incarnation, io: AnyIo): Promise<void> {
     await io.operate(WATCHED, (op) => op.create())
     while (!this.lives.ends(life)) {
       const text = `n${this.#tokens++}`
       const callMs = this.cluster.world.nowMs
       const { timeouts } = await io.notify(WATCHED, utf8(text), { timeoutMs: NOTIFY_TIMEOUT_MS })
-      const late = new Set(timeouts.map((one) => `${globalIdOfEither(one)}/${one.cookie}`))
+      const late = new Set(timeouts.map((one) => `${globalIdOfClient(one)}/${one.cookie}`))
       this.#notified.push({ text, callMs, doneMs: this.cluster.world.nowMs, late })
       this.done.notifies++
       for (const watching of this.#watching) this.#checkHeard(watching)

@@ -4,15 +4,15 @@
 import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import type { SimRandom } from '../../../src/env/sim/mod.ts'
 import { isCode } from '../../../src/librados/mod.ts'
+import type { AnyRados } from './common-api.ts'
 import { Companion } from './companion.ts'
-import type { AnyRados } from './either.ts'
-import type { Life } from './lives.ts'
+import type { Incarnation } from './incarnations.ts'
 
 const CLIENTS = 3
 const ASKERS: readonly string[] = Array.from({ length: CLIENTS }, (_, i) => `client.asker${i}`)
 const ASKED_POOL = 'asked'
 
-interface Dumped {
+interface OsdDump {
   readonly pools: readonly { readonly pool_name: string; readonly snap_seq: number }[]
 }
 
@@ -30,7 +30,7 @@ export class Monitors extends Companion {
     for (const process of ASKERS) this.lives.begin(process, (life, rados) => this.#ask(life, rados))
   }
 
-  async #ask(life: Life, rados: AnyRados): Promise<void> {
+  async #ask(life: Incarnation, rados: AnyRados): Promise<void> {
     await rados.createPool(ASKED_POOL, { pgNum: 1, size: 2 })
     const io = await rados.openPool(ASKED_POOL)
     while (!this.lives.ends(life)) {
@@ -51,7 +51,7 @@ export class Monitors extends Companion {
     const calledMs = this.cluster.world.nowMs
     const { rc, out } = await rados.monCommand({ prefix: 'osd dump', format: 'json' }, undefined, { timeoutMs: 10_000 })
     if (rc !== 0) return
-    const { pools } = JSON.parse(new TextDecoder().decode(out)) as Dumped
+    const { pools } = JSON.parse(new TextDecoder().decode(out)) as OsdDump
     const seen = pools.find(({ pool_name }) => pool_name === ASKED_POOL)?.snap_seq ?? 0
     this.done.asked++
     if (seen < before)

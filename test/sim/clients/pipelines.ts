@@ -5,9 +5,9 @@
 import type { FaultContext } from '../../../cluster/simulation/faults/context.ts'
 import { fromUtf8, utf8 } from '../../../src/base/mod.ts'
 import { isCode } from '../../../src/librados/mod.ts'
+import type { AnyIo, AnyRados } from './common-api.ts'
 import { Companion } from './companion.ts'
-import type { AnyIo, AnyRados } from './either.ts'
-import type { Life } from './lives.ts'
+import type { Incarnation } from './incarnations.ts'
 
 const CLIENTS = 2
 const OBJECTS = 2
@@ -62,7 +62,7 @@ export class Pipelines extends Companion {
     }
   }
 
-  async #fill(life: Life, io: AnyIo, rationed: boolean): Promise<void> {
+  async #fill(life: Incarnation, io: AnyIo, rationed: boolean): Promise<void> {
     const journal: Journal = { oid: `journal-${this.#journals.length}`, rationed, sent: 0, answered: 0, version: 0, failed: new Set() }
     this.#journals.push(journal)
     const calls: Promise<void>[] = []

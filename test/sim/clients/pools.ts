@@ -2,9 +2,9 @@
 // the pool is deleted. A write that races with the deletion must succeed or fail with ENOENT.
 import { fromUtf8, utf8 } from '../../../src/base/mod.ts'
 import { isCode } from '../../../src/librados/mod.ts'
+import type { AnyRados } from './common-api.ts'
 import { Companion } from './companion.ts'
-import type { AnyRados } from './either.ts'
-import type { Life } from './lives.ts'
+import type { Incarnation } from './incarnations.ts'
 
 const OBJECTS_MAX = 12
 
@@ -16,7 +16,7 @@ export class Pools extends Companion {
     this.lives.begin('client.pools', (life, rados) => this.#makeAndRemove(life, rados))
   }
 
-  async #makeAndRemove(life: Life, rados: AnyRados): Promise<void> {
+  async #makeAndRemove(life: Incarnation, rados: AnyRados): Promise<void> {
     while (!this.lives.ends(life)) {
       // This includes the pools that an earlier incarnation left.
       for (const { name } of rados.listPools()) if (name.startsWith('brief-')) await this.#remove(rados, name)

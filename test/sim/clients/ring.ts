@@ -6,9 +6,9 @@
 // A stale read, a lost write or a duplicated write splits the ring in two.
 import { fromUtf8, utf8 } from '../../../src/base/mod.ts'
 import { isCode } from '../../../src/librados/mod.ts'
+import type { AnyIo } from './common-api.ts'
 import { Companion } from './companion.ts'
-import type { AnyIo } from './either.ts'
-import type { Life } from './lives.ts'
+import type { Incarnation } from './incarnations.ts'
 
 const SIZE = 7
 const CLIENTS = 3
@@ -31,7 +31,7 @@ export class Ring extends Companion {
     for (let i = 0; i < CLIENTS; i++) this.lives.begin(`client.ring${i}`, (life, _rados, io) => this.#swapOn(life, io))
   }
 
-  async #swapOn(life: Life, io: AnyIo): Promise<void> {
+  async #swapOn(life: Incarnation, io: AnyIo): Promise<void> {
     for (let i = 0; i < SIZE; i++) {
       await made(
         io.operate(nameOf(i), (op) =>

@@ -4,8 +4,8 @@ import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import type { SimRandom } from '../../../src/env/sim/mod.ts'
 import { isCode, NO_SNAPS, RadosError, type SnapContext } from '../../../src/librados/mod.ts'
 import { type Input, type ObjectOperation, type Output, perform, type Step } from '../checks/object-model.ts'
-import { connectEither } from './ceph-clients.ts'
-import { type AnyIo, speaksCeph } from './either.ts'
+import { connectAnyProtocol } from './ceph-clients.ts'
+import { type AnyIo, speaksCeph } from './common-api.ts'
 
 export const POOL = 'data'
 const SNAPSHOT_CHANCE = 0.06
@@ -14,18 +14,18 @@ const SNAPSHOTS_MAX = 6
 const GIVEN_UP_MAX = 6
 
 /** Clients put a timeout of up to about `ms` on half of their writes. */
-interface Patience {
+interface TimeoutPolicy {
   readonly random: SimRandom
   readonly ms: number
 }
 /** Each kind of choice has its own random stream, so that adding a kind does not change the others. */
-export interface Habits {
+export interface WorkloadOptions {
   /** If absent, clients take no snapshots. */
   readonly snapRandom?: SimRandom | undefined
   /** If present, clients use every kind of operation, not only the basic kinds. */
   readonly moreRandom?: SimRandom | undefined
   /** If absent, clients wait for every reply without a timeout. */
-  readonly patience?: Patience | undefined
+  readonly patience?: TimeoutPolicy | undefined
   /** Whether objects may have an omap. */
   readonly omap: boolean
 }
@@ -48,7 +48,7 @@ export class Workload {
   readonly counts: Record<string, number> = {}
   readonly #snapRandom: SimRandom | undefined
   readonly #moreRandom: SimRandom | undefined
-  readonly #patience: Patience | undefined
+  readonly #patience: TimeoutPolicy | undefined
   /** The snapshots that exist as far as the clients know, newest first. */
   #snaps: number[] = []
   #snapSeq = 0
@@ -60,7 +60,7 @@ export class Workload {
   readonly gone = new Set<number>()
   snapshots = 0
 
-  constructor(cluster: SimCluster, random: SimRandom, objects: readonly string[], habits: Habits) {
+  constructor(cluster: SimCluster, random: SimRandom, objects: readonly string[], habits: WorkloadOptions) {
     this.#patience = habits.patience
     this.#moreRandom = habits.moreRandom
     this.#omap = habits.omap
@@ -87,7 +87,7 @@ export class Workload {
   #live(process: string, pauseMsMax: number, lanes: readonly (string | undefined)[]): void {
     this.running.add(process)
     const life = async (): Promise<void> => {
-      const rados = await connectEither(this.cluster, process)
+      const rados = await connectAnyProtocol(this.cluster, process)
       const io = await rados.openPool(POOL)
       const lane = async (oid: string | undefined): Promise<void> => {
         while (!this.#stopped) {

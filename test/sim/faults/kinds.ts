@@ -23,10 +23,10 @@ import {
 } from '../../../cluster/simulation/faults/disks.ts'
 import { island, oneWay, partition, resets, slowLinks, slowNetwork, swizzle } from '../../../cluster/simulation/faults/network.ts'
 import { clocks } from './clocks.ts'
+import { halfDone, succession } from './failovers.ts'
 import { admin, crush, flags, temps } from './maps.ts'
 import { monitorFaults } from './monitors.ts'
 import { moved } from './moves.ts'
-import { halfDone, succession } from './take-overs.ts'
 
 /** One random stream chooses among all of these, so adding a kind here would change every seed. */
 export const drawnTogether: Readonly<Record<string, Fault>> = {

@@ -52,13 +52,13 @@ const AS_IN_A_CAMPAIGN = { snapshots: true, coordination: false, plain: false, c
 const SEED_MS_MAX = 600_000
 const from = Number(values.from)
 
-interface Found {
+interface Detection {
   readonly seed: number
   readonly what: string
 }
 type Kind = Pick<Mutant, 'workload' | 'where' | 'tests'>
 /** Returns the first failure of a campaign, or undefined. Seeds in which the bug cannot show are skipped, but still counted. */
-async function hunt(first: number, seeds: number, { workload = 'objects', where, tests }: Kind): Promise<Found | undefined> {
+async function hunt(first: number, seeds: number, { workload = 'objects', where, tests }: Kind): Promise<Detection | undefined> {
   if (tests) return huntByTests(tests, first + seeds - 1)
   const jobs = Array.from({ length: seeds }, (_, i): Job => ({ workload, seed: first + i })).filter(
     ({ seed }) => !where || where(planOf(seed, new SimRandom(seed, 'plan'), AS_IN_A_CAMPAIGN)),
@@ -77,7 +77,7 @@ async function hunt(first: number, seeds: number, { workload = 'objects', where,
 }
 
 /** Runs a test file instead of a campaign. Its randomised tests use the seeds up to `last`. */
-function huntByTests(file: string, last: number): Found | undefined {
+function huntByTests(file: string, last: number): Detection | undefined {
   const args = [join(root, 'node_modules/vitest/vitest.mjs'), 'run', file, '--bail=1', '--reporter=dot']
   const env = { ...process.env, NO_COLOR: '1', SEPIOLA_SEEDS: String(last) }
   const { status, stderr } = spawnSync(process.execPath, args, { cwd: folder, env, encoding: 'utf8' })

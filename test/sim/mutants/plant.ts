@@ -20,9 +20,9 @@ export interface Mutant extends Edit {
   readonly tests?: string
 }
 
-type Planting = (name: string, file: string, find: string, put: string, also?: Edit) => Mutant
+type MutantFactory = (name: string, file: string, find: string, put: string, also?: Edit) => Mutant
 export const where =
-  (kind: Pick<Mutant, 'workload' | 'where' | 'tests'>): Planting =>
+  (kind: Pick<Mutant, 'workload' | 'where' | 'tests'>): MutantFactory =>
   (name, file, find, put, also) => ({ name, file, find, put, ...(also ? { also } : {}), ...kind })
 
 /** Returns the mutated sources by file. @throws Error if a text to replace does not occur exactly once, so the mutant must be updated. */

@@ -15,7 +15,7 @@ import type { Pool } from '../ceph-client/wire/osdmap.ts'
 import { scrubAll } from '../checks/end-checks.ts'
 import { CephClients } from '../clients/ceph-clients.ts'
 import type { Counts } from '../job.ts'
-import { boot, CONVERGE_MS_MAX, clusterOf, judged, makePool, planOf, step, type Verdict } from '../scenario.ts'
+import { boot, CONVERGE_MS_MAX, clusterOf, makePool, planOf, runScenario, step, type Verdict } from '../scenario.ts'
 
 const POOL = 'data'
 const ROUNDS = 20
@@ -23,8 +23,8 @@ const CONNECTIONS = 12
 /** Daemons delay the close, so that a client that reconnects immediately does not spin. */
 const ENDS_WITHIN_MS = 3000
 /** A small budget for requests. A write of this size is admitted only if no garbage request has leaked budget. */
-const ROOM_BYTES = 1 << 20
-const OPTIONS = { osd_client_message_size_cap_bytes: ROOM_BYTES }
+const BUDGET_BYTES = 1 << 20
+const OPTIONS = { osd_client_message_size_cap_bytes: BUDGET_BYTES }
 const MESSAGE_TYPES = [2, 5, 13, 15, 17, 19, 41, 42, 43, 49, 50, 58, 61, 97]
 
 const noise = (random: SimRandom, bytesMax: number): Buffer => Buffer.from(random.bytes(1 + random.below(bytesMax)))
@@ -174,7 +174,7 @@ export async function runGarbageSeed(
     await Promise.all(pestering)
     for (const oid of kept)
       if (fromUtf8(await bystander.read(oid)) !== 'x'.repeat(ROUNDS)) cluster.violation(`${oid} does not read back as written`)
-    await bystander.writeFull('scrap-0', new Uint8Array(ROOM_BYTES))
+    await bystander.writeFull('scrap-0', new Uint8Array(BUDGET_BYTES))
     await bystander.createSelfManagedSnap()
     if (clients.counts['resets'] || clients.counts['idsReclaimed']) cluster.violation('another client has lost a connection')
   }
@@ -185,5 +185,9 @@ export async function runGarbageSeed(
     await step(cluster, 'convergence', () => cluster.unconverged === undefined, CONVERGE_MS_MAX)
     await world.run(scrubAll(cluster), 240_000)
   }
-  return { ...(await judged(seed, cluster, scenario, () => [...clients.waiting, cluster.describe()].join('\n'))), operations, faultCounts }
+  return {
+    ...(await runScenario(seed, cluster, scenario, () => [...clients.waiting, cluster.describe()].join('\n'))),
+    operations,
+    faultCounts,
+  }
 }

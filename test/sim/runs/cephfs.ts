@@ -4,11 +4,11 @@ import { Buffer } from 'node:buffer'
 import { FileSystem } from '../../../src/cephfs/mod.ts'
 import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
-import { Hammer } from '../../support/fs-hammer.ts'
+import { FsModelChecker } from '../../support/fs-model.ts'
 import { Fencing } from '../checks/fencing.ts'
 import { Lockers } from '../clients/lockers.ts'
 import type { Counts } from '../job.ts'
-import { boot, CONVERGE_MS_MAX, clusterOf, FaultLanes, failing, heal, judged, planOf, step, type Verdict } from '../scenario.ts'
+import { boot, CONVERGE_MS_MAX, clusterOf, FaultLanes, heal, planOf, reportFailure, runScenario, step, type Verdict } from '../scenario.ts'
 
 const CLIENTS = 2
 const ROUNDS = 25
@@ -64,11 +64,11 @@ export async function runFileSystemSeed(
     connections.set(process, rados)
     return FileSystem.mount(rados)
   }
-  const hammer = async (): Promise<Hammer> => {
+  const hammer = async (): Promise<FsModelChecker> => {
     for (let n = 0; n < CLIENTS; n++) mounts.push(await mount(`client.fs${n}`))
     const pauses = new SimRandom(seed, 'pauses')
     const between = (): Promise<void> => world.sleep(pauses.float() * PAUSE_MS_MAX)
-    const hammering = new Hammer({
+    const hammering = new FsModelChecker({
       clients: mounts,
       random: new SimRandom(seed, 'hammer'),
       rounds: ROUNDS,
@@ -79,7 +79,7 @@ export async function runFileSystemSeed(
     hammered = true
     return hammering
   }
-  const verify = async (hammering: Hammer): Promise<void> => {
+  const verify = async (hammering: FsModelChecker): Promise<void> => {
     const [first] = mounts as [FileSystem]
     for (const fs of mounts) await hammering.verify(fs)
     await hammering.verify(await mount(`client.fs${CLIENTS}`))
@@ -140,7 +140,7 @@ export async function runFileSystemSeed(
           else await fs.unlink(path)
         }
       }
-      work().catch(failing(cluster, process))
+      work().catch(reportFailure(cluster, process))
       await world.sleep(200 + fate.float() * MORTAL_MS_MAX)
       const active = [...cluster.mdss].find(([, { state }]) => state === 'up:active')?.[0]
       if (!active || world.nowMs < firstDeathMs || fate.below(3) === 0) {
@@ -191,7 +191,7 @@ export async function runFileSystemSeed(
     looking()
     await boot(cluster, 'file system', (rados) => rados.monCommand({ prefix: 'fs volume create', name: 'cephfs' }))
     const hammering = hammer()
-    hammering.catch(failing(cluster, 'the random workload'))
+    hammering.catch(reportFailure(cluster, 'the random workload'))
     lanes.start(killMds)
     lanes.start(mortals)
     if (new SimRandom(seed, 'lockers').chance(0.5)) lanes.start(() => lockers.run(() => lanes.over))
@@ -203,13 +203,13 @@ export async function runFileSystemSeed(
     const healedAtMs = world.nowMs
     await step(cluster, 'convergence', () => cluster.unconverged === undefined && hammered, CONVERGE_MS_MAX)
     convergedAfterMs = world.nowMs - healedAtMs
-    verify(await hammering).catch(failing(cluster, 'the verification'))
+    verify(await hammering).catch(reportFailure(cluster, 'the verification'))
     await step(cluster, 'verification', () => verified, CONVERGE_MS_MAX)
     await step(cluster, 'purge', () => purged, CONVERGE_MS_MAX)
     fencing.look()
   }
   return {
-    ...(await judged(seed, cluster, scenario, () => `faults ${chosen.join(' ')}\n${cluster.describe()}`)),
+    ...(await runScenario(seed, cluster, scenario, () => `faults ${chosen.join(' ')}\n${cluster.describe()}`)),
     takeOvers,
     holders: fencing.seen,
     faults: chosen,

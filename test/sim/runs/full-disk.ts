@@ -6,7 +6,7 @@ import { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { type LogSink, SimRandom, SimStorage, SimVolume } from '../../../src/env/sim/mod.ts'
 import { type IoCtx, isCode, type Rados } from '../../../src/librados/mod.ts'
 import type { Counts } from '../job.ts'
-import { boot, judged, type Verdict } from '../scenario.ts'
+import { boot, runScenario, type Verdict } from '../scenario.ts'
 
 const MIB = 1 << 20
 const POOL = 'full'
@@ -125,6 +125,6 @@ export async function runFullDiskSeed(seed: number, { log }: { log?: LogSink } =
     await world.run(verify(io), STEP_MS)
   }
   const plan = `${osds} OSDs ${isShared ? 'on one file system' : 'apart'}, size ${size}, ${dataBytes / MIB} MiB each, writes to ${largestBytes}`
-  const verdict = await judged(seed, cluster, scenario, () => `${plan}\n${cluster.describe()}`)
+  const verdict = await runScenario(seed, cluster, scenario, () => `${plan}\n${cluster.describe()}`)
   return { ...verdict, operations: counts, faultCounts }
 }

@@ -6,7 +6,7 @@ import type { Pg } from '../../../src/osd/pg/pg.ts'
 import { scrubAll } from '../checks/end-checks.ts'
 import { Owners } from '../clients/owners.ts'
 import type { Counts } from '../job.ts'
-import { boot, CONVERGE_MS_MAX, clusterOf, heal, judged, makePool, planOf, step, type Verdict } from '../scenario.ts'
+import { boot, CONVERGE_MS_MAX, clusterOf, heal, makePool, planOf, runScenario, step, type Verdict } from '../scenario.ts'
 import { putRecords, type Records, recordsOf } from './lost-records.ts'
 
 const POOL = 'lost'
@@ -210,7 +210,7 @@ export async function runLostPgsSeed(
     const io = await world.run(rados.openPool(POOL), 60_000)
     for (const name of owners.names) await world.run(owners.check(io, name), 60_000)
   }
-  const verdict = await judged(
+  const verdict = await runScenario(
     seed,
     cluster,
     scenario,

@@ -9,7 +9,7 @@ import { SortedMap } from '../../../src/env/sim/sorted-map.ts'
 import { scrubAll } from '../checks/end-checks.ts'
 import { Owners } from '../clients/owners.ts'
 import type { Counts } from '../job.ts'
-import { boot, CONVERGE_MS_MAX, clusterOf, heal, judged, makePool, planOf, step, type Verdict } from '../scenario.ts'
+import { boot, CONVERGE_MS_MAX, clusterOf, heal, makePool, planOf, runScenario, step, type Verdict } from '../scenario.ts'
 
 const POOL = 'lost'
 const ROUNDS = 2
@@ -100,7 +100,7 @@ export async function runLostRecordsSeed(
     const known = [...cluster.osds.values()].some(({ daemon }) => daemon.lostRecords.why !== '')
     if (said !== known) cluster.violation(`health ${said ? 'wrongly reports' : 'does not report'} lost records`)
   }
-  const verdict = await judged(
+  const verdict = await runScenario(
     seed,
     cluster,
     scenario,

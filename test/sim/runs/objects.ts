@@ -10,7 +10,6 @@ import { checkLinearizable } from '../checks/linearizability.ts'
 import { describeOperations, snapshotModel } from '../checks/object-model.ts'
 import { compareShards, createErasurePool, erasurePlanOf } from '../checks/shards.ts'
 import { inVersionOrder } from '../checks/version-order.ts'
-import { Arrivals } from '../clients/arrivals.ts'
 import { admitCephClients, cephClientsOf } from '../clients/ceph-clients.ts'
 import type { Companion } from '../clients/companion.ts'
 import { Coordination } from '../clients/coordination.ts'
@@ -19,9 +18,10 @@ import { Pipelines } from '../clients/pipelines.ts'
 import { Pools } from '../clients/pools.ts'
 import { Ring } from '../clients/ring.ts'
 import { POOL, Workload } from '../clients/workload.ts'
+import { WriteOnceClients } from '../clients/write-once.ts'
 import type { Counts, RunOptions } from '../job.ts'
 import type { Plan } from '../plan.ts'
-import { boot, CONVERGE_MS_MAX, clusterOf, FaultLanes, heal, judged, makePool, planOf, step, type Verdict } from '../scenario.ts'
+import { boot, CONVERGE_MS_MAX, clusterOf, FaultLanes, heal, makePool, planOf, runScenario, step, type Verdict } from '../scenario.ts'
 import { BitRot, withRot } from './bit-rot.ts'
 import { forCeph } from './ceph-plan.ts'
 import { changePgNum } from './pg-num.ts'
@@ -87,7 +87,7 @@ export async function runSeed(
   if (plan.ring) companions.push(new Ring(cluster, new SimRandom(seed, 'ring')))
   if (plan.askers) companions.push(new Monitors(cluster, new SimRandom(seed, 'askers'), plan.theme === 'monitors' ? OFTEN_MS : SELDOM_MS))
   if (plan.pools) companions.push(new Pools(cluster, new SimRandom(seed, 'pools')))
-  if (plan.arrivals) companions.push(new Arrivals(cluster, new SimRandom(seed, 'arriving')))
+  if (plan.arrivals) companions.push(new WriteOnceClients(cluster, new SimRandom(seed, 'arriving')))
   if (ceph) companions.push(new Pipelines(cluster, new SimRandom(seed, 'pipelines')))
   const rot = plan.rot ? new BitRot(cluster, new SimRandom(seed, 'rotten'), plan.store) : undefined
   const lanes = new FaultLanes(cluster, random, plan.hurry)
@@ -123,7 +123,7 @@ export async function runSeed(
     if (plan.store === 'block' && cluster.violations.length === 0) await world.run(checkStores(cluster, plan.endsByPowerLoss), 60_000)
   }
   return {
-    ...(await judged(seed, cluster, scenario, () => report(cluster, plan, workload, companions))),
+    ...(await runScenario(seed, cluster, scenario, () => report(cluster, plan, workload, companions))),
     events: world.scheduler.delivered,
     operations: workload.done,
     convergedAfterMs,

@@ -7,10 +7,10 @@ import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
 import { isCode } from '../../../src/librados/mod.ts'
 import { compareReplicas } from '../checks/invariants.ts'
-import { admitCephClients, cephClientsOf, connectEither } from '../clients/ceph-clients.ts'
-import type { AnyIo } from '../clients/either.ts'
+import { admitCephClients, cephClientsOf, connectAnyProtocol } from '../clients/ceph-clients.ts'
+import type { AnyIo } from '../clients/common-api.ts'
 import type { Counts, RunOptions } from '../job.ts'
-import { boot, CONVERGE_MS_MAX, clusterOf, FaultLanes, heal, judged, makePool, planOf, step, type Verdict } from '../scenario.ts'
+import { boot, CONVERGE_MS_MAX, clusterOf, FaultLanes, heal, makePool, planOf, runScenario, step, type Verdict } from '../scenario.ts'
 
 const POOL = 'snapped'
 const CLIENTS = 3
@@ -77,7 +77,7 @@ export async function runPoolSnapsSeed(
     await step(cluster, 'trimming', () => (rados.osdMap.poolByName(POOL)?.removedSnaps.length ?? 0) === 0, 60_000)
     await world.run(compareReplicas(cluster, run.removed), 60_000)
   }
-  const verdict = await judged(seed, cluster, scenario, () => `faults ${plan.faults.join(' ')}\n${run.log.slice(-60).join('\n')}`)
+  const verdict = await runScenario(seed, cluster, scenario, () => `faults ${plan.faults.join(' ')}\n${run.log.slice(-60).join('\n')}`)
   return { ...verdict, operations: { ...run.counts, ...cephClientsOf(cluster)?.counts }, faultCounts: lanes.counts, convergedAfterMs }
 }
 
@@ -116,7 +116,7 @@ class PoolSnapsRun {
     })
     this.#objects.push(...own)
     const life = async (): Promise<void> => {
-      const rados = await connectEither(this.#cluster, `client.owner${n}`)
+      const rados = await connectAnyProtocol(this.#cluster, `client.owner${n}`)
       const io = await rados.openPool(POOL)
       while (!this.stopped) {
         await this.#step(io, own, random)

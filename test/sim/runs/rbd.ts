@@ -4,7 +4,7 @@ import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
 import { isCode } from '../../../src/librados/mod.ts'
 import { ImageModel } from '../../support/image-model.ts'
 import type { Counts } from '../job.ts'
-import { boot, CONVERGE_MS_MAX, clusterOf, FaultLanes, heal, judged, makePool, planOf, step, type Verdict } from '../scenario.ts'
+import { boot, CONVERGE_MS_MAX, clusterOf, FaultLanes, heal, makePool, planOf, runScenario, step, type Verdict } from '../scenario.ts'
 import { SharedImage } from './rbd-shared.ts'
 
 const POOL = 'rbd'
@@ -115,7 +115,7 @@ export async function runImageSeed(
     if (wrong) cluster.violation(wrong)
   }
   return {
-    ...(await judged(seed, cluster, scenario, () => `faults ${plan.faults.join(' ')}`)),
+    ...(await runScenario(seed, cluster, scenario, () => `faults ${plan.faults.join(' ')}`)),
     steps: [...models.values()].reduce((sum, { steps }) => sum + steps, 0),
     lives,
     shared: shared.operations,

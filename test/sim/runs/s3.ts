@@ -20,7 +20,19 @@ import { Store } from '../../../src/rgw/store.ts'
 import { COLD, KEPT, KEYS, PLAIN, readData, SimGateway, STRIPE_BYTES } from '../clients/s3-gateway.ts'
 import { EXPIRING_BYTES, S3Ledger } from '../clients/s3-ledger.ts'
 import type { Counts } from '../job.ts'
-import { boot, CONVERGE_MS_MAX, clusterOf, FaultLanes, failing, heal, judged, makePool, planOf, step, type Verdict } from '../scenario.ts'
+import {
+  boot,
+  CONVERGE_MS_MAX,
+  clusterOf,
+  FaultLanes,
+  heal,
+  makePool,
+  planOf,
+  reportFailure,
+  runScenario,
+  step,
+  type Verdict,
+} from '../scenario.ts'
 
 const GATEWAYS = 2
 const DAY_MS = 86_400_000
@@ -138,7 +150,7 @@ export async function runS3Seed(seed: number, { log, plain = false }: { log?: Lo
     const process = `client.gateway${lives++}`
     running.add(process)
     cluster.clients.push(process)
-    live(process).catch(failing(cluster, process))
+    live(process).catch(reportFailure(cluster, process))
   }
   world.onDeath((process) => {
     if (running.delete(process) && !stopped) world.scheduler.after(500, undefined, 'world', born)
@@ -174,9 +186,9 @@ export async function runS3Seed(seed: number, { log, plain = false }: { log?: Lo
     let checked = false
     storeOf('client.checker')
       .then((store) => checkEnd(store, ledger))
-      .then(() => (checked = true), failing(cluster, 'the final check'))
+      .then(() => (checked = true), reportFailure(cluster, 'the final check'))
     await step(cluster, 'final check', () => checked, CONVERGE_MS_MAX)
   }
-  const verdict = await judged(seed, cluster, scenario, () => `faults ${plan.faults.join(' ')}`)
+  const verdict = await runScenario(seed, cluster, scenario, () => `faults ${plan.faults.join(' ')}`)
   return { ...verdict, operations: { ...ledger.counts, gateways: lives }, faultCounts: lanes.counts }
 }

@@ -7,7 +7,7 @@ import { type IoCtx, isCode } from '../../../src/librados/mod.ts'
 import { admitCephClients, cephClientsOf } from '../clients/ceph-clients.ts'
 import { Pipelines } from '../clients/pipelines.ts'
 import type { Counts, RunOptions } from '../job.ts'
-import { boot, CONVERGE_MS_MAX, clusterOf, FaultLanes, heal, judged, makePool, planOf, step, type Verdict } from '../scenario.ts'
+import { boot, CONVERGE_MS_MAX, clusterOf, FaultLanes, heal, makePool, planOf, runScenario, step, type Verdict } from '../scenario.ts'
 
 const POOL = 'space'
 const CLIENTS = 3
@@ -139,7 +139,7 @@ export async function runSpaceSeed(seed: number, { log, ceph }: RunOptions & { l
     if (pipelines) await world.run(pipelines.check(io, rados), 60_000)
     for (const name of model.keys()) await world.run(check(io, name), 60_000)
   }
-  const verdict = await judged(seed, cluster, scenario, () => `faults ${faults.join(' ')}\n${cluster.describe()}`)
+  const verdict = await runScenario(seed, cluster, scenario, () => `faults ${faults.join(' ')}\n${cluster.describe()}`)
   return {
     ...verdict,
     operations: { ...counts, ...pipelines?.done, ...cephClientsOf(cluster)?.counts },

@@ -7,7 +7,7 @@ import { type OsdContents, Rewinder } from '../../../src/osd/mod.ts'
 import { MemoryDisk } from '../../../src/store/mod.ts'
 import { scrubAll } from '../checks/end-checks.ts'
 import type { Counts } from '../job.ts'
-import { boot, CONVERGE_MS_MAX, clusterOf, judged, makePool, planOf, step, type Verdict } from '../scenario.ts'
+import { boot, CONVERGE_MS_MAX, clusterOf, makePool, planOf, runScenario, step, type Verdict } from '../scenario.ts'
 import { putRecords, type Records, recordsOf } from './lost-records.ts'
 
 const POOL = 'states'
@@ -103,6 +103,6 @@ export async function runStatesSeed(
     await rest()
     await world.run(scrubAll(cluster), 240_000)
   }
-  const verdict = await judged(seed, cluster, scenario, () => `${JSON.stringify(counts)}\n${cluster.describe()}`)
+  const verdict = await runScenario(seed, cluster, scenario, () => `${JSON.stringify(counts)}\n${cluster.describe()}`)
   return { ...verdict, operations: counts, faultCounts }
 }

@@ -19,8 +19,8 @@ import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { Cluster, type ClusterOptions } from '../../../src/entry/library.ts'
 import { createNodeEnv } from '../../../src/env/node/mod.ts'
 import { mkfsBlockStore } from '../../../src/store/mod.ts'
+import { disks, obstacles, type Site, treeOf, writeDeep } from '../../support/directory-fixtures.ts'
 import { isLong } from '../../support/length.ts'
-import { disks, obstacles, type Site, treeOf, writeDeep } from '../../support/planted.ts'
 import { runCommandInside } from '../../support/run-command.ts'
 
 const parent = mkdtempSync(join(tmpdir(), 'sepiola-foreign-'))

@@ -7,11 +7,11 @@ import type { Context } from '../context.ts'
 import type { MonClient } from '../mon-client.ts'
 import { Entity } from '../wire/cephx.ts'
 import { addressText, type In, insist } from '../wire/encoding.ts'
-import { Link, type Received } from '../wire/link.ts'
+import { Link, type ReceivedMessage } from '../wire/link.ts'
 import type { Backoff, Reply, Request, WatchEvent } from '../wire/osd-messages.ts'
 import * as wire from '../wire/osd-messages.ts'
 import { MapFlag, type OsdMap, readOsdMap } from '../wire/osdmap.ts'
-import { isUp, NOBODY } from './placement.ts'
+import { isUp, NO_OSD } from './placement.ts'
 import { isFull, type Reason, respectsFull, Target } from './target.ts'
 
 /** objecter_tick_interval, objecter_timeout. */
@@ -70,7 +70,7 @@ export class Objecter {
     this.context = context
     this.#monitors = monitors
     monitors.onOsdMaps = (front) => this.#onMaps(front)
-    this.#timer = context.env.timers.every(TICK_MS / context.haste, () => this.#tick())
+    this.#timer = context.env.timers.every(TICK_MS / context.speedup, () => this.#tick())
   }
   close(): void {
     this.#timer.cancel()
@@ -127,7 +127,7 @@ export class Objecter {
     op.tid = ++this.#tid
     this.#ops.set(op.tid, op)
     this.#follow(op)
-    if (op.target.paused || op.target.osd === NOBODY) this.#askForMap()
+    if (op.target.paused || op.target.osd === NO_OSD) this.#askForMap()
     else this.#send(op)
   }
   /** A pool is opened with a map that contains it, so a missing pool has been deleted. */
@@ -152,7 +152,7 @@ export class Objecter {
   }
   #resend(op: Op, reason: Reason): void {
     if (!op.resends) this.forget(op)
-    else if (op.target.osd !== NOBODY && !op.target.paused) this.#send(op, reason)
+    else if (op.target.osd !== NO_OSD && !op.target.paused) this.#send(op, reason)
   }
   #relinger(linger: Linger): void {
     this.context.count('lingersResent')
@@ -185,7 +185,7 @@ export class Objecter {
     for (const linger of this.#lingers.values()) if (linger.target.osd === osd) this.#relinger(linger)
     this.#askForMap()
   }
-  #onMessage(osd: number, session: Session, message: Received): void {
+  #onMessage(osd: number, session: Session, message: ReceivedMessage): void {
     if (message.type === wire.FromOsd.reply) this.#onReply(osd, message)
     else if (message.type === wire.FromOsd.backoff) this.#onBackoff(osd, session, wire.readBackoff(message.front))
     else if (message.type === wire.FromOsd.osdMap) {
@@ -197,7 +197,7 @@ export class Objecter {
       this.#lingers.get(event.cookie)?.onEvent(event)
     }
   }
-  #onReply(osd: number, message: Received): void {
+  #onReply(osd: number, message: ReceivedMessage): void {
     const { env, count } = this.context
     const reply = wire.readReply(message)
     const { attempt, result, version } = reply
@@ -226,10 +226,12 @@ export class Objecter {
     }
   }
   #tick(): void {
-    const { env, haste } = this.context
-    const laggy = [...this.#ops.values()].filter((op) => op.target.osd === NOBODY || env.clock.monotonic() - op.sentAtMs > LAGGY_MS / haste)
+    const { env, speedup } = this.context
+    const laggy = [...this.#ops.values()].filter(
+      (op) => op.target.osd === NO_OSD || env.clock.monotonic() - op.sentAtMs > LAGGY_MS / speedup,
+    )
     const osds = new Set([...laggy, ...this.#lingers.values()].map(({ target }) => target.osd))
-    for (const linger of this.#lingers.values()) if (linger.target.osd !== NOBODY && !(this.map.flags & MapFlag.pauseReads)) linger.ping?.()
+    for (const linger of this.#lingers.values()) if (linger.target.osd !== NO_OSD && !(this.map.flags & MapFlag.pauseReads)) linger.ping?.()
     if (osds.size > 0) this.#askForMap()
     for (const osd of osds) this.#sessions.get(osd)?.link.send(wire.PING)
   }
@@ -282,7 +284,7 @@ export class Objecter {
       const reason = due.get(op)
       if (reason) this.#resend(op, reason)
     }
-    for (const linger of this.#lingers.values()) if (due.has(linger) && linger.target.osd !== NOBODY) this.#relinger(linger)
+    for (const linger of this.#lingers.values()) if (due.has(linger) && linger.target.osd !== NO_OSD) this.#relinger(linger)
   }
   #scan(due: Map<Op | Linger, Reason>, gap: boolean, full: ReadonlySet<number>): void {
     const { map } = this

@@ -2,7 +2,7 @@
 import { doRule, hash32_2, ITEM_NONE, strHashRjenkins } from '../../../../src/crush/mod.ts'
 import { type OsdMap, OsdState, type Pool, PoolFlag } from '../wire/osdmap.ts'
 
-export const NOBODY = -1
+export const NO_OSD = -1
 const FULL_AFFINITY = 0x10000
 
 export interface Members {
@@ -52,9 +52,9 @@ export function membersOf(map: OsdMap, pool: Pool, seed: number): Members {
   const raw = only(drawn, (osd) => has(map, osd, OsdState.exists))
   const living = only(upmapped(map, pg, raw), (osd) => isUp(map, osd))
   const willing = living.filter((osd) => hash32_2(input, osd) >>> 16 < (map.affinities[osd] ?? FULL_AFFINITY))
-  const upPrimary = firstOf(willing) ?? firstOf(living) ?? NOBODY
-  const up = pool.erasure || upPrimary === NOBODY ? living : [upPrimary, ...living.filter((osd) => osd !== upPrimary)]
+  const upPrimary = firstOf(willing) ?? firstOf(living) ?? NO_OSD
+  const up = pool.erasure || upPrimary === NO_OSD ? living : [upPrimary, ...living.filter((osd) => osd !== upPrimary)]
   const temp = only(map.pgTemp.get(pg) ?? [], (osd) => isUp(map, osd))
-  const primary = map.primaryTemp.get(pg) ?? (temp.length > 0 ? (firstOf(temp) ?? NOBODY) : upPrimary)
+  const primary = map.primaryTemp.get(pg) ?? (temp.length > 0 ? (firstOf(temp) ?? NO_OSD) : upPrimary)
   return { up, upPrimary, acting: temp.length > 0 ? temp : up, primary }
 }

@@ -2,7 +2,7 @@
 // drops a request without one of these, the client waits forever.
 import { OpFlag, type Request } from '../wire/osd-messages.ts'
 import { MapFlag, type OsdMap, type Pool, PoolFlag } from '../wire/osdmap.ts'
-import { fold, isReshaped, membersOf, NOBODY } from './placement.ts'
+import { fold, isReshaped, membersOf, NO_OSD } from './placement.ts'
 
 export type Reason = 'Primary' | 'Interval' | 'Split' | 'Merge' | 'Forced' | 'Unpaused' | 'Full' | 'Gap' | 'Reset' | 'Backoff'
 
@@ -16,7 +16,7 @@ function mustWait(map: OsdMap, pool: Pool, request: Request): boolean {
 }
 
 export class Target {
-  osd = NOBODY
+  osd = NO_OSD
   seed = 0
   shard = -1
   paused = false

@@ -23,10 +23,10 @@ export interface Frame {
   readonly segments: readonly Buffer[]
 }
 /** A reader of a stream: it yields how many bytes it needs next, and is resumed with them. */
-export type Reading<T> = Generator<number, T, Buffer>
+export type StreamParser<T> = Generator<number, T, Buffer>
 export interface Framing {
   write(frame: Frame): Buffer
-  read(): Reading<Frame>
+  read(): StreamParser<Frame>
 }
 
 const PREAMBLE_BYTES = 32
@@ -90,7 +90,7 @@ export function sealed(secret: Buffer): Framing {
     const cipher = createCipheriv('aes-128-gcm', key, ours())
     return [cipher.update(plain), cipher.final(), cipher.getAuthTag()]
   }
-  function* open(length: number): Reading<Buffer> {
+  function* open(length: number): StreamParser<Buffer> {
     const record = yield length + GCM_TAG_BYTES
     const cipher = createDecipheriv('aes-128-gcm', key, theirs()).setAuthTag(record.subarray(length))
     return Buffer.concat([cipher.update(record.subarray(0, length)), cipher.final()])

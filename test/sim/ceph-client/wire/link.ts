@@ -5,7 +5,7 @@ import type { Connection, TimerHandle } from '../../../../src/env/mod.ts'
 import type { Context } from '../context.ts'
 import { CEPHX, Entity, type Exchange } from './cephx.ts'
 import { type Address, addressText, In, insist, NOTHING, type Out, out } from './encoding.ts'
-import { checksummed, type Frame, type Reading, sealed, Tag } from './frames.ts'
+import { checksummed, type Frame, type StreamParser, sealed, Tag } from './frames.ts'
 
 /** The feature bits of Ceph 16. */
 export const FEATURES = 0x3f01cfbdfffdffffn
@@ -21,7 +21,7 @@ export interface Message {
   readonly front?: Buffer
   readonly data?: Buffer
 }
-export interface Received {
+export interface ReceivedMessage {
   readonly type: number
   readonly tid: number
   readonly front: In
@@ -32,7 +32,7 @@ export interface LinkOwner {
   /** The link reconnects afterwards. */
   onRefused(errno: number): void
   onReady?(): void
-  onMessage(message: Received): void
+  onMessage(message: ReceivedMessage): void
   onReset(): void
 }
 
@@ -131,20 +131,20 @@ export class Link {
       this.#state = 'closed'
       this.#owner.onReset()
     } else if (this.#state === 'dialling') {
-      const delayMs = Math.min(REDIAL_MS_MIN * 2 ** (this.#dials - 1), REDIAL_MS_MAX) / this.#context.haste
+      const delayMs = Math.min(REDIAL_MS_MIN * 2 ** (this.#dials - 1), REDIAL_MS_MAX) / this.#context.speedup
       this.#timer = this.#context.env.timers.after(delayMs, () => this.#dial())
     }
   }
   #say(tag: number, fields: Out): void {
     this.sendFrame({ tag, segments: [fields.done] })
   }
-  *#hear(...tags: number[]): Reading<[fields: In, tag: number, others: Buffer[]]> {
+  *#hear(...tags: number[]): StreamParser<[fields: In, tag: number, others: Buffer[]]> {
     const { tag, segments } = yield* this.#framing.read()
     insist(tags.includes(tag), `expected frame ${tags.join(' or ')}, but received ${tag}`)
     return [new In(segments[0] ?? NOTHING), tag, segments.slice(1)]
   }
 
-  *#converse(): Reading<void> {
+  *#converse(): StreamParser<void> {
     if (!(yield* this.#shakeHands())) return this.#fault()
     const { clock } = this.#context.env
     this.#timer?.cancel()
@@ -162,7 +162,7 @@ export class Link {
     }
   }
   /** Returns false if the daemon refused the connection. */
-  *#shakeHands(): Reading<boolean> {
+  *#shakeHands(): StreamParser<boolean> {
     const context = this.#context
     const [said, heard] = [out(), out()]
     this.#transcript = { said, heard }
@@ -198,7 +198,7 @@ export class Link {
     return this.#context.secure ? 2 : 1
   }
   /** @returns the fields of AUTH_DONE. */
-  *#authenticate(exchange: Exchange): Reading<In | undefined> {
+  *#authenticate(exchange: Exchange): StreamParser<In | undefined> {
     this.#say(Tag.authRequest, out().u32(CEPHX).u32(1).u32(this.#mode).bytes(exchange.request))
     for (;;) {
       const [fields, tag] = yield* this.#hear(Tag.authReplyMore, Tag.authDone, Tag.authBadMethod)

@@ -1,6 +1,6 @@
 // The messages between a client and an OSD.
 import { HEAD, In, insist, NOTHING, out } from './encoding.ts'
-import { FEATURES, type Message, type Received } from './link.ts'
+import { FEATURES, type Message, type ReceivedMessage } from './link.ts'
 
 export const FromOsd = { osdMap: 41, reply: 43, watchNotify: 44, backoff: 61 } as const
 export const OpFlag = { commit: 4, again: 8, read: 0x10, write: 0x20, listing: 0x20400, always: 0x400000, fullTry: 0x800000 } as const
@@ -27,7 +27,7 @@ export interface Request extends Name {
   readonly context: { readonly seq: number; readonly snaps: readonly number[] }
   readonly mtimeMs: number
 }
-export interface Sending {
+export interface SendAttempt {
   readonly tid: number
   readonly attempt: number
   readonly epoch: number
@@ -45,7 +45,7 @@ const PG_BYTES = 24
 export const locatorBytes = ({ pool, key, namespace }: Omit<Name, 'oid' | 'hash'>, hash = -1): Buffer =>
   out().section(6, hash < 0 ? 3 : 6, out().u64(pool).u32(-1).bytes(key).bytes(namespace).u64(hash)).done
 
-export function osdOp(request: Request, { tid, attempt, epoch, pg }: Sending): Message {
+export function osdOp(request: Request, { tid, attempt, epoch, pg }: SendAttempt): Message {
   const { hash, oid, flags, steps, snap, context, mtimeMs } = request
   const front = out().raw(pg).u32(hash).u32(epoch)
   front.u32(flags | OpFlag.commit | OpFlag.always | (attempt > 0 ? OpFlag.again : 0))
@@ -65,7 +65,7 @@ export function osdOp(request: Request, { tid, attempt, epoch, pg }: Sending): M
   return { type: 42, version: 8, compat: 3, tid, front: front.done, data: Buffer.concat(steps.map(({ input }) => input ?? NOTHING)) }
 }
 
-export function readReply({ front, data }: Received): Reply & { readonly attempt: number } {
+export function readReply({ front, data }: ReceivedMessage): Reply & { readonly attempt: number } {
   front.text()
   const result = front.skip(25).s32()
   const all = new In(data)
@@ -140,7 +140,7 @@ export interface WatchEvent {
   readonly result: number
   readonly answers: Buffer
 }
-export function readWatchEvent({ front, data }: Received): WatchEvent {
+export function readWatchEvent({ front, data }: ReceivedMessage): WatchEvent {
   const [kind, cookie] = [front.skip(1).u8(), front.s64()]
   return { kind, cookie, notifyId: front.skip(8).big(), payload: front.bytes(), result: front.s32(), answers: data }
 }

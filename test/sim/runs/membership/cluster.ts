@@ -7,7 +7,7 @@ import type { Endpoint } from '../../../../src/env/mod.ts'
 import { type Monitor, type MonPlace, mkfsMonitor, startMonitor } from '../../../../src/mon/mod.ts'
 import type { KeyringEntry } from '../../../../src/msg/mod.ts'
 
-export type MonMapSeen = Monitor['daemon']['services']['monmap']['map']
+export type CommittedMonMap = Monitor['daemon']['services']['monmap']['map']
 
 const PORT = 6789
 const LEGAL_ENDS = /has been removed from the cluster|a monitor with that name already exists/
@@ -18,7 +18,7 @@ export class ChangingCluster extends SimCluster {
   /** Processes that are not started again. */
   readonly gone = new Set<string>()
   /** The newest monmap that any monitor has committed. */
-  monmap: MonMapSeen | undefined
+  monmap: CommittedMonMap | undefined
   /** The processes at the addresses in `monmap`. */
   members: readonly string[] = []
   /** Called when the monmap changes. */
@@ -56,7 +56,7 @@ export class ChangingCluster extends SimCluster {
   }
 
   /** Creates a monitor's store as `prepareMonitor` does, from the monmap that the operator has fetched. */
-  async make(process: string, { fsid, epoch, membersEpoch, mons }: MonMapSeen): Promise<void> {
+  async make(process: string, { fsid, epoch, membersEpoch, mons }: CommittedMonMap): Promise<void> {
     const { name } = this.places.get(process) as MonPlace
     const entries = mons.map((mon) => ({ name: mon.name as string, seat: mon.seat ?? '', addr: mon.addr as Endpoint }))
     await mkfsMonitor({
@@ -115,7 +115,7 @@ export class ChangingCluster extends SimCluster {
       if (!this.isMember(`mon.${id}`)) this.violation(`mon.${id} is readable, but is not in the monmap`)
     }
   }
-  #learn(map: MonMapSeen): void {
+  #learn(map: CommittedMonMap): void {
     const more = map.mons.length - (this.monmap ?? map).mons.length
     if (more !== 0) this.counts[more > 0 ? 'added' : 'removed']++
     this.monmap = map

@@ -2,7 +2,7 @@
 import { errno } from '../../../../src/base/mod.ts'
 import type { Endpoint } from '../../../../src/env/mod.ts'
 import type { SimRandom } from '../../../../src/env/sim/mod.ts'
-import type { ChangingCluster, MonMapSeen } from './cluster.ts'
+import type { ChangingCluster, CommittedMonMap } from './cluster.ts'
 
 /** Few names, so that a name is reused while its previous monitor is still running. */
 const NAMES = ['a', 'b', 'c', 'd', 'e', 'f']
@@ -25,8 +25,8 @@ export class Operator {
     this.#isKnown = isKnown
   }
 
-  get #map(): MonMapSeen {
-    return this.#cluster.monmap as MonMapSeen
+  get #map(): CommittedMonMap {
+    return this.#cluster.monmap as CommittedMonMap
   }
 
   async act(): Promise<void> {

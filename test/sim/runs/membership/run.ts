@@ -6,7 +6,7 @@ import type { Endpoint } from '../../../../src/env/mod.ts'
 import { type LogSink, SimRandom } from '../../../../src/env/sim/mod.ts'
 import type { Rados } from '../../../../src/librados/mod.ts'
 import type { Counts } from '../../job.ts'
-import { boot, FaultLanes, failing, judged, type Verdict } from '../../scenario.ts'
+import { boot, FaultLanes, reportFailure, runScenario, type Verdict } from '../../scenario.ts'
 import { ChangingCluster } from './cluster.ts'
 import { Operator } from './operator.ts'
 
@@ -90,7 +90,7 @@ export async function runMembershipSeed(
   /** Runs the simulation until the work is done, and checks the monitors before every event. */
   const watched = async (what: string, work: Promise<unknown>, maxMs = SETTLE_MS_MAX): Promise<void> => {
     let isDone = false
-    work.then(() => (isDone = true), failing(cluster, what))
+    work.then(() => (isDone = true), reportFailure(cluster, what))
     const isOver = (): boolean => {
       cluster.check()
       return isDone || cluster.violations.length > 0
@@ -129,7 +129,7 @@ export async function runMembershipSeed(
     for (const name of ['first', 'second']) writers.push(new Writer(await world.run(cluster.connect(`client.${name}`)), name))
     cluster.check()
     const writing = Promise.all(writers.map((writer) => writer.write(() => world.sleep(random.float() * 600))))
-    writing.catch(failing(cluster, 'writing'))
+    writing.catch(reportFailure(cluster, 'writing'))
     aimAtChanges(cluster, lanes, random)
     lanes.startRandom(FAULTS, random.pick([4000, 20_000]))
     const operating = async (): Promise<void> => {
@@ -154,5 +154,5 @@ export async function runMembershipSeed(
     keys: writers.reduce((sum, { keys }) => sum + keys.length, 0),
   })
   const report = (): string => `${JSON.stringify(operations())}\n${cluster.describe()}\n${world.logLines.slice(-40).join('\n')}`
-  return { ...(await judged(seed, cluster, scenario, report)), operations: operations(), faultCounts: lanes.counts }
+  return { ...(await runScenario(seed, cluster, scenario, report)), operations: operations(), faultCounts: lanes.counts }
 }

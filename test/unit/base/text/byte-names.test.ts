@@ -6,9 +6,9 @@ import { compareUtf8, decodeName, isName, isNameLonger, nameBytes, nameStartsWit
 import { Reader, Writer } from '../../../../src/ceph/encoding/mod.ts'
 import { strHashRjenkins } from '../../../../src/crush/mod.ts'
 import { objectHash } from '../../../../src/maps/placement.ts'
-import { awkwardKeys } from '../../../support/awkward-bytes.ts'
+import { edgeCaseKeys } from '../../../support/utf8-edge-cases.ts'
 
-const samples = awkwardKeys(1, 2000).map((bytes) => [bytes, decodeName(bytes)] as const)
+const samples = edgeCaseKeys(1, 2000).map((bytes) => [bytes, decodeName(bytes)] as const)
 const always = (holds: (bytes: Buffer, name: string, at: number) => boolean): void =>
   expect(samples.find(([bytes, name], at) => !holds(bytes, name, at))).toBeUndefined()
 

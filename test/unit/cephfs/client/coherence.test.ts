@@ -3,13 +3,13 @@ import { Buffer } from 'node:buffer'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import type { FileSystem } from '../../../../src/cephfs/mod.ts'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
-import { Mounted } from '../../../support/mounted.ts'
+import { MountHarness } from '../../../support/mount-harness.ts'
 
-let cluster: Mounted
+let cluster: MountHarness
 let a: FileSystem
 let b: FileSystem
 beforeEach(async () => {
-  cluster = await Mounted.create()
+  cluster = await MountHarness.create()
   a = await cluster.mount()
   b = await cluster.mount()
 })

@@ -1,14 +1,14 @@
-// Clients hammer one tree while the MDS is killed at any moment: see test/support/fs-hammer.ts.
+// Clients hammer one tree while the MDS is killed at any moment: see test/support/fs-model.ts.
 import { expect, test } from 'vitest'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
-import { Hammer } from '../../../support/fs-hammer.ts'
-import { Mounted } from '../../../support/mounted.ts'
+import { FsModelChecker } from '../../../support/fs-model.ts'
+import { MountHarness } from '../../../support/mount-harness.ts'
 
 test.each(process.env['SEEDS'] ? process.env['SEEDS'].split(',').map(Number) : [1, 2, 3])(
   'every completed operation is seen by everybody, whatever happens to the MDS: seed %i',
   async (seed) => {
     const random = new SimRandom(seed)
-    const mounted = await Mounted.create()
+    const mounted = await MountHarness.create()
     const clients = [await mounted.mount(), await mounted.mount(), await mounted.mount({ maxInodes: 12 })]
     let killing = true
     const killer = (async () => {
@@ -17,7 +17,7 @@ test.each(process.env['SEEDS'] ? process.env['SEEDS'].split(',').map(Number) : [
         await mounted.mds.restart()
       }
     })()
-    const hammer = new Hammer({ clients, random: new SimRandom(seed + 1000), rounds: 12, operations: 25 })
+    const hammer = new FsModelChecker({ clients, random: new SimRandom(seed + 1000), rounds: 12, operations: 25 })
     try {
       await hammer.run()
     } finally {

@@ -3,12 +3,12 @@ import { once } from 'node:events'
 import type { Readable, Writable } from 'node:stream'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import type { FileHandle, FileSystem } from '../../../../src/cephfs/mod.ts'
-import { Mounted } from '../../../support/mounted.ts'
+import { MountHarness } from '../../../support/mount-harness.ts'
 
-let mounted: Mounted
+let mounted: MountHarness
 let fs: FileSystem
 beforeAll(async () => {
-  mounted = await Mounted.create()
+  mounted = await MountHarness.create()
   fs = await mounted.mount()
 })
 afterAll(() => mounted.end())

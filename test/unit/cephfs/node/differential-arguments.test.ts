@@ -3,7 +3,7 @@
 import type { Stats } from 'node:fs'
 import { pathToFileURL } from 'node:url'
 import { test } from 'vitest'
-import { any, besideNode, dirents, type Fs, type Step, sorted, stat } from '../../../support/beside-node.ts'
+import { any, compareWithNode, dirents, type Fs, type Step, sorted, stat } from '../../../support/fs-differential.ts'
 
 /** Node cuts a nanosecond off where a number of seconds is not exact. */
 const mtime = (s: Stats): unknown => [Math.round(s.mtimeMs), s.mtime.toISOString(), s.atime.getTime()]
@@ -312,5 +312,5 @@ const cases: Record<string, Step> = {
   },
 }
 
-const compare = besideNode()
+const compare = compareWithNode()
 test.concurrent.each(Object.entries(cases))('%s', (_name, run) => compare(run))

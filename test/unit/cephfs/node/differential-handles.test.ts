@@ -2,7 +2,7 @@
 import type { EventEmitter } from 'node:events'
 import type { FileHandle } from 'node:fs/promises'
 import { test } from 'vitest'
-import { any, besideNode, stat, times } from '../../../support/beside-node.ts'
+import { any, compareWithNode, stat, times } from '../../../support/fs-differential.ts'
 
 const handles: Record<string, [flags: string, run: (handle: FileHandle) => Promise<unknown>]> = {
   'read into a buffer': [
@@ -302,7 +302,7 @@ const handles: Record<string, [flags: string, run: (handle: FileHandle) => Promi
   ],
 }
 
-const compare = besideNode()
+const compare = compareWithNode()
 test.concurrent.each(Object.entries(handles))('%s', (_name, [flags, run]) =>
   compare(async (fs, at) => {
     const handle = await fs.open(at('file'), flags)

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { isLong } from '../../../support/length.ts'
-import { Mounted } from '../../../support/mounted.ts'
+import { MountHarness } from '../../../support/mount-harness.ts'
 
 type Fs = typeof nodeFs
 /** `cwd` is the directory that the path starts in. */
@@ -88,12 +88,12 @@ async function outcomes(fs: Fs, home: string, call: Call): Promise<Record<string
   return all
 }
 
-let mounted: Mounted
+let mounted: MountHarness
 let ours: Fs
 let home: string
 beforeAll(async () => {
   home = realpathSync(mkdtempSync(join(tmpdir(), 'sepiola-paths-')))
-  mounted = await Mounted.create()
+  mounted = await MountHarness.create()
   ours = (await mounted.mount()) as unknown as Fs
   await ours.mkdir('/home')
 })

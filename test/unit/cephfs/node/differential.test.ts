@@ -2,7 +2,7 @@
 import { Readable } from 'node:stream'
 import { pathToFileURL } from 'node:url'
 import { test } from 'vitest'
-import { any, besideNode, dirents, type Step, sorted, stat, times } from '../../../support/beside-node.ts'
+import { any, compareWithNode, dirents, type Step, sorted, stat, times } from '../../../support/fs-differential.ts'
 
 const steps: Record<string, Step> = {
   // --- readFile, writeFile, appendFile ---
@@ -253,5 +253,5 @@ const steps: Record<string, Step> = {
   'cp both ways': (fs, at) => fs.cp(at('file'), at('x'), { dereference: true, verbatimSymlinks: true }),
 }
 
-const compare = besideNode()
+const compare = compareWithNode()
 test.concurrent.each(Object.entries(steps))('%s', (_name, run) => compare(run))

@@ -4,13 +4,13 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { MdsOp } from '../../../../proto/mod.ts'
 import type { FileSystem } from '../../../../src/cephfs/mod.ts'
 import { RadosError } from '../../../../src/librados/mod.ts'
-import { Mounted } from '../../../support/mounted.ts'
+import { MountHarness } from '../../../support/mount-harness.ts'
 
-let cluster: Mounted
+let cluster: MountHarness
 let a: FileSystem
 let b: FileSystem
 beforeEach(async () => {
-  cluster = await Mounted.create()
+  cluster = await MountHarness.create()
   a = await cluster.mount()
   b = await cluster.mount()
 })

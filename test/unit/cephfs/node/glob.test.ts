@@ -4,7 +4,7 @@ import { pathToFileURL } from 'node:url'
 import { describe, expect, test } from 'vitest'
 import { FileSystem } from '../../../../src/cephfs/node/file-system.ts'
 import { expandBraces, parseGlob } from '../../../../src/cephfs/node/glob-pattern.ts'
-import { any, besideNode, type Fs, type Step } from '../../../support/beside-node.ts'
+import { any, compareWithNode, type Fs, type Step } from '../../../support/fs-differential.ts'
 import { MdsHarness } from '../../../support/mds-harness.ts'
 
 async function tree(fs: Fs, at: (name: string) => string): Promise<void> {
@@ -86,7 +86,7 @@ const glob =
   }
 
 describe('beside node:fs/promises', () => {
-  const compare = besideNode()
+  const compare = compareWithNode()
   test.concurrent.each(patterns)('%s', (pattern) => compare(glob(pattern)))
   test.concurrent.each(Object.entries(options))('%s', (_name, more) => compare(glob('**/*.[jt]s', more)))
   // Node 24 goes on below links here, later ones do not.

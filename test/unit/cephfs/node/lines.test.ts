@@ -2,12 +2,12 @@
 import { once } from 'node:events'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { FileSystem } from '../../../../src/cephfs/mod.ts'
-import { Mounted } from '../../../support/mounted.ts'
+import { MountHarness } from '../../../support/mount-harness.ts'
 
-let mounted: Mounted
+let mounted: MountHarness
 let fs: FileSystem
 beforeAll(async () => {
-  mounted = await Mounted.create()
+  mounted = await MountHarness.create()
   fs = await mounted.mount()
   await fs.writeFile('/list', 'a\nb\r\nc\rd')
 })

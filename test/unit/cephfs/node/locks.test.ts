@@ -3,7 +3,7 @@ import * as fc from 'fast-check'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { FileHandle, FileSystem } from '../../../../src/cephfs/mod.ts'
 import { isLong } from '../../../support/length.ts'
-import { Mounted } from '../../../support/mounted.ts'
+import { MountHarness } from '../../../support/mount-harness.ts'
 
 type Type = 'shared' | 'exclusive' | 'unlock'
 interface Call {
@@ -61,11 +61,11 @@ class Model {
   }
 }
 
-let cluster: Mounted
+let cluster: MountHarness
 let mounts: FileSystem[]
 let files = 0
 beforeAll(async () => {
-  cluster = await Mounted.create()
+  cluster = await MountHarness.create()
   mounts = [await cluster.mount(), await cluster.mount()]
 })
 afterAll(() => cluster.end())

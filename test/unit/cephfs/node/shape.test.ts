@@ -3,12 +3,12 @@ import { createReadStream, createWriteStream } from 'node:fs'
 import nodeFs from 'node:fs/promises'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
 import type { FileSystem } from '../../../../src/cephfs/mod.ts'
-import { Mounted } from '../../../support/mounted.ts'
+import { MountHarness } from '../../../support/mount-harness.ts'
 
-let cluster: Mounted
+let cluster: MountHarness
 let fs: FileSystem
 beforeAll(async () => {
-  cluster = await Mounted.create()
+  cluster = await MountHarness.create()
   fs = await cluster.mount()
   await fs.writeFile('/f', 'text')
 })

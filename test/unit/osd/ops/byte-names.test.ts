@@ -4,10 +4,10 @@ import { expect, test } from 'vitest'
 import { decodeName, nameBytes } from '../../../../src/base/mod.ts'
 import { exportObjects, importObjects, type ListedObject, type RadosIoCtx } from '../../../../src/librados/mod.ts'
 import { shortKey } from '../../../../src/osd/disk/pg-store.ts'
-import { awkwardKeys } from '../../../support/awkward-bytes.ts'
+import { edgeCaseKeys } from '../../../support/utf8-edge-cases.ts'
 import { CID, cleanCluster, PG, type TestCluster } from '../harness.ts'
 
-const keys = awkwardKeys(2, 12).map(decodeName)
+const keys = edgeCaseKeys(2, 12).map(decodeName)
 const objects: ListedObject[] = [
   { namespace: '', oid: '\ufffd' },
   { namespace: '\0', oid: '\ufeff\0\udcff' },

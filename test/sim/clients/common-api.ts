@@ -3,12 +3,12 @@
 import { pb } from '../../../proto/mod.ts'
 import { globalIdOf } from '../../../src/base/mod.ts'
 import type { SnapContext } from '../../../src/librados/mod.ts'
-import { CephIoCtx, type Holder, type Patience } from '../ceph-client/ioctx.ts'
+import { CephIoCtx, type Holder, type TimeoutOptions } from '../ceph-client/ioctx.ts'
 import type { CephWatch, Watcher, WatchHandlers } from '../ceph-client/objecter/lingers.ts'
 import { CephWriteOp, type Reads } from '../ceph-client/operations.ts'
 import { out } from '../ceph-client/wire/encoding.ts'
 
-export type { Holder, Patience }
+export type { Holder, TimeoutOptions }
 export type Writes = { [Name in Exclude<keyof CephWriteOp, 'steps'>]: (...args: Parameters<CephWriteOp[Name]>) => Writes }
 export type AnyWatch = Pick<CephWatch, 'cookie' | 'check' | 'close'>
 
@@ -19,21 +19,21 @@ export interface AnyIo {
   withSnap(snap: number): AnyIo
   withSnapContext(context: SnapContext): AnyIo
 
-  operate(oid: string, build: (op: Writes) => unknown, patience?: Patience): Promise<{ version: number }>
+  operate(oid: string, build: (op: Writes) => unknown, patience?: TimeoutOptions): Promise<{ version: number }>
   operateRead<Results extends unknown[]>(oid: string, build: (op: Reads<[]>) => Reads<Results>): Promise<Results>
-  read(oid: string, patience?: Patience): Promise<Uint8Array>
-  writeFull(oid: string, data: Uint8Array, patience?: Patience): Promise<unknown>
+  read(oid: string, patience?: TimeoutOptions): Promise<Uint8Array>
+  writeFull(oid: string, data: Uint8Array, patience?: TimeoutOptions): Promise<unknown>
   append(oid: string, data: Uint8Array): Promise<unknown>
-  rollback(oid: string, snap: number, patience?: Patience): Promise<unknown>
-  remove(oid: string, patience?: Patience): Promise<unknown>
+  rollback(oid: string, snap: number, patience?: TimeoutOptions): Promise<unknown>
+  remove(oid: string, patience?: TimeoutOptions): Promise<unknown>
   exec(oid: string, cls: string, method: string, input: Uint8Array): Promise<unknown>
-  copyFrom(oid: string, source: Pick<AnyIo, 'namespace'>, sourceOid: string, patience?: Patience): Promise<unknown>
+  copyFrom(oid: string, source: Pick<AnyIo, 'namespace'>, sourceOid: string, patience?: TimeoutOptions): Promise<unknown>
   list(options: { allNamespaces?: boolean; pageSize: number }): AsyncIterable<{ namespace: string; oid: string }>
 
-  createSelfManagedSnap(patience?: Patience): Promise<number>
-  removeSelfManagedSnap(snap: number, patience?: Patience): Promise<unknown>
-  snapCreate(name: string, patience?: Patience): Promise<number>
-  snapRemove(name: string, patience?: Patience): Promise<unknown>
+  createSelfManagedSnap(patience?: TimeoutOptions): Promise<number>
+  removeSelfManagedSnap(snap: number, patience?: TimeoutOptions): Promise<unknown>
+  snapCreate(name: string, patience?: TimeoutOptions): Promise<number>
+  snapRemove(name: string, patience?: TimeoutOptions): Promise<unknown>
   snapList(): readonly { id: number }[]
 
   lockExclusive(oid: string, name: string, options: { cookie: string }): Promise<unknown>
@@ -45,11 +45,11 @@ export interface AnyIo {
     oid: string,
     payload: Uint8Array,
     options: { timeoutMs: number },
-  ): Promise<{ timeouts: readonly (Known & Pick<Watcher, 'cookie'>)[] }>
+  ): Promise<{ timeouts: readonly (ClientIdentity & Pick<Watcher, 'cookie'>)[] }>
 }
 export interface AnyRados {
   readonly addr: string
-  monCommand(args: Record<string, unknown>, input?: undefined, patience?: Patience): Promise<{ rc: number; out: Uint8Array }>
+  monCommand(args: Record<string, unknown>, input?: undefined, patience?: TimeoutOptions): Promise<{ rc: number; out: Uint8Array }>
   blocklistAdd(addr: string, seconds: number): Promise<unknown>
   listPools(): readonly { name: string }[]
   openPool(name: string): Promise<AnyIo>
@@ -59,8 +59,8 @@ export interface AnyRados {
 }
 
 /** The identity of a client in either protocol. */
-type Known = { readonly globalId: number } | { readonly client?: string; readonly addr: string }
-export const globalIdOfEither = (who: Known): number =>
+type ClientIdentity = { readonly globalId: number } | { readonly client?: string; readonly addr: string }
+export const globalIdOfClient = (who: ClientIdentity): number =>
   'globalId' in who ? who.globalId : globalIdOf(who.client ?? 'client.admin', Number(who.addr.split('/').at(-1)))
 
 export const speaksCeph = (caller: AnyIo | Writes): boolean => caller instanceof CephIoCtx || caller instanceof CephWriteOp

@@ -6,7 +6,7 @@ import type { Dispatcher, Messenger } from '../../src/msg/mod.ts'
 import { MdsHarness } from './mds-harness.ts'
 import type { MemoryRados } from './memory-ioctx.ts'
 
-export class Mounted {
+export class MountHarness {
   readonly mds: MdsHarness
   /** Operations that were sent to the MDS. */
   readonly asked: number[] = []
@@ -19,8 +19,8 @@ export class Mounted {
   private constructor(mds: MdsHarness) {
     this.mds = mds
   }
-  static async create(): Promise<Mounted> {
-    return new Mounted(await MdsHarness.create())
+  static async create(): Promise<MountHarness> {
+    return new MountHarness(await MdsHarness.create())
   }
 
   async mount(options: MountOptions = {}): Promise<FileSystem> {

@@ -2,26 +2,26 @@
 
 import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { isCode } from '../../../src/librados/mod.ts'
-import { connectEither } from './ceph-clients.ts'
-import type { AnyIo, AnyRados } from './either.ts'
+import { connectAnyProtocol } from './ceph-clients.ts'
+import type { AnyIo, AnyRados } from './common-api.ts'
 
 /** One incarnation of a client process. */
-export interface Life {
+export interface Incarnation {
   readonly process: string
   over: boolean
 }
-export type Role = (life: Life, rados: AnyRados, io: AnyIo) => Promise<void>
+export type Role = (life: Incarnation, rados: AnyRados, io: AnyIo) => Promise<void>
 
 const REBIRTH_MS = 200
 
-export class Lives {
+export class Incarnations {
   readonly running = new Set<string>()
   readonly #cluster: SimCluster
-  readonly #lives = new Map<string, Life>()
+  readonly #lives = new Map<string, Incarnation>()
   readonly #roles = new Map<string, Role>()
   stopped = false
 
-  constructor(cluster: SimCluster, onDeath: (life: Life) => void = () => {}) {
+  constructor(cluster: SimCluster, onDeath: (life: Incarnation) => void = () => {}) {
     this.#cluster = cluster
     cluster.world.onDeath((process) => {
       const life = this.#lives.get(process)
@@ -43,11 +43,11 @@ export class Lives {
   #live(process: string): void {
     const role = this.#roles.get(process)
     if (!role || this.stopped) return
-    const life: Life = { process, over: false }
+    const life: Incarnation = { process, over: false }
     this.#lives.set(process, life)
     this.running.add(process)
     const run = async (): Promise<void> => {
-      const rados = await connectEither(this.#cluster, process)
+      const rados = await connectAnyProtocol(this.#cluster, process)
       await role(life, rados, await rados.openPool(this.#cluster.pool?.name ?? ''))
       await rados.close()
       if (!life.over) this.#cluster.kill(process) // which starts the next incarnation
@@ -59,7 +59,7 @@ export class Lives {
       this.running.delete(process)
     })
   }
-  ends(life: Life): boolean {
+  ends(life: Incarnation): boolean {
     return life.over || this.stopped
   }
   get waiting(): string {

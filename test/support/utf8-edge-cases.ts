@@ -6,7 +6,7 @@ const others = '80 a9 ac bf c080 c3 e09fbf e2 e282 eda080 edb280 f08fbfbf f090 f
 const pieces = `${characters} ${others}`.split(' ')
 
 /** Returns `count` distinct, non-empty keys in byte order. */
-export function awkwardKeys(seed: number, count: number): Buffer[] {
+export function edgeCaseKeys(seed: number, count: number): Buffer[] {
   const d = dice(seed)
   const found = new Set<string>()
   while (found.size < count) found.add(Array.from({ length: 1 + d.below(4) }, () => pieces[d.below(pieces.length)]).join(''))

@@ -62,7 +62,7 @@ async function outcome(run: () => Promise<unknown>, scratch: string): Promise<Ou
  * Returns a function that compares a step in a fresh scratch directory with some files. Call it once per test file: it mounts before all
  * tests and unmounts after them.
  */
-export function besideNode(): (run: Step) => Promise<void> {
+export function compareWithNode(): (run: Step) => Promise<void> {
   let ours: FileSystem
   let base: string
   let n = 0

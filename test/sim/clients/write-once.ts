@@ -4,9 +4,9 @@
 import { fromUtf8, utf8 } from '../../../src/base/mod.ts'
 import { isCode } from '../../../src/librados/mod.ts'
 import { cephClientsOf } from './ceph-clients.ts'
+import type { AnyIo } from './common-api.ts'
 import { Companion } from './companion.ts'
-import type { AnyIo } from './either.ts'
-import type { Life } from './lives.ts'
+import type { Incarnation } from './incarnations.ts'
 
 const CLIENTS = 2
 /** The number of concurrent loops per client. */
@@ -19,10 +19,10 @@ const PATIENCE_MS_MAX = 800
  * In the states `coming` and `going` the object may or may not exist. They last until the reply, or indefinitely if the client died or
  * timed out.
  */
-type Fate = 'coming' | 'there' | 'going' | 'gone'
+type Presence = 'coming' | 'there' | 'going' | 'gone'
 
-export class Arrivals extends Companion {
-  readonly #fates = new Map<string, Fate>()
+export class WriteOnceClients extends Companion {
+  readonly #fates = new Map<string, Presence>()
   readonly done = { arrivals: 0, departures: 0, arrivalsListed: 0 }
 
   start(): void {
@@ -35,7 +35,7 @@ export class Arrivals extends Companion {
   }
 
   /** A listing must contain, exactly once, each object that exists throughout it, and no object that was removed before it began. */
-  async #list(life: Life, io: AnyIo): Promise<void> {
+  async #list(life: Incarnation, io: AnyIo): Promise<void> {
     while (!this.lives.ends(life)) {
       const before = new Map(this.#fates)
       const listed = new Set<string>()
@@ -54,7 +54,7 @@ export class Arrivals extends Companion {
     }
   }
 
-  async #arrive(life: Life, io: AnyIo): Promise<void> {
+  async #arrive(life: Incarnation, io: AnyIo): Promise<void> {
     while (!this.lives.ends(life)) {
       const known = [...this.#fates.keys()]
       const dice = this.random.float()

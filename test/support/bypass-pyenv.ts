@@ -3,7 +3,7 @@ import { spawnSync } from 'node:child_process'
 import { delimiter, dirname, join } from 'node:path'
 
 /** Returns the PATH with the folder of the real `aws` inserted before the folder of the shims. Without pyenv, the PATH is unchanged. */
-export function pastShims(path: string): string {
+export function bypassPyenvShims(path: string): string {
   const folder = dirname(spawnSync('pyenv', ['which', 'aws'], { encoding: 'utf8' }).stdout ?? '')
   const root = /^(.*)\/versions\/[^/]+\/bin$/.exec(folder)?.[1]
   if (root === undefined) return path

@@ -30,7 +30,7 @@ const NAMES = ['a', 'b', 'c', 'd', 'e']
 const SUBTREES = 4
 const DATA_MAX = 20_000
 
-export interface HammerOptions {
+export interface FsModelOptions {
   readonly clients: readonly FileSystem[]
   readonly random: Random
   readonly rounds: number
@@ -44,15 +44,15 @@ export interface HammerOptions {
 class Mismatch extends Error {}
 const codeOf = (error: unknown): string => (error as { code?: string }).code ?? String(error)
 
-export class Hammer {
-  readonly #options: HammerOptions
+export class FsModelChecker {
+  readonly #options: FsModelOptions
   readonly #random: Random
   readonly #base: string
   readonly #root: ModelDir = { kind: 'dir', entries: new Map() }
   /** The most recent calls and their results, for failure messages. */
   readonly history: string[] = []
 
-  constructor(options: HammerOptions) {
+  constructor(options: FsModelOptions) {
     this.#options = options
     this.#random = options.random
     this.#base = options.base ?? ''

@@ -53,13 +53,13 @@ export interface Site {
   /** The folder of a daemon of the same kind in another cluster. */
   readonly ofAnotherCluster: string
 }
-export interface Planted {
+export interface Fixture {
   /** Returns a snapshot of everything that must not change. */
   look(): unknown
   /** Restores the site to its previous state. */
   uproot(): void
 }
-type Plant = (site: Site) => Planted
+type Plant = (site: Site) => Fixture
 
 /** Plants something inside the folder, in addition to its contents. */
 const inside =
