@@ -1,9 +1,15 @@
 // Shrinks a bundle without changing its stack traces: functions, classes and methods keep their names, and no two consecutive statements share a line.
 // Node prints the source line of an uncaught error, so lines must stay short.
 import { minifySync, parseSync, Visitor } from 'rolldown/utils'
+import { FIRST_LINE } from '../src/env/node/chunks/script.ts'
 
-/** The minifier renames private members whenever it renames variables. This prefix disguises them as ordinary members. */
 const PRIVATE = '$private$'
+
+/** The minifier renames all private members. Private methods appear in stack traces, so they are disguised as ordinary members. */
+function withDisguisedMethods(code: string): string {
+  const methods = new Set(code.match(/#[A-Za-z_$][\w$]*(?=\()/g))
+  return code.replace(/#[A-Za-z_$][\w$]*/g, (name) => (methods.has(name) ? PRIVATE + name.slice(1) : name))
+}
 
 const BEYOND_ASCII = /[\u0080-\uffff]/g
 const escaped = (character: string): string => `\\u${character.charCodeAt(0).toString(16).padStart(4, '0')}`
@@ -40,22 +46,20 @@ function withoutOptionalSpaces(file: string, code: string): string {
   return result + code.slice(position).replace(OPTIONAL_SPACE, '')
 }
 
-/** Removes comments, indentation and optional spaces, and shortens the names of local variables. */
+/** Removes comments, indentation and optional spaces, and shortens the names of variables and private fields. */
 export function compact(file: string, bundle: string): string {
-  const { code, errors } = minifySync(
-    file,
-    withClassNames(bundle).replace(/#(?=[A-Za-z_$])/g, () => PRIVATE),
-    {
-      module: true,
-      compress: false,
-      mangle: { toplevel: false, keepNames: true },
-      codegen: { removeWhitespace: false },
-    },
-  )
+  // The first line declares `require`, whose name must not change: the chunk loader replaces that line.
+  const body = bundle.replace(FIRST_LINE, '')
+  const { code, errors } = minifySync(file, withDisguisedMethods(withClassNames(body)), {
+    module: true,
+    compress: false,
+    mangle: { toplevel: true, keepNames: true },
+    codegen: { removeWhitespace: false },
+  })
   if (errors.length > 0) throw new Error(`${file}: ${errors[0]?.message}`)
   // esbuild indents with spaces and the minifier with tabs, so a leading tab in the input belongs to a template literal.
   const unindented = /^\t/m.test(bundle) ? code : code.replace(/^\t+/gm, '')
-  const compacted = withoutOptionalSpaces(file, unindented).replaceAll(PRIVATE, '#')
+  const compacted = `${FIRST_LINE}\n${withoutOptionalSpaces(file, unindented).replaceAll(PRIVATE, '#')}`
   // V8 stores a source with two bytes per character if any character needs them. Characters that esbuild left unescaped cannot be escaped.
   return bundle.match(BEYOND_ASCII) ? compacted : compacted.replace(BEYOND_ASCII, escaped)
 }
