@@ -81,4 +81,4 @@ export const serviceModels: Readonly<Record<'iam' | 'sts' | 'sns', ServiceModel>
 ${tables.join('\n')}
 }
 `
-writeFileSync(join(import.meta.dirname, '..', 'src', 'rgw', 'identity', 'service-models.ts'), text)
+writeFileSync(join(import.meta.dirname, '..', 'src', 'rgw', 'iam', 'service-models.ts'), text)
