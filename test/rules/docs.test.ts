@@ -1,25 +1,25 @@
-// Rules over the manual: links lead somewhere, pages are listed. What its samples do: test/samples.
+// Rules over the manual: links are valid, and every page is listed. test/samples runs the samples.
 import { readdirSync, readFileSync } from 'node:fs'
-import { basename, dirname, join } from 'node:path'
+import { dirname, join, relative } from 'node:path'
 import { expect, test } from 'vitest'
 import { anchorsOf, brokenLinks, isAsShown, pages, promisedLines, readPage, root, samplesOf } from '../support/pages.ts'
 
-test('every link and every file name on a page leads somewhere', () => {
+test('every link and every file name on a page refers to something that exists', () => {
   expect(pages.flatMap(brokenLinks)).toEqual([])
 })
 
-test('every page of a folder is in its table of pages', () => {
-  const missing = pages.flatMap((page) => {
-    const [folder, name] = [dirname(page), basename(page)]
-    const index = `${folder}/README.md`
-    return folder === '.' || name === 'README.md' || !pages.includes(index) || readPage(index).includes(`](${name})`)
-      ? []
-      : [`${index}: ${name}`]
-  })
+test('every page is listed in the nearest index', () => {
+  const indexAbove = (path: string): string => {
+    const index = `${dirname(path)}/README.md`
+    return index !== path && pages.includes(index) ? index : indexAbove(dirname(path))
+  }
+  const missing = pages
+    .filter((page) => page.startsWith('docs/') && page !== 'docs/README.md')
+    .filter((page) => !readPage(indexAbove(page)).includes(`](${relative(dirname(indexAbove(page)), page)})`))
   expect(missing).toEqual([])
 })
 
-test('every npm script that a page names is there', () => {
+test('every npm script that a page names exists', () => {
   const { scripts } = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as { scripts: Record<string, string> }
   const named = pages.flatMap((page) =>
     [...readPage(page).matchAll(/npm run (?:--silent )?([\w:-]+)/g)].map(([, script]) => `${page}: ${script}`),
@@ -27,7 +27,7 @@ test('every npm script that a page names is there', () => {
   expect(named.filter((one) => !((one.split(': ')[1] as string) in scripts))).toEqual([])
 })
 
-test('the table of health codes has those that monitors raise, and no others', () => {
+test('the table of health codes lists exactly the codes that monitors raise', () => {
   const sources = (readdirSync(join(root, 'src/mon'), { recursive: true, encoding: 'utf8' }) as string[])
     .filter((file) => /health/.test(file) && file.endsWith('.ts'))
     .map((file) => readFileSync(join(root, 'src/mon', file), 'utf8'))
@@ -41,12 +41,12 @@ test('the table of health codes has those that monitors raise, and no others', (
   const rows = readPage('docs/operations/health.md')
     .split('\n')
     .filter((line) => /^\| `[A-Z]+_/.test(line))
-  const told = rows.flatMap((line) => [...(line.split('|')[1] as string).matchAll(/`([A-Z_]+)`/g)].map(([, code]) => code as string))
-  expect(patterns.filter((pattern) => !told.some((code) => pattern.test(code)))).toEqual([])
-  expect(told.filter((code) => !patterns.some((pattern) => pattern.test(code)))).toEqual([])
+  const listed = rows.flatMap((line) => [...(line.split('|')[1] as string).matchAll(/`([A-Z_]+)`/g)].map(([, code]) => code as string))
+  expect(patterns.filter((pattern) => !listed.some((code) => pattern.test(code)))).toEqual([])
+  expect(listed.filter((code) => !patterns.some((pattern) => pattern.test(code)))).toEqual([])
 })
 
-test('samples are read with what stands before and behind them', () => {
+test('samples are read with their notes and their expected output', () => {
   const page = [
     '<!-- needs: qemu-img -->',
     '<!-- given: mkdir a -->',
@@ -70,7 +70,7 @@ test('samples are read with what stands before and behind them', () => {
   expect(promisedLines('console.log(a) // 1\nf() // 2\n')).toEqual(['1'])
 })
 
-test('output is as shown but for what a page leaves open', () => {
+test('output must match the page, except for ellipses and column widths', () => {
   expect(isAsShown('ID  UP\n0    3\n', 'ID UP\n0  3\n')).toBe(true)
   expect(isAsShown('ID  UP\n0    4\n', 'ID UP\n0  3\n')).toBe(false)
   expect(isAsShown('ID  UP\n0    4\n', 'ID UP\n0  3\n', { numbers: 'differ' })).toBe(true)

@@ -113,7 +113,7 @@ function install(home: string, programs: Readonly<Record<string, string>>): void
   mkdirSync(modules, { recursive: true })
   writeFileSync(join(home, 'package.json'), '{ "name": "app", "private": true, "type": "commonjs" }\n')
   symlinkSync(root, join(modules, 'sepiola'))
-  for (const name of ['@aws-sdk', '@types', 'isomorphic-git']) symlinkSync(join(root, 'node_modules', name), join(modules, name))
+  for (const name of ['@aws-sdk', '@grpc', '@types', 'isomorphic-git']) symlinkSync(join(root, 'node_modules', name), join(modules, name))
   for (const [name, text] of Object.entries(programs)) {
     writeFileSync(join(home, '..', 'bin', name), text)
     chmodSync(join(home, '..', 'bin', name), 0o755)
