@@ -88,7 +88,7 @@ export class WaitReports {
     for (const { request, inode, client } of locks.waits()) {
       const holder = sessions.byId(client)
       if (!holder || monoMs - request.sinceMs < REPORT_AFTER_MS) continue
-      const what = `the lock on ${placeOf(inode)} held by ${nameOf(holder)}`
+      const what = `the lock on ${placeOf(inode)} that ${nameOf(holder)} holds`
       yield { session: request.session, tid: request.msg.tid, inode, holder, what }
     }
   }

@@ -60,7 +60,7 @@ export class ClientReplay {
   #replays: { readonly session: Session; readonly msg: pb.ClientRequest }[] = []
   readonly #missing = new Map<number, MissingCap[]>()
   readonly #keptCaps: { readonly session: Session; readonly body: pb.ClientCaps }[] = []
-  /** The inode numbers in [from, to) may have been given to clients. They are unused, except for those that replay has re-created. */
+  /** The inode numbers in [from, to) may have been given to clients. They are unused, unless replay has re-created their inodes. */
   #numbers = { from: 0, to: 0 }
   readonly #made = new Set<number>()
   /** Whether a client that may have created some of those inodes has failed to reconnect. */

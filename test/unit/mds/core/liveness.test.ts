@@ -71,14 +71,14 @@ test('whoever waits is told for whom, and may know of the end of a process that 
   const locked = expect(handle.lock('shared', { signal: given.signal })).rejects.toMatchObject({
     name: 'AbortError',
     message: expect.stringMatching(
-      /^The operation was aborted while waiting for the lock on \/d\/f held by client\.dead \(pid 7 on .*, session 1\)$/,
+      /^The operation was aborted while waiting for the lock on \/d\/f that client\.dead \(pid 7 on .*, session 1\) holds$/,
     ),
   })
   const read = handle.readFile('utf8')
   await mds.until(() => told.length === 2)
   expect(told.sort()).toEqual([
     expect.stringMatching(/^client\.dead \(pid 7 on .*, session 1\) to let go of \/d\/f$/),
-    expect.stringMatching(/^the lock on \/d\/f held by client\.dead/),
+    expect.stringMatching(/^the lock on \/d\/f that client\.dead/),
   ])
   given.abort()
   await locked

@@ -1,0 +1,103 @@
+// The project's modules: what each may import, and which of its files other modules may import. docs/internals/README.md draws the layers.
+
+export interface Module {
+  /** The modules that it may import. Each must be listed before it, so imports run one way. */
+  readonly imports: readonly string[]
+  /**
+   * The files that other modules may import, in addition to mod.ts, or 'all' for a collection of independent utilities.
+   * A file is listed here if the package must not export it, or if importing mod.ts would load too much code.
+   */
+  readonly publicFiles?: readonly string[] | 'all'
+}
+
+const COMMON = ['src/base', 'src/env', 'proto', 'src/trace']
+const MAPS = ['src/crush', 'src/maps']
+const SERVICES = [
+  ...COMMON,
+  ...MAPS,
+  'src/msg',
+  'src/store',
+  'src/datadir',
+  'src/librados',
+  'src/mon',
+  'src/osd',
+  'src/mds',
+  'src/rbd',
+  'src/rgw',
+  'src/cephfs',
+]
+const FRONT_END = [...SERVICES, 'src/locate', 'src/lab-contract', 'cluster']
+
+/** The modules by folder, from the lowest layer to the highest. */
+export const modules: Readonly<Record<string, Module>> = {
+  'src/base': { imports: [], publicFiles: 'all' },
+  proto: { imports: ['src/base'] },
+  'src/env': {
+    imports: ['src/base'],
+    publicFiles: ['node/mod.ts', 'node/descriptors.ts', 'node/program.ts', 'node/runtime.ts', 'sim/mod.ts'],
+  },
+  'src/trace': { imports: ['src/base', 'src/env', 'proto'] },
+  'src/crush': { imports: ['src/base'] },
+  'src/maps': { imports: ['src/base', 'src/crush', 'proto'] },
+  'src/paxos': { imports: ['src/base', 'proto'] },
+  'src/msg': { imports: COMMON, publicFiles: ['types.ts', 'frame.ts'] },
+  'src/ceph': {
+    imports: [...COMMON, ...MAPS, 'src/msg'],
+    publicFiles: ['encoding/mod.ts', 'messenger/frames.ts', 'messenger/crc-mode.ts'],
+  },
+  'src/store': { imports: COMMON, publicFiles: ['types.ts'] },
+  'src/datadir': { imports: ['src/base', 'src/env', 'src/msg', 'src/store'], publicFiles: 'all' },
+  'src/mon': {
+    imports: [...COMMON, 'src/paxos', 'src/maps', 'src/msg', 'src/ceph', 'src/store'],
+    publicFiles: ['types.ts', 'requests/nested-messages.ts'],
+  },
+  'src/osd': { imports: [...COMMON, ...MAPS, 'src/msg', 'src/ceph', 'src/store'], publicFiles: ['pg/pg.ts'] },
+  'src/librados': { imports: [...COMMON, ...MAPS, 'src/msg', 'src/datadir'], publicFiles: ['types.ts', 'pool/stream-reader.ts'] },
+  'src/mds': { imports: [...COMMON, 'src/librados', 'src/maps', 'src/msg'] },
+  'src/rbd': { imports: [...COMMON, 'src/ceph', 'src/librados'] },
+  'src/rgw': { imports: [...COMMON, 'src/librados'], publicFiles: ['signatures/canonical.ts', 'xml/mod.ts'] },
+  'src/cephfs': {
+    imports: [...COMMON, 'src/librados', 'src/maps', 'src/msg'],
+    publicFiles: ['sftp/mod.ts', 'sftp/files.ts', 'sftp/text.ts', 'unmount-on-abort.ts'],
+  },
+  'src/locate': { imports: SERVICES },
+  'src/lab-contract': { imports: [], publicFiles: 'all' },
+  cluster: {
+    imports: SERVICES,
+    publicFiles: [
+      'internal.ts',
+      // The main functions of background processes.
+      'daemons/main.ts',
+      'daemons/sweeper.ts',
+      'dashboard/main.ts',
+      // The parts that the entry points wire together.
+      'dashboard/starter.ts',
+      'fixtures/shared.ts',
+      'fixtures/use-cluster.ts',
+      'simulation/sim-cluster.ts',
+    ],
+  },
+  'src/cli': { imports: FRONT_END, publicFiles: ['embedded.ts'] },
+  // The simulator's workloads, which the laboratory replays. They check the daemons' internal state, so only the rule against cycles applies to them.
+  'test/sim': { imports: [], publicFiles: ['workloads.ts'] },
+  dashboard: { imports: [...FRONT_END, 'src/paxos', 'src/ceph', 'test/sim'] },
+  'src/entry': { imports: [...FRONT_END, 'src/cli', 'dashboard'] },
+}
+
+/** Returns the folder of the module that a file belongs to. */
+export const moduleOf = (file: string): string => file.split('/', /^(src|test)\//.test(file) ? 2 : 1).join('/')
+
+/** The folders that may use Node's I/O, timers and process directly. */
+const shells: readonly (readonly [prefix: string, reason: string])[] = [
+  ['src/env/node/', 'the real environment'],
+  ['src/datadir/', 'the files of a data directory'],
+  ['cluster/', 'starts and stops processes'],
+  ['src/cli/', 'the command line'],
+  ['src/entry/', 'the entry points'],
+  ['dashboard/', 'an HTTP server and a web page'],
+  ['src/rgw/http/', 'the S3 gateway: an HTTP server and HTTP clients'],
+  ['src/mon/grpc/', 'the gRPC binding of the monitors'],
+  ['src/rbd/nbd/', 'the NBD server'],
+  ['src/cephfs/sftp/', 'the SFTP server'],
+]
+export const isShell = (file: string): boolean => shells.some(([prefix]) => file.startsWith(prefix))
