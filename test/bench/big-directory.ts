@@ -1,5 +1,5 @@
-// `npm run bench:directory [-- ENTRIES]`: one directory of a million files (by default): how fast names come, are looked up, listed and go, and
-// how much memory the MDS ever held. Exits 1 when a name is missing, or is there twice.
+// `npm run bench:directory [-- ENTRIES]` measures one directory of a million files (by default): the rates of creating, looking up, listing
+// and deleting, and the peak memory of the MDS. It exits with status 1 if a name is missing or duplicated.
 import { readFileSync } from 'node:fs'
 import { FileSystem } from '../../src/cephfs/mod.ts'
 import { Rados } from '../../src/librados/mod.ts'

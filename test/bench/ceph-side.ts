@@ -1,4 +1,5 @@
-// A Ceph that runs already. It is paused while Sepiola is measured, and left paused where it was found so.
+// The Ceph side of a comparison: a cluster that is already running. It is paused while Sepiola is measured, and left paused if it was found
+// paused.
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import type { S3Keys } from '../support/program.ts'
@@ -31,8 +32,8 @@ function readPids(dir: string): Map<string, number> {
 }
 
 /**
- * An OSD that is stopped in the middle of an operation for longer than osd_op_thread_suicide_timeout (150 s) takes itself for stuck when it goes on, and
- * aborts. So clients go first, then the OSDs when they have nothing left to do, and the monitors last.
+ * An OSD that is paused during an operation for longer than osd_op_thread_suicide_timeout (150 s) considers itself stuck when it resumes,
+ * and aborts. So the clients are paused first, then the OSDs once they are idle, and the monitors last.
  */
 async function pause(pids: ReadonlyMap<string, number>): Promise<void> {
   const some = (kind: RegExp): number[] => [...pids].filter(([name]) => kind.test(name)).map(([, pid]) => pid)

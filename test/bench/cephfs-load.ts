@@ -1,6 +1,6 @@
-// One client of a file system, one operation at a time, as a process of its own: SEPIOLA_DIR=DIR cephfs-load.ts files|large NEW-DIRECTORY
-// Prints `begin` before each step and {row, ops, seconds} after it. A quarter of each is done first, untold: what is measured is a client that has
-// run for a moment. cephfs-load.py does the same on Ceph.
+// A file system client that runs one operation at a time in its own process: SEPIOLA_DIR=DIR cephfs-load.ts files|large NEW-DIRECTORY
+// It prints `begin` before each step and {row, ops, seconds} after it. A quarter of each step runs first as an unreported warm-up.
+// cephfs-load.py does the same on Ceph.
 import { FileSystem } from '../../src/cephfs/mod.ts'
 import { Rados } from '../../src/librados/mod.ts'
 

@@ -1,4 +1,4 @@
-// One client's work on a file system, ours and Ceph's: a program for each does the same steps and says when each begins and ends.
+// Measures one client on Sepiola's file system and on Ceph's. A program for each runs the same steps and reports when each begins and ends.
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'

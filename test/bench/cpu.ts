@@ -1,4 +1,4 @@
-// CPU as the operating system counts it: of a side's daemons, of the client that the load ran in, and of strangers on the machine. Needs /proc.
+// CPU time as the operating system reports it, for a side's daemons, the load client and the machine's other processes. Requires /proc.
 import { existsSync, readdirSync, readFileSync } from 'node:fs'
 
 /** USER_HZ, which Linux fixes for programs. */
@@ -27,7 +27,7 @@ export function cpuOf(pid: number | 'self'): { self: number; children: number } 
   const stat = statOf(pid)
   return { self: seconds(stat?.[11], stat?.[12]), children: seconds(stat?.[13], stat?.[14]) }
 }
-/** Seconds, of every process that was ever there; what the kernel does on its own threads belongs to nobody. */
+/** The CPU seconds of every process seen so far. Kernel threads are not attributed to any process. */
 function everybodySeconds(): number {
   if (!existsSync('/proc/self/stat')) return 0
   let sum = 0

@@ -1,4 +1,4 @@
-// The erasure code alone, on one thread: encoding, and reading with as many chunks lost as may be.
+// Measures the erasure code on one thread: encoding, and decoding with the maximum number of lost chunks.
 import { ErasureCode } from '../../src/osd/ec/codec/reed-solomon.ts'
 import type { Figure, Work } from './work.ts'
 

@@ -1,4 +1,4 @@
-// V8's inspector in a process that was not started with it.
+// Attaches V8's inspector to a process that was started without it.
 import { sleep } from './cpu.ts'
 
 const PORT = 9229

@@ -1,5 +1,5 @@
-// `npm run bench:large [-- GiB]`: an object of 5 GiB up in one PUT and down again, hashed on the way; prints speeds and how much memory
-// the gateway and the OSDs ever held. Exits 1 when the bytes differ.
+// `npm run bench:large [-- GiB]` uploads a 5 GiB object in one PUT, downloads it and compares the hashes. It prints the throughput and the
+// peak memory of the gateway and the OSDs, and exits with status 1 if the data differs.
 import { createHash } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import { request } from 'node:http'

@@ -1,4 +1,4 @@
-// `npm run bench`: the table that Sepiola is held to, measured beside Ceph or SeaweedFS where one is named; `--help` tells how.
+// `npm run bench` measures Sepiola's performance table, and compares it with Ceph or SeaweedFS if one is given. See `--help`.
 import { writeFileSync } from 'node:fs'
 import { attachCeph, type CephOptions } from './ceph-side.ts'
 import { cephfsWorks } from './cephfs.ts'

@@ -8,7 +8,10 @@ import type { Work } from './work.ts'
 const LOAD_SECONDS = 60
 const SETTLE_MS = 3000
 
-/** Resident memory has Node's program in each process. This has the memory of each, and the files of the one that has mapped most. */
+/**
+ * Resident memory counts Node's binary once per process. This counts each process's own memory, plus the mapped files of the process with
+ * the most.
+ */
 function sharedOnceMiB(pids: readonly number[]): number {
   const kibOf = (field: string): number[] =>
     pids.map((pid) => Number(new RegExp(`${field}:\\s+(\\d+)`).exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0))

@@ -1,4 +1,5 @@
-// The messenger over loopback TCP: one process asks with data, the others acknowledge, as OSDs do for a client that has 16 in flight.
+// Measures the messenger over loopback TCP. One process sends data and the others acknowledge it, like OSDs with a client that has 16
+// requests in flight.
 //   node test/bench/messenger.ts [--lossless] [--sizes 4096,65536,4194304] [--seconds 2] [--servers 1] [--in-flight 16]
 import { fork } from 'node:child_process'
 import { entity, Options, silentLogger } from '../../src/base/mod.ts'

@@ -1,5 +1,6 @@
-// Profiles an operation's time: the main threads of one OSD and of the client under `rados bench`, sorted into the stages that an operation passes. `npm
-// run bench:profile` has it run the sources, whose file names tell the stage. Waiting in a system call, such as a sync, counts as time of its caller.
+// Profiles the main threads of one OSD and of the client under `rados bench`, and attributes the time to the stages of an operation. `npm
+// run bench:profile` runs the sources, whose file names identify the stage. Time in a system call, such as a sync, is attributed to its
+// caller.
 import { mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -1,4 +1,4 @@
-// `rados bench`, Ceph's and ours: they take the same flags and print the same summary.
+// Runs Ceph's and Sepiola's `rados bench`, which accept the same flags and print the same summary.
 import { metered } from './cpu.ts'
 import { byCephPrograms, type Side, tool } from './side.ts'
 import { type Figure, figure, type Work } from './work.ts'

@@ -1,4 +1,4 @@
-// `rbd bench`, Ceph's and ours: they take the same flags and print the same summary. It knows amounts, no time.
+// Runs Ceph's and Sepiola's `rbd bench`, which accept the same flags and print the same summary. It is limited by bytes, not by time.
 import { MIB } from '../support/nbd-serve.ts'
 import { metered } from './cpu.ts'
 import { type Side, tool } from './side.ts'

@@ -1,4 +1,4 @@
-// Makes the table that people read of the figures of all rounds.
+// Formats the figures of all rounds as a table.
 import type { Row } from './rows.ts'
 import type { Figure } from './work.ts'
 

@@ -14,7 +14,10 @@ export interface RoundOptions extends WorkOptions {
   note(text: string): void
 }
 
-/** One side is awake at a time. The side that worked last goes on, for each change of sides costs seconds; so neither is always first. */
+/**
+ * Only one side runs at a time. The side that ran last runs first in the next round, because each switch costs seconds. So neither is
+ * always first.
+ */
 export class Rounds<S extends Server> {
   readonly figures: Figures = new Map()
   readonly #sides: readonly S[]
@@ -34,7 +37,7 @@ export class Rounds<S extends Server> {
     }
   }
 
-  /** What fails is told, and the rest goes on. */
+  /** A failure is reported, and the remaining work continues. */
   async measure(works: readonly Work<S>[], sides = this.#sides): Promise<void> {
     const { rounds, note } = this.#options
     for (const work of works.toSorted((a, b) => Number(a.isHeavy ?? false) - Number(b.isHeavy ?? false)))

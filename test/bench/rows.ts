@@ -1,4 +1,4 @@
-// The rows of the benchmark's table: what is measured, and what it must reach beside a peer.
+// The rows of the benchmark's table: each measurement and its target relative to a peer.
 
 export interface Row {
   readonly name: string

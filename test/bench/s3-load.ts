@@ -1,5 +1,5 @@
-// The load of s3-load.c, with the same arguments and answer, for machines without a C compiler. It costs several times the CPU for each request, which
-// hides the server's speed on few cores.
+// The load of s3-load.c, with the same arguments and output, for machines without a C compiler. It uses several times the CPU per request,
+// which hides the server's speed on few cores.
 import { randomBytes } from 'node:crypto'
 import { Agent, request } from 'node:http'
 import { sha256, signedHeaders } from './s3-sign.ts'

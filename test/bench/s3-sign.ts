@@ -1,4 +1,4 @@
-// SigV4 for one request, no more than benchmarks and the power cuts need.
+// A minimal SigV4 signer for the benchmarks and the power cut tests.
 import { createHash, createHmac } from 'node:crypto'
 import type { S3Keys } from '../support/program.ts'
 

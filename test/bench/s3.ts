@@ -1,4 +1,4 @@
-// PUT and GET on the S3 gateways, with one client for both sides: s3-load.c where there is a compiler, else s3-load.ts.
+// Measures PUT and GET on the S3 gateways with the same client for both sides: s3-load.c if there is a compiler, otherwise s3-load.ts.
 import { randomUUID } from 'node:crypto'
 import { mkdtempSync, rmSync } from 'node:fs'
 import { request } from 'node:http'

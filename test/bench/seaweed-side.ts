@@ -1,4 +1,5 @@
-// A SeaweedFS that is started here: master, volume server, filer and S3 gateway in one process, one copy, on loopback, without telemetry.
+// The SeaweedFS side of a comparison: master, volume server, filer and S3 gateway in one process, with one replica, on loopback, without
+// telemetry.
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { closeSync, mkdtempSync, openSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
@@ -31,7 +32,7 @@ function serverArguments(dir: string, ports: Ports): string[] {
     '-master.telemetry=false',
     '-master.peers=none',
     '-master.defaultReplication=000',
-    // A bucket takes seven volumes at once, and so do the filer's own logs.
+    // A bucket allocates seven volumes together, and so do the filer's own logs.
     '-volume.max=64',
     '-filer',
     '-s3',
@@ -68,7 +69,7 @@ async function whatIsSynced(pid: number, s3: S3Keys): Promise<string> {
     : 'for a PUT it syncs nothing all the same, and acknowledges what it has in memory'
 }
 
-/** `weed`: the program. Whoever starts it calls `end`, also when `ready` fails. */
+/** `weed` is the program. The caller must call `end`, even if `ready` fails. */
 export async function startSeaweed(weed: string): Promise<Seaweed> {
   const version = await run(weed, ['version'])
   if (version.code !== 0) throw new Error(`${weed} does not run: name SeaweedFS's program with --peer-program`)

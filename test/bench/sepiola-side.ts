@@ -1,10 +1,10 @@
-// Clusters of ours: the one that is measured beside a peer, and others for work that needs one to itself.
+// The Sepiola side of a comparison, and additional clusters for measurements that need their own.
 import { paths } from '../../src/datadir/layout.ts'
 import { absent, Rados } from '../../src/librados/mod.ts'
 import { program, UpCluster } from '../support/program.ts'
 import { type Side, waitUntilWhole } from './side.ts'
 
-/** OSDs that go on report their PGs as laggy, and take that back only with their next statistics: reads tell sooner that they serve. */
+/** Resumed OSDs report their PGs as laggy until their next statistics. Reads show sooner that they are serving. */
 const WHOLE_OR_LAGGY = /^active\+clean(\+(laggy|scrubbing|deep))*$/
 const READS_PER_PG = 4
 
@@ -16,7 +16,7 @@ async function readEverywhere(dir: string): Promise<void> {
   }
 }
 
-/** Also those that are still starting: whoever is told to end ends them all. */
+/** Includes the clusters that are still starting, so that a signal stops all of them. */
 const clusters = new Map<Promise<UpCluster>, () => Promise<void>>()
 
 /** `sepiola up` with these arguments, until `stop`, or `stopClusters`. */

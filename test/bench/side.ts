@@ -1,5 +1,5 @@
-// The two sides of a comparison: a cluster of ours, started here, and a peer that whoever runs this names. One of them runs at a time: the
-// other's daemons are stopped by SIGSTOP where their pids are known, and a side is whole again before it is measured.
+// The two sides of a comparison: a Sepiola cluster that the benchmark starts, and a peer that the user names. Only one side runs at a time.
+// The other's daemons are paused with SIGSTOP if their pids are known, and a side is healthy again before it is measured.
 import { run, type S3Keys } from '../support/program.ts'
 import { sleep } from './cpu.ts'
 
@@ -20,7 +20,7 @@ export interface Server {
   end(): Promise<void>
 }
 
-/** A side that has Ceph's tools and all its doors. */
+/** A side that has Ceph's tools and all its interfaces. */
 export interface Side extends Server {
   readonly name: 'sepiola' | 'ceph'
   /** Where clients find it: our cluster's directory, Ceph's ceph.conf. */

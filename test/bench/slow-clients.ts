@@ -17,7 +17,7 @@ const QUERY =
   '<InputSerialization><CSV/></InputSerialization><OutputSerialization><CSV/></OutputSerialization></SelectObjectContentRequest>'
 
 const head = (line: string, length = 0): string => `${line} HTTP/1.1\r\nHost: 127.0.0.1\r\nContent-Length: ${length}\r\n\r\n`
-/** What a client sends first. One with `burst` sends that many bytes of its body at once, and the rest slowly. */
+/** The bytes that a client sends first. With `burst`, it sends that many bytes of its body immediately and the rest slowly. */
 const kinds: Record<string, (n: number) => { request: string; burst?: number }> = {
   get: () => ({ request: head('GET /films/plain') }),
   encrypted: () => ({ request: head('GET /films/encrypted') }),

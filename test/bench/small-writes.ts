@@ -1,4 +1,4 @@
-// The load that clients put on a cluster while something happens to it.
+// A background load of small writes, for measurements during a fault.
 import type { Rados } from '../../src/librados/mod.ts'
 
 /** Of one acknowledged write, by `performance.now()`. */

@@ -1,4 +1,4 @@
-// Measures the longest write of a client while something happens to a daemon under it.
+// Measures the highest write latency of a client while a daemon fails.
 import { Rados } from '../../src/librados/mod.ts'
 import type { UpCluster } from '../support/program.ts'
 import { sleep } from './cpu.ts'
@@ -28,7 +28,7 @@ async function longestWrite(cluster: UpCluster, happens: () => Promise<unknown>)
 const cluster = async (on: UpCluster, ...args: string[]): Promise<void> => void (await on.ok('cluster', ...args))
 const pidOf = async (on: UpCluster, daemon: string): Promise<number> => (await on.daemons()).find(({ id }) => id === daemon)?.pid as number
 
-/** What happens; @returns how it is mended. */
+/** Injects the fault. @returns the function that repairs it. */
 const events: Readonly<Record<string, (on: UpCluster, leader: string) => Promise<() => Promise<unknown>>>> = {
   'stall-kill': async (on) => {
     await cluster(on, 'kill', 'osd.1')

@@ -1,5 +1,5 @@
-// Loads that do not count. Code that has yet to be compiled, and empty caches, are what a server has for its first thousands of operations, and not
-// what its users have.
+// Warm-up loads, which are not measured. Uncompiled code and cold caches affect only a server's first few thousand operations, so they are
+// not representative.
 import { cleanUp, radosBench } from './rados.ts'
 import { s3Works } from './s3.ts'
 import type { Server, Side } from './side.ts'

@@ -19,7 +19,7 @@ export interface Work<S extends Server = Side> {
   readonly isHeavy?: boolean
   /** For what takes minutes. */
   readonly roundsMax?: number
-  /** Figures by row, of those that are `wanted`; others may come too. None where it cannot be measured on that side. */
+  /** The figures of the `wanted` rows, and possibly of others. There are none if the work cannot be measured on that side. */
   readonly run: (side: S, options: WorkOptions) => Promise<Record<string, Figure>>
 }
 export interface WorkOptions {

@@ -1,4 +1,4 @@
-// Runs tests of a program that is made with googletest. A test that crashes or hangs fails alone: the program starts anew for those behind it.
+// Runs the tests of a googletest program. A test that crashes or hangs fails alone: the program is restarted for the remaining tests.
 import { spawn } from 'node:child_process'
 import { createInterface } from 'node:readline'
 import { run } from '../support/program.ts'
@@ -21,7 +21,7 @@ export interface TestResult {
 const LINES_KEPT = 30
 const ENDS = { OK: 'passed', SKIPPED: 'skipped', FAILED: 'failed' } as const
 
-/** As SUITE.TEST, without those that the program has turned off. */
+/** As SUITE.TEST, without the tests that the program has disabled. */
 export async function listTests({ path, env, cwd }: Launch): Promise<string[]> {
   const { code, stdout, stderr } = await run(path, ['--gtest_list_tests'], { env, cwd })
   if (code !== 0) throw new Error(`${path} does not list its tests: ${stderr}`)

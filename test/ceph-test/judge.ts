@@ -1,4 +1,4 @@
-// Runs one of Ceph's test programs on a cluster, and holds the results against its table.
+// Runs one of Ceph's test programs on a cluster, and compares the results with its table.
 import { matchesGlob } from 'node:path'
 import { CephPrograms, unpacked } from '../support/ceph-programs.ts'
 import { listTests, runTests, type TestResult } from './gtest.ts'

@@ -1,4 +1,5 @@
-// ceph_test_rados beside `sepiola thrash`: random operations on a replicated and an erasure-coded pool, every answer held against its model.
+// Runs ceph_test_rados during `sepiola thrash`: random operations on a replicated and an erasure-coded pool, each checked against its
+// model.
 import { setTimeout as pause } from 'node:timers/promises'
 import { CephPrograms, unpacked } from '../support/ceph-programs.ts'
 import { sepiola, sepiolaOk } from '../support/program.ts'

@@ -1,4 +1,4 @@
-// `aws s3api` takes the tour through every operation, against a running cluster.
+// Runs the tour of every S3 operation with `aws s3api` against a running cluster.
 import { spawn } from 'node:child_process'
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'

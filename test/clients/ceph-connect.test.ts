@@ -1,4 +1,4 @@
-// The ways in for Ceph's own programs: files, keys, modes, addresses, and clusters of the first format.
+// Connecting with Ceph's own programs: configuration files, keys, connection modes, addresses, and clusters of the first format.
 import { appendFileSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { type AddressInfo, connect, createServer } from 'node:net'
 import { networkInterfaces, tmpdir } from 'node:os'

@@ -76,7 +76,7 @@ describe.skipIf(await lacks('ceph', 'rados', 'osdmaptool', 'monmaptool', 'crusht
     }
   })
 
-  test('go on while an OSD and the leader are killed and return', async () => {
+  test('keep working while an OSD and the leader are killed and restarted', async () => {
     const watcher = spawn('ceph', ['-w'], { env: { ...process.env, ...programs.env, PYTHONUNBUFFERED: '1' } })
     onTestFinished(() => void watcher.kill('SIGKILL'))
     let watched = ''
@@ -104,7 +104,7 @@ describe.skipIf(await lacks('ceph', 'rados', 'osdmaptool', 'monmaptool', 'crusht
     await expect.poll(() => watched, PATIENCE).toMatch(/is new leader.*osd\.1 .*boot.*client\.admin \[INF\] all are back/s)
   })
 
-  test.runIf(isLong)('remove monitors, and follow to one that they were not started with (npm run test:long)', async () => {
+  test.runIf(isLong)('remove monitors, and follow to a monitor that they were not started with (npm run test:long)', async () => {
     const watcher = spawn('ceph', ['-w'], { env: { ...process.env, ...programs.env, PYTHONUNBUFFERED: '1' } })
     onTestFinished(() => void watcher.kill('SIGKILL'))
     let watched = ''

@@ -1,4 +1,4 @@
-// Ceph's own test programs, as far as the suite has the time: `npm run ceph-test` runs them whole.
+// The subset of Ceph's own test programs that fits into the test suite. `npm run ceph-test` runs all of them.
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { CLUSTER_ARGS, judge } from '../ceph-test/judge.ts'
 import { MODEL_CLUSTER_ARGS, modelBesideThrash } from '../ceph-test/model.ts'

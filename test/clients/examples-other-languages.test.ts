@@ -4,7 +4,7 @@ import { join } from 'node:path'
 import { expect, type TestContext, test } from 'vitest'
 import { root, run, sepiola } from '../support/program.ts'
 
-/** The one that .ci/install-clients has put into this folder, or else the system's. */
+/** The program that .ci/install-clients has put into this folder, or else the system's. */
 function installed(folder: string, program: string): string {
   const path = join(root, '.tmp', 'clients', folder, 'bin', program)
   return existsSync(path) ? path : program

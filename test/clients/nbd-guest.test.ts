@@ -1,6 +1,6 @@
-// A Linux guest works on ext4 in an image over NBD, and in another through qemu's own driver for Ceph. In the middle of its writing an OSD and
-// the leading monitor are killed, then the guest, the NBD server and another OSD at once. What the guest had synced is there at the next
-// boot, and the file systems are sound. Only in the long run: the guest's processor is emulated.
+// A Linux guest uses ext4 on one image over NBD, and on another through qemu's rbd driver. While it writes, an OSD and the leading monitor
+// are killed, and then the guest, the NBD server and another OSD together. Synced data must be present at the next boot, and the file
+// systems must be consistent. Only in the long run, because the guest's processor is emulated.
 
 import { execFileSync } from 'node:child_process'
 import { mkdtempSync, rmSync } from 'node:fs'
@@ -87,7 +87,7 @@ describe.skipIf(!isLong || missing !== undefined)('a Linux guest (npm run test:l
     expect(synced.length).toBeGreaterThanOrEqual(10)
 
     server = await serve()
-    // As the next boot would find it: the journal is replayed, and nothing else is to be mended.
+    // As at the next boot, the journal is replayed. No other repair may be needed.
     const crashed = copyOut('crashed.img')
     const replay = await run('e2fsck', ['-f', '-p', crashed])
     expect(replay.code, replay.stdout).toBeLessThanOrEqual(1)

@@ -14,7 +14,7 @@ let cluster: UpCluster
 let server: ServeProcess
 let dir: string
 
-/** Programs that a test needs; one that is not installed has its tests skipped, and says so. */
+/** The programs that a test needs. If one is not installed, its tests are skipped with a notice. */
 async function lacks(...programs: string[]): Promise<boolean> {
   for (const name of programs) {
     if (await hasProgram(name)) continue

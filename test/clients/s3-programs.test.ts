@@ -56,7 +56,7 @@ function skip(context: TestContext, missing: string): never {
   return context.skip(`it needs ${missing}`)
 }
 
-/** The one that .ci/install-clients has put into this folder, or else the system's. */
+/** The program that .ci/install-clients has put into this folder, or else the system's. */
 function installed(folder: string, program: string): string {
   const path = join(root, '.tmp', 'clients', folder, 'bin', program)
   return existsSync(path) ? path : program

@@ -1,4 +1,4 @@
-// mountVfs on a Node that has node:vfs, and on one that has not.
+// mountVfs on versions of Node with and without node:vfs.
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'

@@ -1,4 +1,4 @@
-// The GitHub Action: its very script, run as a runner does, and its metadata under actionlint.
+// The GitHub Action: its script, run as a runner would, and its metadata under actionlint.
 import { copyFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { delimiter, join } from 'node:path'

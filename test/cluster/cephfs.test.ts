@@ -1,5 +1,6 @@
-// Two clients hammer one directory tree on real processes while metadata servers and OSDs are killed and return: every completed operation ends as
-// the model says and is seen by both and by a third, and a scrub finds nothing; once everything is removed and purged, no data object is left.
+// Two clients run random operations on one tree, on real processes, while metadata servers and OSDs are killed and restarted. Every
+// operation must match the model and be visible to both clients and a third. A scrub must find no error, and no data object may remain
+// after everything is removed and purged.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { SimRandom } from '../../src/env/sim/mod.ts'

@@ -1,4 +1,4 @@
-// The clock of a cluster inside this process: what follows it, moved by hand and by Vitest's fake timers.
+// The clock of an in-process cluster and everything that depends on it, advanced manually and by Vitest's fake timers.
 import { get } from 'node:http'
 import { text } from 'node:stream/consumers'
 import { GetObjectCommand, S3 } from '@aws-sdk/client-s3'

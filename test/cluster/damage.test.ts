@@ -1,4 +1,4 @@
-// Bytes of a file system's metadata damaged by hand: the rank is given up, named damaged, and writes nothing; with the bytes put back it serves again.
+// Corrupted file system metadata: the rank is marked damaged and writes nothing. It serves again once the bytes are restored.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { IoCtx, Rados } from '../../src/librados/mod.ts'

@@ -1,4 +1,4 @@
-// A bit turns over in what a monitor had made durable: it says so at its start, and joins the others again once the loss is accepted.
+// A bit flip in a monitor's store: the monitor reports it at startup, and rejoins the others once the loss is accepted.
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
@@ -35,7 +35,7 @@ test('a monitor whose log is damaged is refused, repaired and one of the quorum 
     if (quorum_names.length === 3) break
     if (Date.now() > deadline) throw new Error(`quorum of ${quorum_names.join()}`)
   }
-  // With mon.a gone, what was set stands on the one that was repaired.
+  // With mon.a down, the value depends on the repaired monitor.
   await cluster.ok('cluster', 'kill', 'mon.a')
   expect(await cluster.ok('config-key', 'get', 'meanwhile')).toContain('set')
   expect(await cluster.ok('config-key', 'get', 'k7')).toContain('value 7')

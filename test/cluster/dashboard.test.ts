@@ -1,4 +1,4 @@
-// The dashboard's process: it comes and goes with its cluster, and keeps no cluster from starting.
+// The dashboard's process starts and stops with its cluster, and never prevents a cluster from starting.
 import { statSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { join } from 'node:path'
@@ -27,7 +27,7 @@ test('it is started for a cluster that has none, and starts again the daemons th
   }
 })
 
-test('a new password holds at once; down ends it; up prints another address where its port has been taken', async () => {
+test('a new password applies immediately; down stops it; up prints another address if its port is taken', async () => {
   const before = await dashboard()
   expect(await dashboard('--dashboard-password', 'a new one')).toEqual({ url: before.url, password: 'a new one' })
   await expect(apiCaller(before)).rejects.toThrow('wrong password')
@@ -52,7 +52,7 @@ test('faults that were left in force are named by down, and by the up that they 
   expect(await cluster.run('up', '--detach')).toMatchObject({ code: 0, stderr: '' })
 })
 
-test('it ends by itself when all daemons have died and nobody looks', async () => {
+test('it exits automatically when all daemons have died and no browser is connected', async () => {
   await cluster.ok('cluster', 'kill', 'mon.a')
   expect((await cluster.run('status')).stderr).toMatch(/no monitor is running.*cluster start/)
   await cluster.ok('cluster', 'kill', 'osd.0')

@@ -1,5 +1,5 @@
-// An erasure-coded pool on real processes: made from the command line, written and overwritten in part, read with an OSD gone, whole again once it
-// is back; then bytes of one shard are damaged on its disk, a deep scrub names it, and a repair makes it anew.
+// An erasure-coded pool on real processes: creation from the command line, partial overwrites, reads with an OSD down, and recovery. A
+// shard is then corrupted on disk, reported by a deep scrub, and rebuilt by a repair.
 import { closeSync, openSync, readSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'

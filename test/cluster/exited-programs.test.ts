@@ -1,5 +1,5 @@
-// Programs that end without taking leave, each in its own way, while they hold files, locks, an image and a watch. The next one goes on at once: no timeout here is as
-// long as those of clients that may come back (30 and 60 s).
+// Programs that exit in various ways without closing their files, locks, image and watch. The next program must proceed immediately: every
+// timeout here is shorter than those for clients that may reconnect (30 and 60 s).
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'
@@ -69,14 +69,14 @@ test.each([
   ['by itself', 'process.exit(0)'],
   ['by an error', 'throw new Error("not caught")'],
   ['by a signal', 'process.kill(process.pid, "SIGKILL")'],
-])('a program that ends %s holds nobody up', async (_how, end) => {
+])('a program that ends %s blocks no other program', async (_how, end) => {
   const child = await holder(end)
   child.stdin?.write('.')
   await once(child, 'exit')
   await takeAll()
 })
 
-test('one that stands still keeps what it holds, and who waits is told of it', async () => {
+test('a paused program keeps what it holds, and a waiting program is notified', async () => {
   const child = await holder('')
   const exit = once(child, 'exit')
   try {

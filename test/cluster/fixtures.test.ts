@@ -1,4 +1,4 @@
-// The fixtures, as users have them: the example projects pass, and programs end that forget their cluster.
+// The test fixtures as users run them: the example projects pass, and programs that do not stop their cluster still exit.
 import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -83,7 +83,7 @@ test('a cluster on a port that others know keeps its program alive, as a server 
   expect((await node('.', ['server.mjs'])).stdout).toBe('was alive\n')
 })
 
-test('a command of any language resets and breaks its cluster by HTTP, and nobody without the address does', async () => {
+test('a command in any language resets its cluster and injects faults over HTTP, which requires the address', async () => {
   const script = `
     const post = async (url, body) => { const answer = await fetch(url, { method: 'POST', body }); console.log(answer.status, (await answer.text()).slice(0, 60).trim()) }
     const control = process.env.SEPIOLA_CONTROL

@@ -204,7 +204,7 @@ describe.for<DiskKind>(['tmpfs', 'ext4'])('another program fills %s', (kind) => 
   )
 })
 
-test.runIf(isLong)(`another program takes a large file system at once${LONG_ONLY}`, async ({ skip }) => {
+test.runIf(isLong)(`another program suddenly fills a large file system${LONG_ONLY}`, async ({ skip }) => {
   skip(whyNot.tmpfs !== undefined, whyNot.tmpfs)
   await using disk = await SmallDisk.mount('tmpfs', 4096)
   const cluster = new DiskCluster(disk)

@@ -1,5 +1,5 @@
-// Pools that are full while they are written to: writers hear it, reading and removing go on, nothing that was acknowledged is lost; with room made
-// everything goes on.
+// Pools that fill up during writes. Writers get an error, reads and deletions continue, no acknowledged write is lost, and writes resume
+// once space is freed.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Cluster } from '../../cluster/mod.ts'
@@ -68,7 +68,7 @@ test('images: writers of the library and over NBD hear it, and the bytes are tho
   const nbd = await NbdClient.connect({ port: (server.addresses[0] as { port: number }).port })
   await nbd.go('rbd/served')
   const image = await Image.open(io, 'disk')
-  // Blocks of the one and of the other, each the number that was last acknowledged; and those of which nobody knows.
+  // For each writer's blocks, the last acknowledged number, and the blocks whose content is unknown.
   const blocks = new Map<number, number>()
   const unknown = new Set<number>()
   const served = new Map<number, number>()
@@ -102,7 +102,7 @@ test('images: writers of the library and over NBD hear it, and the bytes are tho
   }
   await verify()
   expect((await nbd.ask(3, 0, 0)).error).toBe(0)
-  // One that lost its lock to a full pool would be stuck with it.
+  // A writer that lost its lock to a full pool would be stuck with it.
   await image.close()
   const again = await Image.open(io, 'disk')
   expect(await tryFull(() => again.write(0, pattern(1)))).toBe(true)
@@ -121,7 +121,7 @@ test('images: writers of the library and over NBD hear it, and the bytes are tho
   nbd.destroy()
   await server.stop()
 
-  // Room is made by removing, however full it is.
+  // Deleting frees space, however full the pool is.
   await quota('rbd', MIB)
   const full = await Image.open(io, 'disk')
   await until('a full pool', () => tryFull(() => full.write(0, pattern(2))))

@@ -1,4 +1,4 @@
-// Faults injected into the disks and network of real daemons: what the cluster makes of them, and that it is whole once they are cleared.
+// Faults injected into the disks and network of real daemons: the cluster's reaction, and its recovery once they are cleared.
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { IoCtx, Rados, RadosError } from '../../src/librados/mod.ts'
 import { Cluster } from '../support/shipped.ts'
@@ -39,7 +39,7 @@ test('full disks refuse writes, keep what there is, and take writes again', asyn
   expect(await io.read('before')).toHaveLength(payload.length)
   for (const osd of osds) await cluster.inject(osd, {})
   await until('there is room', async () => !(await hasCheck('POOL_FULL')))
-  // Each OSD hears a moment later than the monitors of the room that others have, and of the new map.
+  // Each OSD learns of the others' free space, and of the new map, a moment later than the monitors.
   await until('all PGs take writes', () =>
     writeAll().then(
       () => true,
@@ -54,7 +54,7 @@ test('full disks refuse writes, keep what there is, and take writes again', asyn
 
 test('an OSD whose disk fails ends, and comes back once the disk works', async () => {
   await cluster.inject('osd.1', { diskError: true })
-  // It finds out with its next write; one that it cannot even begin is refused.
+  // It finds out with its next write. A write that it cannot even begin is refused.
   for (const name of objects) {
     await io.writeFull(name, payload).catch((error: Error) => expect(error).toMatchObject({ code: 'EIO' }))
   }

@@ -1,4 +1,4 @@
-// `sepiola join` and `leave` on loopback, beside a first machine that is inside this process: what goes wrong, second runs, and ends.
+// `sepiola join` and `leave` on loopback, with an in-process first machine: failures, repeated runs and shutdowns.
 import { once } from 'node:events'
 import { existsSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
@@ -103,7 +103,7 @@ test('a machine whose daemon cannot start is taken back', async () => {
   expect([readdirSync(at('broken')), await machines(), await ask('osd ls')]).toEqual([[], ALONE, [0]])
 })
 
-test('one that joins in the foreground stops at Ctrl-C, starts again without its token, grows, and leaves with nothing lost', async () => {
+test('a machine that joins in the foreground stops at Ctrl-C, restarts without its token, grows, and leaves without data loss', async () => {
   await rados.createPool('data', { pgNum: 8 })
   const io = await rados.openPool('data')
   const names = Array.from({ length: 20 }, (_, i) => `object${i}`)
@@ -118,7 +118,7 @@ test('one that joins in the foreground stops at Ctrl-C, starts again without its
   })
   expect(await exited(child), said).toBe(0)
   expect(await sepiolaOk(['cluster', 'ls', ...dir])).toMatch(/osd\.1 +- +stopped/)
-  // Nobody had asked for a single copy.
+  // No user had asked for a single replica.
   expect(await ask('osd pool get', { pool: 'data', var: 'size' })).toMatchObject({ size: 2 })
 
   await sepiolaOk([...words, '--token-file', at('gone'), '--detach'])

@@ -57,7 +57,7 @@ test('a key for one directory has it as its root, and is told so', async () => {
   expect(await cluster.ok('fs', 'ls', '/part')).toBe('a/\n')
 })
 
-test('the administrator gets a new key, and goes on', async () => {
+test('the administrator gets a new key, and keeps working', async () => {
   const before = readFileSync(join(cluster.dir, 'keyring'), 'utf8')
   await cluster.ok('cluster', 'rotate-key', 'client.admin')
   const key = await keyOf('client.admin')

@@ -1,5 +1,6 @@
-// One object with very many omap keys, on real processes and disks: while it is filled, copied, kept by a snapshot, put back, cut and removed, operations
-// on other objects go on. Only in the long run: fewer keys would hold nobody up, and test/unit/osd/ops/large-omap.test.ts has those.
+// An object with very many omap keys, on real processes and disks. Operations on other objects must continue while it is filled, copied,
+// snapshotted, rolled back, trimmed and removed. Only in the long run: fewer keys would block nothing, and
+// test/unit/osd/ops/large-omap.test.ts covers those.
 import { expect, test } from 'vitest'
 import { isLong } from '../support/length.ts'
 import { Cluster } from '../support/shipped.ts'

@@ -1,5 +1,5 @@
-// The lives of programs and the clusters that they started: programs that crash, terminals that close, directories that move, two that start at one
-// moment. One small cluster, started again and again.
+// The lifecycle of programs and the clusters that they start: crashes, closed terminals, moved directories and concurrent starts. The tests
+// restart one small cluster repeatedly.
 import { existsSync, mkdtempSync, renameSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'

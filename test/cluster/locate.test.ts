@@ -1,4 +1,4 @@
-// `sepiola locate`: what it claims of each door is true of the objects themselves.
+// `sepiola locate`: for each interface, its output matches the actual objects.
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { PutObjectCommand, S3Client } from '@aws-sdk/client-s3'

@@ -1,5 +1,5 @@
-// An OSD's store loses what PGs and the OSD keep of themselves, or its ordered store what came behind a damaged batch. The OSD starts all the same, and its PGs
-// are brought in line with those of the others. On real files, as the daemons have made them.
+// An OSD's store loses the metadata of PGs or of the OSD, or its ordered store loses everything after a damaged batch. The OSD still
+// starts, and its PGs recover from the other OSDs. The tests use real files that the daemons have written.
 import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'

@@ -66,7 +66,7 @@ describe.skipIf(whyNot)('three machines', () => {
     expect([at('d'), at('e')].filter(existsSync)).toEqual([])
   })
 
-  test('clients go on while the first machine is lost, and it comes back', async () => {
+  test('clients keep working while the first machine is lost, and it comes back', async () => {
     await a.powerOff()
     await clients('write 4')
     expect((await clients('check')).lost).toEqual([])
@@ -90,7 +90,7 @@ describe.skipIf(whyNot)('three machines', () => {
     expect(after.acknowledged).toBeGreaterThan(before.acknowledged)
   })
 
-  test.skipIf(!isLong)('one that is dead is removed with its monitor, and told so when it comes back (npm run test:long)', async () => {
+  test.skipIf(!isLong)('a dead machine is removed with its monitor, and learns that when it comes back (npm run test:long)', async () => {
     await c.powerOff()
     await vi.waitFor(async () => expect(await asClient('osd', 'stat')).toMatchObject({ num_up_osds: 2 }), {
       timeout: 60_000,

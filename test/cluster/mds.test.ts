@@ -1,4 +1,4 @@
-// MDSs in a cluster: made with it, killed and replaced under a mounted file system, added to a cluster from before there were any.
+// MDSs in a cluster: created with it, killed and replaced under a mounted file system, and added to a cluster that had none.
 import { readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
@@ -56,7 +56,7 @@ describe.each(['inline', 'processes'] as const)('%s', (mode) => {
     const second = await holder()
     expect((await rados.monCommand({ prefix: 'mds fail', role_or_gid: second })).rc).toBe(0)
     await replaced(second)
-    // It begins anew in the same process.
+    // It restarts within the same process.
     await standby()
 
     const third = await holder()

@@ -155,7 +155,7 @@ test('every function names an option whose value has the wrong type', async () =
   expect(wrong).toEqual([])
 })
 
-test("calls that imitate node:fs accept Node's other options, and those that libraries pass along", async () => {
+test("calls that imitate node:fs accept Node's other options, and the options that libraries pass along", async () => {
   const { FileSystem: fs } = receivers
   await fs.writeFile('/text', 'hello', { mode: 0o600, flag: 'w', flush: true })
   expect(await fs.readFile('/text', { encoding: 'utf8', autocrlf: 'true' })).toBe('hello')

@@ -114,7 +114,7 @@ test.each([
   ["rados.openPool('data').then((io) => io.read('nope'))", /^RadosError: data\/nope: \(2\) No such file or directory$/m],
   ["FileSystem.mount(rados).then((fs) => fs.readFile('/nope'))", /^Error: ENOENT: no such file or directory, open '\/nope'$/m],
 ])(
-  'an error that nobody catches is a few short lines, the caller among them: %s',
+  'an uncaught error prints a few short lines that include the caller: %s',
   async (call, said) => {
     writeFileSync(
       join(app, 'uncaught.mjs'),

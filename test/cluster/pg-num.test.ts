@@ -1,4 +1,4 @@
-// pg_num of a pool goes up and down on real processes while a client writes: nothing is lost, and everybody says what there is.
+// pg_num of a pool is raised and lowered on real processes while a client writes. No data is lost, and all reports agree.
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { IoCtx, Rados } from '../../src/librados/mod.ts'
 import { Cluster } from '../support/shipped.ts'
@@ -81,7 +81,7 @@ test('8 to 32 to 8 under a client that writes', { timeout: 120_000 }, async () =
   const listed: string[] = []
   for await (const { oid } of io.list()) listed.push(oid)
   expect(listed.sort()).toEqual(NAMES.flatMap((name) => [name, `log-${name}`]).sort())
-  // A cursor from before goes on where it stood.
+  // An earlier cursor continues at its position.
   const rest: string[] = []
   for await (const { oid } of io.list({ cursor: first.cursor })) rest.push(oid)
   expect(new Set(rest).size).toBe(rest.length)

@@ -22,7 +22,7 @@ async function expectNoLoss(
     expect(cuts).toHaveLength(aimed + 1)
     const lost = cuts.filter(({ result }) => result.problems.length > 0)
     expect(lost.map(({ seconds, why, result }) => ({ seconds, why, problems: result.problems }))).toEqual([])
-    // Something was promised through every door before the last cut.
+    // Every interface had acknowledged a write before the last cut.
     expect(Object.keys(cuts.at(-1)?.result.promised ?? {}).sort()).toEqual([...doors].sort())
   } finally {
     rmSync(folder, { recursive: true, force: true })

@@ -1,4 +1,4 @@
-// radosgw-admin's words on a real cluster, beside a gateway that is at work.
+// radosgw-admin's commands on a real cluster with a running gateway.
 import {
   CreateBucketCommand,
   CreateMultipartUploadCommand,

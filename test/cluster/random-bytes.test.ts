@@ -1,5 +1,5 @@
-// Random byte streams at every listening port, of daemons and of the block and file servers: an error for each stream at most, no process dies, and
-// what they serve is served.
+// Random bytes sent to every listening port of the daemons and of the block and file servers. Each stream causes at most one error, no
+// process dies, and service continues.
 
 import { type ChildProcess, spawn } from 'node:child_process'
 import { readFileSync } from 'node:fs'

@@ -1,4 +1,5 @@
-// Programs that wait for a cluster which is started anew. Nothing is left of their connections meanwhile, and Node would end them without a word.
+// Programs that wait for a cluster during its restart. They have no open connection meanwhile, so Node would exit silently unless the
+// client keeps it running.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'

@@ -1,4 +1,5 @@
-// The S3 endpoint of a cluster whose daemons are processes: as it was asked for, kept over restarts, changed by another start, failing on demand.
+// The S3 endpoint of a cluster of processes: configured as requested, kept across restarts, changed by a later start, and with injected
+// faults.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

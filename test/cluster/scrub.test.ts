@@ -1,5 +1,5 @@
-// Bytes of one copy change on its disk, behind its OSD's back: a read is answered from a good copy and mends the bad one; a deep scrub finds what nobody
-// reads, says which object and whose copy it is, and repair puts it right. All of it by the commands that an administrator has.
+// Corruption of one replica on disk. A read is served from a good replica and repairs the bad one. A deep scrub finds the damage that is
+// never read and reports the object and the OSD, and a repair fixes it. The tests use only administrators' commands.
 import { closeSync, openSync, readFileSync, readSync, writeFileSync, writeSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -67,7 +67,7 @@ interface Inconsistents {
 const found = async (pgid: string): Promise<Inconsistents['inconsistents']> =>
   (await cluster.json<Inconsistents>('rados', 'list-inconsistent-obj', pgid)).inconsistents
 
-test('a read mends what it meets; a scrub finds the rest, and repair mends it', { timeout: 90_000 }, async () => {
+test('a read repairs the damage that it encounters; a scrub finds the rest, and repair fixes it', { timeout: 90_000 }, async () => {
   const [from, to] = [join(cluster.dir, 'from'), join(cluster.dir, 'to')]
   writeFileSync(from, content)
   await cluster.ok('rados', '-p', 'data', 'put', 'file', from)

@@ -6,7 +6,7 @@ import { pathToFileURL } from 'node:url'
 import { expect, onTestFinished, test } from 'vitest'
 import { root, run } from '../support/program.ts'
 
-/** Three clients at once, each with an SDK that has yet to read its files. It ends without `stop`, with faults under way. */
+/** Three concurrent clients, each with an SDK that has yet to read its files. The program exits without `stop`, with faults in progress. */
 const PROGRAM = `
 import { createRequire } from 'node:module'
 import { Cluster } from '${pathToFileURL(join(root, 'dist', 'cluster.js'))}'

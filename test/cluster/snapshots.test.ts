@@ -1,5 +1,5 @@
-// Self-managed snapshots on real daemons with disks: they outlive kill -9 of every OSD in turn, and what they held is given back.
-// Only in the long run: the clients of simulated clusters take snapshots under faults, too.
+// Self-managed snapshots on real daemons with disks. They survive kill -9 of every OSD in turn, and their space is released after removal.
+// Only in the long run: the clients of simulated clusters also take snapshots under faults.
 import { execFile } from 'node:child_process'
 import { join } from 'node:path'
 import { promisify } from 'node:util'
@@ -66,7 +66,7 @@ test.runIf(isLong)('snapshots survive kills and are trimmed once removed (npm ru
     await expect(pool.listSnaps('o0')).rejects.toMatchObject({ code: 'ENOENT' })
     const counted = async (): Promise<number | undefined> => (await rados.stats()).pools.find(({ name }) => name === 'data')?.objects
     while ((await counted()) !== OBJECTS - 1) await new Promise((resolve) => setTimeout(resolve, 200))
-    // What was shared, trimmed and given back adds up, also after a death.
+    // The shared, trimmed and released space adds up, also after a crash.
     for (const osd of ['osd.0', 'osd.1']) {
       await cluster.kill(osd)
       expect(await sepiola('objectstore', 'fsck', join(cluster.dir, osd))).toMatch(/^fsck success$/m)

@@ -18,7 +18,7 @@ const bucketsOf = async (s3: S3) => (await s3.listBuckets({})).Buckets?.map(({ N
 const textOf = async (s3: S3, Bucket: string, Key: string) => (await s3.getObject({ Bucket, Key })).Body?.transformToString()
 const ask = async <T>(rados: Rados, args: Record<string, unknown>): Promise<T> =>
   JSON.parse(Buffer.from((await rados.monCommand({ ...args, format: 'json' })).out).toString()) as T
-/** Changes when OSDs are started anew. */
+/** Changes when OSDs are restarted. */
 const livesOf = (rados: Rados): string => JSON.stringify(rados.osdMap.osds.map(({ addr }) => addr))
 
 describe('inside this process', () => {
@@ -36,7 +36,7 @@ describe('inside this process', () => {
   beforeEach(() => cluster.reset())
   afterAll(() => cluster?.stop())
 
-  test('reset empties pools, buckets, files and users without a restart, and clients go on', async () => {
+  test('reset empties pools, buckets, files and users without a restart, and clients keep working', async () => {
     const [pools, lives] = [rados.listPools(), livesOf(rados)]
     await s3.putObject({ Bucket: 'photos', Key: 'cat', Body: 'miaow' })
     await s3.putBucketVersioning({ Bucket: 'photos', VersioningConfiguration: { Status: 'Enabled' } })
@@ -86,7 +86,7 @@ describe('inside this process', () => {
     expect([await bucketsOf(s3), await fs.readdir('/')]).toEqual([['photos'], []])
   })
 
-  test('a request that is still under way does not reach the cluster that was reset', async () => {
+  test('a request that is still in flight does not reach the cluster that was reset', async () => {
     await cluster.inject('rgw.a', { s3: [{ on: 'PutObject', delayMs: 1500 }] })
     const late = s3.putObject({ Bucket: 'photos', Key: 'late', Body: 'x' }).catch((error: Error) => error)
     await keysOf(s3, 'photos')

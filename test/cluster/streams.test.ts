@@ -1,5 +1,5 @@
-// Large objects come faster than OSDs take them into the page cache, with small ones between, while OSDs are killed: nothing acknowledged is lost, and
-// no buffer that is used again shows another object's bytes. Only in the long run: it writes gigabytes.
+// Large objects arrive faster than OSDs can write them to the page cache, mixed with small objects, while OSDs are killed. No acknowledged
+// write is lost, and no reused buffer exposes another object's bytes. Only in the long run, because it writes gigabytes.
 import { createHash, randomBytes } from 'node:crypto'
 import { expect, onTestFinished, test } from 'vitest'
 import { paths } from '../../src/datadir/layout.ts'

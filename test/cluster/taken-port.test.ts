@@ -1,4 +1,4 @@
-// A free port that somebody else takes between its choice and the daemon's start.
+// A free port that another process takes between its selection and the daemon's start.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,4 @@
-// `sepiola test`: the command has a cluster, its own streams and its own status, and nothing stays behind.
+// `sepiola test`: the command gets a cluster, keeps its own streams and exit status, and leaves nothing behind.
 import { once } from 'node:events'
 import { mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,6 +1,5 @@
-// `sepiola thrash` on a cluster that speaks TLS. One round through all kinds of fault takes about a minute, which the long run has; the short one
-// meets some, and others each time.
-// SEPIOLA_THRASH_SECONDS says otherwise; SEPIOLA_THRASH_SEED replays the choices of a run.
+// `sepiola thrash` on a cluster with TLS. The long run covers all kinds of faults, which takes about a minute. The short run covers a
+// random subset. SEPIOLA_THRASH_SECONDS overrides the duration, and SEPIOLA_THRASH_SEED replays the choices of a run.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
@@ -30,7 +29,7 @@ test(
     expect(verdict.faults.length).toBeGreaterThan(seconds / 12)
     expect(verdict.histories_checked).toBeGreaterThan(0)
     expect(verdict.s3_objects_checked).toBeGreaterThan(0)
-    // Nobody was served in plain text meanwhile.
+    // No client was served in plain text meanwhile.
     const { rgws, ...layout } = JSON.parse(readFileSync(join(cluster.dir, 'cluster.json'), 'utf8'))
     expect([layout.tls, rgws.length]).toEqual([true, 1])
     const key = /key = (\S+)/.exec(readFileSync(join(cluster.dir, 'keyring'), 'utf8'))?.[1] as string

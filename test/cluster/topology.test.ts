@@ -1,4 +1,4 @@
-// A cluster by topology, real processes: racks and hosts, an OSD that comes and goes under a client's writes, a pool renamed under it.
+// A cluster of real processes with a topology: racks and hosts, an OSD added and removed under load, and a pool renamed under load.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -130,7 +130,7 @@ test('small disks that are written full refuse writes, serve reads and removals,
   }
   expect(await Promise.all([fill(), fill(), fill(), fill()])).toEqual(['ENOSPC', 'ENOSPC', 'ENOSPC', 'ENOSPC'])
   expect(kept.length).toBeGreaterThan(30)
-  // What is on its way counts as if it took all the room that it may: it may end with some to spare.
+  // Writes in flight reserve the most space that they may need, so some space may be left at the end.
   const filled = async (): Promise<boolean> => (await fill()) === 'ENOSPC' && hasCheck('OSD_FULL')
   await expect.poll(filled, { timeout: 20_000, interval: 300 }).toBe(true)
   await expect.poll(() => hasCheck('POOL_FULL'), { timeout: 20_000 }).toBe(true)

@@ -1,4 +1,4 @@
-// The life of a cluster from the command line: up, look, break, restart, down.
+// The lifecycle of a cluster from the command line: start, inspect, inject faults, restart and stop.
 import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { createServer } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -65,7 +65,7 @@ describe('a cluster of processes', () => {
     expect((await cluster.run('tell', 'mon.z', 'version')).stderr).toMatch(/mon\.z does not exist/)
   })
 
-  test('a PG peers anew when it is told to', async () => {
+  test('a PG peers again on command', async () => {
     const interval = async (): Promise<number> => {
       const { info, state } = JSON.parse(await cluster.ok('pg', '1.0', 'query')) as {
         info: { history: Record<string, number> }
@@ -152,7 +152,7 @@ describe('a cluster of processes', () => {
     expect(second.stderr).toMatch(/already running/)
   })
 
-  test('kill -9 of every process at once; up again finds everything', async () => {
+  test('after kill -9 of all processes together, up finds all data', async () => {
     const names = Array.from({ length: 20 }, (_, i) => `survivor-${i}`)
     {
       await using rados = await Rados.connect({ dir: cluster.dir })

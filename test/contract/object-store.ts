@@ -1,5 +1,5 @@
-// Tests of the promises of every ObjectStore (src/store/types.ts). `run` hands a fresh store to a body and takes it away afterwards; `reopen` closes it
-// in order and opens it again.
+// The contract tests of every ObjectStore (src/store/types.ts). `run` passes a fresh store to a body and removes it afterwards. `reopen`
+// closes the store cleanly and opens it again.
 import { describe, expect, it } from 'vitest'
 import { decodeName, SepiolaError } from '../../src/base/mod.ts'
 import type { ObjectKey, ObjectStore, StoreOp } from '../../src/store/mod.ts'
@@ -12,7 +12,7 @@ export interface StoreUnderTest {
 }
 export interface StoreHarness {
   run(body: (test: StoreUnderTest) => Promise<void>): Promise<void>
-  /** A store with room for about so many bytes of data. */
+  /** A store with a capacity of about this many bytes of data. */
   runSmall(sizeBytes: number, body: (test: StoreUnderTest) => Promise<void>): Promise<void>
   /** Random sequences to try. */
   sequences: number
@@ -578,7 +578,7 @@ export function objectStoreContract(name: string, harness: StoreHarness): void {
         await expectData(store, 'o2', filled(300_000, 3))
       }))
 
-    it('staged data takes no room once it is given back, or its transaction refused', () =>
+    it('staged data uses no space once it is released, or its transaction is refused', () =>
       harness.runSmall(4 << 20, async ({ store }) => {
         await store.queueTransaction([{ op: 'createCollection', cid }])
         for (let i = 0; i < 20; i++) {

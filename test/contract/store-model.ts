@@ -1,4 +1,4 @@
-// A deliberately dumb ObjectStore in plain maps and arrays, and random transactions to hold a real one against it.
+// A deliberately simple reference ObjectStore of plain maps and arrays, and random transactions for comparing a real store with it.
 import { createHash } from 'node:crypto'
 import { chunksLength, compareBytes, joinChunks, nameBytes } from '../../src/base/mod.ts'
 import type { ObjectKey, ObjectStore, StoreOp, Transaction } from '../../src/store/mod.ts'

@@ -1,5 +1,5 @@
-// `npm run platforms -- [node] [bun] [deno] [wine] [as-macos] [PART...]`: takes the tour, or parts of it, on each of these; on the Node that runs this file without any. What is missing is
-// installed from its makers' npm package, but for Wine itself.
+// `npm run platforms -- [node] [bun] [deno] [wine] [as-macos] [PART...]` runs the tour, or parts of it, on each given platform. The default
+// is the current Node. A missing runtime is installed from its official npm package, except for Wine itself.
 import { execFileSync, spawnSync } from 'node:child_process'
 import { closeSync, existsSync, mkdtempSync, openSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

@@ -1,5 +1,5 @@
-// A tour of the shipped program and library, on whatever system and runtime run this file: all that differs between them, once. Each stop is printed
-// when it has passed; the first that fails ends the tour with exit code 1. Arguments name the parts to take, all by default.
+// A tour of the shipped program and library on the current system and runtime. It exercises each platform-dependent feature once. Each step
+// is printed when it passes, and the first failure exits with status 1. The arguments select parts of the tour (default: all).
 import assert from 'node:assert/strict'
 import { execFile, spawn } from 'node:child_process'
 import { createHash, randomBytes } from 'node:crypto'

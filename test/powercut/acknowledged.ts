@@ -1,4 +1,4 @@
-// The promises of the cluster with their times: from these follows what must be there after a power cut.
+// The acknowledged writes with their times, which determine the data that must survive a power cut.
 import { readFileSync } from 'node:fs'
 import type { Change } from './content.ts'
 
@@ -14,7 +14,7 @@ export function readAcknowledged(file: string): Acknowledged[] {
   return lines.filter((line) => line.endsWith('}')).map((line) => JSON.parse(line) as Acknowledged)
 }
 
-/** The last change of each key that was acknowledged by then. The next one may have been under way. */
+/** The last change of each key that was acknowledged by then. The next change may have been in flight. */
 export function promisedAt(acknowledged: readonly Acknowledged[], moment: number): Change[] {
   const last = new Map<string, Change>()
   for (const { at, door, key, version } of acknowledged) if (at <= moment) last.set(key, { door, key, version })

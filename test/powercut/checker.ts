@@ -1,5 +1,6 @@
-// Starts a cluster on what a power cut left, and looks for all that was promised. A process of its own that serves one cut after the other: it is
-// warm after the first, and replaced if it hangs. All daemons run inside it, over the same files and with the same code as in theirs.
+// Starts a cluster on the files that a power cut left, and verifies all acknowledged writes. It is a separate process that checks one cut
+// after another, so it is warm after the first and can be replaced if it hangs. All daemons run inside it, with the same files and code as
+// in their own processes.
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { Cluster } from '../../cluster/mod.ts'
@@ -20,7 +21,7 @@ export interface CheckRequest {
   readonly promised: readonly Change[]
 }
 export interface CheckResult {
-  /** Of each door: how many keys something was promised of. */
+  /** For each interface, the number of keys with an acknowledged write. */
   readonly promised: Readonly<Partial<Record<DoorName, number>>>
   /** What is lost or wrong, in words. */
   readonly problems: readonly string[]
@@ -30,7 +31,7 @@ export interface CheckResult {
 }
 
 const READERS = 32
-/** Long enough for a machine that is busy with other work: what hangs, hangs for good. */
+/** Long enough for a machine that is busy with other work. A real hang is permanent. */
 const START_MS = 120_000
 const ANSWER_MS = 90_000
 const SCRUB_MS = 120_000

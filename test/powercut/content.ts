@@ -1,4 +1,4 @@
-// The content of what is written: a checker knows from a key and a version which bytes must be there.
+// The content of the written data, derived from a key and a version so that the checker can recompute it.
 import { createHash } from 'node:crypto'
 import { largeVersion, VERSIONS_PER_LIFE, versionedContent } from './large.ts'
 

@@ -1,4 +1,4 @@
-// Plays the journals of a recorded cluster, and rebuilds its directory as a power cut at a moment can have left it.
+// Replays the journals of a recorded cluster, and rebuilds its data directory as a power cut at a given moment could have left it.
 import { closeSync, existsSync, ftruncateSync, mkdirSync, openSync, rmSync, writeSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import type { Random } from '../../src/env/mod.ts'
@@ -35,7 +35,7 @@ export class Disk {
     this.#rule = rule
   }
 
-  /** Goes on to a moment, which is never before the last one. */
+  /** Advances to a moment, which is never before the previous one. */
   advance(to: number): void {
     for (let note = this.#notes[this.#next]; note && note.at <= to; note = this.#notes[++this.#next]) this.#play(note)
   }

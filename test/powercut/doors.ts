@@ -1,4 +1,4 @@
-// The ways in which users write to a cluster, each with what it promises to keep.
+// The interfaces through which users write to a cluster, each with its durability guarantee.
 import { hash } from 'node:crypto'
 import { Agent, request } from 'node:http'
 import { dirname } from 'node:path'
@@ -29,7 +29,7 @@ const BUCKET = 'powercut'
 const VERSIONED_BUCKET = 'powercut-versions'
 const IMAGE_BYTES = 64 << 20
 
-/** What a door needs to be there before anybody writes. */
+/** Creates what an interface needs before the first write. */
 export const prepare: Readonly<Record<DoorName, (at: Reached) => Promise<unknown>>> = {
   rados: ({ rados }) => rados.createPool('data', { pgNum: 4 }),
   ec: ({ rados }) => createErasurePool(rados, 'ec'),

@@ -1,4 +1,4 @@
-// One file as a disk has it: what is durable, and the changes since, which a power cut may leave in part.
+// The model of a file on disk: its durable content, and the later changes, which a power cut may apply in part.
 import type { Random } from '../../src/env/mod.ts'
 import { contentOf, type Note } from './journal.ts'
 

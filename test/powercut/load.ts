@@ -1,5 +1,5 @@
-// Writes to a cluster through all doors until it is ended, and notes what was acknowledged, and when: load.ts DIRECTORY ACKNOWLEDGEMENTS DOORS.
-// A process of its own, because its clients are to be gone at once with the cluster.
+// Writes to a cluster through all interfaces until it is killed, and records each acknowledgement with its time: load.ts DIRECTORY
+// ACKNOWLEDGEMENTS INTERFACES. It is a separate process, because its clients must die together with the cluster.
 import { openSync, writeSync } from 'node:fs'
 import { Rados } from '../../src/librados/mod.ts'
 import { type Acknowledged, now } from './acknowledged.ts'

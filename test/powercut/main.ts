@@ -21,7 +21,7 @@ function tell(mons: number, { number, seconds, why, survivors, result, kept }: C
 
 async function recordAll(options: Options, work: string): Promise<Recording[]> {
   const recordings: Recording[] = []
-  // Nobody listens there until they are cut, and no other recording is to be given the same.
+  // Nothing listens on these ports until the cuts, and no other recording may get the same ports.
   const held: Server[] = []
   for (const [i, mons] of options.mons.entries()) {
     const folder = join(work, `${i + 1}`)

@@ -1,5 +1,6 @@
-// Chooses when the power is cut. What programs get wrong is the order of files. So most aimed moments are those at which a file has been begun, or
-// synced, while the one before it in its series has changes that no sync has covered; the others come right after a name has changed.
+// Chooses the moments of the power cuts. Programs typically get the order of writes across files wrong. Most targeted moments are therefore
+// those at which a file has been started or synced while its predecessor in a series has unsynced changes. The others directly follow a
+// change of a name.
 import { basename, dirname, relative } from 'node:path'
 import type { SimRandom } from '../../src/env/sim/mod.ts'
 import { Kind, type Note } from './journal.ts'
@@ -27,7 +28,7 @@ interface Life {
   behindSince: number | undefined
 }
 
-/** Files with numbers in their names follow one another, LevelDB's logs as well as its tables. Others follow nobody. */
+/** Files with numbers in their names form a series, such as LevelDB's logs and tables. Other files have no predecessor. */
 const seriesOf = (path: string): string | undefined => (/\d/.test(basename(path)) ? path.replace(/\d+(?=[^/]*$)/g, '#') : undefined)
 
 function findWindows(root: string, notes: readonly Note[]): Window[] {

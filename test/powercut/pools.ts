@@ -1,10 +1,11 @@
-// Makes the pools of gateway and file system anew with few placement groups: peering is most of what a restart costs, and each cut is a restart.
+// Re-creates the pools of the gateway and the file system with few placement groups, because each cut is a restart and peering dominates
+// its cost.
 import { Rados, RadosError } from '../../src/librados/mod.ts'
 
 const DATA_PGS = 2
 const FILE_SYSTEM = 'cephfs'
 
-/** Nobody has written yet, and the gateway does not run. */
+/** Nothing has been written yet, and the gateway is not running. */
 export async function shrinkPools(dir: string): Promise<void> {
   const rados = await Rados.connect({ dir })
   const ask = async (args: Readonly<Record<string, unknown>>): Promise<void> => {

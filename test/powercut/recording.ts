@@ -1,4 +1,4 @@
-// Runs a real cluster under load while record.c notes what its processes do to their files, and ends it.
+// Runs a real cluster under load while record.c records the file operations of its processes, and then kills it.
 import { execFileSync, fork } from 'node:child_process'
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, statfsSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
@@ -45,7 +45,7 @@ const RESTARTED = ['osd.1', 'mon.a']
 const OPTIONS = {
   // A client that is gone should not hold up each restart for longer than it must.
   mds_reconnect_timeout_ms: 200,
-  // Nobody is to be taken for dead on a machine that is busy with other work: it is no part of this.
+  // No daemon should be marked down just because the machine is busy with other work.
   mon_lease_ms: 4000,
   osd_heartbeat_grace_ms: 20_000,
 }

@@ -1,4 +1,4 @@
-// The main ways through Sepiola, once each, on one cluster: `npm run test:quick` runs this file alone.
+// The main paths through Sepiola, once each, on one cluster. `npm run test:quick` runs only this file.
 import { CreateBucketCommand, GetObjectCommand, ListObjectsV2Command, PutObjectCommand, S3Client } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Cluster } from '../../cluster/mod.ts'
@@ -35,7 +35,7 @@ test('an object outlives an OSD that is killed, and the cluster heals', async ()
   await cluster.waitForClean({ timeoutMs: 30_000 })
 })
 
-test("a bucket gives back what AWS's SDK put there", async () => {
+test("a bucket returns what AWS's SDK put there", async () => {
   const s3 = new S3Client({ ...cluster.s3 })
   await s3.send(new CreateBucketCommand({ Bucket: 'photos' }))
   await s3.send(new PutObjectCommand({ Bucket: 'photos', Key: 'a/cat.jpg', Body: 'miaow' }))

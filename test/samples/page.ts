@@ -38,7 +38,7 @@ export interface Outcome {
 }
 
 export interface PageRun {
-  /** Of each sample; those behind one that fails have not run. */
+  /** One per sample. The samples after a failed one have not run. */
   readonly outcomes: readonly Outcome[]
   readonly ok: boolean
 }

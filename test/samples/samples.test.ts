@@ -1,4 +1,5 @@
-// Every command and every program on a page runs as printed, in order, and prints what the page says. PAGE=files runs the pages whose names have that.
+// Every command and program in the manual runs as printed, in order, and prints the documented output. PAGE=files selects the pages whose
+// names contain "files".
 import { execFileSync } from 'node:child_process'
 import { beforeAll, describe, expect, test } from 'vitest'
 import { isAsShown, pages, promisedLines, readPage, type Sample, samplesOf } from '../support/pages.ts'

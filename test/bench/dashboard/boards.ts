@@ -1,5 +1,6 @@
-// `npm run boards -- DIR`: asks every query of Ceph's Grafana boards in DIR of a Prometheus that scrapes a cluster at work, and lists those without data.
-// Needs `prometheus` on the PATH. Debian has both: prometheus, and ceph-grafana-dashboards in /etc/grafana/dashboards/ceph-dashboard.
+// `npm run boards -- DIR` runs every query of Ceph's Grafana dashboards in DIR on a Prometheus that scrapes a busy cluster, and lists the
+// queries without data. It requires `prometheus` on the PATH. Debian has both: prometheus, and ceph-grafana-dashboards in
+// /etc/grafana/dashboards/ceph-dashboard.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs'

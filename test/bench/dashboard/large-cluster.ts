@@ -1,5 +1,5 @@
-// Measures how fast the page draws 1,000 OSDs while a rack fails and recovers: the built page in chromium without a GPU, fed a picture a second in
-// the format of the real stream. Fails below 30 frames a second.
+// Measures how fast the dashboard draws 1,000 OSDs while a rack fails and recovers. The built dashboard runs in chromium without a GPU and
+// receives one update per second in the format of the real stream. The benchmark fails below 30 frames per second.
 //
 //   npm run bench:draw -- [--pictures FOLDER] [VIEW...]       screenshots cost frames
 import { once } from 'node:events'

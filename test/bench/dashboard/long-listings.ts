@@ -1,4 +1,5 @@
-// Measures the dashboard's listings of a bucket, a folder and a pool of many entries: node test/bench/dashboard/long-listings.ts [COUNT] [DOOR...]
+// Measures the dashboard's listings of a bucket, a folder and a pool with many entries:
+// node test/bench/dashboard/long-listings.ts [COUNT] [INTERFACE...]
 import { strictEqual } from 'node:assert'
 import type { Entry, Page } from '../../../dashboard/contract/browse.ts'
 import { forEachLimit } from '../../../src/base/mod.ts'

@@ -1,5 +1,5 @@
-// Pictures of a large cluster that loses a rack and recovers. The map is that of simulated monitors and OSDs, and CRUSH places every PG before and
-// after. Those OSDs hold no data: sizes, PG states and the pace of backfill are a model.
+// Dashboard updates for a large cluster that loses a rack and recovers. The map comes from simulated monitors and OSDs, and CRUSH places
+// every PG before and after. The OSDs hold no data: sizes, PG states and the backfill rate are modelled.
 import { FLOWS_MAX, type Pg, type Picture } from '../../../dashboard/contract/live.ts'
 import { mapParts, pictureOfMap } from '../../../dashboard/server/live/map-picture.ts'
 import type { OSDMap } from '../../../src/maps/mod.ts'

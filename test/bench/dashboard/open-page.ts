@@ -1,6 +1,6 @@
-// `npm run bench:page`: the cost of an open dashboard, on a cluster of processes as it was last built, with chromium on the same machine.
-//   --minutes 60 [--every 3] [--view overview]   leaves the page open under a light load and faults: do page and server grow?
-//   --cost [--rounds 6] [--seconds 10]           how fast the page loads, and small writes with the page open and closed in turns
+// `npm run bench:page` measures the cost of an open dashboard, on the last build with daemon processes and chromium on the same machine.
+//   --minutes 60 [--every 3] [--view overview]   tracks the memory of browser and server under a light load and faults
+//   --cost [--rounds 6] [--seconds 10]           measures the load time, and small writes with the dashboard open and closed
 import { parseArgs } from 'node:util'
 import { daemonState } from '../../../cluster/mod.ts'
 import { DASHBOARD } from '../../../src/datadir/layout.ts'

@@ -1,5 +1,5 @@
-// A cluster of any size in simulation, as its control plane sees it: three production monitors agree by Paxos, every OSD has its own session with
-// one of them, boots and follows the maps over the production messenger. OSDs run the peering core for those PGs that a test makes (osd.ts).
+// The control plane of a simulated cluster of any size. Three production monitors run Paxos. Every OSD has its own monitor session, boots,
+// and follows the maps over the production messenger. OSDs run the peering core only for the PGs that a test creates (osd.ts).
 import { type EntityName, entity, Options, silentLogger, utf8 } from '../../../src/base/mod.ts'
 import type { Env } from '../../../src/env/mod.ts'
 import { SimWorld } from '../../../src/env/sim/mod.ts'
@@ -74,7 +74,10 @@ export class ScaleCluster {
   readonly osds: ScaleOsd[] = []
   readonly options = new Options()
   readonly secret: Uint8Array
-  /** Every map since the OSDs are up. Each was worked out once, from what the first to hear of it was sent; the others share it. */
+  /**
+   * Every map since the OSDs came up. Each was computed once, from the message to the first OSD that received it, and is shared with the
+   * others.
+   */
   readonly maps = new Map<number, OSDMap>()
   /** Clients: they do nothing but follow the maps. */
   readonly clients: { map: OSDMap }[] = []
@@ -203,7 +206,7 @@ export class ScaleCluster {
     return this.world.run(this.order(args, input))
   }
 
-  /** Lets the world run until no map changes any more, and nobody says anything about PGs. */
+  /** Runs the simulation until the maps stop changing and no more PG messages are sent. */
   async settle(): Promise<void> {
     for (;;) {
       const { epoch } = this.map

@@ -38,7 +38,7 @@ export async function failOne(cluster: ScaleCluster, victim: number): Promise<Fa
   const { map, world, osds } = cluster
   const pgs = pgsOf(map, victim)
   const later = withOut(map, victim)
-  // Those that its PGs will go to take part, too.
+  // The OSDs that its PGs will move to take part too.
   const members = new Set(pgs.flatMap((pg) => [...map.pgToUpActing(pg).up, ...later.pgToUpActing(pg).up]))
   await world.run(Promise.all([...members].map((osd) => osds[osd]?.listen())))
   for (const pg of pgs) {

@@ -1,5 +1,5 @@
-// Measures the cost of a cluster's size for those who follow its maps. A client: its copy of the map, finding where an object lies, taking a newer map.
-// An OSD: an epoch.
+// Measures what a cluster's size costs the consumers of its maps. For a client: the memory of the map, locating an object, and applying a
+// new map. For an OSD: applying an epoch.
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { pb } from '../../../proto/mod.ts'
@@ -19,7 +19,7 @@ const MEMORY_SAMPLE_BYTES = 8 << 20
 export interface FollowerFigures {
   readonly readFullMs: number
   readonly mapMemoryBytes: number
-  /** Name to OSDs, microseconds: a PG that this client has not looked for yet, one that it knows, and one that it knew before the map changed. */
+  /** Microseconds to map a name to OSDs, for a PG that is not cached, a cached PG, and a PG that was cached before the map changed. */
   readonly placeFirstUs: number
   readonly placeAgainUs: number
   readonly placeAfterChangeUs: number

@@ -1,4 +1,4 @@
-// `npm run bench:scale`: how a cluster of 10 to 10,000 OSDs grows. Everything is measured on the code that runs in production, in simulation.
+// `npm run bench:scale` measures how a cluster scales from 10 to 10,000 OSDs, with the production code in simulation.
 import { once } from 'node:events'
 import { pathToFileURL } from 'node:url'
 import { parseArgs } from 'node:util'

@@ -1,4 +1,4 @@
-// Measures the cost of a cluster's size for a monitor, on the services of the one that leads a simulated cluster, at the end of its life.
+// Measures what a cluster's size costs a monitor, on the services of a simulated cluster's leader at the end of the run.
 import { type MessageBody, type MessageName, messageTypes } from '../../../proto/mod.ts'
 import { EMPTY_BYTES, type EntityName, silentLogger } from '../../../src/base/mod.ts'
 import type { OSDMap } from '../../../src/maps/mod.ts'
@@ -23,7 +23,7 @@ export interface MonitorFigures {
   readonly followMs: number
   readonly tellWaitingMs: number
   readonly tellAllMs: number
-  /** The state of every PG, looked through each second: after an OSD went out, when all are placed anew. */
+  /** The scan of all PG states that runs every second, measured after an OSD was marked out, when all placements are recomputed. */
   readonly lookMs: number
 }
 
@@ -70,7 +70,7 @@ function measureEpochs(cluster: ScaleCluster, context: MonContext): Omit<Monitor
   const followers = Array.from({ length: Math.ceil((osds.length + clients.length) / monitors.length) }, (_, i) => listener(i))
   for (const session of followers) subscriptions.subscribe(session, 'osdmap', map.epoch, false)
   subscriptions.push(context)
-  // Its share of the OSDs that have PGs with the one that fails, and a client.
+  // Its share of the OSDs that have PGs in common with the failing OSD, and a client.
   const peers = Math.min(osds.length, PGS_PER_OSD * REPLICAS * (REPLICAS - 1))
   const waiting = followers.slice(0, 1 + Math.ceil(peers / monitors.length))
   const epoch = (edit: (pending: PendingMap) => void): number[] => {
@@ -116,7 +116,7 @@ function* reportsOfPgs(map: OSDMap): IterableIterator<MessageBody<'PgStats'>> {
     }
 }
 
-/** The monitor's store with epochs that nobody else has. */
+/** The monitor's store, with additional epochs that only this measurement sees. */
 class Overlay implements StoreReader {
   readonly #below: StoreReader
   readonly #written = new Map<string, Uint8Array | undefined>()

@@ -11,7 +11,7 @@ function sharesOf({ pgNum, pgNumMask }: Pool): Float64Array {
   return shares
 }
 
-/** Data that comes to another OSD, against what lay on the one that is out: 1 is the least that can be. */
+/** The data that moves to another OSD, relative to the data of the OSD that is out. The minimum is 1. */
 export function movedAgainstIdeal(before: OSDMap, after: OSDMap, out: number): number {
   let moved = 0
   let lost = 0

@@ -1,5 +1,5 @@
-// An OSD of a simulated cluster of any size: it boots and follows the maps as every OSD does, and where a test makes PGs on it, it runs their
-// peering core over the production messenger. What is left out: the object store (a commit takes a millisecond), clients, and all other PGs.
+// An OSD of a simulated cluster of any size. It boots and follows the maps like a real OSD, and runs the peering core of the PGs that a
+// test creates over the production messenger. It has no object store (a commit takes a millisecond), no clients and no other PGs.
 import type { MessageBody, MessageName } from '../../../proto/mod.ts'
 import { type PgId, parseEntity, pgIdString, silentLogger, utf8 } from '../../../src/base/mod.ts'
 import type { Env } from '../../../src/env/mod.ts'

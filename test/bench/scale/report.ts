@@ -72,7 +72,7 @@ const parts: readonly Part[] = [
   },
 ]
 
-/** Room for what varies from run to run. */
+/** The tolerance for variation between runs. */
 const NOISE = 1.25
 
 /**

@@ -1,4 +1,4 @@
-// Followers are measured in a thread of their own: its heap holds no simulated cluster, and its code has run for none of another size.
+// Measures the followers in a separate thread, whose heap holds no simulated cluster and whose code has not run for another cluster size.
 import { parentPort, workerData } from 'node:worker_threads'
 import { measureFollowers } from './followers.ts'
 

@@ -7,8 +7,8 @@ export interface Table {
   readonly inapplicable?: Readonly<Record<string, readonly string[]>>
   /** By reason: tests that apply and do not pass. */
   readonly failing?: Readonly<Record<string, readonly string[]>>
-  /** Those that `npm test` has the time for. */
+  /** The tests that `npm test` runs. */
   readonly inSuite?: readonly string[]
-  /** Those that `npm run test:long` runs besides. */
+  /** The additional tests that `npm run test:long` runs. */
   readonly inLongRun?: readonly string[]
 }

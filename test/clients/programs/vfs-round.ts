@@ -1,4 +1,4 @@
-// A program that knows node:fs alone, on a cluster's file system. For a Node with node:vfs; prints "done".
+// A program that uses only node:fs, on a cluster's file system. It requires a Node with node:vfs, and prints "done".
 import assert from 'node:assert/strict'
 import fs from 'node:fs'
 import fsp, { open } from 'node:fs/promises'
@@ -66,7 +66,7 @@ await assert.rejects(fsp.rename(join(disk, 'out'), at('moved')), { code: 'EXDEV'
 await promisify<string, string, object>(fs.cp)(at('in'), at('again'), { recursive: true })
 assert.equal(await other.readFile('/again/b/one', 'utf8'), 'one, two')
 
-// Real files go on working.
+// Real files still work.
 await pipeline(['a', 'b', 'cd'], fs.createWriteStream(join(disk, 'pieces')))
 const fd = fs.openSync(join(disk, 'pieces'), 'r')
 const { bytesRead, buffers } = await promisify(fs.readv)(fd, [Buffer.from('.'), Buffer.from('...')], 1)

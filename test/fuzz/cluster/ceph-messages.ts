@@ -1,4 +1,4 @@
-// Messages of Ceph's protocol behind a correct handshake. The samples are what Ceph's own programs sent (test/corpus).
+// Messages of Ceph's protocol after a correct handshake. The samples were recorded from Ceph's own programs (test/corpus).
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'

@@ -1,4 +1,4 @@
-// Messages of Sepiola's own messenger behind a correct handshake, to a monitor, an OSD and a metadata server.
+// Messages of Sepiola's own messenger after a correct handshake, to a monitor, an OSD and a metadata server.
 
 import { MdsOp, type MessageName, messageTypes, OpCode, OpFlag, SessionOp } from '../../../proto/mod.ts'
 import { silentLogger, utf8 } from '../../../src/base/mod.ts'

@@ -1,4 +1,4 @@
-// What a fuzz target provides to the engine.
+// The interface between a fuzz target and the engine.
 import type { Logger } from '../../../src/base/mod.ts'
 import type { Draw } from './draw.ts'
 

@@ -1,4 +1,4 @@
-// Capability strings: what each grants, and that what cannot be read is refused where it stops making sense.
+// Capability strings: the permissions that each grants, and the position of the error in an invalid string.
 import { describe, expect, it } from 'vitest'
 import {
   ALL_NAMESPACES,
@@ -130,7 +130,7 @@ describe('osd caps', () => {
     expect(may('allow class lock, allow class version, allow r', true)).toBe(false)
     expect(may('allow r class-read', true)).toBe(true)
   })
-  it('lets commands that change a daemon only whoever may do everything', () => {
+  it('allows commands that change a daemon only with full permissions', () => {
     expect(new OsdCaps('allow *').allowsAll('10.0.0.1')).toBe(true)
     for (const caps of ['allow rwx', 'allow * pool=a', 'allow * namespace=n', 'profile rbd', 'allow * network 11.0.0.0/8'])
       expect(`${caps} ${new OsdCaps(caps).allowsAll('10.0.0.1')}`).toBe(`${caps} false`)
@@ -290,7 +290,7 @@ describe('mds caps', () => {
     ['allow rwp', '0 p /a', '0 s /a'],
     ['allow rws', '0 ws /a', '0 p /a'],
     ['allow rwfps', '0 rwfps /', ''],
-    // Any grant may allow, and one must allow all that is asked at once.
+    // Any grant may allow a request, but a single grant must allow all of it.
     ['allow r, allow rw path=/bar', '0 r /x, 0 w /bar, 0 rw /bar/a/b', '0 w /x, 0 w /, 0 w /barn'],
     ['allow rw path=/bar, allow r', '0 r /x, 0 w /bar/a', '0 w /x'],
     ['allow rw; allow rws path=/bar', '0 ws /bar/a', '0 ws /x'],
@@ -334,7 +334,7 @@ describe('mds caps', () => {
     expect(mdsCapsProblem(caps)).toMatch(/^mds capability parse failed/)
     expect(mdsAccess(caps, 'fs')).toBeUndefined()
   })
-  it('lets who may do everything everywhere command an MDS, and nobody else', () => {
+  it('allows MDS commands only with full permissions on every path', () => {
     const all = ['allow *', 'allow all', 'allow r, allow *']
     const some = ['allow', 'allow rwfps', 'allow * path=/a', 'allow * fsname=a', 'allow * uid=5', 'allow * root_squash', '', 'allow *,']
     expect(all.filter(mayCommandMds)).toEqual(all)

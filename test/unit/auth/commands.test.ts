@@ -1,4 +1,4 @@
-// `sepiola auth ...` on real monitors: what is printed, what is refused.
+// `sepiola auth ...` on real monitors: output and errors.
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
 import { entity } from '../../../src/base/mod.ts'
 import { MonCluster, until } from '../mon/support.ts'
@@ -96,7 +96,7 @@ describe('auth', () => {
     expect(await run('auth import', {}, exported)).toMatchObject({ rc: 0, outs: 'imported keyring' })
     expect(await json('auth get', { entity: 'client.moved' })).toEqual(before)
   })
-  it('replaces keys: at once, or as soon as the new one is used', async () => {
+  it('replaces keys immediately, or as soon as the new key is used', async () => {
     await run('auth add', { entity: 'client.r', caps: ['mon', 'allow r'] })
     const old = (await json('auth get', { entity: 'client.r' }))[0].key as string
     const rotated = (await json('auth rotate', { entity: 'client.r' }))[0]

@@ -1,5 +1,5 @@
-// Keys and capabilities that change under load, on the production daemons in simulation: service secrets that rotate every few seconds while clocks
-// are off and daemons are down, a client that is removed, one whose capabilities are taken, a daemon whose key is replaced while it runs.
+// Keys and capabilities that change under load, on the production daemons in simulation: service secrets that rotate every few seconds
+// while clocks are skewed and daemons are down, a removed client, revoked capabilities, and a running daemon whose key is replaced.
 import { expect, test } from 'vitest'
 import { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import type { EntityName } from '../../../src/base/mod.ts'
@@ -95,7 +95,7 @@ test('a client that is removed, and one whose caps are taken, lose what they cou
   await run(writer.io.removeSelfManagedSnap(snap))
   await run(must(admin, { prefix: 'auth caps', entity: 'client.writer', caps: ['mon', 'allow r', 'osd', 'allow r pool=p'] }))
   await run(must(admin, { prefix: 'auth rm', entity: 'client.removed' }))
-  // Monitors ask anew each time, and end the sessions of who is gone.
+  // Monitors check the key each time, and end the sessions of removed entities.
   expect(await run(outcome(must(writer.rados, { prefix: 'osd out', ids: ['0'] })))).toMatch(/-13/)
   expect(await run(outcome(writer.io.createSelfManagedSnap()))).toBe('EACCES')
   await sleep(ACCESS_ENDS_MS)
@@ -103,7 +103,7 @@ test('a client that is removed, and one whose caps are taken, lose what they cou
   expect(await run(outcome(writer.io.read('a')))).toBe('ok')
   expect(await run(outcome(removed.io.read('b', { timeoutMs: 5000 })))).toMatch(/ETIMEDOUT|EACCES/)
   expect(await run(outcome(removed.rados.monCommand({ prefix: 'status' }, undefined, { timeoutMs: 20_000 })))).toBe('EACCES')
-  // Given back, it works again over the connection that there is.
+  // Once the capabilities are restored, it works again over the existing connection.
   await run(must(admin, { prefix: 'auth caps', entity: 'client.writer', caps: ['mon', 'allow r', 'osd', 'allow rw'] }))
   await sleep(ACCESS_ENDS_MS)
   expect(await run(outcome(writer.io.writeFull('a', bytes)))).toBe('ok')

@@ -1,4 +1,4 @@
-// A client without leave tries everything: every operation code, and every type of message there is, at OSDs and at monitors.
+// A client without permissions tries every operation code and every message type on OSDs and monitors.
 import { expect, test } from 'vitest'
 import { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { type MessageName, messageTypes, OpCode } from '../../../proto/mod.ts'

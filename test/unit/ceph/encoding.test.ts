@@ -1,4 +1,4 @@
-// The words of Ceph's encoding at their edges.
+// Edge cases of the primitives of Ceph's encoding.
 import { expect, test } from 'vitest'
 import {
   AddrKind,

@@ -1,4 +1,4 @@
-// Arguments as a shell gives them: bytes.
+// Command-line arguments as a shell passes them: as bytes.
 import { spawnSync } from 'node:child_process'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'

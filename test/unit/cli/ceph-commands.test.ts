@@ -1,4 +1,4 @@
-// Commands that a Ceph user's fingers type: each is one here, or gives a sentence that says what to do instead.
+// Commands that Ceph users type from habit. Each either exists or prints the alternative.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
@@ -31,7 +31,7 @@ test('every command that ceph 16 lists is one here, or leads to one', () => {
   expect(lost).toEqual([])
 })
 
-test('no sentence stands in the way of a command, and none is without a word to go on with', () => {
+test('no hint hides a command, and every hint names a next step', () => {
   for (const [name, sentence] of Object.entries(unsupportedCommandHints)) {
     expect(Object.keys(cephTool.usages), name).not.toContain(name)
     expect(sentence, name).toMatch(/^(CRUSH|[a-z'])/)

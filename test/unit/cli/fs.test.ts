@@ -1,4 +1,4 @@
-// The `fs` commands on a temporary directory: what they print, what they move, what they refuse.
+// The `fs` commands on a temporary directory: output, transfers and errors.
 import {
   chmodSync,
   existsSync,

@@ -1,4 +1,4 @@
-// Options before a command as `ceph` has them, and how commands end.
+// Global options before a command, as in `ceph`, and the exit status of commands.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -64,7 +64,7 @@ describe("Ceph's options", () => {
     expect(() => take(line)).toThrow(sentence)
   })
 
-  test('an option that there is not leads to the one that there is', async () => {
+  test('an unknown option gets a suggestion', async () => {
     expect(await run('--conect-timeout', '5', 'status')).toEqual({
       code: 2,
       said: "sepiola: unknown option '--conect-timeout'; did you mean '--connect-timeout'?",

@@ -1,4 +1,4 @@
-// A command that is interrupted while it waits says so in a word.
+// A command that is interrupted while it waits prints a short message.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -14,7 +14,7 @@ test('while it looks for a monitor', async () => {
   let said = ''
   const io = { format: 'plain', signal: interrupted.signal, out: () => {}, err: (text: string) => void (said += text) } as unknown as CliIo
   setTimeout(() => interrupted.abort(), 300)
-  // Nobody listens on port 1.
+  // Nothing listens on port 1.
   expect(await main(['status', '--mon', '127.0.0.1:1', '--keyring', keyring], {}, () => io)).toBe(1)
   expect(said).toBe('sepiola: interrupted')
   rmSync(dir, { recursive: true })

@@ -1,4 +1,4 @@
-// `sepiola locate`: the names that it takes, and the objects into which they are cut.
+// `sepiola locate`: the names that it accepts, and the objects that they map to.
 import { describe, expect, it } from 'vitest'
 import { UsageError } from '../../../src/cli/common/io.ts'
 import { parseTarget, splitOffset } from '../../../src/locate/target.ts'

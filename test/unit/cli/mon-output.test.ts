@@ -1,4 +1,4 @@
-// Answers of the monitors on their way to files and pipes, and errors when there is no answer.
+// Monitor replies written to files and pipes, and the errors when there is no reply.
 import { spawnSync } from 'node:child_process'
 import { closeSync, existsSync, openSync } from 'node:fs'
 import { join } from 'node:path'

@@ -1,4 +1,4 @@
-// Commands that a Ceph user's fingers type after `radosgw-admin`: each is one here, or gives a sentence that says what to do instead.
+// `radosgw-admin` commands that Ceph users type from habit. Each either exists or prints the alternative.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'

@@ -1,4 +1,4 @@
-// A command line as somebody types it where there is no cluster: its exit code, and all that it says.
+// Runs a command line without a cluster, and returns its exit code and all its output.
 import { main } from '../../../src/cli/command.ts'
 import type { CliIo } from '../../../src/cli/common/io.ts'
 

@@ -58,7 +58,7 @@ describe('tell', () => {
     await expect(tell('mon.b health')).rejects.toThrow('mon.b does not exist; the monitors are mon.a')
     await expect(tell('mon.a healthy')).rejects.toThrow(UsageError)
   })
-  test('every OSD that is up answers, and one that cannot stops no other', async () => {
+  test('every OSD that is up replies, and a failing OSD does not stop the others', async () => {
     const asked: unknown[] = []
     const rados = {
       osdMap: { osds: [0, 1, 2, 3].map((id) => ({ id, up: id !== 2 })) },

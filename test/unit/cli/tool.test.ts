@@ -1,4 +1,4 @@
-// Wrong commands lead to the right ones, and help has a word on each argument.
+// Mistyped commands get suggestions, and the help describes every argument.
 import { describe, expect, test } from 'vitest'
 import { SepiolaError } from '../../../src/base/errors.ts'
 import { nearestNames } from '../../../src/base/text/suggestions.ts'

@@ -1,4 +1,4 @@
-// When a command that waits for its cluster is given up.
+// The watchdog that aborts a command which waits too long for its cluster.
 import { expect, test } from 'vitest'
 import { type ClusterPresence, COMMAND_LIMITS, runWatchdog, SERVER_LIMITS, type WatchdogLimits } from '../../../src/cli/common/watchdog.ts'
 import type { RadosCounters } from '../../../src/librados/mod.ts'

@@ -1,4 +1,4 @@
-// A cluster that speaks TLS, in this process: clients with the right CA, with a wrong one, without; noise at its ports; certificates of a user's own.
+// An in-process cluster with TLS: clients with the right CA, a wrong CA or none, garbage at its ports, and user-supplied certificates.
 import { X509Certificate } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { connect } from 'node:net'

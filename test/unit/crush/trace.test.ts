@@ -1,4 +1,4 @@
-// Traces of rules: they tell what the mapper did.
+// Traces of CRUSH rules, which record the mapper's steps.
 import { describe, expect, test } from 'vitest'
 import { compileCrushMap, doRule, ITEM_NONE, optimalTunables, traceRule, WEIGHT_ONE } from '../../../src/crush/mod.ts'
 

@@ -1,4 +1,4 @@
-// The stand-ins of the laboratory's worker, held against Node's own modules.
+// The stand-ins of the laboratory's worker, compared with Node's own modules.
 import * as real from 'node:crypto'
 import * as zlib from 'node:zlib'
 import { expect, test } from 'vitest'

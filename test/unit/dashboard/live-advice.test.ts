@@ -1,4 +1,4 @@
-// The overview's advice, held against the sources that raise health codes.
+// The overview's advice, checked against the sources that raise health codes.
 import { globSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'

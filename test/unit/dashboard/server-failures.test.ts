@@ -1,4 +1,4 @@
-// The dashboard's server with names that could mean others, and in a cluster that turns against it.
+// The dashboard's server with ambiguous names, and with a failing cluster.
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import type { CommandOutcome } from '../../../dashboard/contract/commands.ts'
 import { SessionOp } from '../../../proto/mod.ts'

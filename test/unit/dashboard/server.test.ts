@@ -1,4 +1,4 @@
-// The dashboard's server: whom it answers, and which commands it runs.
+// The dashboard's server: access control, and the commands that it runs.
 import { execFileSync } from 'node:child_process'
 import { existsSync } from 'node:fs'
 import { get } from 'node:http'

@@ -1,4 +1,4 @@
-// Clients that name a directory: one whose cluster is stopped says so at once, one whose cluster is being started is waited for.
+// Clients that name a data directory fail immediately if its cluster is stopped, and wait if it is starting.
 import fs, { existsSync, mkdtempSync, rmSync } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { tmpdir } from 'node:os'
@@ -19,7 +19,7 @@ beforeAll(() => {
 })
 afterAll(() => rmSync(parent, { recursive: true, force: true }))
 
-test('a cluster that is being made, and one that is being started, are waited for', async () => {
+test('a client waits for a cluster that is being created or started', async () => {
   for (const _time of ['made', 'started']) {
     const starting = Cluster.start({ ...options, dir })
     await expect.poll(() => existsSync(paths.lock(dir)), { interval: 1 }).toBe(true)

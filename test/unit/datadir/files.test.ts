@@ -1,5 +1,5 @@
-// The directory of a new cluster after a power failure, on a disk that keeps no more than POSIX promises: a file's content with its own fsync, a name with
-// that of its folder.
+// The data directory of a new cluster after a power failure, on a disk with only the guarantees of POSIX: a file's content is durable after
+// its own fsync, and its name after the fsync of its directory.
 import fs, { mkdtempSync, readdirSync, rmSync, statSync } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { tmpdir } from 'node:os'

@@ -1,4 +1,4 @@
-// A restore that is cut off at any step leaves the cluster that there was, or the restored one, and never a mixture.
+// A restore that is interrupted at any step leaves either the previous cluster or the restored one, never a mixture.
 import fs, { lstatSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { tmpdir } from 'node:os'
@@ -53,7 +53,7 @@ function stage(): void {
 }
 
 const real = { renameSync: fs.renameSync, unlinkSync: fs.unlinkSync, rmdirSync: fs.rmdirSync }
-/** Runs `work` on a file system that fails for good after so many renames and removals. @returns whether it failed. */
+/** Runs `work` on a file system that fails permanently after a number of renames and removals. @returns whether it failed. */
 function crashAfter(steps: number, work: () => void): boolean {
   let left = steps
   const counted = Object.entries(real).map(([name, call]) => [

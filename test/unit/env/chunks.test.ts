@@ -33,7 +33,7 @@ function chunk(name: string, ...lines: string[]): string {
 }
 
 describe('the linker', () => {
-  test('runs each chunk once, after those that it imports, with names as a module has them', async () => {
+  test('runs each chunk once, after its imports, with the names that a module has', async () => {
     chunk('log.js', 'var ran = ["log"];', 'export { ran, ran as default };')
     chunk('effect.js', 'import { ran } from "./log.js";', 'ran.push("effect");')
     chunk('late.js', 'import { default as log } from "./log.js";', 'log.push("late");', 'export { log };')
@@ -86,7 +86,7 @@ describe('the code cache', () => {
   }
   const answering = (name: string, n: number): string => chunk(name, `var answer = () => ${n};`, 'export { answer };')
 
-  test('is written when it lacks a chunk, and keeps those that this process did not load', () => {
+  test('is written when it lacks a chunk, and keeps the chunks that this process did not load', () => {
     const [one, two] = [answering('one.js', 1), answering('two.js', 2)]
     expect([one, one, two, one, two].map(run)).toEqual([
       [1, true],
@@ -102,7 +102,7 @@ describe('the code cache', () => {
     expect(run(answering('one.js', 2))).toEqual([2, true])
   })
 
-  test('is made anew when it is damaged or cut', () => {
+  test('is rebuilt when it is damaged or truncated', () => {
     const one = answering('one.js', 1)
     run(one)
     const whole = readFileSync(file())

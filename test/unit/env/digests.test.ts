@@ -1,4 +1,4 @@
-// MD5 and SHA-256 in threads: right for every length and every way of cutting, and the threads come and go with the work.
+// MD5 and SHA-256 in worker threads: correct for every length and every split, with threads started and stopped on demand.
 import { execFile } from 'node:child_process'
 import { hash, randomBytes } from 'node:crypto'
 import { promisify } from 'node:util'
@@ -50,7 +50,7 @@ test('a thread starts when much has come, stays while a message is open, and end
   expect(await (await begin(threads, 1000)).end()).toEqual(expected(data.subarray(0, 0), true))
 })
 
-test('whoever waits for a thread that has ended is told', async () => {
+test('a call that waits for a thread fails when the thread exits', async () => {
   const hasher = new Hasher(() => {})
   const [ended, fed] = [hasher.begin(true), hasher.begin(true)]
   hasher.stop()

@@ -1,4 +1,4 @@
-// When a daemon gives back the memory that its start and its work took.
+// The release of the heap memory that a daemon used during startup and load.
 import { syncBuiltinESMExports } from 'node:module'
 import timers from 'node:timers'
 import { afterEach, expect, test, vi } from 'vitest'

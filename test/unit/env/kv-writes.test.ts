@@ -47,7 +47,7 @@ describe('writes of an ordered store', () => {
       'write 1 after 0, sync',
     ])
   })
-  test('nobody counts behind a removed range until the next sync', async () => {
+  test('nothing is counted after a removed range until the next sync', async () => {
     const { did, of } = engine()
     const writes = new OrderedWrites(of)
     await writes.deleteRange({ gte: Uint8Array.of(1), lt: Uint8Array.of(2) })
@@ -55,7 +55,7 @@ describe('writes of an ordered store', () => {
     await writes.batch([put], false)
     expect(did).toEqual(['clear', 'write 1 after Infinity, sync', 'write 1 after 0'])
   })
-  test('calls are carried out in their order, and none after one that failed', async () => {
+  test('calls are executed in order, and none after a failed call', async () => {
     const { did, state, of } = engine()
     const writes = new OrderedWrites(of)
     await Promise.all([writes.batch([put], false), writes.batch([put, put], true), writes.batch([], true)])

@@ -70,7 +70,7 @@ describe('network', () => {
     await listener.close()
   })
 
-  test('what a socket does not take at once follows in order, and is not called sent before', async () => {
+  test('data that a socket does not accept immediately follows in order, and is not reported as sent before', async () => {
     const received: Uint8Array[] = []
     const accepted = Promise.withResolvers<Connection>()
     const listener = await env.network.listen({ host: '127.0.0.1', port: 0 }, (connection) => {
@@ -93,7 +93,7 @@ describe('network', () => {
     await listener.close()
   })
 
-  test('nobody listening is ECONNREFUSED, a taken port EBUSY', async () => {
+  test('a port without a listener gives ECONNREFUSED, and a taken port EBUSY', async () => {
     const listener = await env.network.listen({ host: '127.0.0.1', port: 0 }, () => {})
     await expect(env.network.listen(listener.endpoint, () => {})).rejects.toMatchObject({ code: 'EBUSY' })
     await listener.close()

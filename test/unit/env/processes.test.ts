@@ -1,4 +1,4 @@
-// Processes that end, each in its own way, as another process sees them.
+// Processes that exit in various ways, as another process sees them.
 import { type ChildProcess, spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { join } from 'node:path'

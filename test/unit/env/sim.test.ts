@@ -1,4 +1,4 @@
-// The simulated environment keeps its own promises: determinism, virtual time, crashes, partitions, power loss.
+// The guarantees of the simulated environment: determinism, virtual time, crashes, partitions and power loss.
 import { describe, expect, test } from 'vitest'
 import { fromUtf8, joinChunks, utf8 } from '../../../src/base/mod.ts'
 import type { Connection, Env, Kv } from '../../../src/env/mod.ts'
@@ -103,7 +103,7 @@ describe('time', () => {
 })
 
 describe('processes', () => {
-  test('nothing of a killed life runs again; its port refuses; its peers hear of it; the next life starts anew', async () => {
+  test('nothing of a killed process runs again; its port refuses; its peers notice; the next incarnation starts fresh', async () => {
     const world = new SimWorld({ seed: 3 })
     const server = world.process('server')
     let ticks = 0
@@ -502,7 +502,7 @@ describe('power loss at every write point', () => {
   test('a workload that syncs before it acknowledges passes at each', async () => {
     expect(await run(true)).toBe(10)
   })
-  test('one that does not is found out', async () => {
+  test('a program that does not is detected', async () => {
     await expect(run(false)).rejects.toThrow(/write point/)
   })
 })

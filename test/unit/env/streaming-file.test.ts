@@ -83,7 +83,7 @@ describe('the choice of the way', () => {
   })
 })
 
-test('turns keep kinds apart, let none starve, and go on after a failure', async () => {
+test('turns keep kinds apart, let none starve, and continue after a failure', async () => {
   const turns = new GroupLock<string>()
   const events: string[] = []
   const work = (name: string): Promise<void> =>

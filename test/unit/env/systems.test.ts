@@ -1,4 +1,5 @@
-// The ways of macOS and Windows, as far as they can be taken on any system by naming the other. `npm run platforms` takes those of Windows for real.
+// The code paths for macOS and Windows, as far as they can run on any system by overriding the platform. `npm run platforms` runs those for
+// Windows under Wine.
 import { spawn } from 'node:child_process'
 import { once } from 'node:events'
 import { existsSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
@@ -104,11 +105,11 @@ describe('Windows', () => {
     expect(said).toEqual(['SIGUSR2', 'awake'])
   })
 
-  test('a process whose pipe is gone has ended, whoever has its pid', () => {
+  test('a process whose pipe no longer exists has exited, even if its pid is reused', () => {
     expect(isRunning({ pid: process.ppid, startTime: '0123456789abcdef' }, 'windows')).toBe(false)
   })
 
-  test('a file that somebody has open is replaced when they let go', async () => {
+  test('a file that another process has open is replaced once it is closed', async () => {
     let tries = 0
     const held = (): void => {
       if (++tries % 3 !== 0) throw Object.assign(new Error('held'), { code: 'EPERM' })
@@ -119,7 +120,7 @@ describe('Windows', () => {
     expect(() => renameOverSync('a', 'b', 'linux', held)).toThrow('held')
   })
 
-  test('a folder that cannot be flushed is no error, one that is missing is', async () => {
+  test('a folder that cannot be flushed is not an error, but a missing folder is', async () => {
     syncFolderSync(dir, 'windows')
     await syncFolder(dir, 'windows')
     await expect(syncFolder(join(dir, 'none'), 'windows')).rejects.toMatchObject({ code: 'ENOENT' })

@@ -1,4 +1,4 @@
-// Rados over the real messenger on loopback, against a monitor and OSDs that the test plays.
+// Rados over the real messenger on loopback, against a fake monitor and fake OSDs.
 import { afterEach, expect, test } from 'vitest'
 import { OpCode } from '../../../proto/mod.ts'
 import { type EntityName, entity, Options, silentLogger } from '../../../src/base/mod.ts'

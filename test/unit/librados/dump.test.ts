@@ -1,4 +1,5 @@
-// A pool as a stream, and back: nothing is lost of any object, nothing damaged gets in, and what changes meanwhile comes whole or not at all.
+// Export and import of a pool as a stream. No part of an object is lost, damaged input is refused, and an object that changes meanwhile is
+// exported consistently or not at all.
 import { expect, test } from 'vitest'
 import { utf8 } from '../../../src/base/mod.ts'
 import { exportObjects, type ImportOptions, importObjects, type RadosIoCtx } from '../../../src/librados/mod.ts'
@@ -80,7 +81,7 @@ test('what was exported is there again after an import, in the place of what was
   await cluster.world.run(story(), 600_000)
 })
 
-test('an object that changes while it is read comes as it was at one moment; one that goes away does not come', async () => {
+test('an object that changes during the read is exported consistently, and a removed object is skipped', async () => {
   const { cluster, io } = await start()
   const story = async (): Promise<void> => {
     for (const name of ['changes', 'goes']) await io.writeFull(name, new Uint8Array(12 << 20).fill(1))

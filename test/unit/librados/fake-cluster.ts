@@ -1,4 +1,4 @@
-// OSDs in one object behind the Messenger's interface: every frame is seen by the test, which decides when and how each is answered.
+// Fake OSDs that implement the Messenger's interface. The test sees every frame and decides when and how to reply.
 import { type MessageBody, OpCode } from '../../../proto/mod.ts'
 import { type Chunks, type EntityName, joinChunks, Options, silentLogger } from '../../../src/base/mod.ts'
 import { addSimpleRule, createDefaultMap, createOrMove, encodeCrushMap } from '../../../src/crush/mod.ts'
@@ -50,7 +50,7 @@ export class FakeSession {
   close(): void {
     this.closed = true
   }
-  /** As the messenger does when a connection breaks: closed at once, told a moment later. */
+  /** Like the messenger when a connection breaks: it is closed immediately, and reported a moment later. */
   lose(): void {
     if (this.closed) return
     this.closed = true
@@ -118,7 +118,7 @@ export class FakeCluster {
     return session as unknown as Session
   }
 
-  /** The next epoch, seen by the client at once. */
+  /** The next epoch, which the client sees immediately. */
   change(inc: object): void {
     this.map = this.map.apply({ epoch: this.map.epoch + 1, ...inc })
     this.objecter.useMap(this.map)

@@ -229,7 +229,7 @@ describe('retarget and lost sessions', () => {
 })
 
 describe('giving up', () => {
-  test('a signal rejects with its reason, before, during and while waiting for room', async () => {
+  test('a signal rejects with its reason, before, during and while waiting for capacity', async () => {
     const cluster = new FakeCluster()
     await expect(cluster.io.stat('a', { signal: AbortSignal.abort(new Error('early')) })).rejects.toThrow('early')
     expect(cluster.sent).toHaveLength(0)
@@ -259,7 +259,7 @@ describe('giving up', () => {
     cluster.answer(last(cluster))
     await patient
   })
-  test('the time that an operation waits for its turn counts, and those behind one that gives up get theirs', async () => {
+  test('the time that an operation waits in the queue counts, and a timeout unblocks the operations after it', async () => {
     const cluster = new FakeCluster()
     const stuck = cluster.io.writeFull('a', new Uint8Array(BYTES_IN_FLIGHT_MAX - 1))
     const large = cluster.io.writeFull('b', new Uint8Array(10), { timeoutMs: 500 })
@@ -300,7 +300,7 @@ test('in-flight operations are bounded and the rest follow in order', async () =
 })
 
 describe('operations', () => {
-  test('what is to be tried although there is no room says so, and a read does not', async () => {
+  test('a write that is to be tried on a full pool carries the flag, and a read does not', async () => {
     const cluster = new FakeCluster()
     const flagsOf = async (call: Promise<unknown>): Promise<number | undefined> => {
       await flush()

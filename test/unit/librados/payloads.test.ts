@@ -1,4 +1,4 @@
-// Values that are no payload are refused where the call is made: further down nobody would hear of it, and the call would never end.
+// Invalid payloads are refused at the call. In a lower layer the error would be lost, and the call would never complete.
 import { expect, test } from 'vitest'
 import { ReadSteps, WriteSteps } from '../../../src/librados/objecter/ops.ts'
 import type { Payload } from '../../../src/librados/types.ts'
@@ -44,7 +44,7 @@ test('steps that come later are refused, not lost', async () => {
   await expect(io.operateRead('o', build as never)).rejects.toThrow(/async/)
 })
 
-test('a notify of text is a TypeError, and so is a watch that tells nobody', async () => {
+test('a notify of text is a TypeError, and so is a watch without a handler', async () => {
   const cluster = new TestCluster(1, 1)
   const io = cluster.client().ioctx()
   await expect(io.notify('o', 'text' as never)).rejects.toThrow(TypeError)

@@ -32,7 +32,7 @@ test('a table is as an array that is copied for every change, and tells what dif
   }
 })
 
-test('there is nobody beyond either end', () => {
+test('no address beyond either end is included', () => {
   const table = OsdTable.empty.with(40, [[39, osd(39)]])
   expect([-1, 40, 1000, Number.NaN].map((id) => table.get(id))).toEqual([undefined, undefined, undefined, undefined])
   expect(table.with(39, []).with(40, []).all()).toEqual([])

@@ -1,4 +1,4 @@
-// The journal by itself, on a pool in this process.
+// The journal in isolation, on an in-memory pool.
 import { expect, test, vi } from 'vitest'
 import { pb } from '../../../proto/mod.ts'
 import { silentLogger } from '../../../src/base/mod.ts'

@@ -1,5 +1,5 @@
-// Three clients change one tree at the same time while the MDS dies: what one has completed the others see at once, and in the end nothing is
-// inconsistent and nothing is left over.
+// Three clients change one tree concurrently while the MDS dies. Completed changes are immediately visible to the others, and at the end
+// nothing is inconsistent or left over.
 import { describe, expect, test } from 'vitest'
 import { FileSystem } from '../../../src/cephfs/mod.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
@@ -87,7 +87,7 @@ async function hammer(
   await Promise.race([Promise.all([0, 1, 2].map(work)), keeper])
   running = false
   await keeper
-  // A death that is still to come would find nobody to take over.
+  // A pending kill would find no MDS to take over.
   if (kills || mds.life?.error) await mds.restart()
   expect(unexpected).toEqual([])
   const fresh = await FileSystem.mountOn(mds.port('client.d'))

@@ -1,4 +1,4 @@
-// One client of an MDS that is replaced: it finds all that it had, and nobody waits for what it merely remembers.
+// A client during an MDS failover: it keeps all its state, and its cached data blocks no other client.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { expect, test } from 'vitest'
 import { FileSystem } from '../../../src/cephfs/mod.ts'

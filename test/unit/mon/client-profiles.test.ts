@@ -1,4 +1,4 @@
-// What the keys of clients may change through the monitors: every command against every client profile, and rights that depend on arguments.
+// The permissions of client keys at the monitors: every command against every client profile, and permissions that depend on arguments.
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { entity, errno, fromUtf8 } from '../../../src/base/mod.ts'
 import { mayRun, parseMonCaps } from '../../../src/mon/core/auth/caps.ts'

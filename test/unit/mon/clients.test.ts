@@ -1,4 +1,4 @@
-// Real monitors and those who talk to them: MonClient through the death of the monitor in use, and the gRPC API of a running monitor.
+// Real monitors and their clients: MonClient when its monitor dies, and the gRPC API of a running monitor.
 import { afterEach, expect, it } from 'vitest'
 import { type EntityName, entity, Options, silentLogger } from '../../../src/base/mod.ts'
 import { createMonApiClient } from '../../../src/mon/grpc/mod.ts'

@@ -44,7 +44,7 @@ describe('a cluster of monitors', () => {
   })
 
   for (const victim of ['a', 'b', 'c']) {
-    it(`goes on without mon.${victim}, and takes it back`, async () => {
+    it(`continues without mon.${victim}, and readmits it`, async () => {
       const c = await up(3)
       await c.stop(victim)
       const reply = await c.run({ prefix: 'config set', who: 'global', name: 'osd_max_backfills', value: '9' })

@@ -1,4 +1,4 @@
-// Machines that join, on the production monitors in simulation. SEPIOLA_SEEDS says through how many seeds the joins under crashes go.
+// Machines that join, on the production monitors in simulation. SEPIOLA_SEEDS sets the number of seeds for the joins under crashes.
 
 import { expect, test } from 'vitest'
 import { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
@@ -50,7 +50,7 @@ const JOIN = { prefix: 'machine join' }
 const keysIn = ({ keyring }: JoinReply): string[] => [...parseKeyring(keyring).keys()]
 
 const seeds = Array.from({ length: Number(process.env['SEPIOLA_SEEDS'] ?? 4) }, (_, i) => i + 1)
-test.each(seeds)('machines of one name that join at once, while monitors crash, are admitted once each (seed %i)', async (seed) => {
+test.each(seeds)('machines of one name that join concurrently, while monitors crash, are admitted once each (seed %i)', async (seed) => {
   const { cluster, run, as, admin, invite, entities } = await boot(seed, 3)
   const { world } = cluster
   const random = new SimRandom(seed, 'joins')

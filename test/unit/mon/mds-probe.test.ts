@@ -1,4 +1,4 @@
-// Monitors notice at once that an MDS process is gone: its session ends and its port refuses connections.
+// Monitors notice immediately that an MDS process has exited, because its session ends and its port refuses connections.
 import { createServer, type Server } from 'node:net'
 import { afterEach, describe, expect, it } from 'vitest'
 import { entity } from '../../../src/base/mod.ts'

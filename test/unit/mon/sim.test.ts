@@ -1,5 +1,5 @@
-// Three monitors in simulation: power loss, partitions and pauses, while clients at each monitor change and read one option.
-// What was acknowledged stays, and no monitor answers with what was overwritten before it was asked.
+// Three monitors in simulation under power loss, partitions and pauses, while clients at each monitor change and read one option. No
+// acknowledged change is lost, and no monitor serves a stale value.
 import { describe, expect, it } from 'vitest'
 import { fromUtf8, SepiolaError } from '../../../src/base/mod.ts'
 import type { MonClient } from '../../../src/msg/mod.ts'

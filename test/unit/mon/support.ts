@@ -1,4 +1,4 @@
-// Monitors on loopback with the real environment, in a temp folder that goes away.
+// Monitors on loopback with the real environment, in a temporary directory.
 
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'

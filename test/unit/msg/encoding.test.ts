@@ -128,7 +128,7 @@ describe('the generated codecs', () => {
       }
     }
   })
-  test('a message keeps its bytes when others follow, also after one that could not be encoded and a large one', () => {
+  test('a message keeps its bytes when others follow, also after an encoding failure and a large message', () => {
     const first = pb.ObjectId.encode({ name: 'a'.repeat(100), hash: 5 })
     const before = hex(first)
     const broken = {

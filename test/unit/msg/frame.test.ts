@@ -1,4 +1,4 @@
-// Framing: golden bytes as FORMATS.md shows them, any cut of a stream, and streams that are damaged or were never one.
+// Framing: the golden bytes of FORMATS.md, streams split anywhere, and damaged or foreign streams.
 import { describe, expect, it } from 'vitest'
 import { pb } from '../../../proto/mod.ts'
 import { entity, Options, silentLogger, utf8, xxh32, xxh64 } from '../../../src/base/mod.ts'
@@ -165,7 +165,7 @@ describe('frames', () => {
     expect(() => parseAll(edge(MAX + 1), () => 100_000)).toThrow(BadFrame)
   })
 
-  it('of another protocol or version are refused at once', () => {
+  it('of another protocol or version are refused immediately', () => {
     const parser = new FrameParser(MAX)
     parser.push(utf8('GET / HT'))
     expect(() => parser.next()).toThrow(/not using the Sepiola messenger protocol/)

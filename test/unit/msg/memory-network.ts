@@ -32,7 +32,7 @@ export const realTimers: Timers = {
   soon: (callback) => void setImmediate(callback),
 }
 
-/** What comes in at once, as from a socket. */
+/** The data that arrives in one piece, as from a socket. */
 const PIECE_BYTES = 16 << 10
 
 class Wire implements Connection {
@@ -131,7 +131,7 @@ export class Wires implements Network {
   /** One reset in so many bytes, on average. */
   resetEvery = 0
   resets = 0
-  /** Connections carry nothing, and nobody is told. */
+  /** Connections silently carry nothing. */
   frozen = false
   bytes = 0
   connects = 0

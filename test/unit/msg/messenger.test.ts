@@ -268,7 +268,7 @@ describe('sessions', () => {
     expect(client.events).toEqual(['reset mon. auth'])
   })
 
-  it('tell that nothing listens: lossy ends, lossless goes on and arrives once someone does', async () => {
+  it('report that nothing listens: lossy ends, lossless retries and delivers once there is a listener', async () => {
     const { env, wires } = wiredEnv()
     const client = peer(env, 'osd.1')
     const addr = { host: '127.0.0.1', port: 77 }
@@ -457,7 +457,7 @@ describe('time', () => {
     expect(server.events).toEqual([])
   })
 
-  it('an acceptor forgets a session that nobody comes back to', async () => {
+  it('an acceptor forgets a session that is never resumed', async () => {
     const { env, wires } = wiredEnv()
     const due: (() => void)[] = []
     const after: Env['timers']['after'] = (ms, run) => {
@@ -520,7 +520,7 @@ describe('lossless delivery', () => {
     expect(resets).toBeGreaterThan(100)
   })
 
-  it('holds when two daemons connect to one another at once', async () => {
+  it('holds when two daemons connect to one another simultaneously', async () => {
     const { env, wires } = wiredEnv(5)
     wires.resetEvery = 8000
     wires.cut = 1000

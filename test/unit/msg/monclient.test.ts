@@ -210,7 +210,7 @@ describe('MonClient', () => {
     expect(reports).toEqual([2])
   })
 
-  it('leaves a monitor that falls silent, asked or not, and one that has lost its quorum', async () => {
+  it('leaves a monitor that falls silent, with or without a request, and a monitor that has lost its quorum', async () => {
     const { env } = wiredEnv()
     const { mons, hosts } = await monitors(env, ['a', 'b', 'c'])
     const current = (c: MonClient): FakeMon => mons.find((m) => m.messenger.self === c.monitor) as FakeMon

@@ -104,7 +104,7 @@ interface Mon {
   up: boolean
   paused: boolean
   life: number
-  memory: Disk // visible at once
+  memory: Disk // visible immediately
   durable: Disk
   writes: { effect: Extract<Effect, { kind: 'persist' }>; at: number }[]
   offset: number // its monotonic clock against the world's
@@ -314,7 +314,7 @@ export class PaxosCluster {
     return true
   }
 
-  /** It goes on without the other. */
+  /** It continues without the other. */
   decideAlone(rank: number): void {
     if (!this.mons[rank]!.paused) this.step(rank, { type: 'decide-alone', value: new TextEncoder().encode(`${MEMBERS}${rank}`) })
   }

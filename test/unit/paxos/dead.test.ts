@@ -1,8 +1,8 @@
-// A monitor whose port has refused is not waited for, unless it may have come back since.
+// Paxos does not wait for a monitor whose port refused a connection, unless it may have restarted since.
 import { expect, test } from 'vitest'
 import { PaxosCluster } from './cluster.ts'
 
-test.each([1, 2, 3, 4, 5])('a leader waits for the lease of one that came back behind a partition: seed %i', (seed) => {
+test.each([1, 2, 3, 4, 5])('a leader waits for the lease of a monitor that restarted behind a partition: seed %i', (seed) => {
   const cluster = new PaxosCluster(seed, 3)
   cluster.isRough = false
   for (const rank of [0, 1, 2]) cluster.start(rank)

@@ -1,4 +1,4 @@
-// The core's part in a change of members, event by event. All of it together, under faults: test/sim/runs/membership.
+// The Paxos core during a membership change, event by event. test/sim/runs/membership tests the whole procedure under faults.
 import { describe, expect, it } from 'vitest'
 import {
   type Effect,
@@ -74,7 +74,7 @@ describe('a monitor that is no member', () => {
     expect(core.become(1, 2).hear(0, proposal).said).toEqual(['ack to 0'])
   })
 
-  it('answers nobody once it is removed, and still gives a copy', () => {
+  it('serves no request once it is removed, and still provides a copy', () => {
     const core = new Core(0, 1)
     expect(core.node.isReadable(0)).toBe(true)
     core.become(NO_RANK, 1)
@@ -99,7 +99,7 @@ describe('a stranger', () => {
     expect(core.hearStranger(copy(1, 5), true).node.lastCommitted).toBe(5)
   })
 
-  it('does not give back what a monitor has forgotten', () => {
+  it('does not restore what a monitor has forgotten', () => {
     const core = new Core(1, 3, { lastCommitted: 0, forgot: true })
     const { written } = core.hearStranger(reply(3), true).hearStranger(copy(1, 3), true)
     expect([written.replace?.values.length, written.forgot]).toEqual([3, undefined])

@@ -75,7 +75,7 @@ describe('leases', () => {
       { report: { reign: 4, remainingMs: 100, exact: true }, at: 0 },
     ]
     expect(guardUntil(reports)).toBeCloseTo(110)
-    // Somebody has lived in a later reign that the old leader knows nothing of.
+    // A monitor has taken part in a later epoch that the old leader knows nothing of.
     expect(guardUntil([...reports, { report: { reign: 6, remainingMs: 500, exact: false }, at: 0 }])).toBeCloseTo(990)
   })
 

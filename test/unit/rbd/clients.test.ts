@@ -1,4 +1,4 @@
-// Several clients at one image, on pools in memory: hand-over of the lock, snapshots across clients, owners that die.
+// Several clients on one image, on in-memory pools: lock handover, snapshots across clients, and owners that die.
 import { expect, test } from 'vitest'
 import { RadosError } from '../../../src/librados/types.ts'
 import { Image, RBD } from '../../../src/rbd/mod.ts'
@@ -12,7 +12,7 @@ async function two() {
   return { first, second, a: await first.openPool('rbd'), b: await second.openPool('rbd') }
 }
 
-test('the exclusive lock goes to whoever writes', async () => {
+test('the exclusive lock moves to the client that writes', async () => {
   const { a, b } = await two()
   await takeTurns(a, b)
 })
@@ -61,7 +61,7 @@ test('a lock taken by hand is respected, an open image is not removed, features 
   await image.close()
   await other.close()
 })
-test('the trash keeps, gives back and purges', async () => {
+test('the trash keeps, restores and purges', async () => {
   const { a } = await two()
   await RBD.create(a, 'image', 1 << 20)
   const image = await Image.open(a, 'image')

@@ -24,7 +24,7 @@ afterAll(async () => {
 })
 const both = async () => [await first.openPool('rbd'), await second.openPool('rbd')] as const
 
-test('the exclusive lock goes to whoever writes', async () => takeTurns(...(await both())))
+test('the exclusive lock moves to the client that writes', async () => takeTurns(...(await both())))
 test('a resize is known to all', async () => resizeAcross(...(await both())))
 test('a snapshot holds what was acknowledged to another client', async () => {
   await snapshotsAcross(...(await both()), ['layering', 'exclusive-lock', 'object-map', 'fast-diff'])

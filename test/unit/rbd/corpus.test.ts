@@ -125,7 +125,7 @@ test('what is damaged is named, and nothing is written over it', async () => {
     expect(await io.omapGet(header)).toEqual(damaged)
     await io.omapSet(header, [[key, before]])
   }
-  // A damaged object map is not believed; the image goes on without it.
+  // A damaged object map is not trusted. The image continues without it.
   const map = objectMapObject(ids.full)
   await io.write(map, new Uint8Array([0xff]), 20)
   await using image = await Image.open(io, 'full')

@@ -15,7 +15,7 @@ async function pool(name = 'rbd') {
   return { rados, io: await rados.openPool(name) }
 }
 
-test('what is written is read, across objects and stripes, and again after opening anew', async () => {
+test('written data reads back, across objects and stripes, and after reopening', async () => {
   const { io } = await pool()
   for (const options of [{ order: 16 }, { order: 16, stripeUnit: 4096, stripeCount: 3 }, { order: 16, features: ['layering'] as const }]) {
     const name = `image-${JSON.stringify(options)}`.replace(/[/@]/g, '')
@@ -99,7 +99,7 @@ test('compareAndWrite writes where the bytes are those, and only there', async (
   await expect(image.compareAndWrite(65_535, new Uint8Array(2), new Uint8Array(2))).rejects.toMatchObject({ code: 'EINVAL' })
 })
 
-test('a fresh image of 10 TiB takes next to nothing and opens at once', async () => {
+test('a fresh image of 10 TiB uses almost no space and opens immediately', async () => {
   const { io, rados } = await pool()
   await RBD.create(io, 'big', 10 * 2 ** 40)
   const before = rados.reads + rados.writes

@@ -1,4 +1,4 @@
-// What librbd expects of another opener, at the moments that its real programs cannot be made to hit. On pools in memory.
+// The behaviour that librbd expects of another client, at moments that its real programs cannot be made to hit. On in-memory pools.
 import { expect, test } from 'vitest'
 import { clientOfGlobalId } from '../../../src/base/mod.ts'
 import { ImageFeature, ObjectState } from '../../../src/ceph/encoding/mod.ts'

@@ -1,4 +1,5 @@
-// The parts of the stores, each against a dumber one; and what the contract cannot say: crashes of MemoryStore, back pressure, purging.
+// The components of the stores, each against a simpler reference, and behaviour outside the contract: crashes of MemoryStore, back pressure
+// and purging.
 import { describe, expect, it } from 'vitest'
 import { compareUtf8, SepiolaError } from '../../../src/base/mod.ts'
 import type { Disk, DiskFile, Env, Timers } from '../../../src/env/mod.ts'
@@ -94,7 +95,7 @@ describe('Allocator', () => {
       expect(allocator.freeBlocks).toBe(0)
     }
   })
-  it('keeps a large allocation in one piece while there is room', () => {
+  it('keeps a large allocation in one piece while there is space', () => {
     const allocator = new Allocator(100_000)
     for (let i = 0; i < 20; i++) expect(allocator.allocate(1024)?.length).toBe(1)
     expect(() => allocator.free(90_000, 1)).toThrow('freed once')

@@ -59,7 +59,7 @@ objectStoreContract('BlockStore in simulation', {
   sequences: 4,
 })
 
-// Nothing stays in memory, everything is applied at once, and hardly anything may be queued.
+// Nothing stays in memory, everything is applied immediately, and hardly anything may be queued.
 const pressed: Partial<StoreTunables> = {
   cacheBytes: 1,
   applyBytes: 1,

@@ -1,5 +1,6 @@
-// Lives of one block store, a seed each: drawn transactions and reads, ended by a power cut or a kill at a drawn write point, which may lie in the
-// replay of the life before. Each life must find a state of the model that has all that was acknowledged. SEPIOLA_SEEDS=2000 makes a campaign.
+// Crash cycles of one block store, per seed. Random transactions and reads end with a power cut or a kill at a random write point, which
+// may be within the replay of the previous cycle. Each mount must find a state of the model that includes all acknowledged writes.
+// SEPIOLA_SEEDS=2000 runs a campaign.
 import { expect, test } from 'vitest'
 import type { SepiolaError } from '../../../src/base/mod.ts'
 import type { Env } from '../../../src/env/mod.ts'

@@ -1,4 +1,4 @@
-// Writes into blocks that are damaged at rest: they succeed, and what they did not replace stays unreadable until all of the block is written anew.
+// Writes into blocks that are damaged at rest. They succeed, and the rest of the block stays unreadable until all of it is overwritten.
 import { expect, test } from 'vitest'
 import { hashPieces, noteSums } from '../../../src/base/mod.ts'
 import { SimWorld } from '../../../src/env/sim/mod.ts'

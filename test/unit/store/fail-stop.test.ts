@@ -1,4 +1,4 @@
-// An OSD's log and objects must not go on without a transaction that was refused: with `failStop` nothing that was queued behind it applies.
+// An OSD's log and objects must not continue without a refused transaction. With `failStop`, no transaction queued after it is applied.
 import { expect, test } from 'vitest'
 import { SimWorld } from '../../../src/env/sim/mod.ts'
 import { MemoryStore, mkfsBlockStore, type ObjectKey, type ObjectStore, openBlockStore, type StoreOp } from '../../../src/store/mod.ts'
@@ -15,7 +15,7 @@ const write = (name: string, length: number): StoreOp => ({
 })
 const nameOf = ({ name }: ObjectKey): string => name
 
-/** Queues at once: one that applies, one that is larger than the store, one that would apply. @returns which were done. */
+/** Queues three transactions together: a valid one, one larger than the store, and another valid one. @returns which were applied. */
 async function queueThree(store: ObjectStore): Promise<boolean[]> {
   await store.queueTransaction([{ op: 'createCollection', cid }])
   const queued = [write('before', 10), write('too large', 2 * TOTAL), write('behind', 10)].map((op) => store.queueTransaction([op]))

@@ -1,4 +1,4 @@
-// Damage planted everywhere: fsck finds it or it is harmless, reads of what is damaged fail, everything else goes on.
+// Damage planted everywhere: fsck finds it or it is harmless, reads of damaged data fail, and everything else keeps working.
 import { describe, expect, it } from 'vitest'
 import { SepiolaError } from '../../../src/base/mod.ts'
 import type { Env, Kv } from '../../../src/env/mod.ts'
@@ -343,7 +343,7 @@ describe('damage at run time', () => {
       },
     ))
 
-  it('a failed log write ends in a failed store: transactions are refused, reads go on', async () => {
+  it('a failed log write ends in a failed store: transactions are refused, and reads continue', async () => {
     const world = new SimWorld({ seed: 3 })
     world.setStorage('osd', (await closed).copy())
     const env = world.process('osd')
@@ -365,7 +365,7 @@ describe('damage at run time', () => {
     await world.run(scenario())
   })
 
-  it('a full file system refuses what does not fit, and the store goes on', async () => {
+  it('a full file system refuses what does not fit, and the store keeps working', async () => {
     const world = new SimWorld({ seed: 4, disk: { capacityBytes: 40 << 20 } })
     const env = world.process('osd')
     const scenario = async (): Promise<void> => {

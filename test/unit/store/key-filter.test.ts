@@ -1,4 +1,4 @@
-// The filter of onode keys: never denies what was added, rarely lets pass what was not.
+// The filter of onode keys has no false negatives and few false positives.
 import { expect, test } from 'vitest'
 import { KeyFilter } from '../../../src/store/block/key-filter.ts'
 import { onodeKey } from '../../../src/store/block/keys.ts'

@@ -1,4 +1,5 @@
-// A block store whose record of a collection is gone: its objects are found under another name, from then on, and the store is whole.
+// A block store that has lost the record of a collection. Its objects are found under another name from then on, and the store is
+// consistent.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -1,4 +1,4 @@
-// Space that omaps take in a store: that of their keys now, not of all that was ever written to them.
+// The space that omaps use in a store depends on their current keys, not on everything ever written to them.
 import { expect, test } from 'vitest'
 import type { Env } from '../../../src/env/mod.ts'
 import { SimWorld } from '../../../src/env/sim/mod.ts'
@@ -32,7 +32,7 @@ async function churn(env: Env, path: string): Promise<void> {
   await again.close()
 }
 
-test('what has gone through an omap takes no room for ever', async () => {
+test('deleted omap keys do not use space forever', async () => {
   const world = new SimWorld({ seed: 5 })
   await world.run(churn(world.process('osd.0'), '/var/osd.0'))
 })

@@ -1,4 +1,5 @@
-// Power loss at every write point: what was acknowledged is there, what was not is whole or absent, in order, and fsck finds nothing.
+// Power loss at every write point. Acknowledged writes survive, the others are applied completely or not at all and in order, and fsck
+// finds no error.
 import { describe, expect, it } from 'vitest'
 import type { SepiolaError } from '../../../src/base/mod.ts'
 import type { Env } from '../../../src/env/mod.ts'
@@ -42,7 +43,7 @@ function script(seed: number, count: number): Script {
   return { transactions, states }
 }
 
-/** Small and large objects come and go in what little room is left: every block is soon another object's. */
+/** Small and large objects are created and deleted in the little space that is left, so every block is soon reused by another object. */
 function crowded(rounds: number): { script: Script; sizeBytes: number } {
   const oid = (name: string): ObjectKey => ({ hash: 1, namespace: '', name, snap: 0 })
   const write = (name: string, blocks: number, value: number): StoreOp => {

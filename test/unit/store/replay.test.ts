@@ -1,4 +1,4 @@
-// What a mount makes of a log whose frames or data are not as they were written, and of a disk that has no room left.
+// Mounting a store whose log has damaged frames or data, or whose disk is full.
 import { expect, test } from 'vitest'
 import type { Env } from '../../../src/env/mod.ts'
 import { atEveryWritePoint, SimWorld } from '../../../src/env/sim/mod.ts'
@@ -76,7 +76,7 @@ for (const [where, length] of [
   })
 }
 
-test('a write into a part of a damaged block is replayed as it was worked out', async () => {
+test('a write into a part of a damaged block is replayed as it was computed', async () => {
   const world = await killed([[write('a', LARGE, 7)], [write('b', BLOCK, 1)]], 7, 'torn')
   const store = await world.run(openBlockStore(world.process('osd'), path, unhurried))
   await world.run(store.queueTransaction([write('a', 10, 8, 5), write('a', 10, 8, BLOCK + 5)]))

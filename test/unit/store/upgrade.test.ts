@@ -1,4 +1,5 @@
-// Stores of format 1, as the first and the last release that wrote it left them when they were killed: they open whole, however often power goes.
+// Stores of format 1, as the first and the last release with that format left them when they were killed. They open intact, however often
+// power is lost during the upgrade.
 import { readFileSync } from 'node:fs'
 import { gunzipSync } from 'node:zlib'
 import { describe, expect, test } from 'vitest'

@@ -96,7 +96,7 @@ describe('an operation', () => {
 })
 
 describe('a tracer', () => {
-  /** Ends so many spans at once, and closes. @returns what was logged. */
+  /** Ends this many spans together, and closes. @returns what was logged. */
   async function flood(count: number, send: Tracing['send']): Promise<unknown[]> {
     const world = new SimWorld({ seed: 1 })
     const warnings: unknown[] = []

@@ -1,4 +1,4 @@
-// Sums of 4 KiB pieces: the same however the data is cut, and taken from what is noted only where the pieces are the same.
+// Checksums of 4 KiB pieces. They do not depend on how the data is split, and cached sums are reused only for identical pieces.
 import { expect, test } from 'vitest'
 import { hashPieces, noteSums, PIECE_BYTES, pieceSums, xxh32 } from '../../../../src/base/mod.ts'
 import { seededRandom } from '../../msg/memory-network.ts'

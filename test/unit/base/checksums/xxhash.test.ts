@@ -4,7 +4,7 @@ import reference from 'xxhash-wasm'
 import { createXxh64, xxh64 } from '../../../../src/base/mod.ts'
 import { seededRandom } from '../../msg/memory-network.ts'
 
-test('large data has the same sum at once and in chunks as the package gives it', async () => {
+test('large data has the same sum as the package computes, in one piece and in chunks', async () => {
   const { h64Raw } = await reference()
   for (const length of [0, 65_536, 65_537, 300_007]) {
     const data = seededRandom(length).bytes(length)

@@ -35,7 +35,7 @@ test('data in an arena has the sums that it has elsewhere, at any place and of a
   }
 })
 
-test('one that is given back is handed out again, without its old views and sums', () => {
+test('a released buffer is reused, without its old views and sums', () => {
   const first = markExclusive(allocateForDisk(MIB).fill(1))
   const arena = arenaOf(first)
   noteSums(first, hashPieces(first))

@@ -1,4 +1,4 @@
-// Who may free the memory of large data.
+// The buffer pool: ownership and release of large buffers.
 import { expect, test } from 'vitest'
 import {
   allocateBytes,

@@ -2,14 +2,14 @@
 import { expect, test } from 'vitest'
 import { allocateBytes, markExclusive, releaseBuffer, toLongLived } from '../../../../src/base/mod.ts'
 
-test('arrays do not overlap, and one that is given back leaves its neighbours whole', () => {
+test('arrays do not overlap, and releasing one leaves its neighbours intact', () => {
   const lengths = Array.from({ length: 200 }, (_, n) => [0, 1, 41, 4096, 4097][n % 5]!)
   const arrays = lengths.map((length, n) => allocateBytes(length).fill(n))
   for (const bytes of arrays) releaseBuffer(markExclusive(bytes))
   expect(arrays).toEqual(lengths.map((length, n) => new Uint8Array(length).fill(n)))
 })
 
-test('small bytes that are to stay keep no buffer of those that pass, and large ones are not copied', () => {
+test('small long-lived arrays do not pin a buffer of short-lived ones, and large arrays are not copied', () => {
   const passing = Array.from({ length: 200 }, (_, n) => allocateBytes(n * 20).fill(n))
   const staying = passing.map(toLongLived)
   expect(staying).toEqual(passing)

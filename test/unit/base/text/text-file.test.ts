@@ -1,4 +1,4 @@
-// One text, as editors save it.
+// Text files in the encodings that editors save.
 import { expect, test } from 'vitest'
 import { textOf } from '../../../../src/base/mod.ts'
 

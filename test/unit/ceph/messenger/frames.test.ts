@@ -1,4 +1,4 @@
-// Frames of messenger v2 in both modes: Ceph's recorded bytes, any cut of a stream, and damage.
+// Frames of messenger v2 in both modes: Ceph's recorded bytes, streams split anywhere, and corruption.
 import { describe, expect, test } from 'vitest'
 import { hashPieces } from '../../../../src/base/mod.ts'
 import * as cephx from '../../../../src/ceph/auth/cephx.ts'

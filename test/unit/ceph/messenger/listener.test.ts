@@ -1,4 +1,4 @@
-// The door for Ceph's clients, on virtual time: recorded clients are played to it, whole and with changes.
+// The listener for Ceph's clients, on virtual time. Recorded client connections are replayed to it, unchanged and modified.
 import { expect, test } from 'vitest'
 import { EMPTY_BYTES, Options, silentLogger, utf8 } from '../../../../src/base/mod.ts'
 import * as cephx from '../../../../src/ceph/auth/cephx.ts'
@@ -14,7 +14,7 @@ import { headOf, readFrames, recording, said, writeFrames } from './recorded.ts'
 const BANNER_BYTES = 26
 const open = recording('sessions/rados-put.json')
 const keyed = recording('sessions/cephx-rados-put.json')
-/** Its third connection is the one that asks for tickets. */
+/** Its third connection requests the tickets. */
 const withKey = (frame: string, from = 'client'): Uint8Array => said(keyed, from, frame, 3)
 const withoutKey = ['banner', 'HELLO', 'AUTH_REQUEST', 'AUTH_SIGNATURE', 'CLIENT_IDENT', 'MESSAGE'].map((frame) =>
   said(open, 'client', frame),
@@ -117,7 +117,7 @@ test('a monitor gives tickets for OSDs only once it is in quorum', async () => {
   expect(client.lastTag()).toBe(Tag.authSignature)
 })
 
-test('peers that never finish their handshakes keep nobody out', () => {
+test('peers that never finish their handshakes do not block other clients', () => {
   const { state, dial } = monitor()
   const idle = Array.from({ length: 600 }, () => dial(withoutKey.slice(0, 1)))
   dial(withoutKey)

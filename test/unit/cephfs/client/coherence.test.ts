@@ -1,4 +1,4 @@
-// Two clients on one tree: what one has completed the other sees, whatever either had cached; and what is cached costs no request.
+// Cache coherence of two clients on one tree: each sees the other's completed changes, and cached data costs no request.
 import { Buffer } from 'node:buffer'
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import type { FileSystem } from '../../../../src/cephfs/mod.ts'
@@ -41,7 +41,7 @@ describe('what is cached', () => {
     await b.unlink('/d/newer')
     expect(await a.readdir('/d')).toEqual([])
   })
-  test('is bounded: what is not in use is given back', async () => {
+  test('is bounded: unused entries are released', async () => {
     const small = await cluster.mount({ maxInodes: 20 })
     await small.mkdir('/many')
     for (let i = 0; i < 100; i++) await small.writeFile(`/many/${i}`, String(i))

@@ -1,4 +1,5 @@
-// Large reads and writes go on behind and ahead of their calls: nobody can tell, but for the error of a write that comes with the next sync or close.
+// Write-behind and read-ahead of large I/O. They are invisible to the caller, except that a write error is reported by the next sync or
+// close.
 import { expect, test } from 'vitest'
 import { FileSystem } from '../../../../src/cephfs/mod.ts'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
@@ -43,7 +44,7 @@ test.each([1, 2, 3])('two clients and a model agree on every byte: seed %i', asy
   await mds.stop()
 })
 
-test('a writer near the end of its room gets more before it needs it, and then does not wait for the journal', async () => {
+test('a writer near its maximum size gets a larger one in advance, and then does not wait for the journal', async () => {
   const mds = await MdsHarness.create()
   const fs = await FileSystem.mountOn(mds.port())
   const handle = await fs.open('/f', 'w')
@@ -54,7 +55,7 @@ test('a writer near the end of its room gets more before it needs it, and then d
   const { memory } = mds.life as NonNullable<MdsHarness['life']>
   memory.delay = () => new Promise(() => {})
   await handle.write('beyond', 80 << 20)
-  // Neither the client nor the MDS lives to tell the size: it is found within the room that was journaled.
+  // Neither the client nor the MDS survives to report the size. It is recovered by probing up to the journaled maximum size.
   mds.end('client.admin', 'seen')
   await mds.restart()
   await using other = await FileSystem.mountOn(mds.port('client.b'))

@@ -1,4 +1,4 @@
-// Writes that quotas leave no room for fail at once, whichever directory above holds the quota.
+// Writes that exceed a quota fail immediately, whichever ancestor directory has the quota.
 import { expect, test } from 'vitest'
 import { FileSystem } from '../../../../src/cephfs/mod.ts'
 import { MdsHarness } from '../../../support/mds-harness.ts'
@@ -12,7 +12,7 @@ test('EDQUOT for what goes beyond, from the nearest quota or one above it', asyn
   await fs.writeFile('/outer/four', Buffer.alloc(4 * MiB, 1))
   await expect(fs.writeFile('/outer/five', Buffer.alloc(5 * MiB, 1))).rejects.toMatchObject({ code: 'EDQUOT' })
   await fs.rm('/outer/five')
-  // The nearest quota has room, the one above it has not.
+  // The nearest quota has space left, but the quota above it does not.
   await fs.setxattr('/outer/inner', 'ceph.quota.max_bytes', String(100 * MiB))
   await expect(fs.writeFile('/outer/inner/thirty', Buffer.alloc(30 * MiB, 1))).rejects.toMatchObject({ code: 'EDQUOT' })
   await fs.rm('/outer/inner/thirty')

@@ -1,4 +1,4 @@
-// Clients hammer one tree while the MDS is killed at any moment: see test/support/fs-model.ts.
+// Clients run random operations on one tree while the MDS is killed at random moments. See test/support/fs-model.ts.
 import { expect, test } from 'vitest'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
 import { FsModelChecker } from '../../../support/fs-model.ts'

@@ -1,4 +1,4 @@
-// Striping against a deliberately dumb reference: one byte at a time.
+// Striping against a deliberately simple reference that maps one byte at a time.
 import { expect, test } from 'vitest'
 import { mapExtent, objectName } from '../../../../src/cephfs/client/data/striper.ts'
 

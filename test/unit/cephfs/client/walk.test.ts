@@ -1,4 +1,4 @@
-// Paths on which something is replaced while a call is on its way to it.
+// Path resolution while a component of the path is being replaced.
 import { expect, test } from 'vitest'
 import { MdsOp } from '../../../../proto/mod.ts'
 import type { ClusterPort } from '../../../../src/cephfs/client/cluster-port.ts'

@@ -215,7 +215,7 @@ test('calls work taken off their object, as those of node:fs/promises do', async
 })
 
 describe('take-over', () => {
-  test('open files, dirty sizes and locks go on; nothing acknowledged is lost', async () => {
+  test('open files, dirty sizes and locks survive; nothing acknowledged is lost', async () => {
     await using w = await a.open('/t', 'w')
     await w.flock('exclusive')
     await w.write('one')

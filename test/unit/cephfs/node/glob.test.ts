@@ -1,4 +1,4 @@
-// fs.glob beside Node's: the same paths for the same patterns, and the same names for a name's pattern.
+// fs.glob compared with Node's: the same paths for the same patterns, and the same matches for a pattern of a single name.
 import { matchesGlob } from 'node:path'
 import { pathToFileURL } from 'node:url'
 import { describe, expect, test } from 'vitest'
@@ -89,7 +89,7 @@ describe('beside node:fs/promises', () => {
   const compare = compareWithNode()
   test.concurrent.each(patterns)('%s', (pattern) => compare(glob(pattern)))
   test.concurrent.each(Object.entries(options))('%s', (_name, more) => compare(glob('**/*.[jt]s', more)))
-  // Node 24 goes on below links here, later ones do not.
+  // Node 24 descends into links here, and later versions do not.
   test('**/* gives links, and nothing below them', async () => {
     const fs = await FileSystem.mountOn((await MdsHarness.create()).port())
     await fs.mkdir('/t/a/b', { recursive: true })
@@ -197,7 +197,7 @@ test('a pattern matches the names that Node lets it match', () => {
   }
 })
 
-test('a pattern that bash would take for ever to match, or to spell out, is answered at once', () => {
+test('a pattern that bash would take forever to match or expand returns immediately', () => {
   const [[part] = []] = parseGlob('+(+(a|aa)|*(a*))*a*a*a*ab')
   expect((part as (name: string) => boolean)('a'.repeat(250))).toBe(false)
   expect(expandBraces('{1..9}{a..j}')).toHaveLength(90)

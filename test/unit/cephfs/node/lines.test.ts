@@ -13,7 +13,7 @@ beforeAll(async () => {
 })
 afterAll(() => mounted.end())
 
-/** Takes as long as a reader that had started at once would need. */
+/** Takes as long as a reader that had started immediately would need. */
 const otherWork = async (): Promise<unknown> => Array.fromAsync((await fs.open('/list')).readLines())
 
 test('a loop that begins late gets every line', async () => {

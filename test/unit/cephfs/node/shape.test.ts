@@ -1,4 +1,4 @@
-// FileSystem has all that node:fs/promises has: the lists are drawn from the Node that runs this, so that a new one shows what is missing.
+// FileSystem has every member of node:fs/promises. The lists come from the running Node, so a new version reveals missing members.
 import { createReadStream, createWriteStream } from 'node:fs'
 import nodeFs from 'node:fs/promises'
 import { afterAll, beforeAll, expect, test, vi } from 'vitest'
@@ -55,7 +55,7 @@ test('each property of what the functions give', async () => {
   expect(Object.fromEntries(Object.entries(lacks).map(([name, all]) => [name, all.filter((one) => !old.includes(one))]))).toEqual({
     // An id for async_hooks: there is no resource of the operating system behind the handle.
     handle: ['getAsyncId'],
-    // What asks the cluster cannot answer at once.
+    // A call that queries the cluster cannot be synchronous.
     dir: ['readSync'],
     ...{ entry: [], stats: [], bigint: [], statfs: [], reading: [], writing: [], lines: [] },
   })

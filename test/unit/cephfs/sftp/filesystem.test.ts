@@ -1,4 +1,4 @@
-// SFTP over a mounted file system: what a client puts is what another client of the file system reads, and the other way round.
+// SFTP over a mounted file system: other clients of the file system read what an SFTP client uploads, and vice versa.
 import { randomBytes } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

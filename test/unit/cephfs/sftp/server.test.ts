@@ -1,4 +1,5 @@
-// The SSH side, on a temporary directory: who gets in, what a connection may do, and what ends it. Clients are ssh2's own and raw sockets.
+// The SSH server, on a temporary directory: authentication, the limits of a connection, and disconnects. The clients are ssh2's own and raw
+// sockets.
 import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { connect, type Socket } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -98,7 +99,7 @@ describe('login', () => {
     text = 'nonsense'
     await expect(login({ privateKey: keys.private })).rejects.toThrow(/authentication methods failed/)
   })
-  test('a server that nobody could log in to, or with keys that cannot be read, does not start', async () => {
+  test('a server without any login method, or with unreadable keys, does not start', async () => {
     await expect(serve({ password: undefined })).rejects.toMatchObject({ code: 'EINVAL' })
     await expect(serve({ password: '' })).rejects.toMatchObject({ code: 'EINVAL' })
     await expect(serve({ hostKey: 'no key' })).rejects.toMatchObject({ code: 'EINVAL' })
@@ -142,7 +143,7 @@ describe('login', () => {
     await expect(login({ authHandler: handler })).rejects.toThrow()
     expect(tries).toBe(6)
   })
-  test('whoever does not log in in time is dropped', async () => {
+  test('a client that does not log in before the timeout is disconnected', async () => {
     await serve({ loginGraceMs: 50 })
     expect(await raw()).toMatch(/^SSH-2\.0-Sepiola/)
     expect(await raw('SSH-2.0-slow\r\n')).toMatch(/^SSH-2\.0-Sepiola/)
@@ -194,7 +195,7 @@ describe('what a connection may do', () => {
     for (let i = 0; i < 10; i++) await sftpOf(client)
     await expect(sftpOf(client)).rejects.toThrow()
   })
-  test('ten sessions, also when all are requested at once', async () => {
+  test('ten sessions, also when all are requested concurrently', async () => {
     await serve()
     const client = await login({ password: 'secret' })
     const results = await Promise.allSettled(Array.from({ length: 15 }, () => sftpOf(client)))
@@ -264,7 +265,7 @@ describe('bytes that are no SSH or no SFTP', () => {
 })
 
 describe('keys', () => {
-  test('the fingerprint is the one that ssh shows', async () => {
+  test('the fingerprint matches what ssh shows', async () => {
     let seen = ''
     const hostVerifier = (hash: string): boolean => {
       seen = hash

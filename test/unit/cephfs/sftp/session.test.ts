@@ -380,7 +380,7 @@ describe('many in flight', () => {
     await expect(client.open('/c', read)).rejects.toThrow('Too many open files (the limit is 2)')
   })
 
-  test('the end waits for what is under way and closes what is open; errors of a close are told', async () => {
+  test('the end waits for requests in progress and closes open files; errors of a close are reported', async () => {
     const { files, calls, finish } = slowFiles()
     const client = new Client(files)
     const h = await client.open('/f', write)

@@ -1,4 +1,4 @@
-// `rados bench` on a pool in a simulated cluster's OSDs: which objects it makes, reads and removes.
+// `rados bench` on a pool of simulated OSDs: the objects that it creates, reads and removes.
 import { beforeEach, expect, test } from 'vitest'
 import { utf8 } from '../../../../src/base/mod.ts'
 import type { CliIo } from '../../../../src/cli/common/io.ts'

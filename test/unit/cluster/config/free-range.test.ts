@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { freePorts, freeRange } from '../../../../cluster/config/ports.ts'
 
-test('free ports lie in the range that the environment names', async () => {
+test('free ports are in the range that the environment specifies', async () => {
   const [first, last] = freeRange()
   expect(`${first}-${last}`).toBe(process.env['SEPIOLA_FREE_PORTS'])
   expect((await freePorts('127.0.0.1', 30)).filter((port) => port < first || port > last)).toEqual([])

@@ -1,4 +1,4 @@
-// Topologies: where each OSD stands, and what is refused.
+// Topologies: the location of each OSD, and invalid input.
 import { expect, test } from 'vitest'
 import { placeByTopology, type Topology } from '../../../../cluster/config/topology.ts'
 

@@ -1,4 +1,4 @@
-// Stores of new daemons: made when they first start, once, and never in the place of one that has been lost.
+// The store of a new daemon is created once, at its first start, and never in place of a lost store.
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -32,7 +32,7 @@ beforeEach(() => {
 afterEach(() => rmSync(dir, { recursive: true }))
 const files = (): string[] => readdirSync(paths.data(dir, 'osd.0'))
 
-test('an interrupted mkfs begins anew, and a finished one is not repeated', async () => {
+test('an interrupted mkfs starts again, and a finished one is not repeated', async () => {
   requestMkfs(dir, 'osd.0')
   await mkfsIfNew(env, dir, layout, osd)
   expect(files()).toEqual(expect.arrayContaining(['keyring', 'osd.json', 'block']))
@@ -52,7 +52,7 @@ test('an interrupted mkfs begins anew, and a finished one is not repeated', asyn
   expect(files()).toContain('memory.state')
 })
 
-test('a store that is missing is not made anew unless that was asked for', async () => {
+test('a missing store is not re-created unless that was requested', async () => {
   await mkfsIfNew(env, dir, layout, osd)
   expect(files()).toEqual(['keyring'])
 })

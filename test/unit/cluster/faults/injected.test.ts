@@ -42,7 +42,7 @@ describe('the names of faults', () => {
   ])('%s %s is refused', (name, value) => {
     expect(() => withFault({}, name, value)).toThrow(expect.objectContaining({ code: 'EINVAL' }))
   })
-  it('in a file that somebody has spoilt count for nothing', () => {
+  it('in a corrupted file are ignored', () => {
     const path = join(dir, 'faults.json')
     expect(readFaults(path)).toEqual({})
     writeFileSync(path, '{"osd.0": ["disk-slow 9", "nonsense", 7], "osd.1": 3')

@@ -1,9 +1,9 @@
-// Faults in the disk of an OSD that is at work, with either store.
+// Disk faults on an OSD under load, with both stores.
 import { test } from 'vitest'
 import { Cluster } from '../../../../cluster/mod.ts'
 
 test.concurrent.for(['memory', 'block'] as const)(
-  'an OSD with the store %s outlives a slow and a full disk, and ends with one that fails',
+  'an OSD with the store %s survives a slow and a full disk, and exits on a failing disk',
   { timeout: 60_000 },
   async (store, { expect }) => {
     await using cluster = await Cluster.start({ mons: 1, osds: 1, rgw: 0, store })

@@ -1,4 +1,4 @@
-// Partitions and killable lives on the real environment.
+// Partitions and killable daemon instances in the real environment.
 import { describe, expect, test } from 'vitest'
 import { killable } from '../../../../cluster/faults/killable.ts'
 import { type Partition, partitionable, separated } from '../../../../cluster/faults/partitions.ts'
@@ -74,7 +74,7 @@ describe('a killed life', () => {
     await expect(env.network.connect(listener.endpoint)).rejects.toMatchObject({ code: 'ECONNREFUSED' })
   })
 
-  test('paused, it keeps its connections and answers when it goes on', async () => {
+  test('paused, it keeps its connections and replies when it resumes', async () => {
     const life = killable(env)
     const listener = await life.env.network.listen({ host: '127.0.0.1', port: 0 }, (connection) => {
       connection.onData = (chunk) => connection.write([chunk])

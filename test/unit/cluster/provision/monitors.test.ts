@@ -1,4 +1,4 @@
-// Monitors come and go in a cluster's directory. Under faults: test/sim/runs/membership.
+// Adding and removing monitors in a cluster's data directory. test/sim/runs/membership tests this under faults.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -35,7 +35,9 @@ const ended = (name: string): Promise<string> =>
   until(`the end of ${name}`, () => cluster.daemons().find((one) => one.name === name)?.ended)
 const ids = (): string[] => cluster.layout.mons.map(({ id }) => id)
 
-test('one monitor becomes three, the first goes, and a client that knew only that one goes on', { timeout: 60_000 }, async () => {
+test('one monitor becomes three, the first is removed, and a client that knew only the first keeps working', {
+  timeout: 60_000,
+}, async () => {
   await start(1)
   expect(await said('mon add', { name: 'b', addr: '127.0.0.1:1' })).toEqual([-errno.EBUSY, expect.stringContaining('cluster add-mon')])
   expect(await said('mon rm', { name: 'a' })).toEqual([-errno.EINVAL, expect.stringContaining('the last monitor')])

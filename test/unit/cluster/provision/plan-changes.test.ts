@@ -1,4 +1,4 @@
-// Options for a cluster that exists: carried out, noted, or refused before anything is written.
+// Options for an existing cluster are applied, noted, or refused before anything is written.
 import { X509Certificate } from 'node:crypto'
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'

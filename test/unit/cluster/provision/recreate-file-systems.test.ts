@@ -1,4 +1,4 @@
-// A cluster in memory that is stopped and started again: empty, with its pools and settings, and every door works.
+// An in-memory cluster that is stopped and started again is empty, keeps its pools and settings, and works through every interface.
 import { mkdtempSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'

@@ -1,4 +1,4 @@
-// What a test may do to a cluster between two restores. Each action works in any state, and `n` varies what it does.
+// The actions that a test may perform on a cluster between two restores. Each action works in any state, and `n` varies its effect.
 
 import { FileSystem } from '../../../../src/cephfs/mod.ts'
 import { Image, RBD } from '../../../../src/rbd/mod.ts'

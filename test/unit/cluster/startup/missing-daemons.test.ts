@@ -1,4 +1,4 @@
-// A cluster some of whose daemons cannot start: the others serve, and whoever started it is told; without enough of them it does not start.
+// A cluster in which some daemons cannot start. The others serve and the caller is notified, or the start fails if too few daemons remain.
 import { cpSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -62,7 +62,7 @@ describe('inside a program', () => {
       await cluster.rebuildMonitor('mon.b')
       await cluster.waitForClean()
       await expect.poll(async () => (await cluster.status()).quorum_names, { timeout: 30_000 }).toEqual(['a', 'b', 'c'])
-      // What was known before stands on the one that was made anew.
+      // The earlier state now depends on the re-created daemon.
       await cluster.kill('mon.a')
       await using later = await cluster.connect()
       expect(await later.getPool('data', 'pg_num')).toBe(4)

@@ -1,4 +1,4 @@
-// The checks of `sepiola thrash` on stores that lie: each must be found out.
+// The checks of `sepiola thrash` must detect stores that return wrong results.
 import { expect, test } from 'vitest'
 import { SharedObjects } from '../../../../cluster/thrash/many-writers.ts'
 import { fixedContent, readFixed, snapshotter } from '../../../../cluster/thrash/one-writer.ts'
@@ -92,7 +92,7 @@ test('fixed objects with other bytes, or that cannot be read, are found; silence
   expect(await verdict(() => Promise.reject(new RadosError('ETIMEDOUT', 'late')))).toBe('')
 })
 
-test.each([false, true])('a snapshot that follows the head is found (lies: %s)', async (lies) => {
+test.each([false, true])('a snapshot that follows the head is detected (faulty: %s)', async (lies) => {
   const heads = new Map<string, Uint8Array>()
   const kept = new Map<number, Map<string, Uint8Array>>()
   const readFrom = (objects: Map<string, Uint8Array>) => async (oid: string) => {

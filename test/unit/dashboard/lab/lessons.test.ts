@@ -1,4 +1,4 @@
-// Each lesson's claims, checked against the cluster that it runs on. LAB_SEEDS=12 tries so many seeds.
+// Each lesson's claims, checked against the cluster that it runs on. LAB_SEEDS=12 sets the number of seeds.
 import { describe, expect, test } from 'vitest'
 import type { LabFrame, LessonId } from '../../../../src/lab-contract/types.ts'
 import { lastOperation, nodeOf, pgOf, TestLab } from './support.ts'

@@ -1,4 +1,5 @@
-// Changes that are answered before they are in the journal: whichever of MDS and client dies in between, nobody sees a state that later vanishes.
+// Changes that get an early reply, before they are in the journal. Whether the MDS or the client dies in between, no other client sees a
+// state that later vanishes.
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { VOUCHER_XATTR } from '../../../../proto/mod.ts'
 import type { ClusterPort } from '../../../../src/cephfs/client/cluster-port.ts'
@@ -87,7 +88,7 @@ test('who has a file open that is made again may write to it as before, and othe
   await file.close()
 })
 
-test('another client hears of a change when it is in the journal, and the one that made it before', async () => {
+test('another client sees a change once it is in the journal, and the client that made it sees it earlier', async () => {
   const [a, b] = [await mount('client.a'), await mount('client.b')]
   for (let i = 0; i < 20; i++) {
     await a.mkdir(`/d${i}`)
@@ -199,7 +200,7 @@ test('a file that was synced stays, also where its client may not make it again'
   expect(await b.readFile('/f', 'utf8')).toBe('one')
 })
 
-test('nobody makes a file by vouching for it himself', async () => {
+test('a client cannot create a file by vouching for it itself', async () => {
   const b = await mount('client.b')
   await lostWith('client.a', async (a) => {
     await synced(a, '/f', 'mine')

@@ -1,4 +1,4 @@
-// The bytes of what is stored, as FORMATS.md tells them.
+// The stored formats, as FORMATS.md specifies them.
 import { describe, expect, test } from 'vitest'
 import { pb } from '../../../../proto/mod.ts'
 import {
@@ -107,7 +107,7 @@ describe('fragments', () => {
       const hash = random(2 ** 24)
       const of = leafOf(leaves, hash)
       expect((leaves.length === 0 ? [0] : leaves).filter((l) => fragContains(l, hash))).toEqual([of])
-      // Whatever part a listing was in, going on from there meets each later leaf's names.
+      // Whatever fragment a listing was in, continuing from there reaches the names of each later leaf.
       const [low, high] = splitFrag(splitFrag(0)[0])
       for (const code of [low, high]) expect(leavesWithin(leaves, code).some((l) => fragContains(l, code & 0xff_ffff))).toBe(true)
       const seen: number[] = []

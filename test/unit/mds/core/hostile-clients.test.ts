@@ -1,4 +1,4 @@
-// An authenticated client that does not mean well: its session ends or it gets errors; the MDS, other sessions and their data stay.
+// A malicious authenticated client gets errors or loses its session. The MDS, other sessions and their data are unaffected.
 import { afterEach, expect, test } from 'vitest'
 import { Cap, MdsOp, type MessageBody, type MessageName } from '../../../../proto/mod.ts'
 import { FileSystem } from '../../../../src/cephfs/mod.ts'
@@ -290,7 +290,7 @@ test('a client that claims what others change, and gives nothing back, does not 
   expect(harness.failures).toEqual([])
 })
 
-test('what a client claims to have been told before a take-over harms nobody else', async () => {
+test('false claims of early replies from before a failover harm no other client', async () => {
   const harness = await MdsHarness.create({ mds_reconnect_timeout_ms: 100 })
   mds = harness
   const random = new SimRandom(7, 'hostile')

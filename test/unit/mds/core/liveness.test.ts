@@ -1,4 +1,4 @@
-// Clients whose processes have ended give up what they held; those that have merely lost their connection keep it.
+// Clients whose processes have exited lose what they held. Clients that have only lost their connection keep it.
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { FileSystem } from '../../../../src/cephfs/mod.ts'
 import { MdsHarness } from '../../../support/mds-harness.ts'
@@ -60,7 +60,7 @@ test('a client that has lost its connection and lives keeps everything', async (
   expect(await taken).toBe('held on')
 })
 
-test('whoever waits is told for whom, and may know of the end of a process that the MDS cannot see', async () => {
+test('a waiting client learns which client blocks it, and may report a process exit that the MDS cannot see', async () => {
   await holder('client.dead')
   mds.end('client.dead', 'unseen')
   const told: string[] = []
@@ -129,7 +129,7 @@ test('a client whose computer has slept believes nothing that it held before it 
   } while (asked > 0)
 })
 
-test('whoever waits for an MDS is told so', async () => {
+test('a client that waits for an MDS is notified of that', async () => {
   const told: string[] = []
   await using fs = await FileSystem.mountOn({ ...mds.port(), onWait: (what) => told.push(what) })
   mds.kill()

@@ -8,7 +8,7 @@ import { MdsHarness } from '../../../support/mds-harness.ts'
 
 type Reply = MessageBody<'ClientReply'>
 
-/** A client that does as it is told: it gives back at once what it is asked for, unless it is told to be deaf. */
+/** An obedient client, which releases immediately what the MDS revokes, unless it is set to be deaf. */
 class Client {
   readonly #mds: MdsHarness
   readonly #session: Session
@@ -296,7 +296,7 @@ describe('clients that do not answer', () => {
     await expect((await mds.memory.openPool('data')).stat(`${ino.toString(16)}.00000000`)).resolves.toMatchObject({ size: 12_345 })
     expect(mds.isBlocklisted(a.radosAddr)).toBe(true)
   })
-  test('and those that do not come back after a take-over are given up', async () => {
+  test('and clients that do not reconnect after a failover are evicted', async () => {
     const a = await client('client.a')
     const ino = (await create(a, 'f', { wanted: Cap.fileWr })).target?.ino ?? 0
     await (await mds.memory.openPool('data')).write(`${ino.toString(16)}.00000000`, new Uint8Array(777))
@@ -334,7 +334,7 @@ describe('bad input', () => {
 })
 
 describe('damage', () => {
-  test('a directory fragment that is not what was written is named, left alone, and in nobody else’s way', async () => {
+  test('a corrupted directory fragment is reported, left alone, and blocks nothing else', async () => {
     const c = await client()
     const ino = (await c.do({ op: MdsOp.mkdir, ino: ROOT_INO, path: 'd', mode: 0o755 })).target?.ino ?? 0
     await create(c, 'd/f')
@@ -398,7 +398,7 @@ describe('damage', () => {
     expect(found).toContain('/d: rbytes is 3, should be 0')
     expect(found.some((text) => text.includes('the number of entries in'))).toBe(true)
   })
-  test('a scrub halts between two directories, goes on, and ends when it is told to', async () => {
+  test('a scrub pauses between two directories, resumes, and aborts on command', async () => {
     const c = await client()
     for (const path of ['d', 'd/e', 'd/e/f']) await c.do({ op: MdsOp.mkdir, ino: ROOT_INO, path, mode: 0o755 })
     const { scrub } = mds.core

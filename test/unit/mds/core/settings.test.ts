@@ -1,9 +1,9 @@
-// Settings that `ceph fs` changes count at once for the metadata server that serves the file system.
+// Settings that `ceph fs` changes apply immediately to the metadata server of the file system.
 import { expect, test } from 'vitest'
 import { Cluster } from '../../../../cluster/mod.ts'
 import { FileSystem } from '../../../../src/cephfs/mod.ts'
 
-test('a largest size of files and a further data pool are obeyed at once', async () => {
+test('a maximum file size and an additional data pool apply immediately', async () => {
   await using cluster = await Cluster.start({ osds: 1, mds: 1, rgw: 0 })
   await using rados = await cluster.connect()
   await using fs = await FileSystem.mount(rados)

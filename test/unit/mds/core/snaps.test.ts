@@ -1,4 +1,4 @@
-// Snapshots under random changes: each shows its directory as it was, also after a take-over, and leaves nothing behind when it is removed.
+// Snapshots under random changes. Each shows its directory as it was, also after a failover, and leaves nothing behind when it is removed.
 import { expect, test } from 'vitest'
 import { FileSystem } from '../../../../src/cephfs/mod.ts'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'

@@ -164,7 +164,7 @@ describe('commands', () => {
     expect(forClients.pools.slice(-2).map(([, pool]) => pool)).toMatchObject([{ flags: 1, autoscaleMode: 1 }, { flags: 5 }])
   })
 
-  test('are all answered however many come at once, and only the latest answers are kept', async () => {
+  test('all get replies however many arrive concurrently, and only the latest replies are kept', async () => {
     using client = clientOf(0)
     const pool = await newPool(client, 'many')
     const request = { op: PoolOp.createOwnSnap, pool }

@@ -1,4 +1,4 @@
-// A client of Ceph's protocol for one monitor that asks for no key. It sends what stock clients cannot be made to send at will.
+// A client of Ceph's protocol for one monitor without authentication. It sends messages that stock clients cannot be made to send.
 import { connect, type Socket } from 'node:net'
 import { EMPTY_BYTES, fromUtf8 } from '../../../../src/base/mod.ts'
 import { introduction } from '../../../../src/ceph/auth/cephx.ts'
@@ -19,7 +19,7 @@ export class WireClient {
   readonly #messages: Frame[] = []
   #seq = 0
 
-  /** Sends its whole side of the handshake at once. `nonce`: of the address that it dials. */
+  /** Sends its whole side of the handshake without waiting. `nonce` belongs to the address that it connects to. */
   constructor(port: number, { globalId = 0, nonce = 0 } = {}) {
     const [input, framing] = [new ByteQueue(), new CrcMode()]
     let banner: Uint8Array | undefined

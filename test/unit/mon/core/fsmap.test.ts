@@ -40,7 +40,7 @@ class Mdss {
     this.beacon(name, 'up:active', more)
     expect(this.mds(name)?.state).toBe('up:active')
   }
-  /** Time goes by, in which these go on sending beacons. */
+  /** Advances time while these daemons keep sending beacons. */
   advance(ms: number, ...alive: string[]): void {
     for (let left = ms; left > 0; left -= 500) {
       this.driver.advance(Math.min(500, left))
@@ -64,7 +64,7 @@ function cluster(...names: string[]): Mdss {
 const blocklisted = ({ driver }: Mdss): string[] => [...driver.map.blocklist.keys()]
 
 describe('an MDS', () => {
-  it('boots to standby, and is given a rank that nobody holds', () => {
+  it('boots to standby, and is given a vacant rank', () => {
     const mdss = new Mdss(threeOsds())
     expect(mdss.beacon('a', 'up:boot').state).toBe('up:standby')
     expect(mdss.map.standbys.map(({ name }) => name)).toEqual(['a'])
@@ -78,7 +78,7 @@ describe('an MDS', () => {
     expect(mdss.driver.json('mds metadata a')).toEqual({ name: 'a', hostname: 'vm' })
   })
 
-  it('that is dead is replaced at once, and fenced by the map that its successor waits for', () => {
+  it('that is dead is replaced immediately, and fenced by the map that its successor waits for', () => {
     const mdss = cluster('a', 'b')
     const before = mdss.driver.map.epoch
     mdss.driver.send('MdsFailure', { gid: NONCES['a'], reporter: 'mon.c' }, 'mon.c')
@@ -106,7 +106,7 @@ describe('an MDS', () => {
     expect(blocklisted(mdss)).toEqual(['0.0.0.0:0/1001'])
   })
 
-  it('that is silent keeps its rank where nobody could take it, and is heard again', () => {
+  it('that is silent keeps its rank if there is no standby, and is heard again', () => {
     const mdss = cluster('a')
     mdss.advance(10_000)
     expect(mdss.driver.run('mds stat').text).toBe('cephfs:1 {0=a=up:active(laggy or crashed)}')
@@ -174,7 +174,7 @@ describe('an MDS', () => {
     expect(mdss.mds('b')?.state).toBe('up:replay')
   })
 
-  it('that cannot be fenced, is of another cluster or repeats old news is not heeded', () => {
+  it('that cannot be fenced, belongs to another cluster or sends stale beacons is ignored', () => {
     const mdss = cluster('a', 'b')
     expect(mdss.beacon('c', 'up:boot', { radosAddr: '' }).state).toBe('down:dne')
     expect(mdss.beacon('c', 'up:boot', { addr: undefined }).state).toBe('down:dne')
@@ -187,7 +187,7 @@ describe('an MDS', () => {
     expect(mdss.map.epoch).toBe(epoch)
   })
 
-  it('has the grace anew under a new leader', () => {
+  it('gets a fresh grace period under a new leader', () => {
     const mdss = cluster('a', 'b')
     mdss.driver.advance(4000)
     mdss.driver.reelect()

@@ -1,4 +1,4 @@
-// PG reports, what follows from them, and how ceph words it.
+// PG reports, the health checks that follow from them, and Ceph's wording of those checks.
 import { readFileSync } from 'node:fs'
 import { describe, expect, it } from 'vitest'
 import { ageText, bytesText, countText } from '../../../../src/mon/core/common/text.ts'
@@ -190,7 +190,7 @@ describe('mutes', () => {
 })
 
 describe('PG reports', () => {
-  it('do not outlive their interval: restarted members make a PG peer anew', () => {
+  it('do not outlive their interval: restarted members make a PG peer again', () => {
     const driver = cluster()
     driver.boot(2, { nonce: 2 })
     expect(driver.run('pg stat').text).toMatch(/^8 pgs: 8 peering; /)

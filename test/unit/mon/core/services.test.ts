@@ -96,7 +96,7 @@ describe('monitor capabilities', () => {
   it('do not let one kind of daemon report as another', () => {
     expect(mayReport(caps('allow profile osd'), 'mds')).toBe(false)
     expect(mayRun(caps('allow profile osd'), { prefix: 'osd crush create-or-move', permission: 'rw' })).toBe(true)
-    // Who takes an exclusive lock away fences its holder; nobody but an administrator forgives.
+    // A client that breaks an exclusive lock blocklists its holder. Only an administrator may remove the entry.
     for (const profile of ['rbd', 'mds']) {
       expect(
         mayRun(caps(`profile ${profile}`), { prefix: 'osd blocklist add', permission: 'rw' }, { args: { addr: '10.0.0.1:0/7' } }),
@@ -212,7 +212,7 @@ describe('config', () => {
     expect(h.service.valuesFor('osd.0')).toEqual({})
     for (const num of ['99', 'x']) expect(h.run({ prefix: 'config reset', num }).rc).toBe(-22)
   })
-  it("takes what it knows of a file in ceph.conf's form, and gives back the rest", () => {
+  it("imports the known options of a file in ceph.conf's form, and returns the rest", () => {
     const h = new Harness(createConfigService({}))
     const file = '[global]\nfsid = x\nosd max backfills = 3 # few\n[osd.1]\nosd-max-backfills=5\n[osd]\nosd_max_backfills = many\n'
     const { rc, out } = h.run({ prefix: 'config assimilate-conf' }, utf8(file))

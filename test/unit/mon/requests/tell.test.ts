@@ -1,4 +1,4 @@
-// Commands that one monitor answers for itself, and the metadata that monitors tell one another.
+// Commands addressed to a single monitor, and the metadata that monitors exchange.
 import { afterEach, expect, it } from 'vitest'
 import { fromUtf8 } from '../../../../src/base/mod.ts'
 import { MonCluster, until } from '../support.ts'
@@ -19,7 +19,7 @@ async function up(): Promise<MonCluster> {
 const whole = (c: MonCluster): Promise<boolean> =>
   until('a quorum of 3', () => c.monitors.size === 3 && [...c.monitors.values()].every((m) => m.quorum.length === 3))
 
-/** Asked anew for as long as the monitor ends sessions: it does, each second, while it is in no quorum. */
+/** Retries while the monitor ends sessions, which it does every second while it is out of quorum. */
 async function tell(c: MonCluster, mon: string, cmd: object, who = 'client.admin'): Promise<{ rc: number; json: unknown }> {
   for (;;) {
     const client = c.client(who)
@@ -32,7 +32,7 @@ async function tell(c: MonCluster, mon: string, cmd: object, who = 'client.admin
   }
 }
 
-it('a monitor is told its own options, and goes on with them through changes of the central ones', async () => {
+it('a monitor accepts its own options, and keeps them through changes of the central ones', async () => {
   const c = await up()
   const option = { var: 'mon_osd_min_in_ratio' }
   expect(await tell(c, 'b', { prefix: 'config set', ...option, val: '0.5' })).toEqual({ rc: 0, json: { success: '' } })
@@ -64,7 +64,7 @@ it('a monitor without a quorum still tells how it stands', async () => {
   })
 })
 
-it('every monitor knows what the others run, also one that has been restarted', async () => {
+it('every monitor knows what the others run, even after a restart', async () => {
   const c = await up()
   const known = async (): Promise<boolean> => {
     for (const monitor of c.monitors.values()) {

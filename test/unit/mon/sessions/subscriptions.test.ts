@@ -25,7 +25,7 @@ test('those who asked again or told of a failure are sent news before the others
   subscriptions.markWaiting(gone)
   subscriptions.drop(gone)
   subscriptions.pushToWaiting(context)
-  expect(sent).toEqual([]) // they go on waiting
+  expect(sent).toEqual([]) // they keep waiting
   newest = 2
   subscriptions.pushToWaiting(context)
   expect(sent.splice(0)).toEqual(['c', 'b'])

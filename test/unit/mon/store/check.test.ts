@@ -1,4 +1,4 @@
-// A monitor whose store is damaged: told so at its start, and how to go on.
+// A monitor with a damaged store reports that at startup, with the steps to recover.
 import { describe, expect, it } from 'vitest'
 import { utf8 } from '../../../../src/base/mod.ts'
 import { SimWorld } from '../../../../src/env/sim/mod.ts'
@@ -48,7 +48,7 @@ describe('a damaged monitor', () => {
     expect(store.paxosState()).toMatchObject({ forgot: false, lastCommitted: 9, electionEpoch: 1010 })
   })
 
-  it('alone goes on with what is there', async () => {
+  it('alone continues with the remaining data', async () => {
     const { world, env, open } = await damaged(['a'])
     expect(await world.run(checkMonitorStore(env, '/mon', { repair: true }))).toMatchObject({ repaired: true })
     const store = await world.run(open())

@@ -21,7 +21,7 @@ describe('the monitor store', () => {
     void store.persist({ commits: [{ version: 2, value: value(2) }], firstCommitted: 1 }, false)
     await world.run(store.persist({ acceptedPn: 200, pending: { pn: 200, version: 3, value: value(3) } }, true))
     void store.persist({ commits: [{ version: 3, value: value(3) }] }, false)
-    expect(store.keys('s')).toEqual(['k1', 'k2', 'k3']) // visible at once
+    expect(store.keys('s')).toEqual(['k1', 'k2', 'k3']) // visible immediately
     world.kill('mon', { powerLoss: true })
     store = await world.run(open())
     const state = store.paxosState()

@@ -1,4 +1,4 @@
-// One of Ceph's clients, moved by hand: it sends nothing by itself, and keeps all that an OSD says.
+// A manually driven client of Ceph's protocol. It sends nothing on its own, and records every message from an OSD.
 import { drawGlobalId, EMPTY_BYTES, type EntityName, utf8 } from '../../../../src/base/mod.ts'
 import { decode, encode, SNAP_HEAD, Writer } from '../../../../src/ceph/encoding/mod.ts'
 import {

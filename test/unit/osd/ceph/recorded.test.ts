@@ -1,4 +1,4 @@
-// What Ceph's own clients and OSDs said to one another: read and written again, and asked of Sepiola's OSDs.
+// Recorded traffic between Ceph's own clients and OSDs: decoded, re-encoded, and replayed to Sepiola's OSDs.
 import { expect, test } from 'vitest'
 import { decode, encode, struct, u16, u64 } from '../../../../src/ceph/encoding/mod.ts'
 import {

@@ -1,4 +1,4 @@
-// Ceph's clients send an operation again only when they are told to: none is dropped in silence, overtaken or done twice.
+// Ceph's clients resend an operation only when they have a reason, so none may be silently dropped, reordered or executed twice.
 import { expect, test } from 'vitest'
 import { errno } from '../../../../src/base/mod.ts'
 import { decode } from '../../../../src/ceph/encoding/mod.ts'
@@ -81,7 +81,7 @@ test("a write's outputs are given only where asked for, and then again after it 
   expect(await client.result('a', [write('x'.repeat(65)), read], { flags: OsdOpFlag.returnOutputs })).toBe(-errno.EOVERFLOW)
 })
 
-test('a full pool leaves writes and reads in their order to the client, but for those that try or force', async () => {
+test('a full pool leaves writes and reads in their order to the client, except for FULL_TRY and FULL_FORCE', async () => {
   const cluster = await cleanCluster()
   const client = new HandClient(cluster)
   const setFlags = async (flags: number): Promise<void> => {
@@ -113,7 +113,7 @@ test('a replica sends a balanced read on to the primary', async () => {
   expect([result, client.backoffs]).toEqual([-errno.EAGAIN, []])
 })
 
-test('thousands of operations that wait for room and are refused at once are answered in order', async () => {
+test('thousands of operations that wait for space and are refused together get their replies in order', async () => {
   const cluster = await cleanCluster({ options: { osd_client_message_cap: 1 } })
   const client = new HandClient(cluster)
   const ops = [client.op('a', [write('x')]), ...Array.from({ length: 3000 }, () => client.op('a', [call('no', 'such')]))]

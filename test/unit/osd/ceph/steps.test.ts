@@ -1,4 +1,4 @@
-// Steps of Ceph's clients follow Ceph's rules where Sepiola's own are others.
+// Operations of Ceph's clients follow Ceph's rules where those differ from Sepiola's own.
 import { expect, test } from 'vitest'
 import { CmpOp } from '../../../../proto/mod.ts'
 import { ALL_NAMESPACES, errno, globalIdOf, utf8 } from '../../../../src/base/mod.ts'

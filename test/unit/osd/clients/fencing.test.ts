@@ -1,5 +1,5 @@
-// A blocklisted instance: its operations are refused wherever they are, and whoever was served under the map that fences it off knows that
-// nothing of it takes effect any more.
+// A blocklisted instance. Its operations are refused at every stage, and none takes effect after another client was served under the map
+// that fences it.
 import { describe, expect, test } from 'vitest'
 import { OpCode } from '../../../../proto/mod.ts'
 import { errno, utf8 } from '../../../../src/base/mod.ts'
@@ -37,7 +37,7 @@ describe('a blocklisted instance', () => {
     expect(await cluster.world.run(old.write('x', '3'))).toBe(0)
   })
 
-  test('learns of it from the map, and what it calls after that rejects at once', async () => {
+  test('learns of it from the map, and its later calls reject immediately', async () => {
     const cluster = await started(2)
     const client = cluster.client('client.a')
     expect(await cluster.world.run(client.write('x', '1'))).toBe(0)
@@ -48,7 +48,7 @@ describe('a blocklisted instance', () => {
     expect(cluster.network.sent.get('OsdOp')).toBe(sent)
   })
 
-  test('by another host with the same nonce is somebody else', async () => {
+  test('by another host with the same nonce is a different instance', async () => {
     const cluster = await started(3)
     const client = cluster.client('client.a')
     await cluster.world.run(50)

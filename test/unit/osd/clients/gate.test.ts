@@ -3,7 +3,7 @@ import { Options } from '../../../../src/base/mod.ts'
 import type { Session } from '../../../../src/msg/types.ts'
 import { ClientGate } from '../../../../src/osd/clients/gate.ts'
 
-test('a message that waited for room does not overtake those behind the one that made it', () => {
+test('a message that waited for budget does not overtake those queued after the message that released it', () => {
   const later: (() => void)[] = []
   const gate = new ClientGate(new Options({ osd_client_message_cap: 2 }), { soon: (run) => void later.push(run) })
   const session = {

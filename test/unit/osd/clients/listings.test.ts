@@ -5,7 +5,7 @@ import { positionsOf, reverseBits } from '../../../../src/librados/pool/listing.
 import { modMask, stableMod } from '../../../../src/maps/mod.ts'
 import { cleanCluster, codeOf, POOL, text } from '../harness.ts'
 
-test('objects under a locator key lie together, are objects of their own, and are listed with it', async () => {
+test('objects under a locator key are stored together, are separate objects, and are listed with it', async () => {
   const cluster = await cleanCluster({ seed: 11, pgNum: 8 })
   const io = cluster.client().ioctx()
   const story = async (): Promise<void> => {

@@ -1,4 +1,4 @@
-// A cluster that is paused: clients hold what they would do, and OSDs do nothing for a client that has not heard of it.
+// A paused cluster: clients hold back their operations, and OSDs do not serve a client that has not yet seen the flag.
 import { expect, test } from 'vitest'
 import { MapFlag } from '../../../../src/maps/mod.ts'
 import { cleanCluster } from '../harness.ts'

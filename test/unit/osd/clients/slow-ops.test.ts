@@ -1,4 +1,4 @@
-// Operations that nobody answers: counted as slow once they are old, told to the monitors, and gone once they are answered.
+// Slow operations: counted once they are old, reported to the monitors, and cleared when they complete.
 import { expect, test } from 'vitest'
 import { opsInFlight, slowOps } from '../../../../src/osd/clients/op-tracker.ts'
 import { cleanCluster, POOL } from '../harness.ts'

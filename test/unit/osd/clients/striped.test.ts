@@ -1,4 +1,4 @@
-// Large objects over many: against a model of plain bytes, in libradosstriper's layout, with streams, locks and writers at the same time.
+// Striped objects: against a model of plain bytes, in libradosstriper's layout, with streams, locks and concurrent writers.
 import { expect, test } from 'vitest'
 import { fromUtf8, utf8 } from '../../../../src/base/mod.ts'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'

@@ -71,7 +71,7 @@ describe('copies from object to object', () => {
     expect(await cluster.differences()).toEqual([])
   })
 
-  test('go on when the primary of the source, or of the copy, dies', async () => {
+  test('continue when the primary of the source, or of the copy, dies', async () => {
     for (const victim of ['source', 'target']) {
       const cluster = await cleanCluster({ seed: 31, pgNum: 8 })
       const io = cluster.client().ioctx()

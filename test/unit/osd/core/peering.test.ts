@@ -1,4 +1,4 @@
-// The protocol core by itself: logs brought together, past intervals, whose log decides, who acts.
+// The peering core in isolation: merging logs, past intervals, the authoritative log and the choice of the acting set.
 import { describe, expect, test } from 'vitest'
 import { pb } from '../../../../proto/mod.ts'
 import { type Eversion, eversionString, ZERO_VERSION } from '../../../../src/base/mod.ts'
@@ -72,7 +72,7 @@ describe('merging an authoritative log', () => {
     expect(info.lastUpdate).toEqual(v("2'5"))
     expect(log.size).toBe(5)
   })
-  test('a deletion is done at once', () => {
+  test('a deletion is applied immediately', () => {
     const { log, info, missing } = logOf("1'0", "1'1 a")
     expect(names(log.merge(part("1'1", "2'2 -a 1'1"), info, missing).remove)).toEqual(['a'])
     expect(show(missing)).toEqual([])
@@ -83,7 +83,7 @@ describe('merging an authoritative log', () => {
     expect(show(missing)).toEqual(["a need 1'1 have 0'0", "c need 3'3 have 0'0"])
     expect(log.entries().map((e) => eversionString(e.version))).toEqual(["1'1", "1'2", "3'3"])
   })
-  test('divergent creation: dropped for good', () => {
+  test('divergent creation: dropped permanently', () => {
     const { log, info, missing } = logOf("1'0", "1'1 a", "2'2 n", "2'3 n 2'2")
     expect(names(log.merge(part("1'0", "1'1 a"), info, missing).remove)).toEqual(['n'])
     expect(show(missing)).toEqual([])
@@ -119,7 +119,7 @@ describe('merging an authoritative log', () => {
     log.merge(part("1'1", `2'2 ${objects[0].name}`, `2'3 ${objects[2].name}`), info, missing)
     expect([...missing.values()].map((m) => m.oid.name)).toEqual([objects[0].name])
   })
-  test('a log that was rewound is to be written anew, one that was added to is not', () => {
+  test('a rewound log must be rewritten, and an extended log need not be', () => {
     const { log, info, missing } = logOf("1'0", "1'1 a")
     log.append(entry("2'2 x"))
     expect(log.takeDirty()).toMatchObject({ added: [{ version: v("2'2") }], isReordered: false })
@@ -137,7 +137,7 @@ describe('a peer judged by our log', () => {
     expect(peer.info.lastUpdate).toEqual(v("1'2"))
     expect(show(peer.missing)).toEqual(["a need 1'1 have 0'0"])
   })
-  test('one that is merely behind stays as it is', () => {
+  test('a log that is merely behind stays as it is', () => {
     const mine = logOf("1'0", "1'1 a", "1'2 b", "3'3 c")
     const peer = logOf("1'0", "1'1 a")
     processPeerLog(mine.log, peer.info, part("1'0", "1'1 a"), peer.missing)

@@ -1,4 +1,4 @@
-// Clients that a log has requests of.
+// The set of clients that have requests in a log.
 import { describe, expect, test } from 'vitest'
 import { Requesters } from '../../../../src/osd/core/requesters.ts'
 

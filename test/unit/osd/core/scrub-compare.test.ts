@@ -1,4 +1,4 @@
-// Judging copies of an object: every way in which up to three copies can be good or bad, against a plain statement of the rules.
+// Scrub's comparison of replicas: every combination of up to three good or bad replicas, against a plain statement of the rules.
 import { describe, expect, test } from 'vitest'
 import {
   badMembers,
@@ -90,7 +90,7 @@ describe('one bad copy of three', () => {
   }
 })
 
-test('every three kinds: a copy that is whole is never replaced by one that is not, and a majority decides', () => {
+test('every three kinds: an intact replica is never replaced by a damaged one, and a majority decides', () => {
   const names = Object.keys(kinds)
   let seen = 0
   for (const a of names) {
@@ -112,7 +112,7 @@ test('every three kinds: a copy that is whole is never replaced by one that is n
         if (whole.length > 0) {
           expect(winners).toContain(trio[verdict.authoritative!])
           expect(verdict.contested).toBe(winners.length > 1)
-          // All that differ from the chosen one are bad, and nobody else.
+          // Exactly the replicas that differ from the chosen one are bad.
           expect(bad).toEqual(trio.flatMap((name, osd) => (name === trio[verdict.authoritative!] ? [] : [osd])))
           if (verdict.contested)
             for (const [osd, name] of trio.entries()) if (winners.includes(name)) expect(verdict.shards[osd]!.errors).toEqual([])
@@ -145,7 +145,7 @@ test('where two copies differ, the digest in their record tells which is right',
   expect(badMembers(verdict)).toEqual([4])
 })
 
-test('without it nobody is blamed, and a repair that was asked for takes the primary', () => {
+test('without it no replica is blamed, and a requested repair uses the primary', () => {
   const verdict = judge('data', 'good')!
   expect(verdict).toMatchObject({ contested: true, authoritative: 0, errors: ['data_digest_mismatch'] })
   expect(verdict.shards.every(({ errors }) => errors.length === 0)).toBe(true)
@@ -164,7 +164,7 @@ describe('an object that some members lack', () => {
     ['stat', 'missing', 'good'],
   ]
   test.each(pairs.map((names) => ({ names })))(
-    '$names: goes where its removal was logged, and comes back where it was made anew since',
+    '$names: is deleted if its removal was logged, and restored if it was re-created since',
     ({ names }) => {
       const verdict = judgeBy(removed(6), ...names)!
       const holders = names.flatMap((name, osd) => (name === 'missing' ? [] : [osd]))
@@ -207,7 +207,7 @@ describe('clones and their head', () => {
   test('that belong together are counted', () => {
     expect(checkSnapsets([at(2), at(4), head(clone(2), clone(4))])).toEqual({ verdicts: [], objects: 3, bytes: 30, uncertain: false })
   })
-  test('a clone that nobody names, one that is not there, one of another size', () => {
+  test('an unreferenced clone, a missing clone, and a clone of the wrong size', () => {
     expect(checkSnapsets([at(2), head()]).verdicts).toEqual([{ oid, errors: ['extra_clones'], missing: [], extra: [2] }])
     expect(checkSnapsets([head(clone(2))]).verdicts).toEqual([{ oid, errors: ['clone_missing'], missing: [2], extra: [] }])
     expect(checkSnapsets([at(2, 11), head(clone(2))]).verdicts).toEqual([{ oid, errors: ['size_mismatch'], missing: [], extra: [] }])

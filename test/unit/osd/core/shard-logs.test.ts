@@ -1,4 +1,4 @@
-// The shortest log decides among shards, and what others have beyond it is undone.
+// The shortest log among shards is authoritative, and later entries of other shards are rolled back.
 import { describe, expect, test } from 'vitest'
 import { type Eversion, eversionString, parsePgId, pgIdString, ZERO_VERSION } from '../../../../src/base/mod.ts'
 import {
@@ -77,7 +77,7 @@ describe('whose log decides', () => {
     history: { ...emptyHistory(), epochCreated: 1, lastEpochStarted: started },
   })
   const at = (shard: number, osd = shard) => memberOf(osd, shard)
-  test('the shortest of those that took part in the last activation', () => {
+  test('the shortest log of the shards that took part in the last activation', () => {
     const infos = new Map([
       [at(0), infoAt("5'9")],
       [at(1), infoAt("5'7")],
@@ -85,7 +85,7 @@ describe('whose log decides', () => {
     ])
     expect(findBestShard(infos, at(0))).toBe(at(1))
   })
-  test('positions are filled by those that the log reaches, up ones first; fewer than k are not enough', () => {
+  test('positions are filled by the shards that the log reaches, up ones first; fewer than k are not enough', () => {
     const now = { up: [at(0), at(1, 9), at(2)], upPrimary: at(0), acting: [at(0), at(1), at(2)], actingPrimary: at(0) }
     const infos = new Map([
       [at(0), infoAt("5'9")],
@@ -94,7 +94,7 @@ describe('whose log decides', () => {
     ])
     expect(chooseShards(infos, now, 3, 2)).toEqual({ want: [at(0), at(1)], backfill: [at(1, 9)], best: at(0) })
     expect(chooseShards(infos, now, 3, 3)).toBeUndefined()
-    // One that has nothing yet is backfilled as long as its predecessor can act.
+    // An empty shard is backfilled as long as its predecessor can act.
     infos.set(at(1, 9), infoAt("0'0", 0))
     expect(chooseShards(infos, now, 3, 2)).toEqual({ want: [at(0), at(1)], backfill: [at(1, 9)], best: at(0) })
     infos.delete(at(1))

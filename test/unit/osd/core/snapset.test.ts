@@ -1,4 +1,4 @@
-// Sets of clones: the rules alone, and how much a record takes.
+// Snap sets: their rules in isolation, and the size of their records.
 import { expect, test } from 'vitest'
 import { pb } from '../../../../proto/mod.ts'
 import { sizeOfIntervals, ZERO_VERSION } from '../../../../src/base/mod.ts'
@@ -46,7 +46,7 @@ test('only snapshots newer than any that the object was written under make a clo
   expect(cloneBefore(set, { seq: 6, snaps: [6] }, { exists: false, size: 0 })).toEqual({ set: { ...set, seq: 6 }, clone: undefined })
 })
 
-test('overlaps shrink with what is written, and meet when what lies between them goes', () => {
+test('overlaps shrink with writes, and are combined when the clone between them is removed', () => {
   let set: Snapshots = { seq: 2, clones: [clone(1, [1], 100, [0, 50]), clone(2, [2], 100)] }
   set = overlapAfter(set, [{ offset: 10, length: 20 }, { from: 90 }])
   expect(set.clones[1]?.overlap).toEqual([0, 10, 30, 60])

@@ -1,4 +1,5 @@
-// An OSD that has lost the record of a PG, whole or in part: it starts, its copy claims nothing, and no PG serves less than was acknowledged because of it.
+// An OSD that has lost all or part of a PG's record. It starts, its replica claims no data, and no PG loses acknowledged writes because of
+// it.
 import { expect, test } from 'vitest'
 import { pb } from '../../../../proto/mod.ts'
 import { pgIdString, utf8 } from '../../../../src/base/mod.ts'
@@ -46,7 +47,7 @@ test.each(shapes.flatMap((shape) => Object.entries(losses).map(([what, loss]) =>
       expect(await readAll(cluster)).toEqual(['first a', 'second b', 'first c', 'first d'])
       await checked(cluster)
       if (!shape.code) expect(await cluster.differences()).toEqual([])
-      // All is well for good.
+      // The recovery is permanent.
       cluster.disks[osd]!.flaws = []
       await cluster.stop(osd)
       await cluster.start(osd)
@@ -84,7 +85,7 @@ test.each(Object.entries(losses))('%s lost on all: the PG is incomplete, and wha
     expect(await objectsOn(cluster, osd)).toEqual(NAMES)
     expect(cluster.osd(osd).lostRecords.doubtfulPgs).toBe(1)
   }
-  // Nor is it forgotten once somebody has taken note.
+  // Nor is it forgotten once it has been acknowledged.
   for (const osd of [0, 1, 2]) cluster.osd(osd).lostRecords.takenNoteOf()
   for (const osd of [0, 1, 2]) await cluster.stop(osd)
   for (const osd of [0, 1, 2]) await cluster.start(osd)
@@ -93,7 +94,7 @@ test.each(Object.entries(losses))('%s lost on all: the PG is incomplete, and wha
 })
 
 test.each(Object.entries(losses))(
-  '%s lost on those that took the last writes: one that was away then does not serve what it has, until they are given up',
+  '%s lost on the OSDs that took the last writes: an OSD that was down then does not serve its data until they are marked lost',
   async (_what, loss) => {
     const cluster = await shaped(three, 80, 2)
     await write(cluster, 'a', 'first')

@@ -1,4 +1,4 @@
-// Watching other OSDs before this one is up: it may have no map yet, and says nothing of anybody.
+// The failure detector before its own OSD is up. The OSD may have no map yet, and reports no failures.
 import { expect, test } from 'vitest'
 import { Options } from '../../../../src/base/mod.ts'
 import { SimWorld } from '../../../../src/env/sim/mod.ts'
@@ -7,7 +7,7 @@ import type { MonLink } from '../../../../src/osd/daemon/mon-link.ts'
 import { FailureDetector } from '../../../../src/osd/daemon/peers/failure-detector.ts'
 import type { DiskSpace } from '../../../../src/osd/disk/disk-space.ts'
 
-test('an OSD that has no map yet neither watches nor reports others, whoever refuses it', () => {
+test('an OSD that has no map yet neither watches nor reports others, even if they refuse its connections', () => {
   const told: string[] = []
   const watch = new FailureDetector({
     env: new SimWorld({ seed: 1 }).process('osd.0'),

@@ -1,4 +1,5 @@
-// An OSD whose store has lost records in silence: its copies do not lead while another is sound, what they lack comes back, and it says so.
+// An OSD whose store has silently lost records. Its replicas do not become primary while another is intact, the missing data is recovered,
+// and the OSD reports the loss.
 import { expect, test } from 'vitest'
 import { pb } from '../../../../proto/mod.ts'
 import { pgIdString } from '../../../../src/base/mod.ts'
@@ -39,7 +40,7 @@ const removal =
 const state = (cluster: TestCluster): string => cluster.mon.stats.get(pgIdString(PG))?.state?.join('+') ?? ''
 
 test.each(each)(
-  '%s: objects that are gone though the log has them, and removed ones that are back, are put right, and read right at once',
+  '%s: objects that are missing despite the log, and removed objects that are back, are repaired, and read correctly immediately',
   async (_name, shape) => {
     for (let which = 0; which < shape.osds; which++) {
       const cluster = await shaped(shape, 20 + which)
@@ -75,29 +76,32 @@ test.each(each)(
   },
 )
 
-test.each(each)('%s: a copy that went back as a whole is noticed by those that remember what it acknowledged', async (_name, shape) => {
-  for (let which = 0; which < shape.osds; which++) {
-    const cluster = await shaped(shape, 30 + which)
-    for (const name of ['a', 'b']) await write(cluster, name, `first ${name}`)
-    await cluster.world.run(500)
-    const osd = cluster.acting()[which] as number
-    const cid = cidOn(cluster, shape, osd)
-    const before = await remembered(cluster, osd, cid)
-    for (const name of ['b', 'c', 'd']) await write(cluster, name, `second ${name}`)
-    await cluster.world.run(500)
-    await cluster.stop(osd)
-    await alter(cluster, osd, (objects) => [...objects.map(removal(cid)), ...before], cid)
-    await cluster.start(osd)
-    await checked(cluster)
-    const found = await readAll(cluster)
-    expect(found).toEqual(['first a', 'second b', 'second c', 'second d'])
-    expect(state(cluster)).toBe('active+clean')
-    if (!shape.code) expect(await cluster.differences()).toEqual([])
-    // A primary that has restarted is known by a shard's word alone.
-    const noticed = cluster.mon.log.some((line) => line.includes(`osd.${osd} has lost records: its last update is`))
-    expect(noticed).toBe(which > 0 || shape.code !== undefined)
-  }
-})
+test.each(each)(
+  '%s: a replica that went back as a whole is noticed by the peers that remember what it acknowledged',
+  async (_name, shape) => {
+    for (let which = 0; which < shape.osds; which++) {
+      const cluster = await shaped(shape, 30 + which)
+      for (const name of ['a', 'b']) await write(cluster, name, `first ${name}`)
+      await cluster.world.run(500)
+      const osd = cluster.acting()[which] as number
+      const cid = cidOn(cluster, shape, osd)
+      const before = await remembered(cluster, osd, cid)
+      for (const name of ['b', 'c', 'd']) await write(cluster, name, `second ${name}`)
+      await cluster.world.run(500)
+      await cluster.stop(osd)
+      await alter(cluster, osd, (objects) => [...objects.map(removal(cid)), ...before], cid)
+      await cluster.start(osd)
+      await checked(cluster)
+      const found = await readAll(cluster)
+      expect(found).toEqual(['first a', 'second b', 'second c', 'second d'])
+      expect(state(cluster)).toBe('active+clean')
+      if (!shape.code) expect(await cluster.differences()).toEqual([])
+      // A primary that has restarted is known by a shard's word alone.
+      const noticed = cluster.mon.log.some((line) => line.includes(`osd.${osd} has lost records: its last update is`))
+      expect(noticed).toBe(which > 0 || shape.code !== undefined)
+    }
+  },
+)
 
 test('entries that are missing in the middle of a log are noticed when it is read', async () => {
   const cluster = await shaped(three, 40)
@@ -119,7 +123,7 @@ test('entries that are missing in the middle of a log are noticed when it is rea
   expect(await cluster.differences()).toEqual([])
 })
 
-test('an OSD that has lost records does not go on alone while one is away that may know more', async () => {
+test('an OSD that has lost records does not continue alone while a down OSD may know more', async () => {
   const cluster = await shaped(two, 41)
   await write(cluster, 'a', 'text')
   const [first = 0, second = 0] = cluster.acting()

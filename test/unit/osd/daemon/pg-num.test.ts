@@ -1,4 +1,4 @@
-// PGs of a cluster of OSDs through changes of pg_num: OSDs that were away, maps that are gone, power lost in between.
+// PGs during changes of pg_num, with OSDs that were down, trimmed maps and power loss.
 import { describe, expect, test } from 'vitest'
 import { OpCode, type pb } from '../../../../proto/mod.ts'
 import { type Eversion, pgIdString } from '../../../../src/base/mod.ts'

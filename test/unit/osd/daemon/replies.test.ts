@@ -1,4 +1,4 @@
-// One reply for many writes: it saves messages, and nothing counts as durable by it that is not.
+// Batched replies to writes. They save messages, and never acknowledge a write that is not durable.
 import { expect, test } from 'vitest'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
 import { cleanCluster, type TestCluster } from '../harness.ts'
@@ -31,7 +31,7 @@ const faults: Record<string, (cluster: TestCluster, osd: number) => Promise<void
   },
 }
 
-test.each(Object.keys(faults))('%s while replies are under way: all that was acknowledged outlives a crash of all', async (fault) => {
+test.each(Object.keys(faults))('%s while replies are in flight: all acknowledged writes survive a crash of all OSDs', async (fault) => {
   for (let seed = 1; seed <= 6; seed++) {
     const random = new SimRandom(seed, fault)
     const cluster = await cleanCluster({ seed, pgNum: 4 })

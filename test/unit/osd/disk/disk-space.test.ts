@@ -1,4 +1,4 @@
-// Room on disks: what a write may still take, of our own disk and of others'.
+// Disk space: how much a write may still use, on this OSD's disk and on its peers' disks.
 import { expect, test } from 'vitest'
 import { type OSDMap, PoolFlag } from '../../../../src/maps/mod.ts'
 import { DiskSpace, type SpacePolicy, transactionBytes } from '../../../../src/osd/disk/disk-space.ts'
@@ -51,7 +51,7 @@ test('what is queued while the store is being looked at is not forgotten', async
   expect(disk.full).toBe(true)
 })
 
-test('a write that another member has no room for is refused; one that a full pool or its quota refuses says why', async () => {
+test('a write that another member has no space for is refused, and a refusal by a full pool or quota gives the reason', async () => {
   const { disk } = diskAt(10)
   await disk.look()
   expect(ask(disk, 'room', MIB, 0, [0, 1])).toBe(undefined)
@@ -78,7 +78,7 @@ test('blocks count whole, and nothing is known before the first look', () => {
   expect(ask(disk, 'try', MIB)).toBe(undefined)
 })
 
-test('what would fill the disk waits, in order, until a look finds room', async () => {
+test('writes that would fill the disk wait, in order, until a check finds space', async () => {
   const { at, disk } = diskAt(98)
   await disk.look()
   const done: string[] = []

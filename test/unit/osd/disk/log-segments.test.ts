@@ -1,4 +1,4 @@
-// A PG's log in segments: what is loaded is what was there, requests that have left the log are known from them, and old ones go.
+// A PG's log in segments: it loads as it was stored, trimmed requests are still recognised, and old segments are deleted.
 import { expect, test } from 'vitest'
 import { OpCode, pb } from '../../../../proto/mod.ts'
 import { utf8 } from '../../../../src/base/mod.ts'

@@ -30,7 +30,7 @@ describe('GF(2^8)', () => {
     for (let a = 0; a < 256; a++) for (let b = 0; b < 256; b++) if (multiply(a, b) !== slow(a, b)) expect([a, b]).toBe('equal')
     for (let a = 1; a < 256; a++) expect(multiply(a, inverse(a))).toBe(1)
   })
-  test('inverts matrices, and says of one that has no inverse that it has none', () => {
+  test('inverts matrices, and reports a singular matrix', () => {
     const matrix = [
       [1, 2, 3],
       [4, 5, 6],
@@ -52,7 +52,7 @@ describe('GF(2^8)', () => {
 })
 
 describe('the erasure code', () => {
-  test('any k of k + m chunks give back all of them', () => {
+  test('any k of k + m chunks reconstruct all of them', () => {
     for (const [k, m] of [
       [1, 1],
       [2, 1],

@@ -1,4 +1,5 @@
-// Scrub of erasure-coded PGs on whole OSDs over memory stores: the shard that is damaged, or whole by itself and wrong, is named and made anew.
+// Scrub of erasure-coded PGs on complete OSDs over memory stores. A shard that is damaged, or self-consistent but wrong, is reported and
+// rebuilt.
 import { expect, test } from 'vitest'
 import { utf8 } from '../../../../src/base/mod.ts'
 import { ErasureCode } from '../../../../src/osd/ec/codec/reed-solomon.ts'
@@ -139,7 +140,7 @@ test('more damage than the code can bear is named, and nothing is given up', asy
   expect(report(cluster)).toEqual([])
 })
 
-test('damage that a read meets is made good at once', async () => {
+test('damage that a read encounters is repaired immediately', async () => {
   for (const shard of [0, 1]) {
     for (const part of ['data', 'record'] as const) {
       const cluster = await cleanCluster({ code: [2, 1] })

@@ -13,7 +13,7 @@ const objects: ListedObject[] = [
   { namespace: '\0', oid: '\ufeff\0\udcff' },
   // One after the other, these two are the bytes of one character.
   { namespace: '\udcc3', oid: '\udca9' },
-  // As long as a name may be, with one hash, and alike to whoever makes U+FFFD of an escape.
+  // Names of the maximum length with the same hash, which look equal to code that turns an escape into U+FFFD.
   { namespace: '', oid: '\udc80'.repeat(2048), locatorKey: '\udcfe' },
   { namespace: '', oid: '\udc81'.repeat(2048), locatorKey: '\udcfe' },
 ]

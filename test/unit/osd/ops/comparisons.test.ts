@@ -1,4 +1,5 @@
-// Checksums, comparisons that say where they fail, and hints on a cluster of OSDs; and a bound on what one operation may ask for.
+// Checksums, comparisons that report the offset of a mismatch, and hints on a cluster of OSDs, and the limit on what one operation may
+// request.
 import { expect, test } from 'vitest'
 import { crc32c, utf8, xxh32, xxh64 } from '../../../../src/base/mod.ts'
 import { cleanCluster, codeOf, text } from '../harness.ts'

@@ -1,4 +1,5 @@
-// An omap key may be the empty string. It sorts first, so that "after it" is not "from the start": a page that ends right there goes on behind it.
+// An omap key may be the empty string. It sorts first, so "after it" differs from "from the start": a page that ends with it must continue
+// after it.
 import { expect, test } from 'vitest'
 import { utf8 } from '../../../../src/base/mod.ts'
 import { cleanCluster, POOL } from '../harness.ts'

@@ -1,4 +1,4 @@
-// Objects with many omap keys: copied piece by piece, bounded by operation, and told of by deep scrubs.
+// Objects with many omap keys: copied in pieces, bounded per operation, and reported by deep scrubs.
 import { expect, test } from 'vitest'
 import { OpCode } from '../../../../proto/mod.ts'
 import { errno, OMAP_KEYS_PER_OPERATION_MAX, pgIdString } from '../../../../src/base/mod.ts'

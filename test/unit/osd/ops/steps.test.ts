@@ -211,7 +211,7 @@ test('caps: pools, namespaces, rights', () => {
   expect(may('profile osd', 'p', 'r')).toBe(false)
 })
 
-test('heartbeats: silence is reported after the grace, a refusal at once, a return taken back', () => {
+test('heartbeats: silence is reported after the grace, a refusal immediately, and a return cancels the report', () => {
   let now = 0
   const reports: string[] = []
   const heartbeats = new Heartbeats({
@@ -238,7 +238,7 @@ test('heartbeats: silence is reported after the grace, a refusal at once, a retu
   expect(reports.pop()).toBe('2 false 0 false')
   heartbeats.refused(1)
   expect(reports.pop()).toBe('1 true 1000 true')
-  // After a long sleep of our own nobody is blamed.
+  // After this OSD itself was paused for long, it blames no peer.
   reports.length = 0
   now += 60_000
   heartbeats.tick()

@@ -1,4 +1,4 @@
-// Requests whose log entries are gone: an operation that comes again is answered as it was, and not done again.
+// Duplicate detection after log trimming: a resent operation gets its original reply and is not executed again.
 import { expect, test } from 'vitest'
 import { OpCode, type pb } from '../../../../proto/mod.ts'
 import { utf8 } from '../../../../src/base/mod.ts'
@@ -105,7 +105,7 @@ test('a PG splits after its log has been trimmed: whichever PG has the object th
     const pool = { ...mon.map.pools.get(POOL), pgNum, pgNumTarget: pgNum, pgNumPending: pgNum, pgNumEpoch: mon.map.epoch + 1 }
     mon.edit((inc) => inc.newPools?.push(pool as pb.PoolInfo.$Properties))
     await cluster.waitClean()
-    // From disk, and on another primary than the one that split its log.
+    // From disk, and on a different primary from the OSD that split its log.
     const first = cluster.acting()[0] as number
     for (const osd of [0, 1, 2].filter((id) => id !== first)) {
       await cluster.stop(osd)

@@ -1,4 +1,4 @@
-// The least that a cluster of OSDs must do.
+// The basic behaviour of a cluster of OSDs with a new pool.
 import { expect, test } from 'vitest'
 import { cleanCluster } from '../harness.ts'
 

@@ -1,4 +1,4 @@
-// Read leases over more than one take-over: what one primary still waits for, the next must not forget.
+// Read leases across several failovers: a new primary must also wait for the lease that its predecessor was waiting for.
 import { expect, test } from 'vitest'
 import { cleanCluster, PG } from '../harness.ts'
 
@@ -13,7 +13,7 @@ test('a lease that a silent primary may hold outlives a clean interval in betwee
     expect(await world.run(stale.read('a'))).toBe('old')
     const first = primary()
     stale.frozen = true
-    // The administrator says that it is down, which it does not hear; nobody knows that it is dead, for it is not.
+    // The administrator marks it down, which it does not learn. It is not known to be dead, because it is still running.
     cluster.isolate(first)
     mon.markDown(first, false)
     mon.markOut(first)

@@ -1,4 +1,4 @@
-// Random workloads under random faults: whatever was acknowledged is there, reads are never stale, copies end up the same.
+// Random workloads under random faults: no acknowledged write is lost, reads are never stale, and replicas converge.
 import { expect, test } from 'vitest'
 import { OpCode } from '../../../../proto/mod.ts'
 import { utf8 } from '../../../../src/base/mod.ts'
@@ -25,7 +25,7 @@ class Checker {
       this.issued.set(name, value)
       const data = utf8(text(value))
       const previous = value - 1
-      // A compound write that says what must have been there: a lost or doubled write shows at once.
+      // A compound write that asserts the previous content, so a lost or duplicated write shows immediately.
       const guard =
         value === 1 ? { code: OpCode.create, exclusive: true } : { code: OpCode.cmpXattr, name: 'n', cmp: 1, value: utf8(text(previous)) }
       const { result } = await client.op(
@@ -93,7 +93,7 @@ async function runSeed(
     )
     loops.push(checker.readLoop(cluster.client(`client.r${i}`), objects, pause, (n) => random.below(n)))
   }
-  // One that follows the map late, and so may ask a primary that is none any more.
+  // A client that follows the map late, and so may send to a former primary.
   const late = cluster.client('client.late')
   loops.push(checker.readLoop(late, objects, pause, (n) => random.below(n)))
   const failed = Promise.all(loops)

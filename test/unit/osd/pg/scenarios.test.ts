@@ -78,7 +78,7 @@ test('below min_size nothing is answered, and everything again once there are en
   expect(await world.run(client.read('a'))).toBe('2')
 })
 
-test('a copy that may have missed writes does not serve: the PG is down until one that has them is back', async () => {
+test('a replica that may have missed writes does not serve: the PG is down until an OSD that has them is back', async () => {
   const cluster = await cleanCluster({ pool: { size: 3, minSize: 1 } })
   const { world } = cluster
   const client = cluster.client()
@@ -86,7 +86,7 @@ test('a copy that may have missed writes does not serve: the PG is down until on
   const [first, second, third] = cluster.acting() as [number, number, number]
   cluster.kill(second)
   cluster.kill(third)
-  // The last one takes a write that nobody else has.
+  // The last OSD takes a write that no other OSD has.
   await world.run(client.write('a', '2'), 60_000)
   cluster.kill(first)
   await cluster.start(second)
@@ -145,7 +145,7 @@ test.each(['led by another', 'leading'])(
     await world.run(() => primaryOf(cluster) === second && isActive(), 60_000)
     network.drop = (from, _to, type) => from === `osd.${second}` && type === 'RepOp'
     for (const name of ['a', 'new']) await expect(world.run(client.write(name, 'divergent', 400))).rejects.toThrow()
-    // It begins once more, and nobody hears of it.
+    // It starts another interval that no other OSD learns of.
     cluster.kill(third)
     await world.run(() => cluster.acting().length === 1, 60_000)
     network.drop = (from, _to, type) => from === `osd.${second}` && type === 'PgLogMsg'
@@ -188,7 +188,7 @@ test('a request that is sent again is answered from the log, not done again', as
   expect(await world.run(client.read('a'))).toBe('xy')
 })
 
-test('an OSD that was away for longer than the log reaches is backfilled, and goes on where it was when interrupted', async () => {
+test('an OSD that was down for longer than the log reaches is backfilled, and an interrupted backfill resumes', async () => {
   const cluster = await cleanCluster({ osds: 4, options: shortLogs })
   const { world } = cluster
   const client = cluster.client()
@@ -200,7 +200,7 @@ test('an OSD that was away for longer than the log reaches is backfilled, and go
   await world.run(client.op('o110', [{ code: OpCode.remove }]))
   await cluster.start(away)
   await world.run(() => cluster.stateOf(PG).includes('backfilling'), 60_000)
-  // In the middle of it writes go on, and the target dies once more.
+  // Writes continue in the middle of it, and the target dies once more.
   const writing = (async () => {
     for (let round = 3; round < 6; round++) for (const name of names.slice(0, 40)) await client.write(name, `${name} ${round}`)
     await client.write('brand new', 'n')
@@ -255,7 +255,7 @@ test('large objects with xattrs and omap are recovered in pieces', async () => {
   expect(big && (await store?.omapHeader(pgIdString(PG), big))).toEqual(utf8('header'))
 })
 
-test('an object that the primary lacks is fetched first when somebody asks for it', async () => {
+test('an object that the primary lacks is recovered first when a client requests it', async () => {
   const cluster = await cleanCluster({ options: { osd_recovery_max_active: 1 } })
   const { world } = cluster
   const client = cluster.client()
@@ -300,7 +300,7 @@ test('a pool that is deleted takes its PGs along', async () => {
   }
 })
 
-test('all OSDs die at once and come back: what was acknowledged is there', async () => {
+test('all OSDs die together and come back: acknowledged writes survive', async () => {
   const cluster = await cleanCluster({ pgNum: 4 })
   const { world } = cluster
   const client = cluster.client()
@@ -399,7 +399,7 @@ test('an OSD that is stopped in order is no surprise to anyone', async () => {
   expect(await world.run(client.read('a'))).toBe('2')
 })
 
-test('a full pool takes no writes, still answers reads and removals, and takes writes again with room', async () => {
+test('a full pool refuses writes, still serves reads and removals, and accepts writes again once there is space', async () => {
   const cluster = await cleanCluster()
   const { world, mon } = cluster
   const client = cluster.client()

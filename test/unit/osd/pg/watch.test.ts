@@ -1,5 +1,4 @@
-// Watch and notify on a cluster of three OSDs with librados' own objecter: who hears, who is waited for, what ends a watch, and what a watch
-// survives.
+// Watch and notify on three OSDs with librados' own objecter: delivery, timeouts, and the events that end a watch or that it survives.
 import { describe, expect, test } from 'vitest'
 import { OpCode } from '../../../../proto/mod.ts'
 import { errno, fromUtf8, utf8 } from '../../../../src/base/mod.ts'
@@ -180,7 +179,7 @@ describe('a watch', () => {
     expect(await room.cluster.differences()).toEqual([])
   })
 
-  test('of a blocklisted instance ends at once', async () => {
+  test('of a blocklisted instance ends immediately', async () => {
     const room = await new Room(7).open()
     const speaker = room.cluster.client('client.s').ioctx()
     await room.run(speaker.writeFull('x', utf8('1')))
@@ -198,7 +197,7 @@ describe('a watch', () => {
   })
 
   for (const seed of [21, 22, 23, 24]) {
-    test(`survives a dead primary: nothing is missed, and a notify under way completes (seed ${seed})`, async () => {
+    test(`survives a dead primary: nothing is missed, and a notify in progress completes (seed ${seed})`, async () => {
       const room = await new Room(seed).open()
       const { cluster } = room
       const speaker = cluster.client('client.s').ioctx()
@@ -239,7 +238,7 @@ describe('a watch', () => {
     expect(await room.run(speaker.listWatchers('x'))).toEqual([])
   })
 
-  test('ends at once when its connection takes leave', async () => {
+  test('ends immediately when its connection closes cleanly', async () => {
     const room = await new Room(33).open()
     const speaker = room.cluster.client('client.s').ioctx()
     await room.run(speaker.writeFull('x', utf8('1')))
@@ -250,7 +249,7 @@ describe('a watch', () => {
     expect(await room.run(speaker.listWatchers('x'))).toEqual([])
     const b = await listen(room, 'client.b', 'x', 600_000)
     room.cluster.network.drop = (from, to) => from === 'client.b' || to === 'client.b'
-    await room.run(b.client.objecter.leave()) // nobody answers
+    await room.run(b.client.objecter.leave()) // no watcher replies
     expect(() => b.watch.check()).toThrow(/closed/)
     expect([a.errors, b.errors]).toEqual([[], []])
   })

@@ -1,4 +1,4 @@
-// The pace of recovery beside clients, on virtual time.
+// The pacing of recovery under client load, on virtual time.
 import { expect, test } from 'vitest'
 import { Options } from '../../../../src/base/mod.ts'
 import { SimWorld } from '../../../../src/env/sim/mod.ts'
@@ -98,13 +98,13 @@ test('osd_recovery_sleep_ms: one at a time, with that pause', async () => {
   expect(pace.slots).toBe(1)
 })
 
-test('clients that wait are not idle: what they held back comes at once', async () => {
+test('clients that wait are not idle: the operations that they held back follow immediately', async () => {
   const { world, pace, clients } = paced()
   await clients(2, 1000)
   const done = pace.timed(() => {})
   await world.run(260)
   expect(pace.slots).toBeLessThan(3)
-  // One that waits for ever holds nothing up for ever.
+  // An operation that waits forever does not block recovery forever.
   await world.run(5000)
   for (let i = 0; i < 10; i++) {
     await world.run(101)

@@ -1,4 +1,4 @@
-// Recovery and backfill on a cluster of OSDs: who may when, what flags stop, what is not done twice.
+// Recovery and backfill on a cluster of OSDs: reservations, the flags that stop them, and resuming without repeated work.
 import { expect, test } from 'vitest'
 import { type PgId, pgIdString } from '../../../../src/base/mod.ts'
 import { MapFlag } from '../../../../src/maps/types.ts'
@@ -36,7 +36,7 @@ async function fallBehind(cluster: TestCluster, osd: number, objects: number): P
   for (const name of names.slice(0, 40)) await world.run(client.write(name, `${name} 2`), 60_000)
 }
 
-test('a backfill that is interrupted goes on from its cursor, under another primary and in another life of the target too', async () => {
+test('an interrupted backfill resumes from its cursor, also under another primary and after a restart of the target', async () => {
   const cluster = await cleanCluster({ seed: 11, options: { ...shortLogs, osd_recovery_max_active: 1 } })
   const { world } = cluster
   const away = actingOf(cluster)[2] as number
@@ -65,7 +65,7 @@ test('a backfill that is interrupted goes on from its cursor, under another prim
   await world.run(() => primaryOf(cluster) !== old && cluster.stateOf(PG).includes('backfilling'), 60_000)
   expect(typeof pgOn(cluster, away).core.info.lastBackfill).toBe('object')
   await world.run(() => !cluster.stateOf(PG).includes('backfill'), 60_000)
-  // Together they brought each object once, but for the few that were under way when they were interrupted.
+  // Together they copied each object once, except for the few that were in flight at an interruption.
   expect(doneByOld).toBeGreaterThan(200)
   expect(brought() + doneByOld).toBeLessThan(objects + 20)
   expect(before).toBeGreaterThan(0)
@@ -160,7 +160,7 @@ test('a running backfill stops at a flag between two objects, and nothing is los
   expect(await cluster.differences()).toEqual([])
 })
 
-test('no OSD takes part in more PGs than osd_max_backfills, and one that is forced to goes ahead and says so', async () => {
+test('no OSD takes part in more PGs than osd_max_backfills, and a forced PG goes first and reports that', async () => {
   const cluster = await cleanCluster({
     seed: 11,
     osds: 4,
@@ -194,7 +194,7 @@ test('no OSD takes part in more PGs than osd_max_backfills, and one that is forc
   expect(await cluster.differences()).toEqual([])
 })
 
-test('a pool that is deleted in the middle of its recovery gives back all that it held', async () => {
+test('a pool that is deleted during its recovery releases all that it held', async () => {
   const cluster = await cleanCluster({ seed: 11, pgNum: 4, options: { ...shortLogs, osd_max_backfills: 1, osd_recovery_max_active: 1 } })
   const { world } = cluster
   const client = cluster.client()
@@ -214,7 +214,7 @@ test('a pool that is deleted in the middle of its recovery gives back all that i
   }
 })
 
-test('a target that is too full takes no backfill, says so, and takes it when it has room', async () => {
+test('a target that is too full refuses backfill, reports that, and accepts it once it has space', async () => {
   const cluster = await cleanCluster({ seed: 11, osds: 4, options: { ...shortLogs, osd_backfill_retry_interval_ms: 1000 } })
   const { world } = cluster
   await fill(cluster, 100)

@@ -1,4 +1,4 @@
-// Objects that nobody at hand has: counted, waited for, found again, or given up.
+// Unfound objects: counted, waited for, found again, or marked lost.
 import { expect, test } from 'vitest'
 import { OpCode } from '../../../../proto/mod.ts'
 import { errno, pgIdString, SepiolaError } from '../../../../src/base/mod.ts'
@@ -9,8 +9,8 @@ import { cleanCluster, PG, TestCluster } from '../harness.ts'
 type Client = ReturnType<TestCluster['client']>
 
 /**
- * `a` has two versions, `b` one: the newer of `a` and the only one of `b` are on an OSD that died before it could give them to those that
- * had heard of them; `c` is everywhere.
+ * `a` has two versions and `b` has one. The newer version of `a` and the only version of `b` are on an OSD that died before it could push
+ * them to the OSDs that have their log entries. `c` is on every OSD.
  */
 async function lose(
   seed: number,
@@ -147,7 +147,7 @@ test('they come back with their OSD, however far behind it is by then', async ()
 })
 
 for (const mode of ['revert', 'delete'] as const) {
-  test(`mark_unfound_lost ${mode}, once their OSD is lost: waiting operations go on, and a copy that comes back follows`, async () => {
+  test(`mark_unfound_lost ${mode}, once their OSD is lost: waiting operations continue, and a replica that comes back follows`, async () => {
     const lost = await lose(2)
     const { cluster, client, holder } = lost
     const { world, mon } = cluster
@@ -177,7 +177,7 @@ for (const mode of ['revert', 'delete'] as const) {
     expect(await world.run(client.read('a'))).toBe(mode === 'revert' ? 'a old' : -errno.ENOENT)
     expect(await world.run(client.read('b'))).toBe('x')
     expect(await world.run(client.read('c'))).toBe('c old')
-    // Nobody knew how large what was lost had been: it is counted anew.
+    // The size of the lost objects was unknown, so the statistics are recounted.
     const counts = mode === 'revert' ? [3, 'a old'.length + 1 + 'c old'.length] : [2, 1 + 'c old'.length]
     const counted = (): boolean =>
       [...cluster.running.values()].every(({ daemon }) => {

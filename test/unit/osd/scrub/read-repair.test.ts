@@ -1,5 +1,5 @@
-// Damage that is met on the way: by a client's operation, by recovery and backfill, by trimming. It is mended from a good copy, and goes unnoticed but
-// for the counts.
+// Damage that is encountered by a client operation, recovery, backfill or snap trimming. It is repaired from a good replica, and is visible
+// only in the counters.
 import { expect, test } from 'vitest'
 import { utf8 } from '../../../../src/base/mod.ts'
 import type { IoCtx } from '../../../../src/librados/types.ts'
@@ -30,7 +30,7 @@ async function fill(cluster: TestCluster): Promise<{ io: IoCtx; snap: number }> 
   }
   return { io, snap: await cluster.world.run(story(), 30_000) }
 }
-/** `met`: whatever was damaged has been in somebody's way, so that a scrub has nothing left to mend. */
+/** `met`: an operation has encountered all the damage, so that a scrub has nothing left to repair. */
 async function allWhole(cluster: TestCluster, met = true): Promise<void> {
   await cluster.waitClean()
   expect(cluster.fatal).toEqual([])
@@ -84,7 +84,7 @@ for (const [what, operation] of Object.entries(operations)) {
   })
 }
 
-test('a read is counted and told of, and later ones find nothing amiss', async () => {
+test('a read is counted and reported, and later reads find no error', async () => {
   const cluster = await cleanCluster()
   const { io } = await fill(cluster)
   const [first = 0, second, third] = cluster.acting()
@@ -99,7 +99,7 @@ test('a read is counted and told of, and later ones find nothing amiss', async (
   await allWhole(cluster)
 })
 
-test('copies of two members are bad: the third serves, and mends both', async () => {
+test('two replicas are bad: the third serves the read, and repairs both', async () => {
   const cluster = await cleanCluster()
   const { io } = await fill(cluster)
   const [first = 0, second = 0] = cluster.acting()
@@ -109,7 +109,7 @@ test('copies of two members are bad: the third serves, and mends both', async ()
   await allWhole(cluster)
 })
 
-test('no copy is whole: EIO for who asks, and nobody dies', async () => {
+test('no replica is intact: the client gets EIO, and no OSD dies', async () => {
   const cluster = await cleanCluster()
   const { io } = await fill(cluster)
   for (const osd of cluster.acting()) await rot(cluster, osd, 'a', 'data')
@@ -165,7 +165,7 @@ test.each(['data', 'record', 'omap'] as const)('backfill from a primary whose %s
   await allWhole(cluster)
 })
 
-test('trimming: a clone with a damaged record is mended and goes', async () => {
+test('trimming: a clone with a damaged record is repaired and deleted', async () => {
   const cluster = await cleanCluster()
   const { io, snap } = await fill(cluster)
   await rot(cluster, cluster.acting()[0] as number, 'a', 'record', snap)
@@ -174,7 +174,7 @@ test('trimming: a clone with a damaged record is mended and goes', async () => {
   await allWhole(cluster)
 })
 
-test('trimming: what nobody has whole is passed over and told of', async () => {
+test('trimming: an object without an intact replica is skipped and reported', async () => {
   const cluster = await cleanCluster()
   const { io, snap } = await fill(cluster)
   await cluster.world.run(io.withSnapContext({ seq: snap, snaps: [snap] }).append('b', utf8('+')), 30_000)
@@ -209,7 +209,7 @@ test('who has it whole is away: the read waits for them', async () => {
   await allWhole(cluster, false)
 })
 
-test('a copy that injectdataerr has made unreadable is found by a deep scrub, and mended by a read', async () => {
+test('a replica that injectdataerr has made unreadable is found by a deep scrub, and repaired by a read', async () => {
   const cluster = await cleanCluster()
   const { io } = await fill(cluster)
   const osd = cluster.acting()[0] as number

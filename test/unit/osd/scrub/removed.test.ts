@@ -1,4 +1,5 @@
-// Objects that some members have and others lack: what was removed stays removed, what was lost comes back, and what nothing tells is left and named.
+// Objects that only some replicas have. Removed objects stay removed, lost objects are restored, and undecidable cases are reported and
+// left alone.
 import { expect, test } from 'vitest'
 import { pgIdString, utf8 } from '../../../../src/base/mod.ts'
 import type { ScrubKind } from '../../../../src/osd/scrub/scrubber.ts'
@@ -153,7 +154,7 @@ test.each(kinds.map((kind) => [kind.name, kind] as const))(
         expect(members.cluster.mon.log.filter((line) => line.includes('the logs do not show whether it was deleted or lost'))).toHaveLength(
           2,
         )
-        // A removal that is logged anew settles it.
+        // A newly logged removal settles it.
         const io = members.cluster.client().ioctx()
         for (const name of ['a', 'b']) await members.cluster.world.run(io.writeFull(name, utf8('again')), 60_000)
         await members.remove('a')
@@ -179,7 +180,7 @@ test('size 2: an object that one member lost long ago comes back', async () => {
 })
 
 test.each(kinds.map((kind) => [kind.name, kind] as const))(
-  '%s: what all members have lost is named by a scrub, unfound after a repair, and given up when somebody says so',
+  '%s: an object that all members have lost is reported by a scrub, unfound after a repair, and marked lost on command',
   async (_name, kind) => {
     const members = await Members.start(kind, 80)
     await members.write(['a', 'b', 'c'])

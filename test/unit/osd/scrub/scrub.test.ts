@@ -1,4 +1,4 @@
-// Scrub on whole OSDs over memory stores: what is damaged or differs is named, and repaired from a good copy.
+// Scrub on complete OSDs over memory stores: damaged or differing replicas are reported, and repaired from a good replica.
 import { expect, test } from 'vitest'
 import { OpCode, type pb } from '../../../../proto/mod.ts'
 import { utf8 } from '../../../../src/base/mod.ts'
@@ -58,7 +58,7 @@ test('copies that are alike pass, and the stamps are kept by every member and th
   expect(pgOn(cluster, first).core.info.history.scrub).toEqual(kept)
 })
 
-test('an object that is removed while a member looks at a chunk that nobody wants any more ends no OSD', async () => {
+test('an object that is removed while a member scans an abandoned chunk crashes no OSD', async () => {
   const cluster = await cleanCluster()
   const { world } = cluster
   const io = cluster.client().ioctx()
@@ -159,7 +159,7 @@ test.each([
   }
 })
 
-test('two copies that differ where no record tells: named, left alone by itself, settled by a repair that somebody asks for', async () => {
+test('two replicas that differ without a deciding record are reported, left alone, and settled by a requested repair', async () => {
   const cluster = await cleanCluster({ seed: 5, osds: 2, pool: { size: 2, minSize: 1 }, options: { osd_scrub_auto_repair: true } })
   const io = cluster.client().ioctx()
   await cluster.world.run(io.omapSet('a', [['k', utf8('v')]]), 5000)
@@ -192,7 +192,7 @@ test('no copy is whole: named, not repaired, and the PG says so', async () => {
   expect(state(cluster)).toBe('active+clean+inconsistent+failed_repair')
 })
 
-test('clones: a bad copy of one, one that a member lost, and one that nobody names', async () => {
+test('clones: a bad replica, a clone that a member lost, and an unreferenced clone', async () => {
   const cluster = await cleanCluster()
   const io = cluster.client().ioctx()
   await cluster.world.run(io.writeFull('a', utf8('one')), 5000)

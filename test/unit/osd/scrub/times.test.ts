@@ -1,13 +1,13 @@
-// Scrubs that come by themselves: their times outlive restarts, and a machine with much to do puts them off.
+// Scheduled scrubs: their timestamps survive restarts, and a busy machine postpones them.
 import { expect, test } from 'vitest'
 import { MachineLoad } from '../../../../src/osd/scrub/load.ts'
 import { CID, cleanCluster, PG, TestCluster } from '../harness.ts'
 
 const DAY_MS = 86_400_000
 
-/** The disks live on, the clock goes on to the next morning. */
+/** The disks survive, and the clock advances to the next morning. */
 async function nextMorning(cluster: TestCluster, ids: readonly number[]): Promise<void> {
-  // All power at once: nobody is left to note that an interval has ended.
+  // All OSDs lose power together, so none records that an interval has ended.
   for (const id of ids) cluster.kill(id)
   await cluster.world.run(DAY_MS)
   await cluster.startAll()

@@ -1,5 +1,5 @@
-// A pool's own snapshots on a cluster of OSDs: every write is under them, whatever its client says; reads, rollback, trimming; and snapshot ids
-// that the monitors never gave out.
+// Pool snapshots on a cluster of OSDs. They apply to every write regardless of the client's snap context. Also reads, rollback, trimming,
+// and snapshot ids that the monitors never allocated.
 import { expect, test } from 'vitest'
 import { utf8 } from '../../../../src/base/mod.ts'
 import { cleanCluster, codeOf, POOL, text } from '../harness.ts'
@@ -17,7 +17,7 @@ test('every write is under the pool’s snapshots, whatever its client says of o
     )
     const first = await io.snapCreate('first')
     expect(io.snapList().map(({ id, name }) => ({ id, name }))).toEqual([{ id: first, name: 'first' }])
-    // Of a client that knows nothing of snapshots, and of one that invents some.
+    // From a client that knows nothing of snapshots, and from a client that invents some.
     await other.operate('a', (op) => op.writeFull(utf8('two')).setXattr('x', '2'))
     await other.withSnapContext({ seq: 99, snaps: [99, 50] }).append('a', utf8('+'))
     const second = await io.snapCreate('second')
@@ -53,7 +53,7 @@ test('every write is under the pool’s snapshots, whatever its client says of o
   expect(await cluster.differences()).toEqual([])
 })
 
-test('snapshots that the monitors never gave out are refused; of one that is newer than an OSD’s map it asks', async () => {
+test('snapshots that the monitors never allocated are refused; an OSD fetches a map for a snapshot that is newer than its own', async () => {
   const cluster = await cleanCluster({ seed: 5, pgNum: 2 })
   const client = cluster.client()
   const io = client.ioctx()
@@ -66,8 +66,7 @@ test('snapshots that the monitors never gave out are refused; of one that is new
     await io.withSnapContext({ seq: snap, snaps: [snap] }).writeFull('a', utf8('two'))
     expect(text(await io.withSnap(snap).read('a'))).toBe('one')
 
-    // Writes that follow the one that waits for the map stay behind it.
-    // Neither the OSDs nor the client hear of the map.
+    // Later writes stay queued after the write that waits for the map. Neither the OSDs nor the client receive the map.
     client.frozen = true
     for (let id = 0; id < 3; id++) cluster.mon.cut.add(`osd.${id}`)
     cluster.mon.editSnaps(({ snapSeq }) => ({ snapSeq: snapSeq + 1 }))

@@ -1,5 +1,4 @@
-// Self-managed snapshots on a cluster of OSDs, through librados' own calls: clones, reads at a snapshot, rollback, what clones become when
-// members come and go, and trimming.
+// Self-managed snapshots on a cluster of OSDs, through librados: clones, reads at a snapshot, rollback, recovery of clones, and trimming.
 import { expect, test } from 'vitest'
 import { pgIdString, utf8 } from '../../../../src/base/mod.ts'
 import type { IoCtx, SnapContext } from '../../../../src/librados/types.ts'

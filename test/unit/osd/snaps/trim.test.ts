@@ -1,4 +1,4 @@
-// Trimming of removed snapshots, and what clones become when members of a PG come and go.
+// Trimming of removed snapshots, and the recovery of clones when a PG's acting set changes.
 import { expect, test } from 'vitest'
 import { utf8 } from '../../../../src/base/mod.ts'
 import type { IoCtx } from '../../../../src/librados/types.ts'
@@ -73,7 +73,7 @@ test('a writer that has not heard of a removal makes no clone for it, not even a
   await cluster.world.run(make(), 60_000)
   await trimmed(cluster)
   for (const osd of [0, 1, 2]) {
-    // Each OSD in turn starts anew from its disk, and each may be primary.
+    // Each OSD in turn restarts from its disk, and each may be primary.
     cluster.kill(osd)
     await cluster.world.run(2000)
     await cluster.start(osd)
@@ -110,7 +110,7 @@ for (const [how, options] of [
   ['by the log', {}],
   ['by backfill', shortLogs],
 ] as const) {
-  test(`who was away gets clones ${how}, and loses those that were trimmed`, async () => {
+  test(`an OSD that was down gets clones ${how}, and loses the trimmed ones`, async () => {
     const cluster = await cleanCluster({ options })
     const io = cluster.client().ioctx()
     const away = replicaOf(cluster)
@@ -151,14 +151,14 @@ for (const [how, options] of [
       )
       expect(await objectsOn(cluster, osd)).toHaveLength(12)
     }
-    // Whoever serves now finds the clones.
+    // The current primary finds the clones.
     cluster.kill(primaryOf(cluster))
     expect(text(await cluster.world.run(io.withSnap(2).read('o2'), 60_000))).toBe('second 2')
     expect(await cluster.world.run(codeOf(io.withSnap(2).read('o7')), 60_000)).toBe('ENOENT')
   })
 }
 
-test('a new primary goes on trimming where the old one died', async () => {
+test('a new primary resumes trimming where the old one died', async () => {
   const cluster = await cleanCluster()
   const io = cluster.client().ioctx()
   const make = async (): Promise<void> => {

@@ -1,4 +1,4 @@
-// Large answers: a bound on what is being read, and nothing large for a client that does not take what it has.
+// Large replies: the limit on reads in flight, and no large read for a client that does not consume its replies.
 import { expect, test } from 'vitest'
 import { OpCode } from '../../../../proto/mod.ts'
 import { bytesToRead, LargeReadThrottle } from '../../../../src/osd/throttling/large-reads.ts'
@@ -39,7 +39,7 @@ test('what is read at a time has a bound; one larger than that goes alone; small
   expect(await settled()).toEqual(['2'])
 })
 
-test('a client that has yet to take much waits and holds nobody else up; one that takes nothing for a minute loses its session', async () => {
+test('a client with many unread replies waits and blocks no other; a client that reads nothing for a minute loses its session', async () => {
   const { answers, ask, settled } = start()
   const [slow, other] = [new Client(), new Client()]
   slow.pendingBytes = 200 * MIB

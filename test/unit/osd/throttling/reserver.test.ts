@@ -1,4 +1,4 @@
-// Slots by priority: who gets one and who keeps it; and the priority of a PG's recovery.
+// The reserver: granting and preempting slots by priority, and the priority of a PG's recovery.
 import { expect, test } from 'vitest'
 import { priorityOf } from '../../../../src/osd/recovery/priority.ts'
 import { Reserver } from '../../../../src/osd/throttling/reserver.ts'
@@ -33,7 +33,7 @@ test('a higher priority takes the slot of the lowest and latest', () => {
   expect(state.events).toHaveLength(4)
 })
 
-test('one that cannot be taken back stays', () => {
+test('a reservation that cannot be preempted stays', () => {
   const { state, ask } = reserver(1)
   const a = ask('a', 1, true)
   ask('b', 9)
@@ -42,7 +42,7 @@ test('one that cannot be taken back stays', () => {
   expect(state.events).toEqual(['+a', '+b'])
 })
 
-test('a changed priority or bound takes effect at once', () => {
+test('a changed priority or bound takes effect immediately', () => {
   const { state, slots, ask } = reserver(1)
   ask('a', 5)
   const b = ask('b', 1)
@@ -57,7 +57,7 @@ test('a changed priority or bound takes effect at once', () => {
   expect(state.events.at(-1)).toBe('-c')
 })
 
-test('whoever is put off may ask again at once', () => {
+test('a preempted holder may request again immediately', () => {
   const events: string[] = []
   const slots = new Reserver(() => 1)
   const again = (): void => {

@@ -1,4 +1,4 @@
-// The handshake as a machine without sockets: every option, every refusal, bytes cut anywhere, and bytes that are no NBD at all.
+// The NBD handshake as a state machine without sockets: every option, every error, input split anywhere, and input that is not NBD.
 import { randomBytes } from 'node:crypto'
 import { describe, expect, test } from 'vitest'
 import {
@@ -38,7 +38,7 @@ const UNKNOWN = 0x80000006
 const SHUTDOWN = 0x80000007
 const TOO_BIG = 0x80000009
 
-/** A handshake that is answered at once from one disk; what it sent, and how it ended. */
+/** Runs a handshake with immediate replies for one disk, and returns what it sent and how it ended. */
 class Talk {
   readonly inbox = new Inbox()
   readonly machine: Handshake
@@ -116,7 +116,7 @@ describe('handshake', () => {
     expect(talk.closed).toBeDefined()
   })
 
-  test('INFO tells what is asked for, GO goes on', () => {
+  test('INFO returns the requested information, and GO starts the transmission', () => {
     const talk = new Talk().say(FLAGS, optionBytes(INFO, infoData('', 1, 2, 3, 99)))
     const shown = talk.replies()
     expect(shown.map(([, type]) => type)).toEqual([3, 3, 3, 3, ACK])

@@ -1,4 +1,4 @@
-// Images as exports: their names, those that come and go, and two servers that hand an image's lock to one another.
+// Images as exports: their names, images that are created and removed, and two servers that pass an image's lock between them.
 import { randomBytes } from 'node:crypto'
 import { afterEach, describe, expect, test } from 'vitest'
 import { createImage, ImageExports, imageSpecName, type NbdServer, parseImageSpec, startNbd } from '../../../../src/rbd/mod.ts'

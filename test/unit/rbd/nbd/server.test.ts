@@ -71,7 +71,7 @@ test('many exports, the default one, and a device shared by its connections', as
   expect(server?.users()).toEqual(new Map([['other', 1]]))
 })
 
-test('a name that is opened again waits until it is closed; opening that fails is tried anew', async () => {
+test('a name that is opened again waits until it is closed; a failed open is retried', async () => {
   let closing = (): void => {}
   let fails = true
   const exports = new MemoryExports().add('disk', () => {
@@ -170,7 +170,7 @@ test('connections are capped', async () => {
   }
 })
 
-test('many requests at once, a slow reader, and replies in any order', async () => {
+test('many concurrent requests, a slow reader, and replies in any order', async () => {
   const exports = oneDisk()
   const port = await serve(exports, { limits: { requestsMax: 16, queuedBytesMax: 64 << 10 } })
   const a = await client(port)
@@ -305,7 +305,7 @@ describe('TLS', () => {
     pskCallback: () => ({ identity: name, psk: secret }),
   })
 
-  test('shared keys: the right one serves, a wrong one or user ends the connection, and the others go on', async () => {
+  test('shared keys: the right one serves, a wrong one or user ends the connection, and the others continue', async () => {
     const exports = oneDisk()
     const port = await serve(exports, { tls: psk('require') })
     const a = await client(port)

@@ -1,4 +1,4 @@
-// Requests and replies without sockets: bytes cut anywhere, many requests at once, limits and their edges, every refusal, faults.
+// NBD requests and replies without sockets: input split anywhere, concurrent requests, limits, every error, and faults.
 import { randomBytes } from 'node:crypto'
 import { describe, expect, test } from 'vitest'
 import { type ErrorCode, joinChunks } from '../../../../src/base/mod.ts'
@@ -162,7 +162,7 @@ describe('requests', () => {
     }
   })
 
-  test('random requests with the right magic never throw, and give all their room back', async () => {
+  test('random requests with the right magic never throw, and release all their budget', async () => {
     const bench = new Bench()
     for (let i = 0; i < 3000; i++) {
       const request = Buffer.from(randomBytes(28))
@@ -373,7 +373,7 @@ describe('requests in flight', () => {
     expect(bench.reading).toBe(true)
   })
 
-  test('are bounded in bytes over all connections, and a payload is not gathered before it has room', async () => {
+  test('are bounded in bytes over all connections, and a payload is not buffered before it has budget', async () => {
     const budget = new Budget(MIB, timers)
     const [a, b] = [new Bench({ budget }), new Bench({ budget })]
     const gates: (() => void)[] = []
@@ -386,7 +386,7 @@ describe('requests in flight', () => {
     await settled()
     expect(b.sent.length).toBe(1)
     expect(budget.takenBytes).toBe(0)
-    // One that is larger than all the room is served alone.
+    // A request that is larger than the whole budget is served alone.
     b.say(requestBytes(WRITE, 3n, 0, 2 * MIB, 0, Buffer.alloc(2 * MIB)))
     await settled()
     expect(b.sent.length).toBe(2)
@@ -444,7 +444,7 @@ describe('requests in flight', () => {
     expect(bench.device.calls).toEqual(['read 0 512'])
   })
 
-  test('a disconnect waits for what is in work, and heeds nothing after it', async () => {
+  test('a disconnect waits for requests in progress, and ignores everything after it', async () => {
     const bench = new Bench()
     let open = (): void => {}
     bench.device.before = () =>

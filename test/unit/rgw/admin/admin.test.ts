@@ -222,7 +222,7 @@ test('records are listed and shown by their keys', async () => {
   await expect(run('metadata list none')).rejects.toMatchObject({ code: 'ENOENT' })
 })
 
-test('a bucket that is given away and renamed is whole, whenever a crash comes, and the same command goes on', async () => {
+test('a bucket that is given to another user and renamed is intact after a crash at any point, and the same command resumes', async () => {
   for (let n = 1; ; n++) {
     const { run, rados, files } = commandLine()
     files.set('f', Buffer.from('data'))

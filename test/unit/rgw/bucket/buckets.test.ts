@@ -64,7 +64,7 @@ test('a bucket has one name while it gets another, and does not come back when i
   expect(held).toBeGreaterThan(5)
 })
 
-test('the limit holds for the buckets of earlier versions, for many at once and for those that go', async () => {
+test('the limit holds for the buckets of earlier versions, for concurrent creations and for deleted buckets', async () => {
   const store = await openTestStore(new MemoryRados())
   const { users } = store.context.pools
   const create = (name: string) => codeOf(store.buckets.create(name, 'o', 12))

@@ -1,6 +1,6 @@
-// The gateway dies at every RADOS write of a PUT, a DELETE and a multipart completion, before and after the write has taken
-// effect. Whatever another gateway then finds is whole: old or new, never half; the index says what the heads say; and garbage
-// collection leaves exactly the stripes that are referred to.
+// The gateway crashes at every RADOS write of a PUT, a DELETE and a multipart completion, before and after the write takes effect. Another
+// gateway must then find either the old or the new object. The index must agree with the heads, and garbage collection must leave exactly
+// the referenced stripes.
 import { randomBytes } from 'node:crypto'
 import { describe, expect, test } from 'vitest'
 import { pb } from '../../../../proto/mod.ts'
@@ -14,7 +14,7 @@ import { MemoryRados } from '../../../support/memory-ioctx.ts'
 import { atEveryWrite, HOUR, options, pendings, put, readWhole, type Scene, STRIPE, scene, settled, stripes, uploadOf } from '../crashes.ts'
 import { openTestStore } from '../harness.ts'
 
-/** Every stripe belongs to a head or to a part of an upload that is going on. */
+/** Every stripe belongs to a head or to a part of an upload in progress. */
 async function expectNoLeak({ rados, store, bucket }: Scene): Promise<void> {
   const { entries } = await listObjects(store.context, store.index, bucket, { prefix: '', delimiter: '', after: '', max: 1000 })
   const used = new Set<string>()

@@ -38,7 +38,7 @@ async function readWhole(store: Store, bucket: Bucket, key: string): Promise<Buf
   return Buffer.concat(chunks)
 }
 
-test('removed and replaced objects go at once, uploads under way and their parts stay', async () => {
+test('removed and replaced objects are collected immediately, and uploads in progress keep their parts', async () => {
   const rados = new MemoryRados()
   const store = await openTestStore(rados, { options })
   const bucket = await store.buckets.create('b', 'o', 0)

@@ -96,7 +96,7 @@ test('all pages together are the model', async () => {
     if (Marker === undefined) expect(v1.length).toBe(expected.length)
   }
 })
-test('uploads under way are listed as objects are', async () => {
+test('uploads in progress are listed as objects are', async () => {
   const uploads = 'uploads'
   await fixture.s3.send(new CreateBucketCommand({ Bucket: uploads }))
   const some = keys.filter((_, n) => n % 5 === 0)

@@ -114,7 +114,7 @@ describe('by S3', () => {
     await expect.poll(() => heard.filter((name) => name === 'LifecycleTransition')).toHaveLength(6)
   })
 
-  test('old versions move but for those that are kept, and small ones stay where the client says so', async () => {
+  test('old versions move except for the retained ones, and small ones stay if the client specifies that', async () => {
     const { s3 } = fixture
     await s3.putBucketVersioning({ Bucket, VersioningConfiguration: { Status: 'Enabled' } })
     for (const Body of ['a', 'b', 'c']) await s3.putObject({ Bucket, Key: 'k', Body })

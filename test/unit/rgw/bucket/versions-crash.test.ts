@@ -185,7 +185,7 @@ test.each([
   ['', false],
   [', some of whose answers are lost,', true],
 ])(
-  'two gateways%s write, delete and remove versions of the same keys at once, and nothing acknowledged is lost',
+  'two gateways%s write, delete and remove versions of the same keys concurrently, and nothing acknowledged is lost',
   async (_what, answersGetLost) => {
     const rados = new MemoryRados()
     let seed = 11

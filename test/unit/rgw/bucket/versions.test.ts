@@ -165,7 +165,7 @@ test('versions are read, tagged and described by their ids', async () => {
   expect((await remove(Bucket, 'k', gone)).$metadata.httpStatusCode).toBe(204)
 })
 
-test('several versions are deleted at once', async () => {
+test('several versions are deleted in one request', async () => {
   const Bucket = await newBucket('Enabled')
   const a = await put(Bucket, 'k', 'a')
   const b = await put(Bucket, 'k', 'b')

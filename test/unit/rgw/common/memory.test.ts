@@ -170,14 +170,17 @@ test.each(streamed)('%s: stalled writers give up their memory, and store the rig
   expect((await sendSigned(fixture, 'GET', `/${BUCKET}/${name === 'form' ? 'form' : 'put'}`)).body === data.toString()).toBe(true)
 })
 
-test.each(pathsToRun(uploads).filter(([name]) => name.includes('copy')))('%s: many at once stay within the budget', async (_name, path) => {
-  const transfer = path(false)
-  memory.peakBytes = 0
-  const responses = await Promise.all(Array.from({ length: CLIENTS }, () => perform(fixture, transfer)))
-  for (const { status, body } of responses) expect([status, body.includes('<Error>')]).toEqual([transfer.status, false])
-  expectBounded(2 * CLIENTS)
-  await untilIdle(fixture, 'copies')
-})
+test.each(pathsToRun(uploads).filter(([name]) => name.includes('copy')))(
+  '%s: many concurrent requests stay within the budget',
+  async (_name, path) => {
+    const transfer = path(false)
+    memory.peakBytes = 0
+    const responses = await Promise.all(Array.from({ length: CLIENTS }, () => perform(fixture, transfer)))
+    for (const { status, body } of responses) expect([status, body.includes('<Error>')]).toEqual([transfer.status, false])
+    expectBounded(2 * CLIENTS)
+    await untilIdle(fixture, 'copies')
+  },
+)
 
 test.each(['Select', 'document'])('%s: a stalled client whose memory cannot be freed is evicted for a waiting request', async (name) => {
   const transfer = (downloads[name] ?? uploads[name])!(false)

@@ -42,7 +42,7 @@ describe('over TLS', () => {
     expect((await other.send(new ListBucketsCommand())).Buckets ?? []).toEqual([])
     expect(await refusal(other.send(new GetObjectCommand({ Bucket, Key: 'k' })))).toMatchObject({ name: 'AccessDenied' })
   })
-  test('whoever speaks plain HTTP is cut off', async () => {
+  test('a client that uses plain HTTP is disconnected', async () => {
     const plain = fixture.client({ endpoint: fixture.rgw.endpoint.replace('https', 'http') })
     await expect(plain.send(new ListBucketsCommand())).rejects.toThrow()
   })
@@ -67,7 +67,7 @@ test('any region that a client names works', async () => {
   }
 })
 
-describe('open to whoever does not sign', () => {
+describe('open to unsigned requests', () => {
   let fixture: Fixture
   beforeAll(async () => {
     fixture = await startFixture({ rgw: { unsignedIsInitialUser: true, buckets: [Bucket] } })

@@ -1,4 +1,4 @@
-// The gateway's connections: when they end, what they hold, and bodies that threads hash.
+// The gateway's connections: when they close, the memory that they hold, and bodies that are hashed in threads.
 import { hash, randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { connect, type Socket } from 'node:net'
@@ -29,7 +29,7 @@ const statuses = (answers: string): string[] => [...answers.matchAll(/HTTP\/1\.1
 const LAST = 'GET /bkt/absent HTTP/1.1\r\nConnection: close\r\n\r\n'
 const put = (path: string, length: number, more = ''): string => `PUT ${path} HTTP/1.1\r\nContent-Length: ${length}\r\n${more}\r\n`
 
-test('many requests sent at once, with bodies small, large and unwanted, are answered in their order', async () => {
+test('many pipelined requests, with small, large and unwanted bodies, get their responses in order', async () => {
   const bodies = [0, 1, 5000, 70_000, 300_000, 2_000_000, 3].map((length) => randomBytes(length).toString('hex').slice(length))
   const unwanted = `${put('/absent/k', 100_000)}${LAST.padEnd(100_000)}`
   const requests = bodies.map((body) => `${put('/bkt/k', body.length)}${body}${unwanted}GET /bkt/k HTTP/1.1\r\n\r\n`)
@@ -97,7 +97,7 @@ test('a head that does not come to its end is refused, and so is a connection to
   await expect.poll(async () => statuses(await open(LAST, narrow).answer), { timeout: 20_000 }).toEqual(['404'])
 })
 
-test('a body that a thread hashes is checked as any other, and one that breaks off is forgotten there', async () => {
+test('a body that a thread hashes is checked like any other, and an interrupted body is discarded there', async () => {
   const body = randomBytes((5 << 20) + 1)
   const other = { sha256: hash('sha256', ''), md5: hash('md5', '', 'base64') }
   const answers = await Promise.all([

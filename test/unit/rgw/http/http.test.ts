@@ -176,7 +176,7 @@ describe('misbehaviour', () => {
     }
     expect((await send('GET', `/${Bucket}/k`)).body).toBe('hello')
   })
-  test('a body that nobody wants does not cost the answer, nor one that never comes the gateway', async () => {
+  test('an unwanted body does not cost the response, and a body that never arrives does not block the gateway', async () => {
     expect(await answer('PUT', '/no-such-bucket/k', { body: randomBytes(3 << 20) })).toEqual([404, 'NoSuchBucket'])
     expect(await answer('PUT', `/${Bucket}/k`, { body: randomBytes(3 << 20), secret: 'wrong' })).toEqual([403, 'SignatureDoesNotMatch'])
     const impatient = await startFixture({ rados: fixture.rados.another(), limits: { idleMs: 10 } })
@@ -246,7 +246,7 @@ test('the minio client', async () => {
   expect(await minio.bucketExists('minio-bucket')).toBe(false)
 })
 
-test('what goes out is what came in, though its memory is given back on the way', async () => {
+test('the download equals the upload, although its memory is released during the transfer', async () => {
   for (const size of [40_000, 5_000_000, 9_000_000]) {
     const Body = randomBytes(size)
     await fixture.s3.send(new PutObjectCommand({ Bucket, Key: 'large', Body }))

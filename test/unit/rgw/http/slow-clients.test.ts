@@ -60,7 +60,7 @@ async function open(command: PutObjectCommand | GetObjectCommand, length: number
   return { socket, answer }
 }
 
-test('slow uploads keep nobody out, and those above their limit are told to slow down', async () => {
+test('slow uploads block no other client, and those above their limit get SlowDown', async () => {
   const slow: Conversation[] = []
   for (let n = 0; n < 12; n++) slow.push(await open(new PutObjectCommand({ Bucket, Key: `${n}` }), 5))
   for (const { socket } of slow) socket.write('sl')
@@ -79,7 +79,7 @@ test('slow uploads keep nobody out, and those above their limit are told to slow
   expect(await got.Body?.transformToString()).toBe('slow!')
 })
 
-test('a slow download comes to its end, and keeps nobody out', async () => {
+test('a slow download completes, and blocks no other client', async () => {
   const patient = await startFixture({ limits: { maxRequests: 2, maxSlowDownloads: 2 } })
   onTestFinished(() => patient.stop())
   await patient.s3.send(new CreateBucketCommand({ Bucket }))

@@ -1,4 +1,4 @@
-// Every form of a principal names whom it should, in bucket policies and in trust policies, or the policy is refused.
+// Every form of a principal matches the right identities, in bucket policies and in trust policies, or the policy is refused.
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { setSubuser } from '../../../../src/rgw/mod.ts'
 import { type Fixture, startFixture } from '../harness.ts'
@@ -130,7 +130,7 @@ test.each([
   { Federated: 'arn:aws:iam:::saml-provider/corp' },
   { Federated: 'arn:aws:iam:::user/bob' },
   { Other: 'bob' },
-])('%j would name nobody, and is refused', async (Principal) => {
+])('%j would match no identity, and is refused', async (Principal) => {
   const replies = [await kinds.bucket.store([{ Effect: 'Deny', Principal }]), await kinds.trust.store([{ Effect: 'Deny', Principal }])]
   expect(replies.map(outcome)).toEqual(['MalformedPolicy', 'MalformedPolicyDocument'])
 })

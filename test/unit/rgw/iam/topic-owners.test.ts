@@ -73,7 +73,7 @@ async function expectNoLeak(name: string, bucket = name, by = stranger): Promise
 }
 const deleteTopic = (by: Signer, name: string) => must(call(fixture, 'DeleteTopic', { TopicArn: arn(name) }, by))
 
-test('a topic that its owner creates again receives events; one that another user creates does not', async () => {
+test('a topic receives events if its owner re-creates it, but not if another user does', async () => {
   const { name, user } = await setUp()
   await must(notify(user, name, name))
   await deleteTopic(user, name)
@@ -84,7 +84,7 @@ test('a topic that its owner creates again receives events; one that another use
   await expectNoLeak(name)
 })
 
-test('a notification that was set before its topic existed is not open to whoever creates the topic', async () => {
+test('a notification that was set before its topic existed is not open to any user who creates the topic', async () => {
   const { name, user } = await setUp()
   await deleteTopic(user, name)
   await must(notify(user, name, name, { 'x-amz-skip-destination-validation': 'true' }))

@@ -63,7 +63,7 @@ const assume = (WebIdentityToken: string): Promise<Reply> => {
   return sendSigned(fixture, 'POST', '/', { anonymous: true, headers, body: new URLSearchParams(params).toString() })
 }
 
-test('whoever a provider vouches for acts in a role that trusts it', async () => {
+test('a user with a token of a provider acts in a role that trusts the provider', async () => {
   const { status, body } = await assume(token())
   expect(status).toBe(200)
   const text = (name: string): string => new RegExp(`<${name}>([^<]*)<`).exec(body)?.[1] ?? ''

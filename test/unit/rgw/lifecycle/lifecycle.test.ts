@@ -178,7 +178,7 @@ beforeAll(async () => {
 })
 afterAll(() => fixture.stop())
 
-test('a configuration is kept, answers tell of the end, and uploads that nobody finishes go', async () => {
+test('a configuration is kept, responses report the expiration, and unfinished uploads are aborted', async () => {
   const Bucket = 'lifecycle'
   await fixture.s3.send(new CreateBucketCommand({ Bucket }))
   const set = (LifecycleConfiguration: BucketLifecycleConfiguration) =>

@@ -112,7 +112,7 @@ describe('rules', () => {
     expect((await send('OPTIONS', `/${Bucket}/k`, {})).status).toBe(400)
   })
 
-  test('are told with errors too, and to nobody who is no page', async () => {
+  test('are sent with errors too, and only to requests from a web page', async () => {
     await setRules([{ AllowedMethods: ['GET'], AllowedOrigins: ['https://a.example'], ExposeHeaders: ['x-amz-request-id'] }])
     const refused = await send('GET', `/${Bucket}/k`, { origin: 'https://a.example' })
     expect(refused.status).toBe(403)
@@ -124,7 +124,7 @@ describe('rules', () => {
     expect((await send('GET', `/${Bucket}/k`, {})).headers['vary']).toBeUndefined()
   })
 
-  test('that nobody could follow are refused', async () => {
+  test('that cannot be followed are refused', async () => {
     const rule = { AllowedMethods: ['GET'], AllowedOrigins: ['*'] }
     const cases: [CORSRule[], string][] = [
       [[{ ...rule, AllowedMethods: ['PATCH'] }], 'InvalidRequest'],

@@ -28,7 +28,7 @@ test('deleting a version that a bucket without versions does not have leaves the
   expect((await s3.headObject({ Bucket, Key })).ContentLength).toBe(5)
 })
 
-test('strangers learn nothing of a delete marker, and nobody copies one', async () => {
+test('strangers learn nothing of a delete marker, and it cannot be copied', async () => {
   await keepVersions()
   const { VersionId } = await s3.deleteObject({ Bucket, Key })
   expect(await outcome(s3.getObject({ Bucket, Key, VersionId }))).toBe('MethodNotAllowed')

@@ -72,7 +72,7 @@ const modes: [string, About, About, object][] = [
 describe.each(modes)('%s', (name, write, read, shown) => {
   // What another mode has left in the pool is none of this one's.
   const secret = `very secret: ${name}`
-  test.each([0, 5, STRIPE, STRIPE + 1, 3 * STRIPE + 77])('hides %i bytes, and gives back every range of them', async (size) => {
+  test.each([0, 5, STRIPE, STRIPE + 1, 3 * STRIPE + 77])('hides %i bytes, and returns every range of them', async (size) => {
     const data = Buffer.concat([Buffer.from(secret), randomBytes(size)]).subarray(0, size)
     expect(await put('k', data, write)).toMatchObject({ ...shown, ETag: `"${createHash('md5').update(data).digest('hex')}"` })
     const whole = await get('k', read)

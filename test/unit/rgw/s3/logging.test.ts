@@ -64,7 +64,7 @@ test('a log is written when its gateway stops, when its time has come, and no mo
   expect(await logs()).toHaveLength(2)
 })
 
-test("somebody else's bucket takes logs for as long as its policy says so", async () => {
+test("another user's bucket accepts logs for as long as its policy allows them", async () => {
   const { s3, rgw } = fixture
   expect((await refusal(enable({ TargetBucket: 'none' }))).name).toBe('InvalidTargetBucketForLogging')
   await rgw.store.buckets.give('logs', 'zoe')

@@ -53,7 +53,7 @@ const retain = (Bucket: string, Mode: ObjectLockMode | undefined, days: number, 
 const denied = { name: 'AccessDenied', status: 403 }
 const accepted = { name: 'accepted', status: undefined }
 
-test("a bucket's configuration is kept, and wants versions for good", async () => {
+test("a bucket's configuration is kept, and requires versioning permanently", async () => {
   const Bucket = await newBucket(false)
   const get = async () => (await fixture.s3.send(new GetObjectLockConfigurationCommand({ Bucket }))).ObjectLockConfiguration
   const set = (configuration: ObjectLockConfiguration) =>
@@ -77,7 +77,7 @@ test("a bucket's configuration is kept, and wants versions for good", async () =
   expect(Math.abs((head.ObjectLockRetainUntilDate as Date).getTime() - inDays(3).getTime())).toBeLessThan(60_000)
 })
 
-test('governance gives way to those who ask and may, compliance to nobody', async () => {
+test('governance mode can be bypassed on request with permission, and compliance mode cannot', async () => {
   const Bucket = await newBucket()
   const RetainUntil = { ObjectLockRetainUntilDate: inDays(2) }
   const governed = await write(Bucket, { ObjectLockMode: 'GOVERNANCE', ...RetainUntil })

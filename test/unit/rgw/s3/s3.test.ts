@@ -227,7 +227,7 @@ describe('objects', () => {
     expect((await get('k', { Range: 'lines=1-2' })).ContentLength).toBe(whole)
     expect((await get('k', { Range: 'bytes=9-5' })).ContentLength).toBe(whole)
   })
-  test('a range of another version than the one that is there', async () => {
+  test('a range of a version other than the existing one', async () => {
     await put('k', 'old and long')
     const old = await get('k')
     const { ETag } = await put('k', 'brand new')

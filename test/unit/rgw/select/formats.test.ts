@@ -1,4 +1,4 @@
-// S3 Select reads and writes CSV and JSON with every option, packed or by ranges, wherever the bytes are cut.
+// S3 Select reads and writes CSV and JSON with every option, compressed or by ranges, wherever the input is split.
 import { gzipSync } from 'node:zlib'
 import type { CSVInput, CSVOutput } from '@aws-sdk/client-s3'
 import { describe, expect, test } from 'vitest'

@@ -1,4 +1,4 @@
-// SelectObjectContent as an operation: who may ask, versions and keys, the stream of events, and what a query costs the gateway.
+// SelectObjectContent as an operation: permissions, versions and keys, the event stream, and the cost of a query to the gateway.
 import { randomBytes } from 'node:crypto'
 import { gzipSync } from 'node:zlib'
 import { CreateBucketCommand, PutBucketVersioningCommand, type SelectObjectContentEventStream } from '@aws-sdk/client-s3'

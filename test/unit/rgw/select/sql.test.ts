@@ -1,4 +1,4 @@
-// The SQL of S3 Select: what expressions and statements give, and the codes with which wrong ones are refused.
+// The SQL of S3 Select: the results of expressions and statements, and the error codes of invalid ones.
 import { beforeAll, describe, expect, test } from 'vitest'
 import { ALL, json, Tables, toJson, withHeader } from './harness.ts'
 

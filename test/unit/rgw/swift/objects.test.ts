@@ -26,7 +26,7 @@ test('metadata is shared with S3, replaced by POST and merged by a copy', async 
   expect(await status(owner('COPY box/m', { destination: 'box' }))).toBe(412)
 })
 
-test('an upload in chunks may have any length up to the limit, and one that is refused changes nothing', async () => {
+test('a chunked upload may have any length up to the limit, and a refused upload changes nothing', async () => {
   const chunked = { 'transfer-encoding': 'chunked', 'content-length': '' }
   for (const body of ['', 'abc'.repeat(100_000), 'short']) {
     expect(await status(owner('PUT box/c', { ...chunked, etag: md5(body) }, body))).toBe(201)

@@ -1,4 +1,4 @@
-// The XML parser: what it reads, what it refuses, and its limits.
+// The XML parser: accepted input, rejected input and limits.
 import * as fc from 'fast-check'
 import { XMLParser } from 'fast-xml-parser'
 import { expect, test } from 'vitest'
@@ -90,7 +90,7 @@ test.each([
 })
 
 test('a limit stops the parser before the rest of the document is read', () => {
-  // None of these documents is complete, so any other error would mean that the parser went on.
+  // None of these documents is complete, so any other error would mean that the parser continued.
   const attributes = (count: number) => Array.from({ length: count }, (_, n) => ` b${n}=""`).join('')
   expect(() => parse(`<a>${'<b/>'.repeat(xmlLimits.elements)}`)).toThrow('more than 150000 elements')
   expect(() => parse('<a>'.repeat(xmlLimits.depth + 1))).toThrow('more than 32 deep')

@@ -2,7 +2,7 @@ import { expect, test } from 'vitest'
 import { ServiceMapService } from '../../../../../src/mon/core/cluster/servicemap.ts'
 import type { DaemonMessage, MonContext } from '../../../../../src/mon/core/common/service.ts'
 
-test('a service that is silent is forgotten; another life of it counts anew', () => {
+test('a silent service is forgotten, and a new incarnation of it is registered again', () => {
   const map = new ServiceMapService()
   let monotonicMs = 0
   const context = (): MonContext => ({ nowMs: 1000 + monotonicMs, monotonicMs }) as MonContext

@@ -148,7 +148,7 @@ describe('exceptions to CRUSH', () => {
     driver.run(`osd pg-upmap-items 1.0 ${first} ${twin} ${second} ${spare}`)
     expect(driver.map.pgToUpActing(pg).up).toEqual([twin, spare, third])
     expect(driver.run('osd pg-upmap-items 1.0 1 99').rc).toBe(ENOENT)
-    // A move onto one that is out is dropped; the other stays.
+    // A move onto an OSD that is out is dropped. The other move stays.
     driver.run(`osd out ${spare}`)
     const left = driver.map.pgUpmapItems.values().next().value
     expect(left ?? []).not.toContainEqual([second, spare])

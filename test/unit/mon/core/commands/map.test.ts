@@ -1,4 +1,4 @@
-// The osd, crush and pg commands: what they answer, what they refuse and with which code.
+// The osd, crush and pg commands: their replies, and their errors with the codes.
 import { describe, expect, it } from 'vitest'
 import { compileCrushMap, decompileCrushMap } from '../../../../../src/crush/mod.ts'
 import { MapDriver, threeOsds } from '../map-driver.ts'
@@ -203,7 +203,7 @@ describe('OSDs', () => {
     expect(driver.run('osd reweight 0 0.5').outs).toBe('reweighted osd.0 to 0.5 (8000)')
     expect(driver.run('osd stat').text).toBe('3 osds: 2 up (since 0s), 3 in (since 0s); epoch: e8')
   })
-  it('leave only when they are down, and for good only by who is sure', () => {
+  it('leave only when they are down, and permanently only with confirmation', () => {
     const driver = threeOsds()
     expect(driver.run('osd rm 2').rc).toBe(EBUSY)
     expect(driver.run('osd purge 2').rc).toBe(EPERM)

@@ -1,4 +1,4 @@
-// OSDs that come and go: what may be stopped, destroyed and purged, and how much data moves.
+// Adding and removing OSDs: when it is safe to stop, destroy and purge them, and how much data moves.
 import { describe, expect, it } from 'vitest'
 import { MapDriver, threeOsds } from '../map-driver.ts'
 

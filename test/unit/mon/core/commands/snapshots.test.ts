@@ -1,4 +1,4 @@
-// Self-managed snapshot ids: given out, removed, and forgotten once every PG has trimmed them.
+// Self-managed snapshot ids: allocated, removed, and forgotten once every PG has trimmed them.
 import { describe, expect, it } from 'vitest'
 import { mayRun, parseMonCaps } from '../../../../../src/mon/core/auth/caps.ts'
 import { type MapDriver, threeOsds } from '../map-driver.ts'

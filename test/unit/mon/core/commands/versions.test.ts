@@ -15,7 +15,7 @@ describe('versions and metadata', () => {
     expect(driver.json('osd versions')).toEqual({ 'sepiola version 1': 2, 'sepiola version 2': 1 })
     const all = driver.json<Record<string, Record<string, number>>>('versions')
     expect(all).toMatchObject({ mgr: {}, mds: {}, osd: driver.json('osd versions'), rgw: { 'sepiola version 2': 1 } })
-    // This monitor knows of itself; nobody has told it of the others.
+    // This monitor knows only its own metadata.
     expect(Object.values(all['mon'] ?? {}).sort()).toEqual([1, 2])
     expect(all['mon']).toHaveProperty('unknown', 2)
     expect(Object.values(all['overall'] ?? {}).reduce((sum, n) => sum + n, 0)).toBe(7)

@@ -1,4 +1,4 @@
-// Where copies lie as hosts come and go, by the maps that the monitors make.
+// The placement of replicas as hosts are added and removed, according to the monitors' maps.
 import { expect, test } from 'vitest'
 import type { MachineDependencies } from '../../../../../src/mon/core/machines/dependencies.ts'
 import { Records } from '../../../../../src/mon/core/machines/records.ts'
@@ -65,7 +65,7 @@ test('copies come together again as hosts are drained, and rules that no pool ne
   expect(drain(3)).toEqual([['2'], ['3'], ['replicated_rule']])
 })
 
-test("a pool with a rule of somebody's own keeps it", () => {
+test('a pool with a custom rule keeps it', () => {
   const { driver, spread, shares } = hostsWith([3, 1, 1], [3])
   driver.run('osd crush rule create-replicated mine default osd')
   driver.run('osd pool set size3 crush_rule mine')

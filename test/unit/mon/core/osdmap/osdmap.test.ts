@@ -167,7 +167,7 @@ describe('failure', () => {
     driver.fail(1, 0)
     expect(driver.map.isUp(1)).toBe(false)
   })
-  it('by a refused connection is believed at once, and the OSD counts as dead', () => {
+  it('by a refused connection is believed immediately, and the OSD counts as dead', () => {
     const driver = threeOsds()
     driver.fail(2, 0, { immediate: true })
     expect(driver.map.osd(2)).toMatchObject({ up: false, deadEpoch: 5 })
@@ -351,7 +351,7 @@ describe('the feed', () => {
     expect(follow(driver, 2).map?.encode()).toEqual(driver.map.encode())
     expect(follow(driver, 2, CLIENT).messages).toBe(1)
   })
-  it('is the same to a monitor that reads its store anew', () => {
+  it('is the same for a monitor that reloads its store', () => {
     const driver = threeOsds()
     driver.run('osd pool create data 8')
     const other = new MapDriver()

@@ -1,4 +1,4 @@
-// pg_num and pgp_num on their way to their targets, as the leading monitor takes them there.
+// The leading monitor moves pg_num and pgp_num towards their targets.
 import { describe, expect, it } from 'vitest'
 import type { Pool } from '../../../../../src/maps/mod.ts'
 import { type MapDriver, threeOsds } from '../map-driver.ts'
@@ -56,7 +56,7 @@ describe('pg_num', () => {
       expect(driver.run(`osd pool set data ${change}`)).toMatchObject({ rc: EPERM, outs: expect.stringContaining('nopgchange') as string })
     }
   })
-  it('grows at once when all PGs have been there, and pgp_num follows in steps while data is in its place', () => {
+  it('grows immediately when all PGs have existed, and pgp_num follows in steps while data is in its place', () => {
     const driver = withPool(8)
     expect(driver.run('osd pool set data pg_num 32')).toMatchObject({ rc: 0, outs: 'set pool 1 pg_num to 32' })
     expect(pool(driver)).toMatchObject({ pgNum: 8, pgNumTarget: 32, pgpNumTarget: 32 })
@@ -102,7 +102,7 @@ describe('pg_num', () => {
     expect(pool(driver)).toMatchObject({ pgNum: 8, pgpNum: 3, pgNumPending: 4 })
     driver.send('OsdPgTemp', { osd: 0, epoch: driver.map.epoch, pgTemp: [] })
     for (const seed of [4, 5, 6, 7, 0, 1, 2]) say(driver, seed)
-    // Neither a word of an earlier interval counts nor one that another OSD sends.
+    // Reports from an earlier interval or from another OSD are ignored.
     say(driver, 3, { interval: pool(driver).pgNumEpoch - 1 })
     say(driver, 3, { osd: 9 })
     say(driver, 3, { acting: [9] })
@@ -145,7 +145,7 @@ describe('pg_num', () => {
     expect(pool(driver).pgNumPending).toBe(2)
     begin(5000)
     expect(pool(driver).pgNumPending).toBe(1)
-    // Nobody says anything.
+    // No OSD reports anything.
     driver.advance(20_000)
     expect(driver.log.filter((line) => line.includes('postponed'))).toHaveLength(2)
     // To grow instead ends it too.

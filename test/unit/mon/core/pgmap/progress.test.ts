@@ -1,4 +1,4 @@
-// Progress events: what moves after an OSD came in or went out, how far it has come, and how long it will take at that pace.
+// Progress events after an OSD is marked in or out: the data to move, the progress and the estimated time remaining.
 import { expect, test } from 'vitest'
 import { createDefaultMap, createOrMove, encodeCrushMap } from '../../../../../src/crush/mod.ts'
 import { OSDMap } from '../../../../../src/maps/mod.ts'
@@ -47,7 +47,7 @@ test('an OSD that is marked out or in: its PGs, from all to none, with the time 
   expect(progress.events).toEqual([])
 })
 
-test("recovery for another reason is the cluster's event, as long as somebody works at it", () => {
+test("recovery for another reason is the cluster's event while it is in progress", () => {
   const map = mapOf(5, [], 10)
   const progress = new Progress()
   progress.tick(viewsOf(map, 10, 0, ['active', 'clean']), 1000)

@@ -1,4 +1,4 @@
-// Three OSDs on one disk have one disk's room between them.
+// Three OSDs on one disk share that disk's capacity.
 import { expect, it } from 'vitest'
 import { type MapDriver, threeOsds } from '../map-driver.ts'
 

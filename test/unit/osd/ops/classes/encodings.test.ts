@@ -1,4 +1,4 @@
-// One state behind two encodings: what a client of one kind does to an object, a client of the other kind sees.
+// One state with two encodings: clients of either protocol see the changes that the other kind makes to an object.
 import { beforeEach, describe, expect, test } from 'vitest'
 import { OpCode, pb } from '../../../../../proto/mod.ts'
 import { decodeName, fromUtf8, globalIdOf, utf8 } from '../../../../../src/base/mod.ts'
@@ -88,7 +88,7 @@ describe('the small classes', () => {
     await expect(bench.call(CEPH, 'cas', 'chunk_create_or_get_ref', pb.CasOp.encode({ source: 'a' }))).rejects.toThrow('EOPNOTSUPP')
   })
 
-  test('a write of hello gives Sepiola’s client nothing, and one that fails changes nothing', async () => {
+  test('a write of hello returns nothing to Sepiola’s client, and a failed write changes nothing', async () => {
     await expect(bench.call(OWN, 'hello', 'write_return_data', utf8('x'))).rejects.toThrow('EINVAL')
     expect(bench.exists).toBe(false)
     expect(fromUtf8(await bench.call(OWN, 'hello', 'write_return_data'))).toBe('')

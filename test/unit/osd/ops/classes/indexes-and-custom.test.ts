@@ -1,4 +1,4 @@
-// The object classes log, cas, rbd and rgw, and classes of an embedding program's own, which may do as they like and harm nobody.
+// The object classes log, cas, rbd and rgw, and custom classes of an embedding program, whose failures must not harm the OSD.
 import { beforeAll, describe, expect, test } from 'vitest'
 import { pb } from '../../../../../proto/mod.ts'
 import { EMPTY_BYTES, fromUtf8, utf8 } from '../../../../../src/base/mod.ts'
@@ -46,7 +46,7 @@ test('log keeps entries by time, lists them page by page and trims them', async 
   expect(await codeOf(call('log', 'log', 'add', utf8('\xff\xff')))).toBe('EINVAL')
 })
 
-test('cas keeps a chunk as long as somebody refers to it', async () => {
+test('cas keeps a chunk as long as it is referenced', async () => {
   const op = (source: string, data = ''): Uint8Array => pb.CasOp.encode({ source, data: utf8(data) })
   await call('chunk', 'cas', 'chunk_create_or_get_ref', op('a', 'content'))
   await call('chunk', 'cas', 'chunk_create_or_get_ref', op('b', 'content'))
@@ -205,7 +205,7 @@ describe('classes of a program’s own', () => {
     })
   })
 
-  test('run as steps of operations, and what they throw harms nobody', async () => {
+  test('run as steps of operations, and their exceptions do no harm', async () => {
     await run(io.operate('g', (op) => op.writeFull(utf8('abc')).exec('greeter', 'visit', utf8('defg'))))
     expect(fromUtf8(await read('g', 'greeter', 'greet', utf8('you')))).toBe('hello you, 7 bytes')
     expect(await codeOf(read('g', 'greeter', 'sneak'))).toBe('EPERM')

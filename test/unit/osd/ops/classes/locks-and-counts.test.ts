@@ -196,7 +196,7 @@ describe('methods', () => {
     await expect(run(failing)).rejects.toMatchObject({ code: 'ECANCELED' })
     expect(Buffer.from((await run(ioA.omapGetByKeys('c', ['n']))).get('n') ?? EMPTY_BYTES).toString()).toBe('7')
   })
-  test('that nobody knows are EOPNOTSUPP', async () => {
+  test('that are unknown are EOPNOTSUPP', async () => {
     for (const [cls, method] of [
       ['nobody', 'x'],
       ['lock', 'x'],
