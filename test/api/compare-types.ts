@@ -98,7 +98,7 @@ export class TypeComparer {
     const isGeneric = (type: ts.Type): type is ts.TypeReference => ((type as ts.ObjectType).objectFlags & ts.ObjectFlags.Reference) !== 0
     const isStandard = (type: ts.Type): boolean => checker.isTupleType(type) || (isGeneric(type) && !isOwn(type.symbol))
     if (isStandard(old) && isStandard(now)) {
-      // Promise, Array, Map and the like: the same container, or one that can replace it, with matching contents.
+      // Promise, Array, Map and the like: the same container, or a compatible container, with matching contents.
       const [before, after] = [old, now].map((type) => checker.getTypeArguments(type as ts.TypeReference)) as [ts.Type[], ts.Type[]]
       const [given, accepted] = direction === 'in' ? [old, now] : [now, old]
       const lacks = accepted.getProperties().find((one) => !isOptional(one) && !this.#property(given, one.name))

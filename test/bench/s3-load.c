@@ -138,7 +138,7 @@ static atomic_long issued, done, failed;
 
 enum { RECEIVE_BYTES = 8192, HEAD_BYTES = 4096 };
 
-/** Linux drops what TCP has received with MSG_TRUNC, and copies nothing: it needs no room then. */
+/** Linux drops what TCP has received with MSG_TRUNC, and copies nothing: so it needs no buffer. */
 static ssize_t skip(int fd, char *buffer, size_t bytes) {
 #ifdef __linux__
   (void)buffer;

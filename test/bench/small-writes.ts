@@ -2,16 +2,16 @@
 import type { Rados } from '../../src/librados/mod.ts'
 
 /** Of one acknowledged write, by `performance.now()`. */
-export interface Timed {
+export interface TimedWrite {
   readonly begun: number
   readonly ended: number
 }
 
 /** So many clients write 4 KiB objects, one at a time each, until `during` is over. In the order of their ends. */
-export async function writesDuring(rados: Rados, clients: number, during: () => Promise<void>): Promise<Timed[]> {
+export async function writesDuring(rados: Rados, clients: number, during: () => Promise<void>): Promise<TimedWrite[]> {
   const io = await rados.openPool('bench')
   const payload = new Uint8Array(4096).fill(7)
-  const writes: Timed[] = []
+  const writes: TimedWrite[] = []
   let done = false
   const writing = Array.from({ length: clients }, async (_, client) => {
     for (let i = 0; !done; i++) {

@@ -70,13 +70,13 @@ export const stallWork: Work = {
       for (const [row, happens] of Object.entries(events)) {
         if (!wanted(row)) continue
         const leader = await on.leader()
-        let mend: (() => Promise<unknown>) | undefined
+        let repair: (() => Promise<unknown>) | undefined
         figures[row] = {
           value: await longestWrite(on, async () => {
-            mend = await happens(on, leader)
+            repair = await happens(on, leader)
           }),
         }
-        await mend?.()
+        await repair?.()
         await on.waitForHealthOk()
       }
       return figures

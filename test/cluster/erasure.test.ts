@@ -37,14 +37,14 @@ function content(name: string, units: number): Uint8Array {
 }
 const mark = (name: string, unit: number): string => `<unit ${unit} of ${name}>`
 
-interface Found {
+interface InconsistencyList {
   readonly inconsistents: readonly {
     readonly object: { readonly name: string }
     readonly shards: readonly { readonly osd: number; readonly shard: number; readonly errors: readonly string[] }[]
   }[]
 }
 /** @returns what a deep scrub begun now finds in a PG. */
-async function deepScrub(pgid: string): Promise<Found['inconsistents']> {
+async function deepScrub(pgid: string): Promise<InconsistencyList['inconsistents']> {
   const stamp = async (): Promise<string> => {
     const { pg_stats } = await cluster.json<{ pg_stats: { pgid: string; last_deep_scrub_stamp: string }[] }>('pg', 'ls-by-pool', POOL)
     return pg_stats.find((pg) => pg.pgid === pgid)?.last_deep_scrub_stamp ?? ''
@@ -52,7 +52,7 @@ async function deepScrub(pgid: string): Promise<Found['inconsistents']> {
   const before = await stamp()
   await cluster.ok('pg', 'deep-scrub', pgid)
   while ((await stamp()) === before) await new Promise((resolve) => setTimeout(resolve, 100))
-  return (await cluster.json<Found>('rados', 'list-inconsistent-obj', pgid)).inconsistents
+  return (await cluster.json<InconsistencyList>('rados', 'list-inconsistent-obj', pgid)).inconsistents
 }
 /** Changes some bytes behind what stands at the start of a block of an OSD's disk. */
 function damage(osd: number, text: string): number {

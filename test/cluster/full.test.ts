@@ -53,7 +53,7 @@ async function scrub(): Promise<void> {
 const pattern = (n: number): Uint8Array => new Uint8Array(KIB64).fill(1 + (n % 255))
 const same = (bytes: Uint8Array | string, n: number): boolean => Buffer.from(bytes).equals(pattern(n))
 
-test('images: writers of the library and over NBD hear it, and the bytes are those that were acknowledged', async () => {
+test('images: writers of the library and over NBD get an error, and the image holds the acknowledged data', async () => {
   await rados.createPool('rbd', { pgNum: 8 })
   const io = await rados.openPool('rbd')
   await RBD.create(io, 'disk', 64 * MIB)

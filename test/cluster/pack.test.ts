@@ -143,14 +143,16 @@ test('every export resolves, with its types', async () => {
   const manifest = JSON.parse(readFileSync(join(root, 'package.json'), 'utf8')) as {
     exports: Record<string, string | { default: string; types: string }>
   }
-  const rooms = Object.entries(manifest.exports).filter((e): e is [string, { default: string; types: string }] => typeof e[1] !== 'string')
-  expect(rooms.map(([, e]) => e.default).sort()).toEqual(
+  const subpaths = Object.entries(manifest.exports).filter(
+    (e): e is [string, { default: string; types: string }] => typeof e[1] !== 'string',
+  )
+  expect(subpaths.map(([, e]) => e.default).sort()).toEqual(
     Object.keys(entryPoints)
       .map((name) => `./dist/${name}.js`)
       .sort(),
   )
   // That one needs Vitest, and has its example project.
-  const specifiers = rooms.map(([name]) => `sepiola${name.slice(1)}`).filter((name) => name !== 'sepiola/vitest')
+  const specifiers = subpaths.map(([name]) => `sepiola${name.slice(1)}`).filter((name) => name !== 'sepiola/vitest')
   await must(
     node,
     [

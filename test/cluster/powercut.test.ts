@@ -3,27 +3,27 @@ import { rmSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { openDirect } from '../../src/env/node/disk/direct-file.ts'
 import { cutAll } from '../powercut/campaign.ts'
-import { type DoorName, largeDoors, smallDoors } from '../powercut/content.ts'
+import { type ApiName, largeApis, smallApis } from '../powercut/content.ts'
 import { canRecord, directBytesOf, makeWorkFolder, type Recording, record } from '../powercut/recording.ts'
 
 const isRecordable = await canRecord()
 
 async function expectNoLoss(
-  doors: readonly DoorName[],
+  apis: readonly ApiName[],
   seconds: number,
   aimed: number,
   check?: (recording: Recording) => Promise<void>,
 ): Promise<void> {
-  const folder = makeWorkFolder(doors)
+  const folder = makeWorkFolder(apis)
   try {
-    const recording = await record(folder, { mons: 1, doors, seconds, syncMs: 0.5 })
+    const recording = await record(folder, { mons: 1, apis, seconds, syncMs: 0.5 })
     await check?.(recording)
     const cuts = await cutAll(recording, { aimed, random: 1, seed: 1, names: 'ordered', numbers: undefined, keep: false, onCut: () => {} })
     expect(cuts).toHaveLength(aimed + 1)
     const lost = cuts.filter(({ result }) => result.problems.length > 0)
     expect(lost.map(({ seconds, why, result }) => ({ seconds, why, problems: result.problems }))).toEqual([])
     // Every interface had acknowledged a write before the last cut.
-    expect(Object.keys(cuts.at(-1)?.result.promised ?? {}).sort()).toEqual([...doors].sort())
+    expect(Object.keys(cuts.at(-1)?.result.promised ?? {}).sort()).toEqual([...apis].sort())
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }
@@ -31,14 +31,14 @@ async function expectNoLoss(
 
 test.runIf(isRecordable)(
   'a power cut loses nothing that was acknowledged (needs Linux and a C compiler)',
-  () => expectNoLoss(smallDoors, 4, 4),
+  () => expectNoLoss(smallApis, 4, 4),
   300_000,
 )
 
 test.runIf(isRecordable)(
   'a power cut loses no large object, written with direct I/O where the file system has it',
   () =>
-    expectNoLoss(largeDoors, 4, 6, async (recording) => {
+    expectNoLoss(largeApis, 4, 6, async (recording) => {
       const direct = await openDirect(`${recording.folder}/options.json`)
       await direct?.close()
       if (direct) expect(directBytesOf(recording)).toBeGreaterThan(16 << 20)

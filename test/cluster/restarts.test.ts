@@ -35,7 +35,7 @@ test('what a program waits for is done when the cluster is back', async () => {
       await fs.writeFile('/a', 'written')
       await image.write(0, new Uint8Array(512))
       await rados.createPool('made', { pgNum: 1 })
-      // Whoever watches waits, too.
+      // A watcher waits too.
       const heard = Promise.withResolvers()
       const watch = await io.watch('a', { onNotify: () => heard.resolve() })
       process.stdout.write('watches')

@@ -2,21 +2,21 @@
 import { readFileSync } from 'node:fs'
 import type { Change } from './content.ts'
 
-export interface Acknowledged extends Change {
+export interface AcknowledgedChange extends Change {
   readonly at: number
 }
 
 /** Nanoseconds of the clock that record.c reads. */
 export const now = (): number => Number(process.hrtime.bigint())
 
-export function readAcknowledged(file: string): Acknowledged[] {
+export function readAcknowledged(file: string): AcknowledgedChange[] {
   const lines = readFileSync(file, 'utf8').split('\n')
-  return lines.filter((line) => line.endsWith('}')).map((line) => JSON.parse(line) as Acknowledged)
+  return lines.filter((line) => line.endsWith('}')).map((line) => JSON.parse(line) as AcknowledgedChange)
 }
 
 /** The last change of each key that was acknowledged by then. The next change may have been in flight. */
-export function promisedAt(acknowledged: readonly Acknowledged[], moment: number): Change[] {
+export function promisedAt(acknowledged: readonly AcknowledgedChange[], moment: number): Change[] {
   const last = new Map<string, Change>()
-  for (const { at, door, key, version } of acknowledged) if (at <= moment) last.set(key, { door, key, version })
+  for (const { at, api, key, version } of acknowledged) if (at <= moment) last.set(key, { api, key, version })
   return [...last.values()]
 }

@@ -63,11 +63,11 @@ class Checker {
   }
 }
 
-function chooseMoments({ root, notes, acknowledged, doors }: Recording, { aimed, random: others, seed }: CampaignOptions): Moment[] {
+function chooseMoments({ root, notes, acknowledged, apis }: Recording, { aimed, random: others, seed }: CampaignOptions): Moment[] {
   const span = { first: acknowledged[0]?.at ?? 0, last: acknowledged.at(-1)?.at ?? 0 }
   const random = new SimRandom(seed, 'moments')
-  const atLarge = doors.every(isLarge) ? aimed : doors.some(isLarge) ? Math.floor(aimed / 2) : 0
-  const largeTimes = acknowledged.filter(({ door }) => isLarge(door)).map(({ at }) => at)
+  const atLarge = apis.every(isLarge) ? aimed : apis.some(isLarge) ? Math.floor(aimed / 2) : 0
+  const largeTimes = acknowledged.filter(({ api }) => isLarge(api)).map(({ at }) => at)
   const all = [
     ...(aimed > atLarge ? aimedMoments(root, notes, span, aimed - atLarge, random) : []),
     ...(atLarge > 0 ? largeMoments(notes, largeTimes, span, atLarge, random) : []),
@@ -78,7 +78,7 @@ function chooseMoments({ root, notes, acknowledged, doors }: Recording, { aimed,
 
 /** The next directory is rebuilt while a cluster runs on the last one. */
 export async function cutAll(recording: Recording, options: CampaignOptions): Promise<Cut[]> {
-  const { folder, root, notes, doors, acknowledged } = recording
+  const { folder, root, notes, apis, acknowledged } = recording
   const disk = new Disk(root, notes, options.names)
   const checker = new Checker()
   const cuts: Cut[] = []
@@ -96,7 +96,7 @@ export async function cutAll(recording: Recording, options: CampaignOptions): Pr
       if (options.keep) cpSync(dir, untouched, { recursive: true })
       await checking
       checking = (async (): Promise<void> => {
-        const result = await checker.check({ dir, doors, promised: promisedAt(acknowledged, moment.at) })
+        const result = await checker.check({ dir, apis, promised: promisedAt(acknowledged, moment.at) })
         rmSync(dir, { recursive: true })
         const isKept = options.keep && result.problems.length > 0
         if (!isKept) rmSync(untouched, { recursive: true, force: true })

@@ -10,19 +10,19 @@ import type { Logger } from '../../src/base/mod.ts'
 import { createNodeEnv } from '../../src/env/node/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
 import { fsckBlockStore } from '../../src/store/mod.ts'
-import { type Change, contentOf, type DoorName, describe, isRemoval } from './content.ts'
-import { type Door, openDoor } from './doors.ts'
+import { type Api, openApi } from './apis.ts'
+import { type ApiName, type Change, contentOf, describe, isRemoval } from './content.ts'
 
 type Part = 'start' | 'read' | 'stop' | 'fsck'
 
 export interface CheckRequest {
   readonly dir: string
-  readonly doors: readonly DoorName[]
+  readonly apis: readonly ApiName[]
   readonly promised: readonly Change[]
 }
 export interface CheckResult {
   /** For each interface, the number of keys with an acknowledged write. */
-  readonly promised: Readonly<Partial<Record<DoorName, number>>>
+  readonly promised: Readonly<Partial<Record<ApiName, number>>>
   /** What is lost or wrong, in words. */
   readonly problems: readonly string[]
   /** What each part took, and CPU time in all. */
@@ -46,9 +46,9 @@ const inTime = <T>(what: string, work: Promise<T>): Promise<T> => {
 }
 
 /** undefined: as promised. The change after the last that was acknowledged may have been made, or not. */
-async function findProblem(door: Door, listed: ReadonlySet<string> | undefined, promised: Change): Promise<string | undefined> {
+async function findProblem(api: Api, listed: ReadonlySet<string> | undefined, promised: Change): Promise<string | undefined> {
   const { key, version } = promised
-  const found = await inTime('read', door.read(key)).catch((error: Error) => error)
+  const found = await inTime('read', api.read(key)).catch((error: Error) => error)
   if (found instanceof Error) return found.message
   if (listed && listed.has(key) !== (found !== undefined)) return found ? 'is missing in the list' : 'is in the list, and not there'
   const allowed = /-n\d+$/.test(key) ? [promised] : [promised, { ...promised, version: version + 1 }]
@@ -56,20 +56,20 @@ async function findProblem(door: Door, listed: ReadonlySet<string> | undefined, 
   return isAllowed ? undefined : found ? `is ${describe(found)}` : 'is gone'
 }
 
-async function checkDoor(name: DoorName, rados: Rados, cluster: Cluster, promised: readonly Change[]): Promise<string[]> {
+async function checkApi(name: ApiName, rados: Rados, cluster: Cluster, promised: readonly Change[]): Promise<string[]> {
   const problems: string[] = []
   try {
-    const door = await inTime('open', openDoor[name]({ rados, s3: cluster.s3 }))
-    const listed = await inTime('list', Promise.resolve(door.list?.()))
+    const api = await inTime('open', openApi[name]({ rados, s3: cluster.s3 }))
+    const listed = await inTime('list', Promise.resolve(api.list?.()))
     const queue = [...promised]
     const reader = async (): Promise<void> => {
       for (let next = queue.pop(); next; next = queue.pop()) {
-        const problem = await findProblem(door, listed, next)
+        const problem = await findProblem(api, listed, next)
         if (problem) problems.push(`${next.key}, acknowledged at version ${next.version}: ${problem}`)
       }
     }
     await Promise.all(Array.from({ length: READERS }, reader))
-    await inTime('close', Promise.resolve(door.close?.()))
+    await inTime('close', Promise.resolve(api.close?.()))
   } catch (error) {
     problems.push(`${name}: ${(error as Error).message}`)
   }
@@ -87,9 +87,9 @@ async function start(dir: string, log: Logger): Promise<Cluster> {
   }
 }
 
-async function check({ dir, doors, promised }: CheckRequest): Promise<CheckResult> {
+async function check({ dir, apis, promised }: CheckRequest): Promise<CheckResult> {
   const said: string[] = []
-  const byDoor = Map.groupBy(promised, ({ door }) => door)
+  const byApi = Map.groupBy(promised, ({ api }) => api)
   const problems: string[] = []
   const cpu = process.cpuUsage()
   const ms: Record<Part, number> = { start: 0, read: 0, stop: 0, fsck: 0 }
@@ -106,7 +106,7 @@ async function check({ dir, doors, promised }: CheckRequest): Promise<CheckResul
       // What clients read are primaries' copies: a scrub looks at the others.
       const scrubbed = new RunStats()
       const scrubbing = scrubAll(scrubbed, rados, 0, SCRUB_MS)
-      const found = await Promise.all(doors.map((name) => checkDoor(name, rados, cluster, byDoor.get(name) ?? [])))
+      const found = await Promise.all(apis.map((name) => checkApi(name, rados, cluster, byApi.get(name) ?? [])))
       await scrubbing
       problems.push(...found.flat(), ...scrubbed.violations)
       await rados.close()
@@ -122,7 +122,7 @@ async function check({ dir, doors, promised }: CheckRequest): Promise<CheckResul
   }
   if (problems.length > 0) problems.push(...said.slice(-LINES_KEPT))
   const { user, system } = process.cpuUsage(cpu)
-  const counts = Object.fromEntries([...byDoor].map(([door, all]) => [door, all.length]))
+  const counts = Object.fromEntries([...byApi].map(([api, all]) => [api, all.length]))
   return { promised: counts, problems, ms, cpuMs: Math.round((user + system) / 1000) }
 }
 

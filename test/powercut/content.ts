@@ -2,25 +2,25 @@
 import { createHash } from 'node:crypto'
 import { largeVersion, VERSIONS_PER_LIFE, versionedContent } from './large.ts'
 
-export const smallDoors = ['rados', 'ec', 's3', 'fs', 'rbd', 'mon'] as const
+export const smallApis = ['rados', 'ec', 's3', 'fs', 'rbd', 'mon'] as const
 /** Objects of 1 to 16 MiB: in a pool with a single copy, in an erasure-coded pool, and in a versioned bucket. */
-export const largeDoors = ['large', 'large-ec', 'versions'] as const
-export const doorNames = [...smallDoors, ...largeDoors] as const
-export type DoorName = (typeof doorNames)[number]
-export const isLarge = (door: DoorName): door is (typeof largeDoors)[number] => (largeDoors as readonly string[]).includes(door)
+export const largeApis = ['large', 'large-ec', 'versions'] as const
+export const apiNames = [...smallApis, ...largeApis] as const
+export type ApiName = (typeof apiNames)[number]
+export const isLarge = (api: ApiName): api is (typeof largeApis)[number] => (largeApis as readonly string[]).includes(api)
 
 /** A key's change: to the content of this version, or away. */
 export interface Change {
-  readonly door: DoorName
+  readonly api: ApiName
   readonly key: string
   readonly version: number
 }
 /** Every fifth version of a key is that it is gone. Blocks of an image, and files (whose removal nothing makes durable), only ever change. */
-export const isRemoval = ({ door, version }: Change): boolean =>
-  version % VERSIONS_PER_LIFE === VERSIONS_PER_LIFE - 1 && door !== 'rbd' && door !== 'fs'
+export const isRemoval = ({ api, version }: Change): boolean =>
+  version % VERSIONS_PER_LIFE === VERSIONS_PER_LIFE - 1 && api !== 'rbd' && api !== 'fs'
 
 export const BLOCK_BYTES = 4096
-const sizes: Readonly<Record<(typeof smallDoors)[number], readonly number[]>> = {
+const sizes: Readonly<Record<(typeof smallApis)[number], readonly number[]>> = {
   rados: [100, 3000, 40_000],
   ec: [100, 9000, 50_000],
   s3: [50, 5000, 100_000],
@@ -30,9 +30,9 @@ const sizes: Readonly<Record<(typeof smallDoors)[number], readonly number[]>> = 
 }
 const sha256 = (text: string): string => createHash('sha256').update(text).digest('hex')
 
-export function contentOf({ door, key, version }: Change): Buffer {
-  if (isLarge(door)) return door === 'versions' ? versionedContent(key, version) : largeVersion(key, version).content
-  const own = sizes[door]
+export function contentOf({ api, key, version }: Change): Buffer {
+  if (isLarge(api)) return api === 'versions' ? versionedContent(key, version) : largeVersion(key, version).content
+  const own = sizes[api]
   const hash = sha256(`${key} ${version}`)
   const size = own[(version + key.charCodeAt(key.length - 1)) % own.length] as number
   return Buffer.from(`${key} ${version} `.padEnd(40, '.') + hash.repeat(Math.ceil(size / 64))).subarray(0, Math.max(size, 40))

@@ -2,40 +2,40 @@
 // ACKNOWLEDGEMENTS INTERFACES. It is a separate process, because its clients must die together with the cluster.
 import { openSync, writeSync } from 'node:fs'
 import { Rados } from '../../src/librados/mod.ts'
-import { type Acknowledged, now } from './acknowledged.ts'
-import { type Change, contentOf, type DoorName, isLarge, isRemoval } from './content.ts'
-import { type Door, openDoor, prepare } from './doors.ts'
+import { type AcknowledgedChange, now } from './acknowledged.ts'
+import { type Api, openApi, prepare } from './apis.ts'
+import { type ApiName, type Change, contentOf, isLarge, isRemoval } from './content.ts'
 import { s3Of } from './reach.ts'
 
-const WRITERS: Readonly<Record<DoorName, number>> = { rados: 12, ec: 4, s3: 8, fs: 6, rbd: 6, mon: 4, large: 6, 'large-ec': 2, versions: 1 }
+const WRITERS: Readonly<Record<ApiName, number>> = { rados: 12, ec: 4, s3: 8, fs: 6, rbd: 6, mon: 4, large: 6, 'large-ec': 2, versions: 1 }
 /** Of each writer; beside them every eighth write is to a key of its own. */
 const CHANGING_KEYS = 5
 const RETRY_MS = 50
 /** Large writers have one changing key each, and all write at the same moments: bursts make a stream, and pauses bound the recording. */
 const BURST_EVERY_MS = 600
 
-async function change(door: Door, change: Change, again: boolean): Promise<void> {
-  if (!isRemoval(change)) return void (await door.write(change.key, contentOf(change), change.version))
+async function change(api: Api, change: Change, again: boolean): Promise<void> {
+  if (!isRemoval(change)) return void (await api.write(change.key, contentOf(change), change.version))
   try {
-    await door.remove?.(change.key)
+    await api.remove?.(change.key)
   } catch (error) {
     // The first attempt did it, and its answer was lost.
     if (!again || (error as { code?: string }).code !== 'ENOENT') throw error
   }
 }
 
-async function writer(name: DoorName, door: Door, number: number, acknowledge: (change: Acknowledged) => void): Promise<never> {
+async function writer(name: ApiName, api: Api, number: number, acknowledge: (change: AcknowledgedChange) => void): Promise<never> {
   let [changes, news] = [0, 0]
   const keys = isLarge(name) ? 1 : CHANGING_KEYS
   for (;;) {
     if (isLarge(name)) await new Promise((resolve) => setTimeout(resolve, BURST_EVERY_MS - (Date.now() % BURST_EVERY_MS)))
     const isNew = changes + news >= 8 * (news + 1)
     const changed: Change = isNew
-      ? { door: name, key: `${name}-${number}-n${news++}`, version: 0 }
-      : { door: name, key: `${name}-${number}-${changes % keys}`, version: Math.floor(changes++ / keys) }
+      ? { api: name, key: `${name}-${number}-n${news++}`, version: 0 }
+      : { api: name, key: `${name}-${number}-${changes % keys}`, version: Math.floor(changes++ / keys) }
     for (let again = false; ; again = true) {
       try {
-        await change(door, changed, again)
+        await change(api, changed, again)
         break
       } catch (error) {
         process.stderr.write(`${changed.key}: ${(error as Error).message}\n`)
@@ -46,19 +46,19 @@ async function writer(name: DoorName, door: Door, number: number, acknowledge: (
   }
 }
 
-const [dir, file, doors] = process.argv.slice(2) as [string, string, string]
+const [dir, file, apis] = process.argv.slice(2) as [string, string, string]
 const rados = await Rados.connect({ dir })
 const reached = { rados, s3: s3Of(dir) }
 const acknowledgements = openSync(file, 'a')
 const opened = await Promise.all(
-  (doors.split(',') as DoorName[]).map(async (name) => {
+  (apis.split(',') as ApiName[]).map(async (name) => {
     await prepare[name](reached)
-    return [name, await openDoor[name](reached)] as const
+    return [name, await openApi[name](reached)] as const
   }),
 )
 process.send?.('ready')
-for (const [name, door] of opened) {
+for (const [name, api] of opened) {
   for (let n = 0; n < WRITERS[name]; n++) {
-    void writer(name, door, n, (change) => writeSync(acknowledgements, `${JSON.stringify(change)}\n`))
+    void writer(name, api, n, (change) => writeSync(acknowledgements, `${JSON.stringify(change)}\n`))
   }
 }

@@ -26,10 +26,10 @@ async function recordAll(options: Options, work: string): Promise<Recording[]> {
   for (const [i, mons] of options.mons.entries()) {
     const folder = join(work, `${i + 1}`)
     mkdirSync(folder)
-    const { doors, seconds, syncMs } = options
-    const recording = await record(folder, { mons, doors, seconds, syncMs })
+    const { apis, seconds, syncMs } = options
+    const recording = await record(folder, { mons, apis, seconds, syncMs })
     say(`recorded ${mons} mon: ${recording.acknowledged.length} acknowledged changes, ${recording.notes.length} changes and syncs of files`)
-    if (doors.some(isLarge))
+    if (apis.some(isLarge))
       say(`${Math.round(directBytesOf(recording) / 2 ** 20)} MiB were written with direct I/O, which needs --work on ext4 or XFS`)
     recordings.push(recording)
     for (const port of recording.ports)
@@ -44,7 +44,7 @@ async function recordAll(options: Options, work: string): Promise<Recording[]> {
 }
 
 async function main(options: Options): Promise<boolean> {
-  const work = options.again ? undefined : makeWorkFolder(options.doors, options.work)
+  const work = options.again ? undefined : makeWorkFolder(options.apis, options.work)
   try {
     const recordings = work ? await recordAll(options, work) : [readRecording(options.again as string)]
     const all = await Promise.all(

@@ -1,6 +1,6 @@
 // The options of `npm run powercut`.
 import { parseArgs } from 'node:util'
-import { type DoorName, doorNames, largeDoors } from './content.ts'
+import { type ApiName, apiNames, largeApis } from './content.ts'
 import { type NameRule, nameRules } from './disk.ts'
 
 export const HELP = `npm run powercut -- [options]
@@ -14,8 +14,8 @@ and have all that it had acknowledged by that moment, and nothing that never was
   --aimed N          cuts of each cluster when a file was begun or synced while the one before it was not, or right after a name had changed; with
                      large objects also right after one was acknowledged, or just before the sync of its data ends (10)
   --random N         cuts of each cluster at any moment (10)
-  --doors LIST       what is written through: ${doorNames.join(',')} (all)
-                     ${largeDoors.join(', ')} write, edit and remove objects of 1 to 16 MiB, with direct I/O on ext4 and XFS
+  --doors LIST       the interfaces to write through: ${apiNames.join(',')} (all)
+                     ${largeApis.join(', ')} write, edit and remove objects of 1 to 16 MiB, with direct I/O on ext4 and XFS
   --seconds N        how long the load lasts (8)
   --sync-ms N        what a sync takes, beside what it takes in the folder of --work (0.5)
   --names RULE       when names of files are durable. ordered: in their order, with the sync of any file that has grown, as on ext4 and XFS; folder: with
@@ -33,7 +33,7 @@ export interface Options {
   readonly mons: readonly number[]
   readonly aimed: number
   readonly random: number
-  readonly doors: readonly DoorName[]
+  readonly apis: readonly ApiName[]
   readonly seconds: number
   readonly syncMs: number
   readonly seed: number
@@ -63,7 +63,7 @@ export function parseOptions(argv: readonly string[]): Options | 'help' {
       mons: { ...text, default: '1,3' },
       aimed: { ...text, default: '10' },
       random: { ...text, default: '10' },
-      doors: { ...text, default: doorNames.join(',') },
+      doors: { ...text, default: apiNames.join(',') },
       seconds: { ...text, default: '8' },
       'sync-ms': { ...text, default: '0.5' },
       seed: { ...text, default: '1' },
@@ -76,9 +76,10 @@ export function parseOptions(argv: readonly string[]): Options | 'help' {
     },
   })
   if (values.help) return 'help'
-  const doors = values.doors.split(',')
-  for (const door of doors) {
-    if (!(doorNames as readonly string[]).includes(door)) throw new TypeError(`--doors takes ${doorNames.join(', ')}, not '${door}'`)
+  const apis = values.doors.split(',')
+  for (const api of apis) {
+    if (!(apiNames as readonly string[]).includes(api))
+      throw new TypeError(`invalid value '${api}' for --doors: expected one of ${apiNames.join(', ')}`)
   }
   const names = nameRules.find((rule) => rule === values.names)
   if (!names) throw new TypeError(`--names takes ${nameRules.join(' or ')}, not '${values.names}'`)
@@ -87,7 +88,7 @@ export function parseOptions(argv: readonly string[]): Options | 'help' {
     mons: values.mons.split(',').map((one) => numberOf('mons', one, 1, 7)),
     aimed: numberOf('aimed', values.aimed, 0, 10_000),
     random: numberOf('random', values.random, 0, 10_000),
-    doors: doors as DoorName[],
+    apis: apis as ApiName[],
     seconds: numberOf('seconds', values.seconds, 1, 60),
     syncMs: numberOf('sync-ms', values['sync-ms'], 0, 100, false),
     seed: numberOf('seed', values.seed, 0, 2 ** 32 - 1),

@@ -37,7 +37,7 @@ static useconds_t sync_us;
 static dev_t device;
 static int journal = -1;
 static pid_t journal_owner;
-/** What is open below the root, by descriptor. One that was closed and taken for something else is told by its inode. */
+/** The open files below the root, by descriptor. A descriptor that was closed and reused is detected by its inode. */
 static ino_t open_inodes[FDS];
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 

@@ -6,15 +6,15 @@ import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { processRunner, readLayout } from '../../cluster/mod.ts'
 import { exited, hasProgram, sepiolaOk } from '../support/program.ts'
-import { type Acknowledged, readAcknowledged } from './acknowledged.ts'
-import { type DoorName, isLarge } from './content.ts'
+import { type AcknowledgedChange, readAcknowledged } from './acknowledged.ts'
+import { type ApiName, isLarge } from './content.ts'
 import { type Note, readJournals } from './journal.ts'
 import { shrinkPools } from './pools.ts'
 
 export interface RecordingOptions {
   readonly mons: number
   readonly seconds: number
-  readonly doors: readonly DoorName[]
+  readonly apis: readonly ApiName[]
   /** What a sync takes, beside what it takes here. */
   readonly syncMs: number
 }
@@ -24,20 +24,20 @@ export interface Recording extends RecordingOptions {
   readonly root: string
   readonly ports: readonly number[]
   readonly notes: readonly Note[]
-  readonly acknowledged: readonly Acknowledged[]
+  readonly acknowledged: readonly AcknowledgedChange[]
 }
 
 export const canRecord = async (): Promise<boolean> => process.platform === 'linux' && (await hasProgram('cc'))
 
 const ROOM_BYTES = 4 * 2 ** 30
 /** In memory if there is space, because each cut writes and reads a whole cluster. Large data needs a disk: tmpfs has no direct I/O. */
-export function makeWorkFolder(doors: readonly DoorName[], parent?: string): string {
+export function makeWorkFolder(apis: readonly ApiName[], parent?: string): string {
   const memory = '/dev/shm'
-  const hasRoom = (): boolean => {
+  const hasSpace = (): boolean => {
     const { bavail, bsize } = statfsSync(memory)
     return bavail * bsize > ROOM_BYTES
   }
-  return mkdtempSync(join(parent ?? (!doors.some(isLarge) && existsSync(memory) && hasRoom() ? memory : tmpdir()), 'powercut-'))
+  return mkdtempSync(join(parent ?? (!apis.some(isLarge) && existsSync(memory) && hasSpace() ? memory : tmpdir()), 'powercut-'))
 }
 
 /** Killed and started again under the load, so that the opening of stores is cut as well. */
@@ -86,7 +86,7 @@ export async function record(folder: string, options: RecordingOptions): Promise
   await inCluster('kill', 'rgw.a')
   await shrinkPools(root)
   await inCluster('start', 'rgw.a')
-  const load = fork(join(import.meta.dirname, 'load.ts'), [root, acknowledged, options.doors.join(',')])
+  const load = fork(join(import.meta.dirname, 'load.ts'), [root, acknowledged, options.apis.join(',')])
   try {
     await new Promise((resolve, reject) => {
       load.once('message', resolve)

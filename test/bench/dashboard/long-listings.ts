@@ -39,13 +39,13 @@ async function measure(what: string, path: string, expected: number): Promise<vo
   )
 }
 
-const doors: [door: string, place: string, make: (name: string) => Promise<unknown>][] = [
+const apis: [api: string, place: string, make: (name: string) => Promise<unknown>][] = [
   ['buckets', 'bucket=many', (name) => call(`buckets/content?bucket=many&key=${name}`, 'PUT')],
   ['files', 'path=/', (name) => fs.writeFile(`/${name}`, '')],
   ['objects', 'pool=many', (name) => io.operate(name, (op) => op.create())],
 ]
-for (const [door, place, make] of doors.filter(([door]) => chosen.length === 0 || chosen.includes(door))) {
+for (const [api, place, make] of apis.filter(([api]) => chosen.length === 0 || chosen.includes(api))) {
   await forEachLimit(names, 32, make)
-  await measure(`${door}, ${count} entries`, `${door}/list?${place}`, names.length)
-  await measure(`${door}, a search for one`, `${door}/list?${place}&search=entry-0.`, 1)
+  await measure(`${api}, ${count} entries`, `${api}/list?${place}`, names.length)
+  await measure(`${api}, a search for one`, `${api}/list?${place}&search=entry-0.`, 1)
 }

@@ -57,7 +57,7 @@ async function followersOf(map: Uint8Array): Promise<FollowerFigures> {
   return figures as FollowerFigures
 }
 
-interface Wanted {
+interface ScaleOptions {
   readonly sizes: readonly number[]
   readonly seed: number
   readonly json: boolean
@@ -80,7 +80,7 @@ function parse() {
     return refuse(`${(error as Error).message}\n\n${HELP}`)
   }
 }
-function wanted(): Wanted | undefined {
+function wanted(): ScaleOptions | undefined {
   const { help, osds, seed, json } = parse()
   if (help) return undefined
   const whole = (text: string): number => (/^\d{1,9}$/.test(text) ? Number(text) : Number.NaN)

@@ -20,7 +20,7 @@ for _ in range(2):
 assert s3.size(f"{bucket}/all.parquet") > 5 << 20
 assert db.sql(f"FROM 's3://{bucket}/all.parquet'").fetchall() == db.sql("FROM visits").fetchall()
 
-# Without the last option DuckDB lists the folder first, which s3fs refuses for one that is not there.
+# Without the last option DuckDB lists the folder first, which s3fs refuses if the folder does not exist.
 db.sql(f"COPY (SELECT n, city FROM visits) TO 's3://{bucket}/cities' (FORMAT parquet, PARTITION_BY city, OVERWRITE_OR_IGNORE)")
 assert db.sql(f"SELECT count(*), max(n) FROM 's3://{bucket}/cities/*/*.parquet' WHERE city = 'São Paulo'").fetchall() == [(5000, 9998)]
 

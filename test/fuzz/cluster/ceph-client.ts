@@ -3,11 +3,11 @@ import { cephKeyOf } from '../../../src/msg/mod.ts'
 import { CephRados } from '../../sim/ceph-client/rados.ts'
 import { Credentials, Entity } from '../../sim/ceph-client/wire/cephx.ts'
 import type { Address } from '../../sim/ceph-client/wire/encoding.ts'
-import { KEY, type Simulated } from './simulated.ts'
+import { KEY, type SimulatedCluster } from './simulated.ts'
 
 const PROCESS = 'client.ceph'
 
-export async function cephClientOf({ cluster, run, runUntil }: Simulated) {
+export async function cephClientOf({ cluster, run, runUntil }: SimulatedCluster) {
   const settings = { monitors: cluster.monEndpoints, id: 'fuzz', key: cephKeyOf(KEY), secure: false, speedup: 1, count() {} }
   const rados = await run(new CephRados(cluster.world.process(PROCESS), settings).connect())
   // This client throws when an answer is not what it expects, which is normal after a mutation.

@@ -11,7 +11,7 @@ import type { Draw } from '../engine/draw.ts'
 import type { Subject, Target } from '../engine/target.ts'
 import { mutateBytes } from '../mutate/bytes.ts'
 import { type Fields, mutateMessage } from '../mutate/protobuf.ts'
-import { FUZZER, type Simulated, startSimulated } from './simulated.ts'
+import { FUZZER, type SimulatedCluster, startSimulated } from './simulated.ts'
 
 interface Sample {
   readonly type: MessageName
@@ -41,7 +41,7 @@ function mutated(draw: Draw, sample: Sample): Sample {
   return { ...sample, type, body: mutateMessage(draw, type, type === sample.type ? sample.body : {}) }
 }
 
-async function subjectOf(simulated: Simulated, peer: Peer): Promise<Subject<Sample[]>> {
+async function subjectOf(simulated: SimulatedCluster, peer: Peer): Promise<Subject<Sample[]>> {
   const { env, runUntil } = simulated
   const { monClient, options } = await simulated.connect()
   return {

@@ -14,7 +14,7 @@ const CAPS = { mon: 'allow rw', osd: 'allow * pool=data, allow * pool=ec', mds: 
 const PATIENCE_MS = 400_000
 const SCRUB_MS = 5000
 
-export type Simulated = Awaited<ReturnType<typeof startSimulated>>
+export type SimulatedCluster = Awaited<ReturnType<typeof startSimulated>>
 
 export async function startSimulated({ log }: Harness, { osds = 1, hasFiles = false } = {}) {
   const cluster = new SimCluster({

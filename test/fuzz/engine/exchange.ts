@@ -7,14 +7,14 @@ import { LOOPBACK } from './isolation.ts'
 const QUIET_TURNS = 30
 const KEPT_BYTES_MAX = 1 << 20
 
-export interface Received {
+export interface ExchangeResult {
   readonly bytes: Buffer
   /** A server that closes with unread input resets the connection, which may discard its answer. */
   readonly wasReset: boolean
 }
 
 /** @param mayBeIncomplete close the connection once the server is quiet, instead of waiting for the server to close it. */
-export async function exchange(port: number, pieces: readonly Uint8Array[], mayBeIncomplete: boolean): Promise<Received> {
+export async function exchange(port: number, pieces: readonly Uint8Array[], mayBeIncomplete: boolean): Promise<ExchangeResult> {
   const socket = connect({ host: LOOPBACK, port, noDelay: true })
   const chunks: Buffer[] = []
   let [wasReset, quietTurns] = [false, 0]

@@ -8,7 +8,7 @@ import { createNodeEnv } from '../../../src/env/node/mod.ts'
 import { startRgw } from '../../../src/rgw/mod.ts'
 import { MemoryRados } from '../../support/memory-ioctx.ts'
 import { checkText } from '../engine/defects.ts'
-import { exchange, type Received } from '../engine/exchange.ts'
+import { type ExchangeResult, exchange } from '../engine/exchange.ts'
 import { LOOPBACK } from '../engine/isolation.ts'
 import type { Harness } from '../engine/target.ts'
 import { ADMIN, bytesOf, encodePairs, type Keys, type Pairs, REGION, type Request, request, Signer, withHeaders } from './request.ts'
@@ -28,7 +28,7 @@ export const CONTENT = 'a,b\n1,2\n'
 export const ETAG = `"${hash('md5', CONTENT)}"`
 
 /** @throws Error for a status of 500, or an answer that reports a programming error. */
-export function answerOf({ bytes }: Received): Answer {
+export function answerOf({ bytes }: ExchangeResult): Answer {
   const text = bytes.toString('latin1')
   const statuses = [...text.matchAll(/HTTP\/1\.1 (\d{3}) /g)].map(([, status]) => Number(status))
   if (statuses.includes(500) || text.includes('InternalError')) throw new Error(`the answer is an internal error: ${text.slice(-600)}`)

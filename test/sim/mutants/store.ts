@@ -1,4 +1,4 @@
-// Mutants of the write path through an OSD and its block store. Those that affect only the store must be detected by the store's own
+// Mutants of the write path through an OSD and its block store. Bugs that affect only the store must be detected by the store's own
 // simulations, which cut power far more often than a cluster run can.
 import { type Mutant, where } from './plant.ts'
 

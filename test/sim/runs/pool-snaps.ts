@@ -1,6 +1,6 @@
 // The `poolsnaps` workload, on a pool with pool snapshots. Each client writes its own objects, creates and removes snapshots, copies
-// between its objects on the server, and reads the objects of all clients at snapshots. A snapshot must show a version between the one that
-// was current when the snapshot was requested and the last one that the writer began before its map had the snapshot. All readers must see
+// between its objects on the server, and reads the objects of all clients at snapshots. A snapshot must show a version between the version that
+// was current when the snapshot was requested and the last write that the client began before its map had the snapshot. All readers must see
 // the same version.
 
 import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'

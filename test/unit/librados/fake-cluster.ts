@@ -32,7 +32,7 @@ export class FakeTimers {
   }
 }
 
-export interface Sent {
+export interface SentFrame {
   readonly osd: number
   readonly session: FakeSession
   readonly type: 'OsdOp' | 'PgList'
@@ -58,7 +58,7 @@ export class FakeSession {
   }
   send(type: 'OsdOp' | 'PgList', body: unknown, data: Chunks = []): void {
     if (this.closed) return
-    const sent = { osd: this.osd, session: this, type, body: body as Sent['body'], data }
+    const sent = { osd: this.osd, session: this, type, body: body as SentFrame['body'], data }
     this.#cluster.sent.push(sent)
     this.#cluster.serve?.(sent)
   }
@@ -67,9 +67,9 @@ export class FakeSession {
 const OSDS = 4
 export class FakeCluster {
   readonly timers = new FakeTimers()
-  readonly sent: Sent[] = []
+  readonly sent: SentFrame[] = []
   readonly wanted: number[] = []
-  serve: ((sent: Sent) => void) | undefined
+  serve: ((sent: SentFrame) => void) | undefined
   map: OSDMap
   readonly objecter: Objecter
   readonly io: PoolIoCtx
@@ -133,7 +133,7 @@ export class FakeCluster {
     session.lose()
     this.timers.advance(0)
   }
-  answer({ body }: Sent, change: Partial<MessageBody<'OsdOpReply'>> = {}, data: Uint8Array = new Uint8Array(0)): void {
+  answer({ body }: SentFrame, change: Partial<MessageBody<'OsdOpReply'>> = {}, data: Uint8Array = new Uint8Array(0)): void {
     const results = body.ops?.map(() => ({ rval: 0, dataLen: 0 })) ?? []
     const reply = {
       reqid: body.reqid,
@@ -147,7 +147,7 @@ export class FakeCluster {
     }
     this.objecter.onMessage({ type: 'OsdOpReply', body: reply, data } as unknown as Message)
   }
-  answerList({ body }: Sent, change: Partial<MessageBody<'PgListReply'>>): void {
+  answerList({ body }: SentFrame, change: Partial<MessageBody<'PgListReply'>>): void {
     const reply = {
       tid: body.tid,
       result: 0,
@@ -164,8 +164,8 @@ export class FakeCluster {
   }
 }
 
-export const payloadOf = (sent: Sent): string => new TextDecoder().decode(joinChunks(sent.data))
-export const codesOf = (sent: Sent): number[] => (sent.body.ops ?? []).map((op) => op.code ?? 0)
+export const payloadOf = (sent: SentFrame): string => new TextDecoder().decode(joinChunks(sent.data))
+export const codesOf = (sent: SentFrame): number[] => (sent.body.ops ?? []).map((op) => op.code ?? 0)
 export const flush = async (): Promise<void> => {
   for (let i = 0; i < 20; i++) await Promise.resolve()
 }

@@ -1,10 +1,10 @@
 import { describe, expect, test } from 'vitest'
 import { BYTES_IN_FLIGHT_MAX, OPS_IN_FLIGHT_MAX, RadosError } from '../../../src/librados/mod.ts'
 import { MapFlag } from '../../../src/maps/mod.ts'
-import { codesOf, FakeCluster, flush, OpCode, payloadOf, type Sent } from './fake-cluster.ts'
+import { codesOf, FakeCluster, flush, OpCode, payloadOf, type SentFrame } from './fake-cluster.ts'
 
 const bytes = (text: string): Uint8Array => new TextEncoder().encode(text)
-const last = (cluster: FakeCluster): Sent => cluster.sent.at(-1) as Sent
+const last = (cluster: FakeCluster): SentFrame => cluster.sent.at(-1) as SentFrame
 
 describe('targets', () => {
   test('an operation goes to the acting primary and its payload is not copied', async () => {
@@ -152,7 +152,7 @@ describe('retarget and lost sessions', () => {
     await flush()
     const primary = last(cluster).osd
     const other = ['b', 'c', 'd', 'e', 'f', 'g', 'h'].find((name) => cluster.primaryOf(name) !== primary) as string
-    cluster.answer(cluster.sent[0] as Sent)
+    cluster.answer(cluster.sent[0] as SentFrame)
     cluster.reset(last(cluster).session)
     writes.push(cluster.io.append('a', bytes('4')))
     writes.push(cluster.io.append(other, bytes('5')))
@@ -271,7 +271,7 @@ describe('giving up', () => {
     expect(cluster.sent).toHaveLength(2)
     cluster.timers.advance(300)
     await expect(small).rejects.toMatchObject({ code: 'ETIMEDOUT' })
-    cluster.answer(cluster.sent[0] as Sent)
+    cluster.answer(cluster.sent[0] as SentFrame)
     await stuck
     expect(cluster.timers.pending).toBe(0)
     for (const timeoutMs of [-1, Number.NaN]) await expect(cluster.io.stat('a', { timeoutMs })).rejects.toThrow(RangeError)
@@ -292,7 +292,7 @@ test('in-flight operations are bounded and the rest follow in order', async () =
   await flush()
   expect(cluster.sent).toHaveLength(OPS_IN_FLIGHT_MAX)
   for (let i = 0; i < all.length; i++) {
-    cluster.answer(cluster.sent[i] as Sent)
+    cluster.answer(cluster.sent[i] as SentFrame)
     await flush()
   }
   await Promise.all(all)

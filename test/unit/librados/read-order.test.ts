@@ -4,7 +4,7 @@ import { OpFlag } from '../../../proto/mod.ts'
 import { fromUtf8, utf8 } from '../../../src/base/mod.ts'
 import { isLong } from '../../support/length.ts'
 import { Rng } from '../paxos/cluster.ts'
-import { FakeCluster, flush, payloadOf, type Sent } from './fake-cluster.ts'
+import { FakeCluster, flush, payloadOf, type SentFrame } from './fake-cluster.ts'
 
 const sentOf = ({ sent }: FakeCluster): string[] =>
   sent.map(({ body }) => `${body.flags & OpFlag.write ? 'write' : 'read'} ${body.oid?.name}`)
@@ -17,11 +17,11 @@ test('only a write behind an unanswered read of the same object waits, with what
   for (const call of [write('a'), write('a'), io.stat('a'), io.stat('a'), write('b'), io.stat('c', { unordered: true }), write('c')])
     ignore(call)
   expect(sentOf(cluster)).toEqual(['write a', 'write a', 'read a', 'read a', 'write b', 'read c', 'write c'])
-  const [, , first, second] = cluster.sent.splice(0) as Sent[]
+  const [, , first, second] = cluster.sent.splice(0) as SentFrame[]
   for (const call of [write('a'), io.stat('a'), write('a')]) ignore(call)
-  cluster.answer(first as Sent)
+  cluster.answer(first as SentFrame)
   expect(sentOf(cluster)).toEqual([])
-  cluster.answer(second as Sent)
+  cluster.answer(second as SentFrame)
   expect(sentOf(cluster)).toEqual(['write a', 'read a'])
 })
 
@@ -43,7 +43,7 @@ test('with lost requests, lost replies and restarts, each read returns the last 
     const objects = new Map<string, string>()
     /** The OSDs' log, which answers a write that comes again. */
     const applied = new Set<number>()
-    const replies: { sent: Sent; data: Uint8Array }[] = []
+    const replies: { sent: SentFrame; data: Uint8Array }[] = []
     const serveOne = (): void => {
       const sent = cluster.sent.shift()
       if (!sent || sent.session.closed) return

@@ -114,7 +114,7 @@ export const callsBy =
     return { ...answer, Body: await answer.Body?.transformToString() }
   }
 
-export interface Serialized extends Pick<SdkRequest, 'method' | 'path' | 'headers'> {
+export interface SerializedRequest extends Pick<SdkRequest, 'method' | 'path' | 'headers'> {
   readonly query: readonly (readonly [name: string, value: string])[]
   /** The path with the query. */
   readonly target: string
@@ -122,7 +122,7 @@ export interface Serialized extends Pick<SdkRequest, 'method' | 'path' | 'header
 }
 
 /** The request that the SDK would sign and send. */
-export async function serialize(s3: sdk.S3, operation: string, input: Fields): Promise<Serialized> {
+export async function serialize(s3: sdk.S3, operation: string, input: Fields): Promise<SerializedRequest> {
   let found: SdkRequest | undefined
   const command = commandOf(operation, input, (request) => {
     found = request

@@ -10,7 +10,7 @@ import { setSubuser } from '../../../src/rgw/mod.ts'
 import { isLong } from '../../support/length.ts'
 import { signedForm } from '../../support/signed-form.ts'
 import { credentials, type Fixture } from './harness.ts'
-import { headersOf, type Signed, sendSigned } from './wire.ts'
+import { headersOf, type SignedRequestArgs, sendSigned } from './wire.ts'
 
 export const BUCKET = 'transfers'
 const SWIFT = `/swift/v1/AUTH_tester/${BUCKET}`
@@ -52,7 +52,7 @@ export async function prepareTransfers(
   fixture: Fixture,
   data: Buffer,
 ): Promise<{ uploads: Record<string, Path>; downloads: Record<string, Path> }> {
-  async function must(...request: Signed): ReturnType<typeof sendSigned> {
+  async function must(...request: SignedRequestArgs): ReturnType<typeof sendSigned> {
     const reply = await sendSigned(fixture, ...request)
     expect(reply.status, reply.body).toBeLessThan(300)
     return reply
@@ -80,7 +80,7 @@ export async function prepareTransfers(
   await must('PUT', `${SWIFT}/static?multipart-manifest=put`, { anonymous: true, headers: token, body: manifest })
   await must('PUT', `${SWIFT}/dynamic`, { anonymous: true, headers: { ...token, 'x-object-manifest': `${BUCKET}/plain` } })
 
-  type Given = NonNullable<Signed[2]>
+  type Given = NonNullable<SignedRequestArgs[2]>
   function transfer(status: number, line: string, given: Given, expected?: Buffer): Transfer {
     const [method = '', path = ''] = line.split(' ')
     const lines = Object.entries(headersOf(fixture, method, path, given)).map(([name, value]) => `${name}: ${value}\r\n`)

@@ -11,7 +11,7 @@ export interface Reply {
   body: string
   code: string | undefined
 }
-export type Signed = [
+export type SignedRequestArgs = [
   method: string,
   path: string,
   given?: {
@@ -29,7 +29,7 @@ export type Signed = [
   },
 ]
 /** The headers of a request that is signed by hand, so that any part of it can be wrong. */
-export function headersOf(fixture: Fixture, ...[method, path, given = {}]: Signed): Record<string, string> {
+export function headersOf(fixture: Fixture, ...[method, path, given = {}]: SignedRequestArgs): Record<string, string> {
   const url = new URL(fixture.rgw.endpoint)
   const body = Buffer.from(given.body ?? '')
   const date = formatAmzDate(given.nowMs ?? Date.now())
@@ -58,7 +58,7 @@ export function headersOf(fixture: Fixture, ...[method, path, given = {}]: Signe
   return headers
 }
 
-export function sendSigned(fixture: Fixture, ...[method, path, given = {}]: Signed): Promise<Reply> {
+export function sendSigned(fixture: Fixture, ...[method, path, given = {}]: SignedRequestArgs): Promise<Reply> {
   const url = new URL(fixture.rgw.endpoint)
   const headers = headersOf(fixture, method, path, given)
   return new Promise((resolve, reject) => {
@@ -105,7 +105,7 @@ export function sendRaw(fixture: Fixture, bytes: Uint8Array | string, responses 
 }
 
 /** As `sendSigned`, without a connection: for tests that send thousands of requests. */
-export async function askSigned(fixture: Fixture, ...[method, url, given = {}]: Signed): Promise<Reply> {
+export async function askSigned(fixture: Fixture, ...[method, url, given = {}]: SignedRequestArgs): Promise<Reply> {
   const request = { method, url, headers: headersOf(fixture, method, url, given), body: Buffer.from(given.body ?? '') }
   const { status, headers, body } = await fixture.rgw.answer({ ...request, signal: new AbortController().signal })
   const text = Buffer.from(body).toString()

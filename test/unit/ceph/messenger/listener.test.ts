@@ -33,7 +33,7 @@ function monitor(options: Record<string, unknown> = {}) {
   const challenge = encode(bits64, decode(cephx.challenge, decode(control.authReplyMore, headOf(withKey('AUTH_REPLY_MORE', 'mon')))).value)
   const env = { ...plain, random: { float: () => 0, below: () => 7, bytes: (n: number) => (n === 8 ? challenge : plain.random.bytes(n)) } }
   const state = { inQuorum: true, log: [] as string[], heard: [] as (number | string)[], sessions: [] as CephSession[] }
-  const door = new CephListener({
+  const cephListener = new CephListener({
     env,
     options: new Options({ auth_service_required: 'cephx none', ...options }),
     log: { ...silentLogger, warn: (_, text) => void state.log.push(text) },
@@ -62,7 +62,7 @@ function monitor(options: Record<string, unknown> = {}) {
       destroy: () => void (client.isCut = true),
       lastTag: () => readFrames(Buffer.concat(written).subarray(BANNER_BYTES)).at(-1)?.tag,
     }
-    door.accept(client as unknown as Connection, first!)
+    cephListener.accept(client as unknown as Connection, first!)
     for (const chunk of rest) client.onData?.(chunk)
     return client
   }

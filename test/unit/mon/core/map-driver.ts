@@ -1,4 +1,4 @@
-// Drives the map services as a leading monitor does, without Paxos: what is pending is committed at once into a store of plain maps.
+// Drives the map services as a leading monitor does, without Paxos: pending changes are committed immediately to a store of plain maps.
 import type { MessageBody, MessageName } from '../../../../proto/mod.ts'
 import { messageTypes } from '../../../../proto/mod.ts'
 import { EMPTY_BYTES, type EntityName, fromUtf8, negativeErrno, Options, SepiolaError, silentLogger } from '../../../../src/base/mod.ts'

@@ -171,8 +171,8 @@ describe('an object that some members lack', () => {
       expect(verdict).toMatchObject({ removed: version(6), authoritative: undefined })
       expect(badMembers(verdict)).toEqual(holders)
       expect(verdict.shards.flatMap(({ member, errors }) => (errors.includes('removed_in_log') ? [member] : []))).toEqual(holders)
-      const anew = judgeBy(removed(4), ...names)
-      expect(anew ? badMembers(anew) : []).toEqual(names.flatMap((name, osd) => (name === 'good' ? [] : [osd])))
+      const recreated = judgeBy(removed(4), ...names)
+      expect(recreated ? badMembers(recreated) : []).toEqual(names.flatMap((name, osd) => (name === 'good' ? [] : [osd])))
     },
   )
   test('that no log reaches back to is restored where most have it, and else in doubt', () => {

@@ -31,11 +31,11 @@ async function scrub(cluster: TestCluster, kind: ScrubKind): Promise<void> {
   if (cluster.fatal[0]) throw cluster.fatal[0]
   await cluster.world.run(100)
 }
-interface Found {
+interface InconsistencyList {
   inconsistents: { object: { name: string }; errors: string[]; shards: { osd: number; shard: number; errors: string[] }[] }[]
 }
-const report = (cluster: TestCluster): Found['inconsistents'] =>
-  (objectsJson(primary(cluster).scrubber.report!, primary(cluster).core.whoami) as unknown as Found).inconsistents
+const report = (cluster: TestCluster): InconsistencyList['inconsistents'] =>
+  (objectsJson(primary(cluster).scrubber.report!, primary(cluster).core.whoami) as unknown as InconsistencyList).inconsistents
 const blamed = (cluster: TestCluster): string[] =>
   report(cluster).flatMap(({ object, shards }) =>
     shards

@@ -29,11 +29,11 @@ async function scrub(cluster: TestCluster, kind: ScrubKind): Promise<void> {
   if (cluster.fatal[0]) throw cluster.fatal[0]
   await cluster.world.run(100)
 }
-interface Found {
+interface InconsistencyList {
   inconsistents: { object: { name: string; snap: string | number }; errors: string[]; shards: { osd: number; errors: string[] }[] }[]
 }
-const report = (cluster: TestCluster): Found =>
-  objectsJson(primary(cluster).scrubber.report!, cluster.acting()[0] as number) as unknown as Found
+const report = (cluster: TestCluster): InconsistencyList =>
+  objectsJson(primary(cluster).scrubber.report!, cluster.acting()[0] as number) as unknown as InconsistencyList
 /** "name shard errors", one a bad copy. */
 const blamed = (cluster: TestCluster): string[] =>
   report(cluster).inconsistents.flatMap(({ object, shards }) =>

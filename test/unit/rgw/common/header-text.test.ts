@@ -3,7 +3,7 @@ import { afterAll, expect, test } from 'vitest'
 import type { Head } from '../../../../src/rgw/bucket/layout.ts'
 import { setSubuser } from '../../../../src/rgw/mod.ts'
 import { startFixture } from '../harness.ts'
-import { headersOf, type Signed, sendSigned } from '../wire.ts'
+import { headersOf, type SignedRequestArgs, sendSigned } from '../wire.ts'
 
 const fixture = await startFixture()
 afterAll(() => fixture.stop())
@@ -32,12 +32,12 @@ async function plant(text: string): Promise<void> {
 
 test.each(texts)('%j', async (text) => {
   await plant(text)
-  const swift = (method: string, path: string, headers = {}): Signed => [
+  const swift = (method: string, path: string, headers = {}): SignedRequestArgs => [
     method,
     `/swift/v1${path}`,
     { anonymous: true, headers: { ...token, ...headers } },
   ]
-  const requests: Signed[] = [
+  const requests: SignedRequestArgs[] = [
     ['GET', '/texts/k'],
     ['HEAD', '/texts/k'],
     ['GET', `/texts/k?response-content-disposition=${encodeURIComponent(text)}`],

@@ -8,7 +8,7 @@ import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vit
 import { sha256Hex } from '../../../../src/rgw/signatures/canonical.ts'
 import { MemoryRados } from '../../../support/memory-ioctx.ts'
 import { credentials, type Fixture, region, startFixture } from '../harness.ts'
-import { type Reply, type Signed, sendRaw, sendSigned } from '../wire.ts'
+import { type Reply, type SignedRequestArgs, sendRaw, sendSigned } from '../wire.ts'
 
 let fixture: Fixture
 const Bucket = 'http-bucket'
@@ -19,8 +19,8 @@ beforeAll(async () => {
 })
 afterAll(() => fixture.stop())
 
-const send = (...args: Signed): Promise<Reply> => sendSigned(fixture, ...args)
-const answer = async (...args: Signed): Promise<[number, string | undefined]> => {
+const send = (...args: SignedRequestArgs): Promise<Reply> => sendSigned(fixture, ...args)
+const answer = async (...args: SignedRequestArgs): Promise<[number, string | undefined]> => {
   const { status, code } = await send(...args)
   return [status, code]
 }

@@ -15,7 +15,7 @@ import {
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type ChecksumAlgorithm, checksumAlgorithms, startChecksum } from '../../../../src/rgw/checksum/mod.ts'
 import { type Fixture, refusal, startFixture } from '../harness.ts'
-import { type Signed, sendSigned } from '../wire.ts'
+import { type SignedRequestArgs, sendSigned } from '../wire.ts'
 
 let fixture: Fixture
 const Bucket = 'bodies'
@@ -25,7 +25,7 @@ beforeAll(async () => {
 })
 afterAll(() => fixture.stop())
 
-const answer = async (...args: Signed): Promise<[number, string | undefined]> => {
+const answer = async (...args: SignedRequestArgs): Promise<[number, string | undefined]> => {
   const { status, code } = await sendSigned(fixture, ...args)
   return [status, code]
 }

@@ -6,10 +6,10 @@ import { CsvReader } from '../../../../src/rgw/select/formats/csv-reader.ts'
 import { jsonReader } from '../../../../src/rgw/select/formats/json-reader.ts'
 import type { RecordReader } from '../../../../src/rgw/select/formats/types.ts'
 import { jsonOf } from '../../../../src/rgw/select/values/value.ts'
-import { ALL, type Asked, json, jsonLines, Tables, toJson, withHeader } from './harness.ts'
+import { ALL, json, jsonLines, type SelectOptions, Tables, toJson, withHeader } from './harness.ts'
 
 const tables = new Tables()
-const gzip: Asked = { InputSerialization: { CSV: {}, CompressionType: 'GZIP' } }
+const gzip: SelectOptions = { InputSerialization: { CSV: {}, CompressionType: 'GZIP' } }
 const MIB = 1 << 20
 
 function byteByByte(reader: RecordReader, text: string): string[] {
@@ -118,7 +118,7 @@ describe('GZIP', () => {
 })
 
 describe('a ScanRange', () => {
-  test.each<[string, Asked]>([
+  test.each<[string, SelectOptions]>([
     ['\ufeff#\na\né\r\n\nzz', { ...withHeader, ...toJson }],
     ['a\r\né\r\nzz\r\n', { InputSerialization: { CSV: { FileHeaderInfo: 'USE', RecordDelimiter: '\r\n' } }, ...toJson }],
     ['{"a":"é"}\n{"a":"zz"}', jsonLines],

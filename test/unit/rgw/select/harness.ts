@@ -11,14 +11,14 @@ import {
 import { afterAll, beforeAll } from 'vitest'
 import { type Fixture, startFixture } from '../harness.ts'
 
-export type Asked = Partial<SelectObjectContentCommandInput>
+export type SelectOptions = Partial<SelectObjectContentCommandInput>
 
 export const Bucket = 'tables'
 export const ALL = 'SELECT * FROM S3Object'
-export const withHeader: Asked = { InputSerialization: { CSV: { FileHeaderInfo: 'USE' } } }
-export const toJson: Asked = { OutputSerialization: { JSON: {} } }
-export const json: Asked = { InputSerialization: { JSON: { Type: 'DOCUMENT' } }, ...toJson }
-export const jsonLines: Asked = { InputSerialization: { JSON: { Type: 'LINES' } }, ...toJson }
+export const withHeader: SelectOptions = { InputSerialization: { CSV: { FileHeaderInfo: 'USE' } } }
+export const toJson: SelectOptions = { OutputSerialization: { JSON: {} } }
+export const json: SelectOptions = { InputSerialization: { JSON: { Type: 'DOCUMENT' } }, ...toJson }
+export const jsonLines: SelectOptions = { InputSerialization: { JSON: { Type: 'LINES' } }, ...toJson }
 
 export const rowsOf = (events: readonly SelectObjectContentEventStream[]): string =>
   Buffer.concat(events.flatMap(({ Records }) => Records?.Payload ?? [])).toString()
@@ -39,14 +39,18 @@ export class Tables {
     return (await this.fixture.s3.send(new PutObjectCommand({ Bucket, Key: 'data', Body: Buffer.from(data), ...more }))).VersionId
   }
 
-  async *events(Expression: string, asked: Asked = {}, client: S3Client = this.fixture.s3): AsyncGenerator<SelectObjectContentEventStream> {
+  async *events(
+    Expression: string,
+    asked: SelectOptions = {},
+    client: S3Client = this.fixture.s3,
+  ): AsyncGenerator<SelectObjectContentEventStream> {
     const formats = { InputSerialization: { CSV: {} }, OutputSerialization: { CSV: {} } }
     const command = new SelectObjectContentCommand({ Bucket, Key: 'data', Expression, ExpressionType: 'SQL', ...formats, ...asked })
     yield* (await client.send(command)).Payload ?? []
   }
 
   /** Queries the last object that was written. For a rejected query, returns the status and the error code. */
-  async ask(sql: string, asked?: Asked, client?: S3Client): Promise<string> {
+  async ask(sql: string, asked?: SelectOptions, client?: S3Client): Promise<string> {
     try {
       return rowsOf(await Array.fromAsync(this.events(sql, asked, client)))
     } catch (error) {
@@ -55,7 +59,7 @@ export class Tables {
     }
   }
 
-  async askOf(data: string | Uint8Array, sql: string, asked?: Asked): Promise<string> {
+  async askOf(data: string | Uint8Array, sql: string, asked?: SelectOptions): Promise<string> {
     await this.put(data)
     return this.ask(sql, asked)
   }

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { type Fixture, startFixture } from '../../harness.ts'
 import { implemented, serialize } from '../../service-model.ts'
-import { type Signed, sendSigned } from '../../wire.ts'
+import { type SignedRequestArgs, sendSigned } from '../../wire.ts'
 import { exampleOf, newUser } from './examples.ts'
 import { setPolicy } from './policies.ts'
 
@@ -22,7 +22,7 @@ const guest = { accessKey: 'guest', secret: 'guest' }
 test.each(withBodies)('$name', async ({ name }) => {
   const { bucket, input } = await exampleOf(fixture, name)
   const { method, target } = await serialize(fixture.s3, name, input)
-  const send = async (by: Signed[2], path = target): Promise<string | undefined> =>
+  const send = async (by: SignedRequestArgs[2], path = target): Promise<string | undefined> =>
     (await sendSigned(fixture, method, path, { ...by, body: '<', headers: { 'content-md5': `${'A'.repeat(22)}==` } })).code
   expect(await send({}), 'the owner').toBe('BadDigest')
   expect.soft(await send({ anonymous: true }), 'unsigned').toBe('AccessDenied')

@@ -3,7 +3,7 @@ import { createHmac } from 'node:crypto'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { isLong } from '../../../../support/length.ts'
 import { credentials, type Fixture, startFixture } from '../../harness.ts'
-import { implemented, operations, type Serialized, serialize } from '../../service-model.ts'
+import { implemented, operations, type SerializedRequest, serialize } from '../../service-model.ts'
 import { exampleOf, Key } from './examples.ts'
 
 let fixture: Fixture
@@ -13,7 +13,7 @@ beforeAll(async () => {
 afterAll(() => fixture.stop())
 
 type Pair = readonly [name: string, value: string]
-interface Request extends Pick<Serialized, 'method' | 'path' | 'body'> {
+interface Request extends Pick<SerializedRequest, 'method' | 'path' | 'body'> {
   readonly query: readonly Pair[]
   readonly headers: Readonly<Record<string, string>>
 }

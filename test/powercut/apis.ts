@@ -7,10 +7,10 @@ import { type Rados, RadosError } from '../../src/librados/mod.ts'
 import { createImage, Image } from '../../src/rbd/mod.ts'
 import { sha256, signedHeaders } from '../bench/s3-sign.ts'
 import type { S3Keys } from '../support/program.ts'
-import { BLOCK_BYTES, type DoorName, isRemoval } from './content.ts'
+import { type ApiName, BLOCK_BYTES, isRemoval } from './content.ts'
 import { largeVersion, PART_BYTES, versionedContent } from './large.ts'
 
-export interface Door {
+export interface Api {
   /** Resolves when the content is promised to stay. */
   write(key: string, content: Buffer, version: number): Promise<unknown>
   remove?(key: string): Promise<unknown>
@@ -20,7 +20,7 @@ export interface Door {
   list?(): Promise<ReadonlySet<string>>
   close?(): Promise<unknown>
 }
-export interface Reached {
+export interface ClusterAccess {
   readonly rados: Rados
   readonly s3: S3Keys
 }
@@ -30,7 +30,7 @@ const VERSIONED_BUCKET = 'powercut-versions'
 const IMAGE_BYTES = 64 << 20
 
 /** Creates what an interface needs before the first write. */
-export const prepare: Readonly<Record<DoorName, (at: Reached) => Promise<unknown>>> = {
+export const prepare: Readonly<Record<ApiName, (at: ClusterAccess) => Promise<unknown>>> = {
   rados: ({ rados }) => rados.createPool('data', { pgNum: 4 }),
   ec: ({ rados }) => createErasurePool(rados, 'ec'),
   s3: ({ s3 }) => s3Request(s3, 'PUT', `/${BUCKET}`),
@@ -62,7 +62,7 @@ async function createErasurePool(rados: Rados, pool: string): Promise<void> {
   await command(rados, { prefix: 'osd pool create', pool, pg_num: 2, pool_type: 'erasure', erasure_code_profile: pool })
 }
 
-export const openDoor: Readonly<Record<DoorName, (at: Reached) => Promise<Door>>> = {
+export const openApi: Readonly<Record<ApiName, (at: ClusterAccess) => Promise<Api>>> = {
   rados: openRados,
   ec: openErasure,
   s3: openS3,
@@ -84,7 +84,7 @@ const orAbsent = async <T>(reading: Promise<T>): Promise<T | undefined> => {
 }
 
 /** Data, attribute and omap are one transaction. The omap is large enough for the ordered stores to turn their logs over often. */
-async function openRados({ rados }: Reached): Promise<Door> {
+async function openRados({ rados }: ClusterAccess): Promise<Api> {
   const io = await rados.openPool('data')
   const omapOf = (content: Uint8Array): [string, Buffer][] =>
     Array.from({ length: 8 }, (_, i) => [`part-${i}`, Buffer.alloc(4000, `${i} ${sha256(content)}`)])
@@ -109,7 +109,7 @@ async function openRados({ rados }: Reached): Promise<Door> {
 }
 
 /** Data and attribute: there is no omap. */
-async function openErasure({ rados }: Reached): Promise<Door> {
+async function openErasure({ rados }: ClusterAccess): Promise<Api> {
   const io = await rados.openPool('ec')
   return {
     write: (key, content) => io.operate(key, (op) => op.writeFull(content).setXattr('sha256', sha256(content))),
@@ -123,7 +123,7 @@ async function openErasure({ rados }: Reached): Promise<Door> {
 }
 
 /** Sends only the edit that leads to a version. */
-async function openLarge({ rados }: Reached, pool: string): Promise<Door> {
+async function openLarge({ rados }: ClusterAccess, pool: string): Promise<Api> {
   const io = await rados.openPool(pool)
   return {
     write(key, _content, version) {
@@ -137,7 +137,7 @@ async function openLarge({ rados }: Reached, pool: string): Promise<Door> {
 }
 
 /** A removal adds a delete marker. Reading a key also checks that every earlier version is there and whole. */
-async function openVersions({ s3 }: Reached): Promise<Door> {
+async function openVersions({ s3 }: ClusterAccess): Promise<Api> {
   const path = (key: string): string => `/${VERSIONED_BUCKET}/${key}`
   const text = async (method: string, target: string): Promise<string> => (await s3Request(s3, method, target))?.toString() ?? ''
   const uploadInParts = async (key: string, content: Buffer): Promise<unknown> => {
@@ -166,14 +166,14 @@ async function openVersions({ s3 }: Reached): Promise<Door> {
         found.add(version)
       }
       for (let version = Math.max(-1, ...found); version >= 0; version--) {
-        if (!found.has(version) && !isRemoval({ door: 'versions', key, version })) throw new Error(`its version ${version} is gone`)
+        if (!found.has(version) && !isRemoval({ api: 'versions', key, version })) throw new Error(`its version ${version} is gone`)
       }
       return s3Request(s3, 'GET', path(key))
     },
   }
 }
 
-async function openS3({ s3 }: Reached): Promise<Door> {
+async function openS3({ s3 }: ClusterAccess): Promise<Api> {
   const path = (key: string): string => `/${BUCKET}/${key}`
   return {
     write: (key, content) => s3Request(s3, 'PUT', path(key), content),
@@ -212,7 +212,7 @@ function s3Request(s3: S3Keys, method: string, path: string, body?: Buffer): Pro
 }
 
 /** What has been synced stays: its content, its name, and the folders above. A new key has a folder of its own; a changed one is replaced by a rename. */
-async function openFiles({ rados }: Reached): Promise<Door> {
+async function openFiles({ rados }: ClusterAccess): Promise<Api> {
   const fs = await FileSystem.mount(rados)
   const isNew = (key: string): boolean => /-n\d+$/.test(key)
   const path = (key: string): string => (isNew(key) ? `/${key}/new/file` : `/${key}`)
@@ -237,7 +237,7 @@ async function openFiles({ rados }: Reached): Promise<Door> {
 }
 
 /** No two keys share a block. */
-async function openImage({ rados }: Reached): Promise<Door> {
+async function openImage({ rados }: ClusterAccess): Promise<Api> {
   const image = await Image.open(await rados.openPool('rbd'), 'disk')
   const offset = (key: string): number => {
     const [, writer, isNew, n] = /-(\d+)-(n?)(\d+)$/.exec(key) as unknown as [string, string, string, string]
@@ -253,7 +253,7 @@ async function openImage({ rados }: Reached): Promise<Door> {
   }
 }
 
-async function openMonitors({ rados }: Reached): Promise<Door> {
+async function openMonitors({ rados }: ClusterAccess): Promise<Api> {
   const ask = async (what: string, key: string, value?: Buffer): Promise<Uint8Array> => {
     const { rc, outs, out } = await rados.monCommand({
       prefix: `config-key ${what}`,
