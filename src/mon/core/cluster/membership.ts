@@ -49,7 +49,7 @@ function assertMayAdd(context: MonContext, asksItself: boolean): void {
   if (quorum.length >= needed || (mons.length === 1 && asksItself)) return
   throw busy(
     mons.length === 1
-      ? "cannot add a second monitor this way: there would be no quorum until it starts; use 'sepiola cluster add-mon' or 'sepiola join --mons 1' instead"
+      ? "the only monitor would have no quorum until the second one runs: 'sepiola cluster add-mon' or 'sepiola join --mons 1' starts one that adds itself"
       : `${mons.length + 1} monitors need ${needed} for a quorum, and only ${quorum.join(',')} are in it: start or remove ${outOfQuorumText(context)} first`,
   )
 }
