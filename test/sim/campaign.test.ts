@@ -27,7 +27,7 @@ test('a worker that exits or hangs fails its seed and is replaced', { timeout: 6
     expect(summary.green).toEqual({ objects: 3 })
     expect(summary.failures.map(({ job }) => job.seed).sort()).toEqual([2, 4, 5])
     const reports = new Map(summary.failures.map(({ job, report }) => [job.seed, report]))
-    expect(reports.get(2)).toMatch(/ended with 3[\s\S]*boom/)
+    expect(reports.get(2)).toMatch(/exited with 3[\s\S]*boom/)
     expect(reports.get(4)).toContain('no result within 5 s')
     expect(reports.get(5)).toBe('lost a write')
     expect(summary.faults).toEqual({ crash: 4 })
