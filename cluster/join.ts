@@ -46,7 +46,8 @@ async function enrolIn(dir: string, options: JoinOptions): Promise<JoinReply> {
   const invitation = options.invitation()
   const lock = await lockDirectory(createNodeEnv().disk, dir)
   try {
-    if (hasCluster(dir)) throw new SepiolaError('EBUSY', `another program has just created a cluster in ${dir}`)
+    if (hasCluster(dir))
+      throw new SepiolaError('EBUSY', `another program has just created a cluster in ${dir}: choose another directory with --dir`)
     options.onProgress?.('contacting the monitors')
     const entry = await openJoinSession(invitation, options.signal)
     await using _session = entry.session
@@ -123,7 +124,8 @@ export async function joinCluster(options: JoinOptions): Promise<Cluster> {
   await checkS3(options)
   if (typeof machine === 'string') checkMachineName(machine)
   const isNew = !hasCluster(dir)
-  if (isNew && !(mons || options.osds || options.mds || options.rgw)) throw invalid('a machine needs at least one daemon to join a cluster')
+  if (isNew && !(mons || options.osds || options.mds || options.rgw))
+    throw invalid('cannot join a cluster without daemons: set osds, mons, mds or rgw to 1 or more')
   if (!isNew) await joinedIn(dir, token)
   const admission = isNew ? await enrolIn(dir, options) : undefined
   let cluster: Cluster | undefined

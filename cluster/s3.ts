@@ -36,7 +36,7 @@ const reachable: Readonly<Record<string, string>> = { '0.0.0.0': '127.0.0.1', ':
 
 /** Returns the endpoint and credentials of the first gateway. @throws SepiolaError ENOENT if there is no gateway. */
 export function s3Access(dir: string, { rgws: [gateway], s3 }: ClusterLayout): S3Access {
-  if (!gateway) throw new SepiolaError('ENOENT', 'this cluster has no S3 gateway')
+  if (!gateway) throw new SepiolaError('ENOENT', 'this cluster has no S3 gateway: start it with --rgw 1 or { rgw: 1 }')
   const address = reachable[gateway.host] ?? gateway.host
   const host = address.includes(':') ? `[${address}]` : address
   const { region, accessKeyId, secretAccessKey, tls } = s3

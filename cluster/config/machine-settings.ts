@@ -50,11 +50,11 @@ export function checkMultiHostChanges(before: ClusterLayout, next: ClusterLayout
   const places = ({ mons }: ClusterLayout): string => mons.map(({ host, port }) => `${host} ${port}`).join()
   if (places(before) !== places(next))
     throw invalid(
-      `cannot change the host or ports of this machine's monitors, because other machines connect to them at ${hostOf(before)}:${before.mons[0]?.port}`,
+      `cannot change the host or ports of this machine's monitors: other machines connect to them at ${hostOf(before)}:${before.mons[0]?.port}; omit the host and port options`,
     )
   if (tls !== undefined && Boolean(tls) !== Boolean(before.tls))
     throw invalid(
-      `the other machines of this cluster ${before.tls ? 'use' : 'do not use'} TLS, and this machine must have the same setting`,
+      `cannot ${before.tls ? 'disable' : 'enable'} TLS on this machine: the cluster's other machines ${before.tls ? 'use' : 'do not use'} TLS; omit the TLS options`,
     )
 }
 

@@ -194,9 +194,9 @@ export function checkClusterOptions(options: ClusterOptions): void {
       throw invalid(`option 'users' must be an array of objects such as { uid: 'alice' }, but it contains ${describeValue(user)}`)
     // A likely mistake, because the credentials in `cluster.s3.users` have these names.
     if ('accessKeyId' in user && !user.accessKey)
-      throw invalid("a user's keys are called accessKey and secretKey, not accessKeyId and secretAccessKey")
+      throw invalid("invalid entry in option 'users': rename accessKeyId to accessKey, and secretAccessKey to secretKey")
     checkOptions(user, { uid: 'string', accessKey: 'string', secretKey: 'string' }, 'user option')
-    if (typeof user.uid !== 'string') throw invalid("each entry of option 'users' needs a uid, as in { uid: 'alice' }")
+    if (typeof user.uid !== 'string') throw invalid("an entry of option 'users' has no uid: expected an object such as { uid: 'alice' }")
   }
 }
 

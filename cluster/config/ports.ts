@@ -53,7 +53,10 @@ export async function freePorts(host: string, count: number, taken: readonly num
   for (let tries = 0; found.size < count; tries++) {
     if (tries > 20 * count + 100) {
       await Promise.all([...found.values()].map(close))
-      throw new SepiolaError('EBUSY', `cannot find ${count} free ports on ${host} from ${first} to ${last}`)
+      throw new SepiolaError(
+        'EBUSY',
+        `cannot find ${count} free ports on ${host} between ${first} and ${last}: set SEPIOLA_FREE_PORTS to another range`,
+      )
     }
     const port = randomInt(first, last + 1)
     const server = found.has(port) || taken.includes(port) ? undefined : await tryListen(host, port)
@@ -101,7 +104,7 @@ export async function assertPorts(layout: ClusterLayout): Promise<void> {
   for (const wanted of requiredPorts(layout)) {
     const { host, port, what, flag } = wanted
     if (port < 1 || port > 65_535)
-      throw new SepiolaError('EINVAL', `port ${port}, for ${what}, is out of range: choose a lower one with ${flag}`)
+      throw new SepiolaError('EINVAL', `port ${port}, needed for ${what}, is out of range: choose a lower port with ${flag}`)
     const other = takers.get(`${host}:${port}`)
     if (other) throw new SepiolaError('EINVAL', `port ${port} is needed for both ${other.what} and ${what}: choose another with ${flag}`)
     takers.set(`${host}:${port}`, wanted)

@@ -21,7 +21,7 @@ export async function checkS3(asked: ClusterOptions): Promise<void> {
   const { accessKey, secretKey, s3Region, s3Host, s3Domains = [], buckets = [], users = [] } = asked
   const keys = [{ accessKey, secretKey }, ...users]
   if (keys.some((one) => (one.accessKey === undefined) !== (one.secretKey === undefined)))
-    throw invalid('an access key and a secret key must be given together')
+    throw invalid('an S3 access key was given without a secret key, or a secret key without an access key: specify both or neither')
   if (s3Region !== undefined && !/^[a-z0-9][a-z0-9-]{0,62}$/.test(s3Region))
     throw invalid(`invalid S3 region '${s3Region}': use letters a-z, digits and '-', as in eu-west-1`)
   if (s3Host !== undefined && isIP(s3Host) === 0 && !isHostName(s3Host.toLowerCase()))

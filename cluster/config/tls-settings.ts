@@ -27,7 +27,11 @@ export function readTlsFiles(choice: Exclude<TlsChoice, true>): TlsFiles {
 /** Reads the files of a joining machine and checks that the cluster's CA signed them. @throws SepiolaError ENOENT, EINVAL. */
 export function readSignedBy(ca: string, choice: Exclude<TlsChoice, true>): TlsFiles {
   const files = { ...readTlsFiles(choice), ca }
-  if (!anchorOf(files)) throw new SepiolaError('EINVAL', `the certificate ${choice.cert} is not signed by the cluster's CA`)
+  if (!anchorOf(files))
+    throw new SepiolaError(
+      'EINVAL',
+      `the certificate ${choice.cert} is not signed by the cluster's CA: use --tls-cert with a certificate that this CA issued`,
+    )
   return files
 }
 

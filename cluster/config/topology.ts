@@ -79,7 +79,10 @@ export function placeByTopology(topology: Topology): Placement {
   if (osds.length === 0) throw wrong("has no OSDs: set 'osds' for at least one host")
   const domainOf = (location: Location, id: number): string | undefined => (failureDomain === 'osd' ? String(id) : location[failureDomain])
   const without = osds.find((location, id) => domainOf(location, id) === undefined)
-  if (without) throw wrong(`has the failure domain ${failureDomain}, but host '${without['host']}' is not in any ${failureDomain}`)
+  if (without)
+    throw wrong(
+      `uses the failure domain '${failureDomain}', but host '${without['host']}' has no ${failureDomain}: set '${failureDomain}' for that host`,
+    )
   const domains = new Set(osds.map(domainOf)).size
   return { chooseleafType, domains, osds, mons: sums.mons, mds: sums.mds, rgw: sums.rgw }
 }
@@ -87,7 +90,8 @@ export function placeByTopology(topology: Topology): Placement {
 /** Validates a host and returns its location, from the root down. */
 function locationOf(host: TopologyHost): Location {
   const value: unknown = host
-  if (typeof value !== 'object' || value === null) throw wrong('has a host that is not an object')
+  if (typeof value !== 'object' || value === null)
+    throw wrong("has an entry in 'hosts' that is not an object: expected an object such as { name: 'node1', osds: 3 }")
   const allowed: readonly string[] = ['name', ...COUNTS, ...LEVELS]
   for (const key of Object.keys(host)) if (!allowed.includes(key)) throw wrong(`has a host with an ${unknownName('key', key, allowed)}`)
   return locationFrom(host.name, host)

@@ -35,7 +35,7 @@ export function processRunner(dir: string, layout: () => ClusterLayout): Runner 
     if (shared === undefined) return
     throw new SepiolaError(
       'EOPNOTSUPP',
-      `cannot inject faults from here, because the daemons run inside process ${shared}: start them as separate processes with 'sepiola test --processes' or { mode: 'processes' }`,
+      `cannot inject faults: the daemons run inside another program (pid ${shared}). Start them as separate processes with 'sepiola test --processes' or { mode: 'processes' }`,
     )
   }
   return {
@@ -53,7 +53,7 @@ export function processRunner(dir: string, layout: () => ClusterLayout): Runner 
       assertApart()
       const to = signalDaemon(dir, name, signal)
       if ((signal === 'SIGKILL' || signal === 'SIGTERM') && !(await waitForExit(to, 30_000))) {
-        throw new SepiolaError('ETIMEDOUT', `${name} is still running after ${signal}`)
+        throw new SepiolaError('ETIMEDOUT', `${name} is still running 30 s after ${signal} was sent to process ${to.pid}`)
       }
       // The wrapper shell records this only a moment later, and some systems have no such shell.
       if (signal === 'SIGKILL') replaceFile(paths.ended(dir, name), String(statusOf(signal)))

@@ -67,7 +67,7 @@ export function notifyParent(message: DaemonMessage): Promise<void> {
 export async function becomeDaemon(dir: string, daemon: string, logFrom?: number): Promise<HeldLock> {
   // Daemons of older releases and in-process daemons do not hold this lock.
   const running = processOf(dir, daemon)
-  if (running) throw new SepiolaError('EBUSY', `already running as process ${running.pid}`)
+  if (running) throw new SepiolaError('EBUSY', `${daemon} is already running as process ${running.pid}`)
   const lock = await takeLock(paths.processLock(dir, daemon))
   removeFile(paths.paused(dir, daemon))
   writePidFile(dir, daemon, { ready: false, logFrom })
@@ -126,7 +126,7 @@ export function signalDaemon(dir: string, daemon: string, signal: NodeJS.Signals
   try {
     sendSignal(to, signal)
   } catch (cause) {
-    throw new SepiolaError('ESHUTDOWN', `${daemon} (pid ${to.pid}) could not be signalled: ${(cause as Error).message}`, { cause })
+    throw new SepiolaError('ESHUTDOWN', `cannot send ${signal} to ${daemon} (pid ${to.pid}): ${(cause as Error).message}`, { cause })
   }
   try {
     if (signal === 'SIGSTOP') replaceFile(paths.paused(dir, daemon), '')

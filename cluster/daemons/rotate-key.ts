@@ -51,6 +51,6 @@ export async function rotateKey(dir: string, daemon: string, command: AdminComma
   }
   throw new SepiolaError(
     'ETIMEDOUT',
-    `${daemon} received its new key but has not used it within ${USED_MS_MAX / 1000} s; it will switch when it reaches the monitors`,
+    `${daemon} received its new key but has not used it within ${USED_MS_MAX / 1000} s; it will switch to the new key when it next connects to the monitors`,
   )
 }

@@ -17,7 +17,7 @@ async function ofProgram(dir: string, changes: DashboardOptions | undefined): Pr
   if (settings && !changes && !(await isFree(settings.host, settings.port))) return accessBy(settings)
   throw new SepiolaError(
     'EINVAL',
-    'the daemons of this cluster run inside a program, so only that program can start or configure the dashboard: use Cluster.start({ dashboard })',
+    'cannot start or configure the dashboard from here: this cluster runs inside another program. Pass the dashboard option to Cluster.start() in that program',
   )
 }
 

@@ -28,9 +28,9 @@ export function checkDashboard(options: boolean | DashboardOptions | undefined):
   const { host, port, password, origins = [] } = options
   checkRange("the dashboard's port", port, 0, 65_535)
   if (host !== undefined && (typeof host !== 'string' || !(isIP(host) || /^[\w.-]+$/.test(host))))
-    throw invalid("the dashboard's host must be an address without a port, such as 127.0.0.1")
+    throw invalid(`invalid dashboard host ${JSON.stringify(host)}: expected an address without a port, such as 127.0.0.1`)
   if (password !== undefined && (typeof password !== 'string' || password.trim().length < PASSWORD_MIN))
-    throw invalid(`the dashboard's password must have at least ${PASSWORD_MIN} characters`)
+    throw invalid(`the dashboard's password is too short: it must have at least ${PASSWORD_MIN} characters`)
   const wrong = origins.find((origin) => !/^https?:$/.test(URL.parse(origin)?.protocol ?? ''))
   if (wrong !== undefined) throw invalid(`invalid dashboard origin '${wrong}': expected https://NAME[:PORT]`)
 }

@@ -40,6 +40,6 @@ export function setDashboardStarter(start: DashboardStarter): void {
 
 /** Starts the dashboard's server in this process. @throws SepiolaError EBUSY or EINVAL if it cannot listen on the address. */
 export async function startDashboardServer(options: DashboardServerOptions): Promise<DashboardServer> {
-  if (!starter) throw new SepiolaError('EINVAL', "the dashboard is not installed in this process: import Cluster from 'sepiola'")
+  if (!starter) throw new SepiolaError('EINVAL', "the dashboard is not loaded in this process: import Cluster from 'sepiola' to load it")
   return starter(options)
 }

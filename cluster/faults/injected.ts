@@ -30,7 +30,7 @@ export const faultNames = Object.keys(faultKeys) as (keyof typeof faultKeys)[]
 /** Validates faults given through the API. `checkS3Faults` validates the entries of `s3`. @throws SepiolaError EINVAL. */
 export function checkFaults(faults: Faults): void {
   if (faults === undefined || faults === null)
-    throw new SepiolaError('EINVAL', `the faults must be an object, not ${faults}; use {} to clear all faults`)
+    throw new SepiolaError('EINVAL', `invalid faults: expected an object, not ${faults}; use {} to clear all faults`)
   checkOptions(
     faults,
     { diskError: 'boolean', diskFull: 'boolean', diskSlowMs: 'number', netDelayMs: 'number', netDrop: 'boolean', s3: 'array' },

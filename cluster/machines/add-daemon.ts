@@ -29,7 +29,7 @@ export const addOsd = (dir: string, place: OsdPlace, command: AdminCommand): Pro
     if (!hasJoined(readLayout(dir))) return makeOsd(dir, place, command)
     if (Object.values(place).some((bucket) => bucket !== undefined))
       throw invalid(
-        "cannot choose a CRUSH location on a machine that has joined: its OSDs are always in its own host. Move that host with 'osd crush move'",
+        "cannot set a CRUSH location for an OSD on a machine that has joined a cluster. Add the OSD without a location, then move the machine's host bucket with 'sepiola osd crush move'",
       )
     return requestDaemon(dir, 'osd')
   })
@@ -46,6 +46,6 @@ export const addServer = (dir: string, kind: 'mon' | 'mds' | 'rgw', command: Adm
     if (!hasJoined(layout)) return makeServer(dir, kind, command, id)
     if (kind !== 'mon') return (await requestDaemon(dir, kind)).name
     throw invalid(
-      `to add a monitor to a machine that has joined, run 'sepiola down', then 'sepiola join --token TOKEN --mons ${layout.mons.length + 1}'`,
+      `cannot add a monitor this way on a machine that has joined a cluster: run 'sepiola down', then 'sepiola join --token TOKEN --mons ${layout.mons.length + 1}'`,
     )
   })

@@ -44,7 +44,9 @@ async function check(dir: string, host: string, { from, caller }: JoinSession, {
   await checkHost(host)
   if (isLoopback(host) && !isLoopback(from)) throw invalid(`the cluster's other machines cannot reach ${host}: omit --host to use ${from}`)
   if (tls !== undefined && Boolean(tls) !== Boolean(caller.tls))
-    throw invalid(`the cluster ${caller.tls ? 'uses' : 'does not use'} TLS, and this machine must have the same setting`)
+    throw invalid(
+      `cannot join with TLS ${caller.tls ? 'disabled' : 'enabled'}: the cluster ${caller.tls ? 'uses' : 'does not use'} TLS; omit the TLS options`,
+    )
   if (typeof tls === 'object') assertCertificateFor(dir, host, undefined, tls)
 }
 

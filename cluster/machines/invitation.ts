@@ -66,7 +66,7 @@ export async function openJoinSession(invitation: Invitation, signal?: AbortSign
     return { session: await openSession(monHosts, caller, QUORUM_MS, signal), caller, monHosts, from }
   } catch (cause) {
     if (!(cause instanceof SepiolaError) || cause.code !== 'ETIMEDOUT') throw cause
-    const why = 'the port is open, but either it is not a monitor or too few monitors are running to form a quorum'
-    throw new SepiolaError('ETIMEDOUT', `${cause.message} at ${monHosts.join(', ')}: ${why}`, { cause })
+    const why = 'Check that the address belongs to a monitor, and that enough monitors are running to form a quorum'
+    throw new SepiolaError('ETIMEDOUT', `${cause.message} at ${monHosts.join(', ')}, although the port is open. ${why}`, { cause })
   }
 }

@@ -69,7 +69,11 @@ export async function leave(dir: string, options: LeaveOptions = {}): Promise<st
     )
     const name = layout.machine?.name ?? (crushLocation()['host'] as string)
     const { monHosts, failures } = await probeMonitors(layout.monHosts, options.signal)
-    if (monHosts.length === 0) throw new SepiolaError('ETIMEDOUT', `no monitor can be reached (${failures.join('; ')})`)
+    if (monHosts.length === 0)
+      throw new SepiolaError(
+        'ETIMEDOUT',
+        `cannot leave the cluster: no monitor can be reached (${failures.join('; ')}). Start the monitors, then try again`,
+      )
     const caller = ownCaller(dir, layout)
     const runner = processRunner(dir, () => layout)
     // This machine's monitors are about to be removed, so use the remaining monitors to learn the outcome.

@@ -73,5 +73,8 @@ export async function pinnedAuthority(monHosts: readonly string[], pin: string):
   const ca = shown.find((pem) => pinOf(pem) === pin)
   if (ca) return ca
   const what = shown.length > 0 ? 'presents a certificate from a different CA' : 'does not use TLS'
-  throw new SepiolaError('EACCES', `${monHosts.join(', ')} ${what}, so it is not a monitor of the cluster that issued the token`)
+  throw new SepiolaError(
+    'EACCES',
+    `the server at ${monHosts.join(', ')} ${what}, so it is not a monitor of the cluster that issued the token. Check the address, or request a new token`,
+  )
 }

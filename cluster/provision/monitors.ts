@@ -44,7 +44,10 @@ export function monitorsKey(dir: string): Uint8Array {
       // The keyring is damaged. Every other monitor's keyring has the same key.
     }
   }
-  throw new SepiolaError('ENOENT', `cannot find the shared monitor key in any monitor's keyring in ${dir}`)
+  throw new SepiolaError(
+    'ENOENT',
+    `cannot read the monitors' shared key: every monitor keyring in ${dir} is missing or damaged; restore the cluster from a backup`,
+  )
 }
 
 /** Returns the first unused name of a, b, ..., z, a2, b2, ... */
@@ -150,7 +153,10 @@ export async function makeMonitor(dir: string, command: AdminCommand, id?: strin
   const entered = monmap.mons.find((mon) => mon.name === chosen)?.addr
   if (!entered) await assertMonitorMayJoin(command)
   else if (!(await isFree(entered.host, entered.port)))
-    throw new SepiolaError('EBUSY', `${hostPort(entered)}, the address of ${name}, is in use`)
+    throw new SepiolaError(
+      'EBUSY',
+      `cannot add ${name}: its address ${hostPort(entered)} is in use by another program; stop that program, then try again`,
+    )
   const last = layout.mons.at(-1)
   const host = entered?.host ?? last?.host ?? layout.osds[0]?.host ?? '127.0.0.1'
   const taken = [...portsOf(layout), ...monmap.mons.map(({ addr }) => addr.port)]

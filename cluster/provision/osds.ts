@@ -29,7 +29,7 @@ function locationOf(layout: ClusterLayout, place: OsdPlace): Readonly<Record<str
   const { host, ...above } = place
   const own = layout.machine ? { root: 'default', host: layout.machine.name } : crushLocation()
   const name = host ?? (Object.keys(above).length === 0 ? (own['host'] as string) : undefined)
-  if (name === undefined) throw new SepiolaError('EINVAL', 'a CRUSH location such as a rack also needs a host: specify it with --host')
+  if (name === undefined) throw new SepiolaError('EINVAL', 'the CRUSH location has no host: add --host NAME')
   const known = layout.osds.map((osd) => osd.location ?? own).find((location) => location['host'] === name)
   const asked = locationFrom(name, above)
   if (!known) return asked
@@ -37,7 +37,7 @@ function locationOf(layout: ClusterLayout, place: OsdPlace): Readonly<Record<str
     if (bucket !== undefined && known[type] !== bucket) {
       throw new SepiolaError(
         'EINVAL',
-        `host ${name} already exists and is ${known[type] ? `in ${type} ${known[type]}` : `not in any ${type}`}, so it cannot be placed in ${bucket}`,
+        `cannot place host ${name} in ${type} ${bucket}: the host already exists ${known[type] ? `in ${type} ${known[type]}` : `outside any ${type}`}. Omit --${type}, or choose another host name`,
       )
     }
   }
@@ -75,7 +75,7 @@ export async function makeOsd(dir: string, place: OsdPlace, command: AdminComman
   await assertStoresClosed(dir, expected)
   const uuid = randomUUID()
   const id = Number(text(await command({ prefix: 'osd new', uuid })).trim())
-  if (!Number.isInteger(id)) throw new SepiolaError('EIO', 'the monitors did not return an id for the new OSD')
+  if (!Number.isInteger(id)) throw new SepiolaError('EIO', 'internal error: the monitors did not return an id for the new OSD')
   const name = `osd.${id}`
   const keyring = await requestKey(name, command)
   // The folder may hold the data of a purged OSD, or of an attempt that did not finish.

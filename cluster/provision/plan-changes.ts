@@ -78,7 +78,7 @@ function missingPlaces({ osds }: ClusterLayout, wanted: readonly Location[]): Os
     const elsewhere = there.find((location) => location?.['host'] === place['host'] && text(location) !== text(place))
     if (elsewhere)
       throw invalid(
-        `the topology gives host ${place['host']} a different location than it has in this cluster: move it with 'osd crush move'`,
+        `the topology places host ${place['host']} in a different location than the cluster does: correct the topology, or move the host with 'sepiola osd crush move'`,
       )
     const at = there.findIndex((location) => text(location) === text(place))
     if (at >= 0) there.splice(at, 1)

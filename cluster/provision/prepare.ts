@@ -133,7 +133,7 @@ function compareJoined(before: JoinedLayout, asked: ClusterOptions, given: Chang
   checkJoined(asked)
   if (asked.mons !== undefined && asked.mons !== before.mons.length)
     throw invalid(
-      `this machine has ${before.mons.length} of the cluster's monitors: add more with 'sepiola join --mons N', or remove one with 'mon remove'`,
+      `cannot change the number of monitors on this machine from ${before.mons.length} to ${asked.mons} here: add monitors with 'sepiola join --mons N', or remove one with 'sepiola mon remove'`,
     )
   const { machine, ...rest } = withNewAddresses(before, { ...asked, machine: true })
   const bringsCertificate = machine.joined.bringsCertificate || typeof asked.tls === 'object'

@@ -63,7 +63,7 @@ function check(options: ProvisionOptions): void {
     throw invalid(`pools of size ${size} need ${size} failure domains, but ${where}: use --size ${domains}`)
   }
   const least = Number(options.options['osd_pool_default_min_size'] ?? 0)
-  if (least > size) throw invalid(`osd_pool_default_min_size ${least} is greater than the pool size ${size}`)
+  if (least > size) throw invalid(`osd_pool_default_min_size ${least} is greater than the pool size ${size}: set it to ${size} or less`)
 }
 
 /** Chooses the ports of all daemons. */

@@ -20,11 +20,15 @@ export async function rebuildMonitor(dir: string, daemon: string, command: Admin
       `cannot rebuild ${name}: it is not a monitor; to replace an OSD, use 'osd purge' and 'cluster add-osd'`,
     )
   if (readLayout(dir).monHosts.length === 1)
-    throw new SepiolaError('EINVAL', `cannot rebuild ${name}: it is the only monitor, so there is no other copy of its data`)
+    throw new SepiolaError(
+      'EINVAL',
+      `cannot rebuild ${name}: it is the only monitor, so there is no other copy of its data; restore the cluster from a backup`,
+    )
   if (isAlive(daemonState(dir, name)))
     throw new SepiolaError('EBUSY', `${name} is running: stop it first with 'sepiola cluster kill ${name}'`)
   await assertStoresClosed(dir, [name])
   const monmap = await fetchMonMap(command)
-  if (!monmap.mons.some((one) => one.name === id)) throw new SepiolaError('ENOENT', `${name} is not in the monitor map`)
+  if (!monmap.mons.some((one) => one.name === id))
+    throw new SepiolaError('ENOENT', `cannot rebuild ${name}: it is not in the monitor map; 'sepiola mon dump' lists the monitors`)
   requestMonitorStore(dir, id, monmap, monitorsKey(dir))
 }

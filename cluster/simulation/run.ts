@@ -252,7 +252,7 @@ export class Run {
 /** Rejects a promise, which would always be truthy. */
 function conditionOf(result: unknown): boolean {
   if (typeof (result as PromiseLike<unknown> | undefined)?.then !== 'function') return Boolean(result)
-  throw new TypeError('the condition of sim.until cannot be async: write a loop with sim.sleep')
+  throw new TypeError('the condition passed to sim.until() must not be async: use a loop with sim.sleep() instead')
 }
 
 const stalled = (ms: number): string =>

@@ -13,7 +13,8 @@ const DIFFERS =
 
 /** @param stack the caller's stack. */
 export async function simulate(stack: string, options: SeedsOptions = {}, body?: Body): Promise<Simulation | SimulatedRun[]> {
-  if (body !== undefined && typeof body !== 'function') throw invalid('the body of a simulation must be a function: async (sim) => {}')
+  if (body !== undefined && typeof body !== 'function')
+    throw invalid('the second argument of Cluster.simulate must be a function, such as async (sim) => {}')
   const settings = settingsOf(options, body !== undefined)
   const caller = { stack, hasBody: body !== undefined, replay: replayOf(stack) }
   if (body) return throughSeeds(settings, caller, body)

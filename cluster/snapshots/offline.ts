@@ -30,7 +30,8 @@ import {
 const monitorStore = (dir: string, name: string): string => join(paths.data(dir, name), 'store.db')
 
 export async function readMonitorPairs(env: Env, dir: string, monitor: string): Promise<Pairs> {
-  if (!existsSync(monitorStore(dir, monitor))) throw new SepiolaError('ENOENT', `${monitor} has no store: start the monitor or remove it`)
+  if (!existsSync(monitorStore(dir, monitor)))
+    throw new SepiolaError('ENOENT', `${monitor} has no store yet: start the monitor once to create its store, or remove the monitor`)
   const kv = await env.kv.open(monitorStore(dir, monitor))
   return pairsOf(kv).finally(() => kv.close())
 }
@@ -113,7 +114,7 @@ async function fillerOf({ env, layout, durably }: StagingContext, folder: string
   if (kind !== 'osd')
     throw new SepiolaError(
       'EIO',
-      `the snapshot is damaged: it contains a store for ${JSON.stringify(daemon)}, which is not one of its daemons`,
+      `the snapshot is damaged: it contains a store for the unknown daemon ${JSON.stringify(daemon)}; use another copy, or take a new snapshot`,
     )
   if (layout.store === 'memory') {
     // Buffering is acceptable, because the OSD will hold all of this in memory too.

@@ -145,7 +145,7 @@ export class SnapshotManager {
       const kept = source ? await stageSource(staging, source, runner.isInline) : await stageNew(staging)
       if (signal?.aborted) {
         discardRestore(dir)
-        throw new SepiolaError('ECANCELED', 'interrupted before anything was changed')
+        throw new SepiolaError('ECANCELED', 'the restore or reset was interrupted; the cluster was not changed')
       }
       isCommitted = true
       await connections.closeAdmin()

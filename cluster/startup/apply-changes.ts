@@ -39,7 +39,7 @@ async function removeDaemons({ dir, layout }: Directory, gone: readonly string[]
     const ranks = filesystems.reduce((sum, { mdsmap }) => sum + mdsmap.max_mds, 0)
     if (ranks > layout.mdss.length) {
       throw invalid(
-        `the file systems need ${ranks} active metadata servers: lower that number with 'fs set ${FILE_SYSTEM} max_mds N', or use --mds ${ranks}`,
+        `cannot reduce the metadata servers to ${layout.mdss.length}: the file systems need ${ranks}. Use --mds ${ranks}, or first run 'sepiola fs set ${FILE_SYSTEM} max_mds N' with a lower number`,
       )
     }
   }

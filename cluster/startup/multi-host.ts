@@ -113,7 +113,7 @@ export class MultiHostStartup {
     if (!this.#hasChanges) return why
     throw new SepiolaError(
       'ETIMEDOUT',
-      `${why}, so the changes requested by the flags cannot be applied: start this machine without those flags, or start the other machines first`,
+      `cannot apply the changes that the flags request: ${why}. Start the other machines first, or start this machine without those flags`,
     )
   }
 

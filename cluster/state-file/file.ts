@@ -111,16 +111,19 @@ async function checkFirstLine(file: string): Promise<number> {
   if (carriageReturn)
     throw new SepiolaError(
       'EIO',
-      `${file} is damaged: its line endings were converted as if it were text; mark it as binary in version control`,
+      `${file} is damaged: its line endings were converted. Mark the file as binary in version control, then save the snapshot again`,
     )
   if (Number(version) > VERSION)
-    throw new SepiolaError('EINVAL', `${file} has snapshot format ${version}, but this release supports only formats up to ${VERSION}`)
+    throw new SepiolaError(
+      'EINVAL',
+      `${file} has snapshot format ${version}, but this release supports only formats up to ${VERSION}: upgrade Sepiola`,
+    )
   return line.length
 }
 
 /** @throws SepiolaError ENOENT, EINVAL (not a snapshot), EIO (damaged, which may be detected only at the last record). */
 export async function* readRecords(file: string): Records {
-  const damaged = new SepiolaError('EIO', `cannot read the snapshot ${file}: it is damaged`)
+  const damaged = new SepiolaError('EIO', `cannot read the snapshot ${file}: it is damaged; use another copy, or take a new snapshot`)
   try {
     const start = await checkFirstLine(file)
     const bytes = createGunzip({ chunkSize: CHUNK_BYTES })

@@ -63,5 +63,5 @@ export async function openFile(file: string): Promise<StateSource> {
     if (head) return { head, records: () => readRecords(file) }
     break
   }
-  throw new SepiolaError('EIO', `cannot read the snapshot ${file}: it is damaged`)
+  throw new SepiolaError('EIO', `cannot read the snapshot ${file}: it is damaged; use another copy, or take a new snapshot`)
 }

@@ -126,7 +126,10 @@ export class OsdFiller implements Filler {
   }
   #at(): { cid: string; oid: ObjectKey } {
     if (this.#cid === undefined || !this.#oid)
-      throw new SepiolaError('EIO', 'the snapshot is damaged: it contains data that belongs to no object')
+      throw new SepiolaError(
+        'EIO',
+        'the snapshot is damaged: it contains data that belongs to no object; use another copy, or take a new snapshot',
+      )
     return { cid: this.#cid, oid: this.#oid }
   }
   async #commit(): Promise<void> {

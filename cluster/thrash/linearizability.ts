@@ -53,7 +53,10 @@ export function checkLinearizable<State, In, Out>(
   let longest: Operation<In, Out>[] = []
   let steps = 0
   while (certain > 0) {
-    if (++steps > maxSteps) throw new Error(`undecided after ${maxSteps} steps over ${history.length} operations`)
+    if (++steps > maxSteps)
+      throw new Error(
+        `the linearizability check is undecided: it reached its limit of ${maxSteps} steps on a history of ${history.length} operations`,
+      )
     if (entry && entry.kind === 'call') {
       const next = model.apply(state, entry.operation.input, entry.operation.output)
       if (next) {

@@ -59,9 +59,15 @@ export async function thrash(options: ThrashOptions): Promise<ThrashVerdict> {
   const { dir, layout, seconds, seed, onProgress, signal } = options
   if (isAmongOthers(dir, layout)) throw new SepiolaError('EINVAL', 'cannot thrash a cluster that has daemons on other machines')
   if (layout.store !== 'block')
-    throw new SepiolaError('EINVAL', `cannot thrash the cluster in ${dir}: it uses the memory store, so killing an OSD loses its data`)
+    throw new SepiolaError(
+      'EINVAL',
+      `cannot thrash the cluster in ${dir}: its memory store loses data when an OSD is killed; use a cluster created with --store block`,
+    )
   if (layout.osds.length < 3)
-    throw new SepiolaError('EINVAL', 'thrashing needs at least 3 OSDs, because it takes one OSD down while it corrupts data on another')
+    throw new SepiolaError(
+      'EINVAL',
+      `cannot thrash the cluster in ${dir}: it has fewer than 3 OSDs; add OSDs with 'sepiola cluster add-osd'`,
+    )
   const runner = processRunner(dir, () => layout)
   const stats = new RunStats()
   stats.onFault = ({ at, what }) => onProgress?.(`${at.toFixed(1)} s: ${what}`)

@@ -39,7 +39,7 @@ export async function startDashboard(options: DashboardServerOptions, commands: 
     origin.checkCaller(headers)
     if (api) return api.answer(call, path)
     if (path === 'api/session') return { hasCluster: false } satisfies SessionState
-    throw new HttpError(404, "this server provides only the laboratory; start a cluster with 'sepiola up'")
+    throw new HttpError(404, "this server runs only the laboratory and has no cluster; start a cluster with 'sepiola up'")
   }
 
   async function serve(request: IncomingMessage, response: ServerResponse): Promise<void> {

@@ -150,7 +150,7 @@ function parse(argv: readonly string[]): Request {
   }
   if (request.maxX < request.minX) throw new UsageError(`--max-x ${request.maxX} must not be less than --min-x ${request.minX}`)
   if ((request.minRep ?? 1) < 1 || (request.maxRep ?? MAX_RESULT) < (request.minRep ?? 1))
-    throw new UsageError('--num-rep and --min-rep must be at least 1, and --max-rep must not be less than --min-rep')
+    throw new UsageError('invalid replica count: --num-rep and --min-rep must be at least 1, and --max-rep must be at least --min-rep')
   return request
 }
 

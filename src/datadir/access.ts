@@ -70,7 +70,7 @@ export function withDownMonitors(folder: string, error: SepiolaError): SepiolaEr
   }
   return new SepiolaError(
     'ETIMEDOUT',
-    `${error.message}; ${down.join('; ')}: start a monitor with 'sepiola cluster start ID --dir ${commandWord(dir)}'`,
+    `${error.message} (${down.join('; ')}). Start a monitor with 'sepiola cluster start ${down[0]?.split(' ')[0]} --dir ${commandWord(dir)}'`,
     {
       cause: error,
     },

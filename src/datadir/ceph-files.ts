@@ -49,7 +49,11 @@ const adminKey = (dir: string): Uint8Array => cephKeyOf(readKey(paths.keyring(di
 
 /** @throws SepiolaError ENOENT if Ceph's protocol is disabled. */
 export function cephAccess(dir: string, layout: ClusterLayout): CephAccess {
-  if (!speaksCeph(layout)) throw new SepiolaError('ENOENT', "this cluster was started with Ceph's protocol disabled")
+  if (!speaksCeph(layout))
+    throw new SepiolaError(
+      'ENOENT',
+      "Ceph's protocol is disabled in this cluster: enable it with 'sepiola up --ceph-protocol', or set the option ms_ceph_protocol to true",
+    )
   return { conf: paths.cephConf(dir), keyring: paths.cephKeyring(dir), monHost: monHostOf(layout), key: formatKey(adminKey(dir)) }
 }
 

@@ -146,7 +146,7 @@ export function certify(authority: Authority, key: string, hosts: readonly strin
     // Rejected below.
   }
   if (publicKey?.asymmetricKeyDetails?.namedCurve !== 'prime256v1')
-    throw new SepiolaError('EINVAL', 'cannot issue a certificate: the key must be a P-256 key')
+    throw new SepiolaError('EINVAL', 'cannot issue a certificate: the given key is not a P-256 key')
   const issuer = { issuer: issuerOf(authority.ca), issuerKey: pairOf(authority.key) }
   return certificate({ name: 'Sepiola daemon', publicKey, ...issuer, hosts: [...new Set(hosts)] })
 }
@@ -184,13 +184,18 @@ export function checkCertificates({ ca, cert, key }: TlsFiles): void {
     try {
       return make()
     } catch (cause) {
-      throw new SepiolaError('EINVAL', `TLS: cannot read the ${what}: ${(cause as Error).message}`, { cause })
+      throw new SepiolaError('EINVAL', `cannot load the TLS ${what}: ${(cause as Error).message}`, { cause })
     }
   }
   read('CA certificate', () => new X509Certificate(ca))
   const leaf = read('certificate', () => new X509Certificate(cert))
   const secret = read('private key', () => createPrivateKey(key))
-  if (!leaf.checkPrivateKey(secret)) throw new SepiolaError('EINVAL', 'TLS: the private key does not match the certificate')
-  if (Date.parse(leaf.validTo) < Date.now()) throw new SepiolaError('EINVAL', `TLS: the certificate expired on ${leaf.validTo}`)
-  read('certificate and key together', () => process.getBuiltinModule('node:tls').createSecureContext({ ca, cert, key }))
+  if (!leaf.checkPrivateKey(secret))
+    throw new SepiolaError(
+      'EINVAL',
+      'the TLS private key does not match the certificate: check that both files belong to the same key pair',
+    )
+  if (Date.parse(leaf.validTo) < Date.now())
+    throw new SepiolaError('EINVAL', `the TLS certificate expired on ${leaf.validTo}: provide a current certificate`)
+  read('certificate and key', () => process.getBuiltinModule('node:tls').createSecureContext({ ca, cert, key }))
 }

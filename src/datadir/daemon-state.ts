@@ -65,7 +65,7 @@ function whereItRuns(dir: string, daemon: string, file: PidFile): 'here' | 'else
 export const runsElsewhere = (what: string, daemons: readonly string[] = []): SepiolaError =>
   new SepiolaError(
     'EBUSY',
-    `${what} is running in another container or on another machine${daemons.length > 0 ? ` (${daemons.join(', ')})` : ''}, and cannot be controlled from here: run this command there`,
+    `cannot control ${what} from here: it is running in another container or on another machine${daemons.length > 0 ? ` (${daemons.join(', ')})` : ''}. Run this command there`,
   )
 
 /** Returns the process to signal, or undefined if the daemon is not running. @throws SepiolaError EBUSY if it runs elsewhere. */

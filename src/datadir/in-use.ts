@@ -24,7 +24,7 @@ export async function assertRunFilesKept(dir: string, layout: ClusterLayout): Pr
   if (open.length === 0 || !areGone()) return
   throw new SepiolaError(
     'EBUSY',
-    `the store of ${open.join(', ')} is in use, but ${paths.run(dir)} lists no process. If its files were deleted while the cluster was running, send SIGTERM to the processes whose command line ends with '--dir ${dir}', then try again.`,
+    `the store of ${open.join(', ')} is in use, but the PID files in ${paths.run(dir)} are missing, so the daemons cannot be identified. Send SIGTERM to the processes whose command line ends with '--dir ${dir}', then try again.`,
   )
 }
 
@@ -41,7 +41,7 @@ export async function assertStatesKnown(dir: string, layout: ClusterLayout): Pro
   if (open.length === 0) return
   throw new SepiolaError(
     'EBUSY',
-    `the cluster in ${dir} is in use by a process that cannot be identified from here: it has the store of ${open.join(', ')} open. If the cluster is running in another container, run this command there.`,
+    `the cluster in ${dir} is in use by a process that has the store of ${open.join(', ')} open. That process cannot be identified from here. If the cluster is running in another container, run this command there.`,
   )
 }
 

@@ -55,7 +55,7 @@ export function assertLinksNotShared(dir: string): void {
     const link = join(dir, shared)
     throw new SepiolaError(
       'EEXIST',
-      `${link} is a link to ${realpathSync(link)}, which holds data of the cluster in ${home}. Replace the link with a copy of its target. If the cluster has moved here, remove the link ${join(home, shared)}.`,
+      `${link} is a link to ${realpathSync(link)}, which holds data of the cluster in ${home}. If this directory is a copy of that cluster, replace the link with a copy of its target. If the cluster has moved here, remove the link ${join(home, shared)}.`,
     )
   }
 }

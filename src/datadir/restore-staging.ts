@@ -161,7 +161,7 @@ function moveDaemonIn(dir: string, from: string, { name, kind }: DaemonId, durab
   const isApart = existsSync(apartNote(from, name))
   const staging = isApart ? paths.restoring(data) : from
   if (isApart && (whyNoFolder(data) !== undefined || !isStaging(dir, staging)))
-    throw new SepiolaError('ENOENT', `A restore was interrupted, and the disk of ${data} is missing. Mount it, then try again.`)
+    throw new SepiolaError('ENOENT', `cannot finish an interrupted restore: the disk of ${data} is missing. Mount it, then try again.`)
   const [staged, moving] = [paths.data(staging, name), `${paths.data(staging, name)}~moving`]
   if (existsSync(staged)) {
     emptyDaemonFolder(dir, name, [], durably ? writeFileDurably : replaceFile)

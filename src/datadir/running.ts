@@ -36,7 +36,7 @@ export async function assertRunning(dir: string, layout: ClusterLayout): Promise
   if (alive.length > 0)
     throw new SepiolaError(
       'ECONNREFUSED',
-      `the cluster in ${dir} is running in another container or on another machine, and its monitors (${layout.monHosts.join(', ')}) cannot be reached from here: run this command there`,
+      `cannot reach the monitors (${layout.monHosts.join(', ')}): the cluster in ${dir} is running in another container or on another machine. Run this command there`,
     )
   await assertStatesKnown(dir, layout)
   const down = downMonitors(dir, layout)
@@ -47,7 +47,7 @@ export async function assertRunning(dir: string, layout: ClusterLayout): Promise
   if (daemonsOf(layout).some(({ name }) => isAlive(daemonState(dir, name))))
     throw new SepiolaError(
       'ESHUTDOWN',
-      `no monitor is running (${down.join('; ')}): start one with 'sepiola cluster start ID --dir ${commandWord(dir)}'`,
+      `no monitor is running (${down.join('; ')}): start one with 'sepiola cluster start ${down[0]?.split(' ')[0] ?? 'mon.ID'} --dir ${commandWord(dir)}'`,
     )
   throw new SepiolaError(
     'ESHUTDOWN',

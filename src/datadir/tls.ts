@@ -12,7 +12,11 @@ const readFile = (path: string): string => {
   try {
     return readFileSync(path, 'utf8')
   } catch (cause) {
-    throw new SepiolaError('ENOENT', `this cluster uses TLS, but ${path} cannot be read`, { cause })
+    throw new SepiolaError(
+      'ENOENT',
+      `this cluster uses TLS, but ${path} cannot be read: check that the file exists and that you have permission to read it`,
+      { cause },
+    )
   }
 }
 const read = (dir: string, name: TlsFile): string => readFile(paths.tlsFile(dir, name))

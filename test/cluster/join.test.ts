@@ -82,7 +82,7 @@ test('a join that is refused says why, and leaves nothing here or at the monitor
   expect(await refusal(`--token ${expired}`)).toMatch(/expired at/)
   expect(await refusal(`--token ${forOsds} --mons 1`)).toMatch(/does not allow monitors/)
   expect(await refusal(`--token ${token} --machine one`)).toMatch(/a machine .* named one already exists/)
-  expect(await refusal(`--token ${token} --no-tls`)).toMatch(/uses TLS, and this machine must have the same setting/)
+  expect(await refusal(`--token ${token} --no-tls`)).toMatch(/cannot join with TLS disabled: the cluster uses TLS/)
   expect(await refusal(`--token ${token} --rgw 1 --s3-port ${port}`)).toMatch(/is in use/)
   expect(await refusal(`--token ${token} --mon ${other.monHosts[0]}`)).toMatch(/certificate from a different CA/)
   expect(await refusal(`--mon ${first.monHosts[0]} --keyring ${other.dir}/keyring --tls-ca ${first.dir}/tls/ca.pem`)).toMatch(

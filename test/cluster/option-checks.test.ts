@@ -188,7 +188,7 @@ test('misspellings inside an option, and misspelled values, are refused', async 
     "did you mean 'scrub_min_interval'?": () => receivers.Rados.setPool(io.poolName, 'scrub_min_intervall', 1),
     'connect() does not accept options': () => cluster.connect({ name: 'client.guest' }),
     'reset() does not accept options': () => cluster.reset({ keep: ['photos'] }),
-    'needs a uid': () => api.Cluster.start({ users: [{}] }),
+    'has no uid': () => api.Cluster.start({ users: [{}] }),
   }
   for (const [message, call] of Object.entries(calls)) await expect.soft((async () => call())(), message).rejects.toThrow(message)
 })

@@ -37,5 +37,5 @@ for (const name of ['bun', 'deno'] as const) {
 test('Deno says which permissions it lacks', async ({ skip }) => {
   skip(!existsSync(runtimes.deno[0]), 'deno is not installed: .ci/install-clients')
   const { code, stderr } = await run(runtimes.deno[0], ['run', '--no-prompt', program, 'up', '--dir', join(tmpdir(), 'sepiola-never')])
-  expect([code, stderr]).toEqual([1, "sepiola: daemons need all of Deno's permissions: use 'deno run -A'\n"])
+  expect([code, stderr]).toEqual([1, "sepiola: cannot run daemons without all of Deno's permissions: use 'deno run -A'\n"])
 })

@@ -45,7 +45,7 @@ describe.runIf(canUnshare)('a cluster that runs outside the container', () => {
   test.runIf(isLong)('is listed as running, and serves a container that shares its network', async () => {
     expect(await listOf(inContainer(dir, LS))).toEqual(ELSEWHERE)
     expect((await inContainer(dir, 'status', [])).stdout).toContain('HEALTH_OK')
-    expect((await inContainer(dir, 'status')).stderr).toMatch(/is running in another container.*cannot be reached from here/)
+    expect((await inContainer(dir, 'status')).stderr).toMatch(/cannot reach the monitors .* is running in another container/)
     await sepiolaOk(['cluster', 'pause', 'osd.0', '--dir', dir])
     expect(await listOf(inContainer(dir, LS))).toMatchObject([{ state: 'running' }, { state: 'paused' }])
     await sepiolaOk(['cluster', 'resume', 'osd.0', '--dir', dir])
@@ -60,7 +60,7 @@ describe.runIf(canUnshare)('a cluster that runs outside the container', () => {
     }
     for (const daemon of isLong ? ['mon.a', 'osd.0'] : ['mon.a']) {
       const { stderr } = await run('unshare', [...PIDS, process.execPath, program, 'objectstore', 'fsck', '--repair', join(dir, daemon)])
-      expect(stderr).toMatch(/in use by a process in another container|open elsewhere/)
+      expect(stderr).toMatch(/in use by a process in another container|already open in this or another process/)
     }
     expect(await here()).toEqual(before)
   })

@@ -198,7 +198,7 @@ describe('inside this process', () => {
       [bytes.subarray(0, -4), /truncated/],
       [flipped(bytes.length >> 1), /damaged|truncated/],
       [flipped(bytes.length - 6), /damaged/],
-      [Buffer.from(bytes.toString('latin1').replaceAll('\n', '\r\n'), 'latin1'), /mark it as binary/],
+      [Buffer.from(bytes.toString('latin1').replaceAll('\n', '\r\n'), 'latin1'), /Mark the file as binary/],
       [Buffer.concat([Buffer.from('sepiola state 2'), bytes.subarray(15)]), /format 2/],
     ]
     for (const [content, cause] of cases) {

@@ -61,7 +61,7 @@ test('copies are kept apart by rack, and the tree shows racks and hosts', async 
   ).toEqual(['a1', 'b1', 'c1'])
   for (const up of upSets()) expect([...up].sort()).toEqual([0, 1, 2])
   expect((await sepiola(['cluster', 'add-osd', '--dir', dir, '--host', 'a1', '--rack', 'b'])).stderr).toContain(
-    'a1 already exists and is in rack a',
+    'cannot place host a1 in rack b: the host already exists in rack a',
   )
 })
 

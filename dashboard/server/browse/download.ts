@@ -40,7 +40,7 @@ export async function download({ request, response, query }: Call, { name, size,
   const piece = async (offset: number): Promise<Uint8Array> => {
     const length = Math.min(PIECE_BYTES, end - offset)
     const bytes = length === 0 ? new Uint8Array() : await read(offset, length)
-    if (bytes.length !== length) throw new Error(`${name} was truncated during the download`)
+    if (bytes.length !== length) throw new Error(`${name} was truncated during the download; download it again`)
     return bytes
   }
   // Read before sending the headers, while a failure can still be reported as an error response.

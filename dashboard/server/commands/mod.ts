@@ -17,7 +17,10 @@ async function requestOf(host: ClusterHost, call: Call): Promise<CommandRequest>
   if (!isAllowed(words)) throw new HttpError(403, `the dashboard cannot run '${shellLine(words.slice(0, 3))}'; run it in a terminal`)
   // Any other global flag could select another cluster or a local file.
   if (host.commands.hasGlobalOptions(words) || beforeNames(words).some((word) => word.startsWith('--format=')))
-    throw new HttpError(400, 'the dashboard cannot run this command: an argument would be parsed as a global option, such as --dir')
+    throw new HttpError(
+      400,
+      'the dashboard cannot run this command: one of its arguments looks like a global option, such as --dir; run it in a terminal',
+    )
   return { words, input }
 }
 

@@ -24,7 +24,7 @@ export class Timings {
 
   /** @throws SepiolaError ETIMEDOUT, EBUSY, or the OSD's error. */
   async take(rados: Rados, kind: Timing['kind'], spot: ObjectPosition, timeoutMs: number): Promise<Timing> {
-    if (this.#waiting >= WAITING_MAX) throw new SepiolaError('EBUSY', 'too many operations are being timed; try again later')
+    if (this.#waiting >= WAITING_MAX) throw new SepiolaError('EBUSY', 'too many timing measurements are in progress; try again later')
     this.#waiting++
     const timing = this.#last.then(() => (kind === 'read' ? read(rados, spot, timeoutMs) : this.#write(rados, spot, timeoutMs)))
     this.#last = timing.catch(() => {}).then(() => this.#waiting--)
@@ -33,7 +33,7 @@ export class Timings {
 
   async #write(rados: Rados, spot: ObjectPosition, timeoutMs: number): Promise<Timing> {
     if (this.#removals >= REMOVALS_MAX)
-      throw new SepiolaError('EBUSY', 'earlier probe writes are still waiting for their PGs; try again later')
+      throw new SepiolaError('EBUSY', 'cannot time a write: earlier test writes are still waiting for their PGs; try again later')
     const probe = probeBeside(rados, spot)
     const { oid } = probe
     const io = await rados.openPool(probe.pool, { namespace: probe.namespace })

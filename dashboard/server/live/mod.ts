@@ -55,7 +55,8 @@ export function routes(host: ClusterHost): Routes {
     'GET series': (call) => recorder.series.of(required(call, 'of'), Date.now() - count(call, 'last')),
     'GET moment': async (call) => {
       const picture = await recorder.pictureAt(count(call, 'at'))
-      if (!picture) throw new HttpError(404, 'no recording or OSD map is available for that time')
+      if (!picture)
+        throw new HttpError(404, 'cannot show the cluster at that time: no recording or OSD map is available; choose a later time')
       return picture
     },
     'GET clients': clientsRoute(host, recorder),

@@ -10,7 +10,8 @@ const isScalar = (value: unknown): boolean => typeof value !== 'object' || value
 
 /** @throws SepiolaError EINVAL. */
 export function parseCommandJson(text: string): CommandArguments {
-  if (text.length > COMMAND_CHARS_MAX) throw new SepiolaError('EINVAL', `a command must not be longer than ${COMMAND_CHARS_MAX} characters`)
+  if (text.length > COMMAND_CHARS_MAX)
+    throw new SepiolaError('EINVAL', `the command is too long: the limit is ${COMMAND_CHARS_MAX} characters`)
   let command: Partial<CommandArguments> | null | undefined
   try {
     command = JSON.parse(text)

@@ -152,7 +152,7 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
     case 'add-mon': {
       const [id] = parseFlags(rest, {}, { min: 0, max: 1, usage: 'sepiola cluster add-mon [NAME]' }).positionals
       if (id !== undefined && !/^(mon\.)?[\w-]{1,64}$/.test(id))
-        throw new UsageError("invalid monitor name: use 1 to 64 letters, digits, '-' or '_'")
+        throw new UsageError(`invalid monitor name '${id}': use 1 to 64 letters, digits, '-' or '_'`)
       return add(
         (rados) => addServer(dir, 'mon', commandOf(rados), id?.replace(/^mon\./, '')),
         (rados, name) => awaitMonitor(commandOf(rados), parseDaemonId(name).id),
@@ -200,7 +200,10 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
       const { positionals } = parseFlags(rest, {}, { min: 2, max: 64, usage: 'sepiola cluster partition A,B C,D' })
       const groups = positionals.map((group) => group.split(',').filter(Boolean).map(known))
       const all = groups.flat()
-      if (new Set(all).size !== all.length) throw new UsageError('a daemon cannot be in more than one group')
+      if (new Set(all).size !== all.length)
+        throw new UsageError(
+          `${all.find((name, i) => all.indexOf(name) !== i)} is listed more than once; a daemon cannot be in more than one group`,
+        )
       await runner().partition(groups)
       io.err(`partitioned the network: ${groups.map((g) => g.join('+')).join(' | ')}`)
       return 0

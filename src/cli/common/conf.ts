@@ -14,7 +14,7 @@ export function withConf(globals: Globals): Globals {
   try {
     sections = parseConf(textOf(readFileSync(conf)))
   } catch (cause) {
-    throw new UsageError(`--conf: ${(cause as Error).message}`)
+    throw new UsageError(`cannot read --conf ${conf}: ${(cause as Error).message}`)
   }
   const option = (key: string): string | undefined =>
     [name, 'client', 'global'].map((section) => sections.get(section)?.get(key)).find((value) => value !== undefined && value !== '')

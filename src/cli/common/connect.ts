@@ -8,7 +8,7 @@ function readCa(path: string): Uint8Array {
   try {
     return readFileSync(path)
   } catch (cause) {
-    throw new UsageError(`--tls-ca: ${(cause as Error).message}`)
+    throw new UsageError(`cannot read --tls-ca ${path}: ${(cause as Error).message}`)
   }
 }
 

@@ -85,7 +85,7 @@ export async function snap({ files, io, paths: [verb, ...words] }: CommandContex
     return
   }
   if (!['create', 'rm', 'delete'].includes(verb as string) || names.length !== 1)
-    throw new UsageError("expected 'snap ls PATH', 'snap create PATH NAME' or 'snap rm PATH NAME'")
+    throw new UsageError("invalid arguments for snap: expected 'snap ls PATH', 'snap create PATH NAME' or 'snap rm PATH NAME'")
   if (/[/\0]/.test(name) || name === '.' || name === '..' || name === '')
     throw new SepiolaError('EINVAL', `invalid snapshot name '${name}': it must not be empty, '.' or '..', or contain '/'`)
   if (verb === 'create') await files.mkdir(join(folder, name), {})

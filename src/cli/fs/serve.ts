@@ -85,7 +85,10 @@ export async function runServe(argv: readonly string[], globals: Globals, io: Cl
   try {
     fingerprintOf(hostKey)
   } catch (error) {
-    throw new SepiolaError('EINVAL', `--host-key ${hostKeyFile}: ${(error as Error).message}`)
+    throw new SepiolaError(
+      'EINVAL',
+      `cannot use ${hostKeyFile}: ${(error as Error).message}. Pass another file with --host-key, or delete this file to generate a new key`,
+    )
   }
   let password: string | undefined
   if (values['password-file'] !== undefined) {

@@ -279,7 +279,7 @@ async function localEntries(path: string): Promise<Entry[]> {
   // U+FFFD may replace bytes that are not valid UTF-8. Bun cannot return raw names and file types in one call.
   if (entries.some(({ name }) => name.includes('\ufffd'))) {
     const odd = (await local.readdir(path, 'buffer')).find((name) => nameOfBytes(name) === undefined)
-    if (odd) throw new SepiolaError('EILSEQ', `${localJoin(path, String(odd))}: the name is not valid UTF-8; rename it first`)
+    if (odd) throw new SepiolaError('EILSEQ', `cannot copy ${localJoin(path, String(odd))}: its name is not valid UTF-8; rename it first`)
   }
   return entries
 }

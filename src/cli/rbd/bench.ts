@@ -34,7 +34,7 @@ export async function bench(argv: readonly string[], io: CliIo, connect: Connect
   const image = await Image.open(await openIo(rados, spec), spec.image, { readOnly: type === 'read' })
   try {
     const slots = Math.floor(image.size / size)
-    if (slots === 0) throw new UsageError(`image ${spec.image} is smaller than --io-size ${size}`)
+    if (slots === 0) throw new UsageError(`image ${spec.image} is smaller than --io-size ${size}; use a smaller --io-size`)
     const { clock, random } = rados.env
     const data = random.bytes(size)
     // With seq, each lane covers its own part of the image. With full-seq, all lanes share one pass over the image.

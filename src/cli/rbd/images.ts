@@ -233,7 +233,7 @@ export async function rename(argv: readonly string[], _io: CliIo, connect: Conne
   const spec = imageSpec(values, from, 'none')
   const dest = destSpec(values, to, spec)
   if (dest.pool !== spec.pool || dest.namespace !== spec.namespace)
-    throw new UsageError('rbd rename cannot move an image to another pool or namespace')
+    throw new UsageError("rbd rename cannot move an image to another pool or namespace; copy it with 'sepiola rbd copy' instead")
   await RBD.rename(await openIo(await connect(), spec), spec.image, dest.image)
   return 0
 }

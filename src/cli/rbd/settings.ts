@@ -197,7 +197,7 @@ export async function mapCheck(argv: readonly string[], io: CliIo, connect: Conn
   if (wrong > 0)
     throw new RadosError(
       'EIO',
-      `the object map is missing ${wrong} objects and has been marked invalid; repair it with 'sepiola rbd object-map rebuild'`,
+      `the object map of image ${spec.image} is missing ${wrong} objects and has been marked invalid; repair it with 'sepiola rbd object-map rebuild'`,
     )
   return 0
 }

@@ -64,7 +64,8 @@ export function imageSpec(values: SpecValues, positional: string | undefined, sn
   const text = positional ?? values.image
   if (text === undefined) throw new UsageError('missing image name')
   const spec = parseSpec(text, values)
-  if (snap === 'none' && spec.snap !== undefined) throw new UsageError(`this command does not accept a snapshot: '${text}'`)
+  if (snap === 'none' && spec.snap !== undefined)
+    throw new UsageError(`this command does not accept a snapshot: specify '${text}' without '@${spec.snap}'`)
   if (snap === 'must' && spec.snap === undefined) throw new UsageError(`missing snapshot name in '${text}': expected IMAGE@SNAP`)
   return spec
 }
@@ -133,7 +134,8 @@ export function createOptions(values: CreateValues) {
   if (values['image-format'] !== undefined && values['image-format'] !== '2')
     throw new UsageError('--image-format must be 2; other formats are not supported')
   const objectSize = values['object-size'] === undefined ? undefined : parseSize('--object-size', values['object-size'], 'B')
-  if (objectSize !== undefined && !Number.isInteger(Math.log2(objectSize))) throw new UsageError('--object-size must be a power of two')
+  if (objectSize !== undefined && !Number.isInteger(Math.log2(objectSize)))
+    throw new UsageError(`invalid value '${values['object-size']}' for --object-size: it must be a power of two, such as 4M`)
   const shared: readonly FeatureName[] = ['layering']
   return {
     order: objectSize === undefined ? number('order') : Math.log2(objectSize),

@@ -94,7 +94,8 @@ export function readFlags(name: Command, argv: readonly string[]): ParsedFlags {
     if (typeof value === 'string' && !defaultValues.has(value)) throw new SepiolaError('EOPNOTSUPP', `--${flag}: ${why}`)
   }
   const keyType = values['key-type'] ?? 's3'
-  if (keyType !== 's3' && keyType !== 'swift') throw wrongArguments(rgwTool, name, '--key-type must be s3 or swift')
+  if (keyType !== 's3' && keyType !== 'swift')
+    throw wrongArguments(rgwTool, name, `invalid value '${keyType}' for --key-type: expected s3 or swift`)
   if (keyType === 'swift' && (!values['subuser'] || values['access-key'] !== undefined))
     throw wrongArguments(rgwTool, name, 'a Swift key requires --subuser and cannot be used with --access-key')
   if (values['system'])

@@ -51,7 +51,7 @@ export const identity = {
   'key rm': async (store, given) => {
     const key = given.get('access-key')
     if (key !== undefined) return userJson(await store.users.removeKey(given.get('uid') ?? (await store.users.holder(key)), key))
-    if (given.get('key-type') === 's3') throw new SepiolaError('EINVAL', 'use --access-key to specify the S3 key to remove')
+    if (given.get('key-type') === 's3') throw new SepiolaError('EINVAL', 'missing --access-key: specify the S3 key to remove')
     const { uid, name } = subuser(given)
     return userJson(await removeSwiftKey(store, uid, name))
   },

@@ -26,10 +26,14 @@ function kvError(what: string, cause: unknown): SepiolaError {
   const detail = error.cause?.message ?? error.message
   // LevelDB reports only the system's text.
   const isFull = code === 'ENOSPC' || /No space left on device|quota exceeded|not enough space on the disk/i.test(detail)
-  return new SepiolaError(busy ? 'EBUSY' : isFull ? 'ENOSPC' : 'EIO', `${what}: ${busy ? 'it is open elsewhere' : detail}`, {
-    cause,
-    retriable: false,
-  })
+  return new SepiolaError(
+    busy ? 'EBUSY' : isFull ? 'ENOSPC' : 'EIO',
+    `${what}: ${busy ? 'it is already open in this or another process' : detail}`,
+    {
+      cause,
+      retriable: false,
+    },
+  )
 }
 
 async function guard<T>(what: string, action: Promise<T>): Promise<T> {
@@ -83,18 +87,18 @@ function wrap(db: Db, path: string, release: () => void): Kv {
       try {
         return db.getSync(key)
       } catch (cause) {
-        throw kvError(`reading ${path}`, cause)
+        throw kvError(`cannot read ${path}`, cause)
       }
     },
-    getMany: (keys) => guard(`reading ${path}`, db.getMany([...keys])),
+    getMany: (keys) => guard(`cannot read ${path}`, db.getMany([...keys])),
     async batch(ops, { sync }) {
-      if (ops.length > 0 || sync) await guard(`writing ${path}`, writes.batch(ops, sync))
+      if (ops.length > 0 || sync) await guard(`cannot write ${path}`, writes.batch(ops, sync))
     },
     async *iterate(range) {
       const iterator = db.iterator({ ...range, limit: range.limit ?? -1, reverse: range.reverse ?? false, highWaterMarkBytes: 1 << 18 })
       try {
         for (;;) {
-          const entries = await guard(`reading ${path}`, iterator.nextv(256))
+          const entries = await guard(`cannot read ${path}`, iterator.nextv(256))
           if (entries.length === 0) return
           yield* entries
         }
@@ -102,13 +106,13 @@ function wrap(db: Db, path: string, release: () => void): Kv {
         await iterator.close()
       }
     },
-    deleteRange: (range) => guard(`writing ${path}`, writes.deleteRange(range)),
-    approximateSize: ({ gte, lt }) => guard(`reading ${path}`, db.approximateSize(gte, lt)),
-    compact: ({ gte, lt }) => guard(`compacting ${path}`, db.compactRange(gte, lt)),
+    deleteRange: (range) => guard(`cannot write ${path}`, writes.deleteRange(range)),
+    approximateSize: ({ gte, lt }) => guard(`cannot read ${path}`, db.approximateSize(gte, lt)),
+    compact: ({ gte, lt }) => guard(`cannot compact ${path}`, db.compactRange(gte, lt)),
     async close() {
       await writes.close().catch(() => {}) // any failure has already been reported
       const wasOpen = db.status === 'open'
-      await guard(`closing ${path}`, db.close()).finally(() => wasOpen && release())
+      await guard(`cannot close ${path}`, db.close()).finally(() => wasOpen && release())
       // A compaction may have added files since the store was opened.
       if (wasOpen && existsSync(path)) makeStorePrivate(path)
     },
@@ -169,7 +173,7 @@ export const nodeKv: KvProvider = {
     const what = `opening the store in ${path}`
     await guard(what, nodeDisk.mkdir(path))
     const release = await guard(what, reserveStore(path))
-    if (!release) throw new SepiolaError('EBUSY', `${what}: it is open elsewhere`, { retriable: false })
+    if (!release) throw new SepiolaError('EBUSY', `${what}: it is already open in this or another process`, { retriable: false })
     try {
       return wrap(await openDb(path, what, options), path, release)
     } catch (error) {

@@ -81,10 +81,10 @@ export class SocketConnection implements Connection {
       this.#ended = true
     })
     socket.on('error', (cause) => {
-      this.#error ??= systemError(`connection with ${this.remote.host}:${this.remote.port}`, cause)
+      this.#error ??= systemError(`connection error with ${this.remote.host}:${this.remote.port}`, cause)
     })
     socket.on('close', () => {
-      if (!this.#error && !this.#ended) this.#error = new SepiolaError('ECONNRESET', 'the connection was cut')
+      if (!this.#error && !this.#ended) this.#error = new SepiolaError('ECONNRESET', 'the connection was closed unexpectedly')
       this.onClose?.(this.#error)
     })
   }

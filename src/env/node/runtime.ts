@@ -42,7 +42,7 @@ export function assertRunsDaemons({ name, version, isConfined }: Runtime = thisR
   const [hasMajor = 0, hasMinor = 0] = version.split('.').map(Number)
   if (hasMajor < major || (hasMajor === major && hasMinor < minor))
     throw new SepiolaError('EINVAL', `${name} ${version} lacks ${lacks}: use ${name} ${major}.${minor} or later`)
-  if (isConfined()) throw new SepiolaError('EINVAL', "daemons need all of Deno's permissions: use 'deno run -A'")
+  if (isConfined()) throw new SepiolaError('EINVAL', "cannot run daemons without all of Deno's permissions: use 'deno run -A'")
 }
 
 /** Returns the arguments between the runtime's executable and a script. */

@@ -62,7 +62,7 @@ export function tlsNetwork(settings: TlsSettings): Network {
   }
   return {
     async listen(at, onConnection): Promise<Listener> {
-      if (!own) throw new SepiolaError('EINVAL', 'listening with TLS requires a certificate and its key')
+      if (!own) throw new SepiolaError('EINVAL', 'cannot listen with TLS: no certificate and key were provided')
       const shaking = new Map<string, Socket>()
       // With `ca`, the server sends the CA certificate after its own, so that a client that has only the CA's hash can obtain it.
       const server = createServer({ ...own, ca, minVersion: 'TLSv1.2', handshakeTimeout: HANDSHAKE_TIMEOUT_MS }, (socket) => {

@@ -62,7 +62,7 @@ describe('typed as they are', () => {
     ['radosgw-admin pools list', 95, /zone get/],
     ['user create --uid a --display-name A --tenant t', 95, /--tenant: tenants are not supported/],
     ['key create --uid a --key-type swift', 2, /a Swift key requires --subuser/],
-    ['key create --uid a --key-type ssh', 2, /--key-type must be s3 or swift/],
+    ['key create --uid a --key-type ssh', 2, /invalid value 'ssh' for --key-type: expected s3 or swift/],
     ['radosgw-admin', 2, /missing command; 'sepiola help radosgw-admin' lists the commands/],
     ['radosgw-admin usr list', 2, /did you mean 'radosgw-admin user l/],
     ['radosgw-admin frobnicate', 2, /'sepiola help radosgw-admin' lists the commands/],

@@ -33,8 +33,8 @@ describe('certificates', () => {
   it('that do not fit together are refused', () => {
     const [a, b] = [makeCertificates(FSID, ['h']), makeCertificates(FSID, ['h'])]
     expect(() => checkCertificates({ ...a, key: b.key })).toThrow(/private key does not match the certificate/)
-    expect(() => checkCertificates({ ...a, cert: 'nothing' })).toThrow(/cannot read the certificate/)
-    expect(() => checkCertificates({ ...a, key: 'nothing' })).toThrow(/cannot read the private key/)
+    expect(() => checkCertificates({ ...a, cert: 'nothing' })).toThrow(/cannot load the TLS certificate/)
+    expect(() => checkCertificates({ ...a, key: 'nothing' })).toThrow(/cannot load the TLS private key/)
   })
 })
 

@@ -62,7 +62,7 @@ export class Gateways {
   /** Returns the gateways in the order in which they are tried. */
   #all(): { id: string; host: string; access: S3Access }[] {
     const layout = this.#host.layout()
-    if (layout.rgws.length === 0) throw new HttpError(404, 'this cluster has no S3 gateway')
+    if (layout.rgws.length === 0) throw new HttpError(404, "this cluster has no S3 gateway; add one with 'sepiola up --rgw 1'")
     return layout.rgws
       .map((gateway) => ({ ...gateway, access: s3Access(this.#host.dir, { ...layout, rgws: [gateway] }) }))
       .sort((a, b) => Number(b.id === this.#preferred) - Number(a.id === this.#preferred))

@@ -96,6 +96,6 @@ export async function removeFolder(ask: SendS3, bucket: string, prefix: string):
     const [refused] = parseTrustedXml((await ask({ method: 'POST', bucket, query: { delete: '' }, body })).body, 'DeleteResult').all(
       'Error',
     )
-    if (refused) throw new HttpError(409, `${field(refused, 'Key')}: ${field(refused, 'Message')}`)
+    if (refused) throw new HttpError(409, `cannot delete ${field(refused, 'Key')}: ${field(refused, 'Message')}`)
   }
 }

@@ -20,7 +20,7 @@ const RECORDS_SILENT = "cannot read the bucket records: some PGs of the gateway'
 function bucketOf(call: Call): string {
   const bucket = nonEmpty(call, 'bucket')
   // The gateway would parse the rest as a key.
-  if (bucket.includes('/')) throw new HttpError(400, 'a bucket name must not contain a slash')
+  if (bucket.includes('/')) throw new HttpError(400, `invalid bucket name '${bucket}': it must not contain a slash`)
   return bucket
 }
 const targetOf = (call: Call) => ({ bucket: bucketOf(call), key: nonEmpty(call, 'key'), version: optional(call, 'version') || undefined })
@@ -95,7 +95,7 @@ export function bucketRoutes(host: ClusterHost): Routes {
       if (method !== 'GET' && method !== 'PUT')
         throw new HttpError(400, `invalid method '${method}' for a presigned URL: expected GET or PUT`)
       if (seconds < 1 || seconds > LINK_SECONDS_MAX)
-        throw new HttpError(400, 'the lifetime of a presigned URL must be between one second and seven days')
+        throw new HttpError(400, `invalid lifetime of ${seconds} s for a presigned URL: expected one second to seven days`)
       // Selects a gateway that is running.
       await s3(call)({ method: 'HEAD', bucket: bucketOf(call) })
       return { url: presigned(accessFor(call), { method, ...targetOf(call) }, seconds), expiresMs: Date.now() + seconds * 1000 }

@@ -29,7 +29,8 @@ interface Mount {
 async function mountOn(host: Host, signal: AbortSignal): Promise<MountedFileSystem> {
   const rados = await host.connect()
   try {
-    if ((await currentFsMap(rados)).filesystems.length === 0) throw new HttpError(404, 'this cluster has no file system')
+    if ((await currentFsMap(rados)).filesystems.length === 0)
+      throw new HttpError(404, 'this cluster has no file system; add a metadata server to create one')
     return { rados, fs: await FileSystem.mount(rados, { maxInodes: INODES_MAX, signal }) }
   } catch (error) {
     await rados.close()

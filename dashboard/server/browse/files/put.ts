@@ -13,7 +13,7 @@ const PIECE_BYTES = 4 << 20
 /** Returns the file that an upload would replace. @throws HttpError if it must not be replaced. */
 async function replaced(fs: FileSystem, path: string, mayReplace: boolean): Promise<Stats | undefined> {
   const stats = await fs.lstat(path).catch(unlessMissing)
-  if (stats?.isDirectory()) throw new HttpError(409, `${path} is a directory`)
+  if (stats?.isDirectory()) throw new HttpError(409, `cannot upload to ${path}: it is a directory`)
   if (stats && !mayReplace) throw alreadyExists(path)
   return stats?.isFile() ? stats : undefined
 }

@@ -12,7 +12,8 @@ import { putFile } from './put.ts'
 
 function pathOf(call: Call): string {
   const path = nonEmpty(call, 'path')
-  if (!path.startsWith('/') || path.includes('\0')) throw new HttpError(400, 'a path must start with / and must not contain NUL')
+  if (!path.startsWith('/') || path.includes('\0'))
+    throw new HttpError(400, `invalid path ${JSON.stringify(path)}: it must start with / and must not contain NUL`)
   return path
 }
 
@@ -26,7 +27,7 @@ async function sendFile(call: Call, fs: FileSystem, path: string): Promise<void>
   }
   try {
     const stats = await withTimeout(READ_MS, TIMEOUT_MESSAGE, undefined, () => file.stat())
-    if (!stats.isFile()) throw new HttpError(400, `${path} is not a regular file`)
+    if (!stats.isFile()) throw new HttpError(400, `cannot download ${path}: it is not a regular file`)
     await download(call, { name: path, size: stats.size, etag: `"${stats.ino}-${stats.size}-${stats.mtimeMs}"`, read })
   } finally {
     // Not awaited, because closing waits for any read that has timed out.

@@ -67,7 +67,7 @@ export function objectRoutes(host: ClusterHost): Routes {
           (io, signal) => io.operateRead(name, (op) => op.stat().read(offset, length), { signal }),
           WRITE_MS,
         )
-        if (now.version !== version) throw new HttpError(409, `${name} was modified during the download`)
+        if (now.version !== version) throw new HttpError(409, `${name} was modified during the download; download it again`)
         return bytes
       }
       await download(call, { name, size, etag: `"${version}"`, read })

@@ -152,7 +152,7 @@ export class Hasher {
   }
 
   #fail(cause: unknown): void {
-    this.failure ??= new SepiolaError('EIO', 'the hashing thread has exited', { cause })
+    this.failure ??= new SepiolaError('EIO', 'internal error: the hashing thread has exited', { cause })
     for (const { reject } of this.#digests.values()) reject(this.failure)
     this.#digests.clear()
     this.#spaceAvailable?.resolve()

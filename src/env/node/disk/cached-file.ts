@@ -39,13 +39,13 @@ export class CachedFile implements DiskFile {
         this.#reads.record(performance.now() - begun)
         if (bytes === length) return Promise.resolve(buffer)
       } catch (cause) {
-        return Promise.reject(systemError(`reading ${this.#path}`, cause))
+        return Promise.reject(systemError(`cannot read ${this.#path}`, cause))
       }
     }
     return new Promise((resolve, reject) => {
       const step = (done: number): void => {
         read(this.#fd, buffer, done, length - done, offset + done, (error, bytes) => {
-          if (error) reject(systemError(`reading ${this.#path}`, error))
+          if (error) reject(systemError(`cannot read ${this.#path}`, error))
           else if (bytes === 0 || done + bytes === length) resolve(done + bytes === length ? buffer : buffer.subarray(0, done + bytes))
           else step(done + bytes)
         })
@@ -70,12 +70,12 @@ export class CachedFile implements DiskFile {
     try {
       return writevSync(this.#fd, batch, at)
     } catch (cause) {
-      throw systemError(`writing ${this.#path}`, cause)
+      throw systemError(`cannot write ${this.#path}`, cause)
     }
   }
   #writev(batch: Uint8Array[], at: number): Promise<number> {
     return new Promise((resolve, reject) => {
-      writev(this.#fd, batch, at, (error, written) => (error ? reject(systemError(`writing ${this.#path}`, error)) : resolve(written)))
+      writev(this.#fd, batch, at, (error, written) => (error ? reject(systemError(`cannot write ${this.#path}`, error)) : resolve(written)))
     })
   }
   /** Records bytes that were written through another descriptor, so that the next sync is not assumed to be fast. */
@@ -85,23 +85,23 @@ export class CachedFile implements DiskFile {
   async sync(): Promise<void> {
     const bytes = this.#unsyncedBytes
     this.#unsyncedBytes = 0
-    if (bytes > COPY_BYTES || !this.#syncs.shouldRunInline()) return guard(`syncing ${this.#path}`, fs.fdatasync(this.#fd))
+    if (bytes > COPY_BYTES || !this.#syncs.shouldRunInline()) return guard(`cannot sync ${this.#path}`, fs.fdatasync(this.#fd))
     const begun = performance.now()
     try {
       fdatasyncSync(this.#fd)
     } catch (cause) {
-      throw systemError(`syncing ${this.#path}`, cause)
+      throw systemError(`cannot sync ${this.#path}`, cause)
     }
     this.#syncs.record(performance.now() - begun)
   }
   truncate(size: number): Promise<void> {
-    return guard(`truncating ${this.#path}`, fs.ftruncate(this.#fd, size))
+    return guard(`cannot truncate ${this.#path}`, fs.ftruncate(this.#fd, size))
   }
   async size(): Promise<number> {
-    return (await guard(`checking the size of ${this.#path}`, fs.fstat(this.#fd))).size
+    return (await guard(`cannot check the size of ${this.#path}`, fs.fstat(this.#fd))).size
   }
   close(): Promise<void> {
-    return guard(`closing ${this.#path}`, fs.close(this.#fd))
+    return guard(`cannot close ${this.#path}`, fs.close(this.#fd))
   }
 }
 

@@ -58,5 +58,9 @@ export async function openDirect(path: string): Promise<DirectFile | undefined> 
         else resolve(error ? 0 : moved)
       })
     })
-  return { read: moving(read, 'reading'), write: moving(write, 'writing'), close: () => guard(`closing ${path}`, fs.close(fd)) }
+  return {
+    read: moving(read, 'cannot read'),
+    write: moving(write, 'cannot write'),
+    close: () => guard(`cannot close ${path}`, fs.close(fd)),
+  }
 }

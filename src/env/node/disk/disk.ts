@@ -31,12 +31,12 @@ const flagsOf = {
 
 export const nodeDisk: Disk = {
   async open(path, mode) {
-    const cached = new CachedFile(await guard(`opening ${path}`, fs.open(path, flagsOf[mode], 0o600)), path)
+    const cached = new CachedFile(await guard(`cannot open ${path}`, fs.open(path, flagsOf[mode], 0o600)), path)
     const direct = mode === 'rw' ? await openDirect(path) : undefined
     return direct ? new StreamingFile(cached, direct) : cached
   },
-  mkdir: async (path) => void (await guard(`creating ${path}`, fs.mkdir(path, { recursive: true, mode: 0o700 }))),
-  list: (path) => guard(`listing ${path}`, fs.readdir(path)),
+  mkdir: async (path) => void (await guard(`cannot create ${path}`, fs.mkdir(path, { recursive: true, mode: 0o700 }))),
+  list: (path) => guard(`cannot list ${path}`, fs.readdir(path)),
   async stat(path) {
     try {
       const own = await fs.lstat(path)
@@ -45,16 +45,16 @@ export const nodeDisk: Disk = {
       return { size: found.size, isDirectory: found.isDirectory(), ...(isLink && { isLink }) }
     } catch (cause) {
       if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return undefined
-      throw systemError(`checking ${path}`, cause)
+      throw systemError(`cannot check ${path}`, cause)
     }
   },
-  rename: (from, to) => guard(`renaming ${from}`, renameOver(from, to)),
-  unlink: (path) => guard(`removing ${path}`, unlinkFile(path)),
-  removeTree: (path) => guard(`removing ${path}`, removeTree(path)),
-  syncDirectory: (path) => guard(`syncing ${path}`, syncFolder(path)),
+  rename: (from, to) => guard(`cannot rename ${from}`, renameOver(from, to)),
+  unlink: (path) => guard(`cannot remove ${path}`, unlinkFile(path)),
+  removeTree: (path) => guard(`cannot remove ${path}`, removeTree(path)),
+  syncDirectory: (path) => guard(`cannot sync ${path}`, syncFolder(path)),
   async space(path) {
-    const found = await guard(`checking the free space of ${path}`, fs.statfs(path))
-    const { dev } = await guard(`checking ${path}`, fs.stat(path))
+    const found = await guard(`cannot check the free space of ${path}`, fs.statfs(path))
+    const { dev } = await guard(`cannot check ${path}`, fs.stat(path))
     return { totalBytes: found.blocks * found.bsize, freeBytes: found.bavail * found.bsize, fileSystem: `${thisBoot ?? hostname()}:${dev}` }
   },
   lock: takeLock,

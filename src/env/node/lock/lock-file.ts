@@ -145,7 +145,7 @@ export async function takeLock(path: string): Promise<HeldLock> {
     try {
       release = tryLock(path)
     } catch (cause) {
-      throw systemError(`locking ${path}`, cause)
+      throw systemError(`cannot lock ${path}`, cause)
     }
     if (release) return heldLock(release)
     const holder = lockHolder(path)

@@ -59,7 +59,7 @@ export async function runCommand(command: readonly string[], options: CommandOpt
   checkOptions(options, { env: 'object', cwd: 'string' })
   const { env = process.env, cwd = '.' } = options
   const [name = '', ...rest] = command
-  if (name === '') throw new SepiolaError('ENOENT', 'the name of the program is empty')
+  if (name === '') throw new SepiolaError('ENOENT', 'cannot run the command: the program name is empty')
   const isWindows = thisSystem === 'windows'
   const { program, args, verbatim } = isWindows ? windowsLaunch(command, env, cwd) : { program: name, args: rest, verbatim: false }
   const forget: (() => void)[] = []

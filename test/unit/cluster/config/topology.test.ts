@@ -40,7 +40,7 @@ test.each<[string, unknown]>([
   ['has an invalid value', { hosts: [{ name: 'a', osds: 1.5 }] }],
   ['has no OSDs', { hosts: [{ name: 'a', mons: 1 }] }],
   [
-    'is not in any rack',
+    "host 'b' has no rack",
     {
       failureDomain: 'rack',
       hosts: [
