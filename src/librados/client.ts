@@ -161,7 +161,8 @@ export class Rados implements RadosClient, AsyncDisposable {
     try {
       const hosts = connect.monHosts ?? found.monHosts
       const key = connect.key ?? found.key
-      if (!hosts || hosts.length === 0 || key === undefined) throw new TypeError('Rados.connect requires either monHosts and key, or dir')
+      if (!hosts || hosts.length === 0 || key === undefined)
+        throw new TypeError('cannot connect: monHosts or key is missing; pass both to Rados.connect(), or pass dir')
       const secret = typeof key === 'string' ? parseKey(key) : key
       const rados = new Rados(context, parseMonHosts(hosts), name, secret, new Options(connect.options), connect, inject.tracer)
       return await rados.#open({ ...connect, name }, explain)
@@ -347,7 +348,8 @@ export class Rados implements RadosClient, AsyncDisposable {
   }
   async #mustCommand(args: Readonly<Record<string, unknown>>, call: CallOptions): Promise<CommandResult> {
     const result = await this.monCommand(args, undefined, call)
-    if (result.rc < 0) throw RadosError.of(result.rc, result.outs || `${String(args['prefix'])} failed`)
+    if (result.rc < 0)
+      throw RadosError.of(result.rc, result.outs || `the monitor command '${String(args['prefix'])}' failed with error code ${result.rc}`)
     return result
   }
 

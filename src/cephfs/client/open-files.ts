@@ -127,7 +127,7 @@ export class OpenFiles {
       if (!symlink || !isErrno(error, 'ELOOP')) throw error
     }
     const inode = opened ?? symlink
-    if (!inode) throw new Errno('EIO', 'the MDS reply does not contain an inode')
+    if (!inode) throw new Errno('EIO', 'internal error: the MDS reply does not contain an inode')
     return inode
   }
 

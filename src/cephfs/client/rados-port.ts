@@ -19,7 +19,7 @@ export function portOf(rados: Rados): ClusterPort {
     pools: {
       async open(pool, namespace) {
         const found = rados.osdMap.pools.get(pool as never)
-        if (!found) throw new Errno('EIO', `pool ${pool} does not exist`)
+        if (!found) throw new Errno('EIO', `cannot access the file's data: its data pool (ID ${pool}) does not exist`)
         return (await rados.openPool(found.name, { namespace })).inBackground()
       },
       has: (pool) => rados.osdMap.pools.has(pool as never),

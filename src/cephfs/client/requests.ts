@@ -70,7 +70,7 @@ export class Requests {
   /** Returns the reply's target inode. @throws Errno EIO. */
   target(reply: Reply): Inode {
     const { target } = this.inodesOf(reply)
-    if (!target) throw new Errno('EIO', 'the MDS reply does not contain an inode')
+    if (!target) throw new Errno('EIO', 'internal error: the MDS reply does not contain an inode')
     return target
   }
 }

@@ -39,7 +39,9 @@ export function currentFsMap(rados: Rados): Promise<FSMap> {
     }
     const timer = port.env.timers.after(MAP_TIMEOUT_MS, () => {
       done()
-      reject(new SepiolaError('ETIMEDOUT', 'timed out waiting for the file system map from the monitors'))
+      reject(
+        new SepiolaError('ETIMEDOUT', "timed out waiting for the file system map from the monitors; check them with 'sepiola cluster ls'"),
+      )
     })
     unsubscribe = port.subscribeFsMap((map) => {
       done()
@@ -64,7 +66,11 @@ export async function tellMds(rados: Rados, who: string, command: object, signal
       `mds.${who} does not exist (metadata servers: ${map.daemons.map((d) => `mds.${d.name}`).join(', ') || 'none'})`,
     )
   const { addr, name } = found
-  if (!addr) throw new SepiolaError('ENOENT', `mds.${name} has no address`)
+  if (!addr)
+    throw new SepiolaError(
+      'ENOENT',
+      `cannot contact mds.${name}: the file system map has no address for it; check its state with 'sepiola fs status'`,
+    )
   return requestOnce(port.env.timers, port.createMessenger, {
     who: `mds.${name}`,
     addr,

@@ -162,10 +162,11 @@ export class PathWalker {
     }
     const { children, target } = this.#requests.inodesOf(answer as Reply)
     if (here.snapid === SNAP_DIR_ID) {
-      if (!target) throw new Errno('EIO', 'the MDS reply does not contain an inode')
+      if (!target) throw new Errno('EIO', 'internal error: the MDS reply does not contain an inode')
       return [{ name: run[0] as string, inode: target }]
     }
-    if (children.length !== run.length) throw new Errno('EIO', 'the MDS reply to a lookup does not contain every component of the path')
+    if (children.length !== run.length)
+      throw new Errno('EIO', 'internal error: the MDS reply to a lookup does not contain every component of the path')
     return children.map((inode, i) => {
       if (!inode) throw new Errno('ENOENT')
       return { name: run[i] as string, inode }

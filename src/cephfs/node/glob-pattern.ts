@@ -235,7 +235,7 @@ function expand(text: string): string[] {
     if (made > PATTERNS_MAX) {
       throw codedTypeError(
         'ERR_INVALID_ARG_VALUE',
-        `the braces in a glob pattern must not expand to more than ${PATTERNS_MAX.toLocaleString('en')} patterns`,
+        `the braces in the glob pattern expand to more than ${PATTERNS_MAX.toLocaleString('en')} patterns; use fewer alternatives`,
       )
     }
     return parts.choices.flatMap((choice) => after.map((rest) => before + choice + rest))

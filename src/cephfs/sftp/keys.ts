@@ -20,7 +20,10 @@ const sha256 = (data: Uint8Array | string): Buffer => createHash('sha256').updat
 export function fingerprintOf(hostKey: string): string {
   const key = utils.parseKey(hostKey)
   if (isError(key) || Array.isArray(key) || !key.isPrivateKey())
-    throw new SepiolaError('EINVAL', `the host key is not a valid private key${isError(key) ? `: ${key.message}` : ''}`)
+    throw new SepiolaError(
+      'EINVAL',
+      `the SFTP host key is not a valid private key${isError(key) ? ` (${key.message})` : ''}; generate a key without a passphrase with 'ssh-keygen -t ed25519'`,
+    )
   return `SHA256:${sha256(key.getPublicSSH()).toString('base64').replaceAll('=', '')}`
 }
 

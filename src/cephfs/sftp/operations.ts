@@ -45,12 +45,12 @@ function failure(code: string, message: string): Error {
 
 function fileOf(handles: Handles, number: number): FileHandle {
   const handle = handles.get(number)
-  if (handle?.kind !== 'file') throw failure('EBADF', 'no such file handle')
+  if (handle?.kind !== 'file') throw failure('EBADF', 'the SFTP handle does not refer to an open file')
   return handle
 }
 function directoryOf(handles: Handles, number: number): DirectoryHandle {
   const handle = handles.get(number)
-  if (handle?.kind !== 'directory') throw failure('EBADF', 'no such directory handle')
+  if (handle?.kind !== 'directory') throw failure('EBADF', 'the SFTP handle does not refer to an open directory')
   return handle
 }
 
@@ -169,7 +169,7 @@ export async function perform(request: Request, context: Context): Promise<Uint8
     }
     case 'close': {
       const handle = handles.remove(request.handle)
-      if (!handle) throw failure('EBADF', 'no such handle')
+      if (!handle) throw failure('EBADF', 'the SFTP handle is invalid or already closed')
       await closeHandle(handle)
       break
     }
@@ -180,7 +180,7 @@ export async function perform(request: Request, context: Context): Promise<Uint8
       break
     case 'fstat': {
       const handle = handles.get(request.handle)
-      if (!handle) throw failure('EBADF', 'no such handle')
+      if (!handle) throw failure('EBADF', 'the SFTP handle is invalid or already closed')
       return attrsPacket(id, await (handle.kind === 'file' ? handle.file.stat() : files.stat(handle.path)))
     }
     case 'stat':
@@ -233,7 +233,7 @@ export async function perform(request: Request, context: Context): Promise<Uint8
       return statvfsPacket(id, await files.statfs(absolute(request.path)))
     case 'fstatvfs': {
       const handle = handles.get(request.handle)
-      if (!handle) throw failure('EBADF', 'no such handle')
+      if (!handle) throw failure('EBADF', 'the SFTP handle is invalid or already closed')
       return statvfsPacket(id, await files.statfs(handle.path))
     }
     case 'copyData':
@@ -345,7 +345,7 @@ async function setLinkAttrs(path: string, attrs: Attrs, files: Files): Promise<v
   if (attrs.uid !== undefined && attrs.gid !== undefined) await files.lchown(path, attrs.uid, attrs.gid)
 }
 async function setHandleAttrs(handle: Handle | undefined, attrs: Attrs, files: Files): Promise<void> {
-  if (!handle) throw failure('EBADF', 'no such handle')
+  if (!handle) throw failure('EBADF', 'the SFTP handle is invalid or already closed')
   if (handle.kind === 'directory') return setAttrs(handle.path, attrs, files)
   const { file } = handle
   if (attrs.size !== undefined) await file.truncate(fileSize(attrs.size))

@@ -81,7 +81,8 @@ const algorithms = {
  */
 export async function serveSftp(options: SftpServerOptions): Promise<SftpServer> {
   const { password, authorizedKeys } = options
-  if (password === undefined && !authorizedKeys) throw new SepiolaError('EINVAL', 'the SFTP server requires a password or authorized keys')
+  if (password === undefined && !authorizedKeys)
+    throw new SepiolaError('EINVAL', 'cannot start the SFTP server without credentials; set password or authorizedKeys')
   if (password === '') throw new SepiolaError('EINVAL', 'the SFTP password must not be empty')
   const fingerprint = fingerprintOf(options.hostKey)
   if (authorizedKeys) parseAuthorizedKeys(await authorizedKeys.read(), authorizedKeys.file)

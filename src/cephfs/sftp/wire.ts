@@ -134,7 +134,10 @@ export class PacketReader {
         onPacket(piece)
       } else {
         const length = new DataView(piece.buffer, piece.byteOffset, 4).getUint32(0)
-        if (length < 1 || length > PACKET_BYTES_MAX) throw new MalformedError(`invalid packet length ${length}`)
+        if (length < 1 || length > PACKET_BYTES_MAX)
+          throw new MalformedError(
+            `the client sent an SFTP packet with the invalid length ${length}: expected 1 to ${PACKET_BYTES_MAX} bytes`,
+          )
         this.haveLength = true
         this.wanted = length
       }
@@ -167,7 +170,7 @@ class Cursor {
   }
   private advance(length: number): number {
     const at = this.at
-    if (length > this.bytes.byteLength - at) throw new MalformedError('truncated packet')
+    if (length > this.bytes.byteLength - at) throw new MalformedError('the client sent a truncated SFTP packet')
     this.at += length
     return at
   }
@@ -212,7 +215,7 @@ class NotUtf8Error extends Error {}
 
 /** @returns the version of INIT, the first packet. @throws MalformedError. */
 export function parseInit(packet: Uint8Array): number {
-  if (packet[0] !== Type.init) throw new MalformedError(`expected INIT as the first packet, but received type ${packet[0]}`)
+  if (packet[0] !== Type.init) throw new MalformedError(`the client's first SFTP packet has type ${packet[0]}: expected INIT`)
   return new Cursor(packet, 1).u32()
 }
 

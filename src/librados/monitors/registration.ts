@@ -36,7 +36,11 @@ export class Registration {
     this.#sendBeacon()
   }
   update(status: StringMap): void {
-    if (!this.#beacon) throw new RadosError('ENOENT', 'this client is not registered as a service')
+    if (!this.#beacon)
+      throw new RadosError(
+        'ENOENT',
+        'cannot update the service status: this client is not registered as a service; call serviceRegister() first',
+      )
     this.#beacon.status = status
     this.#sendBeacon()
   }

@@ -23,7 +23,7 @@ export const BYTES_IN_FLIGHT_MAX = 100 << 20
 const RECONNECT_DELAY_MS = 20
 /** The maximum time that closing waits for OSDs to acknowledge the removal of watches. */
 const LEAVE_MS = 500
-const closedError = (): RadosError => new RadosError('ESHUTDOWN', 'the connection has been closed', { retriable: false })
+const closedError = (): RadosError => new RadosError('ESHUTDOWN', 'the connection to the cluster has been closed', { retriable: false })
 
 export interface ObjecterContext {
   readonly env: Env
@@ -107,7 +107,9 @@ export class Objecter {
     this.#map = map
     this.#placements = new Placements(map)
     const fenced = map.isBlocklisted({ host: ANY_HOST, port: 0, nonce: this.#context.incarnation })
-    this.#fenced = fenced ? new RadosError('ESHUTDOWN', 'this client is blocklisted', { retriable: false }) : undefined
+    this.#fenced = fenced
+      ? new RadosError('ESHUTDOWN', 'the cluster has blocklisted this client; open a new connection', { retriable: false })
+      : undefined
     for (const waiter of [...this.#mapWaiters]) {
       if (map.epoch < waiter.epoch) continue
       this.#mapWaiters.delete(waiter)

@@ -36,14 +36,14 @@ export function asChunks(data: Payload): Chunks {
 function asBytes(value: Uint8Array | string): Uint8Array {
   if (typeof value === 'string') return utf8(value)
   if (isBytes(value)) return value
-  throw new TypeError('a value must be a Uint8Array or a string')
+  throw new TypeError('invalid value: expected a Uint8Array or a string')
 }
 /**
  * @throws TypeError unless the value is an iterable object. A string would be split into characters, and a plain object would look empty.
  */
 export function asList<T>(list: Iterable<T>): T[] {
   if (typeof list !== 'object' || list === null || !(Symbol.iterator in list))
-    throw new TypeError('keys and entries must be an array or another iterable object')
+    throw new TypeError('invalid list of keys or entries: expected an array or another iterable object')
   return [...list]
 }
 const asPairs = (entries: Iterable<readonly [string, Uint8Array | string]>): pb.KeyValue[] =>

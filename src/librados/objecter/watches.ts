@@ -108,7 +108,7 @@ export class Watches {
       const sentMs = this.now
       const op = { code: OpCode.watch, watchOp: WatchOp.watch, cookie: watch.cookie, timeoutMs: watch.timeoutMs }
       const reply = await this.#submit(target, op, { flags: OpFlag.write, signal })
-      if (reply.result < 0) throw RadosError.of(reply.result, `watch ${target.name}: ${errorText(reply.result)}`)
+      if (reply.result < 0) throw RadosError.of(reply.result, `cannot watch object ${target.name}: ${errorText(reply.result)}`)
       if (watch.error) throw watch.error
       watch.state = 'live'
       this.#confirmed(watch, sentMs, reply)
@@ -130,7 +130,8 @@ export class Watches {
     this.#forget(watch, 'closed')
     const op = { code: OpCode.watch, watchOp: WatchOp.unwatch, cookie: watch.cookie }
     const { result } = await this.#submit(watch.target, op, { flags: OpFlag.write, awaited: true })
-    if (result < 0 && result !== -errno.ENOENT) throw RadosError.of(result, `unwatch ${watch.oid}: ${errorText(result)}`)
+    if (result < 0 && result !== -errno.ENOENT)
+      throw RadosError.of(result, `cannot remove the watch on object ${watch.oid}: ${errorText(result)}`)
   }
 
   /** @throws RadosError ENOENT, E2BIG (payload too large), EBUSY (too many notifications), ETIMEDOUT (no reply from the OSD). */
@@ -142,7 +143,8 @@ export class Watches {
   ): Promise<NotifyResult> {
     const op = { code: OpCode.notify, timeoutMs: milliseconds(timeoutMs, 1) }
     const reply = await this.#submit(target, op, { data, signal, timeoutMs: callTimeoutMs, awaited: true })
-    if (reply.result < 0) throw RadosError.of(reply.result, `notify ${target.name}: ${errorText(reply.result)}`)
+    if (reply.result < 0)
+      throw RadosError.of(reply.result, `cannot notify the watchers of object ${target.name}: ${errorText(reply.result)}`)
     const { acks, timeouts } = pb.NotifyResult.decode(reply.data[0] ?? EMPTY_BYTES)
     const read = ({ addr, client, cookie, payload: answer }: pb.NotifyAck.$Properties): NotifyAnswer => ({
       addr: addr ?? '',
@@ -296,5 +298,5 @@ function checkHandlers(handlers: WatchHandlers): void {
   for (const [key, value] of Object.entries(handlers ?? {})) {
     if (typeof value === 'function' && misspelledKey(key, missing)) throw new TypeError(unknownName('watch handler', key, missing))
   }
-  if (missing.includes('onNotify')) throw new TypeError('a watch requires an onNotify function')
+  if (missing.includes('onNotify')) throw new TypeError('cannot create the watch: the onNotify handler is missing or is not a function')
 }

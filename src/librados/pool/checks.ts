@@ -12,7 +12,11 @@ const OMAP_KEYS_UNSPLIT_MAX = 65_536
 
 /** @throws RadosError EINVAL if the string cannot be encoded as bytes without loss. */
 export function checkBytes(what: string, name: string): void {
-  if (!isName(name)) throw new RadosError('EINVAL', `${what} is not valid Unicode or escaped bytes, so it cannot be stored unchanged`)
+  if (!isName(name))
+    throw new RadosError(
+      'EINVAL',
+      `${what} is invalid: it contains an unpaired surrogate or another sequence that cannot be stored unchanged`,
+    )
 }
 
 export function checkName(what: string, name: string, maxBytes: number): void {
@@ -36,7 +40,7 @@ export function checkOps(ops: readonly WireOp[]): void {
     if (omapKeys > OMAP_KEYS_PER_OPERATION_MAX) {
       throw new RadosError(
         'E2BIG',
-        `an operation can have at most ${OMAP_KEYS_PER_OPERATION_MAX} omap keys; split it into several operations`,
+        `the operation has more than ${OMAP_KEYS_PER_OPERATION_MAX} omap keys; split it into several operations`,
       )
     }
     if (name) checkName('the xattr name', name, XATTR_NAME_BYTES_MAX)

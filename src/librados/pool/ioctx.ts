@@ -191,7 +191,11 @@ export class PoolIoCtx implements IoCtx {
     const { results, data } = this.#checked(oid, await this.#submit(oid, steps, OpFlag.read, options))
     return steps.decoders.map(({ step, decode }) => {
       const result = results[step]
-      if (!result) throw new RadosError('EIO', `the OSD returned ${results.length} results for ${steps.ops.length} steps`)
+      if (!result)
+        throw new RadosError(
+          'EIO',
+          `internal error: the OSD returned ${results.length} results for an operation with ${steps.ops.length} steps`,
+        )
       if ((result.rval ?? 0) < 0)
         return RadosError.of(result.rval ?? 0, `${this.poolName}/${oid}: ${errorText(result.rval ?? 0)} (step ${step + 1})`)
       return decode(result as Parameters<typeof decode>[0], data[step] ?? EMPTY_BYTES)
@@ -202,7 +206,7 @@ export class PoolIoCtx implements IoCtx {
   #submit(oid: string, steps: { ops: WireOp[]; data: Uint8Array[] }, flags: number, options: CallOptions & WriteOptions): Promise<OpReply> {
     checkName('the object name', oid, OBJECT_NAME_BYTES_MAX)
     if (oid === '') throw new RadosError('EINVAL', 'the object name must not be empty')
-    if (steps.ops.length === 0) throw new RadosError('EINVAL', 'an operation must have at least one step')
+    if (steps.ops.length === 0) throw new RadosError('EINVAL', 'the operation is empty; add at least one step')
     checkOps(steps.ops)
     this.#assertPoolKept()
     const writes = (flags & OpFlag.write) !== 0
@@ -242,7 +246,8 @@ export class PoolIoCtx implements IoCtx {
       oid,
       await this.#submit(oid, { ops: [readStep(offset, length)], data: [] }, OpFlag.read, options),
     )
-    if (results.length !== 1) throw new RadosError('EIO', `the OSD returned ${results.length} results for 1 step`)
+    if (results.length !== 1)
+      throw new RadosError('EIO', `internal error: the OSD returned ${results.length} results for an operation with 1 step`)
     return length === 0 ? EMPTY_BYTES : (data[0] as Uint8Array)
   }
   async stat(oid: string, options: CallOptions = {}): Promise<ObjectStat> {
@@ -383,7 +388,8 @@ export class PoolIoCtx implements IoCtx {
   }
   protected async poolCommand(args: Readonly<Record<string, unknown>> & { prefix: string }, options: CallOptions): Promise<Uint8Array> {
     const { rc, outs, out } = await this.client.monCommand({ ...args, pool: this.poolName, format: 'json' }, undefined, options)
-    if (rc < 0) throw RadosError.of(rc, outs || `${args.prefix} failed`)
+    if (rc < 0)
+      throw RadosError.of(rc, outs || `the monitor command '${args.prefix}' failed for pool ${this.poolName} with error code ${rc}`)
     // With the latest map, this client's later writes are processed only by OSDs that know of the change.
     await this.client.waitForLatestOsdMap()
     return out
@@ -464,7 +470,7 @@ export class PoolIoCtx implements IoCtx {
       allNamespaces,
       ...options,
     })
-    if (reply.result < 0) throw RadosError.of(reply.result, `listing ${this.poolName}: ${errorText(reply.result)}`)
+    if (reply.result < 0) throw RadosError.of(reply.result, `cannot list the objects in pool ${this.poolName}: ${errorText(reply.result)}`)
     const within = reply.objects.filter(({ hash }) => reverseBits(hash ?? 0) < last)
     const objects = within.map(({ name, namespace, key }) => ({
       oid: name ?? '',

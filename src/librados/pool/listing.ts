@@ -37,7 +37,8 @@ export interface Cursor {
 /** @throws RadosError EINVAL. */
 export function parseCursor(text: string): Cursor {
   const parsed = /^([0-9a-f]{8}|100000000)(?::([A-Za-z0-9_-]+))?$/.exec(text)
-  if (!parsed) throw new RadosError('EINVAL', `invalid listing cursor ${JSON.stringify(text)}`)
+  if (!parsed)
+    throw new RadosError('EINVAL', `invalid listing cursor ${JSON.stringify(text)}: expected a cursor returned by an earlier listing`)
   const position = Number.parseInt(parsed[1] as string, 16)
   return { position, within: parsed[2] === undefined ? undefined : Uint8Array.from(Buffer.from(parsed[2], 'base64url')) }
 }
@@ -58,7 +59,7 @@ export function cursorAfter(within: Uint8Array): string {
   } catch {
     // falls through
   }
-  throw new RadosError('EIO', 'an OSD returned a malformed listing cursor')
+  throw new RadosError('EIO', 'internal error: an OSD returned a malformed listing cursor')
 }
 export const cursorAt = textOf
 

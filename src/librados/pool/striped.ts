@@ -49,7 +49,8 @@ function numberIn(xattrs: ReadonlyMap<string, Uint8Array>, name: string, what: s
 /** The striper stores its layout, size and lock among the user's xattrs. */
 const isStripers = (key: string): boolean => key.startsWith('striper.') || key.startsWith('lock.striper.')
 function mustBeOwn(key: string): void {
-  if (isStripers(key)) throw new RadosError('EINVAL', `xattr ${key} is reserved for the striper`)
+  if (isStripers(key))
+    throw new RadosError('EINVAL', `cannot use the xattr name '${key}': it is reserved for the metadata of striped objects`)
 }
 const isStriping = ({ objectSize, stripeUnit, stripeCount }: Striping): boolean =>
   [objectSize, stripeUnit, stripeCount].every((n) => Number.isSafeInteger(n) && n > 0) && objectSize % stripeUnit === 0
@@ -90,7 +91,8 @@ export class StripedObjects {
       stripeUnit: number(`${LAYOUT}stripe_unit`),
       stripeCount: number(`${LAYOUT}stripe_count`),
     }
-    if (!isStriping(striping)) throw new RadosError('EIO', `${this.io.poolName}/${name} has an invalid striping layout`)
+    if (!isStriping(striping))
+      throw new RadosError('EIO', `striped object ${this.io.poolName}/${name} is damaged: its xattrs contain an invalid striping layout`)
     return { size: number(SIZE), striping }
   }
   async #create(name: string, options: CallOptions): Promise<void> {

@@ -63,7 +63,10 @@ export async function* diffImage(session: ImageSession, options: DiffOptions = {
   const newerSnap = session.snapId === 0 ? undefined : session.snap(session.snapId)
   const olderSnap = options.fromSnapshot === undefined ? undefined : session.snap(options.fromSnapshot)
   if (olderSnap && newerSnap && olderSnap.id >= newerSnap.id) {
-    throw new RadosError('EINVAL', `snapshot '${olderSnap.name}' of ${session.spec} is not older than '${newerSnap.name}'`)
+    throw new RadosError(
+      'EINVAL',
+      `cannot compute the diff of image ${session.spec}: start snapshot '${olderSnap.name}' is not older than end snapshot '${newerSnap.name}'`,
+    )
   }
   const known = await diffStatesFromMaps(session, olderSnap, newerSnap)
   const comparison: Comparison = {

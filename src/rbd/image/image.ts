@@ -208,7 +208,7 @@ export class Image implements BlockDevice, AsyncDisposable {
       if (!object || !piece || more || object.pieces.length !== 1) {
         throw new RadosError(
           'EINVAL',
-          `image ${this.name}: compareAndWrite of ${old.byteLength} bytes at offset ${offset} crosses a stripe unit boundary`,
+          `cannot compare and write ${old.byteLength} bytes at offset ${offset} of image ${this.name}: the range crosses a stripe unit boundary`,
         )
       }
       await compareAndWriteObject(session, view, object.objectNo, piece.offset, old, fresh, { signal })

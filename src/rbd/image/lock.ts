@@ -214,7 +214,10 @@ export class ExclusiveLock {
     if (!owner) return undefined
     const handle = /^auto (\d+)$/.exec(owner.cookie)?.[1]
     if (tag !== LOCK_TAG || handle === undefined) {
-      throw new RadosError('EBUSY', `image ${imageName} is locked by ${owner.client} (lock '${owner.cookie}')`)
+      throw new RadosError(
+        'EBUSY',
+        `image ${imageName} is locked by ${owner.client} (lock '${owner.cookie}'); if that client no longer needs the lock, remove it with 'sepiola rbd lock rm'`,
+      )
     }
     const nonce = nonceOf(owner.addr)
     const watchers = await io.listWatchers(headerOid)

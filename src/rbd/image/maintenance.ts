@@ -34,7 +34,7 @@ async function buildMaps(session: ImageSession, options: LongCallOptions): Promi
   if (objects > OBJECT_MAP_OBJECTS_MAX)
     throw new RadosError(
       'EINVAL',
-      `image ${session.spec} has too many objects for an object map (${objects}; the limit is ${OBJECT_MAP_OBJECTS_MAX})`,
+      `image ${session.spec} has too many objects for an object map (${objects}; the limit is ${OBJECT_MAP_OBJECTS_MAX}); copy it to an image with larger objects`,
     )
   await overObjects(range(0, objects), objects, options, async (objectNo) => {
     const set = await absent(session.bareDataIo.listSnaps(view.oid(objectNo), { signal: options.signal }))
@@ -74,7 +74,11 @@ export async function checkObjectMap(session: ImageSession, options: LongCallOpt
   let wrong = 0
   await session.exclusive(async () => {
     const map = session.objectMap
-    if (!map) throw new RadosError('EINVAL', `image ${session.spec} has no valid object map`)
+    if (!map)
+      throw new RadosError(
+        'EINVAL',
+        `cannot check the object map of image ${session.spec}: it is disabled or invalid; enable the object-map feature or run 'sepiola rbd object-map rebuild'`,
+      )
     await overObjects(range(0, map.states.count), map.states.count, options, async (objectNo) => {
       if (!map.mayExist(objectNo) && (await absent(session.bareDataIo.stat(session.view.oid(objectNo))))) wrong++
     })

@@ -52,7 +52,10 @@ export async function resizeImage(
   await session.exclusive(async () => {
     const now = session.header.size
     if (size < now && options.allowShrink === false) {
-      throw new RadosError('EINVAL', `cannot shrink image ${session.spec} from ${now} to ${size} bytes: shrinking was not allowed`)
+      throw new RadosError(
+        'EINVAL',
+        `cannot shrink image ${session.spec} from ${now} to ${size} bytes without --allow-shrink (allowShrink in the API), because data would be lost`,
+      )
     }
     if (size > now) await grow(session, size)
     else if (size < now) await shrink(session, size, options)
@@ -66,7 +69,7 @@ async function grow(session: ImageSession, size: number): Promise<void> {
   if (session.has('object-map') && objects > OBJECT_MAP_OBJECTS_MAX) {
     throw new RadosError(
       'EINVAL',
-      `image ${session.spec} would have too many objects for an object map (${objects}; the limit is ${OBJECT_MAP_OBJECTS_MAX})`,
+      `cannot resize image ${session.spec}: ${objects} objects would exceed the object map's limit of ${OBJECT_MAP_OBJECTS_MAX}; choose a smaller size or disable the object-map feature`,
     )
   }
   if (map && objects > map.states.count) await map.replace(map.states.resized(objects))

@@ -309,7 +309,7 @@ export class ImageSession {
 
   checkWritable(): void {
     this.checkAlive()
-    if (this.readOnly) throw new RadosError('EROFS', `image ${this.spec} is open read-only`)
+    if (this.readOnly) throw new RadosError('EROFS', `cannot modify image ${this.spec}: it was opened read-only`)
     checkChangeable(this.spec, this.#header)
   }
   async #guarded<T>(action: () => Promise<T>): Promise<T> {

@@ -60,7 +60,7 @@ function checkFree(session: ImageSession, header: Header, name: string): void {
 function checkCanAddSnapshot(session: ImageSession, header: Header, name: string): void {
   checkFree(session, header, name)
   if (header.snaps.length < header.snapLimit) return
-  throw new RadosError('EDQUOT', `image ${session.spec} has reached its limit of ${header.snapLimit} snapshots`)
+  throw new RadosError('EDQUOT', `image ${session.spec} has reached its limit of ${header.snapLimit} snapshots; remove a snapshot first`)
 }
 
 /** Creates a snapshot that contains every write acknowledged so far. @throws RadosError EEXIST, EDQUOT. */
@@ -96,7 +96,7 @@ async function addSnapshot(session: ImageSession, name: string): Promise<number>
       if (header.snapSeq >= id)
         throw new RadosError(
           'ESTALE',
-          `cannot create snapshot ${id} of image ${session.spec}: another client created a newer snapshot first`,
+          `cannot create snapshot ${id} of image ${session.spec}: another client created a newer snapshot first; try again`,
         )
       const snap: SnapRecord = {
         id,

@@ -219,11 +219,19 @@ export const openDataPool = (io: IoCtx, header: Header): Promise<IoCtx> =>
 
 /** Opens a parent snapshot. @throws RadosError ENOENT if the image or snapshot no longer exists. */
 export async function openParent(io: IoCtx, spec: ParentRecord, depth = 1): Promise<View> {
-  if (depth > PARENTS_MAX) throw new RadosError('EIO', `image ${spec.imageId} has more than ${PARENTS_MAX} ancestors`)
+  if (depth > PARENTS_MAX)
+    throw new RadosError(
+      'EIO',
+      `cannot open parent image ${spec.imageId}: the chain of clones is more than ${PARENTS_MAX} levels deep; flatten a clone in the chain`,
+    )
   const pool = await openPoolById(io, spec.poolId, spec.namespace, `parent image ${spec.imageId}`)
   const header = await readHeader(pool, spec.imageId)
   const snap = header.snaps.find(({ id }) => id === spec.snapId)
-  if (!snap) throw new RadosError('ENOENT', `parent image ${pool.poolName}/${spec.imageId} has no snapshot ${spec.snapId}`)
+  if (!snap)
+    throw new RadosError(
+      'ENOENT',
+      `cannot open the clone's parent: snapshot ${spec.snapId} of image ${pool.poolName}/${spec.imageId} no longer exists`,
+    )
   const parent = header.parent && (snap.parentOverlap ?? 0) > 0 ? await openParent(pool, header.parent, depth + 1) : undefined
   return new View({
     name: `${pool.poolName}/${spec.imageId}@${snap.name}`,

@@ -37,9 +37,9 @@ export function refusal(
   requestBytesMax: number,
 ): Refusal | undefined {
   const allowed = flagsOf.get(type)
-  if (allowed === undefined) return refuse(nbdError.EINVAL, `unknown command ${type}`)
+  if (allowed === undefined) return refuse(nbdError.EINVAL, `unknown NBD command ${type}`)
   const valid = FUA | (structured ? allowed : allowed & ~DF)
-  if ((flags & ~valid) !== 0) return refuse(nbdError.EINVAL, `flags ${flags} are not valid for this command`)
+  if ((flags & ~valid) !== 0) return refuse(nbdError.EINVAL, `the flags ${flags} are not valid for NBD command ${type}`)
   if (type === command.FLUSH) {
     return offset === 0 && length === 0 ? undefined : refuse(nbdError.EINVAL, 'the offset and length of a flush must be 0')
   }
@@ -47,7 +47,12 @@ export function refusal(
   if (tooLong || ((type === command.READ || type === command.WRITE) && length > requestBytesMax))
     return refuse(nbdError.EINVAL, `the request exceeds the maximum size of ${requestBytesMax} bytes`)
   if (type === command.BLOCK_STATUS && (!blockStatus || length === 0))
-    return refuse(nbdError.EINVAL, blockStatus ? 'the length of a block status request must not be 0' : 'no metadata context is selected')
+    return refuse(
+      nbdError.EINVAL,
+      blockStatus
+        ? 'the length of a block status request must not be 0'
+        : 'cannot report the block status: the client did not select a metadata context during the handshake',
+    )
   if (offset + length > device.size) {
     const write = type === command.WRITE || type === command.WRITE_ZEROES
     return refuse(write ? nbdError.ENOSPC : nbdError.EINVAL, `the request extends beyond the end of the export (${device.size} bytes)`)
@@ -75,7 +80,8 @@ const errors: Readonly<Partial<Record<SepiolaError['code'], NbdError>>> = {
 }
 /** Maps a device error to one of NBD's error codes. */
 export function nbdErrorOf(error: unknown): Refusal {
-  if (!(error instanceof SepiolaError)) return refuse(nbdError.EIO, 'the device failed')
+  if (!(error instanceof SepiolaError))
+    return refuse(nbdError.EIO, 'the NBD server failed to access the image because of an internal error')
   return refuse(errors[error.code] ?? nbdError.EIO, `${error.code}: ${error.message}`)
 }
 

@@ -158,7 +158,7 @@ export class Handshake {
 
   #answered(): Extract<State, { at: 'answer' }> {
     const state = this.#state
-    if (state.at !== 'answer') throw new TypeError('the handshake is not waiting for a result')
+    if (state.at !== 'answer') throw new TypeError('internal error: the NBD handshake received a result that it was not waiting for')
     this.#state = { at: 'option' }
     return state
   }
@@ -222,7 +222,7 @@ export class Handshake {
     if (asked === option.ABORT) return [this.#reply(asked, optionReply.ACK), ...this.#close('the client aborted the handshake')]
     if (this.#shuttingDown) return this.#refuse(asked, optionReply.ERR_SHUTDOWN, 'the server is stopping')
     if (tls === 'require' && !secure && asked !== option.STARTTLS)
-      return this.#refuse(asked, optionReply.ERR_TLS_REQD, 'this server requires TLS')
+      return this.#refuse(asked, optionReply.ERR_TLS_REQD, 'this NBD server requires TLS; enable TLS in the client')
     switch (asked) {
       case option.EXPORT_NAME: {
         const name = text(data)
@@ -231,11 +231,13 @@ export class Handshake {
       case option.STARTTLS:
         return this.#startTls(data)
       case option.LIST:
-        if (data.byteLength > 0) return this.#refuse(asked, optionReply.ERR_INVALID, 'LIST must not have data')
+        if (data.byteLength > 0)
+          return this.#refuse(asked, optionReply.ERR_INVALID, 'the NBD option LIST was sent with data, but accepts none')
         this.#state = { at: 'answer', option: asked, queries: [], requests: [] }
         return [{ type: 'list' }]
       case option.STRUCTURED_REPLY:
-        if (data.byteLength > 0) return this.#refuse(asked, optionReply.ERR_INVALID, 'STRUCTURED_REPLY must not have data')
+        if (data.byteLength > 0)
+          return this.#refuse(asked, optionReply.ERR_INVALID, 'the NBD option STRUCTURED_REPLY was sent with data, but accepts none')
         this.#structured = true
         return [this.#reply(asked, optionReply.ACK)]
       case option.INFO:
@@ -243,17 +245,24 @@ export class Handshake {
         const wanted = parseInfo(data)
         return wanted
           ? this.#open(asked, wanted.name, [], wanted.requests)
-          : this.#refuse(asked, optionReply.ERR_INVALID, 'malformed request')
+          : this.#refuse(asked, optionReply.ERR_INVALID, `the data of NBD option ${asked} is malformed`)
       }
       case option.LIST_META_CONTEXT:
       case option.SET_META_CONTEXT: {
         if (asked === option.SET_META_CONTEXT) this.#context = undefined
-        if (!this.#structured) return this.#refuse(asked, optionReply.ERR_INVALID, 'metadata contexts require structured replies')
+        if (!this.#structured)
+          return this.#refuse(
+            asked,
+            optionReply.ERR_INVALID,
+            'cannot use metadata contexts: the client must negotiate structured replies first',
+          )
         const wanted = parseMeta(data)
-        return wanted ? this.#open(asked, wanted.name, wanted.queries) : this.#refuse(asked, optionReply.ERR_INVALID, 'malformed request')
+        return wanted
+          ? this.#open(asked, wanted.name, wanted.queries)
+          : this.#refuse(asked, optionReply.ERR_INVALID, `the data of NBD option ${asked} is malformed`)
       }
       default:
-        return this.#refuse(asked, optionReply.ERR_UNSUP, `option ${asked} is not supported`)
+        return this.#refuse(asked, optionReply.ERR_UNSUP, `NBD option ${asked} is not supported`)
     }
   }
 

@@ -48,7 +48,7 @@ export class RequestReader {
     const bytes = this.#inbox.take(HEADER_BYTES)
     if (!bytes) return undefined
     const view = new DataView(bytes.buffer, bytes.byteOffset, HEADER_BYTES)
-    if (view.getUint32(0) !== REQUEST_MAGIC) throw new ProtocolViolation('invalid request magic number')
+    if (view.getUint32(0) !== REQUEST_MAGIC) throw new ProtocolViolation('the client sent an NBD request with an invalid magic number')
     const type = view.getUint16(6)
     const length = view.getUint32(24)
     this.#missing = type === command.WRITE ? length : 0

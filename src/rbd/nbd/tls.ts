@@ -65,6 +65,6 @@ export function parsePskFile(text: string): Map<string, Uint8Array> {
     if (!found) throw new SepiolaError('EINVAL', `line ${i + 1} of the PSK file is invalid: expected USER:HEXKEY`)
     keys.set(found[1] as string, Buffer.from(found[2] as string, 'hex'))
   }
-  if (keys.size === 0) throw new SepiolaError('EINVAL', 'the PSK file contains no keys')
+  if (keys.size === 0) throw new SepiolaError('EINVAL', 'the PSK file contains no keys; add a line of the form USER:HEXKEY')
   return keys
 }

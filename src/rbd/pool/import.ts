@@ -86,7 +86,8 @@ export async function importRaw(io: IoCtx, name: string, source: ByteStream, opt
       if (piece.byteLength === 0) break
       const end = at + piece.byteLength
       if (end > image.size) {
-        if (size !== undefined) throw new RadosError('EINVAL', `the import is longer than the specified size of ${size} bytes`)
+        if (size !== undefined)
+          throw new RadosError('EINVAL', `cannot import the image: the input is longer than the specified size of ${size} bytes`)
         // The length of a pipe is unknown until it ends, so grow the image as needed.
         await resizeImage(image.session, Math.max(end, 2 * image.size), { signal })
       }
@@ -96,7 +97,8 @@ export async function importRaw(io: IoCtx, name: string, source: ByteStream, opt
     }
     await writes.settled()
     if (image.size !== at) {
-      if (size !== undefined) throw new RadosError('EINVAL', `the import ended after ${at} of ${size} bytes`)
+      if (size !== undefined)
+        throw new RadosError('EINVAL', `cannot import the image: the input ended after ${at} of the expected ${size} bytes`)
       await resizeImage(image.session, at, { signal })
     }
   })

@@ -24,7 +24,10 @@ export async function moveToTrash(io: IoCtx, name: string, keepMs = 0): Promise<
   checkChangeable(spec, header)
   checkNoGroup(spec, header)
   if ((await io.listWatchers(headerObject(id))).length > 0)
-    throw new RadosError('EBUSY', `cannot move image ${spec} to the trash: another client has it open (it has watchers)`)
+    throw new RadosError(
+      'EBUSY',
+      `cannot move image ${spec} to the trash: another client has it open (it has watchers); close it there first`,
+    )
   const nowMs = io.client.env.clock.now()
   await setTrashed(io.withFullTry(), {
     id,
@@ -47,7 +50,10 @@ export async function moveToTrash(io: IoCtx, name: string, keepMs = 0): Promise<
 export async function restoreFromTrash(io: IoCtx, id: string, asName?: string): Promise<string> {
   const entry = await lookUpTrashed(io, id)
   if (entry.source === 'migration' || entry.source === 'removing' || entry.state === 'removing') {
-    throw new RadosError('EBUSY', `image ${id} ('${entry.name}') is being ${entry.source === 'migration' ? 'migrated' : 'removed'}`)
+    throw new RadosError(
+      'EBUSY',
+      `cannot restore image ${id} ('${entry.name}') from the trash: it is being ${entry.source === 'migration' ? 'migrated' : 'removed'}`,
+    )
   }
   const name = asName ?? entry.name
   checkImageName(name)
@@ -72,10 +78,11 @@ export async function removeFromTrash(io: IoCtx, id: string, given: LongCallOpti
   if (!force && entry.deferredUntil.getTime() > io.client.env.clock.now()) {
     throw new RadosError(
       'EPERM',
-      `cannot remove image ${id} ('${entry.name}') from the trash before ${entry.deferredUntil.toISOString()} unless the removal is forced`,
+      `cannot remove image ${id} ('${entry.name}') from the trash before ${entry.deferredUntil.toISOString()}; wait until then, or use --force`,
     )
   }
-  if (entry.state === 'restoring') throw new RadosError('EBUSY', `image ${id} ('${entry.name}') is being restored`)
+  if (entry.state === 'restoring')
+    throw new RadosError('EBUSY', `cannot remove image ${id} ('${entry.name}') from the trash: it is being restored`)
   await removeTrashed(io, entry, options)
 }
 

@@ -99,7 +99,10 @@ export async function addToDirectory(io: IoCtx, name: string, id: string): Promi
     if (held.get('state')?.[0]) throw new RadosError('ENOENT', `namespace ${io.poolName}/${io.namespace} is being removed`)
     const same = [held.get(nameKey), held.get(idKey)].map((bytes) => bytes && decodeText(bytes, `${io.poolName}/${DIRECTORY}`))
     if (same[0] !== id || same[1] !== name)
-      throw new RadosError('EEXIST', `${io.poolName}/${DIRECTORY} already lists another image named '${name}'`)
+      throw new RadosError(
+        'EEXIST',
+        `another image named '${name}' is already listed in ${io.poolName}/${DIRECTORY}; choose a different name`,
+      )
   }
 }
 
@@ -133,7 +136,7 @@ export async function renameInDirectory(io: IoCtx, from: string, to: string, id:
     if (now !== to)
       throw new RadosError(
         'EEXIST',
-        `cannot rename image ${from} to ${to}: ${io.poolName}/${DIRECTORY} already lists ${to}, or no longer maps ${from} to id ${id}`,
+        `cannot rename image ${from} to ${to}: either ${to} already exists, or another client has renamed or removed ${from}; check with 'sepiola rbd ls'`,
       )
   }
 }

@@ -92,7 +92,7 @@ export class ObjectMap {
       if (objectNo >= this.#states.count) {
         throw new RadosError(
           'EIO',
-          `object ${objectNo} is beyond the end of the object map ${this.#io.poolName}/${this.#oid} (${this.#states.count} objects)`,
+          `the object map ${this.#io.poolName}/${this.#oid} is too short: it has ${this.#states.count} entries and none for object ${objectNo}; run 'sepiola rbd object-map rebuild'`,
         )
       }
       const block = Math.floor((objectNo >>> 2) / BLOCK_BYTES)

@@ -8,7 +8,7 @@ const PASS_STEPS = 200_000
 export const REQUEST_STEPS = 25_000_000
 
 /** A shared instance, because capturing a stack trace would cost more than the refused evaluation. */
-const exceeded = new EvaluationError('the evaluation exceeds the step limit')
+const exceeded = new EvaluationError('evaluating the policy takes too many steps; simplify its patterns or conditions')
 
 export class Budget {
   #left: number

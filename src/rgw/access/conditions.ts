@@ -46,7 +46,7 @@ const compared =
   (read: (text: string) => number, what: string, holds: (given: number, wanted: number) => boolean): Operator =>
   (values) => {
     const wanted = values.map((value) => {
-      if (Number.isNaN(read(value))) throw new PolicyError(`${quote(value)} is not ${what}`)
+      if (Number.isNaN(read(value))) throw new PolicyError(`the condition value ${quote(value)} is not ${what}`)
       return read(value)
     })
     return (text) => {
@@ -85,7 +85,7 @@ const arnLike: Operator = (values, variables) => {
     .filter((value) => value !== '*')
     .map((value) => {
       const parts = arnParts(value, variables)
-      if (parts.length !== 6) throw new PolicyError(`${quote(value)} is not an ARN`)
+      if (parts.length !== 6) throw new PolicyError(`the condition value ${quote(value)} is not an ARN`)
       return parts.map((part) => new Pattern(part, variables))
     })
   if (arns.length < values.length) return () => true
@@ -97,7 +97,7 @@ const arnLike: Operator = (values, variables) => {
 
 function booleans(values: readonly string[]): Set<string> {
   const other = values.find((value) => !/^(?:true|false)$/i.test(value))
-  if (other !== undefined) throw new PolicyError(`${quote(other)} is not true or false`)
+  if (other !== undefined) throw new PolicyError(`the condition value ${quote(other)} is not true or false`)
   return new Set(values.map((value) => value.toLowerCase()))
 }
 
@@ -113,7 +113,7 @@ const operators: Readonly<Record<string, Operator>> = {
   },
   BinaryEquals: (values) => {
     const other = values.find((value) => Buffer.from(value, 'base64').toString('base64') !== value)
-    if (other !== undefined) throw new PolicyError(`${quote(other)} is not valid Base64`)
+    if (other !== undefined) throw new PolicyError(`the condition value ${quote(other)} is not valid Base64`)
     const wanted = new Set(values)
     // The request's value is either Base64 itself, as a header with a digest is, or text.
     return (given) => wanted.has(given) || wanted.has(Buffer.from(given).toString('base64'))
@@ -121,7 +121,7 @@ const operators: Readonly<Record<string, Operator>> = {
   IpAddress: (values) => {
     const ranges = values.map((value) => {
       const range = parseRange(value)
-      if (!range) throw new PolicyError(`${quote(value)} is not an IP address or a CIDR range`)
+      if (!range) throw new PolicyError(`the condition value ${quote(value)} is not an IP address or a CIDR range`)
       return range
     })
     return (given, _keys, budget) => {
@@ -155,7 +155,7 @@ export function parseOperator(operator: string): { name: string; quantifier: str
   const ifExists = lower.endsWith('ifexists')
   const name = spelled.get(lower.slice(quantifier?.length, ifExists ? -'ifexists'.length : undefined))
   if (name === undefined || (name === 'Null' && (ifExists || quantifier)))
-    throw new PolicyError(`invalid condition type: ${quote(operator)}`)
+    throw new PolicyError(`invalid condition type: ${quote(operator)}; expected an operator such as StringEquals`)
   return { name, quantifier, ifExists }
 }
 
@@ -163,7 +163,7 @@ export function parseOperator(operator: string): { name: string; quantifier: str
 export function parseCondition(operator: string, key: string, values: readonly string[], variables: boolean): Condition {
   const { name, quantifier, ifExists } = parseOperator(operator)
   const wanted = key.toLowerCase()
-  if (!/^[^\s:]+:./.test(key)) throw new PolicyError(`invalid condition key: ${quote(key)}`)
+  if (!/^[^\s:]+:./.test(key)) throw new PolicyError(`invalid condition key: ${quote(key)}; expected SERVICE:NAME, such as aws:SourceIp`)
   const base = { operator, key: wanted, values, variables: values.flatMap((value) => new Pattern(value, variables).variables) }
   if (name === 'Null') {
     if (values.length === 0) throw new PolicyError('the value of a Null condition must be true or false')

@@ -59,7 +59,7 @@ function globOf(tokens: readonly Token[], keys?: Keys, budget?: Budget): Glob | 
   return parts
 }
 
-const ambiguous = new EvaluationError('a policy variable has multiple values')
+const ambiguous = new EvaluationError('a policy variable cannot be substituted because its key has multiple values in this request')
 
 function filled({ key, fallback }: { readonly key: string; readonly fallback: string | undefined }, keys?: Keys): string | undefined {
   const values = keys?.(key)

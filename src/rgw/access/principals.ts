@@ -116,9 +116,9 @@ export function parsePrincipals(value: unknown, not: boolean, federated: boolean
   let anybody = false
   for (const [kind, given] of Object.entries(value)) {
     const list: unknown[] = Array.isArray(given) ? given : [given]
-    if (list.length === 0) throw invalid(`${quote(kind)} is empty`)
+    if (list.length === 0) throw invalid(`the list for ${quote(kind)} is empty`)
     for (const one of list) {
-      if (typeof one !== 'string' || one === '') throw invalid(`${quote(kind)} must contain non-empty strings`)
+      if (typeof one !== 'string' || one === '') throw invalid(`a value for ${quote(kind)} is empty or is not a string`)
       if (kind === 'AWS' && one === '*') {
         anybody = true
         continue

@@ -120,6 +120,10 @@ async function rereadHead(
     })
   const now = decodeRecord(pb.RgwHead, record, 'an object head')
   if (now.tag !== head.tag || now.headSize !== head.headSize) throw replaced()
-  if (bytes.byteLength !== length) throw new SepiolaError('EIO', `RADOS object '${oid}' is shorter than its metadata specifies`)
+  if (bytes.byteLength !== length)
+    throw new SepiolaError(
+      'EIO',
+      `the object is damaged: RADOS object '${oid}' is shorter than its metadata specifies; upload the object again`,
+    )
   return bytes
 }

@@ -156,7 +156,7 @@ export class EntryWriter {
       }
       left = await this.#notOutdated(left)
     }
-    throw new Error('the bucket index update conflicted with concurrent updates too many times')
+    throw new Error('cannot update the bucket index: too many concurrent changes; try again')
   }
 
   #write(changes: readonly Change[], abandoned: readonly string[]): Promise<unknown> {

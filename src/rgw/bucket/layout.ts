@@ -99,7 +99,7 @@ export function decodeRecord<Out extends object>(codec: Codec<never, Out>, bytes
     throw new SepiolaError('EIO', `cannot decode ${what}: ${(cause as Error).message}`, { cause })
   }
   const { v, compat } = record as unknown as VersionedRecord
-  if (v === 0) throw new SepiolaError('EIO', `cannot decode ${what}: it has no format version`)
+  if (v === 0) throw new SepiolaError('EIO', `${what} is damaged: it has no format version`)
   if (compat > VERSIONS_VERSION)
     throw new SepiolaError('EIO', `${what} was written by a newer version of Sepiola (record format ${compat}); upgrade Sepiola to read it`)
   return record
@@ -119,7 +119,7 @@ export const ownedBy = (acl: pb.RgwAcl.$Properties | null | undefined, from: str
 export const encodeEntry = (version: number, entry: pb.RgwDirEntry.$Properties): Uint8Array =>
   Buffer.concat([versionBytes(version), encodeRecord(pb.RgwDirEntry, entry)])
 export const recordOf = (value: Uint8Array): Uint8Array => {
-  if (value.byteLength < 8) throw new SepiolaError('EIO', 'an index entry is too short')
+  if (value.byteLength < 8) throw new SepiolaError('EIO', 'a bucket index entry is damaged: it is shorter than 8 bytes')
   return value.subarray(8)
 }
 

@@ -71,7 +71,7 @@ async function verifiedWhole(
   if (!supportsType(algorithm, type)) {
     throw new S3Error(
       'InvalidRequest',
-      `A ${algorithm} checksum cannot be verified because the upload was created without a checksum algorithm.`,
+      `The ${algorithm} checksum cannot be verified because the upload was created without a checksum algorithm. Specify the algorithm in CreateMultipartUpload.`,
     )
   }
   const values = valuesOf(algorithm, parts)

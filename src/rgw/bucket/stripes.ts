@@ -310,7 +310,11 @@ export async function* readExtents(
       next = length < whole ? { pool, oid, offset: offset + length, length: whole - length } : extents.next().value
       const bytes = context.pools.ofStripes(pool).then(async (data) => {
         const read = await data.read(oid, { offset, length, signal })
-        if (read.byteLength !== length) throw new SepiolaError('EIO', `RADOS object '${oid}' is shorter than its manifest specifies`)
+        if (read.byteLength !== length)
+          throw new SepiolaError(
+            'EIO',
+            `the object is damaged: RADOS object '${oid}' is shorter than its manifest specifies; upload the object again`,
+          )
         return read
       })
       // The error is thrown when this read is consumed.

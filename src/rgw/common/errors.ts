@@ -130,7 +130,7 @@ export function s3ErrorOf(error: unknown): S3Error {
   if (error instanceof S3Error) return error
   if (error instanceof SepiolaError) {
     if (error.code === 'ENOSPC' || error.code === 'EDQUOT')
-      return new S3Error('ServiceUnavailable', 'The cluster is full.', {}, { cause: error })
+      return new S3Error('ServiceUnavailable', 'The cluster is full. Delete data or add capacity, then try again.', {}, { cause: error })
     if (error.retriable) return new S3Error('SlowDown', 'The request to the storage cluster timed out. Try again.', {}, { cause: error })
   }
   return new S3Error('InternalError', undefined, {}, { cause: error })

@@ -73,7 +73,10 @@ function notificationsIn(document: XmlElement, newId: () => string): Notificatio
     return { id: one.one('Id')?.text.trim() || newId(), topicArn: one.must('Topic').text.trim(), events, ...filterOf(one) }
   })
   if (found.length > CONFIGURATIONS_MAX)
-    throw new S3Error('InvalidRequest', `A bucket can have at most ${CONFIGURATIONS_MAX} notification configurations.`)
+    throw new S3Error(
+      'InvalidRequest',
+      `The bucket would have more than ${CONFIGURATIONS_MAX} notification configurations, which is the limit.`,
+    )
   const twice = found.find(({ id }, i) => found.findIndex((other) => other.id === id) !== i)
   if (twice) throw wrong('Same ID used for multiple configurations. IDs must be unique', 'Id', twice.id)
   return found

@@ -143,7 +143,8 @@ export class Events {
           return this.#push(endpoint, messageOf(event, attributes.get('OpaqueData')), { verifyTls, signal })
         // Either the event was for an earlier owner of the name and is dropped, or this gateway's cached topic is stale.
         const current = await this.topics.read(name)
-        if (current && reaches(current, recipient)) throw new Error(`topic '${name}' has a new owner`)
+        if (current && reaches(current, recipient))
+          throw new Error(`the event was not delivered because the owner of topic '${name}' has changed; delivery will be retried`)
       },
       maxAgeMs: seconds(attributes.get('time_to_live')),
       maxRetries: retries > 0 ? retries : undefined,
@@ -162,7 +163,7 @@ function messageOf({ body }: QueuedEvent, opaqueData: string | undefined): strin
 export function checkAttributes(attributes: ReadonlyMap<string, string>): void {
   const wrong = (name: string, why: string): SepiolaError => new SepiolaError('EINVAL', `Invalid parameter: ${name}: ${why}`)
   const size = [...attributes].reduce((sum, [name, value]) => sum + name.length + value.length, 0)
-  if (size > ATTRIBUTES_MAX) throw wrong('Attributes', `the attributes of a topic can have at most ${ATTRIBUTES_MAX} characters in total`)
+  if (size > ATTRIBUTES_MAX) throw wrong('Attributes', `the topic's attributes exceed the limit of ${ATTRIBUTES_MAX} characters in total`)
   for (const [name, value] of attributes) {
     switch (name) {
       case 'push-endpoint':
@@ -178,7 +179,7 @@ export function checkAttributes(attributes: ReadonlyMap<string, string>): void {
         break
       case 'cloudevents':
       case 'use-ssl':
-        if (value !== 'false') throw wrong(name, 'not supported')
+        if (value !== 'false') throw wrong(name, 'only the value false is supported')
         break
       case 'time_to_live':
       case 'max_retries':
@@ -186,7 +187,7 @@ export function checkAttributes(attributes: ReadonlyMap<string, string>): void {
         if (value !== 'None' && !/^\d{1,9}$/.test(value)) throw wrong(name, 'the value must be a non-negative integer')
         break
       default:
-        if (value !== '') throw wrong(name, 'not supported')
+        if (value !== '') throw wrong(name, 'this topic attribute is not supported; remove it')
     }
   }
 }

@@ -144,7 +144,7 @@ export class Gateway implements Handler {
     const startedMs = store.context.env.clock.now()
     const work = (): Promise<S3Response> =>
       operation(call).then((answer) => {
-        if (!access.decided) throw new Error(`the operation returned without an access decision for ${access.action}`)
+        if (!access.decided) throw new Error(`internal error: the operation returned without an access decision for ${access.action}`)
         return answer
       })
     try {

@@ -33,7 +33,7 @@ export class RequestGate implements Handler {
       await this.#closed.promise
     }
     const gateway = await this.#gateway
-    if (!gateway) throw new S3Error('ServiceUnavailable', 'The gateway is starting.')
+    if (!gateway) throw new S3Error('ServiceUnavailable', 'The gateway is still starting. Try again shortly.')
     return gateway.handle(wire)
   }
 }

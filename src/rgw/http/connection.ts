@@ -350,7 +350,7 @@ export class HttpConnection implements RequestSink, BodySource {
     this.#endDeadline()
     this.#stopReceiving()
     if (!exchange) return
-    const error = new S3Error('IncompleteBody', 'The client closed the connection.')
+    const error = new S3Error('IncompleteBody', 'The client closed the connection before the request was complete.')
     exchange.memory.isAbandoned = true
     exchange.body.fail(error)
     this.#gone.abort(error)

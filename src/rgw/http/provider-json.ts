@@ -52,7 +52,11 @@ export async function fetchProviderJson(url: string, thumbprints: readonly strin
     if (thumbprints.length === 0 || !url.startsWith('https:') || !(error instanceof TypeError)) throw error
     const trusted = new Set(thumbprints.map((one) => one.toUpperCase()))
     const anchors = (await presentedChain(new URL(url))).filter(({ fingerprint }) => trusted.has(fingerprint.replaceAll(':', '')))
-    if (anchors.length === 0) throw new Error(`no certificate of ${url} matches the provider's thumbprints`, { cause: error })
+    if (anchors.length === 0)
+      throw new Error(
+        `no certificate of ${url} matches the identity provider's registered thumbprints; register the thumbprint of its current certificate`,
+        { cause: error },
+      )
     return fetchTrusting(url, anchors)
   }
 }

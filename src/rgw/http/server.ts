@@ -243,7 +243,7 @@ export class HttpServer implements ConnectionHost {
     }
     if (answer.cut) return cutAfterFlush(exchange)
     if (download.sentBytes !== (answer.length ?? download.sentBytes))
-      throw new SepiolaError('EIO', `the object data ended after ${download.sentBytes} of ${answer.length} bytes`)
+      throw new SepiolaError('EIO', `the download failed: the object's data ended after ${download.sentBytes} of ${answer.length} bytes`)
     connection.restartTimeout()
     reply.end()
   }

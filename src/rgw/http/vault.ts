@@ -36,7 +36,7 @@ export class Vault implements KeyService {
 
   async create(name: string, context: string): Promise<SealedKey> {
     const { key, ciphertext } = await this.#ask('datakey/plaintext', name, context, { bits: KEY_BYTES * 8 })
-    if (!ciphertext) throw unavailable(new Error('the response from Vault contains no ciphertext'))
+    if (!ciphertext) throw unavailable(new Error('cannot create a data key: the response from Vault contains no ciphertext'))
     return { key, sealed: Buffer.from(ciphertext), master: name, vault: true }
   }
 
@@ -53,7 +53,11 @@ export class Vault implements KeyService {
     })
     const { data, errors = [] } = (json ?? {}) as Reply
     if (status === 400 && /key not found/.test(String(errors))) throw missing()
-    if (status === 403) throw new S3Error('AccessDenied', `Vault denied the gateway access to the key '${name}'.`)
+    if (status === 403)
+      throw new S3Error(
+        'AccessDenied',
+        `Vault denied the gateway access to the key '${name}'. Check the gateway's Vault token and its policy.`,
+      )
     const key = Buffer.from(data?.plaintext ?? '', 'base64')
     if (key.byteLength !== KEY_BYTES) throw unavailable(new Error(`Vault returned status ${status}: ${errors}`))
     return { key, ciphertext: data?.ciphertext }

@@ -95,7 +95,7 @@ export function page<T>(
   const markerOf = (name: string): string => Buffer.from(name).toString('base64url')
   const after = Buffer.from(marker ?? '', 'base64url').toString()
   if (markerOf(after) !== (marker ?? ''))
-    throw new ServiceError('InvalidInput', 'Marker must be the value that the previous page returned.')
+    throw new ServiceError('InvalidInput', 'The Marker parameter is not valid. Use the value returned with the previous page of results.')
   const rest = items.filter((item) => nameOf(item) > after).sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1))
   const shown = rest.slice(0, max)
   const IsTruncated = shown.length < rest.length
@@ -117,7 +117,7 @@ export function withNewTags({ input }: ServiceCall, before: readonly NameValue[]
   if (new Set(names).size < names.length)
     throw new ServiceError('InvalidInput', 'Tags contains duplicate keys. Tag keys are case-insensitive.')
   const tags = [...withoutTags(before, names), ...added]
-  if (tags.length > TAGS_MAX) throw limitExceeded(`A user or role can have at most ${TAGS_MAX} tags.`)
+  if (tags.length > TAGS_MAX) throw limitExceeded(`The request would exceed the limit of ${TAGS_MAX} tags for a user or role.`)
   return tags
 }
 

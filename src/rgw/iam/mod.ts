@@ -48,7 +48,7 @@ export async function serveCall({ params, ...request }: ServiceRequest): Promise
     if (!operation || (version !== undefined && version !== serviceModels[operation.service].version))
       throw new ServiceError('InvalidAction', `Could not find operation ${quote(name)} for version ${quote(version ?? '')}`)
     if (request.requester.uid === undefined && name !== 'AssumeRoleWithWebIdentity')
-      throw new ServiceError('MissingAuthenticationToken', 'The request is not signed.', 403)
+      throw new ServiceError('MissingAuthenticationToken', 'The request is not signed. Sign it with an access key.', 403)
     const rest = params.filter((param) => param !== named && param !== versioned)
     const call = { ...request, input: decodeInput(name, operation.shape, operation.takes, rest) }
     for (const permission of await operation.needs(call, `${operation.service}:${name}`)) authorize(call, permission)

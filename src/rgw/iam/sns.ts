@@ -11,7 +11,7 @@ import type { Permission, ServiceCall, ServiceOperation, ServiceOperations } fro
 /** @throws ServiceError. */
 function nameIn({ input }: ServiceCall): string {
   const name = topicOfArn(input.required('TopicArn'))
-  if (name === undefined) throw new ServiceError('InvalidParameter', 'Invalid parameter: TopicArn')
+  if (name === undefined) throw new ServiceError('InvalidParameter', 'Invalid parameter: TopicArn: the value is not the ARN of a topic')
   return name
 }
 
@@ -77,7 +77,8 @@ export const snsOperations: ServiceOperations = {
     /** As with Ceph's gateway, it replaces the attributes of an existing topic. That needs the permission to set them. */
     async needs({ input, store, user }, action) {
       const name = input.required('Name')
-      if (!/^[\w-]{1,256}$/.test(name)) throw new ServiceError('InvalidParameter', 'Invalid parameter: Topic Name')
+      if (!/^[\w-]{1,256}$/.test(name))
+        throw new ServiceError('InvalidParameter', "Invalid parameter: Topic Name: expected 1 to 256 letters, digits, '_' or '-'")
       const [topic, attributes] = [await store.events.topics.read(name), input.map('Attributes')]
       const isChange =
         topic &&
@@ -99,7 +100,10 @@ export const snsOperations: ServiceOperations = {
     needs: async (_call, action) => [[action, { arn: '*', alias: topicArn('*') }]],
     async run({ input, store, user, requester }) {
       if (input.text('NextToken'))
-        throw new ServiceError('InvalidParameter', 'Invalid parameter: NextToken: ListTopics returns all topics in one page')
+        throw new ServiceError(
+          'InvalidParameter',
+          'Invalid parameter: NextToken: omit it, because ListTopics returns all topics in one response',
+        )
       const own = (await store.events.topics.all()).filter((topic) => isOwnedBy(topic, user) || requester.admin)
       return { Topics: { member: own.map(shownTopic) } }
     },

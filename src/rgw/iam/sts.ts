@@ -47,7 +47,7 @@ async function trustingRole(call: ServiceCall, action: string, claims?: Readonly
   const trust = [call.store.roles.trustOf(role)]
   const denial = findStatement(trust, 'Deny', question)
   if (denial) throw refused(explain(denial))
-  if (!findStatement(trust, 'Allow', question)) throw refused("the role's trust policy does not allow it")
+  if (!findStatement(trust, 'Allow', question)) throw refused("the role's trust policy does not allow the caller to assume the role")
   return role
 }
 
@@ -69,7 +69,7 @@ async function openRoleSession(
     )
   const policy = input.text('Policy')
   if (policy !== undefined && policy.length > PACKED_MAX)
-    throw new ServiceError('PackedPolicyTooLarge', `A session policy can have at most ${PACKED_MAX} characters.`)
+    throw new ServiceError('PackedPolicyTooLarge', `The session policy is longer than the limit of ${PACKED_MAX} characters.`)
   const policies = policy === undefined ? undefined : [checkPolicy(policy, 'identity')]
   return {
     Credentials: await credentialsNode(call, { ...origin, role: role.name, roleId: role.id, name, policies }, seconds),
@@ -105,7 +105,7 @@ export const stsOperations: ServiceOperations = {
       if (JSON.stringify(kept).length > PACKED_MAX)
         throw new ServiceError(
           'PackedPolicyTooLarge',
-          `The claims ${sessionClaims.join(', ')} can have at most ${PACKED_MAX} characters in total.`,
+          `The token's claims ${sessionClaims.join(', ')} exceed the limit of ${PACKED_MAX} characters in total.`,
         )
       const result = await openRoleSession(call, role, { uid, provider: name, claims: kept })
       return { ...result, SubjectFromWebIdentityToken: subject, Audience: audience, Provider: provider.url }

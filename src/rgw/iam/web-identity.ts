@@ -28,7 +28,7 @@ function parse(part: string | undefined): Json {
     const value: unknown = JSON.parse(Buffer.from(part ?? '', 'base64url').toString())
     if (typeof value === 'object' && value !== null) return value as Json
   } catch {}
-  throw invalid('it is not a JSON Web Token')
+  throw invalid('the value of WebIdentityToken is not a JSON Web Token')
 }
 
 /** RSA and elliptic curves only. Any client could forge a token with an HMAC algorithm or with `none`. */
@@ -56,7 +56,7 @@ function claimsOf(said: Json): Record<string, string[]> {
   for (const [claim, value] of Object.entries(said)) {
     const name = claim.toLowerCase()
     if (claim !== name && (registeredClaims.has(name) || Object.hasOwn(said, name))) continue
-    if (claims.has(name)) throw invalid('two of its claims differ only in case')
+    if (claims.has(name)) throw invalid("two of the token's claims have names that differ only in case")
     claims.set(name, texts(value))
   }
   return Object.fromEntries(claims)
@@ -65,31 +65,35 @@ function claimsOf(said: Json): Record<string, string[]> {
 /** @throws ServiceError InvalidIdentityToken, ExpiredTokenException, IDPCommunicationError. */
 export async function webIdentityOf({ input, store, fetchJson }: ServiceCall): Promise<WebIdentity> {
   const [head, body, signature, ...rest] = input.required('WebIdentityToken').split('.')
-  if (signature === undefined || rest.length > 0) throw invalid('it is not a JSON Web Token')
+  if (signature === undefined || rest.length > 0) throw invalid('the value of WebIdentityToken is not a JSON Web Token')
   const [{ alg, kid, crit }, said] = [parse(head), parse(body)]
-  if (typeof alg !== 'string' || !algorithms.test(alg)) throw invalid('its algorithm is not supported')
+  if (typeof alg !== 'string' || !algorithms.test(alg))
+    throw invalid("the token's signing algorithm (alg) is not supported; use an RS, PS or ES algorithm such as RS256")
   // RFC 7515, 4.1.11: the gateway understands no extension.
-  if (crit !== undefined) throw invalid('its header contains critical extensions (crit), which are not supported')
-  if (kid !== undefined && typeof kid !== 'string') throw invalid('its key id (kid) is not a string')
+  if (crit !== undefined) throw invalid("the token's header contains critical extensions (crit), which are not supported")
+  if (kid !== undefined && typeof kid !== 'string') throw invalid("the token's key ID (kid) is not a string")
   const provider = typeof said['iss'] === 'string' ? await store.providers.find(said['iss']) : undefined
-  if (!provider) throw invalid('its issuer is not a registered identity provider')
+  if (!provider)
+    throw invalid("the token's issuer (iss) is not a registered identity provider; register it with 'sepiola oidc-provider create'")
 
   const bytes = Buffer.from(signature, 'base64url')
   const verifies = (key: SigningKey): boolean => (key.use ?? 'sig') === 'sig' && isSigned(alg, key, `${head}.${body}`, bytes)
   const keys = await store.providers.keys.find(provider, fetchJson, kid === undefined ? verifies : (key) => key.kid === kid)
-  if (kid === undefined ? keys.length === 0 : !keys.some(verifies)) throw invalid('its signature does not match')
+  if (kid === undefined ? keys.length === 0 : !keys.some(verifies))
+    throw invalid("the token's signature does not match any of the identity provider's signing keys")
 
   const now = store.context.env.clock.now() / 1000
   const { exp, nbf = now, sub: subject } = said
   if (typeof exp !== 'number' || exp + SKEW_S < now) throw new ServiceError('ExpiredTokenException', 'The web identity token has expired.')
-  if (typeof nbf !== 'number' || nbf - SKEW_S > now) throw invalid('it is not valid yet (nbf)')
+  if (typeof nbf !== 'number' || nbf - SKEW_S > now) throw invalid("the token's start time (nbf) is in the future or is not a number")
   const audiences = [...texts(said['aud']), ...texts(said['azp']), ...texts(said['client_id'])]
   const audience = audiences.find((one) => provider.clientIds.length === 0 || provider.clientIds.includes(one))
-  if (audience === undefined && provider.clientIds.length > 0) throw invalid("its audience is not one of the provider's client IDs")
+  if (audience === undefined && provider.clientIds.length > 0)
+    throw invalid("the token's audience (aud) is not one of the client IDs registered for the identity provider")
   if (typeof subject !== 'string' || subject === '' || subject.length > SUBJECT_MAX || /[\p{Cc}\p{Cs}]/u.test(subject))
-    throw invalid(`its subject (sub) must be a string of 1 to ${SUBJECT_MAX} printable characters`)
+    throw invalid(`the token's subject (sub) is not a string of 1 to ${SUBJECT_MAX} printable characters`)
   const unsupported = Object.keys(said).find((claim) => claim.startsWith(AWS_CLAIMS))
-  if (unsupported) throw invalid(`the claim ${unsupported} is not supported`)
+  if (unsupported) throw invalid(`the token contains the unsupported claim ${unsupported}`)
   // `app_id` is Ceph's key for the registered client id, and `oaud` is AWS's for the claim `aud`.
   const claims = { ...claimsOf(said), app_id: texts(audience), oaud: texts(said['aud']) }
   return { provider, subject, audience: audience ?? '', claims }

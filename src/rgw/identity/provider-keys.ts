@@ -36,10 +36,13 @@ interface Entry {
 async function fetchKeys({ url, thumbprints }: Issuer, fetchJson: FetchJson): Promise<SigningKey[]> {
   const configuration = (await fetchJson(`${url}/.well-known/openid-configuration`, thumbprints)) as { jwks_uri?: unknown } | null
   const address = configuration?.jwks_uri
-  if (typeof address !== 'string' || !/^https?:\/\//.test(address)) throw new Error("the provider's configuration has no jwks_uri")
-  if (url.startsWith('https:') && !address.startsWith('https:')) throw new Error("the provider's jwks_uri does not use HTTPS")
+  if (typeof address !== 'string' || !/^https?:\/\//.test(address))
+    throw new Error("the identity provider's OpenID configuration has no valid jwks_uri (the URL of its signing keys)")
+  if (url.startsWith('https:') && !address.startsWith('https:'))
+    throw new Error("the identity provider's jwks_uri must use HTTPS, because the provider's URL does")
   const keys = ((await fetchJson(address, thumbprints)) as { keys?: unknown } | null)?.keys
-  if (!Array.isArray(keys) || keys.length > KEYS_MAX) throw new Error(`the provider's key set is not a list of at most ${KEYS_MAX} keys`)
+  if (!Array.isArray(keys) || keys.length > KEYS_MAX)
+    throw new Error(`the identity provider's jwks_uri did not return a list of at most ${KEYS_MAX} keys`)
   return keys.filter((key) => typeof key === 'object' && key !== null)
 }
 

@@ -51,9 +51,12 @@ export class Providers {
       )
     const { clientIds = [], thumbprints = [], tags = [] } = given
     if (clientIds.length > CLIENT_IDS_MAX)
-      throw new SepiolaError('EINVAL', `an identity provider can have at most ${CLIENT_IDS_MAX} client IDs`)
+      throw new SepiolaError('EINVAL', `too many client IDs (${clientIds.length}): an identity provider can have at most ${CLIENT_IDS_MAX}`)
     if (thumbprints.length > THUMBPRINTS_MAX)
-      throw new SepiolaError('EINVAL', `an identity provider can have at most ${THUMBPRINTS_MAX} thumbprints`)
+      throw new SepiolaError(
+        'EINVAL',
+        `too many thumbprints (${thumbprints.length}): an identity provider can have at most ${THUMBPRINTS_MAX}`,
+      )
     const provider = { url, clientIds, thumbprints, tags, createdMs: this.#env.clock.now() }
     const record = encodeRecord(pb.RgwOidcProvider, {
       ...provider,

@@ -321,7 +321,7 @@ export class UserStore {
       USER_FIELDS,
     )
     const given = Object.fromEntries(Object.entries(change).filter(([, value]) => value !== undefined))
-    if (change.displayName === '') throw invalid('a display name must not be empty')
+    if (change.displayName === '') throw invalid('invalid display name: it must not be empty')
     return this.update(uid, (user) => ({ ...user, ...given }))
   }
 
@@ -337,7 +337,8 @@ export class UserStore {
     if (!before.keys.some((k) => k.accessKey === key.accessKey)) await this.#claimKey(key.accessKey, uid)
     return this.update(uid, (user) => {
       const others = user.keys.filter((k) => k.accessKey !== key.accessKey)
-      if (others.length >= KEYS_MAX) throw invalid(`cannot add an access key to user '${uid}': the limit is ${KEYS_MAX} keys`)
+      if (others.length >= KEYS_MAX)
+        throw invalid(`cannot add an access key to user '${uid}': the limit is ${KEYS_MAX} keys; remove a key first`)
       return { ...user, keys: [...others, key] }
     })
   }
@@ -347,7 +348,8 @@ export class UserStore {
     checkKey({ accessKey: subuser, secretKey })
     return this.update(uid, (user) => {
       const others = user.swiftKeys.filter(({ name }) => name !== subuser)
-      if (others.length >= KEYS_MAX) throw invalid(`cannot add a Swift key to user '${uid}': the limit is ${KEYS_MAX} Swift keys`)
+      if (others.length >= KEYS_MAX)
+        throw invalid(`cannot add a Swift key to user '${uid}': the limit is ${KEYS_MAX} Swift keys; remove a key first`)
       return { ...user, swiftKeys: [...others, { name: subuser, value: secretKey }] }
     })
   }

@@ -70,7 +70,12 @@ export class MasterKeys {
     return remembered(this.#keys, name, async () => {
       const text = await this.#get(name)
       if (text === undefined)
-        throw new S3Error('InternalError', undefined, {}, { cause: new Error(`the master key '${name}' does not exist on the monitors`) })
+        throw new S3Error(
+          'InternalError',
+          undefined,
+          {},
+          { cause: new Error(`the master encryption key '${name}' does not exist on the monitors`) },
+        )
       return Buffer.from(text, 'base64')
     })
   }

@@ -130,7 +130,7 @@ function ruleOf(rule: XmlElement, n: number): LifecycleRule {
   const isNarrow = found.tags.length > 0 || found.largerThan !== undefined || found.smallerThan !== undefined
   if (isNarrow && (upload || found.loneMarkers)) {
     const what = upload ? 'AbortIncompleteMultipartUpload' : 'ExpiredObjectDeleteMarker'
-    throw new S3Error('InvalidRequest', `${what} cannot be specified with tags or sizes`)
+    throw new S3Error('InvalidRequest', `${what} cannot be specified with tags or sizes in the rule's Filter; move it to a separate rule`)
   }
   return found
 }

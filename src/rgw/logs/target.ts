@@ -34,7 +34,7 @@ export function parseTarget(document: XmlElement): LogTarget | undefined {
   if (partitioned && partition !== 'DeliveryTime' && partition !== 'EventTime') throw new S3Error('MalformedXML')
   const prefix = enabled.one('TargetPrefix')?.text ?? ''
   if (Buffer.byteLength(prefix) > PREFIX_MAX_BYTES)
-    throw new S3Error('InvalidArgument', `TargetPrefix can have at most ${PREFIX_MAX_BYTES} bytes.`)
+    throw new S3Error('InvalidArgument', `TargetPrefix is longer than the limit of ${PREFIX_MAX_BYTES} bytes.`)
   const roll = enabled.one('ObjectRollTime')
   const rollSeconds = roll && Number(roll.text)
   if (rollSeconds !== undefined && !(rollSeconds >= 1 && rollSeconds <= ROLL_SECONDS_MAX))

@@ -46,7 +46,11 @@ function withFileName({ fields, fileName }: Form): Map<string, string> {
   let left = FILE_NAMES_MAX_LENGTH
   const copy = (): string => {
     left -= fileName.length
-    if (left < 0) throw new S3Error('MaxPostPreDataLengthExceeded', `The form fields are too large after ${FILE_NAME} is replaced.`)
+    if (left < 0)
+      throw new S3Error(
+        'MaxPostPreDataLengthExceeded',
+        `The form fields are too large after ${FILE_NAME} is replaced with the name of the file. Use a shorter file name or smaller fields.`,
+      )
     return fileName
   }
   return new Map([...fields].map(([name, value]) => [name, value.replaceAll(FILE_NAME, copy)]))

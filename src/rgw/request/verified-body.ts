@@ -43,7 +43,8 @@ interface Expectations {
 function lengthOf(text: string | undefined): number {
   if (text === undefined) throw new S3Error('MissingContentLength')
   const n = Number(text)
-  if (!/^\d{1,15}$/.test(text)) throw new S3Error('InvalidArgument', 'The content length is not valid.')
+  if (!/^\d{1,15}$/.test(text))
+    throw new S3Error('InvalidArgument', 'The declared content length of the request is not a non-negative integer.')
   return n
 }
 

@@ -169,7 +169,12 @@ export async function concealing<T>(call: S3Call, bucket: Bucket, asked: AccessS
     checkNotDenied(call, bucket, asked)
     if (isAllowed({ ...call, query: new Query([['prefix', asked.key ?? call.key]]) }, bucket, { action: 's3:ListBucket', key: '' }))
       throw error
-    throw refuse(call, bucket, asked, 'the object does not exist, and the requester needs s3:ListBucket to learn that')
+    throw refuse(
+      call,
+      bucket,
+      asked,
+      'the object does not exist; without the s3:ListBucket permission, a missing object is reported as AccessDenied',
+    )
   }
 }
 

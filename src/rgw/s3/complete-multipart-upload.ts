@@ -36,7 +36,8 @@ export const completeMultipartUpload: Operation = async (call) => {
   const parts = parseXml(body, 'CompleteMultipartUpload').all('Part').map(partOf)
   if (parts.length > MAX_PARTS) throw new S3Error('MalformedXML')
   const size = headers.get('x-amz-mp-object-size')
-  if (size !== undefined && !/^\d{1,15}$/.test(size)) throw new S3Error('InvalidRequest', 'The value of x-amz-mp-object-size is not valid.')
+  if (size !== undefined && !/^\d{1,15}$/.test(size))
+    throw new S3Error('InvalidRequest', 'The x-amz-mp-object-size header is not a non-negative integer.')
   const head = await store.multipart.complete(bucket, key, uploadIdOf(call), parts, {
     condition: writeCondition(call, bucket),
     checksum: headerChecksum(headers),

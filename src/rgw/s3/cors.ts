@@ -130,7 +130,7 @@ export function preflight({ headers, bucket, openToAll }: CorsCall): S3Response 
     .map((header) => header.trim().toLowerCase())
     .filter((header) => header !== '')
   if (asked.length > PREFLIGHT_HEADERS_MAX)
-    throw new S3Error('BadRequest', `Access-Control-Request-Headers can list at most ${PREFLIGHT_HEADERS_MAX} headers.`)
+    throw new S3Error('BadRequest', `Access-Control-Request-Headers lists more than the limit of ${PREFLIGHT_HEADERS_MAX} headers.`)
   const fields = { Method: method, ResourceType: 'OBJECT' }
   const rules = rulesFor(bucket, openToAll)
   if (!rules) throw new S3Error('AccessForbidden', 'CORSResponse: CORS is not enabled for this bucket.', fields)

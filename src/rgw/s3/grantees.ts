@@ -19,7 +19,7 @@ const grantHeaders: Readonly<Record<string, Permission>> = {
 const invalid = (name: string, value: string, what = 'Invalid id'): S3Error =>
   new S3Error('InvalidArgument', what, { ArgumentName: name, ArgumentValue: value })
 
-const tooMany = (): S3Error => new S3Error('MalformedACLError', `An ACL can have at most ${GRANTS_MAX} grants.`)
+const tooMany = (): S3Error => new S3Error('MalformedACLError', `The ACL has more than the limit of ${GRANTS_MAX} grants.`)
 
 /** A grant as the client wrote it. */
 interface NamedGrant {
@@ -65,7 +65,12 @@ function headerGrants(text: string, permission: Permission): NamedGrant[] {
   let rest = text.trimStart()
   do {
     const [all, kind, quoted, plain] = first.exec(rest) ?? []
-    if (all === undefined || kind === undefined) throw invalid('x-amz-grant', text, 'Argument format not recognized')
+    if (all === undefined || kind === undefined)
+      throw invalid(
+        'x-amz-grant',
+        text,
+        'Argument format not recognized: a grant header must list grantees as id="...", uri="..." or emailAddress="..."',
+      )
     if (found.push({ kind: kind.toLowerCase(), value: quoted ?? plain ?? '', permission }) > GRANTS_MAX) throw tooMany()
     rest = rest.slice(all.length).trimStart()
   } while (rest !== '')

@@ -57,7 +57,8 @@ export function metadataOf(headers: ReadonlyMap<string, string>): Metadata {
   for (const [header, value] of headers) {
     if (!header.startsWith('x-amz-meta-')) continue
     const name = header.slice('x-amz-meta-'.length)
-    if (name === '') throw new S3Error('InvalidArgument', 'The name of user metadata must not be empty.', { ArgumentName: header })
+    if (name === '')
+      throw new S3Error('InvalidArgument', 'An x-amz-meta- header has no metadata name after the prefix.', { ArgumentName: header })
     bytes += Buffer.byteLength(name) + Buffer.byteLength(value)
     user.push({ name, value: decodeWords(value) })
   }

@@ -41,7 +41,8 @@ export const restoreObject: Operation = async (call) => {
   const opened = await openObject(call, bucket, undefined)
   const document = parseXml((await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)).body, 'RestoreRequest')
   const days = Number(document.must('Days').text)
-  if (days < 1 || days > DAYS_MAX) throw new S3Error('InvalidArgument', `Days must be from 1 to ${DAYS_MAX}`)
+  if (days < 1 || days > DAYS_MAX)
+    throw new S3Error('InvalidArgument', `Days in the restore request must be from 1 to ${DAYS_MAX}, not ${days}.`)
   if (!isArchive(opened.head.storageClass))
     throw new S3Error('InvalidObjectState', "Restore is not allowed for the object's current storage class", {
       StorageClass: classOf(opened.head),

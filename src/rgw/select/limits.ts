@@ -20,7 +20,7 @@ const STEPS_MAX = 1 << 24
 export type ReportMemory = (bytes: number) => void
 
 export const recordTooLarge = (where: 'input' | 'result'): S3Error =>
-  new S3Error('OverMaxRecordSize', `A record in the ${where} is larger than ${RECORD_MAX_BYTES} bytes.`)
+  new S3Error('OverMaxRecordSize', `A record in the ${where} is larger than the S3 Select limit of ${RECORD_MAX_BYTES} bytes.`)
 
 export const nestedTooDeeply = (): S3Error =>
   new S3Error('UnsupportedSqlStructure', `The expression is nested more than ${DEPTH_MAX} levels deep.`)

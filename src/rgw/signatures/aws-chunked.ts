@@ -79,7 +79,7 @@ export class ChunkedDecoder {
           const end = input.indexOf(0x0a, at)
           const piece = input.subarray(at, end < 0 ? input.byteLength : end + 1)
           this.#lineBytes += piece.byteLength
-          if (this.#lineBytes > MAX_LINE_BYTES) throw malformed('a line is too long')
+          if (this.#lineBytes > MAX_LINE_BYTES) throw malformed(`a chunk header or trailer line is longer than ${MAX_LINE_BYTES} bytes`)
           this.#line.push(Buffer.from(piece))
           at += piece.byteLength
           if (end >= 0) this.#onLine(this.#takeLine())
@@ -101,7 +101,7 @@ export class ChunkedDecoder {
     this.#lineBytes = 0
     const end = line.at(-2) === 0x0d ? -2 : -1
     // In AWS's string to sign, trailers end in LF alone. Clients send both LF and CRLF.
-    if (end === -1 && this.#state !== 'trailer') throw malformed('a line does not end in CRLF')
+    if (end === -1 && this.#state !== 'trailer') throw malformed('a chunk header or chunk does not end in CRLF')
     return line.toString('latin1', 0, line.byteLength + end)
   }
 
@@ -115,11 +115,11 @@ export class ChunkedDecoder {
 
   #onSize(line: string): void {
     const m = /^([0-9a-fA-F]{1,9})(?:;chunk-signature=([0-9a-f]{64}))?$/.exec(line)
-    if (!m) throw malformed('expected a chunk size')
+    if (!m) throw malformed('a chunk does not start with a valid header (its size in hexadecimal)')
     const size = Number.parseInt(m[1] as string, 16)
-    if (size > MAX_CHUNK_BYTES) throw malformed('a chunk is too large')
+    if (size > MAX_CHUNK_BYTES) throw malformed(`a chunk is larger than ${MAX_CHUNK_BYTES} bytes`)
     if (this.#signing) {
-      if (m[2] === undefined) throw malformed('a chunk has no signature')
+      if (m[2] === undefined) throw malformed('a chunk has no chunk-signature, although x-amz-content-sha256 declares a signed payload')
       this.#signature = m[2]
       this.#hash = createHash('sha256')
     }
@@ -151,11 +151,11 @@ export class ChunkedDecoder {
       return
     }
     this.#trailerBytes += line.length
-    if (this.#trailerBytes > MAX_TRAILER_BYTES) throw malformed('the trailers are too long')
-    if (!this.#expectsTrailers) throw malformed('it has trailers that x-amz-content-sha256 does not declare')
-    if (this.#trailersSigned) throw malformed("a trailer follows the trailers' signature")
+    if (this.#trailerBytes > MAX_TRAILER_BYTES) throw malformed(`the trailing headers are longer than ${MAX_TRAILER_BYTES} bytes`)
+    if (!this.#expectsTrailers) throw malformed('the body has trailing headers, but x-amz-content-sha256 does not end in -TRAILER')
+    if (this.#trailersSigned) throw malformed('a trailing header follows x-amz-trailer-signature, which must be last')
     const at = line.indexOf(':')
-    if (at <= 0) throw malformed('a trailer has no name')
+    if (at <= 0) throw malformed('a trailing header is not of the form NAME:VALUE')
     const name = line.slice(0, at).trim().toLowerCase()
     const value = line.slice(at + 1).trim()
     if (name === 'x-amz-trailer-signature') {
@@ -173,7 +173,8 @@ export class ChunkedDecoder {
   }
 
   #finish(): void {
-    if (this.#signing && this.#expectsTrailers && !this.#trailersSigned) throw malformed('the trailers are not signed')
+    if (this.#signing && this.#expectsTrailers && !this.#trailersSigned)
+      throw malformed('the trailing headers have no x-amz-trailer-signature')
     this.#state = 'done'
   }
 }

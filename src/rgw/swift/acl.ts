@@ -57,10 +57,11 @@ function asS3Headers(side: Side, text: string): Fields {
 
 async function grantsOfHeader(call: SwiftCall, side: Side, text: string): Promise<Grant[]> {
   const elements = elementsOf(text)
-  if (elements.length > ELEMENTS_MAX) throw new SwiftError(400, `x-container-${side} can have at most ${ELEMENTS_MAX} elements.`)
+  if (elements.length > ELEMENTS_MAX) throw new SwiftError(400, `x-container-${side} has more than the limit of ${ELEMENTS_MAX} elements.`)
   const grants = (await Promise.all(elements.map((element) => grantsOfElement(call, side, element)))).flat()
   const isPublic = grants.some(({ group, permission }) => group === 'AllUsers' && permission === 'READ_OBJECTS')
-  if (elements.includes('.rlistings') && !isPublic) throw new SwiftError(400, 'In x-container-read, .rlistings also requires .r:*.')
+  if (elements.includes('.rlistings') && !isPublic)
+    throw new SwiftError(400, 'x-container-read contains .rlistings without .r:*. Add .r:* or remove .rlistings.')
   return grants
 }
 

@@ -11,7 +11,7 @@ export function bounded(body: RawBody, maxBytes: number): RawBody {
     async next() {
       const chunk = await body.next()
       left -= chunk?.byteLength ?? 0
-      if (left < 0) throw new SwiftError(413, `The body of this request can have at most ${maxBytes} bytes.`)
+      if (left < 0) throw new SwiftError(413, `The request body is larger than the limit of ${maxBytes} bytes.`)
       return chunk
     },
   }
@@ -22,6 +22,6 @@ export const bodyOf = (chunks: AsyncIterator<Uint8Array, void>): RawBody => ({ n
 /** @throws SwiftError 400, 413. */
 export async function readText(body: RawBody, maxBytes: number): Promise<string> {
   const text = strictText(await bufferBody(bounded(body, maxBytes), maxBytes, body))
-  if (text === undefined) throw new SwiftError(400, 'The body must be UTF-8.')
+  if (text === undefined) throw new SwiftError(400, 'The request body is not valid UTF-8.')
   return text
 }

@@ -76,10 +76,10 @@ export function checkNames({ container, object }: Omit<Place, 'account'>): void 
   if (!isContainerName(container))
     throw new SwiftError(
       400,
-      `A container name must have 1 to ${CONTAINER_NAME_MAX_BYTES} bytes, must not contain control characters, and must not start with AUTH_.`,
+      `The container name is not valid. It must have 1 to ${CONTAINER_NAME_MAX_BYTES} bytes without control characters, and must not start with AUTH_.`,
     )
   if (Buffer.byteLength(object) > KEY_MAX_BYTES || !object.isWellFormed())
-    throw new SwiftError(400, `An object name must be valid UTF-8 of at most ${KEY_MAX_BYTES} bytes.`)
+    throw new SwiftError(400, `The object name is not valid UTF-8 or is longer than ${KEY_MAX_BYTES} bytes.`)
 }
 
 /** Returns the call for another path: CONTAINER or CONTAINER/OBJECT, with or without a leading slash. @throws SwiftError 400. */
@@ -94,7 +94,7 @@ export function at(call: SwiftCall, path: string): SwiftCall {
 export function decodePath(encoded: string): string {
   const bytes = percentDecode(Buffer.from(encoded).toString('latin1'))
   const path = bytes && strictText(bytes)
-  if (path === undefined) throw new SwiftError(400, 'A path must be URL-encoded UTF-8.')
+  if (path === undefined) throw new SwiftError(400, 'A container or object path in the request is not valid URL-encoded UTF-8.')
   return path
 }
 export const encodePath = (path: string): string => path.split('/').map(encodeURIComponent).join('/')

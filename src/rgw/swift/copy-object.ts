@@ -39,7 +39,7 @@ async function copy(source: SwiftCall, target: SwiftCall): Promise<S3Response> {
 /** The object that a header names, in the account that HEADER-Account names. @throws SwiftError. */
 function namedBy(call: SwiftCall, header: string): SwiftCall {
   const path = decodePath(call.headers.get(header) ?? '')
-  if (!/^\/?[^/]+\/./s.test(path)) throw new SwiftError(412, `${header} must be CONTAINER/OBJECT.`)
+  if (!/^\/?[^/]+\/./s.test(path)) throw new SwiftError(412, `The ${header} header must have the form CONTAINER/OBJECT.`)
   const account = call.headers.get(`${header}-account`)
   return { ...at(call, path), account: account === undefined ? call.account : decodePath(account).replace(/^AUTH_/, '') }
 }

@@ -82,7 +82,8 @@ export const deleteMany: SwiftOperation = async (call) => {
   const format = formatOf(call)
   const paths: string[] = []
   for (const [line] of (await readText(call.body, BULK_MAX_BYTES)).matchAll(/\S[^\n]*/g)) {
-    if (paths.push(line.trimEnd()) > BULK_MAX) throw new SwiftError(413, `A bulk deletion can have at most ${BULK_MAX} paths.`)
+    if (paths.push(line.trimEnd()) > BULK_MAX)
+      throw new SwiftError(413, `The bulk delete request lists more than ${BULK_MAX} paths. Split it into several requests.`)
   }
   const isContainer = (path: string): boolean => /^\/?[^/]*\/?$/.test(path)
   const deletions = new Deletions(call)
@@ -95,7 +96,7 @@ export const deleteWithSegments: SwiftOperation = async (call) => {
   const format = formatOf(call)
   await enter(call, 's3:DeleteObject')
   const stored = await open(call)
-  if (!isStatic(stored)) throw new SwiftError(400, 'multipart-manifest=delete requires a static large object.')
+  if (!isStatic(stored)) throw new SwiftError(400, 'The object is not a static large object. Delete it without multipart-manifest=delete.')
   const deletions = new Deletions(call)
   await deletions.remove(new Set((await staticSegments(call, stored)).map(({ name }) => encodePath(name))))
   // The manifest stays as long as any segment does, so that the client can try again.

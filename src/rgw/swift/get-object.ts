@@ -26,7 +26,7 @@ function spansOf(header: string | undefined, size: number): Span[] {
   const ranges = header?.split(',').map((one, n) => (n === 0 ? one : `bytes=${one}`)) ?? []
   if (ranges.length === 0 || !ranges.every(parseRange)) return []
   const refuse = (message: string): SwiftError => new SwiftError(416, message, { 'content-range': `bytes */${size}` })
-  if (ranges.length > RANGES_MAX) throw refuse(`A request can have at most ${RANGES_MAX} ranges.`)
+  if (ranges.length > RANGES_MAX) throw refuse(`The Range header has more than the limit of ${RANGES_MAX} ranges.`)
   const inside = ranges.filter((text) => {
     const { first, last = 0 } = parseRange(text) ?? {}
     return (first ?? Math.max(0, size - last)) < size

@@ -61,16 +61,22 @@ async function dynamicSegments(call: SwiftCall, path: string): Promise<Segment[]
     call.memory.charge(entries.reduce((sum, { key }) => sum + SEGMENT_BYTES + key.length, 0))
     return entries.map(({ key, entry }) => ({ name: `/${container}/${key}`, hash: entry.etag, bytes: entry.size }))
   }
-  throw new SwiftError(409, `A dynamic large object can have at most ${DYNAMIC_SEGMENTS_MAX} segments.`)
+  throw new SwiftError(409, `The dynamic large object has more than the limit of ${DYNAMIC_SEGMENTS_MAX} segments.`)
 }
 
 async function* readSegment(call: SwiftCall, segment: Segment, from: number, to: number): AsyncGenerator<Uint8Array, void> {
   const stored = await open(at(call, segment.name), from < HEAD_MAX_BYTES ? { offset: from, length: to - from } : undefined).catch(
     (error: unknown) => {
-      throw refusalOf(error).status === 404 ? new SwiftError(409, `The segment ${segment.name} no longer exists.`) : error
+      throw refusalOf(error).status === 404
+        ? new SwiftError(409, `The large object cannot be read because its segment ${segment.name} no longer exists.`)
+        : error
     },
   )
-  if (stored.etag !== segment.hash || stored.size !== segment.bytes) throw new SwiftError(409, `The segment ${segment.name} has changed.`)
+  if (stored.etag !== segment.hash || stored.size !== segment.bytes)
+    throw new SwiftError(
+      409,
+      `The segment ${segment.name} no longer matches the large object's manifest. Upload the segment or the manifest again.`,
+    )
   if (isStatic(stored)) throw new SwiftError(409, `The segment ${segment.name} is itself a large object, which is not supported.`)
   try {
     yield* stored.read(from, to)

@@ -16,7 +16,7 @@ export function itemChanges(call: SwiftCall, level: Level): Item[] {
   for (const [header, value] of call.headers) {
     const [, removes, of, name = ''] = /^x-(remove-)?(\w+)-meta-(.*)$/.exec(header) ?? []
     if (of !== level || (removes && changes.has(name))) continue
-    if (name === '') throw new SwiftError(400, 'A metadata name must not be empty.')
+    if (name === '') throw new SwiftError(400, 'A metadata header has no name after -meta-.')
     const isKey = level !== 'object' && /^temp-url-key(-2)?$/.test(name)
     changes.set(name, { name, value: removes ? '' : value, setter: isKey ? nameOf(call) : '' })
   }
@@ -29,7 +29,7 @@ export function changedItems(before: readonly Item[], changes: readonly Item[]):
   const items = [...before.filter(({ name }) => !changed.has(name)), ...changes.filter(({ value }) => value)]
   const bytes = items.reduce((sum, { name, value }) => sum + Buffer.byteLength(`${name}${value}`), 0)
   if (items.length > ITEMS_MAX || bytes > USER_METADATA_MAX_BYTES)
-    throw new SwiftError(400, `Metadata can have at most ${ITEMS_MAX} items and ${USER_METADATA_MAX_BYTES} bytes.`)
+    throw new SwiftError(400, `The metadata exceeds the limit of ${ITEMS_MAX} items or ${USER_METADATA_MAX_BYTES} bytes.`)
   return items
 }
 

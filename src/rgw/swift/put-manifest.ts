@@ -35,40 +35,47 @@ function countValues(text: string): number {
 
 function parseList(text: string): unknown[] {
   if (countValues(text) > VALUES_MAX)
-    throw new SwiftError(413, `A manifest can have at most ${STATIC_SEGMENTS_MAX} segments and ${VALUES_MAX} JSON values.`)
+    throw new SwiftError(
+      413,
+      `The manifest is too large. It can have at most ${STATIC_SEGMENTS_MAX} segments and ${VALUES_MAX} JSON values.`,
+    )
   let list: unknown
   try {
     list = JSON.parse(text)
   } catch {
-    throw bad('The manifest must be JSON.')
+    throw bad('The manifest is not valid JSON.')
   }
   if (!Array.isArray(list) || list.length === 0) throw bad('The manifest must be a list of one or more segments.')
-  if (list.length > STATIC_SEGMENTS_MAX) throw new SwiftError(413, `A manifest can have at most ${STATIC_SEGMENTS_MAX} segments.`)
+  if (list.length > STATIC_SEGMENTS_MAX)
+    throw new SwiftError(413, `The manifest has more than the limit of ${STATIC_SEGMENTS_MAX} segments.`)
   return list
 }
 
 /** FIRST-LAST; undefined for the whole segment. */
 function rangeOf(given: unknown, size: number): string | undefined {
   if (given === null) return undefined
-  if (typeof given !== 'string' || !parseRange(`bytes=${given}`)) throw bad('The range is not valid.')
+  if (typeof given !== 'string' || !parseRange(`bytes=${given}`))
+    throw bad("The segment's range is not valid. Use a byte range such as 0-1023.")
   const { from, to } = spanOf(`bytes=${given}`, size)
   return to - from === size ? undefined : `${from}-${to - 1}`
 }
 
 async function segmentOf(call: SwiftCall, given: unknown): Promise<Segment> {
-  if (typeof given !== 'object' || given === null) throw bad('The entry must be a JSON object.')
+  if (typeof given !== 'object' || given === null) throw bad('The manifest entry is not a JSON object.')
   const { path, etag = null, size_bytes: size = null, range = null, ...others } = given as Record<string, unknown>
   const [other] = Object.keys(others)
-  if (other !== undefined) throw bad(`The field ${other} is not implemented.`)
+  if (other !== undefined) throw bad(`The manifest field ${other} is not implemented.`)
   const place = typeof path === 'string' ? at(call, path) : undefined
-  if (!place?.object) throw bad('The path must be CONTAINER/OBJECT.')
+  if (!place?.object) throw bad("The segment's path must have the form CONTAINER/OBJECT.")
   if (place.container === call.container && place.object === call.object) throw bad('A manifest cannot include itself as a segment.')
   const { head, close } = await open(place)
   close()
   if (head.metadata?.large) throw bad('Using a large object as a segment is not implemented.')
-  if (head.size === 0) throw bad('The segment is empty.')
-  if (etag !== null && (typeof etag !== 'string' || unquoted(etag) !== head.etag)) throw bad('The etag does not match the stored object.')
-  if (size !== null && size !== head.size && size !== String(head.size)) throw bad('The size does not match the stored object.')
+  if (head.size === 0) throw bad('The segment is empty. Remove it from the manifest.')
+  if (etag !== null && (typeof etag !== 'string' || unquoted(etag) !== head.etag))
+    throw bad("The etag in the manifest does not match the segment's ETag.")
+  if (size !== null && size !== head.size && size !== String(head.size))
+    throw bad("The size_bytes in the manifest does not match the segment's size.")
   return {
     name: `/${place.container}/${place.object}`,
     hash: head.etag,
@@ -92,7 +99,11 @@ export const putManifest: SwiftOperation = async (call) => {
   const large = totalOf(segments)
   checkEtag(call, large.etag)
   const manifest = jsonContent(segments)
-  if (manifest.size > MANIFEST_MAX_BYTES) throw new SwiftError(413, `A stored manifest can have at most ${MANIFEST_MAX_BYTES} bytes.`)
+  if (manifest.size > MANIFEST_MAX_BYTES)
+    throw new SwiftError(
+      413,
+      `The manifest would be larger than ${MANIFEST_MAX_BYTES} bytes when stored. Use fewer segments or shorter names.`,
+    )
   await putContent(call, metadataOf(call, { large }), manifest)
   return created(call, quoted(large.etag))
 }

@@ -72,7 +72,8 @@ export async function callerOfToken(store: Store, token: string): Promise<Caller
   const name = Buffer.from(encoded, 'base64url').toString()
   const found = await findSubuser(store, name)
   if (!found || !equalSignatures(token, await tokenFor(store, name, found.secret, Number(expires))))
-    throw unauthorized('The token is not valid.')
-  if (store.context.env.clock.now() > Number(expires)) throw unauthorized('The token has expired.')
+    throw unauthorized('The X-Auth-Token is not valid. Authenticate again to get a new token.')
+  if (store.context.env.clock.now() > Number(expires))
+    throw unauthorized('The X-Auth-Token has expired. Authenticate again to get a new token.')
   return unlessSuspended(found.caller)
 }

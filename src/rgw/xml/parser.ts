@@ -57,8 +57,9 @@ class Parser {
   }
 
   #element(depth: number): XmlElement {
-    if (depth > xmlLimits.depth) throw malformed(`Elements are nested more than ${xmlLimits.depth} deep.`)
-    if (++this.#elements > xmlLimits.elements) throw malformed(`The document has more than ${xmlLimits.elements} elements.`)
+    if (depth > xmlLimits.depth) throw malformed(`The XML elements are nested more than ${xmlLimits.depth} levels deep.`)
+    if (++this.#elements > xmlLimits.elements)
+      throw malformed(`The XML document has more than the limit of ${xmlLimits.elements} elements.`)
     this.#expect('<')
     const name = this.#name()
     const element = new XmlElement(localName(name), this.#attributeList())
@@ -82,7 +83,7 @@ class Parser {
       all ??= []
       if (!this.#isTrusted && (all.length === xmlLimits.attributesPerElement || ++this.#attributes > xmlLimits.attributes))
         throw malformed(
-          `An element can have at most ${xmlLimits.attributesPerElement} attributes, and a document at most ${xmlLimits.attributes}.`,
+          `The XML document has too many attributes. The limits are ${xmlLimits.attributesPerElement} per element and ${xmlLimits.attributes} in total.`,
         )
       const name = this.#name()
       this.#skipSpace()
@@ -103,7 +104,7 @@ class Parser {
     let end = 0
     for (; at >= 0; at = text.indexOf('&', end)) {
       const character = referenceAt(text, at)
-      if (character === undefined && !this.#isTrusted) throw malformed('An ampersand in text must be written as &amp;.')
+      if (character === undefined && !this.#isTrusted) throw malformed('The XML text contains an unescaped ampersand. Write it as &amp;.')
       decoded += text.slice(end, at) + (character ?? '&')
       end = (character === undefined ? at : text.indexOf(';', at)) + 1
     }
@@ -167,7 +168,7 @@ export function parseTree(body: Uint8Array, root: string, isTrusted: boolean): X
   try {
     text = new TextDecoder('utf-8', { fatal: true }).decode(withLineFeeds(body))
   } catch {
-    throw malformed('The document is not valid UTF-8.')
+    throw malformed('The XML document is not valid UTF-8.')
   }
   const document = new Parser(text, isTrusted).document()
   if (document.name !== root) throw malformed(`The root element must be ${root}, not ${excerpt(document.name)}.`)

@@ -54,7 +54,7 @@ test('a notify of text is a TypeError, and so is a watch without a handler', asy
 test('a name or key that would be kept as another one is refused, wherever it stands', async () => {
   const io = new TestCluster(1, 1).client().ioctx()
   const half = 'r\ud83d'
-  const refused = { code: 'EINVAL', message: expect.stringMatching(/is not valid Unicode/) }
+  const refused = { code: 'EINVAL', message: expect.stringMatching(/is invalid: it contains an unpaired surrogate/) }
   await expect(io.writeFull(half, new Uint8Array(1))).rejects.toMatchObject(refused)
   await expect(
     io.operate('o', (op) =>
@@ -70,5 +70,5 @@ test('a name or key that would be kept as another one is refused, wherever it st
   await expect(io.omapGet('o', { prefix: half })).rejects.toMatchObject(refused)
   await expect(io.omapGet('o', { after: half })).rejects.toMatchObject(refused)
   await expect(io.lockExclusive('o', half)).rejects.toMatchObject(refused)
-  expect(() => io.withNamespace(half)).toThrow(/not valid Unicode/)
+  expect(() => io.withNamespace(half)).toThrow(/contains an unpaired surrogate/)
 })

@@ -77,7 +77,8 @@ export class Filer {
     return io
   }
   #layout(inode: Inode): Layout {
-    if (!inode.layout || !isLayout(inode.layout)) throw new Errno('EIO', `inode ${inode.ino.toString(16)} has an invalid layout`)
+    if (!inode.layout || !isLayout(inode.layout))
+      throw new Errno('EIO', `inode ${inode.ino.toString(16)} is damaged: its file layout is missing or invalid`)
     return inode.layout
   }
 

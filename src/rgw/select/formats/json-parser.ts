@@ -120,7 +120,7 @@ export class JsonParser {
     if (word === 'true' || word === 'false') return word === 'true'
     if (word[0] === '/' || word[0] === '#') this.#fail('JSON does not allow comments')
     if (!NUMBER.test(word)) this.#fail(`${excerpt(word)} is not a valid value`)
-    return parseNumber(word) ?? this.#fail('a number is too large')
+    return parseNumber(word) ?? this.#fail(`the number ${excerpt(word)} is too large`)
   }
 
   #scalar(value: Value): void {

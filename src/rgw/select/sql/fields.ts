@@ -12,7 +12,7 @@ export type BindField = (path: Path) => Evaluate
 export const misplacedWildcard = (): S3Error =>
   new S3Error(
     'ParseInvalidContextForWildcardInSelectList',
-    'A wildcard can be used only in the FROM clause, or as .* at the end of a column.',
+    'The query has a wildcard in an unsupported position. Use it only in the FROM clause, or as .* at the end of a column.',
   )
 
 function plain(steps: readonly WildStep[]): Step[] {
@@ -36,13 +36,21 @@ function column(name: Name, budget: Budget): Evaluate {
 }
 
 export function csvFields({ from, alias }: Statement, budget: Budget): BindField {
-  if (from.length > 1) throw new S3Error('InvalidKeyPath', 'A path in the FROM clause requires JSON input.')
+  if (from.length > 1)
+    throw new S3Error(
+      'InvalidKeyPath',
+      'The FROM clause contains a path, which is supported only for JSON input. For CSV, use FROM S3Object.',
+    )
   return ({ root, steps }) => {
     if (steps.length === 0) return column(root, budget)
     if (!root.matches(alias?.text ?? 'S3Object'))
       throw new S3Error('InvalidTableAlias', `${excerpt(root.text)} is not the name or alias of the table.`)
     const [name, deeper] = plain(steps)
-    if (typeof name === 'number' || deeper !== undefined) throw new S3Error('InvalidKeyPath', 'A CSV field has no members or elements.')
+    if (typeof name === 'number' || deeper !== undefined)
+      throw new S3Error(
+        'InvalidKeyPath',
+        'The query uses a nested path or an index on a CSV column. These are supported only for JSON input.',
+      )
     return name ? column(name, budget) : (record) => record
   }
 }

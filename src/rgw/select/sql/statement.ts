@@ -35,7 +35,8 @@ function parseSource(tokens: Tokens): Pick<Statement, 'from' | 'alias'> {
   const from = parseSteps(tokens)
   if (from.length > 0 && from[0] !== '[*]') throw new S3Error('InvalidKeyPath', 'A path in the FROM clause must start with S3Object[*].')
   const alias = parseAlias(tokens)
-  if (tokens.accept(',')) throw new S3Error('MultipleDataSourcesUnsupported', 'A query can have only one data source.')
+  if (tokens.accept(','))
+    throw new S3Error('MultipleDataSourcesUnsupported', 'The FROM clause lists more than one data source, which is not supported.')
   return { from, alias }
 }
 

@@ -16,13 +16,13 @@ const fitsInt = (n: bigint): boolean => BigInt.asIntN(64, n) === n
 /** Truncates a number to an INT. @throws S3Error IntegerOverflow. */
 export function toInt(n: Numeric): bigint {
   const whole = typeof n === 'bigint' ? n : n instanceof Decimal ? n.truncated() : BigInt(Math.trunc(n))
-  if (!fitsInt(whole)) throw new S3Error('IntegerOverflow', 'A number is too large for a 64-bit INT.')
+  if (!fitsInt(whole)) throw new S3Error('IntegerOverflow', 'A number is too large for a 64-bit INT. Cast it to DECIMAL or FLOAT instead.')
   return whole
 }
 
 /** @throws S3Error IntegerOverflow for an infinite value, which JSON cannot represent. */
 export function finite(n: number): number {
-  if (!Number.isFinite(n)) throw new S3Error('IntegerOverflow', 'A number is too large for a FLOAT.')
+  if (!Number.isFinite(n)) throw new S3Error('IntegerOverflow', 'The query produces a number that is too large for a FLOAT.')
   return n
 }
 

@@ -100,7 +100,8 @@ export class Timestamp {
         ? monthsLater(this.#local, unit === 'YEAR' ? count * 12 : count)
         : new Date(this.#local.getTime() + count * MS[unit])
     const year = local.getUTCFullYear()
-    if (!(year >= 1 && year <= 9999)) throw new S3Error('EvaluatorInvalidArguments', 'A timestamp is outside the years 1 to 9999.')
+    if (!(year >= 1 && year <= 9999))
+      throw new S3Error('EvaluatorInvalidArguments', 'The query computes a timestamp outside the supported years 1 to 9999.')
     const precision = UNITS.indexOf(unit) > UNITS.indexOf(this.#precision) ? unit : this.#precision
     return new Timestamp(local, precision, this.fraction, this.offset)
   }

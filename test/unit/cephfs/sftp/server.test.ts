@@ -286,7 +286,7 @@ e8zUC81bbHwZGnIAAAA/BFOTwKN1qNXMjsvgjNR+4z2CSNyQPUMT228pKqF34XZc
 SDvv8v5p+OQBvcdsQYds9W7XunvM1AvNW2x8GRpyAAAAB3NlcGlvbGE=
 -----END OPENSSH PRIVATE KEY-----
 `
-    expect(() => fingerprintOf(unreadable)).toThrow('the host key is not a valid private key')
+    expect(() => fingerprintOf(unreadable)).toThrow('the SFTP host key is not a valid private key')
     const drawn = vi.spyOn(utils, 'generateKeyPairSync').mockReturnValueOnce({ private: unreadable, public: '' })
     try {
       expect(fingerprintOf(generateHostKey())).toMatch(/^SHA256:/)

@@ -436,7 +436,7 @@ describe('bytes that are no SFTP', () => {
       { send: () => {}, onReady: () => {}, onMalformed: (e) => (malformed = e.message) },
     )
     session.receive(encode(16, 1, '/'))
-    expect(malformed).toContain('expected INIT as the first packet')
+    expect(malformed).toMatch(/first SFTP packet has type \d+: expected INIT/)
   })
   test('thousands of mutated streams: an answer or an end, never an exception, and nothing outside of the root', async () => {
     let seed = 12345
