@@ -37,7 +37,8 @@ function readable(name: string, value: number | string | boolean): string {
   if (value === '') return ''
   return step ? `${value} (${Number(value) / step[0]} ${step[1]})`.replace('(1 days)', '(1 day)') : String(value)
 }
-const bounds = ({ type, min, max }: OptionSpec): string => (type === 'number' ? `${min ?? ''} to ${max ?? ''}` : type)
+const bounds = ({ type, min, max }: OptionSpec): string =>
+  type !== 'number' ? type : max === undefined ? `${min} or more` : `${min} to ${max}`
 
 const row = ([name, spec]: readonly [string, OptionSpec]): string =>
   `| \`${name}\` | ${readable(name, spec.default)} | ${bounds(spec)} | ${spec.takesEffect === 'on restart' ? 'yes' : ''} | ${spec.description.replaceAll('|', '\\|')} |`
@@ -53,7 +54,7 @@ const tables = sections.flatMap(([title, prefix]) => {
 writePage('docs/reference/options.md', 'scripts/gen-options.ts from the table of options', [
   '# Options',
   '',
-  "Options have Ceph's names where Ceph has the same option. The name of a duration or a size ends with its unit. Counts and sizes are integers. A change applies immediately, unless the table marks it as needing a restart of the daemon.",
+  "Options have Ceph's names where Ceph has the same option. The name of a duration or a size usually ends with its unit. Counts and sizes are integers. A change applies immediately, unless the table marks it as needing a restart of the daemon.",
   '',
   '| Scope | How to set an option |',
   '|---|---|',
@@ -62,6 +63,8 @@ writePage('docs/reference/options.md', 'scripts/gen-options.ts from the table of
   '| A running cluster | `sepiola config set osd osd_max_backfills 2` (the target is `global`, a daemon type, or a daemon such as `osd.0`) |',
   '| One daemon, until it exits | `sepiola tell osd.0 config set osd_max_backfills 2` |',
   '',
-  'Later rows override earlier ones. If you remove a setting, the previous one applies. `sepiola config show osd.0` prints the values that a daemon uses.',
+  "A setting in a lower row overrides a setting in a higher row. If you remove the lower setting, the higher row's value applies again. `sepiola config show osd.0` prints the values that a daemon uses.",
+  '',
+  'The [glossary](../internals/glossary.md) explains terms such as PG (placement group), scrub, backfill, omap and MDS.',
   ...tables,
 ])

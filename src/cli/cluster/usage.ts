@@ -16,10 +16,13 @@ const commands: Readonly<Record<string, readonly [args: string, does: string]>> 
   'add-rgw': ['', 'Creates and starts an S3 gateway.'],
   rebuild: ['ID', 'Rebuilds a damaged monitor from the other monitors.'],
   'rotate-key': ['ID', 'Replaces the key of a daemon without a restart. Use client.admin as the ID to replace the admin key.'],
-  snapshot: ['FILE', 'Saves a backup of the whole cluster, including its keys, to a file. Running daemons are restarted.'],
+  snapshot: [
+    'FILE',
+    'Saves a backup of the whole cluster, including its keys, to a file. The daemons stop during the backup and then restart.',
+  ],
   restore: ['FILE', "Replaces all of the cluster's contents with a snapshot file, or creates a cluster from the file."],
   partition: ['GROUP GROUP...', 'Partitions the network so that the groups of daemons cannot reach each other.'],
-  heal: ['', 'Removes the network partition.'],
+  heal: ['', "Removes the network partition that 'cluster partition' created."],
   inject: ['ID FAULT [MS]', 'Injects a disk or network fault into a daemon. The fault lasts until you clear it.'],
   'inject rgw.a s3': ["'OPERATION BUCKET/KEY' HOW", 'Makes an S3 gateway fail or delay the matching requests.'],
   'inject ls': ['', 'Lists the active faults.'],
@@ -31,6 +34,7 @@ export const clusterTool: Tool = {
   does: Object.fromEntries(Object.entries(commands).map(([name, [, does]]) => [name, does])),
   words: {
     ID: 'a daemon name, such as mon.a, osd.0, mds.a or rgw.a',
+    'rebuild ID': 'a monitor name, such as mon.b',
     FILE: 'the path of a cluster snapshot file',
     NAME: 'the name of the new monitor (default: the next unused letter)',
     '--signal': 'the signal to send; TERM stops the daemon cleanly',

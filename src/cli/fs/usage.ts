@@ -66,14 +66,16 @@ export const fsTool: Tool = {
     SIZE: 'the new size in bytes',
     UID: 'a numeric user ID; omit it (:GID) to change only the group',
     GID: 'a numeric group ID',
-    NAME: 'the name of the attribute or snapshot',
+    NAME: 'the attribute name',
+    'snap create NAME': 'the snapshot name',
+    'snap rm NAME': 'the snapshot name',
     VALUE: 'the attribute value',
     '--max_bytes': 'the maximum number of bytes in the directory tree; 0 means no limit',
     '--max_files': 'the maximum number of files in the directory tree; 0 means no limit',
     '--sftp': 'use SFTP, which is the only supported protocol',
     '--host': 'the listen address',
     '--port': 'the TCP port to listen on',
-    '--root': 'the directory that clients see as /',
+    '--root': "the directory of the cluster's file system that clients see as /",
     '--read-only': 'reject all changes',
     '--user': 'the user name that clients log in with',
     '--password-file':
@@ -88,6 +90,6 @@ export const fsTool: Tool = {
   --fs NAME     the file system to use (default: the first file system)
   --root DIR    mount DIR as /; required if your key is restricted to that directory
 
-These commands manage file systems, as in Ceph, and take no path: ls, status [NAME], get NAME, dump, new, set, fail, rm NAME, volume ...,
+The following 'sepiola fs' commands manage whole file systems, as in Ceph: ls, status [NAME], get NAME, dump, new, set, fail, rm NAME, volume ...,
 add_data_pool and rm_data_pool. For details, run for example 'sepiola help fs volume'.`,
 }

@@ -37,7 +37,7 @@ const ofPool: Readonly<Record<string, readonly [args: string, does: string]>> = 
     'Acquires an advisory lock.',
   ],
   'lock break': ['OBJ LOCK LOCKER [--lock-cookie C]', 'Breaks a lock that another client holds.'],
-  listsnaps: ['OBJ', 'Lists the clones of an object, with their snapshots and their overlap with the next newer clone.'],
+  listsnaps: ['OBJ', 'Lists the old versions (clones) of an object, with their snapshots and the bytes that each shares with the next.'],
   mksnap: ['SNAP', 'Creates a pool snapshot.'],
   rmsnap: ['SNAP', 'Removes a pool snapshot.'],
   lssnap: ['', 'Lists the pool snapshots.'],
@@ -57,7 +57,7 @@ const others: Readonly<Record<string, readonly [args: string, does: string]>> = 
   purge: ['POOL --yes-i-really-really-mean-it', 'Removes all objects from a pool.'],
   'list-inconsistent-pg': ['POOL', 'Lists the PGs in which a scrub has found errors.'],
   'list-inconsistent-obj': ['PGID', 'Lists the inconsistent objects that the last scrub of a PG found, with the errors of each replica.'],
-  'list-inconsistent-snapset': ['PGID', 'Lists the objects whose clones do not match the snapshot set of their head.'],
+  'list-inconsistent-snapset': ['PGID', 'Lists the objects whose stored snapshot versions (clones) do not match their metadata.'],
 }
 
 const usagesOf = (head: string, commands: typeof ofPool): [string, string][] =>
@@ -97,10 +97,11 @@ export const radosTool: Tool = {
     '--lock-tag': 'a tag that all holders of a shared lock must use',
     '--lock-description': "a description that 'lock info' shows",
     '--lock-duration': 'release the lock automatically after this many seconds',
-    SNAP: 'the snapshot name; rollback also accepts the ID of a self-managed snapshot',
+    SNAP: 'the snapshot name',
+    'rollback SNAP': 'the name of a pool snapshot, or the ID of a self-managed snapshot',
     '--no-overwrite': 'skip objects that already exist',
     '--dry-run': 'show what would be imported without writing anything',
-    SECONDS: 'the duration of the benchmark',
+    'bench SECONDS': 'the duration of the benchmark',
     '-b': 'the size of each operation in bytes (default: 4194304)',
     '-t': 'the number of concurrent operations (default: 16)',
     '--max-objects': 'the maximum number of objects to write',
@@ -132,7 +133,7 @@ export const radosTool: Tool = {
   notes: `The object commands also accept these options:
   -N NAMESPACE           the namespace of the objects
   -s SNAP                read from this pool snapshot (get, stat, getxattr, export and other reads)
-  --snapid ID            read from this self-managed snapshot
+  --snapid ID            read from this self-managed snapshot (created by an application such as RBD)
   --object-locator KEY   place objects by this key instead of by their names
   --striper              use striped objects in the libradosstriper format (stat, get, put, append, truncate, rm, ls and the xattr commands)`,
 }

@@ -7,7 +7,7 @@ export const commonOptions = {
     default: 500,
     min: 10,
     max: 100_000,
-    description: 'The number of committed Paxos values and map epochs that are kept before trimming.',
+    description: 'The number of recent changes and map versions that the monitors keep. Older ones are deleted.',
     takesEffect: 'immediately',
   },
   auth_service_ticket_ttl_ms: {
@@ -15,7 +15,8 @@ export const commonOptions = {
     default: 3_600_000,
     min: 1000,
     max: 30 * 86_400_000,
-    description: 'The lifetime of a ticket, and the interval at which the service secrets that encrypt tickets are rotated.',
+    description:
+      'The lifetime of the tickets with which clients authenticate to daemons. The secrets that encrypt tickets are rotated at the same interval.',
     takesEffect: 'immediately',
   },
   auth_service_required: {
@@ -23,7 +24,7 @@ export const commonOptions = {
     default: 'cephx',
     words: ['cephx', 'none'],
     description:
-      "The authentication methods allowed for Ceph's own clients: cephx, none, or both. With none, every client is client.admin.",
+      "The authentication methods allowed for Ceph's own clients: cephx (secret keys), none, or both. With the method 'none', every client acts as client.admin.",
     takesEffect: 'immediately',
   },
   ms_ceph_protocol: {
@@ -36,7 +37,8 @@ export const commonOptions = {
     type: 'string',
     default: 'crc secure',
     words: ['crc', 'secure'],
-    description: "The messenger v2 modes that Ceph's own clients may choose. With TLS, only secure is allowed.",
+    description:
+      "The connection modes that Ceph's own clients may choose: crc (checksums only) and secure (encrypted). A cluster with TLS allows only secure.",
     takesEffect: 'immediately',
   },
   ms_max_frame_bytes: {
@@ -44,7 +46,7 @@ export const commonOptions = {
     default: 160 << 20,
     min: 1 << 20,
     max: 1 << 30,
-    description: 'The maximum size of a messenger frame. Keep it above osd_max_object_size_bytes, so that a whole object can be read.',
+    description: 'The maximum size of a network message. Keep it above osd_max_object_size_bytes, so that a whole object can be read.',
     takesEffect: 'on restart',
   },
   ms_max_send_queue_bytes: {
@@ -52,7 +54,7 @@ export const commonOptions = {
     default: 512 << 20,
     min: 1 << 20,
     max: 8 * 2 ** 30,
-    description: 'The amount of queued or unacknowledged data at which a messenger session is reset.',
+    description: 'The maximum amount of unsent or unacknowledged data for one peer. Beyond it, the session with that peer is reset.',
     takesEffect: 'on restart',
   },
   otel_exporter_otlp_endpoint: {
@@ -67,7 +69,8 @@ export const commonOptions = {
     default: 1,
     min: 0,
     max: 1,
-    description: 'The fraction of operations that are traced, unless the caller has already made a sampling decision.',
+    description:
+      'The fraction of operations that are traced. A request that is part of a caller’s trace follows the caller’s choice instead.',
     takesEffect: 'immediately',
   },
   rados_osd_op_timeout_ms: {

@@ -7,7 +7,7 @@ export const mdsOptions = {
     default: 500,
     min: 50,
     max: 60_000,
-    description: 'The interval between the beacons that an MDS sends to the monitors.',
+    description: 'The interval between the heartbeats (beacons) that an MDS sends to the monitors.',
     takesEffect: 'immediately',
   },
   mds_beacon_grace_ms: {
@@ -24,7 +24,7 @@ export const mdsOptions = {
     default: 100_000,
     min: 100,
     max: 100_000_000,
-    description: 'The maximum number of inodes in the cache of an MDS. Inodes that clients still hold can exceed it.',
+    description: 'The maximum number of inodes in the cache of an MDS. The cache can grow beyond this while clients are using the inodes.',
     takesEffect: 'on restart',
   },
   mds_max_caps_per_client: {
@@ -32,7 +32,7 @@ export const mdsOptions = {
     default: 50_000,
     min: 100,
     max: 10_000_000,
-    description: 'The maximum number of inodes on which one client may hold capabilities.',
+    description: 'The maximum number of inodes that one client may cache (hold capabilities for).',
     takesEffect: 'on restart',
   },
   mds_bal_split_size: {
@@ -40,7 +40,7 @@ export const mdsOptions = {
     default: 10_000,
     min: 10,
     max: 1_000_000,
-    description: 'The number of entries above which a directory fragment is split.',
+    description: 'A large directory is stored in fragments. A fragment is split when it has more entries than this.',
     takesEffect: 'on restart',
   },
   mds_bal_merge_size: {
@@ -48,7 +48,7 @@ export const mdsOptions = {
     default: 50,
     min: 0,
     max: 100_000,
-    description: 'The combined number of entries below which two sibling directory fragments are merged.',
+    description: 'The two halves of a split directory fragment are merged when together they have fewer entries than this.',
     takesEffect: 'on restart',
   },
   mds_reconnect_timeout_ms: {
@@ -56,21 +56,23 @@ export const mdsOptions = {
     default: 10_000,
     min: 100,
     max: 600_000,
-    description: 'The time for which a new active MDS waits for the clients of its predecessor to reconnect.',
+    description: 'How long an MDS that takes over waits for the clients of the previous MDS to reconnect.',
     takesEffect: 'on restart',
   },
   mds_restored_ms: {
     type: 'number',
     default: 0,
     min: 0,
-    description: 'Set automatically when a cluster snapshot is restored. An MDS does not wait for sessions from before this time.',
+    description:
+      'The time at which a cluster snapshot was restored; set automatically. An MDS does not wait for earlier clients to reconnect.',
     takesEffect: 'on restart',
   },
   mon_restored_ms: {
     type: 'number',
     default: 0,
     min: 0,
-    description: 'Set automatically when a cluster snapshot is restored. Clients that connected before this time fetch their maps again.',
+    description:
+      'The time at which a cluster snapshot was restored; set automatically. Clients that connected earlier fetch the cluster maps again.',
     takesEffect: 'on restart',
   },
   mds_log_object_size_bytes: {
@@ -78,7 +80,7 @@ export const mdsOptions = {
     default: 4 << 20,
     min: 64 << 10,
     max: 64 << 20,
-    description: 'The object size of a new MDS journal.',
+    description: 'The size of the RADOS objects that store a new MDS journal.',
     takesEffect: 'on restart',
   },
   mon_mds_blocklist_interval_ms: {
@@ -86,7 +88,7 @@ export const mdsOptions = {
     default: 86_400_000,
     min: 60_000,
     max: 2_592_000_000,
-    description: 'The time for which a replaced MDS is blocklisted from the OSDs.',
+    description: 'How long the OSDs reject requests from an MDS that has been replaced.',
     takesEffect: 'immediately',
   },
 } as const satisfies Record<string, OptionSpec>

@@ -7,7 +7,7 @@ export const monOptions = {
     default: 800,
     min: 100,
     max: 60_000,
-    description: "The duration of the monitors' Paxos read lease.",
+    description: "How long a monitor may answer queries without hearing from the monitors' leader.",
     takesEffect: 'on restart',
   },
   mon_election_timeout_ms: {
@@ -15,7 +15,7 @@ export const monOptions = {
     default: 300,
     min: 50,
     max: 60_000,
-    description: 'The time to wait for votes before an election is decided or restarted.',
+    description: 'The time to wait for votes before the election of a leading monitor is decided or restarted.',
     takesEffect: 'on restart',
   },
   mon_osd_min_down_reporters: {
@@ -23,14 +23,14 @@ export const monOptions = {
     default: 2,
     min: 1,
     max: 1000,
-    description: 'The number of distinct failure domains that must report an OSD before it is marked down.',
+    description: 'The number of failure reports needed to mark an OSD down. By default, the reports must come from different hosts.',
     takesEffect: 'immediately',
   },
   mon_osd_reporter_subtree_level: {
     type: 'string',
     default: 'host',
     description:
-      'The CRUSH type that counts as one failure reporter. If there are too few buckets of this type, the next lower type is used.',
+      'Failure reports from OSDs in the same CRUSH bucket of this type, such as one host, count as one report. If the cluster has too few such buckets, the next lower type is used.',
     takesEffect: 'immediately',
   },
   mon_osd_down_out_interval_ms: {
@@ -38,7 +38,7 @@ export const monOptions = {
     default: 600_000,
     min: 0,
     max: 86_400_000,
-    description: 'The time after which an OSD that is down is marked out. 0 disables this.',
+    description: 'How long an OSD may be down before it is marked out, which moves its data to other OSDs. 0 means never.',
     takesEffect: 'immediately',
   },
   mon_osd_min_in_ratio: {
@@ -46,7 +46,7 @@ export const monOptions = {
     default: 0.75,
     min: 0,
     max: 1,
-    description: 'OSDs are not marked out automatically when the fraction of OSDs that are in falls below this value.',
+    description: 'The monitors stop marking OSDs out automatically when less than this fraction of all OSDs is still marked in.',
     takesEffect: 'immediately',
   },
   mon_osd_beacon_timeout_ms: {
@@ -54,7 +54,7 @@ export const monOptions = {
     default: 30_000,
     min: 1000,
     max: 3_600_000,
-    description: 'The time without a message to the monitors after which an OSD is marked down.',
+    description: 'An OSD is marked down if the monitors receive no message from it for this long.',
     takesEffect: 'immediately',
   },
   target_max_misplaced_ratio: {
@@ -62,7 +62,8 @@ export const monOptions = {
     default: 0.05,
     min: 0.001,
     max: 1,
-    description: 'The fraction of misplaced replicas up to which pgp_num is advanced towards its target.',
+    description:
+      'After you change the number of PGs in a pool, data moves in steps. This is the largest fraction of replicas that may be waiting to move.',
     takesEffect: 'immediately',
   },
   mon_max_pg_per_osd: {

@@ -16,7 +16,7 @@ export const osdOptions = {
     min: 500,
     max: 600_000,
     description:
-      'The time without a heartbeat after which a peer OSD is reported as failed. It is extended for an OSD that was recently marked down by mistake.',
+      'The time without a heartbeat after which a peer OSD is reported as failed. The time is extended for an OSD that was recently marked down by mistake.',
     takesEffect: 'immediately',
   },
   osd_pool_default_size: {
@@ -32,7 +32,7 @@ export const osdOptions = {
     default: 0,
     min: 0,
     max: 16,
-    description: 'The minimum number of replicas that a new pool needs to serve I/O. 0 means size - size/2.',
+    description: 'The minimum number of replicas that a new pool needs to serve I/O. 0 means half of its replicas, rounded up: 2 of 3.',
     takesEffect: 'immediately',
   },
   osd_pool_default_pg_num: {
@@ -49,7 +49,8 @@ export const osdOptions = {
     default: 0,
     min: 0,
     max: 11,
-    description: 'The CRUSH type across which the default rule of a new cluster spreads replicas: 0 for osd, 1 for host, and so on.',
+    description:
+      'The default failure domain of a new cluster, as a CRUSH type. 0 puts replicas on different OSDs, 1 on different hosts, and so on.',
     takesEffect: 'on restart',
   },
   osd_max_write_size_bytes: {
@@ -74,7 +75,7 @@ export const osdOptions = {
     min: 1,
     max: 64,
     description:
-      'The maximum number of PGs that an OSD recovers or backfills concurrently. The limit applies separately to its primary and replica PGs.',
+      'The maximum number of PGs that an OSD recovers or backfills concurrently. PGs for which the OSD is the primary are counted separately from its other PGs.',
     takesEffect: 'immediately',
   },
   osd_backfill_retry_interval_ms: {
@@ -90,14 +91,14 @@ export const osdOptions = {
     default: 2,
     min: 1,
     max: 64,
-    description: 'The maximum number of PGs in which an OSD trims snapshots concurrently.',
+    description: 'The maximum number of PGs in which an OSD concurrently deletes the data of removed snapshots.',
     takesEffect: 'immediately',
   },
   osd_class_modules: {
     type: 'string',
     default: '',
     description:
-      'A comma-separated list of paths to modules with custom object classes. The default export of each module holds its classes by name.',
+      'A comma-separated list of paths to modules with custom object classes (code that runs on OSDs). Each module exports a default object that maps names to classes.',
     takesEffect: 'on restart',
   },
   osd_max_copies: {
@@ -105,7 +106,8 @@ export const osdOptions = {
     default: 2,
     min: 1,
     max: 64,
-    description: 'The maximum number of concurrent copy-from operations per OSD. Each copied object is held in memory until it is written.',
+    description:
+      'The maximum number of objects that an OSD copies concurrently, as for rados cp. Each copied object is held in memory until it is written.',
     takesEffect: 'immediately',
   },
   osd_pg_max_concurrent_snap_trims: {
@@ -113,7 +115,7 @@ export const osdOptions = {
     default: 2,
     min: 1,
     max: 64,
-    description: 'The maximum number of objects whose clones a PG trims concurrently.',
+    description: 'The maximum number of objects per PG from which the data of removed snapshots is deleted concurrently.',
     takesEffect: 'immediately',
   },
   osd_max_scrubs: {
@@ -121,7 +123,7 @@ export const osdOptions = {
     default: 3,
     min: 1,
     max: 64,
-    description: 'The maximum number of concurrent scrubs per OSD, as a primary and as a replica.',
+    description: 'The maximum number of PGs that an OSD scrubs concurrently as a primary. It can take part in as many again as a replica.',
     takesEffect: 'immediately',
   },
   osd_scrub_min_interval_ms: {
@@ -161,7 +163,7 @@ export const osdOptions = {
     default: 0.15,
     min: 0,
     max: 1,
-    description: 'The fraction of scrubs that become deep scrubs before the deep scrub interval has passed.',
+    description: 'The fraction of scrubs that run as deep scrubs even though no deep scrub is due yet.',
     takesEffect: 'immediately',
   },
   osd_scrub_load_threshold: {
@@ -169,7 +171,7 @@ export const osdOptions = {
     default: 0.5,
     min: 0,
     max: 1_000_000,
-    description: 'The load average per CPU at which an OSD postpones scrubs, until osd_scrub_max_interval_ms has passed.',
+    description: 'The load average per CPU at which an OSD postpones scrubs. A PG is still scrubbed after osd_scrub_max_interval_ms.',
     takesEffect: 'immediately',
   },
   osd_scrub_client_ops_threshold: {
@@ -178,7 +180,7 @@ export const osdOptions = {
     min: 0,
     max: 1_000_000,
     description:
-      'The number of client operations in flight above which an OSD postpones scrubs, until osd_scrub_max_interval_ms has passed.',
+      'The number of client operations in flight above which an OSD postpones scrubs. A PG is still scrubbed after osd_scrub_max_interval_ms.',
     takesEffect: 'immediately',
   },
   osd_scrub_chunk_min: {
@@ -186,7 +188,7 @@ export const osdOptions = {
     default: 5,
     min: 1,
     max: 1000,
-    description: 'The number of objects in a scrub chunk after writes have preempted the scrub.',
+    description: 'A scrub checks objects in chunks, and halves a chunk when a write interrupts it. This is the smallest chunk, in objects.',
     takesEffect: 'immediately',
   },
   osd_scrub_chunk_max: {
@@ -202,7 +204,7 @@ export const osdOptions = {
     default: 5,
     min: 0,
     max: 1000,
-    description: 'The maximum number of times that writes may preempt the scrub of a chunk.',
+    description: 'How often writes may interrupt the scrub of one chunk. After that, writes wait for the chunk.',
     takesEffect: 'immediately',
   },
   osd_scrub_sleep_ms: {
@@ -303,7 +305,7 @@ export const osdOptions = {
     min: 0,
     max: 60_000,
     description:
-      'The pause after each recovered object. If it is set, objects are recovered one at a time. 0 adapts recovery to the client load.',
+      'The pause after each recovered object. With a pause, objects are recovered one at a time. With 0, the speed of recovery adapts to the client load.',
     takesEffect: 'immediately',
   },
   osd_min_pg_log_entries: {
@@ -311,7 +313,7 @@ export const osdOptions = {
     default: 500,
     min: 10,
     max: 100_000,
-    description: 'The minimum number of entries that a PG log keeps.',
+    description: 'The number of recent writes that a PG keeps in its log while all its replicas are up to date.',
     takesEffect: 'immediately',
   },
   osd_max_pg_log_entries: {
@@ -319,7 +321,8 @@ export const osdOptions = {
     default: 3000,
     min: 10,
     max: 100_000,
-    description: 'The number of entries above which a PG log is trimmed.',
+    description:
+      'The number of recent writes that a PG keeps in its log while it is not clean. An OSD that misses more writes needs a backfill.',
     takesEffect: 'immediately',
   },
   osd_failsafe_full_ratio: {
@@ -328,7 +331,7 @@ export const osdOptions = {
     min: 0,
     max: 1,
     description:
-      'The fraction of its disk in use at which an OSD accepts only writes that free space, even from clients that override the full flag.',
+      'When this fraction of its disk is in use, an OSD accepts only writes that free space. Clients cannot override this limit.',
     takesEffect: 'immediately',
   },
   bluestore_block_size_bytes: {
@@ -336,7 +339,7 @@ export const osdOptions = {
     default: 0,
     min: 0,
     max: 2 ** 52,
-    description: "The size of a new OSD's block store. 0 uses the free space of its file system.",
+    description: 'The capacity of a new OSD that stores its data on disk. 0 uses the free space of its file system.',
     takesEffect: 'on restart',
   },
   memstore_device_bytes: {
@@ -344,7 +347,7 @@ export const osdOptions = {
     default: 1 << 30,
     min: 1 << 20,
     max: 2 ** 40,
-    description: "The size of an OSD's memory store.",
+    description: 'The capacity of an OSD that keeps its data in memory.',
     takesEffect: 'on restart',
   },
   osd_pg_log_dups_tracked: {
@@ -352,7 +355,7 @@ export const osdOptions = {
     default: 3000,
     min: 10,
     max: 1_000_000,
-    description: 'The number of past versions for which a PG detects duplicate requests after their log entries were trimmed.',
+    description: 'How many recent writes a PG remembers, even after they have left its log, so that it can recognise a resent request.',
     takesEffect: 'immediately',
   },
   osd_op_complaint_time_ms: {
@@ -360,7 +363,7 @@ export const osdOptions = {
     default: 30_000,
     min: 100,
     max: 3_600_000,
-    description: 'The age at which a client operation in flight is reported as slow.',
+    description: 'How long a client operation may run before it is reported as slow.',
     takesEffect: 'immediately',
   },
   osd_client_message_cap: {
@@ -376,7 +379,7 @@ export const osdOptions = {
     default: 256 << 20,
     min: 1 << 20,
     max: 4 * 2 ** 30,
-    description: 'The maximum size of the client messages in flight per OSD.',
+    description: 'The maximum total size of the client messages in flight per OSD.',
     takesEffect: 'immediately',
   },
   osd_read_lease_ms: {
@@ -384,8 +387,7 @@ export const osdOptions = {
     default: 1600,
     min: 200,
     max: 600_000,
-    description:
-      'The time for which a primary may serve reads after its replicas last renewed its lease. Keep it below osd_heartbeat_grace_ms.',
+    description: 'How long a primary OSD may serve reads without hearing from its replicas. Keep it below osd_heartbeat_grace_ms.',
     takesEffect: 'immediately',
   },
   osd_stats_interval_ms: {
@@ -393,7 +395,7 @@ export const osdOptions = {
     default: 5000,
     min: 100,
     max: 60_000,
-    description: 'The interval between reports of PG statistics while nothing changes.',
+    description: 'The interval at which an OSD sends PG statistics to the monitors while nothing changes.',
     takesEffect: 'immediately',
   },
 } as const satisfies Record<string, OptionSpec>

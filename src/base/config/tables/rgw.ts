@@ -15,7 +15,7 @@ export const rgwOptions = {
     default: -1,
     min: -1,
     max: 86_400,
-    description: 'The length of a day for lifecycle rules, in seconds, for testing. -1 uses real days.',
+    description: 'For tests: the number of seconds that lifecycle rules treat as one day. -1 uses real days.',
     takesEffect: 'immediately',
   },
   rgw_bucket_logging_obj_roll_time: {
@@ -23,14 +23,14 @@ export const rgwOptions = {
     default: 5,
     min: 1,
     max: 86_400,
-    description: "The time for which the records of a bucket's access log are buffered before they are written, in seconds.",
+    description: "The number of seconds for which a gateway buffers the records of a bucket's access log before it writes them.",
     takesEffect: 'immediately',
   },
   rgw_crypt_vault_addr: {
     type: 'string',
     default: '',
     description:
-      'The URL of the Vault server whose transit engine holds the named SSE-KMS keys. If it is empty, the monitors store the keys.',
+      'The URL of a HashiCorp Vault server that holds the SSE-KMS keys in its transit engine. Without a URL, the monitors store the keys.',
     takesEffect: 'immediately',
   },
   rgw_crypt_vault_prefix: {
@@ -42,7 +42,8 @@ export const rgwOptions = {
   rgw_crypt_vault_token_file: {
     type: 'string',
     default: '',
-    description: 'The file that contains the Vault token. It is read at each use. Leave it empty if a Vault agent adds the token.',
+    description:
+      'The file that contains the Vault token. The gateway reads the file for each Vault request. Leave this option empty if a Vault agent adds the token.',
     takesEffect: 'immediately',
   },
   rgw_crypt_vault_namespace: { type: 'string', default: '', description: 'The Vault namespace, if any.', takesEffect: 'immediately' },
@@ -55,7 +56,8 @@ export const rgwOptions = {
   rgw_remote_addr_param: {
     type: 'string',
     default: 'REMOTE_ADDR',
-    description: "The source of the client's address for policies. Use HTTP_X_FORWARDED_FOR behind a proxy that sets that header itself.",
+    description:
+      'The source of the client address that policies see. REMOTE_ADDR uses the connection. HTTP_X_FORWARDED_FOR uses the X-Forwarded-For header, and is safe only behind a proxy that overwrites it.',
     takesEffect: 'immediately',
   },
   rgw_trust_forwarded_https: {
@@ -69,7 +71,7 @@ export const rgwOptions = {
     default: 4 << 20,
     min: 64 << 10,
     max: 64 << 20,
-    description: 'The size of the RADOS objects that store the tail of a large S3 object.',
+    description: 'The size of the pieces (RADOS objects) in which a large S3 object is stored, after its first piece.',
     takesEffect: 'immediately',
   },
 } as const satisfies Record<string, OptionSpec>

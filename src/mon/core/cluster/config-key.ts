@@ -23,7 +23,8 @@ export function createConfigKeyService(): MonService {
     const key = nameOf(request)
     const text = textArg(request, 'val')
     const value = text === undefined ? request.data : utf8(text)
-    if (key === '' || key.length > KEY_CHARACTERS_MAX) return failure('EINVAL', `a key must have 1 to ${KEY_CHARACTERS_MAX} characters`)
+    if (key === '' || key.length > KEY_CHARACTERS_MAX)
+      return failure('EINVAL', `invalid key of ${key.length} characters: expected 1 to ${KEY_CHARACTERS_MAX} characters`)
     if (value.length > VALUE_BYTES_MAX) return failure('EFBIG', `error: entry size limited to ${VALUE_BYTES_MAX} bytes`)
     if (current(key) === undefined && values.size + pending.size >= KEYS_MAX)
       return failure('ENOSPC', `cannot add a key: the limit of ${KEYS_MAX} keys has been reached; remove keys with 'config-key rm'`)
@@ -66,9 +67,9 @@ export function createConfigKeyService(): MonService {
     name: PREFIX,
     commands: [
       command('set', ['key', 'val?'], 'rw', 'set <key> to <val>, or to the contents of a file (-i FILE)', set),
-      command('put', ['key', 'val?'], 'rw', 'put <key>, value <val>', set),
-      command('get', ['key'], 'r', 'get <key>', get),
-      command('rm', ['key'], 'rw', 'rm <key>', remove),
+      command('put', ['key', 'val?'], 'rw', "alias of 'config-key set'", set),
+      command('get', ['key'], 'r', "show the value of <key> in the monitors' key-value store", get),
+      command('rm', ['key'], 'rw', 'remove <key>', remove),
       command('del', ['key'], 'rw', 'delete <key>', remove),
       command('exists', ['key'], 'r', "check for <key>'s existence", exists),
       command('ls', [], 'r', 'list keys', list),

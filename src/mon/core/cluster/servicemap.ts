@@ -29,7 +29,7 @@ export class ServiceMapService implements MonService {
   readonly commands: readonly Command[] = [
     {
       prefix: 'service dump',
-      description: 'dump service map',
+      description: 'list the gateways and other services that have registered with the monitors',
       args: [],
       permission: 'r',
       run: (request) => answer(request, this.json(), () => JSON.stringify(this.json(), undefined, 4)),

@@ -20,13 +20,7 @@ export function crushClassCommands(osdmap: OsdMapService): Command[] {
       'set the <class> of the osd(s) <id> [<id>...], or use <all|any> to set all',
       crush.setDeviceClass,
     ),
-    command(
-      'osd crush rm-device-class',
-      'rw',
-      ['ids*'],
-      'remove class of the osd(s) <id> [<id>...], or use <all|any> to remove all',
-      crush.rmDeviceClass,
-    ),
+    command('osd crush rm-device-class', 'rw', ['ids*'], 'remove the device class from OSDs', crush.rmDeviceClass),
   ]
 }
 

@@ -79,7 +79,7 @@ export function fsAuthorizeCommand(auth: AuthService, fsmap: FsMapService): Comm
   }
   return {
     prefix: 'fs authorize',
-    description: 'add auth for <entity> to access file system <filesystem> based on following directory and permissions pairs',
+    description: 'give a client access to directories of a file system',
     args: ['filesystem', 'entity', 'caps*'],
     permission: 'rw',
     run,

@@ -51,8 +51,8 @@ export function fsCommands(fsmap: FsMapService, osdmap: OsdMapService, pgmap: Pg
     read('fs status', 'show the status of a CephFS filesystem', ['fs?'], fs.status),
     change('fs set', 'set fs parameter <var> to <val>', ['fs_name', 'var', 'val'], fs.set),
     change('fs flag set', 'set a global CephFS flag', ['flag_name', 'val'], fs.setFlag),
-    change('fs fail', 'bring the file system down and all of its ranks', ['fs_name'], fs.fail),
-    change('fs rm', 'disable the named filesystem', ['fs_name', 'sure?'], fs.remove),
+    change('fs fail', 'take a file system offline; no MDS serves it until it is set joinable again', ['fs_name'], fs.fail),
+    change('fs rm', 'remove a file system permanently, but keep its pools', ['fs_name', 'sure?'], fs.remove),
     change('fs add_data_pool', 'add data pool <pool>', ['fs_name', 'pool'], fs.addDataPool),
     change('fs rm_data_pool', 'remove data pool <pool>', ['fs_name', 'pool'], fs.removeDataPool),
   ]
@@ -100,7 +100,7 @@ class FsCommands {
       if (known.metadataPool === metadata.id && known.dataPools[0] === data.id) return committed(`filesystem '${name}' already exists`)
       return failure('EEXIST', `filesystem already exists with name '${name}'`)
     }
-    if (metadata.id === data.id) throw invalid('metadata and data pools must be different pools')
+    if (metadata.id === data.id) throw invalid(`cannot use pool '${data.name}' for both metadata and data; specify two different pools`)
     const force = isSet(request, 'force') || textArg(request, 'force') === '--force'
     for (const pool of [metadata, data]) this.#checkPool(pool, force)
     const objects = this.#pgmap.poolSum(metadata.id).objects
@@ -122,7 +122,8 @@ class FsCommands {
   #checkPool(pool: PoolFields, force: boolean): void {
     const user = this.#fsmap.userOf(pool.id)
     if (user) throw invalid(`pool '${pool.name}' (id '${pool.id}') is already in use by filesystem '${user.name}'`)
-    if (pool.type !== PoolType.replicated) throw invalid(`cannot use pool '${pool.name}' for a file system: it is not replicated`)
+    if (pool.type !== PoolType.replicated)
+      throw invalid(`cannot use erasure-coded pool '${pool.name}' for a file system; use a replicated pool`)
     const others = Object.keys(pool.application).filter((app) => app !== 'cephfs')
     if (others.length > 0 && !force) {
       throw invalid(`pool '${pool.name}' has a non-CephFS application enabled (${others.join(', ')}); pass --force to use it anyway`)
@@ -307,7 +308,8 @@ class FsCommands {
     const pool = this.#pool(text(request, 'pool'))
     if (fs.dataPools.includes(pool.id)) return committed(`data pool ${pool.id} is already on fs ${fs.name}`)
     this.#checkPool(pool, false)
-    if (fs.dataPools.length >= DATA_POOLS_MAX) throw invalid(`a filesystem can have at most ${DATA_POOLS_MAX} data pools`)
+    if (fs.dataPools.length >= DATA_POOLS_MAX)
+      throw invalid(`cannot add a data pool: file system '${fs.name}' has reached the limit of ${DATA_POOLS_MAX}`)
     this.#osdmap.pending.editPool(pool.id, { application: withMetadata(pool.application, 'cephfs', 'data', fs.name) })
     this.#fsmap.pending.editFs(fs.fscid, { dataPools: [...fs.dataPools, pool.id] })
     return committed(`added data pool ${pool.id} to fsmap`)
@@ -323,13 +325,16 @@ class FsCommands {
 }
 
 function fsName(name: string): string {
-  if (!/^[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}$/.test(name)) throw invalid(`'${name.slice(0, 40)}' is not a valid filesystem name`)
+  if (!/^[A-Za-z0-9_][A-Za-z0-9_.-]{0,127}$/.test(name))
+    throw invalid(
+      `invalid file system name '${name.slice(0, 40)}': use up to 128 letters, digits, '_', '.' and '-', and do not start with '.' or '-'`,
+    )
   return name
 }
 function parseBooleanArg(value: string): boolean {
   if (['true', '1', 'yes', 'on'].includes(value)) return true
   if (['false', '0', 'no', 'off'].includes(value)) return false
-  throw invalid(`expecting boolean value, not '${value}'`)
+  throw invalid(`invalid value '${value}': expected true or false`)
 }
 function settingOf(fs: MdsMap, variable: string, value: string): Partial<MdsMap> {
   switch (variable) {
@@ -352,7 +357,7 @@ function settingOf(fs: MdsMap, variable: string, value: string): Partial<MdsMap>
       return { isJoinable: !parseBooleanArg(value) }
     default:
       throw invalid(
-        `unknown variable '${variable}': use max_mds, max_file_size, session_timeout, session_autoclose, standby_count_wanted, joinable`,
+        `unknown file system setting '${variable}': expected max_mds, max_file_size, session_timeout, session_autoclose, standby_count_wanted or joinable`,
       )
   }
 }

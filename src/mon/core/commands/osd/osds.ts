@@ -25,21 +25,15 @@ export function osdCommands(osdmap: OsdMapService, pgmap: PgMapService): Command
   ): Command => ({ prefix, permission, args, description, run: run.bind(osds) })
   return [
     command('osd stat', 'r', [], 'print summary of OSD map', osds.stat),
-    command('osd dump', 'r', ['epoch?'], 'print summary of OSD map', osds.dump),
+    command('osd dump', 'r', ['epoch?'], 'show the OSD map', osds.dump),
     command('osd ls', 'r', ['epoch?'], 'show all OSD ids', osds.list),
-    command('osd info', 'r', ['id?'], "print osd's {id} information (instead of all osds from map)", osds.info),
+    command('osd info', 'r', ['id?'], 'show the state of one OSD, or of all OSDs', osds.info),
     command('osd getmap', 'r', ['epoch?'], 'get OSD map', osds.getMap),
-    command('osd getmaxosd', 'r', [], 'show largest OSD id', osds.getMaxOsd),
+    command('osd getmaxosd', 'r', [], 'show max_osd, the highest possible OSD id plus one', osds.getMaxOsd),
     command('osd setmaxosd', 'rw', ['newmax'], 'set new maximum osd value', osds.setMaxOsd),
-    command('osd out', 'rw', ['ids*'], 'set osd(s) <id> [<id>...] out, or use <any|all> to set all osds out', osds.out),
-    command(
-      'osd in',
-      'rw',
-      ['ids*'],
-      'set osd(s) <id> [<id>...] in, can use <any|all> to automatically set all previously out osds in',
-      osds.in,
-    ),
-    command('osd down', 'rw', ['ids*'], 'set osd(s) <id> [<id>...] down, or use <any|all> to set all osds down', osds.down),
+    command('osd out', 'rw', ['ids*'], 'mark OSDs out, which moves their data to other OSDs', osds.out),
+    command('osd in', 'rw', ['ids*'], 'mark OSDs in, so that they receive data again', osds.in),
+    command('osd down', 'rw', ['ids*'], 'mark OSDs down', osds.down),
     command(
       'osd lost',
       'rw',
@@ -47,8 +41,8 @@ export function osdCommands(osdmap: OsdMapService, pgmap: PgMapService): Command
       'mark osd as permanently lost. THIS DESTROYS DATA IF NO MORE REPLICAS EXIST, BE CAREFUL',
       osds.lost,
     ),
-    command('osd rm', 'rw', ['ids*'], 'remove osd(s) <id> [<id>...]', osds.rm),
-    command('osd purge', 'rw', ['id', 'sure?'], 'purge all osd data from the monitors including the CRUSH position', osds.purge),
+    command('osd rm', 'rw', ['ids*'], 'remove OSDs that are down from the OSD map', osds.rm),
+    command('osd purge', 'rw', ['id', 'sure?'], 'remove an OSD from the cluster, including its entry in the CRUSH map', osds.purge),
     command(
       'osd destroy',
       'rw',
@@ -58,27 +52,21 @@ export function osdCommands(osdmap: OsdMapService, pgmap: PgMapService): Command
     ),
     command('osd new', 'rw', ['uuid', 'id?'], 'create a new OSD and print its id', osds.create),
     command('osd create', 'rw', ['uuid?', 'id?'], 'create new osd (with optional UUID and ID)', osds.create),
-    command('osd reweight', 'rw', ['id', 'weight'], 'reweight osd to 0.0 < <weight> < 1.0', osds.reweight),
+    command('osd reweight', 'rw', ['id', 'weight'], 'set the override weight of an OSD', osds.reweight),
     command('osd reweightn', 'rw', ['weights'], 'reweight osds with {<id>: <weight>,...}', osds.reweightMany),
     command(
       'osd set-require-min-compat-client',
       'rw',
       ['version', 'sure?'],
-      'set the minimum client version we will maintain compatibility with',
+      'set the oldest Ceph release that clients may have',
       osds.requireClient,
     ),
-    command('osd get-require-min-compat-client', 'r', [], 'get the minimum client version we will maintain compatibility with', () => ({
+    command('osd get-require-min-compat-client', 'r', [], 'show the oldest Ceph release that clients may have', () => ({
       rc: 0,
       outs: '',
       out: requiredClient(mapOf(osdmap)),
     })),
-    command(
-      'osd primary-affinity',
-      'rw',
-      ['id', 'weight'],
-      'adjust osd primary-affinity from 0.0 <= <weight> <= 1.0',
-      osds.primaryAffinity,
-    ),
+    command('osd primary-affinity', 'rw', ['id', 'weight'], 'set how likely an OSD is to be chosen as a primary', osds.primaryAffinity),
     command('osd map', 'r', ['pool', 'object', 'nspace?'], 'find pg for <object> in <pool> with [namespace]', osds.mapObject),
     command('osd find', 'r', ['id'], 'find osd <id> in the CRUSH map and show its location', osds.find),
     command('osd metadata', 'r', ['id?'], 'fetch metadata for osd {id} (default all)', osds.metadata),
@@ -91,15 +79,27 @@ export function osdCommands(osdmap: OsdMapService, pgmap: PgMapService): Command
       osds.backfillfullRatio,
     ),
     command('osd set-nearfull-ratio', 'rw', ['ratio'], 'set usage ratio at which OSDs are marked near-full', osds.nearfullRatio),
-    command('osd pg-temp', 'rw', ['pgid', 'id*'], 'set pg_temp mapping pgid:[<id> [<id>...]] (developers only)', osds.pgTemp),
-    command('osd primary-temp', 'rw', ['pgid', 'id'], 'set primary_temp mapping pgid:<id>|-1 (developers only)', osds.primaryTemp),
-    command('osd pg-upmap', 'rw', ['pgid', 'id*'], 'set pg_upmap mapping <pgid>:[<id> [<id>...]]', osds.upmap),
-    command('osd rm-pg-upmap', 'rw', ['pgid'], 'clear pg_upmap mapping for <pgid>', osds.rmUpmap),
-    command('osd pg-upmap-items', 'rw', ['pgid', 'id*'], 'set pg_upmap_items mapping <pgid>:{<id> to <id>, [...]}', osds.upmapItems),
-    command('osd rm-pg-upmap-items', 'rw', ['pgid'], 'clear pg_upmap_items mapping for <pgid>', osds.rmUpmapItems),
+    command('osd pg-temp', 'rw', ['pgid', 'id*'], 'assign a PG to these OSDs temporarily (developers only)', osds.pgTemp),
+    command(
+      'osd primary-temp',
+      'rw',
+      ['pgid', 'id'],
+      'make an OSD the temporary primary of a PG; -1 undoes this (developers only)',
+      osds.primaryTemp,
+    ),
+    command('osd pg-upmap', 'rw', ['pgid', 'id*'], 'place a PG on these OSDs, overriding CRUSH', osds.upmap),
+    command('osd rm-pg-upmap', 'rw', ['pgid'], "undo 'osd pg-upmap' for a PG", osds.rmUpmap),
+    command(
+      'osd pg-upmap-items',
+      'rw',
+      ['pgid', 'id*'],
+      'replace single OSDs of a PG, given as pairs of an old and a new OSD',
+      osds.upmapItems,
+    ),
+    command('osd rm-pg-upmap-items', 'rw', ['pgid'], "undo 'osd pg-upmap-items' for a PG", osds.rmUpmapItems),
     command('osd blocked-by', 'r', [], 'print histogram of which OSDs are blocking their peers', osds.blockedBy),
     command('osd utilization', 'r', [], 'get basic pg distribution stats', osds.utilization),
-    command('osd perf', 'r', [], 'print dump of OSD perf summary stats', osds.perf),
+    command('osd perf', 'r', [], 'show the latency of each OSD', osds.perf),
   ]
 }
 
@@ -260,7 +260,8 @@ class OsdCommands {
   }
   create(request: CommandRequest): CommandResult {
     const uuid = textArg(request, 'uuid') ?? ''
-    if (uuid !== '' && !/^[0-9a-fA-F-]{36}$/.test(uuid)) throw invalid(`invalid UUID '${uuid}'`)
+    if (uuid !== '' && !/^[0-9a-fA-F-]{36}$/.test(uuid))
+      throw invalid(`invalid UUID '${uuid}': expected 36 characters (hexadecimal digits and hyphens)`)
     const osds = this.#pending.osds
     const same = uuid === '' ? undefined : osds.find((osd) => osd.uuid === uuid)
     const wanted = textArg(request, 'id')
@@ -296,7 +297,8 @@ class OsdCommands {
     const edits = Object.entries(weights).map(([word, weight]) => {
       const id = osdIdOf(word)
       if (!this.#map.exists(id)) throw missing(`osd.${id} does not exist`)
-      if (typeof weight !== 'number' || !(weight >= 0 && weight <= 1)) throw invalid(`the weight of osd.${id} must be a number from 0 to 1`)
+      if (typeof weight !== 'number' || !(weight >= 0 && weight <= 1))
+        throw invalid(`invalid weight for osd.${id}: expected a number from 0 to 1`)
       return { id, weight: Math.floor(weight * 0x10000) }
     })
     for (const { id, weight } of edits) this.#pending.editOsd(id, { weight, autoOut: false })
@@ -305,7 +307,7 @@ class OsdCommands {
   requireClient(request: CommandRequest): CommandResult {
     const version = text(request, 'version')
     const release = RELEASES.indexOf(version) + 1
-    if (release === 0) throw invalid(`${version} is not a valid release name`)
+    if (release === 0) throw invalid(`unknown Ceph release '${version}': expected one of ${RELEASES.slice(LUMINOUS - 1).join(', ')}`)
     if (release < LUMINOUS) throw new SepiolaError('EPERM', `cannot require '${version}': the minimum supported client release is luminous`)
     this.#pending.minCompatClient = release
     return committed(`set require_min_compat_client to ${version}`)

@@ -31,7 +31,7 @@ interface Change {
 function usedShares(map: OSDMap, pgmap: PgMapService): Loads {
   const stats = pgmap.osdStatsUp(map).filter(({ osd, totalBytes }) => map.isIn(osd) && totalBytes > 0)
   const [used, total] = [stats.reduce((sum, s) => sum + s.usedBytes, 0), stats.reduce((sum, s) => sum + s.totalBytes, 0)]
-  if (total === 0) throw missing('no OSD has reported its utilization yet')
+  if (total === 0) throw missing('cannot reweight: no OSD has reported its utilization yet; try again in a moment')
   return { average: used / total, byOsd: stats.map((s) => [s.osd, s.usedBytes / s.totalBytes]) }
 }
 
@@ -138,20 +138,26 @@ export function reweightCommands(osdmap: OsdMapService, pgmap: PgMapService): Co
 
   const limits = ['oload?', 'max_change?', 'max_osds?']
   const forms = [
-    { what: 'reweight-by-utilization', byPg: false, args: limits, by: 'utilization', or: ', --no-increasing' },
+    {
+      what: 'reweight-by-utilization',
+      byPg: false,
+      args: limits,
+      by: 'utilization',
+      or: '; with --no-increasing, weights are only lowered',
+    },
     { what: 'reweight-by-pg', byPg: true, args: [...limits, 'pools*'], by: 'PG distribution', or: '' },
   ]
   return forms.flatMap(({ what, byPg, args, by, or }): Command[] => [
     {
       prefix: `osd ${what}`,
-      description: `reweight OSDs by ${by} [overload-percentage-for-consideration, default 120${or}]`,
+      description: `reweight OSDs by ${by}${or}`,
       args,
       permission: 'rw',
       run: (request) => run(request, { byPg, dry: false }),
     },
     {
       prefix: `osd test-${what}`,
-      description: `dry run of reweight OSDs by ${by} [overload-percentage-for-consideration, default 120${or}]`,
+      description: `dry run of reweight OSDs by ${by}${or}`,
       args,
       permission: 'r',
       run: (request) => run(request, { byPg, dry: true }),

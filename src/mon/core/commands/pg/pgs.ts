@@ -37,10 +37,10 @@ export function pgCommands(osdmap: OsdMapService, pgmap: PgMapService): Command[
       `show PGs that have been stuck (${Object.keys(STUCK).join('|')}) for at least --threshold seconds`,
       pgs.dumpStuck,
     ),
-    command('pg ls', ['args*'], 'list pgs with specific pool, osd, state', pgs.list),
-    command('pg ls-by-pool', ['poolstr', 'states*'], 'list pg with pool = [poolname]', pgs.listByPool),
-    command('pg ls-by-osd', ['id', 'args*'], 'list pg on osd [osd]', pgs.listByOsd),
-    command('pg ls-by-primary', ['id', 'args*'], 'list pg with primary = [osd]', pgs.listByPrimary),
+    command('pg ls', ['args*'], 'list PGs, optionally filtered by pool, OSD or state', pgs.list),
+    command('pg ls-by-pool', ['poolstr', 'states*'], 'list the PGs of a pool', pgs.listByPool),
+    command('pg ls-by-osd', ['id', 'args*'], 'list the PGs on an OSD', pgs.listByOsd),
+    command('pg ls-by-primary', ['id', 'args*'], 'list the PGs whose primary is this OSD', pgs.listByPrimary),
     command('pg map', ['pgid'], 'show mapping of pg to osds', pgs.map),
   ]
 }

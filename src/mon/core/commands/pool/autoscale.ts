@@ -10,7 +10,7 @@ import { mapOf } from '../args.ts'
 export function autoscaleCommand(osdmap: OsdMapService, pgmap: PgMapService): Command {
   return {
     prefix: 'osd pool autoscale-status',
-    description: 'report on pool pg_num sizing recommendation and intent',
+    description: 'show the current and the recommended number of PGs of each pool',
     args: [],
     permission: 'r',
     run: (request) => {

@@ -88,7 +88,8 @@ export function erasureShape(
 export function erasureRule(pending: PendingMap, name: string, profileName: string, context: MonContext): number {
   const known = pending.crush.ruleId(name)
   if (known !== undefined) {
-    if (pending.crush.rules[known]?.type !== PoolType.erasure) throw invalid(`rule ${name} is not for erasure-coded pools`)
+    if (pending.crush.rules[known]?.type !== PoolType.erasure)
+      throw invalid(`cannot use CRUSH rule '${name}' for an erasure-coded pool: it is a replicated rule`)
     return known
   }
   const profile = profileOf(pending, profileName, context)
@@ -139,7 +140,9 @@ export function erasureCommands(osdmap: OsdMapService): Command[] {
             `will not override erasure code profile ${name} because the existing profile ${shown(known)} is different from the proposed profile ${shown(profile)}`,
           )
         if (pending.erasureProfiles.size >= PROFILES_MAX)
-          throw invalid(`the limit of ${PROFILES_MAX} erasure code profiles has been reached`)
+          throw invalid(
+            `cannot add an erasure code profile: the limit of ${PROFILES_MAX} has been reached; remove one with 'osd erasure-code-profile rm'`,
+          )
         pending.setErasureProfile(name, profile)
         return committed('')
       },
@@ -192,7 +195,7 @@ export function erasureCommands(osdmap: OsdMapService): Command[] {
     },
     {
       prefix: 'osd crush rule create-erasure',
-      description: 'create crush rule <name> for erasure coded pool created with <profile> (default default)',
+      description: 'create a CRUSH rule for erasure-coded pools from a profile (default: the profile named default)',
       args: ['name', 'profile?'],
       permission: 'rw',
       run(request, context) {
