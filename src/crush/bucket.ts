@@ -38,19 +38,20 @@ export function makeBucket(spec: BucketSpec, strawCalcVersion: number): Bucket {
   )
   const { id, type, alg } = spec
   const hash = spec.hash ?? 0
-  if (hash !== 0) throw new CrushError(`bucket ${id}: unknown hash ${hash}`)
+  if (hash !== 0) throw new CrushError(`bucket ${id} uses the unknown hash ${hash}: only 0 (rjenkins1) is supported`)
   const items = Int32Array.from(spec.items)
   const weights = Float64Array.from(spec.weights)
   let weight = 0
   for (const w of weights) weight += w
-  if (weight > 0xffffffff) throw new CrushError(`bucket ${id}: the sum of its weights is too large`)
+  if (weight > 0xffffffff) throw new CrushError(`the total weight of bucket ${id} is too large: it must be less than 65536`)
   return { id, type, alg, hash, weight, items, weights, aux: makeAux(id, alg, weights, strawCalcVersion) }
 }
 
 function makeAux(id: number, alg: number, weights: Float64Array, strawCalcVersion: number): Float64Array {
   switch (alg) {
     case BucketAlg.uniform:
-      if (weights.some((w) => w !== weights[0])) throw new CrushError(`bucket ${id}: item weights in a uniform bucket must match`)
+      if (weights.some((w) => w !== weights[0]))
+        throw new CrushError(`uniform bucket ${id} has items with different weights; use equal weights, or the algorithm straw2`)
       return EMPTY
     case BucketAlg.list:
       return runningSums(weights)
@@ -61,7 +62,7 @@ function makeAux(id: number, alg: number, weights: Float64Array, strawCalcVersio
     case BucketAlg.straw2:
       return EMPTY
     default:
-      throw new CrushError(`bucket ${id}: unknown algorithm ${alg}`)
+      throw new CrushError(`bucket ${id} uses the unknown algorithm ${alg}`)
   }
 }
 

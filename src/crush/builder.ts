@@ -62,11 +62,11 @@ const locationEntries = (location: CrushLocation): [string, string][] =>
 
 function requireType(map: CrushMap, name: string): number {
   const type = map.typeId(name)
-  if (type === undefined) throw new CrushError(`type '${name}' does not exist`, { code: 'ENOENT' })
+  if (type === undefined) throw new CrushError(`CRUSH type '${name}' does not exist`, { code: 'ENOENT' })
   return type
 }
 function requireName(name: string): void {
-  if (!isValidCrushName(name)) throw new CrushError(`'${name}' is not a valid name: use letters, digits, '_', '-' and '.'`)
+  if (!isValidCrushName(name)) throw new CrushError(`invalid CRUSH name '${name}': use letters, digits, '_', '-' and '.'`)
 }
 function requireItem(map: CrushMap, name: string | number): number {
   const id = typeof name === 'number' ? name : map.itemId(name)
@@ -78,7 +78,9 @@ function requireItem(map: CrushMap, name: string | number): number {
 }
 function checkWeight(id: number, weight: number): void {
   if (!Number.isInteger(weight) || weight < 0 || weight > (id >= 0 ? MAX_DEVICE_WEIGHT : MAX_BUCKET_WEIGHT))
-    throw new CrushError(`weight ${weight / WEIGHT_ONE} is out of range`)
+    throw new CrushError(
+      `invalid CRUSH weight ${weight / WEIGHT_ONE}: expected a number from 0 to ${(id >= 0 ? MAX_DEVICE_WEIGHT : MAX_BUCKET_WEIGHT) / WEIGHT_ONE}`,
+    )
 }
 
 /**
@@ -92,7 +94,7 @@ export function addBucket(map: CrushMap, name: string, type: string, options: { 
   if (typeId === 0) throw new CrushError(`cannot create a bucket of type '${type}': that type is reserved for devices`)
   if (map.itemId(name) !== undefined) throw new CrushError(`'${name}' already exists`, { code: 'EEXIST' })
   const id = options.id ?? map.freeBucketId()
-  if (map.bucket(id)) throw new CrushError(`bucket id ${id} is used by '${map.itemName(id)}'`, { code: 'EEXIST' })
+  if (map.bucket(id)) throw new CrushError(`bucket id ${id} is already used by '${map.itemName(id)}'`, { code: 'EEXIST' })
   map.putBucket(
     makeBucket({ id, type: typeId, alg: options.alg ?? BucketAlg.straw2, items: [], weights: [] }, map.tunables.strawCalcVersion),
   )
@@ -167,9 +169,10 @@ function ensureLocation(map: CrushMap, location: CrushLocation, below: number): 
   for (const { type, name } of steps) {
     requireName(name)
     const known = map.itemId(name)
-    if (type <= below) throw new CrushError(`'${name}' (${map.typeName(type)}) cannot contain a ${map.typeName(below)}`)
+    if (type <= below)
+      throw new CrushError(`invalid CRUSH location: ${map.typeName(type)} '${name}' cannot contain a ${map.typeName(below)}`)
     if (known !== undefined && map.itemType(known) !== type)
-      throw new CrushError(`'${name}' is a ${map.typeName(map.itemType(known))}, not a ${map.typeName(type)}`)
+      throw new CrushError(`invalid CRUSH location: '${name}' is a ${map.typeName(map.itemType(known))}, not a ${map.typeName(type)}`)
   }
   const first = steps[0]
   if (!first) throw new CrushError('a CRUSH location is required, for example root=default')
@@ -204,7 +207,8 @@ export function insertItem(
   options: { name?: string; deviceClass?: string } = {},
 ): void {
   checkOptions(options, { name: 'string', deviceClass: 'string' })
-  if (!Number.isInteger(device) || device < 0 || device >= MAX_DEVICES) throw new CrushError(`device id ${device} is out of range`)
+  if (!Number.isInteger(device) || device < 0 || device >= MAX_DEVICES)
+    throw new CrushError(`invalid device id ${device}: expected an integer from 0 to ${MAX_DEVICES - 1}`)
   checkWeight(device, weight)
   const name = options.name ?? `osd.${device}`
   requireName(name)
@@ -281,7 +285,8 @@ export function adjustWeight(map: CrushMap, item: string | number, weight: numbe
     throw new CrushError(
       `cannot reweight bucket '${map.itemName(id)}': its weight is the sum of its items; use 'osd crush reweight-subtree' instead`,
     )
-  if (setWeight(map, id, weight) === 0) throw new CrushError(`'${map.itemName(id)}' is not in any bucket`, { code: 'ENOENT' })
+  if (setWeight(map, id, weight) === 0)
+    throw new CrushError(`cannot reweight '${map.itemName(id)}': it is not in any CRUSH bucket`, { code: 'ENOENT' })
   rebuildClasses(map)
 }
 
@@ -338,7 +343,10 @@ export function linkBucket(map: CrushMap, name: string | number, location: Crush
 export function removeItem(map: CrushMap, name: string | number): void {
   const id = requireItem(map, name)
   const bucket = map.bucket(id)
-  if (bucket && bucket.items.length > 0) throw new CrushError(`bucket '${map.itemName(id)}' is not empty`, { code: 'ENOTEMPTY' })
+  if (bucket && bucket.items.length > 0)
+    throw new CrushError(`cannot remove bucket '${map.itemName(id)}': it is not empty; move or remove its items first`, {
+      code: 'ENOTEMPTY',
+    })
   const own = new Set([id, ...(map.classBucket.get(id)?.values() ?? [])])
   map.rules.forEach((rule, at) => {
     if (rule && map.takesOf(rule).some((take) => own.has(take)))

@@ -22,7 +22,9 @@ export function rebuildClasses(map: CrushMap): void {
   for (const rule of map.rules)
     for (const take of rule ? map.takesOf(rule) : []) {
       if (take < 0 && !map.bucket(take))
-        throw new CrushError(`the change would remove bucket ${take}, which a rule uses`, { code: 'EBUSY' })
+        throw new CrushError(`the change would remove bucket ${take}, which a CRUSH rule uses; change or remove that rule first`, {
+          code: 'EBUSY',
+        })
     }
 }
 

@@ -167,7 +167,7 @@ class Parser {
     const type = this.#types.get(typeName)
     if (type === undefined) this.#fail(`bucket type '${typeName}' is not defined`, line)
     if (type === 0) this.#fail(`a bucket cannot have type '${typeName}': that type is reserved for devices`, line)
-    if (this.#sawRule) this.#fail('buckets must be defined before rules', line)
+    if (this.#sawRule) this.#fail('a bucket is defined after a rule; move all buckets before the first rule', line)
     const name = this.#name('a bucket name')
     if (this.#items.has(name)) this.#fail(`bucket or device '${name}' is already defined`, line)
     this.#expect('{')
@@ -183,20 +183,20 @@ class Parser {
         const n = this.#integer('a bucket id', -MAX_BUCKETS, -1)
         if (this.#accept('class')) {
           const cls = this.#map.classIdOrNew(this.#name('a class name'))
-          if (shadows.has(cls)) this.#fail(`bucket '${name}' has two ids for one class`, at)
+          if (shadows.has(cls)) this.#fail(`bucket '${name}' has two ids for the same device class; remove one`, at)
           shadows.set(cls, n)
         } else id = n
       } else if (word === 'alg') {
         const text = this.#next('a bucket algorithm')
         alg = bucketAlgName.indexOf(text as 'straw2')
-        if (alg < 1) this.#fail(`unknown bucket alg '${text}'`, at)
+        if (alg < 1) this.#fail(`unknown bucket alg '${text}': expected uniform, list, tree, straw or straw2`, at)
       } else if (word === 'hash') {
         const text = this.#next('a hash')
         if (text !== '0' && text !== 'rjenkins1') this.#fail(`unknown hash '${text}': only 0 (rjenkins1) is supported`, at)
       } else if (word === 'item') entries.push(this.#item(name))
-      else this.#fail(`unexpected '${word}' in a bucket`, at)
+      else this.#fail(`unexpected '${word}' in bucket '${name}'`, at)
     }
-    if (alg === undefined) this.#fail(`bucket '${name}' has no alg`, line)
+    if (alg === undefined) this.#fail(`bucket '${name}' has no algorithm; add a line such as 'alg straw2'`, line)
     id ??= this.#freeId()
     if (this.#map.bucket(id)) this.#fail(`bucket id ${id} is used twice`, line)
     this.#usedIds.add(id)
@@ -247,9 +247,9 @@ class Parser {
     const first = entries[0]
     for (const entry of entries) {
       if (alg === BucketAlg.uniform && entry.weight !== first?.weight)
-        this.#fail(`item weights in uniform bucket '${name}' must match`, entry.line)
+        this.#fail(`uniform bucket '${name}' has items with different weights; use equal weights, or 'alg straw2'`, entry.line)
     }
-    if (alg === BucketAlg.tree && size > 64) this.#fail(`tree bucket '${name}' has more than 64 items`, line)
+    if (alg === BucketAlg.tree && size > 64) this.#fail(`tree bucket '${name}' has more than 64 items; use 'alg straw2' instead`, line)
     try {
       const items = placed.map((entry) => entry?.item as number)
       const weights = placed.map((entry) => entry?.weight as number)
@@ -295,7 +295,7 @@ class Parser {
       else if (word === 'step') steps.push(this.#step())
       else this.#fail(`unexpected '${word}' in a rule`, at)
     }
-    if (steps.length === 0) this.#fail('a rule must have at least one step', line)
+    if (steps.length === 0) this.#fail('the rule has no steps; add at least one', line)
     if (id === undefined) {
       id = map.rules.indexOf(undefined)
       if (id < 0) id = map.rules.length
@@ -324,7 +324,7 @@ class Parser {
     if (setting) return { op: setting[0], arg1: this.#integer(word, 0, 0x7fffffff), arg2: 0 }
     const mode = word === 'choose' || word === 'chooseleaf' ? this.#next("'firstn' or 'indep'") : ''
     const choose = chooseSteps.find(([, name]) => name === `${word} ${mode}`)
-    if (!choose) this.#fail(mode === '' ? `unknown step '${word}'` : `expected 'firstn' or 'indep', but found '${mode}'`, line)
+    if (!choose) this.#fail(mode === '' ? `unknown rule step '${word}'` : `expected 'firstn' or 'indep', but found '${mode}'`, line)
     const count = this.#integer('a number of items', -0x7fffffff, 0x7fffffff)
     this.#expect('type')
     const typeName = this.#next('a type')
@@ -342,7 +342,7 @@ class Parser {
     const cls = this.#map.classId(className)
     if (cls === undefined) this.#fail(`class '${className}' is not defined`, line)
     const shadow = this.#map.classBucket.get(item)?.get(cls)
-    if (shadow === undefined) this.#fail(`item '${name}' has no class '${className}'`, line)
+    if (shadow === undefined) this.#fail(`item '${name}' has no devices of class '${className}'`, line)
     return shadow
   }
 
@@ -375,11 +375,12 @@ class Parser {
         this.#expect('[')
         while (!this.#accept(']')) {
           weightSet.push(Float64Array.from(this.#list(() => this.#weight(0xffffffff))))
-          if (weightSet.at(-1)?.length !== size) this.#fail(`${weightSet.at(-1)?.length} weights for a bucket of ${size} items`, at)
+          if (weightSet.at(-1)?.length !== size)
+            this.#fail(`the weight_set has ${weightSet.at(-1)?.length} weights, but bucket ${id} has ${size} items`, at)
         }
       } else if (word === 'ids') {
         ids = Int32Array.from(this.#list(() => this.#integer('an id', -0x80000000, 0x7fffffff)))
-        if (ids.length !== size) this.#fail(`${ids.length} ids for a bucket of ${size} items`, at)
+        if (ids.length !== size) this.#fail(`the list has ${ids.length} ids, but bucket ${id} has ${size} items`, at)
       } else this.#fail(`unexpected '${word}' in choose_args`, at)
     }
     args.set(-1 - id, { weightSet, ids })

@@ -54,7 +54,7 @@ class Reader {
   }
   s64(): number {
     const value = this.#view.getBigInt64(this.#take(8), true)
-    if (BigInt(Number(value)) !== value) throw new CrushError('a choose_args id is out of range')
+    if (BigInt(Number(value)) !== value) throw new CrushError('invalid CRUSH map: a choose_args id is out of range')
     return Number(value)
   }
   /** Reads a count of elements that occupy at least `size` bytes each. */
@@ -75,16 +75,16 @@ class Reader {
  */
 export function decodeCrushMap(bytes: Uint8Array): CrushMap {
   const r = new Reader(bytes)
-  if (r.u32() !== MAGIC) throw new CrushError('not a binary CRUSH map (wrong magic)')
+  if (r.u32() !== MAGIC) throw new CrushError("the input is not a binary CRUSH map; compile a text map with 'sepiola crushtool -c' first")
   const map = new CrushMap()
   map.tunables = { ...legacyTunables }
   const maxBuckets = r.s32()
   const maxRules = r.u32()
   const maxDevices = r.s32()
   if (maxBuckets < 0 || maxBuckets > MAX_BUCKETS || maxBuckets * 4 > r.left)
-    throw new CrushError(`CRUSH map: bad max_buckets ${maxBuckets}`)
-  if (maxRules > MAX_RULES) throw new CrushError(`CRUSH map: bad max_rules ${maxRules}`)
-  if (maxDevices < 0 || maxDevices > MAX_DEVICES) throw new CrushError(`CRUSH map: bad max_devices ${maxDevices}`)
+    throw new CrushError(`invalid CRUSH map: max_buckets ${maxBuckets} is out of range`)
+  if (maxRules > MAX_RULES) throw new CrushError(`invalid CRUSH map: max_rules is ${maxRules}, but the limit is ${MAX_RULES}`)
+  if (maxDevices < 0 || maxDevices > MAX_DEVICES) throw new CrushError(`invalid CRUSH map: max_devices ${maxDevices} is out of range`)
   for (let i = 0; i < maxBuckets; i++) map.bucketTable.push(decodeBucket(r, i))
   for (let i = 0; i < maxRules; i++) map.rules.push(decodeRule(r))
   map.typeNames = decodeNames(r)
@@ -93,7 +93,7 @@ export function decodeCrushMap(bytes: Uint8Array): CrushMap {
   decodeTunables(r, map)
   if (r.left > 0) decodeClasses(r, map)
   if (r.left > 0) decodeChooseArgs(r, map)
-  if (r.left > 0) throw new CrushError(`CRUSH map: ${r.left} unexpected bytes at the end`)
+  if (r.left > 0) throw new CrushError(`invalid CRUSH map: it ends with ${r.left} unexpected bytes`)
   map.finalize()
   return map
 }
@@ -107,13 +107,15 @@ function decodeBucket(r: Reader, index: number): Bucket | undefined {
   const hash = r.u8()
   const weight = r.u32()
   const size = r.count(4, 'bucket items')
-  if (id !== -1 - index || alg !== marker) throw new CrushError(`CRUSH map: bucket ${-1 - index} is damaged`)
-  if (hash !== 0) throw new CrushError(`bucket ${id}: unknown hash ${hash}`)
-  if (type === 0) throw new CrushError(`bucket ${id} has type 0, which is reserved for devices`)
+  if (id !== -1 - index || alg !== marker)
+    throw new CrushError(`the CRUSH map is corrupt: the record of bucket ${-1 - index} has the wrong id or algorithm`)
+  if (hash !== 0) throw new CrushError(`invalid CRUSH map: bucket ${id} uses the unknown hash ${hash}`)
+  if (type === 0) throw new CrushError(`invalid CRUSH map: bucket ${id} has type 0, which is reserved for devices`)
   const items = new Int32Array(size)
   for (let i = 0; i < size; i++) {
     items[i] = r.s32()
-    if ((items[i] as number) >= MAX_DEVICES) throw new CrushError(`bucket ${id}: device ${items[i]} is out of range`)
+    if ((items[i] as number) >= MAX_DEVICES)
+      throw new CrushError(`invalid CRUSH map: bucket ${id} contains device ${items[i]}, but the highest device id is ${MAX_DEVICES - 1}`)
   }
   const weights = new Float64Array(size)
   let aux: Float64Array = new Float64Array(0)
@@ -133,7 +135,7 @@ function decodeBucket(r: Reader, index: number): Bucket | undefined {
     case BucketAlg.tree: {
       const nodes = r.u8()
       if (nodes !== (treeNodeCount(size) & 0xff) || treeNodeCount(size) > 255)
-        throw new CrushError(`bucket ${id}: ${nodes} tree nodes for ${size} items`)
+        throw new CrushError(`invalid CRUSH map: tree bucket ${id} cannot have ${nodes} nodes for ${size} items`)
       aux = new Float64Array(nodes)
       for (let i = 0; i < nodes; i++) aux[i] = r.u32()
       for (let i = 0; i < size; i++) weights[i] = aux[2 * i + 1] as number
@@ -143,7 +145,7 @@ function decodeBucket(r: Reader, index: number): Bucket | undefined {
       for (let i = 0; i < size; i++) weights[i] = r.u32()
       break
     default:
-      throw new CrushError(`bucket ${id}: unknown algorithm ${alg}`)
+      throw new CrushError(`invalid CRUSH map: bucket ${id} uses the unknown algorithm ${alg}`)
   }
   return { id, type, alg, hash, weight, items, weights, aux }
 }
@@ -163,12 +165,13 @@ function decodeRule(r: Reader): Rule | undefined {
 /** Validates rule steps, to bound the cost of one placement. */
 export function checkSteps(steps: readonly RuleStep[]): void {
   for (const { op, arg1 } of steps) {
-    if (op > RuleOp.setChooseleafStable || op === 5) throw new CrushError(`unknown rule step ${op}`)
+    if (op > RuleOp.setChooseleafStable || op === 5) throw new CrushError(`invalid CRUSH rule: a step has the unknown operation ${op}`)
     const choose =
       op === RuleOp.chooseFirstn || op === RuleOp.chooseIndep || op === RuleOp.chooseleafFirstn || op === RuleOp.chooseleafIndep
-    if (choose && Math.abs(arg1) > MAX_STEP_ITEMS) throw new CrushError(`a rule step cannot choose ${arg1} items`)
+    if (choose && Math.abs(arg1) > MAX_STEP_ITEMS)
+      throw new CrushError(`invalid CRUSH rule: a step chooses ${arg1} items, but the limit is ${MAX_STEP_ITEMS}`)
     if (op >= RuleOp.setChooseTries && arg1 > MAX_TRIES)
-      throw new CrushError(`the value ${arg1} in a rule step exceeds the maximum of ${MAX_TRIES}`)
+      throw new CrushError(`invalid CRUSH rule: a step sets the value ${arg1}, but the limit is ${MAX_TRIES}`)
   }
 }
 
@@ -195,7 +198,7 @@ function decodeTunables(r: Reader, map: CrushMap): void {
   if (r.left > 0) t.allowedBucketAlgs = r.u32()
   if (r.left > 0) t.chooseleafStable = r.u8()
   if (Math.max(t.chooseLocalTries, t.chooseLocalFallbackTries, t.chooseTotalTries) > MAX_TRIES)
-    throw new CrushError(`CRUSH map: a tunable is above ${MAX_TRIES}`)
+    throw new CrushError(`invalid CRUSH map: a choose_*_tries tunable exceeds the limit of ${MAX_TRIES}`)
 }
 
 function decodeClasses(r: Reader, map: CrushMap): void {
@@ -229,7 +232,9 @@ function decodeChooseArgs(r: Reader, map: CrushMap): void {
       for (let i = 0; i < ids.length; i++) ids[i] = r.s32()
       if (size === undefined) continue
       if (weightSet.some((set) => set.length !== size) || (ids.length > 0 && ids.length !== size))
-        throw new CrushError(`choose_args ${index}: expected ${size} entries for bucket ${-1 - bucketIndex}, one per item`)
+        throw new CrushError(
+          `invalid CRUSH map: choose_args ${index} does not have one entry for each of the ${size} items of bucket ${-1 - bucketIndex}`,
+        )
       args.set(bucketIndex, { weightSet, ids: ids.length > 0 ? ids : undefined })
     }
     map.chooseArgs.set(index, args)

@@ -14,14 +14,16 @@ export function checkHierarchyLimits(map: CrushMap): void {
   const measured = new Map<number, { levels: number; items: number }>()
   function measure(id: number, above: number): { levels: number; items: number } {
     const own = measured.get(id) ?? { levels: 1, items: 1 }
-    if (above + own.levels > DEPTH_MAX) throw new CrushError(`the hierarchy is deeper than ${DEPTH_MAX} buckets at '${map.itemName(id)}'`)
+    if (above + own.levels > DEPTH_MAX)
+      throw new CrushError(`the CRUSH hierarchy exceeds the limit of ${DEPTH_MAX} levels at '${map.itemName(id)}'`)
     if (measured.has(id)) return own
     for (const item of map.bucket(id)?.items ?? []) {
       const below = item < 0 ? measure(item, above + 1) : { levels: 0, items: 1 }
       own.levels = Math.max(own.levels, below.levels + 1)
       own.items += below.items
     }
-    if (own.items > TREE_ITEMS_MAX) throw new CrushError(`the tree below '${map.itemName(id)}' has more than ${TREE_ITEMS_MAX} items`)
+    if (own.items > TREE_ITEMS_MAX)
+      throw new CrushError(`the CRUSH tree below '${map.itemName(id)}' exceeds the limit of ${TREE_ITEMS_MAX} items`)
     measured.set(id, own)
     return own
   }

@@ -83,7 +83,8 @@ export class CrushMap {
   }
   putBucket(bucket: Bucket): void {
     const index = -1 - bucket.id
-    if (index < 0 || index >= MAX_BUCKETS) throw new CrushError(`bucket id ${bucket.id} is out of range`)
+    if (index < 0 || index >= MAX_BUCKETS)
+      throw new CrushError(`invalid bucket id ${bucket.id}: expected an integer from ${-MAX_BUCKETS} to -1`)
     let length = this.bucketTable.length
     while (length <= index) length = length === 0 ? 8 : length * 2
     while (this.bucketTable.length < length) this.bucketTable.push(undefined)
@@ -215,7 +216,8 @@ export class CrushMap {
     for (const bucket of this.buckets()) {
       for (const item of bucket.items) {
         if (item >= this.maxDevices) this.maxDevices = item + 1
-        if (item < 0 && !this.bucket(item)) throw new CrushError(`bucket ${bucket.id} contains bucket ${item}, which does not exist`)
+        if (item < 0 && !this.bucket(item))
+          throw new CrushError(`invalid CRUSH map: bucket ${bucket.id} contains bucket ${item}, which does not exist`)
       }
     }
     this.#checkAcyclic()
@@ -228,7 +230,7 @@ export class CrushMap {
       const path: { bucket: Bucket; next: number }[] = []
       const enter = (bucket: number): void => {
         if (done.has(bucket)) return
-        if (open.has(bucket)) throw new CrushError(`bucket ${bucket} contains itself`)
+        if (open.has(bucket)) throw new CrushError(`invalid CRUSH map: bucket ${bucket} contains itself`)
         open.add(bucket)
         path.push({ bucket: this.bucket(bucket) as Bucket, next: 0 })
       }

@@ -11,11 +11,11 @@ export type PbIncremental = pb.OsdMapIncremental.$Properties
 export function nextOsds(old: OsdTable, { newMaxOsd, newOsds, removedOsds }: PbIncremental): OsdTable {
   const maxOsd = newMaxOsd ?? old.length
   if (!newOsds?.length && !removedOsds?.length && maxOsd === old.length) return old
-  if (maxOsd > MAX_DEVICES) throw badMap(`max_osd ${maxOsd}`)
+  if (maxOsd > MAX_DEVICES) throw badMap(`max_osd is ${maxOsd}, but the limit is ${MAX_DEVICES}`)
   const removed = (removedOsds ?? []).filter((id) => id < maxOsd).map((id) => [id, undefined] as const)
   const changed = (newOsds ?? []).map((info) => {
     const osd = osdFromPb(info)
-    if (osd.id >= maxOsd) throw badMap(`osd.${osd.id} with max_osd ${maxOsd}`)
+    if (osd.id >= maxOsd) throw badMap(`the id of osd.${osd.id} is not less than max_osd (${maxOsd})`)
     return [osd.id, osd] as const
   })
   return old.with(maxOsd, [...removed, ...changed])

@@ -26,7 +26,7 @@ export class MonMap {
     this.epoch = fields.epoch
     this.createdMs = fields.createdMs ?? 0
     this.modifiedMs = fields.modifiedMs ?? 0
-    if (fields.mons.length > MAX_MONS) throw badMap(`${fields.mons.length} monitors`)
+    if (fields.mons.length > MAX_MONS) throw badMap(`it has ${fields.mons.length} monitors, but the limit is ${MAX_MONS}`)
     this.mons = fields.mons.map(({ name, addr, grpcAddr }, rank) => ({ name, addr, grpcAddr, rank }))
     if (new Set(this.mons.map((mon) => mon.name)).size !== this.mons.length) throw badMap('two monitors have the same name')
   }

@@ -305,7 +305,8 @@ export class OSDMap {
     if (inc.epoch !== old.epoch + 1) throw badMap(`incremental ${inc.epoch} does not follow epoch ${old.epoch}`)
     if (inc.fsid && old.fsid && inc.fsid !== old.fsid) throw badMap(`the incremental belongs to cluster ${inc.fsid}, not ${old.fsid}`)
     if (inc.full) {
-      if (inc.full.epoch !== inc.epoch) throw badMap(`full map ${inc.full.epoch} in incremental ${inc.epoch}`)
+      if (inc.full.epoch !== inc.epoch)
+        throw badMap(`the incremental for epoch ${inc.epoch} contains the full map of epoch ${inc.full.epoch}`)
       return OSDMap.fromPb(inc.full)
     }
     const osdTable = nextOsds(old.osdTable, inc)

@@ -169,7 +169,7 @@ const MAX_PG_NUM = 1 << 20
 const MAX_POOL_ID = 1 << 20
 
 /** Returns the error for an invalid map. */
-export const badMap = (what: string): SepiolaError => new SepiolaError('EINVAL', `bad map: ${what}`)
+export const badMap = (what: string): SepiolaError => new SepiolaError('EINVAL', `invalid cluster map: ${what}`)
 
 /** The protobuf form of a pool. */
 export type PbPool = pb.PoolInfo.$Properties
@@ -182,10 +182,11 @@ export type PbAddr = pb.Addr.$Properties
 export function poolFromPb(from: PbPool): Pool {
   const p = new pb.PoolInfo(from)
   const { id, pgNum, pgpNum, size } = p
-  if (id < 1 || id > MAX_POOL_ID) throw badMap(`pool id ${id}`)
-  if (pgNum < 1 || pgNum > MAX_PG_NUM || pgpNum < 1 || pgpNum > pgNum) throw badMap(`pool ${id} has pg_num ${pgNum}, pgp_num ${pgpNum}`)
-  if (!isIntervals(p.removedSnaps)) throw badMap(`pool ${id} has removed snapshots out of order`)
-  if (size < 1 || size > 255) throw badMap(`pool ${id} has size ${size}`)
+  if (id < 1 || id > MAX_POOL_ID) throw badMap(`pool id ${id} is not between 1 and ${MAX_POOL_ID}`)
+  if (pgNum < 1 || pgNum > MAX_PG_NUM || pgpNum < 1 || pgpNum > pgNum)
+    throw badMap(`pg_num ${pgNum} or pgp_num ${pgpNum} of pool ${id} is out of range`)
+  if (!isIntervals(p.removedSnaps)) throw badMap(`the removed snapshots of pool ${id} are out of order`)
+  if (size < 1 || size > 255) throw badMap(`pool ${id} has size ${size}, which is not between 1 and 255`)
   return {
     id,
     name: p.name,
@@ -237,7 +238,9 @@ export const poolToPb = (pool: Omit<Pool, 'pgNumMask' | 'pgpNumMask'>): PbPool =
 function chunksFromPb(p: pb.PoolInfo): Pick<Pool, 'dataChunks' | 'codingChunks'> {
   const [dataChunks, codingChunks] = [p.dataChunks ?? 0, p.codingChunks ?? 0]
   if (dataChunks < 1 || codingChunks < 1 || dataChunks + codingChunks !== p.size || p.stripeWidth < 1 || p.stripeWidth % dataChunks !== 0)
-    throw badMap(`pool ${p.id} of size ${p.size} has ${dataChunks} + ${codingChunks} chunks in stripes of ${p.stripeWidth}`)
+    throw badMap(
+      `k=${dataChunks} and m=${codingChunks} of pool ${p.id} do not match its size ${p.size} or its stripe width ${p.stripeWidth}`,
+    )
   return { dataChunks, codingChunks }
 }
 
@@ -247,7 +250,7 @@ const addrFromPb = (a: PbAddr | null | undefined): MapAddr | undefined =>
 /** Converts a protobuf OSD record. @throws SepiolaError EINVAL if its id is out of range. */
 export function osdFromPb(from: PbOsd): OsdInfo {
   const o = new pb.OsdInfo(from)
-  if (o.id >= MAX_DEVICES) throw badMap(`osd id ${o.id}`)
+  if (o.id >= MAX_DEVICES) throw badMap(`OSD id ${o.id} exceeds the limit of ${MAX_DEVICES - 1}`)
   return {
     id: o.id,
     exists: o.exists,

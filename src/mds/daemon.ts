@@ -162,7 +162,7 @@ export class MdsDaemon implements Dispatcher, RankHost {
     this.#map = map
     const me = map.daemon(this.gid)
     if (!me) {
-      if (this.#state !== 'up:boot') this.lost(new Error('this MDS has been replaced'))
+      if (this.#state !== 'up:boot') this.lost(new Error('the monitors have replaced this MDS with another daemon'))
       return
     }
     if (me.state !== this.#state) this.log.info({ mds: this.name, from: this.#state, to: me.state }, 'state')
@@ -286,7 +286,12 @@ export class MdsDaemon implements Dispatcher, RankHost {
   #whenInContact(run: () => void): void {
     if (this.#held.length === 0 && this.isHeard) run()
     else if (this.#held.length < HELD_MAX) this.#held.push(run)
-    else this.lost(new Error('too many client messages arrived while the monitors were unreachable'))
+    else
+      this.lost(
+        new Error(
+          "this MDS cannot reach the monitors, and its queue of client messages is full; check the monitors with 'sepiola cluster ls'",
+        ),
+      )
   }
   #release(): void {
     while (this.#held.length > 0 && !this.#ended && this.isHeard) this.#held.shift()?.()

@@ -67,7 +67,7 @@ function attrsFromPb(pairs: readonly pb.KeyValue.$Properties[]): Map<string, Uin
 
 /** @throws SepiolaError EINVAL. */
 export function keyFromPb(oid: pb.ObjectId.$Properties | null | undefined): ObjectKey {
-  if (!oid) throw new SepiolaError('EINVAL', 'a change without its object')
+  if (!oid) throw new SepiolaError('EINVAL', 'invalid replicated write: a change does not name its object')
   return { hash: oid.hash ?? 0, namespace: oid.namespace ?? '', name: oid.name ?? '', snap: oid.snap ?? 0 }
 }
 
@@ -162,7 +162,7 @@ export function stepFromPb(c: pb.StoreChange.$Properties, data: Chunks): Step {
     case codes.clearAttrs:
       return { op: 'clearAttrs' }
     default:
-      throw new SepiolaError('EINVAL', `a write has the unknown change ${c.op}`)
+      throw new SepiolaError('EINVAL', `invalid replicated write: a change has the unknown operation ${c.op}`)
   }
 }
 
@@ -172,7 +172,8 @@ export function changesFromPb(list: readonly pb.StoreChange.$Properties[], data:
   let at = 0
   return list.map((c) => {
     const length = c.op === codes.write ? (c.dataLen ?? 0) : 0
-    if (at + length > data.length) throw new SepiolaError('EINVAL', 'a replicated write is longer than its data')
+    if (at + length > data.length)
+      throw new SepiolaError('EINVAL', 'invalid replicated write: it carries less data than its changes require')
     const step = stepFromPb(c, length === 0 ? NO_DATA : [length === data.length ? data : data.subarray(at, at + length)])
     at += length
     return c.oid ? { ...step, oid: keyFromPb(c.oid) } : step

@@ -52,13 +52,16 @@ function checkText(text: string, maxBytes: number, what: string): void {
   if (!isName(text)) invalid(`${what} is not valid Unicode or escaped bytes`)
 }
 function checkObject(oid: ObjectKey): void {
-  if (!Number.isInteger(oid.hash) || oid.hash < 0 || oid.hash > 0xffff_ffff) invalid(`object hash ${oid.hash} is not a 32-bit number`)
-  if (!Number.isSafeInteger(oid.snap) || oid.snap < 0) invalid(`snap ${oid.snap} is not a snapshot id`)
+  if (!Number.isInteger(oid.hash) || oid.hash < 0 || oid.hash > 0xffff_ffff)
+    invalid(`invalid hash ${oid.hash} for object '${oid.name}': expected an unsigned 32-bit integer`)
+  if (!Number.isSafeInteger(oid.snap) || oid.snap < 0)
+    invalid(`invalid snapshot id ${oid.snap} for object '${oid.name}': expected a non-negative integer`)
   checkText(oid.namespace, maxNamespaceBytes, 'namespace')
   checkText(oid.name, maxNameBytes, 'object name')
 }
 function checkRange(offset: number, length: number): void {
-  if (!Number.isSafeInteger(offset) || !Number.isSafeInteger(length) || offset < 0 || length < 0) invalid(`bad range ${offset}~${length}`)
+  if (!Number.isSafeInteger(offset) || !Number.isSafeInteger(length) || offset < 0 || length < 0)
+    invalid(`invalid range (offset ${offset}, length ${length}): expected non-negative integers`)
   if (offset + length > maxObjectBytes)
     throw new SepiolaError('EFBIG', `an object size of ${offset + length} bytes exceeds the limit of ${maxObjectBytes} bytes`)
 }
@@ -76,7 +79,7 @@ function checkOp(op: StoreOp, before: StoreOp | undefined): void {
     checkText(op.to, maxCollectionIdBytes, 'collection id')
     const { bits, seed } = op
     if (!Number.isInteger(bits) || bits < 0 || bits > 32 || !Number.isInteger(seed) || seed < 0 || seed >= 2 ** bits) {
-      invalid(`seed ${seed} does not fit into ${bits} bits`)
+      invalid(`cannot split or merge a collection: PG seed ${seed} does not fit into ${bits} bits`)
     }
     return
   }

@@ -86,9 +86,10 @@ export class Reader {
   /** Reads a list. Each item occupies at least one byte, and the total number of items in all lists is limited. */
   list<T>(item: (reader: Reader) => T): T[] {
     const count = this.u32()
-    if (count > this.left) throw new BadEncoding(`a list of ${count} items does not fit into the remaining ${this.left} bytes`)
+    if (count > this.left) throw new BadEncoding(`truncated input: a list has ${count} items, but only ${this.left} bytes are left`)
     this.#items += count
-    if (this.#items > MESSAGE_ITEMS_MAX) throw new BadEncoding(`a message has more than ${MESSAGE_ITEMS_MAX} items in its lists`)
+    if (this.#items > MESSAGE_ITEMS_MAX)
+      throw new BadEncoding(`cannot decode a message: its lists have more than ${MESSAGE_ITEMS_MAX} items`)
     const items: T[] = []
     for (let i = 0; i < count; i++) items.push(item(this))
     return items
@@ -98,7 +99,9 @@ export class Reader {
     const version = this.u8()
     const oldest = this.u8()
     if (oldest > known)
-      throw new BadEncoding(`a section requires decoder version ${oldest}, but this decoder supports only version ${known}`)
+      throw new BadEncoding(
+        `cannot decode data from a newer Ceph release: it requires encoding version ${oldest}, but Sepiola supports only version ${known}`,
+      )
     const start = this.skip(this.u32())
     const outer = this.#end
     this.#end = this.#at

@@ -21,7 +21,7 @@ export function encodeChecked<In>(name: string, codec: Codec<unknown, In>, value
   const reader = new Reader(bytes)
   const path = difference(value, codec.read(reader))
   if (path !== undefined || reader.left > 0)
-    throw new SepiolaError('ERANGE', `${name}${path ?? ''} cannot be represented in Ceph's encoding`)
+    throw new SepiolaError('ERANGE', `internal error: ${name}${path ?? ''} cannot be represented in Ceph's encoding`)
   return bytes
 }
 

@@ -36,7 +36,7 @@ function withChecksum<T, In>(codec: Codec<T, In>, fromEnd: number): Codec<T, In>
     absent: codec.absent,
     read(r) {
       const all = r.raw(r.left)
-      if (decode(u32, all.subarray(-fromEnd)) !== sumOf(all)) throw new BadEncoding('checksum mismatch in an OSD map')
+      if (decode(u32, all.subarray(-fromEnd)) !== sumOf(all)) throw new BadEncoding('the OSD map is damaged: its checksum does not match')
       return decode(codec, all)
     },
     write(w, value) {

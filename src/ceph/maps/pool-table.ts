@@ -30,7 +30,7 @@ const optionValue: Codec<string | bigint | number> = {
   absent: '',
   read(r) {
     const kind = r.u32()
-    if (kind > 2) throw new BadEncoding(`unknown type ${kind} of a pool option`)
+    if (kind > 2) throw new BadEncoding(`cannot decode a pool option: its value has the unknown type ${kind}`)
     if (kind === 0) return r.str()
     return kind === 1 ? r.bits64() : f64.read(r)
   },

@@ -93,14 +93,17 @@ export class Handshake {
       const { v1Redirect } = this.#terms
       if (v1Redirect) this.#write([v1Redirect(this.#connection.remote)])
       yield REDIRECT_WAIT_MS
-      throw new SepiolaError('EOPNOTSUPP', 'the client uses messenger v1 and did not switch to v2')
+      throw new SepiolaError(
+        'EOPNOTSUPP',
+        'the client uses messenger v1, which is not supported; configure it with the v2 addresses of the monitors',
+      )
     }
     const length = decode(u16, yield* this.#wait(() => this.#input.take(2)))
     const { supported, required } = decode(bannerFeatures, yield* this.#wait(() => this.#input.take(length)))
     const ours = encode(bannerFeatures, { supported: REVISION_1, required: REVISION_1 })
     this.#write([BANNER, encode(u16, ours.length), ours])
     if ((supported & REVISION_1) === 0n || (required & ~REVISION_1) !== 0n) {
-      throw new SepiolaError('EOPNOTSUPP', 'the client does not support revision 1 of messenger v2')
+      throw new SepiolaError('EOPNOTSUPP', 'the client does not support revision 1 of messenger v2; upgrade the Ceph client')
     }
   }
 
@@ -163,7 +166,7 @@ export class Handshake {
     const missing = FEATURES_REQUIRED & ~ident.supported
     if (missing !== 0n) {
       this.#send('identMissingFeatures', missing)
-      throw new SepiolaError('EOPNOTSUPP', 'the client lacks the features of Ceph 14 that are required to decode the maps')
+      throw new SepiolaError('EOPNOTSUPP', 'the client is too old to decode the cluster maps; upgrade it to Ceph 14 or later')
     }
     if (ident.dialled.nonce !== nonce) throw new SepiolaError('ESTALE', 'the client used the address of an earlier instance of this daemon')
     // The client requires the address that it connected to, which differs from this daemon's if there is a proxy.

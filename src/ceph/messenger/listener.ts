@@ -69,7 +69,7 @@ export class CephListener implements OtherProtocol {
       if (!this.#handshakes.has(connection)) return
       try {
         if (!options.get('ms_ceph_protocol'))
-          throw new SepiolaError('EOPNOTSUPP', 'the Ceph protocol is disabled by the option ms_ceph_protocol')
+          throw new SepiolaError('EOPNOTSUPP', 'connections from Ceph clients are disabled; set ms_ceph_protocol to true to accept them')
         const { value } = steps.next()
         pause = typeof value === 'number' ? env.timers.after(value, advance) : undefined
         if (typeof value !== 'object') return

@@ -77,10 +77,14 @@ export class RequestReader {
       buffer = new ArrayBuffer(0)
       release()
       if (length < PREFIX_BYTES || framed.readUInt32BE(1) !== length - PREFIX_BYTES)
-        return refuse(INTERNAL, 'a call must send exactly one complete message')
+        return refuse(INTERNAL, 'invalid gRPC request: the call did not send exactly one complete message')
       const plain = framed[0] === 0 ? framed : decompressed(framed)
       if (plain) deliver(plain)
-      else refuse(RESOURCE_EXHAUSTED, `a compressed request must be gzip or deflate, and expand to at most ${DECOMPRESSED_BYTES_MAX} bytes`)
+      else
+        refuse(
+          RESOURCE_EXHAUSTED,
+          `cannot decompress the request: expected gzip or deflate data that expands to at most ${DECOMPRESSED_BYTES_MAX} bytes`,
+        )
     })
   }
 }

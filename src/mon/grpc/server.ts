@@ -153,7 +153,10 @@ export async function serveMonApi(options: GrpcServerOptions): Promise<MonApiSer
         const refused = refusal()
         if (refused) throw refused
         if (subscribers.size >= SUBSCRIBERS_MAX)
-          throw refuse(grpc.status.RESOURCE_EXHAUSTED, `the monitor has reached the limit of ${SUBSCRIBERS_MAX} subscribers`)
+          throw refuse(
+            grpc.status.RESOURCE_EXHAUSTED,
+            `cannot subscribe: the monitor has reached the limit of ${SUBSCRIBERS_MAX} subscribers; try another monitor`,
+          )
         const subscriber = new Subscriber(who, caps, call, refusal, (gone) => {
           subscribers.delete(gone)
           handlers.unsubscribe(gone)

@@ -176,7 +176,7 @@ export function monitorsOf(map: ReturnType<typeof pb.MonMap.decode>): Member[] {
       const host = m.addr?.host ?? ''
       const port = m.addr?.port ?? 0
       if ((m.rank ?? 0) !== rank || !m.name || host === '' || port < 1 || port > 65_535) {
-        throw new SepiolaError('EINVAL', `the monmap's entry for rank ${rank} is not valid`)
+        throw new SepiolaError('EINVAL', `invalid monmap: the monitor of rank ${rank} has a missing or invalid name, address or rank`)
       }
       return { name: m.name, rank, addr: `${host}:${port}/${m.addr?.nonce ?? 0}`, host, port, seat: m.seat ?? '' }
     })

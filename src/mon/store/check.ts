@@ -32,7 +32,7 @@ export async function checkMonitorStore(env: Pick<Env, 'kv'>, dataDir: string, g
     if (!monmap || !['identity', 'keyring', 'config'].every((key) => store.get(MON_PREFIX, key))) {
       throw new SepiolaError(
         'EIO',
-        `cannot repair the monitor in ${dataDir}: its identity or keys are lost; restore the directory from a backup, or run 'sepiola cluster rebuild' if the other monitors have a quorum`,
+        `cannot repair the monitor in ${dataDir}: its identity or keys are lost. If the other monitors have a quorum, run 'sepiola cluster rebuild mon.NAME'. Otherwise, restore the whole cluster from a backup`,
       )
     }
     await store.repair(pb.MonMap.decode(monmap).mons.length === 1)

@@ -66,10 +66,11 @@ export async function mkfsMonitor(options: MkfsMonitorOptions): Promise<void> {
     hasForgotten: 'boolean',
   })
   const { env, dataDir, name, monmap, keyring, initialConfig = {}, hasForgotten } = options
-  if (monmap.mons.length === 0) throw new SepiolaError('EINVAL', 'the monmap must contain at least one monitor')
+  if (monmap.mons.length === 0) throw new SepiolaError('EINVAL', 'cannot create a monitor store: the monmap contains no monitors')
   if (new Set(monmap.mons.map((m) => m.name)).size !== monmap.mons.length)
-    throw new SepiolaError('EINVAL', 'two monitors in the monmap have the same name')
-  if (!keyring.has(MON_KEY)) throw new SepiolaError('EINVAL', "the keyring has no [mon.] section with the monitors' key")
+    throw new SepiolaError('EINVAL', 'cannot create a monitor store: two monitors in the monmap have the same name')
+  if (!keyring.has(MON_KEY))
+    throw new SepiolaError('EINVAL', "cannot create a monitor store: the keyring has no [mon.] section with the monitors' key")
   await env.disk.mkdir(dataDir)
   let failed: Error | undefined
   const store = await MonStore.open(env, storePath(dataDir), (error) => (failed = error))
@@ -152,7 +153,11 @@ export async function openMonitorStore(
       }
     }
     const identity = decoded('identity', () => pb.MonIdentity.decode(read('identity')))
-    if (identity.version !== IDENTITY_VERSION) throw new SepiolaError('EINVAL', `the monitor store in ${dataDir} has an unknown version`)
+    if (identity.version !== IDENTITY_VERSION)
+      throw new SepiolaError(
+        'EINVAL',
+        `the monitor store in ${dataDir} has the unknown format ${identity.version}; use the version of Sepiola that wrote it`,
+      )
     if (identity.name !== name) throw new SepiolaError('EINVAL', `${dataDir} belongs to mon.${identity.name}, not to mon.${name}`)
     const monmap = decoded('monmap', () => pb.MonMap.decode(read('monmap')))
     const keyring = decoded('keyring', () => parseKeyring(fromUtf8(read('keyring'))))

@@ -148,7 +148,7 @@ export class MonClient implements MonClientApi {
   async start(options: { signal?: AbortSignal; timeoutMs?: number } = {}): Promise<void> {
     if (this.#stopped) throw shutDown()
     if (this.#active) return
-    if (this.#hosts.length === 0) throw new SepiolaError('EINVAL', 'no monitor addresses are configured')
+    if (this.#hosts.length === 0) throw new SepiolaError('EINVAL', 'cannot connect to the cluster: no monitor addresses are configured')
     options.signal?.throwIfAborted()
     await new Promise<void>((resolve, reject) => {
       const waiter = { resolve, reject }
@@ -343,7 +343,11 @@ export class MonClient implements MonClientApi {
     if (reply.rc === 0) this.#adopt(session, reply)
     else if (reply.rc === -errno.EACCES) {
       session.close()
-      this.#hunt.failed(session, new SepiolaError('EACCES', `${session.peer} no longer has a key for ${this.name}`), true)
+      this.#hunt.failed(
+        session,
+        new SepiolaError('EACCES', `authentication failed: ${session.peer} no longer has a key for ${this.name}`),
+        true,
+      )
     } else this.#hunt.notYet(session)
   }
 

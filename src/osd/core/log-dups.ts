@@ -107,6 +107,6 @@ export class LogDups {
 /** @throws SepiolaError EINVAL. */
 export function dupFromPb(p: pb.PgLogDup.$Properties): LogDup {
   const reqid = reqIdFromPb(p.reqid)
-  if (!reqid) throw new SepiolaError('EINVAL', 'a PG log dup has no request id')
+  if (!reqid) throw new SepiolaError('EINVAL', 'invalid PG log: a duplicate-detection entry has no request id')
   return { reqid, version: versionFromPb(p.version), userVersion: p.userVersion ?? 0, returnCode: p.returnCode ?? 0, ...outputsOf(p) }
 }

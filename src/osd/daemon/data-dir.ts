@@ -72,7 +72,7 @@ export async function readIdentity(env: Env, dataDir: string, id: number): Promi
   }
   const { whoami, ceph_fsid: fsid, osd_fsid: uuid } = parsed
   if (typeof fsid !== 'string' || typeof uuid !== 'string')
-    throw new SepiolaError('EIO', `${path} is invalid: it lacks ceph_fsid or osd_fsid`)
+    throw new SepiolaError('EIO', `the OSD identity file ${path} is damaged: it lacks ceph_fsid or osd_fsid`)
   if (whoami !== id) throw new SepiolaError('EINVAL', `${dataDir} belongs to osd.${String(whoami)}, not to osd.${id}`)
   return { id, fsid, uuid }
 }

@@ -132,7 +132,7 @@ export interface StoredPg {
 /** @returns the PG, or the reason why its record cannot be loaded. @throws SepiolaError EIO if a newer release wrote the record. */
 export async function loadPg(store: ObjectStore, cid: string): Promise<StoredPg | string> {
   const pg = parsePgId(cid)
-  if (!pg) throw new SepiolaError('EIO', `collection ${cid} is not a placement group`)
+  if (!pg) throw new SepiolaError('EIO', `the OSD's store contains the unexpected collection ${cid}, whose name is not a PG id`)
   const records = await readRecords(store, cid)
   const record = records.values.get('record')
   if (!record) return records.flaws[0] ?? 'its record is gone'

@@ -70,7 +70,8 @@ export const recoveryCommands: Readonly<Record<string, PgCommand<RecoveringPg>>>
   mark_unfound_lost: {
     permission: 'rw',
     run: async (pg, { mulcmd }) => {
-      if (mulcmd !== 'revert' && mulcmd !== 'delete') throw new SepiolaError('EINVAL', "mode must be 'revert' or 'delete'")
+      if (mulcmd !== 'revert' && mulcmd !== 'delete')
+        throw new SepiolaError('EINVAL', `invalid mode '${mulcmd ?? ''}' for mark_unfound_lost: expected 'revert' or 'delete'`)
       const erasure = pg.host.map.pools.get(pg.core.pg.pool)?.type === PoolType.erasure
       if (mulcmd === 'revert' && erasure) throw new SepiolaError('EINVAL', "mode must be 'delete' for ec pool")
       const lost = await pg.recovery.markUnfoundLost(mulcmd)

@@ -299,7 +299,7 @@ export class Execution {
     this.#putCollection({ cid, parts: replaced(parts, from, to, [{ id: this.#state.newId(), from, to }]) })
   }
   #mergeCollection({ cid, parts }: Collection, { to: other, bits, seed }: StoreOp & { op: 'mergeCollection' }): void {
-    if (other === cid) throw new SepiolaError('EINVAL', `collection ${cid} cannot be merged into itself`)
+    if (other === cid) throw new SepiolaError('EINVAL', `cannot merge collection ${cid} into itself`)
     const target = this.#collection(other)
     const { from, to } = placesOf(bits, seed)
     this.#discard(other, within(target.parts, from, to))

@@ -69,7 +69,7 @@ export function findFrames(part: Uint8Array, uuid: Uint8Array, after: number, ve
     if (bytes.readUInt16LE(at + 6) !== version) {
       throw new SepiolaError(
         'EIO',
-        'the log contains transactions from another version of Sepiola; start that version again and stop it cleanly first',
+        'the log contains transactions from another version of Sepiola; start the OSD with that version and stop it cleanly, then try again',
       )
     }
     const bodyBytes = bytes.readUInt32LE(at + 24)

@@ -56,7 +56,7 @@ async function overlayOldLog(disk: Disk, files: StoreFiles, repair: boolean): Pr
   const nothing = emptyOverlay(files)
   if (!(await disk.stat(`${files.path}/${oldLogName}`))) {
     if (oldLogDone) return nothing
-    throw new SepiolaError('EIO', 'the log file is missing')
+    throw new SepiolaError('EIO', `the store in ${files.path} is damaged: its log file is missing`)
   }
   const log = await readOldLog(disk, files, seq, repair ? 'rw' : 'r')
   const lost = gapIn(log)

@@ -180,7 +180,11 @@ export function encodeShard(onode: Onode, shard: number): Uint8Array | undefined
  */
 export function decodeOnode(record: Uint8Array, what: () => string): { onode: Onode; shards: number; blocks: number } {
   const decoded = decodeRecord(() => pb.StoreOnode.decode(record), what)
-  if (decoded.compat > onodeVersion) throw new SepiolaError('EIO', `${what()} was written by a newer version (${decoded.version})`)
+  if (decoded.compat > onodeVersion)
+    throw new SepiolaError(
+      'EIO',
+      `${what()} was written by a newer version of Sepiola (format ${decoded.version}); upgrade Sepiola to use it`,
+    )
   const onode = newOnode(decoded.id)
   onode.size = decoded.size
   const attrs = new Map<string, Uint8Array>()

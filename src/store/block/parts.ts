@@ -79,11 +79,12 @@ export function encodeCollection({ parts }: Collection): Uint8Array {
 export function decodeCollection(cid: string, record: Uint8Array): Collection {
   const what = (): string => `collection ${cid}`
   const { compat, id, parts } = decodeRecord(() => pb.StoreCollection.decode(record), what)
-  if (compat > collectionVersion) throw new SepiolaError('EIO', `collection ${cid} was written by a newer version`)
+  if (compat > collectionVersion)
+    throw new SepiolaError('EIO', `collection ${cid} was written by a newer version of Sepiola; upgrade Sepiola to use it`)
   if (parts.length === 0) return { cid, parts: wholePart(id) }
   const list = parts.map((part) => ({ from: part.from ?? 0, id: part.id ?? 0 }))
   if (!list.every((part, i) => (i === 0 ? part.from === 0 : part.from > (list[i - 1] as Part).from))) {
-    throw new SepiolaError('EIO', `the parts of collection ${cid} are out of order`)
+    throw new SepiolaError('EIO', `the record of collection ${cid} is damaged: its parts are out of order`)
   }
   return { cid, parts: list }
 }

@@ -58,7 +58,7 @@ export function decodeSuperblock(bytes: Uint8Array): Superblock {
     logBytes >= minLogBytes &&
     logBytes <= maxLogBytes &&
     (record.version === 1 ? logStart === 0 : logStart >= firstDataBlock && logStart * blockBytes <= sizeBytes)
-  if (!sane) throw new SepiolaError('EIO', 'the superblock contains invalid values')
+  if (!sane) throw new SepiolaError('EIO', 'the superblock is damaged: it contains invalid values')
   return { uuid, sizeBytes, logBytes, logStart }
 }
 
@@ -79,7 +79,7 @@ export async function readSuperblock(file: DiskFile): Promise<{ superblock: Supe
   if (!superblock) {
     const foreign = damaged.every(({ error }) => error instanceof SepiolaError && error.code === 'EINVAL')
     throw foreign || damaged.length === 0
-      ? (damaged[0]?.error ?? new SepiolaError('EIO', 'no superblock'))
+      ? (damaged[0]?.error ?? new SepiolaError('EIO', 'the block file has no superblock'))
       : (damaged.find(({ error }) => !(error instanceof SepiolaError && error.code === 'EINVAL'))?.error as Error)
   }
   return { superblock, damaged }

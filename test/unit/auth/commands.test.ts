@@ -56,7 +56,7 @@ describe('auth', () => {
     [['mon', 'allow r pool=x'], "mon capability parse failed, stopped at 'pool=x' of 'allow r pool=x'"],
     [['mds', 'allow w'], "mds capability parse failed, stopped at 'w' of 'allow w'"],
     [['disk', 'allow *'], "unknown cap type 'disk'"],
-    [['mon'], "capabilities must be given in pairs of a service and a capability, for example: mon 'allow r'"],
+    [['mon'], "each service must be followed by a capability, but one is missing; use pairs such as mon 'allow r'"],
     [[], "no capabilities given; to revoke all access, remove the entity with 'auth rm'"],
   ])('refuses caps %j and leaves what there was', async (caps, outs) => {
     await run('auth add', { entity: 'client.kept', caps: ['mon', 'allow r'] })

@@ -34,14 +34,14 @@ test('sections of older and newer versions are read, unless they ask for a newer
   const newer = struct({ part: section(2, 1, { a: u8, b: since(2, withDefault(u32, 7)) }), behind: str })
   expect(decode(older, encode(newer, { part: { a: 1, b: 2 }, behind: 'größe' }))).toEqual({ part: { a: 1 }, behind: 'größe' })
   expect(decode(newer, encode(older, { part: { a: 1 } }))).toEqual({ part: { a: 1, b: 7 }, behind: '' })
-  expect(() => decode(older, encode(section(3, 2, {}), {}))).toThrow('requires decoder version 2')
+  expect(() => decode(older, encode(section(3, 2, {}), {}))).toThrow('requires encoding version 2')
 })
 
 test('input that is cut short, or counts more than it has, is refused', () => {
   const table = section(1, 1, { names: list(str) })
   const whole = encode(table, { names: ['a', 'bc'] })
   for (let length = 0; length < whole.length; length++) expect(() => decode(table, whole.subarray(0, length))).toThrow(BadEncoding)
-  expect(() => decode(list(struct({})), encode(u32, -1))).toThrow('does not fit')
+  expect(() => decode(list(struct({})), encode(u32, -1))).toThrow('a list has 4294967295 items')
 })
 
 test.each([

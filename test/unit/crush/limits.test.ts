@@ -26,11 +26,11 @@ test('the maps that Ceph made are within the limits', () => {
 
 test('a hierarchy has at most 64 levels', () => {
   expect(compileCrushMap(chain(64)).locationOf(0).size).toBe(1)
-  for (const levels of [65, 20_000]) expect(() => compileCrushMap(chain(levels))).toThrow(/deeper than 64/)
+  for (const levels of [65, 20_000]) expect(() => compileCrushMap(chain(levels))).toThrow(/exceeds the limit of 64 levels/)
 })
 
 test('an item counts once for each path to it', () => {
-  expect(() => compileCrushMap(chain(60, 2))).toThrow(/more than 2097152 items/)
+  expect(() => compileCrushMap(chain(60, 2))).toThrow(/exceeds the limit of 2097152 items/)
 })
 
 test('the tries of a rule count as their product', () => {

@@ -90,7 +90,7 @@ export const objectCount: Codec<number> = {
   read(reader) {
     const { count } = decode(header, reader.bytes())
     if (count > OBJECT_MAP_OBJECTS_MAX)
-      throw new BadEncoding(`an object map of ${count} objects exceeds the limit of ${OBJECT_MAP_OBJECTS_MAX}`)
+      throw new BadEncoding(`invalid object map: it has ${count} objects, but the limit is ${OBJECT_MAP_OBJECTS_MAX}`)
     return count
   },
   write: (writer, count) => writer.bytes(encode(header, { count })),
@@ -109,7 +109,8 @@ export const sentObjectMap: Codec<ObjectStates> = {
     const count = objectCount.read(reader)
     const states = new ObjectStates(count, new Uint8Array(reader.raw(Math.ceil(count / 4))))
     const sums = reader.bytes()
-    if (sums.length > 0 && Buffer.compare(sums, footerOf(states)) !== 0) throw new BadEncoding('checksum mismatch in an object map')
+    if (sums.length > 0 && Buffer.compare(sums, footerOf(states)) !== 0)
+      throw new BadEncoding('the object map is damaged: its checksum does not match')
     return states
   },
   write(writer, states) {

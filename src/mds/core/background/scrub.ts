@@ -53,7 +53,7 @@ export class Scrub {
   }
   /** @throws MdsError EBUSY if a scrub is already running. */
   start(path: string, recursive: boolean, done: (report: ScrubReport) => void): void {
-    if (this.report?.running) throw new MdsError('EBUSY', 'a scrub is already running')
+    if (this.report?.running) throw new MdsError('EBUSY', 'a scrub is already running; wait for it to finish')
     this.report = { path, running: true, directories: 0, inodes: 0, busy: 0, errors: [] }
     this.#recursive = recursive
     this.#paused = false

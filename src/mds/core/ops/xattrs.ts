@@ -231,7 +231,7 @@ function parseQuota(inode: Inode, field: string | undefined, value: string): { m
   for (const [key, text = ''] of pairs) {
     if (key === 'max_bytes') next.maxBytes = wholeNumber(text)
     else if (key === 'max_files') next.maxFiles = wholeNumber(text)
-    else throw new MdsError('EINVAL', `unknown quota field '${key}'`)
+    else throw new MdsError('EINVAL', `unknown quota field '${key}': expected max_bytes or max_files`)
   }
   return next
 }
@@ -244,10 +244,12 @@ function parseLayout(request: Request, now: Layout, field: string | undefined, v
     else if (key === 'object_size') next = { ...next, objectSize: wholeNumber(text) }
     else if (key === 'pool' || key === 'pool_name' || key === 'pool_id') {
       const pool = core.pools.find(text)
-      if (pool === undefined) throw new MdsError('EINVAL', `'${text}' is not a data pool of this file system`)
+      if (pool === undefined)
+        throw new MdsError('EINVAL', `'${text}' is not a data pool of this file system; add it with 'fs add_data_pool'`)
       next = { ...next, pool }
     } else if (key === 'pool_namespace') next = { ...next, poolNamespace: text }
-    else throw new MdsError('EINVAL', `unknown layout field '${key}'`)
+    else
+      throw new MdsError('EINVAL', `unknown layout field '${key}': expected stripe_unit, stripe_count, object_size, pool or pool_namespace`)
   }
   if (field !== undefined) set(field, value)
   else for (const pair of value.trim().split(/\s+/)) set(...(pair.split('=', 2).concat('') as [string, string]))
@@ -255,6 +257,9 @@ function parseLayout(request: Request, now: Layout, field: string | undefined, v
   const fits =
     stripeUnit >= KIB64 && stripeUnit % KIB64 === 0 && objectSize >= stripeUnit && objectSize % stripeUnit === 0 && stripeCount >= 1
   if (!fits || stripeCount > 1024 || objectSize > 64 << 20)
-    throw new MdsError('EINVAL', 'invalid combination of stripe_unit, stripe_count and object_size')
+    throw new MdsError(
+      'EINVAL',
+      'invalid layout: expected a stripe_unit that is a multiple of 64 KiB, an object_size that is a multiple of stripe_unit up to 64 MiB, and a stripe_count from 1 to 1024',
+    )
   return next
 }

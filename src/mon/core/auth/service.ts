@@ -90,13 +90,14 @@ export function createAuthService(seed: ReadonlyMap<string, Entity>, codec: Keyr
 
   const parseCaps = (words: readonly string[]): Record<string, string> => {
     if (words.length % 2 !== 0)
-      throw new SepiolaError('EINVAL', "capabilities must be given in pairs of a service and a capability, for example: mon 'allow r'")
+      throw new SepiolaError('EINVAL', "each service must be followed by a capability, but one is missing; use pairs such as mon 'allow r'")
     const caps: Record<string, string> = {}
     for (let i = 0; i < words.length; i += 2) {
       const service = words[i] as string
       const text = words[i + 1] as string
       if (!capServices.has(service)) throw new SepiolaError('EINVAL', `unknown cap type '${service}'`)
-      if (text.length > CAP_CHARS_MAX) throw new SepiolaError('EINVAL', `a capability can have at most ${CAP_CHARS_MAX} characters`)
+      if (text.length > CAP_CHARS_MAX)
+        throw new SepiolaError('EINVAL', `the ${service} capability is too long: the limit is ${CAP_CHARS_MAX} characters`)
       const problem = capsProblems[service]?.(text)
       if (problem) throw new SepiolaError('EINVAL', problem)
       caps[service] = text
@@ -106,7 +107,7 @@ export function createAuthService(seed: ReadonlyMap<string, Entity>, codec: Keyr
   const entityArg = (request: CommandRequest): EntityName => {
     const text = textArg(request, 'entity') ?? ''
     const parsed = parseEntity(text)
-    if (!parsed) throw new SepiolaError('EINVAL', `bad entity name '${text}'`)
+    if (!parsed) throw new SepiolaError('EINVAL', `bad entity name '${text}': expected TYPE.ID, such as client.admin`)
     return parsed.name
   }
   const sameCaps = (a: Readonly<Record<string, string>>, b: Readonly<Record<string, string>>): boolean => {

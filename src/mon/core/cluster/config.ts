@@ -84,7 +84,8 @@ export function createConfigService(initial: Readonly<Record<string, string | nu
     const value = textArg(request, 'value')
     if (!isSection(who)) return failure('EINVAL', `unrecognized config target '${who}'`)
     if (value === undefined) return failure('EINVAL', 'config set requires a target, an option name and a value')
-    if (value.length > VALUE_BYTES_MAX) return failure('EINVAL', `a value can have at most ${VALUE_BYTES_MAX} characters`)
+    if (value.length > VALUE_BYTES_MAX)
+      return failure('EINVAL', `the value for ${name} is too long: the limit is ${VALUE_BYTES_MAX} characters`)
     try {
       // From Sepiola's own programs, such a name (other than rbd_*) is probably a typo, so it gets the usual error and suggestion.
       const isForCeph = isCephClientOption(name) && /^(global|client)/.test(who) && (request.speaksCeph || name.startsWith('rbd_'))
@@ -180,7 +181,7 @@ export function createConfigService(initial: Readonly<Record<string, string | nu
   }
   const log = (request: CommandRequest): CommandResult => {
     const num = countArg(request, 'num') ?? 10
-    if (Number.isNaN(num)) return failure('EINVAL', 'num must be a non-negative integer')
+    if (Number.isNaN(num)) return failure('EINVAL', 'invalid number of log entries: expected a non-negative integer')
     const shown = history.slice(Math.max(0, history.length - num)).reverse()
     return answer(
       request,

@@ -72,7 +72,7 @@ export function createLogService(): LogService {
     const level = textArg(request, 'level') ?? 'debug'
     const channel = textArg(request, 'channel') ?? '*'
     const least = logLevels.indexOf(level as LogLevel)
-    if (Number.isNaN(num)) return failure('EINVAL', 'num must be a non-negative integer')
+    if (Number.isNaN(num)) return failure('EINVAL', 'invalid number of log entries: expected a non-negative integer')
     if (least < 0) return failure('EINVAL', `invalid level '${level}': expected one of ${logLevels.join(', ')}`)
     const lines: LogLine[] = []
     for (let v = newest; v >= oldest && v > 0 && lines.length < num; v--) {
@@ -96,7 +96,7 @@ export function createLogService(): LogService {
   }
   const log = (request: CommandRequest, context: MonContext): CommandResult => {
     const text = listArg(request, 'logtext').join(' ')
-    if (text === '') return failure('EINVAL', 'log requires a message')
+    if (text === '') return failure('EINVAL', "the command 'log' requires a message to write to the cluster log")
     push({ name: request.who, stampMs: context.nowMs, seq: ++own, level: 'info', channel: 'cluster', text })
     return committed('')
   }

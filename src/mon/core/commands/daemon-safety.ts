@@ -8,7 +8,7 @@ import { invalid, missing } from './args.ts'
 
 const ids = (request: CommandRequest, type: string): string[] => {
   const names = listArg(request, 'ids').map((id) => id.replace(`${type}.`, ''))
-  if (names.length === 0) throw invalid('missing required parameter ids')
+  if (names.length === 0) throw invalid(`no daemons given: expected one or more ${type} names`)
   return names
 }
 

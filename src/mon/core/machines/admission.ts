@@ -44,7 +44,10 @@ function dataOf<T>({ args, data }: CommandRequest, checks: { readonly [Field in 
     throw invalid(`'${args.prefix}' is an internal command; run 'sepiola up' or 'sepiola join' instead`)
   }
   for (const [field, is] of Object.entries<((value: unknown) => boolean) | undefined>(checks)) {
-    if (!is?.(value[field])) throw invalid(`'${args.prefix}': field '${field}' is missing or invalid`)
+    if (!is?.(value[field]))
+      throw invalid(
+        `invalid '${args.prefix}' request: field '${field}' is missing or invalid; check that all machines run the same version of Sepiola`,
+      )
   }
   return value as T
 }
@@ -108,7 +111,10 @@ export function join(parts: MachineDependencies, request: CommandRequest, contex
   const known = records.machines.find((machine) => machine.uuid === uuid)
   const key = known && auth.newest(machineEntity(known.name))?.key
   if (known && !(key && equalBytes(key, Buffer.from(joinRequest.key, 'base64'))))
-    throw new SepiolaError('EACCES', `machine ${known.name} has already joined with a different key`)
+    throw new SepiolaError(
+      'EACCES',
+      `cannot join: machine ${known.name} has already joined with a different key; to join as a new machine, use a new data directory`,
+    )
   if (!known && records.machines.length >= MACHINES_MAX)
     throw new SepiolaError('ENOSPC', `cannot join: the cluster has reached the limit of ${MACHINES_MAX} machines`)
   const before = known ?? { uuid, name: freeName(parts, joinRequest), host, mons: [], osds: [], mdss: [], rgws: [], kinds: [] }
@@ -122,7 +128,8 @@ export function update(parts: MachineDependencies, request: CommandRequest, cont
   const name = text(request, 'name')
   const joinRequest = joinRequestOf(request)
   const known = parts.records.get(`machine/${name}`)
-  if (known?.uuid !== joinRequest.uuid || known.uuid === context.fsid) throw missing(`no machine has joined as ${name}`)
+  if (known?.uuid !== joinRequest.uuid || known.uuid === context.fsid)
+    throw missing(`this machine has not joined the cluster as ${name}; run 'sepiola join' first`)
   if (known.reservedUntilMs) context.clog('info', `machine ${name} has joined at ${joinRequest.host}`)
   const result = admit(parts, { ...known, reservedUntilMs: undefined }, { ...joinRequest, mons: 0 }, context, false)
   spreadReplicas(parts, context)
@@ -148,7 +155,10 @@ function admit(
   for (const kind of ['osd', 'mds', 'rgw'] as const) if (wanted[kind] > 0 && !before.kinds.includes(kind)) throw kindNotAllowed(kind)
   const newOsds = requested.osds.filter((uuid) => !before.osds.some((osd) => osd.uuid === uuid))
   if (osdmap.pending.osds.some(({ uuid }) => newOsds.includes(uuid)))
-    throw new SepiolaError('EEXIST', 'an OSD on another machine already has the same UUID')
+    throw new SepiolaError(
+      'EEXIST',
+      'cannot add an OSD: its UUID is already used by an OSD on another machine; do not copy OSD directories between machines',
+    )
   const { charter, authorityKey } = kept
   const { tls } = charter
   if (requested.publicKey !== undefined && !(tls && authorityKey && parts.certify)) {

@@ -22,7 +22,7 @@ export interface MachineDependencies {
 /** Runs a command of another service. @returns its output. @throws SepiolaError. */
 export function run(parts: MachineDependencies, context: MonContext, args: CommandRequest['args'], data: Uint8Array = EMPTY_BYTES): string {
   const command = parts.commands().find(({ prefix }) => prefix === args.prefix)
-  if (!command) throw new SepiolaError('EINVAL', `command not known: '${args.prefix}'`)
+  if (!command) throw new SepiolaError('EINVAL', `internal error: the monitor has no command '${args.prefix}'`)
   const { rc, outs, out } = command.run({ args, data, who: 'mon.' }, context)
   if (rc < 0) throw new SepiolaError(errorCodeOf(rc), outs)
   return typeof out === 'string' ? out : fromUtf8(out)

@@ -22,7 +22,7 @@ function removableMachine(parts: MachineDependencies, request: CommandRequest): 
   if (monitorsOf(parts, machine).length === parts.monmap.map.mons.length)
     throw new SepiolaError(
       'EBUSY',
-      `${name} runs all of the cluster's monitors; first add a monitor on another machine with 'sepiola join --mons 1'`,
+      `cannot drain or remove ${name}: it runs all of the cluster's monitors. Add one on another machine with 'sepiola join --mons 1', then try again`,
     )
   return machine
 }
@@ -66,7 +66,7 @@ export function remove(parts: MachineDependencies, request: CommandRequest, cont
       run(parts, context, { prefix: 'osd safe-to-destroy', ids: used })
     } catch (cause) {
       const way = `move the data with 'machine drain ${name}', or pass --yes-i-really-mean-it to discard data that has no other replica`
-      throw new SepiolaError('EBUSY', `${name} may store data that is still needed; ${way}`, { cause })
+      throw new SepiolaError('EBUSY', `cannot remove ${name}: its OSDs may store data that is still needed; ${way}`, { cause })
     }
   }
   // Only one monitor can be removed at a time.

@@ -71,6 +71,7 @@ export function expireTokens(parts: MachineDependencies, context: MonContext): v
 export function kindsOf({ records }: MachineDependencies, who: string, { nowMs }: MonContext): readonly DaemonKind[] {
   if (!who.startsWith(tokenEntity(''))) return DAEMON_KINDS
   const token = records.get(`token/${who.slice(tokenEntity('').length)}`)
-  if (!token || token.expiresMs <= nowMs) throw new SepiolaError('EACCES', 'the token has expired or been revoked')
+  if (!token || token.expiresMs <= nowMs)
+    throw new SepiolaError('EACCES', "the join token has expired or been revoked; create a new one with 'sepiola machine token create'")
   return token.kinds
 }

@@ -18,7 +18,8 @@ export async function injectDataError(
   const stat = pg && (await store.stat(pg.cid, oid))
   if (!stat) throw new SepiolaError('ENOENT', `osd.${whoami} has no replica of '${name}' in pool '${poolName}'`)
   if (stat.size === 0) throw new SepiolaError('EINVAL', `cannot inject a read error: object '${name}' is empty`)
-  if (!store.injectReadError) throw new SepiolaError('EOPNOTSUPP', 'the object store of this OSD cannot inject read errors')
+  if (!store.injectReadError)
+    throw new SepiolaError('EOPNOTSUPP', "cannot inject a read error: this OSD's object store does not support it")
   store.injectReadError(pg.cid, oid)
   scrubs.clog('info', `injected a read error into ${poolName}/${name}`)
   return `osd.${whoami} can no longer read its replica of '${name}' in PG ${pg.cid}`

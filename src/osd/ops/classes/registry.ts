@@ -54,7 +54,7 @@ export function registerClass(name: string, methods: ObjectClass): void {
  */
 export function registerModule(path: string, exported: unknown): void {
   if (typeof exported !== 'object' || exported === null)
-    throw new TypeError(`${path} must have a default export that maps class names to object classes`)
+    throw new TypeError(`cannot load object classes from ${path}: expected a default export that maps class names to object classes`)
   for (const [name, methods] of Object.entries(exported as Record<string, ObjectClass>)) registerClass(name, methods)
 }
 

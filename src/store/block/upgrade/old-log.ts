@@ -66,7 +66,7 @@ export async function readOldLog(disk: Disk, { path, superblock }: StoreFiles, c
   const found: OldFrame[] = []
   try {
     const size = await file.size()
-    if (size < logBytes) throw new SepiolaError('EIO', `the log file has ${size} bytes, but should have ${logBytes}`)
+    if (size < logBytes) throw new SepiolaError('EIO', `the log file is truncated: it has ${size} bytes instead of ${logBytes}`)
     if (mode === 'rw') await file.sync()
     for (const [from, to] of [
       [0, logBytes / 2],

@@ -88,13 +88,13 @@ const reclaiming = changed(proving[2]!, control.authRequest, (all) => ({
 }))
 
 test.each([
-  ['is disabled', withoutKey, { ms_ceph_protocol: false }],
+  ['are disabled', withoutKey, { ms_ceph_protocol: false }],
   ['messenger v1', [utf8('ceph v027')], {}],
   ['revision 1', withoutKey.with(0, withoutKey[0]!.with(10, 0)), {}],
   ['expected the frame authRequest', withoutKey.toSpliced(2, 2), {}],
   ['method or connection mode', withoutKey, { auth_service_required: 'cephx' }],
   ['method or connection mode', proving, { ms_service_mode: 'secure' }],
-  ['features of Ceph 14', ident({ supported: 0n }), {}],
+  ['upgrade it to Ceph 14', ident({ supported: 0n }), {}],
   ['earlier instance', ident({ dialled: { kind: 2, host: '127.0.0.1', port: 1, nonce: 9 } }), {}],
   ['without the matching ticket', proving.with(2, reclaiming), {}],
   ['signature does not match', [...proving, withKey('AUTH_SIGNATURE'), withKey('CLIENT_IDENT')], {}],

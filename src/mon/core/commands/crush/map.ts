@@ -52,7 +52,7 @@ class MapCommands extends CrushCommands {
     const crush = looksLikeCrushMap(data) ? decodeCrushMap(data) : compileCrushMap(textOf(data))
     for (const pool of this.pending.pools) {
       if (!crush.rules[pool.crushRule])
-        throw invalid(`pool '${pool.name}' uses crush rule ${pool.crushRule}, which is missing from the new map`)
+        throw invalid(`cannot set the CRUSH map: it lacks rule ${pool.crushRule}, which pool '${pool.name}' uses`)
     }
     checkCrushLimits(crush)
     // Reject a map that does not survive encoding and decoding.

@@ -61,7 +61,7 @@ class TunableCommands extends CrushCommands {
     const name = text(request, 'tunable')
     const key = this.#tunable(name)
     const value = floatArg(request, 'value', { min: 0, max: 1 << 16 })
-    if (!Number.isInteger(value)) throw invalid(`${name} must be an integer`)
+    if (!Number.isInteger(value)) throw invalid(`invalid value ${value} for ${name}: expected an integer`)
     this.pending.editCrush((crush) => {
       crush.tunables = { ...crush.tunables, [key]: value }
     })

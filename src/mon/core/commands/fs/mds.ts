@@ -106,7 +106,7 @@ function repaired(fsmap: FsMapService, request: CommandRequest, context: MonCont
   fsMapOf(fsmap)
   const word = text(request, 'role')
   const role = roleOf(fsmap.pending, word)
-  if (!role) throw invalid(`invalid role '${word}'`)
+  if (!role) throw invalid(`invalid MDS role '${word}': expected RANK or FILESYSTEM:RANK of an existing file system, such as cephfs:0`)
   const { fs, rank } = role
   if (!fs.damaged.includes(rank)) return committed(`nothing to do: rank is not damaged`)
   const failed = [...new Set([...fs.failed, rank])].sort((a, b) => a - b)

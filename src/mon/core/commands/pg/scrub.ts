@@ -63,7 +63,7 @@ function scrubMessages(osdmap: OsdMapService, kind: Kind, pools: Iterable<number
 
 function ofPools(osdmap: OsdMapService, kind: Kind, request: CommandRequest): CommandResult {
   const names = listArg(request, 'who')
-  if (names.length === 0) throw invalid('missing required parameter who')
+  if (names.length === 0) throw invalid('no pools given: expected one or more pool names')
   const pools = names.map((name) => poolNamed(osdmap, name).id)
   const up = mapOf(osdmap).osds.filter((osd) => osd.up)
   const send = scrubMessages(

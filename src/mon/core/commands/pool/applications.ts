@@ -24,7 +24,8 @@ export function poolApplicationCommands(osdmap: OsdMapService): Command[] {
   const enable = (request: CommandRequest): CommandResult => {
     const pool = pendingPoolNamed(osdmap, text(request, 'pool'))
     const app = text(request, 'app')
-    if (!/^[A-Za-z0-9._-]{1,128}$/.test(app)) throw invalid(`'${app}' is not a valid application name`)
+    if (!/^[A-Za-z0-9._-]{1,128}$/.test(app))
+      throw invalid(`invalid application name '${app}': use up to 128 letters, digits, '.', '_' and '-'`)
     if (Object.hasOwn(pool.application, app)) return committed(`application '${app}' is already enabled on pool '${pool.name}'`)
     const others = Object.keys(pool.application)
     if (others.length > 0 && !isConfirmed(request)) {
@@ -70,13 +71,13 @@ export function poolApplicationCommands(osdmap: OsdMapService): Command[] {
     const { id, name, application } = pendingPoolNamed(osdmap, text(request, 'pool'))
     const [app, key] = [text(request, 'app'), text(request, 'key')]
     if (!Object.hasOwn(application, app)) throw missing(`application '${app}' is not enabled on pool '${name}'`)
-    if (!isWord(key)) throw invalid(`'${key}' is not a valid key`)
+    if (!isWord(key)) throw invalid(`invalid application key '${key}': use up to ${CHARS_MAX} letters, digits, '.', '_' and '-'`)
     return { id, name, application, app, key }
   }
   const set = (request: CommandRequest): CommandResult => {
     const { id, name, application, app, key } = find(request)
     const value = text(request, 'value')
-    if (!isWord(value)) throw invalid(`'${value}' is not a valid value`)
+    if (!isWord(value)) throw invalid(`invalid value '${value}' for key '${key}': use up to ${CHARS_MAX} letters, digits, '.', '_' and '-'`)
     const metadata = applicationMetadata(application[app] as string)
     if (!Object.hasOwn(metadata, key) && Object.keys(metadata).length >= KEYS_MAX)
       throw new SepiolaError('EINVAL', `too many keys set for application '${app}' on pool '${name}'; max ${KEYS_MAX}`)

@@ -137,7 +137,8 @@ class PoolCommands {
     mapOf(this.#osdmap)
     const { pending } = this.#osdmap
     const name = text(request, 'pool')
-    if (name.length > NAME_CHARS_MAX || /\p{Cc}/u.test(name)) throw invalid(`'${name.slice(0, 40)}' is not a valid pool name`)
+    if (name.length > NAME_CHARS_MAX || /\p{Cc}/u.test(name))
+      throw invalid(`invalid pool name '${name.slice(0, 40)}': use at most ${NAME_CHARS_MAX} characters, and no control characters`)
     const words = ['pg_num', 'pgp_num', 'pool_type', 'erasure_code_profile', 'rule'].map((key) => textArg(request, key))
     // Parsed as in Ceph: the non-numeric words are the pool type (and profile), followed by the rule.
     const numbers = words.filter((word) => word !== undefined && /^-?\d+$/.test(word)) as string[]
@@ -147,7 +148,7 @@ class PoolCommands {
     const first = numbers[0] ?? String(defaultPgNum(pending, request, context))
     const pgNum = parseIntegerArg('pg_num', first, { min: 1, max: PG_NUM_MAX })
     const pgpNum = numbers[1] === undefined ? pgNum : parseIntegerArg('pgp_num', numbers[1], { min: 1 })
-    if (pgpNum > pgNum) throw invalid(`'pgp_num' must be less than or equal to 'pg_num' (${pgNum}), which in this case is ${pgpNum}`)
+    if (pgpNum > pgNum) throw invalid(`invalid pgp_num ${pgpNum}: it must not be greater than pg_num (${pgNum})`)
     const known = pending.poolByName(name)
     if (known) return committed(`pool '${name}' already exists`)
     const mode = textArg(request, 'autoscale_mode')
@@ -194,7 +195,8 @@ class PoolCommands {
           ? "no replicated CRUSH rule exists; create one with 'osd crush rule create-replicated'"
           : `specified rule ${name} doesn't exist`,
       )
-    if (crush.rules[id]?.type !== PoolType.replicated) throw invalid(`rule ${name} is not for replicated pools`)
+    if (crush.rules[id]?.type !== PoolType.replicated)
+      throw invalid(`cannot use CRUSH rule '${name}' for a replicated pool: it is not a replicated rule`)
     return id
   }
   #checkPgCount(pending: PendingMap, more: number, context: MonContext): void {

@@ -55,6 +55,7 @@ function scaledNumber(value: string, step: number, shape: RegExp): number {
   const found = shape.exec(value)
   const power = found ? ' kmgtp'.indexOf((found[2] ?? '').toLowerCase() || ' ') : 0
   const n = found ? Number(found[1]) * step ** power : Number.NaN
-  if (!Number.isSafeInteger(n)) throw invalid(`error parsing value '${value}'`)
+  if (!Number.isSafeInteger(n))
+    throw invalid(`error parsing value '${value}': expected a non-negative integer with an optional unit, such as 500 or 10G`)
   return n
 }

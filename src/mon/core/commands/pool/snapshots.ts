@@ -74,7 +74,8 @@ export function snapCommands(osdmap: OsdMapService): Command[] {
         const pool = poolOf(request)
         const name = text(request, 'snap')
         mustBePoolManaged(pool)
-        if (name.length > NAME_CHARS_MAX || /\p{Cc}/u.test(name)) throw invalid(`'${name.slice(0, 40)}' is not a valid snapshot name`)
+        if (name.length > NAME_CHARS_MAX || /\p{Cc}/u.test(name))
+          throw invalid(`invalid snapshot name '${name.slice(0, 40)}': use at most ${NAME_CHARS_MAX} characters, and no control characters`)
         const known = pool.poolSnaps.find((snap) => snap.name === name)
         if (known)
           return { ...answer(request, { snapid: known.id, created: false }, ''), outs: `pool ${pool.name} snap ${name} already exists` }

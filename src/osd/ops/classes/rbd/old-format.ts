@@ -36,7 +36,7 @@ const oldHeader: Codec<OldHeader> = {
     const fixed = fixedPart.read(reader)
     const numbers = new Reader(reader.raw(16 * fixed.count))
     const names = decodeName(reader.raw(fixed.nameBytes)).split('\0', fixed.count)
-    if (names.length < fixed.count) throw new BadEncoding('a snapshot has no name')
+    if (names.length < fixed.count) throw new BadEncoding('the header of the format 1 image is damaged: a snapshot has no name')
     return { ...fixed, snaps: names.map((name) => ({ id: numbers.u64(), size: numbers.bits64(), name })) }
   },
   write(writer, { snaps, ...fixed }) {
