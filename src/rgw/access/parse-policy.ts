@@ -53,7 +53,7 @@ function parseActions(value: unknown, not: boolean, { kind }: PolicyKind): State
   const patterns = [...new Set(texts(value, 'action'))].map((one) => {
     const pattern = new Pattern(one.toLowerCase())
     const known = kind === 'bucket' ? isKnownAction(pattern) : one === '*' || /^[a-z0-9-]+:[\w*?]+$/i.test(one)
-    if (!known) throw new PolicyError(`Policy has invalid action: ${quote(one)} is not a known action`)
+    if (!known) throw new PolicyError('Policy has invalid action')
     return pattern
   })
   return (action) => {
@@ -80,14 +80,14 @@ function parseResources(value: unknown, restricts: boolean, { of, variables }: P
   return texts(value, 'resource').flatMap((one) => {
     if (one === '*') return [new Pattern(one)]
     const [arn, partition = '', service, region, account, name] = arnParts(one, variables)
-    if (arn !== 'arn' || !name) throw new PolicyError(`Policy has invalid resource: ${quote(one)} is neither an ARN nor *`)
+    if (arn !== 'arn' || !name) throw new PolicyError('Policy has invalid resource')
     // ARNs of other AWS partitions are treated as ARNs of the `aws` partition.
     const head = `arn:${partition.startsWith('aws-') ? 'aws' : partition}:${service}`
     const pattern = new Pattern(`${head}:${region}:${account}:${name}`, variables)
     if (of.kind === 'bucket' && of.bucket !== undefined) {
       const { bucket } = of
       if (service !== 's3' || !new Pattern(name.split('/')[0] as string, variables).matches(bucket, () => [bucket]))
-        throw new PolicyError(`Policy has invalid resource: ${quote(one)} does not refer to the bucket ${quote(bucket)} or its objects`)
+        throw new PolicyError('Policy has invalid resource')
     }
     const plain = `arn:aws:${service}:${service === 'sns' ? 'default' : ''}::${name}`
     return restricts && plain !== pattern.source ? [pattern, new Pattern(plain, variables)] : [pattern]
@@ -170,16 +170,14 @@ function parseStatement(value: unknown, index: number, parsing: ParseContext, re
   if (sid !== undefined && typeof sid !== 'string')
     throw new PolicyError(`Policy has an invalid Sid: the Sid of statement ${index + 1} is not a string`)
   if (effect !== 'Allow' && effect !== 'Deny')
-    throw new PolicyError(
-      `Invalid effect: ${typeof effect === 'string' ? `${quote(effect)} is not Allow or Deny` : 'it must be Allow or Deny'}`,
-    )
+    throw new PolicyError(`Invalid effect: ${typeof effect === 'string' ? quote(effect) : 'it must be Allow or Deny'}`)
   const [principal, action, resource] = ['Principal', 'Action', 'Resource'].map((name) => either(value, name))
   if (!principal === (of.kind !== 'identity'))
     throw new PolicyError(principal ? 'Policy document should not specify a principal.' : 'Missing required field Principal')
   if (principal?.not && effect === 'Allow') throw new PolicyError('NotPrincipal can be used only with the effect Deny')
   if (!action) throw new PolicyError('Missing required field Action')
   if (!resource === (of.kind !== 'trust'))
-    throw new PolicyError(resource ? 'Has prohibited field Resource: remove it from the trust policy' : 'Missing required field Resource')
+    throw new PolicyError(resource ? 'Has prohibited field Resource' : 'Missing required field Resource')
 
   let unsupported: string | undefined
   /** Returns undefined for an unsupported part of a stored policy. The omitted part then matches every request. */
@@ -243,8 +241,7 @@ function parse(text: string, of: PolicyKind, name: string, isStored: boolean): P
   if (!isObject(value)) throw new PolicyError("Policies must be valid JSON and the first byte must be '{'")
   onlyKnown(value, ['Version', 'Id', 'Statement'], 'the policy')
   const version = value['Version'] ?? '2008-10-17'
-  if (version !== '2012-10-17' && version !== '2008-10-17')
-    throw new PolicyError('The policy must contain a valid version string: set Version to 2012-10-17')
+  if (version !== '2012-10-17' && version !== '2008-10-17') throw new PolicyError(`The policy must contain a valid version string`)
   if (value['Id'] !== undefined && typeof value['Id'] !== 'string') throw new PolicyError('Policy has an invalid Id: it must be a string')
   const given = value['Statement']
   const list: unknown[] = Array.isArray(given) ? given : given === undefined ? [] : [given]

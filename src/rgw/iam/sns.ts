@@ -11,7 +11,7 @@ import type { Permission, ServiceCall, ServiceOperation, ServiceOperations } fro
 /** @throws ServiceError. */
 function nameIn({ input }: ServiceCall): string {
   const name = topicOfArn(input.required('TopicArn'))
-  if (name === undefined) throw new ServiceError('InvalidParameter', 'Invalid parameter: TopicArn: the value is not the ARN of a topic')
+  if (name === undefined) throw new ServiceError('InvalidParameter', 'Invalid parameter: TopicArn')
   return name
 }
 
@@ -77,8 +77,7 @@ export const snsOperations: ServiceOperations = {
     /** As with Ceph's gateway, it replaces the attributes of an existing topic. That needs the permission to set them. */
     async needs({ input, store, user }, action) {
       const name = input.required('Name')
-      if (!/^[\w-]{1,256}$/.test(name))
-        throw new ServiceError('InvalidParameter', "Invalid parameter: Topic Name: expected 1 to 256 letters, digits, '_' or '-'")
+      if (!/^[\w-]{1,256}$/.test(name)) throw new ServiceError('InvalidParameter', 'Invalid parameter: Topic Name')
       const [topic, attributes] = [await store.events.topics.read(name), input.map('Attributes')]
       const isChange =
         topic &&

@@ -31,15 +31,11 @@ function conditionOf(given: unknown): Condition[] {
     if (given.length !== 3) throw invalid('Invalid Condition: wrong number of arguments.')
     if (kind === 'content-length-range') {
       const [min, max] = [Number(field), Number(value)]
-      if (!Number.isSafeInteger(min) || !Number.isSafeInteger(max) || min < 0 || max < min)
-        throw invalid('Invalid content-length-range: expected two integers with 0 <= minimum <= maximum.')
+      if (!Number.isSafeInteger(min) || !Number.isSafeInteger(max) || min < 0 || max < min) throw invalid('Invalid content-length-range.')
       return [{ kind: 'range', min, max }]
     }
     if (kind !== 'eq' && kind !== 'starts-with') throw invalid(`Invalid Condition: unknown operation '${String(operator)}'.`)
-    if (typeof field !== 'string' || typeof value !== 'string' || !field.startsWith('$'))
-      throw invalid(
-        'Invalid Condition: expected [OPERATOR, "$FIELD", "VALUE"], where the field name starts with $ and the value is a string.',
-      )
+    if (typeof field !== 'string' || typeof value !== 'string' || !field.startsWith('$')) throw invalid('Invalid Condition.')
     return [{ kind, field: field.slice(1).toLowerCase(), value, shown: JSON.stringify(given) }]
   }
   if (!isRecord(given)) throw invalid('Invalid Simple-Condition: must be an object or an array.')

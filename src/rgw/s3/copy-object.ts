@@ -22,7 +22,7 @@ const METADATA_DIRECTIVE = 'x-amz-metadata-directive'
 function directive(call: S3Call, header: string): 'COPY' | 'REPLACE' {
   const value = (call.headers.get(header) ?? 'COPY').toUpperCase()
   if (value !== 'COPY' && value !== 'REPLACE') {
-    throw new S3Error('InvalidArgument', `Unknown ${header.slice(6)}. The ${header} header must be COPY or REPLACE.`, {
+    throw new S3Error('InvalidArgument', `Unknown ${header.slice(6)}.`, {
       ArgumentName: header,
       ArgumentValue: value,
     })

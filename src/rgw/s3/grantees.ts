@@ -65,12 +65,7 @@ function headerGrants(text: string, permission: Permission): NamedGrant[] {
   let rest = text.trimStart()
   do {
     const [all, kind, quoted, plain] = first.exec(rest) ?? []
-    if (all === undefined || kind === undefined)
-      throw invalid(
-        'x-amz-grant',
-        text,
-        'Argument format not recognized: a grant header must list grantees as id="...", uri="..." or emailAddress="..."',
-      )
+    if (all === undefined || kind === undefined) throw invalid('x-amz-grant', text, 'Argument format not recognized')
     if (found.push({ kind: kind.toLowerCase(), value: quoted ?? plain ?? '', permission }) > GRANTS_MAX) throw tooMany()
     rest = rest.slice(all.length).trimStart()
   } while (rest !== '')

@@ -84,8 +84,7 @@ export function newLock({ headers, store }: S3Call, bucket: Bucket): Lock | unde
   if ((mode === undefined) !== (until === undefined)) {
     throw new S3Error('InvalidArgument', 'x-amz-object-lock-retain-until-date and x-amz-object-lock-mode must both be supplied')
   }
-  if (mode !== undefined && !modeOf(mode))
-    throw new S3Error('InvalidArgument', 'Unknown wormMode directive. The x-amz-object-lock-mode header must be GOVERNANCE or COMPLIANCE.')
+  if (mode !== undefined && !modeOf(mode)) throw new S3Error('InvalidArgument', 'Unknown wormMode directive.')
   if (hold !== undefined && hold !== 'ON' && hold !== 'OFF') throw new S3Error('InvalidArgument', 'Legal Hold must be either of ON or OFF')
   const legalHold = hold === 'ON'
   if (mode !== undefined && until !== undefined) return { mode, retainUntilMs: untilOf(until, nowMs), legalHold }

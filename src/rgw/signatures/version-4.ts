@@ -159,7 +159,7 @@ export function parseClaim(head: SignedHead, nowMs: number, formHash?: string, s
   if (authorization !== undefined && presigned) {
     throw new S3Error(
       'InvalidArgument',
-      'Only one auth mechanism allowed; only the X-Amz-Algorithm query parameter, Signature query string parameter or the Authorization header should be specified. The request uses a presigned URL, so remove its Authorization header.',
+      'Only one auth mechanism allowed; only the X-Amz-Algorithm query parameter, Signature query string parameter or the Authorization header should be specified',
     )
   }
   let claim: Claim
