@@ -55,6 +55,8 @@ export class TypeComparer {
 
   #compare(path: string, old: ts.Type, now: ts.Type, direction: Direction): string[] {
     if (old === now || (old.flags | now.flags) & UNCHECKED) return []
+    // A parameter that took an instance of a class may be widened to an interface that the class satisfies.
+    if (direction === 'in' && old.isClass() && isObject(now) && !now.isClass() && this.#checker.isTypeAssignableTo(old, now)) return []
     if (direction === 'in' && (old.isClass() || this.#rules.handles.has(nameOf(old)))) return this.#compare(path, old, now, 'out')
     if (!isObject(old) || !isObject(now)) return this.#compareAlternatives(path, old, now, direction)
     const known = this.#results[direction].get(old) ?? new Map<ts.Type, string[]>()
