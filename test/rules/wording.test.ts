@@ -46,6 +46,7 @@ const FIXED_TEXTS: readonly string[] = [
   // The trace hashes of simulated runs cover these texts.
   'damaged, is made anew from the others',
   'its log goes on to',
+  'starts one that adds itself',
   'osd.context read anew',
 ]
 
