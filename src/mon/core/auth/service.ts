@@ -107,7 +107,7 @@ export function createAuthService(seed: ReadonlyMap<string, Entity>, codec: Keyr
   const entityArg = (request: CommandRequest): EntityName => {
     const text = textArg(request, 'entity') ?? ''
     const parsed = parseEntity(text)
-    if (!parsed) throw new SepiolaError('EINVAL', `bad entity name '${text}': expected TYPE.ID, such as client.admin`)
+    if (!parsed) throw new SepiolaError('EINVAL', `bad entity name '${text}'`)
     return parsed.name
   }
   const sameCaps = (a: Readonly<Record<string, string>>, b: Readonly<Record<string, string>>): boolean => {
