@@ -1,4 +1,4 @@
-// LabMachine: serves the requests of contract/lab.ts by running the production daemons on the simulator. It needs no DOM.
+// LabMachine: serves the requests of src/lab-contract/types.ts by running the production daemons on the simulator. It needs no DOM.
 import {
   type LabFrame,
   type Laboratory,

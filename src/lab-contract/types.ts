@@ -1,7 +1,7 @@
 // Requests and frames exchanged by the laboratory view and the simulator in its worker. All types survive structuredClone.
 //
 // A run is a sequence of numbered steps. A step is a visible change: a message is sent or delivered, a PG changes phase, the user acts, or
-// 100 ms pass. The origin and the actions determine every step, so a link stores only these (lab-link.ts). A request moves along the
+// 100 ms pass. The origin and the actions determine every step, so a link stores only these (link.ts). A request moves along the
 // sequence, and its response is the frame of the step where it stops.
 
 /** A text in both of the dashboard's languages. It is plain text, never markup. */

@@ -250,7 +250,7 @@ export class BlockStore implements ObjectStore {
     return onode ?? undefined
   }
   #find(cid: CollectionId, oid: ObjectKey): MaybePromise<Onode | undefined> {
-    // Avoid `whenThere`, which would allocate a closure for every read.
+    // Avoid `whenReady`, which would allocate a closure for every read.
     const ready = this.#ready()
     return ready ? ready.then(() => this.#findNow(cid, oid)) : this.#findNow(cid, oid)
   }
