@@ -70,7 +70,7 @@ export const commonOptions = {
     min: 0,
     max: 1,
     description:
-      'The fraction of operations that are traced. A request that is part of a caller’s trace follows the caller’s choice instead.',
+      'The fraction of operations that are traced. A request that carries a trace context is traced only if the caller sampled it.',
     takesEffect: 'immediately',
   },
   rados_osd_op_timeout_ms: {

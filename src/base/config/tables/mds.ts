@@ -64,7 +64,7 @@ export const mdsOptions = {
     default: 0,
     min: 0,
     description:
-      'The time at which a cluster snapshot was restored; set automatically. An MDS does not wait for earlier clients to reconnect.',
+      'The time at which a cluster snapshot was restored; set automatically. An MDS does not wait for clients from before the restore to reconnect.',
     takesEffect: 'on restart',
   },
   mon_restored_ms: {

@@ -30,7 +30,7 @@ export const monOptions = {
     type: 'string',
     default: 'host',
     description:
-      'Failure reports from OSDs in the same CRUSH bucket of this type, such as one host, count as one report. If the cluster has too few such buckets, the next lower type is used.',
+      'Failure reports from OSDs in the same CRUSH bucket of this type, such as one host, count as one report. With too few such buckets, a lower level is used, down to single OSDs.',
     takesEffect: 'immediately',
   },
   mon_osd_down_out_interval_ms: {

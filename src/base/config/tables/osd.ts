@@ -41,7 +41,7 @@ export const osdOptions = {
     min: 1,
     max: 65_536,
     description:
-      'The number of placement groups of a new pool. Pools created by Ceph’s clients get fewer as the cluster approaches mon_max_pg_per_osd.',
+      'The number of placement groups of a new pool. Once the cluster exceeds half of mon_max_pg_per_osd, pools created by Ceph’s clients can get fewer PGs.',
     takesEffect: 'immediately',
   },
   osd_crush_chooseleaf_type: {
@@ -75,7 +75,7 @@ export const osdOptions = {
     min: 1,
     max: 64,
     description:
-      'The maximum number of PGs that an OSD recovers or backfills concurrently. PGs for which the OSD is the primary are counted separately from its other PGs.',
+      'The maximum number of PGs that an OSD recovers or backfills concurrently. The limit applies separately to its work as a primary and as a replica.',
     takesEffect: 'immediately',
   },
   osd_backfill_retry_interval_ms: {
@@ -115,7 +115,7 @@ export const osdOptions = {
     default: 2,
     min: 1,
     max: 64,
-    description: 'The maximum number of objects per PG from which the data of removed snapshots is deleted concurrently.',
+    description: 'After a snapshot is removed, each PG deletes its data from at most this many objects at a time.',
     takesEffect: 'immediately',
   },
   osd_max_scrubs: {
@@ -123,7 +123,8 @@ export const osdOptions = {
     default: 3,
     min: 1,
     max: 64,
-    description: 'The maximum number of PGs that an OSD scrubs concurrently as a primary. It can take part in as many again as a replica.',
+    description:
+      'The maximum number of PGs that an OSD scrubs concurrently as a primary. The same limit applies separately to its scrubs as a replica.',
     takesEffect: 'immediately',
   },
   osd_scrub_min_interval_ms: {
@@ -204,7 +205,7 @@ export const osdOptions = {
     default: 5,
     min: 0,
     max: 1000,
-    description: 'How often writes may interrupt the scrub of one chunk. After that, writes wait for the chunk.',
+    description: 'How many times writes may interrupt the scrub of one chunk. After that, writes wait for the chunk.',
     takesEffect: 'immediately',
   },
   osd_scrub_sleep_ms: {
@@ -322,7 +323,7 @@ export const osdOptions = {
     min: 10,
     max: 100_000,
     description:
-      'The number of recent writes that a PG keeps in its log while it is not clean. An OSD that misses more writes needs a backfill.',
+      'The number of recent writes that a PG keeps in its log while its state is not active+clean. An OSD that misses more writes needs a backfill.',
     takesEffect: 'immediately',
   },
   osd_failsafe_full_ratio: {
@@ -331,7 +332,7 @@ export const osdOptions = {
     min: 0,
     max: 1,
     description:
-      'When this fraction of its disk is in use, an OSD accepts only writes that free space. Clients cannot override this limit.',
+      'When this fraction of its disk is in use, an OSD accepts only operations that release space, such as deletions. Clients cannot override this limit.',
     takesEffect: 'immediately',
   },
   bluestore_block_size_bytes: {
