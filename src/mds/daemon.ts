@@ -149,7 +149,11 @@ export class MdsDaemon implements Dispatcher, RankHost {
     if (sentAt === undefined) return
     for (const earlier of this.#sentAt.keys()) if (earlier <= seq) this.#sentAt.delete(earlier)
     if (state === 'down:dne') {
-      this.lost(new Error('the monitors have removed this MDS from the FSMap'))
+      this.lost(
+        new Error(
+          'the monitors no longer list this metadata server, for example because it missed heartbeats; it restarts automatically as a standby',
+        ),
+      )
       return
     }
     this.#inContactUntil = sentAt + this.options.get('mds_beacon_grace_ms')

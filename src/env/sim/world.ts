@@ -176,7 +176,11 @@ export class SimWorld {
       return undefined
     }
     const deadlineMs = this.nowMs + maxMs
-    const late = (): SepiolaError => new SepiolaError('ETIMEDOUT', `timed out after ${maxMs} ms of virtual time`)
+    const late = (): SepiolaError =>
+      new SepiolaError(
+        'ETIMEDOUT',
+        `timed out after ${maxMs} ms of virtual time waiting for the condition or promise passed to run(); look for a fault that was not cleared, or raise maxMs`,
+      )
     if (typeof until === 'function') {
       if (!(await this.scheduler.drive(until, deadlineMs))) throw late()
       return undefined

@@ -53,6 +53,8 @@ import { cursorAfter, cursorAt, cursorOf, endOf, LIST_BEGIN, LIST_END, parseCurs
 import { breakInput, decodeLockInfo, infoInput, lockInput, unlockInput } from './locks.ts'
 import type { OpenedPool } from './opened-pools.ts'
 
+const VERSION_HINT = 'check that the client and the cluster have the same version, and report a bug if they do'
+
 const LOCK_OPTIONS: OptionTypes<LockOptions & CallOptions> = {
   ...CALL_OPTIONS,
   cookie: 'string',
@@ -194,7 +196,7 @@ export class PoolIoCtx implements IoCtx {
       if (!result)
         throw new RadosError(
           'EIO',
-          `internal error: the OSD returned ${results.length} results for an operation with ${steps.ops.length} steps`,
+          `internal error: the OSD returned ${results.length} results for an operation with ${steps.ops.length} steps; ${VERSION_HINT}`,
         )
       if ((result.rval ?? 0) < 0)
         return RadosError.of(result.rval ?? 0, `${this.poolName}/${oid}: ${errorText(result.rval ?? 0)} (step ${step + 1})`)
@@ -247,7 +249,10 @@ export class PoolIoCtx implements IoCtx {
       await this.#submit(oid, { ops: [readStep(offset, length)], data: [] }, OpFlag.read, options),
     )
     if (results.length !== 1)
-      throw new RadosError('EIO', `internal error: the OSD returned ${results.length} results for an operation with 1 step`)
+      throw new RadosError(
+        'EIO',
+        `internal error: the OSD returned ${results.length} results for an operation with 1 step; ${VERSION_HINT}`,
+      )
     return length === 0 ? EMPTY_BYTES : (data[0] as Uint8Array)
   }
   async stat(oid: string, options: CallOptions = {}): Promise<ObjectStat> {

@@ -305,7 +305,11 @@ const historyFromPb = (p: pb.PgHistory.$Properties | null | undefined): PgHistor
 export { historyFromPb }
 
 function intervalsChecked(flat: readonly number[]): Intervals {
-  if (!isIntervals(flat)) throw new SepiolaError('EINVAL', 'the purged snapshots are not a valid interval set')
+  if (!isIntervals(flat))
+    throw new SepiolaError(
+      'EINVAL',
+      "a PG's list of purged snapshots is malformed; check the store of the OSD that sent it with 'sepiola objectstore fsck'",
+    )
   return flat
 }
 

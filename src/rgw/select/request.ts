@@ -98,8 +98,9 @@ function rangeOf(range: XmlElement, input: Input, isGzip: boolean): ScanRange {
     if (!/^\d{1,19}$/.test(text)) throw new S3Error('InvalidScanRange', `${name} must be a non-negative integer, not ${excerpt(text)}.`)
     return Number(text)
   })
-  if (end === undefined ? start === undefined : end < (start ?? 0)) {
-    throw new S3Error('InvalidScanRange', 'ScanRange must contain Start, End or both, and End must not be less than Start.')
+  if (start === undefined && end === undefined) throw new S3Error('InvalidScanRange', 'ScanRange must contain Start, End or both.')
+  if (start !== undefined && end !== undefined && end < start) {
+    throw new S3Error('InvalidScanRange', `The End of ScanRange (${end}) must not be less than its Start (${start}).`)
   }
   if (isGzip || (input.format === 'CSV' ? input.allowsQuotedRecordDelimiter : input.type !== 'LINES')) {
     throw new S3Error(

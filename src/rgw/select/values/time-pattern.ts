@@ -42,7 +42,10 @@ export function formatTimestamp(time: Timestamp, pattern: string): string {
   }
   return pattern.replace(/([A-Za-z])\1*|'(?:[^']|'')*'|'/g, (token, letter: string | undefined) => {
     if (token === "'")
-      throw new S3Error('EvaluatorUnterminatedTimestampFormatPatternToken', `A quote in ${excerpt(pattern)} is not closed.`)
+      throw new S3Error(
+        'EvaluatorUnterminatedTimestampFormatPatternToken',
+        `The TO_STRING pattern ${excerpt(pattern)} has an opening single quote but no closing quote.`,
+      )
     if (letter === undefined) return token.slice(1, -1).replaceAll("''", "'") || "'"
     const known = letters[letter]
     if (known && token.length <= known[0]) return known[1](time, token.length)
