@@ -3,6 +3,7 @@
 import { removeDaemonFolder } from '../../src/datadir/folder-ownership.ts'
 import { type AdminCommand, askMonitors, entityOf } from '../../src/datadir/keys.ts'
 import type { ClusterLayout } from '../../src/datadir/layout.ts'
+import { commandWord } from '../../src/env/node/mod.ts'
 import { invalid } from '../config/options.ts'
 import { forgetPurged } from '../provision/osds.ts'
 import type { PreparedCluster } from '../provision/prepare.ts'
@@ -39,7 +40,7 @@ async function removeDaemons({ dir, layout }: Directory, gone: readonly string[]
     const ranks = filesystems.reduce((sum, { mdsmap }) => sum + mdsmap.max_mds, 0)
     if (ranks > layout.mdss.length) {
       throw invalid(
-        `cannot reduce the metadata servers to ${layout.mdss.length}: the file systems need ${ranks}. Use --mds ${ranks}, or first run 'sepiola fs set ${FILE_SYSTEM} max_mds N' with a lower number`,
+        `cannot reduce the metadata servers to ${layout.mdss.length}: the file systems need ${ranks}. Use --mds ${ranks}, or first run 'sepiola fs set ${commandWord(FILE_SYSTEM)} max_mds N' with a lower number`,
       )
     }
   }

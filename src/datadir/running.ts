@@ -43,11 +43,12 @@ export async function assertRunning(dir: string, layout: ClusterLayout): Promise
   const ended = down.find((text) => !text.endsWith(' is stopped'))
   if (layout.monHosts.length > layout.mons.length && daemonsOf(layout).some(({ name }) => isAlive(daemonState(dir, name))))
     throw new SepiolaError('ESHUTDOWN', `no monitor is running at ${layout.monHosts.join(', ')}: start the machines that host the monitors`)
+  const name = down[0]?.split(' ')[0] ?? 'mon.ID'
   // Do not suggest `up`, which refuses to start while any daemon is running.
   if (daemonsOf(layout).some(({ name }) => isAlive(daemonState(dir, name))))
     throw new SepiolaError(
       'ESHUTDOWN',
-      `no monitor is running (${down.join('; ')}): start one with 'sepiola cluster start ${down[0]?.split(' ')[0] ?? 'mon.ID'} --dir ${commandWord(dir)}'`,
+      `no monitor is running (${down.join('; ')}): start one with 'sepiola cluster start ${name} --dir ${commandWord(dir)}'`,
     )
   throw new SepiolaError(
     'ESHUTDOWN',

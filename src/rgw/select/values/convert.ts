@@ -19,7 +19,7 @@ function fromText<T>(value: KnownValue, wanted: string, parse: (text: string) =>
     throw new S3Error(mismatch ?? 'IncorrectSqlFunctionArgumentType', `Expected ${wanted}, found a value of type ${typeOf(value)}.`)
   }
   const parsed = parse(value)
-  if (parsed === undefined) throw new S3Error('CastFailed', `Cannot convert ${excerpt(value)}: it is not ${wanted}.`)
+  if (parsed === undefined) throw new S3Error('CastFailed', `${excerpt(value)} is not ${wanted}.`)
   return parsed
 }
 

@@ -90,7 +90,7 @@ test('a topology gets the OSDs that are missing', async () => {
     { name: 'h2', rack: 'r', osds: 1 },
   ]
   expect((await changes({ topology: { hosts } })).newOsds).toEqual([{ host: 'h0' }, { host: 'h2', rack: 'r' }])
-  await expect(changes({ topology: { hosts: [{ name: 'h0', rack: 'r', osds: 1 }] } })).rejects.toThrow(/host h0 a different location/)
+  await expect(changes({ topology: { hosts: [{ name: 'h0', rack: 'r', osds: 1 }] } })).rejects.toThrow(/host h0 in a different location/)
 })
 
 describe('refused', () => {
@@ -142,7 +142,7 @@ describe('the S3 endpoint', () => {
     [{ s3Host: '127.0.0.1:9000' }, /without a port or brackets/],
     [{ s3Domains: ['*.localhost'] }, /without a port or '\*'/],
     [{ buckets: ['a_b'] }, /invalid bucket name 'a_b'/],
-    [{ users: [{ uid: 'zoe', accessKey: 'Z' }] }, /together/],
+    [{ users: [{ uid: 'zoe', accessKey: 'Z' }] }, /specify both or neither/],
     [{ users: [{ uid: 'admin' }] }, /'admin' always exists/],
     [{ accessKey: 'A', secretKey: 'S', users: [{ uid: 'zoe', accessKey: 'A', secretKey: 'S' }] }, /A is assigned to two users/],
     [{ s3Tls: { cert: '/nowhere/cert.pem', key: '/nowhere/key.pem' } }, /cannot read the certificate \/nowhere/],

@@ -92,10 +92,12 @@ test.each([
 test('a limit stops the parser before the rest of the document is read', () => {
   // None of these documents is complete, so any other error would mean that the parser continued.
   const attributes = (count: number) => Array.from({ length: count }, (_, n) => ` b${n}=""`).join('')
-  expect(() => parse(`<a>${'<b/>'.repeat(xmlLimits.elements)}`)).toThrow('more than 150000 elements')
-  expect(() => parse('<a>'.repeat(xmlLimits.depth + 1))).toThrow('more than 32 deep')
-  expect(() => parse(`<a${attributes(xmlLimits.attributesPerElement + 1)}`)).toThrow('at most 16 attributes')
-  expect(() => parse(`<a>${`<b${attributes(16)}/>`.repeat(xmlLimits.attributes / 16 + 1)}`)).toThrow('at most 16 attributes')
+  expect(() => parse(`<a>${'<b/>'.repeat(xmlLimits.elements)}`)).toThrow('more than the limit of 150000 elements')
+  expect(() => parse('<a>'.repeat(xmlLimits.depth + 1))).toThrow('more than 32 levels deep')
+  expect(() => parse(`<a${attributes(xmlLimits.attributesPerElement + 1)}`)).toThrow('too many attributes. The limits are 16 per element')
+  expect(() => parse(`<a>${`<b${attributes(16)}/>`.repeat(xmlLimits.attributes / 16 + 1)}`)).toThrow(
+    'too many attributes. The limits are 16 per element',
+  )
 })
 
 test('the limits leave space for 10,000 parts with checksums', () => {
