@@ -1,3 +1,4 @@
+// Runs the daemons of a cluster inside this process.
 import { hostPort, SepiolaError } from '../../src/base/mod.ts'
 import { removePidFile, writePidFile } from '../../src/datadir/daemon-state.ts'
 import { type ClusterLayout, type DaemonKind, daemonsByAddress, daemonsOf, parseDaemonId } from '../../src/datadir/layout.ts'

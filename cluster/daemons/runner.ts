@@ -1,3 +1,4 @@
+// The interface for controlling daemons, whether they run inline or as separate processes.
 import type { DaemonState } from '../../src/datadir/daemon-state.ts'
 import { type ClusterLayout, DASHBOARD, daemonsOf } from '../../src/datadir/layout.ts'
 import type { Faults } from '../faults/injected.ts'

@@ -1,9 +1,10 @@
 // The CephFS client API. `FileSystem.mount` returns a mounted file system with the interface of node:fs/promises.
 
 export { constants } from './client/constants.ts'
-export type { WhereDentry, WhereFile } from './client/locate.ts'
+export type { FileLocation, PathEntry } from './client/locate.ts'
 export type { LockOptions, LockRange } from './client/locks.ts'
 export { currentFsMap, type TellReply, tellMds } from './client/tell.ts'
+export * from './deprecated.ts'
 export type { CpOptions, RmOptions } from './node/args.ts'
 export { Dir } from './node/dir.ts'
 export { FileHandle } from './node/file-handle.ts'

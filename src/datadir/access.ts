@@ -18,7 +18,7 @@ export interface Access {
   readonly tls: { readonly ca: string } | undefined
 }
 /** Values that the caller supplies instead of reading them from the directory. */
-type Given = Partial<Pick<Access, 'monHosts' | 'key'>> & { readonly signal?: AbortSignal | undefined }
+type AccessOverrides = Partial<Pick<Access, 'monHosts' | 'key'>> & { readonly signal?: AbortSignal | undefined }
 
 const LOOK_EVERY_MS = 50
 /** Daemons release their reserves to keep more than this free. */
@@ -29,7 +29,7 @@ const FULL_BYTES = 256 << 10
  * that is still starting.
  * @throws SepiolaError ENOENT (no cluster or no key), ESHUTDOWN (the cluster is stopped), EIO (its files are damaged).
  */
-export async function accessTo(folder: string, name: string, { monHosts, key, signal }: Given = {}): Promise<Access> {
+export async function accessTo(folder: string, name: string, { monHosts, key, signal }: AccessOverrides = {}): Promise<Access> {
   const dir = resolve(folder)
   while (!hasCluster(dir) && isStarting(dir)) await sleep(LOOK_EVERY_MS, undefined, { signal })
   const layout = readLayout(dir)
@@ -68,9 +68,10 @@ export function withDownMonitors(folder: string, error: SepiolaError): SepiolaEr
     const full = error.code === 'ETIMEDOUT' ? fullDiskNote(dir) : undefined
     return full === undefined ? error : new SepiolaError('ETIMEDOUT', `${error.message}; ${full}`, { cause: error })
   }
+  const name = down[0]?.split(' ')[0]
   return new SepiolaError(
     'ETIMEDOUT',
-    `${error.message} (${down.join('; ')}). Start a monitor with 'sepiola cluster start ${down[0]?.split(' ')[0]} --dir ${commandWord(dir)}'`,
+    `${error.message} (${down.join('; ')}). Start a monitor with 'sepiola cluster start ${name} --dir ${commandWord(dir)}'`,
     {
       cause: error,
     },

@@ -49,12 +49,12 @@ export interface Digests {
 export interface RunningDigests {
   /** Resolves when the bytes have been copied, which is before they are hashed. */
   update(bytes: Uint8Array): Promise<void>
-  end(): Promise<Digested>
+  end(): Promise<MessageDigests>
   /** Discards the digest. It may be called at any time, even after `end`. */
   drop(): void
 }
 /** The digests of a message, in hexadecimal. */
-export interface Digested {
+export interface MessageDigests {
   readonly md5: string
   readonly sha256: string | undefined
 }

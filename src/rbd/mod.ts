@@ -1,5 +1,6 @@
 // The RBD API: block device images on top of librados, and an NBD server for standard clients.
 
+export * from './deprecated.ts'
 export type { DiffExtent, DiffOptions } from './image/diff.ts'
 export type { ExportDiffOptions, StreamOptions } from './image/export.ts'
 export { Image, type OpenOptions } from './image/image.ts'
@@ -14,7 +15,7 @@ export type { CloneOptions } from './pool/clone.ts'
 export { type CreateOptions, createImage } from './pool/create.ts'
 export type { Usage, UsageOptions } from './pool/disk-usage.ts'
 export type { ImportOptions } from './pool/import.ts'
-export { type WhereImage, type WhereImageExtent, whereInImage } from './pool/locate.ts'
+export { type ImageExtentLocation, type ImageLocation, whereInImage } from './pool/locate.ts'
 export { upgradeImages } from './pool/upgrade.ts'
 export { usersOfImage } from './pool/users.ts'
 export type { ChildImage } from './records/children.ts'

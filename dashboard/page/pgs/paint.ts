@@ -5,12 +5,12 @@ import { cornerOf, type Grid } from './grid.ts'
 import { type Kind, kindOf, looks } from './kinds.ts'
 
 export type PgFilter = (pg: Pg) => boolean
-type Look = Kind | 'filtered'
+type CellStyle = Kind | 'filtered'
 
 /** The minimum pitch for a mark. In smaller grids, clean cells are pale so that the others stand out. */
 const MARKED_PITCH = 9
 
-function paintAlike(pen: CanvasRenderingContext2D, grid: Grid, scale: number, look: Look, cells: readonly number[]): void {
+function paintAlike(pen: CanvasRenderingContext2D, grid: Grid, scale: number, look: CellStyle, cells: readonly number[]): void {
   const { pitch } = grid
   const isMarked = pitch >= MARKED_PITCH
   const side = pitch - (pitch > 3 ? Math.ceil(pitch / 9) : 0)
@@ -44,7 +44,7 @@ function paintAlike(pen: CanvasRenderingContext2D, grid: Grid, scale: number, lo
 /** Returns a painter for one grid and one theme. */
 export function cellPainter(grid: Grid): (canvas: HTMLCanvasElement, pgs: readonly Pg[], filter?: PgFilter) => void {
   const scale = Math.min(2, Math.ceil(devicePixelRatio))
-  const painted: Look[] = []
+  const painted: CellStyle[] = []
   return (canvas, pgs, filter) => {
     if (painted.length === 0) {
       canvas.width = grid.columns * grid.pitch * scale
@@ -57,6 +57,7 @@ export function cellPainter(grid: Grid): (canvas: HTMLCanvasElement, pgs: readon
       painted[index] = look
     })
     const pen = canvas.getContext('2d')
-    if (pen) for (const [look, cells] of Map.groupBy(changed, (index) => painted[index] as Look)) paintAlike(pen, grid, scale, look, cells)
+    if (pen)
+      for (const [look, cells] of Map.groupBy(changed, (index) => painted[index] as CellStyle)) paintAlike(pen, grid, scale, look, cells)
   }
 }

@@ -5,7 +5,7 @@ import { Errno } from './errors.ts'
 import type { PathWalker } from './walk.ts'
 
 /** A directory entry along the path of a file. */
-export interface WhereDentry {
+export interface PathEntry {
   readonly name: string
   /** The inode number of the directory that contains this entry. */
   readonly parent: number
@@ -13,12 +13,12 @@ export interface WhereDentry {
   readonly kind: 'directory' | 'file' | 'symlink' | 'other'
 }
 /** The result of `FileSystem.whereIs`: a file's directory entries, inode, layout and data extents. */
-export interface WhereFile {
-  readonly dentries: readonly WhereDentry[]
+export interface FileLocation {
+  readonly dentries: readonly PathEntry[]
   readonly ino: number
   /** The snapshot id, or 0 for the current version (the head). */
   readonly snapid: number
-  readonly kind: WhereDentry['kind']
+  readonly kind: PathEntry['kind']
   readonly size: number
   readonly layout:
     | {
@@ -45,10 +45,10 @@ export async function whereIsFile(
   client: { readonly paths: Pick<PathWalker, 'walk'> },
   path: string,
   { offset = 0, length, objectsMax = Number.MAX_SAFE_INTEGER }: { offset?: number; length?: number; objectsMax?: number },
-): Promise<WhereFile> {
+): Promise<FileLocation> {
   // These are the canonical components, with symlinks resolved.
   const { names } = await client.paths.walk(path)
-  const dentries: WhereDentry[] = []
+  const dentries: PathEntry[] = []
   let { inode } = await client.paths.walk('/')
   for (const [i, name] of names.entries()) {
     const parent = inode.ino
@@ -82,7 +82,7 @@ export async function whereIsFile(
         : [],
   }
 }
-const kindOf = (mode: number): WhereDentry['kind'] => {
+const kindOf = (mode: number): PathEntry['kind'] => {
   const kind = mode & 0o170000
   return kind === 0o040000 ? 'directory' : kind === 0o100000 ? 'file' : kind === 0o120000 ? 'symlink' : 'other'
 }

@@ -8,7 +8,7 @@ import type { FsClient, SetattrChange } from '../client/client.ts'
 import { constants } from '../client/constants.ts'
 import { Errno, throwIfAborted } from '../client/errors.ts'
 import type { Inode } from '../client/inode.ts'
-import { type WhereFile, whereIsFile } from '../client/locate.ts'
+import { type FileLocation, whereIsFile } from '../client/locate.ts'
 import type { Mount } from '../client/mount.ts'
 import { parsePath } from '../client/paths.ts'
 import { SNAP_DIR } from '../client/snap-directory.ts'
@@ -451,7 +451,7 @@ export class FsCalls {
    * Locates a file: returns the directory entries along its path, its inode, and the RADOS objects that hold its data.
    * @throws Error ENOENT, or EINVAL if `offset` is beyond the end of the file.
    */
-  async whereIs(path: PathLike, range: { offset?: number; length?: number; objectsMax?: number } = {}): Promise<WhereFile> {
+  async whereIs(path: PathLike, range: { offset?: number; length?: number; objectsMax?: number } = {}): Promise<FileLocation> {
     checkOptions(range, { offset: 'number', length: 'number', objectsMax: 'number' })
     const text = pathText(path)
     return this.#call({ syscall: 'stat', path: text }, async () => {

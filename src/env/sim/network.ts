@@ -3,7 +3,7 @@
 import { chunksLength, SepiolaError, xxh32 } from '../../base/mod.ts'
 import type { Connection, Endpoint, Listener, Network } from '../types.ts'
 import type { SimRandom } from './random.ts'
-import type { Life, Scheduler, SimEvent } from './scheduler.ts'
+import type { Incarnation, Scheduler, SimEvent } from './scheduler.ts'
 
 export interface NetworkConfig {
   /** The range of the one-way latency, which is uniformly distributed. */
@@ -54,7 +54,7 @@ class Pipe {
 
 class End implements Connection {
   readonly net: SimNetwork
-  readonly life: Life
+  readonly life: Incarnation
   readonly remote: Endpoint
   other!: End
   /** The data in flight to this end. */
@@ -71,7 +71,7 @@ class End implements Connection {
   #finSent = false
   #finReceived = false
 
-  constructor(net: SimNetwork, life: Life, remote: Endpoint) {
+  constructor(net: SimNetwork, life: Incarnation, remote: Endpoint) {
     this.net = net
     this.life = life
     this.remote = remote
@@ -193,11 +193,11 @@ class End implements Connection {
 
 class SimListener implements Listener {
   readonly net: SimNetwork
-  readonly life: Life
+  readonly life: Incarnation
   readonly endpoint: Endpoint
   readonly accept: (connection: Connection) => void
   readonly accepted = new Set<End>()
-  constructor(net: SimNetwork, life: Life, endpoint: Endpoint, accept: (connection: Connection) => void) {
+  constructor(net: SimNetwork, life: Incarnation, endpoint: Endpoint, accept: (connection: Connection) => void) {
     this.net = net
     this.life = life
     this.endpoint = endpoint
@@ -210,7 +210,7 @@ class SimListener implements Listener {
 }
 
 interface Attempt {
-  readonly life: Life
+  readonly life: Incarnation
   readonly to: Endpoint
   readonly resolve: (connection: Connection) => void
   readonly reject: (error: Error) => void
@@ -227,7 +227,7 @@ export class SimNetwork {
   readonly #listeners = new Map<string, SimListener>()
   /** The process that listens or last listened at each address. A connection attempt must be able to reach its machine. */
   readonly #owners = new Map<string, string>()
-  readonly #ends = new Map<Life, Set<End>>()
+  readonly #ends = new Map<Incarnation, Set<End>>()
   readonly #stalled = new Set<End>()
   readonly #waiting = new Set<Attempt>()
   /** "from>to", by process name. */
@@ -245,7 +245,7 @@ export class SimNetwork {
     this.#hostOf = hostOf
   }
 
-  portFor(life: Life): Network {
+  portFor(life: Incarnation): Network {
     return {
       listen: async (at, onConnection) => {
         if (!life.alive) return new Promise(() => {})
@@ -298,11 +298,11 @@ export class SimNetwork {
   }
 
   /** Sends a process's buffered data now, as far as the windows allow. */
-  flush(life: Life): void {
+  flush(life: Incarnation): void {
     for (const end of [...(this.#ends.get(life) ?? [])]) end.flush()
   }
   /** Handles the death of a process. Its ports close, and its peers receive part of the data in flight and then a FIN or a reset. */
-  died(life: Life): void {
+  died(life: Incarnation): void {
     for (const [key, listener] of this.#listeners) if (listener.life === life) this.#listeners.delete(key)
     for (const attempt of [...this.#waiting]) if (attempt.life === life) this.#waiting.delete(attempt)
     for (const end of this.#ends.get(life) ?? []) {

@@ -3,7 +3,7 @@
 import { assert } from '../../base/mod.ts'
 
 /** One incarnation of a process. Its events are dropped once it is dead, and held while it is paused. */
-export interface Life {
+export interface Incarnation {
   readonly process: string
   /** A small number that identifies the process in the trace. */
   readonly traceId: number
@@ -16,7 +16,7 @@ export interface Life {
 export interface SimEvent {
   timeMs: number
   seq: number
-  readonly life: Life | undefined
+  readonly life: Incarnation | undefined
   readonly kind: EventKind
   /** Undefined if the event was cancelled. */
   run: (() => void) | undefined
@@ -42,7 +42,7 @@ export class Scheduler {
    */
   gate: (() => Promise<void> | undefined) | undefined
   /** Called with an exception that escaped from an event. The default ends the run. */
-  onUncaught: (life: Life | undefined, error: unknown) => void = (_, error) => {
+  onUncaught: (life: Incarnation | undefined, error: unknown) => void = (_, error) => {
     throw error
   }
   /** Calls `step` in a new turn, after all microtasks. */
@@ -67,21 +67,21 @@ export class Scheduler {
     this.#hashB = (Math.imul(this.#hashB, 0x9e3779b1) + v + (this.#hashA << 7)) | 0
   }
 
-  at(timeMs: number, life: Life | undefined, kind: EventKind, run: () => void): SimEvent {
+  at(timeMs: number, life: Incarnation | undefined, kind: EventKind, run: () => void): SimEvent {
     const event: SimEvent = { timeMs: Math.max(timeMs, this.nowMs), seq: this.#seq++, life, kind, run }
     this.#push(event)
     return event
   }
-  after(delayMs: number, life: Life | undefined, kind: EventKind, run: () => void): SimEvent {
+  after(delayMs: number, life: Incarnation | undefined, kind: EventKind, run: () => void): SimEvent {
     return this.at(this.nowMs + Math.max(0, delayMs), life, kind, run)
   }
   /** Schedules an event ahead of all others, after the microtasks of the current event. */
-  soon(life: Life | undefined, run: () => void): void {
+  soon(life: Incarnation | undefined, run: () => void): void {
     this.#soon.push({ timeMs: this.nowMs, seq: this.#seq++, life, kind: 'soon', run })
   }
 
   /** Makes the held events of a resumed process due now, in order. */
-  release(life: Life): void {
+  release(life: Incarnation): void {
     const held = life.held
     life.held = []
     for (const event of held) {

@@ -8,7 +8,7 @@ import { createSimDisk, isWritePoint, type StorageDriver, type StorageOp } from 
 import { createSimKv } from './kv.ts'
 import { defaultNetwork, type NetworkConfig, SimNetwork } from './network.ts'
 import { SimRandom } from './random.ts'
-import { type Life, Scheduler } from './scheduler.ts'
+import { type Incarnation, Scheduler } from './scheduler.ts'
 import { SimStorage } from './storage.ts'
 
 export type LogLevel = 'debug' | 'info' | 'warn' | 'error'
@@ -96,7 +96,7 @@ export class SimMachine {
   }
 }
 
-interface SimLife extends Life {
+interface SimLife extends Incarnation {
   /** The process's wall clock minus the world's. */
   skewMs: number
   drift: number

@@ -12,7 +12,7 @@ import { Caps } from './clients/caps.ts'
 import { FileSizes } from './clients/file-sizes.ts'
 import { Liveness } from './clients/liveness.ts'
 import { Locks } from './clients/locks.ts'
-import { Outgoing, UNSAFE_EVENTS_MAX } from './clients/outgoing.ts'
+import { OutgoingMessages, UNSAFE_EVENTS_MAX } from './clients/outgoing.ts'
 import { completedKey, NO_SESSION_ID, type PendingRequest, type Session } from './clients/session.ts'
 import { Sessions } from './clients/sessions.ts'
 import { inodeStat } from './clients/stat.ts'
@@ -67,7 +67,7 @@ export class MdsCore {
   readonly vouchers = new Vouchers(this)
   readonly scrub: Scrub
   readonly jobs = new Jobs(this)
-  readonly outgoing = new Outgoing(this)
+  readonly outgoing = new OutgoingMessages(this)
   readonly rstats = new RecursiveStats((op) => this.begin(op))
   readonly writeBack = new WriteBack(this)
   readonly pools = new DataPools(this)

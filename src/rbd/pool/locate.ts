@@ -11,7 +11,7 @@ import { type Header, layoutOf, readHeader } from '../records/header.ts'
 import { headerObject, idObject, objectMapObject } from '../records/names.ts'
 
 /** A range of an image and the RADOS object that holds it. */
-export interface WhereImageExtent {
+export interface ImageExtentLocation {
   readonly pool: string
   readonly namespace: string
   readonly oid: string
@@ -28,7 +28,7 @@ export interface WhereImageExtent {
   readonly image: string
 }
 /** The result of `whereInImage`: an image's metadata objects, layout and data extents. */
-export interface WhereImage {
+export interface ImageLocation {
   readonly id: string
   readonly idObject: string
   readonly headerObject: string
@@ -43,7 +43,7 @@ export interface WhereImage {
   readonly dataPool: string
   /** The number of objects that the image spans, including absent objects. */
   readonly objects: number
-  readonly extents: readonly WhereImageExtent[]
+  readonly extents: readonly ImageExtentLocation[]
 }
 
 /**
@@ -55,7 +55,7 @@ export async function whereInImage(
   io: IoCtx,
   name: string,
   options: { snapshot?: string | undefined; offset?: number; length?: number; objectsMax?: number },
-): Promise<WhereImage> {
+): Promise<ImageLocation> {
   checkOptions(options, { snapshot: 'string', offset: 'number', length: 'number', objectsMax: 'number' })
   const { snapshot, offset = 0, length, objectsMax = Number.MAX_SAFE_INTEGER } = options
   const id = await lookUpId(io, name)
@@ -76,7 +76,7 @@ export async function whereInImage(
     overlap,
     parent: header.parent && overlap > 0 ? await openParent(io, header.parent) : undefined,
   })
-  const extents: WhereImageExtent[] = []
+  const extents: ImageExtentLocation[] = []
   const layout = layoutOf(header)
   const bytesMax = Math.ceil(Math.min(objectsMax, objectCount(layout, size)) / layout.stripeCount) * layout.stripeCount * layout.objectSize
   await follow(view, offset, Math.min(length ?? size - offset, size - offset, bytesMax), offset, extents)
@@ -96,7 +96,7 @@ export async function whereInImage(
 }
 const hasObjectMap = ({ features }: Header): boolean => (features & ImageFeature['object-map']) !== 0
 
-async function follow(view: View, offset: number, length: number, at: number, found: WhereImageExtent[]): Promise<void> {
+async function follow(view: View, offset: number, length: number, at: number, found: ImageExtentLocation[]): Promise<void> {
   for (const { objectNo, pieces } of mapExtent(view.layout, offset, length)) {
     const oid = view.oid(objectNo)
     const exists = (await absent(view.io.stat(oid).then(() => true))) ?? false

@@ -1,3 +1,5 @@
+// The error that the policy parser throws.
+
 /** A policy is invalid or uses an unsupported feature. */
 export class PolicyError extends Error {
   override readonly name = 'PolicyError'

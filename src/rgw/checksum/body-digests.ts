@@ -2,7 +2,7 @@
 // transferring it.
 import { createHash, type Hash, hash } from 'node:crypto'
 import type { MaybePromise } from '../../base/mod.ts'
-import type { Digested, Digests, RunningDigests } from '../../env/mod.ts'
+import type { Digests, MessageDigests, RunningDigests } from '../../env/mod.ts'
 
 export class BodyDigests {
   readonly #length: number
@@ -15,7 +15,7 @@ export class BodyDigests {
    */
   #running: RunningDigests | undefined
   #hashes: { readonly md5: Hash; readonly sha256: Hash | undefined } | undefined
-  #digested: Digested | undefined
+  #digested: MessageDigests | undefined
 
   /** @param length the maximum length of the body. */
   constructor(length: number, withSha256: boolean, threads: Digests | undefined) {
@@ -47,11 +47,11 @@ export class BodyDigests {
     else await this.update(bytes)
   }
 
-  #inOneCall(bytes: Uint8Array | string): Digested {
+  #inOneCall(bytes: Uint8Array | string): MessageDigests {
     return { md5: hash('md5', bytes, 'hex'), sha256: this.#withSha256 ? hash('sha256', bytes, 'hex') : undefined }
   }
 
-  end(): MaybePromise<Digested> {
+  end(): MaybePromise<MessageDigests> {
     if (this.#running) return this.#running.end()
     if (this.#hashes) return { md5: this.#hashes.md5.digest('hex'), sha256: this.#hashes.sha256?.digest('hex') }
     return this.#digested ?? this.#inOneCall('')

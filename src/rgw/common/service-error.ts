@@ -1,3 +1,5 @@
+// The error type of the gateway's services other than S3.
+
 /** An IAM, STS or SNS error with AWS's error code. */
 export class ServiceError extends Error {
   readonly code: string

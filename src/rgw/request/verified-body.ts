@@ -2,7 +2,7 @@
 
 import { createHash } from 'node:crypto'
 import { isPromise } from '../../base/mod.ts'
-import type { Digested, Digests } from '../../env/mod.ts'
+import type { Digests, MessageDigests } from '../../env/mod.ts'
 import type { StoredChecksum, Upload } from '../bucket/objects.ts'
 import { BodyDigests } from '../checksum/body-digests.ts'
 import {
@@ -194,7 +194,7 @@ class CheckedBody implements Upload, Disposable {
       throw new S3Error('IncompleteBody')
   }
 
-  #checkDigests({ md5: digest, sha256: computed }: Digested): void {
+  #checkDigests({ md5: digest, sha256: computed }: MessageDigests): void {
     const { sha256, md5, checksum } = this.#expect
     if (sha256 !== undefined && computed !== sha256) {
       throw new S3Error('XAmzContentSHA256Mismatch', undefined, {

@@ -5,10 +5,10 @@ import { promisify } from 'node:util'
 import { expect, test } from 'vitest'
 import { Hasher } from '../../../src/env/node/digests/hasher.ts'
 import { DigestThreads } from '../../../src/env/node/digests/threads.ts'
-import type { Digested, RunningDigests } from '../../../src/env/types.ts'
+import type { MessageDigests, RunningDigests } from '../../../src/env/types.ts'
 
 const data = randomBytes(20 << 20)
-const expected = (bytes: Uint8Array, withSha256: boolean): Digested => ({
+const expected = (bytes: Uint8Array, withSha256: boolean): MessageDigests => ({
   md5: hash('md5', bytes),
   sha256: withSha256 ? hash('sha256', bytes) : undefined,
 })

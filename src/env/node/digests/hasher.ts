@@ -3,7 +3,7 @@
 import { setImmediate } from 'node:timers'
 import type { Worker } from 'node:worker_threads'
 import { md5Wasm, SepiolaError } from '../../../base/mod.ts'
-import type { Digested, RunningDigests } from '../../types.ts'
+import type { MessageDigests, RunningDigests } from '../../types.ts'
 import { type Batch, type BatchReply, hashInThread, type Step } from './thread.ts'
 
 const BATCH_BYTES_MAX = 8 << 20
@@ -21,7 +21,7 @@ export class Hasher {
   failure: Error | undefined
   readonly #worker: Worker
   readonly #onIdle: () => void
-  readonly #digests = new Map<number, PromiseWithResolvers<Digested>>()
+  readonly #digests = new Map<number, PromiseWithResolvers<MessageDigests>>()
   #lastId = 0
   /** The batch being collected, and the filled part of its memory. */
   #steps: Step[] = []
@@ -72,7 +72,7 @@ export class Hasher {
       end: () => {
         if (this.failure) return Promise.reject(this.failure)
         isOpen = false
-        const digest = Promise.withResolvers<Digested>()
+        const digest = Promise.withResolvers<MessageDigests>()
         this.#digests.set(id, digest)
         this.#steps.push(['end', id])
         this.#isAwaited = true

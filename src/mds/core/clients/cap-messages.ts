@@ -11,14 +11,14 @@ import type { Tasks } from '../runtime/tasks.ts'
 import { allowedCaps } from './access.ts'
 import { type Caps, FILE, WRITE } from './caps.ts'
 import type { FileSizes } from './file-sizes.ts'
-import type { Outgoing } from './outgoing.ts'
+import type { OutgoingMessages } from './outgoing.ts'
 import type { Session } from './session.ts'
 
 export interface CapMessagesHost extends PartHost {
   readonly caps: Pick<Caps, 'ask' | 'drop' | 'kept' | 'revoking' | 'resend'>
   capsChanged(inode: Inode): void
   readonly options: Pick<CoreOptions, 'maxFileSize'>
-  readonly outgoing: Pick<Outgoing, 'acknowledge' | 'send'>
+  readonly outgoing: Pick<OutgoingMessages, 'acknowledge' | 'send'>
   readonly replay: { keepCaps(session: Session, body: pb.ClientCaps): boolean }
   readonly rstats: Pick<RecursiveStats, 'propagate'>
   readonly sizes: Pick<FileSizes, 'prepareWriter' | 'quotaBytesLeft'>

@@ -16,7 +16,7 @@ export interface OutgoingHost {
   emit(effect: Effect): void
 }
 
-export class Outgoing {
+export class OutgoingMessages {
   readonly #host: OutgoingHost
   /** The sessions with queued messages. */
   readonly #sessions = new Set<Session>()

@@ -17,7 +17,7 @@ import { type Caps, WRITE } from './caps.ts'
 import type { FileSizes } from './file-sizes.ts'
 import type { Liveness } from './liveness.ts'
 import type { Locks } from './locks.ts'
-import type { Outgoing } from './outgoing.ts'
+import type { OutgoingMessages } from './outgoing.ts'
 import { COMPLETED_MAX, completedKey, REQUESTS_MAX, Session, sessionKey, sessionRecordKey } from './session.ts'
 import type { WaitReports } from './wait-reports.ts'
 
@@ -38,7 +38,7 @@ export interface SessionsHost extends PartHost {
     CoreOptions,
     'cacheMax' | 'capsPerClientMax' | 'fsName' | 'osdEpoch' | 'restoredMs' | 'isRestoredWhole' | 'sessionAutocloseMs' | 'sessionTimeoutMs'
   >
-  readonly outgoing: Pick<Outgoing, 'acknowledge' | 'send'>
+  readonly outgoing: Pick<OutgoingMessages, 'acknowledge' | 'send'>
   readonly liveness: Pick<Liveness, 'ended' | 'check'>
   readonly replay: { hasLostClient: boolean }
   request(session: Session, msg: pb.ClientRequest, replayed?: () => void): void

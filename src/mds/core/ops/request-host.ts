@@ -7,7 +7,7 @@ import type { Snaps } from '../background/snaps.ts'
 import type { Caps } from '../clients/caps.ts'
 import type { FileSizes } from '../clients/file-sizes.ts'
 import type { Locks } from '../clients/locks.ts'
-import type { Outgoing } from '../clients/outgoing.ts'
+import type { OutgoingMessages } from '../clients/outgoing.ts'
 import type { PendingRequest, Session } from '../clients/session.ts'
 import type { Sessions } from '../clients/sessions.ts'
 import type { Vouchers } from '../clients/vouchers.ts'
@@ -71,7 +71,7 @@ export interface ReplyHost extends PartHost {
   readonly full: boolean
   /** Rejects the MDS's internal directories, which clients must not access. @throws MdsError ESTALE. */
   checkNotInternal(inode: Inode): void
-  readonly outgoing: Pick<Outgoing, 'acknowledge' | 'send'>
+  readonly outgoing: Pick<OutgoingMessages, 'acknowledge' | 'send'>
   readonly sessions: Pick<Sessions, 'sendSafe'>
   /** Returns the inode's attributes for a client, and issues caps with them. */
   stat(inode: Inode, session: Session, wanted?: number, own?: number): pb.InodeStat.$Properties

@@ -9,7 +9,7 @@ import type { Purge } from '../background/purge.ts'
 import type { CapMessages } from '../clients/cap-messages.ts'
 import { hasWriter } from '../clients/caps.ts'
 import type { FileSizes } from '../clients/file-sizes.ts'
-import { type Outgoing, UNSAFE_EVENTS_MAX } from '../clients/outgoing.ts'
+import { type OutgoingMessages, UNSAFE_EVENTS_MAX } from '../clients/outgoing.ts'
 import { NO_SESSION_ID, Session } from '../clients/session.ts'
 import type { Vouchers } from '../clients/vouchers.ts'
 import { type InodeData, seal, TABLES } from '../format/records.ts'
@@ -42,7 +42,7 @@ export interface ClientReplayHost extends PartHost {
   readonly cache: Pick<Cache, 'peek'>
   readonly jobs: Pick<Jobs, 'start' | 'whenDurable'>
   nextIno: number
-  readonly outgoing: Pick<Outgoing, 'send'>
+  readonly outgoing: Pick<OutgoingMessages, 'send'>
   readonly pools: Pick<DataPools, 'defaultLayout'>
   readonly purge: Pick<Purge, 'hasFile' | 'lostFile'>
   putNextIno(txn: Txn): void

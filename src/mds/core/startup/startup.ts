@@ -13,7 +13,7 @@ import type { CapMessages } from '../clients/cap-messages.ts'
 import { type Caps, hasWriter, WRITE } from '../clients/caps.ts'
 import type { FileSizes } from '../clients/file-sizes.ts'
 import { type Locks, lockOf } from '../clients/locks.ts'
-import type { Outgoing } from '../clients/outgoing.ts'
+import type { OutgoingMessages } from '../clients/outgoing.ts'
 import type { Session } from '../clients/session.ts'
 import type { Sessions } from '../clients/sessions.ts'
 import type { Vouchers } from '../clients/vouchers.ts'
@@ -63,7 +63,7 @@ export interface StartupHost extends PartHost {
   readonly locks: Pick<Locks, 'restore'>
   nextIno: number
   readonly options: Pick<CoreOptions, 'reconnectTimeoutMs'>
-  readonly outgoing: Pick<Outgoing, 'send'>
+  readonly outgoing: Pick<OutgoingMessages, 'send'>
   readonly overlay: Pick<Overlay, 'keys' | 'objects'>
   readonly purge: Pick<Purge, 'consider' | 'load' | 'pump' | 'resumeTruncates'>
   readonly replay: Pick<ClientReplay, 'countFrom' | 'miss' | 'run' | 'settle' | 'take' | 'whenFound'>
