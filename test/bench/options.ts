@@ -7,31 +7,31 @@ import { rows as cephRows, type Row, seaweedRows } from './rows.ts'
 
 export const HELP = `npm run bench -- [--only SCENARIO]... [--peer ceph|seaweedfs] [options]
 
-Starts a cluster of three OSDs and three replicas on this machine, measures it, and prints a table in Markdown. With a peer, both are measured in
-turn in every round, after a warm-up that does not count. Progress goes to standard error.
+Starts a cluster with three OSDs and three replicas on this machine, measures it, and prints a Markdown table. With --peer, each round measures
+Sepiola and the peer alternately, after a warm-up. Progress is written to standard error.
 
-  --list             the scenarios and their targets
-  --only SCENARIO    one scenario, or all whose names begin so (rados, rados-4k); may be given several times. Else all that have a target
-  --rounds N         how often each is measured; the table has medians, with the lowest and the highest (3)
-  --seconds N        how long each load lasts (5)
-  --warm-up N        seconds of small writes and reads before, and as many of PUT and GET where S3 is measured; 0 for none (30)
-  --keep-small       leaves objects of 4 KiB where they are, for to remove them takes as long as to write them: for a peer that is thrown away
-  --json FILE        the figures as JSON too; - for standard output, in place of the table
-  --record           adds the figures to test/bench/history.jsonl
+  --list             list the scenarios and their targets
+  --only SCENARIO    run the scenarios with this name or prefix, such as rados-4k; repeatable (default: all that have a target)
+  --rounds N         the number of measurements per scenario; the table shows their median and range (default: 3)
+  --seconds N        the duration of each load (default: 5)
+  --warm-up N        the seconds of small writes and reads before measuring, and of PUT and GET for S3 scenarios; 0 skips them (default: 30)
+  --keep-small       do not delete 4 KiB objects, which takes as long as writing them; use it only with a disposable peer
+  --json FILE        also write the figures to FILE as JSON; with -, print JSON instead of the table
+  --record           append the figures to test/bench/history.jsonl
 
-  --peer ceph        a running Ceph, which should have three OSDs and three replicas as well
-  --peer-conf FILE   its ceph.conf, with an admin's keyring (else CEPH_CONF names it)
-  --peer-pids DIR    a directory with a file for each of its daemons, named as it (osd.0, rgw.a), that holds its pid. With it the peer's CPU is
-                     known, and it is stopped (SIGSTOP) while Sepiola is measured; a peer that was paused is left so
-  --peer-s3 ENDPOINT,KEY,SECRET    its S3 gateway
-  --peer-figures FILE    figures of it that were measured by other means: JSON, scenario -> number in the unit of the table
+  --peer ceph        compare with a running Ceph cluster, which should also have three OSDs and three replicas
+  --peer-conf FILE   the peer's ceph.conf, with an admin keyring (default: CEPH_CONF)
+  --peer-pids DIR    a directory with a pid file per Ceph daemon, named after the daemon (osd.0, rgw.a). The benchmark then measures the
+                     peer's CPU time, and pauses the peer (SIGSTOP) while it measures Sepiola. A peer that was already paused stays paused
+  --peer-s3 ENDPOINT,KEY,SECRET    the peer's S3 gateway
+  --peer-figures FILE    peer figures that you measured separately: a JSON object that maps scenarios to numbers in the table's units
 
-  --peer seaweedfs   starts a SeaweedFS in a temporary folder, on loopback and without telemetry, and tells it to sync. Both sides are then one
-                     server with one copy, and only S3 is measured. With strace installed, a line under the table says what it syncs
-  --peer-program FILE    its program (weed, on PATH)
+  --peer seaweedfs   start SeaweedFS in a temporary directory, on loopback, without telemetry and with syncing enabled. Each side then runs one
+                     server with one replica, and only S3 is measured. If strace is installed, the report also shows what SeaweedFS syncs
+  --peer-program FILE    the SeaweedFS program (default: weed, on PATH)
 
-Where no figure of Ceph is measured or told, the table has that of Ceph 16.2 on the machine that the targets were made on, marked as given:
-always so for its start and its memory, for it is not new, and for its stalls and its recovery, for they would have to break it.
+If a Ceph figure is neither measured nor supplied, the table shows a stored figure for Ceph 16.2, marked "(given)". Ceph's startup time, memory,
+stalls and recovery are never measured, because that would require restarting or damaging the peer.
 `
 
 type Peer = ({ readonly name: 'ceph' } & CephOptions) | { readonly name: 'seaweedfs'; readonly program: string }

@@ -5,28 +5,30 @@ import { type NameRule, nameRules } from './disk.ts'
 
 export const HELP = `npm run powercut -- [options]
 
-Cuts the power of real clusters, on real files. A cluster of three OSDs, a metadata server and an S3 gateway runs under load, each daemon in its process,
-while a preloaded library notes every change of a file and every sync. Then its directory is rebuilt as a power cut at some moment can have left
-it: of what no sync had covered nothing is there, or any part. The cluster is started on that, inside one process, and must be healthy
-and have all that it had acknowledged by that moment, and nothing that never was. Needs Linux and a C compiler. Exit code 1 when anything was lost.
+Simulates power cuts on real clusters and real files. Three OSDs, a metadata server and an S3 gateway run under load, each in its own process,
+while a preloaded library records every file change and every sync. For each cut, the data directory is rebuilt as a power cut could have left it:
+data that was not synced is missing in whole or in part. The cluster then starts from that directory in one process. It must become healthy, contain
+every write that it acknowledged before the cut, and contain nothing that was never written.
+The command needs Linux and a C compiler. It exits with code 1 if any data was lost.
 
-  --mons LIST        a cluster for each of these numbers of monitors; they are recorded one after the other, and cut at the same time (1,3)
-  --aimed N          cuts of each cluster when a file was begun or synced while the one before it was not, or right after a name had changed; with
-                     large objects also right after one was acknowledged, or just before the sync of its data ends (10)
-  --random N         cuts of each cluster at any moment (10)
-  --doors LIST       the interfaces to write through: ${apiNames.join(',')} (all)
+  --mons LIST        test one cluster for each of these monitor counts; the clusters are recorded in turn and cut concurrently (default: 1,3)
+  --aimed N          cuts per cluster at risky moments: when a file was created or synced before its predecessor was synced, just after a file
+                     name changed, just after a large object was acknowledged, or just before its data is synced (default: 10)
+  --random N         cuts per cluster at random moments (default: 10)
+  --doors LIST       the interfaces to write through: ${apiNames.join(',')} (default: all)
                      ${largeApis.join(', ')} write, edit and remove objects of 1 to 16 MiB, with direct I/O on ext4 and XFS
-  --seconds N        how long the load lasts (8)
-  --sync-ms N        what a sync takes, beside what it takes in the folder of --work (0.5)
-  --names RULE       when names of files are durable. ordered: in their order, with the sync of any file that has grown, as on ext4 and XFS; folder: with
-                     the sync of their folder alone, which is all that POSIX promises (ordered)
-  --seed N           chooses moments, and what survives (1)
-  --work DIRECTORY   takes up to 2 GiB for each cluster; the faster the better (the system's temporary folder; without large objects
-                     /dev/shm, if it has space)
-  --json             the verdict as JSON
-  --keep             leave the recordings of clusters that lost something, and what each such cut left
-  --again DIRECTORY  cut a recording again that --keep has left: with its seed, the same cuts
-  --cut LIST         of those only the ones with these numbers
+  --seconds N        the duration of the load (default: 8)
+  --sync-ms N        a delay added to every sync, in milliseconds (default: 0.5)
+  --names RULE       when file names become durable (default: ordered)
+                     ordered: in order, when any file that has grown is synced, as on ext4 and XFS
+                     folder: only when their directory is synced, which is all that POSIX guarantees
+  --seed N           the seed that chooses the moments and the surviving data (default: 1)
+  --work DIRECTORY   the working directory, which needs up to 2 GiB per cluster (default: /dev/shm if it has space and no large objects are
+                     written, otherwise the system's temporary directory)
+  --json             print the result as JSON
+  --keep             keep the recording of each cluster that lost data, and the directory of each failed cut
+  --again DIRECTORY  repeat the cuts on a recording saved by --keep; the same seed gives the same cuts
+  --cut LIST         repeat only the cuts with these numbers
 `
 
 export interface Options {

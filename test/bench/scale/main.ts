@@ -12,15 +12,15 @@ import { scaleTable, tooFast } from './report.ts'
 
 const HELP = `npm run bench:scale -- [options]
 
-Simulates clusters of growing size: three monitors, a session with them for every OSD and client, and all PGs of an OSD that is
-killed. Prints what each size costs, by how much that grows when the cluster doubles, and whether anything on a client's path grows faster than
-the logarithm of the number of OSDs; it then exits with 1. Progress goes to standard error.
+Simulates clusters of increasing size, including three monitors, a monitor session for every OSD and client, and all PGs of an OSD that is killed.
+Prints the costs at each size, and how much they grow when the cluster doubles. Exits with code 1 if a cost on a client's path grows faster than
+the logarithm of the number of OSDs. Progress is written to standard error.
 
-  --osds N,N...   sizes, from 10 to 10000 (10,100,1000,10000)
-  --seed N        everything but CPU times and memory is the same for the same seed (1)
-  --json          the figures as JSON in place of the table
+  --osds N,N...   the cluster sizes, from 10 to 10000 (default: 10,100,1000,10000)
+  --seed N        the same seed gives the same figures, except for CPU time and memory (default: 1)
+  --json          print JSON instead of the table
 
-Waiting times are virtual: networks and disks take their time, CPUs take none. CPU times are those of the best of several rounds on this machine.
+Waiting times are simulated: they include network and disk delays, but no CPU work. CPU times are the best of several rounds on this machine.
 `
 const [SIZE_MIN, SIZE_MAX] = [10, 10_000]
 
