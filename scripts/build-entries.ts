@@ -88,5 +88,5 @@ export async function buildEntries(
   await build({ ...options, banner: { js: LOADER_BANNER }, entryPoints: [LOADER_ENTRY], outfile: join(dist, 'loader.js') })
   writeFileSync(join(dist, 'sepiola.js'), PROGRAM_FILE, { mode: 0o755 })
   for (const [name, source] of exported)
-    writeFileSync(join(dist, `${name}.js`), exportFile(name, outputs[chunkOf(name)] as Outputs[string], source.startsWith('cluster/')))
+    writeFileSync(join(dist, `${name}.js`), exportFile(name, outputs[chunkOf(name)] as Outputs[string], source.startsWith('src/entry/')))
 }
