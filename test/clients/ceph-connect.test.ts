@@ -129,7 +129,9 @@ describe.skipIf(await lacks('ceph', 'rados'))("Ceph's programs", () => {
       await sepiolaOk(['cluster', 'rotate-key', 'client.admin', '--dir', dir])
       expect(await run('sh', ['-c', line])).toMatchObject({ stdout: expect.stringContaining('HEALTH_OK'), stderr: '' })
       expect(await sepiolaOk(['-c', join(dir, 'ceph.conf'), 'health'])).toBe('HEALTH_OK\n')
-      expect(readFileSync(join(dir, 'ceph.conf'), 'utf8').split('they win.\n').slice(1)).toEqual(['[client]\nrbd cache = false\n# mine\n'])
+      expect(readFileSync(join(dir, 'ceph.conf'), 'utf8').split('override the settings above.\n').slice(1)).toEqual([
+        '[client]\nrbd cache = false\n# mine\n',
+      ])
     } finally {
       await sepiola(['down', '--dir', dir])
     }

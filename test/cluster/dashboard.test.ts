@@ -42,7 +42,7 @@ test('a new password applies immediately; down stops it; up prints another addre
 
 test('faults that were left in force are named by down, and by the up that they keep from starting', async () => {
   await cluster.ok('cluster', 'inject', 'mon.a', 'disk-error')
-  const advice = `mon.a still has disk-error: 'sepiola cluster inject mon.a clear --dir ${cluster.dir}' ends that`
+  const advice = `mon.a still has an injected fault (disk-error): to clear it, run 'sepiola cluster inject mon.a clear --dir ${cluster.dir}'`
   expect((await cluster.run('down')).stderr).toContain(`note: ${advice}`)
   const { code, stderr } = await cluster.run('up', '--detach')
   const lines = stderr.trim().split('\n')

@@ -98,8 +98,8 @@ test('a command in any language resets its cluster and injects faults over HTTP,
     '200 null',
     '200 null',
     expect.stringMatching(/^400 .*osd.9 does not exist/),
-    expect.stringMatching(/^400 .*JSON array/),
-    expect.stringMatching(/^400 .*POST to one of/),
+    expect.stringMatching(/^400 .*invalid request body/),
+    expect.stringMatching(/^400 .*expected a POST/),
     expect.stringMatching(/^403 /),
   ])
 })

@@ -26,7 +26,7 @@ test('osd, mds and rgw get new keys while they run, and serve on; a daemon that 
     const file = join(cluster.dir, daemon, 'keyring')
     const [before, old] = [await keyOf(entity), readFileSync(file, 'utf8')]
     const { code, stderr } = await cluster.run('cluster', 'rotate-key', daemon)
-    expect([code, stderr]).toEqual([0, `${daemon} uses its new key\n`])
+    expect([code, stderr]).toEqual([0, `${daemon} now uses its new key\n`])
     const after = await keyOf(entity)
     expect(after).not.toBe(before)
     expect(readFileSync(file, 'utf8')).toContain(`key = ${after}`)

@@ -132,7 +132,7 @@ test('what is not there is named', async () => {
     ['s3://photos/none', "object 'none' does not exist in bucket 'photos'"],
     ['rbd:none', 'image rbd/none does not exist'],
     ['rbd:img@none', "has no snapshot 'none'"],
-    ['rbd:img+1T', 'is past the end of'],
+    ['rbd:img+1T', 'is beyond the end of'],
     ['cephfs:/none', 'ENOENT: no such file or directory'],
     ['rados:none/x', "pool 'none' does not exist"],
   ] as const) {
