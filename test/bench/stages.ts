@@ -15,22 +15,22 @@ interface ProfileNode {
 }
 
 export const IDLE = 'idle'
-/** V8 names these where there is no function. */
+/** The names that V8 gives to time outside any function. */
 const OF_V8: Readonly<Record<string, string>> = {
   '(idle)': IDLE,
   '(garbage collector)': 'garbage collection',
   '(program)': 'Node and V8 outside of any function',
 }
 const OF_SYNCS = /^(fdatasync|fsync)/
-/** The first that fits a frame's file. */
+/** A frame belongs to the first stage whose pattern matches its file. */
 const OF_FILES: readonly [RegExp, string][] = [
   [/^node:(net|stream|internal\/stream)|src\/env\/node\/(network|tls)/, 'sockets: system calls and Node'],
   [/src\/env\/node\/kv|classic-level|abstract-level/, 'store: KV store'],
   [/src\/env\/node\/disk/, 'store: reads and writes of the disk'],
-  [/src\/env\/node/, 'timers and turns'],
+  [/src\/env\/node/, 'timers and the event loop'],
   [/src\/store\/block\/(checkpoint|seal)/, 'store: checkpoints'],
   [/src\/store\/(block\/(transactions|log|frame|record|span|block-file)|order)/, 'store: checks, record, log'],
-  [/src\/store/, 'store: working records out, finding and checking data'],
+  [/src\/store/, 'store: applying records, looking up and verifying data'],
   [/proto\/(generated|wire)/, 'messages and records: encoding, decoding'],
   [/src\/ceph\/messenger/, "Ceph's protocol: frames, sessions"],
   [/src\/ceph\/messages|src\/osd\/ceph/, "Ceph's protocol: operations and replies"],
@@ -52,7 +52,7 @@ function stageOf({ functionName, url }: ProfileNode['callFrame']): string | unde
   return OF_FILES.find(([file]) => file.test(url))?.[1]
 }
 
-/** Microseconds of the last `lastUs` of a profile, the longest first. What no file tells counts for its caller. */
+/** Returns the microseconds per stage in the last `lastUs` of a profile, longest first. An unmatched frame belongs to its caller's stage. */
 export function timeByStage(profile: Profile, lastUs: number): Map<string, number> {
   const nodes = new Map(profile.nodes.map((node) => [node.id, node]))
   const stages = new Map<number, string>()
@@ -65,7 +65,7 @@ export function timeByStage(profile: Profile, lastUs: number): Map<string, numbe
   return timeBy(stages, profile, lastUs)
 }
 
-/** The same by function. */
+/** Like `timeByStage`, but grouped by function. */
 export function timeByFunction(profile: Profile, lastUs: number): Map<string, number> {
   const nameOf = ({ functionName, url, lineNumber }: ProfileNode['callFrame']): string =>
     `${functionName || '(anonymous)'} ${url.replace(/^.*\/(src|proto|node_modules)\//, '')}:${lineNumber + 1}`
