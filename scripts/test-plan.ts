@@ -32,8 +32,12 @@ const LONG_IN_PROCESS_TESTS: readonly string[] = [
   'test/sim/regressions.test.ts',
   'test/sim/runs/',
   'test/unit/cephfs/client/large.test.ts',
+  'test/unit/cluster/provision/recreate-file-systems.test.ts',
+  'test/unit/cluster/thrash/run.test.ts',
   'test/unit/osd/copy/copy-from.test.ts',
   'test/unit/osd/daemon/pg-num.test.ts',
+  'test/unit/rgw/bucket/versions-cost.test.ts',
+  'test/unit/rgw/bucket/versions-crash.test.ts',
   'test/unit/store/fsck.test.ts',
 ]
 
