@@ -1,6 +1,6 @@
 // Generates the API reference in docs/reference/api from the declarations of the last build. With --check, fails if it is stale.
 import { join } from 'node:path'
-import { createProgram, entriesOf, ts } from '../test/api/compiler.ts'
+import { createProgram, entriesOf, resolveAlias, ts } from '../test/api/compiler.ts'
 import { fenced, writePage } from './generated-pages.ts'
 
 interface Page {
@@ -36,7 +36,7 @@ const entries = entriesOf(root)
 const program = createProgram(entries.map(({ declarations }) => declarations))
 const checker = program.getTypeChecker()
 
-const resolve = (symbol: ts.Symbol): ts.Symbol => (symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol)
+const resolve = (symbol: ts.Symbol): ts.Symbol => resolveAlias(checker, symbol)
 const specifierOf = (entry: string): string =>
   entry === 'cluster' ? 'sepiola' : `sepiola/${entry.replace('_', entry.startsWith('env_') ? '/' : '-')}`
 

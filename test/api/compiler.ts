@@ -37,10 +37,12 @@ export function entriesOf(root: string): Entry[] {
 export const createProgram = (files: readonly string[]): ts.Program =>
   ts.createProgram(files, ts.convertCompilerOptionsFromJson(COMPILER_OPTIONS, '/').options)
 
+export const resolveAlias = (checker: ts.TypeChecker, symbol: ts.Symbol): ts.Symbol =>
+  symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol
+
 /** The exports of a module or namespace, with aliases resolved. */
 export function exportsOf(checker: ts.TypeChecker, module: ts.Symbol): Map<string, ts.Symbol> {
-  const resolved = (symbol: ts.Symbol): ts.Symbol => (symbol.flags & ts.SymbolFlags.Alias ? checker.getAliasedSymbol(symbol) : symbol)
-  return new Map(checker.getExportsOfModule(module).map((symbol) => [symbol.name, resolved(symbol)]))
+  return new Map(checker.getExportsOfModule(module).map((symbol) => [symbol.name, resolveAlias(checker, symbol)]))
 }
 
 export function exportsOfFile(program: ts.Program, file: string): Map<string, ts.Symbol> {
