@@ -5,7 +5,7 @@ import { PathSection } from './section.tsx'
 import { text } from './texts/resolution.ts'
 
 interface Choice {
-  readonly way: DataPath
+  readonly dataPath: DataPath
   readonly chosen: ObjectPosition | undefined
   onChoose(spot: ObjectPosition): void
 }
@@ -18,10 +18,10 @@ function locateWords({ door, name, byte, objects }: DataPath): string[] {
   return ['locate', name, ...(namespace ? [`--namespace=${namespace}`] : []), '--trace']
 }
 
-export const LookupSteps = ({ way, chosen, onChoose }: Choice) => (
-  <PathSection id="lookup" title={text.lookupTitle[way.door]} why={text.lookupWhy[way.door]}>
+export const LookupSteps = ({ dataPath, chosen, onChoose }: Choice) => (
+  <PathSection id="lookup" title={text.lookupTitle[dataPath.door]} why={text.lookupWhy[dataPath.door]}>
     <ol class="follow-steps">
-      {way.steps.map(({ what, details, spot, ms }, i) => (
+      {dataPath.steps.map(({ what, details, spot, ms }, i) => (
         <li key={i}>
           <h3>
             {text.stepNames[what]} {ms !== undefined && <small>{formatDuration(ms)}</small>}
@@ -36,7 +36,7 @@ export const LookupSteps = ({ way, chosen, onChoose }: Choice) => (
         </li>
       ))}
     </ol>
-    <CommandLine words={locateWords(way)} />
+    <CommandLine words={locateWords(dataPath)} />
   </PathSection>
 )
 
@@ -46,12 +46,12 @@ function absence(object: DataObject, { door, objects }: DataPath): string {
   return next?.parent && next.parent !== object.parent ? text.askParent : text.hole
 }
 
-export function Objects({ way, chosen, onChoose }: Choice) {
-  const { name, size, byte, objects, count, earlier, later } = way
+export function Objects({ dataPath, chosen, onChoose }: Choice) {
+  const { name, size, byte, objects, count, earlier, later } = dataPath
   const holder = objects.find(({ hasByte, isAbsent }) => hasByte && !isAbsent)
   const where = holder ? text.byteIsAt(byte, holder.spot.offset) : text.byteInHole(byte)
   return (
-    <PathSection id="objects" title={text.objectsTitle} why={text.objectsWhy[way.door]}>
+    <PathSection id="objects" title={text.objectsTitle} why={text.objectsWhy[dataPath.door]}>
       <p>{size === 0 || count === 0 ? text.noBytes : `${text.cutInto(formatBytes(size), count)} ${where}`}</p>
       <div class="follow-objects">
         {objects.map((object) => (
@@ -65,7 +65,7 @@ export function Objects({ way, chosen, onChoose }: Choice) {
             <span>{text.range(formatBytes(object.bytes), formatBytes(object.at))}</span>
             <code class="name">{object.spot.oid}</code>
             {object.parent && <small class="name">{text.ofParent(object.parent)}</small>}
-            {object.isAbsent && <small>{absence(object, way)}</small>}
+            {object.isAbsent && <small>{absence(object, dataPath)}</small>}
             {object.hasByte && <Badge tone="info">▲ {text.theByte(byte)}</Badge>}
           </button>
         ))}

@@ -21,21 +21,21 @@ const Stop = ({ to, label, isChanged, children }: { to: SectionId; label: string
 )
 
 export function Summary({
-  way,
+  dataPath,
   spot,
   placement,
   changes: { first },
 }: {
-  way?: DataPath
+  dataPath?: DataPath
   spot: ObjectPosition
   placement?: Placement
   changes: Changes
 }) {
   return (
     <ol class="follow-summary" aria-label={text.summary}>
-      {way && way.door !== 'rados' && (
-        <Stop to="lookup" label={lookupText.interfaces[way.door]}>
-          <code>{way.name}</code>
+      {dataPath && dataPath.door !== 'rados' && (
+        <Stop to="lookup" label={lookupText.interfaces[dataPath.door]}>
+          <code>{dataPath.name}</code>
         </Stop>
       )}
       <Stop to="objects" label={lookupText.interfaces.rados}>

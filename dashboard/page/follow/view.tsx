@@ -36,7 +36,7 @@ export function Follow() {
 function LookupResult({ name, byte, namespace }: { name: string; byte?: string; namespace?: string }) {
   const [patienceMs, setPatience] = useState<number>()
   const lookup = useFetched((signal) => get<Lookup>('follow/way', { name, byte, namespace, patienceMs }, signal), [])
-  const { stuck, way } = lookup.value ?? {}
+  const { stuck, way: dataPath } = lookup.value ?? {}
   const obstacles = useComputed(() => {
     const { pgs = [], daemons = [], silence } = latest.value ?? {}
     return [!silence, pgs.filter(({ state }) => !isActive(state)).length, ...daemons.map((one) => one.state + one.rankState)].join()
@@ -55,7 +55,8 @@ function LookupResult({ name, byte, namespace }: { name: string; byte?: string; 
     <>
       {stuck && (
         <Notice tone="warn">
-          {stuck.at ? text.stuckAt(stuck.at.oid, stuck.at.pool) : text.stuck} {way ? text.remembered : stuck.at && text.followsObstacle}{' '}
+          {stuck.at ? text.stuckAt(stuck.at.oid, stuck.at.pool) : text.stuck}{' '}
+          {dataPath ? text.remembered : stuck.at && text.followsObstacle}{' '}
           <button type="button" class="small" aria-busy={lookup.isLoading} onClick={waitLonger}>
             {text.waitLonger}
           </button>
@@ -67,22 +68,23 @@ function LookupResult({ name, byte, namespace }: { name: string; byte?: string; 
 }
 
 /** Returns the object that contains the byte; for a clone, the last in the parent chain. Without data, returns the last metadata object. */
-function initialPosition({ way, stuck }: Lookup): ObjectPosition | undefined {
-  if (!way) return stuck?.at
-  const holders = way.objects.filter(({ hasByte }) => hasByte)
-  return (holders.find(({ isAbsent }) => !isAbsent) ?? holders[0] ?? way.objects[0] ?? way.steps.findLast(({ spot }) => spot))?.spot
+function initialPosition({ way: dataPath, stuck }: Lookup): ObjectPosition | undefined {
+  if (!dataPath) return stuck?.at
+  const holders = dataPath.objects.filter(({ hasByte }) => hasByte)
+  return (holders.find(({ isAbsent }) => !isAbsent) ?? holders[0] ?? dataPath.objects[0] ?? dataPath.steps.findLast(({ spot }) => spot))
+    ?.spot
 }
 
 function PathSections(lookup: Lookup) {
-  const { way } = lookup
+  const { way: dataPath } = lookup
   const [chosen, choose] = useState<ObjectPosition>()
   const spot = chosen ?? initialPosition(lookup)
   const { fetched, changes } = usePlacement(spot)
   return (
     <div class="follow-way">
-      {spot && <Summary way={way} spot={spot} placement={fetched.value} changes={changes} />}
-      {way && <LookupSteps way={way} chosen={spot} onChoose={choose} />}
-      {way && <Objects way={way} chosen={spot} onChoose={choose} />}
+      {spot && <Summary dataPath={dataPath} spot={spot} placement={fetched.value} changes={changes} />}
+      {dataPath && <LookupSteps dataPath={dataPath} chosen={spot} onChoose={choose} />}
+      {dataPath && <Objects dataPath={dataPath} chosen={spot} onChoose={choose} />}
       {spot && (
         <Loaded key={JSON.stringify(spot)} from={fetched}>
           {(placement) => (

@@ -38,11 +38,11 @@ function putCephs(out: Exposition, labels: Labels, { qactive, operations }: RgwP
     out.summary(latency, `Latency of ${names.join(', ')} requests in seconds`, labels, latencyOf(names))
   }
   for (const [group, names] of Object.entries(GROUPS)) putGroup(`ceph_rgw_op_${group}_ops`, `ceph_rgw_op_${group}_lat`, names)
-  for (const way of ['get', 'put'] as const) {
-    const names = GROUPS[`${way}_obj`]
-    const bytes = total(names, (one) => (way === 'get' ? one.sent_bytes : one.received_bytes))
-    putGroup(`ceph_rgw_${way}`, `ceph_rgw_${way}_initial_lat`, names)
-    for (const name of [`ceph_rgw_${way}_b`, `ceph_rgw_op_${way}_obj_bytes`])
+  for (const kind of ['get', 'put'] as const) {
+    const names = GROUPS[`${kind}_obj`]
+    const bytes = total(names, (one) => (kind === 'get' ? one.sent_bytes : one.received_bytes))
+    putGroup(`ceph_rgw_${kind}`, `ceph_rgw_${kind}_initial_lat`, names)
+    for (const name of [`ceph_rgw_${kind}_b`, `ceph_rgw_op_${kind}_obj_bytes`])
       out.counter(name, `Bytes transferred by ${names.join(', ')} requests`, labels, bytes)
   }
 }

@@ -58,11 +58,11 @@ function putOsd(out: Exposition, labels: Labels, { osd, objectstore }: OsdPerfDu
 }
 
 function putImage(out: Exposition, labels: Labels, row: Row): void {
-  for (const way of ['read', 'write'] as const) {
-    const latency = { avgcount: row[`${way}_ops`], sum: row[`${way}_seconds`] * 1e9 }
-    out.counter(`ceph_rbd_${way}_ops`, `Number of ${way}s on the objects of an image`, labels, latency.avgcount)
-    out.counter(`ceph_rbd_${way}_bytes`, `Bytes transferred by ${way}s on the objects of an image`, labels, row[`${way}_bytes`])
-    out.summary(`ceph_rbd_${way}_latency`, 'Latency at the OSD in nanoseconds', labels, latency)
+  for (const kind of ['read', 'write'] as const) {
+    const latency = { avgcount: row[`${kind}_ops`], sum: row[`${kind}_seconds`] * 1e9 }
+    out.counter(`ceph_rbd_${kind}_ops`, `Number of ${kind}s on the objects of an image`, labels, latency.avgcount)
+    out.counter(`ceph_rbd_${kind}_bytes`, `Bytes transferred by ${kind}s on the objects of an image`, labels, row[`${kind}_bytes`])
+    out.summary(`ceph_rbd_${kind}_latency`, 'Latency at the OSD in nanoseconds', labels, latency)
   }
 }
 
