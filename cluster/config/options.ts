@@ -132,8 +132,15 @@ export interface DashboardOptions {
   readonly port?: number
   /** The login password, of at least 8 characters. Default: a random password. */
   readonly password?: string
-  /** The origins at which the dashboard is reached in addition to its own addresses and localhost, such as https://NAME of a proxy. */
+  /**
+   * The origins at which the dashboard is reached in addition to its own addresses and localhost, such as https://NAME of a proxy. `*`
+   * accepts every host name, which turns off the protection against DNS rebinding.
+   */
   readonly origins?: readonly string[]
+  /** The ID of the S3 user whose access keys open the whole dashboard. Other keys open only their own buckets. Default: none. */
+  readonly rootUser?: string
+  /** The URL of the S3 gateway in presigned links and client settings. Default: the gateway's own address. */
+  readonly s3Url?: string
 }
 
 /**
@@ -180,7 +187,14 @@ export const CLUSTER_OPTIONS: OptionTypes<ClusterOptions> = {
   signal: 'signal',
   log: 'object',
 }
-export const DASHBOARD_OPTIONS: OptionTypes<DashboardOptions> = { host: 'string', port: 'number', password: 'string', origins: 'string[]' }
+export const DASHBOARD_OPTIONS: OptionTypes<DashboardOptions> = {
+  host: 'string',
+  port: 'number',
+  password: 'string',
+  origins: 'string[]',
+  rootUser: 'string',
+  s3Url: 'string',
+}
 
 /** Checks the names and types of the options, and of the objects inside them. @throws SepiolaError EINVAL. */
 export function checkClusterOptions(options: ClusterOptions): void {

@@ -6,8 +6,9 @@ import { checkOptions, hostPort, parseJsonFile, SepiolaError } from '../../src/b
 import { type ClusterLayout, paths } from '../../src/datadir/layout.ts'
 import { checkRange, DASHBOARD_OPTIONS, type DashboardOptions, invalid } from '../config/options.ts'
 import { freePorts, isFree, portsOf } from '../config/ports.ts'
+import { ANY_ORIGIN } from './starter.ts'
 
-export type DashboardSettings = Required<DashboardOptions>
+export type DashboardSettings = DashboardOptions & Required<Pick<DashboardOptions, 'host' | 'port' | 'password' | 'origins'>>
 
 /** The URL and login password of the dashboard. */
 export interface DashboardAccess {
@@ -19,28 +20,39 @@ export interface DashboardAccess {
 const CEPH_PORTS = { monitor: 6789, exporter: 9283 }
 const PASSWORD_MIN = 8
 
+const isWebUrl = (text: string): boolean => /^https?:$/.test(URL.parse(text)?.protocol ?? '')
+
 /** Validates the `dashboard` option. @throws SepiolaError EINVAL. */
 export function checkDashboard(options: boolean | DashboardOptions | undefined): void {
   if (options === undefined || typeof options === 'boolean') return
   if (typeof options !== 'object' || options === null)
     throw invalid(`option 'dashboard' must be true, false or an object, not ${JSON.stringify(options)}`)
   checkOptions(options, DASHBOARD_OPTIONS, 'dashboard option')
-  const { host, port, password, origins = [] } = options
+  const { host, port, password, origins = [], s3Url } = options
   checkRange("the dashboard's port", port, 0, 65_535)
   if (host !== undefined && (typeof host !== 'string' || !(isIP(host) || /^[\w.-]+$/.test(host))))
     throw invalid(`invalid dashboard host ${JSON.stringify(host)}: expected an address without a port, such as 127.0.0.1`)
   if (password !== undefined && (typeof password !== 'string' || password.trim().length < PASSWORD_MIN))
     throw invalid(`the dashboard's password is too short: it must have at least ${PASSWORD_MIN} characters`)
-  const wrong = origins.find((origin) => !/^https?:$/.test(URL.parse(origin)?.protocol ?? ''))
+  const wrong = origins.find((origin) => origin !== ANY_ORIGIN && !isWebUrl(origin))
   if (wrong !== undefined) throw invalid(`invalid dashboard origin '${wrong}': expected https://NAME[:PORT]`)
+  if (s3Url && !(isWebUrl(s3Url) && new URL(s3Url).href === `${new URL(s3Url).origin}/`))
+    throw invalid(`invalid S3 URL '${s3Url}' for the dashboard: expected http[s]://NAME[:PORT] without a path`)
 }
 
 /** @throws SepiolaError EIO. */
 export function readSettings(dir: string): DashboardSettings {
   const path = paths.dashboard(dir)
   try {
-    const { host = '', port = -1, password = '', origins = [] } = parseJsonFile(readFileSync(path), 'it') as DashboardOptions
-    const settings = { host, port, password, origins }
+    const {
+      host = '',
+      port = -1,
+      password = '',
+      origins = [],
+      rootUser,
+      s3Url,
+    } = parseJsonFile(readFileSync(path), 'it') as DashboardOptions
+    const settings = { host, port, password, origins, rootUser, s3Url }
     checkDashboard(settings)
     return settings
   } catch (cause) {
@@ -74,7 +86,9 @@ export async function chooseSettings(
     host,
     port: mayHave ? wanted : ((await freePorts(host, 1, taken))[0] as number),
     password: asked.password ?? before?.password ?? randomBytes(10).toString('hex'),
-    origins: (asked.origins ?? before?.origins ?? []).map((origin) => new URL(origin).origin),
+    origins: (asked.origins ?? before?.origins ?? []).map((origin) => (origin === ANY_ORIGIN ? origin : new URL(origin).origin)),
+    rootUser: (asked.rootUser ?? before?.rootUser) || undefined,
+    s3Url: (asked.s3Url ?? before?.s3Url) || undefined,
   }
 }
 

@@ -5,6 +5,9 @@ import type { Logger } from '../../src/base/mod.ts'
 import type { ClusterLayout } from '../../src/datadir/layout.ts'
 import type { Runner } from '../daemons/runner.ts'
 
+/** Among the origins, accepts every host name. */
+export const ANY_ORIGIN = '*'
+
 /** The cluster that a dashboard shows. */
 export interface ServedCluster {
   readonly dir: string
@@ -19,6 +22,10 @@ export interface DashboardServerOptions {
   readonly port: number
   /** The origins of reverse proxies in front of the server. */
   readonly origins?: readonly string[]
+  /** The ID of the S3 user whose access keys open the whole dashboard. */
+  readonly rootUser?: string
+  /** The URL at which clients reach the S3 gateway. */
+  readonly s3Url?: string
   /** Without a cluster, the server offers only the laboratory, which needs no password. */
   readonly cluster?: ServedCluster & { readonly password: string }
 }

@@ -1,6 +1,7 @@
 // Origin checks. They reject other sites, other ports of this host (such as a bucket website), and DNS rebinding.
 import type { IncomingHttpHeaders } from 'node:http'
 import { isIP } from 'node:net'
+import { ANY_ORIGIN } from '../../../cluster/dashboard/starter.ts'
 import { HttpError } from './route.ts'
 
 /** The security headers of every response. */
@@ -18,17 +19,19 @@ export const guardHeaders: ReadonlyMap<string, string> = new Map([
 export class OwnOrigin {
   readonly #origins: readonly string[]
   readonly #names: ReadonlySet<string>
+  readonly #acceptsAnyName: boolean
 
   /** @param origins the origins of reverse proxies, which are accepted in addition to IP addresses. */
   constructor(host: string, origins: readonly string[]) {
-    this.#origins = origins
-    this.#names = new Set(['localhost', host.toLowerCase(), ...origins.map((origin) => new URL(origin).hostname)])
+    this.#acceptsAnyName = origins.includes(ANY_ORIGIN)
+    this.#origins = origins.filter((origin) => origin !== ANY_ORIGIN)
+    this.#names = new Set(['localhost', host.toLowerCase(), ...this.#origins.map((origin) => new URL(origin).hostname)])
   }
 
   /** Accepts IP addresses and known names only, because an attacker can point any DNS name at this server. @throws HttpError 421. */
   checkHost({ host = '' }: IncomingHttpHeaders): void {
     const name = URL.parse(`http://${host}`)?.hostname ?? ''
-    if (isIP(name.replace(/^\[|\]$/g, '')) || this.#names.has(name)) return
+    if ((this.#acceptsAnyName && name !== '') || isIP(name.replace(/^\[|\]$/g, '')) || this.#names.has(name)) return
     throw new HttpError(421, `the dashboard does not accept the host name '${name}'; allow it with 'sepiola up --dashboard-origin URL'`)
   }
 
