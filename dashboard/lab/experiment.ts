@@ -4,7 +4,7 @@ import { cardOf } from './lessons/catalogue.ts'
 import { lessons } from './lessons/mod.ts'
 import { Tutor } from './lessons/tutor.ts'
 import { checkOrRefuse, checkShape } from './machine/runs/checks.ts'
-import { Sandbox } from './machine/runs/sandbox.ts'
+import { Sandbox, type Setup } from './machine/runs/sandbox.ts'
 import { workloadOf } from './machine/runs/workload.ts'
 import { Timeline, type TimelineParts } from './machine/timeline.ts'
 
@@ -22,9 +22,10 @@ async function partsOf(origin: LabOrigin): Promise<Pick<TimelineParts, 'simulate
     const workload = await workloadOf(origin)
     return { simulate: () => workload, shape: undefined }
   }
-  const shape = origin.kind === 'lesson' ? lessons[origin.lesson].setup : origin
+  const shape: Setup = origin.kind === 'lesson' ? lessons[origin.lesson].setup : origin
   checkShape(shape)
-  return { simulate: () => new Sandbox(origin.seed, shape), shape }
+  const service = await shape.service?.()
+  return { simulate: () => new Sandbox(origin.seed, shape, service), shape }
 }
 
 export class Experiment {

@@ -25,7 +25,18 @@ export const labLimits = { mons: 5, osds: 10, pgs: 32, size: 5, actions: 500, te
 /** The clients of an interactive run. A third client, `client.admin`, sends the commands. */
 export const labClients = ['client.alice', 'client.bob'] as const
 
-export const lessonIds = ['write', 'lost-osd', 'stale-primary', 'election', 'backfill', 'split', 'quorum'] as const
+export const lessonIds = [
+  'write',
+  'lost-osd',
+  'stale-primary',
+  'election',
+  'backfill',
+  'split',
+  'quorum',
+  's3-key',
+  'file',
+  'image-block',
+] as const
 export type LessonId = (typeof lessonIds)[number]
 
 export type LabOrigin =
@@ -41,7 +52,10 @@ export type LabOrigin =
       readonly pgNum?: boolean
     }
 
-/** A user action. Daemons and clients are identified by name: `mon.a`, `osd.2`, `client.alice`. */
+/**
+ * A user action. Daemons and clients are identified by name: `mon.a`, `osd.2`, `client.alice`. In the lessons on S3, files and images,
+ * `object` is a key, a path or an offset.
+ */
 export type LabAction =
   | { readonly kind: 'write'; readonly client: string; readonly object: string; readonly value: string }
   | { readonly kind: 'read'; readonly client: string; readonly object: string }

@@ -42,6 +42,21 @@ const cards: Readonly<Record<LessonId, Omit<LessonCard, 'id'>>> = {
     title: { en: 'Why monitors need a quorum', zh: '监视器为什么需要仲裁' },
     question: { en: 'The network splits in two. Which side can still update the map?', zh: '网络分成两部分后，哪一侧还能更新集群图？' },
   },
+  's3-key': {
+    title: { en: 'An S3 key', zh: 'S3 对象键' },
+    question: { en: 'How does a gateway get from a bucket and a key to the data?', zh: '网关如何根据存储桶和对象键找到数据？' },
+  },
+  file: {
+    title: { en: 'A file', zh: '一个文件' },
+    question: {
+      en: 'How does a path lead to the data, and what does the metadata server do?',
+      zh: '如何从路径找到数据？元数据服务器起什么作用？',
+    },
+  },
+  'image-block': {
+    title: { en: 'A block of an image', zh: '映像中的一个块' },
+    question: { en: 'How does an offset on a virtual disk lead to an OSD?', zh: '如何从虚拟磁盘上的偏移量找到 OSD？' },
+  },
 }
 
 export const cardOf = (id: LessonId): LessonCard => ({ id, ...cards[id] })

@@ -15,6 +15,7 @@ import { checkOrRefuse } from '../machine/runs/checks.ts'
 import type { Setup } from '../machine/runs/sandbox.ts'
 import type { Timeline } from '../machine/timeline.ts'
 import { type Scene, sceneOf } from '../machine/watch/scene.ts'
+import { flightsOf } from '../machine/watch/traffic.ts'
 import type { Step } from '../machine/watch/watcher.ts'
 import { duration } from './phrases.ts'
 
@@ -22,6 +23,12 @@ export interface Lesson {
   readonly setup: Setup
   readonly challenge: LocalizedText
   teach(tutor: Tutor): Promise<void>
+}
+/** A request for a RADOS object, as it appeared on the network. */
+interface ObjectRequest {
+  readonly object: string
+  readonly pg: string
+  readonly osd: string
 }
 type ChapterText = readonly [title: string, text: string]
 
@@ -75,6 +82,12 @@ export class Tutor {
   sent(type: string): LabMessage[] {
     return this.scene.messages.filter((message) => message.type === type && message.sentStep > this.#actedAt)
   }
+  /** The requests of a node since the last action, for objects whose name contains `part`. */
+  requests(from: string, part: string): ObjectRequest[] {
+    return flightsOf(this.#at.notable).flatMap(({ message: { request }, sent, ...flight }) =>
+      flight.from === from && sent.step > this.#actedAt && request?.object.includes(part) ? [{ ...request, osd: flight.to }] : [],
+    )
+  }
 
   // --- waiting ---
 
@@ -94,6 +107,9 @@ export class Tutor {
   /** Waits for the first message since the last action that has this type and summary prefix. */
   untilSent(type: string, summary = ''): Promise<LabMessage> {
     return this.until(() => this.sent(type).find((message) => message.summary.startsWith(summary)))
+  }
+  untilRequest(from: string, part: string): Promise<ObjectRequest> {
+    return this.until(() => this.requests(from, part)[0])
   }
   untilDone({ id }: LabOperation): Promise<LabOperation> {
     return this.until(() => this.#at.operations.find((operation) => operation.id === id && operation.outcome === 'done'))

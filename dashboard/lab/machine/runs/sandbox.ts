@@ -1,17 +1,16 @@
-// Sandbox: an interactive cluster with monitors, OSDs on memory stores, one pool, two clients and an administrator. It runs indefinitely.
+// Sandbox: an interactive cluster with monitors, OSDs on memory stores, one service, two clients and an administrator. It runs indefinitely.
 
 import { SimCluster, split } from '../../../../cluster/simulation/sim-cluster.ts'
-import { fromUtf8, SepiolaError, utf8 } from '../../../../src/base/mod.ts'
 import { type LabAction, type LabShape, labClients } from '../../../../src/lab-contract/types.ts'
 import type { Rados } from '../../../../src/librados/mod.ts'
 import type { OperationStart } from '../watch/operations.ts'
 import { TICK_MS, type Watcher } from '../watch/watcher.ts'
-import { pgText } from '../wire/values.ts'
+import { poolService } from './services/pool.ts'
+import type { Service, ServiceClient } from './services/types.ts'
 import { actionText, outcomeText } from './texts.ts'
 import type { Simulation } from './types.ts'
 
 export const ADMIN = 'client.admin'
-const POOL = 'lab'
 const COMMIT_MS = 3
 const BOOT_MS_MAX = 60_000
 /** Moves all data in a single round after a split, instead of many small rounds. */
@@ -19,23 +18,24 @@ const OPTIONS = { target_max_misplaced_ratio: 1 }
 
 export interface Setup extends LabShape {
   readonly options?: Readonly<Record<string, number>>
-}
-interface Client {
-  readonly rados: Rados
-  readonly pool: Awaited<ReturnType<Rados['openPool']>>
+  /** Loads the service before the run starts, because loading takes real time. Default: RADOS objects in one pool. */
+  service?(): Promise<Service>
 }
 
 export class Sandbox implements Simulation {
   isReady = false
   readonly #cluster: SimCluster
-  readonly #clients = new Map<string, Client>()
+  readonly #service: Service
+  #admin!: Rados
+  readonly #clients = new Map<string, ServiceClient>()
   #osds: number
   #pgs: number
   #watcher!: Watcher
 
-  constructor(seed: number, { mons, osds, pgs, size, options }: Setup) {
+  constructor(seed: number, { mons, osds, pgs, size, options }: Setup, service = poolService) {
     const all = { ...OPTIONS, osd_pool_default_size: size, ...options }
-    this.#cluster = new SimCluster({ seed, mons, osds, store: 'memory', commitMs: COMMIT_MS, options: all })
+    this.#service = service
+    this.#cluster = new SimCluster({ seed, mons, osds, mdss: service.needsMds ? 1 : 0, store: 'memory', commitMs: COMMIT_MS, options: all })
     this.#osds = osds
     this.#pgs = pgs
   }
@@ -46,7 +46,8 @@ export class Sandbox implements Simulation {
     this.#watcher = watch(cluster)
     await cluster.mkfs()
     cluster.startAll()
-    await this.#settle()
+    // A metadata server stays on standby until the service has created its file system.
+    if (!this.#service.needsMds) await this.#settle()
     await world.run(this.#connect(), BOOT_MS_MAX)
     await this.#settle()
     this.isReady = true
@@ -61,11 +62,14 @@ export class Sandbox implements Simulation {
     }
   }
   async #connect(): Promise<void> {
-    for (const name of [ADMIN, ...labClients]) {
+    const admin = await this.#cluster.connect(ADMIN)
+    this.#admin = admin
+    this.#watcher.clients.set(ADMIN, admin)
+    await this.#service.create(admin, this.#pgs)
+    for (const name of labClients) {
       const rados = await this.#cluster.connect(name)
-      if (name === ADMIN) await rados.createPool(POOL, { pgNum: this.#pgs })
-      this.#clients.set(name, { rados, pool: await rados.openPool(POOL) })
       this.#watcher.clients.set(name, rados)
+      this.#clients.set(name, await this.#service.open(rados))
     }
   }
 
@@ -105,22 +109,22 @@ export class Sandbox implements Simulation {
       }
       case 'split': {
         this.#pgs *= 2
-        const setting = this.#command({ prefix: 'osd pool set', pool: POOL, var: 'pg_num', val: String(this.#pgs) })
-        this.#administer(`osd pool set ${POOL} pg_num ${this.#pgs}`, setting)
+        const setting = this.#command({ prefix: 'osd pool set', pool: this.#service.pool, var: 'pg_num', val: String(this.#pgs) })
+        this.#administer(`osd pool set ${this.#service.pool} pg_num ${this.#pgs}`, setting)
       }
     }
   }
 
   #operate(action: LabAction & { kind: 'write' | 'read' }): void {
     const { kind, client, object } = action
-    const { rados, pool } = this.#clients.get(client) as Client
-    const pg = pgText(rados.osdMap.objectToPg(pool.poolId, { name: object }))
+    const storage = this.#clients.get(client) as ServiceClient
+    const pg = storage.pgOf?.(object)
     const value = action.kind === 'write' ? action.value : undefined
-    const work = value === undefined ? pool.read(object).then(fromUtf8) : pool.writeFull(object, utf8(value))
+    const work = value === undefined ? storage.read(object) : storage.write(object, value)
     void this.#follow({ client, kind, object, pg, value }, work)
   }
   async #command(args: Record<string, unknown>, input?: Uint8Array): Promise<void> {
-    const { rc, outs } = await (this.#clients.get(ADMIN) as Client).rados.monCommand(args, input)
+    const { rc, outs } = await this.#admin.monCommand(args, input)
     if (rc < 0) throw new Error(outs)
   }
   #administer(words: string, work: Promise<void>): void {
@@ -131,7 +135,7 @@ export class Sandbox implements Simulation {
     const operation = operations.begin(begun)
     const result = await work.then(
       (value) => (typeof value === 'string' ? { value } : {}),
-      (error: Error) => ({ error: error instanceof SepiolaError ? error.code : error.message }),
+      (error: Error) => ({ error: 'code' in error ? String(error.code) : error.message }),
     )
     this.#watcher.addEvent({ kind: 'operation', node: begun.client, pg: begun.pg, text: outcomeText(operations.end(operation, result)) })
   }

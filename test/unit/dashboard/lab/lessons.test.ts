@@ -22,7 +22,12 @@ async function played(lesson: LessonId, seed: number) {
   const messages = frames.slice(1).flatMap(({ step, messages }) => messages.filter(({ sentStep }) => sentStep === step))
   const sent = (from: number, to: number, type?: string) =>
     messages.filter((one) => one.sentStep > at(from).step && one.sentStep <= at(to).step && one.type === (type ?? one.type))
-  return { at, sent, frames }
+  /** The objects that a node requested, each with the OSD that it asked. */
+  const asked = (from: number, to: number, node: string) =>
+    sent(from, to, 'OsdOp')
+      .filter((one) => one.from === node)
+      .map(({ summary, to }) => `${summary.split(' ')[1]} ${to}`)
+  return { lab, at, sent, asked, frames }
 }
 
 describe.each(seeds)('with seed %i', (seed) => {
@@ -103,5 +108,43 @@ describe.each(seeds)('with seed %i', (seed) => {
     expect([5, 7].map(command)).toEqual(['waiting', 'done'])
     expect(nodeOf(at(6), 'mon.a').mon?.quorum).toEqual(['mon.a', 'mon.c'])
     expect(at(7).nodes.filter(({ osd }) => osd && !osd.up && !osd.in)).toHaveLength(1)
+  })
+
+  test('an S3 key is found from the bucket record without the index, and a large object through its head', async () => {
+    const { at, asked } = await played('s3-key', seed)
+    const [record, pending, head, shard] = asked(1, 5, 'client.alice')
+    expect([record, pending, head, shard].join()).toMatch(/^photos .*\.pending .*,(default\.\w+)_cat\.jpg .*,\.dir\.\1\.\d+ /)
+    expect(at(4).operations.at(-1)?.outcome).toBe('done')
+    expect(asked(4, 5, 'client.bob')).toEqual([record, head])
+    expect(asked(5, 6, 'client.bob')).toEqual(['_holiday.mp4 ', '_shadow_', '_shadow_'].map((part) => expect.stringContaining(part)))
+    expect([5, 6].map((chapter) => lastOperation(at(chapter)).value)).toEqual(['meow', 'a video'])
+  })
+
+  test("a file's data goes directly to objects named after its inode, and a reader with capabilities needs no metadata server", async () => {
+    const { lab, at, asked } = await played('file', seed)
+    const [first = '', third = '', ...others] = asked(1, 6, 'client.alice')
+    const [inode] = first.split('.')
+    expect([first.split(' ')[0], third.split(' ')[0], ...others]).toEqual([`${inode}.00000000`, `${inode}.00000002`])
+    expect(asked(1, 6, 'mds.a').filter((one) => one.startsWith(`${inode}.`))).toEqual([])
+    expect(lastOperation(at(4)).outcome).toBe('waiting')
+    expect(asked(5, 6, 'client.bob')).toEqual([third])
+    await lab.act({ kind: 'pause', daemon: 'mds.a' })
+    await lab.act({ kind: 'read', client: 'client.bob', object: '/notes.txt' })
+    await lab.act({ kind: 'write', client: 'client.alice', object: '/other', value: 'x' })
+    const ofClients = (await lab.pass(500)).operations.filter(({ client }) => client !== 'mds.a')
+    expect(ofClients.slice(-3)).toMatchObject([{ value: 'far away' }, { value: 'hello' }, { outcome: 'waiting' }])
+  })
+
+  test('a block is found by dividing its offset, and a link replays a write across two objects', async () => {
+    const { lab, at, sent, asked } = await played('image-block', seed)
+    expect(asked(1, 4, 'client.alice').join()).toMatch(/^rbd_id\.disk .*rbd_header\.(\w+) .*rbd_data\.\1\.0{15}2 osd\.\d$/)
+    expect(asked(4, 5, 'client.bob')).toEqual(asked(1, 4, 'client.alice'))
+    expect(asked(5, 6, 'client.bob')).toEqual([expect.stringContaining(`.${(125).toString(16).padStart(16, '0')} `)])
+    expect(sent(5, 6, 'OsdOpReply')).toMatchObject([{ summary: 'ENOENT' }])
+    expect([5, 6].map((chapter) => lastOperation(at(chapter)).value)).toEqual(['hello', ''])
+    await lab.act({ kind: 'write', client: 'client.alice', object: '4194302', value: 'hello' })
+    const end = await lab.pass(100)
+    expect(end.messages.filter(({ type, sentStep }) => type === 'OsdOp' && sentStep > at(6).step)).toHaveLength(2)
+    expect((await lab.handle({ kind: 'open', run: end.run })).messages).toEqual(end.messages)
   })
 })
