@@ -2,6 +2,8 @@
 
 export { removeTemporaryCluster } from '../src/datadir/creation.ts'
 export { assertNotInUseElsewhere, assertRunFilesKept, assertStatesKnown } from '../src/datadir/in-use.ts'
+export { isLoopback } from './config/addresses.ts'
 export { checkClusterOptions } from './config/options.ts'
 export { removeAfterKill } from './daemons/sweeper.ts'
+export { startServer } from './server.ts'
 export { addedButStopped } from './startup/missing-daemons.ts'

@@ -68,6 +68,9 @@ const CLUSTER_WIDE_OPTIONS: Readonly<Partial<Record<keyof ClusterOptions, string
   s3Domains: 'the S3 domains',
   s3Tls: 'HTTPS for S3',
   s3Anonymous: 'anonymous S3 access',
+  s3AnyCredentials: 'S3 access with any credentials',
+  s3Webhooks: 'the webhook targets',
+  publicBuckets: 'the public buckets',
   buckets: 'the buckets',
   users: 'the S3 users',
 }

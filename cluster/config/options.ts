@@ -50,6 +50,8 @@ export interface ClusterOptions {
   accessKey?: string
   /** The admin user's S3 secret key, which requires `accessKey`. Default: a random key. */
   secretKey?: string
+  /** Revokes the admin user's previous access key when `accessKey` changes it. Default: false. */
+  revokesOldKey?: boolean
   /** The address or host name on which the S3 gateways listen. Default: `host`. */
   s3Host?: string
   /** The region that the gateways report. Requests signed for other regions are accepted too. Default: us-east-1. */
@@ -66,6 +68,15 @@ export interface ClusterOptions {
    * startup.
    */
   s3Anonymous?: boolean | readonly string[]
+  /**
+   * Runs requests with an unknown access key as the admin user, without checking their signature. The keys of other users keep their
+   * permissions. With `true` the gateways must listen on loopback, whereas 'everywhere' allows any address. Default: false.
+   */
+  s3AnyCredentials?: boolean | 'everywhere'
+  /** Notification targets that receive events in MinIO's format. Bucket notifications name them as arn:minio:sqs::ID:webhook. */
+  s3Webhooks?: readonly { readonly id: string; readonly endpoint: string; readonly authToken?: string | undefined }[]
+  /** The anonymous access that buckets of the `buckets` option receive when they are created, as `mc anonymous set` grants it. */
+  publicBuckets?: Readonly<Record<string, 'download' | 'upload' | 'public'>>
   /** The names of buckets to create at each startup if they are missing. The admin user owns them. */
   buckets?: readonly string[]
   /** S3 users to create at each startup if they are missing, in addition to the admin user. */
@@ -164,11 +175,15 @@ export const CLUSTER_OPTIONS: OptionTypes<ClusterOptions> = {
   s3Port: 'number',
   accessKey: 'string',
   secretKey: 'string',
+  revokesOldKey: 'boolean',
   s3Host: 'string',
   s3Region: 'string',
   s3Domains: 'string[]',
   s3Tls: 'boolean|object',
   s3Anonymous: 'boolean|string[]',
+  s3AnyCredentials: 'boolean|string',
+  s3Webhooks: 'array',
+  publicBuckets: 'object',
   buckets: 'string[]',
   users: 'array',
   onS3Event: 'function',

@@ -5,7 +5,7 @@ import { readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { hostname, networkInterfaces } from 'node:os'
 import { makeFolderDurably, writeFileDurably } from '../../src/datadir/files.ts'
-import { type ClusterLayout, paths, type S3Settings, type S3UserRecord, writeLayout } from '../../src/datadir/layout.ts'
+import { type ClusterLayout, hasJoined, paths, type S3Settings, type S3UserRecord, writeLayout } from '../../src/datadir/layout.ts'
 import { ownAuthority, s3Tls } from '../../src/datadir/tls.ts'
 import { removeFile } from '../../src/env/node/mod.ts'
 import { isAnyAddress, isHostName, isLoopback } from './addresses.ts'
@@ -30,6 +30,15 @@ export async function checkS3(asked: ClusterOptions): Promise<void> {
     if (!isHostName(name.toLowerCase())) throw invalid(`invalid S3 domain '${name}': expected a host name, without a port or '*'`)
   }
   if (typeof asked.s3Tls === 'object') await readFiles(asked.s3Tls)
+  if (typeof asked.s3AnyCredentials === 'string' && asked.s3AnyCredentials !== 'everywhere')
+    throw invalid(`s3AnyCredentials must be true, false or 'everywhere', not ${JSON.stringify(asked.s3AnyCredentials)}`)
+  if (asked.s3Webhooks) (await import('../../src/rgw/events/webhooks.ts')).checkWebhooks(asked.s3Webhooks)
+  for (const [name, access] of Object.entries(asked.publicBuckets ?? {})) {
+    if (!buckets.includes(name))
+      throw invalid(`publicBuckets names the bucket '${name}', which is not in the option 'buckets': add it there`)
+    if (!['download', 'upload', 'public'].includes(access))
+      throw invalid(`invalid access ${JSON.stringify(access)} for the public bucket '${name}': expected download, upload or public`)
+  }
   const named = typeof asked.s3Anonymous === 'object' ? [...buckets, ...asked.s3Anonymous] : buckets
   if (!accessKey && named.length === 0 && users.length === 0) return
   const { checkKey, checkUid, isBucketName } = await import('../../src/rgw/mod.ts')
@@ -62,6 +71,16 @@ function userRecord({ uid, accessKey, secretKey }: S3User, before: readonly S3Us
   }
 }
 
+const REVOKED_KEYS_MAX = 16
+
+/** A revoked key stays listed, because a gateway that starts with outdated settings would add it again. */
+function revokedKeysOf({ accessKey, revokesOldKey }: ClusterOptions, before: S3Settings | undefined): Pick<S3Settings, 'revokedKeys'> {
+  if (!revokesOldKey && !before?.revokedKeys) return {}
+  const current = accessKey ?? before?.accessKeyId
+  const keys = new Set([...(before?.revokedKeys ?? []), ...(revokesOldKey && before ? [before.accessKeyId] : [])])
+  return { revokedKeys: [...keys].filter((key) => key !== current).slice(-REVOKED_KEYS_MAX) }
+}
+
 /** @param before the settings of an existing cluster. They are kept unless the options change them. */
 export function s3SettingsOf(asked: ClusterOptions, before?: S3Settings): S3Settings {
   const { accessKey, secretKey, s3Region, s3Domains, s3Anonymous, buckets, users } = asked
@@ -73,16 +92,31 @@ export function s3SettingsOf(asked: ClusterOptions, before?: S3Settings): S3Sett
     ...(s3Domains ? { domains: s3Domains.map((name) => name.toLowerCase()) } : {}),
     ...(s3Anonymous === undefined ? {} : { anonymous: s3Anonymous }),
     ...(buckets ? { buckets: [...new Set(buckets)] } : {}),
+    ...(asked.publicBuckets ? { publicBuckets: asked.publicBuckets } : {}),
+    ...(asked.s3AnyCredentials === undefined ? {} : { anyCredentials: asked.s3AnyCredentials }),
+    ...(asked.s3Webhooks ? { webhooks: asked.s3Webhooks } : {}),
+    ...revokedKeysOf(asked, before),
     ...(users ? { users: users.map((user) => userRecord(user, before?.users ?? [])) } : {}),
   }
 }
 
+/** Rejects `s3AnyCredentials: true` for a gateway that is not on loopback. @throws SepiolaError EINVAL. */
+export function checkAnyCredentials<L extends ClusterLayout>(layout: L): L {
+  const open = layout.rgws.find(({ host }) => !isLoopback(host))
+  if (!open || layout.s3.anyCredentials !== true || hasJoined(layout)) return layout
+  throw invalid(
+    `cannot accept any credentials on ${open.host}, because anyone who can reach it would have full access: listen on loopback, or choose 'everywhere' (--s3-any-credentials=everywhere) or 'off'`,
+  )
+}
+
 /** Returns notices about the S3 endpoint, to be shown at startup. */
 export function s3Notes({ s3, rgws }: ClusterLayout): string[] {
-  const open = s3.anonymous ? rgws.find(({ host }) => !isLoopback(host)) : undefined
+  const open = rgws.find(({ host }) => !isLoopback(host))
   if (!open) return []
+  const anyone = `anyone who can reach ${open.host} can read, change and delete everything in`
   return [
-    `anonymous access is enabled: anyone who can reach ${open.host} can read, change and delete everything in ${s3.anonymous === true ? 'S3' : s3.anonymous}`,
+    ...(s3.anonymous ? [`anonymous access is enabled: ${anyone} ${s3.anonymous === true ? 'S3' : s3.anonymous}`] : []),
+    ...(s3.anyCredentials === 'everywhere' ? [`any credentials are accepted: ${anyone} S3`] : []),
   ]
 }
 

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import { Options, parseMonHosts, SepiolaError, versionMetadata } from '../../src/base/mod.ts'
 import { crushLocation, readKey } from '../../src/datadir/identity.ts'
-import { type ClusterLayout, type DaemonId, hasJoined, isAmongOthers, paths } from '../../src/datadir/layout.ts'
+import { type ClusterLayout, type DaemonId, followLayout, hasJoined, isAmongOthers, paths } from '../../src/datadir/layout.ts'
 import { recordHome } from '../../src/datadir/linked-folders.ts'
 import { daemonTls, s3Tls } from '../../src/datadir/tls.ts'
 import type { Env } from '../../src/env/mod.ts'
@@ -15,6 +15,7 @@ import type { Mds } from '../../src/mds/mod.ts'
 import type { Rewinder } from '../../src/osd/mod.ts'
 import type { Rgw, RgwOptions } from '../../src/rgw/mod.ts'
 import type { DiskImage, MemoryDisk } from '../../src/store/mod.ts'
+import { isLoopback } from '../config/addresses.ts'
 import { mkfsIfNew } from './mkfs.ts'
 import { trackMonitorsAsClient, trackMonitorsAsMonitor } from './track-monitors.ts'
 
@@ -166,10 +167,11 @@ async function startOne(
       if (!self) throw new SepiolaError('ENOENT', `${daemon.name} does not exist in this cluster`)
       const name = `client.rgw.${daemon.id}`
       const key = readKey(paths.daemonKeyring(dir, daemon.name), name)
-      const [{ Rados }, { startRgw }, { Tracer }] = await Promise.all([
+      const [{ Rados }, { startRgw }, { Tracer }, { availabilityCheck }] = await Promise.all([
         import('../../src/librados/mod.ts'),
         import('../../src/rgw/mod.ts'),
         import('../../src/trace/mod.ts'),
+        import('./availability.ts'),
       ])
       const tracer = new Tracer({ env, options, log }, daemon.name)
       // The machines with the monitors may start at any time.
@@ -182,7 +184,7 @@ async function startOne(
         options.configure(values, (option, why) => log.warn({ option, error: why }, 'ignoring an invalid option from the monitors'))
       rados.monClient.subscribe('config', 0)
       const initialUser = { uid: 'admin', displayName: 'Admin', accessKey: layout.s3.accessKeyId, secretKey: layout.s3.secretAccessKey }
-      const { region, domains, anonymous, buckets, users } = layout.s3
+      const { region, domains, anonymous, buckets, publicBuckets, users, revokedKeys, anyCredentials, webhooks } = layout.s3
       await waitForOsds(rados, layout)
       const rgw = await startRgw({
         env,
@@ -197,6 +199,11 @@ async function startOne(
         tracer,
         initialUser,
         unsignedIsInitialUser: anonymous,
+        anyCredentials: anyCredentials === 'everywhere' || (anyCredentials && isLoopback(self.host)),
+        revokedKeys,
+        publicBuckets,
+        webhooks,
+        availability: availabilityCheck(rados, followLayout(dir, layout)),
         ...ofGateway,
         buckets: typeof anonymous === 'object' ? [...(buckets ?? []), ...anonymous] : buckets,
         users: users?.map(({ uid, accessKeyId, secretAccessKey }) => ({

@@ -62,7 +62,7 @@ export async function planChanges(layout: ClusterLayout, asked: ClusterOptions, 
   }
   const servers = await resize({ ...layout, options: { ...layout.options, ...options } }, mds, rgw)
   const s3 = s3SettingsOf(asked, layout.s3)
-  if (s3.accessKeyId !== layout.s3.accessKeyId)
+  if (s3.accessKeyId !== layout.s3.accessKeyId && !asked.revokesOldKey)
     notes.push(`the previous access key ${layout.s3.accessKeyId} stays valid until you remove it with 'sepiola key rm'`)
   const next = { ...withNewAddresses(servers, asked), s3 }
   const names = ({ mdss, rgws }: ClusterLayout): string[] => [...mdss.map(({ id }) => `mds.${id}`), ...rgws.map(({ id }) => `rgw.${id}`)]

@@ -28,7 +28,7 @@ import { checkHostText } from '../config/addresses.ts'
 import { asMachine, checkJoined, checkMachineName, checkMultiHostChanges, withMachineDefaults } from '../config/machine-settings.ts'
 import { type ClusterOptions, checkChoices, daemonOptions, invalid } from '../config/options.ts'
 import { assertPorts } from '../config/ports.ts'
-import { checkS3, s3Notes, s3SettingsOf, useS3Tls } from '../config/s3-settings.ts'
+import { checkAnyCredentials, checkS3, s3Notes, s3SettingsOf, useS3Tls } from '../config/s3-settings.ts'
 import { placeByTopology } from '../config/topology.ts'
 import { endAbandoned } from '../daemons/process-runner.ts'
 import { stopDaemon } from '../daemons/processes.ts'
@@ -74,7 +74,7 @@ export async function prepare(env: Env, dir: string, given: ClusterOptions): Pro
   asked.onProgress?.('reading the data directory')
   await assertStopped(dir, before)
   const changes = hasJoined(before) ? compareJoined(before, asked, options) : await planChanges(before, asked, options)
-  const next = asMachine(changes.layout, asked, false)
+  const next = checkAnyCredentials(asMachine(changes.layout, asked, false))
   if (isAmongOthers(dir, before)) checkMultiHostChanges(before, next, asked)
   assertFoldersUsable(dir, before, { ...changes, layout: next })
   await assertPorts(next)
@@ -154,7 +154,7 @@ async function make(env: Env, dir: string, asked: ClusterOptions, options: Chang
     mds: placement?.mds ?? asked.mds ?? 0,
     rgw: placement?.rgw ?? asked.rgw ?? 1,
     size,
-    finish: (layout) => asMachine(sizeGrows ? { ...layout, sizeGrows } : layout, asked, true),
+    finish: (layout) => checkAnyCredentials(asMachine(sizeGrows ? { ...layout, sizeGrows } : layout, asked, true)),
     ...(placement ? { placement } : {}),
     store: asked.store ?? (mode === 'inline' ? 'memory' : 'block'),
     temporary: asked.dir === undefined,

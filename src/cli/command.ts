@@ -14,6 +14,7 @@ const isOfPg = (words: readonly string[]): boolean => words.length > 1 && /^\d+\
 
 const handlers: Record<string, () => Promise<Handler>> = {
   up: async () => (await import('./lifecycle/up.ts')).runUp,
+  server: async () => (await import('./server/run.ts')).runServer,
   down: async () => (await import('./lifecycle/up.ts')).runDown,
   join: async () => (await import('./lifecycle/join.ts')).runJoin,
   leave: async () => (await import('./lifecycle/join.ts')).runLeave,

@@ -11,6 +11,7 @@ Run 'sepiola help COMMAND' for details of a command. A prefix, as in 'sepiola he
 
 Run a cluster
   up                 create or restart a cluster, and wait for HEALTH_OK
+  server DIR         run a durable S3 server in one process, with MinIO's flags and variables
   down               stop the cluster's daemons
   join, leave        add this machine to an existing cluster, or remove it permanently
   machine            manage machines and join tokens: ls, drain, rm, token create|ls|rm
@@ -77,6 +78,7 @@ const tools: Readonly<Record<ToolName, () => Promise<Tool>>> = {
 }
 const own: Readonly<Record<OwnCommand, () => Promise<string>>> = {
   up: async () => upHelp,
+  server: async () => (await import('./server/help.ts')).serverHelp,
   completion: async () => (await import('./completion/usage.ts')).completionHelp,
   down: async () => "usage: sepiola down [--dir D]\n\nStops all daemons of the data directory D cleanly. Run 'sepiola up' to restart them.",
   join: async () => (await import('./lifecycle/join.ts')).joinHelp,

@@ -8,6 +8,7 @@ import { isStarting } from './daemon-state.ts'
 import { clientCredentials, readKey } from './identity.ts'
 import { followLayout, hasCluster, paths, readLayout } from './layout.ts'
 import { assertRunning, downMonitors } from './running.ts'
+import { dataDirectoryIn } from './server-folder.ts'
 import { clientTls } from './tls.ts'
 
 /** The addresses and credentials for a connection. */
@@ -30,7 +31,7 @@ const FULL_BYTES = 256 << 10
  * @throws SepiolaError ENOENT (no cluster or no key), ESHUTDOWN (the cluster is stopped), EIO (its files are damaged).
  */
 export async function accessTo(folder: string, name: string, { monHosts, key, signal }: AccessOverrides = {}): Promise<Access> {
-  const dir = resolve(folder)
+  const dir = dataDirectoryIn(resolve(folder))
   while (!hasCluster(dir) && isStarting(dir)) await sleep(LOOK_EVERY_MS, undefined, { signal })
   const layout = readLayout(dir)
   const isUnnamed = key === undefined && name === 'client.admin'

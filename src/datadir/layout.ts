@@ -41,7 +41,14 @@ export interface S3Settings {
   readonly anonymous?: boolean | readonly string[]
   /** Buckets that a gateway creates at startup if they are missing. */
   readonly buckets?: readonly string[]
+  /** The anonymous access that those buckets receive when they are created. */
+  readonly publicBuckets?: Readonly<Record<string, 'download' | 'upload' | 'public'>>
   readonly users?: readonly S3UserRecord[]
+  /** Earlier access keys of the admin user, which a gateway removes at startup. */
+  readonly revokedKeys?: readonly string[]
+  /** Requests with unknown credentials run as the admin user: at gateways on loopback, or at all gateways. */
+  readonly anyCredentials?: boolean | 'everywhere'
+  readonly webhooks?: readonly { readonly id: string; readonly endpoint: string; readonly authToken?: string | undefined }[]
 }
 
 /** The identity of a data directory as one machine of a cluster that has several. */

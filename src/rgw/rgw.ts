@@ -4,33 +4,28 @@ import { checkOptions, checkOverrides, type Logger, Options, SepiolaError } from
 import type { Env } from '../env/mod.ts'
 import type { Tracer } from '../trace/mod.ts'
 import { defaultLimits, type StoreContext, type StoreLimits, sleep } from './bucket/context.ts'
-import { isCode, S3Error } from './common/errors.ts'
 import { MemoryBudget } from './common/memory-budget.ts'
 import { ensurePools, type RgwRados } from './common/rados.ts'
 import type { S3EventListener } from './events/mod.ts'
+import { checkWebhooks, type Webhook } from './events/webhooks.ts'
 import { RgwCounters } from './gateway/counters.ts'
 import { FaultPoint, type S3Fault } from './gateway/faults.ts'
 import { Gateway } from './gateway/gateway.ts'
+import { type AvailabilityCheck, HealthRoutes } from './gateway/health.ts'
 import { type InProcessRequest, type InProcessResponse, serveInProcess } from './gateway/in-process.ts'
+import { ensureRecords, type InitialRecords } from './gateway/initial-records.ts'
 import { RequestGate } from './gateway/request-gate.ts'
 import { defaultHttpLimits, type HttpLimits } from './http/limits.ts'
 import { fetchProviderJson as fetchJson } from './http/provider-json.ts'
 import { HttpServer } from './http/server.ts'
 import { Vault } from './http/vault.ts'
-import type { UserStore } from './identity/users.ts'
+import type { UserStore } from './identity/user-store.ts'
 import { MasterKeys } from './kms/master-keys.ts'
 import { LogBatcher } from './logs/batcher.ts'
 import { deliverLog } from './s3/logging.ts'
 import { Store } from './store.ts'
 
-export interface InitialUser {
-  readonly uid: string
-  readonly displayName: string
-  readonly accessKey: string
-  readonly secretKey: string
-}
-
-export interface RgwOptions {
+export interface RgwOptions extends InitialRecords {
   readonly env: Pick<Env, 'clock' | 'timers' | 'random' | 'isBackground' | 'digests'>
   readonly rados: RgwRados
   readonly host: string
@@ -48,17 +43,17 @@ export interface RgwOptions {
   readonly givenUp?: AbortSignal | undefined
   /** Traces requests. If `rados` uses the same tracer, the traces include the RADOS operations. */
   readonly tracer?: Tracer | undefined
-  /** An admin user that is created if it does not exist. An existing user receives the given key. */
-  readonly initialUser?: InitialUser | undefined
   /**
    * Treats unsigned requests as requests of the initial user, in all buckets or for the objects of the listed buckets. Cross-site browser
    * requests remain anonymous.
    */
   readonly unsignedIsInitialUser?: boolean | readonly string[] | undefined
-  /** Further users, which are created like the initial user but are not admins. */
-  readonly users?: readonly InitialUser[] | undefined
-  /** Buckets that are created for the initial user if they do not exist. */
-  readonly buckets?: readonly string[] | undefined
+  /** Treats requests with an unknown access key as requests of the initial user, without checking their signatures. */
+  readonly anyCredentials?: boolean | undefined
+  /** The targets that bucket notifications name as arn:minio:sqs::ID:webhook. */
+  readonly webhooks?: readonly Webhook[] | undefined
+  /** Reports the state of the pools for /minio/health/. Default: a read from each pool. */
+  readonly availability?: AvailabilityCheck | undefined
   /** Receives every change in every bucket at least once, in order for each key. If it throws, it is called again with the same event. */
   readonly onEvent?: S3EventListener | undefined
   /** Called when a request arrives. The request waits for the returned promise. */
@@ -116,6 +111,11 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
     unsignedIsInitialUser: 'boolean|string[]',
     users: 'array',
     buckets: 'string[]',
+    publicBuckets: 'object',
+    revokedKeys: 'string[]',
+    anyCredentials: 'boolean',
+    webhooks: 'array',
+    availability: 'function',
     onEvent: 'function',
     beforeRequest: 'function',
     limits: 'object',
@@ -123,14 +123,22 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
   checkOverrides(given.limits, { ...defaultLimits, ...defaultHttpLimits }, 'limit')
   for (const user of [given.initialUser, ...(given.users ?? [])])
     checkOptions(user, { uid: 'string', displayName: 'string', accessKey: 'string', secretKey: 'string' }, 'user option')
+  checkWebhooks(given.webhooks ?? [])
   const { env, rados, host, region = 'us-east-1', log, tls, tracer } = given
   const options = given.options ?? new Options()
   const limits = { ...defaultLimits, ...defaultHttpLimits, ...given.limits }
   const counters = new RgwCounters()
   const memory = new MemoryBudget(env, limits.memoryBytesMax)
   const gate = new RequestGate(given.beforeRequest)
+  let readyStore = (): Store | undefined => undefined
+  const gateway = new HealthRoutes(gate, {
+    timers: env.timers,
+    domains: [...(given.domains ?? []), 'localhost'],
+    readyStore: () => readyStore(),
+    check: given.availability,
+  })
   const wanted = given.port === 'none' ? 0 : given.port
-  const server = new HttpServer({ env, gateway: gate, host, port: wanted, tls, log, limits, counters, tracer, memory })
+  const server = new HttpServer({ env, gateway, host, port: wanted, tls, log, limits, counters, tracer, memory })
   const port = given.port === 'none' ? 0 : await server.listen()
   const freePort = (): void => void server.stop(0)
   given.givenUp?.addEventListener('abort', freePort)
@@ -144,6 +152,7 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
     }
     let instance = new GatewayInstance(given, parts, true)
     gate.open(instance.ready)
+    readyStore = () => (instance.isReady ? instance.store : undefined)
     await Promise.race([instance.ready, sleep(env.timers, STARTUP_WAIT_MS)])
     const shown = host.includes(':') ? `[${host}]` : host
     log.info({ host, port, region }, 'S3 gateway is listening')
@@ -156,7 +165,7 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
         return instance.store
       },
       counters,
-      answer: (request) => serveInProcess(gate, env.random, memory, request),
+      answer: (request) => serveInProcess(gateway, env.random, memory, request),
       setFaults: (next, onUse) => parts.faults.set(next, onUse),
       get isReady() {
         return instance.isReady
@@ -205,7 +214,7 @@ class GatewayInstance {
     isFirst: boolean,
   ) {
     const { env, options, log } = context
-    const store = new Store(context, { region, memory })
+    const store = new Store(context, { region, webhooks: given.webhooks, memory })
     const keys = new MasterKeys(env.random, given.rados, new Vault(options))
     const logs = new LogBatcher(context, (batch) => deliverLog({ store, keys, region }, batch))
     const prepare = async (): Promise<Gateway> => {
@@ -219,7 +228,8 @@ class GatewayInstance {
           const domains = [...new Set([...(given.domains ?? []), 'localhost'])]
           const unsigned = given.unsignedIsInitialUser ? given.initialUser?.accessKey : undefined
           const unsignedIn = typeof given.unsignedIsInitialUser === 'object' ? given.unsignedIsInitialUser : undefined
-          return new Gateway({ fetchJson, store, keys, logs, region, domains, options, unsigned, unsignedIn, faults })
+          const anyCredentialsAs = given.anyCredentials ? given.initialUser?.accessKey : undefined
+          return new Gateway({ anyCredentialsAs, fetchJson, store, keys, logs, region, domains, options, unsigned, unsignedIn, faults })
         } catch (error) {
           if (this.#isGivenUp || !(error instanceof SepiolaError && error.retriable)) throw error
           log.warn({ err: error.message }, 'waiting for the cluster')
@@ -246,39 +256,5 @@ class GatewayInstance {
     })
     this.#stopping.catch(() => {}) // the caller may not await it
     return this.#stopping
-  }
-}
-
-async function ensureRecords(store: Store, given: RgwOptions): Promise<void> {
-  await store.checkZone()
-  if (given.initialUser) await ensureUser(store.users, given.initialUser, true)
-  for (const user of given.users ?? []) await ensureUser(store.users, user, false)
-  await ensureBuckets(store, given)
-}
-
-/** If a user already has the access key, that user keeps it, regardless of its name. */
-async function ensureUser(users: UserStore, { uid, displayName, accessKey, secretKey }: InitialUser, admin: boolean): Promise<void> {
-  const holder = await users.byAccessKey(accessKey)
-  if (holder?.keys.some((key) => key.accessKey === accessKey && key.secretKey === secretKey)) return
-  if (holder) return void (await users.addKey(holder.uid, { accessKey, secretKey }))
-  try {
-    await users.create({ uid, displayName, accessKey, secretKey, admin })
-  } catch (error) {
-    if (!isCode(error, 'EEXIST')) throw error
-    await users.addKey(uid, { accessKey, secretKey })
-  }
-}
-
-/** Creates the initial buckets. A bucket that another user owns is left unchanged. */
-async function ensureBuckets({ buckets, users, context }: Store, { buckets: names = [], initialUser }: RgwOptions): Promise<void> {
-  const owner = names.length > 0 && initialUser ? await users.byAccessKey(initialUser.accessKey) : undefined
-  for (const name of owner ? names : []) {
-    try {
-      if (!(await buckets.find(name))) await buckets.create(name, owner?.uid ?? '', 0)
-    } catch (error) {
-      if (!(error instanceof S3Error)) throw error
-      if (error.code !== 'BucketAlreadyOwnedByYou')
-        context.log.warn({ bucket: name, err: error.message }, 'cannot create an initial bucket')
-    }
   }
 }

@@ -2,6 +2,7 @@
 
 import { pb } from '../../proto/mod.ts'
 import { SepiolaError } from '../base/mod.ts'
+import { isAccountId } from './access/accounts.ts'
 import { Buckets } from './bucket/buckets.ts'
 import type { StoreContext } from './bucket/context.ts'
 import { GarbageCollector } from './bucket/gc.ts'
@@ -17,12 +18,19 @@ import { Versions } from './bucket/versions.ts'
 import { isCode } from './common/errors.ts'
 import { MemoryBudget } from './common/memory-budget.ts'
 import { Events, type Push } from './events/mod.ts'
+import type { Webhook } from './events/webhooks.ts'
 import { push } from './http/push.ts'
+import type { Accounts } from './identity/accounts.ts'
+import { Groups } from './identity/groups.ts'
+import { ManagedPolicies } from './identity/managed-policies.ts'
 import { Providers } from './identity/providers.ts'
+import { Requesters } from './identity/requesters.ts'
 import { Roles } from './identity/roles.ts'
 import { Sessions } from './identity/sessions.ts'
-import { UserStore } from './identity/users.ts'
+import { UserStore } from './identity/user-store.ts'
+import { isUid } from './identity/users.ts'
 import { Lifecycle } from './lifecycle/scheduler.ts'
+import { Usage } from './usage/mod.ts'
 
 const ZONE_OBJECT = 'zone_info.default'
 
@@ -38,14 +46,27 @@ export class Store {
   readonly classes: StorageClasses
   readonly transitions: Transitions
   readonly lifecycle: Lifecycle
+  readonly usage: Usage
   readonly users: UserStore
   readonly events: Events
+  readonly accounts: Accounts
+  readonly groups: Groups
+  readonly policies: ManagedPolicies
+  readonly requesters: Requesters
   readonly roles: Roles
   readonly sessions: Sessions
   readonly providers: Providers
 
   /** @param given.region the region in lifecycle events. @param given.send delivers events to push endpoints. */
-  constructor(context: StoreContext, given: { readonly region?: string; readonly send?: Push; readonly memory?: MemoryBudget } = {}) {
+  constructor(
+    context: StoreContext,
+    given: {
+      readonly region?: string
+      readonly send?: Push
+      readonly webhooks?: readonly Webhook[] | undefined
+      readonly memory?: MemoryBudget
+    } = {},
+  ) {
     const { region = 'us-east-1', send = push, memory = new MemoryBudget(context.env, context.limits.memoryBytesMax) } = given
     const budget = new ByteBudget(context.limits.uploadBytesMax)
     const slow = new SlowUploads(context.env.timers, context.limits.heldBytesMax, memory)
@@ -57,24 +78,42 @@ export class Store {
       (error) => this.gc.pressure.noteError(error),
     )
     this.gc = new GarbageCollector(context)
-    this.buckets = new Buckets(context, this.index)
+    this.buckets = new Buckets(context, this.index, async (owner) => (await this.accounts.find(owner)) !== undefined)
     this.versions = new Versions(context, this.index, this.gc)
     const { index, gc, versions } = this
     const reread = (bucket: Bucket): Promise<Bucket> => {
       this.buckets.forget(bucket.name)
       return this.buckets.get(bucket.name)
     }
-    this.objects = new S3Objects(context, { index, gc, budget, slow, versions, reread })
+    const gaugeOf = (bucket: Bucket) => this.usage.quotas.gaugeOf(bucket)
+    this.objects = new S3Objects(context, { index, gc, budget, slow, versions, reread, gaugeOf })
     this.multipart = new Multipart(context, this.index, this.gc, this.objects, budget, slow)
     this.classes = new StorageClasses(context)
     this.transitions = new Transitions(context, { objects: this.objects, versions, gc, budget, slow })
     this.users = new UserStore(context.env, context.pools)
-    this.events = new Events(context, send, this.users)
+    this.events = new Events(context, send, this.users, given.webhooks)
     const { objects, multipart, classes, transitions, events } = this
+    // A user of an earlier release may have a uid that looks like an account ID.
+    const ownerOf = (id: string) =>
+      isAccountId(id) ? this.accounts.brief(id).then(async (account) => account ?? this.users.byUid(id)) : this.users.byUid(id)
+    this.usage = new Usage({ context, buckets: this.buckets, index, objects, multipart, ownerOf })
     this.lifecycle = new Lifecycle(context, this.buckets, { index, objects, multipart, classes, transitions, events, region })
-    this.roles = new Roles(context.env, context.pools)
+    this.accounts = this.users.accounts
+    this.roles = new Roles(context.env, context.pools, this.accounts)
+    const forgetPolicies = (): void => {
+      this.users.forget()
+      this.roles.forget()
+    }
+    this.groups = new Groups(context.env, context.pools, this.accounts, forgetPolicies)
+    this.policies = new ManagedPolicies(context.env, context.pools, this.accounts, forgetPolicies)
+    this.requesters = new Requesters(this.users, this.groups, this.policies)
     this.sessions = new Sessions(context.env, context.pools)
     this.providers = new Providers(context.env, context.pools)
+  }
+
+  /** Returns the display name of the account or user with an ID, or undefined if neither exists. */
+  async ownerName(id: string): Promise<string | undefined> {
+    return (await this.accounts.find(id))?.name ?? (isUid(id) ? (await this.users.find(id))?.displayName : undefined)
   }
 
   /** Creates the zone record if it is missing, and checks that this gateway can read the stored format. @throws SepiolaError EIO. */
@@ -94,6 +133,7 @@ export class Store {
   /** Stops background work, and flushes pending index updates. */
   async stop(): Promise<void> {
     await this.lifecycle.stop()
+    await this.usage.stop()
     await this.events.stop()
     await this.gc.stop()
     await this.index.stop()

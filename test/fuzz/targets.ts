@@ -51,6 +51,7 @@ const table: Record<string, [name: string, inputs: number, file: string, exporte
     ['image-streams', 60, 'image-streams'],
     ['capabilities', 500, 'parsers', 'capabilities'],
     ['settings', 500, 'parsers', 'settings'],
+    ['server-settings', 200, 'parsers', 'serverInput'],
     ['join-tokens', 200, 'parsers', 'joinTokens'],
     ['dashboard', 120, 'dashboard'],
   ],

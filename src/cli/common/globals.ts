@@ -1,6 +1,7 @@
 // Global flags, which every command accepts and which locate the cluster, and helpers for parsing a command's own flags.
 import { parseArgs } from 'node:util'
 import { nearestNames } from '../../base/text/suggestions.ts'
+import { dataDirectoryIn, orImageServer } from '../../datadir/server-folder.ts'
 import { UsageError } from './io.ts'
 
 export interface Globals {
@@ -146,7 +147,7 @@ function globalsOf(found: GlobalFlagValues, help: boolean, environment: NodeJS.P
   const seconds = wholeNumber('--connect-timeout', found['connectTimeout'], 0, 0, 86_400)
   const watched = found['channel'] !== undefined || found['level'] !== undefined
   return {
-    dir: found['dir'] ?? defaultDir(environment),
+    dir: dataDirectoryIn(found['dir'] ?? orImageServer(defaultDir(environment), environment)),
     mon: found['mon'],
     keyring: found['keyring'],
     tlsCa: found['tlsCa'],

@@ -5,6 +5,7 @@ export type ToolName = (typeof toolNames)[number]
 
 export const ownCommands = [
   'up',
+  'server',
   'completion',
   'down',
   'join',

@@ -7,7 +7,7 @@ import { runCommand } from '../../env/node/mod.ts'
 import { defaultDir, type Globals, parseFlags, wholeNumber } from '../common/globals.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
 import { dashboardLines } from './dashboard.ts'
-import { checkUsage, machineOptions, s3Options, withAnonymousValue } from './up.ts'
+import { checkUsage, machineOptions, s3Options, withBareValues } from './up.ts'
 
 const testUsage = 'sepiola test [OPTIONS] -- COMMAND [ARGUMENT...]'
 
@@ -43,6 +43,7 @@ S3 options:
   --s3-tls                   serve HTTPS with a certificate that the cluster generates
   --s3-anonymous [BUCKET,...]
                              allow unsigned requests, for everything or only for the objects in these buckets
+  --s3-any-credentials       run requests with unknown credentials as the first user
 
 The exit code is that of COMMAND, or 128 plus the signal number if a signal terminated it. It is 127 if COMMAND was not found, 126 if COMMAND
 could not be run, and 1 if the cluster failed to start.`
@@ -51,7 +52,7 @@ const text = { type: 'string' } as const
 const texts = { type: 'string', multiple: true } as const
 const flags = {
   ...{ mons: text, osds: text, mds: text, rgw: text, size: text, store: text, option: texts },
-  ...{ 'access-key': text, 'secret-key': text, bucket: texts, 's3-user': texts, 's3-anonymous': text },
+  ...{ 'access-key': text, 'secret-key': text, bucket: texts, 's3-user': texts, 's3-anonymous': text, 's3-any-credentials': text },
   ...{ 's3-port': text, 's3-host': text, 's3-domain': texts, 's3-region': text },
   's3-tls': { type: 'boolean' },
   from: text,
@@ -86,10 +87,10 @@ function clusterOptions(values: ReturnType<typeof parseFlags<typeof flags>>['val
 
 /** The command begins after `--` or at the first word that is not an option, because yarn and PowerShell remove a `--`. */
 function split(argv: readonly string[]): { own: readonly string[]; command: readonly string[] } {
-  const { tokens } = parseArgs({ args: withAnonymousValue(argv), options: flags, strict: false, tokens: true })
+  const { tokens } = parseArgs({ args: withBareValues(argv), options: flags, strict: false, tokens: true })
   const first = tokens.find(({ kind }) => kind !== 'option')
   const at = first?.index ?? argv.length
-  return { own: withAnonymousValue(argv.slice(0, at)), command: argv.slice(first?.kind === 'option-terminator' ? at + 1 : at) }
+  return { own: withBareValues(argv.slice(0, at)), command: argv.slice(first?.kind === 'option-terminator' ? at + 1 : at) }
 }
 
 export async function runTest(argv: readonly string[], globals: Globals, io: CliIo): Promise<number> {

@@ -57,6 +57,8 @@ S3 options (saved across restarts):
                              WARNING: ANYONE WHO CAN REACH THE PORT CAN THEN READ, CHANGE AND DELETE EVERYTHING.
                              Browser requests from other origins are still rejected unless a bucket's CORS rules allow them.
   --s3-anonymous BUCKET,...  enable anonymous access only to the objects in these buckets, and create the buckets if necessary
+  --s3-any-credentials[=everywhere|off]
+                             run requests with unknown credentials as the first user; an address other than loopback requires 'everywhere'
 
 ${dashboardFlagsHelp}
   --no-dashboard             do not start the dashboard

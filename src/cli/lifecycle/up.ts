@@ -25,6 +25,7 @@ import {
   stopAll,
 } from '../../../cluster/mod.ts'
 import { hostPort } from '../../base/mod.ts'
+import { isInImage } from '../../datadir/server-folder.ts'
 import { commandWord, setVariables } from '../../env/node/mod.ts'
 import { type Globals, parseFlags, wholeNumber } from '../common/globals.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
@@ -67,6 +68,7 @@ const flags = {
   's3-tls-ca': { type: 'string' },
   's3-anonymous': { type: 'string' },
   'no-s3-anonymous': { type: 'boolean' },
+  's3-any-credentials': { type: 'string' },
   's3-user': { type: 'string', multiple: true },
   bucket: { type: 'string', multiple: true },
   'access-key': { type: 'string' },
@@ -78,13 +80,29 @@ const flags = {
   'no-dashboard': { type: 'boolean' },
 } as const
 
-/** Supplies the value `*` when --s3-anonymous has no value. */
-export const withAnonymousValue = (argv: readonly string[]): string[] =>
-  argv.map((arg, n) => (arg === '--s3-anonymous' && (argv[n + 1] ?? '-').startsWith('-') ? `${arg}=*` : arg))
+/** Supplies the values of --s3-anonymous and --s3-any-credentials when they have none. */
+export const withBareValues = (argv: readonly string[]): string[] =>
+  argv.map((arg, n) => {
+    if (arg === '--s3-any-credentials') return `${arg}=on`
+    return arg === '--s3-anonymous' && (argv[n + 1] ?? '-').startsWith('-') ? `${arg}=*` : arg
+  })
+
+/** Parses the value of --s3-any-credentials. A container has no use for loopback, so there 'on' means 'everywhere'. @throws UsageError. */
+export function anyCredentialsChoice(
+  given: { readonly name: string; readonly value: string | undefined } | undefined,
+  environment: NodeJS.ProcessEnv,
+): ClusterOptions['s3AnyCredentials'] {
+  if (given?.value === undefined) return undefined
+  const { name, value } = given
+  if (value === 'on') return isInImage(environment) ? 'everywhere' : true
+  if (value === 'off') return false
+  if (value === 'everywhere') return value
+  throw new UsageError(`invalid value '${value}' for ${name}: expected on, off or everywhere`)
+}
 
 export async function runUp(argv: readonly string[], globals: Globals, io: CliIo): Promise<number> {
   const usage = `${upUsage}; 'sepiola help up' lists the options`
-  const { values } = parseFlags(withAnonymousValue(argv), flags, { min: 0, max: 0, usage })
+  const { values } = parseFlags(withBareValues(argv), flags, { min: 0, max: 0, usage })
   const { store } = values
   if (store !== undefined && store !== 'block' && store !== 'memory')
     throw new UsageError(`invalid value '${store}' for --store: expected block or memory`)
@@ -208,6 +226,7 @@ interface S3Flags {
   's3-tls-ca'?: string
   's3-anonymous'?: string
   'no-s3-anonymous'?: boolean
+  's3-any-credentials'?: string
   's3-user'?: string[]
   bucket?: string[]
 }
@@ -233,6 +252,7 @@ export function s3Options(values: S3Flags): Partial<ClusterOptions> {
     s3Domains: listOf(values['s3-domain']),
     s3Tls: cert !== undefined && key !== undefined ? { cert, key, ca } : isTls,
     s3Anonymous: toggleFlag(values, 's3-anonymous') && (open === '*' || listOf([open])),
+    s3AnyCredentials: anyCredentialsChoice({ name: '--s3-any-credentials', value: values['s3-any-credentials'] }, process.env),
     buckets: listOf(values.bucket),
     users: values['s3-user']?.map((text) => {
       const [uid = '', accessKey, ...secret] = text.split(',')
@@ -262,6 +282,15 @@ export function progressLine(io: CliIo): { show(text: string): void; clear(): vo
  * of that name and pass the token to it.
  */
 const SUGGESTED_JOIN_FLAGS = '--mons 1 --osds 3 --mds 1 --rgw 1'
+
+export const invitationLines = (invitation: JoinToken | undefined): string[] =>
+  invitation
+    ? [
+        `To add a machine, install Sepiola on it and run this command there (the token expires at ${invitation.expires}):`,
+        `  sepiola join --token ${invitation.token} ${SUGGESTED_JOIN_FLAGS}`,
+        '',
+      ]
+    : []
 
 function printReady(cluster: Cluster, invitation: JoinToken | undefined, globals: Globals, io: CliIo): void {
   const { layout, startedInMs, startedHealth } = cluster
@@ -354,13 +383,7 @@ function printReady(cluster: Cluster, invitation: JoinToken | undefined, globals
     ...(victim ? ['kill', 'start'].map((verb) => `  npx sepiola${where} cluster ${verb} ${victim}`) : []),
     `  npx sepiola${where} down`,
     '',
-    ...(invitation
-      ? [
-          `To add a machine, install Sepiola on it and run this command there (the token expires at ${invitation.expires}):`,
-          `  sepiola join --token ${invitation.token} ${SUGGESTED_JOIN_FLAGS}`,
-          '',
-        ]
-      : []),
+    ...invitationLines(invitation),
   )
   io.out(lines.join('\n'))
 }

@@ -2,14 +2,16 @@
 import type { Policy, Requester } from '../access/policy.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { S3Error } from '../common/errors.ts'
-import { anonymous, requesterOf } from '../identity/users.ts'
+import { anonymousRequester } from '../identity/requesters.ts'
+import { anonymous } from '../identity/users.ts'
 import { bucketOfHost, isContainerName, type ParsedRequest } from '../request/request.ts'
 import { corsHeaders } from '../s3/cors.ts'
 import type { S3Call } from '../s3/operation.ts'
-import { checkSingleValues, headersOfSignedUrl } from '../signatures/signed-query.ts'
+import { checkSingleValues, headersOfSignedUrl, refuseHeadersInUrl } from '../signatures/signed-query.ts'
 import { parseClaimV2, verifySignatureV2 } from '../signatures/version-2.ts'
 import { parseClaim, SigningKeys, unsigned, verifySignature, withoutPayload } from '../signatures/version-4.ts'
 import type { Store } from '../store.ts'
+import { isPrivateName, type Signer, signerOf } from './any-credentials.ts'
 import { formClaim } from './form-signature.ts'
 import { holderOf, type KeyHolder, tokenOf } from './key-holder.ts'
 import { boundTo, isCrossSiteRequest } from './unsigned-requests.ts'
@@ -22,11 +24,13 @@ export interface AuthenticatorOptions {
   readonly unsigned?: string | undefined
   /** If set, `unsigned` applies only in these buckets. */
   readonly unsignedIn?: readonly string[] | undefined
+  /** The access key of the user that requests with unknown credentials act as. If undefined, they are rejected. */
+  readonly anyCredentialsAs?: string | undefined
 }
 
 export type Sender = Pick<S3Call, 'user' | 'verified' | 'headers'> & { readonly requester: Requester }
 
-const anonymousHolder: KeyHolder = { user: anonymous, requester: requesterOf(anonymous), secret: '' }
+const anonymousHolder: KeyHolder = { user: anonymous, requester: anonymousRequester, secret: '' }
 
 /** Returns the request's bucket, or undefined if it does not exist or its name is invalid. */
 export const bucketOf = async ({ buckets }: Store, { bucket }: ParsedRequest): Promise<Bucket | undefined> =>
@@ -55,32 +59,35 @@ export class Authenticator {
     const nowMs = request.signersNowMs ?? store.context.env.clock.now()
     const old = parseClaimV2(request, nowMs, this.#skewMaxMs)
     if (old) {
-      const { user, requester, secret } = await holderOf(store, old.accessKey, tokenOf(request))
+      const { user, requester, secret, isUnchecked } = await this.#signer(request, old.accessKey, tokenOf(request))
       checkSingleValues(request)
-      // A version 2 signature covers x-amz-* parameters as if they were headers.
+      if (!old.presigned) refuseHeadersInUrl(request)
+      // A version 2 signature in a URL covers x-amz-* parameters as if they were headers.
       const headers = old.presigned ? headersOfSignedUrl(request, 2) : request.headers
       const hosted = bucketOfHost(headers.get('host') ?? '', this.#options.domains) !== undefined
-      verifySignatureV2({ ...request, headers }, old, secret, hosted)
+      if (!isUnchecked) verifySignatureV2({ ...request, headers }, old, secret, hosted)
       return { user, requester, verified: withoutPayload(old), headers }
     }
     const claim = parseClaim(request, nowMs, undefined, this.#skewMaxMs)
     if (!claim) {
       const { user, requester } = await this.#unsigned(request)
       const verified = unsigned('', request.headers.get('x-amz-content-sha256'))
-      return { user, requester, verified, headers: request.headers }
+      return { user, requester, verified, headers: headersOfSignedUrl(request, 4) }
     }
-    const { user, requester, secret } = await holderOf(store, claim.accessKey, tokenOf(request))
-    const verified = verifySignature(request, claim, this.#signingKeys.get(claim.accessKey, secret, claim.scope))
+    const { user, requester, secret, isUnchecked } = await this.#signer(request, claim.accessKey, tokenOf(request))
+    const verified = isUnchecked
+      ? { claim, key: new Uint8Array(0), isUnchecked }
+      : verifySignature(request, claim, this.#signingKeys.get(claim.accessKey, secret, claim.scope))
     checkSingleValues(request)
-    return { user, requester, verified, headers: claim.presigned ? headersOfSignedUrl(request, 4) : request.headers }
+    return { user, requester, verified, headers: headersOfSignedUrl(request, 4) }
   }
 
   /** Authenticates a browser-based POST upload by the signature in its form. */
   async ofForm(request: ParsedRequest, fields: ReadonlyMap<string, string>): Promise<Omit<Sender, 'headers'>> {
     const claim = formClaim(fields)
-    const signer = claim && (await holderOf(this.#options.store, claim.accessKey, fields.get('x-amz-security-token')))
+    const signer = claim && (await this.#signer(request, claim.accessKey, fields.get('x-amz-security-token')))
     const { user, requester, secret } = signer ?? (await this.#unsigned(request))
-    claim?.verify(secret, this.#signingKeys)
+    if (!signer?.isUnchecked) claim?.verify(secret, this.#signingKeys)
     return { user, requester, verified: claim ? withoutPayload(claim) : unsigned('') }
   }
 
@@ -89,22 +96,34 @@ export class Authenticator {
     const { store } = this.#options
     const claim = parseClaim(request, request.signersNowMs ?? store.context.env.clock.now(), hash, this.#skewMaxMs)
     if (!claim) return anonymousHolder
-    const holder = await holderOf(store, claim.accessKey, tokenOf(request))
-    verifySignature(request, claim, this.#signingKeys.get(claim.accessKey, holder.secret, claim.scope))
+    const holder = await this.#signer(request, claim.accessKey, tokenOf(request))
+    if (!holder.isUnchecked) verifySignature(request, claim, this.#signingKeys.get(claim.accessKey, holder.secret, claim.scope))
     if (claim.payloadHash !== hash) throw new S3Error('XAmzContentSHA256Mismatch')
     return { ...holder, region: claim.scope.region }
   }
 
-  async #unsigned(request: ParsedRequest): Promise<KeyHolder> {
-    const { store, unsigned, unsignedIn, domains } = this.#options
-    if (unsigned === undefined || unsignedIn?.includes(request.bucket) === false) return anonymousHolder
+  #signer(request: ParsedRequest, accessKey: string, token: string | undefined): Promise<Signer> {
+    const { store, anyCredentialsAs: rootKey } = this.#options
+    if (rootKey === undefined) return holderOf(store, accessKey, token)
+    return this.#isCrossSite(request, isPrivateName).then((isCrossSite) => signerOf(store, accessKey, token, { rootKey, isCrossSite }))
+  }
+
+  /** @param isTrustedHost accepts host names in addition to the gateway's own. */
+  async #isCrossSite(request: ParsedRequest, isTrustedHost?: (host: string) => boolean): Promise<boolean> {
+    const { store, domains } = this.#options
     const { headers } = request
     // CORS rules are evaluated only for the request's own method, not for one in Access-Control-Request-Method.
     const rules =
       headers.has('origin') && !headers.has('access-control-request-method')
         ? corsHeaders({ ...request, bucket: await bucketOf(store, request), openToAll: false })
         : {}
-    if (isCrossSiteRequest(headers, domains, (rules['access-control-allow-origin'] ?? '*') !== '*')) return anonymousHolder
+    return isCrossSiteRequest(headers, domains, (rules['access-control-allow-origin'] ?? '*') !== '*', isTrustedHost)
+  }
+
+  async #unsigned(request: ParsedRequest): Promise<KeyHolder> {
+    const { store, unsigned, unsignedIn } = this.#options
+    if (unsigned === undefined || unsignedIn?.includes(request.bucket) === false) return anonymousHolder
+    if (await this.#isCrossSite(request)) return anonymousHolder
     const holder = await holderOf(store, unsigned, undefined)
     return this.#unsignedBound ? { ...holder, requester: { ...holder.requester, sessionPolicies: [this.#unsignedBound] } } : holder
   }

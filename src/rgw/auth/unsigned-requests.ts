@@ -26,10 +26,15 @@ function isSameOrigin(origin: string, host: string): boolean {
 }
 
 /** @param isLetIn the bucket's own CORS rules allow the page's origin by name, not only by '*'. */
-export function isCrossSiteRequest(headers: ReadonlyMap<string, string>, domains: readonly string[], isLetIn: boolean): boolean {
+export function isCrossSiteRequest(
+  headers: ReadonlyMap<string, string>,
+  domains: readonly string[],
+  isLetIn: boolean,
+  isTrustedHost?: (host: string) => boolean,
+): boolean {
   const host = headers.get('host')
   const origin = headers.get('origin')
-  if (host !== undefined && !isOwnHost(host, domains)) return true
+  if (host !== undefined && !isOwnHost(host, domains) && !isTrustedHost?.(host)) return true
   if (isLetIn) return false
   if (origin !== undefined) return !isSameOrigin(origin, host ?? '')
   const site = headers.get('sec-fetch-site') ?? 'none'

@@ -3,12 +3,14 @@ import type { Bucket } from '../bucket/layout.ts'
 import { parsedSetting } from '../bucket/settings.ts'
 import { S3Error } from '../common/errors.ts'
 import { parseTrustedXml, parseXml, type XmlElement, xmlDocument } from '../xml/mod.ts'
+import { webhookOfArn } from './webhooks.ts'
 
 export const NOTIFICATION = 'notification'
 const ROOT = 'NotificationConfiguration'
 
 export interface Notification {
   readonly id: string
+  /** The ARN of a topic, or of a webhook target. */
   readonly topicArn: string
   /** Event types such as s3:ObjectCreated:Put or s3:ObjectCreated:*. An empty list matches all events. */
   readonly events: readonly string[]
@@ -59,25 +61,25 @@ export const parseNotifications = (body: Uint8Array, newId: () => string): Notif
 function notificationsIn(document: XmlElement, newId: () => string): Notification[] {
   if (document.one('EventBridgeConfiguration'))
     throw new S3Error('NotImplemented', 'EventBridge is not supported. Use a TopicConfiguration instead.')
-  for (const [name, arn] of [
-    ['QueueConfiguration', 'Queue'],
-    ['CloudFunctionConfiguration', 'CloudFunction'],
-  ] as const) {
-    const [other] = document.all(name)
-    if (other) throw unreachable(other.one(arn)?.text.trim() ?? name)
-  }
-  const found = document.all('TopicConfiguration').map((one): Notification => {
-    const events = one.all('Event').map(({ text }) => text.trim())
-    const unknown = events.find((event) => !known.has(event))
-    if (unknown !== undefined) throw wrong('The event is not supported for notifications', 'Event', unknown)
-    return { id: one.one('Id')?.text.trim() || newId(), topicArn: one.must('Topic').text.trim(), events, ...filterOf(one) }
-  })
+  const [lambda] = document.all('CloudFunctionConfiguration')
+  if (lambda) throw unreachable(lambda.one('CloudFunction')?.text.trim() ?? 'CloudFunctionConfiguration')
+  const found = (['Topic', 'Queue'] as const).flatMap((kind) =>
+    document.all(`${kind}Configuration`).map((one): Notification => {
+      const topicArn = one.must(kind).text.trim()
+      // The only queues are webhook targets. As in MinIO, their configurations need no ID.
+      if ((kind === 'Queue') !== (webhookOfArn(topicArn) !== undefined)) throw unreachable(topicArn)
+      const events = one.all('Event').map(({ text }) => text.trim())
+      const unknown = events.find((event) => !known.has(event))
+      if (unknown !== undefined) throw wrong('The event is not supported for notifications', 'Event', unknown)
+      return { id: one.one('Id')?.text.trim() || (kind === 'Queue' ? '' : newId()), topicArn, events, ...filterOf(one) }
+    }),
+  )
   if (found.length > CONFIGURATIONS_MAX)
     throw new S3Error(
       'InvalidRequest',
       `The bucket would have more than ${CONFIGURATIONS_MAX} notification configurations, which is the limit.`,
     )
-  const twice = found.find(({ id }, i) => found.findIndex((other) => other.id === id) !== i)
+  const twice = found.find(({ id }, i) => id !== '' && found.findIndex((other) => other.id === id) !== i)
   if (twice) throw wrong('Same ID used for multiple configurations. IDs must be unique', 'Id', twice.id)
   return found
 }
@@ -85,20 +87,25 @@ function notificationsIn(document: XmlElement, newId: () => string): Notificatio
 export const unreachable = (arn: string): S3Error =>
   wrong('Unable to validate the following destination configurations', arn, 'The destination does not exist or belongs to another user.')
 
-export const notificationDocument = (notifications: readonly Notification[]): string =>
-  xmlDocument(ROOT, {
-    TopicConfiguration: notifications.map(({ id, topicArn, events, prefix, suffix }) => {
+const configurationsOf = (notifications: readonly Notification[], kind: 'Topic' | 'Queue') =>
+  notifications
+    .filter(({ topicArn }) => (kind === 'Queue') === (webhookOfArn(topicArn) !== undefined))
+    .map(({ id, topicArn, events, prefix, suffix }) => {
       const rules = [
         { Name: 'prefix', Value: prefix },
         { Name: 'suffix', Value: suffix },
       ].filter(({ Value }) => Value !== '')
       return {
         Id: id,
-        Topic: topicArn,
+        [kind]: topicArn,
         Event: events,
         Filter: rules.length > 0 ? { S3Key: { FilterRule: rules } } : undefined,
       }
-    }),
+    })
+export const notificationDocument = (notifications: readonly Notification[]): string =>
+  xmlDocument(ROOT, {
+    TopicConfiguration: configurationsOf(notifications, 'Topic'),
+    QueueConfiguration: configurationsOf(notifications, 'Queue'),
   })
 
 const parsed = parsedSetting(NOTIFICATION, (document) => notificationsIn(parseTrustedXml(document, ROOT), () => ''))

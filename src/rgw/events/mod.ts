@@ -7,12 +7,14 @@ import { SepiolaError } from '../../base/mod.ts'
 import type { StoreContext } from '../bucket/context.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { EVEN_IF_FULL } from '../common/rados.ts'
-import type { UserStore } from '../identity/users.ts'
-import { isFor, notificationsOf } from './configuration.ts'
+import type { UserStore } from '../identity/user-store.ts'
+import { isFor, type Notification, notificationsOf } from './configuration.ts'
+import { minioEventName, webhookMessage } from './minio-record.ts'
 import { type Delivery, EventQueue, type QueuedEvent } from './queue.ts'
 import { recipientsOf } from './recipients.ts'
 import { type Cause, eventRecord, type KeyChange, type S3Event, testEvent } from './record.ts'
 import { queueName, reaches, recipientOf, type Topic, Topics, topicOfArn } from './topics.ts'
+import { authorizationOf, type Webhook, webhookOfArn, webhookQueue } from './webhooks.ts'
 
 /** The queue name for the in-process listener. It is not a valid topic name. */
 const LISTENER = '.listener'
@@ -20,7 +22,11 @@ const LOOK_EVERY_MS = 10_000
 const ATTRIBUTES_MAX = 32_768
 
 /** Delivers an event to an endpoint. Rejects if the delivery fails. */
-export type Push = (endpoint: string, body: string, options: { readonly verifyTls: boolean; readonly signal: AbortSignal }) => Promise<void>
+export type Push = (
+  endpoint: string,
+  body: string,
+  options: { readonly verifyTls: boolean; readonly signal: AbortSignal; readonly authorization?: string | undefined },
+) => Promise<void>
 /** Receives bucket events. If the listener throws, it is called again with the same event. */
 export type S3EventListener = (event: S3Event) => void | Promise<void>
 
@@ -28,6 +34,7 @@ const seconds = (text: string | undefined): number | undefined => (Number(text) 
 
 export class Events {
   readonly topics: Topics
+  readonly webhooks: readonly Webhook[]
   readonly #context: StoreContext
   readonly #push: Push
   readonly #users: Pick<UserStore, 'byUid'>
@@ -36,7 +43,8 @@ export class Events {
   #timer: { cancel(): void } | undefined
   #lastMicros = 0
 
-  constructor(context: StoreContext, push: Push, users: Pick<UserStore, 'byUid'>) {
+  constructor(context: StoreContext, push: Push, users: Pick<UserStore, 'byUid'>, webhooks: readonly Webhook[] = []) {
+    this.webhooks = webhooks
     this.#users = users
     this.#context = context
     this.#push = push
@@ -50,7 +58,10 @@ export class Events {
       this.#listener = listener
       this.#queueOf(LISTENER).deliver()
     }
+    for (const { id } of this.webhooks)
+      await this.#context.pools.events.operate(queueName(webhookQueue(id)), (op) => op.create(), EVEN_IF_FULL)
     const look = async (): Promise<void> => {
+      for (const { id } of this.webhooks) this.#queueOf(webhookQueue(id)).deliver()
       for (const { name } of await this.topics.all()) this.#queueOf(name).deliver()
     }
     this.#timer = this.#context.env.timers.every(LOOK_EVERY_MS, () => void look().catch(() => {}))
@@ -74,8 +85,21 @@ export class Events {
       const event = { group: `${bucket.id}/${change.key}`, queuedMs: at.nowMs, sequencer: at.sequencer, body: JSON.stringify(record) }
       return this.#queueOf(topic).add({ ...event, recipient })
     }
-    const wanted = notificationsOf(bucket).filter((one) => isFor(one, name, change.key))
+    const wanted = notificationsOf(bucket).filter((one) => !webhookOfArn(one.topicArn) && isFor(one, name, change.key))
+    // A webhook receives an event once, even if several configurations match.
+    const matches = (one: Notification, id: string): boolean =>
+      webhookOfArn(one.topicArn) === id && [name, minioEventName(name)].some((event) => isFor(one, event, change.key))
+    const webhooks = this.webhooks.filter(({ id }) => notificationsOf(bucket).some((one) => matches(one, id)))
     await Promise.all([
+      ...webhooks.map(({ id }) => {
+        const body = webhookMessage(cause, bucket, name, change, { ...at, configurationId: '' })
+        return this.#queueOf(webhookQueue(id)).add({
+          group: `${bucket.id}/${change.key}`,
+          queuedMs: at.nowMs,
+          sequencer: at.sequencer,
+          body,
+        })
+      }),
       ...(this.#listener ? [add(LISTENER, '')] : []),
       ...wanted.map(async ({ id, topicArn }) => {
         const topic = await this.topics.find(topicOfArn(topicArn) ?? '')
@@ -130,6 +154,11 @@ export class Events {
     return listener && { send: async ({ body }) => listener(JSON.parse(body) as S3Event) }
   }
   async #toTopic(name: string): Promise<Delivery | undefined> {
+    const webhook = this.webhooks.find(({ id }) => webhookQueue(id) === name)
+    if (webhook) {
+      const authorization = authorizationOf(webhook)
+      return { send: ({ body }, signal) => this.#push(webhook.endpoint, body, { verifyTls: true, signal, authorization }) }
+    }
     const topic = await this.topics.find(name)
     const endpoint = topic?.attributes.get('push-endpoint')
     if (!topic || !endpoint) return undefined

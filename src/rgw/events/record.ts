@@ -1,4 +1,5 @@
 // Event records in S3's format: the JSON record of a change, and the test event of a new notification.
+import type { pb } from '../../../proto/mod.ts'
 
 export interface S3Event {
   readonly eventVersion: string
@@ -36,6 +37,8 @@ export interface Cause {
   readonly region: string
   readonly user: { readonly uid: string }
   readonly access: { readonly peer: { readonly address: string | undefined } }
+  readonly headers?: ReadonlyMap<string, string>
+  readonly verified?: { readonly claim: { readonly accessKey: string } }
 }
 /** Returns the cause for a change that the gateway makes without a request. */
 export const serviceCause = (id: string, region: string, service = 's3.amazonaws.com'): Cause => ({
@@ -50,6 +53,7 @@ export interface KeyChange {
   readonly size?: number | undefined
   readonly etag?: string | undefined
   readonly versionId?: string | undefined
+  readonly metadata?: pb.RgwMetadata.$Properties | null | undefined
 }
 
 export const encodedKey = (key: string): string =>

@@ -34,15 +34,21 @@ const guardedLookup: LookupFunction = (name, options, done) => {
 export interface PushOptions {
   readonly verifyTls: boolean
   readonly signal: AbortSignal
+  /** The value of the Authorization header. */
+  readonly authorization?: string | undefined
 }
 
 /** Resolves once the receiver has responded with a 2xx status. */
-export function push(endpoint: string, body: string, { verifyTls, signal }: PushOptions): Promise<void> {
+export function push(endpoint: string, body: string, { verifyTls, signal, authorization }: PushOptions): Promise<void> {
   const url = new URL(endpoint)
   return new Promise((resolve, reject) => {
     const host = url.hostname.replace(/^\[(.*)\]$/, '$1')
     if (isForbiddenAddress(host)) return reject(new Error(`cannot deliver events to ${host}: link-local addresses are not allowed`))
-    const headers = { 'content-type': 'application/json', 'content-length': Buffer.byteLength(body) }
+    const headers = {
+      'content-type': 'application/json',
+      'content-length': Buffer.byteLength(body),
+      ...(authorization && { authorization }),
+    }
     const settings = { method: 'POST', headers, lookup: guardedLookup, signal }
     const sent = url.protocol === 'https:' ? tlsRequest(url, { ...settings, rejectUnauthorized: verifyTls }) : request(url, settings)
     sent.on('response', (response) => {

@@ -9,6 +9,7 @@ import {
   type ChecksumAlgorithm,
   checksumHeader,
   checksumMismatch,
+  DEFAULT_ALGORITHM,
   isChecksumValue,
   parseAlgorithm,
   type RunningChecksum,
@@ -31,8 +32,8 @@ const streaming: Record<string, { signed: boolean; trailers: boolean }> = {
 interface Expectations {
   /** The number of wire bytes. Undefined for Transfer-Encoding: chunked, where the encoding marks the end. */
   readonly wireSize: number | undefined
-  /** The number of content bytes after decoding. */
-  readonly size: number
+  /** The number of content bytes after decoding. Undefined if the client does not know it in advance. */
+  readonly size: number | undefined
   readonly decoder: ChunkedDecoder | undefined
   readonly sha256: string | undefined
   readonly md5: string | undefined
@@ -91,17 +92,20 @@ export function declaredChecksum(headers: ReadonlyMap<string, string>, trailers:
 function expectationsOf(headers: ReadonlyMap<string, string>, verified: VerifiedSignature): Expectations {
   const declared = verified.claim.payloadHash
   const mode = Object.hasOwn(streaming, declared) ? streaming[declared] : undefined
-  // A client sends either Content-Length, or Transfer-Encoding and the decoded length ("Transferring Payload in Multiple Chunks").
+  // AWS requires Content-Length or the decoded length. Like Ceph, the gateway also accepts Transfer-Encoding alone.
   const streamed = headers.has('transfer-encoding') && !headers.has('content-length')
   const wireSize = streamed ? undefined : lengthOf(headers.get('content-length'))
-  let size = wireSize ?? lengthOf(headers.get('x-amz-decoded-content-length'))
+  const decoded = streamed || mode ? headers.get('x-amz-decoded-content-length') : undefined
+  const size = mode || decoded !== undefined ? lengthOf(decoded) : wireSize
   let decoder: ChunkedDecoder | undefined
   let sha256: string | undefined
   if (mode) {
-    size = lengthOf(headers.get('x-amz-decoded-content-length'))
     const { claim, key } = verified
     const { scope, amzDate, signature: seedSignature } = claim
-    decoder = new ChunkedDecoder({ signing: mode.signed ? { key, scope, amzDate, seedSignature } : undefined, trailers: mode.trailers })
+    decoder = new ChunkedDecoder({
+      signing: mode.signed && !verified.isUnchecked ? { key, scope, amzDate, seedSignature } : undefined,
+      trailers: mode.trailers,
+    })
   } else if (/^STREAMING-/.test(declared)) throw new S3Error('NotImplemented', `${declared} is not implemented.`)
   else if (declared !== UNSIGNED) {
     if (!/^[0-9a-f]{64}$/i.test(declared)) {
@@ -120,7 +124,7 @@ function expectationsOf(headers: ReadonlyMap<string, string>, verified: Verified
 
 interface UploadOptions {
   readonly maxBytes: number
-  /** The required checksum algorithm. The gateway computes the checksum if the client sends none. */
+  /** The required checksum algorithm. If the client sends no checksum, the gateway computes this or the default one. */
   readonly algorithm?: ChecksumAlgorithm | undefined
   readonly digests?: Digests | undefined
 }
@@ -139,14 +143,14 @@ class CheckedBody implements Upload, Disposable {
   #ended = false
   #result: { md5: string; checksum: StoredChecksum | undefined } | undefined
 
-  constructor(raw: RawBody, expect: Expectations, options: Omit<UploadOptions, 'maxBytes'>) {
+  constructor(raw: RawBody, expect: Expectations, options: UploadOptions, algorithm?: ChecksumAlgorithm) {
     this.#raw = raw
     this.#expect = expect
-    this.size = expect.size
-    this.mayBeShorter = raw.isPart ?? false
-    this.#algorithm = expect.checksum?.algorithm ?? options.algorithm
+    this.size = expect.size ?? options.maxBytes
+    this.mayBeShorter = raw.isPart === true || expect.size === undefined
+    this.#algorithm = expect.checksum?.algorithm ?? algorithm
     this.#checksum = this.#algorithm && startChecksum(this.#algorithm)
-    this.#digests = new BodyDigests(expect.size, expect.sha256 !== undefined, options.digests)
+    this.#digests = new BodyDigests(this.size, expect.sha256 !== undefined, options.digests)
   }
 
   [Symbol.dispose](): void {
@@ -183,7 +187,10 @@ class CheckedBody implements Upload, Disposable {
 
   #take(chunk: Uint8Array): void {
     this.#bytes += chunk.byteLength
-    if (this.#bytes > this.size) throw new S3Error('IncompleteBody', 'The request body is longer than its declared length.')
+    if (this.#bytes > this.size) {
+      if (this.#expect.size === undefined) throw new S3Error('EntityTooLarge', undefined, { MaxSizeAllowed: String(this.size) })
+      throw new S3Error('IncompleteBody', 'The request body is longer than its declared length.')
+    }
     this.#checksum?.update(chunk)
   }
 
@@ -239,13 +246,13 @@ export function openUpload(
   options: UploadOptions,
 ): Upload & Disposable {
   const expect = expectationsOf(headers, verified)
-  if (expect.size > options.maxBytes) {
+  if ((expect.size ?? 0) > options.maxBytes) {
     throw new S3Error('EntityTooLarge', undefined, { ProposedSize: String(expect.size), MaxSizeAllowed: String(options.maxBytes) })
   }
   if (options.algorithm && expect.checksum && expect.checksum.algorithm !== options.algorithm) {
     throw checksumMismatch(options.algorithm, expect.checksum.algorithm)
   }
-  return new CheckedBody(raw, expect, options)
+  return new CheckedBody(raw, expect, options, options.algorithm ?? DEFAULT_ALGORITHM)
 }
 
 /** Wraps bytes in memory as an upload. */
@@ -270,8 +277,8 @@ export async function readDocument(
     headers.has('content-length') || headers.has('transfer-encoding')
       ? expectationsOf(headers, verified)
       : expectationsOf(new Map([...headers, ['content-length', '0']]), verified)
-  if (expect.size > maxBytes) throw new S3Error('MaxMessageLengthExceeded', undefined, { MaxMessageLengthBytes: String(maxBytes) })
-  const body = new CheckedBody(raw, expect, {})
+  if ((expect.size ?? 0) > maxBytes) throw new S3Error('MaxMessageLengthExceeded', undefined, { MaxMessageLengthBytes: String(maxBytes) })
+  const body = new CheckedBody(raw, expect, { maxBytes })
   const verifiedBy = expect.md5 !== undefined ? 'md5' : expect.checksum ? 'checksum' : expect.sha256 !== undefined ? 'sha256' : undefined
-  return { body: await bufferBody(body, expect.size, raw), verifiedBy }
+  return { body: await bufferBody(body, body.size, raw), verifiedBy }
 }

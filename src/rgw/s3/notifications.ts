@@ -6,6 +6,7 @@ import { NOTIFICATION, notificationDocument, notificationsOf, parseNotifications
 import { withRecipients } from '../events/recipients.ts'
 import type { KeyChange } from '../events/record.ts'
 import { isOwnedBy, recipientOf, type Topic, topicOfArn } from '../events/topics.ts'
+import { webhookOfArn } from '../events/webhooks.ts'
 import { uniqueIdOf } from '../identity/users.ts'
 import { readDocument } from '../request/verified-body.ts'
 import { ownBucket, updateBucket } from './authorize.ts'
@@ -50,6 +51,11 @@ export const putBucketNotification: Operation = async (call) => {
   const topics = new Map<string, Topic>()
   const recipients = new Map<string, string>()
   for (const { topicArn } of notifications) {
+    const webhook = webhookOfArn(topicArn)
+    if (webhook !== undefined) {
+      if (store.events.webhooks.some(({ id }) => id === webhook)) continue
+      throw unreachable(topicArn)
+    }
     const name = topicOfArn(topicArn) ?? ''
     const topic = await store.events.topics.read(name)
     const isOwn = topic && (isOwnedBy(topic, call.user) || call.access.requester.admin)

@@ -1,6 +1,16 @@
 // Authenticates requests: Signature Version 4 in the Authorization header or in the query (presigned).
 import { S3Error } from '../common/errors.ts'
-import { canonicalRequest, formatAmzDate, parseAmzDate, type Scope, type SignedHead, sign, signingKey, stringToSign } from './canonical.ts'
+import {
+  blankRuns,
+  canonicalRequest,
+  formatAmzDate,
+  parseAmzDate,
+  type Scope,
+  type SignedHead,
+  sign,
+  signingKey,
+  stringToSign,
+} from './canonical.ts'
 
 /** The maximum clock skew between a client and the gateway. */
 export const MAX_SKEW_MS = 15 * 60_000
@@ -23,6 +33,8 @@ export interface Claim {
 export interface VerifiedSignature {
   readonly claim: Claim
   readonly key: Uint8Array
+  /** The gateway accepts any credentials, and has no key with which to check the signatures of chunks. */
+  readonly isUnchecked?: true
 }
 
 /** `KEY/DATE/REGION/s3/aws4_request`. */
@@ -235,17 +247,20 @@ export function equalSignatures(a: string, b: string): boolean {
 
 /** @throws S3Error SignatureDoesNotMatch. */
 export function verifySignature(head: SignedHead, claim: Claim, key: Uint8Array): VerifiedSignature {
-  const canonical = canonicalRequest(head, claim.signedHeaders, claim.payloadHash, claim.presigned ? presignedName(head) : undefined)
-  const text = stringToSign(claim.amzDate, claim.scope, canonical)
-  if (!equalSignatures(sign(key, text), claim.signature)) {
-    throw new S3Error('SignatureDoesNotMatch', undefined, {
-      AWSAccessKeyId: claim.accessKey,
-      StringToSign: text,
-      SignatureProvided: claim.signature,
-      CanonicalRequest: canonical,
-    })
+  const except = claim.presigned ? presignedName(head) : undefined
+  let canonical = ''
+  let text = ''
+  for (const blanks of blankRuns) {
+    canonical = canonicalRequest(head, claim.signedHeaders, claim.payloadHash, except, blanks)
+    text = stringToSign(claim.amzDate, claim.scope, canonical)
+    if (equalSignatures(sign(key, text), claim.signature)) return { claim, key }
   }
-  return { claim, key }
+  throw new S3Error('SignatureDoesNotMatch', undefined, {
+    AWSAccessKeyId: claim.accessKey,
+    StringToSign: text,
+    SignatureProvided: claim.signature,
+    CanonicalRequest: canonical,
+  })
 }
 
 const presignedName = (head: SignedHead): string => head.query.find(([name]) => /^x-amz-signature$/i.test(name))?.[0] ?? ''

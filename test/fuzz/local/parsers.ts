@@ -2,6 +2,8 @@
 
 import assert from 'node:assert/strict'
 import { hash } from 'node:crypto'
+import { join } from 'node:path'
+import { UsageError } from '../../../src/base/errors.ts'
 import {
   mdsAccess,
   mdsCapsProblem,
@@ -17,10 +19,13 @@ import {
   textOf,
 } from '../../../src/base/mod.ts'
 import { parseAuthorizedKeys } from '../../../src/cephfs/sftp/keys.ts'
+import { parseServerArguments } from '../../../src/cli/server/arguments.ts'
+import { serverSettings } from '../../../src/cli/server/settings.ts'
 import { mayRun, monCapsProblem, parseMonCaps } from '../../../src/mon/core/auth/caps.ts'
 import { formatToken, parseToken } from '../../../src/mon/core/machines/token-text.ts'
 import { cephKeyOf, formatKey, formatKeyring, parseKeyring } from '../../../src/msg/mod.ts'
 import { parseImageSpec, parsePskFile } from '../../../src/rbd/mod.ts'
+import { checkWebhooks } from '../../../src/rgw/events/webhooks.ts'
 import { parseTraceparent } from '../../../src/trace/traceparent.ts'
 import { accepts, checkText } from '../engine/defects.ts'
 import type { Target } from '../engine/target.ts'
@@ -143,3 +148,35 @@ export const joinTokens: Target<string> = () => {
     probe: () => parseToken(valid),
   }
 }
+
+/** Makes a usage error count as a refusal. */
+const orUsage =
+  (parse: (text: string) => unknown) =>
+  (text: string): unknown => {
+    try {
+      return parse(text)
+    } catch (error) {
+      if (error instanceof UsageError) return false
+      throw error
+    }
+  }
+const serverWith = (environment: Record<string, string>) => {
+  const { options } = serverSettings(parseServerArguments([join(import.meta.dirname, 'absent')]), environment)
+  checkWebhooks(options.s3Webhooks ?? [])
+  return options
+}
+export const serverInput = textTarget({
+  flags: [
+    orUsage((text) => parseServerArguments(text.split(' '))),
+    '/data -address=:9000 --console-address [::1]:1 -S certs --s3-any-credentials',
+  ],
+  address: [orUsage((MINIO_ADDRESS) => serverWith({ MINIO_ADDRESS })), ':9000', '[::1]:9000', 'localhost:0'],
+  buckets: [orUsage((MINIO_DEFAULT_BUCKETS) => serverWith({ MINIO_DEFAULT_BUCKETS })), 'one,two:public;three:none'],
+  webhook: [
+    orUsage((text) => {
+      const [id, endpoint = ''] = text.split(' ')
+      return serverWith({ [`MINIO_NOTIFY_WEBHOOK_ENABLE_${id}`]: 'on', [`MINIO_NOTIFY_WEBHOOK_ENDPOINT_${id}`]: endpoint })
+    }),
+    'PRIMARY http://app:8000/events?a=b',
+  ],
+})

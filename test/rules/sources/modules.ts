@@ -55,7 +55,7 @@ export const modules: Readonly<Record<string, Module>> = {
   'src/librados': { imports: [...COMMON, ...MAPS, 'src/msg', 'src/datadir'], publicFiles: ['types.ts', 'pool/stream-reader.ts'] },
   'src/mds': { imports: [...COMMON, 'src/librados', 'src/maps', 'src/msg'] },
   'src/rbd': { imports: [...COMMON, 'src/ceph', 'src/librados'] },
-  'src/rgw': { imports: [...COMMON, 'src/librados'], publicFiles: ['signatures/canonical.ts', 'xml/mod.ts'] },
+  'src/rgw': { imports: [...COMMON, 'src/librados'], publicFiles: ['events/webhooks.ts', 'signatures/canonical.ts', 'xml/mod.ts'] },
   'src/cephfs': {
     imports: [...COMMON, 'src/librados', 'src/maps', 'src/msg'],
     publicFiles: ['sftp/mod.ts', 'sftp/files.ts', 'sftp/text.ts', 'unmount-on-abort.ts'],
@@ -71,13 +71,14 @@ export const modules: Readonly<Record<string, Module>> = {
       'daemons/sweeper.ts',
       'dashboard/main.ts',
       // The parts that the entry points wire together.
+      'containers/mod.ts',
       'dashboard/starter.ts',
       'fixtures/shared.ts',
       'fixtures/use-cluster.ts',
       'simulation/sim-cluster.ts',
     ],
   },
-  'src/cli': { imports: FRONT_END, publicFiles: ['embedded.ts'] },
+  'src/cli': { imports: FRONT_END, publicFiles: ['embedded.ts', 'mc/run.ts'] },
   // The simulator's workloads, which the laboratory replays. They check the daemons' internal state, so only the rule against cycles applies to them.
   'test/sim': { imports: [], publicFiles: ['workloads.ts'] },
   dashboard: { imports: [...FRONT_END, 'src/paxos', 'src/ceph', 'test/sim'] },

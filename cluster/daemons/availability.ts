@@ -1,0 +1,60 @@
+// The availability of a gateway's pools, for its health routes. The OSD map shows whether each PG has enough OSDs. A read from each
+// primary shows whether the map is current, because a failed OSD stays in it until the monitors notice.
+import { SepiolaError } from '../../src/base/mod.ts'
+import type { ClusterLayout } from '../../src/datadir/layout.ts'
+import type { Rados } from '../../src/librados/mod.ts'
+import { OsdState, type Pool, PoolFlag } from '../../src/maps/mod.ts'
+import type { RgwOptions } from '../../src/rgw/mod.ts'
+
+type Check = NonNullable<RgwOptions['availability']>
+
+const isOfGateway = ({ name }: Pool): boolean => name === '.rgw.root' || name.startsWith('default.rgw.')
+/** The number of object names that are tried in each pool to find a name for each primary. */
+const NAMES_PER_POOL = 256
+
+async function readFromPrimaries(rados: Rados, pools: readonly Pool[], signal: AbortSignal): Promise<void> {
+  const map = rados.osdMap
+  const byPrimary = new Map<number, readonly [pool: string, name: string]>()
+  for (const pool of pools) {
+    for (let n = 0; n < Math.min(NAMES_PER_POOL, 4 * pool.pgNum); n++) {
+      const name = `health.${n}`
+      byPrimary.set(map.pgToUpActing(map.hashToPg(pool, map.objectHash(name))).actingPrimary, [pool.name, name])
+    }
+  }
+  const read = async ([pool, name]: readonly [string, string]): Promise<void> => {
+    try {
+      await (await rados.openPool(pool)).stat(name, { signal })
+    } catch (error) {
+      if (!(error instanceof SepiolaError && error.code === 'ENOENT')) throw error
+    }
+  }
+  await Promise.all([...byPrimary.values()].map(read))
+}
+
+export const availabilityCheck =
+  (rados: Rados, layout: () => ClusterLayout): Check =>
+  async (signal) => {
+    const pools = [...rados.osdMap.pools.values()].filter(isOfGateway)
+    // Also fetches the map: a client learns of a change only when it sends a request.
+    await readFromPrimaries(rados, pools, signal)
+    const map = rados.osdMap
+    const { osds, mons, monHosts } = layout()
+    const local = new Set(osds.map(({ id }) => id))
+    const pgs = pools.flatMap(({ id, pgNum, minSize }) =>
+      Array.from({ length: pgNum }, (_, seed) => ({
+        minSize,
+        up: map.pgToUpActing({ pool: id, seed }).acting.filter((osd) => map.isUp(osd)),
+      })),
+    )
+    const reads = pgs.every(({ up, minSize }) => up.length >= minSize)
+    const isFull =
+      map.hasFlag('full') ||
+      pools.some(({ id }) => (map.pools.get(id)?.flags ?? 0) & PoolFlag.full) ||
+      pgs.some(({ up }) => up.some((osd) => (map.osd(osd)?.state ?? 0) & OsdState.full))
+    return {
+      reads,
+      writes: reads && !isFull && !map.hasFlag('pausewr'),
+      withoutThisMachine:
+        mons.length * 2 < monHosts.length && pgs.every(({ up, minSize }) => up.filter((osd) => !local.has(osd)).length >= minSize),
+    }
+  }

@@ -1,0 +1,95 @@
+// A server: a durable cluster whose daemons share this process, which exists only to run them. One process starts several times faster
+// than a process for each daemon, and uses less memory.
+import { setTimeout } from 'node:timers'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { isError, type Logger, SepiolaError } from '../src/base/mod.ts'
+import { daemonState, isAlive } from '../src/datadir/daemon-state.ts'
+import { daemonsOf, hasCluster, readLayout } from '../src/datadir/layout.ts'
+import { disown, isMoved, movedText, own } from '../src/datadir/owner-process.ts'
+import { createReserve } from '../src/datadir/reserves.ts'
+import { createNodeEnv, createPrivateFiles, shrinkAtRest, tuneYoungGeneration } from '../src/env/node/mod.ts'
+import { Cluster } from './cluster.ts'
+import type { ClusterOptions } from './config/options.ts'
+import { freePorts } from './config/ports.ts'
+import { stopDaemon } from './daemons/processes.ts'
+
+export interface Server extends AsyncDisposable {
+  readonly cluster: Cluster
+  /** Restarts daemons that fail, until the signal aborts. @throws SepiolaError ENOENT if the data directory is moved or removed. */
+  supervise(signal: AbortSignal): Promise<void>
+}
+
+const CHECK_EVERY_MS = 1000
+/** V8 flags stop the caching of compiled code, so they are set after startup. */
+const TUNE_AFTER_MS = 1500
+
+const PORT_ATTEMPTS = 3
+
+/** The user did not choose the daemons' ports, so they move if another program has taken one. Other machines depend on them, though. */
+async function startOnFreePorts(options: ClusterOptions & { readonly dir: string }): Promise<Cluster> {
+  for (let attempt = 0, { portBase } = options; ; attempt++) {
+    try {
+      return await Cluster.start({ ...options, portBase })
+    } catch (error) {
+      const isTaken = error instanceof SepiolaError && error.code === 'EBUSY' && error.message.endsWith('--port-base')
+      if (!isTaken || attempt === PORT_ATTEMPTS || options.portBase || !hasCluster(options.dir) || readLayout(options.dir).machine)
+        throw error
+      portBase = (await freePorts('127.0.0.1', 1))[0]
+    }
+  }
+}
+
+/** Starts the daemons. Disposing of the result stops them. @throws SepiolaError as `Cluster.start` does, or EIO if S3 is not served. */
+export async function startServer(options: ClusterOptions & { readonly dir: string; readonly log: Logger }): Promise<Server> {
+  const { dir, log } = options
+  createPrivateFiles()
+  // A bug in one request must not affect the others.
+  process.on('unhandledRejection', (error) => log.error({ err: isError(error) ? error.stack : String(error) }, 'unexpected rejection'))
+  const cluster = await startOnFreePorts({ ...options, mode: 'inline', keepAlive: true })
+  const gateways = cluster.daemons().filter(({ name }) => name.startsWith('rgw.'))
+  if (!gateways.some(isAlive) && cluster.startedHealth !== 'NO_QUORUM') {
+    await cluster.stop()
+    throw new SepiolaError('EIO', `the S3 gateway ${gateways[0]?.ended ?? "does not exist: add it with 'sepiola up --rgw 1'"}`)
+  }
+  // `sepiola cluster add-osd` starts a daemon in its own process, which must exit with this process.
+  own(dir, false)
+  const env = createNodeEnv({ logger: log })
+  const reserves = Promise.all(daemonsOf(cluster.layout).map((daemon) => createReserve(env, dir, cluster.layout, daemon))).catch(
+    (error: Error) => log.warn({ err: error.message }, 'the reserve file could not be created'),
+  )
+  setTimeout(tuneYoungGeneration, TUNE_AFTER_MS).unref()
+  shrinkAtRest()
+  return {
+    cluster,
+    supervise: (signal) => supervise(cluster, log, signal),
+    async [Symbol.asyncDispose](): Promise<void> {
+      await reserves
+      await cluster.stop()
+      const added = daemonsOf(cluster.layout).filter(({ name }) => ![undefined, process.pid].includes(daemonState(dir, name).pid))
+      await Promise.all(added.map(({ name }) => stopDaemon(dir, name)))
+      disown(dir)
+    },
+  }
+}
+
+async function supervise(cluster: Cluster, log: Logger, signal: AbortSignal): Promise<void> {
+  const restarting = new Set<string>()
+  const reported = new Map<string, string>()
+  const restart = async (daemon: string): Promise<void> => {
+    restarting.add(daemon)
+    try {
+      await cluster.start(daemon)
+      reported.delete(daemon)
+      log.warn({ daemon }, 'restarted a daemon that had failed')
+    } catch (error) {
+      const err = (error as Error).message
+      if (reported.get(daemon) !== err && !signal.aborted) log.error({ daemon, err }, 'cannot restart a daemon; retrying')
+      reported.set(daemon, err)
+    }
+    restarting.delete(daemon)
+  }
+  while (await sleep(CHECK_EVERY_MS, true, { signal }).catch(() => false)) {
+    if (isMoved(cluster.dir)) throw new SepiolaError('ENOENT', movedText(cluster.dir))
+    for (const { name, state } of cluster.daemons()) if (state === 'dead' && !restarting.has(name)) void restart(name)
+  }
+}

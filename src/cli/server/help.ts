@@ -1,0 +1,50 @@
+// The usage and help texts of `sepiola server`.
+
+export const serverUsage = 'sepiola server DIR [OPTIONS]'
+
+export const serverHelp = `usage: ${serverUsage}
+
+Runs a durable S3 server in one process. It accepts the command line and the variables of 'minio server'.
+
+The data is stored in DIR/.sepiola, which is an ordinary cluster with one monitor and one OSD. Other commands reach it with --dir DIR.
+Each empty folder in DIR becomes a bucket. A DIR that contains other files, such as MinIO's data, is refused and left unchanged.
+
+MinIO's options:
+  --address [HOST]:PORT      the S3 endpoint (default: :9000, which listens on all addresses)
+  --console-address [HOST]:PORT
+                             the dashboard, where the root user signs in (default: a free port on 127.0.0.1)
+  --certs-dir DIR, -S DIR    serve HTTPS if this folder contains public.crt and private.key (default: ~/.minio/certs)
+  --quiet                    print only warnings and errors
+  --json                     print the endpoints and the warnings as JSON
+  --anonymous                do not print the root user's name; its password is never printed
+
+Further options:
+  --s3-any-credentials[=everywhere]
+                             run requests with unknown credentials as the root user; an address other than loopback requires 'everywhere'
+  --osds N                   the number of OSDs; a higher number adds OSDs (default: 1)
+  --mds N                    the number of metadata servers (default: 0)
+  --option NAME=VALUE        set a configuration option; can be repeated
+  --host ADDRESS             the address at which other machines reach the cluster; prints the command that joins a machine
+  --machine NAME             this machine's host name in the CRUSH map (default: its hostname)
+  --port-base P              the port of the monitor (default: a free port, or 6789 in the image)
+  --tls, --no-tls            enable or disable TLS between daemons (default: enabled with --host)
+
+Variables (each also works with the prefix SEPIOLA_, which takes precedence):
+  MINIO_ROOT_USER, MINIO_ROOT_PASSWORD
+                             the root user's access key and secret key; a change revokes the previous key
+                             The names MINIO_ACCESS_KEY and MINIO_SECRET_KEY work too. With the suffix _FILE, each names a file to read.
+                             A new DIR defaults to minioadmin:minioadmin, and then listens only on loopback unless it runs in the image.
+  MINIO_DEFAULT_BUCKETS      buckets to create, as NAME[:download|upload|public],...; the suffix grants anonymous access to a new bucket
+  MINIO_DOMAIN               domains for virtual-hosted-style requests, separated by commas
+  MINIO_SITE_REGION          the region that the server reports; MINIO_REGION and MINIO_REGION_NAME work too
+  MINIO_NOTIFY_WEBHOOK_ENABLE[_ID], MINIO_NOTIFY_WEBHOOK_ENDPOINT[_ID], MINIO_NOTIFY_WEBHOOK_AUTH_TOKEN[_ID]
+                             the notification target arn:minio:sqs::ID:webhook; the default ID is _
+  MINIO_BROWSER              off disables the dashboard
+  MINIO_BROWSER_REDIRECT_URL, MINIO_SERVER_URL
+                             the public URLs of the dashboard and of the S3 endpoint, behind a proxy
+  MINIO_VOLUMES, MINIO_ADDRESS, MINIO_CONSOLE_ADDRESS
+                             the defaults of DIR, --address and --console-address
+  MINIO_CONFIG_ENV_FILE      a file of NAME=VALUE lines, which override the environment
+  SEPIOLA_ANY_CREDENTIALS    on or everywhere: the default of --s3-any-credentials
+
+Any other MINIO_ variable has no effect and causes a warning.`

@@ -1,0 +1,92 @@
+// `sepiola server DIR`: runs a single-node cluster in this process until it is interrupted, as `minio server` does.
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { startServer } from '../../../cluster/internal.ts'
+import { type Cluster, checkDashboard, replaceFile } from '../../../cluster/mod.ts'
+import { hostPort, type Logger, SepiolaError } from '../../base/mod.ts'
+import { isInImage, serverRecordPath } from '../../datadir/server-folder.ts'
+import { commandWord, entriesOf } from '../../env/node/mod.ts'
+import { webhookArn } from '../../rgw/events/webhooks.ts'
+import type { Globals } from '../common/globals.ts'
+import type { CliIo } from '../common/io.ts'
+import { inspectMachines } from '../lifecycle/machines.ts'
+import { asUsage, checkUsage, invitationLines } from '../lifecycle/up.ts'
+import { parseServerArguments } from './arguments.ts'
+import { type ServerSettings, serverSettings } from './settings.ts'
+
+type Report = (level: 'warning' | 'error', message: string) => void
+
+/** Reports the daemons' warnings and errors, and discards their other messages. */
+function loggerOf(report: Report, bound: object = {}): Logger {
+  const at = (level: Parameters<Report>[0]) => (fields: object, message: string) =>
+    report(level, `${message} ${JSON.stringify({ ...bound, ...fields })}`)
+  return { debug() {}, info() {}, warn: at('warning'), error: at('error'), child: (fields) => loggerOf(report, { ...bound, ...fields }) }
+}
+
+/** Adds the CA certificates in a folder to the certificates that this process trusts. */
+function trustAuthorities(folder: string, report: Report): void {
+  const files = entriesOf(folder).filter((entry) => !entry.isDirectory() && !entry.name.startsWith('.'))
+  if (files.length === 0) return
+  try {
+    const tls = process.getBuiltinModule('node:tls')
+    tls.setDefaultCACertificates([...tls.getCACertificates(), ...files.map(({ name }) => readFileSync(join(folder, name), 'utf8'))])
+  } catch (error) {
+    report('warning', `cannot trust the certificates in ${folder} (${(error as Error).message}): name them in NODE_EXTRA_CA_CERTS instead`)
+  }
+}
+
+function recordForOtherCommands({ options }: ServerSettings, report: Report): void {
+  try {
+    replaceFile(serverRecordPath(), options.dir)
+  } catch {
+    report('warning', `cannot write ${serverRecordPath()}, so other commands in this container need --dir ${commandWord(options.dir)}`)
+  }
+}
+
+/** Returns the facts that a started server prints, by their labels. */
+function summaryOf(cluster: Cluster, { folder, options }: ServerSettings, showsUser: boolean): Record<string, string | undefined> {
+  const { rgws, s3 } = cluster.layout
+  return {
+    API: rgws.map((gateway) => `${s3.tls ? 'https' : 'http'}://${hostPort(gateway)}`).join(' '),
+    WebUI: cluster.hasDashboard ? cluster.dashboard.url : undefined,
+    RootUser: showsUser ? s3.accessKeyId : undefined,
+    Region: s3.region,
+    'SQS ARNs': options.s3Webhooks?.map(({ id }) => webhookArn(id, s3.region)).join(' ') || undefined,
+    Data: folder,
+    Status: cluster.startedHealth,
+  }
+}
+
+/** Rethrows an error whose advice names a flag of `up`, with the server's flag instead. */
+function withOwnFlags(error: unknown): never {
+  if (!(error instanceof SepiolaError)) throw error
+  const message = error.message.replace(/--s3-port$/, '--address').replace(/--dashboard-port$/, '--console-address')
+  throw new SepiolaError(error.code, message, { cause: error })
+}
+
+export async function runServer(argv: readonly string[], globals: Globals, io: CliIo): Promise<number> {
+  const parsed = parseServerArguments(argv)
+  const { quiet, json = globals.format !== 'plain', anonymous, host } = parsed.values
+  const report: Report = (level, message) => io.err(json ? JSON.stringify({ level, message }) : `${level}: ${message}`)
+  const warn = (message: string): void => report('warning', message)
+  const settings = serverSettings(parsed, process.env)
+  await checkUsage(settings.options)
+  await asUsage(() => checkDashboard(settings.options.dashboard))
+  settings.warnings.forEach(warn)
+  trustAuthorities(settings.authorities, report)
+  if (isInImage(process.env)) recordForOtherCommands(settings, report)
+  await using server = await startServer({ ...settings.options, log: loggerOf(report), onWarning: warn, signal: io.signal }).catch(
+    withOwnFlags,
+  )
+  const { cluster } = server
+  const { invitation, notes } = await inspectMachines(cluster, host !== undefined, undefined)
+  for (const note of [...cluster.notes, ...notes]) warn(note)
+  if (!quiet) {
+    const summary = summaryOf(cluster, settings, !anonymous)
+    const lines = Object.entries(summary).flatMap(([label, value]) => (value === undefined ? [] : `${label}: ${value}`))
+    const text = ['Sepiola Object Storage Server', ...lines, '', ...invitationLines(invitation)].join('\n')
+    io.out(json ? `${JSON.stringify({ ...summary, join: invitation })}\n` : text)
+  }
+  await server.supervise(io.signal)
+  return 0
+}

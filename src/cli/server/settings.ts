@@ -1,0 +1,169 @@
+// Translates the flags and variables of `sepiola server` into the options of a cluster. It only reads, so a refused start changes nothing.
+import { existsSync } from 'node:fs'
+import { homedir } from 'node:os'
+import { join, resolve } from 'node:path'
+import { isLoopback } from '../../../cluster/internal.ts'
+import { type ClusterOptions, hasCluster, hasJoined, readLayout } from '../../../cluster/mod.ts'
+import { isInImage } from '../../datadir/server-folder.ts'
+import { UsageError } from '../common/io.ts'
+import { anyCredentialsChoice, machineOptions, toggleFlag } from '../lifecycle/up.ts'
+import { folderOf, type ListenAddress, listenAddress, type ServerArguments } from './arguments.ts'
+import { surveyServerFolder } from './folder.ts'
+import { type Variable, Variables } from './variables.ts'
+
+export interface ServerSettings {
+  /** The absolute path of DIR. */
+  readonly folder: string
+  readonly options: ClusterOptions & { readonly dir: string }
+  /** The folder of further CA certificates that webhooks are verified with. */
+  readonly authorities: string
+  readonly warnings: readonly string[]
+}
+
+const DEFAULT_KEY = 'minioadmin'
+const DEFAULT_ADDRESS: ListenAddress = { host: undefined, port: 9000 }
+const ALL_ADDRESSES = '0.0.0.0'
+const LOOPBACK = '127.0.0.1'
+/** Variables that ask for what the server does anyway, with the values for which that is true. */
+const ALREADY_TRUE: ReadonlyMap<string, RegExp> = new Map([
+  ['MINIO_UPDATE', /^off$/i],
+  ['MINIO_CALLHOME_ENABLE', /^off$/i],
+  ['MINIO_API_ROOT_ACCESS', /^on$/i],
+])
+
+const wordsOf = (variable: Variable | undefined): string[] => variable?.value.split(/[\s,;]+/).filter((word) => word !== '') ?? []
+
+interface RootKey {
+  readonly accessKey: string
+  readonly secretKey: string
+}
+
+/** Returns the root credentials that the variables give. */
+function givenKey(variables: Variables): RootKey | undefined {
+  const user = variables.secret('ROOT_USER', 'ACCESS_KEY')
+  const password = variables.secret('ROOT_PASSWORD', 'SECRET_KEY')
+  if (user && password) return { accessKey: user.value, secretKey: password.value }
+  if (user) throw new UsageError(`${user.name} is set without a password: set MINIO_ROOT_PASSWORD too`)
+  if (password) throw new UsageError(`${password.name} is set without a user: set MINIO_ROOT_USER too`)
+  return undefined
+}
+
+function defaultBuckets(variables: Variables): Required<Pick<ClusterOptions, 'buckets' | 'publicBuckets'>> {
+  const variable = variables.find('DEFAULT_BUCKETS')
+  const pairs = wordsOf(variable).map((word) => {
+    const [, name, access] = /^([^:]+)(?::(?:none|private|(download|upload|public)))?$/.exec(word) ?? []
+    if (name === undefined)
+      throw new UsageError(`invalid entry '${word}' in ${variable?.name}: expected NAME, NAME:download, NAME:upload or NAME:public`)
+    return [name, access as 'download' | 'upload' | 'public' | undefined] as const
+  })
+  return {
+    buckets: pairs.map(([name]) => name),
+    publicBuckets: Object.fromEntries(pairs.flatMap(([name, access]) => (access ? [[name, access]] : []))),
+  }
+}
+
+/** As in MinIO, a target exists only if its ENABLE variable is on. */
+function webhooks(variables: Variables, warnings: string[]): NonNullable<ClusterOptions['s3Webhooks']> {
+  const suffixes = new Set(['ENABLE', 'ENDPOINT'].flatMap((part) => variables.suffixesOf(`NOTIFY_WEBHOOK_${part}`)))
+  return [...suffixes]
+    .filter((suffix) => /^(_.+)?$/.test(suffix))
+    .flatMap((suffix) => {
+      const name = (part: string): string => `NOTIFY_WEBHOOK_${part}${suffix}`
+      const isOn = variables.isOn(name('ENABLE'))
+      const endpoint = variables.find(name('ENDPOINT'))
+      const authToken = variables.find(name('AUTH_TOKEN'))?.value
+      // Undelivered events are always queued durably, in the cluster.
+      variables.find(name('QUEUE_DIR'), name('COMMENT'))
+      if (isOn === undefined) warnings.push(`${endpoint?.name} has no effect: set MINIO_${name('ENABLE')}=on to enable the target`)
+      if (!isOn) return []
+      if (!endpoint) throw new UsageError(`a webhook target is enabled but has no URL: set MINIO_${name('ENDPOINT')}`)
+      return [{ id: suffix.slice(1) || '_', endpoint: endpoint.value, authToken }]
+    })
+}
+
+function certificateIn(folder: string, isGiven: boolean, warnings: string[]): ClusterOptions['s3Tls'] {
+  const [cert, key] = [join(folder, 'public.crt'), join(folder, 'private.key')]
+  const missing = [cert, key].filter((path) => !existsSync(path))
+  if (missing.length === 0) return { cert, key }
+  if (missing.length === 1) throw new UsageError(`cannot serve HTTPS: ${missing[0]} does not exist; add it, or remove the other file`)
+  if (isGiven) warnings.push(`${folder} contains no public.crt and private.key, so the server uses plain HTTP`)
+  return false
+}
+
+function consoleOptions(variables: Variables, address: ListenAddress | undefined, anyHost: string): ClusterOptions['dashboard'] {
+  const origin = variables.find('BROWSER_REDIRECT_URL')?.value
+  const s3Url = variables.find('SERVER_URL')?.value ?? ''
+  if (variables.isOn('BROWSER') === false) return false
+  const host = address ? (address.host ?? anyHost) : LOOPBACK
+  // A published container port is reached under names that the server cannot know.
+  const origins = [...(isLoopback(host) ? [] : ['*']), ...(origin === undefined ? [] : [origin])]
+  return { host, port: address?.port || undefined, rootUser: 'admin', origins, s3Url }
+}
+
+/** @throws UsageError, or SepiolaError if DIR cannot be used. */
+export function serverSettings({ values, positionals }: ServerArguments, environment: NodeJS.ProcessEnv): ServerSettings {
+  const variables = new Variables(environment)
+  const setting = (flag: 'address' | 'console-address' | 's3-any-credentials', name: string): Variable | undefined => {
+    const variable = variables.find(name)
+    return values[flag] === undefined ? variable : { name: `--${flag}`, value: values[flag] }
+  }
+  const [s3Address = DEFAULT_ADDRESS, consoleAddress] = [setting('address', 'ADDRESS'), setting('console-address', 'CONSOLE_ADDRESS')].map(
+    (one) => one && listenAddress(one),
+  )
+  const volumes = variables.find('VOLUMES')?.value.trim().split(/\s+/) ?? []
+  const folder = resolve(folderOf(positionals.length > 0 ? positionals : volumes))
+  const survey = surveyServerFolder(folder)
+  const warnings = [...survey.warnings]
+  const before = hasCluster(survey.dataDir) ? readLayout(survey.dataDir) : undefined
+  if (before && hasJoined(before)) throw new UsageError(`${folder} has joined another machine's cluster: start it with 'sepiola up'`)
+
+  const inImage = isInImage(environment)
+  const given = givenKey(variables)
+  const key = given ?? { accessKey: before?.s3.accessKeyId ?? DEFAULT_KEY, secretKey: before?.s3.secretAccessKey ?? DEFAULT_KEY }
+  const isDefault = key.accessKey === DEFAULT_KEY && key.secretKey === DEFAULT_KEY
+  const anyCredentials = anyCredentialsChoice(setting('s3-any-credentials', 'ANY_CREDENTIALS'), environment) ?? false
+  const needsKey = isDefault && !given && !inImage && anyCredentials !== 'everywhere'
+  const open = [s3Address, consoleAddress].find((one) => one?.host !== undefined && !isLoopback(one.host))
+  if (needsKey && open)
+    throw new UsageError(
+      `cannot listen on ${open.host} with the default credentials ${DEFAULT_KEY}:${DEFAULT_KEY}: set MINIO_ROOT_USER and MINIO_ROOT_PASSWORD`,
+    )
+  const anyHost = needsKey || anyCredentials === true ? LOOPBACK : ALL_ADDRESSES
+  if (isDefault)
+    warnings.push(
+      `the root credentials are the default, ${DEFAULT_KEY}:${DEFAULT_KEY}${needsKey ? ', so the server listens only on loopback' : ''}: set MINIO_ROOT_USER and MINIO_ROOT_PASSWORD`,
+    )
+  else if (!given) warnings.push('MINIO_ROOT_USER and MINIO_ROOT_PASSWORD are not set, so the previous root credentials stay valid')
+
+  const certs = resolve(values['certs-dir'] ?? join(homedir(), '.minio', 'certs'))
+  const s3Tls = certificateIn(certs, values['certs-dir'] !== undefined, warnings)
+  const dashboard = consoleOptions(variables, consoleAddress, anyHost)
+  if (s3Tls && typeof dashboard === 'object' && !isLoopback(dashboard.host ?? LOOPBACK))
+    warnings.push('the console uses plain HTTP even though S3 uses HTTPS: put it behind a proxy that adds TLS, or set MINIO_BROWSER=off')
+  const { buckets, publicBuckets } = defaultBuckets(variables)
+  const machine = machineOptions(values, 1)
+  const options = {
+    ...machine,
+    ...(before ? {} : { osds: machine.osds ?? 1, portBase: machine.portBase ?? (inImage ? 6789 : 0) }),
+    ...key,
+    dir: survey.dataDir,
+    store: 'block',
+    tls: toggleFlag(values, 'tls'),
+    revokesOldKey: true,
+    s3Host: s3Address.host ?? anyHost,
+    s3Port: s3Address.port,
+    s3Tls,
+    s3Region: variables.find('SITE_REGION', 'REGION_NAME', 'REGION')?.value ?? 'us-east-1',
+    s3Domains: wordsOf(variables.find('DOMAIN')),
+    s3AnyCredentials: anyCredentials,
+    s3Webhooks: webhooks(variables, warnings),
+    buckets: [...survey.buckets, ...buckets],
+    publicBuckets,
+    dashboard,
+  } as const
+  for (const { name, value } of variables.unused()) {
+    if (!ALREADY_TRUE.get(name)?.test(value))
+      warnings.push(`${name} is not supported and has no effect; 'sepiola help server' lists the variables`)
+  }
+  return { folder, options, authorities: join(certs, 'CAs'), warnings }
+}

@@ -1,0 +1,88 @@
+// The environment variables of `sepiola server`. Each has a MINIO_ and a SEPIOLA_ name. The reader records which variables were used, so
+// that the others can be reported.
+import { existsSync, readFileSync, statSync } from 'node:fs'
+import { isAbsolute, join } from 'node:path'
+import { parseEnv } from 'node:util'
+import { textOf } from '../../base/mod.ts'
+import { UsageError } from '../common/io.ts'
+
+const PREFIXES = ['SEPIOLA_', 'MINIO_'] as const
+const FILE_MAX_BYTES = 64 << 10
+/** Container engines mount secrets here, and MinIO's image resolves a bare file name against it. */
+const SECRETS = '/run/secrets'
+
+/** A variable that is set, with its full name. */
+export interface Variable {
+  readonly name: string
+  readonly value: string
+}
+
+function readSmallFile({ name }: Variable, path: string): string {
+  try {
+    if (statSync(path).size > FILE_MAX_BYTES) throw new Error(`it is larger than ${FILE_MAX_BYTES} bytes`)
+    return textOf(readFileSync(path))
+  } catch (error) {
+    throw new UsageError(`cannot read ${path}, which ${name} names: ${(error as Error).message}`)
+  }
+}
+
+/** Names are given without their prefix. An empty variable counts as not set. Each method throws UsageError for an invalid value. */
+export class Variables {
+  readonly #values: Map<string, string>
+  readonly #used = new Set<string>()
+
+  constructor(environment: NodeJS.ProcessEnv) {
+    this.#values = new Map(Object.entries(environment).flatMap(([name, value]) => (value ? [[name, value]] : [])))
+    const file = this.find('CONFIG_ENV_FILE')
+    if (!file) return
+    for (const [name, value] of Object.entries(parseEnv(readSmallFile(file, file.value)))) {
+      if (value) this.#values.set(name, value)
+      else this.#values.delete(name)
+    }
+  }
+
+  /** Returns the first of the names that is set. Any SEPIOLA_ name takes precedence over all MINIO_ names. */
+  find(...names: string[]): Variable | undefined {
+    const all = PREFIXES.flatMap((prefix) => names.map((name) => prefix + name))
+    for (const name of all) this.#used.add(name)
+    const name = all.find((one) => this.#values.has(one))
+    return name === undefined ? undefined : { name, value: this.#values.get(name) as string }
+  }
+
+  /** Like `find`, but NAME_FILE may name a file that contains the value. The file takes precedence over NAME. */
+  secret(...names: string[]): Variable | undefined {
+    const found = this.find(...names.flatMap((name) => [`${name}_FILE`, name]))
+    if (!found?.name.endsWith('_FILE')) return found
+    const mounted = join(SECRETS, found.value)
+    const path = !isAbsolute(found.value) && existsSync(mounted) ? mounted : found.value
+    const value = readSmallFile(found, path).trim()
+    if (value === '') throw new UsageError(`${path}, which ${found.name} names, is empty: write the value into it`)
+    return { name: found.name, value }
+  }
+
+  /** Returns the value of a variable that is on or off. */
+  isOn(name: string): boolean | undefined {
+    const found = this.find(name)
+    if (!found) return undefined
+    if (/^(on|true|t|yes|1|enabled)$/i.test(found.value)) return true
+    if (/^(off|false|f|no|0|disabled)$/i.test(found.value)) return false
+    throw new UsageError(`invalid value '${found.value}' for ${found.name}: expected on or off`)
+  }
+
+  /** Returns the text after `start` in each name that begins with it. */
+  suffixesOf(start: string): string[] {
+    const starts = PREFIXES.map((prefix) => prefix + start)
+    const suffixes = [...this.#values.keys()].flatMap((name) =>
+      starts.flatMap((one) => (name.startsWith(one) ? name.slice(one.length) : [])),
+    )
+    return [...new Set(suffixes)].sort()
+  }
+
+  /** Returns the MINIO_ variables that were never looked up. */
+  unused(): Variable[] {
+    return [...this.#values]
+      .filter(([name]) => name.startsWith('MINIO_') && !this.#used.has(name))
+      .map(([name, value]) => ({ name, value }))
+      .sort((a, b) => (a.name < b.name ? -1 : 1))
+  }
+}

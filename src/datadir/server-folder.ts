@@ -1,0 +1,24 @@
+// The folder of `sepiola server DIR`, and how other commands find its cluster. The cluster is in a hidden subfolder, so that the other
+// names in DIR remain free for buckets. Every command loads this file, so it imports no other module.
+import { existsSync, readFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+
+export const SERVER_FOLDER = '.sepiola'
+
+export const holdsCluster = (dir: string): boolean => existsSync(join(dir, 'cluster.json'))
+
+/** Returns the data directory of the server in `dir` if there is one, and otherwise `dir` itself. */
+export const dataDirectoryIn = (dir: string): string =>
+  !holdsCluster(dir) && existsSync(join(dir, SERVER_FOLDER)) ? join(dir, SERVER_FOLDER) : dir
+
+export const isInImage = (environment: NodeJS.ProcessEnv): boolean => environment['SEPIOLA_IN_IMAGE'] === '1'
+
+/** The file in which a container's server records its data directory. It is not used elsewhere, because other users could write it. */
+export const serverRecordPath = (): string => join(tmpdir(), 'sepiola-server')
+
+/** Returns the data directory of the container's server, unless `dir` holds a cluster. */
+export function orImageServer(dir: string, environment: NodeJS.ProcessEnv): string {
+  if (!isInImage(environment) || holdsCluster(dir) || !existsSync(serverRecordPath())) return dir
+  return readFileSync(serverRecordPath(), 'utf8') || dir
+}

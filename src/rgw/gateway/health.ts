@@ -1,0 +1,122 @@
+// MinIO's health routes, /minio/health/live, ready, cluster and cluster/read. They need no signature, and respond even while the cluster
+// does not. A bucket named minio keeps its objects: signed and virtual-hosted requests, and public objects at these paths, go to S3.
+import type { Timers } from '../../env/mod.ts'
+import { isCode } from '../common/errors.ts'
+import type { Pools } from '../common/rados.ts'
+import { claimsSignature, parseRequest, type WireRequest } from '../request/request.ts'
+import type { S3Response } from '../s3/operation.ts'
+import type { Store } from '../store.ts'
+import type { Handler, PendingResponse } from './gateway.ts'
+
+/** The operations that the gateway's pools can serve now. */
+export interface Availability {
+  readonly reads: boolean
+  readonly writes: boolean
+  /** Whether they would also be served without the daemons of the gateway's machine. */
+  readonly withoutThisMachine: boolean
+}
+/** It must settle soon after the signal aborts. A rejection counts as unavailable. */
+export type AvailabilityCheck = (signal: AbortSignal) => Promise<Availability>
+
+export interface HealthOptions {
+  readonly timers: Timers
+  readonly domains: readonly string[]
+  /** Returns undefined until the initial users and buckets exist. */
+  readyStore(): Store | undefined
+  readonly check: AvailabilityCheck | undefined
+}
+
+const PREFIX = '/minio/health/'
+const ROUTES = ['health/live', 'health/ready', 'health/cluster', 'health/cluster/read']
+const CHECK_TIMEOUT_MS = 2000
+/** The time allowed for looking up a bucket named minio. Kubernetes waits one second for a probe. */
+const LOOKUP_TIMEOUT_MS = 500
+const UNAVAILABLE: Availability = { reads: false, writes: false, withoutThisMachine: false }
+
+/** The check for a gateway whose embedder supplies none: one read from each pool that every request needs. */
+async function readEachPool({ buckets, index, data }: Pools, signal: AbortSignal): Promise<Availability> {
+  const read = (pool: Pools['data']) =>
+    pool.stat('health', { signal }).catch((error) => (isCode(error, 'ENOENT') ? undefined : Promise.reject(error)))
+  await Promise.all([buckets, index, data].map(read))
+  return { reads: true, writes: true, withoutThisMachine: false }
+}
+
+/** Answers the health routes, and passes all other requests to the next handler. */
+export class HealthRoutes implements Handler {
+  readonly #next: Handler
+  readonly #options: HealthOptions
+  /** Concurrent requests share one check and one lookup, so that probes cannot queue up work in a stalled cluster. */
+  #checking: Promise<Availability> | undefined
+  #lookingUp: Promise<boolean> | undefined
+
+  constructor(next: Handler, options: HealthOptions) {
+    this.#next = next
+    this.#options = options
+  }
+
+  handle(wire: WireRequest): Promise<PendingResponse> {
+    return wire.url.startsWith(PREFIX) && (wire.method === 'GET' || wire.method === 'HEAD') ? this.#route(wire) : this.#next.handle(wire)
+  }
+
+  async #route(wire: WireRequest): Promise<PendingResponse> {
+    const request = parseRequest(wire, this.#options.domains)
+    if (request.bucket !== 'minio' || !ROUTES.includes(request.key) || claimsSignature(request)) return this.#next.handle(wire)
+    const stored = (await this.#hasBucket()) ? await this.#publicObject(wire) : undefined
+    if (stored) return { response: Promise.resolve(stored), slow: false }
+    Object.assign(wire.notes, { operation: 'Health', bucket: '', key: '' })
+    const isMaintenance = request.query.some(([name, value]) => name === 'maintenance' && value === 'true')
+    const status = await this.#statusOf(request.key, isMaintenance)
+    return { response: Promise.resolve({ status, length: 0, headers: { 'cache-control': 'no-store' } }), slow: false }
+  }
+
+  async #statusOf(route: string, isMaintenance: boolean): Promise<number> {
+    if (route === 'health/live') return 200
+    const { reads, writes, withoutThisMachine } = await this.#availability()
+    const isServed = route === 'health/cluster' ? writes : reads
+    if (isMaintenance && route !== 'health/ready') return isServed && withoutThisMachine ? 200 : 412
+    return isServed ? 200 : 503
+  }
+
+  async #availability(): Promise<Availability> {
+    const { timers, check, readyStore } = this.#options
+    const store = readyStore()
+    if (!store) return UNAVAILABLE
+    if (this.#checking) return this.#checking
+    const timeout = new AbortController()
+    const timer = timers.after(CHECK_TIMEOUT_MS, () => timeout.abort())
+    this.#checking = (check ? check(timeout.signal) : readEachPool(store.context.pools, timeout.signal))
+      .catch(() => UNAVAILABLE)
+      .finally(() => {
+        timer.cancel()
+        timeout.abort()
+        this.#checking = undefined
+      })
+    return this.#checking
+  }
+
+  async #hasBucket(): Promise<boolean> {
+    const store = this.#options.readyStore()
+    if (!store) return false
+    this.#lookingUp ??= new Promise((resolve) => {
+      const timer = this.#options.timers.after(LOOKUP_TIMEOUT_MS, () => resolve(false))
+      void store.buckets
+        .find('minio')
+        .catch(() => undefined)
+        .then((bucket) => {
+          timer.cancel()
+          this.#lookingUp = undefined
+          resolve(bucket !== undefined)
+        })
+    })
+    return this.#lookingUp
+  }
+
+  /** Returns undefined if the object does not exist or is not public. */
+  async #publicObject(wire: WireRequest): Promise<S3Response | undefined> {
+    try {
+      return await (await this.#next.handle(wire)).response
+    } catch {
+      return undefined
+    }
+  }
+}

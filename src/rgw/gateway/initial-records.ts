@@ -1,0 +1,104 @@
+// The users and buckets that a gateway creates at startup, and the earlier keys of the initial user that it revokes.
+import { SepiolaError } from '../../base/mod.ts'
+import { isCode, S3Error } from '../common/errors.ts'
+import type { UserStore } from '../identity/user-store.ts'
+import type { Store } from '../store.ts'
+
+export interface InitialUser {
+  readonly uid: string
+  readonly displayName: string
+  readonly accessKey: string
+  readonly secretKey: string
+}
+type PublicAccess = 'download' | 'upload' | 'public'
+
+export interface InitialRecords {
+  /** An admin user that is created if it does not exist. An existing user receives the given key. */
+  readonly initialUser?: InitialUser | undefined
+  /** Earlier access keys of the initial user, which are removed. If this is set, no other user may have the initial user's access key. */
+  readonly revokedKeys?: readonly string[] | undefined
+  /** Further users, which are created like the initial user but are not admins. */
+  readonly users?: readonly InitialUser[] | undefined
+  /** Buckets that are created for the initial user if they do not exist. */
+  readonly buckets?: readonly string[] | undefined
+  /** The anonymous access that those buckets receive when they are created. */
+  readonly publicBuckets?: Readonly<Record<string, PublicAccess>> | undefined
+}
+
+export async function ensureRecords(store: Store, given: InitialRecords): Promise<void> {
+  const { initialUser, revokedKeys } = given
+  await store.checkZone()
+  if (initialUser && revokedKeys) await revokeKeys(store.users, initialUser, revokedKeys)
+  if (initialUser) await ensureUser(store.users, initialUser, true)
+  for (const user of given.users ?? []) await ensureUser(store.users, user, false)
+  await ensureBuckets(store, given)
+}
+
+/** A revoked name may since have been given to another user or to a service account, which keeps it. */
+async function revokeKeys(users: UserStore, { accessKey }: InitialUser, revoked: readonly string[]): Promise<void> {
+  const holderOf = async (name: string) => {
+    const user = await users.byAccessKey(name)
+    const key = user?.keys.find((one) => one.accessKey === name)
+    return user && key && { uid: user.uid, isRoot: user.admin && !key.service && key.subuser === undefined }
+  }
+  const current = await holderOf(accessKey)
+  if (current && !current.isRoot)
+    throw new SepiolaError(
+      'EEXIST',
+      `the access key ${accessKey} is already in use by user '${current.uid}': choose another for the root user`,
+    )
+  for (const name of revoked) {
+    const holder = await holderOf(name)
+    if (!holder?.isRoot) continue
+    // Another gateway may remove the key concurrently.
+    await users.removeKey(holder.uid, name).catch((error) => (isCode(error, 'ENOENT') ? undefined : Promise.reject(error)))
+  }
+}
+
+/** If a user already has the access key, that user keeps it, regardless of its name. */
+async function ensureUser(users: UserStore, { uid, displayName, accessKey, secretKey }: InitialUser, admin: boolean): Promise<void> {
+  const holder = await users.byAccessKey(accessKey)
+  if (holder?.keys.some((key) => key.accessKey === accessKey && key.secretKey === secretKey)) return
+  if (holder) return void (await users.addKey(holder.uid, { accessKey, secretKey }))
+  try {
+    await users.create({ uid, displayName, accessKey, secretKey, admin })
+  } catch (error) {
+    if (!isCode(error, 'EEXIST')) throw error
+    await users.addKey(uid, { accessKey, secretKey })
+  }
+}
+
+/** Returns the bucket policy that `mc anonymous set` writes for this access. */
+function publicPolicy(bucket: string, access: PublicAccess): Uint8Array {
+  const [reads, writes] = [access !== 'upload', access !== 'download']
+  const allow = (resource: string, Action: string[]) => ({
+    Effect: 'Allow',
+    Principal: { AWS: ['*'] },
+    Action,
+    Resource: [`arn:aws:s3:::${resource}`],
+  })
+  const ofUploads = ['s3:AbortMultipartUpload', 's3:DeleteObject', 's3:ListMultipartUploadParts', 's3:PutObject']
+  const Statement = [
+    allow(bucket, ['s3:GetBucketLocation', ...(reads ? ['s3:ListBucket'] : []), ...(writes ? ['s3:ListBucketMultipartUploads'] : [])]),
+    allow(`${bucket}/*`, [...(reads ? ['s3:GetObject'] : []), ...(writes ? ofUploads : [])]),
+  ]
+  return Buffer.from(JSON.stringify({ Version: '2012-10-17', Statement }))
+}
+
+/** Creates the initial buckets. An existing bucket is left unchanged. */
+async function ensureBuckets({ buckets, users, context }: Store, given: InitialRecords): Promise<void> {
+  const { buckets: names = [], initialUser } = given
+  const accessTo = new Map(Object.entries(given.publicBuckets ?? {}))
+  const owner = names.length > 0 && initialUser ? await users.byAccessKey(initialUser.accessKey) : undefined
+  for (const name of owner ? names : []) {
+    const access = accessTo.get(name)
+    const settings = access ? { settings: [{ name: 'policy', document: publicPolicy(name, access) }] } : {}
+    try {
+      if (!(await buckets.find(name))) await buckets.create(name, owner?.uid ?? '', 0, '', settings)
+    } catch (error) {
+      if (!(error instanceof S3Error)) throw error
+      if (error.code !== 'BucketAlreadyOwnedByYou')
+        context.log.warn({ bucket: name, err: error.message }, 'cannot create an initial bucket')
+    }
+  }
+}

@@ -1,0 +1,140 @@
+// `sepiola server` as a real process: restarts, changed credentials, health under faults, and growth into a larger cluster.
+import type { ChildProcess } from 'node:child_process'
+import { once } from 'node:events'
+import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { createServer } from 'node:net'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { createInterface } from 'node:readline'
+import { S3 } from '@aws-sdk/client-s3'
+import { afterEach, beforeEach, expect, test } from 'vitest'
+import { readLayout } from '../../src/datadir/layout.ts'
+import { makeCertificates } from '../support/certificates.ts'
+import { treeOf, writeDeep } from '../support/directory-fixtures.ts'
+import { exited, program, sepiola, sepiolaOk, spawn } from '../support/program.ts'
+import { Cluster } from '../support/shipped.ts'
+
+let folder: string
+let dir: string
+let children: ChildProcess[]
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), 'sepiola-server-'))
+  dir = join(folder, 'data')
+  children = []
+})
+afterEach(async () => {
+  for (const child of children) child.kill()
+  await Promise.all(children.map(exited))
+  await sepiola(['down', '--dir', join(folder, 'second')])
+  rmSync(folder, { recursive: true, force: true })
+})
+
+const keysOf = (user: string) => ({ MINIO_ROOT_USER: user, MINIO_ROOT_PASSWORD: `${user}-secret` })
+const commandLine = (...flags: string[]): string[] => ['server', dir, '--address', '127.0.0.1:0', '--json', ...flags]
+const clientOf = (endpoint: string, user: string, ca?: string): S3 =>
+  new S3({
+    ...{ endpoint, region: 'us-east-1', forcePathStyle: true, maxAttempts: 1, requestHandler: { httpsAgent: { ca } } },
+    credentials: { accessKeyId: user, secretAccessKey: `${user}-secret` },
+  })
+
+async function serve(env: Record<string, string>, ...flags: string[]) {
+  const child = spawn(process.execPath, [program, ...commandLine(...flags)], { env: { ...process.env, HOME: folder, ...env } })
+  children.push(child)
+  let errors = ''
+  child.stderr.on('data', (text) => (errors += text))
+  const [line] = await Promise.race([
+    once(createInterface(child.stdout), 'line'),
+    once(child, 'close').then(() => Promise.reject(new Error(errors))),
+  ])
+  const summary = JSON.parse(line) as { API: string; WebUI: string; join?: { token: string } }
+  const stop = (signal: NodeJS.Signals): Promise<number | null> => {
+    child.kill(signal)
+    return exited(child)
+  }
+  return { ...summary, stop }
+}
+const object = { Bucket: 'photos', Key: 'k' }
+const read = async (s3: S3): Promise<string | undefined> => (await s3.getObject(object)).Body?.transformToString()
+const health = (endpoint: string): Promise<number[]> =>
+  Promise.all(
+    ['live', 'ready', 'cluster', 'cluster?maintenance=true'].map(
+      async (route) => (await fetch(`${endpoint}/minio/health/${route}`)).status,
+    ),
+  )
+const admin = (line: string): Promise<string> => sepiolaOk(['--dir', dir, ...line.split(' ')])
+
+test('acknowledged writes survive kill -9, and changed root credentials replace the old ones', async () => {
+  mkdirSync(join(dir, 'photos'), { recursive: true })
+  const first = await serve({ ...keysOf('first'), MINIO_DEFAULT_BUCKETS: 'logs' })
+  expect((await clientOf(first.API, 'first').listBuckets()).Buckets?.map(({ Name }) => Name)).toEqual(['logs', 'photos'])
+  expect((await fetch(first.WebUI)).status).toBe(200)
+  await admin('user create --uid zoe --display-name Zoe --access-key zoe --secret-key zoe-secret')
+  expect(await sepiola(commandLine(), { env: keysOf('first') })).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining('already running'),
+  })
+  await clientOf(first.API, 'first').putObject({ ...object, Body: 'durable' })
+  await first.stop('SIGKILL')
+
+  // Another program has taken the monitor's port in the meantime.
+  await using taker = createServer().listen(readLayout(join(dir, '.sepiola')).mons[0]?.port, '127.0.0.1')
+  await once(taker, 'listening')
+  const second = await serve(keysOf('second'))
+  expect(await read(clientOf(second.API, 'second'))).toBe('durable')
+  await expect(read(clientOf(second.API, 'first'))).rejects.toMatchObject({ name: 'InvalidAccessKeyId' })
+  expect(await second.stop('SIGTERM')).toBe(0)
+
+  expect(await sepiola(commandLine(), { env: keysOf('zoe') })).toMatchObject({ code: 1, stderr: expect.stringContaining("by user 'zoe'") })
+  const files = makeCertificates('test', ['127.0.0.1'])
+  writeDeep(join(folder, '.minio/certs/public.crt'), files.cert)
+  writeDeep(join(folder, '.minio/certs/private.key'), files.key)
+  const third = await serve({ ...keysOf('third'), MINIO_ROOT_USER: 'second' })
+  await expect(read(clientOf(third.API, 'second', files.ca))).rejects.toMatchObject({ name: 'SignatureDoesNotMatch' })
+  await expect(read(clientOf(third.API, 'zoe', files.ca))).rejects.toMatchObject({ name: 'AccessDenied' })
+  expect(readdirSync(dir).sort()).toEqual(['.sepiola', 'photos'])
+})
+
+test("MinIO's data is refused and unchanged", async () => {
+  writeDeep(join(dir, '.minio.sys/format.json'))
+  const before = treeOf(dir)
+  expect(await sepiola(commandLine())).toMatchObject({ code: 1, stderr: expect.stringContaining("contains MinIO's data") })
+  expect(treeOf(dir)).toEqual(before)
+})
+
+test('a server gains a disk and a machine, and its data moves there', async () => {
+  const alone = await serve(keysOf('root'))
+  await clientOf(alone.API, 'root').createBucket(object)
+  await clientOf(alone.API, 'root').putObject({ ...object, Body: 'moved' })
+  expect(await admin('cluster add-osd')).toBe('osd.1\n')
+  expect(await alone.stop('SIGINT')).toBe(0)
+
+  const open = await serve(keysOf('root'), '--host', '127.0.0.1')
+  const flags = `--machine second --host 127.0.0.1 --osds 1 --rgw 1 --port-base 0 --s3-port 0 --detach --token ${open.join?.token}`
+  await sepiolaOk(['join', '--dir', join(folder, 'second'), ...flags.split(' ')])
+  const state = async () => {
+    const { osdmap, pgmap } = JSON.parse(await admin('status --format json'))
+    const { up } = JSON.parse(await admin('osd map default.rgw.buckets.data k --format json'))
+    return [osdmap.num_up_osds, up.includes(2), up.length > 1, pgmap.pgs_by_state.map((one: { state_name: string }) => one.state_name)]
+  }
+  await expect.poll(state).toEqual([3, true, true, ['active+clean']])
+  expect(await read(clientOf(`http://127.0.0.1:${readLayout(join(folder, 'second')).rgws[0]?.port}`, 'root'))).toBe('moved')
+})
+
+test('the health routes follow the cluster', async () => {
+  await using cluster = await Cluster.start({ osds: 1, store: 'block' })
+  await using rados = await cluster.connect()
+  const { endpoint } = cluster.s3
+  expect(await health(endpoint)).toEqual([200, 200, 200, 412])
+  await cluster.kill('osd.0')
+  expect(await health(endpoint)).toEqual([200, 503, 503, 412])
+  await cluster.start('osd.0')
+  await expect.poll(() => health(endpoint)).toEqual([200, 200, 200, 412])
+  await rados.monCommand({ prefix: 'osd pool set-quota', pool: '.rgw.root', field: 'max_objects', val: '1' })
+  await expect.poll(() => health(endpoint)).toEqual([200, 200, 503, 412])
+})
+
+test('any credentials need loopback or an explicit choice', async () => {
+  await expect(Cluster.start({ s3AnyCredentials: true, s3Host: '0.0.0.0' })).rejects.toThrow(/cannot accept any credentials on 0\.0\.0\.0/)
+  const { API } = await serve({}, '--s3-any-credentials')
+  expect((await clientOf(API, 'test').listBuckets()).$metadata.httpStatusCode).toBe(200)
+})

@@ -1,0 +1,117 @@
+// The flags, variables and DIR of `sepiola server`, translated into cluster options without starting a cluster.
+import { mkdirSync, mkdtempSync, rmSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { afterAll, expect, test } from 'vitest'
+import { parseServerArguments } from '../../../src/cli/server/arguments.ts'
+import { serverHelp } from '../../../src/cli/server/help.ts'
+import { serverSettings } from '../../../src/cli/server/settings.ts'
+import { treeOf, writeDeep } from '../../support/directory-fixtures.ts'
+
+const folder = mkdtempSync(join(tmpdir(), 'sepiola-server-'))
+afterAll(() => rmSync(folder, { recursive: true, force: true }))
+const at = (name: string): string => join(folder, name)
+writeDeep(at('password'), 'from-a-file\n')
+writeDeep(at('empty'), '\n')
+writeDeep(at('config.env'), '# comment\nMINIO_ROOT_USER=env-file\nexport MINIO_ROOT_PASSWORD="quoted-secret"\n')
+for (const name of ['both/public.crt', 'both/private.key', 'half/public.crt']) writeDeep(at(name))
+
+const KEYS = { MINIO_ROOT_USER: 'root', MINIO_ROOT_PASSWORD: 'root-secret' }
+const HOOK = 'MINIO_NOTIFY_WEBHOOK_'
+type Environment = Record<string, string>
+const settingsOf = (line: string, environment: Environment, dir = at('new')) =>
+  serverSettings(parseServerArguments([dir, ...line.split(' ').flatMap((word) => word.replace('@', `${folder}/`) || [])]), environment)
+
+test.each<[string, Environment, object]>([
+  [
+    '',
+    KEYS,
+    { accessKey: 'root', secretKey: 'root-secret', s3Host: '0.0.0.0', s3Port: 9000, dashboard: { host: '127.0.0.1', origins: [] } },
+  ],
+  [
+    '--console-address :9001',
+    {},
+    { accessKey: 'minioadmin', s3Host: '127.0.0.1', dashboard: { host: '127.0.0.1', port: 9001, origins: [] } },
+  ],
+  ['--console-address :9001', { SEPIOLA_IN_IMAGE: '1' }, { accessKey: 'minioadmin', s3Host: '0.0.0.0', dashboard: { origins: ['*'] } }],
+  ['-address=[::1]:1', { MINIO_ADDRESS: ':2' }, { s3Host: '::1', s3Port: 1 }],
+  ['', { MINIO_ADDRESS: 'localhost:2', MINIO_BROWSER: 'off' }, { s3Host: 'localhost', s3Port: 2, dashboard: false }],
+  ['', { MINIO_ACCESS_KEY: 'old', MINIO_SECRET_KEY: 'old-secret' }, { accessKey: 'old', secretKey: 'old-secret' }],
+  ['', { ...KEYS, MINIO_ACCESS_KEY: 'old', SEPIOLA_ROOT_PASSWORD: 'twin' }, { accessKey: 'root', secretKey: 'twin' }],
+  ['', { ...KEYS, MINIO_ROOT_PASSWORD_FILE: at('password') }, { secretKey: 'from-a-file' }],
+  ['', { ...KEYS, MINIO_CONFIG_ENV_FILE: at('config.env') }, { accessKey: 'env-file', secretKey: 'quoted-secret' }],
+  ['', { MINIO_DOMAIN: 'a.test,b.test', MINIO_REGION_NAME: 'eu-west-1' }, { s3Domains: ['a.test', 'b.test'], s3Region: 'eu-west-1' }],
+  ['', { MINIO_DEFAULT_BUCKETS: 'one:none, two:public;three' }, { buckets: ['one', 'two', 'three'], publicBuckets: { two: 'public' } }],
+  ['', { [`${HOOK}ENABLE`]: 'on', [`${HOOK}ENDPOINT`]: 'http://a' }, { s3Webhooks: [{ id: '_', endpoint: 'http://a' }] }],
+  [
+    '',
+    { [`${HOOK}ENABLE_X_1`]: 'on', SEPIOLA_NOTIFY_WEBHOOK_ENDPOINT_X_1: 'http://a', [`${HOOK}AUTH_TOKEN_X_1`]: 't' },
+    { s3Webhooks: [{ id: 'X_1', endpoint: 'http://a', authToken: 't' }] },
+  ],
+  ['', { [`${HOOK}ENABLE_X`]: 'off', [`${HOOK}ENDPOINT_X`]: 'http://a' }, { s3Webhooks: [] }],
+  ['-S @both', {}, { s3Tls: { cert: at('both/public.crt'), key: at('both/private.key') } }],
+  ['--s3-any-credentials', KEYS, { s3AnyCredentials: true, s3Host: '127.0.0.1' }],
+  ['', { SEPIOLA_ANY_CREDENTIALS: 'everywhere' }, { s3AnyCredentials: 'everywhere', s3Host: '0.0.0.0' }],
+])('honours %j with %j', (line, environment, options) => {
+  expect(settingsOf(line, environment).options).toMatchObject(options)
+})
+
+test.each<[string, Environment, RegExp]>([
+  ['--address 0.0.0.0:9000', {}, /with the default credentials/],
+  ['--console-address 192.0.2.1:9001', {}, /with the default credentials/],
+  ['--address 9000', KEYS, /invalid value '9000' for --address/],
+  ['', { MINIO_CONSOLE_ADDRESS: ':65536' }, /for MINIO_CONSOLE_ADDRESS/],
+  ['', { MINIO_ROOT_USER: 'root' }, /set MINIO_ROOT_PASSWORD too/],
+  ['', { MINIO_SECRET_KEY: 'root-secret' }, /set MINIO_ROOT_USER too/],
+  ['', { ...KEYS, MINIO_ROOT_PASSWORD_FILE: at('absent') }, /cannot read .*MINIO_ROOT_PASSWORD_FILE/],
+  ['', { ...KEYS, MINIO_ROOT_PASSWORD_FILE: at('empty') }, /is empty/],
+  ['', { MINIO_BROWSER: 'perhaps' }, /expected on or off/],
+  ['', { MINIO_DEFAULT_BUCKETS: 'one:open' }, /invalid entry 'one:open'/],
+  ['', { [`${HOOK}ENABLE_X`]: 'on' }, /set MINIO_NOTIFY_WEBHOOK_ENDPOINT_X/],
+  ['--certs-dir @half', {}, /private\.key does not exist/],
+  ['--s3-any-credentials=all', {}, /expected on, off or everywhere/],
+  ['second', {}, /give one local folder/],
+  ['--sftp=address=:8022', {}, /--sftp is not supported/],
+])('refuses %j with %j', (line, environment, message) => {
+  expect(() => settingsOf(line, environment)).toThrow(message)
+})
+
+test.each(['/data{1...4}', 'http://minio1/data'])("refuses MinIO's list of drives %s", (dir) => {
+  expect(() => settingsOf('', KEYS, dir)).toThrow(/give one local folder/)
+})
+
+test('warns about each variable without effect, and never shows its value', () => {
+  const idle = ['MINIO_KMS_SECRET_KEY', `${HOOK}ENDPOINT_X`, `${HOOK}QUEUE_LIMIT_X`, 'MINIO_API_ROOT_ACCESS']
+  const { warnings } = settingsOf('', { ...KEYS, MINIO_UPDATE: 'off', ...Object.fromEntries(idle.map((name) => [name, 'hush'])) })
+  expect(warnings.map((text) => text.split(' ')[0]).sort()).toEqual(idle.sort())
+  expect(warnings.join()).not.toContain('hush')
+  expect(settingsOf('', {}).warnings).toEqual([expect.stringMatching(/minioadmin:minioadmin, so the server listens only on loopback/)])
+})
+
+test('looks up every variable that the help names', () => {
+  for (const name of new Set(serverHelp.match(/MINIO_[A-Z_]+/g))) {
+    const value = /FILE$/.test(name) ? at('config.env') : /ADDRESS$/.test(name) ? ':1' : 'off'
+    expect(settingsOf('', { ...KEYS, [`${HOOK}ENABLE`]: 'off', [name]: value }).warnings, name).toEqual([])
+  }
+})
+
+test('empty folders become buckets', () => {
+  for (const name of ['photos', 'Not A Bucket', 'lost+found']) mkdirSync(at(`folders/${name}`), { recursive: true })
+  writeDeep(at('folders/kept-by-git/.gitkeep'))
+  const { options, warnings } = settingsOf('', KEYS, at('folders'))
+  expect(options).toMatchObject({ dir: at('folders/.sepiola'), buckets: ['kept-by-git', 'photos'] })
+  expect(warnings).toEqual([expect.stringContaining('no bucket is created for Not A Bucket')])
+})
+
+test.each([
+  ['.minio.sys/format.json', /contains MinIO's data.*mc mirror/],
+  ['notes.txt', /contains files \(notes\.txt\).*mc mirror/],
+  ['.hidden', /contains files \(\.hidden\)/],
+  ['photos/deep/a.jpg', /contains files \(photos\)/],
+])('a DIR with %s is refused and unchanged', (file, message) => {
+  const dir = mkdtempSync(at('used-'))
+  writeDeep(join(dir, file))
+  const before = treeOf(dir)
+  expect(() => settingsOf('', KEYS, dir)).toThrow(message)
+  expect(treeOf(dir)).toEqual(before)
+})
