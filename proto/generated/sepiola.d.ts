@@ -4977,6 +4977,8 @@ export namespace sepiola {
     secretKey: string
     subuser: string
     inactive: boolean
+    createdMs: number
+    service?: RgwServiceAccount.$Properties | null
     constructor(properties?: RgwAccessKey.$Properties)
     static encode(message: RgwAccessKey.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -4988,6 +4990,42 @@ export namespace sepiola {
       secretKey?: string | null
       subuser?: string | null
       inactive?: boolean | null
+      createdMs?: number | null
+      service?: RgwServiceAccount.$Properties | null
+    }
+  }
+  class RgwServiceAccount {
+    name: string
+    description: string
+    policy: string
+    expiresMs: number
+    constructor(properties?: RgwServiceAccount.$Properties)
+    static encode(message: RgwServiceAccount.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): RgwServiceAccount
+  }
+  namespace RgwServiceAccount {
+    interface $Properties {
+      name?: string | null
+      description?: string | null
+      policy?: string | null
+      expiresMs?: number | null
+    }
+  }
+  class RgwQuota {
+    enabled: boolean
+    maxSize?: number | null
+    maxObjects?: number | null
+    constructor(properties?: RgwQuota.$Properties)
+    static encode(message: RgwQuota.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): RgwQuota
+  }
+  namespace RgwQuota {
+    interface $Properties {
+      enabled?: boolean | null
+      maxSize?: number | null
+      maxObjects?: number | null
     }
   }
   class RgwUser {
@@ -5010,6 +5048,13 @@ export namespace sepiola {
     tags: RgwPair.$Properties[]
     swiftKeys: RgwPair.$Properties[]
     swiftMetadata: RgwSwiftItem.$Properties[]
+    accountId: string
+    accountRoot: boolean
+    rootUid: string
+    groups: string[]
+    boundary: string
+    quota?: RgwQuota.$Properties | null
+    bucketQuota?: RgwQuota.$Properties | null
     constructor(properties?: RgwUser.$Properties)
     static encode(message: RgwUser.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -5036,6 +5081,13 @@ export namespace sepiola {
       tags?: RgwPair.$Properties[] | null
       swiftKeys?: RgwPair.$Properties[] | null
       swiftMetadata?: RgwSwiftItem.$Properties[] | null
+      accountId?: string | null
+      accountRoot?: boolean | null
+      rootUid?: string | null
+      groups?: string[] | null
+      boundary?: string | null
+      quota?: RgwQuota.$Properties | null
+      bucketQuota?: RgwQuota.$Properties | null
     }
   }
   class RgwSwiftItem {
@@ -5054,6 +5106,162 @@ export namespace sepiola {
       setter?: string | null
     }
   }
+  class RgwTableHeader {
+    v: number
+    compat: number
+    count: number
+    constructor(properties?: RgwTableHeader.$Properties)
+    static encode(message: RgwTableHeader.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): RgwTableHeader
+  }
+  namespace RgwTableHeader {
+    interface $Properties {
+      v?: number | null
+      compat?: number | null
+      count?: number | null
+    }
+  }
+  class RgwAccount {
+    v: number
+    compat: number
+    id: string
+    name: string
+    email: string
+    tenant: string
+    createdMs: number
+    maxUsers: number
+    maxRoles: number
+    maxGroups: number
+    maxAccessKeys: number
+    maxBuckets: number
+    quota?: RgwQuota.$Properties | null
+    bucketQuota?: RgwQuota.$Properties | null
+    constructor(properties?: RgwAccount.$Properties)
+    static encode(message: RgwAccount.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): RgwAccount
+  }
+  namespace RgwAccount {
+    interface $Properties {
+      v?: number | null
+      compat?: number | null
+      id?: string | null
+      name?: string | null
+      email?: string | null
+      tenant?: string | null
+      createdMs?: number | null
+      maxUsers?: number | null
+      maxRoles?: number | null
+      maxGroups?: number | null
+      maxAccessKeys?: number | null
+      maxBuckets?: number | null
+      quota?: RgwQuota.$Properties | null
+      bucketQuota?: RgwQuota.$Properties | null
+    }
+  }
+  class RgwMember {
+    v: number
+    compat: number
+    name: string
+    id: string
+    constructor(properties?: RgwMember.$Properties)
+    static encode(message: RgwMember.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): RgwMember
+  }
+  namespace RgwMember {
+    interface $Properties {
+      v?: number | null
+      compat?: number | null
+      name?: string | null
+      id?: string | null
+    }
+  }
+  class RgwGroup {
+    v: number
+    compat: number
+    name: string
+    id: string
+    path: string
+    createdMs: number
+    accountId: string
+    rootUid: string
+    policies: RgwPair.$Properties[]
+    attached: string[]
+    disabled: boolean
+    constructor(properties?: RgwGroup.$Properties)
+    static encode(message: RgwGroup.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): RgwGroup
+  }
+  namespace RgwGroup {
+    interface $Properties {
+      v?: number | null
+      compat?: number | null
+      name?: string | null
+      id?: string | null
+      path?: string | null
+      createdMs?: number | null
+      accountId?: string | null
+      rootUid?: string | null
+      policies?: RgwPair.$Properties[] | null
+      attached?: string[] | null
+      disabled?: boolean | null
+    }
+  }
+  class RgwManagedPolicy {
+    v: number
+    compat: number
+    name: string
+    id: string
+    path: string
+    createdMs: number
+    accountId: string
+    rootUid: string
+    description: string
+    tags: RgwPair.$Properties[]
+    versions: RgwPolicyVersion.$Properties[]
+    defaultVersion: string
+    lastVersion: number
+    constructor(properties?: RgwManagedPolicy.$Properties)
+    static encode(message: RgwManagedPolicy.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): RgwManagedPolicy
+  }
+  namespace RgwManagedPolicy {
+    interface $Properties {
+      v?: number | null
+      compat?: number | null
+      name?: string | null
+      id?: string | null
+      path?: string | null
+      createdMs?: number | null
+      accountId?: string | null
+      rootUid?: string | null
+      description?: string | null
+      tags?: RgwPair.$Properties[] | null
+      versions?: RgwPolicyVersion.$Properties[] | null
+      defaultVersion?: string | null
+      lastVersion?: number | null
+    }
+  }
+  class RgwPolicyVersion {
+    id: string
+    document: string
+    createdMs: number
+    constructor(properties?: RgwPolicyVersion.$Properties)
+    static encode(message: RgwPolicyVersion.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): RgwPolicyVersion
+  }
+  namespace RgwPolicyVersion {
+    interface $Properties {
+      id?: string | null
+      document?: string | null
+      createdMs?: number | null
+    }
+  }
   class RgwRole {
     v: number
     compat: number
@@ -5067,6 +5275,9 @@ export namespace sepiola {
     policies: RgwPair.$Properties[]
     attached: string[]
     tags: RgwPair.$Properties[]
+    accountId: string
+    rootUid: string
+    boundary: string
     constructor(properties?: RgwRole.$Properties)
     static encode(message: RgwRole.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -5086,6 +5297,9 @@ export namespace sepiola {
       policies?: RgwPair.$Properties[] | null
       attached?: string[] | null
       tags?: RgwPair.$Properties[] | null
+      accountId?: string | null
+      rootUid?: string | null
+      boundary?: string | null
     }
   }
   class RgwOidcProvider {
@@ -5145,6 +5359,10 @@ export namespace sepiola {
     closed: boolean
     acl?: RgwAcl.$Properties | null
     swiftMetadata: RgwSwiftItem.$Properties[]
+    swiftArchive: string
+    swiftHistory: boolean
+    ownedByAccount: boolean
+    quota?: RgwQuota.$Properties | null
     constructor(properties?: RgwBucket.$Properties)
     static encode(message: RgwBucket.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -5168,6 +5386,10 @@ export namespace sepiola {
       closed?: boolean | null
       acl?: RgwAcl.$Properties | null
       swiftMetadata?: RgwSwiftItem.$Properties[] | null
+      swiftArchive?: string | null
+      swiftHistory?: boolean | null
+      ownedByAccount?: boolean | null
+      quota?: RgwQuota.$Properties | null
     }
   }
   class RgwGrant {
@@ -5330,6 +5552,7 @@ export namespace sepiola {
     mode: string
     retainUntilMs: number
     legalHold: boolean
+    holdOff: boolean
     constructor(properties?: RgwLock.$Properties)
     static encode(message: RgwLock.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -5340,6 +5563,7 @@ export namespace sepiola {
       mode?: string | null
       retainUntilMs?: number | null
       legalHold?: boolean | null
+      holdOff?: boolean | null
     }
   }
   class RgwPending {
@@ -5410,6 +5634,7 @@ export namespace sepiola {
     user: RgwPair.$Properties[]
     tags: RgwPair.$Properties[]
     redirect: string
+    deleteAtMs: number
     large?: RgwLargeObject.$Properties | null
     constructor(properties?: RgwMetadata.$Properties)
     static encode(message: RgwMetadata.$Properties): Uint8Array
@@ -5427,6 +5652,7 @@ export namespace sepiola {
       user?: RgwPair.$Properties[] | null
       tags?: RgwPair.$Properties[] | null
       redirect?: string | null
+      deleteAtMs?: number | null
       large?: RgwLargeObject.$Properties | null
     }
   }
@@ -5616,6 +5842,42 @@ export namespace sepiola {
       pieces?: RgwPiece.$Properties[] | null
       garbage?: boolean | null
       version?: boolean | null
+    }
+  }
+  class RgwUsage {
+    v: number
+    compat: number
+    categories: RgwUsageCategory.$Properties[]
+    constructor(properties?: RgwUsage.$Properties)
+    static encode(message: RgwUsage.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): RgwUsage
+  }
+  namespace RgwUsage {
+    interface $Properties {
+      v?: number | null
+      compat?: number | null
+      categories?: RgwUsageCategory.$Properties[] | null
+    }
+  }
+  class RgwUsageCategory {
+    name: string
+    ops: number
+    successfulOps: number
+    bytesSent: number
+    bytesReceived: number
+    constructor(properties?: RgwUsageCategory.$Properties)
+    static encode(message: RgwUsageCategory.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): RgwUsageCategory
+  }
+  namespace RgwUsageCategory {
+    interface $Properties {
+      name?: string | null
+      ops?: number | null
+      successfulOps?: number | null
+      bytesSent?: number | null
+      bytesReceived?: number | null
     }
   }
   class RgwTopic {

@@ -10800,6 +10800,8 @@ class RgwAccessKey {
     this.secretKey = ''
     this.subuser = ''
     this.inactive = false
+    this.createdMs = 0
+    this.service = null
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwAccessKey, m) }
@@ -10815,6 +10817,10 @@ function writeRgwAccessKey(m, b, p) {
   if (v != null && v !== '') { b[p++] = 26; p = w.writeText(b, p, v) }
   v = m.inactive
   if (v != null && v !== false) { b[p++] = 32; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.createdMs
+  if (v != null && v !== 0) { b[p++] = 40; p = w.writeU64(b, p, v) }
+  v = m.service
+  if (v != null) { b[p++] = 50; s = p++; p = writeRgwServiceAccount(v, b, p); p = w.writeLength(b, s, p) }
   return p
 }
 function readRgwAccessKey(b, p, to) {
@@ -10828,6 +10834,84 @@ function readRgwAccessKey(b, p, to) {
       case 18: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.secretKey = v; continue
       case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.subuser = v; continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.inactive = v; continue
+      case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.createdMs = v; continue
+      case 50: e = w.readEnd(b, p, to); v = readRgwServiceAccount(b, w.readTo, e); p = e; m.service = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class RgwServiceAccount {
+  constructor(m) {
+    this.name = ''
+    this.description = ''
+    this.policy = ''
+    this.expiresMs = 0
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeRgwServiceAccount, m) }
+  static decode(b) { return w.decode(readRgwServiceAccount, b) }
+}
+function writeRgwServiceAccount(m, b, p) {
+  let v, s
+  v = m.name
+  if (v != null && v !== '') { b[p++] = 10; p = w.writeText(b, p, v) }
+  v = m.description
+  if (v != null && v !== '') { b[p++] = 18; p = w.writeText(b, p, v) }
+  v = m.policy
+  if (v != null && v !== '') { b[p++] = 26; p = w.writeText(b, p, v) }
+  v = m.expiresMs
+  if (v != null && v !== 0) { b[p++] = 32; p = w.writeU64(b, p, v) }
+  return p
+}
+function readRgwServiceAccount(b, p, to) {
+  const m = new RgwServiceAccount()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.name = v; continue
+      case 18: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.description = v; continue
+      case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.policy = v; continue
+      case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.expiresMs = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class RgwQuota {
+  constructor(m) {
+    this.enabled = false
+    this.maxSize = null
+    this.maxObjects = null
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeRgwQuota, m) }
+  static decode(b) { return w.decode(readRgwQuota, b) }
+}
+function writeRgwQuota(m, b, p) {
+  let v
+  v = m.enabled
+  if (v != null && v !== false) { b[p++] = 8; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.maxSize
+  if (v != null) { b[p++] = 16; p = w.writeU64(b, p, v) }
+  v = m.maxObjects
+  if (v != null) { b[p++] = 24; p = w.writeU64(b, p, v) }
+  return p
+}
+function readRgwQuota(b, p, to) {
+  const m = new RgwQuota()
+  let v
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.enabled = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.maxSize = v; continue
+      case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.maxObjects = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -10855,6 +10939,13 @@ class RgwUser {
     this.tags = w.NONE
     this.swiftKeys = w.NONE
     this.swiftMetadata = w.NONE
+    this.accountId = ''
+    this.accountRoot = false
+    this.rootUid = ''
+    this.groups = w.NONE
+    this.boundary = ''
+    this.quota = null
+    this.bucketQuota = null
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwUser, m) }
@@ -10892,6 +10983,19 @@ function writeRgwUser(m, b, p) {
   { const list = m.tags; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 162; b[p++] = 2; s = p++; p = writeRgwPair(v, b, p); p = w.writeLength(b, s, p) } }
   { const list = m.swiftKeys; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 194; b[p++] = 2; s = p++; p = writeRgwPair(v, b, p); p = w.writeLength(b, s, p) } }
   { const list = m.swiftMetadata; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 202; b[p++] = 2; s = p++; p = writeRgwSwiftItem(v, b, p); p = w.writeLength(b, s, p) } }
+  v = m.accountId
+  if (v != null && v !== '') { b[p++] = 146; b[p++] = 3; p = w.writeText(b, p, v) }
+  v = m.accountRoot
+  if (v != null && v !== false) { b[p++] = 152; b[p++] = 3; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.rootUid
+  if (v != null && v !== '') { b[p++] = 162; b[p++] = 3; p = w.writeText(b, p, v) }
+  { const list = m.groups; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 170; b[p++] = 3; p = w.writeText(b, p, v) } }
+  v = m.boundary
+  if (v != null && v !== '') { b[p++] = 178; b[p++] = 3; p = w.writeText(b, p, v) }
+  v = m.quota
+  if (v != null) { b[p++] = 186; b[p++] = 3; s = p++; p = writeRgwQuota(v, b, p); p = w.writeLength(b, s, p) }
+  v = m.bucketQuota
+  if (v != null) { b[p++] = 194; b[p++] = 3; s = p++; p = writeRgwQuota(v, b, p); p = w.writeLength(b, s, p) }
   return p
 }
 function readRgwUser(b, p, to) {
@@ -10920,6 +11024,13 @@ function readRgwUser(b, p, to) {
       case 290: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; w.countItem(); if (m.tags === w.NONE) m.tags = [v]; else m.tags.push(v); continue
       case 322: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; w.countItem(); if (m.swiftKeys === w.NONE) m.swiftKeys = [v]; else m.swiftKeys.push(v); continue
       case 330: e = w.readEnd(b, p, to); v = readRgwSwiftItem(b, w.readTo, e); p = e; w.countItem(); if (m.swiftMetadata === w.NONE) m.swiftMetadata = [v]; else m.swiftMetadata.push(v); continue
+      case 402: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.accountId = v; continue
+      case 408: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.accountRoot = v; continue
+      case 418: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.rootUid = v; continue
+      case 426: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.groups === w.NONE) m.groups = [v]; else m.groups.push(v); continue
+      case 434: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.boundary = v; continue
+      case 442: e = w.readEnd(b, p, to); v = readRgwQuota(b, w.readTo, e); p = e; m.quota = v; continue
+      case 450: e = w.readEnd(b, p, to); v = readRgwQuota(b, w.readTo, e); p = e; m.bucketQuota = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -10962,6 +11073,338 @@ function readRgwSwiftItem(b, p, to) {
   w.checkEnd(p, to)
   return m
 }
+class RgwTableHeader {
+  constructor(m) {
+    this.v = 0
+    this.compat = 0
+    this.count = 0
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeRgwTableHeader, m) }
+  static decode(b) { return w.decode(readRgwTableHeader, b) }
+}
+function writeRgwTableHeader(m, b, p) {
+  let v
+  v = m.v
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
+  v = m.compat
+  if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
+  v = m.count
+  if (v != null && v !== 0) { b[p++] = 24; p = w.writeU32(b, p, v) }
+  return p
+}
+function readRgwTableHeader(b, p, to) {
+  const m = new RgwTableHeader()
+  let v
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.v = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.compat = v; continue
+      case 24: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.count = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class RgwAccount {
+  constructor(m) {
+    this.v = 0
+    this.compat = 0
+    this.id = ''
+    this.name = ''
+    this.email = ''
+    this.tenant = ''
+    this.createdMs = 0
+    this.maxUsers = 0
+    this.maxRoles = 0
+    this.maxGroups = 0
+    this.maxAccessKeys = 0
+    this.maxBuckets = 0
+    this.quota = null
+    this.bucketQuota = null
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeRgwAccount, m) }
+  static decode(b) { return w.decode(readRgwAccount, b) }
+}
+function writeRgwAccount(m, b, p) {
+  let v, s
+  v = m.v
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
+  v = m.compat
+  if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
+  v = m.id
+  if (v != null && v !== '') { b[p++] = 26; p = w.writeText(b, p, v) }
+  v = m.name
+  if (v != null && v !== '') { b[p++] = 34; p = w.writeText(b, p, v) }
+  v = m.email
+  if (v != null && v !== '') { b[p++] = 42; p = w.writeText(b, p, v) }
+  v = m.tenant
+  if (v != null && v !== '') { b[p++] = 50; p = w.writeText(b, p, v) }
+  v = m.createdMs
+  if (v != null && v !== 0) { b[p++] = 56; p = w.writeU64(b, p, v) }
+  v = m.maxUsers
+  if (v != null && v !== 0) { b[p++] = 64; p = w.writeS32(b, p, v) }
+  v = m.maxRoles
+  if (v != null && v !== 0) { b[p++] = 72; p = w.writeS32(b, p, v) }
+  v = m.maxGroups
+  if (v != null && v !== 0) { b[p++] = 80; p = w.writeS32(b, p, v) }
+  v = m.maxAccessKeys
+  if (v != null && v !== 0) { b[p++] = 88; p = w.writeS32(b, p, v) }
+  v = m.maxBuckets
+  if (v != null && v !== 0) { b[p++] = 96; p = w.writeS32(b, p, v) }
+  v = m.quota
+  if (v != null) { b[p++] = 106; s = p++; p = writeRgwQuota(v, b, p); p = w.writeLength(b, s, p) }
+  v = m.bucketQuota
+  if (v != null) { b[p++] = 114; s = p++; p = writeRgwQuota(v, b, p); p = w.writeLength(b, s, p) }
+  return p
+}
+function readRgwAccount(b, p, to) {
+  const m = new RgwAccount()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.v = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.compat = v; continue
+      case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.id = v; continue
+      case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.name = v; continue
+      case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.email = v; continue
+      case 50: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.tenant = v; continue
+      case 56: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.createdMs = v; continue
+      case 64: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); m.maxUsers = v; continue
+      case 72: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); m.maxRoles = v; continue
+      case 80: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); m.maxGroups = v; continue
+      case 88: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); m.maxAccessKeys = v; continue
+      case 96: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); m.maxBuckets = v; continue
+      case 106: e = w.readEnd(b, p, to); v = readRgwQuota(b, w.readTo, e); p = e; m.quota = v; continue
+      case 114: e = w.readEnd(b, p, to); v = readRgwQuota(b, w.readTo, e); p = e; m.bucketQuota = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class RgwMember {
+  constructor(m) {
+    this.v = 0
+    this.compat = 0
+    this.name = ''
+    this.id = ''
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeRgwMember, m) }
+  static decode(b) { return w.decode(readRgwMember, b) }
+}
+function writeRgwMember(m, b, p) {
+  let v, s
+  v = m.v
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
+  v = m.compat
+  if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
+  v = m.name
+  if (v != null && v !== '') { b[p++] = 26; p = w.writeText(b, p, v) }
+  v = m.id
+  if (v != null && v !== '') { b[p++] = 34; p = w.writeText(b, p, v) }
+  return p
+}
+function readRgwMember(b, p, to) {
+  const m = new RgwMember()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.v = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.compat = v; continue
+      case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.name = v; continue
+      case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.id = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class RgwGroup {
+  constructor(m) {
+    this.v = 0
+    this.compat = 0
+    this.name = ''
+    this.id = ''
+    this.path = ''
+    this.createdMs = 0
+    this.accountId = ''
+    this.rootUid = ''
+    this.policies = w.NONE
+    this.attached = w.NONE
+    this.disabled = false
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeRgwGroup, m) }
+  static decode(b) { return w.decode(readRgwGroup, b) }
+}
+function writeRgwGroup(m, b, p) {
+  let v, s
+  v = m.v
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
+  v = m.compat
+  if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
+  v = m.name
+  if (v != null && v !== '') { b[p++] = 26; p = w.writeText(b, p, v) }
+  v = m.id
+  if (v != null && v !== '') { b[p++] = 34; p = w.writeText(b, p, v) }
+  v = m.path
+  if (v != null && v !== '') { b[p++] = 42; p = w.writeText(b, p, v) }
+  v = m.createdMs
+  if (v != null && v !== 0) { b[p++] = 48; p = w.writeU64(b, p, v) }
+  v = m.accountId
+  if (v != null && v !== '') { b[p++] = 58; p = w.writeText(b, p, v) }
+  v = m.rootUid
+  if (v != null && v !== '') { b[p++] = 66; p = w.writeText(b, p, v) }
+  { const list = m.policies; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 74; s = p++; p = writeRgwPair(v, b, p); p = w.writeLength(b, s, p) } }
+  { const list = m.attached; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 82; p = w.writeText(b, p, v) } }
+  v = m.disabled
+  if (v != null && v !== false) { b[p++] = 88; p = w.writeU32(b, p, v ? 1 : 0) }
+  return p
+}
+function readRgwGroup(b, p, to) {
+  const m = new RgwGroup()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.v = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.compat = v; continue
+      case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.name = v; continue
+      case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.id = v; continue
+      case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.path = v; continue
+      case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.createdMs = v; continue
+      case 58: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.accountId = v; continue
+      case 66: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.rootUid = v; continue
+      case 74: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; w.countItem(); if (m.policies === w.NONE) m.policies = [v]; else m.policies.push(v); continue
+      case 82: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.attached === w.NONE) m.attached = [v]; else m.attached.push(v); continue
+      case 88: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.disabled = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class RgwManagedPolicy {
+  constructor(m) {
+    this.v = 0
+    this.compat = 0
+    this.name = ''
+    this.id = ''
+    this.path = ''
+    this.createdMs = 0
+    this.accountId = ''
+    this.rootUid = ''
+    this.description = ''
+    this.tags = w.NONE
+    this.versions = w.NONE
+    this.defaultVersion = ''
+    this.lastVersion = 0
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeRgwManagedPolicy, m) }
+  static decode(b) { return w.decode(readRgwManagedPolicy, b) }
+}
+function writeRgwManagedPolicy(m, b, p) {
+  let v, s
+  v = m.v
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
+  v = m.compat
+  if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
+  v = m.name
+  if (v != null && v !== '') { b[p++] = 26; p = w.writeText(b, p, v) }
+  v = m.id
+  if (v != null && v !== '') { b[p++] = 34; p = w.writeText(b, p, v) }
+  v = m.path
+  if (v != null && v !== '') { b[p++] = 42; p = w.writeText(b, p, v) }
+  v = m.createdMs
+  if (v != null && v !== 0) { b[p++] = 48; p = w.writeU64(b, p, v) }
+  v = m.accountId
+  if (v != null && v !== '') { b[p++] = 58; p = w.writeText(b, p, v) }
+  v = m.rootUid
+  if (v != null && v !== '') { b[p++] = 66; p = w.writeText(b, p, v) }
+  v = m.description
+  if (v != null && v !== '') { b[p++] = 74; p = w.writeText(b, p, v) }
+  { const list = m.tags; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 82; s = p++; p = writeRgwPair(v, b, p); p = w.writeLength(b, s, p) } }
+  { const list = m.versions; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 90; s = p++; p = writeRgwPolicyVersion(v, b, p); p = w.writeLength(b, s, p) } }
+  v = m.defaultVersion
+  if (v != null && v !== '') { b[p++] = 98; p = w.writeText(b, p, v) }
+  v = m.lastVersion
+  if (v != null && v !== 0) { b[p++] = 104; p = w.writeU32(b, p, v) }
+  return p
+}
+function readRgwManagedPolicy(b, p, to) {
+  const m = new RgwManagedPolicy()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.v = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.compat = v; continue
+      case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.name = v; continue
+      case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.id = v; continue
+      case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.path = v; continue
+      case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.createdMs = v; continue
+      case 58: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.accountId = v; continue
+      case 66: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.rootUid = v; continue
+      case 74: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.description = v; continue
+      case 82: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; w.countItem(); if (m.tags === w.NONE) m.tags = [v]; else m.tags.push(v); continue
+      case 90: e = w.readEnd(b, p, to); v = readRgwPolicyVersion(b, w.readTo, e); p = e; w.countItem(); if (m.versions === w.NONE) m.versions = [v]; else m.versions.push(v); continue
+      case 98: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.defaultVersion = v; continue
+      case 104: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.lastVersion = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class RgwPolicyVersion {
+  constructor(m) {
+    this.id = ''
+    this.document = ''
+    this.createdMs = 0
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeRgwPolicyVersion, m) }
+  static decode(b) { return w.decode(readRgwPolicyVersion, b) }
+}
+function writeRgwPolicyVersion(m, b, p) {
+  let v, s
+  v = m.id
+  if (v != null && v !== '') { b[p++] = 10; p = w.writeText(b, p, v) }
+  v = m.document
+  if (v != null && v !== '') { b[p++] = 18; p = w.writeText(b, p, v) }
+  v = m.createdMs
+  if (v != null && v !== 0) { b[p++] = 24; p = w.writeU64(b, p, v) }
+  return p
+}
+function readRgwPolicyVersion(b, p, to) {
+  const m = new RgwPolicyVersion()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.id = v; continue
+      case 18: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.document = v; continue
+      case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.createdMs = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
 class RgwRole {
   constructor(m) {
     this.v = 0
@@ -10976,6 +11419,9 @@ class RgwRole {
     this.policies = w.NONE
     this.attached = w.NONE
     this.tags = w.NONE
+    this.accountId = ''
+    this.rootUid = ''
+    this.boundary = ''
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwRole, m) }
@@ -11004,6 +11450,12 @@ function writeRgwRole(m, b, p) {
   { const list = m.policies; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 82; s = p++; p = writeRgwPair(v, b, p); p = w.writeLength(b, s, p) } }
   { const list = m.attached; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 90; p = w.writeText(b, p, v) } }
   { const list = m.tags; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 98; s = p++; p = writeRgwPair(v, b, p); p = w.writeLength(b, s, p) } }
+  v = m.accountId
+  if (v != null && v !== '') { b[p++] = 106; p = w.writeText(b, p, v) }
+  v = m.rootUid
+  if (v != null && v !== '') { b[p++] = 114; p = w.writeText(b, p, v) }
+  v = m.boundary
+  if (v != null && v !== '') { b[p++] = 122; p = w.writeText(b, p, v) }
   return p
 }
 function readRgwRole(b, p, to) {
@@ -11025,6 +11477,9 @@ function readRgwRole(b, p, to) {
       case 82: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; w.countItem(); if (m.policies === w.NONE) m.policies = [v]; else m.policies.push(v); continue
       case 90: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.attached === w.NONE) m.attached = [v]; else m.attached.push(v); continue
       case 98: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; w.countItem(); if (m.tags === w.NONE) m.tags = [v]; else m.tags.push(v); continue
+      case 106: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.accountId = v; continue
+      case 114: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.rootUid = v; continue
+      case 122: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.boundary = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -11134,6 +11589,10 @@ class RgwBucket {
     this.closed = false
     this.acl = null
     this.swiftMetadata = w.NONE
+    this.swiftArchive = ''
+    this.swiftHistory = false
+    this.ownedByAccount = false
+    this.quota = null
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwBucket, m) }
@@ -11171,6 +11630,14 @@ function writeRgwBucket(m, b, p) {
   v = m.acl
   if (v != null) { b[p++] = 242; b[p++] = 1; s = p++; p = writeRgwAcl(v, b, p); p = w.writeLength(b, s, p) }
   { const list = m.swiftMetadata; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 194; b[p++] = 2; s = p++; p = writeRgwSwiftItem(v, b, p); p = w.writeLength(b, s, p) } }
+  v = m.swiftArchive
+  if (v != null && v !== '') { b[p++] = 202; b[p++] = 2; p = w.writeText(b, p, v) }
+  v = m.swiftHistory
+  if (v != null && v !== false) { b[p++] = 208; b[p++] = 2; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.ownedByAccount
+  if (v != null && v !== false) { b[p++] = 144; b[p++] = 3; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.quota
+  if (v != null) { b[p++] = 154; b[p++] = 3; s = p++; p = writeRgwQuota(v, b, p); p = w.writeLength(b, s, p) }
   return p
 }
 function readRgwBucket(b, p, to) {
@@ -11196,6 +11663,10 @@ function readRgwBucket(b, p, to) {
       case 176: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.closed = v; continue
       case 242: e = w.readEnd(b, p, to); v = readRgwAcl(b, w.readTo, e); p = e; m.acl = v; continue
       case 322: e = w.readEnd(b, p, to); v = readRgwSwiftItem(b, w.readTo, e); p = e; w.countItem(); if (m.swiftMetadata === w.NONE) m.swiftMetadata = [v]; else m.swiftMetadata.push(v); continue
+      case 330: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.swiftArchive = v; continue
+      case 336: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.swiftHistory = v; continue
+      case 400: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.ownedByAccount = v; continue
+      case 410: e = w.readEnd(b, p, to); v = readRgwQuota(b, w.readTo, e); p = e; m.quota = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -11550,6 +12021,7 @@ class RgwLock {
     this.mode = ''
     this.retainUntilMs = 0
     this.legalHold = false
+    this.holdOff = false
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwLock, m) }
@@ -11563,6 +12035,8 @@ function writeRgwLock(m, b, p) {
   if (v != null && v !== 0) { b[p++] = 16; p = w.writeU64(b, p, v) }
   v = m.legalHold
   if (v != null && v !== false) { b[p++] = 24; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.holdOff
+  if (v != null && v !== false) { b[p++] = 32; p = w.writeU32(b, p, v ? 1 : 0) }
   return p
 }
 function readRgwLock(b, p, to) {
@@ -11575,6 +12049,7 @@ function readRgwLock(b, p, to) {
       case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.mode = v; continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.retainUntilMs = v; continue
       case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.legalHold = v; continue
+      case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.holdOff = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -11720,6 +12195,7 @@ class RgwMetadata {
     this.tags = w.NONE
     this.redirect = ''
     this.large = null
+    this.deleteAtMs = 0
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwMetadata, m) }
@@ -11745,6 +12221,8 @@ function writeRgwMetadata(m, b, p) {
   if (v != null && v !== '') { b[p++] = 74; p = w.writeText(b, p, v) }
   v = m.large
   if (v != null) { b[p++] = 194; b[p++] = 2; s = p++; p = writeRgwLargeObject(v, b, p); p = w.writeLength(b, s, p) }
+  v = m.deleteAtMs
+  if (v != null && v !== 0) { b[p++] = 200; b[p++] = 2; p = w.writeU64(b, p, v) }
   return p
 }
 function readRgwMetadata(b, p, to) {
@@ -11764,6 +12242,7 @@ function readRgwMetadata(b, p, to) {
       case 66: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; w.countItem(); if (m.tags === w.NONE) m.tags = [v]; else m.tags.push(v); continue
       case 74: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.redirect = v; continue
       case 322: e = w.readEnd(b, p, to); v = readRgwLargeObject(b, w.readTo, e); p = e; m.large = v; continue
+      case 328: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.deleteAtMs = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -12162,6 +12641,85 @@ function readRgwGcEntry(b, p, to) {
       case 58: e = w.readEnd(b, p, to); v = readRgwPiece(b, w.readTo, e); p = e; w.countItem(); if (m.pieces === w.NONE) m.pieces = [v]; else m.pieces.push(v); continue
       case 64: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.garbage = v; continue
       case 160: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.version = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class RgwUsage {
+  constructor(m) {
+    this.v = 0
+    this.compat = 0
+    this.categories = w.NONE
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeRgwUsage, m) }
+  static decode(b) { return w.decode(readRgwUsage, b) }
+}
+function writeRgwUsage(m, b, p) {
+  let v, s
+  v = m.v
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
+  v = m.compat
+  if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
+  { const list = m.categories; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 26; s = p++; p = writeRgwUsageCategory(v, b, p); p = w.writeLength(b, s, p) } }
+  return p
+}
+function readRgwUsage(b, p, to) {
+  const m = new RgwUsage()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.v = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.compat = v; continue
+      case 26: e = w.readEnd(b, p, to); v = readRgwUsageCategory(b, w.readTo, e); p = e; w.countItem(); if (m.categories === w.NONE) m.categories = [v]; else m.categories.push(v); continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class RgwUsageCategory {
+  constructor(m) {
+    this.name = ''
+    this.ops = 0
+    this.successfulOps = 0
+    this.bytesSent = 0
+    this.bytesReceived = 0
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeRgwUsageCategory, m) }
+  static decode(b) { return w.decode(readRgwUsageCategory, b) }
+}
+function writeRgwUsageCategory(m, b, p) {
+  let v, s
+  v = m.name
+  if (v != null && v !== '') { b[p++] = 10; p = w.writeText(b, p, v) }
+  v = m.ops
+  if (v != null && v !== 0) { b[p++] = 16; p = w.writeU64(b, p, v) }
+  v = m.successfulOps
+  if (v != null && v !== 0) { b[p++] = 24; p = w.writeU64(b, p, v) }
+  v = m.bytesSent
+  if (v != null && v !== 0) { b[p++] = 32; p = w.writeU64(b, p, v) }
+  v = m.bytesReceived
+  if (v != null && v !== 0) { b[p++] = 40; p = w.writeU64(b, p, v) }
+  return p
+}
+function readRgwUsageCategory(b, p, to) {
+  const m = new RgwUsageCategory()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.name = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.ops = v; continue
+      case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.successfulOps = v; continue
+      case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.bytesSent = v; continue
+      case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.bytesReceived = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -12903,4 +13461,4 @@ function readStoreOmapLayer(b, p, to) {
   w.checkEnd(p, to)
   return m
 }
-export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, PoolSnap, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonJoin, MonRefusal, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredAnswer, StoredLogEntries, StoredLogEntry, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgLogSegment, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwStorageClass, RgwAccessKey, RgwUser, RgwSwiftItem, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwChecksum, RgwDirEntry, RgwVersion, RgwLock, RgwPending, RgwPiece, RgwManifest, RgwMetadata, RgwLargeObject, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwTopic, RgwEvent, StateHead, StatePair, StateRecord, StoreSuperblock, StoreStats, StoreCheckpoint, StoreRecord, StoreTravelled, StoreSpan, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }
+export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, PoolSnap, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonJoin, MonRefusal, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredAnswer, StoredLogEntries, StoredLogEntry, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgLogSegment, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwStorageClass, RgwAccessKey, RgwServiceAccount, RgwQuota, RgwUser, RgwSwiftItem, RgwTableHeader, RgwAccount, RgwMember, RgwGroup, RgwManagedPolicy, RgwPolicyVersion, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwChecksum, RgwDirEntry, RgwVersion, RgwLock, RgwPending, RgwPiece, RgwManifest, RgwMetadata, RgwLargeObject, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwUsage, RgwUsageCategory, RgwTopic, RgwEvent, StateHead, StatePair, StateRecord, StoreSuperblock, StoreStats, StoreCheckpoint, StoreRecord, StoreTravelled, StoreSpan, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }

@@ -1,5 +1,6 @@
 // Access control lists (S3 user guide, "Access control list (ACL) overview"): grants on buckets and objects, and canned ACLs.
 import type { Requester } from './policy.ts'
+import { isRoot, ownerIdOf } from './principals.ts'
 
 /** READ_OBJECTS is Swift's permission to read the objects in a bucket. S3 has no equivalent, and FULL_CONTROL does not include it. */
 export type Permission = 'READ' | 'WRITE' | 'READ_ACP' | 'WRITE_ACP' | 'FULL_CONTROL' | 'READ_OBJECTS'
@@ -16,7 +17,7 @@ const uris: Readonly<Record<Group, string>> = {
 export const groupUri = (group: Group): string => uris[group]
 export const groupOf = (uri: string): Group | undefined => (Object.keys(uris) as Group[]).find((group) => uris[group] === uri)
 
-/** A permission granted to a user (by ID) or to a group. */
+/** A permission granted to an account or a user (by ID), or to a group. */
 export interface Grant {
   readonly id?: string | undefined
   readonly group?: Group | undefined
@@ -61,7 +62,8 @@ export const grants = (list: readonly Grant[], permission: Permission, who: Requ
       (grant.permission === permission || (grant.permission === 'FULL_CONTROL' && permission !== 'READ_OBJECTS')) &&
       !(ignorePublic && isPublicGrant(grant)) &&
       (grant.group === 'AllUsers' ||
-        (who.uid !== undefined && (grant.group === 'AuthenticatedUsers' || (!who.role && grant.id === who.uid)))),
+        (who.uid !== undefined &&
+          (grant.group === 'AuthenticatedUsers' || (!who.role && grant.id === (isRoot(who) ? ownerIdOf(who) : who.uid))))),
   )
 
 export type AclRule = readonly [of: 'bucket' | 'object', permission: Permission]

@@ -9,7 +9,7 @@ export type KeyActions = readonly string[] | 'any'
 const s3 = (names: string): string[] => names.split(' ').map((name) => `s3:${name}`)
 const each = (keys: string, actions: KeyActions): [string, KeyActions][] => keys.split(' ').map((key) => [key, actions])
 
-const assumingRole = ['sts:AssumeRole', 'sts:AssumeRoleWithWebIdentity']
+const assumingRole = ['sts:AssumeRole', 'sts:AssumeRoleWithWebIdentity', 'sts:TagSession']
 const uploading = s3('PutObject BypassGovernanceRetention')
 const settingAcl = [...uploading, ...s3('PutObjectAcl PutObjectVersionAcl')]
 const taggingObject = [...uploading, ...s3('PutObjectTagging PutObjectVersionTagging')]
@@ -17,6 +17,7 @@ const encrypting = [...uploading, ...s3('ReplicateObject UpdateObjectEncryption'
 const tagging = [
   ...taggingObject,
   ...s3('CreateBucket TagResource'),
+  ...assumingRole,
   ...['User', 'Role', 'OpenIDConnectProvider'].flatMap((type) => [`iam:Create${type}`, `iam:Tag${type}`]),
 ]
 const onObject = 'GetObject GetObjectAcl GetObjectAttributes GetObjectTagging PutObjectAcl PutObjectTagging DeleteObjectTagging'
@@ -46,10 +47,12 @@ export const conditionKeys: ReadonlyMap<string, KeyActions> = new Map([
   ...each('aws:resourcetag/ iam:resourcetag/', onTaggedEntity),
 
   ['iam:policyarn', ['iam:AttachUserPolicy', 'iam:DetachUserPolicy', 'iam:AttachRolePolicy', 'iam:DetachRolePolicy']],
-  ['sts:externalid', ['sts:AssumeRole']],
+  ...each('sts:externalid sts:transitivetagkeys', ['sts:AssumeRole', 'sts:TagSession']),
   ['sts:rolesessionname', assumingRole],
 
   ...each('s3:authtype s3:signatureversion s3:signatureage s3:tlsversion s3:resourceaccount s3:x-amz-content-sha256', knownActions),
+  // Ceph's key for the tags of the object, or of the bucket if the action is not about an existing object.
+  ['s3:resourcetag/', knownActions],
   ...each('s3:prefix s3:delimiter', s3('ListBucket ListBucketVersions ListBucketMultipartUploads')),
   ['s3:max-keys', s3('ListBucket ListBucketVersions')],
   ['s3:versionid', s3(`${onVersion} ${onLock} DeleteObjectVersion GetObjectVersionTorrent`)],
@@ -74,7 +77,12 @@ export const conditionKeys: ReadonlyMap<string, KeyActions> = new Map([
 ])
 
 /** Keys with a list of values. They cannot be policy variables. */
-export const multivaluedKeys: readonly string[] = ['aws:tagkeys', 's3:requestobjecttagkeys', 'aws:principalservicenameslist']
+export const multivaluedKeys: readonly string[] = [
+  'aws:tagkeys',
+  'sts:transitivetagkeys',
+  's3:requestobjecttagkeys',
+  'aws:principalservicenameslist',
+]
 
 /** The claims of a web identity that are kept in its session. Other claims are available only to the role's trust policy. */
 export const sessionClaims: readonly string[] = ['sub', 'aud', 'app_id', 'azp', 'amr', 'email']
@@ -96,7 +104,8 @@ export const claimKeys = (provider: string, claims: Readonly<Record<string, read
 
 /** The actions whose requests carry a key (in lower case); undefined if the gateway does not evaluate it. */
 export function actionsOfKey(key: string): KeyActions | undefined {
-  if (isClaimKey(key)) return sessionClaims.includes(key.slice(key.lastIndexOf(':') + 1)) ? 'any' : ['sts:AssumeRoleWithWebIdentity']
+  if (isClaimKey(key))
+    return sessionClaims.includes(key.slice(key.lastIndexOf(':') + 1)) ? 'any' : ['sts:AssumeRoleWithWebIdentity', 'sts:TagSession']
   const slash = key.indexOf('/')
   if (slash >= 0) return slash < key.length - 1 ? conditionKeys.get(key.slice(0, slash + 1)) : undefined
   // As an extension to AWS, every x-amz- header of an S3 request is a condition key.

@@ -63,6 +63,13 @@ const comparisons = (kind: string, read: (text: string) => number, what: string)
   [`${kind}GreaterThanEquals`]: compared(read, what, (a, b) => a >= b),
 })
 
+/** As in Ceph, a value that is only a principal tag stands for each value of that tag. */
+function textsOf(pattern: Pattern, keys: Keys, budget: Budget): readonly (string | undefined)[] {
+  const [key] = pattern.variables
+  const isTag = key?.startsWith('aws:principaltag/') && pattern.source.toLowerCase() === `\${${key}}`
+  return isTag ? (keys(key as string) ?? []) : [pattern.text(keys, budget)]
+}
+
 const equals =
   (fold: (text: string) => string): Operator =>
   (values, variables) => {
@@ -72,7 +79,7 @@ const equals =
     return (text, keys, budget) => {
       const given = fold(text)
       const isEqual = (wanted: string | undefined): boolean => wanted !== undefined && fold(wanted) === given
-      return fixed.has(given) || variable.some((one) => isEqual(one.text(keys, budget)))
+      return fixed.has(given) || variable.some((one) => textsOf(one, keys, budget).some(isEqual))
     }
   }
 const like: Operator = (values, variables) => {
@@ -183,7 +190,7 @@ export function parseCondition(operator: string, key: string, values: readonly s
         budget.spend(value.length + values.length)
         return test(value, keys, budget) !== isNegated
       }
-      return needsAll ? given.every(passes) : given.some(passes)
+      return (given.isOneValue ? isNegated : needsAll) ? given.every(passes) : given.some(passes)
     },
   }
 }

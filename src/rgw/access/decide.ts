@@ -1,20 +1,25 @@
 // The access decision for an S3 request. The checks run in the same order as in AWS:
 //
 // 1. If the bucket policy or a policy of the requester denies the action, the request is denied.
-// 2. If the bucket policy or a policy of the requester allows the action, the request is allowed.
-// 3. If the requester owns the bucket or the object, or an ACL grants the action, the request is allowed.
-// 4. Otherwise the request is denied.
+// 2. If a session policy or a permissions boundary does not allow the action, the request is denied.
+// 3. If the bucket policy or a policy of the requester allows the action, the request is allowed. Across accounts, a user or role needs a
+//    policy of its own, and the bucket policy or an ACL must allow the action too.
+// 4. If the requester is the root of the account that owns the bucket or the object, or an ACL grants the action, the request is allowed.
+// 5. Otherwise the request is denied.
 //
 // The decision is pure and synchronous. The caller supplies the bucket record and the object's head.
 import { type AclRule, aclRuleOf, type Grant, grants } from './acl.ts'
-import type { Requester } from './policy.ts'
-import { type AccessQuery, explain, findStatement, type Policy, type StatementMatch, supportedPart } from './policy.ts'
+import { type AccessQuery, explain, findStatement, type Policy, type Requester, type StatementMatch, supportedPart } from './policy.ts'
+import { isRoot, ownerIdOf } from './principals.ts'
+import { limitOf, ownDenial, type Refusal } from './refusals.ts'
 
 export type Ownership = 'ObjectWriter' | 'BucketOwnerPreferred' | 'BucketOwnerEnforced'
 
 /** The access settings of a bucket. */
 export interface BucketAccess {
   readonly owner: string
+  /** Whether the owner is an account with a namespace of its own, as opposed to a standalone user. */
+  readonly isOwnedByAccount?: boolean
   readonly policy: Policy | undefined
   /** Whether the policy grants access to principals that it does not name. */
   readonly isPolicyPublic: boolean
@@ -40,43 +45,61 @@ export interface Decision {
   /** A human-readable explanation. */
   readonly reason: string
   readonly by?: StatementMatch | undefined
+  /** For a refusal, its cause in the words of AWS's error message. Undefined if the cause is that no identity-based policy allows the action. */
+  readonly cause?: string | undefined
+  /** Whether only an ACL grant allowed the request. */
+  readonly byAcl?: boolean | undefined
 }
 
 const isOwner: Decision = { allowed: true, reason: 'the requester owns the bucket' }
 const isObjectOwner: Decision = { allowed: true, reason: 'the requester owns the object' }
 const isAdmin: Decision = { allowed: true, reason: 'the requester is an admin' }
 
-const owns = ({ uid, role }: Requester, owner: string): boolean => uid !== undefined && !role && uid === owner
+const owns = (who: Requester, owner: string): boolean => isRoot(who) && ownerIdOf(who) === owner
 /** An owner that a policy locks out can still use these actions, unless it confirmed the lockout. In that case another admin user can. */
 const policyActions = new Set(['s3:GetBucketPolicy', 's3:PutBucketPolicy', 's3:DeleteBucketPolicy'])
 
-const statementDecision = (allowed: boolean, found: StatementMatch): Decision => ({
-  allowed,
-  reason: explain(found),
-  by: found,
-})
+const allowedBy = (found: StatementMatch): Decision => ({ allowed: true, reason: explain(found), by: found })
+const refused = (refusal: Refusal): Decision => ({ allowed: false, ...refusal })
+
+/** Standalone users and their users and roles share a namespace, in which either side can allow an action alone. */
+const crossesAccounts = (who: Requester, bucket: BucketAccess): boolean =>
+  who.uid !== undefined && (who.accountId !== undefined || bucket.isOwnedByAccount === true) && ownerIdOf(who) !== bucket.owner
+
+/** The requester as the other account's ACLs see it: they name accounts, not users or roles. */
+const asAccount = (who: Requester): Requester => ({ uid: ownerIdOf(who), admin: who.admin, policies: [] })
 
 /** Decides a request. @param object undefined if the object does not exist yet, or if the request is for the bucket. */
 export function decide(question: AccessQuery, bucket: BucketAccess | undefined, object?: ObjectAccess, relation?: Relation): Decision {
   const { who, action } = question
   const ownsBucket = bucket !== undefined && owns(who, bucket.owner)
-  if (ownsBucket && !bucket.policy && !bucket.acl && !object?.acl && who.policies.length === 0 && !who.sessionPolicies) return isOwner
-  const own = [...who.policies, ...(who.sessionPolicies ?? [])]
+  const isUnlimited = who.policies.length === 0 && !who.sessionPolicies && !who.boundary
+  if (ownsBucket && isUnlimited && !bucket.policy && !bucket.acl && !object?.acl) return isOwner
   const ofBucket = bucket?.policy ? [bucket.policy] : []
   const mayReplacePolicy = bucket?.bindsOwner ? who.admin && !ownsBucket : ownsBucket
   // An unsupported statement has a wider effect than when it was stored, and the owner has not confirmed that effect.
   const binding = !policyActions.has(action) ? ofBucket : mayReplacePolicy ? [] : ownsBucket ? ofBucket.map(supportedPart) : ofBucket
-  const denied = findStatement(own, 'Deny', question) ?? findStatement(binding, 'Deny', question)
-  if (denied) return statementDecision(false, denied)
-  for (const policy of who.sessionPolicies ?? []) {
-    if (!findStatement([policy], 'Allow', question)) return { allowed: false, reason: `${policy.name} does not allow it` }
+  const denial = ownDenial(question)
+  if (denial) return refused(denial)
+  const denied = findStatement(binding, 'Deny', question)
+  if (denied) return refused({ reason: explain(denied), by: denied, cause: 'with an explicit deny in a resource-based policy' })
+
+  const isAcross = bucket !== undefined && crossesAccounts(who, bucket)
+  const limit = limitOf(question)
+  if (limit) {
+    // A bucket policy that names the user or the role session itself is not limited by its boundary or its session's policies.
+    const isExempt = !isAcross && (who.role !== undefined || !limitOf({ ...question, who: { ...who, boundary: undefined } }))
+    const named = isExempt && findStatement(ofBucket, 'Allow', { ...question, isExact: true })
+    return named ? allowedBy(named) : refused(limit)
   }
-  const allowed = findStatement(who.policies, 'Allow', question)
-  if (allowed) return statementDecision(true, allowed)
-  const open = findStatement(ofBucket, 'Allow', question)
-  const restricted = open !== undefined && bucket?.restrictPublicBuckets === true && bucket.isPolicyPublic && who.uid !== bucket.owner
-  if (open && !restricted) return statementDecision(true, open)
-  const rest = byOwnerOrAcl(who, action, bucket, object, relation)
+  const own = findStatement(who.policies, 'Allow', question)
+  if (own && !isAcross) return allowedBy(own)
+  if (isAcross && !own && !isRoot(who)) return noOwnPolicy(who)
+
+  const open = findStatement(ofBucket, 'Allow', own ? { ...question, hasOwnAllow: true } : question)
+  const restricted = open && bucket?.restrictPublicBuckets === true && bucket.isPolicyPublic && ownerIdOf(who) !== bucket.owner
+  if (open && !restricted) return allowedBy(open)
+  const rest = byOwnerOrAcl(isAcross ? asAccount(who) : who, action, bucket, object, relation)
   if (rest.allowed || !restricted) return rest
   return { allowed: false, reason: 'the bucket policy is public, and RestrictPublicBuckets limits access to the bucket owner' }
 }
@@ -98,15 +121,15 @@ function byOwnerOrAcl(
   if (!bucket) {
     // A request to the service itself: CreateBucket or ListBuckets.
     if (who.uid === undefined) return { allowed: false, reason: 'the request is not signed' }
-    return who.role
-      ? { allowed: false, reason: 'no policy of the role allows it' }
-      : { allowed: true, reason: 'every authenticated user is allowed to do this' }
+    return isRoot(who) ? { allowed: true, reason: 'every standalone user and root user is allowed to do this' } : noOwnPolicy(who)
   }
   const ownsBucket = owns(who, bucket.owner)
   // In its own buckets an admin is treated as an ordinary user, so that it can test ACLs and policies there.
   if (who.admin && !who.role && !ownsBucket) return isAdmin
   if (relation === 'initiator') return { allowed: true, reason: 'the requester initiated the upload' }
   if (relation === 'stranger' && !ownsBucket) return implicitDeny(who, "ACL grants do not apply to another user's upload")
+  // Within an account, ACLs do not apply to its users and roles.
+  if (who.accountId !== undefined && !isRoot(who)) return noOwnPolicy(who)
   const rule = aclRuleOf(grantedWith(action, ownsBucket, relation))
   if (!rule) return ownsBucket ? isOwner : implicitDeny(who, 'only the bucket owner can perform this action')
   const [of, permission] = rule
@@ -117,9 +140,10 @@ function byOwnerOrAcl(
   // The owner can always read and change an ACL, even if the ACL grants the owner nothing.
   if (owns(who, owner) && (!list || permission.endsWith('_ACP'))) return of === 'object' && !ownsBucket ? isObjectOwner : isOwner
   if (of === 'object' && !list && ownsBucket) return isOwner
-  if (action === 's3:GetObject' && readsContainer(who, bucket, list)) return { allowed: true, reason: 'X-Container-Read grants it' }
+  if (action === 's3:GetObject' && readsContainer(who, bucket, list))
+    return { allowed: true, reason: 'X-Container-Read grants it', byAcl: true }
   return grants(list ?? [], permission, who, bucket.ignorePublicAcls)
-    ? { allowed: true, reason: `the ACL of the ${of} grants ${permission}` }
+    ? { allowed: true, reason: `the ACL of the ${of} grants ${permission}`, byAcl: !owns(who, owner) }
     : implicitDeny(who, `the ACL of the ${of} does not grant ${permission}`)
 }
 
@@ -133,10 +157,11 @@ const readsContainer = (
   grants(acl, 'READ_OBJECTS', who, ignorePublicAcls || restrictPublicBuckets) &&
   (!ofObject || grants(ofObject, 'READ', { uid: owner, admin: false, policies: [] }, ignorePublicAcls))
 
-const implicitDeny = ({ role }: Requester, reason: string): Decision => ({
+const implicitDeny = (who: Requester, reason: string): Decision => ({
   allowed: false,
-  reason: `no policy allows it, and ${role ? 'a role has only the permissions in its policies' : reason}`,
+  reason: `no policy allows it, and ${who.uid === undefined || isRoot(who) ? reason : `${who.role ? 'a role' : 'an IAM user'} has only the permissions in its policies`}`,
 })
+const noOwnPolicy = ({ role }: Requester): Decision => ({ allowed: false, reason: `no policy of the ${role ? 'role' : 'user'} allows it` })
 
 /** Actions on an existing object that no ACL grants. Conditions on the object's tags still apply to them. */
 const ungrantedObjectActions = new Set(

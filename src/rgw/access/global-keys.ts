@@ -1,7 +1,9 @@
 // The values of the condition keys that requests of every service carry (IAM user guide, "Global condition context keys").
 
+import { accountIdOf, arnAccount } from './accounts.ts'
+import { type KeyValues, spellings } from './pattern.ts'
 import type { Requester } from './policy.ts'
-import { roleArn, type Tag, userArn } from './principals.ts'
+import { arnOf, ownerIdOf, roleArn, type Tag, userArn } from './principals.ts'
 
 export interface RequestContext {
   readonly who: Requester
@@ -16,20 +18,35 @@ export interface RequestContext {
 
 /** What AWS reports as the account and the id of an unsigned request. */
 const ANONYMOUS = 'anonymous'
-const accountOf = ({ uid, service }: Requester): string | undefined => (service === undefined ? (uid ?? ANONYMOUS) : undefined)
-export const userIdOf = (who: Requester): string | undefined => (who.role ? `${who.role.id}:${who.role.session}` : accountOf(who))
+export const userIdOf = ({ role, uid, service, accountRoot, accountId }: Requester): string | undefined =>
+  role ? `${role.id}:${role.session}` : accountRoot ? accountId : service === undefined ? (uid ?? ANONYMOUS) : undefined
 
-function principalArn({ uid, path, role, provider }: Requester): string | undefined {
-  if (role) return roleArn(role.name, role.path)
-  return uid === undefined || provider !== undefined ? undefined : userArn(uid, path)
+/** Policies name the account of a standalone user by its uid or by its ID. */
+const accountNames = (owner: string | undefined): KeyValues | undefined =>
+  owner === undefined ? undefined : spellings(owner, accountIdOf(owner))
+
+function principalAccount(who: Requester): KeyValues | string | undefined {
+  const owner = ownerIdOf(who)
+  if (owner === undefined) return who.service === undefined ? ANONYMOUS : undefined
+  return who.rootUid === undefined ? accountNames(owner) : spellings(accountIdOf(owner), owner)
 }
-function principalType({ uid, role, provider, service }: Requester): string {
+/** In the shared namespace, the ARN is valid with and without the account ID. */
+function principalArn(who: Requester): KeyValues | undefined {
+  const { uid, path, role, provider, accountId } = who
+  if (uid === undefined || (provider !== undefined && !role)) return undefined
+  const arn = (account: string): string => (role ? roleArn(role.name, role.path, account) : userArn(uid, path, account))
+  const own = role ? arn(arnAccount(who)) : (arnOf(who) as string)
+  if (accountId !== undefined) return [own]
+  return role || who.rootUid !== undefined ? spellings(own, arn('')) : spellings(own, arn(accountIdOf(uid)))
+}
+function principalType({ uid, role, provider, service, accountRoot }: Requester): string {
   if (service !== undefined) return 'Service'
   if (role) return 'AssumedRole'
+  if (accountRoot) return 'Account'
   return provider !== undefined ? 'WebIdentityUser' : uid === undefined ? 'Anonymous' : 'User'
 }
 
-const sources = new Map<string, (context: RequestContext) => string | undefined>([
+const sources = new Map<string, (context: RequestContext) => KeyValues | string | undefined>([
   ['aws:currenttime', ({ nowMs }) => new Date(nowMs).toISOString()],
   ['aws:epochtime', ({ nowMs }) => String(Math.floor(nowMs / 1000))],
   ['aws:sourceip', ({ peer }) => peer?.address],
@@ -37,12 +54,12 @@ const sources = new Map<string, (context: RequestContext) => string | undefined>
   ['aws:referer', ({ headers }) => headers?.get('referer')],
   ['aws:useragent', ({ headers }) => headers?.get('user-agent')],
   ['aws:requestedregion', ({ region }) => region],
-  ['aws:resourceaccount', ({ resourceOwner, who }) => resourceOwner ?? who.uid],
-  ['aws:username', ({ who }) => (who.role || who.provider !== undefined ? undefined : who.uid)],
+  ['aws:resourceaccount', ({ resourceOwner, who }) => accountNames(resourceOwner ?? ownerIdOf(who))],
+  ['aws:username', ({ who }) => (who.role || who.provider !== undefined ? undefined : (who.name ?? who.uid))],
   ['aws:userid', ({ who }) => userIdOf(who)],
   ['aws:principalarn', ({ who }) => principalArn(who)],
   ['aws:principaltype', ({ who }) => principalType(who)],
-  ['aws:principalaccount', ({ who }) => accountOf(who)],
+  ['aws:principalaccount', ({ who }) => principalAccount(who)],
   ['aws:principalisawsservice', ({ who }) => String(who.service !== undefined)],
   ['aws:principalservicename', ({ who }) => who.service],
   ['aws:principalservicenameslist', ({ who }) => who.service],
@@ -62,9 +79,9 @@ export function tagValues(tags: readonly LooseTag[] | null | undefined, key: str
 }
 
 /** @param key in lower case. */
-export function globalKey(context: RequestContext, key: string): readonly string[] | undefined {
+export function globalKey(context: RequestContext, key: string): KeyValues | undefined {
   const { tags, token } = context.who
   if (key.startsWith('aws:principaltag/')) return tagValues(tags, key)
   const value = sources.get(key)?.(context)
-  return value === undefined ? token?.claims?.get(key) : [value]
+  return value === undefined ? token?.claims?.get(key) : typeof value === 'string' ? [value] : value
 }

@@ -1,37 +1,35 @@
-// Identity-based policies: the inline and AWS managed policies of users and roles, and the permission limits of subusers.
+// Built-in identity-based policies: the managed policies of AWS and MinIO, and the permission limits of subusers.
 import { knownActions } from './known-actions.ts'
-import { parsePolicy, parseStoredPolicy } from './parse-policy.ts'
+import { parsePolicy } from './parse-policy.ts'
 import type { Policy } from './policy.ts'
 
 const allow = (actions: string | readonly string[]): object => ({ Effect: 'Allow', Action: actions, Resource: '*' })
 const documentOf = (statements: object): string => JSON.stringify({ Version: '2012-10-17', Statement: statements })
 const managed = (actions: string | readonly string[]): string => documentOf(allow(actions))
 
-const PREFIX = 'arn:aws:iam::aws:policy/'
-/** The AWS managed policies that apply to this gateway. */
-const managedPolicies: Readonly<Record<string, string>> = {
-  AdministratorAccess: managed('*'),
-  AmazonS3FullAccess: managed('s3:*'),
-  AmazonS3ReadOnlyAccess: managed(['s3:Get*', 's3:List*']),
-  IAMFullAccess: managed('iam:*'),
-  IAMReadOnlyAccess: managed(['iam:Get*', 'iam:List*']),
-}
-export const managedPolicy = (arn: string): string | undefined => {
-  const name = arn.startsWith(PREFIX) ? arn.slice(PREFIX.length) : ''
-  return Object.hasOwn(managedPolicies, name) ? managedPolicies[name] : undefined
-}
+const AWS = 'arn:aws:iam::aws:policy/'
+/** The prefix of the ARNs of MinIO's built-in policies. */
+export const MINIO_POLICY = 'arn:minio:iam:::policy/'
+const onBuckets = (actions: readonly string[]): object => ({ Effect: 'Allow', Action: actions, Resource: ['arn:aws:s3:::*'] })
+const onServer = (actions: readonly string[]): object => ({ Effect: 'Allow', Action: actions, Resource: ['*'] })
+/** The documents of the AWS managed policies that apply to this gateway and of MinIO's built-in policies, by ARN. */
+export const builtInPolicies: ReadonlyMap<string, string> = new Map([
+  [`${AWS}AdministratorAccess`, managed('*')],
+  [`${AWS}AmazonS3FullAccess`, managed('s3:*')],
+  [`${AWS}AmazonS3ReadOnlyAccess`, managed(['s3:Get*', 's3:List*'])],
+  [`${AWS}AmazonSNSFullAccess`, managed('sns:*')],
+  [`${AWS}AmazonSNSReadOnlyAccess`, managed(['sns:GetTopicAttributes', 'sns:List*'])],
+  [`${AWS}IAMFullAccess`, managed('iam:*')],
+  [`${AWS}IAMReadOnlyAccess`, managed(['iam:Get*', 'iam:List*'])],
+  [`${MINIO_POLICY}consoleAdmin`, documentOf([onServer(['admin:*']), onBuckets(['s3:*'])])],
+  [`${MINIO_POLICY}diagnostics`, documentOf([onServer(['admin:ServerInfo'])])],
+  [`${MINIO_POLICY}readonly`, documentOf([onBuckets(['s3:GetBucketLocation', 's3:GetObject'])])],
+  [`${MINIO_POLICY}readwrite`, documentOf([onBuckets(['s3:*'])])],
+  [`${MINIO_POLICY}writeonly`, documentOf([onBuckets(['s3:PutObject'])])],
+])
+export const managedPolicy = (arn: string): string | undefined => builtInPolicies.get(arn)
 
-interface PolicyHolder {
-  readonly policies: readonly { readonly name: string; readonly value: string }[]
-  readonly attached: readonly string[]
-}
-
-const read = (text: string, name: string): Policy => parseStoredPolicy(text, 'identity', name)
-
-export const identityPolicies = ({ policies, attached }: PolicyHolder, whose: string): readonly Policy[] => [
-  ...policies.map(({ name, value }) => read(value, `policy ${name} of ${whose}`)),
-  ...attached.map((arn) => read(managedPolicy(arn) ?? '', `policy ${arn.slice(PREFIX.length)} of ${whose}`)),
-]
+export const emptyPolicy = (name: string): Policy => ({ name, statements: [] })
 
 const reads = ['s3:Get*', 's3:List*']
 const writes = knownActions.filter((action) => /^s3:(?:Put|Delete|Create|Abort|Restore|TagResource|Bypass)/.test(action))

@@ -45,6 +45,6 @@ export const snsActions: readonly string[] = of('sns', 'CreateTopic ListTopics G
 /** The actions that each kind of policy is evaluated for. */
 export const evaluatedActions: Readonly<Record<'bucket' | 'identity' | 'trust', readonly string[]>> = {
   bucket: knownActions,
-  identity: [...knownActions, ...iamActions, ...snsActions, 'sts:AssumeRole', 'sts:GetSessionToken'],
-  trust: ['sts:AssumeRole', 'sts:AssumeRoleWithWebIdentity'],
+  identity: [...knownActions, ...iamActions, ...snsActions, 'sts:AssumeRole', 'sts:TagSession', 'sts:GetSessionToken'],
+  trust: ['sts:AssumeRole', 'sts:AssumeRoleWithWebIdentity', 'sts:TagSession'],
 }

@@ -136,8 +136,10 @@ function keyProblem(key: string, { covers, principals, kind }: Scope): string | 
   const actions = actionsOfKey(key)
   if (actions === undefined) return 'is not supported'
   if (kind !== 'bucket' && serviceKeys.includes(key)) return 'can be used only in a bucket policy'
-  if (actions !== 'any' && !actions.some((action) => covers(action) && evaluatedActions[kind].includes(action)))
-    return 'does not apply to any action in the statement'
+  // A web identity has no policies of its own, so only a trust policy sees the claims that its session does not keep.
+  const applies = (action: string): boolean =>
+    covers(action) && evaluatedActions[kind].includes(action) && (kind === 'trust' || !isClaimKey(key))
+  if (actions !== 'any' && !actions.some(applies)) return 'does not apply to any action in the statement'
   const isOfOther =
     isClaimKey(key) &&
     namesOnly(principals, (one) => one.type === 'provider' && !claimPrefixes(one.name).some((prefix) => key.startsWith(prefix)))
@@ -255,7 +257,8 @@ function parse(text: string, of: PolicyKind, name: string, isStored: boolean): P
   const parsing = { of, variables: version === '2012-10-17', isStored }
   const statements = list.map((one, n) => parseStatement(one, n, parsing, repeated.get(n)))
   const sids = statements.flatMap(({ sid }) => (sid ? [sid] : []))
-  if (new Set(sids).size < sids.length) throw new PolicyError('Statement IDs (SID) in a single policy must be unique.')
+  if (of.kind !== 'bucket' && new Set(sids).size < sids.length)
+    throw new PolicyError('Statement IDs (SID) in a single policy must be unique.')
   return { name, statements }
 }
 

@@ -2,8 +2,12 @@
 import type { Budget } from './budget.ts'
 import { EvaluationError, PolicyError, quote } from './policy-error.ts'
 
+/** The values of a condition key. If `isOneValue` is set, they are spellings of a single value, and a policy variable uses the first. */
+export type KeyValues = readonly string[] & { readonly isOneValue?: boolean }
+export const spellings = (...texts: string[]): KeyValues => Object.assign([...new Set(texts)], { isOneValue: true })
+
 /** Returns the request's values for a lower-case condition key, or undefined if the request has none. */
-export type Keys = (name: string) => readonly string[] | undefined
+export type Keys = (name: string) => KeyValues | undefined
 
 /** The parts of a pattern between its '*' wildcards. Within a part, -1 matches any character. */
 type Glob = readonly (readonly number[])[]
@@ -63,7 +67,7 @@ const ambiguous = new EvaluationError('a policy variable cannot be substituted b
 
 function filled({ key, fallback }: { readonly key: string; readonly fallback: string | undefined }, keys?: Keys): string | undefined {
   const values = keys?.(key)
-  if (values && values.length > 1) throw ambiguous
+  if (values && values.length > 1 && !values.isOneValue) throw ambiguous
   return values?.[0] ?? fallback
 }
 

@@ -35,6 +35,8 @@ export interface Requester extends RequesterIdentity {
   readonly policies: readonly Policy[]
   /** Policies that limit the session. Each of them must also allow the action. */
   readonly sessionPolicies?: readonly Policy[] | undefined
+  /** The permissions boundary of the user or role. It must also allow the action. */
+  readonly boundary?: Policy | undefined
 }
 
 export interface AccessQuery {
@@ -45,9 +47,13 @@ export interface AccessQuery {
   readonly resource: string
   /** Another name of the resource. A Deny whose Resource matches it applies too. */
   readonly alias?: string | undefined
+  /** Another spelling of the resource's ARN, which every statement treats like `resource`. */
+  readonly synonym?: string | undefined
   readonly keys: Keys
-  /** Whether the requester's own policies allow the action. Only then does an Allow for an account include role sessions. */
+  /** Whether the requester's own policies allow the action. Only then does an Allow for an account include its users and roles. */
   readonly hasOwnAllow?: boolean | undefined
+  /** If set, an Allow applies only if it names the user or the session itself. */
+  readonly isExact?: boolean | undefined
   /** Shared by all queries of one request. */
   readonly budget?: Budget | undefined
   /** Set for a preliminary check. Values that are still unknown are assumed to favour the requester. */
@@ -65,14 +71,16 @@ const CONDITION_STEPS = 50
 
 function coversResource({ effect, resources, notResources }: Statement, question: AccessQuery, budget: Budget): boolean {
   if (!resources) return true
-  const { resource, alias, keys, pending } = question
+  const { resource, alias, synonym, keys, pending } = question
   if (pending?.isObject) {
     if (effect === 'Allow') return true
     // A pattern that matches both the empty key and an arbitrary key matches every key.
     return !notResources && resources.some((one) => one.matches(resource, keys, budget) && one.matches(`${resource}\0`, keys, budget))
   }
   if (pending && resources.some((one) => one.variables.some(pending.isKey))) return effect === 'Allow'
-  if (resources.some((one) => one.matches(resource, keys, budget))) return !notResources
+  const matches = (one: Pattern): boolean =>
+    one.matches(resource, keys, budget) || (synonym !== undefined && one.matches(synonym, keys, budget))
+  if (resources.some(matches)) return !notResources
   return notResources || (effect === 'Deny' && alias !== undefined && resources.some((one) => one.matches(alias, keys, budget)))
 }
 
@@ -81,7 +89,7 @@ export const mismatch = (statement: Statement, question: AccessQuery): string | 
   Budget.pass(question.budget, (budget) => mismatchWithin(statement, question, budget))
 
 function mismatchWithin(statement: Statement, question: AccessQuery, budget: Budget): string | undefined {
-  const { who, action, keys, pending, hasOwnAllow } = question
+  const { who, action, keys, pending, hasOwnAllow, isExact } = question
   const { effect, principals, covers, resources, conditions, unsupported } = statement
   const isDeny = effect === 'Deny'
   if (!covers(action)) return 'the action does not match'
@@ -90,7 +98,7 @@ function mismatchWithin(statement: Statement, question: AccessQuery, budget: Bud
   if (budget.isSpent) return isDeny ? undefined : 'the evaluation exceeds the step limit'
   try {
     budget.spend(1 + (principals?.named.length ?? 0) + (resources?.length ?? 0) + conditions.length * CONDITION_STEPS)
-    if (principals && !includes(principals, who, isDeny ? 'broad' : hasOwnAllow ? 'narrow' : 'direct', budget))
+    if (principals && !includes(principals, who, isDeny ? 'broad' : isExact ? 'exact' : hasOwnAllow ? 'narrow' : 'direct', budget))
       return 'the principal does not match'
     if (!coversResource(statement, question, budget)) return 'the resource does not match'
     const unmet = conditions.find(({ key, variables, holds }) =>

@@ -1,8 +1,9 @@
 // Principals: the ARNs of users, roles and role sessions, and the Principal element of a policy.
 //
-// The gateway's ARNs have no account ID, and every user is its own account. If a principal is ambiguous (it has another account ID or
-// path), a Deny interprets it broadly and an Allow narrowly.
+// An ARN without an account ID refers to the shared namespace of standalone users (accounts.ts). If a principal is ambiguous (it has another
+// path, or another account ID than an entity of the shared namespace), a Deny interprets it broadly and an Allow narrowly.
 import { trimTrailing } from '../../base/mod.ts'
+import { accountIdOf, arnAccount, type Membership, type Owner, ownerOf, tenantOf } from './accounts.ts'
 import type { Budget } from './budget.ts'
 import { arnParts, Pattern } from './pattern.ts'
 import { PolicyError, quote } from './policy-error.ts'
@@ -15,6 +16,8 @@ export interface Tag {
 /** The origin of temporary credentials. */
 export interface TokenInfo {
   readonly issuedMs: number
+  /** The session tags that a chained session inherits. */
+  readonly transitiveTags?: readonly Tag[] | undefined
   /** The ARN of the identity provider, for the session of a web identity. */
   readonly provider?: string | undefined
   /** That identity's claims, by PROVIDER:CLAIM in lower case. */
@@ -22,9 +25,17 @@ export interface TokenInfo {
 }
 
 /** The identity that sends a request. `Requester` (policy.ts) adds its policies. */
-export interface RequesterIdentity {
-  /** The user that owns the buckets and objects that the requester creates. Undefined for an anonymous request. */
+export interface RequesterIdentity extends Membership {
+  /** The user that sends the request, or that created its role session. Undefined for an anonymous request. */
   readonly uid: string | undefined
+  /** The user's IAM name. Default: `uid`. */
+  readonly name?: string | undefined
+  /** The owner of the buckets and objects that the requester creates. */
+  readonly owner?: Owner | undefined
+  /** Whether the user is a root user of the account `accountId`. */
+  readonly accountRoot?: boolean | undefined
+  /** The access key of the service account that signed the request or created its session. */
+  readonly serviceAccount?: string | undefined
   /** The user's IAM path. Default: '/'. */
   readonly path?: string | undefined
   /** An admin can perform any action in other users' buckets, unless a policy denies it. */
@@ -39,7 +50,7 @@ export interface RequesterIdentity {
   readonly subuser?: string | undefined
   /** The subuser's access key, if the request is signed with one. */
   readonly subuserKey?: string | undefined
-  /** The tags of the role for a role session, and of the user otherwise. */
+  /** The tags of the role and of the session for a role session, and of the user otherwise. */
   readonly tags?: readonly Tag[] | undefined
   /** Set if the request is signed with temporary credentials. */
   readonly token?: TokenInfo | undefined
@@ -47,15 +58,30 @@ export interface RequesterIdentity {
 
 /** The only service principal. The gateway uses it to deliver access logs. */
 export const LOG_SERVICE = 'logging.s3.amazonaws.com'
-export const PROVIDER_ARN = 'arn:aws:iam:::oidc-provider/'
-export const userArn = (uid: string, path = '/'): string => `arn:aws:iam:::user${path}${uid}`
-export const roleArn = (name: string, path = '/'): string => `arn:aws:iam:::role${path}${name}`
-export const sessionArn = (role: string, session: string): string => `arn:aws:sts:::assumed-role/${role}/${session}`
-/** Returns the requester's ARN, or undefined for an anonymous request. */
-export const arnOf = ({ uid, path, role }: RequesterIdentity): string | undefined =>
-  role ? sessionArn(role.name, role.session) : uid === undefined ? undefined : userArn(uid, path)
+export const providerArnOf = (name: string, account = ''): string => `arn:aws:iam::${account}:oidc-provider/${name}`
+export const PROVIDER_ARN = providerArnOf('')
+export const userArn = (name: string, path = '/', account = ''): string => `arn:aws:iam::${account}:user${path}${name}`
+export const roleArn = (name: string, path = '/', account = ''): string => `arn:aws:iam::${account}:role${path}${name}`
+export const sessionArn = (role: string, session: string, account = ''): string => `arn:aws:sts::${account}:assumed-role/${role}/${session}`
 
-/** An empty `account` matches every account. */
+/** Returns the ID of the account or standalone user that owns what the requester creates. Undefined for an anonymous request. */
+export const ownerIdOf = (who: RequesterIdentity): string | undefined => who.owner?.id ?? ownerOf(who)
+/** Whether the requester has its account's permissions without a policy: it is a standalone user or a root user. */
+export const isRoot = ({ uid, role, accountId, accountRoot, rootUid }: RequesterIdentity): boolean =>
+  uid !== undefined && !role && (accountId === undefined ? rootUid === undefined : accountRoot === true)
+
+/** Returns the requester's ARN, or undefined for an anonymous request. */
+export function arnOf(who: RequesterIdentity): string | undefined {
+  const { uid, name, path, role, accountRoot } = who
+  const account = arnAccount(who)
+  if (role) return sessionArn(role.name, role.session, account)
+  if (uid === undefined) return undefined
+  if (accountRoot) return `arn:aws:iam::${account}:root`
+  const tenant = account === '' ? tenantOf(uid) : ''
+  return tenant === '' ? userArn(name ?? uid, path, account) : userArn(uid.slice(tenant.length + 1), path, tenant)
+}
+
+/** `account` is an account ID, the uid of a standalone user, a tenant, or '' for the shared namespace. */
 export type Principal =
   | { readonly type: 'account'; readonly account: string }
   | { readonly type: 'user' | 'role'; readonly account: string; readonly path: string; readonly name: string }
@@ -102,7 +128,7 @@ function principalOf(kind: string, given: string): Principal | undefined {
   if (kind === 'CanonicalUser') return { type: 'canonical', name: value }
   if (kind === 'Service') return /^[a-z0-9.-]+$/.test(value) ? { type: 'service', name: value } : undefined
   if (kind === 'Federated') return /\s|:\/\//.test(value) ? undefined : { type: 'provider', name: value }
-  // An account ID or a user ID. Every user is its own account.
+  // An account ID, or the uid of a standalone user.
   return kind === 'AWS' && !/[/\s]/.test(value) ? { type: 'account', account: value } : undefined
 }
 
@@ -136,38 +162,54 @@ export function parsePrincipals(value: unknown, not: boolean, federated: boolean
 
 /**
  * How an ambiguous principal is matched. `broad` includes every requester that it may refer to. `narrow` includes only requesters that it
- * certainly refers to. `direct` is like `narrow`, but an account does not include role sessions, because naming an account only delegates
- * to their policies.
+ * certainly refers to. `direct` is like `narrow`, but an account includes only its root, because naming an account only delegates to the
+ * policies of its users and roles. `exact` includes only a user or a session that is named without a wildcard.
  */
-export type MatchMode = 'broad' | 'narrow' | 'direct'
+export type MatchMode = 'broad' | 'narrow' | 'direct' | 'exact'
 
 function isNamed(principal: Principal, who: RequesterIdentity, reading: MatchMode, budget: Budget): boolean {
-  const { uid, role, subuser } = who
+  const { uid, role, subuser, accountId } = who
   if (uid === undefined) return principal.type === 'service' && principal.name === who.service
-  if (who.provider !== undefined) return principal.type === 'provider' && `${PROVIDER_ARN}${principal.name}` === who.provider
+  // A role trusts only the providers of its own namespace, so the account in the provider's ARN does not matter.
+  if (who.provider !== undefined) return principal.type === 'provider' && who.provider.endsWith(`:oidc-provider/${principal.name}`)
   const isBroad = reading === 'broad'
-  const isOwnName = (name: string): boolean => !role && (name === uid || (subuser !== undefined && name === `${uid}:${subuser}`))
-  const isOwnAccount = (account: string): boolean => account === '' || account === uid
+  const [owner, tenant] = [ownerIdOf(who) as string, tenantOf(uid)]
+  const isOwner = (account: string): boolean => account === owner || account === accountIdOf(owner)
+  /** Whether an ARN's account field is the namespace of the requester. Only a Deny applies the shared namespace to accounts and tenants. */
+  const isNamespace = (account: string): boolean => (accountId === undefined && account === tenant) || (account === '' && isBroad)
+  const isUser = (name: string, of = who.name ?? uid): boolean =>
+    !role && (name === of || (subuser !== undefined && name === `${of}:${subuser}`))
+  /** An account ID in the ARN of a user or a role distinguishes namesakes only if the requester is in an account with its own namespace. */
+  const isInAccount = (account: string): boolean =>
+    isOwner(account) || isNamespace(account) || (accountId === undefined && (isBroad || (role !== undefined && account === '')))
   switch (principal.type) {
     case 'account': {
       const { account } = principal
-      if (!role) return account === '' || isOwnName(account)
-      return (
-        (reading !== 'direct' && isOwnAccount(account)) || (isBroad && (account === role.id || account === `${role.id}:${role.session}`))
-      )
+      if (reading === 'exact') return false
+      if (accountId === undefined && isUser(account)) return true
+      if (role && isBroad && (account === role.id || account === `${role.id}:${role.session}`)) return true
+      return (isOwner(account) || isNamespace(account)) && (reading !== 'direct' || isRoot(who))
     }
-    case 'canonical':
-      return principal.name === uid && (!role || isBroad)
-    case 'session':
-      if (!role || !(isBroad || isOwnAccount(principal.account))) return false
-      return principal.pattern.matches(`${role.name}/${role.session}`, undefined, budget)
+    case 'canonical': {
+      if (reading === 'exact') return false
+      const isDelegated = isBroad || (reading === 'narrow' && arnAccount(who) !== '')
+      return (!role && principal.name === uid) || (principal.name === owner && (isRoot(who) || isDelegated))
+    }
+    case 'session': {
+      const { account, pattern } = principal
+      if (!role || !isInAccount(account) || (reading === 'exact' && hasWildcard(pattern.source))) return false
+      return pattern.matches(`${role.name}/${role.session}`, undefined, budget)
+    }
     case 'user':
     case 'role': {
       const { type, account, path, name } = principal
-      if (name === '*') return !role && isOwnAccount(account)
-      if (type === 'role' ? name !== role?.name : !isOwnName(name)) return false
+      if (name === '*') return !role && reading !== 'exact' && (isOwner(account) || isNamespace(account))
       // Names are unique across all paths, so the path may be omitted.
-      return isBroad || (isOwnAccount(account) && (path === '/' || path === (role ?? who).path))
+      if (!isBroad && path !== '/' && path !== (role ?? who).path) return false
+      if (type === 'role') return reading !== 'exact' && name === role?.name && isInAccount(account)
+      if (tenant !== '' && accountId === undefined)
+        return isUser(name) ? account === '' || isInAccount(account) : isUser(`${tenant}$${name}`) && account === tenant
+      return isUser(name) && isInAccount(account)
     }
     default:
       return false
@@ -176,7 +218,7 @@ function isNamed(principal: Principal, who: RequesterIdentity, reading: MatchMod
 
 /** Whether the element includes the requester. An exemption by NotPrincipal is always matched narrowly. @throws EvaluationError. */
 export const includes = ({ not, anybody, named }: Principals, who: RequesterIdentity, reading: MatchMode, budget: Budget): boolean =>
-  (anybody || named.some((one) => isNamed(one, who, not ? 'narrow' : reading, budget))) !== not
+  ((anybody && reading !== 'exact') || named.some((one) => isNamed(one, who, not ? 'narrow' : reading, budget))) !== not
 
 /** Whether the element names a fixed set of users and roles, as opposed to every authenticated user. */
 export const isFixed = ({ not, anybody, named }: Principals): boolean =>

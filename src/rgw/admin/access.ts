@@ -1,6 +1,7 @@
 // Admin commands for access control: ACLs in radosgw-admin's format, and a test that explains an access decision.
 
 import { checkOptions, parseJsonFile, SepiolaError, textOf } from '../../base/mod.ts'
+import { scopeOf } from '../access/accounts.ts'
 import { type Grant, ofOwner, type Permission } from '../access/acl.ts'
 import { decide, type ObjectAccess } from '../access/decide.ts'
 import { globalKey, type RequestContext, tagValues } from '../access/global-keys.ts'
@@ -12,7 +13,7 @@ import { PolicyError } from '../access/policy-error.ts'
 import { arnOf } from '../access/principals.ts'
 import { accessOf, grantsOf } from '../bucket/access.ts'
 import type { Head } from '../bucket/layout.ts'
-import { anonymous, requesterOf } from '../identity/users.ts'
+import { anonymous } from '../identity/users.ts'
 import type { Store } from '../store.ts'
 import { displayName } from './buckets.ts'
 import { inBucket } from './open-store.ts'
@@ -108,9 +109,9 @@ function readPolicy(document: Uint8Array, bucket: string): Policy {
 }
 
 async function requesterFor(store: Store, { uid, role: name }: AccessTest): Promise<Requester> {
-  if (name === undefined) return requesterOf(uid === undefined ? anonymous : await store.users.info(uid))
-  const role = await store.roles.info(name)
-  return store.roles.requesterOf(role, uid ?? '', 'test')
+  const user = uid === undefined ? anonymous : await store.users.info(uid)
+  if (name === undefined) return store.requesters.ofUser(user)
+  return store.requesters.ofRole(await store.roles.info(name, scopeOf(user)), { ...user, uid: uid ?? '' }, 'test')
 }
 
 /**

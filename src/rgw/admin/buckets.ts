@@ -4,7 +4,7 @@ import type { Version } from '../bucket/history.ts'
 import { type Bucket, ownedBy } from '../bucket/layout.ts'
 import type { ListedVersion } from '../bucket/list-versions.ts'
 import { extentsOf } from '../bucket/stripes.ts'
-import { isCode, S3Error } from '../common/errors.ts'
+import { S3Error } from '../common/errors.ts'
 import type { User } from '../identity/users.ts'
 import { isBucketName } from '../request/request.ts'
 import type { Store } from '../store.ts'
@@ -199,15 +199,8 @@ export function listBucket(
   })
 }
 
-/** Returns a user's display name, or the user ID if the user no longer exists. */
-export async function displayName(store: Store, uid: string): Promise<string> {
-  try {
-    return (await store.users.info(uid)).displayName
-  } catch (error) {
-    if (isCode(error, 'ENOENT', 'EINVAL')) return uid
-    throw error
-  }
-}
+/** Returns the display name of an account or a user, or its ID if it no longer exists. */
+export const displayName = async (store: Store, id: string): Promise<string> => (await store.ownerName(id)) ?? id
 
 /** Lists the RADOS objects that store a bucket's objects. @throws SepiolaError ENOENT. */
 export async function* radosObjectsOf(store: Store, name: string): AsyncGenerator<string> {

@@ -4,6 +4,7 @@ import type { Grant, Group, Permission } from '../access/acl.ts'
 import type { BucketAccess, Ownership } from '../access/decide.ts'
 import { parseStoredPolicy } from '../access/parse-policy.ts'
 import type { Policy } from '../access/policy.ts'
+import type { Tag } from '../access/principals.ts'
 import { isPublicPolicy } from '../access/public.ts'
 import { parseTrustedXml } from '../xml/mod.ts'
 import type { Bucket } from './layout.ts'
@@ -42,6 +43,12 @@ function ownershipOf(bucket: Bucket): Ownership {
   return parseTrustedXml(document, 'OwnershipControls').must('Rule').must('ObjectOwnership').text.trim() as Ownership
 }
 
+export function bucketTagsOf(bucket: Bucket): Tag[] {
+  const document = settingOf(bucket, 'tagging')
+  const tags = document ? parseTrustedXml(document, 'Tagging').must('TagSet').all('Tag') : []
+  return tags.map((tag) => ({ name: tag.must('Key').text, value: tag.one('Value')?.text ?? '' }))
+}
+
 const known = new WeakMap<Bucket, BucketAccess>()
 
 export function accessOf(bucket: Bucket): BucketAccess {
@@ -50,6 +57,7 @@ export function accessOf(bucket: Bucket): BucketAccess {
   const policy = policyOf(bucket)
   const access: BucketAccess = {
     owner: bucket.owner,
+    isOwnedByAccount: bucket.ownedByAccount,
     policy,
     isPolicyPublic: policy !== undefined && isPublicPolicy(policy),
     bindsOwner: settingOf(bucket, BINDS_OWNER) !== undefined,

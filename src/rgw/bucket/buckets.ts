@@ -30,8 +30,10 @@ export class Buckets {
   readonly #index: BucketIndex
   readonly #cache: TtlCache<Bucket | undefined>
   readonly #owned: OwnedBuckets
+  readonly #isAccount: (owner: string) => Promise<boolean>
 
-  constructor(context: StoreContext, index: BucketIndex) {
+  constructor(context: StoreContext, index: BucketIndex, isAccount: (owner: string) => Promise<boolean>) {
+    this.#isAccount = isAccount
     this.#context = context
     this.#index = index
     this.#cache = new TtlCache(context.env.clock)
@@ -130,6 +132,7 @@ export class Buckets {
       name,
       id: `default.${newTag(this.#context)}`,
       owner,
+      ownedByAccount: await this.#isAccount(owner),
       createdMs: this.#context.env.clock.now(),
       shards: INDEX_SHARDS,
       pendingBeside: true,
@@ -195,7 +198,7 @@ export class Buckets {
   async give(name: string, owner: string): Promise<Bucket> {
     for (let attempt = 0; attempt < 20; attempt++) {
       const { bucket, version } = await this.#current(name)
-      const given = { ...bucket, owner, acl: ownedBy(bucket.acl, bucket.owner, owner) }
+      const given = { ...bucket, owner, ownedByAccount: await this.#isAccount(owner), acl: ownedBy(bucket.acl, bucket.owner, owner) }
       // The list is updated first, so that the bucket is in its owner's list after a crash at any point.
       await this.#owned.add(given)
       if (bucket.owner === owner) return given

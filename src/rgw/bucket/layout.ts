@@ -80,6 +80,8 @@ interface Codec<In, Out> {
 const RECORD_VERSION = 1
 /** The record version of versioned buckets. Older gateways must reject these records, because they would overwrite versions. */
 const VERSIONS_VERSION = 2
+/** The record version of users and roles with limits that older gateways would ignore, such as membership of an account. */
+export const ACCOUNTS_VERSION = 3
 
 /** A record's bytes, stamped with its version. */
 export const encodeRecord = <In extends object, Out>(
@@ -100,7 +102,7 @@ export function decodeRecord<Out extends object>(codec: Codec<never, Out>, bytes
   }
   const { v, compat } = record as unknown as VersionedRecord
   if (v === 0) throw new SepiolaError('EIO', `${what} is damaged: it has no format version`)
-  if (compat > VERSIONS_VERSION)
+  if (compat > ACCOUNTS_VERSION)
     throw new SepiolaError('EIO', `${what} was written by a newer version of Sepiola (record format ${compat}); upgrade Sepiola to read it`)
   return record
 }
@@ -110,6 +112,11 @@ export type Piece = pb.RgwPiece.$Properties
 export type DirEntry = pb.RgwDirEntry
 export type Metadata = pb.RgwMetadata.$Properties
 export type Bucket = Readonly<pb.RgwBucket>
+
+/** The location constraint that names Ceph's only zonegroup. It stands for the gateway's region. */
+export const DEFAULT_LOCATION = 'default'
+/** Returns a bucket's region. @param own the gateway's region. */
+export const regionOf = (bucket: Bucket | undefined, own: string): string => (bucket?.region !== DEFAULT_LOCATION && bucket?.region) || own
 
 /** Returns the ACL after a change of ownership. Grants to the old owner move to the new owner. */
 export const ownedBy = (acl: pb.RgwAcl.$Properties | null | undefined, from: string, to: string): pb.RgwAcl.$Properties | undefined =>

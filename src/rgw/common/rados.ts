@@ -50,9 +50,13 @@ export interface Pools {
   readonly roles: IoCtx
   /** Identity providers by URL (namespace oidc). */
   readonly providers: IoCtx
+  /** The tables of accounts, their members, groups and managed policies (namespace iam). */
+  readonly iam: IoCtx
   readonly gc: IoCtx
   /** Topics and their undelivered events (namespace notifications). */
   readonly events: IoCtx
+  /** The usage log of each owner (namespace usage). */
+  readonly usage: IoCtx
   readonly index: IoCtx
   readonly data: IoCtx
   readonly nonEc: IoCtx
@@ -99,8 +103,10 @@ export async function ensurePools(rados: RgwRados): Promise<Pools> {
     keys: of('meta').withNamespace('users.keys'),
     roles: of('meta').withNamespace('roles'),
     providers: of('meta').withNamespace('oidc'),
+    iam: of('meta').withNamespace('iam'),
     gc: of('log').withNamespace('gc'),
     events: of('log').withNamespace('notifications'),
+    usage: of('log').withNamespace('usage'),
     index: of('index'),
     data: of('data'),
     nonEc: of('nonEc'),

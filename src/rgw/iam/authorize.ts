@@ -1,13 +1,15 @@
-// Authorization of IAM, STS and SNS calls. In every service a Deny takes precedence, and any session policy or subuser access level must
-// also allow the action. In addition:
+// Authorization of IAM, STS and SNS calls. In every service a Deny takes precedence, and any permissions boundary, session policy or subuser
+// access level must also allow the action. In addition:
 //
-//   IAM   requires an Allow, the admin flag or a capability. Credentials from GetSessionToken are always rejected.
+//   IAM   requires an Allow, an account's root user, the admin flag or a capability. A session without a role is always rejected.
 //   STS   requires no permission of the caller's own. The role's trust policy decides (sts.ts).
-//   SNS   requires an Allow in a role session. Users manage their own topics (sns.ts).
+//   SNS   requires an Allow, except from standalone users and root users, which manage their own topics (sns.ts).
+import { userName } from '../access/accounts.ts'
 import { carriesKey } from '../access/condition-keys.ts'
 import { globalKey, tagValues } from '../access/global-keys.ts'
-import { type AccessQuery, explain, findStatement, supportedPart } from '../access/policy.ts'
-import { arnOf } from '../access/principals.ts'
+import { type AccessQuery, findStatement, supportedPart } from '../access/policy.ts'
+import { isRoot } from '../access/principals.ts'
+import { limitOf, ownDenial, type Refusal, refusalMessage } from '../access/refusals.ts'
 import { ServiceError } from '../common/service-error.ts'
 import type { Permission, ServiceCall, Target } from './call.ts'
 
@@ -22,6 +24,7 @@ function keyValues(call: ServiceCall, target: Target, key: string): readonly str
   const parameter = parameterKeys.get(key)
   if (parameter) return [input.text(parameter) ?? []].flat()
   if (key === 'aws:tagkeys') return [...input.tags.map(({ name }) => name), ...input.list('TagKeys')]
+  if (key === 'sts:transitivetagkeys') return input.list('TransitiveTagKeys')
   if (key.startsWith('aws:requesttag/')) return tagValues(input.tags, key)
   if (key.startsWith('aws:resourcetag/') || key.startsWith('iam:resourcetag/')) return tagValues(target.tags, key)
   return globalKey({ who, peer, headers, region, nowMs: store.context.env.clock.now(), resourceOwner: target.owner }, key)
@@ -32,30 +35,28 @@ export const questionOf = (call: ServiceCall, [action, target]: Permission): Acc
   action,
   resource: target.arn,
   alias: target.alias,
+  synonym: target.synonym,
   keys: (key) => (carriesKey(action, key) ? keyValues(call, target, key) : undefined),
 })
 
-/** Logs the reason, which the response omits. @param resource as the caller named it, if the caller must not learn more. */
-export function accessDenied({ id, requester, store }: ServiceCall, action: string, resource: string, reason: string): ServiceError {
-  store.context.log.info({ id, user: requester.uid, action, resource, reason }, 'access denied')
-  const message = `User: ${arnOf(requester) ?? 'anonymous'} is not authorized to perform: ${action} on resource: ${resource}`
-  return new ServiceError('AccessDenied', message, 403)
+/** Logs the reason, of which the response has only the cause. @param resource as the caller named it, if the caller must not learn more. */
+export function accessDenied({ id, requester: who, store }: ServiceCall, action: string, resource: string, refusal: Refusal): ServiceError {
+  store.context.log.info({ id, user: who.uid, action, resource, reason: refusal.reason }, 'access denied')
+  const code = action.startsWith('sns:') && who.accountId !== undefined ? 'AuthorizationError' : 'AccessDenied'
+  return new ServiceError(code, refusalMessage({ who, action }, resource, refusal.cause), 403)
 }
 
-const isAboutCaller = ({ input, user }: ServiceCall): boolean => (input.text('UserName') ?? user.uid) === user.uid
-/** A user needs no permission for these actions on itself. */
+const isAboutCaller = ({ input, user }: ServiceCall): boolean => (input.text('UserName') ?? userName(user)) === userName(user)
+/** Outside accounts, a user needs no permission for these actions on itself. */
 const openToSelf = new Set(['iam:GetUser', 'iam:ListAccessKeys'])
 /** An admin needs these to replace a stored policy of its own that now denies more than it did. */
 const repairing = new Set(['iam:ListUserPolicies', 'iam:GetUserPolicy', 'iam:PutUserPolicy', 'iam:DeleteUserPolicy'])
 
-/** Returns the reason why the caller's own policies forbid the action, if they do. */
-export function prohibition(call: ServiceCall, question: AccessQuery): string | undefined {
-  const { admin, policies, sessionPolicies = [] } = question.who
-  const isRepair = admin && repairing.has(question.action) && isAboutCaller(call)
-  const denial = findStatement([...(isRepair ? policies.map(supportedPart) : policies), ...sessionPolicies], 'Deny', question)
-  if (denial) return explain(denial)
-  const bound = sessionPolicies.find((policy) => !findStatement([policy], 'Allow', question))
-  return bound && `${bound.name} does not allow it`
+/** Returns the refusal if the caller's own policies forbid the action. */
+export function prohibition(call: ServiceCall, question: AccessQuery): Refusal | undefined {
+  const { who } = question
+  const isRepair = who.admin && repairing.has(question.action) && isAboutCaller(call)
+  return ownDenial(isRepair ? { ...question, who: { ...who, policies: who.policies.map(supportedPart) } } : question) ?? limitOf(question)
 }
 
 /** Whether the user has the radosgw-admin capability for an action. */
@@ -65,23 +66,26 @@ function hasCapability({ user }: ServiceCall, action: string): boolean {
   return granted.includes('*') || granted.includes(/^iam:(?:Get|List)/.test(action) ? 'read' : 'write')
 }
 
-function refusal(call: ServiceCall, question: AccessQuery): string | undefined {
+const because = (reason: string): Refusal => ({ reason, cause: `because ${reason}` })
+
+function refusalOf(call: ServiceCall, question: AccessQuery): Refusal | undefined {
   const { who, action } = question
   const isIam = action.startsWith('iam:')
-  if (isIam && who.token && !who.role) return 'credentials from GetSessionToken cannot call IAM'
-  if (action === 'sts:GetSessionToken' && who.token) return 'GetSessionToken requires long-term credentials'
+  if (isIam && who.token && !who.role) return because('temporary credentials without a role cannot call IAM')
+  if (action === 'sts:GetSessionToken' && who.token) return because('a session without a role requires long-term credentials')
   const prohibited = prohibition(call, question)
-  if (prohibited !== undefined) return prohibited
+  if (prohibited) return prohibited
   if (action.startsWith('sts:') || findStatement(who.policies, 'Allow', question)) return undefined
-  if (who.role) return 'no policy of the role allows it'
-  const isAllowed = !isIam || who.admin || hasCapability(call, action) || (openToSelf.has(action) && isAboutCaller(call))
-  return isAllowed ? undefined : 'no policy or capability allows it'
+  if (who.role) return { reason: 'no policy of the role allows it' }
+  const isOpen = who.accountId === undefined && openToSelf.has(action) && isAboutCaller(call)
+  const isAllowed = who.admin || (isIam ? who.accountRoot || isOpen || hasCapability(call, action) : isRoot(who))
+  return isAllowed ? undefined : { reason: 'no policy or capability allows it' }
 }
 
 /** @throws ServiceError AccessDenied. */
 export function authorize(call: ServiceCall, permission: Permission): void {
   const [action, { arn, alias }] = permission
-  const reason = refusal(call, questionOf(call, permission))
+  const refusal = refusalOf(call, questionOf(call, permission))
   // The alias omits the path, which would reveal that the user or role exists.
-  if (reason !== undefined) throw accessDenied(call, action, arn === '*' ? arn : (alias ?? arn), reason)
+  if (refusal) throw accessDenied(call, action, arn === '*' ? arn : (alias ?? arn), refusal)
 }

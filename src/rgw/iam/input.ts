@@ -2,7 +2,7 @@
 // call with any parameter left over is refused, so that none can be dropped.
 import { quote } from '../access/policy-error.ts'
 import { ServiceError } from '../common/service-error.ts'
-import type { NameValue } from '../identity/users.ts'
+import type { NameValue } from '../identity/records.ts'
 import type { Shape } from './shape.ts'
 
 type Value = string | number | readonly Value[] | ReadonlyMap<string, Value>
@@ -35,6 +35,10 @@ export class Input {
   }
   map(name: string): ReadonlyMap<string, string> {
     return (this.#values.get(name) ?? new Map()) as ReadonlyMap<string, string>
+  }
+  /** The parameter PolicyArns. */
+  get policyArns(): string[] {
+    return ((this.#values.get('PolicyArns') ?? []) as readonly ReadonlyMap<string, string>[]).map((one) => one.get('arn') as string)
   }
   /** The parameter Tags. */
   get tags(): NameValue[] {
@@ -161,6 +165,7 @@ export function decodeInput(
     if (name === member && value === '' && members.get(member)?.type === 'list') continue
     throw invalid(`The parameter ${member} of ${operation} is not supported. Remove it from the request.`)
   }
-  checkRequired(values, '', shape)
+  // As in MinIO, AssumeRole can be called without a role. It checks its parameters itself.
+  if (operation !== 'AssumeRole') checkRequired(values, '', shape)
   return new Input(values)
 }

@@ -5,6 +5,7 @@ import { ServiceError } from '../common/service-error.ts'
 import type { SigningKey } from '../identity/provider-keys.ts'
 import type { Provider } from '../identity/providers.ts'
 import type { ServiceCall } from './call.ts'
+import { type SessionTags, TAGS_CLAIM, tagsOfClaim } from './session-tags.ts'
 
 export interface WebIdentity {
   readonly provider: Provider
@@ -12,6 +13,7 @@ export interface WebIdentity {
   readonly audience: string
   /** The claims that policy conditions can test, by lower-case name. */
   readonly claims: Readonly<Record<string, readonly string[]>>
+  readonly tags: SessionTags
 }
 
 type Json = Readonly<Record<string, unknown>>
@@ -62,8 +64,8 @@ function claimsOf(said: Json): Record<string, string[]> {
   return Object.fromEntries(claims)
 }
 
-/** @throws ServiceError InvalidIdentityToken, ExpiredTokenException, IDPCommunicationError. */
-export async function webIdentityOf({ input, store, fetchJson }: ServiceCall): Promise<WebIdentity> {
+/** @param scope the namespace of the provider. @throws ServiceError InvalidIdentityToken, ExpiredTokenException, IDPCommunicationError. */
+export async function webIdentityOf({ input, store, fetchJson }: ServiceCall, scope: string): Promise<WebIdentity> {
   const [head, body, signature, ...rest] = input.required('WebIdentityToken').split('.')
   if (signature === undefined || rest.length > 0) throw invalid('the value of WebIdentityToken is not a JSON Web Token')
   const [{ alg, kid, crit }, said] = [parse(head), parse(body)]
@@ -72,7 +74,7 @@ export async function webIdentityOf({ input, store, fetchJson }: ServiceCall): P
   // RFC 7515, 4.1.11: the gateway understands no extension.
   if (crit !== undefined) throw invalid("the token's header contains critical extensions (crit), which are not supported")
   if (kid !== undefined && typeof kid !== 'string') throw invalid("the token's key ID (kid) is not a string")
-  const provider = typeof said['iss'] === 'string' ? await store.providers.find(said['iss']) : undefined
+  const provider = typeof said['iss'] === 'string' ? await store.providers.find(said['iss'], scope) : undefined
   if (!provider)
     throw invalid("the token's issuer (iss) is not a registered identity provider; register it with 'sepiola oidc-provider create'")
 
@@ -92,9 +94,9 @@ export async function webIdentityOf({ input, store, fetchJson }: ServiceCall): P
     throw invalid("the token's audience (aud) is not one of the client IDs registered for the identity provider")
   if (typeof subject !== 'string' || subject === '' || subject.length > SUBJECT_MAX || /[\p{Cc}\p{Cs}]/u.test(subject))
     throw invalid(`the token's subject (sub) is not a string of 1 to ${SUBJECT_MAX} printable characters`)
-  const unsupported = Object.keys(said).find((claim) => claim.startsWith(AWS_CLAIMS))
+  const unsupported = Object.keys(said).find((claim) => claim.startsWith(AWS_CLAIMS) && claim !== TAGS_CLAIM)
   if (unsupported) throw invalid(`the token contains the unsupported claim ${unsupported}`)
   // `app_id` is Ceph's key for the registered client id, and `oaud` is AWS's for the claim `aud`.
   const claims = { ...claimsOf(said), app_id: texts(audience), oaud: texts(said['aud']) }
-  return { provider, subject, audience: audience ?? '', claims }
+  return { provider, subject, audience: audience ?? '', claims, tags: tagsOfClaim(said[TAGS_CLAIM]) }
 }

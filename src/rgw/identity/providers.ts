@@ -2,14 +2,16 @@
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError, trimTrailing } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
-import { PROVIDER_ARN } from '../access/principals.ts'
+import { providerArnOf } from '../access/principals.ts'
 import { decodeRecord, encodeRecord } from '../bucket/layout.ts'
 import { isCode } from '../common/errors.ts'
-import type { Pools } from '../common/rados.ts'
+import { type IoCtx, optionsToReplace, type Pools } from '../common/rados.ts'
 import { ProviderKeys } from './provider-keys.ts'
-import { type NameValue, namedOf } from './users.ts'
+import { type NameValue, namedOf } from './records.ts'
 
 export interface Provider {
+  /** The account that the provider belongs to. Undefined in the shared namespace. */
+  readonly accountId?: string | undefined
   /** The issuer URL, including its scheme. */
   readonly url: string
   /** The accepted audiences. An empty list accepts any audience. */
@@ -26,10 +28,27 @@ const THUMBPRINTS_MAX = 5
 
 /** Returns the name that policies use: the URL without its scheme. */
 export const providerName = (url: string): string => trimTrailing(url.replace(/^https?:\/\//, ''), '/')
-export const providerArn = ({ url }: Pick<Provider, 'url'>): string => `${PROVIDER_ARN}${providerName(url)}`
+export const providerArn = ({ url, accountId }: Pick<Provider, 'url' | 'accountId'>): string => providerArnOf(providerName(url), accountId)
 /** The name in a URL, with or without a scheme, or in an ARN with any account. */
 export const providerNameIn = (text: string): string => providerName(text.replace(/^arn:[^:]*:iam::[^:]*:oidc-provider\//, ''))
 
+/** @throws SepiolaError EINVAL. */
+function encodeProvider({ url, createdMs, clientIds, thumbprints, tags = [] }: Provider): Uint8Array {
+  if (clientIds.length > CLIENT_IDS_MAX)
+    throw new SepiolaError('EINVAL', `too many client IDs (${clientIds.length}): an identity provider can have at most ${CLIENT_IDS_MAX}`)
+  if (thumbprints.length > THUMBPRINTS_MAX)
+    throw new SepiolaError(
+      'EINVAL',
+      `too many thumbprints (${thumbprints.length}): an identity provider can have at most ${THUMBPRINTS_MAX}`,
+    )
+  return encodeRecord(pb.RgwOidcProvider, { url, createdMs, clientIds: [...clientIds], thumbprints: [...thumbprints], tags: [...tags] })
+}
+function decodeProvider(bytes: Uint8Array, scope: string): Provider {
+  const { url, clientIds, thumbprints, createdMs, tags } = decodeRecord(pb.RgwOidcProvider, bytes, 'a provider')
+  return { url, clientIds, thumbprints, createdMs, tags: namedOf(tags), ...(scope === '' ? {} : { accountId: scope }) }
+}
+
+/** The last argument of a method, `scope`, is the ID of the provider's account. Without it, the provider is in the shared namespace. */
 export class Providers {
   readonly keys: ProviderKeys
   readonly #env: Pick<Env, 'clock'>
@@ -41,8 +60,12 @@ export class Providers {
     this.keys = new ProviderKeys(env.clock)
   }
 
+  #poolOf(scope: string): IoCtx {
+    return scope === '' ? this.#pool : this.#pool.withNamespace(`oidc.${scope}`)
+  }
+
   /** @throws SepiolaError EINVAL, EEXIST. */
-  async create(given: Pick<Provider, 'url'> & Partial<Provider>): Promise<Provider> {
+  async create(given: Pick<Provider, 'url'> & Partial<Provider>, scope = ''): Promise<Provider> {
     const url = trimTrailing(given.url, '/')
     if (url.length > URL_MAX || !/^https?:\/\/[^\s?#@]+$/.test(url) || !URL.canParse(url))
       throw new SepiolaError(
@@ -50,53 +73,54 @@ export class Providers {
         `invalid identity provider URL '${given.url}': expected an http:// or https:// URL of at most ${URL_MAX} characters, without credentials, a query or a fragment`,
       )
     const { clientIds = [], thumbprints = [], tags = [] } = given
-    if (clientIds.length > CLIENT_IDS_MAX)
-      throw new SepiolaError('EINVAL', `too many client IDs (${clientIds.length}): an identity provider can have at most ${CLIENT_IDS_MAX}`)
-    if (thumbprints.length > THUMBPRINTS_MAX)
-      throw new SepiolaError(
-        'EINVAL',
-        `too many thumbprints (${thumbprints.length}): an identity provider can have at most ${THUMBPRINTS_MAX}`,
-      )
-    const provider = { url, clientIds, thumbprints, tags, createdMs: this.#env.clock.now() }
-    const record = encodeRecord(pb.RgwOidcProvider, {
-      ...provider,
-      clientIds: [...provider.clientIds],
-      thumbprints: [...provider.thumbprints],
-      tags: [...tags],
-    })
+    const record = encodeProvider({ url, clientIds, thumbprints, tags, createdMs: this.#env.clock.now() })
     try {
-      await this.#pool.operate(providerName(url), (op) => op.create({ exclusive: true }).writeFull(record))
+      await this.#poolOf(scope).operate(providerName(url), (op) => op.create({ exclusive: true }).writeFull(record))
     } catch (error) {
       if (isCode(error, 'EEXIST')) throw new SepiolaError('EEXIST', `identity provider '${providerName(url)}' already exists`)
       throw error
     }
-    return provider
+    return decodeProvider(record, scope)
   }
   /** Finds a provider by its ARN, or by its URL with or without a scheme. */
-  async find(name: string): Promise<Provider | undefined> {
+  async find(name: string, scope = ''): Promise<Provider | undefined> {
     try {
-      const record = await this.#pool.read(providerNameIn(name))
-      const { url, clientIds, thumbprints, createdMs, tags } = decodeRecord(pb.RgwOidcProvider, record, 'a provider')
-      return { url, clientIds, thumbprints, createdMs, tags: namedOf(tags) }
+      return decodeProvider(await this.#poolOf(scope).read(providerNameIn(name)), scope)
     } catch (error) {
       if (isCode(error, 'ENOENT', 'EINVAL', 'ENAMETOOLONG')) return undefined
       throw error
     }
   }
   /** @throws SepiolaError ENOENT. */
-  async info(name: string): Promise<Provider> {
-    const provider = await this.find(name)
+  async info(name: string, scope = ''): Promise<Provider> {
+    const provider = await this.find(name, scope)
     if (!provider) throw new SepiolaError('ENOENT', `identity provider '${name}' does not exist`)
     return provider
   }
-  async list(): Promise<Provider[]> {
+  async list(scope = ''): Promise<Provider[]> {
     const names: string[] = []
-    for await (const { oid } of this.#pool.list()) names.push(oid)
-    return (await Promise.all(names.sort().map((name) => this.find(name)))).filter((one) => one !== undefined)
+    for await (const { oid } of this.#poolOf(scope).list()) names.push(oid)
+    return (await Promise.all(names.sort().map((name) => this.find(name, scope)))).filter((one) => one !== undefined)
+  }
+  /** Updates a provider, retrying after concurrent changes. @throws SepiolaError ENOENT, EINVAL, and any error from `change`. */
+  async update(name: string, change: (provider: Provider) => Provider, scope = ''): Promise<Provider> {
+    for (let attempt = 0; attempt < 10; attempt++) {
+      const oid = providerName((await this.info(name, scope)).url)
+      const [{ version }, bytes] = await this.#poolOf(scope).operateRead(oid, (op) => op.stat().read())
+      const provider = change(decodeProvider(bytes, scope))
+      const record = encodeProvider(provider)
+      try {
+        await this.#poolOf(scope).operate(oid, (op) => op.assertVersion(version).writeFull(record), optionsToReplace(record, bytes))
+        return provider
+      } catch (error) {
+        if (!isCode(error, 'ERANGE', 'EOVERFLOW')) throw error
+      }
+    }
+    throw new SepiolaError('EAGAIN', `cannot update identity provider '${name}': too many concurrent changes; try again`)
   }
   /** @throws SepiolaError ENOENT. */
-  async remove(name: string): Promise<void> {
-    await this.#pool.remove(providerName((await this.info(name)).url))
+  async remove(name: string, scope = ''): Promise<void> {
+    await this.#poolOf(scope).remove(providerName((await this.info(name, scope)).url))
   }
 }
 

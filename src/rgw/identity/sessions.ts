@@ -3,6 +3,7 @@
 import { createHmac } from 'node:crypto'
 import { pb } from '../../../proto/mod.ts'
 import type { Env } from '../../env/mod.ts'
+import type { Tag } from '../access/principals.ts'
 import { decodeRecord, encodeRecord } from '../bucket/layout.ts'
 import { isCode, S3Error } from '../common/errors.ts'
 import { EVEN_IF_FULL, type Pools } from '../common/rados.ts'
@@ -11,7 +12,7 @@ import { equalSignatures } from '../signatures/version-4.ts'
 const KEY_OBJECT = 'session_key'
 
 export interface Session {
-  /** The user that owns the resources that the session creates. */
+  /** The user that created the session. */
   readonly uid: string
   /** The user's unique ID (`uniqueIdOf`), so that a later user with the same name does not match. Undefined for a web identity. */
   readonly userId?: string | undefined
@@ -19,6 +20,10 @@ export interface Session {
   readonly subuser?: string | undefined
   /** The key that the subuser created the session with. A subuser has no ID, but a later subuser with the same name has other keys. */
   readonly subuserKey?: string | undefined
+  /** The service account that created a session without a role. A later key with the same name has another creation time. */
+  readonly serviceKey?: { readonly accessKey: string; readonly createdMs: number | undefined } | undefined
+  /** The account of the assumed role, unless the role is in the shared namespace. */
+  readonly accountId?: string | undefined
   /** The assumed role and the session name. */
   readonly role?: string | undefined
   readonly name?: string | undefined
@@ -27,8 +32,13 @@ export interface Session {
   /** For a web identity, the name of its provider and the claims that policies can test. */
   readonly provider?: string | undefined
   readonly claims?: Readonly<Record<string, readonly string[]>> | undefined
-  /** Session policies. Each of them must also allow an action. */
+  /** The inline session policy and the managed session policies. If there are any, one of them must also allow an action. */
   readonly policies?: readonly string[] | undefined
+  readonly policyArns?: readonly string[] | undefined
+  /** The session tags. A key occurs once for each of its values. */
+  readonly tags?: readonly Tag[] | undefined
+  /** The keys of the tags that a chained session inherits, in lower case. */
+  readonly transitiveKeys?: readonly string[] | undefined
   readonly expiresMs: number
 }
 export interface IssuedSession extends Session {

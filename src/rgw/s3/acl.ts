@@ -3,7 +3,7 @@ import type { pb } from '../../../proto/mod.ts'
 import { type Grant, groupUri, ofOwner } from '../access/acl.ts'
 import { accessOf, aclRecord, grantsOf } from '../bucket/access.ts'
 import type { Bucket, Head } from '../bucket/layout.ts'
-import { isCode, S3Error } from '../common/errors.ts'
+import { S3Error } from '../common/errors.ts'
 import { readDocument } from '../request/verified-body.ts'
 import { escapeXml, parseXml, xmlDocument } from '../xml/mod.ts'
 import { concealing, openObject, ownBucket, permitHead, updateBucket } from './authorize.ts'
@@ -15,15 +15,8 @@ import { versionOf } from './version-ids.ts'
 const DOCUMENT_MAX_BYTES = 64 << 10
 const XSI = 'xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:type'
 
-async function nameOf({ user, store }: S3Call, uid: string): Promise<string> {
-  if (uid === user.uid) return user.displayName
-  try {
-    return (await store.users.info(uid)).displayName
-  } catch (error) {
-    if (isCode(error, 'ENOENT', 'EINVAL')) return uid
-    throw error
-  }
-}
+const nameOf = async ({ owner, store }: S3Call, id: string): Promise<string> =>
+  id === owner.id ? owner.displayName : ((await store.ownerName(id)) ?? id)
 
 async function aclDocument(call: S3Call, owner: string, grants: readonly Grant[]): Promise<string> {
   const names = new Map<string, string>()

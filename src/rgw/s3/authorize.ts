@@ -1,9 +1,11 @@
 // Authorizes S3 calls. `ownBucket` loads the bucket's record and checks the call's action. An action that the object's ACL or tags can affect is checked
 // once the head has been read (`openObject`, `permitHead`). A call that ends without a decision fails (gateway.ts).
+import { accountIdOf } from '../access/accounts.ts'
 import { aclRuleOf } from '../access/acl.ts'
 import { Budget, REQUEST_STEPS } from '../access/budget.ts'
 import { type Decision, decide, needsObject, type ObjectAccess, type Relation } from '../access/decide.ts'
 import type { PendingValues } from '../access/policy.ts'
+import { type Refusal, refusalMessage } from '../access/refusals.ts'
 import { accessOf, grantsOf } from '../bucket/access.ts'
 import type { Bucket, Head } from '../bucket/layout.ts'
 import type { OpenedObject } from '../bucket/objects.ts'
@@ -40,19 +42,21 @@ function decisionOf(call: S3Call, bucket: Bucket | undefined, asked: AccessScope
     who: access.requester,
     action,
     resource: arnOfResource(bucket?.name ?? call.bucket, asked.key ?? call.key) + (pending?.isObject ? '/' : ''),
-    keys: requestKeys(call, { action, bucketOwner: bucket?.owner, head, requestTags, versionId, locationConstraint }),
+    keys: requestKeys(call, { action, bucket, head, requestTags, versionId, locationConstraint }),
     budget: (access.budget ??= new Budget(REQUEST_STEPS)),
     pending,
   }
   return decide(question, bucket && accessOf(bucket), head && objectOf(head), asked.relation)
 }
 
-function refuse(call: S3Call, bucket: Bucket | undefined, asked: AccessScope, reason: string): S3Error {
-  const { access, id, store } = call
-  const [action, key] = [asked.action ?? access.action, asked.key ?? call.key]
-  const who = access.requester.uid ?? 'anonymous'
-  store.context.log.info({ id, user: who, action, resource: arnOfResource(bucket?.name ?? call.bucket, key), reason }, 'access denied')
-  return new S3Error('AccessDenied')
+/** Logs the reason. As in AWS, only a requester in the bucket's own account learns the cause. */
+function refuse(call: S3Call, bucket: Bucket | undefined, asked: AccessScope, { reason, cause }: Refusal): S3Error {
+  const { access, id, store, owner } = call
+  const { requester: who } = access
+  const [action, resource] = [asked.action ?? access.action, arnOfResource(bucket?.name ?? call.bucket, asked.key ?? call.key)]
+  store.context.log.info({ id, user: who.uid ?? 'anonymous', action, resource, reason }, 'access denied')
+  const isInformed = who.uid !== undefined && (!bucket || bucket.owner === owner.id)
+  return new S3Error('AccessDenied', isInformed ? refusalMessage({ who, action }, `"${resource}"`, cause) : undefined)
 }
 
 export const isAllowed = (call: S3Call, bucket: Bucket | undefined, asked: AccessScope, head?: Head): boolean =>
@@ -62,18 +66,19 @@ export const isAllowed = (call: S3Call, bucket: Bucket | undefined, asked: Acces
 export function permit(call: S3Call, bucket: Bucket | undefined, asked: AccessScope = {}, head?: Head): void {
   call.access.decided = true
   const decision = decisionOf(call, bucket, asked, head)
-  if (!decision.allowed) throw refuse(call, bucket, asked, decision.reason)
+  if (!decision.allowed) throw refuse(call, bucket, asked, decision)
 }
 
 /** For an action that needs no Allow of its own in this call. @throws S3Error AccessDenied if a policy denies it explicitly. */
 export function checkNotDenied(call: S3Call, bucket: Bucket | undefined, asked: AccessScope, head?: Head): void {
-  const { allowed, by, reason } = decisionOf(call, bucket, asked, head)
-  if (!allowed && by) throw refuse(call, bucket, asked, reason)
+  const decision = decisionOf(call, bucket, asked, head)
+  if (!decision.allowed && decision.by) throw refuse(call, bucket, asked, decision)
 }
 
 /** Prefixes of the condition keys whose values can come from a request's document or from a stored object. */
 const lateKeys = [
   's3:existingobjecttag',
+  's3:resourcetag',
   's3:requestobjecttag',
   'aws:requesttag',
   'aws:tagkeys',
@@ -92,24 +97,24 @@ const pendingObjects: PendingValues = {
  * @throws S3Error AccessDenied.
  */
 export function precheck(call: S3Call, bucket: Bucket | undefined): void {
-  const { allowed, reason } = decisionOf(call, bucket, {}, undefined, pendingDocument)
-  if (!allowed) throw refuse(call, bucket, {}, reason)
+  const decision = decisionOf(call, bucket, {}, undefined, pendingDocument)
+  if (!decision.allowed) throw refuse(call, bucket, {}, decision)
 }
 
 /** As `permit`, where the values of some more condition keys can no longer be known and nothing depends on them. @throws S3Error AccessDenied. */
 export function permitDespite(call: S3Call, bucket: Bucket, isUnknown: (name: string) => boolean): void {
   call.access.decided = true
-  const { allowed, reason } = decisionOf(call, bucket, {}, undefined, {
+  const decision = decisionOf(call, bucket, {}, undefined, {
     isKey: (name) => isUnknown(name) || isLateKey(name),
     isObject: false,
   })
-  if (!allowed) throw refuse(call, bucket, {}, reason)
+  if (!decision.allowed) throw refuse(call, bucket, {}, decision)
 }
 
 /** As `precheck`, for a call whose document names the objects. @throws S3Error AccessDenied unless one of the actions could be allowed on an object. */
 export function precheckObjects(call: S3Call, bucket: Bucket, actions: readonly string[]): void {
   const decisions = actions.map((action) => decisionOf(call, bucket, { action }, undefined, pendingObjects))
-  if (!decisions.some(({ allowed }) => allowed)) throw refuse(call, bucket, {}, decisions[0]?.reason ?? '')
+  if (!decisions.some(({ allowed }) => allowed)) throw refuse(call, bucket, {}, decisions[0] ?? { reason: '' })
 }
 
 /** The call's bucket, if it has the expected owner and the call's action is allowed as far as the bucket decides it. @throws S3Error NoSuchBucket, AccessDenied. */
@@ -149,7 +154,7 @@ async function bucketOf(call: S3Call, name: string, expectation: string): Promis
   const bucket = await call.store.buckets.get(name)
   if (name === call.bucket) call.access.bucket = bucket
   const expected = call.headers.get(expectation)
-  if (expected !== undefined && expected !== bucket.owner) throw new S3Error('AccessDenied')
+  if (expected !== undefined && expected !== bucket.owner && expected !== accountIdOf(bucket.owner)) throw new S3Error('AccessDenied')
   checkPayer(call, bucket)
   return bucket
 }
@@ -167,14 +172,17 @@ export async function concealing<T>(call: S3Call, bucket: Bucket, asked: AccessS
   } catch (error) {
     if (!(error instanceof S3Error && ['NoSuchKey', 'NoSuchVersion', 'MethodNotAllowed'].includes(error.code))) throw error
     checkNotDenied(call, bucket, asked)
-    if (isAllowed({ ...call, query: new Query([['prefix', asked.key ?? call.key]]) }, bucket, { action: 's3:ListBucket', key: '' }))
-      throw error
-    throw refuse(
-      call,
-      bucket,
-      asked,
-      'the object does not exist; without the s3:ListBucket permission, a missing object is reported as AccessDenied',
-    )
+    const listing = decisionOf({ ...call, query: new Query([['prefix', asked.key ?? call.key]]) }, bucket, {
+      action: 's3:ListBucket',
+      key: '',
+    })
+    if (listing.allowed) throw error
+    // The message is that for an existing object, unless the requester could have read that object.
+    const decision = decisionOf(call, bucket, asked)
+    const reason = 'the object does not exist; without the s3:ListBucket permission, a missing object is reported as AccessDenied'
+    throw decision.allowed
+      ? refuse(call, bucket, { action: 's3:ListBucket', key: '' }, { reason, cause: listing.cause })
+      : refuse(call, bucket, asked, { reason, cause: decision.cause })
   }
 }
 

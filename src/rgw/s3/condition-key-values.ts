@@ -1,9 +1,11 @@
 // The values of condition keys for an S3 request (S3 user guide, "Bucket policy examples using condition keys").
 // access/condition-keys.ts lists the actions that carry each key. A value is computed only when a condition needs it.
 import { carriesKey } from '../access/condition-keys.ts'
+import { needsObject } from '../access/decide.ts'
 import { globalKey, tagValues } from '../access/global-keys.ts'
 import type { Keys } from '../access/pattern.ts'
-import type { Head } from '../bucket/layout.ts'
+import { bucketTagsOf } from '../bucket/access.ts'
+import type { Bucket, Head } from '../bucket/layout.ts'
 import { parseAmzDate } from '../signatures/canonical.ts'
 import { parseIsoTime } from '../xml/schema.ts'
 import type { S3Call } from './operation.ts'
@@ -13,7 +15,7 @@ import { parseTagging, type Tag } from './tagging-header.ts'
 export interface KeyContext {
   /** The action being checked: the call's own action, or an additional action that it requires. */
   readonly action: string
-  readonly bucketOwner?: string | undefined
+  readonly bucket?: Bucket | undefined
   /** The existing object. */
   readonly head?: Head | undefined
   /** The tags from the request's document. Default: the tags in x-amz-tagging. */
@@ -45,14 +47,13 @@ function copySource({ headers }: S3Call): string[] | undefined {
   if (path === undefined) return undefined
   let source = path
   try {
-    source = decodeURIComponent(path)
+    source = decodeURIComponent(path.replaceAll('+', ' '))
   } catch {} // the copy refuses it
   if (source.startsWith('/')) source = source.slice(1)
   return version === undefined ? [source] : [source, `${source}?versionId=${version}`]
 }
 
 const sources: Readonly<Record<string, Source>> = {
-  's3:resourceaccount': ({ access }, { bucketOwner }) => bucketOwner ?? access.requester.uid,
   's3:tlsversion': ({ access }) => access.peer.tlsVersion,
   's3:prefix': ({ query }) => query.get('prefix'),
   's3:delimiter': ({ query }) => query.get('delimiter'),
@@ -97,12 +98,14 @@ export function requestKeys(call: S3Call, known: KeyContext): Keys {
     if (Object.hasOwn(sources, name)) return [sources[name]?.(call, known) ?? []].flat()
     if (name.startsWith('s3:x-amz-')) return [headers.get(name.slice('s3:'.length)) || []].flat()
     if (name.startsWith('s3:existingobjecttag/')) return tagValues(known.head?.metadata?.tags, name)
+    if (name.startsWith('s3:resourcetag/'))
+      return tagValues(needsObject(known.action) ? known.head?.metadata?.tags : known.bucket && bucketTagsOf(known.bucket), name)
     if (name === 's3:requestobjecttagkeys' || name === 'aws:tagkeys') return requestTags().map((tag) => tag.name)
     if (name.startsWith('s3:requestobjecttag/') || name.startsWith('aws:requesttag/')) return tagValues(requestTags(), name)
     const region = call.verified.claim.scope.region || call.region
     return globalKey(
-      { who: access.requester, nowMs: nowOf(call), peer: access.peer, headers, region, resourceOwner: known.bucketOwner },
-      name,
+      { who: access.requester, nowMs: nowOf(call), peer: access.peer, headers, region, resourceOwner: known.bucket?.owner },
+      name === 's3:resourceaccount' ? 'aws:resourceaccount' : name,
     )
   }
 }

@@ -4,7 +4,7 @@ import type { pb } from '../../../proto/mod.ts'
 import { ofOwner } from '../access/acl.ts'
 import { aclRecord, grantsOf } from '../bucket/access.ts'
 import type { BucketSettings } from '../bucket/buckets.ts'
-import type { Bucket } from '../bucket/layout.ts'
+import { type Bucket, DEFAULT_LOCATION, regionOf } from '../bucket/layout.ts'
 import { hasObjectLock, LOCK_SETTING } from '../bucket/locks.ts'
 import { settingOf } from '../bucket/settings.ts'
 import { S3Error } from '../common/errors.ts'
@@ -16,7 +16,7 @@ import { type AccessScope, checkNotDenied, isAllowed, permit, precheck } from '.
 import { checkAcl, grantsOfHeaders } from './grantees.ts'
 import { checkTags } from './metadata.ts'
 import { newLockSetting } from './object-lock.ts'
-import { type Operation, refuseHeaders, regionOf, type S3Call } from './operation.ts'
+import { type Operation, refuseHeaders, type S3Call } from './operation.ts'
 import { bucketTagging, tagsOf } from './tagging.ts'
 import type { Tag } from './tagging-header.ts'
 
@@ -24,14 +24,14 @@ const isAgain = (error: unknown): boolean => error instanceof S3Error && error.c
 
 /** Reads the ACL and the Object Ownership of the new bucket from the headers. @throws S3Error. */
 async function accessSettings(call: S3Call): Promise<BucketSettings> {
-  const { headers, user } = call
+  const { headers, owner } = call
   const ownership = headers.get('x-amz-object-ownership')
   if (ownership !== undefined && !ownerships.some((one) => one === ownership))
     throw new S3Error('InvalidArgument', undefined, { ArgumentName: 'x-amz-object-ownership', ArgumentValue: ownership })
-  const grants = await grantsOfHeaders(call, user.uid, user.uid)
-  if (ownership === 'BucketOwnerEnforced' && grants?.some(({ id }) => id !== user.uid))
+  const grants = await grantsOfHeaders(call, owner.id, owner.id)
+  if (ownership === 'BucketOwnerEnforced' && grants?.some(({ id }) => id !== owner.id))
     throw new S3Error('InvalidBucketAclWithObjectOwnership')
-  const isPrivate = !grants || JSON.stringify(grants) === JSON.stringify([ofOwner(user.uid)])
+  const isPrivate = !grants || JSON.stringify(grants) === JSON.stringify([ofOwner(owner.id)])
   const document = xmlDocument('OwnershipControls', { Rule: { ObjectOwnership: ownership } })
   return {
     acl: isPrivate ? undefined : aclRecord(grants),
@@ -62,7 +62,7 @@ async function createAgain(call: S3Call, settings: BucketSettings, asked: Access
       name === LOCK_SETTING
         ? hasObjectLock(existing)
         : Buffer.from(document ?? '').equals(settingOf(existing, name ?? '') ?? new Uint8Array(0))
-    if (existing.owner !== call.user.uid || regionOf(existing, call.region) !== 'us-east-1' || !settings.settings?.every(has))
+    if (existing.owner !== call.owner.id || regionOf(existing, call.region) !== 'us-east-1' || !settings.settings?.every(has))
       throw alreadyOwned
     // Clients create a bucket only to be sure that it exists. They expect this error, not AccessDenied.
     const mayReset = !existing.acl || isAllowed(call, existing, { action: 's3:PutBucketAcl' })
@@ -80,7 +80,7 @@ async function createAgain(call: S3Call, settings: BucketSettings, asked: Access
 }
 
 export const createBucket: Operation = async (call) => {
-  const { store, user, bucket, body, headers, verified, region } = call
+  const { store, owner, bucket, body, headers, verified, region } = call
   precheck(call, undefined)
   // A DNS label cannot start or end with '-'. Existing buckets with such a name remain usable.
   if (!isBucketName(bucket) || (/\.-|-\./.test(bucket) && !(await store.buckets.find(bucket))))
@@ -96,10 +96,11 @@ export const createBucket: Operation = async (call) => {
     if (configuration.one('Tags')) tags = checkTags(tagsOf(configuration, 'Tags'), 'Bucket')
     constraint = configuration.one('LocationConstraint')?.text.trim() ?? ''
     locationConstraint = constraint || undefined
-    if (['us-east-1', 'default', region].includes(constraint)) constraint = ''
+    if (['us-east-1', region].includes(constraint)) constraint = ''
     // A client can create buckets only in the region that it signs for. A us-east-1 client or an unsigned request can use any region.
     const signed = verified.claim.scope.region || 'us-east-1'
-    if (constraint !== '' && (!/^[\w-]{1,63}$/.test(constraint) || (signed !== constraint && signed !== 'us-east-1'))) {
+    const isOwn = constraint === '' || constraint === DEFAULT_LOCATION
+    if (!isOwn && (!/^[\w-]{1,63}$/.test(constraint) || (signed !== constraint && signed !== 'us-east-1'))) {
       throw new S3Error(
         'IllegalLocationConstraintException',
         `The ${constraint} location constraint is incompatible for the region specific endpoint this request was sent to.`,
@@ -124,7 +125,7 @@ export const createBucket: Operation = async (call) => {
   const asked = { requestTags: tags, locationConstraint }
   permitSettings(call, undefined, settings, asked)
   try {
-    await store.buckets.create(bucket, user.uid, user.maxBuckets, constraint, settings)
+    await store.buckets.create(bucket, owner.id, owner.maxBuckets, constraint, settings)
   } catch (error) {
     store.buckets.forget(bucket)
     if (!isAgain(error)) throw error

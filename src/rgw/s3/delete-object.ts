@@ -13,7 +13,7 @@ export const deleteObject: Operation = async (call) => {
   const condition = removalCondition(call, bucket, { key: call.key, versionId }, removalPreconditions(call.headers))
   const removed = await call.store.objects.remove(bucket, call.key, condition, {
     versionId,
-    owner: call.user.uid,
+    owner: call.owner.id,
     bypass: bypassOf(call, bucket),
   })
   await announceRemoval(call, bucket, call.key, versionId, removed)

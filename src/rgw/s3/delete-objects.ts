@@ -7,6 +7,7 @@ import { readDocument } from '../request/verified-body.ts'
 import { parseXml, type XmlNode, xmlDocument } from '../xml/mod.ts'
 import { actionFor } from './actions.ts'
 import { expectedBucket, permit, precheckObjects } from './authorize.ts'
+import { failureOf, logTouch } from './log-touch.ts'
 import { announceRemoval } from './notifications.ts'
 import { bypassOf } from './object-lock.ts'
 import type { Operation, S3Call } from './operation.ts'
@@ -43,23 +44,26 @@ export const deleteObjects: Operation = async (call) => {
   if (objects.length === 0 || objects.length > KEYS_MAX) throw new S3Error('MalformedXML')
   const results: XmlNode[] = new Array(objects.length)
   await forEachLimit(objects.entries(), AT_A_TIME, async ([n, { key, version, demands }]) => {
+    const versionId = version || undefined
+    const target = { key, versionId }
+    const touch = { ...target, operation: 'BATCH.DELETE.OBJECT' }
     try {
-      const versionId = version || undefined
-      const target = { key, versionId }
       permit(withIfMatch(call, demands.etag), bucket, { ...target, action: actionFor('s3:DeleteObject', versionId) })
       if (key === '' || Buffer.byteLength(key) > KEY_MAX_BYTES) throw new S3Error(key === '' ? 'InvalidArgument' : 'KeyTooLongError')
       if (versionId !== undefined && versionId !== 'null' && !isVersionId(versionId)) throw new S3Error('NoSuchVersion')
       const removed = await store.objects.remove(bucket, key, removalCondition(call, bucket, target, demands), {
         versionId,
-        owner: call.user.uid,
+        owner: call.owner.id,
         bypass: bypassOf(call, bucket, target),
       })
+      logTouch(call, bucket, { ...touch, status: 204 })
       await announceRemoval(call, bucket, key, versionId, removed)
       const marker = removed.marker ? { DeleteMarker: true, DeleteMarkerVersionId: removed.versionId } : {}
       results[n] = { Deleted: { Key: key, VersionId: versionId, ...marker } }
     } catch (error) {
       const { code, message } = s3ErrorOf(error)
-      results[n] = { Error: { Key: key, VersionId: version || undefined, Code: code, Message: message } }
+      logTouch(call, bucket, { ...touch, ...failureOf(error) })
+      results[n] = { Error: { Key: key, VersionId: versionId, Code: code, Message: message } }
     }
   })
   const shown = quiet ? results.filter((result) => result['Error'] !== undefined) : results

@@ -1,8 +1,8 @@
-// Parses the grants in x-amz-acl, x-amz-grant-* and the document of PUT ?acl. Users are looked up by ID or by email address.
+// Parses the grants in x-amz-acl, x-amz-grant-* and the document of PUT ?acl. Accounts and users are looked up by ID or by email address.
 import { cannedAcl, type Grant, groupOf, isPublicAcl, type Permission, permissions } from '../access/acl.ts'
 import { accessOf, isBlocked } from '../bucket/access.ts'
 import type { Bucket } from '../bucket/layout.ts'
-import { isCode, S3Error } from '../common/errors.ts'
+import { S3Error } from '../common/errors.ts'
 import type { XmlElement } from '../xml/mod.ts'
 import type { S3Call } from './operation.ts'
 
@@ -29,30 +29,30 @@ interface NamedGrant {
   readonly permission: Permission
 }
 
-async function knownUid({ user, store }: S3Call, id: string): Promise<string> {
-  if (id === user.uid) return id
-  try {
-    return (await store.users.info(id)).uid
-  } catch (error) {
-    if (isCode(error, 'ENOENT', 'EINVAL')) throw invalid('CanonicalUser/ID', id)
-    throw error
-  }
+async function knownId({ owner, store }: S3Call, id: string): Promise<string> {
+  if (id !== owner.id && (await store.ownerName(id)) === undefined) throw invalid('CanonicalUser/ID', id)
+  return id
 }
 
 /** Looks up the grantees. All e-mail addresses together cost one scan of the users. */
 async function resolve(call: S3Call, named: readonly NamedGrant[]): Promise<Grant[]> {
-  const addressed = await call.store.users.byEmails(named.filter(({ kind }) => kind === 'emailaddress').map(({ value }) => value))
+  const emails = named.filter(({ kind }) => kind === 'emailaddress').map(({ value }) => value)
+  // A grant to the address of a user in an account goes to the account, because ACLs name accounts.
+  const users = (await call.store.users.byEmails(emails)).map(({ uid, accountId, email }) => ({ id: accountId ?? uid, email }))
+  const addressed = [...users, ...(emails.length > 0 ? await call.store.accounts.list() : [])]
   return Promise.all(
     named.map(async ({ kind, value, permission }): Promise<Grant> => {
-      if (kind === 'id') return { id: await knownUid(call, value), permission }
+      if (kind === 'id') return { id: await knownId(call, value), permission }
       if (kind === 'uri') {
         const group = groupOf(value)
         if (!group) throw invalid('uri', value, 'Invalid group uri')
         return { group, permission }
       }
-      const found = addressed.filter(({ email }) => email.toLowerCase() === value.toLowerCase())
-      if (found.length === 1) return { id: found[0]?.uid, permission }
-      throw new S3Error(found.length === 0 ? 'UnresolvableGrantByEmailAddress' : 'AmbiguousGrantByEmailAddress')
+      const found = new Set(
+        addressed.filter(({ email }) => email !== '' && email.toLowerCase() === value.toLowerCase()).map(({ id }) => id),
+      )
+      if (found.size === 1) return { id: [...found][0], permission }
+      throw new S3Error(found.size === 0 ? 'UnresolvableGrantByEmailAddress' : 'AmbiguousGrantByEmailAddress')
     }),
   )
 }

@@ -1,5 +1,7 @@
 // ListBuckets: GET /
+
 import { forEachLimit } from '../../base/mod.ts'
+import { regionOf } from '../bucket/layout.ts'
 import { wholeNumber } from '../request/request.ts'
 import { xmlDocument } from '../xml/mod.ts'
 import { permit } from './authorize.ts'
@@ -11,7 +13,7 @@ const AT_A_TIME = 16
 
 /** Returns all buckets, unless the client requests pagination. */
 export const listBuckets: Operation = async (call) => {
-  const { store, user, query } = call
+  const { store, owner, query } = call
   const isSigned = call.access.requester.uid !== undefined
   // As in Ceph's gateway, an anonymous request receives an empty list. Users rely on that to check that the gateway is running.
   if (isSigned) permit(call, undefined)
@@ -21,15 +23,11 @@ export const listBuckets: Operation = async (call) => {
   const token = query.get('continuation-token')
   const range = token === undefined ? { prefix } : { prefix, after: parseToken(token) }
   const wanted = query.get('bucket-region')
-  const listed = isSigned ? await store.buckets.list(user.uid, range, wanted ? undefined : max + 1) : []
+  const listed = isSigned ? await store.buckets.list(owner.id, range, wanted ? undefined : max + 1) : []
   // Regions require reading each bucket's record. As in AWS, they are returned only if the request has parameters.
   const regions = new Map<string, string>()
   if (wanted || prefix || token || query.has('max-buckets')) {
-    await forEachLimit(
-      listed,
-      AT_A_TIME,
-      async ({ name }) => void regions.set(name, (await store.buckets.find(name))?.region || call.region),
-    )
+    await forEachLimit(listed, AT_A_TIME, async ({ name }) => void regions.set(name, regionOf(await store.buckets.find(name), call.region)))
   }
   const found = wanted ? listed.filter(({ name }) => regions.get(name) === wanted) : listed
   const buckets = found.slice(0, max)
@@ -37,7 +35,7 @@ export const listBuckets: Operation = async (call) => {
   return {
     status: 200,
     body: xmlDocument('ListAllMyBucketsResult', {
-      Owner: ownerNode(user.uid, user.displayName),
+      Owner: ownerNode(owner.id, owner.displayName),
       Buckets: {
         Bucket: buckets.map(({ name, createdMs }) => ({ Name: name, CreationDate: isoTime(createdMs), BucketRegion: regions.get(name) })),
       },

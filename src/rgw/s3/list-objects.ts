@@ -13,9 +13,9 @@ const MAX_KEYS = 1000
 
 /** Returns the display names of owners, with one lookup per distinct owner. */
 export async function ownerNames(call: S3Call, owners: Iterable<string>): Promise<Map<string, string>> {
-  const names = new Map([[call.user.uid, call.user.displayName]])
+  const names = new Map([[call.owner.id, call.owner.displayName]])
   for (const owner of owners) {
-    if (!names.has(owner)) names.set(owner, (await call.store.users.info(owner).catch(() => undefined))?.displayName ?? owner)
+    if (!names.has(owner)) names.set(owner, (await call.store.ownerName(owner).catch(() => undefined)) ?? owner)
   }
   return names
 }

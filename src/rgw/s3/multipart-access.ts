@@ -5,7 +5,7 @@
 // - UploadPart and CompleteMultipartUpload cannot carry the headers that describe the object. Policy conditions see those of CreateMultipartUpload instead.
 import type { pb } from '../../../proto/mod.ts'
 import type { Requester } from '../access/policy.ts'
-import { arnOf } from '../access/principals.ts'
+import { arnOf, ownerIdOf } from '../access/principals.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { S3Error } from '../common/errors.ts'
 import { checkNotDenied, expectedBucket, isAllowed, permit, permitDespite } from './authorize.ts'
@@ -25,11 +25,11 @@ const describesObject = (name: string): boolean =>
 
 /** Undefined for an anonymous requester, which cannot be recognized later. */
 const initiatorId = (who: Requester): string | undefined => (who.role ? arnOf(who) : who.uid)
-/** Recorded as the initiator of an unsigned upload. No user's id has a '$'. */
+/** Recorded as the initiator of an unsigned upload. No user's ID starts with '$'. */
 const UNSIGNED = '$anonymous'
 export const initiatorOf = ({ initiator, owner }: pb.RgwUpload): string => (initiator === UNSIGNED ? owner : initiator || owner)
 const isOwnUpload = (who: Requester, { initiator, owner }: pb.RgwUpload): boolean =>
-  who.uid === owner || initiator === UNSIGNED || initiator === initiatorId(who)
+  ownerIdOf(who) === owner || initiator === UNSIGNED || initiator === initiatorId(who)
 
 /** Returns the fields that a new upload records for later access decisions. */
 export const accessRecord = ({ access, headers }: S3Call): { initiator: string | undefined; policyHeaders: pb.RgwPair.$Properties[] } => ({

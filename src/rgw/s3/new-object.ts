@@ -2,6 +2,7 @@
 
 import type { pb } from '../../../proto/mod.ts'
 import { type Grant, ofOwner } from '../access/acl.ts'
+import { ownerIdOf } from '../access/principals.ts'
 import { accessOf, aclRecord } from '../bucket/access.ts'
 import type { Bucket, Metadata } from '../bucket/layout.ts'
 import type { Lock } from '../bucket/locks.ts'
@@ -55,10 +56,10 @@ const sharesObject = (grants: readonly Grant[], writer: string, bucket: Bucket):
   grants.some(({ id }) => id !== writer && id !== bucket.owner)
 
 async function ownerAndAcl(call: S3Call, bucket: Bucket, asked: AccessScope): Promise<Pick<NewObject, 'owner' | 'acl'>> {
-  const { uid, admin } = call.access.requester
+  const { requester } = call.access
   const { ownership } = accessOf(bucket)
   // An anonymous upload belongs to the bucket owner, so that at least one user can read it.
-  const writer = ownership === 'BucketOwnerEnforced' ? bucket.owner : (uid ?? bucket.owner)
+  const writer = ownership === 'BucketOwnerEnforced' ? bucket.owner : (ownerIdOf(requester) ?? bucket.owner)
   const given = hasAclHeaders(call.headers) ? await grantsOfHeaders(call, writer, bucket.owner) : undefined
   if (given) {
     const check = sharesObject(given, writer, bucket) ? permit : checkNotDenied
@@ -70,5 +71,5 @@ async function ownerAndAcl(call: S3Call, bucket: Bucket, asked: AccessScope): Pr
     return { owner: bucket.owner, acl: undefined }
   if (given) return { owner: writer, acl: aclRecord(given) }
   // An admin writes to another user's bucket on behalf of its owner, who keeps access.
-  return { owner: writer, acl: writer === bucket.owner || admin ? undefined : aclRecord([ofOwner(writer)]) }
+  return { owner: writer, acl: writer === bucket.owner || requester.admin ? undefined : aclRecord([ofOwner(writer)]) }
 }

@@ -1,6 +1,7 @@
 // The request and response types of S3 operations, and shared helpers. Each operation is implemented in a file of this folder.
 
 import type { Options } from '../../base/mod.ts'
+import type { Owner } from '../access/accounts.ts'
 import type { Budget } from '../access/budget.ts'
 import type { Requester } from '../access/policy.ts'
 import type { Bucket, Metadata } from '../bucket/layout.ts'
@@ -26,6 +27,8 @@ export interface CallAccess {
   decided: boolean
   /** The budget for policy evaluation. It is created at the first decision. */
   budget?: Budget
+  /** The IDs of the buckets in which only an ACL allowed an action. */
+  aclBuckets?: Set<string> | undefined
   /** The call's bucket, once it has been looked up. The call is recorded in that bucket's access log. */
   bucket?: Bucket | undefined
 }
@@ -41,6 +44,8 @@ export interface S3Call {
   readonly headers: ReadonlyMap<string, string>
   /** The authenticated user, or `anonymous` for an unsigned request. */
   readonly user: User
+  /** The account or standalone user that owns what the call creates. */
+  readonly owner: Owner
   readonly access: CallAccess
   readonly verified: VerifiedSignature
   readonly body: RawBody
@@ -62,6 +67,8 @@ export interface S3Response {
   readonly body?: string | Uint8Array | AsyncIterable<Uint8Array>
   /** The Content-Length of a stream or of a HEAD response. */
   readonly length?: number
+  /** For the access log: the size of the object that was written. */
+  readonly objectBytes?: number
   /** Reopens the stream at an offset, so that the data of a stalled download can be dropped. */
   readonly resume?: (offset: number) => AsyncIterable<Uint8Array>
   /** An injected fault (gateway/faults.ts): the connection closes before the response, or halfway through its body. */
@@ -82,8 +89,6 @@ export interface Setting {
 
 export type Operation = (call: S3Call) => Promise<S3Response>
 
-/** Returns a bucket's region. @param own the gateway's region. */
-export const regionOf = (bucket: Bucket, own: string): string => bucket.region || own
 /** Returns the scheme that the client used, for URLs in responses. */
 export const protocolOf = (headers: ReadonlyMap<string, string>, { secure }: Peer): string =>
   secure || headers.get('x-forwarded-proto') === 'https' ? 'https' : 'http'

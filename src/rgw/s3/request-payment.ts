@@ -16,7 +16,7 @@ export const requestPayment: Setting = {
 
 const payerOf = parsedSetting(requestPayment.name, (document) => parseTrustedXml(document, requestPayment.root).must('Payer').text)
 
-export const isCharged = ({ user }: S3Call, bucket: Bucket): boolean => user.uid !== bucket.owner && payerOf(bucket) === 'Requester'
+export const isCharged = ({ owner }: S3Call, bucket: Bucket): boolean => owner.id !== bucket.owner && payerOf(bucket) === 'Requester'
 
 /** @throws S3Error AccessDenied if the requester must pay, and is anonymous or has not sent x-amz-request-payer. */
 export function checkPayer(call: S3Call, bucket: Bucket): void {

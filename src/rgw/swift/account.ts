@@ -1,5 +1,7 @@
 // GET, HEAD and POST of a Swift account, which is a user and its buckets.
+
 import { compareUtf8, forEachLimit } from '../../base/mod.ts'
+import { ownerOf } from '../access/accounts.ts'
 import { folderOf } from '../bucket/list.ts'
 import type { UserBucket } from '../bucket/user-buckets.ts'
 import { S3Error } from '../common/errors.ts'
@@ -23,7 +25,7 @@ export function permitInAccount(call: SwiftCall, action: string): void {
 
 async function containersOf({ store, user, signal }: SwiftCall): Promise<Container[]> {
   const found: Container[] = []
-  await forEachLimit(await store.buckets.list(user.uid), CONTAINERS_AT_A_TIME, async (listed) => {
+  await forEachLimit(await store.buckets.list(ownerOf(user)), CONTAINERS_AT_A_TIME, async (listed) => {
     signal.throwIfAborted()
     const bucket = await store.buckets.find(listed.name)
     found.push({ ...listed, ...(bucket ? await usageOf(store, bucket) : { objects: 0, bytes: 0 }) })
@@ -48,8 +50,11 @@ export const getAccount: SwiftOperation = async (call) => {
   permitInAccount(call, 's3:ListAllMyBuckets')
   const query = listingQuery(call)
   const containers = await containersOf(call)
+  const { quota } = await call.store.usage.quotasOfOwner(ownerOf(call.user))
   const headers = {
     ...itemHeaders(call, 'account', call.user.swiftMetadata),
+    ...(quota.maxSize < 0 ? {} : { 'x-account-meta-quota-bytes': quota.maxSize }),
+    ...(quota.maxObjects < 0 ? {} : { 'x-account-meta-quota-count': quota.maxObjects }),
     'x-account-container-count': containers.length,
     'x-account-object-count': containers.reduce((sum, { objects }) => sum + objects, 0),
     'x-account-bytes-used': containers.reduce((sum, { bytes }) => sum + bytes, 0),

@@ -2,6 +2,7 @@
 import type { Requester } from '../access/policy.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { S3Error } from '../common/errors.ts'
+import { ownerFor } from '../identity/requesters.ts'
 import type { User } from '../identity/users.ts'
 import { CONTAINER_NAME_MAX_BYTES, isContainerName, KEY_MAX_BYTES, type Peer, Query, strictText } from '../request/request.ts'
 import { ownBucket } from '../s3/authorize.ts'
@@ -46,6 +47,7 @@ export function asS3(call: SwiftCall, action: string, said: S3Parameters = {}): 
     ...call,
     // S3 would treat a POST as a form upload.
     method: call.method === 'POST' ? 'PUT' : call.method,
+    owner: ownerFor(call.user, call.requester),
     bucket: call.container,
     key: call.object,
     query: new Query(pairsOf(said.query)),

@@ -1,10 +1,12 @@
 // The OpenStack Swift API on S3 buckets: authenticates, routes and serves a request. This module is loaded on the first Swift request.
 import { type S3Error, s3ErrorOf } from '../common/errors.ts'
-import { anonymous, requesterOf } from '../identity/users.ts'
-import { type ParsedRequest, Query, type WireRequest } from '../request/request.ts'
+import { anonymousRequester } from '../identity/requesters.ts'
+import { anonymous } from '../identity/users.ts'
+import { type ParsedRequest, Query, type RequestNotes, type WireRequest } from '../request/request.ts'
 import { corsHeaders, preflight } from '../s3/cors.ts'
 import { logCall } from '../s3/log-record.ts'
 import type { S3Response } from '../s3/operation.ts'
+import { usageNoteOf } from '../s3/usage-note.ts'
 import { asS3, type Caller, checkNames, type SwiftCall } from './call.ts'
 import { hasCode, refusalOf, SwiftError, unauthorized } from './errors.ts'
 import { textResponse } from './formats.ts'
@@ -19,7 +21,25 @@ type Services = Pick<SwiftCall, 'store' | 'keys' | 'logs' | 'region' | 'options'
 
 const TOKEN_HEADERS = ['x-auth-token', 'x-storage-token']
 
-const anonymousCaller: Caller = { user: anonymous, requester: requesterOf(anonymous) }
+type Names = Readonly<Record<string, string>>
+const accountOperations: Names = { GET: 'ListBuckets', HEAD: 'StatAccount', POST: 'PutAccountMetadata', DELETE: 'BulkDelete' }
+const containerOperations: Names = {
+  GET: 'ListObjects',
+  HEAD: 'HeadBucket',
+  PUT: 'CreateBucket',
+  POST: 'PutBucketMetadata',
+  DELETE: 'DeleteBucket',
+}
+const objectOperations: Names = {
+  GET: 'GetObject',
+  HEAD: 'HeadObject',
+  PUT: 'PutObject',
+  POST: 'PutObjectMetadata',
+  COPY: 'CopyObject',
+  DELETE: 'DeleteObject',
+}
+
+const anonymousCaller: Caller = { user: anonymous, requester: anonymousRequester }
 const notAllowed = (allow: string): SwiftError =>
   new SwiftError(405, `The method is not allowed for this resource. Allowed methods: ${allow}.`, { allow })
 
@@ -29,16 +49,25 @@ async function callerOf(call: SwiftCall): Promise<Caller> {
   return token === undefined ? anonymousCaller : callerOfToken(call.store, token)
 }
 
-/** Returns a function that records the call's result in its container's access log. */
-async function loggerOf(call: SwiftCall): Promise<(outcome: S3Response | S3Error) => void> {
+/** Returns the name of the corresponding S3 operation, which determines the category in the usage log. */
+function operationOf({ method, container, object }: SwiftCall): string {
+  const names = object !== '' ? objectOperations : container !== '' ? containerOperations : accountOperations
+  return names[method] ?? ''
+}
+
+/** Returns a function that records the call's result in its container's access log and in the usage log. */
+async function loggerOf(call: SwiftCall, notes: RequestNotes): Promise<(outcome: S3Response | S3Error) => void> {
   const { store, container, method, query, headers } = call
   const startedMs = store.context.env.clock.now()
   const logged = { ...asS3(call, ''), method, query, headers }
   if (container !== '') logged.access.bucket = await store.buckets.find(container)
-  return (outcome) => logCall(logged, 'SWIFT', startedMs, outcome)
+  return (outcome) => {
+    logCall(logged, 'SWIFT', startedMs, outcome)
+    notes.usage = usageNoteOf(logged, operationOf(call), outcome.status < 400)
+  }
 }
 
-async function perform(call: SwiftCall): Promise<S3Response> {
+async function perform(notes: RequestNotes, call: SwiftCall): Promise<S3Response> {
   const routes = routesOf(call)
   const route = routes[call.method]
   if (!route) {
@@ -49,7 +78,7 @@ async function perform(call: SwiftCall): Promise<S3Response> {
   const [operation, ...obeyed] = route
   refuseUnsupported(call, obeyed)
   const caller = await callerOf(call)
-  const log = await loggerOf({ ...call, ...caller })
+  const log = await loggerOf({ ...call, ...caller }, notes)
   try {
     const response = await operation({ ...call, ...caller })
     log(response)
@@ -89,7 +118,7 @@ async function answer({ store, keys, logs, region, options }: Services, request:
     wire.addHeaders(corsHeaders(ofPage))
   }
   const query = new Query(request.query)
-  return perform({
+  return perform(wire.notes, {
     ...anonymousCaller,
     ...target,
     id,

@@ -1,12 +1,15 @@
 // PUT and POST of a container: creates the bucket, and updates its metadata and ACL.
+
 import { pb } from '../../../proto/mod.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { S3Error } from '../common/errors.ts'
+import { ownerFor } from '../identity/requesters.ts'
 import { permit } from '../s3/authorize.ts'
+import { isSwiftLimit, SWIFT_QUOTA_ITEMS } from '../usage/limits.ts'
 import { permitInAccount } from './account.ts'
 import { changedAcl, permitNewAcl } from './acl.ts'
 import { asS3, containerOf, enter, type SwiftCall, type SwiftOperation } from './call.ts'
-import { hasCode } from './errors.ts'
+import { hasCode, SwiftError } from './errors.ts'
 import { changedItems, itemChanges } from './metadata-items.ts'
 import { ownsAccount } from './tokens.ts'
 
@@ -19,6 +22,10 @@ const hasHeader = ({ headers }: SwiftCall, pattern: RegExp): boolean => [...head
 async function settingsOf(call: SwiftCall, bucket: Bucket): Promise<Pick<Bucket, 'acl' | 'swiftMetadata'>> {
   const changes = itemChanges(call, 'container')
   if (changes.length > 0) permit(asS3(call, SET_METADATA), bucket)
+  for (const { name, value } of changes) {
+    if (value && SWIFT_QUOTA_ITEMS.includes(name ?? '') && !isSwiftLimit(value))
+      throw new SwiftError(400, `x-container-meta-${name} must be a whole number of at most 15 digits.`)
+  }
   if (changes.some(({ setter }) => setter) && !ownsAccount(call, bucket.owner)) throw new S3Error('AccessDenied')
   return { acl: await changedAcl(call, bucket), swiftMetadata: changedItems(bucket.swiftMetadata, changes) }
 }
@@ -32,9 +39,10 @@ export const putContainer: SwiftOperation = async (call) => {
   const { store, user, container } = call
   permitInAccount(call, 's3:CreateBucket')
   permitNewAcl(call)
-  const blank = pb.RgwBucket.decode(pb.RgwBucket.encode({ name: container, owner: user.uid }))
+  const owner = ownerFor(user, call.requester)
+  const blank = pb.RgwBucket.decode(pb.RgwBucket.encode({ name: container, owner: owner.id }))
   try {
-    await store.buckets.create(container, user.uid, user.maxBuckets, '', await settingsOf(call, blank))
+    await store.buckets.create(container, owner.id, owner.maxBuckets, '', await settingsOf(call, blank))
     return { status: 201 }
   } catch (error) {
     if (!hasCode(error, 'BucketAlreadyOwnedByYou')) throw error

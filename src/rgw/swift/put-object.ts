@@ -1,5 +1,6 @@
 // PUT of a Swift object, implemented with S3's PutObject.
 
+import { ownerIdOf } from '../access/principals.ts'
 import { accessOf } from '../bucket/access.ts'
 import type { Metadata } from '../bucket/layout.ts'
 import { S3Error } from '../common/errors.ts'
@@ -13,7 +14,7 @@ import { metadataOf } from './metadata.ts'
 /** Returns the S3 call that writes the object. In Swift, a container's owner can read all its objects, regardless of who wrote them. */
 export async function writingCall(call: SwiftCall, metadata: Metadata, more: Fields = {}): Promise<S3Call> {
   const { owner, ownership } = accessOf(await containerOf(call))
-  const isGuest = (call.requester.uid ?? owner) !== owner && ownership !== 'BucketOwnerEnforced'
+  const isGuest = (ownerIdOf(call.requester) ?? owner) !== owner && ownership !== 'BucketOwnerEnforced'
   const headers = {
     ...Object.fromEntries((metadata.user ?? []).map(({ name, value }) => [`x-amz-meta-${name}`, value ?? ''])),
     'x-amz-acl': isGuest ? 'bucket-owner-full-control' : undefined,

@@ -1,6 +1,8 @@
 // TempURL: a signed URL that allows one method on an object or a prefix until it expires. It acts as the subuser that set the key, so
 // signing a URL grants no additional permission.
+
 import { createHmac } from 'node:crypto'
+import { ownerOf } from '../access/accounts.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { equalSignatures } from '../signatures/version-4.ts'
 import type { Caller, SwiftCall } from './call.ts'
@@ -66,7 +68,7 @@ export async function callerOfTempUrl(call: SwiftCall): Promise<Caller> {
   for (const { items, tempUrlCovers } of scopes) {
     for (const { value, setter } of items) {
       const found = setter && value && signs(value) ? await findSubuser(store, setter) : undefined
-      if (found?.caller.user.uid === bucket.owner) return { ...unlessSuspended(found.caller), tempUrlCovers }
+      if (found && ownerOf(found.caller.user) === bucket.owner) return { ...unlessSuspended(found.caller), tempUrlCovers }
     }
   }
   throw unauthorized(invalid)

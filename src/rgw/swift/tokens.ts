@@ -25,11 +25,11 @@ export const mayWrite = ({ user, requester }: Caller): boolean =>
   user.subusers.some(({ name, value }) => name === requester.subuser && (value === 'full' || value?.includes('write')))
 
 /** @param name UID:SUBUSER. @returns undefined unless the subuser has a Swift key. */
-export async function findSubuser({ users }: Store, name: string): Promise<{ caller: Caller; secret: string } | undefined> {
+export async function findSubuser(store: Store, name: string): Promise<{ caller: Caller; secret: string } | undefined> {
   const [, uid = '', subuser = ''] = /^(.*):(.*)$/s.exec(name) ?? []
-  const user = isUid(uid) ? await users.byUid(uid) : undefined
+  const user = isUid(uid) ? await store.users.byUid(uid) : undefined
   const key = user?.swiftKeys.find((one) => one.name === subuser)
-  return user && key && { caller: { user, requester: subuserRequester(user, subuser) }, secret: key.value }
+  return user && key && { caller: { user, requester: await subuserRequester(store, user, subuser) }, secret: key.value }
 }
 
 /** @throws SwiftError 403. */
