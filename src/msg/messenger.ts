@@ -74,6 +74,7 @@ class MessengerImpl implements Messenger, SessionHost {
   readonly maxQueueBytes: number
   readonly dataStays: boolean
   readonly #nonce: number
+  readonly #bindsAll: boolean
   readonly #auth: { client?: AuthClient; server?: AuthServer }
   readonly #other: OtherProtocol | undefined
   #listener: Listener | undefined
@@ -100,6 +101,7 @@ class MessengerImpl implements Messenger, SessionHost {
     this.dispatcher = options.dispatcher
     this.maxFrameBytes = options.options.get('ms_max_frame_bytes')
     this.maxQueueBytes = options.options.get('ms_max_send_queue_bytes')
+    this.#bindsAll = options.options.get('ms_bind_all_addresses')
     this.dataStays = options.dataStays ?? false
     this.#nonce = options.nonce ?? randomNonce(options.env)
     this.#auth = options.auth
@@ -121,9 +123,10 @@ class MessengerImpl implements Messenger, SessionHost {
   }
 
   async listen(at: Endpoint): Promise<Addr> {
-    this.#listener = await this.env.network.listen(at, (connection) => this.#accept(connection))
+    const bound = this.#bindsAll ? { ...at, host: at.host.includes(':') ? '::' : '0.0.0.0' } : at
+    this.#listener = await this.env.network.listen(bound, (connection) => this.#accept(connection))
     const { host, port } = this.#listener.endpoint
-    this.#addr = { host, port, nonce: this.#nonce }
+    this.#addr = { host: this.#bindsAll ? at.host : host, port, nonce: this.#nonce }
     return this.#addr
   }
 

@@ -33,6 +33,13 @@ export const commonOptions = {
     description: "Whether monitors and OSDs accept new connections from Ceph's own clients.",
     takesEffect: 'immediately',
   },
+  ms_bind_all_addresses: {
+    type: 'boolean',
+    default: false,
+    description:
+      "Whether monitors, OSDs and metadata servers listen on all addresses, instead of only on the address that they advertise. Use it to publish a container's ports.",
+    takesEffect: 'on restart',
+  },
   ms_service_mode: {
     type: 'string',
     default: 'crc secure',
