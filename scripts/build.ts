@@ -42,10 +42,11 @@ export const entryPoints: Readonly<Record<string, string>> = {
   jest: 'src/entry/jest.ts',
   'global-setup': 'src/entry/global-setup.ts',
   'global-teardown': 'src/entry/global-teardown.ts',
+  testcontainers: 'src/entry/testcontainers.ts',
 }
 
-/** Large packages that few processes need. gRPC remains a dependency, and SSH is a separate bundle. */
-const packages = ['@grpc/grpc-js', 'ssh2']
+/** Large packages that few processes need. gRPC remains a dependency, SSH is a separate bundle, and Testcontainers is the user's own. */
+const packages = ['@grpc/grpc-js', 'ssh2', 'testcontainers']
 /**
  * Loads external modules with `require` instead of `import`. To import CommonJS, Node first parses each file for exports. To import a
  * built-in module, it reads all exports, and some of them load code lazily. For example, `node:http` then loads fetch and WebSocket, which

@@ -25,6 +25,12 @@ const pages: readonly Page[] = [
     entries: ['vitest', 'jest', 'node_test', 'global_setup', 'global_teardown'],
     first: ['useCluster'],
   },
+  {
+    name: 'testcontainers',
+    summary: 'Run a cluster in containers with Testcontainers',
+    entries: ['testcontainers'],
+    first: ['SepiolaContainer', 'StartedSepiolaContainer'],
+  },
   { name: 'librados', summary: 'Read and write RADOS objects', entries: ['librados'], first: ['Rados', 'ConnectOptions', 'IoCtx'] },
   { name: 'rbd', summary: 'Use block images and serve them over NBD', entries: ['rbd'], first: ['RBD', 'Image'] },
   { name: 'cephfs', summary: 'Use the file system', entries: ['cephfs'], first: ['FileSystem', 'MountOptions', 'FileHandle'] },

@@ -52,19 +52,16 @@ export const usesWith = (uses: FaultUses, faults: readonly S3Fault[], used?: S3F
     faults.filter(isStoredFault).map(({ id }) => [id, (uses[id] ?? 0) + (used && isStoredFault(used) && used.id === id ? 1 : 0)]),
   )
 
-/** Formats a fault in command-line syntax: s3 'PutObject photos/*' --status 503 --times 2. */
-export function s3FaultText({ on, status, code, cut, half, after, delayMs, times }: S3Fault): string {
-  const flags = [
-    status !== undefined && `--status ${status}`,
-    code !== undefined && `--code ${code}`,
-    cut && '--cut',
-    half && '--half',
-    after && '--after',
-    delayMs !== undefined && `--delay ${delayMs}`,
-    times !== undefined && `--times ${times}`,
-  ]
-  return ['s3', `'${on}'`, ...flags.filter(Boolean)].join(' ')
+/** Returns the flags with which `sepiola cluster inject` describes the effect of a fault. */
+export function s3FaultFlags({ status, code, cut, half, after, delayMs, times }: S3Fault): string[] {
+  return Object.entries({ status, code, cut, half, after, delay: delayMs, times }).flatMap(([name, value]) => {
+    if (value === undefined || value === false) return []
+    return value === true ? [`--${name}`] : [`--${name}`, String(value)]
+  })
 }
+
+/** Formats a fault in command-line syntax: s3 'PutObject photos/*' --status 503 --times 2. */
+export const s3FaultText = (fault: S3Fault): string => ['s3', `'${fault.on}'`, ...s3FaultFlags(fault)].join(' ')
 
 /** Validates the S3 faults for a daemon. @throws SepiolaError EINVAL if a fault is invalid or the daemon is not a gateway. */
 export async function checkS3Faults(daemon: string, { s3 }: { readonly s3?: readonly S3Fault[] }): Promise<void> {

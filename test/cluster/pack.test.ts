@@ -151,8 +151,8 @@ test('every export resolves, with its types', async () => {
       .map((name) => `./dist/${name}.js`)
       .sort(),
   )
-  // That one needs Vitest, and has its example project.
-  const specifiers = subpaths.map(([name]) => `sepiola${name.slice(1)}`).filter((name) => name !== 'sepiola/vitest')
+  // These need their peer dependencies, and have tests of their own.
+  const specifiers = subpaths.map(([name]) => `sepiola${name.slice(1)}`).filter((name) => !/(vitest|testcontainers)$/.test(name))
   await must(
     node,
     [

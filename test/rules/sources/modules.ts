@@ -55,7 +55,20 @@ export const modules: Readonly<Record<string, Module>> = {
   'src/librados': { imports: [...COMMON, ...MAPS, 'src/msg', 'src/datadir'], publicFiles: ['types.ts', 'pool/stream-reader.ts'] },
   'src/mds': { imports: [...COMMON, 'src/librados', 'src/maps', 'src/msg'] },
   'src/rbd': { imports: [...COMMON, 'src/ceph', 'src/librados'] },
-  'src/rgw': { imports: [...COMMON, 'src/librados'], publicFiles: ['events/webhooks.ts', 'signatures/canonical.ts', 'xml/mod.ts'] },
+  'src/rgw': {
+    imports: [...COMMON, 'src/librados'],
+    publicFiles: [
+      'access/accounts.ts',
+      'access/duplicate-keys.ts',
+      'access/own-keys.ts',
+      'auth/key-holder.ts',
+      'store.ts',
+      'events/webhooks.ts',
+      'minio/encrypted-body.ts',
+      'signatures/canonical.ts',
+      'xml/mod.ts',
+    ],
+  },
   'src/cephfs': {
     imports: [...COMMON, 'src/librados', 'src/maps', 'src/msg'],
     publicFiles: ['sftp/mod.ts', 'sftp/files.ts', 'sftp/text.ts', 'unmount-on-abort.ts'],

@@ -1,0 +1,32 @@
+// Runs `sepiola` commands inside a container, and waits for a state of its cluster.
+import { performance } from 'node:perf_hooks'
+import { setTimeout as sleep } from 'node:timers/promises'
+import type { StartedTestContainer } from 'testcontainers'
+import { checkOptions, SepiolaError } from '../../src/base/mod.ts'
+
+const POLL_MS = 250
+const WRONG_USAGE = 2
+
+/** @returns the standard output. @throws SepiolaError EINVAL or EIO, with the command's message. */
+export async function runIn(container: StartedTestContainer, command: readonly string[]): Promise<string> {
+  const { exitCode, stdout, stderr } = await container.exec([...command])
+  if (exitCode === 0) return stdout
+  throw new SepiolaError(
+    exitCode === WRONG_USAGE ? 'EINVAL' : 'EIO',
+    stderr.trim() || `${command[0]} exited with ${exitCode} in the container`,
+  )
+}
+
+export const readJson = async <T>(container: StartedTestContainer, ...words: string[]): Promise<T> =>
+  JSON.parse(await runIn(container, ['sepiola', ...words, '--format', 'json'])) as T
+
+/** Polls until `obstacle` returns undefined. The default timeout is 60 seconds. @throws SepiolaError ETIMEDOUT, with the last obstacle. */
+export async function waitUntil(goal: string, options: { timeoutMs?: number }, obstacle: () => Promise<string | undefined>): Promise<void> {
+  checkOptions(options, { timeoutMs: 'number' })
+  const { timeoutMs = 60_000 } = options
+  for (const deadline = performance.now() + timeoutMs; ; await sleep(POLL_MS)) {
+    const last = await obstacle().catch((error: Error) => error.message)
+    if (last === undefined) return
+    if (performance.now() >= deadline) throw new SepiolaError('ETIMEDOUT', `${goal} after ${timeoutMs} ms: ${last}`)
+  }
+}

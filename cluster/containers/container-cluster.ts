@@ -1,0 +1,153 @@
+// SepiolaContainerCluster: a cluster of three containers on a network of their own, which survives the loss of any one container.
+import { get } from 'node:http'
+import { GenericContainer, getContainerRuntimeClient, Network, type StartedNetwork, type StartedTestContainer, Wait } from 'testcontainers'
+import { SepiolaError, unknownName } from '../../src/base/mod.ts'
+import type { MachineRow } from '../../src/mon/types.ts'
+import { freePorts } from '../config/ports.ts'
+import type { S3Access } from '../s3.ts'
+import { allClean, type ClusterStatus, describe } from '../startup/status.ts'
+import { readJson, runIn, waitUntil } from './commands.ts'
+import { type ContainerClusterOptions, optionFlags, READY, S3_PORT, STARTUP_TIMEOUT_MS, upFlags } from './options.ts'
+import { HostSettings } from './settings.ts'
+
+/** The name of a container, which is also its host name and its name in `sepiola machine ls`. */
+export type MachineName = 'one' | 'two' | 'three'
+const NAMES: readonly MachineName[] = ['one', 'two', 'three']
+
+type Containers = Readonly<Record<MachineName, StartedTestContainer>>
+
+async function removeAll(containers: Partial<Containers>, network: StartedNetwork): Promise<void> {
+  await Promise.all(Object.values(containers).map((container) => container.stop()))
+  await network.stop()
+}
+
+/** Three containers, each with a monitor, an OSD and a gateway. */
+export class SepiolaContainerCluster {
+  readonly #image: string
+  readonly #upFlags: readonly string[]
+  readonly #joinFlags: readonly string[]
+
+  /** @param image an image built from Sepiola's Dockerfile. @throws SepiolaError EINVAL. */
+  constructor(image: string, options: ContainerClusterOptions = {}) {
+    this.#image = image
+    this.#upFlags = [...upFlags(options), '--mds=0', '--no-s3-tls']
+    this.#joinFlags = [...optionFlags(options), '--mons=1', '--rgw=1', '--s3-host=0.0.0.0']
+  }
+
+  /** Starts the containers, and resolves when any one of them may fail. */
+  async start(): Promise<StartedSepiolaContainerCluster> {
+    // The ports are fixed, because the engine would choose other ports when a container restarts.
+    const ports = await freePorts('0.0.0.0', NAMES.length)
+    const network = await new Network().start()
+    const containers: { [Name in MachineName]?: StartedTestContainer } = {}
+    const startContainer = async (name: MachineName, command: readonly string[], environment = {}): Promise<StartedTestContainer> =>
+      (containers[name] = await new GenericContainer(this.#image)
+        .withNetwork(network)
+        .withNetworkAliases(name)
+        .withHostname(name)
+        .withEnvironment(environment)
+        .withExposedPorts({ container: S3_PORT, host: ports[NAMES.indexOf(name)] as number })
+        .withCommand([...command, `--host=${name}`, '--osds=1'])
+        .withWaitStrategy(Wait.forLogMessage(READY))
+        .withStartupTimeout(STARTUP_TIMEOUT_MS)
+        .start())
+    let settings: HostSettings | undefined
+    try {
+      const first = await startContainer('one', ['up', ...this.#upFlags])
+      const SEPIOLA_TOKEN = (await runIn(first, ['sepiola', 'machine', 'token', 'create'])).trim()
+      const joins = NAMES.slice(1).map((name) => startContainer(name, ['join', ...this.#joinFlags], { SEPIOLA_TOKEN }))
+      // A failure is reported only when both have finished, so that no container is left behind.
+      await Promise.allSettled(joins).then(() => Promise.all(joins))
+      settings = await HostSettings.copyFrom(first)
+      const cluster = new StartedSepiolaContainerCluster(containers as Containers, network, settings)
+      await cluster.waitForClean({ timeoutMs: STARTUP_TIMEOUT_MS })
+      return cluster
+    } catch (error) {
+      settings?.remove()
+      await removeAll(containers, network)
+      throw error
+    }
+  }
+}
+
+/** A running `SepiolaContainerCluster`. */
+export class StartedSepiolaContainerCluster implements AsyncDisposable {
+  /** The containers, for Testcontainers' own methods such as `logs` and `exec`. Only 'one' has the admin key. */
+  readonly containers: Readonly<Record<MachineName, StartedTestContainer>>
+  /** The endpoint and credentials of each container's gateway: `new S3Client(cluster.s3.two.client)`. */
+  readonly s3: Readonly<Record<MachineName, S3Access>>
+  /** The network, on which other containers reach a gateway at an address such as http://two:9000. */
+  readonly network: StartedNetwork
+  readonly #settings: HostSettings
+  readonly #killed = new Set<MachineName>()
+
+  /** Use `SepiolaContainerCluster.start` instead. */
+  constructor(containers: Readonly<Record<MachineName, StartedTestContainer>>, network: StartedNetwork, settings: HostSettings) {
+    this.containers = containers
+    this.network = network
+    this.#settings = settings
+    this.s3 = { one: settings.s3(containers.one), two: settings.s3(containers.two), three: settings.s3(containers.three) }
+  }
+
+  /** Returns the engine's handle of a container. Testcontainers has no methods that kill a container or start it again. */
+  async #handleOf(name: MachineName) {
+    if (!NAMES.includes(name)) throw new SepiolaError('EINVAL', unknownName('container', name, NAMES))
+    return (await getContainerRuntimeClient()).container.getById(this.containers[name].getId())
+  }
+
+  #running(): StartedTestContainer {
+    const name = NAMES.find((one) => !this.#killed.has(one))
+    if (!name) throw new SepiolaError('ESHUTDOWN', 'all containers have been killed: start two of them first')
+    return this.containers[name]
+  }
+
+  /** Kills a container with SIGKILL, and resolves when it has exited. Its data is kept. */
+  async kill(name: MachineName): Promise<void> {
+    const handle = await this.#handleOf(name)
+    await handle.kill()
+    this.#killed.add(name)
+    await handle.wait()
+  }
+
+  /** Starts a killed container, and resolves when its gateway responds. That needs a second running container. */
+  async start(name: MachineName): Promise<void> {
+    await (await this.#handleOf(name)).start()
+    this.#killed.delete(name)
+    const probe = (): Promise<undefined> =>
+      new Promise((resolve, reject) => {
+        const request = get(this.s3[name].endpoint, { agent: false, timeout: 5000 }, (response) => resolve(void response.resume()))
+        request.on('timeout', () => request.destroy()).on('error', reject)
+      })
+    await waitUntil(`the gateway of the container '${name}' does not respond`, { timeoutMs: STARTUP_TIMEOUT_MS }, probe)
+  }
+
+  /** Returns the cluster status, as `ceph status --format json` does. */
+  status(): Promise<ClusterStatus> {
+    return readJson(this.#running(), 'status')
+  }
+
+  /**
+   * Resolves when every PG is active+clean and any one container may fail. That needs all three containers. The default timeout is 60 seconds.
+   * @throws SepiolaError ETIMEDOUT, with the last status in its message.
+   */
+  waitForClean(options: { timeoutMs?: number } = {}): Promise<void> {
+    return waitUntil('the cluster is not clean', options, async () => {
+      if (this.#killed.size > 0) return `these containers are not running: ${[...this.#killed].join(', ')}`
+      const status = await this.status()
+      if (!allClean(status)) return describe(status)
+      const machines = await readJson<MachineRow[]>(this.#running(), 'machine', 'ls')
+      const mayFail = machines.filter(({ down, without_it: loss }) => down.length === 0 && loss.quorum && loss.pgs_stopped === 0)
+      return mayFail.length === NAMES.length ? undefined : `only ${mayFail.length} of the containers may fail; ${describe(status)}`
+    })
+  }
+
+  /** Removes the containers with their data, and the network. */
+  async stop(): Promise<void> {
+    this.#settings.remove()
+    await removeAll(this.containers, this.network)
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.stop()
+  }
+}

@@ -1,0 +1,157 @@
+// SepiolaContainer: a whole cluster in one container, for Testcontainers.
+//
+// Ceph's clients connect to the addresses in the cluster's maps. The daemons therefore advertise 127.0.0.1, listen on all addresses, and
+// have their ports published under the same numbers.
+import { AbstractStartedContainer, GenericContainer, type StartedTestContainer, Wait } from 'testcontainers'
+import { checkOptions, SepiolaError } from '../../src/base/mod.ts'
+import type { CephAccess } from '../../src/datadir/ceph-files.ts'
+import { freePorts, isFree, portSeries } from '../config/ports.ts'
+import type { Variables } from '../environment.ts'
+import { checkFaults, type Faults, machineFaults } from '../faults/injected.ts'
+import { checkS3Faults, s3FaultFlags } from '../faults/s3-faults.ts'
+import type { S3Access } from '../s3.ts'
+import { allClean, type ClusterStatus, describe } from '../startup/status.ts'
+import { readJson, runIn, waitUntil } from './commands.ts'
+import { type ContainerOptions, flagsOf, READY, S3_PORT, STARTUP_TIMEOUT_MS, upFlags } from './options.ts'
+import { HostSettings } from './settings.ts'
+
+/** Returns free ports of the host: first the gateway's, then those that `--port-base` gives to the monitors and OSDs. */
+async function choosePorts(mons: number, osds: number): Promise<[s3: number, ...daemons: number[]]> {
+  const series = (first: number, length: number): number[] => Array.from({ length }, (_, n) => first + n)
+  for (let tries = 0; tries < 20; tries++) {
+    const [base = 0] = await freePorts('0.0.0.0', 1)
+    const ports = [...series(base, mons), ...series(portSeries(base).osd, osds)]
+    const areFree = await Promise.all(ports.map((port) => isFree('0.0.0.0', port)))
+    if (areFree.every(Boolean)) return [...(await freePorts('0.0.0.0', 1, ports)), ...ports] as [number]
+  }
+  throw new SepiolaError('EBUSY', 'cannot find consecutive free ports for the container: set SEPIOLA_FREE_PORTS to another range')
+}
+
+/** A container with a whole cluster. It has all methods of Testcontainers' `GenericContainer`, but sets its own command. */
+export class SepiolaContainer extends GenericContainer {
+  readonly #counts: { readonly mons: number; readonly osds: number; readonly mds: number }
+  readonly #flags: readonly string[]
+
+  /** @param image an image built from Sepiola's Dockerfile. @throws SepiolaError EINVAL. */
+  constructor(image: string, options: ContainerOptions = {}) {
+    super(image)
+    const { mons = 1, osds = 3, mds = 0, ...shared } = options
+    this.#counts = { mons, osds, mds }
+    checkOptions(this.#counts, { mons: 'number', osds: 'number', mds: 'number' })
+    this.#flags = [...upFlags(shared), ...flagsOf(this.#counts), '--option=ms_bind_all_addresses=true']
+    this.withWaitStrategy(Wait.forLogMessage(READY)).withStartupTimeout(STARTUP_TIMEOUT_MS)
+  }
+
+  /** Starts the container, and resolves when the cluster is healthy. */
+  override async start(): Promise<StartedSepiolaContainer> {
+    const [s3, ...daemons] = await choosePorts(this.#counts.mons, this.#counts.osds)
+    // The gateway's port is fixed too, so that clients stay valid when the container restarts.
+    this.withExposedPorts({ container: S3_PORT, host: s3 }, ...daemons.map((port) => ({ container: port, host: port })))
+    this.withCommand(['up', ...this.#flags, ...flagsOf({ 'port-base': daemons[0] })])
+    const started = await super.start()
+    try {
+      return new StartedSepiolaContainer(started, await HostSettings.copyFrom(started))
+    } catch (error) {
+      await started.stop()
+      throw error
+    }
+  }
+}
+
+/**
+ * A running `SepiolaContainer`. Its fault methods act on single daemons, such as 'osd.1', as those of `Cluster` do. They throw a
+ * SepiolaError with the message of the command that failed in the container.
+ */
+export class StartedSepiolaContainer extends AbstractStartedContainer {
+  readonly #settings: HostSettings
+
+  /** Use `SepiolaContainer.start` instead. */
+  constructor(started: StartedTestContainer, settings: HostSettings) {
+    super(started)
+    this.#settings = settings
+  }
+
+  /** The endpoint and credentials of the gateway: `new S3Client(container.s3.client)`. */
+  get s3(): S3Access {
+    return this.#settings.s3(this)
+  }
+
+  /**
+   * The configuration for Ceph's own clients on the host, as in `ceph -c ${container.ceph.conf} -s`.
+   * @throws SepiolaError ENOENT if the engine does not publish ports on this machine's loopback address.
+   */
+  get ceph(): CephAccess {
+    return this.#settings.ceph(this)
+  }
+
+  /** The environment variables that point AWS's and Ceph's clients at the container. */
+  get env(): Variables {
+    return this.#settings.variables(this)
+  }
+
+  /** Runs a `sepiola` command in the container. @returns its standard output. */
+  sepiola(...args: string[]): Promise<string> {
+    return runIn(this, ['sepiola', ...args])
+  }
+
+  /** Returns the cluster status, as `ceph status --format json` does. */
+  status(): Promise<ClusterStatus> {
+    return readJson(this, 'status')
+  }
+
+  /** Sends a signal to a daemon. The default, SIGKILL, terminates it immediately. */
+  async kill(daemon: string, signal: NodeJS.Signals = 'SIGKILL'): Promise<void> {
+    await this.sepiola('cluster', 'kill', daemon, `--signal=${signal}`)
+  }
+
+  /** Starts a daemon that is not running, and resolves when it is ready. */
+  async start(daemon: string): Promise<void> {
+    await this.sepiola('cluster', 'start', daemon)
+  }
+
+  /** Freezes a daemon until `resume` is called. */
+  async pause(daemon: string): Promise<void> {
+    await this.sepiola('cluster', 'pause', daemon)
+  }
+
+  /** Resumes a paused daemon. */
+  async resume(daemon: string): Promise<void> {
+    await this.sepiola('cluster', 'resume', daemon)
+  }
+
+  /** Cuts the network between two or more groups of daemons, replacing any earlier partition. */
+  async partition(groups: readonly (readonly string[])[]): Promise<void> {
+    await this.sepiola('cluster', 'partition', ...groups.map((group) => group.join()))
+  }
+
+  /** Removes the network partition. */
+  async heal(): Promise<void> {
+    await this.sepiola('cluster', 'heal')
+  }
+
+  /** Injects disk and network faults into a daemon, or S3 errors into a gateway. This replaces the daemon's faults, so `{}` clears them. */
+  async inject(daemon: string, faults: Faults): Promise<void> {
+    checkFaults(faults)
+    await checkS3Faults(daemon, faults)
+    const ofS3 = (faults.s3 ?? []).map((fault) => ['s3', fault.on, ...s3FaultFlags(fault)])
+    for (const words of [['clear'], ...machineFaults(faults).map((text) => text.split(' ')), ...ofS3])
+      await this.sepiola('cluster', 'inject', daemon, ...words)
+  }
+
+  /**
+   * Resolves when all running OSDs are up and every PG is active+clean. The default timeout is 60 seconds.
+   * @throws SepiolaError ETIMEDOUT, with the last status in its message.
+   */
+  waitForClean(options: { timeoutMs?: number } = {}): Promise<void> {
+    return waitUntil('the cluster is not clean', options, async () => {
+      const daemons = await readJson<{ id: string; state: string }[]>(this, 'cluster', 'ls')
+      const running = daemons.filter(({ id, state }) => id.startsWith('osd.') && state === 'running')
+      const status = await this.status()
+      return status.osdmap.num_up_osds === running.length && allClean(status) ? undefined : describe(status)
+    })
+  }
+
+  protected override async containerStopped(): Promise<void> {
+    this.#settings.remove()
+  }
+}
