@@ -5888,6 +5888,8 @@ export namespace sepiola {
     createdMs: number
     attributes: RgwPair.$Properties[]
     ownerId: string
+    tags: RgwPair.$Properties[]
+    region: string
     constructor(properties?: RgwTopic.$Properties)
     static encode(message: RgwTopic.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -5902,6 +5904,8 @@ export namespace sepiola {
       createdMs?: number | null
       attributes?: RgwPair.$Properties[] | null
       ownerId?: string | null
+      tags?: RgwPair.$Properties[] | null
+      region?: string | null
     }
   }
   class RgwEvent {

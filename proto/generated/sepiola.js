@@ -12735,6 +12735,8 @@ class RgwTopic {
     this.createdMs = 0
     this.attributes = w.NONE
     this.ownerId = ''
+    this.tags = w.NONE
+    this.region = ''
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwTopic, m) }
@@ -12755,6 +12757,9 @@ function writeRgwTopic(m, b, p) {
   { const list = m.attributes; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 50; s = p++; p = writeRgwPair(v, b, p); p = w.writeLength(b, s, p) } }
   v = m.ownerId
   if (v != null && v !== '') { b[p++] = 58; p = w.writeText(b, p, v) }
+  { const list = m.tags; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 66; s = p++; p = writeRgwPair(v, b, p); p = w.writeLength(b, s, p) } }
+  v = m.region
+  if (v != null && v !== '') { b[p++] = 74; p = w.writeText(b, p, v) }
   return p
 }
 function readRgwTopic(b, p, to) {
@@ -12771,6 +12776,8 @@ function readRgwTopic(b, p, to) {
       case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.createdMs = v; continue
       case 50: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; w.countItem(); if (m.attributes === w.NONE) m.attributes = [v]; else m.attributes.push(v); continue
       case 58: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.ownerId = v; continue
+      case 66: e = w.readEnd(b, p, to); v = readRgwPair(b, w.readTo, e); p = e; w.countItem(); if (m.tags === w.NONE) m.tags = [v]; else m.tags.push(v); continue
+      case 74: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.region = v; continue
     }
     p = w.skip(b, p, to, t)
   }

@@ -29,6 +29,8 @@ import { Roles } from './identity/roles.ts'
 import { Sessions } from './identity/sessions.ts'
 import { UserStore } from './identity/user-store.ts'
 import { isUid } from './identity/users.ts'
+import { Expirer } from './lifecycle/expirer.ts'
+import type { ReportServices } from './lifecycle/report.ts'
 import { Lifecycle } from './lifecycle/scheduler.ts'
 import { Usage } from './usage/mod.ts'
 
@@ -46,6 +48,7 @@ export class Store {
   readonly classes: StorageClasses
   readonly transitions: Transitions
   readonly lifecycle: Lifecycle
+  readonly expirer: Expirer
   readonly usage: Usage
   readonly users: UserStore
   readonly events: Events
@@ -64,6 +67,7 @@ export class Store {
       readonly region?: string
       readonly send?: Push
       readonly webhooks?: readonly Webhook[] | undefined
+      readonly addLogRecord?: ReportServices['addLogRecord']
       readonly memory?: MemoryBudget
     } = {},
   ) {
@@ -97,7 +101,9 @@ export class Store {
     const ownerOf = (id: string) =>
       isAccountId(id) ? this.accounts.brief(id).then(async (account) => account ?? this.users.byUid(id)) : this.users.byUid(id)
     this.usage = new Usage({ context, buckets: this.buckets, index, objects, multipart, ownerOf })
-    this.lifecycle = new Lifecycle(context, this.buckets, { index, objects, multipart, classes, transitions, events, region })
+    const reports = { events, region, addLogRecord: given.addLogRecord }
+    this.lifecycle = new Lifecycle(context, this.buckets, { index, objects, multipart, classes, transitions, ...reports })
+    this.expirer = new Expirer(context, { buckets: this.buckets, objects, ...reports })
     this.accounts = this.users.accounts
     this.roles = new Roles(context.env, context.pools, this.accounts)
     const forgetPolicies = (): void => {
@@ -133,6 +139,7 @@ export class Store {
   /** Stops background work, and flushes pending index updates. */
   async stop(): Promise<void> {
     await this.lifecycle.stop()
+    await this.expirer.stop()
     await this.usage.stop()
     await this.events.stop()
     await this.gc.stop()

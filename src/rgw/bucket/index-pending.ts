@@ -22,6 +22,13 @@ interface QueuedPrepare {
   readonly reject: (error: unknown) => void
 }
 
+/** The state of a bucket's pending-entries object. */
+export interface Probe {
+  /** Whether another process may have changed the bucket since the previous probe. */
+  readonly isChanged: boolean
+  readonly hasPending: boolean
+}
+
 /** The `op` value of versioned operations. */
 export const VERSION_KIND = 'version'
 /** Versioning has been enabled on the bucket. The caller must read the bucket's record again. */
@@ -62,6 +69,9 @@ export class PendingWriter {
   #ended: string[] = []
   readonly #ends = new Progress()
   #flying = false
+  #probes: ((probe: Promise<Probe>) => void)[] = []
+  /** The object's version, from a probe until another process writes the object. While it is set, writes assert it. */
+  #version: number | undefined
   /** The number of operations started. It grows while the bucket is being written. */
   begun = 0
   #timer: { cancel(): void } | undefined
@@ -101,9 +111,43 @@ export class PendingWriter {
     return flushed
   }
 
+  /** Reads the object between two writes, so that this gateway's writes are not mistaken for those of other processes. */
+  probe(): Promise<Probe> {
+    return new Promise((resolve) => {
+      this.#probes.push(resolve)
+      this.#pump()
+    })
+  }
+
+  /** Makes the next probe report a change. */
+  noteChange(): void {
+    this.#version = undefined
+  }
+
+  async #probe(): Promise<Probe> {
+    this.#flying = true
+    try {
+      const oid = pendingName(this.#bucketId)
+      const [{ version }, { keys }] = await this.#context.pools.index.operateRead(oid, (op) => op.stat().omapGetKeys({ max: 1 }))
+      const isChanged = version !== this.#version
+      this.#version = version
+      return { isChanged, hasPending: keys.length > 0 }
+    } catch (error) {
+      if (!isCode(error, 'ENOENT')) throw error
+      return { isChanged: true, hasPending: false }
+    } finally {
+      this.#flying = false
+      this.#pump()
+    }
+  }
+
   #pump(): void {
     if (this.#flying) return
-    if (this.#prepares.length > 0 || (this.#ended.length > 0 && (this.#ends.awaited || this.#ended.length >= BATCH_MAX))) {
+    if (this.#probes.length > 0) {
+      const waiting = this.#probes.splice(0)
+      const probe = this.#probe()
+      for (const resolve of waiting) resolve(probe)
+    } else if (this.#prepares.length > 0 || (this.#ended.length > 0 && (this.#ends.awaited || this.#ended.length >= BATCH_MAX))) {
       // Wait for the rest of this event loop turn. Requests arrive in bursts, because the previous responses left in a burst.
       this.#flying = true
       this.#context.env.timers.soon(() => void this.#send())
@@ -164,10 +208,12 @@ export class PendingWriter {
     mustBeOpen: boolean,
     options?: typeof EVEN_IF_FULL,
   ): Promise<unknown> {
-    return this.#context.pools.index.operate(
+    const expected = this.#version
+    const written = this.#context.pools.index.operate(
       pendingName(this.#bucketId),
       (op) => {
         op.assertExists()
+        if (expected !== undefined) op.assertVersion(expected)
         if (mustBeOpen) op.cmpXattr(CLOSED_XATTR, 'eq', '')
         if (ended.length > 0) op.omapRmKeys(ended)
         if (prepares.length > 0) {
@@ -180,6 +226,17 @@ export class PendingWriter {
         }
       },
       options,
+    )
+    if (expected === undefined) return written
+    return written.then(
+      ({ version }) => {
+        if (this.#version !== undefined) this.#version = version
+      },
+      (error: unknown) => {
+        if (!isRefusedForSpace(error)) this.#version = undefined
+        if (!isCode(error, 'ERANGE', 'EOVERFLOW')) throw error
+        return this.#write(prepares, ended, mustBeOpen, options)
+      },
     )
   }
 

@@ -14,7 +14,7 @@ import { EVEN_IF_FULL } from '../common/rados.ts'
 import type { StoreContext } from './context.ts'
 import { HISTORY_BASE, historyEntry, readHistory } from './history.ts'
 import { type Change, EntryWriter, type ExtraKeys } from './index-entries.ts'
-import { type PendingEntry, PendingWriter, VERSION_KIND, WAITING_MAX } from './index-pending.ts'
+import { type PendingEntry, PendingWriter, type Probe, VERSION_KIND, WAITING_MAX } from './index-pending.ts'
 import {
   abandonedKey,
   type Bucket,
@@ -133,6 +133,24 @@ export class BucketIndex {
     return this.#pendingsOf(bucket.id).prepare(key, tag, bucket.versioning === '' ? kind : VERSION_KIND, kind === 'delete')
   }
 
+  /**
+   * Writes a pending entry for a change that does not touch a head. It must be completed as `unchanged`. @returns undefined if the bucket
+   * is being removed.
+   */
+  announce(bucket: Bucket, key: string, tag: string): Promise<PendingEntry | undefined> {
+    return this.#pendingsOf(bucket.id)
+      .prepare(key, tag, VERSION_KIND, true)
+      .catch((error: unknown) => {
+        if (error instanceof S3Error && error.code === 'NoSuchBucket') return undefined
+        throw error
+      })
+  }
+
+  /** Checks whether another process has changed the bucket since the previous probe. */
+  probe(bucket: Bucket): Promise<Probe> {
+    return this.#pendingsOf(bucket.id).probe()
+  }
+
   /** Queues the second phase; never fails. */
   complete(bucket: Bucket, pending: PendingEntry, outcome: Outcome): void {
     const { key, tag } = pending
@@ -151,6 +169,7 @@ export class BucketIndex {
     if (bucket.versioning !== '') await this.#onLost(bucket, key, tag)
     const along: ExtraKeys = abandoned ? { abandoned: [abandonedKey(key, tag)] } : {}
     await this.#entriesOf(bucket, key).apply([await this.#lookAt(bucket, key)], along)
+    this.#pendingsOf(bucket.id).noteChange()
     this.#pendingsOf(bucket.id).end(key, tag)
   }
 

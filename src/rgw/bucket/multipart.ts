@@ -30,6 +30,7 @@ import type { SlowUploads } from './slow-uploads.ts'
 import { isRefusedForSpace } from './space-pressure.ts'
 import type { Placement } from './storage-classes.ts'
 import { type ByteBudget, extentsOf, readExtents, StripeWriter } from './stripes.ts'
+import { newUploadId } from './upload-ids.ts'
 import type { StoredHead } from './versions.ts'
 
 export const MIN_PART_SIZE = 5 << 20
@@ -76,7 +77,8 @@ export class Multipart {
       placement?: Placement | undefined
     },
   ): Promise<string> {
-    const uploadId = newTag(this.#context)
+    await (await this.#objects.gaugeOf(bucket)).expect(key, 0)
+    const uploadId = newUploadId(this.#context, bucket, key)
     const upload: pb.RgwUpload.$Properties = {
       uploadId,
       owner: options.owner,
@@ -172,6 +174,8 @@ export class Multipart {
     const stripeSize = this.#context.options.get('rgw_obj_stripe_size_bytes')
     const piece: Piece = { number, size: upload.size, tag: newTag(this.#context), stripeSize, pool }
     const owner = { bucketId: bucket.id, key, uploadId }
+    const gauge = await this.#objects.gaugeOf(bucket)
+    let fits = await gauge.expect(key, upload.mayBeShorter ? 0 : upload.size, { uploadId, number })
     let intent: Intent | undefined
     using writer = new StripeWriter(this.#context, {
       bucketId: bucket.id,
@@ -190,10 +194,11 @@ export class Multipart {
     const part: pb.RgwPart.$Properties = { number, tag: piece.tag, stripeSize, pool }
     try {
       for (let chunk = await upload.next(); chunk; chunk = await upload.next()) {
+        if (writer.size + chunk.length > fits) fits = await gauge.expect(key, writer.size + chunk.length, { uploadId, number })
         await writer.write(encrypt ? encrypt(chunk) : chunk)
         if (intent) await this.#gc.renew(intent)
       }
-      if (writer.size !== upload.size) throw new S3Error('IncompleteBody')
+      if (writer.size !== upload.size && !upload.mayBeShorter) throw new S3Error('IncompleteBody')
       await writer.finish()
       const { md5, checksum } = upload.digest()
       Object.assign(part, { size: writer.size, etag: md5, checksum, mtimeMs: this.#context.env.clock.now() })
@@ -206,7 +211,8 @@ export class Multipart {
       throw error
     }
     try {
-      await this.#setPart(bucket, key, uploadId, part)
+      const commit = (): Promise<void> => this.#setPart(bucket, key, uploadId, part)
+      await (await this.#objects.gaugeOf(bucket)).putPart(key, writer.size, { uploadId, number }, commit)
     } catch (error) {
       if (intent && (error instanceof S3Error || isRefusedForSpace(error))) await this.#gc.discard(bucket.id, piece, intent).catch(() => {})
       throw error
@@ -305,6 +311,17 @@ export class Multipart {
       uploadId,
       manifestSize: chunksLength([manifest]),
     }
+    const gauge = await this.#objects.gaugeOf(bucket)
+    return gauge.complete(key, size, uploadId, () => this.#commit(bucket, key, upload, { head, manifest, parts }, options.condition))
+  }
+
+  async #commit(
+    bucket: Bucket,
+    key: string,
+    { uploadId, lock }: pb.RgwUpload,
+    { head, manifest, parts }: { head: pb.RgwHead.$Properties; manifest: Uint8Array; parts: readonly pb.RgwPart[] },
+    condition: PutOptions['condition'],
+  ): Promise<StoredHead> {
     const { bucket: now, pending } = await this.#objects.prepare(bucket, key, head.tag as string, 'put')
     // If another completion or an abort has ended the upload, its parts may have been deleted. From here on, the pending entry protects
     // them (gc-early.ts).
@@ -319,10 +336,10 @@ export class Multipart {
     const { head: written, refused } = await this.#objects.replaceHead(now, key, pending, head, [manifest], {
       blind: false,
       uploadId,
-      lock: upload.lock ?? undefined,
+      lock: lock ?? undefined,
       condition: (current) => {
         if (current?.uploadId === uploadId) throw new AlreadyCompleteError()
-        options.condition?.(current)
+        condition?.(current)
       },
     })
     if (refused !== undefined && !(refused instanceof AlreadyCompleteError)) throw refused
@@ -386,7 +403,7 @@ export class Multipart {
       })
       if (!found.has(listed)) throw new S3Error('NoSuchUpload', undefined, { UploadId: uploadId })
     }
-    await this.#forget(bucket, key, uploadId)
+    await (await this.#objects.gaugeOf(bucket)).abort(key, uploadId, () => this.#forget(bucket, key, uploadId))
   }
 }
 

@@ -14,6 +14,7 @@ import { VersioningStartedError } from './index-pending.ts'
 import { decrypted, keyStream, type ObjectCrypt } from './key-stream.ts'
 import { type Bucket, encodeRecord, entryOf, HEAD_XATTR, type Head, headName, type Metadata, type Piece, TAG_XATTR } from './layout.ts'
 import type { Lock } from './locks.ts'
+import type { GaugeOf } from './metering.ts'
 import type { SlowUploads } from './slow-uploads.ts'
 import { isRefusedForSpace } from './space-pressure.ts'
 import type { Placement } from './storage-classes.ts'
@@ -59,6 +60,8 @@ const ATTEMPTS = 20
 type ExpectedHead = { readonly kind: 'no tails' } | { readonly kind: 'absent' } | { readonly kind: 'tag'; readonly tag: string }
 
 export class S3Objects {
+  /** Returns the quotas for an operation on a bucket. */
+  readonly gaugeOf: GaugeOf
   readonly #context: StoreContext
   readonly #index: BucketIndex
   readonly #gc: GarbageCollector
@@ -77,6 +80,7 @@ export class S3Objects {
       readonly slow: SlowUploads
       readonly versions: Versions
       readonly reread: (bucket: Bucket) => Promise<Bucket>
+      readonly gaugeOf: GaugeOf
     },
   ) {
     this.#context = context
@@ -86,6 +90,7 @@ export class S3Objects {
     this.#slow = given.slow
     this.#versions = given.versions
     this.#reread = given.reread
+    this.gaugeOf = given.gaugeOf
   }
 
   /** Writes a pending entry for a key. Also returns the bucket, which is read again if versioning has just been enabled. */
@@ -106,15 +111,16 @@ export class S3Objects {
   }
 
   /** Durable and visible once resolved. @throws S3Error. */
-  async put(given: Bucket, key: string, upload: Upload, options: PutOptions): Promise<StoredHead> {
-    let bucket = given
+  async put(bucket: Bucket, key: string, upload: Upload, options: PutOptions): Promise<StoredHead> {
     const stripeSize = this.#context.options.get('rgw_obj_stripe_size_bytes')
     const tag = newTag(this.#context)
     const { placement } = options
     const pool = placement?.pool
     const small = upload.size <= stripeSize
+    const gauge = await this.gaugeOf(bucket)
+    let fits = gauge.isMetered ? await gauge.expect(key, upload.mayBeShorter ? 0 : upload.size) : Number.POSITIVE_INFINITY
     // A small body arrives quickly, so the pending entry is written concurrently.
-    let early = small ? this.#index.prepare(bucket, key, tag, 'put') : undefined
+    let early = small && !gauge.isMetered ? this.#index.prepare(bucket, key, tag, 'put') : undefined
     early?.catch(() => {})
     const begunMs = this.#context.env.clock.now()
     const leaveIndex = async (): Promise<void> => {
@@ -140,6 +146,7 @@ export class S3Objects {
     let head: pb.RgwHead.$Properties
     try {
       for (let chunk = await upload.next(); chunk; chunk = await upload.next()) {
+        if (writer.size + chunk.length > fits) fits = await gauge.expect(key, writer.size + chunk.length)
         await writer.write(encrypt ? encrypt(chunk) : chunk)
         if (intent) await this.#gc.renew(intent)
         // A slow upload must not appear abandoned. Its pending entry is removed now and written again at the end.
@@ -171,24 +178,29 @@ export class S3Objects {
       await leaveIndex()
       throw error
     }
-    let pending: PendingEntry
-    try {
-      ;({ bucket, pending } = await this.prepare(bucket, key, tag, 'put', early))
-    } catch (error) {
-      if (intent) await this.#gc.discard(bucket.id, tail(), intent).catch(() => {})
-      throw error
-    }
-    const { head: stored, refused } = await this.replaceHead(bucket, key, pending, head, writer.head, {
-      condition: options.condition,
-      lock: options.lock,
-      blind: small && !options.condition,
-    })
-    if (refused !== undefined) {
-      if (intent) await this.#gc.discard(bucket.id, tail(), intent).catch(() => {})
+    let mayBeStored = false
+    const commit = async (): Promise<StoredHead> => {
+      const { bucket: now, pending } = await this.prepare(bucket, key, tag, 'put', early)
+      const { condition, lock } = options
+      mayBeStored = true
+      const { head: stored, refused } = await this.replaceHead(now, key, pending, head, writer.head, {
+        condition,
+        lock,
+        blind: small && !condition,
+      })
+      if (refused === undefined) return stored
+      mayBeStored = false
       throw refused
     }
-    if (intent) this.#gc.release(intent)
-    return stored
+    try {
+      // The quotas may have changed during a long upload.
+      const stored = await (early ? gauge : await this.gaugeOf(bucket)).put(key, writer.size, commit)
+      if (intent) this.#gc.release(intent)
+      return stored
+    } catch (error) {
+      if (intent && !mayBeStored) await this.#gc.discard(bucket.id, tail(), intent).catch(() => {})
+      throw error
+    }
   }
 
   /**
@@ -336,12 +348,11 @@ export class S3Objects {
    * Deletes an object, and also succeeds if it does not exist. `condition` may throw. In a versioned bucket, adds a delete marker unless
    * `versionId` names a version to remove.
    */
-  async remove(
-    given: Bucket,
-    key: string,
-    condition?: (current: Head | undefined) => void,
-    options: RemoveOptions = {},
-  ): Promise<RemoveResult> {
+  async remove(bucket: Bucket, key: string, condition?: PutOptions['condition'], options: RemoveOptions = {}): Promise<RemoveResult> {
+    return (await this.gaugeOf(bucket)).remove(key, options.versionId, () => this.#remove(bucket, key, condition, options))
+  }
+
+  async #remove(given: Bucket, key: string, condition: PutOptions['condition'], options: RemoveOptions): Promise<RemoveResult> {
     const { bucket, pending } = await this.prepare(given, key, newTag(this.#context), 'delete')
     if (bucket.versioning !== '') return this.#versions.remove(bucket, key, pending, { ...options, condition })
     // In an unversioned bucket, the only version of a key has the ID `null`.

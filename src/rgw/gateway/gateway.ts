@@ -2,20 +2,24 @@
 // document.
 
 import type { Options } from '../../base/mod.ts'
+import { plainBucketName } from '../access/accounts.ts'
 import { Authenticator, type AuthenticatorOptions, bucketOf, type Sender } from '../auth/authenticator.ts'
 import type { KeyHolder } from '../auth/key-holder.ts'
 import { S3Error, s3ErrorOf } from '../common/errors.ts'
+import type { RgwRados } from '../common/rados.ts'
 import { errorOf, isServiceCall, paramsOf, readParams } from '../iam/call.ts'
-import { STS, serveCall } from '../iam/mod.ts'
 import type { FetchJson } from '../identity/provider-keys.ts'
+import { ownerFor } from '../identity/requesters.ts'
 import type { MasterKeys } from '../kms/master-keys.ts'
 import type { LogBatcher } from '../logs/batcher.ts'
+import { isForMinioAdmin, isWatch, mayBeForMinioAdmin } from '../minio/paths.ts'
 import { readForm } from '../post/form.ts'
 import { formUpload, isForm } from '../post/upload.ts'
 import {
   bucketOfHost,
   claimsSignature,
   isBucketName,
+  isContainerName,
   KEY_MAX_BYTES,
   type ParsedRequest,
   type Peer,
@@ -24,12 +28,13 @@ import {
   type WireRequest,
 } from '../request/request.ts'
 import { corsHeaders, preflight } from '../s3/cors.ts'
-import { logCall } from '../s3/log-record.ts'
+import { logCall, logFailure } from '../s3/log-record.ts'
 import { type Route, route } from '../s3/mod.ts'
 import type { CallAccess } from '../s3/operation.ts'
 import { type Operation, protocolOf, type S3Call, type S3Response } from '../s3/operation.ts'
 import { operationName } from '../s3/operation-names.ts'
 import { isCharged } from '../s3/request-payment.ts'
+import { usageNoteOf } from '../s3/usage-note.ts'
 import { serveWebsite, siteBucketOf } from '../s3/website-endpoint.ts'
 import { isForSwift, mayBeForSwift } from '../swift/paths.ts'
 import { xmlDocument } from '../xml/mod.ts'
@@ -43,6 +48,9 @@ export interface GatewayOptions extends AuthenticatorOptions {
   /** Fetches the configuration and keys of an identity provider. */
   readonly fetchJson: FetchJson
   readonly faults: FaultPoint
+  readonly monitors: Pick<RgwRados, 'monCommand'>
+  /** The start of the gateway, on the monotonic clock. */
+  readonly startedMs: number
 }
 
 export interface PendingResponse {
@@ -83,6 +91,12 @@ export class Gateway implements Handler {
       const { serveSwift } = await import('../swift/mod.ts')
       return { response: serveSwift(this.#options, request, { ...wire, peer: peerOf(wire, request, options) }), slow: false }
     }
+    if (mayBeForMinioAdmin(request) && (await isForMinioAdmin(request, domains, store))) {
+      wire.notes.operation = 'MinioAdmin'
+      const { serveMinioAdmin } = await import('../minio/mod.ts')
+      const peer = peerOf(wire, request, options)
+      return { response: serveMinioAdmin(this.#options, this.#authenticator, request, { ...wire, peer }), slow: false }
+    }
     note(wire, request, site)
     if (request.headers.has('origin') || wire.method === 'OPTIONS') {
       const call = { ...request, bucket: await bucketOf(store, request), openToAll: this.#allowsAnyOrigin(request) }
@@ -90,14 +104,28 @@ export class Gateway implements Handler {
       wire.addHeaders(corsHeaders(call))
     }
     if (isServiceCall(request)) return { response: this.#serveCall(request, wire), slow: false }
-    const { bucket } = request
-    const asked = await (site !== undefined
-      ? this.#readWebsiteRequest(request, wire)
-      : isForm(request)
-        ? this.#readForm(request, wire)
-        : this.#readRequest(request, wire))
-    // Swift can create buckets whose names are invalid in S3.
-    if (bucket !== '' && !isBucketName(bucket) && !(await bucketOf(store, request)))
+    let asked: RoutedRequest
+    try {
+      if (site !== undefined) asked = await this.#readWebsiteRequest(request, wire)
+      else asked = await (isForm(request) ? this.#readForm(request, wire) : this.#readRequest(request, wire))
+    } catch (error) {
+      const refused = {
+        ...request,
+        id: wire.id,
+        query: new Query(request.query),
+        access: { peer: peerOf(wire, request, options) },
+        store,
+        logs,
+      }
+      await logFailure(refused, site === undefined ? 'REST' : 'WEBSITE', store.context.env.clock.now(), error)
+      throw error
+    }
+    const owner = ownerFor(asked.user, asked.requester)
+    const bucket =
+      owner.tenant === '' && !request.bucket.includes(':') ? request.bucket : await store.buckets.resolve(request.bucket, owner.tenant)
+    // Swift can create buckets whose names are invalid in S3. A slash can come only from the Host header.
+    const isValid = !request.bucket.includes('/') && isBucketName(plainBucketName(bucket))
+    if (bucket !== '' && !isValid && !(isContainerName(request.bucket) && (await store.buckets.find(bucket))))
       throw new S3Error('InvalidBucketName', undefined, { BucketName: bucket })
     const keyBytes = Buffer.byteLength(asked.key)
     if (keyBytes > KEY_MAX_BYTES) {
@@ -123,6 +151,7 @@ export class Gateway implements Handler {
       headers,
       body,
       user,
+      owner,
       verified,
       access,
       signal,
@@ -153,20 +182,25 @@ export class Gateway implements Handler {
       if (isListing(wire.notes.operation)) call.memory.release(LISTING_BYTES)
       if (access.bucket && isCharged(call, access.bucket)) wire.addHeaders({ 'x-amz-request-charged': 'requester' })
       logCall(call, protocol, startedMs, answer)
+      wire.notes.usage = usageNoteOf(call, wire.notes.operation, answer.status < 400)
       return answer
     } catch (error) {
       // The bucket's index no longer exists, so its cached record is stale.
       if (error instanceof S3Error && error.code === 'NoSuchBucket') store.buckets.forget(call.bucket)
-      logCall(call, protocol, startedMs, s3ErrorOf(error))
+      wire.notes.usage = usageNoteOf(call, wire.notes.operation, false)
+      await logFailure(call, protocol, startedMs, error)
       throw error
     }
   }
 
-  async #readRequest(request: ParsedRequest, { method, body }: WireRequest): Promise<RoutedRequest> {
+  async #readRequest(request: ParsedRequest, wire: WireRequest): Promise<RoutedRequest> {
+    const { method, body } = wire
     const { bucket, key } = request
     const query = new Query(request.query)
     const { user, requester, verified, headers } = await this.#authenticator.ofRequest(request)
-    const { operation, action, slow } = route(method, bucket, key, query, headers)
+    const { operation, action, slow } = isWatch(method, key, query)
+      ? (await import('../minio/watch.ts')).watchRoute(request, wire)
+      : route(method, bucket, key, query, headers)
     return { user, requester, verified, headers, key, query, body, operation, action, slow }
   }
 
@@ -217,6 +251,7 @@ export class Gateway implements Handler {
   async #serveCall(request: ParsedRequest, wire: WireRequest): Promise<S3Response> {
     const { store, fetchJson, region, options } = this.#options
     const { id } = wire
+    const { STS, serveCall } = await import('../iam/mod.ts')
     let sender: KeyHolder & { readonly region?: string }
     let form: string
     try {
@@ -255,6 +290,7 @@ function peerOf({ peer }: WireRequest, { headers }: ParsedRequest, options: Opti
     address: forwarded?.split(',')[0]?.trim() || peer.address,
     secure: peer.secure || (https && options.get('rgw_trust_forwarded_https')),
     tlsVersion: peer.tlsVersion,
+    cipher: peer.cipher,
   }
 }
 
@@ -262,10 +298,11 @@ function peerOf({ peer }: WireRequest, { headers }: ParsedRequest, options: Opti
 export function errorResponse(error: unknown, wire: Pick<WireRequest, 'id' | 'method' | 'url'>): S3Response {
   const { code, status, message, fields, headers } = s3ErrorOf(error)
   if (wire.method === 'HEAD' || status === 304) return { status, headers }
+  const named = fields['BucketName'] === undefined ? {} : { BucketName: plainBucketName(fields['BucketName']) }
   const resource = wire.url.split('?')[0] ?? ''
   const body = xmlDocument(
     'Error',
-    { Code: code, Message: message, ...fields, Resource: resource, RequestId: wire.id, HostId: wire.id },
+    { Code: code, Message: message, ...fields, ...named, Resource: resource, RequestId: wire.id, HostId: wire.id },
     '',
   )
   return {

@@ -50,8 +50,9 @@ export async function serveInProcess(
     body: { next, memory },
     memory,
     addHeaders,
+    isBuffered: true,
     peer: { address: '127.0.0.1', secure: false },
-    notes: { operation: '', bucket: '', key: '', error: undefined, sentBytes: 0 },
+    notes: { operation: '', bucket: '', key: '', error: undefined, sentBytes: 0, usage: undefined },
   }
   let answer: S3Response
   try {

@@ -16,7 +16,7 @@ export interface Observers {
 }
 
 export class Observation {
-  readonly notes: RequestNotes = { operation: '', bucket: '', key: '', error: undefined, sentBytes: 0 }
+  readonly notes: RequestNotes = { operation: '', bucket: '', key: '', error: undefined, sentBytes: 0, usage: undefined }
   readonly #observers: Observers
   readonly #exchange: Exchange
   readonly #startMs: number
@@ -40,12 +40,13 @@ export class Observation {
   end(): void {
     const { env, counters } = this.#observers
     const { head, body, reply } = this.#exchange
-    const { error, sentBytes, bucket, key } = this.notes
+    const { error, sentBytes, bucket, key, usage } = this.notes
     const { receivedBytes } = body
     const operation = this.notes.operation || 'Other'
     // A gateway failure is counted as a failure even if the status 200 had already been sent.
     const status = reply.isEnded || (error && error.status >= 500) ? (error?.status ?? reply.status) : CUT_OFF
     counters.ended({ operation, status, tookMs: env.clock.monotonic() - this.#startMs, receivedBytes, sentBytes })
+    usage?.log.add(usage, status < 400, sentBytes, receivedBytes)
     // The query and the headers are omitted, because they contain signatures and keys.
     this.#span?.describe(operation, {
       'http.request.method': head.method,

@@ -5,6 +5,7 @@ import { S3Error } from '../common/errors.ts'
 import { toHex } from '../common/hex.ts'
 import type { MemoryAccount } from '../common/memory-budget.ts'
 import { isPlainPath, percentDecode, type SignedHead } from '../signatures/canonical.ts'
+import type { UsageNote } from '../usage/log.ts'
 
 export const KEY_MAX_BYTES = 1024
 const QUERY_PARAMETERS_MAX = 200
@@ -28,6 +29,8 @@ export interface WireRequest {
   addHeaders(headers: Readonly<Record<string, string>>): void
   readonly peer: Peer
   readonly notes: RequestNotes
+  /** Whether the client receives the response only when it is complete. */
+  readonly isBuffered?: boolean
   /** The time that the signature's date is checked against. Default: the gateway's clock. */
   readonly signersNowMs?: number | undefined
 }
@@ -39,6 +42,8 @@ export interface RequestNotes {
   key: string
   error: S3Error | undefined
   sentBytes: number
+  /** Set once an operation has run. The HTTP server adds the request to the usage log when the response has been sent. */
+  usage: UsageNote | undefined
 }
 export interface Peer {
   /** Undefined if the client has already disconnected. */
@@ -47,6 +52,7 @@ export interface Peer {
   readonly secure: boolean
   /** 1.2 or 1.3, if the gateway itself terminates TLS. */
   readonly tlsVersion?: string | undefined
+  readonly cipher?: string | undefined
 }
 export interface RawBody {
   /** Returns the next wire bytes, or undefined at the end of the message. */

@@ -1,18 +1,21 @@
 // HeadBucket: HEAD /bucket
-import type { Bucket } from '../bucket/layout.ts'
-import { allVersions } from '../bucket/list-versions.ts'
+import { type Bucket, regionOf } from '../bucket/layout.ts'
 import { Query } from '../request/request.ts'
 import { isAllowed, ownBucket } from './authorize.ts'
-import { type Operation, regionOf, type S3Call } from './operation.ts'
+import type { Operation, S3Call } from './operation.ts'
 
-/** Ceph's `read-stats` extension, which lists the whole bucket. */
-async function statsOf({ store }: S3Call, bucket: Bucket): Promise<Record<string, number>> {
-  let [objects, bytes] = [0, 0]
-  for await (const { entry, marker } of allVersions(store.context, store.index, bucket)) {
-    if (!marker) objects++
-    bytes += entry.size
+/** Ceph's `read-stats` extension. Only the bucket's own account learns the quotas, and only those that are in force. */
+async function statsOf({ store, owner }: S3Call, bucket: Bucket): Promise<Record<string, number>> {
+  const { objects, size } = await store.usage.ofBucket(bucket)
+  const stats = { 'x-rgw-object-count': objects, 'x-rgw-bytes-used': size }
+  if (owner.id !== bucket.owner) return stats
+  const [{ quota: ofOwner }, ofBucket] = [await store.usage.quotasOfOwner(owner.id), await store.usage.quotaOfBucket(bucket)]
+  return {
+    ...stats,
+    'x-rgw-quota-max-buckets': owner.maxBuckets,
+    ...(ofOwner.enabled ? { 'x-rgw-quota-user-size': ofOwner.maxSize, 'x-rgw-quota-user-objects': ofOwner.maxObjects } : {}),
+    ...(ofBucket.enabled ? { 'x-rgw-quota-bucket-size': ofBucket.maxSize, 'x-rgw-quota-bucket-objects': ofBucket.maxObjects } : {}),
   }
-  return { 'x-rgw-object-count': objects, 'x-rgw-bytes-used': bytes }
 }
 
 export const headBucket: Operation = async (call) => {

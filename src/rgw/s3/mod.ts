@@ -26,8 +26,9 @@ import { deleteBucket } from './delete-bucket.ts'
 import { deleteObject } from './delete-object.ts'
 import { deleteObjects } from './delete-objects.ts'
 import { encryptionSetting } from './encryption.ts'
-import { getObject, headObject } from './get-object.ts'
+import { getObject, getObjectTorrent, headObject } from './get-object.ts'
 import { getObjectAttributes } from './get-object-attributes.ts'
+import { getUsage } from './get-usage.ts'
 import { headBucket } from './head-bucket.ts'
 import { getLifecycle, lifecycle, putLifecycle } from './lifecycle.ts'
 import { listBuckets } from './list-buckets.ts'
@@ -128,6 +129,7 @@ export const objectOperations = {
   'DELETE tagging': deleteObjectTagging,
   'POST restore': restoreObject,
   'GET attributes': getObjectAttributes,
+  'GET torrent': getObjectTorrent,
   'POST select': selectObjectContent,
   'GET retention': getObjectRetention,
   'PUT retention': putObjectRetention,
@@ -179,7 +181,7 @@ export function route(method: string, bucket: string, key: string, query: Query,
   const name = `${method} ${sub}`
   let operation: Operation | undefined
   let action = 's3:ListAllMyBuckets'
-  if (bucket === '') operation = method === 'GET' && sub === '' && !query.has('usage') ? listBuckets : undefined
+  if (bucket === '') operation = method === 'GET' && sub === '' ? (query.has('usage') ? getUsage : listBuckets) : undefined
   else if (key === '') {
     operation = find(bucketOperations, name)
     action = bucketActionOf[name] ?? ''

@@ -78,7 +78,7 @@ export interface OperationRequest {
 
 /** Returns the name of a request's operation, or '' if it is not an S3 operation. */
 export function operationName({ method, bucket, key, query, headers }: OperationRequest): string {
-  if (bucket === '') return method === 'GET' ? 'ListBuckets' : ''
+  if (bucket === '') return method === 'GET' ? (query.has('usage') ? 'GetUsage' : 'ListBuckets') : ''
   const names = key === '' ? ofBuckets : ofObjects
   const sub = method === 'HEAD' ? '' : ([...query.names()].find((name) => `${method} ${name}` in names) ?? '')
   const name = names[`${method} ${sub}`] ?? ''
@@ -92,6 +92,7 @@ export const operationNames: ReadonlySet<string> = new Set([
   ...Object.values(ofObjects),
   ...Object.values(copies),
   ...[...lists].map((sub) => `${ofBuckets[`GET ${sub}`]?.replace('Get', 'List')}s`),
+  'GetUsage',
   'ListBuckets',
   'ListObjectsV2',
 ])

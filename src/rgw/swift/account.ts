@@ -1,7 +1,7 @@
 // GET, HEAD and POST of a Swift account, which is a user and its buckets.
 
 import { compareUtf8, forEachLimit } from '../../base/mod.ts'
-import { ownerOf } from '../access/accounts.ts'
+import { ownerOf, plainBucketName } from '../access/accounts.ts'
 import { folderOf } from '../bucket/list.ts'
 import type { UserBucket } from '../bucket/user-buckets.ts'
 import { S3Error } from '../common/errors.ts'
@@ -28,7 +28,7 @@ async function containersOf({ store, user, signal }: SwiftCall): Promise<Contain
   await forEachLimit(await store.buckets.list(ownerOf(user)), CONTAINERS_AT_A_TIME, async (listed) => {
     signal.throwIfAborted()
     const bucket = await store.buckets.find(listed.name)
-    found.push({ ...listed, ...(bucket ? await usageOf(store, bucket) : { objects: 0, bytes: 0 }) })
+    found.push({ ...listed, name: plainBucketName(listed.name), ...(bucket ? await usageOf(store, bucket) : { objects: 0, bytes: 0 }) })
   })
   return found.sort((a, b) => compareUtf8(a.name, b.name))
 }

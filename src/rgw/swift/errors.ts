@@ -24,6 +24,9 @@ const otherwise: Partial<Record<S3Code, readonly [status: number, message: strin
   EntityTooLarge: [413, 'The object is too large for one request. Upload it in segments.'],
   NoSuchBucket: [404, 'The container does not exist.'],
   NoSuchKey: [404, 'The object does not exist.'],
+  QuotaExceeded: [413, 'Upload exceeds quota.'],
+  NoSuchVersion: [404, 'The version does not exist.'],
+  MethodNotAllowed: [404, 'The version is a delete marker.'],
   RequestTimeout: [408, 'The request timed out while waiting for the body.'],
 }
 

@@ -25,9 +25,12 @@ export function info(options: Options): S3Response {
       policies: [{ name: STORAGE_POLICY, default: true }],
     },
     bulk_delete: { max_deletes_per_request: BULK_MAX, max_failed_deletes: BULK_MAX },
+    container_quotas: {},
     dlo: { max_segments: DYNAMIC_SEGMENTS_MAX },
+    object_versioning: {},
     slo: { max_manifest_segments: STATIC_SEGMENTS_MAX, max_manifest_size: MANIFEST_MAX_BYTES, min_segment_size: 1 },
     tempauth: { account_acls: false },
+    versioned_writes: { allowed_flags: ['x-versions-location', 'x-history-location'] },
     tempurl: { methods: tempUrlMethods, allowed_digests: [...tempUrlDigests.values()] },
   }
   return textResponse(200, 'application/json', JSON.stringify(features))

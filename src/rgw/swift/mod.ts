@@ -7,7 +7,8 @@ import { corsHeaders, preflight } from '../s3/cors.ts'
 import { logCall } from '../s3/log-record.ts'
 import type { S3Response } from '../s3/operation.ts'
 import { usageNoteOf } from '../s3/usage-note.ts'
-import { asS3, type Caller, checkNames, type SwiftCall } from './call.ts'
+import { checkedVersion } from '../s3/version-ids.ts'
+import { asS3, bucketNameOf, type Caller, checkNames, type SwiftCall } from './call.ts'
 import { hasCode, refusalOf, SwiftError, unauthorized } from './errors.ts'
 import { textResponse } from './formats.ts'
 import { info } from './info.ts'
@@ -60,7 +61,7 @@ async function loggerOf(call: SwiftCall, notes: RequestNotes): Promise<(outcome:
   const { store, container, method, query, headers } = call
   const startedMs = store.context.env.clock.now()
   const logged = { ...asS3(call, ''), method, query, headers }
-  if (container !== '') logged.access.bucket = await store.buckets.find(container)
+  if (container !== '') logged.access.bucket = await store.buckets.find(bucketNameOf(call))
   return (outcome) => {
     logCall(logged, 'SWIFT', startedMs, outcome)
     notes.usage = usageNoteOf(logged, operationOf(call), outcome.status < 400)
@@ -85,7 +86,7 @@ async function perform(notes: RequestNotes, call: SwiftCall): Promise<S3Response
     return response
   } catch (error) {
     log(error instanceof SwiftError ? { status: error.status } : s3ErrorOf(error))
-    if (hasCode(error, 'NoSuchBucket')) call.store.buckets.forget(call.container)
+    if (hasCode(error, 'NoSuchBucket')) call.store.buckets.forget(bucketNameOf(call))
     throw caller === anonymousCaller && hasCode(error, 'AccessDenied')
       ? unauthorized('This request requires an X-Auth-Token header.')
       : error
@@ -112,7 +113,7 @@ async function answer({ store, keys, logs, region, options }: Services, request:
   }
   if (target.container !== '') checkNames(target)
   if (headers.has('origin')) {
-    const bucket = target.container === '' ? undefined : await store.buckets.find(target.container)
+    const bucket = target.container === '' ? undefined : await store.buckets.find(bucketNameOf(target))
     const ofPage = { method, headers, bucket, openToAll: options.get('rgw_cors_any_origin') && bringsCredentials(request) }
     if (method === 'OPTIONS') return preflight(ofPage)
     wire.addHeaders(corsHeaders(ofPage))
@@ -125,6 +126,8 @@ async function answer({ store, keys, logs, region, options }: Services, request:
     method,
     rawPath,
     query,
+    versionId: checkedVersion(query.get('version-id')),
+    aclBuckets: new Set(),
     headers,
     body,
     signal,

@@ -1,4 +1,4 @@
-// PUT and POST of a container: creates the bucket, and updates its metadata and ACL.
+// PUT and POST of a container: creates the bucket, and updates its metadata, ACL and versioning.
 
 import { pb } from '../../../proto/mod.ts'
 import type { Bucket } from '../bucket/layout.ts'
@@ -8,10 +8,11 @@ import { permit } from '../s3/authorize.ts'
 import { isSwiftLimit, SWIFT_QUOTA_ITEMS } from '../usage/limits.ts'
 import { permitInAccount } from './account.ts'
 import { changedAcl, permitNewAcl } from './acl.ts'
-import { asS3, containerOf, enter, type SwiftCall, type SwiftOperation } from './call.ts'
+import { asS3, bucketNameOf, containerOf, enter, type SwiftCall, type SwiftOperation } from './call.ts'
 import { hasCode, SwiftError } from './errors.ts'
 import { changedItems, itemChanges } from './metadata-items.ts'
 import { ownsAccount } from './tokens.ts'
+import { changedVersioning, versioningHeader } from './versioning.ts'
 
 /** Changing a container's metadata requires the same permission as changing a bucket's tags. */
 const SET_METADATA = 's3:PutBucketTagging'
@@ -19,7 +20,10 @@ const SET_METADATA = 's3:PutBucketTagging'
 const hasHeader = ({ headers }: SwiftCall, pattern: RegExp): boolean => [...headers.keys()].some((name) => pattern.test(name))
 
 /** @throws SwiftError, S3Error unless every requested change is allowed. */
-async function settingsOf(call: SwiftCall, bucket: Bucket): Promise<Pick<Bucket, 'acl' | 'swiftMetadata'>> {
+async function settingsOf(
+  call: SwiftCall,
+  bucket: Bucket,
+): Promise<Pick<Bucket, 'acl' | 'swiftMetadata'> & ReturnType<typeof changedVersioning>> {
   const changes = itemChanges(call, 'container')
   if (changes.length > 0) permit(asS3(call, SET_METADATA), bucket)
   for (const { name, value } of changes) {
@@ -27,16 +31,21 @@ async function settingsOf(call: SwiftCall, bucket: Bucket): Promise<Pick<Bucket,
       throw new SwiftError(400, `x-container-meta-${name} must be a whole number of at most 15 digits.`)
   }
   if (changes.some(({ setter }) => setter) && !ownsAccount(call, bucket.owner)) throw new S3Error('AccessDenied')
-  return { acl: await changedAcl(call, bucket), swiftMetadata: changedItems(bucket.swiftMetadata, changes) }
+  return {
+    acl: await changedAcl(call, bucket),
+    swiftMetadata: changedItems(bucket.swiftMetadata, changes),
+    ...changedVersioning(call, bucket),
+  }
 }
 
 async function update(call: SwiftCall): Promise<void> {
-  if (!hasHeader(call, /^x-(remove-)?container-/)) return
-  await call.store.buckets.update(call.container, async (bucket) => ({ ...bucket, ...(await settingsOf(call, bucket)) }))
+  if (!hasHeader(call, /^x-(remove-)?container-/) && !hasHeader(call, versioningHeader)) return
+  await call.store.buckets.update(bucketNameOf(call), async (bucket) => ({ ...bucket, ...(await settingsOf(call, bucket)) }))
 }
 
 export const putContainer: SwiftOperation = async (call) => {
-  const { store, user, container } = call
+  const { store, user } = call
+  const container = bucketNameOf(call)
   permitInAccount(call, 's3:CreateBucket')
   permitNewAcl(call)
   const owner = ownerFor(user, call.requester)

@@ -6,11 +6,12 @@ export const STORAGE_POLICY = 'default-placement'
 
 /** Headers that have a meaning in Swift or S3. Other headers come from clients and proxies, and are ignored. */
 const significantHeaders =
-  /^(x-(account|amz|container|copy|delete|detect|fresh|history|if|object|remove|static|symlink|versions)-|x-timestamp$|destination|if-|content-(md5|range)$)/
-/** Metadata that enables quotas, static websites and CORS in Swift. */
-const switches = /^x-(account|container)-meta-(quota-|web-|access-control-)/
-/** These headers only disable features that the gateway does not have. */
-const idle = /^x-(remove-(versions-location|history-location|delete-at):|(versions|history)-location:$|versions-enabled:false$)/i
+  /^(x-(account|amz|container|copy|delete|detect|fresh|history|if|object|remove|static|symlink|versions)-|destination|if-|content-(md5|range)$)/
+/** Metadata that enables static websites, CORS and quotas in Swift. The two quotas of a container are supported. */
+const switches = /^x-(account-meta-quota-|container-meta-quota-(?!bytes$|count$)|(account|container)-meta-(web-|access-control-))/
+/** Headers that describe a response and request nothing. Clients repeat them when they copy the headers of a HEAD into a write. */
+const echoed =
+  /^x-(amz-(request-id|id-2)|timestamp|static-large-object|object-(current-)?version-id|(account|container)-(bytes-used|(object|container)-count))$/
 const parameters = [
   'bulk-delete',
   'extract-archive',
@@ -26,8 +27,7 @@ const parameters = [
 export function refuseUnsupported({ method, headers, query }: SwiftCall, obeyed: readonly RegExp[]): void {
   const isObeyed = (name: string): boolean => obeyed.some((pattern) => pattern.test(name))
   for (const [name, value] of headers) {
-    const isRefused =
-      (switches.test(name) && value !== '') || (significantHeaders.test(name) && !isObeyed(name) && !idle.test(`${name}:${value}`))
+    const isRefused = (switches.test(name) && value !== '') || (significantHeaders.test(name) && !isObeyed(name) && !echoed.test(name))
     if (isRefused) throw notImplemented(`The header ${name} in this ${method} request`)
   }
   if (method === 'POST' && /^multipart\/form-data\b/i.test(headers.get('content-type') ?? ''))

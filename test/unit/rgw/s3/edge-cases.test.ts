@@ -131,7 +131,6 @@ test("what clients of Ceph's gateway ask beyond S3 is answered", async () => {
     'x-rgw-bytes-used': '5',
   })
   expect((await sendSigned(fixture, 'GET', `/${Bucket}?allow-unordered=true&delimiter=/`)).code).toBe('InvalidArgument')
-  expect((await sendSigned(fixture, 'GET', '/?usage')).code).toBe('NotImplemented')
 })
 
 test("radosgw-admin's words show topics and notifications", async () => {
