@@ -6,7 +6,8 @@ import { equals } from '../values/compare.ts'
 import { asTruth } from '../values/convert.ts'
 import { isKnown, sizeOf, type Value } from '../values/value.ts'
 import { type Aggregate, aggregates } from './aggregates.ts'
-import { type BindField, misplacedWildcard } from './fields.ts'
+import type { Aliases } from './aliases.ts'
+import { type BindField, type Fallback, misplacedWildcard } from './fields.ts'
 import { type Context, type Evaluate, functions } from './functions.ts'
 import type { Call, Case, Expression, Path } from './syntax.ts'
 
@@ -19,8 +20,10 @@ export class Compiler {
   readsFields = false
   readonly #bindField: BindField
   readonly #context: Context
+  readonly #aliases: Aliases
 
-  constructor(bindField: BindField, context: Context) {
+  constructor(bindField: BindField, context: Context, aliases: Aliases) {
+    this.#aliases = aliases
     this.#bindField = bindField
     this.#context = context
   }
@@ -32,7 +35,7 @@ export class Compiler {
         return () => expression.value
       case 'path':
         if (isSpread(expression)) throw misplacedWildcard()
-        return this.field(expression)
+        return this.field(expression, depth)
       case 'case':
         return this.#case(expression, depth + 1)
       case 'call':
@@ -42,15 +45,19 @@ export class Compiler {
 
   /** Compiles an expression in which aggregates are not allowed. Its fields do not affect `readsFields`. */
   compileApart(expression: Expression, place: string, depth = 1): Evaluate {
-    const apart = new Compiler(this.#bindField, this.#context)
+    const apart = new Compiler(this.#bindField, this.#context, this.#aliases)
     const evaluate = apart.compile(expression, depth)
     if (apart.feeds.length > 0) throw new S3Error('UnsupportedSqlStructure', `An aggregate function cannot be used in ${place}.`)
     return evaluate
   }
 
-  field(path: Path): Evaluate {
+  /** As in Ceph, a name that is not a CSV column can be an alias or, in an expression on input without a header, a string in quotes. */
+  field(path: Path, depth = 1): Evaluate {
     this.readsFields = true
-    return this.#metered(this.#bindField(path))
+    const otherwise: Fallback = (name, hasHeader) =>
+      this.#aliases.bind(name, depth, (aliased) => this.compileApart(aliased, 'an alias that the query refers to')) ??
+      (name.isQuoted && !hasHeader && depth > 1 ? () => name.text : undefined)
+    return this.#metered(this.#bindField(path, otherwise))
   }
 
   /** Charges the budget for each value when it is produced, on behalf of the function that will process it. */

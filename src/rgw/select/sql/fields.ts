@@ -6,8 +6,12 @@ import type { Struct } from '../values/value.ts'
 import type { Evaluate } from './functions.ts'
 import type { Path, Statement } from './syntax.ts'
 
-/** For a path that ends in `.*`, the function returns the value whose members are selected. */
-export type BindField = (path: Path) => Evaluate
+/**
+ * For a path that ends in `.*`, the function returns the value whose members are selected.
+ * @param otherwise gives a meaning to an unqualified name that is not a column of the CSV input.
+ */
+export type BindField = (path: Path, otherwise: Fallback) => Evaluate
+export type Fallback = (name: Name, hasHeader: boolean) => Evaluate | undefined
 
 export const misplacedWildcard = (): S3Error =>
   new S3Error(
@@ -22,14 +26,17 @@ function plain(steps: readonly WildStep[]): Step[] {
   })
 }
 
-function column(name: Name, budget: Budget): Evaluate {
+function column(name: Name, budget: Budget, otherwise?: Fallback): Evaluate {
   const position = /^_\d+$/.test(name.text) ? Number(name.text.slice(1)) : undefined
   if (position === 0) throw new S3Error('InvalidColumnIndex', 'The column index is not valid. Column indexes start at _1.')
   let index = position === undefined ? undefined : position - 1
+  let other: Evaluate | undefined
   return (record) => {
     const { names, values } = record as Struct
     index ??= name.indexIn(names, budget)
     if (index >= 0) return values[index]
+    other ??= otherwise?.(name, names.length > 0)
+    if (other) return other(record)
     const hint = names.length === 0 ? 'To use column names, set FileHeaderInfo to USE.' : `The header is ${excerpt(names.join(', '))}.`
     throw new S3Error('MissingHeaders', `The column ${excerpt(name.text)} does not exist. ${hint}`)
   }
@@ -41,8 +48,8 @@ export function csvFields({ from, alias }: Statement, budget: Budget): BindField
       'InvalidKeyPath',
       'The FROM clause contains a path, which is supported only for JSON input. For CSV, use FROM S3Object.',
     )
-  return ({ root, steps }) => {
-    if (steps.length === 0) return column(root, budget)
+  return ({ root, steps }, otherwise) => {
+    if (steps.length === 0) return column(root, budget, otherwise)
     if (!root.matches(alias?.text ?? 'S3Object'))
       throw new S3Error('InvalidTableAlias', `${excerpt(root.text)} is not the name or alias of the table.`)
     const [name, deeper] = plain(steps)

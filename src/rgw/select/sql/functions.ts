@@ -85,6 +85,8 @@ const coalesce: SqlFunction = {
   arity: [1, MANY],
   bind: (args) => (record) => args.reduce<Value>((found, arg) => found ?? arg(record), null) ?? null,
 }
+/** Ceph's short form of CAST, such as `int(x)`. */
+const cast = (type: TypeName): SqlFunction => total(1, ([value]) => (isKnown(value) ? casts[type](value) : value))
 const differs = total(2, ([a, b]) => not(equals(a, b)))
 const charLength = strict(1, ([text]) => BigInt(lengthOf(asText(text))))
 
@@ -116,6 +118,8 @@ export const functions: ReadonlyMap<string, SqlFunction> = new Map(
     '%': arithmetic(modulo),
 
     CAST: total(2, ([value, type]) => (isKnown(value) ? casts[type as TypeName](value) : value)),
+    INT: cast('INT'),
+    FLOAT: cast('FLOAT'),
     COALESCE: coalesce,
     NULLIF: total(2, ([a, b]) => (isSame(a, b) ? null : (a ?? null))),
 

@@ -5,6 +5,7 @@ import { asTruth } from '../values/convert.ts'
 import { Name } from '../values/path.ts'
 import { Timestamp } from '../values/timestamp.ts'
 import { Struct, type Value } from '../values/value.ts'
+import { Aliases } from './aliases.ts'
 import { Compiler, isSpread } from './compiler.ts'
 import { csvFields, jsonFields } from './fields.ts'
 import type { Evaluate } from './functions.ts'
@@ -51,7 +52,8 @@ export class Query {
   constructor(statement: Statement, format: 'CSV' | 'JSON', nowMs: number) {
     const { columns, where, limit } = statement
     const budget = this.#budget
-    const compiler = new Compiler((format === 'CSV' ? csvFields : jsonFields)(statement, budget), { budget, now: Timestamp.at(nowMs) })
+    const fields = (format === 'CSV' ? csvFields : jsonFields)(statement, budget)
+    const compiler = new Compiler(fields, { budget, now: Timestamp.at(nowMs) }, new Aliases(columns === '*' ? [] : columns, budget))
     this.#project = columns === '*' ? asRow : projection(columns, compiler)
     this.#where = where && compiler.compileApart(where, 'WHERE')
     this.#feeds = compiler.feeds

@@ -31,7 +31,7 @@ function parseColumns(tokens: Tokens): Statement['columns'] {
 
 function parseSource(tokens: Tokens): Pick<Statement, 'from' | 'alias'> {
   tokens.expect('FROM', 'ParseSelectMissingFrom')
-  if (!tokens.accept('S3OBJECT')) tokens.fail('InvalidDataSource', 'S3Object')
+  if (!tokens.accept('S3OBJECT', 'STDIN')) tokens.fail('InvalidDataSource', 'S3Object')
   const from = parseSteps(tokens)
   if (from.length > 0 && from[0] !== '[*]') throw new S3Error('InvalidKeyPath', 'A path in the FROM clause must start with S3Object[*].')
   const alias = parseAlias(tokens)

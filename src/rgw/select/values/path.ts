@@ -13,6 +13,10 @@ export class Name {
     this.#folded = quoted ? undefined : text.toLowerCase()
   }
 
+  get isQuoted(): boolean {
+    return this.#folded === undefined
+  }
+
   matches(other: string): boolean {
     return other === this.text || (other.length === this.text.length && other.toLowerCase() === this.#folded)
   }

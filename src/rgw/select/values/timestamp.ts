@@ -11,6 +11,14 @@ const MS = { DAY: 86_400_000, HOUR: 3_600_000, MINUTE: 60_000, SECOND: 1000 } as
 const DATE = /^(\d{4})(?:T|-(\d\d)(?:T|-(\d\d)(?:T?|[T ](.+))))$/
 const TIME = /^(\d\d:\d\d)(?::(\d\d)(?:\.(\d+))?)?(Z|[+-](?:[01]\d|2[0-3])(?::?[0-5]\d)?)?$/
 
+/** ISO 8601's basic format, which Ceph accepts: `20240301T100000Z`. */
+const BASIC = /^(\d{4})(\d\d)(\d\d)T(\d\d)(\d\d)(\d\d)?/
+const extended = (text: string): string =>
+  text.replace(
+    BASIC,
+    (_, year, month, day, hour, minute, second) => `${year}-${month}-${day}T${hour}:${minute}${second ? `:${second}` : ''}`,
+  )
+
 export const padded = (n: number, width: number): string => String(n).padStart(width, '0')
 
 /** `+07:00` */
@@ -53,7 +61,7 @@ export class Timestamp {
 
   /** Parses forms from `2007T` to `2007-02-23T12:14:33.079-08:00`. Returns undefined if the text is not a timestamp. */
   static parse(text: string): Timestamp | undefined {
-    const date = text.length <= SCALAR_MAX_LENGTH && DATE.exec(text.trim())
+    const date = text.length <= SCALAR_MAX_LENGTH && (DATE.exec(text.trim()) ?? DATE.exec(extended(text.trim())))
     if (!date) return undefined
     const [, year, month, day, rest] = date
     const time = TIME.exec(rest ?? '00:00')

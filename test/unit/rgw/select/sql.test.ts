@@ -92,6 +92,13 @@ describe('a statement on CSV', () => {
     [`${ALL} LIMIT 0`, ''],
     ['SELECT x FROM S3Object', '400 AmbiguousFieldName'],
     ['SELECT "name" FROM S3Object', '400 MissingHeaders'],
+    ['SELECT int(_2) AS a, a + 1 AS b, float(b) / 4 AS c FROM stdin WHERE _2 = 10 AND b > a', '{"a":10,"b":11,"c":2.75}\n'],
+    ["SELECT 'x' AS name FROM S3Object WHERE name = 'fig'", '{"name":"x"}\n'],
+    ["SELECT TO_TIMESTAMP('20240301T100000Z') AS t FROM S3Object WHERE t > '20240301T0959+0000' LIMIT 1", '{"t":"2024-03-01T10:00:00Z"}\n'],
+    ['SELECT a + 1 AS b, b + 1 AS a FROM S3Object', '400 UnsupportedSqlStructure'],
+    ['SELECT COUNT(*) AS n FROM S3Object WHERE n > 1', '400 UnsupportedSqlStructure'],
+    ['SELECT typo AS typo FROM S3Object', '400 MissingHeaders'],
+    ['SELECT _1 FROM S3Object WHERE name = "fig"', '400 MissingHeaders'],
     ['SELECT _0 FROM S3Object', '400 InvalidColumnIndex'],
     ['SELECT t.name FROM S3Object s', '400 InvalidTableAlias'],
     ['SELECT name, COUNT(*) FROM S3Object', '400 UnsupportedSqlStructure'],
@@ -106,6 +113,20 @@ describe('a statement on CSV', () => {
     [`${ALL} LIMIT -1`, '400 EvaluatorNegativeLimit'],
   ])('%s answers %j', async (sql, result) => {
     expect(await tables.ask(sql, { ...withHeader, ...toJson })).toBe(result)
+  })
+
+  test('without a header may have strings in double quotes, except as a whole column', async () => {
+    expect(await tables.ask('SELECT "_2" || "!" FROM stdin WHERE _1 IN ("fig", "kiwi");')).toBe('9.50!\n')
+    expect(await tables.ask('SELECT "Name" FROM S3Object')).toBe('400 MissingHeaders')
+  })
+
+  test('cannot multiply its work or its depth through aliases', async () => {
+    const chain = (length: number, step: (last: string) => string): Promise<string> => {
+      const columns = Array.from({ length }, (_, n) => `${step(`a${n + 1}`)} AS a${n}`)
+      return tables.ask(`SELECT ${columns.join()}, _1 AS a${length} FROM S3Object`)
+    }
+    expect(await chain(40, (last) => `${last} || ${last}`)).toBe('400 ExternalEvalException')
+    expect(await chain(1000, (last) => last)).toBe('400 UnsupportedSqlStructure')
   })
 
   test('is refused with the place of its mistake', async () => {
