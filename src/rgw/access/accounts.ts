@@ -47,6 +47,8 @@ export interface Owner {
   readonly id: string
   readonly displayName: string
   readonly maxBuckets: number
+  /** The tenant whose buckets the requester's bucket names refer to, or ''. */
+  readonly tenant: string
 }
 
 /** The prefix of the user ID of a web identity. No tenant can have this name. */
@@ -61,4 +63,23 @@ export const storedBucketName = (tenant: string, name: string): string => (tenan
 export function splitBucketName(stored: string): { readonly tenant: string; readonly name: string } {
   const slash = stored.indexOf('/')
   return slash < 0 ? { tenant: '', name: stored } : { tenant: stored.slice(0, slash), name: stored.slice(slash + 1) }
+}
+/** Returns the name of a bucket within its tenant. */
+export const plainBucketName = (stored: string): string => stored.slice(stored.indexOf('/') + 1)
+/** Returns the ARN of a bucket or, with a key, of an object. As in Ceph, the account field holds the bucket's tenant. */
+export function bucketArn(stored: string, key = ''): string {
+  const { tenant, name } = splitBucketName(stored)
+  return `arn:aws:s3::${tenant}:${name}${key === '' ? '' : `/${key}`}`
+}
+/** Returns the names by which policies refer to a bucket or an object. The tenant can be omitted. */
+export const resourceNames = (stored: string, key = ''): { readonly resource: string; readonly synonym: string | undefined } => ({
+  resource: `arn:aws:s3:::${plainBucketName(stored)}${key === '' ? '' : `/${key}`}`,
+  synonym: stored.includes('/') ? bucketArn(stored, key) : undefined,
+})
+/** Returns the stored name for a name in a request: BUCKET in the sender's own tenant, TENANT:BUCKET, or :BUCKET outside all tenants. */
+export function addressedBucket(given: string, ownTenant: string): string {
+  const colon = given.indexOf(':')
+  if (colon < 0) return given === '' ? given : storedBucketName(ownTenant, given)
+  const [tenant, name] = [given.slice(0, colon), given.slice(colon + 1)]
+  return name !== '' && (tenant === '' || isTenant(tenant)) ? storedBucketName(tenant, name) : storedBucketName(ownTenant, given)
 }

@@ -20,6 +20,8 @@ export interface BucketAccess {
   readonly owner: string
   /** Whether the owner is an account with a namespace of its own, as opposed to a standalone user. */
   readonly isOwnedByAccount?: boolean
+  /** Default: ''. */
+  readonly tenant?: string
   readonly policy: Policy | undefined
   /** Whether the policy grants access to principals that it does not name. */
   readonly isPolicyPublic: boolean
@@ -62,9 +64,11 @@ const policyActions = new Set(['s3:GetBucketPolicy', 's3:PutBucketPolicy', 's3:D
 const allowedBy = (found: StatementMatch): Decision => ({ allowed: true, reason: explain(found), by: found })
 const refused = (refusal: Refusal): Decision => ({ allowed: false, ...refusal })
 
-/** Standalone users and their users and roles share a namespace, in which either side can allow an action alone. */
-const crossesAccounts = (who: Requester, bucket: BucketAccess): boolean =>
-  who.uid !== undefined && (who.accountId !== undefined || bucket.isOwnedByAccount === true) && ownerIdOf(who) !== bucket.owner
+/** Within a tenant, standalone users and their users and roles share a namespace, in which either side can allow an action alone. */
+const crossesAccounts = (who: Requester, { owner, isOwnedByAccount = false, tenant = '' }: BucketAccess): boolean =>
+  who.uid !== undefined &&
+  ownerIdOf(who) !== owner &&
+  (who.accountId !== undefined || isOwnedByAccount || (who.owner?.tenant ?? '') !== tenant)
 
 /** The requester as the other account's ACLs see it: they name accounts, not users or roles. */
 const asAccount = (who: Requester): Requester => ({ uid: ownerIdOf(who), admin: who.admin, policies: [] })

@@ -22,7 +22,7 @@ export const userIdOf = ({ role, uid, service, accountRoot, accountId }: Request
   role ? `${role.id}:${role.session}` : accountRoot ? accountId : service === undefined ? (uid ?? ANONYMOUS) : undefined
 
 /** Policies name the account of a standalone user by its uid or by its ID. */
-const accountNames = (owner: string | undefined): KeyValues | undefined =>
+export const accountNames = (owner: string | undefined): KeyValues | undefined =>
   owner === undefined ? undefined : spellings(owner, accountIdOf(owner))
 
 function principalAccount(who: Requester): KeyValues | string | undefined {

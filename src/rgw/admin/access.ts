@@ -1,7 +1,7 @@
 // Admin commands for access control: ACLs in radosgw-admin's format, and a test that explains an access decision.
 
 import { checkOptions, parseJsonFile, SepiolaError, textOf } from '../../base/mod.ts'
-import { scopeOf } from '../access/accounts.ts'
+import { plainBucketName, resourceNames, scopeOf } from '../access/accounts.ts'
 import { type Grant, ofOwner, type Permission } from '../access/acl.ts'
 import { decide, type ObjectAccess } from '../access/decide.ts'
 import { globalKey, type RequestContext, tagValues } from '../access/global-keys.ts'
@@ -138,11 +138,11 @@ export async function testAccess(store: Store, test: AccessTest): Promise<object
     const question: AccessQuery = {
       who,
       action: knownActions.find((name) => name.toLowerCase() === action.toLowerCase()) ?? action,
-      resource: `arn:aws:s3:::${bucket.name}${test.key === undefined ? '' : `/${test.key}`}`,
+      ...resourceNames(bucket.name, test.key),
       keys: keysOf(test.conditions, { who, nowMs: store.context.env.clock.now(), resourceOwner: bucket.owner }, head),
     }
     const access = accessOf(bucket)
-    const document = test.document && readPolicy(test.document, bucket.name)
+    const document = test.document && readPolicy(test.document, plainBucketName(bucket.name))
     const decision = decide(question, document ? { ...access, policy: document } : access, object)
     const statements = (document ?? access.policy)?.statements ?? []
     return {

@@ -34,7 +34,7 @@ const anonymousHolder: KeyHolder = { user: anonymous, requester: anonymousReques
 
 /** Returns the request's bucket, or undefined if it does not exist or its name is invalid. */
 export const bucketOf = async ({ buckets }: Store, { bucket }: ParsedRequest): Promise<Bucket | undefined> =>
-  isContainerName(bucket) ? buckets.find(bucket) : undefined
+  isContainerName(bucket) ? buckets.find(await buckets.resolve(bucket, '')) : undefined
 
 /** Each method throws S3Error for an invalid signature. */
 export class Authenticator {

@@ -1,5 +1,7 @@
 // Converts bucket and object records to the input of an access decision. A bucket policy is parsed once per record, not per request.
+
 import type { pb } from '../../../proto/mod.ts'
+import { splitBucketName } from '../access/accounts.ts'
 import type { Grant, Group, Permission } from '../access/acl.ts'
 import type { BucketAccess, Ownership } from '../access/decide.ts'
 import { parseStoredPolicy } from '../access/parse-policy.ts'
@@ -58,6 +60,7 @@ export function accessOf(bucket: Bucket): BucketAccess {
   const access: BucketAccess = {
     owner: bucket.owner,
     isOwnedByAccount: bucket.ownedByAccount,
+    tenant: splitBucketName(bucket.name).tenant,
     policy,
     isPolicyPublic: policy !== undefined && isPublicPolicy(policy),
     bindsOwner: settingOf(bucket, BINDS_OWNER) !== undefined,

@@ -3,9 +3,12 @@
 // A bucket exists while its record exists. The index is created before the record and deleted before the record. A PUT asserts that the
 // pending-entries object exists. A PUT that races with the deletion of its bucket therefore either prevents the deletion or fails, and is
 // never lost.
+
 import { pb } from '../../../proto/mod.ts'
+import { addressedBucket, storedBucketName } from '../access/accounts.ts'
 import { isCode, S3Error } from '../common/errors.ts'
 import { EVEN_IF_FULL, objectExists, optionsToReplace, type WriteOp } from '../common/rados.ts'
+import { isContainerName } from '../request/request.ts'
 import { TtlCache } from './cache.ts'
 import { newTag, type StoreContext, sleep } from './context.ts'
 import { type BucketIndex, pendingEntries, readEntry } from './index.ts'
@@ -23,7 +26,10 @@ import {
 import { type BucketRange, OwnedBuckets, type UserBucket } from './user-buckets.ts'
 
 /** The initial settings of a new bucket. */
-export type BucketSettings = Pick<pb.RgwBucket.$Properties, 'acl' | 'settings' | 'swiftMetadata' | 'versioning' | 'versionedMs'>
+export type BucketSettings = Pick<
+  pb.RgwBucket.$Properties,
+  'acl' | 'settings' | 'swiftMetadata' | 'swiftArchive' | 'swiftHistory' | 'versioning' | 'versionedMs'
+>
 
 export class Buckets {
   readonly #context: StoreContext
@@ -43,6 +49,12 @@ export class Buckets {
   /** Returns a bucket's record. The result is cached for 5 seconds. */
   find(name: string): Promise<Bucket | undefined> {
     return this.#cache.get(name, () => this.#read(name))
+  }
+  /** Returns the stored name for a name in an S3 request (`addressedBucket`). A Swift container can have a colon in its own name. */
+  async resolve(given: string, ownTenant: string): Promise<string> {
+    const [addressed, literal] = [addressedBucket(given, ownTenant), storedBucketName(ownTenant, given)]
+    if (!given.includes(':') || !isContainerName(given)) return addressed
+    return !(await this.find(addressed)) && (await this.find(literal)) ? literal : addressed
   }
   /** @throws S3Error NoSuchBucket. */
   async get(name: string): Promise<Bucket> {

@@ -4,16 +4,20 @@
 // event. The client's retry produces one, even if the change has already been made.
 
 import { SepiolaError } from '../../base/mod.ts'
+import { plainBucketName } from '../access/accounts.ts'
+import { parsePolicy } from '../access/parse-policy.ts'
+import { PolicyError } from '../access/policy-error.ts'
 import type { StoreContext } from '../bucket/context.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { EVEN_IF_FULL } from '../common/rados.ts'
 import type { UserStore } from '../identity/user-store.ts'
-import { isFor, type Notification, notificationsOf } from './configuration.ts'
+import { isFor, isRead, type Notification, notificationsOf } from './configuration.ts'
 import { minioEventName, webhookMessage } from './minio-record.ts'
 import { type Delivery, EventQueue, type QueuedEvent } from './queue.ts'
-import { recipientsOf } from './recipients.ts'
+import { configuredTopic, recipientsOf } from './recipients.ts'
 import { type Cause, eventRecord, type KeyChange, type S3Event, testEvent } from './record.ts'
-import { queueName, reaches, recipientOf, type Topic, Topics, topicOfArn } from './topics.ts'
+import { queueName, reaches, recipientOf, type Topic, Topics } from './topics.ts'
+import { Watchers } from './watchers.ts'
 import { authorizationOf, type Webhook, webhookOfArn, webhookQueue } from './webhooks.ts'
 
 /** The queue name for the in-process listener. It is not a valid topic name. */
@@ -34,6 +38,7 @@ const seconds = (text: string | undefined): number | undefined => (Number(text) 
 
 export class Events {
   readonly topics: Topics
+  readonly watchers = new Watchers()
   readonly webhooks: readonly Webhook[]
   readonly #context: StoreContext
   readonly #push: Push
@@ -72,14 +77,24 @@ export class Events {
     await Promise.all([...this.#queues.values()].map((queue) => queue.stop()))
   }
 
-  /** Whether a bucket's events have a listener or a notification. */
+  /** Whether a bucket's events have a listener, a watcher or a notification. */
   isHeard(bucket: Bucket): boolean {
-    return this.#listener !== undefined || notificationsOf(bucket).length > 0
+    return this.#listener !== undefined || !this.watchers.isEmpty || notificationsOf(bucket).length > 0
+  }
+  /** Whether reading an object of the bucket is an event for a watcher or a notification. */
+  hearsReads(bucket: Bucket): boolean {
+    return !this.watchers.isEmpty || notificationsOf(bucket).some(({ events }) => events.some(isRead))
+  }
+  /** Reports the creation or removal of a bucket, which only watchers receive. */
+  announceBucket(cause: Cause, bucket: Bucket, name: 'BucketCreated:*' | 'BucketRemoved:*'): void {
+    const at = { nowMs: this.#context.env.clock.now(), sequencer: this.#nextSequencer() }
+    this.watchers.offer({ cause, bucket, name, change: { key: '' }, at })
   }
 
   /** Queues an event for every subscriber. Durable once resolved. @param name an event name such as ObjectCreated:Put. */
   async announce(cause: Cause, bucket: Bucket, name: string, change: KeyChange): Promise<void> {
     const at = { nowMs: this.#context.env.clock.now(), sequencer: this.#nextSequencer() }
+    this.watchers.offer({ cause, bucket, name, change, at })
     const add = (topic: string, configurationId: string, recipient?: string): Promise<void> => {
       const record = eventRecord(cause, bucket, name, change, { ...at, configurationId })
       const event = { group: `${bucket.id}/${change.key}`, queuedMs: at.nowMs, sequencer: at.sequencer, body: JSON.stringify(record) }
@@ -100,9 +115,9 @@ export class Events {
           body,
         })
       }),
-      ...(this.#listener ? [add(LISTENER, '')] : []),
+      ...(this.#listener && !isRead(name) ? [add(LISTENER, '')] : []),
       ...wanted.map(async ({ id, topicArn }) => {
-        const topic = await this.topics.find(topicOfArn(topicArn) ?? '')
+        const topic = await this.topics.find(configuredTopic(bucket, topicArn))
         if (!topic?.attributes.get('push-endpoint')) return
         if (await this.#mayReceive(topic, bucket)) await add(topic.name, id, recipientOf(topic))
         else this.#context.log.warn({ bucket: bucket.name, topic: topic.name }, 'event dropped: the topic belongs to another user')
@@ -120,7 +135,7 @@ export class Events {
   /** Queues the test event that S3 sends when a notification is configured. */
   async announceTest(cause: Cause, bucket: Bucket, topics: readonly Topic[]): Promise<void> {
     const queuedMs = this.#context.env.clock.now()
-    const body = JSON.stringify(testEvent(bucket.name, cause.id, queuedMs))
+    const body = JSON.stringify(testEvent(plainBucketName(bucket.name), cause.id, queuedMs))
     const reachable = topics.filter(({ attributes }) => attributes.get('push-endpoint'))
     await Promise.all(
       reachable.map((topic) =>
@@ -201,6 +216,13 @@ export function checkAttributes(attributes: ReadonlyMap<string, string>): void {
         break
       case 'OpaqueData':
       case 'DisplayName':
+        break
+      case 'Policy':
+        try {
+          if (value !== '') parsePolicy(value, { kind: 'topic' }, '')
+        } catch (error) {
+          throw error instanceof PolicyError ? wrong(name, error.message) : error
+        }
         break
       case 'persistent':
       case 'verify-ssl':

@@ -1,5 +1,7 @@
 // Event records in S3's format: the JSON record of a change, and the test event of a new notification.
+
 import type { pb } from '../../../proto/mod.ts'
+import { bucketArn, plainBucketName } from '../access/accounts.ts'
 
 export interface S3Event {
   readonly eventVersion: string
@@ -79,7 +81,7 @@ export function eventRecord(
     s3: {
       s3SchemaVersion: '1.0',
       configurationId: at.configurationId,
-      bucket: { name: bucket.name, ownerIdentity: { principalId: bucket.owner }, arn: `arn:aws:s3:::${bucket.name}` },
+      bucket: { name: plainBucketName(bucket.name), ownerIdentity: { principalId: bucket.owner }, arn: bucketArn(bucket.name) },
       object: {
         key: encodedKey(key),
         ...(size === undefined ? {} : { size }),

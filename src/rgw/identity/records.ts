@@ -3,7 +3,7 @@ import type { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import type { Random } from '../../env/mod.ts'
 import type { Membership } from '../access/accounts.ts'
-import { type PolicyKind, parsePolicy } from '../access/parse-policy.ts'
+import { parsePolicy } from '../access/parse-policy.ts'
 import { PolicyError } from '../access/policy-error.ts'
 
 /** A name-value pair. */
@@ -45,7 +45,7 @@ export const POLICIES_MAX = 20_480
 export const policySize = (text: string): number => text.replace(/\s/g, '').length
 
 /** Validates an identity-based policy or a trust policy, and returns it. @throws SepiolaError EINVAL. */
-export function checkPolicy(text: string, kind: Extract<PolicyKind, { kind: 'identity' | 'trust' }>['kind']): string {
+export function checkPolicy(text: string, kind: 'identity' | 'trust'): string {
   if (policySize(text) > POLICIES_MAX) throw invalid(`the policy is not valid: it has more than ${POLICIES_MAX} characters`)
   try {
     parsePolicy(text, { kind }, '')

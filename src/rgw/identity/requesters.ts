@@ -1,6 +1,6 @@
 // Turns a user or a role into the requester of access decisions: its account, and its own, attached and group policies. The result is kept
 // as long as the cached record, so a change reaches other gateways within 5 seconds.
-import { type Membership, type Owner, ownerOf, scopeOf, userName } from '../access/accounts.ts'
+import { type Membership, type Owner, ownerOf, scopeOf, tenantOf, userName } from '../access/accounts.ts'
 import { emptyPolicy } from '../access/identity.ts'
 import { parseStoredPolicy } from '../access/parse-policy.ts'
 import type { Policy, Requester } from '../access/policy.ts'
@@ -20,7 +20,7 @@ interface PolicyHolder extends Membership {
 }
 type Permissions = Pick<Requester, 'policies' | 'boundary'>
 
-const ownerFields = ({ displayName, maxBuckets }: User): Omit<Owner, 'id'> => ({ displayName, maxBuckets })
+const ownerFields = ({ uid, displayName, maxBuckets }: User): Omit<Owner, 'id'> => ({ displayName, maxBuckets, tenant: tenantOf(uid) })
 
 /** Returns the owner of what a requester creates. An anonymous requester and the gateway itself act as `user`. */
 export const ownerFor = (user: User, { owner }: Requester): Owner => owner ?? { id: user.uid, ...ownerFields(user) }
@@ -90,6 +90,6 @@ export class Requesters {
     const id = ownerOf({ accountId, rootUid, uid: user.uid })
     if (accountId === undefined) return { id, ...ownerFields((rootUid !== undefined && (await this.#users.byUid(rootUid))) || user) }
     const account = await this.#users.accounts.brief(accountId)
-    return { id, displayName: account?.name ?? '', maxBuckets: account?.maxBuckets ?? 0 }
+    return { id, displayName: account?.name ?? '', maxBuckets: account?.maxBuckets ?? 0, tenant: account?.tenant ?? '' }
   }
 }

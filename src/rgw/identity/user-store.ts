@@ -23,7 +23,7 @@ import {
 } from './users.ts'
 
 const DEFAULT_MAX_BUCKETS = 1000
-const KEYS_MAX = 100
+export const KEYS_MAX = 100
 const SERVICE_ACCOUNTS_MAX = 1000
 /** The size above which a user's record accepts no further service account. */
 const RECORD_MAX_BYTES = 1 << 20

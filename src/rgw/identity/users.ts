@@ -90,7 +90,8 @@ export const anonymous: User = {
 }
 
 /** Distinguishes a user from earlier and later users of the same name, and survives a rename. It contains a slash, which no uid does. */
-export const uniqueIdOf = ({ uniqueId, uid, createdMs }: User): string => uniqueId ?? `${uid}/${createdMs}`
+export const uniqueIdOf = ({ uniqueId, uid, createdMs }: Pick<User, 'uniqueId' | 'uid' | 'createdMs'>): string =>
+  uniqueId ?? `${uid}/${createdMs}`
 
 function decodeKey({ accessKey, secretKey, subuser, inactive, createdMs, service }: pb.RgwAccessKey.$Properties): AccessKey {
   const key = {

@@ -1,13 +1,17 @@
 // The target of a bucket's access log: the target bucket, the names of the log objects, and the permission to write them.
+
+import { addressedBucket, bucketArn, plainBucketName, resourceNames, splitBucketName } from '../access/accounts.ts'
 import { decide } from '../access/decide.ts'
-import { globalKey } from '../access/global-keys.ts'
-import type { Keys } from '../access/pattern.ts'
+import { accountNames, globalKey } from '../access/global-keys.ts'
+import { type Keys, type KeyValues, spellings } from '../access/pattern.ts'
 import { LOG_SERVICE } from '../access/principals.ts'
 import { accessOf } from '../bucket/access.ts'
+import type { Buckets } from '../bucket/buckets.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { hasObjectLock } from '../bucket/locks.ts'
 import { parsedSetting } from '../bucket/settings.ts'
 import { S3Error } from '../common/errors.ts'
+import { isBucketName } from '../request/request.ts'
 import { parseTrustedXml, type XmlElement } from '../xml/mod.ts'
 
 export const LOGGING = { name: 'logging', root: 'BucketLoggingStatus' } as const
@@ -44,6 +48,12 @@ export function parseTarget(document: XmlElement): LogTarget | undefined {
 
 export const targetOf = parsedSetting(LOGGING.name, (document) => parseTarget(parseTrustedXml(document, LOGGING.root)))
 
+/** Returns the target bucket, if it exists. Its name is relative to the source's tenant. */
+export async function findTarget(buckets: Buckets, source: Bucket, { bucket }: LogTarget): Promise<Bucket | undefined> {
+  const name = addressedBucket(bucket, splitBucketName(source.name).tenant)
+  return !bucket.includes('/') && isBucketName(plainBucketName(name)) ? buckets.find(name) : undefined
+}
+
 /** Returns the key of a log object without its unique suffix. @param times.eventMs the time of its first record. */
 export function logKey(
   source: Bucket,
@@ -52,27 +62,35 @@ export function logKey(
   times: { eventMs: number; nowMs: number },
 ): string {
   const at = new Date(partition === 'EventTime' ? new Date(times.eventMs).setUTCHours(0, 0, 0, 0) : times.nowMs).toISOString()
-  const folders = partition ? `${source.owner}/${region}/${source.name}/${at.slice(0, 10).replaceAll('-', '/')}/` : ''
+  const folders = partition ? `${source.owner}/${region}/${plainBucketName(source.name)}/${at.slice(0, 10).replaceAll('-', '/')}/` : ''
   return `${prefix}${folders}${at.slice(0, 19).replace(/[T:]/g, '-')}-`
 }
 
 /**
- * A bucket accepts logs from buckets of the same owner unless its policy denies that. Other buckets need an explicit Allow. @throws
- * S3Error.
+ * A bucket accepts logs from buckets of the same owner unless its policy denies that. Other buckets need an explicit Allow, for the key or,
+ * as in Ceph, for the prefix itself. @throws S3Error.
  */
-export function checkTarget(source: Bucket, target: Bucket | undefined, key: string, nowMs: number): asserts target is Bucket {
+export function checkTarget(
+  source: Bucket,
+  target: Bucket | undefined,
+  { prefix, key }: { prefix: string; key: string },
+  nowMs: number,
+): asserts target is Bucket {
   if (!target) throw new S3Error('InvalidTargetBucketForLogging')
-  const known = new Map([
-    ['aws:sourcearn', [`arn:aws:s3:::${source.name}`]],
-    ['aws:sourceaccount', [source.owner]],
+  const known = new Map<string, KeyValues | undefined>([
+    ['aws:sourcearn', spellings(resourceNames(source.name).resource, bucketArn(source.name))],
+    ['aws:sourceaccount', accountNames(source.owner)],
     ['aws:securetransport', ['true']],
-    ['s3:resourceaccount', [target.owner]],
+    ['s3:resourceaccount', accountNames(target.owner)],
     ['s3:objectcreationoperation', ['true']],
   ])
   const who = { uid: undefined, admin: false, service: LOG_SERVICE, policies: [] }
   const keys: Keys = (name) => known.get(name) ?? globalKey({ who, nowMs, resourceOwner: target.owner }, name)
-  const { allowed, by } = decide({ who, action: 's3:PutObject', resource: `arn:aws:s3:::${target.name}/${key}`, keys }, accessOf(target))
-  if (!allowed && (by || source.owner !== target.owner))
+  const decisions = [prefix, key].map((name) =>
+    decide({ who, action: 's3:PutObject', ...resourceNames(target.name, name), keys }, accessOf(target)),
+  )
+  const isDenied = decisions.some(({ allowed, by }) => !allowed && by)
+  if (isDenied || (source.owner !== target.owner && !decisions.some(({ allowed }) => allowed)))
     throw new S3Error('AccessDenied', `The policy of the target bucket does not allow ${LOG_SERVICE} to write to it.`)
   if (hasObjectLock(target))
     throw new S3Error('InvalidTargetBucketForLogging', 'A bucket with Object Lock enabled cannot be the target of access logs.')

@@ -1,4 +1,5 @@
 // Bucket settings that control access: ?policy, ?policyStatus, ?ownershipControls and ?publicAccessBlock.
+import { plainBucketName } from '../access/accounts.ts'
 import { isPublicAcl } from '../access/acl.ts'
 import type { Ownership } from '../access/decide.ts'
 import { parsePolicy } from '../access/parse-policy.ts'
@@ -33,7 +34,9 @@ export const putBucketPolicy: Operation = async (call) => {
   const { body } = await readDocument(call.body, call.headers, call.verified, POLICY_MAX_BYTES)
   let isPublic: boolean
   try {
-    isPublic = isPublicPolicy(parsePolicy(new TextDecoder().decode(body), { kind: 'bucket', bucket: bucket.name }, 'the policy'))
+    isPublic = isPublicPolicy(
+      parsePolicy(new TextDecoder().decode(body), { kind: 'bucket', bucket: plainBucketName(bucket.name) }, 'the policy'),
+    )
   } catch (error) {
     if (error instanceof PolicyError) throw new S3Error('MalformedPolicy', error.message)
     throw error

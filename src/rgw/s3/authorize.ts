@@ -1,6 +1,6 @@
 // Authorizes S3 calls. `ownBucket` loads the bucket's record and checks the call's action. An action that the object's ACL or tags can affect is checked
 // once the head has been read (`openObject`, `permitHead`). A call that ends without a decision fails (gateway.ts).
-import { accountIdOf } from '../access/accounts.ts'
+import { accountIdOf, bucketArn, resourceNames } from '../access/accounts.ts'
 import { aclRuleOf } from '../access/acl.ts'
 import { Budget, REQUEST_STEPS } from '../access/budget.ts'
 import { type Decision, decide, needsObject, type ObjectAccess, type Relation } from '../access/decide.ts'
@@ -31,17 +31,18 @@ export interface AccessScope {
 }
 
 const objectOf = (head: Head): ObjectAccess => ({ owner: head.owner, acl: grantsOf(head.acl) })
-const arnOfResource = (bucket: string, key: string): string => `arn:aws:s3:::${bucket}${key === '' ? '' : `/${key}`}`
 
 function decisionOf(call: S3Call, bucket: Bucket | undefined, asked: AccessScope, head?: Head, pending?: PendingValues): Decision {
   const { access } = call
   const { requestTags, locationConstraint } = asked
   const versionId = asked.key === undefined ? call.query.get('versionId') : asked.versionId
   const action = asked.action ?? access.action
+  const { resource, synonym } = resourceNames(bucket?.name ?? call.bucket, asked.key ?? call.key)
   const question = {
     who: access.requester,
     action,
-    resource: arnOfResource(bucket?.name ?? call.bucket, asked.key ?? call.key) + (pending?.isObject ? '/' : ''),
+    resource: pending?.isObject ? `${resource}/` : resource,
+    synonym,
     keys: requestKeys(call, { action, bucket, head, requestTags, versionId, locationConstraint }),
     budget: (access.budget ??= new Budget(REQUEST_STEPS)),
     pending,
@@ -53,7 +54,7 @@ function decisionOf(call: S3Call, bucket: Bucket | undefined, asked: AccessScope
 function refuse(call: S3Call, bucket: Bucket | undefined, asked: AccessScope, { reason, cause }: Refusal): S3Error {
   const { access, id, store, owner } = call
   const { requester: who } = access
-  const [action, resource] = [asked.action ?? access.action, arnOfResource(bucket?.name ?? call.bucket, asked.key ?? call.key)]
+  const [action, resource] = [asked.action ?? access.action, bucketArn(bucket?.name ?? call.bucket, asked.key ?? call.key)]
   store.context.log.info({ id, user: who.uid ?? 'anonymous', action, resource, reason }, 'access denied')
   const isInformed = who.uid !== undefined && (!bucket || bucket.owner === owner.id)
   return new S3Error('AccessDenied', isInformed ? refusalMessage({ who, action }, `"${resource}"`, cause) : undefined)
@@ -67,6 +68,7 @@ export function permit(call: S3Call, bucket: Bucket | undefined, asked: AccessSc
   call.access.decided = true
   const decision = decisionOf(call, bucket, asked, head)
   if (!decision.allowed) throw refuse(call, bucket, asked, decision)
+  if (decision.byAcl && bucket) call.access.aclBuckets = (call.access.aclBuckets ?? new Set<string>()).add(bucket.id)
 }
 
 /** For an action that needs no Allow of its own in this call. @throws S3Error AccessDenied if a policy denies it explicitly. */
@@ -148,7 +150,8 @@ export const updateBucket = (call: S3Call, change: (current: Bucket) => Bucket):
  */
 export const expectedBucket = (call: S3Call): Promise<Bucket> => bucketOf(call, call.bucket, 'x-amz-expected-bucket-owner')
 /** The bucket that a copy reads. */
-export const sourceBucket = (call: S3Call, name: string): Promise<Bucket> => bucketOf(call, name, 'x-amz-source-expected-bucket-owner')
+export const sourceBucket = async (call: S3Call, name: string): Promise<Bucket> =>
+  bucketOf(call, await call.store.buckets.resolve(name, call.owner.tenant), 'x-amz-source-expected-bucket-owner')
 
 async function bucketOf(call: S3Call, name: string, expectation: string): Promise<Bucket> {
   const bucket = await call.store.buckets.get(name)

@@ -1,5 +1,6 @@
 // CompleteMultipartUpload: POST /bucket/key?uploadId
 
+import { plainBucketName } from '../access/accounts.ts'
 import { type CompletePart, MAX_PARTS } from '../bucket/multipart.ts'
 import { type ChecksumAlgorithm, checksumAlgorithms, checksumElement } from '../checksum/mod.ts'
 import { S3Error } from '../common/errors.ts'
@@ -50,11 +51,12 @@ export const completeMultipartUpload: Operation = async (call) => {
   const { checksum } = head
   return {
     status: 200,
+    objectBytes: head.size,
     headers: { ...newVersionHeaders(head.versionId), ...cryptHeaders(head.crypt), ...expirationHeader(bucket, key, head) },
     body: xmlDocument('CompleteMultipartUploadResult', {
       // The URL of this request, in virtual-hosted style or path style.
       Location: `${protocolOf(headers, call.access.peer)}://${headers.get('host') ?? ''}${call.rawPath}`,
-      Bucket: bucket.name,
+      Bucket: plainBucketName(bucket.name),
       Key: key,
       ETag: quoted(head.etag),
       ...(checksum?.algorithm

@@ -42,7 +42,7 @@ function signatureAge(call: S3Call): string | undefined {
 }
 
 /** Returns BUCKET/KEY, decoded as the copy decodes it. A source with a version also matches without the version. */
-function copySource({ headers }: S3Call): string[] | undefined {
+function copySource({ headers, owner }: S3Call): string[] | undefined {
   const [path, version] = headers.get('x-amz-copy-source')?.split('?versionId=') ?? []
   if (path === undefined) return undefined
   let source = path
@@ -50,6 +50,8 @@ function copySource({ headers }: S3Call): string[] | undefined {
     source = decodeURIComponent(path.replaceAll('+', ' '))
   } catch {} // the copy refuses it
   if (source.startsWith('/')) source = source.slice(1)
+  // The requester's own tenant must not hide the bucket's name from a Deny.
+  if (source.startsWith(`${owner.tenant}:`)) source = source.slice(owner.tenant.length + 1)
   return version === undefined ? [source] : [source, `${source}?versionId=${version}`]
 }
 

@@ -1,6 +1,7 @@
 // CreateBucket: PUT /bucket
 
 import type { pb } from '../../../proto/mod.ts'
+import { splitBucketName } from '../access/accounts.ts'
 import { ofOwner } from '../access/acl.ts'
 import { aclRecord, grantsOf } from '../bucket/access.ts'
 import type { BucketSettings } from '../bucket/buckets.ts'
@@ -82,8 +83,10 @@ async function createAgain(call: S3Call, settings: BucketSettings, asked: Access
 export const createBucket: Operation = async (call) => {
   const { store, owner, bucket, body, headers, verified, region } = call
   precheck(call, undefined)
+  const { tenant, name } = splitBucketName(bucket)
+  if (tenant !== owner.tenant) throw new S3Error('AccessDenied', "A bucket can be created only in its owner's tenant.")
   // A DNS label cannot start or end with '-'. Existing buckets with such a name remain usable.
-  if (!isBucketName(bucket) || (/\.-|-\./.test(bucket) && !(await store.buckets.find(bucket))))
+  if (!isBucketName(name) || (/\.-|-\./.test(name) && !(await store.buckets.find(bucket))))
     throw new S3Error('InvalidBucketName', undefined, { BucketName: bucket })
   refuseHeaders(headers)
   let constraint = ''
@@ -125,11 +128,12 @@ export const createBucket: Operation = async (call) => {
   const asked = { requestTags: tags, locationConstraint }
   permitSettings(call, undefined, settings, asked)
   try {
-    await store.buckets.create(bucket, owner.id, owner.maxBuckets, constraint, settings)
+    const created = await store.buckets.create(bucket, owner.id, owner.maxBuckets, constraint, settings)
+    store.events.announceBucket(call, created, 'BucketCreated:*')
   } catch (error) {
     store.buckets.forget(bucket)
     if (!isAgain(error)) throw error
     await createAgain(call, settings, asked, error)
   }
-  return { status: 200, headers: { location: `/${bucket}` }, body: new Uint8Array(0) }
+  return { status: 200, headers: { location: `/${name}` }, body: new Uint8Array(0) }
 }

@@ -1,10 +1,11 @@
 // CreateMultipartUpload: POST /bucket/key?uploads
 
+import { plainBucketName } from '../access/accounts.ts'
 import { type ChecksumType, defaultChecksumType, supportsType, wantedAlgorithm } from '../checksum/mod.ts'
 import { S3Error } from '../common/errors.ts'
 import { xmlDocument } from '../xml/mod.ts'
 import { ownBucket } from './authorize.ts'
-import { cryptHeaders, newCrypt } from './encryption.ts'
+import { newCrypt, writtenCryptHeaders } from './encryption.ts'
 import { abortHeaders } from './lifecycle.ts'
 import { metadataOf } from './metadata.ts'
 import { accessRecord } from './multipart-access.ts'
@@ -31,10 +32,10 @@ export const createMultipartUpload: Operation = async (call) => {
   return {
     status: 200,
     headers: {
-      ...cryptHeaders(crypt),
+      ...writtenCryptHeaders(crypt, call),
       ...abortHeaders(bucket, key, store.context.env.clock.now()),
       ...(checksum ? { 'x-amz-checksum-algorithm': checksum.algorithm, 'x-amz-checksum-type': checksum.type } : {}),
     },
-    body: xmlDocument('InitiateMultipartUploadResult', { Bucket: bucket.name, Key: key, UploadId: uploadId }),
+    body: xmlDocument('InitiateMultipartUploadResult', { Bucket: plainBucketName(bucket.name), Key: key, UploadId: uploadId }),
   }
 }

@@ -1,10 +1,11 @@
 // ListBuckets: GET /
 
 import { forEachLimit } from '../../base/mod.ts'
+import { plainBucketName, storedBucketName } from '../access/accounts.ts'
 import { regionOf } from '../bucket/layout.ts'
 import { wholeNumber } from '../request/request.ts'
 import { xmlDocument } from '../xml/mod.ts'
-import { permit } from './authorize.ts'
+import { permitListBuckets } from './accessible-buckets.ts'
 import { parseToken, tokenOf } from './list-objects.ts'
 import { isoTime, type Operation, ownerNode } from './operation.ts'
 
@@ -16,14 +17,15 @@ export const listBuckets: Operation = async (call) => {
   const { store, owner, query } = call
   const isSigned = call.access.requester.uid !== undefined
   // As in Ceph's gateway, an anonymous request receives an empty list. Users rely on that to check that the gateway is running.
-  if (isSigned) permit(call, undefined)
-  else call.access.decided = true
+  const visible = isSigned ? await permitListBuckets(call) : undefined
+  call.access.decided = true
   const prefix = query.get('prefix') ?? ''
   const max = wholeNumber('max-buckets', query.get('max-buckets'), Number.POSITIVE_INFINITY, 1, MAX_BUCKETS)
   const token = query.get('continuation-token')
-  const range = token === undefined ? { prefix } : { prefix, after: parseToken(token) }
+  const range = { prefix: prefix && storedBucketName(owner.tenant, prefix), ...(token === undefined ? {} : { after: parseToken(token) }) }
   const wanted = query.get('bucket-region')
-  const listed = isSigned ? await store.buckets.list(owner.id, range, wanted ? undefined : max + 1) : []
+  const owned = isSigned ? await store.buckets.list(owner.id, range, wanted || visible ? undefined : max + 1) : []
+  const listed = visible ? owned.filter(({ name }) => visible.has(name)) : owned
   // Regions require reading each bucket's record. As in AWS, they are returned only if the request has parameters.
   const regions = new Map<string, string>()
   if (wanted || prefix || token || query.has('max-buckets')) {
@@ -37,7 +39,11 @@ export const listBuckets: Operation = async (call) => {
     body: xmlDocument('ListAllMyBucketsResult', {
       Owner: ownerNode(owner.id, owner.displayName),
       Buckets: {
-        Bucket: buckets.map(({ name, createdMs }) => ({ Name: name, CreationDate: isoTime(createdMs), BucketRegion: regions.get(name) })),
+        Bucket: buckets.map(({ name, createdMs }) => ({
+          Name: plainBucketName(name),
+          CreationDate: isoTime(createdMs),
+          BucketRegion: regions.get(name),
+        })),
       },
       ContinuationToken: last && found.length > max ? tokenOf(last.name) : undefined,
       Prefix: prefix || undefined,

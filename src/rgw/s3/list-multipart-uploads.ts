@@ -1,5 +1,6 @@
 // ListMultipartUploads: GET /bucket?uploads
 
+import { plainBucketName } from '../access/accounts.ts'
 import { listUploads } from '../bucket/list.ts'
 import { classOf } from '../bucket/storage-classes.ts'
 import { wholeNumber } from '../request/request.ts'
@@ -31,7 +32,7 @@ export const listMultipartUploads: Operation = async (call) => {
   return {
     status: 200,
     body: xmlDocument('ListMultipartUploadsResult', {
-      Bucket: bucket.name,
+      Bucket: plainBucketName(bucket.name),
       KeyMarker: encode(keyMarker),
       UploadIdMarker: idMarker,
       NextKeyMarker: truncated ? encode(at < 0 ? last : last.slice(0, at)) : undefined,

@@ -1,11 +1,13 @@
 // ListObjectVersions: GET /bucket?versions
 
+import { plainBucketName } from '../access/accounts.ts'
 import { type ListedVersion, listVersions } from '../bucket/list-versions.ts'
 import { classOf } from '../bucket/storage-classes.ts'
 import { S3Error } from '../common/errors.ts'
 import { KEY_MAX_BYTES } from '../request/request.ts'
 import { type XmlNode, xmlDocument } from '../xml/mod.ts'
 import { ownBucket } from './authorize.ts'
+import { listedMetadata } from './list-metadata.ts'
 import { listParameters, ownerNames } from './list-objects.ts'
 import { encodeKey, isoTime, type Operation, ownerNode, quoted } from './operation.ts'
 import { restoreStatus } from './restore-object.ts'
@@ -35,6 +37,7 @@ export const listObjectVersions: Operation = async (call) => {
     call,
     versions.map(({ entry }) => entry.owner),
   )
+  const more = await listedMetadata(call, bucket, versions)
   const encode = (text: string): string => encodeKey(text, encoding)
   const shown = ({ key, id, latest, marker, entry }: ListedVersion): XmlNode => {
     const owner = ownerNode(entry.owner, owners.get(entry.owner) ?? '')
@@ -54,7 +57,7 @@ export const listObjectVersions: Operation = async (call) => {
   return {
     status: 200,
     body: xmlDocument('ListVersionsResult', {
-      Name: bucket.name,
+      Name: plainBucketName(bucket.name),
       Prefix: encode(prefix),
       KeyMarker: encode(keyMarker),
       VersionIdMarker: idMarker,
@@ -65,7 +68,7 @@ export const listObjectVersions: Operation = async (call) => {
       EncodingType: encoding,
       IsTruncated: truncated,
       // Versions and delete markers are interleaved, because some clients depend on that order.
-      '': versions.map((version) => ({ [version.marker ? 'DeleteMarker' : 'Version']: shown(version) })),
+      '': versions.map((version, n) => ({ [version.marker ? 'DeleteMarker' : 'Version']: { ...shown(version), ...more[n] } })),
       CommonPrefixes: commonPrefixes.map((one) => ({ Prefix: encode(one) })),
     }),
   }

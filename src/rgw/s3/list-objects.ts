@@ -1,11 +1,13 @@
 // ListObjects and ListObjectsV2: GET /bucket
 
+import { plainBucketName } from '../access/accounts.ts'
 import { type Listing, listObjects } from '../bucket/list.ts'
 import { classOf } from '../bucket/storage-classes.ts'
 import { S3Error } from '../common/errors.ts'
 import { wholeNumber } from '../request/request.ts'
 import { type XmlNode, xmlDocument } from '../xml/mod.ts'
 import { ownBucket } from './authorize.ts'
+import { listedMetadata } from './list-metadata.ts'
 import { encodeKey, encodingType, isoTime, type Operation, ownerNode, quoted, type S3Call } from './operation.ts'
 import { restoreStatus } from './restore-object.ts'
 
@@ -59,7 +61,7 @@ export const listObjectsV1: Operation = async (call) => {
   return {
     status: 200,
     body: xmlDocument('ListBucketResult', {
-      Name: bucket.name,
+      Name: plainBucketName(bucket.name),
       Prefix: encode(prefix),
       Marker: encode(marker),
       // Without a delimiter, clients can use the last key. Some clients still require this element.
@@ -92,11 +94,12 @@ export const listObjectsV2: Operation = async (call) => {
   const bucket = await ownBucket(call)
   const listing = await listObjects(call.store.context, call.store.index, bucket, { prefix, delimiter, after, max })
   const encode = (text: string): string => encodeKey(text, encoding)
+  const more = await listedMetadata(call, bucket, listing.entries)
   const owners = query.get('fetch-owner')?.toLowerCase() === 'true' ? await ownerNames(call, ownersOf(listing)) : undefined
   return {
     status: 200,
     body: xmlDocument('ListBucketResult', {
-      Name: bucket.name,
+      Name: plainBucketName(bucket.name),
       Prefix: encode(prefix),
       StartAfter: startAfter === undefined ? undefined : encode(startAfter),
       ContinuationToken: token,
@@ -106,7 +109,7 @@ export const listObjectsV2: Operation = async (call) => {
       Delimiter: delimiter === '' ? undefined : encode(delimiter),
       EncodingType: encoding,
       IsTruncated: listing.truncated,
-      Contents: contents(call, listing, encoding, owners),
+      Contents: contents(call, listing, encoding, owners).map((node, n) => (more[n] ? { ...node, ...more[n] } : node)),
       CommonPrefixes: prefixes(listing, encoding),
     }),
   }

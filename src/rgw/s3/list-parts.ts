@@ -1,7 +1,8 @@
 // ListParts: GET /bucket/key?uploadId
 
+import { plainBucketName } from '../access/accounts.ts'
 import { classOf } from '../bucket/storage-classes.ts'
-import { type ChecksumAlgorithm, checksumElement } from '../checksum/mod.ts'
+import { type ChecksumAlgorithm, checksumElement, DEFAULT_ALGORITHM } from '../checksum/mod.ts'
 import { wholeNumber } from '../request/request.ts'
 import { xmlDocument } from '../xml/mod.ts'
 import { checkGivenKey } from './encryption.ts'
@@ -25,7 +26,7 @@ export const listParts: Operation = async (call) => {
     status: 200,
     headers: abortHeaders(bucket, key, upload.startedMs),
     body: xmlDocument('ListPartsResult', {
-      Bucket: bucket.name,
+      Bucket: plainBucketName(bucket.name),
       Key: key,
       UploadId: uploadId,
       Initiator: ownerNode(initiator, names.get(initiator) ?? ''),
@@ -43,7 +44,9 @@ export const listParts: Operation = async (call) => {
         LastModified: isoTime(part.mtimeMs),
         ETag: quoted(part.etag),
         Size: part.size,
-        ...(part.checksum?.algorithm ? { [checksumElement(part.checksum.algorithm as ChecksumAlgorithm)]: part.checksum.value ?? '' } : {}),
+        ...(part.checksum?.algorithm && (upload.checksumAlgorithm || part.checksum.algorithm !== DEFAULT_ALGORITHM)
+          ? { [checksumElement(part.checksum.algorithm as ChecksumAlgorithm)]: part.checksum.value ?? '' }
+          : {}),
       })),
     }),
   }

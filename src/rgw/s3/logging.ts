@@ -3,34 +3,38 @@
 import { assert } from '../../base/mod.ts'
 import { LOG_SERVICE } from '../access/principals.ts'
 import { newTag } from '../bucket/context.ts'
-import { withSetting } from '../bucket/settings.ts'
+import { regionOf } from '../bucket/layout.ts'
+import { settingOf, withSetting } from '../bucket/settings.ts'
 import { serviceCause } from '../events/record.ts'
 import type { Batch } from '../logs/batcher.ts'
-import { checkTarget, LOGGING, logKey, parseTarget, targetOf } from '../logs/target.ts'
-import { isBucketName } from '../request/request.ts'
+import { checkTarget, findTarget, LOGGING, logKey, parseTarget, targetOf } from '../logs/target.ts'
 import { readDocument, uploadOfBytes } from '../request/verified-body.ts'
-import { parseXml, xmlDocument } from '../xml/mod.ts'
+import { contentOf, parseTrustedXml, parseXml, type XmlNode, xmlDocument } from '../xml/mod.ts'
 import { ownBucket, updateBucket } from './authorize.ts'
 import { newCrypt } from './encryption.ts'
-import { type Operation, regionOf, type S3Call } from './operation.ts'
-import { getSetting } from './settings.ts'
+import type { Operation, S3Call } from './operation.ts'
 
 const DOCUMENT_MAX_BYTES = 64 << 10
 
-export const getBucketLogging = getSetting({ name: LOGGING.name, absent: { document: xmlDocument(LOGGING.root, '') } })
+/** Like Ceph, reports the key format even if the client has set none. */
+export const getBucketLogging: Operation = async (call) => {
+  const document = settingOf(await ownBucket(call), LOGGING.name)
+  const enabled = document && parseTrustedXml(document, LOGGING.root).one('LoggingEnabled')
+  const TargetObjectKeyFormat = enabled?.one('TargetObjectKeyFormat') ? undefined : { SimplePrefix: '' }
+  const LoggingEnabled = enabled && { ...(contentOf(enabled) as XmlNode), TargetObjectKeyFormat }
+  return { status: 200, body: xmlDocument(LOGGING.root, { LoggingEnabled }) }
+}
 
 export const putBucketLogging: Operation = async (call) => {
   const { store } = call
   const source = await ownBucket(call)
   const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
   const target = parseTarget(parseXml(body, LOGGING.root))
-  if (target)
-    checkTarget(
-      source,
-      isBucketName(target.bucket) ? await store.buckets.find(target.bucket) : undefined,
-      target.prefix,
-      store.context.env.clock.now(),
-    )
+  if (target) {
+    const nowMs = store.context.env.clock.now()
+    const key = logKey(source, target, regionOf(source, call.region), { eventMs: nowMs, nowMs })
+    checkTarget(source, await findTarget(store.buckets, source, target), { ...target, key }, nowMs)
+  }
   // This request is logged under the new configuration.
   call.access.bucket = await updateBucket(call, (bucket) => withSetting(bucket, LOGGING.name, target && body))
   await call.logs.roll(source.id)
@@ -53,8 +57,8 @@ export async function deliverLog(
   assert(target !== undefined, 'only buckets with a target have records')
   const id = newTag(store.context).slice(0, 16).toUpperCase()
   const key = logKey(source, target, regionOf(source, region), { eventMs: firstMs, nowMs: store.context.env.clock.now() }) + id
-  const bucket = await store.buckets.find(target.bucket)
-  checkTarget(source, bucket, key, store.context.env.clock.now())
+  const bucket = await findTarget(store.buckets, source, target)
+  checkTarget(source, bucket, { ...target, key }, store.context.env.clock.now())
   const crypt = await newCrypt({ headers: new Map(), keys }, bucket)
   const head = await store.objects.put(bucket, key, uploadOfBytes(Buffer.from(lines.join(''))), {
     metadata: { contentType: 'text/plain' },

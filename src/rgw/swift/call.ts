@@ -1,10 +1,12 @@
 // Swift calls, and their conversion to S3 calls. Access is decided on the S3 calls, so S3's rules apply to Swift too.
+import { storedBucketName, tenantOf } from '../access/accounts.ts'
 import type { Requester } from '../access/policy.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { S3Error } from '../common/errors.ts'
 import { ownerFor } from '../identity/requesters.ts'
 import type { User } from '../identity/users.ts'
 import { CONTAINER_NAME_MAX_BYTES, isContainerName, KEY_MAX_BYTES, type Peer, Query, strictText } from '../request/request.ts'
+import { actionFor } from '../s3/actions.ts'
 import { ownBucket } from '../s3/authorize.ts'
 import type { S3Call, S3Response } from '../s3/operation.ts'
 import { percentDecode } from '../signatures/canonical.ts'
@@ -27,6 +29,10 @@ export interface SwiftCall
       'id' | 'method' | 'rawPath' | 'query' | 'headers' | 'body' | 'signal' | 'memory' | 'store' | 'keys' | 'logs' | 'region' | 'options'
     > {
   readonly peer: Peer
+  /** The version of the object. Undefined for the current one. */
+  readonly versionId?: string | undefined
+  /** Shared by the S3 calls of the request, for its access log records. */
+  readonly aclBuckets: Set<string>
 }
 export type SwiftOperation = (call: SwiftCall) => Promise<S3Response>
 
@@ -40,6 +46,12 @@ interface S3Parameters {
   readonly query?: Fields
 }
 
+/** Returns the stored name of a container. It is in the tenant of the account in the path, or else in the caller's tenant. */
+export const bucketNameOf = (call: Place & Partial<Caller>, container = call.container): string => {
+  const isOwn = call.account === '' || call.account === call.user?.uid
+  return container && storedBucketName(isOwn ? (call.requester?.owner?.tenant ?? '') : tenantOf(call.account), container)
+}
+
 /** Converts a call to an S3 call. Of the client's headers it keeps only Referer and User-Agent, which policies can test. */
 export function asS3(call: SwiftCall, action: string, said: S3Parameters = {}): S3Call {
   const { claim, key } = unsigned('')
@@ -48,11 +60,17 @@ export function asS3(call: SwiftCall, action: string, said: S3Parameters = {}): 
     // S3 would treat a POST as a form upload.
     method: call.method === 'POST' ? 'PUT' : call.method,
     owner: ownerFor(call.user, call.requester),
-    bucket: call.container,
+    bucket: bucketNameOf(call),
     key: call.object,
-    query: new Query(pairsOf(said.query)),
+    query: new Query(pairsOf({ versionId: call.versionId, ...said.query })),
     headers: new Map(pairsOf({ referer: call.headers.get('referer'), 'user-agent': call.headers.get('user-agent'), ...said.headers })),
-    access: { requester: call.requester, action, peer: call.peer, decided: false },
+    access: {
+      requester: call.requester,
+      action: actionFor(action, call.versionId),
+      peer: call.peer,
+      decided: false,
+      aclBuckets: call.aclBuckets,
+    },
     verified: { claim: { ...claim, presigned: call.tempUrlCovers !== undefined }, key },
   }
 }
@@ -60,8 +78,9 @@ export function asS3(call: SwiftCall, action: string, said: S3Parameters = {}): 
 /**
  * Returns the call's container. The caller's own account reaches every container, and another account only those it owns. @throws S3Error.
  */
-export async function containerOf({ store, account, container, requester, tempUrlCovers }: SwiftCall): Promise<Bucket> {
-  const bucket = await store.buckets.get(container)
+export async function containerOf(call: SwiftCall): Promise<Bucket> {
+  const { store, account, requester, tempUrlCovers } = call
+  const bucket = await store.buckets.get(bucketNameOf(call))
   if (account !== '' && account !== requester.uid && account !== bucket.owner) throw new S3Error('NoSuchBucket')
   if (tempUrlCovers && !tempUrlCovers(bucket)) throw new S3Error('AccessDenied')
   return bucket
@@ -89,8 +108,15 @@ export function at(call: SwiftCall, path: string): SwiftCall {
   const [container = '', ...rest] = path.replace(/^\//, '').split('/')
   const place = { container, object: rest.join('/') }
   checkNames(place)
-  return { ...call, ...place }
+  return { ...call, ...place, versionId: undefined }
 }
+
+/** Returns the call without the client's headers and parameters, for a step that they do not describe. */
+export const bare = (call: SwiftCall): SwiftCall => ({
+  ...call,
+  headers: new Map([...call.headers].filter(([name]) => name === 'referer' || name === 'user-agent')),
+  query: new Query([]),
+})
 
 /** Decodes a URL-encoded path from a header or a bulk deletion. @throws SwiftError 400. */
 export function decodePath(encoded: string): string {

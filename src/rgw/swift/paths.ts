@@ -1,5 +1,6 @@
 // Swift paths: distinguishes Swift requests from requests for S3 buckets named swift, auth and info. This is the only file of the folder
 // that a gateway loads at startup.
+import { storedBucketName, tenantOf } from '../access/accounts.ts'
 import { bucketOfHost, isContainerName, type ParsedRequest } from '../request/request.ts'
 import type { Store } from '../store.ts'
 
@@ -33,5 +34,9 @@ export async function isForSwift(request: ParsedRequest, domains: readonly strin
   const isFree = !(await buckets.find(request.bucket))
   if (typeof target === 'string') return isFree && method === 'GET' && query.length === 0
   // The owner of a bucket named swift must not be able to intercept requests for other users' public containers.
-  return isFree || (isContainerName(target.container) && (await buckets.find(target.container))?.owner === target.account)
+  return (
+    isFree ||
+    (isContainerName(target.container) &&
+      (await buckets.find(storedBucketName(tenantOf(target.account), target.container)))?.owner === target.account)
+  )
 }

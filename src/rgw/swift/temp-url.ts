@@ -5,7 +5,7 @@ import { createHmac } from 'node:crypto'
 import { ownerOf } from '../access/accounts.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { equalSignatures } from '../signatures/version-4.ts'
-import type { Caller, SwiftCall } from './call.ts'
+import { bucketNameOf, type Caller, type SwiftCall } from './call.ts'
 import { SwiftError, unauthorized } from './errors.ts'
 import { findSubuser, unlessSuspended } from './tokens.ts'
 
@@ -44,7 +44,9 @@ function signedTexts({ method, query, account, container, object }: SwiftCall, e
 
 /** Rejects headers and parameters that would give access to objects other than the signed one. @throws SwiftError 400. */
 function refuseDetours({ headers, query }: SwiftCall): void {
-  const detour = ['x-copy-from', 'x-object-manifest', 'multipart-manifest'].find((name) => headers.has(name) || query.has(name))
+  const detour = ['x-copy-from', 'x-object-manifest', 'multipart-manifest', 'version-id'].find(
+    (name) => headers.has(name) || query.has(name),
+  )
   if (detour !== undefined) throw new SwiftError(400, `${detour} is not allowed with a TempURL.`)
 }
 
@@ -56,7 +58,7 @@ export async function callerOfTempUrl(call: SwiftCall): Promise<Caller> {
   const signature = signatureOf(query.get('temp_url_sig') ?? '')
   const expires = expiryOf(query.get('temp_url_expires') ?? '')
   const isInTime = expires * 1000 > store.context.env.clock.now()
-  const bucket = call.object === '' ? undefined : await store.buckets.find(call.container)
+  const bucket = call.object === '' ? undefined : await store.buckets.find(bucketNameOf(call))
   if (!signature || !isInTime || !bucket) throw unauthorized(invalid)
   const texts = signedTexts(call, expires)
   const signs = (key: string): boolean =>

@@ -134,7 +134,7 @@ test("a session of one's own does what its user may, and ends", async () => {
   const ended = await fixture.rgw.store.sessions.issue({ uid: 'tester', expiresMs: Date.now() - 1 })
   const old = { accessKeyId: ended.accessKey, secretAccessKey: ended.secretKey, sessionToken: ended.token }
   expect(await get(fixture.client({ credentials: old }))).toBe('ExpiredToken')
-  expect(text(await sts('GetCallerIdentity'), 'Account')).toBe('tester')
+  expect(text(await sts('GetCallerIdentity'), 'Account')).toMatch(/^\d{12}$/)
 })
 
 test('an access key can be switched off, and a user goes when nothing of it is left', async () => {
@@ -206,6 +206,6 @@ test('a call is decided by the name that it acts on, and a session refuses what 
   const erin = { accessKey: 'ERIN', secret: 'erinerin' }
   expect((await iam('ListAccessKeys', { UserName: 'tester' }, erin)).code).toBe('AccessDenied')
   expect((await iam('ListAccessKeys', { UserName: 'tester', RoleName: 'erin' }, erin)).code).toBe('ValidationError')
-  const bound = await sts('AssumeRole', { RoleArn: 'arn:aws:iam:::role/any', RoleSessionName: 'job', 'PolicyArns.member.1.arn': 'x' })
-  expect(text(bound, 'Message')).toBe('The parameter PolicyArns of AssumeRole is not supported. Remove it from the request.')
+  const bound = await sts('AssumeRole', { RoleArn: 'arn:aws:iam:::role/any', RoleSessionName: 'job', SourceIdentity: 'erin' })
+  expect(text(bound, 'Message')).toBe('The parameter SourceIdentity of AssumeRole is not supported. Remove it from the request.')
 })

@@ -87,7 +87,9 @@ test('a claim in another case does not replace the subject, and what is not unde
     provider.token({ sub: 'zoe\ud800' }),
     provider.token({ nbf: 'tomorrow' }),
     provider.token({ Groups: 'a', GROUPS: 'b' }),
-    provider.token({ 'https://aws.amazon.com/tags': { principal_tags: { team: ['red'] } } }),
+    provider.token({ 'https://aws.amazon.com/source_identity': 'zoe' }),
+    provider.token({ 'https://aws.amazon.com/tags': { team: ['red'] } }),
+    provider.token({ 'https://aws.amazon.com/tags': [{ principal_tags: { team: [1] } }] }),
     provider.token({ iss: 'x'.repeat(5000) }),
     provider.token({ iss: '' }),
   ]
