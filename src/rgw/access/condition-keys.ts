@@ -1,7 +1,7 @@
 // The condition keys that the gateway evaluates, and the actions that carry each of them (service authorization reference; IAM user guide,
 // "Global condition context keys"). A policy with any other key is refused: a Deny on a key that no request carries would have no effect.
 // A request carries a key only for these actions, so a client cannot satisfy a condition with a header that the operation ignores.
-import { iamActions, knownActions } from './known-actions.ts'
+import { iamActions, knownActions, snsActions, topicActions } from './known-actions.ts'
 
 /** `any`: every action of every service. */
 export type KeyActions = readonly string[] | 'any'
@@ -18,18 +18,24 @@ const tagging = [
   ...taggingObject,
   ...s3('CreateBucket TagResource'),
   ...assumingRole,
-  ...['User', 'Role', 'OpenIDConnectProvider'].flatMap((type) => [`iam:Create${type}`, `iam:Tag${type}`]),
+  ...iamActions.filter((action) => /^iam:(?:Create|Tag)(?:User|Role|Policy|OpenIDConnectProvider)$/.test(action)),
+  'sns:CreateTopic',
+  'sns:TagResource',
 ]
 const onObject = 'GetObject GetObjectAcl GetObjectAttributes GetObjectTagging PutObjectAcl PutObjectTagging DeleteObjectTagging'
 const onVersion = onObject.replaceAll('Object', 'ObjectVersion')
 /** AWS lists neither the version key nor the tag keys for these actions. The gateway provides both. */
 const onLock = 'GetObjectRetention PutObjectRetention GetObjectLegalHold PutObjectLegalHold RestoreObject'
-const onTaggedEntity = [...iamActions.filter((action) => !/^iam:List(?:User|Role|OpenIDConnectProvider)s$/.test(action)), ...assumingRole]
+const onNoEntity = /^iam:(?:List(?:Users|Roles|Groups|Policies|OpenIDConnectProviders|VirtualMFADevices|AccountAliases)|GetAccountSummary)$/
+const onTaggedEntity = [...iamActions.filter((action) => !onNoEntity.test(action)), ...assumingRole]
+/** The actions that set a boundary, and the other actions on a user or role that has one. */
+const onBoundedEntity = iamActions.filter((action) => /User|Role/.test(action) && !/Group/.test(action) && !onNoEntity.test(action))
 
-/** Keys that are set only when the gateway itself delivers an access log. Only bucket policies are evaluated for such a request. */
+/** Keys that are set only when the gateway acts as a service, for access logs and events. Only resource-based policies see them. */
 export const serviceKeys: readonly string[] = [
   'aws:sourcearn',
   'aws:sourceaccount',
+  'aws:sourceowner',
   'aws:principalservicename',
   'aws:principalservicenameslist',
 ]
@@ -41,12 +47,16 @@ export const conditionKeys: ReadonlyMap<string, KeyActions> = new Map([
   ...each('aws:principalisawsservice aws:viaawsservice aws:resourceaccount', 'any'),
   // sts:authentication is Ceph's: whether the credentials are temporary.
   ...each('aws:tokenissuetime aws:multifactorauthpresent aws:federatedprovider sts:authentication', 'any'),
-  ...each(serviceKeys.join(' '), s3('PutObject')),
+  ...each(serviceKeys.join(' '), ['s3:PutObject', 'sns:Publish']),
+  // AWS's default topic policy compares it with the caller's account.
+  ['aws:sourceowner', topicActions],
   ['aws:requesttag/', tagging],
-  ['aws:tagkeys', [...tagging, 's3:UntagResource', 'iam:UntagUser', 'iam:UntagRole']],
-  ...each('aws:resourcetag/ iam:resourcetag/', onTaggedEntity),
+  ['aws:tagkeys', [...tagging, 's3:UntagResource', ...[...iamActions, ...snsActions].filter((action) => action.includes(':Untag'))]],
+  ['aws:resourcetag/', [...onTaggedEntity, ...topicActions]],
+  ['iam:resourcetag/', onTaggedEntity],
 
-  ['iam:policyarn', ['iam:AttachUserPolicy', 'iam:DetachUserPolicy', 'iam:AttachRolePolicy', 'iam:DetachRolePolicy']],
+  ['iam:policyarn', iamActions.filter((action) => /^iam:(?:At|De)tach/.test(action))],
+  ['iam:permissionsboundary', onBoundedEntity],
   ...each('sts:externalid sts:transitivetagkeys', ['sts:AssumeRole', 'sts:TagSession']),
   ['sts:rolesessionname', assumingRole],
 

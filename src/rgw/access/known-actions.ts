@@ -1,5 +1,6 @@
 // The actions that policies are evaluated for (service authorization reference): the S3 actions on buckets and objects, and the IAM, STS
 // and SNS actions that the gateway implements.
+import { LISTEN_TO_ALL, LISTEN_TO_BUCKET, minioAdminActions } from './minio-actions.ts'
 import type { Pattern } from './pattern.ts'
 
 const objects =
@@ -23,28 +24,49 @@ export const knownActions: readonly string[] = [
   ...`${objects} ${buckets}`.split(' '),
   ...settings.split(' ').flatMap((name) => [`Get${name}`, `Put${name}`]),
 ].map((name) => `s3:${name}`)
-const lower = knownActions.map((name) => name.toLowerCase())
+const lower = [...knownActions, LISTEN_TO_BUCKET].map((name) => name.toLowerCase())
 
 /** Whether a lower-case pattern matches at least one S3 action. */
 export const isKnownAction = (pattern: Pattern): boolean => lower.some((name) => pattern.matches(name))
 
 const of = (service: string, names: string): string[] => names.split(' ').map((name) => `${service}:${name}`)
-/** Actions that exist for users and for roles. */
-const ofIdentities =
-  'Create# Get# Update# Delete# List#s Tag# Untag# List#Tags Put#Policy Get#Policy Delete#Policy List#Policies Attach#Policy Detach#Policy ' +
-  'ListAttached#Policies'
+/** The IAM actions with these names for each type, which replaces the '#'. */
+const forEach = (types: string, names: string): string[] => types.split(' ').flatMap((type) => of('iam', names.replaceAll('#', type)))
 
 export const iamActions: readonly string[] = [
-  ...of('iam', ofIdentities.replaceAll('#', 'User')),
-  ...of('iam', ofIdentities.replaceAll('#', 'Role')),
-  ...of('iam', 'UpdateAssumeRolePolicy CreateAccessKey ListAccessKeys UpdateAccessKey DeleteAccessKey'),
-  ...of('iam', 'Create# Get# Delete# List#s Tag#'.replaceAll('#', 'OpenIDConnectProvider')),
+  ...forEach('User Role Group', 'Create# Get# Update# Delete# List#s'),
+  ...forEach('User Role Group', 'Put#Policy Get#Policy Delete#Policy List#Policies Attach#Policy Detach#Policy ListAttached#Policies'),
+  ...forEach('User Role Policy OpenIDConnectProvider', 'Tag# Untag# List#Tags'),
+  ...forEach('User Role', 'Put#PermissionsBoundary Delete#PermissionsBoundary'),
+  ...forEach('AccessKey', 'Create# List#s Update# Delete#'),
+  ...forEach('Policy', 'Create# Get# Delete# ListPolicies ListEntitiesFor#'),
+  ...forEach('PolicyVersion', 'Create# Get# Delete# List#s SetDefault#'),
+  ...forEach('OpenIDConnectProvider', 'Create# Get# Delete# List#s AddClientIDTo# RemoveClientIDFrom# Update#Thumbprint'),
+  ...of('iam', 'AddUserToGroup RemoveUserFromGroup ListGroupsForUser UpdateAssumeRolePolicy UpdateRoleDescription GetAccountSummary'),
+  ...of('iam', 'ListInstanceProfilesForRole ListMFADevices ListVirtualMFADevices ListSSHPublicKeys ListSigningCertificates'),
+  ...of('iam', 'ListServiceSpecificCredentials GetLoginProfile DeleteLoginProfile ListAccountAliases'),
 ]
-export const snsActions: readonly string[] = of('sns', 'CreateTopic ListTopics GetTopic GetTopicAttributes SetTopicAttributes DeleteTopic')
+/** The actions on an existing topic. sns:Publish has no operation: a caller needs it to name the topic in a bucket's notification. */
+export const topicActions: readonly string[] = of(
+  'sns',
+  'GetTopic GetTopicAttributes SetTopicAttributes DeleteTopic Publish TagResource UntagResource ListTagsForResource',
+)
+export const snsActions: readonly string[] = [...of('sns', 'CreateTopic ListTopics'), ...topicActions]
 
 /** The actions that each kind of policy is evaluated for. */
-export const evaluatedActions: Readonly<Record<'bucket' | 'identity' | 'trust', readonly string[]>> = {
-  bucket: knownActions,
-  identity: [...knownActions, ...iamActions, ...snsActions, 'sts:AssumeRole', 'sts:TagSession', 'sts:GetSessionToken'],
+export const evaluatedActions: Readonly<Record<'bucket' | 'identity' | 'trust' | 'topic', readonly string[]>> = {
+  bucket: [...knownActions, LISTEN_TO_BUCKET],
+  identity: [
+    ...knownActions,
+    LISTEN_TO_BUCKET,
+    LISTEN_TO_ALL,
+    ...minioAdminActions,
+    ...iamActions,
+    ...snsActions,
+    'sts:AssumeRole',
+    'sts:TagSession',
+    'sts:GetSessionToken',
+  ],
+  topic: topicActions,
   trust: ['sts:AssumeRole', 'sts:AssumeRoleWithWebIdentity', 'sts:TagSession'],
 }

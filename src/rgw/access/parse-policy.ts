@@ -8,16 +8,18 @@ import { actionsOfKey, claimPrefixes, isClaimKey, multivaluedKeys, serviceKeys }
 import { type Condition, parseCondition, parseOperator } from './conditions.ts'
 import { duplicateKeys } from './duplicate-keys.ts'
 import { evaluatedActions, isKnownAction } from './known-actions.ts'
+import { EVERY_BUCKET, minioAdminActions } from './minio-actions.ts'
 import { arnParts, Pattern } from './pattern.ts'
 import type { Policy, Statement } from './policy.ts'
 import { PolicyError, quote } from './policy-error.ts'
-import { LOG_SERVICE, type Principal, type Principals, parsePrincipals } from './principals.ts'
+import { EVENT_SERVICE, LOG_SERVICE, type Principal, type Principals, parsePrincipals } from './principals.ts'
 
 /**
  * The kind of a policy. A `bucket` policy names principals and, if `bucket` is set, only resources of that bucket. An `identity` policy
- * belongs to a user or a role. A `trust` policy names the principals that can assume a role.
+ * belongs to a user or a role. A `trust` policy names the principals that can assume a role. A `topic` policy names
+ * the principals that can use a topic.
  */
-export type PolicyKind = { readonly kind: 'bucket'; readonly bucket?: string } | { readonly kind: 'identity' | 'trust' }
+export type PolicyKind = { readonly kind: 'bucket'; readonly bucket?: string } | { readonly kind: 'identity' | 'trust' | 'topic' }
 
 interface ParseContext {
   readonly of: PolicyKind
@@ -90,8 +92,15 @@ function parseResources(value: unknown, restricts: boolean, { of, variables }: P
         throw new PolicyError('Policy has invalid resource')
     }
     const plain = `arn:aws:${service}:${service === 'sns' ? 'default' : ''}::${name}`
-    return restricts && plain !== pattern.source ? [pattern, new Pattern(plain, variables)] : [pattern]
+    const others = service === 'sns' ? [plain, `arn:aws:sns:default:${account}:${name}`] : [plain]
+    return [pattern, ...(restricts ? others : []).filter((other) => other !== pattern.source).map((other) => new Pattern(other, variables))]
   })
+}
+
+/** The Resource of a statement with MinIO's admin: actions cannot narrow them. @returns undefined, which matches every request. */
+function checkNamesServer({ value, not }: { value: unknown; not: boolean }): undefined {
+  if (not || !texts(value, 'resource').some((one) => one === '*' || one === EVERY_BUCKET))
+    throw new PolicyError(`Policy has invalid resource: admin: actions apply to the whole server; omit Resource, or use "${EVERY_BUCKET}"`)
 }
 
 /** Adds each ARN without its account. The gateway's ARNs have no account, so a restricting ARN must match whichever account it names. */
@@ -135,7 +144,7 @@ const namesOnly = (principals: Principals | undefined, test: (principal: Princip
 function keyProblem(key: string, { covers, principals, kind }: Scope): string | undefined {
   const actions = actionsOfKey(key)
   if (actions === undefined) return 'is not supported'
-  if (kind !== 'bucket' && serviceKeys.includes(key)) return 'can be used only in a bucket policy'
+  if (kind !== 'bucket' && kind !== 'topic' && serviceKeys.includes(key)) return 'can be used only in the policy of a bucket or a topic'
   // A web identity has no policies of its own, so only a trust policy sees the claims that its session does not keep.
   const applies = (action: string): boolean =>
     covers(action) && evaluatedActions[kind].includes(action) && (kind === 'trust' || !isClaimKey(key))
@@ -148,7 +157,8 @@ function keyProblem(key: string, { covers, principals, kind }: Scope): string | 
 
 /** A statement about other services is never evaluated, and may use any key. */
 const isEvaluated = ({ covers, principals, kind }: Scope): boolean =>
-  !namesOnly(principals, (one) => one.type === 'service' && one.name !== LOG_SERVICE) && evaluatedActions[kind].some(covers)
+  !namesOnly(principals, (one) => one.type === 'service' && one.name !== (kind === 'topic' ? EVENT_SERVICE : LOG_SERVICE)) &&
+  evaluatedActions[kind].some(covers)
 
 /** @param key of a condition, if any. @param variables the keys that policy variables name. @throws PolicyError. */
 function checkKeys(scope: Scope, key: string | undefined, variables: readonly string[]): void {
@@ -178,7 +188,9 @@ function parseStatement(value: unknown, index: number, parsing: ParseContext, re
     throw new PolicyError(principal ? 'Policy document should not specify a principal.' : 'Missing required field Principal')
   if (principal?.not && effect === 'Allow') throw new PolicyError('NotPrincipal can be used only with the effect Deny')
   if (!action) throw new PolicyError('Missing required field Action')
-  if (!resource === (of.kind !== 'trust'))
+  // MinIO's admin: and kms: actions have no resource.
+  const isForServer = of.kind === 'identity' && !action.not && texts(action.value, 'action').every((one) => /^(?:admin|kms):/i.test(one))
+  if (!resource === (of.kind !== 'trust') && !isForServer)
     throw new PolicyError(resource ? 'Has prohibited field Resource' : 'Missing required field Resource')
 
   let unsupported: string | undefined
@@ -199,6 +211,7 @@ function parseStatement(value: unknown, index: number, parsing: ParseContext, re
   const resources =
     resource &&
     part(() => {
+      if (isForServer && minioAdminActions.some(covers)) return checkNamesServer(resource)
       const patterns = parseResources(resource.value, (effect === 'Deny') !== resource.not, parsing)
       const used = patterns.flatMap((one) => one.variables)
       checkKeys(scope, undefined, used)

@@ -56,7 +56,9 @@ export interface RequesterIdentity extends Membership {
   readonly token?: TokenInfo | undefined
 }
 
-/** The only service principal. The gateway uses it to deliver access logs. */
+/** The service principal that sends a bucket's events to a topic. */
+export const EVENT_SERVICE = 's3.amazonaws.com'
+/** The service principal that delivers access logs. */
 export const LOG_SERVICE = 'logging.s3.amazonaws.com'
 export const providerArnOf = (name: string, account = ''): string => `arn:aws:iam::${account}:oidc-provider/${name}`
 export const PROVIDER_ARN = providerArnOf('')

@@ -5,11 +5,12 @@ import { type Topic, topicArn } from '../events/topics.ts'
 import type { Store } from '../store.ts'
 import { inBucket } from './open-store.ts'
 
-const topicJson = ({ name, owner, attributes }: Topic): object => ({
+const topicJson = ({ name, owner, attributes, region }: Topic): object => ({
   owner,
   name,
   dest: { push_endpoint: attributes.get('push-endpoint') ?? '', push_endpoint_topic: name, persistent: true },
-  arn: topicArn(name),
+  arn: topicArn(name, region),
+  ...(attributes.get('Policy') ? { policy: attributes.get('Policy') } : {}),
   opaqueData: attributes.get('OpaqueData') ?? '',
 })
 

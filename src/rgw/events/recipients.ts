@@ -2,8 +2,9 @@
 // to another user, who must not receive the bucket's events.
 import type { Bucket } from '../bucket/layout.ts'
 import { parsedSetting, withSetting } from '../bucket/settings.ts'
+import { parseTopicArn, storedTopicName } from './topics.ts'
 
-/** A JSON list of pairs: the topic's name, and its recipient (topics.ts). */
+/** A JSON list of pairs: the topic's stored name, and its recipient (topics.ts). */
 const SETTING = 'notification-recipients'
 
 /** Undefined for a configuration that an earlier release stored. */
@@ -11,6 +12,13 @@ export const recipientsOf = parsedSetting(
   SETTING,
   (document) => new Map(JSON.parse(new TextDecoder().decode(document)) as [string, string][]),
 )
+
+/** Returns the stored name of the topic that an ARN referred to when the bucket's notifications were set. */
+export function configuredTopic(bucket: Bucket, arn: string): string {
+  const { account = '', name = '' } = parseTopicArn(arn) ?? {}
+  const inAccount = storedTopicName(account, name)
+  return recipientsOf(bucket)?.has(inAccount) ? inAccount : name
+}
 
 export const withRecipients = (bucket: Bucket, recipients: ReadonlyMap<string, string>): Bucket =>
   withSetting(bucket, SETTING, recipients.size > 0 ? Buffer.from(JSON.stringify([...recipients])) : undefined)

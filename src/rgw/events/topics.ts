@@ -5,31 +5,42 @@ import { TtlCache } from '../bucket/cache.ts'
 import type { StoreContext } from '../bucket/context.ts'
 import { decodeRecord, encodeRecord } from '../bucket/layout.ts'
 import { isCode } from '../common/errors.ts'
+import type { Accounts } from '../identity/accounts.ts'
+import { type NameValue, namedOf } from '../identity/records.ts'
 import { type User, uniqueIdOf } from '../identity/users.ts'
 
 export interface Topic {
+  /** The stored name (`storedTopicName`). */
   readonly name: string
+  /** An account ID, or the uid of a standalone user. */
   readonly owner: string
   /** The owner's unique ID. Undefined in topics of earlier releases, which record only the owner's name. */
   readonly ownerId?: string | undefined
   readonly createdMs: number
   /** The attributes as the owner set them, such as push-endpoint and OpaqueData. */
   readonly attributes: ReadonlyMap<string, string>
+  readonly tags?: readonly NameValue[] | undefined
+  /** The region in the ARN of an account's topic. Default: `default`. */
+  readonly region?: string | undefined
 }
+/** A standalone user, or an account, whose ID is both `uid` and `uniqueId`. */
+export type TopicOwner = Pick<User, 'uid' | 'uniqueId' | 'createdMs'>
 
 const TOPICS = 'topics'
 const decode = (bytes: Uint8Array): Topic => {
-  const { name, owner, ownerId, createdMs, attributes } = decodeRecord(pb.RgwTopic, bytes, 'a topic')
+  const { name, owner, ownerId, createdMs, attributes, tags, region } = decodeRecord(pb.RgwTopic, bytes, 'a topic')
   return {
     name,
     owner,
     ownerId: ownerId || undefined,
     createdMs,
+    tags: namedOf(tags),
+    region: region || undefined,
     attributes: new Map((attributes ?? []).map((one) => [one.name ?? '', one.value ?? ''])),
   }
 }
-const encode = ({ attributes, ...topic }: Topic): Uint8Array =>
-  encodeRecord(pb.RgwTopic, { ...topic, attributes: [...attributes].map(([name, value]) => ({ name, value })) })
+const encode = ({ attributes, tags = [], ...topic }: Topic): Uint8Array =>
+  encodeRecord(pb.RgwTopic, { ...topic, tags: [...tags], attributes: [...attributes].map(([name, value]) => ({ name, value })) })
 
 /**
  * Returns the recipient of a topic's events: the owner's unique ID if it is recorded, and the owner's name otherwise. The two forms never
@@ -38,14 +49,29 @@ const encode = ({ attributes, ...topic }: Topic): Uint8Array =>
 export const recipientOf = ({ owner, ownerId }: Topic): string => ownerId ?? owner
 export const reaches = ({ owner, ownerId }: Topic, recipient: string): boolean => recipient === ownerId || recipient === owner
 /** A user who was created after the topic only shares its owner's name. */
-export const isOwnedBy = ({ owner, ownerId, createdMs }: Topic, user: User): boolean =>
+export const isOwnedBy = ({ owner, ownerId, createdMs }: Topic, user: TopicOwner): boolean =>
   ownerId === undefined ? owner === user.uid && user.createdMs <= createdMs : ownerId === uniqueIdOf(user)
 
 export const queueName = (topic: string): string => `queue.${topic}`
 
-export const topicArn = (name: string): string => `arn:aws:sns:default::${name}`
-/** Returns the topic name in an ARN. The region and the account are ignored. */
-export const topicOfArn = (arn: string): string | undefined => /^arn:aws:sns:[^:]*:[^:]*:([\w-]{1,256})$/.exec(arn)?.[1]
+/** Returns the name under which a topic is stored. @param scope an account ID, or '' for the shared namespace. */
+export const storedTopicName = (scope: string, name: string): string => (scope === '' ? name : `${scope}:${name}`)
+export function splitTopicName(stored: string): { readonly scope: string; readonly name: string } {
+  const colon = stored.indexOf(':')
+  return { scope: stored.slice(0, Math.max(colon, 0)), name: stored.slice(colon + 1) }
+}
+
+export const topicArn = (stored: string, region = 'default'): string => `arn:aws:sns:${region}:${stored.includes(':') ? '' : ':'}${stored}`
+/** Returns the account field and the name in a topic's ARN. The region is ignored. */
+export function parseTopicArn(arn: string): { readonly account: string; readonly name: string } | undefined {
+  const [, account = '', name] = /^arn:aws:sns:[^:]*:([^:]*):([\w-]{1,256})$/.exec(arn) ?? []
+  return name === undefined ? undefined : { account, name }
+}
+/** Returns the stored name for an ARN. An ARN that names no existing account refers to the shared namespace. */
+export async function resolveTopicArn(accounts: Pick<Accounts, 'find'>, arn: string): Promise<string | undefined> {
+  const parts = parseTopicArn(arn)
+  return parts && storedTopicName((await accounts.find(parts.account))?.id ?? '', parts.name)
+}
 
 export class Topics {
   readonly #context: StoreContext
@@ -88,12 +114,24 @@ export class Topics {
   }
 
   /** Creates a topic or replaces its attributes. @throws SepiolaError EPERM if it belongs to another user. */
-  put(name: string, owner: string, attributes: ReadonlyMap<string, string>, ownerId?: string): Promise<void> {
+  put(
+    name: string,
+    owner: string,
+    attributes: ReadonlyMap<string, string>,
+    ownerId?: string,
+    settings: Pick<Topic, 'tags' | 'region'> = {},
+  ): Promise<void> {
     return this.#change(name, (before) => {
       const isOwn = !before || (before.ownerId && ownerId ? before.ownerId === ownerId : before.owner === owner)
       if (!isOwn) throw new SepiolaError('EPERM', `topic '${name}' belongs to another user`)
-      return { name, owner, ownerId: ownerId ?? before?.ownerId, createdMs: before?.createdMs ?? this.#context.env.clock.now(), attributes }
+      const createdMs = before?.createdMs ?? this.#context.env.clock.now()
+      return { ...before, ...settings, name, owner, ownerId: ownerId ?? before?.ownerId, createdMs, attributes }
     })
+  }
+  /** Changes a topic, unless it has been deleted since it was read. @throws any error from `change`. */
+  update(topic: Topic, change: (current: Topic) => Partial<Pick<Topic, 'attributes' | 'tags'>>): Promise<void> {
+    const isSame = (current: Topic): boolean => current.createdMs === topic.createdMs && reaches(current, recipientOf(topic))
+    return this.#change(topic.name, (current) => (current && isSame(current) ? { ...current, ...change(current) } : undefined))
   }
   /** Keeps a user's topics with the user when it is renamed. */
   async rename(user: User, newUid: string): Promise<void> {

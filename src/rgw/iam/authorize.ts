@@ -3,14 +3,15 @@
 //
 //   IAM   requires an Allow, an account's root user, the admin flag or a capability. A session without a role is always rejected.
 //   STS   requires no permission of the caller's own. The role's trust policy decides (sts.ts).
-//   SNS   requires an Allow, except from standalone users and root users, which manage their own topics (sns.ts).
+//   SNS   requires an Allow, except from standalone users and root users, and a topic's policy also applies (events/topic-access.ts).
 import { userName } from '../access/accounts.ts'
 import { carriesKey } from '../access/condition-keys.ts'
 import { globalKey, tagValues } from '../access/global-keys.ts'
 import { type AccessQuery, findStatement, supportedPart } from '../access/policy.ts'
-import { isRoot } from '../access/principals.ts'
+import { isRoot, ownerIdOf } from '../access/principals.ts'
 import { limitOf, ownDenial, type Refusal, refusalMessage } from '../access/refusals.ts'
 import { ServiceError } from '../common/service-error.ts'
+import { accountValue } from '../events/topic-access.ts'
 import type { Permission, ServiceCall, Target } from './call.ts'
 
 const parameterKeys = new Map([
@@ -23,6 +24,8 @@ function keyValues(call: ServiceCall, target: Target, key: string): readonly str
   const { input, requester: who, peer, headers, region, store } = call
   const parameter = parameterKeys.get(key)
   if (parameter) return [input.text(parameter) ?? []].flat()
+  if (key === 'iam:permissionsboundary') return [input.text('PermissionsBoundary') ?? target.boundary ?? []].flat()
+  if (key === 'aws:sourceowner') return accountValue(ownerIdOf(who) ?? '')
   if (key === 'aws:tagkeys') return [...input.tags.map(({ name }) => name), ...input.list('TagKeys')]
   if (key === 'sts:transitivetagkeys') return input.list('TransitiveTagKeys')
   if (key.startsWith('aws:requesttag/')) return tagValues(input.tags, key)
@@ -61,7 +64,13 @@ export function prohibition(call: ServiceCall, question: AccessQuery): Refusal |
 
 /** Whether the user has the radosgw-admin capability for an action. */
 function hasCapability({ user }: ServiceCall, action: string): boolean {
-  const type = /Role/.test(action) ? 'roles' : /OpenID/.test(action) ? 'oidc-provider' : /UserPolic/.test(action) ? 'user-policy' : 'users'
+  const type = /Role/.test(action)
+    ? 'roles'
+    : /OpenID/.test(action)
+      ? 'oidc-provider'
+      : /Polic|Boundary/.test(action)
+        ? 'user-policy'
+        : 'users'
   const granted = user.caps.find(({ name }) => name === type)?.value.split(/[,\s]+/) ?? []
   return granted.includes('*') || granted.includes(/^iam:(?:Get|List)/.test(action) ? 'read' : 'write')
 }

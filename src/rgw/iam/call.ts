@@ -5,7 +5,8 @@ import type { Requester } from '../access/policy.ts'
 import { S3Error, s3ErrorOf } from '../common/errors.ts'
 import { ServiceError } from '../common/service-error.ts'
 import type { FetchJson } from '../identity/provider-keys.ts'
-import type { NameValue, User } from '../identity/users.ts'
+import type { NameValue } from '../identity/records.ts'
+import type { User } from '../identity/users.ts'
 import { bufferBody } from '../request/buffer-body.ts'
 import type { ParsedRequest, Peer, RawBody } from '../request/request.ts'
 import type { S3Response } from '../s3/operation.ts'
@@ -36,8 +37,12 @@ export interface Target {
   readonly arn: string
   /** Another name under which a Deny applies too. */
   readonly alias?: string | undefined
+  /** Another ARN of the same resource, which Allow and Deny both match. In the shared namespace, it is the ARN without the account ID. */
+  readonly synonym?: string | undefined
   readonly tags?: readonly NameValue[] | undefined
-  /** The owner of a topic. */
+  /** The ARN of the permissions boundary of a user or role. */
+  readonly boundary?: string | undefined
+  /** The account or standalone user that owns the resource. Undefined for an accountless resource. */
   readonly owner?: string | undefined
 }
 /** An action that a call needs on a target. */
@@ -93,6 +98,7 @@ const codes: Partial<Record<SepiolaError['code'], readonly [string, number]>> = 
   ENOENT: ['NoSuchEntity', 404],
   EEXIST: ['EntityAlreadyExists', 409],
   ENOTEMPTY: ['DeleteConflict', 409],
+  EDQUOT: ['LimitExceeded', 409],
   EINVAL: ['ValidationError', 400],
 }
 function known(error: unknown): { readonly code: string; readonly status: number; readonly message: string } {

@@ -1,72 +1,153 @@
-// Code that IAM's operations on users, roles and identity providers share: resources, pagination and tags.
-import { roleArn, userArn } from '../access/principals.ts'
+// The entities of IAM: how a call finds a user, role or group in the caller's namespace, and which resource policies see it as.
+import { arnAccount, isAccountId, type Membership, membershipFor, scopeOf, userName, WEB_IDENTITY } from '../access/accounts.ts'
 import { ServiceError } from '../common/service-error.ts'
-import { isUid, type NameValue } from '../identity/users.ts'
-import type { XmlNode } from '../xml/mod.ts'
-import { listOf, type Permission, type ServiceCall, type ServiceOperation, type ServiceOperations, type Target } from './call.ts'
+import type { Group } from '../identity/groups.ts'
+import type { NameValue } from '../identity/records.ts'
+import type { Role } from '../identity/roles.ts'
+import type { User } from '../identity/users.ts'
+import type { Permission, ServiceCall, ServiceOperation, Target } from './call.ts'
+import { noSuchEntity } from './responses.ts'
 
-const TAGS_MAX = 50
-
-export const time = (ms: number): string => new Date(Math.floor(ms / 1000) * 1000).toISOString().replace('.000Z', 'Z')
-export const noSuchEntity = (what: string, name: string): ServiceError =>
-  new ServiceError('NoSuchEntity', `The ${what} ${name} cannot be found.`, 404)
-export const limitExceeded = (message: string): ServiceError => new ServiceError('LimitExceeded', message, 409)
-
-/** The fields that users and roles have in common. */
-export interface Identity {
+export interface Entity extends Membership {
+  readonly name: string
+  /** Set for a user. */
+  readonly uid?: string | undefined
   readonly path?: string | undefined
   readonly tags?: readonly NameValue[] | undefined
+  readonly boundary?: string | undefined
+}
+/** A user, role or group. */
+export interface Identity extends Entity {
   readonly policies: readonly NameValue[]
   readonly attached: readonly string[]
 }
-export interface IdentityType {
-  readonly type: 'User' | 'Role'
-  arnOf(name: string, path?: string): string
+/** A user with its IAM name. */
+export type IamUser = User & { readonly name: string }
+
+/** Access to the entity that a call names. `Change` is the part that `update` can change. */
+export interface EntityType<Change, E extends Change = Change> {
+  readonly type: 'User' | 'Role' | 'Group' | 'Policy' | 'OpenIDConnectProvider'
+  /** The parameter that names the entity. */
+  readonly parameter: string
+  /** An entity that does not exist has the ARN that it would get. */
+  target(call: ServiceCall): Promise<Target>
+  /** @throws ServiceError NoSuchEntity. */
+  read(call: ServiceCall): Promise<E>
+  /** @throws ServiceError NoSuchEntity, and any error from `change`. */
+  update(call: ServiceCall, change: (entity: E) => Partial<Change>): Promise<unknown>
+}
+type IdentityChange = Pick<Identity, 'policies' | 'attached' | 'tags' | 'boundary'>
+export interface IdentityType<E extends Identity = Identity> extends EntityType<IdentityChange, E> {
+  readonly type: 'User' | 'Role' | 'Group'
   nameIn(call: ServiceCall): string
-  find(call: ServiceCall, name: string): Promise<Identity | undefined>
-  /** @throws SepiolaError ENOENT. */
-  read(call: ServiceCall): Promise<Identity>
-  /** @throws SepiolaError ENOENT. */
-  update(call: ServiceCall, change: (identity: Identity) => Partial<Identity>): Promise<unknown>
+  find(call: ServiceCall, name: string): Promise<E | undefined>
+  list(call: ServiceCall): Promise<E[]>
+  /** The membership of an entity that the caller creates. */
+  membership(call: ServiceCall): Membership
 }
 
-export const USER: IdentityType = {
-  type: 'User',
-  arnOf: userArn,
-  /** Defaults to the caller. */
-  nameIn: ({ input, user }) => input.text('UserName') ?? user.uid,
-  find: async ({ store }, name) => (isUid(name) ? store.users.find(name) : undefined),
-  read: (call) => call.store.users.info(USER.nameIn(call)),
-  update: (call, change) => call.store.users.update(USER.nameIn(call), (user) => ({ ...user, ...change(user) })),
+/** The namespace that a call works in. */
+export const scopeIn = ({ requester }: ServiceCall): string => scopeOf(requester)
+
+/** The membership of what the caller creates. A session of an accountless role may have no standalone user to act for. */
+export function membershipIn({ requester }: ServiceCall): Membership {
+  const membership = membershipFor(requester)
+  const { rootUid = '' } = membership
+  return rootUid.startsWith(WEB_IDENTITY) || (requester.role && isAccountId(rootUid) && requester.rootUid === undefined) ? {} : membership
 }
-export const ROLE: IdentityType = {
-  type: 'Role',
-  arnOf: roleArn,
-  nameIn: ({ input }) => input.required('RoleName'),
-  find: ({ store }, name) => store.roles.find(name),
-  read: (call) => call.store.roles.info(ROLE.nameIn(call)),
-  update: (call, change) =>
-    call.store.roles.update(ROLE.nameIn(call), (role) => {
-      const { policies = role.policies, attached = role.attached, tags = role.tags } = change(role)
-      return { ...role, policies, attached, tags }
-    }),
-}
+
+type Typed = { readonly type: string }
+export const entityArn = ({ type }: Typed, entity: Entity): string =>
+  `arn:aws:iam::${arnAccount(entity)}:${type.toLowerCase()}${entity.path ?? '/'}${entity.name}`
 
 /** Names are unique across all paths, so a Deny on the ARN without the path also applies. */
-export const identityTarget = ({ arnOf }: IdentityType, name: string, identity: Pick<Identity, 'path' | 'tags'> | undefined): Target => ({
-  arn: arnOf(name, identity?.path),
-  alias: arnOf(name),
-  tags: identity?.tags,
+export function identityTarget(of: Typed, entity: Entity): Target {
+  const { name, uid, path, accountId, rootUid, tags, boundary } = entity
+  return {
+    arn: entityArn(of, entity),
+    synonym: rootUid === undefined ? undefined : entityArn(of, { name, path }),
+    alias: entityArn(of, { name, accountId }),
+    owner: accountId ?? rootUid ?? uid,
+    tags,
+    boundary,
+  }
+}
+
+function identityType<E extends Identity>(
+  own: Pick<IdentityType<E>, 'type' | 'find' | 'list'> &
+    Partial<Pick<IdentityType<E>, 'nameIn' | 'membership'>> & {
+      save(call: ServiceCall, found: E, change: (entity: E) => Partial<IdentityChange>): Promise<unknown>
+    },
+): IdentityType<E> {
+  const parameter = `${own.type}Name`
+  const of: IdentityType<E> = {
+    parameter,
+    nameIn: ({ input }) => input.required(parameter),
+    membership: membershipIn,
+    ...own,
+    async target(call) {
+      const name = of.nameIn(call)
+      return identityTarget(of, (await of.find(call, name)) ?? { name, ...of.membership(call) })
+    },
+    async read(call) {
+      const name = of.nameIn(call)
+      const found = await of.find(call, name)
+      if (!found) throw noSuchEntity(`${of.type.toLowerCase()} with name`, name)
+      return found
+    },
+    update: async (call, change) => own.save(call, await of.read(call), change),
+  }
+  return of
+}
+
+export const withName = (user: User): IamUser => ({ ...user, name: userName(user) })
+
+export const USER = identityType<IamUser>({
+  type: 'User',
+  /** Defaults to the caller. */
+  nameIn(call) {
+    const name = call.input.text('UserName')
+    if (name === undefined && call.requester.role && (scopeIn(call) !== '' || scopeOf(call.user) !== ''))
+      throw new ServiceError('ValidationError', 'Must specify userName when calling with non-User credentials')
+    return name ?? userName(call.user)
+  },
+  /** As on AWS, no policy gives access to an account's root user. */
+  async find(call, name) {
+    const isCaller = !call.requester.role && name === userName(call.user)
+    const user = await (isCaller ? call.store.users.find(call.user.uid) : call.store.users.byName(scopeIn(call), name))
+    const isHidden = user?.accountRoot && (call.requester.role || !call.user.accountRoot)
+    return user && !isHidden ? withName(user) : undefined
+  },
+  list: async (call) => (await call.store.users.inScope(scopeIn(call))).map(withName),
+  save: ({ store }, { uid }, change) => store.users.update(uid, (user) => ({ ...user, ...change(withName(user)) })),
+})
+
+export const ROLE = identityType<Role>({
+  type: 'Role',
+  /** As in Ceph, the roles of a standalone user have no account. An admin's roles belong to the admin's own account. */
+  membership(call) {
+    const { requester } = call
+    const isStandalone = requester.accountId === undefined && requester.rootUid === undefined
+    return isStandalone && !requester.admin ? {} : membershipIn(call)
+  },
+  find: (call, name) => call.store.roles.find(name, scopeIn(call)),
+  list: (call) => call.store.roles.list('/', scopeIn(call)),
+  save: (call, { name }, change) => call.store.roles.update(name, (role) => ({ ...role, ...change(role) }) as Role, scopeIn(call)),
+})
+
+export const GROUP = identityType<Group>({
+  type: 'Group',
+  find: (call, name) => call.store.groups.find(scopeIn(call), name),
+  list: (call) => call.store.groups.list(scopeIn(call)),
+  save: (call, { name }, change) => call.store.groups.update(scopeIn(call), name, (group) => ({ ...group, ...change(group) })),
 })
 
 type Needs = ServiceOperation['needs']
-/** The operation's action on the user or role that the call names. */
+/** The operation's action on the entity that the call names. */
 export const onExisting =
-  (of: IdentityType): Needs =>
-  async (call, action) => {
-    const name = of.nameIn(call)
-    return [[action, identityTarget(of, name, await of.find(call, name))]]
-  }
+  (of: Pick<EntityType<unknown>, 'target'>): Needs =>
+  async (call, action) => [[action, await of.target(call)]]
+
 /** Returns a Create permission, and the matching Tag permission if the call includes tags. */
 export function creating({ input }: ServiceCall, action: string, target: Target): Permission[] {
   const actions = input.tags.length > 0 ? [action, action.replace('Create', 'Tag')] : [action]
@@ -75,66 +156,20 @@ export function creating({ input }: ServiceCall, action: string, target: Target)
 export const onNew =
   (of: IdentityType): Needs =>
   async (call, action) =>
-    creating(call, action, identityTarget(of, of.nameIn(call), { path: call.input.text('Path') }))
-/** Lists have no resource. A Deny on all resources of their type applies too. */
+    creating(call, action, identityTarget(of, { name: of.nameIn(call), path: call.input.text('Path'), ...of.membership(call) }))
+
+/** A change of name or path requires the permission for both the current ARN and the new ARN. */
+export const onMoved =
+  (of: IdentityType): Needs =>
+  async (call, action) => {
+    const name = of.nameIn(call)
+    const entity: Entity = (await of.find(call, name)) ?? { name, ...of.membership(call) }
+    const moved = { ...entity, name: call.input.text(`New${of.parameter}`) ?? entity.name, path: call.input.text('NewPath') ?? entity.path }
+    return [entity, moved].map((one) => [action, identityTarget(of, one)])
+  }
+
+/** Lists have no resource. A Deny on all resources of their type applies too. @param type as in an ARN. */
 export const onList =
-  (prefix: string): Needs =>
-  async (_call, action) => [[action, { arn: '*', alias: prefix }]]
-
-export const PAGING = ['Marker', 'MaxItems'] as const
-/** Returns one page of a list in `element`. Without MaxItems, the page contains all remaining items. */
-export function page<T>(
-  { input }: ServiceCall,
-  element: string,
-  items: readonly T[],
-  nameOf: (item: T) => string,
-  nodeOf: (item: T) => XmlNode | string,
-): XmlNode {
-  const [marker, max] = [input.text('Marker'), input.integer('MaxItems')]
-  if (marker === undefined && max === undefined) return { [element]: listOf(items.map(nodeOf)), IsTruncated: false }
-  const markerOf = (name: string): string => Buffer.from(name).toString('base64url')
-  const after = Buffer.from(marker ?? '', 'base64url').toString()
-  if (markerOf(after) !== (marker ?? ''))
-    throw new ServiceError('InvalidInput', 'The Marker parameter is not valid. Use the value returned with the previous page of results.')
-  const rest = items.filter((item) => nameOf(item) > after).sort((a, b) => (nameOf(a) < nameOf(b) ? -1 : 1))
-  const shown = rest.slice(0, max)
-  const IsTruncated = shown.length < rest.length
-  return { [element]: listOf(shown.map(nodeOf)), IsTruncated, Marker: IsTruncated ? markerOf(nameOf(shown.at(-1) as T)) : undefined }
-}
-
-const tagNode = ({ name, value }: NameValue): XmlNode => ({ Key: name, Value: value })
-export const tagsNode = (tags: readonly NameValue[] = []): XmlNode | undefined => (tags.length > 0 ? listOf(tags.map(tagNode)) : undefined)
-
-/** IAM's tag keys are case-insensitive. */
-function withoutTags(tags: readonly NameValue[], names: readonly string[]): NameValue[] {
-  const removed = new Set(names.map((name) => name.toLowerCase()))
-  return tags.filter(({ name }) => !removed.has(name.toLowerCase()))
-}
-/** Merges the call's tags into the existing tags. @throws ServiceError. */
-export function withNewTags({ input }: ServiceCall, before: readonly NameValue[] = []): NameValue[] {
-  const added = input.tags
-  const names = added.map(({ name }) => name.toLowerCase())
-  if (new Set(names).size < names.length)
-    throw new ServiceError('InvalidInput', 'Tags contains duplicate keys. Tag keys are case-insensitive.')
-  const tags = [...withoutTags(before, names), ...added]
-  if (tags.length > TAGS_MAX) throw limitExceeded(`The request would exceed the limit of ${TAGS_MAX} tags for a user or role.`)
-  return tags
-}
-
-export const tagOperations = (of: IdentityType): ServiceOperations => ({
-  [`Tag${of.type}`]: {
-    takes: [`${of.type}Name`, 'Tags'],
-    needs: onExisting(of),
-    run: async (call) => void (await of.update(call, ({ tags }) => ({ tags: withNewTags(call, tags) }))),
-  },
-  [`Untag${of.type}`]: {
-    takes: [`${of.type}Name`, 'TagKeys'],
-    needs: onExisting(of),
-    run: async (call) => void (await of.update(call, ({ tags = [] }) => ({ tags: withoutTags(tags, call.input.list('TagKeys')) }))),
-  },
-  [`List${of.type}Tags`]: {
-    takes: [`${of.type}Name`, ...PAGING],
-    needs: onExisting(of),
-    run: async (call) => page(call, 'Tags', (await of.read(call)).tags ?? [], ({ name }) => name, tagNode),
-  },
-})
+  (type: string): Needs =>
+  async (call, action) => [[action, { arn: '*', alias: `arn:aws:iam::${scopeIn(call)}:${type}/` }]]
+export const onAccount: Needs = async (_call, action) => [[action, { arn: '*' }]]

@@ -30,6 +30,9 @@ export class Input {
   integer(name: string): number | undefined {
     return this.#values.get(name) as number | undefined
   }
+  flag(name: string): boolean {
+    return this.text(name) === 'true'
+  }
   list(name: string): readonly string[] {
     return (this.#values.get(name) ?? []) as readonly string[]
   }
@@ -67,6 +70,7 @@ function decodeScalar(text: string, name: string, shape: Shape): Value {
     checkRange(name, 'value', Number(text), shape)
     return Number(text)
   }
+  if (shape.type === 'boolean' && text !== 'true' && text !== 'false') throw invalid(`${name} must be true or false, not ${quote(text)}.`)
   checkRange(name, 'length', [...text].length, shape)
   if (shape.pattern?.test(text) === false)
     throw invalid(`The value ${quote(text)} of ${name} must match the pattern ${shape.pattern.source}.`)
@@ -134,7 +138,7 @@ function relaxed(operation: string, name: string, shape: Shape): Shape {
   const isExisting =
     name === 'AccessKeyId' ||
     (name === 'UserName' && operation !== 'CreateUser') ||
-    (name === 'PolicyName' && !operation.startsWith('Put')) ||
+    (name === 'PolicyName' && !/^(?:Put|Create)/.test(operation)) ||
     name === 'Marker'
   if (isExisting) return { type: 'string', min: 1, max: 2048 }
   // Policies name object keys, which are not limited to Latin-1.

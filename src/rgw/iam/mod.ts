@@ -3,9 +3,12 @@
 import { quote } from '../access/policy-error.ts'
 import { ServiceError } from '../common/service-error.ts'
 import type { S3Response } from '../s3/operation.ts'
+import { accountOperations } from './account.ts'
 import { authorize } from './authorize.ts'
 import { answerOf, errorOf, type ServiceOperation, type ServiceRequest } from './call.ts'
+import { groupOperations } from './groups.ts'
 import { decodeInput } from './input.ts'
+import { managedPolicyOperations } from './managed-policies.ts'
 import { policyOperations } from './policies.ts'
 import { providerOperations } from './providers.ts'
 import { roleOperations } from './roles.ts'
@@ -33,7 +36,8 @@ const served = (service: Service, operations: Readonly<Record<string, ServiceOpe
 
 /** The operations by the value of the Action parameter. */
 export const servedOperations: ReadonlyMap<string, ServedOperation> = new Map([
-  ...served('iam', { ...userOperations, ...roleOperations, ...policyOperations, ...providerOperations }),
+  ...served('iam', { ...userOperations, ...roleOperations, ...groupOperations, ...accountOperations }),
+  ...served('iam', { ...policyOperations, ...managedPolicyOperations, ...providerOperations }),
   ...served('sts', stsOperations),
   ...served('sns', snsOperations),
 ])

@@ -1,16 +1,18 @@
-// IAM's operations on the inline and attached policies of users and roles.
-import { managedPolicy } from '../access/identity.ts'
-import { checkPolicy, POLICIES_MAX, policySize } from '../identity/roles.ts'
-import type { NameValue } from '../identity/users.ts'
+// IAM's operations on the inline policies, attached policies and permissions boundaries of users, roles and groups.
+import { checkPolicy, type NameValue, POLICIES_MAX, policySize } from '../identity/records.ts'
+import type { XmlNode } from '../xml/mod.ts'
 import type { ServiceOperations } from './call.ts'
-import { type IdentityType, limitExceeded, noSuchEntity, onExisting, PAGING, page, ROLE, USER } from './entities.ts'
+import { GROUP, type IdentityType, onExisting, ROLE, USER } from './entities.ts'
+import { boundaryIn, pathAndName, readPolicy } from './policy-catalogue.ts'
+import { isBelow, limitExceeded, noSuchEntity, PAGING, page } from './responses.ts'
+
+export const ATTACHED_MAX = 20
 
 const without = (policies: readonly NameValue[], name: string): NameValue[] => policies.filter((policy) => policy.name !== name)
 const totalSize = (policies: readonly NameValue[]): number => policies.reduce((sum, { value }) => sum + policySize(value), 0)
 
 function operationsOf(of: IdentityType): ServiceOperations {
-  const { type } = of
-  const field = `${type}Name`
+  const { type, parameter: field } = of
   const needs = onExisting(of)
   return {
     [`Put${type}Policy`]: {
@@ -18,7 +20,9 @@ function operationsOf(of: IdentityType): ServiceOperations {
       needs,
       async run(call) {
         const [name, value] = [call.input.required('PolicyName'), call.input.required('PolicyDocument')]
-        const tooLarge = limitExceeded(`The inline policies of a user or role can have at most ${POLICIES_MAX} characters in total.`)
+        const tooLarge = limitExceeded(
+          `The inline policies of a ${type.toLowerCase()} can have at most ${POLICIES_MAX} characters in total.`,
+        )
         if (policySize(value) > POLICIES_MAX) throw tooLarge
         checkPolicy(value, 'identity')
         await of.update(call, ({ policies: before }) => {
@@ -35,16 +39,17 @@ function operationsOf(of: IdentityType): ServiceOperations {
       needs,
       async run(call) {
         const name = call.input.required('PolicyName')
-        const found = (await of.read(call)).policies.find((policy) => policy.name === name)
+        const identity = await of.read(call)
+        const found = identity.policies.find((policy) => policy.name === name)
         if (!found) throw noSuchEntity('policy', name)
-        return { [field]: of.nameIn(call), PolicyName: name, PolicyDocument: encodeURIComponent(found.value) }
+        return { [field]: identity.name, PolicyName: name, PolicyDocument: encodeURIComponent(found.value) }
       },
     },
     [`List${type}Policies`]: {
       takes: [field, ...PAGING],
       needs,
       async run(call) {
-        const names = (await of.read(call)).policies.map(({ name }) => name)
+        const names = (await of.read(call)).policies.map(({ name }) => name).sort()
         return page(call, 'PolicyNames', names, String, String)
       },
     },
@@ -64,9 +69,12 @@ function operationsOf(of: IdentityType): ServiceOperations {
       takes: [field, 'PolicyArn'],
       needs,
       async run(call) {
-        const arn = call.input.required('PolicyArn')
-        if (managedPolicy(arn) === undefined) throw noSuchEntity('policy', arn)
-        await of.update(call, ({ attached }) => ({ attached: [...attached.filter((one) => one !== arn), arn] }))
+        const { arn } = await readPolicy(call, call.input.required('PolicyArn'))
+        await of.update(call, ({ attached }) => {
+          if (attached.includes(arn)) return {}
+          if (attached.length >= ATTACHED_MAX) throw limitExceeded(`Cannot exceed quota for PoliciesPer${type}: ${ATTACHED_MAX}`)
+          return { attached: [...attached, arn] }
+        })
         return undefined
       },
     },
@@ -86,13 +94,37 @@ function operationsOf(of: IdentityType): ServiceOperations {
       takes: [field, 'PathPrefix', ...PAGING],
       needs,
       async run(call) {
-        const { attached } = await of.read(call)
-        // Every managed policy here has the path '/'.
-        const below = (call.input.text('PathPrefix') ?? '/') === '/' ? attached : []
-        return page(call, 'AttachedPolicies', below, String, (arn) => ({ PolicyName: arn.split('/').at(-1) ?? '', PolicyArn: arn }))
+        const below = (await of.read(call)).attached.filter((arn) => isBelow(call, pathAndName(arn)))
+        return page(call, 'AttachedPolicies', below, String, (arn) => ({ PolicyName: pathAndName(arn).name, PolicyArn: arn }))
       },
     },
   }
 }
 
-export const policyOperations: ServiceOperations = { ...operationsOf(USER), ...operationsOf(ROLE) }
+export const boundaryNode = (arn: string | undefined): XmlNode | undefined =>
+  arn === undefined ? undefined : { PermissionsBoundaryType: 'Policy', PermissionsBoundaryArn: arn }
+
+const boundaryOperations = (of: IdentityType): ServiceOperations => ({
+  [`Put${of.type}PermissionsBoundary`]: {
+    takes: [of.parameter, 'PermissionsBoundary'],
+    needs: onExisting(of),
+    async run(call) {
+      const boundary = await boundaryIn(call)
+      await of.update(call, () => ({ boundary }))
+      return undefined
+    },
+  },
+  [`Delete${of.type}PermissionsBoundary`]: {
+    takes: [of.parameter],
+    needs: onExisting(of),
+    run: async (call) => void (await of.update(call, () => ({ boundary: undefined }))),
+  },
+})
+
+export const policyOperations: ServiceOperations = {
+  ...operationsOf(USER),
+  ...operationsOf(ROLE),
+  ...operationsOf(GROUP),
+  ...boundaryOperations(USER),
+  ...boundaryOperations(ROLE),
+}

@@ -1,28 +1,42 @@
 // IAM's operations on roles.
-import { roleArn } from '../access/principals.ts'
-import { checkPolicy, type Role } from '../identity/roles.ts'
+import { checkPolicy } from '../identity/records.ts'
+import type { Role } from '../identity/roles.ts'
 import type { XmlNode } from '../xml/mod.ts'
-import type { ServiceOperations } from './call.ts'
-import { onExisting, onList, onNew, PAGING, page, ROLE, tagOperations, tagsNode, time, withNewTags } from './entities.ts'
+import type { ServiceCall, ServiceOperations } from './call.ts'
+import { entityArn, onExisting, onList, onNew, ROLE, scopeIn } from './entities.ts'
+import { boundaryNode } from './policies.ts'
+import { boundaryIn } from './policy-catalogue.ts'
+import { PAGING, pageByName, time } from './responses.ts'
+import { tagOperations, tagsNode, withNewTags } from './tags.ts'
 
 const roleNode = (role: Role): XmlNode => ({
   Path: role.path,
   RoleName: role.name,
   RoleId: role.id,
-  Arn: roleArn(role.name, role.path),
+  Arn: entityArn(ROLE, role),
   CreateDate: time(role.createdMs),
   AssumeRolePolicyDocument: encodeURIComponent(role.trust),
   Description: role.description,
   MaxSessionDuration: role.maxSessionS,
+  PermissionsBoundary: boundaryNode(role.boundary),
   Tags: tagsNode(role.tags),
 })
+
+async function update(call: ServiceCall, change: (role: Role) => Partial<Role>): Promise<Role> {
+  return call.store.roles.update((await ROLE.read(call)).name, (role) => ({ ...role, ...change(role) }), scopeIn(call))
+}
+const updateSettings = (call: ServiceCall): Promise<Role> =>
+  update(call, (role) => ({
+    description: call.input.text('Description') ?? role.description,
+    maxSessionS: call.input.integer('MaxSessionDuration') ?? role.maxSessionS,
+  }))
 
 const needs = onExisting(ROLE)
 
 export const roleOperations: ServiceOperations = {
   ...tagOperations(ROLE),
   CreateRole: {
-    takes: ['RoleName', 'AssumeRolePolicyDocument', 'Path', 'Description', 'MaxSessionDuration', 'Tags'],
+    takes: ['RoleName', 'AssumeRolePolicyDocument', 'Path', 'Description', 'MaxSessionDuration', 'PermissionsBoundary', 'Tags'],
     needs: onNew(ROLE),
     async run(call) {
       const { input } = call
@@ -32,37 +46,33 @@ export const roleOperations: ServiceOperations = {
         path: input.text('Path'),
         description: input.text('Description'),
         maxSessionS: input.integer('MaxSessionDuration'),
+        boundary: await boundaryIn(call),
         tags: withNewTags(call),
+        ...ROLE.membership(call),
       })
       return { Role: roleNode(role) }
     },
   },
-  GetRole: { takes: ['RoleName'], needs, run: async (call) => ({ Role: roleNode(await call.store.roles.info(ROLE.nameIn(call))) }) },
+  GetRole: { takes: ['RoleName'], needs, run: async (call) => ({ Role: roleNode(await ROLE.read(call)) }) },
   ListRoles: {
     takes: ['PathPrefix', ...PAGING],
-    needs: onList(roleArn('')),
-    run: async (call) => page(call, 'Roles', await call.store.roles.list(call.input.text('PathPrefix')), ({ name }) => name, roleNode),
+    needs: onList('role'),
+    run: async (call) => pageByName(call, 'Roles', await ROLE.list(call), roleNode),
   },
-  UpdateRole: {
-    takes: ['RoleName', 'Description', 'MaxSessionDuration'],
+  UpdateRole: { takes: ['RoleName', 'Description', 'MaxSessionDuration'], needs, run: (call) => updateSettings(call).then(() => ({})) },
+  UpdateRoleDescription: {
+    takes: ['RoleName', 'Description'],
     needs,
-    async run(call) {
-      await call.store.roles.update(ROLE.nameIn(call), (role) => ({
-        ...role,
-        description: call.input.text('Description') ?? role.description,
-        maxSessionS: call.input.integer('MaxSessionDuration') ?? role.maxSessionS,
-      }))
-      return {}
-    },
+    run: async (call) => ({ Role: roleNode(await updateSettings(call)) }),
   },
   UpdateAssumeRolePolicy: {
     takes: ['RoleName', 'PolicyDocument'],
     needs,
-    async run(call) {
-      const trust = checkPolicy(call.input.required('PolicyDocument'), 'trust')
-      await call.store.roles.update(ROLE.nameIn(call), (role) => ({ ...role, trust }))
-      return undefined
-    },
+    run: async (call) => void (await update(call, () => ({ trust: checkPolicy(call.input.required('PolicyDocument'), 'trust') }))),
   },
-  DeleteRole: { takes: ['RoleName'], needs, run: async (call) => void (await call.store.roles.remove(ROLE.nameIn(call))) },
+  DeleteRole: {
+    takes: ['RoleName'],
+    needs,
+    run: async (call) => void (await call.store.roles.remove((await ROLE.read(call)).name, scopeIn(call))),
+  },
 }

@@ -1,46 +1,60 @@
-// The SNS operations that radosgw supports, which manage the topics of bucket notifications.
+// The SNS operations that manage the topics of bucket notifications: those of radosgw, and tags.
 import { SepiolaError } from '../../base/mod.ts'
+import { accountIdOf, scopeOf } from '../access/accounts.ts'
+import { refusalMessage } from '../access/refusals.ts'
 import { isCode } from '../common/errors.ts'
 import { ServiceError } from '../common/service-error.ts'
 import { checkAttributes } from '../events/mod.ts'
-import { isOwnedBy, type Topic, topicArn, topicOfArn } from '../events/topics.ts'
+import { isOwnTopic, type TopicUse, topicOwnerOf, topicRefusal, topicResource } from '../events/topic-access.ts'
+import { isOwnedBy, resolveTopicArn, splitTopicName, storedTopicName, type Topic, topicArn } from '../events/topics.ts'
+import type { NameValue } from '../identity/records.ts'
 import { uniqueIdOf } from '../identity/users.ts'
 import type { XmlNode } from '../xml/mod.ts'
-import type { Permission, ServiceCall, ServiceOperation, ServiceOperations } from './call.ts'
+import { accessDenied, questionOf } from './authorize.ts'
+import { listOf, type ServiceCall, type ServiceOperation, type ServiceOperations } from './call.ts'
+import { TAGS_MAX, tagNode } from './tags.ts'
 
-/** @throws ServiceError. */
-function nameIn({ input }: ServiceCall): string {
-  const name = topicOfArn(input.required('TopicArn'))
-  if (name === undefined) throw new ServiceError('InvalidParameter', 'Invalid parameter: TopicArn')
-  return name
+const invalidParameter = (what: string): ServiceError => new ServiceError('InvalidParameter', `Invalid parameter: ${what}`)
+
+async function useOf({ store, user, requester }: ServiceCall, name: string): Promise<TopicUse> {
+  return { name, topic: await store.events.topics.read(name), caller: await topicOwnerOf(store.users, user, requester) }
 }
 
-const notAuthorized = ({ user }: ServiceCall, name: string): ServiceError =>
-  new ServiceError(
-    'AuthorizationError',
-    `User: ${user.uid} is not authorized to use ${topicArn(name)}, because the topic belongs to another user`,
-    403,
-  )
-
-/** The topic that the call names, if it is the caller's or the caller is an admin. @throws ServiceError. */
-async function findTopic(call: ServiceCall): Promise<Topic | undefined> {
-  const topic = await call.store.events.topics.read(nameIn(call))
-  if (topic && !isOwnedBy(topic, call.user) && !call.requester.admin) throw notAuthorized(call, topic.name)
-  return topic
-}
-async function topicOf(call: ServiceCall): Promise<Topic> {
-  const topic = await findTopic(call)
-  if (!topic) throw new ServiceError('NotFound', 'Topic does not exist', 404)
-  return topic
+/** @throws ServiceError AuthorizationError, AccessDenied. */
+function authorize(call: ServiceCall, use: TopicUse, action: string): void {
+  const target = { ...topicResource(use, call.region), tags: use.topic?.tags, owner: use.topic?.owner }
+  const refusal = topicRefusal(questionOf(call, [action, target]), use)
+  if (!refusal) return
+  const error = accessDenied(call, action, target.arn, refusal)
+  throw isOwnTopic(call.requester, use) ? error : new ServiceError('AuthorizationError', error.message, 403)
 }
 
-async function put(call: ServiceCall, topic: Pick<Topic, 'name' | 'owner' | 'ownerId'>, attributes: Topic['attributes']): Promise<void> {
-  try {
-    await call.store.events.topics.put(topic.name, topic.owner, checked(attributes), topic.ownerId)
-  } catch (error) {
-    throw isCode(error, 'EPERM') ? notAuthorized(call, topic.name) : error
-  }
+/** The permissions of these operations depend on the topic's policy, so they are checked when the topic is read. */
+const decidedByTopic = async (): Promise<[]> => []
+
+/** Returns the topic that the call names, if the caller may perform the actions on it. @throws ServiceError. */
+async function findTopic(call: ServiceCall, parameter: string, actions: readonly string[]): Promise<Topic | undefined> {
+  const name = await resolveTopicArn(call.store.accounts, call.input.required(parameter))
+  if (name === undefined) throw invalidParameter(parameter)
+  const use = await useOf(call, name)
+  for (const action of actions) authorize(call, use, `sns:${action}`)
+  return use.topic
 }
+
+/** An operation on an existing topic. The first of `takes` names the topic. */
+const onTopic = (
+  actions: readonly string[],
+  takes: readonly [string, ...string[]],
+  run: (call: ServiceCall, topic: Topic) => Promise<XmlNode | undefined>,
+): ServiceOperation => ({
+  takes,
+  needs: decidedByTopic,
+  async run(call) {
+    const topic = await findTopic(call, takes[0], actions)
+    if (!topic) throw new ServiceError(takes[0] === 'TopicArn' ? 'NotFound' : 'ResourceNotFound', 'Topic does not exist', 404)
+    return run(call, topic)
+  },
+})
 
 function checked(attributes: ReadonlyMap<string, string>): ReadonlyMap<string, string> {
   try {
@@ -51,97 +65,114 @@ function checked(attributes: ReadonlyMap<string, string>): ReadonlyMap<string, s
   return attributes
 }
 
+/** Merges the call's tags into the existing tags. SNS's tag keys are case-sensitive. @throws ServiceError. */
+function withNewTags({ input }: ServiceCall, before: readonly NameValue[] = []): NameValue[] {
+  const added = new Map(input.tags.map((tag) => [tag.name, tag]))
+  if (added.size < input.tags.length) throw invalidParameter('Duplicated keys are not allowed.')
+  const tags = [...before.filter(({ name }) => !added.has(name)), ...added.values()]
+  if (tags.length > TAGS_MAX) throw new ServiceError('TagLimitExceeded', `A topic can have at most ${TAGS_MAX} tags.`)
+  return tags
+}
+
 const endpointOf = ({ name, attributes }: Topic): Record<string, string | boolean> => ({
   EndpointAddress: attributes.get('push-endpoint') ?? '',
-  EndpointArgs: [...attributes].map(([key, value]) => `${key}=${value}`).join('&'),
-  EndpointTopic: name,
+  EndpointArgs: [...attributes].flatMap(([key, value]) => (key === 'Policy' ? [] : [`${key}=${value}`])).join('&'),
+  EndpointTopic: splitTopicName(name).name,
   HasStoredSecret: /^https?:\/\/[^/]*@/i.test(attributes.get('push-endpoint') ?? ''),
   Persistent: true,
 })
-const shownTopic = (topic: Topic): XmlNode => ({
+const fieldsOf = (topic: Topic): Record<string, string> => ({
   User: topic.owner,
-  Name: topic.name,
-  EndPoint: endpointOf(topic),
-  TopicArn: topicArn(topic.name),
+  Name: splitTopicName(topic.name).name,
+  TopicArn: topicArn(topic.name, topic.region),
   OpaqueData: topic.attributes.get('OpaqueData') ?? '',
 })
+const shownTopic = (topic: Topic): XmlNode => ({ ...fieldsOf(topic), EndPoint: endpointOf(topic) })
 
-const needs: ServiceOperation['needs'] = async (call, action) => {
-  const name = nameIn(call)
-  return [[action, { arn: topicArn(name), owner: (await call.store.events.topics.read(name))?.owner }]]
-}
+/** On AWS every topic has a policy, and Terraform fails without one. This policy has the same effect as none. */
+const defaultPolicy = ({ name, owner, region }: Topic): string =>
+  JSON.stringify({
+    Version: '2012-10-17',
+    Statement: [
+      { Effect: 'Allow', Principal: { AWS: `arn:aws:iam::${accountIdOf(owner)}:root` }, Action: 'sns:*', Resource: topicArn(name, region) },
+    ],
+  })
 
 export const snsOperations: ServiceOperations = {
   CreateTopic: {
-    takes: ['Name', 'Attributes'],
+    takes: ['Name', 'Attributes', 'Tags'],
+    needs: decidedByTopic,
     /** As with Ceph's gateway, it replaces the attributes of an existing topic. That needs the permission to set them. */
-    async needs({ input, store, user }, action) {
-      const name = input.required('Name')
-      if (!/^[\w-]{1,256}$/.test(name)) throw new ServiceError('InvalidParameter', 'Invalid parameter: Topic Name')
-      const [topic, attributes] = [await store.events.topics.read(name), input.map('Attributes')]
-      const isChange =
-        topic &&
-        isOwnedBy(topic, user) &&
-        (topic.attributes.size !== attributes.size || [...attributes].some(([key, value]) => topic.attributes.get(key) !== value))
-      return (isChange ? [action, 'sns:SetTopicAttributes'] : [action]).map((one): Permission => [one, { arn: topicArn(name) }])
-    },
     async run(call) {
-      const { input, user } = call
-      const name = input.required('Name')
-      const existing = await call.store.events.topics.find(name)
-      if (existing && !isOwnedBy(existing, user)) throw notAuthorized(call, name)
-      await put(call, { name, owner: user.uid, ownerId: uniqueIdOf(user) }, input.map('Attributes'))
-      return { TopicArn: topicArn(name) }
+      const { input, requester: who } = call
+      if (!/^[\w-]{1,256}$/.test(input.required('Name'))) throw invalidParameter('Topic Name')
+      const name = storedTopicName(scopeOf(who), input.required('Name'))
+      const [use, attributes] = [await useOf(call, name), input.map('Attributes')]
+      const { topic, caller } = use
+      const message = refusalMessage({ who, action: 'sns:CreateTopic' }, topicArn(name), 'because the topic belongs to another user')
+      const taken = new ServiceError('AuthorizationError', message, 403)
+      authorize(call, { ...use, topic: undefined }, 'sns:CreateTopic')
+      if (!isOwnTopic(who, use)) throw taken
+      const isChange =
+        topic && (topic.attributes.size !== attributes.size || [...attributes].some(([key, value]) => topic.attributes.get(key) !== value))
+      if (isChange) authorize(call, use, 'sns:SetTopicAttributes')
+      if (input.tags.length > 0) authorize(call, use, 'sns:TagResource')
+      const region = who.accountId !== undefined && /^[\w-]{1,64}$/.test(call.region) ? call.region : undefined
+      const settings = { tags: withNewTags(call, topic?.tags), region: topic ? topic.region : region }
+      try {
+        await call.store.events.topics.put(name, caller.uid, checked(attributes), uniqueIdOf(caller), settings)
+      } catch (error) {
+        throw isCode(error, 'EPERM') ? taken : error
+      }
+      return { TopicArn: topicArn(name, settings.region) }
     },
   },
   ListTopics: {
     takes: ['NextToken'],
-    needs: async (_call, action) => [[action, { arn: '*', alias: topicArn('*') }]],
+    needs: async ({ requester }, action) => [[action, { arn: '*', alias: topicArn(storedTopicName(scopeOf(requester), '*')) }]],
     async run({ input, store, user, requester }) {
-      if (input.text('NextToken'))
-        throw new ServiceError(
-          'InvalidParameter',
-          'Invalid parameter: NextToken: omit it, because ListTopics returns all topics in one response',
-        )
-      const own = (await store.events.topics.all()).filter((topic) => isOwnedBy(topic, user) || requester.admin)
-      return { Topics: { member: own.map(shownTopic) } }
+      if (input.text('NextToken')) throw invalidParameter('NextToken: omit it, because ListTopics returns all topics in one response')
+      const caller = await topicOwnerOf(store.users, user, requester)
+      const inScope = (await store.events.topics.all()).filter(({ name }) => splitTopicName(name).scope === scopeOf(requester))
+      return { Topics: listOf(inScope.filter((topic) => requester.admin || isOwnedBy(topic, caller)).map(shownTopic)) }
     },
   },
-  GetTopic: {
-    takes: ['TopicArn'],
-    /** Ceph's older form of GetTopicAttributes, which returns the same information. */
-    needs: async (call, action) => [...(await needs(call, action)), ...(await needs(call, 'sns:GetTopicAttributes'))],
-    run: async (call) => ({ Topic: shownTopic(await topicOf(call)) }),
-  },
-  GetTopicAttributes: {
-    takes: ['TopicArn'],
-    needs,
-    async run(call) {
-      const topic = await topicOf(call)
-      const { User, Name, TopicArn, OpaqueData } = shownTopic(topic) as Record<string, string>
-      const DisplayName = topic.attributes.get('DisplayName') ?? ''
-      const attributes = { User, Name, EndPoint: JSON.stringify(endpointOf(topic)), TopicArn, OpaqueData, DisplayName }
-      return { Attributes: { entry: Object.entries(attributes).map(([key, value]) => ({ key, value })) } }
-    },
-  },
-  SetTopicAttributes: {
-    takes: ['TopicArn', 'AttributeName', 'AttributeValue'],
-    needs,
-    async run(call) {
-      const { input } = call
-      const topic = await topicOf(call)
-      await put(call, topic, new Map([...topic.attributes, [input.required('AttributeName'), input.text('AttributeValue') ?? '']]))
-      return undefined
-    },
-  },
+  // Ceph's older form of GetTopicAttributes, which returns the same information.
+  GetTopic: onTopic(['GetTopic', 'GetTopicAttributes'], ['TopicArn'], async (_call, topic) => ({ Topic: shownTopic(topic) })),
+  GetTopicAttributes: onTopic(['GetTopicAttributes'], ['TopicArn'], async (_call, topic) => {
+    const attributes = {
+      ...fieldsOf(topic),
+      EndPoint: JSON.stringify(endpointOf(topic)),
+      DisplayName: topic.attributes.get('DisplayName') ?? '',
+      Owner: accountIdOf(topic.owner),
+      Policy: topic.attributes.get('Policy') || defaultPolicy(topic),
+    }
+    return { Attributes: { entry: Object.entries(attributes).map(([key, value]) => ({ key, value })) } }
+  }),
+  SetTopicAttributes: onTopic(['SetTopicAttributes'], ['TopicArn', 'AttributeName', 'AttributeValue'], async ({ input, store }, topic) => {
+    const attribute = [input.required('AttributeName'), input.text('AttributeValue') ?? ''] as const
+    await store.events.topics.update(topic, ({ attributes }) => ({ attributes: checked(new Map([...attributes, attribute])) }))
+    return undefined
+  }),
   DeleteTopic: {
     takes: ['TopicArn'],
-    needs,
+    needs: decidedByTopic,
     async run(call) {
-      const topic = await findTopic(call)
+      const topic = await findTopic(call, 'TopicArn', ['DeleteTopic'])
       // Deleting a topic that does not exist succeeds.
       if (topic) await call.store.events.topics.remove(topic.name)
       return undefined
     },
   },
+  TagResource: onTopic(['TagResource'], ['ResourceArn', 'Tags'], async (call, topic) => {
+    await call.store.events.topics.update(topic, ({ tags }) => ({ tags: withNewTags(call, tags) }))
+    return {}
+  }),
+  UntagResource: onTopic(['UntagResource'], ['ResourceArn', 'TagKeys'], async ({ input, store }, topic) => {
+    await store.events.topics.update(topic, ({ tags = [] }) => ({ tags: tags.filter(({ name }) => !input.list('TagKeys').includes(name)) }))
+    return {}
+  }),
+  ListTagsForResource: onTopic(['ListTagsForResource'], ['ResourceArn'], async (_call, { tags = [] }) => ({
+    Tags: listOf(tags.map(tagNode)),
+  })),
 }

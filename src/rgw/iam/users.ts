@@ -1,78 +1,81 @@
 // IAM's operations on users and their access keys.
-import { userArn } from '../access/principals.ts'
+import { arnOf } from '../access/principals.ts'
 import { ServiceError } from '../common/service-error.ts'
+import { newEntityId } from '../identity/records.ts'
 import type { AccessKey, User } from '../identity/users.ts'
 import type { XmlNode } from '../xml/mod.ts'
-import type { ServiceOperations } from './call.ts'
-import {
-  identityTarget,
-  noSuchEntity,
-  onExisting,
-  onList,
-  onNew,
-  PAGING,
-  page,
-  tagOperations,
-  tagsNode,
-  time,
-  USER,
-  withNewTags,
-} from './entities.ts'
+import type { ServiceCall, ServiceOperations } from './call.ts'
+import { type IamUser, onExisting, onList, onMoved, onNew, scopeIn, USER, withName } from './entities.ts'
+import { boundaryNode } from './policies.ts'
+import { boundaryIn } from './policy-catalogue.ts'
+import { deleteConflict, noSuchEntity, PAGING, page, pageByName, time } from './responses.ts'
+import { tagOperations, tagsNode, withNewTags } from './tags.ts'
 
-const userNode = ({ uid, path = '/', createdMs, tags }: User): XmlNode => ({
-  Path: path,
-  UserName: uid,
-  UserId: uid,
-  Arn: userArn(uid, path),
-  CreateDate: time(createdMs),
-  Tags: tagsNode(tags),
+/** The same ID as in GetCallerIdentity and in the condition key aws:userid. */
+export const userIdOf = ({ uid, accountId, accountRoot }: User): string => (accountRoot && accountId) || uid
+
+export const userNode = (user: IamUser): XmlNode => ({
+  Path: user.path ?? '/',
+  UserName: user.name,
+  UserId: userIdOf(user),
+  Arn: arnOf(user),
+  CreateDate: time(user.createdMs),
+  PermissionsBoundary: boundaryNode(user.boundary),
+  Tags: tagsNode(user.tags),
 })
-const keyNode = (user: User, key: AccessKey): XmlNode => ({
-  UserName: user.uid,
+const keyNode = (user: IamUser, key: AccessKey): XmlNode => ({
+  UserName: user.name,
   AccessKeyId: key.accessKey,
   Status: key.inactive ? 'Inactive' : 'Active',
-  CreateDate: time(user.createdMs),
+  CreateDate: time(key.createdMs ?? user.createdMs),
 })
+
+/** In an account, the uid is independent of the name, so that it survives a rename and is never reused. */
+async function newUid(call: ServiceCall, name: string): Promise<string> {
+  if (scopeIn(call) === '') return name
+  const { tenant } = await call.store.accounts.info(scopeIn(call))
+  return `${tenant && `${tenant}$`}${newEntityId(call.store.context.env.random, 'AIDA')}`
+}
+
+/** Returns the user that the call names, unless it is a root user, which only an administrator can rename or remove. */
+async function ordinaryUser(call: ServiceCall): Promise<IamUser> {
+  const user = await USER.read(call)
+  if (user.accountRoot) throw noSuchEntity('user with name', user.name)
+  return user
+}
 
 const needs = onExisting(USER)
 
 export const userOperations: ServiceOperations = {
   ...tagOperations(USER),
   CreateUser: {
-    takes: ['UserName', 'Path', 'Tags'],
+    takes: ['UserName', 'Path', 'PermissionsBoundary', 'Tags'],
     needs: onNew(USER),
     async run(call) {
-      const uid = USER.nameIn(call)
-      const given = { uid, displayName: uid, keyless: true, path: call.input.text('Path'), tags: withNewTags(call) }
-      return { User: userNode(await call.store.users.create(given)) }
+      const name = USER.nameIn(call)
+      const settings = { path: call.input.text('Path'), tags: withNewTags(call), boundary: await boundaryIn(call) }
+      const identity = { uid: await newUid(call, name), displayName: name, ...USER.membership(call) }
+      return { User: userNode(withName(await call.store.users.create({ ...identity, ...settings, keyless: true }))) }
     },
   },
-  GetUser: { takes: ['UserName'], needs, run: async (call) => ({ User: userNode(await call.store.users.info(USER.nameIn(call))) }) },
+  GetUser: { takes: ['UserName'], needs, run: async (call) => ({ User: userNode(await USER.read(call)) }) },
   ListUsers: {
     takes: ['PathPrefix', ...PAGING],
-    needs: onList(userArn('')),
+    needs: onList('user'),
     async run(call) {
-      const { users } = call.store
-      const prefix = call.input.text('PathPrefix') ?? '/'
-      const found = await Promise.all((await users.ls()).map((uid) => users.byUid(uid)))
-      const below = found.filter((user) => user !== undefined).filter(({ path = '/' }) => path.startsWith(prefix))
-      return page(call, 'Users', below, ({ uid }) => uid, userNode)
+      const users = (await USER.list(call)).filter(({ accountRoot }) => !accountRoot)
+      return pageByName(call, 'Users', users, userNode)
     },
   },
   UpdateUser: {
     takes: ['UserName', 'NewPath', 'NewUserName'],
-    /** Requires the permission for both the current path and the new path. */
-    async needs(call, action) {
-      const name = USER.nameIn(call)
-      const user = await USER.find(call, name)
-      const moved = { tags: user?.tags, path: call.input.text('NewPath') ?? user?.path }
-      return [user, moved].map((one) => [action, identityTarget(USER, name, one)])
-    },
+    needs: onMoved(USER),
     async run(call) {
-      const uid = USER.nameIn(call)
-      if ((call.input.text('NewUserName') ?? uid) !== uid)
-        throw new ServiceError('NotImplemented', "NewUserName is not supported. Rename a user with 'sepiola user rename'.", 501)
-      await USER.update(call, ({ path }) => ({ path: call.input.text('NewPath') ?? path }))
+      const { users } = call.store
+      const user = await ordinaryUser(call)
+      const [name = user.name, path] = [call.input.text('NewUserName'), call.input.text('NewPath')]
+      const { uid } = name === user.name ? user : await users.setName(user.uid, name)
+      if (path !== undefined) await users.update(uid, (current) => ({ ...current, path }))
       return undefined
     },
   },
@@ -80,9 +83,12 @@ export const userOperations: ServiceOperations = {
     takes: ['UserName'],
     needs,
     async run(call) {
-      const user = await call.store.users.info(USER.nameIn(call))
-      if (user.keys.length + user.policies.length + user.attached.length > 0)
-        throw new ServiceError('DeleteConflict', 'Cannot delete entity, must delete access keys and policies first.', 409)
+      const user = await ordinaryUser(call)
+      if (user.keys.length > 0) throw deleteConflict('Cannot delete entity, must delete access keys first.')
+      if (user.policies.length > 0) throw deleteConflict('Cannot delete entity, must delete policies first.')
+      if (user.attached.length > 0) throw deleteConflict('Cannot delete entity, must detach all policies first.')
+      if ((await call.store.groups.ofUser(user)).length > 0)
+        throw deleteConflict('Cannot delete entity, must remove users from group first.')
       await call.store.users.rm(user.uid)
       return undefined
     },
@@ -91,8 +97,8 @@ export const userOperations: ServiceOperations = {
     takes: ['UserName'],
     needs,
     async run(call) {
-      const user = await call.store.users.addKey(USER.nameIn(call))
-      const key = user.keys.at(-1) as AccessKey
+      const user = await USER.read(call)
+      const key = (await call.store.users.addKey(user.uid)).keys.at(-1) as AccessKey
       return { AccessKey: { ...keyNode(user, key), SecretAccessKey: key.secretKey } }
     },
   },
@@ -100,7 +106,7 @@ export const userOperations: ServiceOperations = {
     takes: ['UserName', ...PAGING],
     needs,
     async run(call) {
-      const user = await call.store.users.info(USER.nameIn(call))
+      const user = await USER.read(call)
       return page(
         call,
         'AccessKeyMetadata',
@@ -116,7 +122,7 @@ export const userOperations: ServiceOperations = {
     async run(call) {
       const [accessKey, status] = [call.input.required('AccessKeyId'), call.input.required('Status')]
       if (status !== 'Active' && status !== 'Inactive') throw new ServiceError('ValidationError', 'Status must be Active or Inactive.')
-      await call.store.users.update(USER.nameIn(call), (user) => {
+      await call.store.users.update((await USER.read(call)).uid, (user) => {
         if (!user.keys.some((key) => key.accessKey === accessKey)) throw noSuchEntity('access key', accessKey)
         return { ...user, keys: user.keys.map((key) => (key.accessKey === accessKey ? { ...key, inactive: status === 'Inactive' } : key)) }
       })
@@ -126,6 +132,6 @@ export const userOperations: ServiceOperations = {
   DeleteAccessKey: {
     takes: ['UserName', 'AccessKeyId'],
     needs,
-    run: async (call) => void (await call.store.users.removeKey(USER.nameIn(call), call.input.required('AccessKeyId'))),
+    run: async (call) => void (await call.store.users.removeKey((await USER.read(call)).uid, call.input.required('AccessKeyId'))),
   },
 }

@@ -1,11 +1,23 @@
 // Bucket notifications: the ?notification operations, and the helpers with which other operations publish events.
 
+import { bucketArn } from '../access/accounts.ts'
+import { refusalMessage } from '../access/refusals.ts'
 import type { Bucket } from '../bucket/layout.ts'
+import type { OpenedObject } from '../bucket/objects.ts'
 import { withSetting } from '../bucket/settings.ts'
-import { NOTIFICATION, notificationDocument, notificationsOf, parseNotifications, unreachable } from '../events/configuration.ts'
+import { S3Error } from '../common/errors.ts'
+import {
+  checkOverlaps,
+  NOTIFICATION,
+  notificationDocument,
+  notificationsOf,
+  parseNotifications,
+  unreachable,
+} from '../events/configuration.ts'
 import { withRecipients } from '../events/recipients.ts'
 import type { KeyChange } from '../events/record.ts'
-import { isOwnedBy, recipientOf, type Topic, topicOfArn } from '../events/topics.ts'
+import { publishRefusal, type TopicUse, topicOwnerOf } from '../events/topic-access.ts'
+import { recipientOf, resolveTopicArn, splitTopicName, type Topic } from '../events/topics.ts'
 import { webhookOfArn } from '../events/webhooks.ts'
 import { uniqueIdOf } from '../identity/users.ts'
 import { readDocument } from '../request/verified-body.ts'
@@ -25,6 +37,15 @@ export async function announce(
   if (events.isHeard(bucket)) await events.announce(call, bucket, event, { ...change, key: change.key ?? call.key })
 }
 
+/** Publishes MinIO's event for a GET or HEAD. The read succeeds even if the event cannot be stored, as on a full cluster. */
+export async function announceRead(call: S3Call, bucket: Bucket, { head, versionId }: OpenedObject): Promise<void> {
+  try {
+    await announce(call, bucket, `ObjectAccessed:${call.method === 'HEAD' ? 'Head' : 'Get'}`, { ...head, key: call.key, versionId })
+  } catch (error) {
+    call.store.context.log.warn({ id: call.id, bucket: bucket.name, err: String(error) }, 'the event of a read was dropped')
+  }
+}
+
 /** Publishes the event of a deletion. @param asked the version ID in the request. @param removed the result of the deletion. */
 export const announceRemoval = (
   call: S3Call,
@@ -42,12 +63,24 @@ export const getBucketNotification: Operation = async (call) => ({
   body: notificationDocument(notificationsOf(await ownBucket(call))),
 })
 
+/** @throws S3Error AccessDenied, or InvalidArgument if neither the requester nor the topic belongs to an account. */
+function checkPublish(call: S3Call, bucket: Bucket, arn: string, use: TopicUse): void {
+  const { store, headers, region } = call
+  const { requester: who, peer } = call.access
+  const context = { who, headers, region, peer, nowMs: store.context.env.clock.now() }
+  const refusal = publishRefusal(context, use, { arn: bucketArn(bucket.name), owner: bucket.owner })
+  if (!refusal) return
+  if (who.accountId === undefined && splitTopicName(use.name).scope === '') throw unreachable(arn)
+  throw new S3Error('AccessDenied', refusalMessage({ who, action: 'sns:Publish' }, arn, refusal.cause))
+}
+
 export const putBucketNotification: Operation = async (call) => {
   const bucket = await ownBucket(call)
   const { store, headers } = call
   const { body } = await readDocument(call.body, headers, call.verified, DOCUMENT_MAX_BYTES)
   const { random } = store.context.env
   const notifications = parseNotifications(body, () => Buffer.from(random.bytes(12)).toString('hex'))
+  checkOverlaps(notifications)
   const topics = new Map<string, Topic>()
   const recipients = new Map<string, string>()
   for (const { topicArn } of notifications) {
@@ -56,12 +89,13 @@ export const putBucketNotification: Operation = async (call) => {
       if (store.events.webhooks.some(({ id }) => id === webhook)) continue
       throw unreachable(topicArn)
     }
-    const name = topicOfArn(topicArn) ?? ''
+    const name = (await resolveTopicArn(store.accounts, topicArn)) ?? ''
     const topic = await store.events.topics.read(name)
-    const isOwn = topic && (isOwnedBy(topic, call.user) || call.access.requester.admin)
-    if (isOwn) topics.set(topic.name, topic)
-    else if (topic || headers.get('x-amz-skip-destination-validation')?.toLowerCase() !== 'true') throw unreachable(topicArn)
-    recipients.set(name, topic ? recipientOf(topic) : uniqueIdOf(call.user))
+    if (!topic && headers.get('x-amz-skip-destination-validation')?.toLowerCase() !== 'true') throw unreachable(topicArn)
+    const caller = await topicOwnerOf(store.users, call.user, call.access.requester)
+    checkPublish(call, bucket, topicArn, { name, topic, caller })
+    if (topic) topics.set(name, topic)
+    recipients.set(name, topic ? recipientOf(topic) : uniqueIdOf(caller))
   }
   const document = notifications.length > 0 ? Buffer.from(notificationDocument(notifications)) : undefined
   await updateBucket(call, (current) => withRecipients(withSetting(current, NOTIFICATION, document), recipients))
