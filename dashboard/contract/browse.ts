@@ -32,11 +32,14 @@ export interface Value {
 }
 
 export type Versioning = 'Off' | 'Enabled' | 'Suspended'
+/** A bucket setting that is edited as a JSON document. */
+export type DocumentName = 'policy' | 'lifecycle'
 export interface BucketEntry {
   readonly name: string
-  readonly owner: string
   readonly createdMs: number
-  readonly versioning: Versioning
+  /** Only an administrator's listing has the owner and the versioning state. */
+  readonly owner?: string
+  readonly versioning?: Versioning
 }
 export interface KeyDetails {
   readonly size: number

@@ -4,20 +4,29 @@
 export const TOKEN_HEADER = 'x-sepiola-token'
 export const TOKEN_PARAMETER = '_token'
 
-/** Information about the cluster for a signed-in user. */
+/** Information about the cluster for an administrator. */
 export interface ClusterInfo {
   readonly fsid: string
   readonly dir: string
   /** The daemons run inside one program, and only that program can inject faults. */
   readonly isInline: boolean
   readonly version: string
+  /** The ID of the S3 user with whose key the dashboard browses the buckets. */
+  readonly s3Admin: string
 }
+
+/** The sign-in request: the dashboard password, or an S3 access key. */
+export type SignInRequest = { readonly password: string } | { readonly accessKey: string; readonly secretKey: string }
 
 export interface SessionState {
   /** False if the server provides only the laboratory. */
   readonly hasCluster: boolean
-  /** Absent if the user is not signed in. */
+  /** The administrator signs in with an access key, so the sign-in form offers that first. */
+  readonly hasRootUser?: boolean
+  /** Present if an administrator is signed in. */
   readonly cluster?: ClusterInfo
+  /** Present if an S3 user is signed in. The session reaches only that user's buckets and keys. */
+  readonly s3User?: { readonly name: string }
 }
 
 export interface ErrorResponse {

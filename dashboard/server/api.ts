@@ -1,10 +1,13 @@
 // Api: checks the session of an API call and dispatches the call to its route.
 import { version } from '../../src/base/mod.ts'
+import { adminUidOf } from '../../src/datadir/layout.ts'
 import type { ClusterInfo, SessionState } from '../contract/session.ts'
 import type { ClusterHost } from './host.ts'
+import { Attempts } from './http/attempts.ts'
 import { type Call, HttpError, jsonBody, type Routes } from './http/route.ts'
-import { Sessions } from './http/sessions.ts'
-import { apiParts, openParts, type Part } from './routes.ts'
+import { isSameSecret } from './http/secrets.ts'
+import { type Identity, Sessions } from './http/sessions.ts'
+import { apiParts, openParts, type Part, s3UserRoutes } from './routes.ts'
 
 /** The size limit of the sign-in request, which is read before authentication. */
 const SIGN_IN_BYTES_MAX = 16 << 10
@@ -13,43 +16,72 @@ const own = <T>(table: Readonly<Record<string, T>>, name: string): T | undefined
 
 export const isApiPath = (path: string): boolean => path.startsWith('api/') || Object.hasOwn(openParts, path)
 
+function dispatch(routes: Routes, name: string, call: Call, path: string): unknown {
+  const route = own(routes, `${call.request.method} ${name}`)
+  if (!route) throw new HttpError(404, `route ${call.request.method} /${path} does not exist`)
+  call.signal.throwIfAborted()
+  return route(call)
+}
+
 export class Api {
   readonly #host: ClusterHost
+  readonly #password: string
   readonly #sessions: Sessions
+  readonly #attempts = new Attempts()
   readonly #facts: ClusterInfo
   readonly #loaded = new Map<Part, Promise<Routes>>()
 
   readonly #sessionRoutes: Routes = {
-    'GET session': (call): SessionState => ({ hasCluster: true, cluster: this.#sessions.admits(call) ? this.#facts : undefined }),
+    'GET session': async (call) => this.#stateOf(await this.#sessions.admit(call)),
     'POST session': async (call) => {
-      const { password } = await jsonBody(call, SIGN_IN_BYTES_MAX)
-      if (typeof password !== 'string') throw new HttpError(400, "the request has no 'password' field")
-      return { token: this.#sessions.open(call, password), cluster: this.#facts }
+      const body = await jsonBody(call, SIGN_IN_BYTES_MAX)
+      const identity = await this.#attempts.limit(call, () => this.#identify(body))
+      return { token: this.#sessions.open(call, identity), ...this.#stateOf(identity) }
     },
     'DELETE session': (call) => this.#sessions.close(call),
   }
 
   constructor(host: ClusterHost, password: string) {
     this.#host = host
-    this.#facts = { fsid: host.layout().fsid, dir: host.dir, isInline: host.runner.isInline, version }
-    this.#sessions = new Sessions(password, this.#facts.fsid)
+    this.#password = password
+    this.#facts = {
+      fsid: host.layout().fsid,
+      dir: host.dir,
+      isInline: host.runner.isInline,
+      version,
+      s3Admin: adminUidOf(host.layout().s3),
+    }
+    this.#sessions = new Sessions(this.#facts.fsid)
   }
 
-  /** @throws HttpError 401 or 404, and any error of the route. */
+  /** @throws HttpError 401, 403 or 404, and any error of the route. */
   async answer(call: Call, path: string): Promise<unknown> {
-    const [routes, name] = await this.#find(call, path)
-    const route = own(routes, `${call.request.method} ${name}`)
-    if (!route) throw new HttpError(404, `route ${call.request.method} /${path} does not exist`)
-    call.signal.throwIfAborted()
-    return route(call)
+    if (path === 'api/session') return dispatch(this.#sessionRoutes, 'session', call, path)
+    if (Object.hasOwn(openParts, path)) return dispatch(await this.#routesOf(openParts[path]), path, call, path)
+    const identity = await this.#sessions.admit(call)
+    if (!identity) throw new HttpError(401, 'authentication required: sign in with the dashboard password or an S3 access key')
+    if (identity.s3User && !s3UserRoutes.has(`${call.request.method} ${path}`))
+      throw new HttpError(403, `an S3 user cannot call ${call.request.method} /${path}; sign in as an administrator`)
+    const [, part = '', ...rest] = path.split('/')
+    return dispatch(await this.#routesOf(own(apiParts, part)), rest.join('/'), { ...call, userKey: identity.s3User?.key }, path)
   }
 
-  async #find(call: Call, path: string): Promise<[Routes, name: string]> {
-    if (path === 'api/session') return [this.#sessionRoutes, 'session']
-    if (Object.hasOwn(openParts, path)) return [await this.#routesOf(openParts[path]), path]
-    if (!this.#sessions.admits(call)) throw new HttpError(401, 'authentication required: sign in with the dashboard password')
-    const [, part = '', ...rest] = path.split('/')
-    return [await this.#routesOf(own(apiParts, part)), rest.join('/')]
+  /** Text that is copied from a terminal often includes surrounding spaces. @throws HttpError 400, 401. */
+  async #identify({ password, accessKey, secretKey }: Readonly<Record<string, unknown>>): Promise<Identity> {
+    if (typeof password === 'string') {
+      if (!isSameSecret(password.trim(), this.#password.trim())) throw new HttpError(401, 'wrong password')
+      return {}
+    }
+    if (typeof accessKey !== 'string' || typeof secretKey !== 'string')
+      throw new HttpError(400, "the request must have the field 'password', or the fields 'accessKey' and 'secretKey'")
+    const { identityOf } = await import('./s3/sign-in.ts')
+    return identityOf(this.#host, { accessKeyId: accessKey.trim(), secretAccessKey: secretKey })
+  }
+
+  #stateOf(identity: Identity | undefined): SessionState {
+    const state = { hasCluster: true, hasRootUser: this.#host.settings.rootUser !== undefined }
+    if (!identity) return state
+    return identity.s3User ? { ...state, s3User: { name: identity.s3User.name } } : { ...state, cluster: this.#facts }
   }
 
   async #routesOf(part: Part | undefined): Promise<Routes> {

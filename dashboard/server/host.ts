@@ -1,6 +1,6 @@
 // ClusterHost: gives the parts of the dashboard's server access to the cluster.
 
-import type { ServedCluster } from '../../cluster/dashboard/starter.ts'
+import type { DashboardServerOptions, ServedCluster } from '../../cluster/dashboard/starter.ts'
 import { type ClusterLayout, paths, type Runner, readKey } from '../../cluster/mod.ts'
 import type { Logger } from '../../src/base/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
@@ -13,6 +13,8 @@ export interface CommandRunner {
   hasGlobalOptions(words: readonly string[]): boolean
   runCommand(cluster: ServedCluster, request: CommandRequest, signal: AbortSignal): Promise<CommandOutcome>
 }
+
+type HostSettings = Pick<DashboardServerOptions, 'rootUser' | 's3Url'>
 
 interface SharedConnection {
   readonly rados: Rados
@@ -29,6 +31,7 @@ export class ClusterHost implements ServedCluster {
   readonly log: Logger
   readonly layout: () => ClusterLayout
   readonly commands: CommandRunner
+  readonly settings: HostSettings
   readonly #stopping = new AbortController()
   /** Aborts when the server stops. */
   readonly signal: AbortSignal = this.#stopping.signal
@@ -36,7 +39,8 @@ export class ClusterHost implements ServedCluster {
   readonly #atChange: ((words?: readonly string[]) => void)[] = []
   #shared: Promise<SharedConnection> | undefined
 
-  constructor(cluster: ServedCluster, commands: CommandRunner) {
+  constructor(cluster: ServedCluster, commands: CommandRunner, settings: HostSettings) {
+    this.settings = settings
     this.commands = commands
     this.dir = cluster.dir
     this.runner = cluster.runner

@@ -17,3 +17,11 @@ export function count(call: Call, name: string): number {
     throw new HttpError(400, `invalid value '${text}' for the parameter '${name}': expected a non-negative integer`)
   return Number(text)
 }
+
+/** @throws HttpError 400. */
+export function bucketOf(call: Call): string {
+  const bucket = nonEmpty(call, 'bucket')
+  // The gateway would parse the rest as a key.
+  if (bucket.includes('/')) throw new HttpError(400, `invalid bucket name '${bucket}': it must not contain a slash`)
+  return bucket
+}

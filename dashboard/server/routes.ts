@@ -5,14 +5,37 @@ import { withTickets } from './http/tickets.ts'
 
 export type Part = () => Promise<{ routes(host: ClusterHost): Routes }>
 
-/** Served at api/PART/NAME to signed-in users. */
+/** Served at api/PART/NAME to administrators. */
 export const apiParts: Readonly<Record<string, Part>> = {
   faults: () => import('./faults/mod.ts'),
   browse: () => import('./browse/mod.ts'),
   commands: () => import('./commands/mod.ts').then(({ routes }) => ({ routes: (host) => withTickets(routes(host)) })),
   live: () => import('./live/mod.ts'),
   follow: () => import('./follow/mod.ts'),
+  s3: () => import('./s3/mod.ts'),
 }
+
+/** The only routes that an S3 user may call. Each must act with `call.userKey`. */
+export const s3UserRoutes: ReadonlySet<string> = new Set(
+  Object.entries({
+    'browse/buckets/endpoint': 'GET',
+    'browse/buckets/all': 'GET',
+    'browse/buckets/bucket': 'PUT DELETE',
+    'browse/buckets/versioning': 'GET PUT',
+    'browse/buckets/policy': 'GET PUT',
+    'browse/buckets/lifecycle': 'GET PUT',
+    'browse/buckets/list': 'GET',
+    'browse/buckets/folder': 'DELETE',
+    'browse/buckets/exists': 'GET',
+    'browse/buckets/details': 'GET',
+    'browse/buckets/content': 'GET PUT DELETE',
+    'browse/buckets/tags': 'PUT',
+    'browse/buckets/versions': 'GET',
+    'browse/buckets/restore': 'POST',
+    'browse/buckets/link': 'POST',
+    's3/keys': 'GET POST DELETE',
+  }).flatMap(([path, methods]) => methods.split(' ').map((method) => `${method} api/${path}`)),
+)
 
 /** Served at /PART without authentication. The route is 'GET PART'. */
 export const openParts: Readonly<Record<string, Part>> = {

@@ -24,7 +24,7 @@ const PIPELINED_MAX = 16
 export async function startDashboard(options: DashboardServerOptions, commands: CommandRunner): Promise<DashboardServer> {
   const { cluster } = options
   const origin = new OwnOrigin(options.host, options.origins ?? [])
-  const host = cluster && new ClusterHost(cluster, commands)
+  const host = cluster && new ClusterHost(cluster, commands, options)
   const api = host && new Api(host, cluster.password)
   let calls = 0
   let usedAt = Number.NEGATIVE_INFINITY

@@ -116,4 +116,16 @@ describe.skipIf(!hasChromium)('the laboratory', () => {
       stderr: expect.stringContaining('choose another port with --port'),
     })
   })
+
+  test.for([
+    ['s3-key', 'A large object has stripes'],
+    ['file', 'reads "far away"'],
+    ['image-block', 'replies ENOENT'],
+  ] as const)('the lesson %s runs its client library in the browser', async ([lesson, ending]) => {
+    await visited.show('lab', { lesson })
+    await page.locator('.lab-chapters [aria-current=step]', { hasText: '1' }).waitFor()
+    await page.locator('.lab-chapters button').last().click()
+    await page.getByText(ending).waitFor()
+    expect(await barriers(page)).toEqual([])
+  })
 })

@@ -3,8 +3,7 @@ import { existsSync } from 'node:fs'
 import { delimiter, join } from 'node:path'
 import type { AxeResults } from 'axe-core'
 import type { Browser, BrowserContextOptions, Page } from 'playwright-core'
-import type { DashboardAccess } from '../../cluster/mod.ts'
-import { TOKEN_HEADER } from '../../dashboard/contract/session.ts'
+import { type SignInRequest, TOKEN_HEADER } from '../../dashboard/contract/session.ts'
 
 const chromiumPath = (process.env['PATH'] ?? '')
   .split(delimiter)
@@ -73,8 +72,8 @@ export async function barriers(page: Page): Promise<string[]> {
 export type ApiCaller = (path: string, init?: Omit<RequestInit, 'headers'> & { headers?: Record<string, string> }) => Promise<Response>
 
 /** Signs in as the dashboard does. @returns a `fetch` for the paths under api/. */
-export async function apiCaller({ url, password }: DashboardAccess): Promise<ApiCaller> {
-  const response = await fetch(`${url}api/session`, { method: 'POST', body: JSON.stringify({ password }) })
+export async function apiCaller({ url, ...credentials }: { readonly url: string } & SignInRequest): Promise<ApiCaller> {
+  const response = await fetch(`${url}api/session`, { method: 'POST', body: JSON.stringify(credentials) })
   if (!response.ok) throw new Error(await response.text())
   const { token } = (await response.json()) as { token: string }
   const [cookie = ''] = (response.headers.get('set-cookie') ?? '').split(';')

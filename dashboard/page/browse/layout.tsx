@@ -3,7 +3,7 @@ import './browse.css'
 import type { ComponentChildren } from 'preact'
 import { useEffect, useRef } from 'preact/hooks'
 import type { Value } from '../../contract/browse.ts'
-import { apiUrl, Card, formatBytes, href, type Query } from '../kit/mod.ts'
+import { apiUrl, Card, formatBytes, href, type Query, session } from '../kit/mod.ts'
 import type { Item } from './item.ts'
 import { Name } from './parts/name.tsx'
 import { text } from './texts.ts'
@@ -104,7 +104,7 @@ export const ItemLinks = ({ item, follow, children }: { item: Item; follow?: Que
       {text.download}
     </a>
     {children}
-    {follow && (
+    {follow && !session.value?.s3User && (
       <a class="button" href={href('follow', follow)}>
         {text.follow}
       </a>

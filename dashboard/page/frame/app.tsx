@@ -1,15 +1,13 @@
 // The application frame: handles sign-in, and shows the menu and the view that the URL selects.
 import './frame.css'
 import { useEffect, useErrorBoundary, useRef } from 'preact/hooks'
-import { checkSession, Empty, Loaded, Notice, route, session, Toasts, useFetched } from '../kit/mod.ts'
+import { Badge, checkSession, Empty, Loaded, Notice, route, session, Toasts, useFetched } from '../kit/mod.ts'
 import { LiveStatus, StaleNotice } from '../live/status.tsx'
 import { TimeBar } from '../live/time-bar.tsx'
 import { Navigation } from './navigation.tsx'
 import { SignIn } from './sign-in.tsx'
 import { text } from './texts.ts'
-import { type View, type ViewName, views } from './views.ts'
-
-const isView = (name: string): name is ViewName => Object.hasOwn(views, name)
+import { isOffered, type View, views } from './views.ts'
 
 /** An error in one view does not affect the frame or the other views. */
 function Content({ view }: { view: View }) {
@@ -27,7 +25,8 @@ function Content({ view }: { view: View }) {
 }
 
 function Frame({ name }: { name: string }) {
-  const title = isView(name) ? text.views[name] : text.notFound
+  const title = isOffered(name) ? text.views[name] : text.notFound
+  const s3User = session.value?.s3User
   const heading = useRef<HTMLHeadingElement>(null)
   useEffect(() => {
     document.title = `${title} · Sepiola`
@@ -45,11 +44,17 @@ function Frame({ name }: { name: string }) {
           <h1 ref={heading} tabIndex={-1}>
             {title}
           </h1>
-          {name !== 'lab' && <LiveStatus />}
+          {s3User ? (
+            <Badge>
+              <span class="name">{s3User.name}</span>
+            </Badge>
+          ) : (
+            name !== 'lab' && <LiveStatus />
+          )}
         </div>
         <TimeBar view={name} />
         <StaleNotice />
-        {isView(name) ? <Content key={name} view={views[name]} /> : <Empty>{text.noSuchView}</Empty>}
+        {isOffered(name) ? <Content key={name} view={views[name]} /> : <Empty>{text.noSuchView}</Empty>}
       </main>
     </div>
   )
@@ -58,11 +63,12 @@ function Frame({ name }: { name: string }) {
 export function App() {
   const first = useFetched(checkSession, [])
   if (!session.value) return first.error ? <Loaded from={first}>{() => null}</Loaded> : null
-  const { hasCluster, cluster } = session.value
-  const name = hasCluster ? route.value.view || 'overview' : 'lab'
+  const { hasCluster, cluster, s3User } = session.value
+  const name = hasCluster ? route.value.view || (s3User ? 'buckets' : 'overview') : 'lab'
   return (
     <>
-      {cluster || (isView(name) && views[name].isPublic) ? <Frame name={name} /> : <SignIn />}
+      {/* The key discards what a view has loaded when another tab signs in as a different user. */}
+      {cluster || s3User || (isOffered(name) && views[name].audience === 'public') ? <Frame key={s3User?.name} name={name} /> : <SignIn />}
       <Toasts />
     </>
   )

@@ -3,12 +3,12 @@ import { useEffect, useState } from 'preact/hooks'
 import { href, route, session, signOut } from '../kit/mod.ts'
 import { Settings } from './settings.tsx'
 import { text } from './texts.ts'
-import { type ViewName, views } from './views.ts'
+import { isOffered, views } from './views.ts'
 
 export function Navigation({ current }: { current: string }) {
   const [isOpen, setOpen] = useState(false)
   useEffect(() => setOpen(false), [route.value])
-  const names = (Object.keys(views) as ViewName[]).filter((name) => session.value?.hasCluster || views[name].isPublic)
+  const names = Object.keys(views).filter(isOffered)
   return (
     <header class="frame-side" data-open={isOpen}>
       <button type="button" class="frame-skip" onClick={() => document.querySelector('h1')?.focus()}>
@@ -37,7 +37,7 @@ export function Navigation({ current }: { current: string }) {
       </nav>
       <div class="frame-settings row">
         <Settings />
-        {session.value?.cluster && (
+        {(session.value?.cluster || session.value?.s3User) && (
           <button type="button" class="quiet small" onClick={signOut}>
             {text.signOut}
           </button>

@@ -1,17 +1,25 @@
-// The sign-in form, which asks for the dashboard password.
+// The sign-in form, which asks for the dashboard password or for an S3 access key.
 import { useEffect, useRef, useState } from 'preact/hooks'
-import { type ApiError, CommandLine, Field, href, Notice, signIn } from '../kit/mod.ts'
+import { type ApiError, CommandLine, Field, href, Notice, Segmented, session, signIn } from '../kit/mod.ts'
 import { Settings } from './settings.tsx'
 import { text } from './texts.ts'
 
 export function SignIn() {
-  const input = useRef<HTMLInputElement>(null)
+  const [method, setMethod] = useState<'password' | 'key'>(session.value?.hasRootUser ? 'key' : 'password')
+  const hasKey = method === 'key'
+  const accessKey = useRef<HTMLInputElement>(null)
+  const secret = useRef<HTMLInputElement>(null)
   const [error, setError] = useState<ApiError>()
-  useEffect(() => input.current?.select(), [error])
+  useEffect(() => (accessKey.current?.value === '' ? accessKey : secret).current?.select(), [error, method])
   const submit = (event: Event): void => {
     event.preventDefault()
     setError(undefined)
-    signIn(input.current?.value ?? '').catch(setError)
+    const typed = secret.current?.value ?? ''
+    signIn(hasKey ? { accessKey: accessKey.current?.value ?? '', secretKey: typed } : { password: typed }).catch(setError)
+  }
+  const choose = (other: typeof method): void => {
+    setError(undefined)
+    setMethod(other)
   }
   return (
     <main class="sign-in stack">
@@ -19,16 +27,35 @@ export function SignIn() {
         <img src="icon.svg" alt="" width="44" height="44" /> Sepiola
       </h1>
       <form class="card" onSubmit={submit}>
-        <Field label={text.password}>
-          <input ref={input} type="password" name="password" autocomplete="current-password" required />
+        <Segmented
+          label={text.signInWith}
+          value={method}
+          choices={(['password', 'key'] as const).map((one) => [one, text.methods[one]])}
+          onChange={choose}
+        />
+        {hasKey && (
+          <Field label={text.accessKey}>
+            <input ref={accessKey} name="username" autocomplete="username" autocapitalize="off" spellcheck={false} required />
+          </Field>
+        )}
+        <Field key={method} label={hasKey ? text.secretKey : text.password}>
+          <input ref={secret} type="password" name="password" autocomplete="current-password" required />
         </Field>
-        {error && <Notice tone="error">{{ 401: text.wrongPassword, 429: text.tooManyTries }[error.status] ?? error.message}</Notice>}
+        {error && (
+          <Notice tone="error">
+            {{ 401: hasKey ? text.wrongKey : text.wrongPassword, 429: text.tooManyTries }[error.status] ?? error.message}
+          </Notice>
+        )}
         <button type="submit" class="primary">
           {text.signIn}
         </button>
-        <p class="muted">
-          {text.whereIsPassword} <CommandLine words={['dashboard']} />
-        </p>
+        {hasKey ? (
+          <p class="muted">{session.value?.hasRootUser ? text.aboutRootKey : text.aboutKey}</p>
+        ) : (
+          <p class="muted">
+            {text.whereIsPassword} <CommandLine words={['dashboard']} />
+          </p>
+        )}
       </form>
       <a href={href('lab')}>{text.labIsOpen}</a>
       <div class="row">

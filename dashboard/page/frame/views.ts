@@ -1,5 +1,6 @@
 // The views, by their names in the URL. Each is loaded when it is first shown.
 import type { ComponentType } from 'preact'
+import { session } from '../kit/mod.ts'
 import type { text } from './texts.ts'
 
 export type ViewName = keyof typeof text.views
@@ -8,8 +9,8 @@ export interface View {
   readonly group: keyof typeof text.groups
   /** An SVG path in a 24 x 24 box. */
   readonly icon: string
-  /** The view needs neither a cluster nor a session. */
-  readonly isPublic?: boolean
+  /** A `public` view needs neither a cluster nor a session. Default: administrators only. */
+  readonly audience?: 'public' | 'signed-in' | 's3-users'
   load(): Promise<ComponentType>
 }
 
@@ -62,13 +63,20 @@ export const views: Readonly<Record<ViewName, View>> = {
   lab: {
     group: 'learn',
     icon: 'M9 3h6M10 3v6L4 20h16L14 9V3M7 15h10',
-    isPublic: true,
+    audience: 'public',
     load: async () => (await import('../lab/view.tsx')).Laboratory,
   },
   buckets: {
     group: 'data',
     icon: 'M4 6c0-3 16-3 16 0S4 9 4 6l2 13c1 2 11 2 12 0l2-13',
+    audience: 'signed-in',
     load: async () => (await import('../browse/buckets/view.tsx')).BucketsView,
+  },
+  keys: {
+    group: 'data',
+    icon: 'M8 11a4 4 0 1 0 .01 0M11 12l8-8M16 7l3 3',
+    audience: 's3-users',
+    load: async () => (await import('../browse/buckets/access-keys.tsx')).KeysView,
   },
   files: {
     group: 'data',
@@ -95,4 +103,12 @@ export const views: Readonly<Record<ViewName, View>> = {
     icon: 'M12 4a4 4 0 1 0 .01 0M4 21c1-8 15-8 16 0',
     load: async () => (await import('../manage/users/view.tsx')).Users,
   },
+}
+
+/** Returns whether the current session is offered a view. The server enforces the same limits. */
+export function isOffered(name: string): name is ViewName {
+  if (!Object.hasOwn(views, name)) return false
+  const { audience } = views[name as ViewName]
+  if (!session.value?.hasCluster) return audience === 'public'
+  return session.value.s3User ? audience !== undefined : audience !== 's3-users'
 }

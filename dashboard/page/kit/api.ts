@@ -1,7 +1,7 @@
 // The client of the dashboard's API, and its session. Paths are relative to api/.
 import { signal } from '@preact/signals'
 import type { CommandOutcome } from '../../contract/commands.ts'
-import { type ClusterInfo, type ErrorResponse, type SessionState, TOKEN_HEADER, TOKEN_PARAMETER } from '../../contract/session.ts'
+import { type ErrorResponse, type SessionState, type SignInRequest, TOKEN_HEADER, TOKEN_PARAMETER } from '../../contract/session.ts'
 import { ACCEPTS_TICKET, type Ticket } from '../../contract/tickets.ts'
 import { stored } from './stored.ts'
 import { kitText } from './texts.ts'
@@ -23,6 +23,7 @@ export class ApiError extends Error {
 const token = stored<string>('token', '')
 /** Undefined until the server has responded. */
 export const session = signal<SessionState>()
+const signedOut = (): SessionState => ({ hasCluster: true, hasRootUser: session.peek()?.hasRootUser })
 
 export function search(query: Query): string {
   const pairs = Object.entries(query).flatMap(([name, value]) => (value === undefined ? [] : [[name, String(value)]]))
@@ -40,7 +41,7 @@ export async function request(path: string, query: Query = {}, init: RequestInit
     throw init.signal?.aborted ? error : new ApiError(0, { error: kitText.unreachable })
   })
   if (response.ok) return response
-  if (response.status === 401) session.value = { hasCluster: true }
+  if (response.status === 401) session.value = signedOut()
   // A proxy's error responses are not JSON.
   throw new ApiError(response.status, await response.json().catch(() => ({ error: `HTTP ${response.status} ${response.statusText}` })))
 }
@@ -87,15 +88,15 @@ export async function checkSession(): Promise<void> {
 // Another tab has signed in or out.
 addEventListener('storage', () => checkSession().catch(() => {}))
 
-export async function signIn(password: string): Promise<void> {
-  const opened = await post<{ token: string; cluster: ClusterInfo }>('session', { password })
-  token.value = opened.token
-  session.value = { hasCluster: true, cluster: opened.cluster }
+export async function signIn(credentials: SignInRequest): Promise<void> {
+  const { token: opened, ...state } = await post<SessionState & { token: string }>('session', credentials)
+  token.value = opened
+  session.value = state
 }
 
 export async function signOut(): Promise<void> {
   // Discarding the token makes the session unusable even if this request fails.
   await request('session', {}, { method: 'DELETE' }).catch(() => {})
   token.value = ''
-  session.value = { hasCluster: true }
+  session.value = signedOut()
 }

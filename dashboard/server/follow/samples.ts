@@ -1,5 +1,6 @@
 // Creates a sample for each interface that spans several RADOS objects. An existing item with a sample's name is left unchanged.
 import type { ClusterLayout } from '../../../cluster/mod.ts'
+import { adminUidOf } from '../../../src/datadir/layout.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
 import { DEFAULT_POOL, Image, RBD } from '../../../src/rbd/mod.ts'
 import { openStore, putObject, whereIsS3Object } from '../../../src/rgw/mod.ts'
@@ -15,10 +16,10 @@ const GREETING = Buffer.from('Hello, Sepiola!\n')
 const WRITTEN_AT = [0, 8 * MIB]
 const TIMEOUT_MS = 30_000
 
-async function makeKey(rados: Rados): Promise<void> {
+async function makeKey(rados: Rados, owner: string): Promise<void> {
   const store = await openStore(rados.env, rados)
   try {
-    if (!(await store.buckets.find(NAME))) await store.buckets.create(NAME, 'admin', 0)
+    if (!(await store.buckets.find(NAME))) await store.buckets.create(NAME, owner, 0)
     await whereIsS3Object(store, NAME, KEY).catch((error) => {
       if (error?.cause?.code !== 'NoSuchKey') throw error
       return putObject(store, NAME, KEY, Buffer.alloc(5 * MIB, GREETING))
@@ -45,14 +46,14 @@ async function makeImage(rados: Rados): Promise<void> {
 }
 
 /** Creates samples for the interfaces that the cluster provides. */
-export function makeSamples(visits: LookupConnections, { rgws, mdss }: Pick<ClusterLayout, 'rgws' | 'mdss'>): Promise<Sample[]> {
+export function makeSamples(visits: LookupConnections, { rgws, mdss, s3 }: Pick<ClusterLayout, 'rgws' | 'mdss' | 's3'>): Promise<Sample[]> {
   const made = (name: string, make: (rados: Rados, signal: AbortSignal) => Promise<void>): Promise<Sample> =>
     visits.run(name, TIMEOUT_MS, make).then(
       () => ({ name }),
       (error) => (error.code === 'EEXIST' ? { name } : { name, failure: String(error.message) }),
     )
   return Promise.all([
-    ...(rgws.length > 0 ? [made(`s3://${NAME}/${KEY}`, makeKey)] : []),
+    ...(rgws.length > 0 ? [made(`s3://${NAME}/${KEY}`, (rados) => makeKey(rados, adminUidOf(s3)))] : []),
     ...(mdss.length > 0 ? [made(`cephfs:/${NAME}/${KEY}`, makeFile)] : []),
     made(`rbd:${DEFAULT_POOL}/${NAME}`, makeImage),
   ])

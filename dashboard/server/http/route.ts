@@ -2,12 +2,20 @@
 import type { IncomingMessage, ServerResponse } from 'node:http'
 import type { ErrorResponse } from '../../contract/session.ts'
 
+/** The access key with which an S3 user has signed in. */
+export interface UserKey {
+  readonly accessKeyId: string
+  readonly secretAccessKey: string
+}
+
 export interface Call {
   readonly request: IncomingMessage
   readonly response: ServerResponse
   readonly query: URLSearchParams
   /** Aborts when the response closes: the browser has disconnected, the session has ended, or the server is stopping. */
   readonly signal: AbortSignal
+  /** Set for the session of an S3 user. The route must act with this key, and never as the administrator. */
+  readonly userKey?: UserKey | undefined
 }
 
 /** The result is sent as JSON, unless the route has started the response itself. Only a read-only route may use GET. */
@@ -23,6 +31,9 @@ export class HttpError extends Error {
     this.status = status
   }
 }
+
+/** Returns the client's IP address. A dual-stack socket reports an IPv4 address with a prefix. */
+export const addressOf = ({ request }: Pick<Call, 'request'>): string => (request.socket.remoteAddress ?? '').replace('::ffff:', '')
 
 /** @throws HttpError 400. */
 export function required({ query }: Call, name: string): string {

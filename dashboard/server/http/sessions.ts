@@ -1,64 +1,82 @@
-// Sessions: created by signing in with the dashboard password, and kept in memory. A call needs both of a session's secrets:
+// Sessions: created by signing in, and kept in memory. A call needs both of a session's secrets:
 // - a cookie, which scripts cannot read, but which browsers send to every port of the host;
 // - a token, which the web application stores where other ports cannot read it.
-import { createHash, randomBytes, timingSafeEqual } from 'node:crypto'
+import { randomBytes } from 'node:crypto'
 import type { ServerResponse } from 'node:http'
+import { clearInterval, setInterval } from 'node:timers'
+import { setTimeout as sleep } from 'node:timers/promises'
 import { TOKEN_HEADER, TOKEN_PARAMETER } from '../../contract/session.ts'
-import { type Call, HttpError } from './route.ts'
+import type { Call, UserKey } from './route.ts'
+import { isSameSecret } from './secrets.ts'
 
 export const IDLE_MS = 8 * 3_600_000
-export const WRONG_MAX = 10
-export const WRONG_WITHIN_MS = 60_000
-/** The maximum number of sessions. Beyond it, the oldest session is closed. */
+/** The maximum number of sessions of the administrators together, and of the S3 users together. Beyond it, the oldest is closed. */
 const SESSIONS_MAX = 256
-const ADDRESSES_MAX = 4096
+export const SESSIONS_PER_USER_MAX = 16
+/** The interval at which the access key of a session is checked during a download or an event stream. */
+const CHECK_EVERY_MS = 2000
+/** The time that a call waits for the check of its access key. Without this limit, the root user could not clear a fault. */
+const CHECK_WAIT_MS = 1000
+
+/** The person who has signed in. */
+export interface Identity {
+  /** Absent for an administrator. */
+  readonly s3User?: { readonly uid: string; readonly name: string; readonly key: UserKey }
+  /** Present after a sign-in with an access key. Rejects if the cluster cannot answer. */
+  isStillValid?(): Promise<boolean>
+}
 
 interface Session {
   readonly id: string
   readonly token: string
+  readonly identity: Identity
   usedAt: number
   /** The open responses. They are closed with the session, and prevent it from expiring. */
   readonly responses: Set<ServerResponse>
+  /** Set while a check is in progress. Resolves when the check ends or has taken too long. */
+  checking?: Promise<unknown> | undefined
 }
 
-const digest = (text: string): Buffer => createHash('sha256').update(text.normalize()).digest()
-const same = (a: string, b: string): boolean => timingSafeEqual(digest(a), digest(b))
 const secret = (): string => randomBytes(24).toString('base64url')
 
 export class Sessions {
-  readonly #password: string
   /** Includes the cluster's fsid, because browsers share cookies between all clusters on a host. */
   readonly #cookieName: string
   readonly #sessions = new Map<string, Session>()
-  /** The times of failed sign-in attempts, by client address. */
-  readonly #wrong = new Map<string, number[]>()
 
-  constructor(password: string, fsid: string) {
-    this.#password = password
+  constructor(fsid: string) {
     this.#cookieName = `sepiola-${fsid.slice(0, 8)}`
   }
 
-  /** @returns the token. @throws HttpError 401, 429. */
-  open(call: Call, password: string): string {
-    this.#checkPassword(call, password)
-    const session: Session = { id: secret(), token: secret(), usedAt: Date.now(), responses: new Set() }
-    const [oldest] = this.#sessions.values()
-    if (oldest && this.#sessions.size >= SESSIONS_MAX) this.#end(oldest)
+  /** @returns the token. */
+  open(call: Call, identity: Identity): string {
+    const uid = identity.s3User?.uid
+    // An S3 user's sign-ins must not close the session of an administrator.
+    const alike = [...this.#sessions.values()].filter((other) => !other.identity.s3User === (uid === undefined))
+    const own = alike.filter((other) => uid !== undefined && other.identity.s3User?.uid === uid)
+    const [oldest] = own.length >= SESSIONS_PER_USER_MAX ? own : alike.length >= SESSIONS_MAX ? alike : []
+    if (oldest) this.#end(oldest)
+    const session: Session = { id: secret(), token: secret(), identity, usedAt: Date.now(), responses: new Set() }
     this.#sessions.set(session.id, session)
     this.#setCookie(call, session.id)
     return session.token
   }
 
-  /** Returns whether the call has a valid session, and keeps that session alive during the call. */
-  admits(call: Call): boolean {
+  /** Returns the identity of the call's session if that is valid, and keeps the session alive during the call. */
+  async admit(call: Call): Promise<Identity | undefined> {
     const session = this.#of(call)
-    if (!session) return false
+    if (!session) return undefined
+    await this.#check(session)
+    if (!this.#sessions.has(session.id)) return undefined
+    call.signal.throwIfAborted()
     session.responses.add(call.response)
+    const timer = session.identity.isStillValid && setInterval(() => this.#check(session), CHECK_EVERY_MS)
     call.signal.addEventListener('abort', () => {
+      clearInterval(timer)
       session.responses.delete(call.response)
       session.usedAt = Date.now()
     })
-    return true
+    return session.identity
   }
 
   close(call: Call): void {
@@ -67,21 +85,18 @@ export class Sessions {
     this.#setCookie(call, '; Max-Age=0')
   }
 
-  #checkPassword({ request, response }: Call, password: string): void {
-    const address = request.socket.remoteAddress ?? ''
-    const now = Date.now()
-    const wrong = (this.#wrong.get(address) ?? []).filter((at) => now - at < WRONG_WITHIN_MS)
-    if (wrong.length >= WRONG_MAX) {
-      const seconds = Math.ceil((Math.min(...wrong) + WRONG_WITHIN_MS - now) / 1000)
-      response.setHeader('retry-after', seconds)
-      throw new HttpError(429, `too many failed sign-in attempts; try again in ${seconds} s`)
-    }
-    // A password copied from a terminal often includes surrounding spaces.
-    if (same(password.trim(), this.#password.trim())) return
-    const [oldest = ''] = this.#wrong.keys()
-    if (this.#wrong.size >= ADDRESSES_MAX) this.#wrong.delete(oldest)
-    this.#wrong.set(address, [...wrong, now])
-    throw new HttpError(401, 'wrong password')
+  /** Ends the session if its access key no longer works. While the cluster cannot answer, the session continues. */
+  #check(session: Session): Promise<unknown> | undefined {
+    const { isStillValid } = session.identity
+    if (!isStillValid || session.checking) return session.checking
+    const checked = isStillValid()
+      .catch(() => true)
+      .then((isValid) => {
+        session.checking = undefined
+        if (!isValid) this.#end(session)
+      })
+    session.checking = Promise.race([checked, sleep(CHECK_WAIT_MS, undefined, { ref: false })])
+    return session.checking
   }
 
   #of({ request, query }: Call): Session | undefined {
@@ -89,7 +104,7 @@ export class Sessions {
     for (const cookie of request.headers.cookie?.split(';') ?? []) {
       const [name, id = ''] = cookie.trim().split('=')
       const session = name === this.#cookieName ? this.#sessions.get(id) : undefined
-      if (!session || !same(token, session.token)) continue
+      if (!session || !isSameSecret(token, session.token)) continue
       if (session.responses.size > 0 || Date.now() - session.usedAt < IDLE_MS) return session
       this.#end(session)
     }

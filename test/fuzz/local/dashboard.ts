@@ -15,6 +15,10 @@ const api = (line: string, body: object | string = '', headers = {}): Request =>
 const run = (line: string): Request => api('POST commands/run', { words: line.split(' ') })
 const [object, key] = ['pool=data&namespace=&object=a', 'bucket=bucket&key=a']
 const range = { range: 'bytes=1-2' }
+const rules = {
+  Rules: [{ Status: 'Enabled', Filter: { And: { Prefix: 'b', Tags: [{ Key: 'a', Value: 'b' }] } }, Expiration: { Days: 9 } }],
+}
+const lifecycle = { document: JSON.stringify(rules) }
 
 const setUp = [
   run('osd pool create data 1'),
@@ -39,6 +43,12 @@ const samples = [
   api(`PUT browse/buckets/tags?${key}`, { tags: [['a', 'b']] }),
   api('PUT browse/buckets/versioning?bucket=bucket&status=Suspended'),
   api(`POST browse/buckets/link?${key}&method=GET&seconds=60`),
+  api('PUT browse/buckets/lifecycle?bucket=bucket', lifecycle),
+  api('GET browse/buckets/lifecycle?bucket=bucket'),
+  api('GET browse/buckets/policy?bucket=bucket'),
+  api('GET s3/keys?bucket=bucket'),
+  api('POST s3/keys?bucket=bucket&access=read-only'),
+  api('POST session', { accessKey: 'a', secretKey: 'b' }),
   api('GET browse/files/list?path=/&search=a&cursor=0'),
   api('GET browse/files/details?path=/a'),
   api('GET browse/files/content?path=/a', '', range),
@@ -74,6 +84,7 @@ export const target: Target<Request> = async ({ folder }) => {
     generate(draw) {
       const sample = draw.pick(samples)
       const body = String(sample.body)
+      if (body === JSON.stringify(lifecycle)) return { ...sample, body: JSON.stringify({ document: mutateJson(draw, rules) }) }
       return body.startsWith('{') ? { ...sample, body: mutateJson(draw, JSON.parse(body)) } : mutate(draw, sample)
     },
     probe: async () => assert(await send(api('GET browse/objects/pools')), 'a valid request failed'),

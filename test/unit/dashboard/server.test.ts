@@ -8,7 +8,8 @@ import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from 'vite
 import { clusterCall } from '../../../dashboard/contract/cluster-calls.ts'
 import { type CommandOutcome, shellLine } from '../../../dashboard/contract/commands.ts'
 import { TOKEN_HEADER } from '../../../dashboard/contract/session.ts'
-import { IDLE_MS, WRONG_MAX, WRONG_WITHIN_MS } from '../../../dashboard/server/http/sessions.ts'
+import { WRONG_MAX, WRONG_WITHIN_MS } from '../../../dashboard/server/http/attempts.ts'
+import { IDLE_MS } from '../../../dashboard/server/http/sessions.ts'
 import { Cluster, findDashboard } from '../../../src/entry/library.ts'
 import { type ApiCaller, apiCaller, MARKUP } from '../../support/dashboard.ts'
 

@@ -1,6 +1,6 @@
 // Bucket operations. Each pairs a server call with the equivalent `aws` command.
 import { signal } from '@preact/signals'
-import type { Pair, Versioning } from '../../../contract/browse.ts'
+import type { DocumentName, Pair, Versioning } from '../../../contract/browse.ts'
 import { type Query, request } from '../../kit/mod.ts'
 import { type Command, option } from '../item.ts'
 
@@ -28,6 +28,13 @@ export const makeFolder = (folder: Key) => change(aws('s3api', 'put-object', ...
 export function setVersioning(bucket: string, status: Versioning) {
   const command = aws('s3api', 'put-bucket-versioning', '--bucket', bucket, '--versioning-configuration', `Status=${status}`)
   return change(command, 'PUT', 'versioning', { bucket, status })
+}
+
+/** An empty text removes the document. */
+export function setDocument(bucket: string, name: DocumentName, document: string) {
+  const suffix = name === 'policy' ? 'policy' : 'lifecycle-configuration'
+  const words = document === '' ? [`delete-bucket-${name}`] : [`put-bucket-${suffix}`, `--${suffix}`, `file://${name}.json`]
+  return change(aws('s3api', ...words, '--bucket', bucket), 'PUT', name, { bucket }, { document })
 }
 
 export const removeFolder = (bucket: string, prefix: string) =>

@@ -5,6 +5,7 @@ export const s3Text = texts(
   {
     all: 'All buckets',
     intro: 'These are the buckets of all users. The S3 endpoint is',
+    ownIntro: 'These are your buckets. The S3 endpoint is',
     noBuckets: 'No buckets yet. Create a bucket, then drop files into it.',
     noGateway: 'This cluster has no S3 gateway',
     addGateway: 'Add a gateway',
@@ -15,6 +16,7 @@ export const s3Text = texts(
     askRemove: (name: string) => `Delete the bucket “${name}”? It must not contain any objects or old versions.`,
     purge: 'Delete with contents',
     askPurge: (name: string) => `Delete the bucket “${name}” with all objects and all their versions? This cannot be undone.`,
+    quota: 'Quota',
     versioning: 'Versioning',
     versionings: { Off: 'Off', Enabled: 'Enabled', Suspended: 'Suspended' },
     keepsVersions: 'This bucket keeps overwritten and deleted objects as previous versions.',
@@ -48,6 +50,7 @@ export const s3Text = texts(
   {
     all: '全部存储桶',
     intro: '这里列出所有用户的存储桶。S3 客户端的访问地址：',
+    ownIntro: '这里列出你的存储桶。S3 客户端的访问地址：',
     noBuckets: '还没有存储桶。创建一个，再把文件拖进去。',
     noGateway: '此集群没有 S3 网关',
     addGateway: '添加网关',
@@ -58,6 +61,7 @@ export const s3Text = texts(
     askRemove: (name) => `要删除存储桶“${name}”吗？它必须为空，且不含历史版本。`,
     purge: '连同内容删除',
     askPurge: (name) => `要删除存储桶“${name}”及其全部对象和版本吗？此操作无法撤销。`,
+    quota: '配额',
     versioning: '版本控制',
     versionings: { Off: '未启用', Enabled: '已启用', Suspended: '已暂停' },
     keepsVersions: '被替换或删除的对象会作为历史版本保留在此存储桶中。',

@@ -1,7 +1,8 @@
 // The bucket browser: the list of buckets, or one folder of a bucket. #/buckets?bucket=B&prefix=P&key=K&version=V
 import { signal } from '@preact/signals'
 import type { BucketEntry, Entry, Versioning } from '../../../contract/browse.ts'
-import { Action, Badge, Card, type Column, formatDate, get, go, href, Loaded, route, useFetched } from '../../kit/mod.ts'
+import { Action, Badge, Card, type Column, formatDate, get, go, href, Loaded, route, session, useFetched } from '../../kit/mod.ts'
+import { Quota } from '../../manage/quota.tsx'
 import { changed, changes, useBrowseQuery } from '../item.ts'
 import { Browser, type Crumb, Section } from '../layout.tsx'
 import { entryColumns, Listing } from '../parts/listing.tsx'
@@ -9,20 +10,26 @@ import { EntryLink, Name } from '../parts/name.tsx'
 import { Prompt } from '../parts/prompt.tsx'
 import { text } from '../texts.ts'
 import type { Destination } from '../uploads/queue.ts'
+import { KeysSection } from './access-keys.tsx'
+import { DocumentSection } from './documents.tsx'
 import { KeyPanel } from './key.tsx'
 import { LinkButton } from './link.tsx'
 import { aws, endpoint, makeBucket, makeFolder, removeBucket, removeFolder, s3Url, setVersioning } from './s3.ts'
 import { s3Text } from './texts.ts'
 
 const showsDeleted = signal(false)
+const isAdministrator = (): boolean => !session.value?.s3User
 const folderOf = (key: string): string => key.slice(0, key.lastIndexOf('/') + 1)
 const VersioningBadge = ({ of }: { of: Versioning }) => <Badge tone={of === 'Enabled' ? 'ok' : 'neutral'}>{s3Text.versionings[of]}</Badge>
 
 function AllBuckets() {
+  const details: Column<BucketEntry>[] = [
+    { title: text.owner, cell: ({ owner = '' }) => <Name of={owner} /> },
+    { title: s3Text.versioning, cell: ({ versioning = 'Off' }) => <VersioningBadge of={versioning} /> },
+  ]
   const columns: Column<BucketEntry>[] = [
     { title: text.name, cell: ({ name }) => <EntryLink kind="folder" name={name} to={href('buckets', { bucket: name })} /> },
-    { title: text.owner, cell: ({ owner }) => <Name of={owner} /> },
-    { title: s3Text.versioning, cell: ({ versioning }) => <VersioningBadge of={versioning} /> },
+    ...(isAdministrator() ? details : []),
     { title: s3Text.created, isNumber: true, isMinor: true, cell: ({ createdMs }) => <span class="muted">{formatDate(createdMs)}</span> },
   ]
   const name = { label: text.name, hint: s3Text.nameRule, pattern: '[a-z0-9][a-z0-9.\\-]{1,61}[a-z0-9]' }
@@ -33,7 +40,7 @@ function AllBuckets() {
       tools={<Prompt label={s3Text.create} class="primary" fields={[name]} change={create} />}
     >
       <p class="muted">
-        {s3Text.intro} <code>{endpoint.value}</code>
+        {isAdministrator() ? s3Text.intro : s3Text.ownIntro} <code>{endpoint.value}</code>
       </p>
       <Listing route="buckets/all" query={{}} columns={columns} empty={s3Text.noBuckets} />
     </Browser>
@@ -42,10 +49,13 @@ function AllBuckets() {
 
 function BucketPanel({ bucket, prefix }: { bucket: string; prefix: string }) {
   const versioning = useBrowseQuery<Versioning>('buckets/versioning', { bucket })
+  // Commands name a tenant's bucket TENANT/BUCKET.
+  const storedName = bucket.replace(':', '/')
   const isOn = versioning.value === 'Enabled'
   const after = (): void => go('buckets', prefix === '' ? {} : { bucket, prefix: folderOf(prefix.slice(0, -1)) })
   return (
     <Card title={<Name of={s3Url({ bucket, key: prefix })} />}>
+      {prefix === '' && <KeysSection bucket={bucket} />}
       <Section title={s3Text.versioning}>
         <Loaded from={versioning}>
           {(state) => (
@@ -62,6 +72,17 @@ function BucketPanel({ bucket, prefix }: { bucket: string; prefix: string }) {
           )}
         </Loaded>
       </Section>
+      {prefix === '' && (
+        <>
+          <DocumentSection bucket={bucket} name="policy" />
+          <DocumentSection bucket={bucket} name="lifecycle" />
+          {isAdministrator() && (
+            <Section title={s3Text.quota}>
+              <Quota of={{ bucket: storedName }} version={changes.value} />
+            </Section>
+          )}
+        </>
+      )}
       <Section title={s3Text.link}>
         <p class="muted">{s3Text.uploadLinkHint}</p>
         <div class="row">
@@ -72,11 +93,13 @@ function BucketPanel({ bucket, prefix }: { bucket: string; prefix: string }) {
         {prefix === '' ? (
           <div class="row">
             <Prompt label={s3Text.remove} warning={s3Text.askRemove(bucket)} change={() => ({ ...removeBucket(bucket), after })} />
-            <Prompt
-              label={s3Text.purge}
-              warning={s3Text.askPurge(bucket)}
-              change={() => ({ words: ['bucket', 'rm', `--bucket=${bucket}`, '--purge-objects'], after })}
-            />
+            {isAdministrator() && (
+              <Prompt
+                label={s3Text.purge}
+                warning={s3Text.askPurge(bucket)}
+                change={() => ({ words: ['bucket', 'rm', `--bucket=${storedName}`, '--purge-objects'], after })}
+              />
+            )}
           </div>
         ) : (
           <div class="row">

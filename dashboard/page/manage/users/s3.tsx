@@ -1,6 +1,7 @@
 // The users of the S3 gateway, and their keys.
-import { ask, Card, CopyButton, Facts, go, href, Loaded, Notice, route, Table, useFetched } from '../../kit/mod.ts'
+import { ask, Card, CopyButton, Facts, go, href, Loaded, Notice, route, session, Table, useFetched } from '../../kit/mod.ts'
 import { FormButton } from '../form.tsx'
+import { Quota } from '../quota.tsx'
 import { SelectionCards } from '../selection.tsx'
 import { text } from '../texts.ts'
 import { Secret } from './secret.tsx'
@@ -10,6 +11,8 @@ interface Info {
   readonly display_name: string
   readonly email: string
   readonly suspended: 0 | 1
+  /** The buckets of an account's user count towards the account's quota. */
+  readonly account_id?: string
   readonly keys: readonly { readonly access_key: string; readonly secret_key: string }[]
 }
 interface Props {
@@ -17,8 +20,6 @@ interface Props {
   readonly info: Info
   reload(): void
 }
-
-const FIRST_USER = 'admin'
 
 const about = (info?: Info) => ({
   name: { label: text.displayName, first: info?.display_name },
@@ -74,7 +75,7 @@ function Account({ uid, info, reload, onRemoved }: Props & { onRemoved(): void }
           [text.state, info.suspended ? text.suspended : text.active],
         ]}
       />
-      {uid === FIRST_USER && <Notice tone="warn">{text.firstUser}</Notice>}
+      {uid === session.value?.cluster?.s3Admin && <Notice tone="warn">{text.firstUser}</Notice>}
       <div class="row">
         <FormButton
           title={text.edit}
@@ -98,6 +99,11 @@ function User({ uid, onRemoved }: { uid: string; onRemoved(): void }) {
         <SelectionCards>
           <Account uid={uid} info={info} reload={fetched.reload} onRemoved={onRemoved} />
           <Keys uid={uid} info={info} reload={fetched.reload} />
+          {!info.account_id && (
+            <Card title={text.quotas.title}>
+              <Quota of={{ uid }} />
+            </Card>
+          )}
         </SelectionCards>
       )}
     </Loaded>

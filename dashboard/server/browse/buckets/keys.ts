@@ -2,12 +2,12 @@
 import { parseTrustedXml, xmlDocument } from '../../../../src/rgw/xml/mod.ts'
 import type { KeyDetails, Pair } from '../../../contract/browse.ts'
 import { HttpError } from '../../http/route.ts'
+import { field, type SendS3 } from '../../s3/gateways.ts'
+import type { S3Target } from '../../s3/signature.ts'
 import { WRITE_MS } from '../../timeouts.ts'
 import type { Content } from '../download.ts'
 import type { Upload } from '../upload.ts'
-import { field, type SendS3 } from './gateways.ts'
 import { keysBelow } from './listings.ts'
-import type { S3Target } from './signature.ts'
 
 const PART_BYTES_MIN = 8 << 20
 const PARTS_MAX = 10_000

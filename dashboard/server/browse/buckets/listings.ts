@@ -1,29 +1,12 @@
-// S3 listings: the buckets of all users, a folder of a bucket, and the versions of a key.
-import type { Rados } from '../../../../src/librados/mod.ts'
-import { openStore } from '../../../../src/rgw/mod.ts'
+// S3 listings: a folder of a bucket, and the versions of a key.
 import { parseTrustedXml, type XmlElement } from '../../../../src/rgw/xml/mod.ts'
-import { type BucketEntry, type Entry, type KeyVersion, PAGE_ENTRIES, type Page, type Versioning } from '../../../contract/browse.ts'
-import { field, type SendS3 } from './gateways.ts'
+import { type Entry, type KeyVersion, PAGE_ENTRIES, type Page } from '../../../contract/browse.ts'
+import { field, type SendS3 } from '../../s3/gateways.ts'
 
 const PAGED = { 'encoding-type': 'url', 'max-keys': String(PAGE_ENTRIES) }
 const keyIn = (element: XmlElement, name: string): string => decodeURIComponent(field(element, name).replaceAll('+', ' '))
 const isSo = (element: XmlElement, name: string): boolean => field(element, name) === 'true'
 const modified = (element: XmlElement): number => Date.parse(field(element, 'LastModified'))
-
-/** Reads the bucket records directly, like `sepiola bucket list`, because S3 lists only the caller's own buckets. */
-export async function listBuckets(rados: Rados, search: string, after: string): Promise<Page<BucketEntry>> {
-  const store = await openStore(rados.env, rados)
-  try {
-    const names = (await store.buckets.names()).filter((name) => name > after && name.startsWith(search))
-    const buckets = await Promise.all(names.slice(0, PAGE_ENTRIES).map((name) => store.buckets.find(name)))
-    const entries = buckets
-      .filter((bucket) => bucket !== undefined)
-      .map(({ name, owner, createdMs, versioning }) => ({ name, owner, createdMs, versioning: (versioning || 'Off') as Versioning }))
-    return { entries, next: names.length > PAGE_ENTRIES ? names[PAGE_ENTRIES - 1] : undefined }
-  } finally {
-    await store.stop()
-  }
-}
 
 export async function keysBelow(ask: SendS3, bucket: string, prefix: string, cursor: string, delimiter?: '/') {
   const query = { ...PAGED, 'list-type': '2', prefix, delimiter, 'continuation-token': cursor || undefined }

@@ -1,49 +1,45 @@
 // The routes of the bucket browser.
 import { parseTrustedXml, xmlDocument } from '../../../../src/rgw/xml/mod.ts'
-import { LINK_SECONDS_MAX, type Pair, type PresignedLink } from '../../../contract/browse.ts'
+import { type DocumentName, LINK_SECONDS_MAX, type Pair, type PresignedLink } from '../../../contract/browse.ts'
 import type { ClusterHost } from '../../host.ts'
 import { type Call, HttpError, jsonBody, type Routes } from '../../http/route.ts'
-import { count, nonEmpty, optional } from '../../parameters.ts'
-import { READ_MS, withTimeout } from '../../timeouts.ts'
+import { bucketOf, count, nonEmpty, optional } from '../../parameters.ts'
+import { field, Gateways, type S3Request } from '../../s3/gateways.ts'
+import { userOf } from '../../s3/sign-in.ts'
+import { pathOf, presigned } from '../../s3/signature.ts'
+import { withStore } from '../../s3/store.ts'
 import { download } from '../download.ts'
 import { uploadOf } from '../upload.ts'
-import { field, Gateways, type S3Request } from './gateways.ts'
+import { allBuckets, bucketsOfAccount, ownBuckets } from './bucket-list.ts'
+import { readDocument, writeDocument } from './documents.ts'
 import { keyContent, keyDetails, putKey, removeFolder } from './keys.ts'
-import { keysBelow, listBuckets, listFolder, listVersions } from './listings.ts'
-import { pathOf, presigned } from './signature.ts'
+import { keysBelow, listFolder, listVersions } from './listings.ts'
 
 const COPY_MS = 500_000
-/** The maximum number of pending bucket listings. They cannot be cancelled. */
-const LISTINGS_MAX = 16
-const RECORDS_SILENT = "cannot read the bucket records: some PGs of the gateway's pools are inactive"
 
-function bucketOf(call: Call): string {
-  const bucket = nonEmpty(call, 'bucket')
-  // The gateway would parse the rest as a key.
-  if (bucket.includes('/')) throw new HttpError(400, `invalid bucket name '${bucket}': it must not contain a slash`)
-  return bucket
-}
 const targetOf = (call: Call) => ({ bucket: bucketOf(call), key: nonEmpty(call, 'key'), version: optional(call, 'version') || undefined })
 const isPair = (pair: unknown): pair is Pair => Array.isArray(pair) && pair.length === 2 && pair.every((part) => typeof part === 'string')
 
 export function bucketRoutes(host: ClusterHost): Routes {
   const gateways = new Gateways(host)
-  const s3 = (call: Call) => gateways.until(call.signal)
+  const s3 = (call: Call) => gateways.until(call.signal, call)
   const change = async (call: Call, request: S3Request): Promise<void> => void (await s3(call)(request))
-  const accessFor = ({ request }: Call) => gateways.seenFrom(new URL(`http://${request.headers.host}`).hostname)
-  let listings = 0
+  const getDocument = (name: DocumentName) => (call: Call) => readDocument(s3(call), bucketOf(call), name)
+  const putDocument = (name: DocumentName) => async (call: Call) => {
+    const { document } = await jsonBody(call)
+    if (typeof document !== 'string') throw new HttpError(400, "invalid 'document': expected a string")
+    await writeDocument(s3(call), bucketOf(call), name, document)
+  }
 
   return {
-    'GET buckets/endpoint': (call) => (host.layout().rgws.length > 0 ? accessFor(call).endpoint : null),
-    'GET buckets/all': async (call) => {
-      // Opening the store would create the gateway's pools.
+    'GET buckets/endpoint': (call) => (host.layout().rgws.length > 0 ? gateways.seenBy(call).endpoint : null),
+    'GET buckets/all': (call) => {
       if (host.layout().rgws.length === 0) return { entries: [] }
-      const rados = await host.rados()
-      if (listings >= LISTINGS_MAX) throw new HttpError(503, RECORDS_SILENT)
-      return withTimeout(READ_MS, RECORDS_SILENT, call.signal, () => {
-        listings++
-        return listBuckets(rados, optional(call, 'search'), optional(call, 'cursor')).finally(() => listings--)
-      })
+      const { userKey } = call
+      const query = { search: optional(call, 'search'), after: optional(call, 'cursor') }
+      if (!userKey) return withStore(host, (store) => allBuckets(store, query))
+      const ofAccount = () => withStore(host, async (store) => bucketsOfAccount(store, (await userOf(store, userKey)).user))
+      return ownBuckets(s3(call), ofAccount, query)
     },
     'PUT buckets/bucket': (call) => change(call, { method: 'PUT', bucket: bucketOf(call) }),
     'DELETE buckets/bucket': (call) => change(call, { method: 'DELETE', bucket: bucketOf(call) }),
@@ -55,6 +51,10 @@ export function bucketRoutes(host: ClusterHost): Routes {
       const body = xmlDocument('VersioningConfiguration', { Status: nonEmpty(call, 'status') })
       return change(call, { method: 'PUT', bucket: bucketOf(call), query: { versioning: '' }, body })
     },
+    'GET buckets/policy': getDocument('policy'),
+    'PUT buckets/policy': putDocument('policy'),
+    'GET buckets/lifecycle': getDocument('lifecycle'),
+    'PUT buckets/lifecycle': putDocument('lifecycle'),
 
     'GET buckets/list': (call) =>
       listFolder(s3(call), {
@@ -74,7 +74,7 @@ export function bucketRoutes(host: ClusterHost): Routes {
     'GET buckets/content': async (call) => download(call, await keyContent(s3(call), targetOf(call))),
     'PUT buckets/content': (call) => {
       const type = call.request.headers['content-type'] || 'application/octet-stream'
-      return putKey(s3(call), gateways.until(host.signal), targetOf(call), type, uploadOf(call))
+      return putKey(s3(call), gateways.until(host.signal, call), targetOf(call), type, uploadOf(call))
     },
     'DELETE buckets/content': (call) => change(call, { method: 'DELETE', ...targetOf(call) }),
     'PUT buckets/tags': async (call) => {
@@ -96,9 +96,9 @@ export function bucketRoutes(host: ClusterHost): Routes {
         throw new HttpError(400, `invalid method '${method}' for a presigned URL: expected GET or PUT`)
       if (seconds < 1 || seconds > LINK_SECONDS_MAX)
         throw new HttpError(400, `invalid lifetime of ${seconds} s for a presigned URL: expected one second to seven days`)
-      // Selects a gateway that is running.
-      await s3(call)({ method: 'HEAD', bucket: bucketOf(call) })
-      return { url: presigned(accessFor(call), { method, ...targetOf(call) }, seconds), expiresMs: Date.now() + seconds * 1000 }
+      // Selects a gateway that is running. A key that may not list the bucket can still have access to the object.
+      await s3(call)({ method: 'HEAD', bucket: bucketOf(call) }).catch((error: HttpError) => error.status === 403 || Promise.reject(error))
+      return { url: presigned(gateways.seenBy(call), { method, ...targetOf(call) }, seconds), expiresMs: Date.now() + seconds * 1000 }
     },
   }
 }

@@ -1,5 +1,4 @@
 // Signs gateway requests with Signature Version 4, in a header or as a presigned URL.
-import type { S3Access } from '../../../../cluster/mod.ts'
 import {
   canonicalQuery,
   canonicalRequest,
@@ -9,11 +8,17 @@ import {
   signingKey,
   stringToSign,
   uriEncode,
-} from '../../../../src/rgw/signatures/canonical.ts'
+} from '../../../src/rgw/signatures/canonical.ts'
+import type { UserKey } from '../http/route.ts'
 
 const ALGORITHM = 'AWS4-HMAC-SHA256'
 const UNSIGNED = 'UNSIGNED-PAYLOAD'
 
+/** A gateway, and the access key that signs the requests to it. */
+export interface Signer extends UserKey {
+  readonly endpoint: string
+  readonly region: string
+}
 export interface S3Target {
   readonly bucket: string
   readonly key?: string
@@ -27,7 +32,7 @@ export interface S3Head extends S3Target {
 
 export const pathOf = ({ bucket, key }: S3Target): string => `/${uriEncode(bucket)}${key === undefined ? '' : `/${uriEncode(key, true)}`}`
 
-function signer({ endpoint, region, accessKeyId, secretAccessKey }: S3Access) {
+function signer({ endpoint, region, accessKeyId, secretAccessKey }: Signer) {
   const stamp = formatAmzDate(Date.now())
   const scope = { date: stamp.slice(0, 8), region, service: 's3' }
   const signHead = (head: S3Head) => {
@@ -44,7 +49,7 @@ function signer({ endpoint, region, accessKeyId, secretAccessKey }: S3Access) {
   return { stamp, credential: `${accessKeyId}/${scopeText(scope)}`, signHead }
 }
 
-export function signed(access: S3Access, head: S3Head): { path: string; headers: Record<string, string> } {
+export function signed(access: Signer, head: S3Head): { path: string; headers: Record<string, string> } {
   const { stamp, credential, signHead } = signer(access)
   const { path, headers, names, signature } = signHead({
     ...head,
@@ -54,7 +59,7 @@ export function signed(access: S3Access, head: S3Head): { path: string; headers:
   return { path, headers: { ...headers, authorization } }
 }
 
-export function presigned(access: S3Access, head: S3Head, seconds: number): string {
+export function presigned(access: Signer, head: S3Head, seconds: number): string {
   const { stamp, credential, signHead } = signer(access)
   const query = {
     'X-Amz-Algorithm': ALGORITHM,

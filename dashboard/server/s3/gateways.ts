@@ -1,18 +1,20 @@
-// An S3 client for the cluster's own gateways, acting as the first S3 user. It prefers the gateway that responded last, and fails over to
-// the others.
+// An S3 client for the cluster's own gateways, acting as the signed-in S3 user, or as the first S3 user for an administrator. It prefers
+// the gateway that responded last, and fails over to the others.
 import { hash, X509Certificate } from 'node:crypto'
 import { readFileSync } from 'node:fs'
 import http, { type IncomingHttpHeaders, type IncomingMessage } from 'node:http'
 import https from 'node:https'
 import { buffer } from 'node:stream/consumers'
-import { paths, type S3Access, s3Access } from '../../../../cluster/mod.ts'
-import { parseTrustedXml, type XmlElement } from '../../../../src/rgw/xml/mod.ts'
-import type { ClusterHost } from '../../host.ts'
-import { HttpError } from '../../http/route.ts'
-import { READ_MS, WRITE_MS, withTimeout } from '../../timeouts.ts'
-import { type S3Head, signed } from './signature.ts'
+import { paths, s3Access } from '../../../cluster/mod.ts'
+import { parseTrustedXml, type XmlElement } from '../../../src/rgw/xml/mod.ts'
+import type { ClusterHost } from '../host.ts'
+import { addressOf, type Call, HttpError } from '../http/route.ts'
+import { READ_MS, WRITE_MS, withTimeout } from '../timeouts.ts'
+import { type S3Head, type Signer, signed } from './signature.ts'
+import { noGateway } from './store.ts'
 
-type Host = Pick<ClusterHost, 'dir' | 'layout' | 'onStop'>
+type Host = Pick<ClusterHost, 'dir' | 'layout' | 'onStop' | 'settings'>
+type Caller = Pick<Call, 'request' | 'userKey'>
 export interface S3Request extends S3Head {
   readonly body?: Uint8Array | string
   readonly waitMs?: number
@@ -59,42 +61,47 @@ export class Gateways {
     host.onStop(() => this.#agent?.destroy())
   }
 
-  /** Returns the gateways in the order in which they are tried. */
-  #all(): { id: string; host: string; access: S3Access }[] {
+  /** Returns the gateways in the order in which they are tried, each with the caller's key. */
+  #all({ userKey }: Caller): { id: string; host: string; access: Signer }[] {
     const layout = this.#host.layout()
-    if (layout.rgws.length === 0) throw new HttpError(404, "this cluster has no S3 gateway; add one with 'sepiola up --rgw 1'")
+    if (layout.rgws.length === 0) throw noGateway()
     return layout.rgws
-      .map((gateway) => ({ ...gateway, access: s3Access(this.#host.dir, { ...layout, rgws: [gateway] }) }))
+      .map((gateway) => {
+        const { endpoint, region, credentials } = s3Access(this.#host.dir, { ...layout, rgws: [gateway] })
+        return { ...gateway, access: { endpoint, region, ...(userKey ?? credentials) } }
+      })
       .sort((a, b) => Number(b.id === this.#preferred) - Number(a.id === this.#preferred))
   }
 
-  /** Returns the access details of the preferred gateway, for a browser that reaches this machine as `hostname`. */
-  seenFrom(hostname: string): S3Access {
-    const { host, access } = this.#all()[0]!
+  /** Returns the access details of the preferred gateway, with the endpoint at which the caller's browser can reach it. */
+  seenBy(caller: Caller): Signer {
+    const { host, access } = this.#all(caller)[0]!
+    const { s3Url } = this.#host.settings
+    if (s3Url) return { ...access, endpoint: new URL(s3Url).origin }
     const { tls, domains: [domain] = [] } = this.#host.layout().s3
     const url = new URL(access.endpoint)
     if (tls === 'given' && domain) url.hostname = domain
-    else if (host === '0.0.0.0' || host === '::') url.hostname = hostname
+    else if (host === '0.0.0.0' || host === '::') url.hostname = new URL(`http://${caller.request.headers.host}`).hostname
     return { ...access, endpoint: url.origin }
   }
 
-  until(signal: AbortSignal): SendS3 {
+  until(signal: AbortSignal, caller: Caller): SendS3 {
     return async (request) => {
-      const answer = await this.#askAny(request, signal)
+      const answer = await this.#askAny(caller, request, signal)
       const refusal = refusalOf(request, answer)
       if (refusal) throw refusal
       return answer
     }
   }
 
-  async #askAny(request: S3Request, signal: AbortSignal): Promise<S3Response> {
+  async #askAny(caller: Caller, request: S3Request, signal: AbortSignal): Promise<S3Response> {
     const isRead = request.method === 'GET' || request.method === 'HEAD'
     const waitMs = request.waitMs ?? (isRead ? READ_MS : WRITE_MS)
     const silence = `no response for ${waitMs / 1000} s; the gateway is paused or is waiting for inactive PGs`
     const failures: string[] = []
-    for (const { id, access } of this.#all()) {
+    for (const { id, access } of this.#all(caller)) {
       try {
-        const answer = await withTimeout(waitMs, silence, signal, (wait) => this.#askOne(access, request, wait))
+        const answer = await withTimeout(waitMs, silence, signal, (wait) => this.#askOne(caller, access, request, wait))
         this.#preferred = id
         return answer
       } catch (error) {
@@ -109,12 +116,14 @@ export class Gateways {
     throw new HttpError(503, `no S3 gateway is responding (${failures.join('; ')})`)
   }
 
-  async #askOne(access: S3Access, request: S3Request, signal: AbortSignal): Promise<S3Response> {
+  async #askOne(caller: Caller, access: Signer, request: S3Request, signal: AbortSignal): Promise<S3Response> {
     const { method, body } = request
     const isTls = access.endpoint.startsWith('https:')
     const agent = (this.#agent ??= isTls ? pinnedAgent(this.#host.dir) : new http.Agent({ keepAlive: true }))
     const headers = { ...request.headers, 'x-amz-request-payer': 'requester', ...(body && { 'content-md5': hash('md5', body, 'base64') }) }
-    const options = { ...signed(access, { ...request, headers }), method, agent, signal }
+    const head = signed(access, { ...request, headers })
+    // With rgw_remote_addr_param, the gateway evaluates aws:SourceIp for the browser's address.
+    const options = { path: head.path, headers: { ...head.headers, 'x-forwarded-for': addressOf(caller) }, method, agent, signal }
     const answer = await new Promise<IncomingMessage>((resolve, reject) =>
       (isTls ? https : http).request(access.endpoint, options, resolve).on('error', reject).end(body),
     )

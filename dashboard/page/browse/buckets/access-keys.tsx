@@ -1,0 +1,175 @@
+// Access keys: the section of a bucket that creates a key for it, and the view that lists an S3 user's keys.
+import { useState } from 'preact/hooks'
+import { type KeyAccess, type KeyEntry, type KeyList, keyAccesses, type NewKey } from '../../../contract/access-keys.ts'
+import {
+  Badge,
+  Card,
+  type Column,
+  CopyButton,
+  Dialog,
+  Facts,
+  get,
+  href,
+  Loaded,
+  Notice,
+  request,
+  Segmented,
+  Table,
+  useFetched,
+} from '../../kit/mod.ts'
+import { changed, changes } from '../item.ts'
+import { Section } from '../layout.tsx'
+import { Name } from '../parts/name.tsx'
+import { clientNames, clientSettings } from './client-settings.ts'
+import { settingsText as text } from './settings-texts.ts'
+
+const useKeys = (bucket?: string) => useFetched((signal) => get<KeyList>('s3/keys', { bucket }, signal), [bucket], changes.value)
+
+/** Runs one request at a time, and keeps its error. */
+function useRequest(): { isBusy: boolean; error?: Error; start(work: () => Promise<void>): void } {
+  const [state, setState] = useState<{ isBusy: boolean; error?: Error }>({ isBusy: false })
+  function start(work: () => Promise<void>): void {
+    if (state.isBusy) return
+    setState({ isBusy: true })
+    work().then(
+      () => setState({ isBusy: false }),
+      (error: Error) => setState({ isBusy: false, error }),
+    )
+  }
+  return { ...state, start }
+}
+
+const Copyable = ({ value }: { value: string }) => (
+  <>
+    <code>{value}</code>
+    <CopyButton text={value} />
+  </>
+)
+
+function Created({ created }: { created: NewKey }) {
+  const [client, setClient] = useState<(typeof clientNames)[number]>('Shell')
+  const settings = clientSettings(client, created)
+  return (
+    <>
+      <Notice tone="warn">
+        <span role="alert">{text.shownOnce}</span>
+      </Notice>
+      <Facts
+        items={[
+          [text.accessKey, <Copyable value={created.accessKey} />],
+          [text.secretKey, <Copyable value={created.secretKey} />],
+          [text.actsFor, <Name of={created.uid} />],
+        ]}
+      />
+      <div class="row">
+        <Segmented label={text.client} value={client} choices={clientNames.map((name) => [name, name])} onChange={setClient} />
+        <CopyButton text={settings} />
+      </div>
+      <pre>{settings}</pre>
+    </>
+  )
+}
+
+function Creation({ bucket }: { bucket: string }) {
+  const [created, setCreated] = useState<NewKey>()
+  const { isBusy, error, start } = useRequest()
+  const create = (access: KeyAccess): void =>
+    start(async () => setCreated(await (await request('s3/keys', { bucket, access }, { method: 'POST' })).json()))
+  if (created) return <Created created={created} />
+  return (
+    <>
+      {keyAccesses.map((access) => (
+        <div key={access} class="stack tight">
+          <button type="button" class="primary" aria-busy={isBusy} onClick={() => create(access)}>
+            {text.accesses[access]}
+          </button>
+          <p class="muted">{text.aboutAccess[access]}</p>
+        </div>
+      ))}
+      {error && <Notice tone="error">{error.message}</Notice>}
+    </>
+  )
+}
+
+function Revocation({ accessKey, bucket }: { accessKey: string; bucket?: string }) {
+  const [isOpen, setOpen] = useState(false)
+  const { isBusy, error, start } = useRequest()
+  const revoke = (): void => start(() => request('s3/keys', { bucket, accessKey }, { method: 'DELETE' }).then(changed))
+  return (
+    <>
+      <button type="button" class="small danger" aria-haspopup="dialog" onClick={() => setOpen(true)}>
+        {text.revoke}
+      </button>
+      {isOpen && (
+        <Dialog title={text.revoke} onClose={() => setOpen(false)}>
+          <p class="name">{text.askRevoke(accessKey)}</p>
+          <div class="row">
+            <button type="button" class="danger" aria-busy={isBusy} onClick={revoke}>
+              {text.revoke}
+            </button>
+          </div>
+          {error && <Notice tone="error">{error.message}</Notice>}
+        </Dialog>
+      )}
+    </>
+  )
+}
+
+/** @param bucket omits the keys for other buckets. */
+function KeyTable({ list: { keys, mayManage }, bucket }: { list: KeyList; bucket?: string }) {
+  const scope = ({ kind, name, access, isActive }: KeyEntry) => (
+    <>
+      {access ? <Badge>{text.accesses[access]}</Badge> : text.kinds[kind]}{' '}
+      {access ? !bucket && <a href={href('buckets', { bucket: name })}>{name}</a> : name && <Name of={name} />}{' '}
+      {!isActive && <Badge tone="warn">{text.inactive}</Badge>}
+    </>
+  )
+  const columns: Column<KeyEntry>[] = [
+    { title: text.accessKey, cell: ({ accessKey }) => <Copyable value={accessKey} /> },
+    { title: text.access, cell: scope },
+    {
+      title: text.actions,
+      cell: ({ kind, accessKey }) => mayManage && kind === 'service' && <Revocation accessKey={accessKey} bucket={bucket} />,
+    },
+  ]
+  const rows = keys.filter(({ name, access }) => !bucket || (access && name === bucket.slice(bucket.indexOf(':') + 1)))
+  return rows.length > 0 ? <Table label={text.keys} columns={columns} rows={rows} rowKey={({ accessKey }) => accessKey} /> : null
+}
+
+export function KeysSection({ bucket }: { bucket: string }) {
+  const fetched = useKeys(bucket)
+  const [isOpen, setOpen] = useState(false)
+  const close = (): void => {
+    setOpen(false)
+    changed()
+  }
+  if (fetched.value?.mayManage === false) return null
+  return (
+    <Section title={text.keys}>
+      <div class="row">
+        <button type="button" aria-haspopup="dialog" onClick={() => setOpen(true)}>
+          {text.create}
+        </button>
+      </div>
+      <Loaded from={fetched}>{(list) => <KeyTable list={list} bucket={bucket} />}</Loaded>
+      {isOpen && (
+        <Dialog title={text.create} onClose={close}>
+          <Creation bucket={bucket} />
+        </Dialog>
+      )}
+    </Section>
+  )
+}
+
+export const KeysView = () => (
+  <Card title={text.yourKeys}>
+    <Loaded from={useKeys()}>
+      {(list) => (
+        <>
+          <p class="muted">{list.mayManage ? text.howToCreate : text.mayNotManage}</p>
+          <KeyTable list={list} />
+        </>
+      )}
+    </Loaded>
+  </Card>
+)

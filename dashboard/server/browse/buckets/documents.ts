@@ -1,0 +1,33 @@
+// The bucket settings that are edited as JSON documents. The gateway validates and authorises every change.
+import { parseTrustedXml, xmlDocument } from '../../../../src/rgw/xml/mod.ts'
+import type { DocumentName } from '../../../contract/browse.ts'
+import { HttpError } from '../../http/route.ts'
+import type { SendS3 } from '../../s3/gateways.ts'
+import { jsonOfLifecycle, lifecycleOfJson } from './lifecycle-json.ts'
+
+const MINIMUM = 'x-amz-transition-default-minimum-object-size'
+
+/** Returns undefined if the bucket does not have the setting. */
+const stored = (ask: SendS3, bucket: string, name: DocumentName) =>
+  ask({ method: 'GET', bucket, query: { [name]: '' } }).catch((error: Error) => {
+    if (!(error instanceof HttpError && error.status === 404) || error.message.endsWith('(NoSuchBucket)')) throw error
+  })
+
+/** @returns the document, or '' if the bucket has none. */
+export async function readDocument(ask: SendS3, bucket: string, name: DocumentName): Promise<string> {
+  const found = await stored(ask, bucket, name)
+  if (!found) return ''
+  if (name === 'lifecycle') return JSON.stringify(jsonOfLifecycle(parseTrustedXml(found.body, 'LifecycleConfiguration')), null, 2)
+  return found.body.toString()
+}
+
+/** An empty text removes the document. */
+export async function writeDocument(ask: SendS3, bucket: string, name: DocumentName, text: string): Promise<void> {
+  const target = { bucket, query: { [name]: '' } }
+  if (text.trim() === '') return void (await ask({ method: 'DELETE', ...target }))
+  if (name === 'policy') return void (await ask({ method: 'PUT', ...target, body: text }))
+  const body = xmlDocument('LifecycleConfiguration', lifecycleOfJson(text))
+  // This setting is not part of the document, and a PUT without it would reset it.
+  const minimum = (await stored(ask, bucket, name))?.headers[MINIMUM]
+  await ask({ method: 'PUT', ...target, body, headers: minimum ? { [MINIMUM]: String(minimum) } : {} })
+}

@@ -1,0 +1,99 @@
+// The routes for access keys. An administrator manages the keys for a bucket, which belong to the bucket's owner. An S3 user manages their
+// own service accounts, unless they signed in with a service account or a subuser's key, which must not widen its own access.
+import { splitBucketName } from '../../../src/rgw/access/accounts.ts'
+import { mayManageOwnKeys, type OwnKeyAction } from '../../../src/rgw/access/own-keys.ts'
+import { type AccessKey, isBucketName, type Store, type User } from '../../../src/rgw/mod.ts'
+import { type KeyEntry, type KeyList, keyAccesses, type NewKey } from '../../contract/access-keys.ts'
+import type { ClusterHost } from '../host.ts'
+import { addressOf, type Call, HttpError, type Routes } from '../http/route.ts'
+import { bucketOf, nonEmpty } from '../parameters.ts'
+import { policyFor } from './bucket-key.ts'
+import { Gateways } from './gateways.ts'
+import { userOf } from './sign-in.ts'
+import { withStore } from './store.ts'
+
+/** The user whose keys a call addresses, and the keys that the caller may see. */
+interface Keyring {
+  readonly user: User
+  readonly keys: readonly AccessKey[]
+  may(action: OwnKeyAction): boolean
+}
+
+function entryOf({ accessKey, subuser, service, inactive }: AccessKey): KeyEntry {
+  const isActive = !inactive && (service?.expiresMs ?? Number.POSITIVE_INFINITY) > Date.now()
+  if (!service) return { accessKey, kind: subuser === undefined ? 'user' : 'subuser', name: subuser ?? '', isActive }
+  const access = keyAccesses.find((one) => service.policy === policyFor(service.name, one))
+  return { accessKey, kind: 'service', name: service.name, access, isActive }
+}
+
+/** Returns the user that owns a bucket, or the first root user of the account that owns it. @throws HttpError 404, 409. */
+async function ownerOfBucket(store: Store, name: string): Promise<User> {
+  const bucket = await store.buckets.find(name.replace(':', '/'))
+  if (!bucket) throw new HttpError(404, `bucket '${name}' does not exist`)
+  const { owner } = bucket
+  const user = (await store.users.find(owner)) ?? (await store.users.membersOf(owner)).find(({ accountRoot }) => accountRoot)
+  if (user) return user
+  throw new HttpError(
+    409,
+    `bucket '${name}' belongs to '${owner}', which is neither a user nor an account with a root user; create such a user first`,
+  )
+}
+
+const shortName = (bucket: string): string => splitBucketName(bucket.replace(':', '/')).name
+
+async function keyringOf(store: Store, call: Call): Promise<Keyring> {
+  const { userKey } = call
+  if (!userKey) {
+    const user = await ownerOfBucket(store, bucketOf(call))
+    const keys = user.keys.filter((key) => key.service?.name === shortName(bucketOf(call)) && entryOf(key).access)
+    return { user, keys, may: () => true }
+  }
+  const { user, requester, isOwnKey } = await userOf(store, userKey)
+  const keys = user.keys.filter(({ accessKey }) => isOwnKey || accessKey === userKey.accessKeyId)
+  const context = { who: requester, nowMs: Date.now(), peer: { address: addressOf(call), secure: false } }
+  return { user, keys, may: (action) => isOwnKey && mayManageOwnKeys(context, action) }
+}
+
+const refusal = (): HttpError =>
+  new HttpError(
+    403,
+    "this session cannot manage service accounts: it must use one of the user's own keys, and no policy may deny the action",
+  )
+
+export function routes(host: ClusterHost): Routes {
+  const gateways = new Gateways(host)
+  const withKeyring = <T>(call: Call, work: (keyring: Keyring, store: Store) => T | Promise<T>): Promise<T> =>
+    withStore(host, async (store) => work(await keyringOf(store, call), store))
+
+  return {
+    'GET keys': (call) =>
+      withKeyring(call, ({ keys, may }): KeyList => ({ keys: keys.map(entryOf), mayManage: may('CreateServiceAccount') })),
+
+    'POST keys': async (call): Promise<NewKey> => {
+      const [bucket, asked] = [call.userKey ? bucketOf(call) : shortName(bucketOf(call)), nonEmpty(call, 'access')]
+      const access = keyAccesses.find((one) => one === asked)
+      if (!access) throw new HttpError(400, `invalid access '${asked}': expected ${keyAccesses.join(' or ')}`)
+      if (!isBucketName(bucket)) throw new HttpError(400, `cannot create a key for '${bucket}': it is not a valid S3 bucket name`)
+      if (call.userKey) await gateways.until(call.signal, call)({ method: 'HEAD', bucket })
+      const { endpoint, region } = gateways.seenBy(call)
+      return withKeyring(call, async ({ user: { uid, suspended }, may }, { users }) => {
+        if (!may('CreateServiceAccount')) throw refusal()
+        if (suspended)
+          throw new HttpError(409, `the bucket's owner '${uid}' is suspended, so its keys would not work; enable the user first`)
+        const service = { name: bucket, description: `${access} access to the bucket`, policy: policyFor(bucket, access) }
+        // The store appends the new key.
+        const { accessKey, secretKey } = (await users.addKey(uid, { service })).keys.at(-1) as AccessKey
+        return { accessKey, secretKey, uid, endpoint, region, bucket }
+      })
+    },
+
+    'DELETE keys': (call) =>
+      withKeyring(call, async ({ user, keys, may }, { users }) => {
+        const wanted = nonEmpty(call, 'accessKey')
+        if (!may('RemoveServiceAccount')) throw refusal()
+        if (!keys.some(({ accessKey, service }) => accessKey === wanted && service))
+          throw new HttpError(404, `user '${user.uid}' has no such service account: '${wanted}'`)
+        await users.removeKey(user.uid, wanted)
+      }),
+  }
+}

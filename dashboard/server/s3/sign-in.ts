@@ -1,0 +1,48 @@
+// Sign-in with an S3 access key. The gateway's own lookup decides whether the key works.
+import { holderOf, type KeyHolder } from '../../../src/rgw/auth/key-holder.ts'
+import type { Store } from '../../../src/rgw/mod.ts'
+import type { ClusterHost } from '../host.ts'
+import { HttpError, type UserKey } from '../http/route.ts'
+import { isSameSecret } from '../http/secrets.ts'
+import type { Identity } from '../http/sessions.ts'
+import { withStore } from './store.ts'
+
+const ACCESS_KEY_MAX = 128
+
+export interface SignedInUser extends KeyHolder {
+  /** The key has all permissions of its user: it belongs to neither a subuser nor a service account. */
+  readonly isOwnKey: boolean
+}
+
+/** Returns undefined if the key is unknown, inactive or expired, if the secret is wrong, or if the user is suspended. */
+async function verified(store: Store, { accessKeyId, secretAccessKey }: UserKey): Promise<SignedInUser | undefined> {
+  if (accessKeyId === '' || accessKeyId.length > ACCESS_KEY_MAX) return undefined
+  const holder = await holderOf(store, accessKeyId, undefined).catch((error: Error) => {
+    if (error.name !== 'S3Error') throw error
+  })
+  if (!holder || !isSameSecret(holder.secret.trim(), secretAccessKey.trim())) return undefined
+  const key = holder.user.keys.find(({ accessKey }) => accessKey === accessKeyId)
+  return { ...holder, isOwnKey: key !== undefined && key.subuser === undefined && key.service === undefined }
+}
+
+const wrongKey = (): HttpError => new HttpError(401, 'wrong access key or secret key, or the key is disabled')
+
+/** @throws HttpError 401. */
+export async function userOf(store: Store, key: UserKey): Promise<SignedInUser> {
+  const user = await verified(store, key)
+  if (!user) throw wrongKey()
+  return user
+}
+
+/** @throws HttpError 401, 503, 504. */
+export async function identityOf(host: ClusterHost, typed: UserKey): Promise<Identity> {
+  if (host.layout().rgws.length === 0) throw wrongKey()
+  const { user, isOwnKey, secret } = await withStore(host, (store) => userOf(store, typed))
+  const key = { ...typed, secretAccessKey: secret }
+  const { uid, displayName } = user
+  async function isStillValid(): Promise<boolean> {
+    const now = await withStore(host, (store) => verified(store, key))
+    return now?.user.uid === uid && now.isOwnKey === isOwnKey
+  }
+  return isOwnKey && uid === host.settings.rootUser ? { isStillValid } : { isStillValid, s3User: { uid, name: displayName, key } }
+}

@@ -1,0 +1,38 @@
+// Opens the gateway's store for one piece of work. Each store starts with empty caches, so it sees every earlier change.
+import type { Rados } from '../../../src/librados/mod.ts'
+import { openStore } from '../../../src/rgw/mod.ts'
+import { Store } from '../../../src/rgw/store.ts'
+import type { ClusterHost } from '../host.ts'
+import { HttpError } from '../http/route.ts'
+import { READ_MS, withTimeout } from '../timeouts.ts'
+
+/** The maximum number of pieces of work that wait for the cluster. They cannot be cancelled. */
+const PENDING_MAX = 64
+const SILENT = "cannot read the gateway's records: some PGs of its pools are inactive"
+
+interface Connection {
+  pending: number
+  context?: Store['context']
+}
+const connections = new WeakMap<Rados, Connection>()
+
+export const noGateway = (): HttpError => new HttpError(404, "this cluster has no S3 gateway; add one with 'sepiola up --rgw 1'")
+
+/** @throws HttpError 404, 503 or 504, and any error of `work`. */
+export async function withStore<T>(host: ClusterHost, work: (store: Store) => Promise<T>): Promise<T> {
+  // Opening the store would create the gateway's pools.
+  if (host.layout().rgws.length === 0) throw noGateway()
+  const rados = await host.rados()
+  const connection = connections.get(rados) ?? { pending: 0 }
+  connections.set(rados, connection)
+  if (connection.pending >= PENDING_MAX) throw new HttpError(503, SILENT)
+  async function run(): Promise<T> {
+    const store = connection.context ? new Store(connection.context) : await openStore(rados.env, rados)
+    connection.context = store.context
+    return work(store).finally(() => store.stop())
+  }
+  return withTimeout(READ_MS, SILENT, host.signal, () => {
+    connection.pending++
+    return run().finally(() => connection.pending--)
+  })
+}
