@@ -172,6 +172,7 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
       },
       comeToRest(): boolean {
         gate.close()
+        instance.store.events.watchers.close()
         if (server.requests === gate.waiting) void instance.stop()
         return instance.hasStopped
       },
@@ -214,7 +215,12 @@ class GatewayInstance {
     isFirst: boolean,
   ) {
     const { env, options, log } = context
-    const store = new Store(context, { region, webhooks: given.webhooks, memory })
+    const store: Store = new Store(context, {
+      addLogRecord: (bucket, record) => logs.add(bucket, record),
+      region,
+      webhooks: given.webhooks,
+      memory,
+    })
     const keys = new MasterKeys(env.random, given.rados, new Vault(options))
     const logs = new LogBatcher(context, (batch) => deliverLog({ store, keys, region }, batch))
     const prepare = async (): Promise<Gateway> => {
@@ -224,12 +230,27 @@ class GatewayInstance {
           this.isReady = true
           store.gc.start()
           store.lifecycle.start()
+          store.expirer.start()
           await store.events.start(given.onEvent)
           const domains = [...new Set([...(given.domains ?? []), 'localhost'])]
           const unsigned = given.unsignedIsInitialUser ? given.initialUser?.accessKey : undefined
           const unsignedIn = typeof given.unsignedIsInitialUser === 'object' ? given.unsignedIsInitialUser : undefined
           const anyCredentialsAs = given.anyCredentials ? given.initialUser?.accessKey : undefined
-          return new Gateway({ anyCredentialsAs, fetchJson, store, keys, logs, region, domains, options, unsigned, unsignedIn, faults })
+          return new Gateway({
+            monitors: given.rados,
+            startedMs: env.clock.monotonic(),
+            anyCredentialsAs,
+            fetchJson,
+            store,
+            keys,
+            logs,
+            region,
+            domains,
+            options,
+            unsigned,
+            unsignedIn,
+            faults,
+          })
         } catch (error) {
           if (this.#isGivenUp || !(error instanceof SepiolaError && error.retriable)) throw error
           log.warn({ err: error.message }, 'waiting for the cluster')
@@ -243,14 +264,16 @@ class GatewayInstance {
     this.ready.catch((error: unknown) => log.error({ err: String(error) }, 'the gateway failed to start'))
   }
 
-  /** Stops waiting for the cluster. */
+  /** Stops waiting for the cluster, and ends the responses that would never end. */
   giveUp(): void {
+    this.store.events.watchers.close()
     this.#isGivenUp = true
   }
   /** Stops background work, and flushes access logs and index updates. */
   stop(): Promise<void> {
     if (this.#stopping) return this.#stopping
-    this.#stopping = this.#logs.stop().then(async () => {
+    this.#stopping = Promise.all([this.store.lifecycle.stop(), this.store.expirer.stop()]).then(async () => {
+      await this.#logs.stop()
       await this.store.stop()
       this.hasStopped = true
     })

@@ -23,7 +23,14 @@ export const builtInPolicies: ReadonlyMap<string, string> = new Map([
   [`${AWS}IAMReadOnlyAccess`, managed(['iam:Get*', 'iam:List*'])],
   [`${MINIO_POLICY}consoleAdmin`, documentOf([onServer(['admin:*']), onBuckets(['s3:*'])])],
   [`${MINIO_POLICY}diagnostics`, documentOf([onServer(['admin:ServerInfo'])])],
-  [`${MINIO_POLICY}readonly`, documentOf([onBuckets(['s3:GetBucketLocation', 's3:GetObject'])])],
+  // The second statement is what minio/policy-document.ts would add.
+  [
+    `${MINIO_POLICY}readonly`,
+    documentOf([
+      onBuckets(['s3:GetBucketLocation', 's3:GetObject']),
+      { ...onBuckets(['s3:GetBucketLocation', 's3:GetObject', 's3:GetObjectVersion']), Sid: 'AsInMinio1' },
+    ]),
+  ],
   [`${MINIO_POLICY}readwrite`, documentOf([onBuckets(['s3:*'])])],
   [`${MINIO_POLICY}writeonly`, documentOf([onBuckets(['s3:PutObject'])])],
 ])

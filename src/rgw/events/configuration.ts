@@ -19,7 +19,8 @@ export interface Notification {
 }
 
 const groups: Readonly<Record<string, readonly string[]>> = {
-  ObjectCreated: ['Put', 'Post', 'Copy', 'CompleteMultipartUpload'],
+  ObjectCreated: ['Put', 'Post', 'Copy', 'CompleteMultipartUpload', 'PutTagging', 'DeleteTagging'],
+  ObjectAccessed: ['Get', 'Head'],
   ObjectRemoved: ['Delete', 'DeleteMarkerCreated'],
   ObjectTagging: ['Put', 'Delete'],
   ObjectAcl: ['Put'],
@@ -39,6 +40,12 @@ const VALUE_MAX = 1024
 
 const wrong = (message: string, name: string, value: string): S3Error =>
   new S3Error('InvalidArgument', message, { ArgumentName: name, ArgumentValue: value })
+
+/** Returns the name of a supported event type. @throws S3Error InvalidArgument. */
+export function checkEventName(name: string): string {
+  if (!known.has(name)) throw wrong('The event is not supported for notifications', 'Event', name)
+  return name
+}
 
 function filterOf(configuration: XmlElement): Pick<Notification, 'prefix' | 'suffix'> {
   const filter = configuration.one('Filter')
@@ -68,9 +75,7 @@ function notificationsIn(document: XmlElement, newId: () => string): Notificatio
       const topicArn = one.must(kind).text.trim()
       // The only queues are webhook targets. As in MinIO, their configurations need no ID.
       if ((kind === 'Queue') !== (webhookOfArn(topicArn) !== undefined)) throw unreachable(topicArn)
-      const events = one.all('Event').map(({ text }) => text.trim())
-      const unknown = events.find((event) => !known.has(event))
-      if (unknown !== undefined) throw wrong('The event is not supported for notifications', 'Event', unknown)
+      const events = one.all('Event').map(({ text }) => checkEventName(text.trim()))
       return { id: one.one('Id')?.text.trim() || (kind === 'Queue' ? '' : newId()), topicArn, events, ...filterOf(one) }
     }),
   )
@@ -83,6 +88,17 @@ function notificationsIn(document: XmlElement, newId: () => string): Notificatio
   if (twice) throw wrong('Same ID used for multiple configurations. IDs must be unique', 'Id', twice.id)
   return found
 }
+
+/** As MinIO does, refuses a webhook configuration that repeats an earlier one. `mc event add -p` relies on the message. */
+export function checkOverlaps(notifications: readonly Notification[]): void {
+  const queues = notifications.filter(({ topicArn }) => webhookOfArn(topicArn) !== undefined)
+  const repeats = (a: Notification, b: Notification): boolean =>
+    a.topicArn === b.topicArn && a.prefix === b.prefix && a.suffix === b.suffix && a.events.join() === b.events.join()
+  const repeated = queues.find((one, n) => queues.slice(0, n).some((earlier) => repeats(earlier, one)))
+  if (repeated) throw wrong(OVERLAPPING, 'Queue', repeated.topicArn)
+}
+const OVERLAPPING =
+  'An object key name filtering rule defined with overlapping prefixes, overlapping suffixes, or overlapping combinations of prefixes and suffixes for the same event types.'
 
 export const unreachable = (arn: string): S3Error =>
   wrong('Unable to validate the following destination configurations', arn, 'The destination does not exist or belongs to another user.')
@@ -111,8 +127,16 @@ export const notificationDocument = (notifications: readonly Notification[]): st
 const parsed = parsedSetting(NOTIFICATION, (document) => notificationsIn(parseTrustedXml(document, ROOT), () => ''))
 export const notificationsOf = (bucket: Bucket): readonly Notification[] => parsed(bucket) ?? []
 
+/** Reads are MinIO's events. A notification receives them only if it names them. */
+export const isRead = (event: string): boolean => event.includes('ObjectAccessed:')
+
 /** Whether a notification matches an event. @param event the event name without the `s3:` prefix. */
-export const isFor = ({ events, prefix, suffix }: Notification, event: string, key: string): boolean =>
+export const isFor = (
+  { events, prefix, suffix }: Pick<Notification, 'events' | 'prefix' | 'suffix'>,
+  event: string,
+  key: string,
+): boolean =>
+  (!isRead(event) || events.some(isRead)) &&
   key.startsWith(prefix) &&
   key.endsWith(suffix) &&
   (events.length === 0 || events.some((one) => one === `s3:${event}` || (one.endsWith(':*') && `s3:${event}`.startsWith(one.slice(0, -1)))))

@@ -14,5 +14,6 @@ export const deleteBucket: Operation = async (call) => {
       if (!(error instanceof S3Error && error.code === 'NoSuchUpload')) throw error
     }
   })
+  store.events.announceBucket(call, bucket, 'BucketRemoved:*')
   return { status: 204 }
 }

@@ -1,5 +1,6 @@
 // DeleteObject: DELETE /bucket/key
 import type { RemoveResult } from '../bucket/versions.ts'
+import { S3Error } from '../common/errors.ts'
 import { ownBucket } from './authorize.ts'
 import { announceRemoval } from './notifications.ts'
 import { bypassOf } from './object-lock.ts'
@@ -8,6 +9,9 @@ import { removalCondition, removalPreconditions } from './preconditions.ts'
 import { versionHeaders, versionOf } from './version-ids.ts'
 
 export const deleteObject: Operation = async (call) => {
+  // In MinIO this header deletes all versions of all keys with the prefix.
+  if (call.headers.get('x-minio-force-delete') === 'true')
+    throw new S3Error('NotImplemented', "x-minio-force-delete is not implemented. Use 'mc rm --recursive --versions --force' instead.")
   const versionId = versionOf(call.query)
   const bucket = await ownBucket(call)
   const condition = removalCondition(call, bucket, { key: call.key, versionId }, removalPreconditions(call.headers))

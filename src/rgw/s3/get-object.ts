@@ -1,4 +1,4 @@
-// GetObject and HeadObject: GET and HEAD /bucket/key
+// GetObject, HeadObject and GetObjectTorrent: GET and HEAD /bucket/key
 
 import { keyStream } from '../bucket/key-stream.ts'
 import type { Bucket } from '../bucket/layout.ts'
@@ -10,6 +10,7 @@ import { isAllowed, openObject, ownBucket } from './authorize.ts'
 import { cryptHeaders, objectKey } from './encryption.ts'
 import { expirationHeader } from './lifecycle.ts'
 import { applyOverrides, objectHeaders } from './metadata.ts'
+import { announceRead } from './notifications.ts'
 import { type ExpectedRange, HEAD_MAX_BYTES, openData } from './object-data.ts'
 import { lockHeaders } from './object-lock.ts'
 import type { Operation, S3Call, S3Response } from './operation.ts'
@@ -136,6 +137,7 @@ export const getObject: Operation = async (call) => {
   const span = spanFor(call, opened, partNumber)
   const length = span.to - span.from
   const answer = responseHeaders(call, bucket, opened, span, partNumber)
+  if (call.store.events.hearsReads(bucket)) await announceRead(call, bucket, opened)
   const status = span.partial ? 206 : 200
   const small = data.small(span.from, span.to)
   if (small) return { status, headers: answer, body: key ? keyStream(key, head.tag, span.from)(small) : small }
@@ -143,16 +145,29 @@ export const getObject: Operation = async (call) => {
   return { status, headers: answer, length, body: resume(0), resume }
 }
 
+/** Like Ceph, states that a missing key has no delete marker. */
+function withMarkerHeader(error: unknown): never {
+  if (!(error instanceof S3Error && error.code === 'NoSuchKey')) throw error
+  throw new S3Error(error.code, error.message, error.fields, { headers: { 'x-amz-delete-marker': 'false', ...error.headers } })
+}
+
+/** Responds as a Ceph gateway that creates no torrents. */
+export const getObjectTorrent: Operation = async (call) => {
+  await openObject(call, await ownBucket(call), undefined)
+  throw new S3Error('NoSuchKey', 'The object has no torrent, because this gateway does not create torrents.', { Key: call.key })
+}
+
 export const headObject: Operation = async (call): Promise<S3Response> => {
   const { headers } = call
   const partNumber = partNumberOf(call)
   const bucket = await ownBucket(call)
-  const opened = await openObject(call, bucket, undefined)
+  const opened = await openObject(call, bucket, undefined).catch(withMarkerHeader)
   const { head } = opened
   if (checkRead(headers, head) === 'not modified') return { status: 304, headers: notModifiedHeaders(head) }
   await objectKey(call, head.crypt)
   const span = spanFor(call, opened, partNumber)
   const length = span.to - span.from
   const answer = responseHeaders(call, bucket, opened, span, partNumber)
+  if (call.store.events.hearsReads(bucket)) await announceRead(call, bucket, opened)
   return { status: span.partial ? 206 : 200, headers: answer, length }
 }

@@ -23,6 +23,8 @@ const choices = new Map<string, readonly string[]>([
   ['x-amz-sdk-checksum-algorithm', checksumAlgorithms],
   ['x-amz-server-side-encryption-bucket-key-enabled', BOOLEAN],
   ['x-amz-skip-destination-validation', BOOLEAN],
+  // MinIO's access to the files in a ZIP archive.
+  ['x-minio-extract', ['false']],
 ])
 
 function checkChoice(name: string, value: string): void {
