@@ -6,6 +6,7 @@ import type { AddressInfo, Socket } from 'node:net'
 import type { DashboardServer, DashboardServerOptions } from '../../cluster/dashboard/starter.ts'
 import { SepiolaError } from '../../src/base/mod.ts'
 import { admitClient } from '../../src/env/node/descriptors.ts'
+import { otherLoopback } from '../../src/env/node/loopback.ts'
 import type { SessionState } from '../contract/session.ts'
 import { Api, isApiPath } from './api.ts'
 import { ClusterHost, type CommandRunner } from './host.ts'
@@ -82,25 +83,35 @@ export async function startDashboard(options: DashboardServerOptions, commands: 
     })
   }
 
-  const server = createServer({ requestTimeout: 0, headersTimeout: 60_000, maxHeaderSize: HEADER_BYTES_MAX }, serveInTurn)
-  server.setTimeout(SILENT_MS)
-  server.on('connection', (socket) => admitClient(socket))
-  await listen(server, options)
-  // A failed accept loses that connection only.
-  server.on('error', () => {})
+  async function start(at: Address): Promise<Server> {
+    const server = createServer({ requestTimeout: 0, headersTimeout: 60_000, maxHeaderSize: HEADER_BYTES_MAX }, serveInTurn)
+    server.setTimeout(SILENT_MS)
+    server.on('connection', (socket) => admitClient(socket))
+    await listen(server, at)
+    // A failed accept loses that connection only.
+    return server.on('error', () => {})
+  }
+
+  const server = await start(options)
+  const { address, port } = server.address() as AddressInfo
+  const other = otherLoopback(address)
+  // A machine may lack one IP version.
+  const second = other === undefined ? undefined : await start({ host: other, port }).catch(() => undefined)
   return {
-    port: (server.address() as AddressInfo).port,
+    port,
     get idleMs() {
       return calls > 0 ? 0 : performance.now() - usedAt
     },
     async stop() {
-      server.close().closeAllConnections()
+      for (const one of [server, second]) one?.close().closeAllConnections()
       await host?.stop()
     },
   }
 }
 
-async function listen(server: Server, { host, port }: DashboardServerOptions): Promise<void> {
+type Address = Pick<DashboardServerOptions, 'host' | 'port'>
+
+async function listen(server: Server, { host, port }: Address): Promise<void> {
   await once(server.listen({ host, port, exclusive: true }), 'listening').catch((cause: NodeJS.ErrnoException) => {
     if (cause.code === 'EADDRINUSE') throw new SepiolaError('EBUSY', `port ${port} on ${host} is in use by another program`, { cause })
     throw new SepiolaError('EINVAL', `cannot listen on ${host}:${port}: ${cause.message}`, { cause })

@@ -5055,6 +5055,9 @@ export namespace sepiola {
     boundary: string
     quota?: RgwQuota.$Properties | null
     bucketQuota?: RgwQuota.$Properties | null
+    deniedOps: string[]
+    placement: string
+    noNewBuckets: boolean
     constructor(properties?: RgwUser.$Properties)
     static encode(message: RgwUser.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -5088,6 +5091,9 @@ export namespace sepiola {
       boundary?: string | null
       quota?: RgwQuota.$Properties | null
       bucketQuota?: RgwQuota.$Properties | null
+      deniedOps?: string[] | null
+      placement?: string | null
+      noNewBuckets?: boolean | null
     }
   }
   class RgwSwiftItem {

@@ -10946,6 +10946,9 @@ class RgwUser {
     this.boundary = ''
     this.quota = null
     this.bucketQuota = null
+    this.deniedOps = w.NONE
+    this.placement = ''
+    this.noNewBuckets = false
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwUser, m) }
@@ -10996,6 +10999,11 @@ function writeRgwUser(m, b, p) {
   if (v != null) { b[p++] = 186; b[p++] = 3; s = p++; p = writeRgwQuota(v, b, p); p = w.writeLength(b, s, p) }
   v = m.bucketQuota
   if (v != null) { b[p++] = 194; b[p++] = 3; s = p++; p = writeRgwQuota(v, b, p); p = w.writeLength(b, s, p) }
+  { const list = m.deniedOps; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 202; b[p++] = 3; p = w.writeText(b, p, v) } }
+  v = m.placement
+  if (v != null && v !== '') { b[p++] = 210; b[p++] = 3; p = w.writeText(b, p, v) }
+  v = m.noNewBuckets
+  if (v != null && v !== false) { b[p++] = 216; b[p++] = 3; p = w.writeU32(b, p, v ? 1 : 0) }
   return p
 }
 function readRgwUser(b, p, to) {
@@ -11031,6 +11039,9 @@ function readRgwUser(b, p, to) {
       case 434: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.boundary = v; continue
       case 442: e = w.readEnd(b, p, to); v = readRgwQuota(b, w.readTo, e); p = e; m.quota = v; continue
       case 450: e = w.readEnd(b, p, to); v = readRgwQuota(b, w.readTo, e); p = e; m.bucketQuota = v; continue
+      case 458: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.deniedOps === w.NONE) m.deniedOps = [v]; else m.deniedOps.push(v); continue
+      case 466: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.placement = v; continue
+      case 472: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.noNewBuckets = v; continue
     }
     p = w.skip(b, p, to, t)
   }

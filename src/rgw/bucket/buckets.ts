@@ -134,10 +134,11 @@ export class Buckets {
     this.#cache.delete(name)
   }
 
-  /** @throws S3Error BucketAlreadyOwnedByYou, BucketAlreadyExists, TooManyBuckets. */
+  /** @throws S3Error BucketAlreadyOwnedByYou, BucketAlreadyExists, TooManyBuckets, AccessDenied. */
   async create(name: string, owner: string, maxBuckets: number, region = '', given: BucketSettings = {}): Promise<Bucket> {
     const existing = await this.#read(name)
     if (existing) return this.#refuse(existing, owner)
+    if (maxBuckets < 0) throw new S3Error('AccessDenied', 'The bucket limit of the owner does not allow creating buckets.')
     if (maxBuckets > 0 && (await this.#owned.has(owner, maxBuckets))) throw new S3Error('TooManyBuckets')
     const bucket = {
       ...given,

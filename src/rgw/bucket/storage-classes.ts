@@ -23,9 +23,9 @@ export interface Placement {
 export const classOf = ({ storageClass }: { readonly storageClass?: string | null }): string => storageClass || STANDARD
 /** Objects of such a class must be restored before they are read. */
 export const isArchive = (name: string): boolean => name === 'GLACIER' || name === 'DEEP_ARCHIVE'
-/** Lifecycle rules move objects only to colder classes. A custom class is colder than every class that is not an archive. */
+/** Lifecycle rules move objects to colder classes or, as in Ceph, back to STANDARD. A custom class is colder than all but the archives. */
 export const mayMove = (from: string, to: string): boolean =>
-  from !== to && (ofAws.includes(to) ? ofAws.indexOf(to) > ofAws.indexOf(from) : !isArchive(from))
+  from !== to && (to === STANDARD || (ofAws.includes(to) ? ofAws.indexOf(to) > ofAws.indexOf(from) : !isArchive(from)))
 
 const usualPool = (name: string): string => `default.rgw.${name.toLowerCase()}.data`
 

@@ -13,7 +13,7 @@ import { tagOf } from './history.ts'
 import { type Bucket, entryOf, type Head } from './layout.ts'
 import type { S3Objects } from './objects.ts'
 import type { SlowUploads } from './slow-uploads.ts'
-import type { Placement } from './storage-classes.ts'
+import { type Placement, STANDARD } from './storage-classes.ts'
 import { type ByteBudget, StripeWriter } from './stripes.ts'
 import type { StoredHead, Versions } from './versions.ts'
 
@@ -38,7 +38,8 @@ export class Transitions {
    * Moves an object to a storage class. Safe to repeat after a crash. @throws S3Error if the object was replaced, removed or moved
    * concurrently.
    */
-  async move(bucket: Bucket, opened: OpenedObject, { storageClass, pool }: Placement): Promise<StoredHead> {
+  async move(bucket: Bucket, opened: OpenedObject, to: Placement): Promise<StoredHead> {
+    const { storageClass, pool } = to.storageClass === STANDARD ? { storageClass: '', pool: undefined } : to
     const { objects, gc, budget, slow } = this.#parts
     const { key, head, pieces } = opened
     if (head.storageClass === storageClass) return this.#change(bucket, opened, {})

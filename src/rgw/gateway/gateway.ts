@@ -3,6 +3,7 @@
 
 import type { Options } from '../../base/mod.ts'
 import { plainBucketName } from '../access/accounts.ts'
+import { mayBeForAdminApi } from '../admin-api/paths.ts'
 import { Authenticator, type AuthenticatorOptions, bucketOf, type Sender } from '../auth/authenticator.ts'
 import type { KeyHolder } from '../auth/key-holder.ts'
 import { S3Error, s3ErrorOf } from '../common/errors.ts'
@@ -48,7 +49,7 @@ export interface GatewayOptions extends AuthenticatorOptions {
   /** Fetches the configuration and keys of an identity provider. */
   readonly fetchJson: FetchJson
   readonly faults: FaultPoint
-  readonly monitors: Pick<RgwRados, 'monCommand'>
+  readonly monitors: Pick<RgwRados, 'monCommand' | 'fsid'>
   /** The start of the gateway, on the monotonic clock. */
   readonly startedMs: number
 }
@@ -96,6 +97,14 @@ export class Gateway implements Handler {
       const { serveMinioAdmin } = await import('../minio/mod.ts')
       const peer = peerOf(wire, request, options)
       return { response: serveMinioAdmin(this.#options, this.#authenticator, request, { ...wire, peer }), slow: false }
+    }
+    if (mayBeForAdminApi(request)) {
+      const { isForAdminApi, serveAdminApi } = await import('../admin-api/mod.ts')
+      if (await isForAdminApi(this.#options, this.#authenticator, request)) {
+        wire.notes.operation = 'AdminOps'
+        const peer = peerOf(wire, request, options)
+        return { response: serveAdminApi(this.#options, this.#authenticator, request, { ...wire, peer }), slow: false }
+      }
     }
     note(wire, request, site)
     if (request.headers.has('origin') || wire.method === 'OPTIONS') {

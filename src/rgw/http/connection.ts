@@ -99,7 +99,8 @@ export class HttpConnection implements RequestSink, BodySource {
     this.#socket = socket
     const secure = 'encrypted' in socket
     const tlsVersion = secure ? (socket as TLSSocket).getProtocol()?.slice('TLSv'.length) : undefined
-    this.peer = { address: socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, ''), secure, tlsVersion }
+    const cipher = secure ? (socket as TLSSocket).getCipher()?.name : undefined
+    this.peer = { address: socket.remoteAddress?.replace(/^::ffff:(?=\d+\.)/, ''), secure, tlsVersion, cipher }
     socket.on('data', (bytes: Buffer) => this.#onBytes(bytes, bytes.byteLength))
     socket.on('error', () => {})
     // Like other servers, this one treats a half-closed connection as a disconnect.

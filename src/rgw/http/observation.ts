@@ -47,6 +47,7 @@ export class Observation {
     const status = reply.isEnded || (error && error.status >= 500) ? (error?.status ?? reply.status) : CUT_OFF
     counters.ended({ operation, status, tookMs: env.clock.monotonic() - this.#startMs, receivedBytes, sentBytes })
     usage?.log.add(usage, status < 400, sentBytes, receivedBytes)
+    usage?.meter?.(sentBytes, receivedBytes)
     // The query and the headers are omitted, because they contain signatures and keys.
     this.#span?.describe(operation, {
       'http.request.method': head.method,

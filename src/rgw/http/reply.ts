@@ -2,8 +2,9 @@
 import { STATUS_CODES } from 'node:http'
 import type { Socket } from 'node:net'
 import { writeDirectly } from '../../env/node/descriptors.ts'
-import { headerValue, isHeaderName } from '../common/header-text.ts'
+import { headerValue } from '../common/header-text.ts'
 import { httpTime, type S3Response } from '../s3/operation.ts'
+import { lineStart } from './header-names.ts'
 import type { RequestHead } from './request-head.ts'
 
 type Headers = NonNullable<S3Response['headers']>
@@ -28,7 +29,8 @@ function linesOf(headers: Headers): string {
   let lines = ''
   for (const name in headers) {
     const value = headers[name]
-    if (value !== undefined && isHeaderName(name)) lines += `${name}: ${headerValue(value)}\r\n`
+    const start = lineStart(name)
+    if (value !== undefined && start !== undefined) lines += `${start}${headerValue(value)}\r\n`
   }
   return lines
 }
@@ -64,7 +66,7 @@ export class Reply {
     const lines = linesOf(this.#added ? { ...this.#added, ...headers } : (headers ?? {}))
     const first = `HTTP/1.1 ${status} ${STATUS_CODES[status] ?? 'unknown'}\r\nx-amz-request-id: ${this.id}\r\nx-amz-id-2: ${this.id}\r\n`
     this.status = status
-    return `${first}server: Sepiola\r\n${lines}${framing}${dateLine()}${this.closes ? CLOSE : KEEP_ALIVE}`
+    return `${first}Server: Sepiola\r\n${lines}${framing}${dateLine()}${this.closes ? CLOSE : KEEP_ALIVE}`
   }
 
   /**
@@ -72,7 +74,7 @@ export class Reply {
    */
   send(status: number, headers: Headers | undefined, length: number | undefined, body?: Uint8Array, sent?: () => void): void {
     const socket = this.#socket
-    const head = this.#head(status, headers, length === undefined ? '' : `content-length: ${length}\r\n`)
+    const head = this.#head(status, headers, length === undefined ? '' : `Content-Length: ${length}\r\n`)
     this.isEnded = true
     if (!body || body.byteLength === 0) socket.write(head, 'latin1')
     else if (head.length + body.byteLength <= SMALL_BYTES) {
@@ -93,7 +95,7 @@ export class Reply {
   begin(status: number, headers: Headers | undefined, length: number | undefined): void {
     this.#isChunked = length === undefined && !this.#request.isHttp10
     if (length === undefined && this.#request.isHttp10) this.closes = true
-    const framing = this.#isChunked ? 'Transfer-Encoding: chunked\r\n' : length === undefined ? '' : `content-length: ${length}\r\n`
+    const framing = this.#isChunked ? 'Transfer-Encoding: chunked\r\n' : length === undefined ? '' : `Content-Length: ${length}\r\n`
     this.#unsent = this.#head(status, headers, framing)
   }
 

@@ -4,12 +4,13 @@
 // The server reads sockets directly. Node's HTTP server creates two streams per request, which is a third of the cost of a small request,
 // and allocates a buffer for each 64 KiB of a body.
 
-import { createServer, type OnReadOpts, type Server, Socket } from 'node:net'
+import { type AddressInfo, createServer, type OnReadOpts, type Server, Socket } from 'node:net'
 import { createServer as createTlsServer } from 'node:tls'
 import { EMPTY_BYTES, isBytes, isError, type Logger, releaseBuffer, SepiolaError, utf8 } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { admitClient } from '../../env/node/descriptors.ts'
-import { S3Error, s3ErrorOf } from '../common/errors.ts'
+import { otherLoopback } from '../../env/node/loopback.ts'
+import { isCode, S3Error, s3ErrorOf } from '../common/errors.ts'
 import { type MemoryAccount, type MemoryBudget, MINIMUM_BYTES } from '../common/memory-budget.ts'
 import { errorResponse, type Handler } from '../gateway/gateway.ts'
 import type { RequestNotes, WireRequest } from '../request/request.ts'
@@ -42,7 +43,8 @@ export class HttpServer implements ConnectionHost {
   readonly memory: MemoryBudget
   readonly places: MemoryAccount
   readonly #options: HttpServerOptions
-  readonly #server: Server
+  /** The listeners: the configured address, and the loopback address of the other IP version. */
+  readonly #servers: Server[] = []
   /** All open sockets, including those whose TLS handshake is incomplete. */
   readonly #sockets = new Set<Socket>()
   readonly #connections = new Set<HttpConnection>()
@@ -59,17 +61,19 @@ export class HttpServer implements ConnectionHost {
     this.limits = options.limits
     this.memory = options.memory
     this.places = options.memory.open()
-    const { tls } = options
-    if (tls) {
-      this.#server = createTlsServer({ ...tls, noDelay: true, ALPNProtocols: ['http/1.1'] }, (socket) => this.#connect(() => socket))
-      this.#server.on('connection', (socket) => this.#admits(socket) && this.#keep(socket))
-      this.#server.on('tlsClientError', (_error, socket: Socket) => socket.destroy())
-    } else {
-      this.#server = createServer({ noDelay: true, pauseOnConnect: true }, (socket) => {
-        if (this.#admits(socket)) this.#connect((onread) => this.#keep(readingInto(socket, onread)))
-      })
-    }
-    if (options.env.isBackground) this.#server.unref()
+  }
+
+  #newServer(): Server {
+    const { tls } = this.#options
+    const server = tls
+      ? createTlsServer({ ...tls, noDelay: true, ALPNProtocols: ['http/1.1'] }, (socket) => this.#connect(() => socket))
+          .on('connection', (socket) => this.#admits(socket) && this.#keep(socket))
+          .on('tlsClientError', (_error, socket: Socket) => socket.destroy())
+      : createServer({ noDelay: true, pauseOnConnect: true }, (socket) => {
+          if (this.#admits(socket)) this.#connect((onread) => this.#keep(readingInto(socket, onread)))
+        })
+    this.#servers.push(server)
+    return this.env.isBackground ? server.unref() : server
   }
 
   #admits(socket: Socket): boolean {
@@ -96,19 +100,31 @@ export class HttpServer implements ConnectionHost {
   }
 
   /** @returns the port. @throws SepiolaError EBUSY if the port is in use. */
-  listen(): Promise<number> {
-    const { host, port } = this.#options
+  async listen(): Promise<number> {
+    const { host, log } = this.#options
+    const { address, port } = await this.#listenOn(host, this.#options.port)
+    const other = otherLoopback(address)
+    // A machine may lack one IP version.
+    if (other !== undefined && !this.#stopping)
+      await this.#listenOn(other, port).catch((error: unknown) => {
+        if (isCode(error, 'EBUSY'))
+          log.warn({ host: other, port }, 'another program has this address, so `localhost` may not reach the gateway')
+      })
+    return port
+  }
+
+  #listenOn(host: string, port: number): Promise<AddressInfo> {
+    const server = this.#newServer()
     return new Promise((resolve, reject) => {
       const failed = (error: NodeJS.ErrnoException): void => {
         if (error.code === 'EADDRINUSE') reject(new SepiolaError('EBUSY', `port ${port} on ${host} is in use`, { cause: error }))
         else reject(new SepiolaError('EINVAL', `cannot listen on ${host}:${port}: ${error.message}`, { cause: error }))
       }
-      this.#server.once('error', failed)
-      this.#server.listen({ host, port, backlog: 1024 }, () => {
-        this.#server.off('error', failed)
-        this.#server.on('error', (error) => this.#options.log.error({ err: String(error) }, 'HTTP server error'))
-        const address = this.#server.address()
-        resolve(typeof address === 'object' && address ? address.port : port)
+      server.once('error', failed)
+      server.listen({ host, port, backlog: 1024 }, () => {
+        server.off('error', failed)
+        server.on('error', (error) => this.#options.log.error({ err: String(error) }, 'HTTP server error'))
+        resolve(server.address() as AddressInfo)
       })
     })
   }
@@ -116,7 +132,7 @@ export class HttpServer implements ConnectionHost {
   /** Stops accepting connections, waits up to `graceMs` for requests in progress, and then destroys the remaining connections. */
   async stop(graceMs: number): Promise<void> {
     this.#stopping = true
-    const closed = new Promise<void>((resolve) => this.#server.close(() => resolve()))
+    const closed = Promise.all(this.#servers.map((server) => new Promise((resolve) => server.close(resolve))))
     for (const connection of this.#connections) if (connection.isIdle) connection.cut()
     if (this.#requests > 0 && graceMs > 0) {
       await new Promise<void>((resolve) => {

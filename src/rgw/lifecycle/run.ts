@@ -2,7 +2,7 @@
 // client would. It skips versions that changed after they were listed, and never deletes a locked version.
 
 import { forEachLimit } from '../../base/mod.ts'
-import { newTag, type StoreContext } from '../bucket/context.ts'
+import type { StoreContext } from '../bucket/context.ts'
 import type { Version } from '../bucket/history.ts'
 import type { BucketIndex } from '../bucket/index.ts'
 import type { Bucket, Head } from '../bucket/layout.ts'
@@ -15,9 +15,9 @@ import { isRefusedForSpace } from '../bucket/space-pressure.ts'
 import type { StorageClasses } from '../bucket/storage-classes.ts'
 import type { Transitions } from '../bucket/transitions.ts'
 import { S3Error } from '../common/errors.ts'
-import type { Events } from '../events/mod.ts'
-import { type KeyChange, serviceCause } from '../events/record.ts'
+import type { KeyChange } from '../events/record.ts'
 import { dueOf, type EvaluationContext, type RankedVersion } from './due-actions.ts'
+import { ABORTED, EXPIRED, type LifecycleAction, MARKED, movedTo, type ReportServices, report } from './report.ts'
 import { activeRules, dueMs, hasTags, invalidRules, type LifecycleRule, MINIMUM_SETTING } from './rules.ts'
 
 const CONCURRENCY = 16
@@ -32,15 +32,12 @@ export interface LifecycleCounts {
   moved: number
 }
 
-export interface LifecycleServices {
+export interface LifecycleServices extends ReportServices {
   readonly index: BucketIndex
   readonly objects: S3Objects
   readonly multipart: Multipart
   readonly classes: StorageClasses
   readonly transitions: Transitions
-  readonly events: Events
-  /** The region in the events of a bucket that has no region. */
-  readonly region: string
 }
 
 /** @throws S3Error unless a head or an entry is still the listed version. The ID `null` may now refer to another version. */
@@ -120,7 +117,7 @@ export class LifecycleRun {
     checkSame(version, opened.head)
     const moved = await transitions.move(this.#bucket, opened, placement)
     this.#done.moved++
-    await this.#announce('LifecycleTransition', { ...moved, key: version.key })
+    await this.#report(movedTo(storageClass), { ...moved, key: version.key })
   }
 
   async #remove(version: RankedVersion): Promise<void> {
@@ -136,16 +133,17 @@ export class LifecycleRun {
       ? await objects.remove(this.#bucket, key, (head) => checkSame(version, head))
       : await objects.remove(this.#bucket, key, undefined, { versionId: id, check })
     this.#done[isCurrent ? 'objects' : marker ? 'markers' : 'versions']++
-    await this.#announce(`LifecycleExpiration:${isCurrent && removed.marker ? 'DeleteMarkerCreated' : 'Delete'}`, {
-      key,
-      versionId: removed.versionId,
-    })
+    await this.#report(isCurrent && removed.marker ? MARKED : EXPIRED, { key, versionId: removed.versionId })
   }
 
-  async #announce(name: string, change: KeyChange): Promise<void> {
-    const { events, region } = this.#parts
-    if (!events.isHeard(this.#bucket)) return
-    await events.announce(serviceCause(newTag(this.#context), this.#bucket.region || region), this.#bucket, name, change)
+  #report(action: LifecycleAction, change: KeyChange): Promise<void> {
+    return report(this.#context, this.#parts, this.#bucket, action, change)
+  }
+
+  async #abort(key: string, uploadId: string): Promise<void> {
+    await this.#parts.multipart.abort(this.#bucket, key, uploadId)
+    this.#done.uploads++
+    await this.#report(ABORTED, { key })
   }
 
   async #abortUploads(rules: readonly LifecycleRule[], prefix: string): Promise<void> {
@@ -156,8 +154,7 @@ export class LifecycleRun {
       await forEachLimit(page.uploads, CONCURRENCY, async ({ key, uploadId, upload }) => {
         const isDue = ({ prefix, uploadDays = 0 }: LifecycleRule): boolean =>
           key.startsWith(prefix) && dueMs(upload.startedMs, uploadDays, daySeconds) <= nowMs
-        if (about.some(isDue))
-          await unlessRefused(this.#parts.multipart.abort(this.#bucket, key, uploadId).then(() => this.#done.uploads++))
+        if (about.some(isDue)) await unlessRefused(this.#abort(key, uploadId))
       })
       after = page.last
       more = page.truncated

@@ -2,6 +2,8 @@
 // not wait for their records, so a gateway that is killed loses its most recent records.
 import type { StoreContext } from '../bucket/context.ts'
 import type { Bucket } from '../bucket/layout.ts'
+import { type LogRecord, lineOf } from './record.ts'
+import { targetOf } from './target.ts'
 
 const OBJECT_BYTES = 4 << 20
 /** The maximum size of all batches, including those being written. Further records are dropped with a warning. */
@@ -17,21 +19,25 @@ export interface Batch {
 export type Deliver = (batch: Batch) => Promise<string>
 
 export class LogBatcher {
-  readonly #context: Pick<StoreContext, 'env' | 'log'>
+  readonly #context: Pick<StoreContext, 'env' | 'log' | 'options'>
   readonly #deliver: Deliver
   readonly #open = new Map<string, Batch & { bytes: number; readonly timer: { cancel(): void } }>()
   readonly #writing = new Set<Promise<unknown>>()
   #heldBytes = 0
   #dropped = 0
 
-  constructor(context: Pick<StoreContext, 'env' | 'log'>, deliver: Deliver) {
+  constructor(context: Pick<StoreContext, 'env' | 'log' | 'options'>, deliver: Deliver) {
     this.#context = context
     this.#deliver = deliver
   }
 
-  /** @param rollMs how long the record may wait for others. */
-  add(source: Bucket, line: string, rollMs: number): void {
+  /** Adds a record to a bucket's log, if logging is enabled. */
+  add(source: Bucket, record: LogRecord): void {
     const { clock, timers } = this.#context.env
+    const target = targetOf(source)
+    if (!target) return
+    const rollMs = 1000 * (target.rollSeconds ?? this.#context.options.get('rgw_bucket_logging_obj_roll_time'))
+    const line = lineOf(source, record)
     if (this.#heldBytes > HELD_BYTES_MAX) {
       this.#dropped++
       return

@@ -1,4 +1,5 @@
 // AbortMultipartUpload: DELETE /bucket/key?uploadId
+import { wasIssued } from '../bucket/upload-ids.ts'
 import { S3Error } from '../common/errors.ts'
 import { existing, uploadIdOf, uploadToManage } from './multipart-access.ts'
 import { httpTime, type Operation } from './operation.ts'
@@ -10,6 +11,10 @@ export const abortMultipartUpload: Operation = async (call) => {
   const begun = call.headers.get(INITIATED)
   if (begun !== undefined && httpTime(Date.parse(begun)) !== httpTime(existing(call, upload).startedMs))
     throw new S3Error('PreconditionFailed', undefined, { Condition: INITIATED })
-  await call.store.multipart.abort(bucket, call.key, uploadIdOf(call))
+  const uploadId = uploadIdOf(call)
+  await call.store.multipart.abort(bucket, call.key, uploadId).catch((error: unknown) => {
+    // As in AWS, a client may abort an upload that has already been aborted or completed.
+    if (!(error instanceof S3Error && error.code === 'NoSuchUpload' && wasIssued(bucket, call.key, uploadId))) throw error
+  })
   return { status: 204 }
 }

@@ -155,7 +155,11 @@ export const sourceBucket = async (call: S3Call, name: string): Promise<Bucket> 
 
 async function bucketOf(call: S3Call, name: string, expectation: string): Promise<Bucket> {
   const bucket = await call.store.buckets.get(name)
-  if (name === call.bucket) call.access.bucket = bucket
+  if (name === call.bucket) {
+    const isFirstUse = call.access.bucket === undefined
+    call.access.bucket = bucket
+    if (isFirstUse && bucket.settings.length > 0) call.store.usage.rates.admit(bucket, call.method, call.access.action)
+  }
   const expected = call.headers.get(expectation)
   if (expected !== undefined && expected !== bucket.owner && expected !== accountIdOf(bucket.owner)) throw new S3Error('AccessDenied')
   checkPayer(call, bucket)

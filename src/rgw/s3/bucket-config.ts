@@ -2,10 +2,10 @@
 import { S3Error } from '../common/errors.ts'
 import { xmlDocument } from '../xml/mod.ts'
 import { ownBucket } from './authorize.ts'
-import { type Operation, regionOf } from './operation.ts'
+import type { Operation } from './operation.ts'
 
 export const getBucketLocation: Operation = async (call) => {
-  const region = regionOf(await ownBucket(call), call.region)
+  const region = (await ownBucket(call)).region || call.region
   return { status: 200, body: xmlDocument('LocationConstraint', region === 'us-east-1' ? '' : region) }
 }
 

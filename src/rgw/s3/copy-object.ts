@@ -6,8 +6,8 @@ import { S3Error } from '../common/errors.ts'
 import { xmlDocument } from '../xml/mod.ts'
 import { actionFor } from './actions.ts'
 import { checkNotDenied, expectedBucket, permit, precheck } from './authorize.ts'
-import { openSource, uploadOf } from './copy-source.ts'
-import { asksForCrypt, cryptHeaders, newCrypt } from './encryption.ts'
+import { openSource, uploadOf, withEitherPlus } from './copy-source.ts'
+import { asksForCrypt, newCrypt, writtenCryptHeaders } from './encryption.ts'
 import { expirationHeader } from './lifecycle.ts'
 import { metadataOf } from './metadata.ts'
 import { newObject, tagsOfMetadata } from './new-object.ts'
@@ -36,7 +36,7 @@ function withCanonicalDirective(call: S3Call): S3Call {
   return value === undefined ? call : { ...call, headers: new Map(call.headers).set(METADATA_DIRECTIVE, value.toUpperCase()) }
 }
 
-export const copyObject: Operation = async (request) => {
+export const copyObject: Operation = withEitherPlus(async (request) => {
   const call = withCanonicalDirective(request)
   const { store, headers, signal } = call
   refuseHeaders(headers, { locks: true })
@@ -56,8 +56,9 @@ export const copyObject: Operation = async (request) => {
   }
   const metadata = {
     ...(metadataDirective === 'COPY' ? from.metadata : given),
-    // As in AWS, the redirect location is never copied.
+    // As in AWS, the redirect location is never copied. Nor is Swift's expiry time.
     redirect: given.redirect,
+    deleteAtMs: given.deleteAtMs,
     tags: (taggingDirective === 'COPY' ? from.metadata?.tags : given.tags) ?? [],
   }
   const requestTags = tagsOfMetadata(metadata)
@@ -100,9 +101,10 @@ export const copyObject: Operation = async (request) => {
   const { checksum } = head
   return {
     status: 200,
+    objectBytes: head.size,
     headers: {
       ...newVersionHeaders(head.versionId),
-      ...cryptHeaders(head.crypt),
+      ...writtenCryptHeaders(head.crypt, call),
       ...expirationHeader(target, call.key, head),
       ...(source.opened.versionId === undefined ? {} : { 'x-amz-copy-source-version-id': source.opened.versionId }),
     },
@@ -114,4 +116,4 @@ export const copyObject: Operation = async (request) => {
         : {}),
     }),
   }
-}
+})

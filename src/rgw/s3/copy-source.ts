@@ -3,14 +3,15 @@
 import { createHash } from 'node:crypto'
 import type { Bucket } from '../bucket/layout.ts'
 import type { OpenedObject, StoredChecksum, Upload } from '../bucket/objects.ts'
-import { type ChecksumAlgorithm, startChecksum } from '../checksum/mod.ts'
+import { type ChecksumAlgorithm, DEFAULT_ALGORITHM, startChecksum } from '../checksum/mod.ts'
 import { S3Error } from '../common/errors.ts'
 import { strictText } from '../request/request.ts'
 import { percentDecode } from '../signatures/canonical.ts'
 import { readAction, sourceBucket } from './authorize.ts'
 import { COPY_SOURCE, objectKey } from './encryption.ts'
+import { failureOf, logTouch } from './log-touch.ts'
 import { type ObjectData, openData } from './object-data.ts'
-import type { S3Call } from './operation.ts'
+import type { Operation, S3Call } from './operation.ts'
 import { checkCopySource } from './preconditions.ts'
 import { checkReadable } from './restore-object.ts'
 import { checkedVersion } from './version-ids.ts'
@@ -27,13 +28,29 @@ export interface CopySource {
   readonly versionId: string | undefined
 }
 
+/**
+ * AWS reads a plus sign in the source as a space, whereas Ceph and MinIO read it as itself. If AWS's reading names no object, the copy is
+ * repeated with the other reading, and is authorized again.
+ */
+export const withEitherPlus =
+  (copy: Operation): Operation =>
+  async (call) => {
+    try {
+      return await copy(call)
+    } catch (error) {
+      const given = call.headers.get('x-amz-copy-source') ?? ''
+      if (!(error instanceof S3Error && ['NoSuchKey', 'NoSuchVersion'].includes(error.code) && given.includes('+'))) throw error
+      return copy({ ...call, headers: new Map(call.headers).set('x-amz-copy-source', given.replaceAll('+', '%2B')) })
+    }
+  }
+
 /** @throws S3Error InvalidArgument, NoSuchBucket, NoSuchKey, AccessDenied, PreconditionFailed. */
 export async function openSource(call: S3Call): Promise<CopySource> {
   const given = call.headers.get('x-amz-copy-source') ?? ''
   const mark = given.indexOf(VERSION_MARK)
   const [path, version] = mark < 0 ? [given] : [given.slice(0, mark), given.slice(mark + VERSION_MARK.length)]
   const versionId = checkedVersion(version)
-  const bytes = percentDecode(Buffer.from(path ?? '', 'utf8').toString('latin1'))
+  const bytes = percentDecode(Buffer.from((path ?? '').replaceAll('+', ' '), 'utf8').toString('latin1'))
   const decoded = ((bytes && strictText(bytes)) ?? '').replace(/^\//, '')
   const slash = decoded.indexOf('/')
   if (slash <= 0 || slash === decoded.length - 1) {
@@ -43,7 +60,20 @@ export async function openSource(call: S3Call): Promise<CopySource> {
     })
   }
   const bucket = await sourceBucket(call, decoded.slice(0, slash))
-  const asked = { key: decoded.slice(slash + 1), action: readAction(version), versionId }
+  const key = decoded.slice(slash + 1)
+  const touch = { key, versionId, operation: call.query.has('uploadId') ? 'REST.COPY.PART_GET' : 'REST.COPY.OBJECT_GET' }
+  try {
+    const source = await readSource(call, bucket, key, versionId)
+    logTouch(call, bucket, { ...touch, status: 200, objectBytes: source.opened.head.size })
+    return source
+  } catch (error) {
+    logTouch(call, bucket, { ...touch, ...failureOf(error) })
+    throw error
+  }
+}
+
+async function readSource(call: S3Call, bucket: Bucket, key: string, versionId: string | undefined): Promise<CopySource> {
+  const asked = { key, action: readAction(versionId), versionId }
   const data = await openData(call, bucket, { offset: 0 }, asked).catch((error: unknown) => {
     if (!(error instanceof S3Error && error.code === 'MethodNotAllowed')) throw error
     throw new S3Error('InvalidRequest', 'The source of a copy request may not specifically refer to a delete marker by version id.')
@@ -56,10 +86,15 @@ export async function openSource(call: S3Call): Promise<CopySource> {
 }
 
 /** Bytes [from, to) of the source, as an upload. */
-export function uploadOf({ data, cryptKey }: CopySource, from: number, to: number, algorithm: ChecksumAlgorithm | undefined): Upload {
+export function uploadOf(
+  { data, cryptKey }: CopySource,
+  from: number,
+  to: number,
+  algorithm: ChecksumAlgorithm = DEFAULT_ALGORITHM,
+): Upload {
   const chunks = data.read(from, to, cryptKey)
   const md5 = createHash('md5')
-  const sum = algorithm && startChecksum(algorithm)
+  const sum = startChecksum(algorithm)
   let result: { md5: string; checksum: StoredChecksum | undefined } | undefined
   return {
     size: to - from,
@@ -67,13 +102,13 @@ export function uploadOf({ data, cryptKey }: CopySource, from: number, to: numbe
       const { value, done } = await chunks.next()
       if (done) return undefined
       md5.update(value)
-      sum?.update(value)
+      sum.update(value)
       return value
     },
     digest() {
       result ??= {
         md5: md5.digest('hex'),
-        checksum: algorithm && sum ? { algorithm, type: 'FULL_OBJECT', value: sum.digest() } : undefined,
+        checksum: { algorithm, type: 'FULL_OBJECT', value: sum.digest() },
       }
       return result
     },

@@ -158,6 +158,14 @@ export async function objectKey(call: Pick<S3Call, 'headers' | 'keys'>, crypt: C
 /** Earlier releases stored key ids that no header can hold. Responses percent-encode the offending characters. */
 const keyIdHeader = (id: string): string => (isHeaderText(id) ? id : id.toWellFormed().replace(/[^ -~]+/g, encodeURIComponent))
 
+/** The response to a write repeats its encryption context. As in AWS, it also names the object, or the bucket if a bucket key is used. */
+export function writtenCryptHeaders(crypt: Crypt, { bucket, key }: Pick<S3Call, 'bucket' | 'key'>): Record<string, string> {
+  if (!crypt?.context) return cryptHeaders(crypt)
+  const given = JSON.parse(Buffer.from(crypt.context, 'base64').toString('utf8')) as object
+  const context = { 'aws:s3:arn': `arn:aws:s3:::${bucket}${crypt.bucketKey ? '' : `/${key}`}`, ...given }
+  return { ...cryptHeaders(crypt), [CONTEXT]: Buffer.from(JSON.stringify(context)).toString('base64') }
+}
+
 /** Returns the response headers that describe an object's encryption. */
 export function cryptHeaders(crypt: Crypt): Record<string, string> {
   if (!crypt) return {}

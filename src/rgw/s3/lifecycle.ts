@@ -3,7 +3,6 @@
 import { newTag } from '../bucket/context.ts'
 import type { Bucket, Head } from '../bucket/layout.ts'
 import { settingOf, withSetting } from '../bucket/settings.ts'
-import { STANDARD } from '../bucket/storage-classes.ts'
 import { S3Error } from '../common/errors.ts'
 import { activeRules, appliesTo, dueMs, expiryOf, hasTags, LIFECYCLE_SETTING, MINIMUM_SETTING, rulesOf } from '../lifecycle/rules.ts'
 import { readDocument } from '../request/verified-body.ts'
@@ -36,8 +35,7 @@ export const putLifecycle: Operation = async (call) => {
   const document = parseXml(body, lifecycle.root)
   const classes = await call.store.classes.all()
   for (const { storageClass } of rulesOf(document).flatMap((rule) => [...rule.transitions, ...rule.oldTransitions])) {
-    if (storageClass === STANDARD || !classes.has(storageClass))
-      throw new S3Error('InvalidStorageClass', undefined, { StorageClassRequested: storageClass })
+    if (!classes.has(storageClass)) throw new S3Error('InvalidStorageClass', undefined, { StorageClassRequested: storageClass })
   }
   const named = xmlDocument(lifecycle.root, {
     Rule: document.children.map(({ children }) => ({

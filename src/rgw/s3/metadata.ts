@@ -91,9 +91,9 @@ export function checkTags(tags: Tag[], of: 'Object' | 'Bucket' = 'Object'): Tag[
 const encodeWord = (value: string): string =>
   /^[\t -~]*$/.test(value) ? value : `=?UTF-8?B?${Buffer.from(value, 'utf8').toString('base64')}?=`
 
-// Headers are written as Latin-1, so UTF-8 text is converted to its bytes, which clients expect. Control characters become spaces.
+// Headers are written as Latin-1, so UTF-8 text is converted to its bytes, which clients expect. Control characters other than tabs become spaces.
 export const headerText = (value: string): string =>
-  /^[ -~]*$/.test(value) ? value : Buffer.from(value.replace(/\p{Cc}/gu, ' '), 'utf8').toString('latin1')
+  /^[ -~]*$/.test(value) ? value : Buffer.from(value.replace(/(?!\t)\p{Cc}/gu, ' '), 'utf8').toString('latin1')
 
 /** The headers of GET and HEAD. @param checksum x-amz-checksum-mode is ENABLED. */
 export function objectHeaders(head: Head, options: { checksum: boolean }): Record<string, string> {
@@ -117,10 +117,15 @@ export function objectHeaders(head: Head, options: { checksum: boolean }): Recor
 }
 
 const overrides = ['content-type', 'content-language', 'expires', 'cache-control', 'content-disposition', 'content-encoding']
-/** Applies the response-* parameters of a GET, such as response-content-type. */
+/** Applies the response-* parameters of a GET, such as response-content-type. @throws S3Error InvalidArgument. */
 export function applyOverrides(headers: Record<string, string>, query: { get(name: string): string | undefined }): void {
   for (const name of overrides) {
     const value = query.get(`response-${name}`)
-    if (value !== undefined) headers[name] = headerText(value)
+    if (value === undefined) continue
+    if (/[\u0100-\uffff]/.test(value)) {
+      const message = "Header value cannot be represented using ISO-8859-1. For a file name, use the form filename*=UTF-8''NAME."
+      throw new S3Error('InvalidArgument', message, { ArgumentName: `response-${name}`, ArgumentValue: value })
+    }
+    headers[name] = value.replace(/(?!\t)\p{Cc}/gu, ' ')
   }
 }

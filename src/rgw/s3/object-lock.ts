@@ -86,11 +86,11 @@ export function newLock({ headers, store }: S3Call, bucket: Bucket): Lock | unde
   }
   if (mode !== undefined && !modeOf(mode)) throw new S3Error('InvalidArgument', 'Unknown wormMode directive.')
   if (hold !== undefined && hold !== 'ON' && hold !== 'OFF') throw new S3Error('InvalidArgument', 'Legal Hold must be either of ON or OFF')
-  const legalHold = hold === 'ON'
-  if (mode !== undefined && until !== undefined) return { mode, retainUntilMs: untilOf(until, nowMs), legalHold }
+  const held = { legalHold: hold === 'ON', holdOff: hold === 'OFF' }
+  if (mode !== undefined && until !== undefined) return { mode, retainUntilMs: untilOf(until, nowMs), ...held }
   const usual = defaultOf(parseTrustedXml(document, 'ObjectLockConfiguration'))
-  if (usual) return { mode: usual.mode, retainUntilMs: nowMs + usual.days * DAY_MS, legalHold }
-  return hold === undefined ? undefined : { legalHold }
+  if (usual) return { mode: usual.mode, retainUntilMs: nowMs + usual.days * DAY_MS, ...held }
+  return hold === undefined ? undefined : held
 }
 
 /** The headers of GET and HEAD. Each needs the action that reads the same setting. */
@@ -100,7 +100,8 @@ export function lockHeaders(call: S3Call, bucket: Bucket, { head, lock }: Opened
     headers['x-amz-object-lock-mode'] = lock.mode
     if (lock.retainUntilMs) headers['x-amz-object-lock-retain-until-date'] = new Date(lock.retainUntilMs).toISOString()
   }
-  if (lock?.legalHold && isAllowed(call, bucket, { action: 's3:GetObjectLegalHold' }, head)) headers['x-amz-object-lock-legal-hold'] = 'ON'
+  if ((lock?.legalHold || lock?.holdOff) && isAllowed(call, bucket, { action: 's3:GetObjectLegalHold' }, head))
+    headers['x-amz-object-lock-legal-hold'] = lock.legalHold ? 'ON' : 'OFF'
   return headers
 }
 
@@ -171,5 +172,9 @@ export const putObjectLegalHold: Operation = async (call) => {
   const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
   const legalHold = holdOf(parseXml(body, 'LegalHold').one('Status')?.text.trim())
   const headers = new Map(call.headers).set('x-amz-object-lock-legal-hold', legalHold ? 'ON' : 'OFF')
-  return { status: 200, headers: await amendLock({ ...call, headers }, (lock) => ({ ...lock, legalHold })), body: new Uint8Array(0) }
+  return {
+    status: 200,
+    headers: await amendLock({ ...call, headers }, (lock) => ({ ...lock, legalHold, holdOff: !legalHold })),
+    body: new Uint8Array(0),
+  }
 }

@@ -3,7 +3,7 @@ import { EMPTY_BYTES } from '../../base/mod.ts'
 import { checksumHeader } from '../checksum/mod.ts'
 import { openUpload } from '../request/verified-body.ts'
 import { ownBucket } from './authorize.ts'
-import { cryptHeaders, newCrypt } from './encryption.ts'
+import { newCrypt, writtenCryptHeaders } from './encryption.ts'
 import { expirationHeader } from './lifecycle.ts'
 import { metadataOf } from './metadata.ts'
 import { newObject } from './new-object.ts'
@@ -32,10 +32,11 @@ export const putObject: Operation = async (call) => {
   const checksum = upload.digest().checksum
   return {
     status: 200,
+    objectBytes: head.size,
     headers: {
       etag: quoted(head.etag),
       ...newVersionHeaders(head.versionId),
-      ...cryptHeaders(head.crypt),
+      ...writtenCryptHeaders(head.crypt, call),
       ...expirationHeader(bucket, call.key, head),
       ...(checksum ? { [checksumHeader(checksum.algorithm)]: checksum.value, 'x-amz-checksum-type': checksum.type } : {}),
     },

@@ -5,7 +5,7 @@ import { type ChecksumAlgorithm, checksumElement, checksumHeader } from '../chec
 import { S3Error } from '../common/errors.ts'
 import { openUpload } from '../request/verified-body.ts'
 import { xmlDocument } from '../xml/mod.ts'
-import { openSource, uploadOf } from './copy-source.ts'
+import { openSource, uploadOf, withEitherPlus } from './copy-source.ts'
 import { cryptHeaders, objectKey } from './encryption.ts'
 import { existing, uploadIdOf, uploadToWrite } from './multipart-access.ts'
 import { isoTime, type Operation, quoted, refuseHeaders, type S3Call } from './operation.ts'
@@ -35,7 +35,10 @@ export const uploadPart: Operation = async (call) => {
     algorithm: (checksumAlgorithm || undefined) as ChecksumAlgorithm | undefined,
     digests: store.context.env.digests,
   })
-  const { etag, checksum } = await store.multipart.putPart(bucket, key, uploadId, number, body, signal, cryptKey, pool)
+  const { etag, checksum: computed } = await store.multipart.putPart(bucket, key, uploadId, number, body, signal, cryptKey, pool)
+  // Clients repeat the checksums of parts on completion, so they must not receive one that they did not ask for.
+  const checksum =
+    computed && (checksumAlgorithm || headers.has('x-amz-trailer') || headers.has(checksumHeader(computed.algorithm))) && computed
   return {
     status: 200,
     headers: { etag: quoted(etag), ...cryptHeaders(crypt), ...(checksum ? { [checksumHeader(checksum.algorithm)]: checksum.value } : {}) },
@@ -43,7 +46,7 @@ export const uploadPart: Operation = async (call) => {
   }
 }
 
-export const uploadPartCopy: Operation = async (call) => {
+export const uploadPartCopy: Operation = withEitherPlus(async (call) => {
   const { store, key, headers, signal } = call
   refuseHeaders(headers)
   const number = partNumberOf(call)
@@ -78,7 +81,7 @@ export const uploadPartCopy: Operation = async (call) => {
     body: xmlDocument('CopyPartResult', {
       LastModified: isoTime(mtimeMs),
       ETag: quoted(etag),
-      ...(checksum ? { [checksumElement(checksum.algorithm)]: checksum.value } : {}),
+      ...(checksum && checksumAlgorithm ? { [checksumElement(checksum.algorithm)]: checksum.value } : {}),
     }),
   }
-}
+})

@@ -5,6 +5,8 @@
 //   last    = "0" [";chunk-signature=" 64hex] CRLF
 //   trailer = name ":" value CRLF        (signed: closed by x-amz-trailer-signature)
 //
+// MinIO's SDK for Go ends a trailer with LF and then adds an empty line. Empty lines after the last chunk carry no data, and are skipped.
+//
 // Each chunk signature covers the previous one, so chunks cannot be changed, omitted or reordered.
 import { createHash, type Hash } from 'node:crypto'
 import { S3Error } from '../common/errors.ts'
@@ -41,6 +43,7 @@ export class ChunkedDecoder {
   #trailerText = ''
   #trailerBytes = 0
   #trailersSigned = false
+  #hasEmptyLine = false
 
   constructor(options: { signing?: ChunkSigning | undefined; trailers: boolean }) {
     this.#signing = options.signing
@@ -74,7 +77,10 @@ export class ChunkedDecoder {
           break
         }
         case 'done':
-          throw malformed('there is data after the last chunk')
+          if (input[at] !== 0x0d && input[at] !== 0x0a) throw malformed('there is data after the last chunk')
+          this.#countTrailerBytes(1)
+          at++
+          break
         default: {
           const end = input.indexOf(0x0a, at)
           const piece = input.subarray(at, end < 0 ? input.byteLength : end + 1)
@@ -91,7 +97,10 @@ export class ChunkedDecoder {
   /** @throws S3Error IncompleteBody unless the body is complete. */
   end(): void {
     // Some clients leave out the empty line after a last chunk without trailers.
-    if (this.#state === 'trailer' && this.#trailerBytes === 0 && !this.#expectsTrailers && this.#lineBytes === 0) this.#state = 'done'
+    if (this.#state === 'trailer' && this.#lineBytes === 0) {
+      if (!this.#expectsTrailers) this.#state = 'done'
+      else if (this.#hasEmptyLine && !this.#trailersSigned) throw malformed('the trailing headers have no x-amz-trailer-signature')
+    }
     if (this.#state !== 'done') throw new S3Error('IncompleteBody', 'The request body terminated unexpectedly')
   }
 
@@ -146,12 +155,12 @@ export class ChunkedDecoder {
   }
 
   #onTrailer(line: string): void {
+    this.#countTrailerBytes(line.length + 1)
     if (line === '') {
-      this.#finish()
+      this.#hasEmptyLine = true
+      if (!this.#signing || !this.#expectsTrailers || this.#trailersSigned) this.#state = 'done'
       return
     }
-    this.#trailerBytes += line.length
-    if (this.#trailerBytes > MAX_TRAILER_BYTES) throw malformed(`the trailing headers are longer than ${MAX_TRAILER_BYTES} bytes`)
     if (!this.#expectsTrailers) throw malformed('the body has trailing headers, but x-amz-content-sha256 does not end in -TRAILER')
     if (this.#trailersSigned) throw malformed('a trailing header follows x-amz-trailer-signature, which must be last')
     const at = line.indexOf(':')
@@ -172,9 +181,8 @@ export class ChunkedDecoder {
     this.#trailerText += `${name}:${value}\n`
   }
 
-  #finish(): void {
-    if (this.#signing && this.#expectsTrailers && !this.#trailersSigned)
-      throw malformed('the trailing headers have no x-amz-trailer-signature')
-    this.#state = 'done'
+  #countTrailerBytes(count: number): void {
+    this.#trailerBytes += count
+    if (this.#trailerBytes > MAX_TRAILER_BYTES) throw malformed(`the trailing headers are longer than ${MAX_TRAILER_BYTES} bytes`)
   }
 }

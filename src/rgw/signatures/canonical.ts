@@ -10,6 +10,8 @@ export interface SignedHead {
   readonly query: readonly (readonly [name: string, value: string])[]
   /** Lower-case names; a repeated header's values are joined by commas. */
   readonly headers: ReadonlyMap<string, string>
+  /** Takes the place of a missing x-amz-content-sha256 header, which only S3 requires. */
+  readonly impliedPayloadHash?: string
 }
 
 const unreserved = /[A-Za-z0-9\-._~]/
@@ -63,16 +65,28 @@ export function canonicalQuery(query: SignedHead['query'], except?: string): str
     .join('&')
 }
 
-const canonicalValue = (value: string): string => (value.includes('  ') ? value.replace(/ {2,}/g, ' ') : value).trim()
+/**
+ * Signers replace each run of white space in a header with one space, but disagree about what white space is: only spaces (AWS's SDK for
+ * Go), also tabs (Java), or every Unicode space (JavaScript, Python, MinIO's SDKs).
+ */
+export const blankRuns = [/ +/g, /[ \t]+/g, /\s+/g] as const
+const canonicalValue = (value: string, blanks: RegExp): string =>
+  (blanks !== blankRuns[0] || value.includes('  ') ? value.replace(blanks, ' ') : value).trim()
 
-/** @param except a query parameter that is not signed (X-Amz-Signature). */
-export function canonicalRequest(head: SignedHead, signedHeaders: readonly string[], payloadHash: string, except?: string): string {
+/** @param except a query parameter that is not signed (X-Amz-Signature). @param blanks one of `blankRuns`. */
+export function canonicalRequest(
+  head: SignedHead,
+  signedHeaders: readonly string[],
+  payloadHash: string,
+  except?: string,
+  blanks: RegExp = blankRuns[0],
+): string {
   const { rawPath } = head
   const path = isPlainPath(rawPath) ? rawPath : uriEncode(percentDecode(rawPath) ?? Buffer.from(rawPath, 'latin1'), true)
   let headers = ''
   let names: string | undefined
   for (const name of signedHeaders) {
-    headers += `${name}:${canonicalValue(head.headers.get(name) ?? '')}\n`
+    headers += `${name}:${canonicalValue(head.headers.get(name) ?? '', blanks)}\n`
     names = names === undefined ? name : `${names};${name}`
   }
   return `${head.method}\n${path}\n${canonicalQuery(head.query, except)}\n${headers}\n${names ?? ''}\n${payloadHash}`

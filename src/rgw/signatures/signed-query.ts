@@ -28,8 +28,18 @@ function isPlaceholder(name: string, value: string): boolean {
   return name === SDK_CHECKSUM || algorithm === 'CRC32' || (algorithm !== undefined && startChecksum(algorithm).digest() === value)
 }
 
-/** The headers of a presigned request, with those in its URL. @throws S3Error InvalidArgument, SignatureDoesNotMatch. */
+const isHeaderInUrl = ([name]: SignedHead['query'][number]): boolean => /^x-amz-/i.test(name)
+
+/** A version 2 signature in a header does not cover x-amz-* parameters, so they must not apply. @throws S3Error AccessDenied. */
+export function refuseHeadersInUrl({ query }: SignedHead): void {
+  const [name] = query.find(isHeaderInUrl) ?? []
+  if (name !== undefined)
+    throw new S3Error('AccessDenied', `Signature Version 2 does not cover the query parameter ${name}. Send it as a header.`)
+}
+
+/** The headers of a request, with those in its URL. @throws S3Error InvalidArgument, SignatureDoesNotMatch. */
 export function headersOfSignedUrl({ method, headers, query }: SignedHead, version: 2 | 4): ReadonlyMap<string, string> {
+  if (!query.some(isHeaderInUrl)) return headers
   const all = new Map(headers)
   // The checksum of a document is real: the SDK has built that body itself.
   const isUpload = method === 'PUT' && !query.some(([name]) => name !== 'uploadId' && subResources.has(name))

@@ -104,7 +104,7 @@ function parseHeader(head: SignedHead, authorization: string, formHash: string |
   const amzDate = dateOf(head.headers.get('x-amz-date') ?? head.headers.get('date') ?? '')
   if (amzDate === undefined) throw new S3Error('AccessDenied', 'AWS authentication requires a valid Date or x-amz-date header')
   if (!amzDate.startsWith(scope.date)) throw malformed('the Credential date does not match the date of the request.')
-  const payloadHash = head.headers.get('x-amz-content-sha256') ?? formHash
+  const payloadHash = head.headers.get('x-amz-content-sha256') ?? formHash ?? head.impliedPayloadHash
   if (payloadHash === undefined) {
     throw new S3Error('InvalidRequest', 'Missing required header for this request: x-amz-content-sha256')
   }

@@ -2,6 +2,8 @@
 
 import { hash } from 'node:crypto'
 import type { Head } from '../bucket/layout.ts'
+import { S3Error } from '../common/errors.ts'
+import { hasExpired } from '../lifecycle/expirer.ts'
 import { objectKey } from '../s3/encryption.ts'
 import { type ExpectedRange, openData } from '../s3/object-data.ts'
 import { checkReadable } from '../s3/restore-object.ts'
@@ -17,6 +19,8 @@ export interface Content {
 /** An object's stored bytes. For a large object, these are its manifest. */
 export interface StoredContent extends Content {
   readonly head: Head
+  /** Undefined in a container that has never had versioning enabled. */
+  readonly versionId: string | undefined
   /** Releases its memory before the request ends. */
   close(): void
 }
@@ -26,11 +30,15 @@ export async function open(call: SwiftCall, want?: ExpectedRange, rereads = fals
   const bucket = await enter(call, 's3:GetObject')
   const s3 = asS3(call, 's3:GetObject')
   const data = await openData(s3, bucket, want)
-  const { head } = data.opened
+  const { head, versionId } = data.opened
+  if (hasExpired(head, call.store.context.env.clock.now())) {
+    data.close()
+    throw new S3Error('NoSuchKey')
+  }
   if (call.method !== 'HEAD' && call.method !== 'DELETE') checkReadable(s3, head)
   const key = await objectKey(s3, head.crypt)
   const read: Content['read'] = (from, to) => (rereads ? data.readPieces(from, to, key) : data.read(from, to, key))
-  return { head, size: head.size, etag: head.etag, read, close: () => data.close() }
+  return { head, versionId, size: head.size, etag: head.etag, read, close: () => data.close() }
 }
 
 export const jsonContent = (value: unknown): Content => bytesContent(Buffer.from(JSON.stringify(value)))

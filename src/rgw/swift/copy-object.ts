@@ -1,24 +1,15 @@
 // Swift copies (COPY, and PUT with X-Copy-From), implemented with S3's CopyObject. The copy of a large object is a plain object, unless the
 // client requests the manifest.
-import type { Head, Metadata } from '../bucket/layout.ts'
-import { copyObject as copyS3Object } from '../s3/copy-object.ts'
-import { httpTime, type S3Response, unquoted } from '../s3/operation.ts'
-import { parseTrustedXml } from '../xml/mod.ts'
-import { at, decodePath, encodePath, type Fields, isTrue, type SwiftCall, type SwiftOperation } from './call.ts'
+import { httpTime, type S3Response } from '../s3/operation.ts'
+import { archiveCurrent } from './archive.ts'
+import { at, decodePath, isTrue, type SwiftCall, type SwiftOperation } from './call.ts'
 import { open } from './content.ts'
 import { notImplemented, SwiftError } from './errors.ts'
 import { largeContent } from './large-objects.ts'
 import { contentTypeOf, metadataOf } from './metadata.ts'
-import { announcedMd5, checkEtag, created, putContent, writingCall } from './put-object.ts'
-
-const pathOf = ({ container, object }: SwiftCall): string => encodePath(`${container}/${object}`)
-
-/** Copies an object's stored bytes if its ETag still matches `head`. @returns the ETag of the copy. */
-export async function copyStored(source: SwiftCall, head: Head, target: SwiftCall, metadata: Metadata, more: Fields = {}): Promise<string> {
-  const headers = { 'x-amz-copy-source': pathOf(source), 'x-amz-copy-source-if-match': head.etag, 'x-amz-metadata-directive': 'REPLACE' }
-  const { body } = await copyS3Object(await writingCall(target, metadata, { ...headers, ...more }))
-  return unquoted(parseTrustedXml(Buffer.from(String(body)), 'CopyObjectResult').must('ETag').text)
-}
+import { announcedMd5, checkEtag, created, putContent } from './put-object.ts'
+import { logged } from './touches.ts'
+import { copyStored, pathOf, sameStorage } from './write.ts'
 
 async function copy(source: SwiftCall, target: SwiftCall): Promise<S3Response> {
   const { headers } = target
@@ -30,10 +21,11 @@ async function copy(source: SwiftCall, target: SwiftCall): Promise<S3Response> {
   const kept = isTrue(headers.get('x-fresh-metadata')) ? { contentType: contentTypeOf(head.metadata) } : head.metadata
   const metadata = metadataOf(target, { ...kept, large: joined ? null : head.metadata?.large })
   if (!joined) checkEtag(target, head.etag)
-  const etag = await (joined
+  if (!joined) await archiveCurrent(target)
+  const written = await (joined
     ? putContent(target, metadata, joined, { 'x-amz-copy-source': pathOf(source), 'content-md5': announcedMd5(target) })
     : copyStored(source, head, target, metadata))
-  return created(target, etag, { 'x-copied-from': pathOf(source), 'x-copied-from-last-modified': httpTime(head.mtimeMs) })
+  return created(target, written, { 'x-copied-from': pathOf(source), 'x-copied-from-last-modified': httpTime(head.mtimeMs) })
 }
 
 /** The object that a header names, in the account that HEADER-Account names. @throws SwiftError. */
@@ -44,5 +36,17 @@ function namedBy(call: SwiftCall, header: string): SwiftCall {
   return { ...at(call, path), account: account === undefined ? call.account : decodePath(account).replace(/^AUTH_/, '') }
 }
 
-export const copyTo: SwiftOperation = (call) => copy(call, namedBy(call, 'destination'))
-export const copyFrom: SwiftOperation = (call) => copy(namedBy(call, 'x-copy-from'), call)
+export const copyTo: SwiftOperation = (call) => {
+  const target = namedBy(call, 'destination')
+  return logged(target, 'SWIFT.COPY.OBJECT_PUT', 201, () => copy(call, target))
+}
+export const copyFrom: SwiftOperation = (call) =>
+  copy({ ...namedBy(call, 'x-copy-from'), versionId: call.versionId }, { ...call, versionId: undefined })
+
+/** PUT ?version-id makes a version the current one again, by copying it to a new version. */
+export const restoreVersion: SwiftOperation = async (call) => {
+  if (await call.body.next()) throw new SwiftError(400, 'A PUT with version-id must not have a body.')
+  const { head, versionId } = await open(call)
+  if (versionId === undefined) throw new SwiftError(400, 'The container has no versions. Enable them with X-Versions-Enabled: true.')
+  return created(call, await copyStored(call, head, { ...call, versionId: undefined }, head.metadata ?? {}, sameStorage(head)))
+}

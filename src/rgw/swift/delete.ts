@@ -6,7 +6,9 @@ import { S3Error } from '../common/errors.ts'
 import { deleteBucket } from '../s3/delete-bucket.ts'
 import { deleteObject } from '../s3/delete-object.ts'
 import type { S3Response } from '../s3/operation.ts'
+import { removalCondition } from '../s3/preconditions.ts'
 import { xmlDocument } from '../xml/mod.ts'
+import { deleteArchived } from './archive.ts'
 import { readText } from './bodies.ts'
 import { asS3, at, containerOf, decodePath, encodePath, enter, type SwiftCall, type SwiftOperation } from './call.ts'
 import { open } from './content.ts'
@@ -14,18 +16,30 @@ import { refusalOf, SwiftError } from './errors.ts'
 import { type Format, formatOf, textResponse } from './formats.ts'
 import { isStatic, staticSegments } from './large-objects.ts'
 import { mayWrite } from './tokens.ts'
+import { logged } from './touches.ts'
+import { versionHeader, versionIdOf } from './write.ts'
 
 export const BULK_MAX = 1000
 /** Large enough for the longest paths with every byte percent-encoded. */
 const BULK_MAX_BYTES = 4 << 20
 const DELETIONS_AT_A_TIME = 16
 
-/** @param etag the ETag that the object must have. The default '*' makes a missing object an error, as Swift requires. */
-async function remove(call: SwiftCall, etag?: string): Promise<void> {
-  // The '*' that is added here must not satisfy a policy that demands conditional deletes.
-  await (call.object !== '' && etag === undefined ? enter(call, 's3:DeleteObject') : containerOf(call))
-  if (call.object === '') await deleteBucket(asS3(call, 's3:DeleteBucket'))
-  else await deleteObject(asS3(call, 's3:DeleteObject', { headers: { 'if-match': etag ?? '*' } }))
+/**
+ * @param etag the ETag that the object must have. The default '*' makes a missing object an error, as Swift requires.
+ * @returns the ID of the version that was removed, or of the new delete marker.
+ */
+async function remove(call: SwiftCall, etag?: string): Promise<string | undefined> {
+  if (call.object === '') {
+    await containerOf(call)
+    return void (await deleteBucket(asS3(call, 's3:DeleteBucket')))
+  }
+  // The '*' that is added below must not satisfy a policy that demands conditional deletes.
+  const bucket = await enter(call, 's3:DeleteObject', { headers: { 'if-match': etag } })
+  // A named version may be a delete marker, which no ETag matches.
+  const s3 = asS3(call, 's3:DeleteObject', { headers: { 'if-match': etag ?? (call.versionId === undefined ? '*' : undefined) } })
+  if (bucket.swiftArchive === '' || call.versionId !== undefined) return versionIdOf(await deleteObject(s3))
+  removalCondition(s3, bucket, { key: call.object }, { etag })?.(await call.store.objects.peek(bucket, call.object, call.signal))
+  return void (await deleteArchived(call, bucket, () => deleteObject(s3)))
 }
 
 const phrases: Readonly<Record<number, string>> = { 403: 'Forbidden', 409: 'Conflict', 412: 'Precondition Failed' }
@@ -42,10 +56,11 @@ class Deletions {
   }
 
   /** @param paths URL-encoded. */
-  remove(paths: Iterable<string>, etag?: string): Promise<void> {
+  remove(paths: Iterable<string>, etag?: string, versionId?: string): Promise<void> {
     return forEachLimit(paths, DELETIONS_AT_A_TIME, async (path) => {
       try {
-        await remove(at(this.#call, decodePath(path)), etag)
+        const place = { ...at(this.#call, decodePath(path)), versionId }
+        await logged(place, `BATCH.DELETE.${place.object === '' ? 'BUCKET' : 'OBJECT'}`, 204, () => remove(place, etag))
         this.#deleted++
       } catch (error) {
         const { status } = refusalOf(error)
@@ -72,8 +87,8 @@ class Deletions {
 }
 
 export const deleteOne: SwiftOperation = async (call) => {
-  await remove(call, call.headers.get('if-match'))
-  return { status: 204 }
+  const versionId = await remove(call, call.headers.get('if-match'))
+  return { status: 204, headers: versionHeader({ versionId }) }
 }
 
 export const deleteMany: SwiftOperation = async (call) => {
@@ -94,12 +109,14 @@ export const deleteMany: SwiftOperation = async (call) => {
 
 export const deleteWithSegments: SwiftOperation = async (call) => {
   const format = formatOf(call)
-  await enter(call, 's3:DeleteObject')
+  const bucket = await enter(call, 's3:DeleteObject')
   const stored = await open(call)
   if (!isStatic(stored)) throw new SwiftError(400, 'The object is not a static large object. Delete it without multipart-manifest=delete.')
+  if (bucket.swiftHistory)
+    throw new SwiftError(409, 'The archived manifest will need its segments. Delete the object without multipart-manifest=delete.')
   const deletions = new Deletions(call)
   await deletions.remove(new Set((await staticSegments(call, stored)).map(({ name }) => encodePath(name))))
   // The manifest stays as long as any segment does, so that the client can try again.
-  if (deletions.errors.length === 0) await deletions.remove([encodePath(`/${call.container}/${call.object}`)], stored.etag)
+  if (deletions.errors.length === 0) await deletions.remove([encodePath(`/${call.container}/${call.object}`)], stored.etag, call.versionId)
   return deletions.report(format)
 }

@@ -2,17 +2,21 @@
 import { compareUtf8, forEachLimit } from '../../base/mod.ts'
 import type { Bucket, Head } from '../bucket/layout.ts'
 import { listObjects } from '../bucket/list.ts'
+import type { ListedVersion } from '../bucket/list-versions.ts'
 import { isAllowed } from '../s3/authorize.ts'
 import { quoted, type S3Response } from '../s3/operation.ts'
 import { aclHeaders } from './acl.ts'
+import { MARKER_TYPE } from './archive.ts'
 import { asS3, enter, type SwiftCall, type SwiftOperation } from './call.ts'
-import { notImplemented } from './errors.ts'
+import { hasCode } from './errors.ts'
 import { listedTime, timestamp } from './formats.ts'
+import { walkVersions } from './list-versions.ts'
 import { LISTED_BYTES, type ListingQuery, listingQuery, listingResponse, pageOf, type Row } from './listing.ts'
 import { contentTypeOf } from './metadata.ts'
 import { itemHeaders } from './metadata-items.ts'
 import { STORAGE_POLICY } from './unsupported.ts'
 import { usageOf } from './usage.ts'
+import { versioningHeaders } from './versioning.ts'
 
 const KEYS_AT_A_TIME = 1000
 const HEADS_AT_A_TIME = 32
@@ -21,6 +25,7 @@ interface ListedName {
   readonly name: string
   /** Undefined for a folder. */
   readonly entry?: Pick<Head, 'etag' | 'size' | 'mtimeMs' | 'metadata'>
+  readonly version?: ListedVersion
 }
 
 async function* walk({ store, signal }: SwiftCall, bucket: Bucket, query: ListingQuery): AsyncGenerator<ListedName> {
@@ -43,17 +48,30 @@ async function* walkPath(call: SwiftCall, bucket: Bucket, query: ListingQuery): 
   }
 }
 
+/** Undefined for a delete marker, and for an object that has just been deleted. */
+async function headOf({ store, signal }: SwiftCall, bucket: Bucket, { name, version }: ListedName): Promise<Head | undefined> {
+  if (!version) return store.objects.peek(bucket, name, signal)
+  try {
+    return version.marker ? undefined : (await store.objects.open(bucket, name, undefined, signal, version.id)).head
+  } catch (error) {
+    if (hasCode(error, 'NoSuchVersion') || hasCode(error, 'NoSuchKey')) return undefined
+    throw error
+  }
+}
+
 /** Reads content types and the sizes of large objects from the heads, because the index does not store them. */
-async function detailed({ store, signal }: SwiftCall, bucket: Bucket, page: readonly ListedName[]): Promise<Row[]> {
+async function detailed(call: SwiftCall, bucket: Bucket, page: readonly ListedName[]): Promise<Row[]> {
   const rows: Row[] = [...page]
-  await forEachLimit(page.entries(), HEADS_AT_A_TIME, async ([n, { name, entry }]) => {
+  await forEachLimit(page.entries(), HEADS_AT_A_TIME, async ([n, listed]) => {
+    const { name, entry, version } = listed
     if (!entry) return
-    const { etag, size, mtimeMs, metadata } = (await store.objects.peek(bucket, name, signal)) ?? entry
+    const { etag, size, mtimeMs, metadata } = (await headOf(call, bucket, listed)) ?? entry
     const details = {
       hash: etag,
       bytes: metadata?.large?.size || size,
-      content_type: contentTypeOf(metadata),
+      content_type: version?.marker ? MARKER_TYPE : contentTypeOf(metadata),
       last_modified: listedTime(mtimeMs),
+      ...(version && { version_id: version.id, is_latest: version.latest }),
     }
     rows[n] = { name, details: metadata?.large?.etag ? { ...details, slo_etag: quoted(metadata.large.etag) } : details }
   })
@@ -68,6 +86,7 @@ async function headersOf(call: SwiftCall, bucket: Bucket): Promise<S3Response['h
   return {
     ...itemHeaders(call, 'container', bucket.swiftMetadata),
     ...(may('s3:GetBucketAcl') && aclHeaders(bucket)),
+    ...(may('s3:GetBucketVersioning') && versioningHeaders(bucket)),
     'x-container-object-count': objects,
     'x-container-bytes-used': bytes,
     'x-storage-policy': STORAGE_POLICY,
@@ -90,9 +109,10 @@ export const getContainer: SwiftOperation = async (call) => {
   }
   const bucket = await enter(call, 's3:ListBucket', { query: asked })
   // `swift delete --all` always requests versions. In an unversioned bucket, the objects are the only versions.
-  if (call.query.has('versions') && bucket.versioning !== '') throw notImplemented('The versions parameter for a versioned bucket')
+  const hasVersions = call.query.has('versions') && bucket.versioning !== ''
+  if (hasVersions) await enter(call, 's3:ListBucketVersions', { query: asked })
   await call.memory.reserve(query.limit * LISTED_BYTES)
-  const page = await pageOf((path === undefined ? walk : walkPath)(call, bucket, query), query)
+  const page = await pageOf<ListedName>((hasVersions ? walkVersions : path === undefined ? walk : walkPath)(call, bucket, query), query)
   const rows = query.format === 'text/plain' ? page : await detailed(call, bucket, page)
   const headers = await headersOf(call, bucket)
   call.memory.release(query.limit * LISTED_BYTES)

@@ -9,6 +9,7 @@ import { SwiftError } from './errors.ts'
 import { isStatic, largeContent, staticSegments } from './large-objects.ts'
 import { metadataHeaders } from './metadata.ts'
 import { tempUrlHeaders } from './temp-url.ts'
+import { versionHeader } from './write.ts'
 
 const RANGES_MAX = 50
 
@@ -81,7 +82,7 @@ export const getObject: SwiftOperation = async (call) => {
   const range = call.headers.get('range')
   const stored = await open(call, call.method === 'HEAD' ? undefined : expectedRangeOf(call), range?.includes(','))
   const [content, own] = await viewOf(call, stored)
-  const all = { ...metadataHeaders(call, stored.head), ...own, 'accept-ranges': 'bytes' }
+  const all = { ...metadataHeaders(call, stored.head), ...own, ...versionHeader(stored), 'accept-ranges': 'bytes' }
   const headers = call.tempUrlCovers ? tempUrlHeaders(call, all) : all
   const { size, etag } = content
   const head = { ...stored.head, etag }

@@ -10,6 +10,7 @@ import { at, decodePath, enter, type SwiftCall } from './call.ts'
 import { type Content, open, type StoredContent } from './content.ts'
 import { refusalOf, SwiftError } from './errors.ts'
 import { LISTED_BYTES } from './listing.ts'
+import { logged } from './touches.ts'
 
 export const DYNAMIC_SEGMENTS_MAX = 10_000
 const FEW_SEGMENTS = 250
@@ -65,13 +66,13 @@ async function dynamicSegments(call: SwiftCall, path: string): Promise<Segment[]
 }
 
 async function* readSegment(call: SwiftCall, segment: Segment, from: number, to: number): AsyncGenerator<Uint8Array, void> {
-  const stored = await open(at(call, segment.name), from < HEAD_MAX_BYTES ? { offset: from, length: to - from } : undefined).catch(
-    (error: unknown) => {
-      throw refusalOf(error).status === 404
-        ? new SwiftError(409, `The large object cannot be read because its segment ${segment.name} no longer exists.`)
-        : error
-    },
-  )
+  const place = at(call, segment.name)
+  const want = from < HEAD_MAX_BYTES ? { offset: from, length: to - from } : undefined
+  const stored = await logged(place, 'SWIFT.GET.SEGMENT', 200, () => open(place, want)).catch((error: unknown) => {
+    throw refusalOf(error).status === 404
+      ? new SwiftError(409, `The large object cannot be read because its segment ${segment.name} no longer exists.`)
+      : error
+  })
   if (stored.etag !== segment.hash || stored.size !== segment.bytes)
     throw new SwiftError(
       409,

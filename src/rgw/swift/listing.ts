@@ -51,7 +51,7 @@ export async function pageOf<T extends { readonly name: string }>(
 export interface Row {
   readonly name: string
   /** Undefined for a folder. */
-  readonly details?: Readonly<Record<string, string | number>> | undefined
+  readonly details?: Readonly<Record<string, string | number | boolean>> | undefined
 }
 
 const attribute = (text: string): string => escapeXml(text).replace(/[\t\n]/g, (c) => `&#${c.charCodeAt(0)};`)

@@ -4,6 +4,7 @@ import { headerText, standard } from '../s3/metadata.ts'
 import { httpTime } from '../s3/operation.ts'
 import { at, decodePath, isTrue, type SwiftCall } from './call.ts'
 import { SwiftError } from './errors.ts'
+import { deleteAtOf } from './expiry.ts'
 import { timestamp } from './formats.ts'
 import { changedItems, itemChanges, itemHeaders } from './metadata-items.ts'
 
@@ -23,6 +24,7 @@ export const contentTypeOf = (metadata: Head['metadata']): string => metadata?.c
 export function metadataOf(call: SwiftCall, kept: Metadata = {}): Metadata {
   const { headers, object } = call
   const metadata: Metadata = { ...kept, user: changedItems(kept.user ?? [], itemChanges(call, 'object')) }
+  metadata.deleteAtMs = deleteAtOf(call, kept.deleteAtMs ?? 0) || undefined
   for (const [header, field] of Object.entries(standard)) metadata[field] = headers.get(header) || kept[field]
   if (!metadata.contentType || isTrue(headers.get('x-detect-content-type')))
     metadata.contentType = typesByExtension.get(/\.(\w+)$/.exec(object)?.[1]?.toLowerCase() ?? '') ?? UNKNOWN_TYPE
@@ -44,6 +46,7 @@ export function metadataHeaders(call: SwiftCall, { metadata, mtimeMs }: Head): R
     ...itemHeaders(call, 'object', metadata?.user ?? []),
     ...(metadata?.large?.prefix ? { 'x-object-manifest': headerText(metadata.large.prefix) } : {}),
     ...(metadata?.large?.etag ? { 'x-static-large-object': 'True' } : {}),
+    ...(metadata?.deleteAtMs ? { 'x-delete-at': String(metadata.deleteAtMs / 1000) } : {}),
     'last-modified': httpTime(mtimeMs),
     'x-timestamp': timestamp(mtimeMs),
   }

@@ -10,7 +10,8 @@ import { refusalOf, SwiftError } from './errors.ts'
 import { listedTime } from './formats.ts'
 import { type Segment, totalOf } from './large-objects.ts'
 import { contentTypeOf, metadataOf } from './metadata.ts'
-import { checkEtag, created, putContent, writingCall } from './put-object.ts'
+import { checkEtag, created, putContent } from './put-object.ts'
+import { writingCall } from './write.ts'
 
 export const STATIC_SEGMENTS_MAX = 1000
 export const MANIFEST_MAX_BYTES = 2 << 20
@@ -104,6 +105,6 @@ export const putManifest: SwiftOperation = async (call) => {
       413,
       `The manifest would be larger than ${MANIFEST_MAX_BYTES} bytes when stored. Use fewer segments or shorter names.`,
     )
-  await putContent(call, metadataOf(call, { large }), manifest)
-  return created(call, quoted(large.etag))
+  const { versionId } = await putContent(call, metadataOf(call, { large }), manifest)
+  return created(call, { etag: quoted(large.etag), versionId })
 }

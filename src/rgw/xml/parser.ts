@@ -170,6 +170,9 @@ export function parseTree(body: Uint8Array, root: string, isTrusted: boolean): X
   } catch {
     throw malformed('The XML document is not valid UTF-8.')
   }
+  // A response that repeated such a character would be unreadable for this client, after the request had taken effect.
+  if (!isTrusted && /[^\t\n -\ufffd]/.test(text))
+    throw malformed('The XML document contains a control character. Write it as a character reference, such as &#x10;.')
   const document = new Parser(text, isTrusted).document()
   if (document.name !== root) throw malformed(`The root element must be ${root}, not ${excerpt(document.name)}.`)
   return document

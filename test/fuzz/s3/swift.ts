@@ -30,6 +30,10 @@ const samples = [
     'x-container-write': 'guest',
   }),
   swift('GET /BUCKET?format=xml&limit=5&delimiter=/&prefix=k&marker=a&end_marker=z', { origin: 'http://page.example' }),
+  swift('PUT /BUCKET/new', { 'x-delete-after': '60', 'x-delete-at': String(EXPIRES) }, CONTENT),
+  swift('POST /BUCKET', { 'x-versions-location': 'second', 'x-remove-history-location': 'x', 'x-versions-enabled': 'false' }),
+  swift('GET /BUCKET?versions&marker=key&version_marker=null&format=json'),
+  swift('GET /BUCKET/key?version-id=null'),
   swift('GET /BUCKET?path=a&format=json'),
   swift('GET /BUCKET/key', { range: 'bytes=1-3', 'if-match': ETAG, 'if-modified-since': 'Thu, 01 Jan 2015 00:00:00 GMT' }),
   swift('PUT /BUCKET/new', { 'x-object-meta-a': 'b', 'content-type': 'a/b', etag: ETAG, 'x-detect-content-type': 'true' }, CONTENT),
@@ -48,7 +52,7 @@ export const target: Target<Request> = async (harness) => {
   const gateway = await startGateway(harness)
   const send = (given: Request) => gateway.send(gateway.fill(given))
   await setSubuser(gateway.rgw.store, 'admin', 'swift', { access: 'full', swiftKey: { secretKey: 'secret' } })
-  gateway.values['TOKEN'] = /x-auth-token: (\S+)/.exec((await gateway.must(send(signIn))).text)?.[1] ?? ''
+  gateway.values['TOKEN'] = /X-Auth-Token: (\S+)/.exec((await gateway.must(send(signIn))).text)?.[1] ?? ''
   await gateway.must(send(swift('POST ', { 'x-account-meta-temp-url-key': 'secret' })))
   await gateway.must(send(swift('PUT /second/segment', {}, CONTENT)))
   return {

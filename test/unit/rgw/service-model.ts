@@ -57,7 +57,6 @@ export const notThere = new Set([
   'GetBucketMetadataConfiguration',
   'GetBucketMetadataTableConfiguration',
   'GetObjectAnnotation',
-  'GetObjectTorrent',
   'GetPart',
   'ListObjectAnnotations',
   'PutBucketAbac',
@@ -73,7 +72,8 @@ export const notThere = new Set([
 /** Of other endpoints: S3 Express and Object Lambda. */
 export const elsewhere = new Set(['ListDirectoryBuckets', 'WriteGetObjectResponse'])
 
-export const implemented = operations.filter(({ name }) => !notThere.has(name) && !elsewhere.has(name))
+/** GetObjectTorrent has a route, but never succeeds. */
+export const implemented = operations.filter(({ name }) => !notThere.has(name) && !elsewhere.has(name) && name !== 'GetObjectTorrent')
 
 interface SdkRequest {
   readonly method: string

@@ -104,10 +104,6 @@ describe('refusals', () => {
       await answer('PUT', path, { body: 'abc', headers: { 'content-md5': createHash('md5').update('abd').digest('base64') } }),
     ).toEqual([400, 'BadDigest'])
     expect(await answer('PUT', path, { body: 'abc', headers: { 'content-md5': 'nonsense' } })).toEqual([400, 'InvalidDigest'])
-    expect(await answer('PUT', path, { body: 'abc', headers: { 'content-length': '', 'transfer-encoding': 'chunked' } })).toEqual([
-      411,
-      'MissingContentLength',
-    ])
     expect(await answer('PUT', path, { body: 'abc', headers: { 'x-amz-checksum-crc32': 'AAAAAA==' } })).toEqual([400, 'BadDigest'])
     expect(await answer('PUT', path, { body: 'abc', headers: { 'x-amz-checksum-crc32': 'AAAA' } })).toEqual([400, 'InvalidRequest'])
     expect(await answer('PUT', path, { headers: { 'content-length': String(6 * 2 ** 30), expect: '100-continue' } })).toEqual([
@@ -135,7 +131,7 @@ describe('refusals', () => {
   })
   test('operations and features that are not there', async () => {
     expect(await answer('PUT', `/${Bucket}?replication`, { body: '<x/>' })).toEqual([501, 'NotImplemented'])
-    expect(await answer('GET', `/${Bucket}/k?torrent`)).toEqual([501, 'NotImplemented'])
+    expect(await answer('GET', `/${Bucket}/k?annotation`)).toEqual([501, 'NotImplemented'])
     expect(await answer('PATCH', `/${Bucket}/k`)).toEqual([405, 'MethodNotAllowed'])
     expect(await answer('PUT', `/${Bucket}/k2`, { headers: { 'x-amz-write-offset-bytes': '0' } })).toEqual([501, 'NotImplemented'])
     expect(await answer('PUT', `/${Bucket}/k2`, { headers: { 'x-amz-acl': 'public' } })).toEqual([400, 'InvalidArgument'])

@@ -50,7 +50,7 @@ test('Transfer-Encoding: chunked, with the length of the content beside it', asy
   expect(await put({ ...trailer, 'x-amz-decoded-content-length': '-5' })).toEqual([400, 'InvalidArgument'])
   expect(await put(trailer)).toEqual([411, 'MissingContentLength'])
   const plain = { 'content-length': '', 'transfer-encoding': 'chunked' }
-  expect(await put(plain, 'hello', 'UNSIGNED-PAYLOAD')).toEqual([411, 'MissingContentLength'])
+  expect(await put(plain, 'hello', 'UNSIGNED-PAYLOAD')).toEqual([200, undefined])
   expect(await put({ ...plain, 'x-amz-decoded-content-length': '3' }, 'bye', 'UNSIGNED-PAYLOAD')).toEqual([200, undefined])
   expect(await read('chunked')).toBe('bye')
 })

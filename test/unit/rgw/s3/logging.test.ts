@@ -83,3 +83,83 @@ test("another user's bucket accepts logs for as long as its policy allows them",
   await s3.deleteBucketPolicy({ Bucket: 'logs' })
   expect([(await flush()).status, (await logs()).length]).toEqual([403, 1])
 })
+
+/** Flushes the log, and returns the requester, operation, key, status, error code and aclRequired of each record. */
+async function summary(): Promise<string[]> {
+  const Key = /<FlushedLoggingObject>(.*?)</.exec((await flush()).body)?.[1]
+  const text = (await (await fixture.s3.getObject({ Bucket: 'logs', Key })).Body?.transformToString()) ?? ''
+  const records = text
+    .trimEnd()
+    .split('\n')
+    .map((line) => line.match(/\[.*?\]|".*?"|\S+/g) ?? [])
+  expect(records.filter((fields) => fields.length !== 26)).toEqual([])
+  return records.map((fields) => [4, 6, 7, 9, 10, 25].map((n) => fields[n]).join(' ')).filter((line) => !line.includes('LOGGING_STATUS'))
+}
+
+test('every key that a request or a lifecycle rule touches has a record, and so has every refusal', async () => {
+  const { s3, rgw } = fixture
+  for (const Key of ['a', 'old', 'cold']) await s3.putObject({ Bucket, Key, Body: 'abc', ACL: Key === 'a' ? 'public-read' : 'private' })
+  await s3.createMultipartUpload({ Bucket, Key: 'old' })
+  const Rules = [
+    { Status: 'Enabled' as const, Filter: { Prefix: 'cold' }, Transitions: [{ Days: 1, StorageClass: 'STANDARD_IA' as const }] },
+    {
+      Status: 'Enabled' as const,
+      Filter: { Prefix: 'old' },
+      Expiration: { Days: 1 },
+      AbortIncompleteMultipartUpload: { DaysAfterInitiation: 1 },
+    },
+  ]
+  await s3.putBucketLifecycleConfiguration({ Bucket, LifecycleConfiguration: { Rules } })
+  await enable()
+  expect((await s3.getBucketLogging({ Bucket })).LoggingEnabled).toEqual({
+    TargetBucket: 'logs',
+    TargetPrefix: 'in/',
+    TargetObjectKeyFormat: { SimplePrefix: {} },
+  })
+  const copy = { Bucket: 'logs', Key: 'copy', CopySource: `${Bucket}/a` }
+  await s3.copyObject(copy)
+  await refusal(s3.copyObject({ ...copy, CopySource: `${Bucket}/none` }))
+  await s3.uploadPartCopy({ ...copy, PartNumber: 1, UploadId: (await s3.createMultipartUpload(copy)).UploadId })
+  for (const given of [{}, { anonymous: true }, { secret: 'wrong' }]) await sendSigned(fixture, 'GET', `/${Bucket}/a`, given)
+  await sendSigned(fixture, 'PUT', `/${Bucket}/a`, { headers: { 'content-md5': 'wrong' } })
+  await s3.putObjectAcl({ Bucket, Key: 'a', ACL: 'private' })
+  await s3.deleteObjects({ Bucket, Delete: { Quiet: true, Objects: [{ Key: 'b', VersionId: 'wrong' }, { Key: 'a' }] } })
+  await rgw.store.lifecycle.process(await rgw.store.buckets.get(Bucket), Date.now() + 3 * 86_400_000)
+  expect(await summary()).toEqual([
+    'tester REST.COPY.OBJECT_GET a 200 - -',
+    'tester REST.COPY.OBJECT_GET none 404 NoSuchKey -',
+    'tester REST.COPY.PART_GET a 200 - -',
+    'tester REST.GET.OBJECT a 200 - -',
+    '- REST.GET.OBJECT a 200 - Yes',
+    '- REST.GET.OBJECT a 403 SignatureDoesNotMatch -',
+    'tester REST.PUT.OBJECT a 400 InvalidDigest -',
+    'tester REST.PUT.ACL a 200 - Yes',
+    'tester BATCH.DELETE.OBJECT b 404 NoSuchVersion -',
+    'tester BATCH.DELETE.OBJECT a 204 - -',
+    'tester REST.POST.MULTI_OBJECT_DELETE - 200 - -',
+    'AmazonS3 S3.TRANSITION_SIA.OBJECT cold - - -',
+    'AmazonS3 S3.EXPIRE.OBJECT old - - -',
+    'AmazonS3 S3.DELETE.UPLOAD old - - -',
+  ])
+})
+
+test.each([
+  ['in/', 'accepted'],
+  ['in/*', 'accepted'],
+  ['in/2*', 'accepted'],
+  ['out/*', 'AccessDenied'],
+])("a target's policy for %s is refused at the start, or its logs arrive", async (path, outcome) => {
+  await fixture.rgw.store.buckets.give('logs', 'zoe')
+  const Statement = {
+    Effect: 'Allow',
+    Principal: { Service: 'logging.s3.amazonaws.com' },
+    Action: 's3:PutObject',
+    Resource: `arn:aws:s3:::logs/${path}`,
+  }
+  await fixture.s3.putBucketPolicy({ Bucket: 'logs', Policy: JSON.stringify({ Statement }) })
+  expect([(await refusal(enable())).name, (await flush()).status, (await logs()).length]).toEqual([
+    outcome,
+    200,
+    outcome === 'accepted' ? 1 : 0,
+  ])
+})

@@ -466,7 +466,7 @@ describe('multipart', () => {
     expect((await refusal(complete('0'.repeat(24), [one]))).name).toBe('NoSuchUpload')
     const abort = () => fixture.s3.send(new AbortMultipartUploadCommand({ Bucket, Key, UploadId }))
     await abort()
-    expect(await refusal(abort())).toEqual({ name: 'NoSuchUpload', status: 404 })
+    await abort()
     expect((await refusal(complete(UploadId, [one]))).name).toBe('NoSuchUpload')
     await fixture.rgw.store.gc.process(Date.now() + 86_400_000)
     expect(fixture.rados.names('default.rgw.buckets.data').filter((name) => name.includes(UploadId))).toEqual([])

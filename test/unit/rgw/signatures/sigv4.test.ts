@@ -169,6 +169,16 @@ describe('aws-chunked', () => {
     expect(data.equals(Buffer.alloc(66560, 'a'))).toBe(true)
     expect([...trailers]).toEqual([['x-amz-checksum-crc32c', 'sOO8/Q==']])
   })
+  test.each(['\n', '\n\r\n', '\r\n\r\n'])('a trailer may end in %j, and empty lines do not replace its signature', (end) => {
+    const text = trailerBody.toString().replace('sOO8/Q==\r\n', `sOO8/Q==${end}`)
+    const signed = (body: string) => decode(seed(true), true, [Buffer.from(body)])
+    expect([...signed(text).trailers]).toEqual([['x-amz-checksum-crc32c', 'sOO8/Q==']])
+    expect(codeOf(() => signed(text.replace(/x-amz-trailer-signature:\w+/, '')))).toBe('InvalidRequest')
+    const unsigned = (rest: string) =>
+      decode(undefined, true, [Buffer.from(`1\r\na\r\n0\r\nx-amz-checksum-crc32:6Le+Qw==${end}\r\n${rest}`)])
+    expect(unsigned('').trailers.size).toBe(1)
+    for (const rest of ['x', '\r\n'.repeat(10_000)]) expect(codeOf(() => unsigned(rest))).toBe('InvalidRequest')
+  })
   test('cut at every place', () => {
     const body = Buffer.from('5\r\nhello\r\n6\r\n world\r\n0\r\nx-amz-checksum-crc32:DUoRhQ==\r\n\r\n')
     for (let at = 0; at <= body.byteLength; at++) {

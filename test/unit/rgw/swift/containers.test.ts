@@ -82,18 +82,17 @@ test('a bulk deletion tells what has become of its paths', async () => {
 })
 
 test.each([
-  ['PUT list/new', 'x-delete-at'],
-  ['POST list/a.txt', 'x-delete-after'],
+  ['POST list', 'x-delete-after'],
   ['POST list/a.txt', 'if-none-match'],
   ['PUT list/new', 'x-symlink-target'],
   ['PUT list/new', 'x-amz-server-side-encryption'],
-  ['PUT new', 'x-versions-location'],
+  ['PUT list/new', 'x-versions-location'],
   ['POST list', 'x-container-sync-to'],
   ['POST list', 'x-container-meta-quota-other'],
   ['POST', 'x-account-meta-quota-bytes'],
   ['POST', 'x-account-access-control'],
   ['PUT list?extract-archive=tar', 'extract-archive'],
-  ['DELETE list/a.txt?version-id=1', 'version-id'],
+  ['POST list/a.txt?version-id=null', 'version-id'],
 ])('%s refuses %s by name', async (line, name) => {
   expect(await owner(line, { [name]: '1' })).toMatchObject({ status: 501, body: expect.stringContaining(name) })
 })

@@ -98,7 +98,8 @@ test('a version is locked and encrypted by default, and outlives POST and DELETE
   const guarded = { 'x-amz-object-lock-mode': 'COMPLIANCE', 'x-amz-server-side-encryption': 'AES256' }
   expect((await s3('HEAD vault/a')).headers).toMatchObject({ ...guarded, 'x-amz-meta-n': '2' })
   expect(await text(owner('GET vault/a', { range: 'bytes=2-' }))).toBe('cret')
-  expect(await status(owner('GET vault?versions'))).toBe(501)
+  expect(await text(owner('GET vault?versions'))).toBe('a\na\n')
+  expect(await status(owner('POST vault', { 'x-versions-enabled': 'false' }))).toBe(409)
   expect([await status(owner('DELETE vault/a')), await status(owner('DELETE vault/a')), await status(owner('DELETE vault'))]).toEqual([
     204, 404, 409,
   ])
