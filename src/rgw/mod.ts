@@ -8,17 +8,18 @@ export {
   listBucket,
   radosObjectsOf,
   removeBucket,
-  renameUser,
   unlinkBucket,
 } from './admin/buckets.ts'
 export { checkBucket } from './admin/check.ts'
 export { garbageList } from './admin/gc.ts'
+export { userJson } from './admin/json.ts'
 export { lifecycleGet, lifecycleList, lifecycleProcess } from './admin/lifecycle.ts'
 export { type S3ObjectExtent, type S3ObjectLocation, whereIsS3Object } from './admin/locate.ts'
 export { objectManifest, objectStat, putObject, reindexObject, removeObject } from './admin/objects.ts'
 export { openStore } from './admin/open-store.ts'
 export { notificationList, topicGet, topicList } from './admin/topics.ts'
 export { bucketStats, limitCheck, userStats } from './admin/usage.ts'
+export { renameUser } from './admin/user-changes.ts'
 export {
   attach,
   attachedJson,
@@ -49,7 +50,7 @@ export { providerJson } from './identity/providers.ts'
 export { checkPolicy } from './identity/records.ts'
 export { checkSessionLength, type Role, roleJson } from './identity/roles.ts'
 export { UserStore } from './identity/user-store.ts'
-export { type AccessKey, checkKey, checkUid, type User, type UserChange, userJson } from './identity/users.ts'
+export { type AccessKey, checkKey, checkUid, type User, type UserChange } from './identity/users.ts'
 export { isBucketName } from './request/request.ts'
 export { type Rgw, type RgwOptions, startRgw } from './rgw.ts'
 export type { Store } from './store.ts'

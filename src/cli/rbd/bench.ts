@@ -3,8 +3,9 @@ import { releaseBuffer } from '../../base/mod.ts'
 import { Image } from '../../rbd/mod.ts'
 import { wholeNumber } from '../common/globals.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
+import { parseSize } from '../common/sizes.ts'
 import { bytesText, json } from '../common/text.ts'
-import { imageSpec, openIo, parse, parseSize } from './spec.ts'
+import { imageSpec, openIo, parse } from './spec.ts'
 import { usages } from './usage.ts'
 
 const flags = {

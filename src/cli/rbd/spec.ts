@@ -4,6 +4,7 @@ import { type IoCtx, isCode, type Rados, RadosError } from '../../librados/mod.t
 import { type FeatureName, parseFeature } from '../../rbd/mod.ts'
 import { parseFlags } from '../common/globals.ts'
 import { UsageError } from '../common/io.ts'
+import { parseSize } from '../common/sizes.ts'
 
 export const DEFAULT_POOL = 'rbd'
 export interface Spec {
@@ -105,15 +106,6 @@ export const openIo = async (rados: Rados, { pool, namespace }: { pool: string; 
 }
 export const specText = ({ pool, namespace, image, snap }: Spec): string =>
   `${pool}/${namespace ? `${namespace}/` : ''}${image}${snap === undefined ? '' : `@${snap}`}`
-
-const FACTORS: Readonly<Record<string, number>> = { B: 1, K: 2 ** 10, M: 2 ** 20, G: 2 ** 30, T: 2 ** 40, P: 2 ** 50 }
-/** Parses a size such as 10G or 4096B. A bare number is in `unit`. @throws UsageError. */
-export function parseSize(flag: string, text: string, unit: 'B' | 'M'): number {
-  const found = /^(\d+(?:\.\d+)?)\s*([BKMGTP])?(?:i?B)?$/i.exec(text)
-  const bytes = found ? Number(found[1]) * (FACTORS[(found[2] ?? unit).toUpperCase()] as number) : Number.NaN
-  if (!Number.isSafeInteger(bytes)) throw new UsageError(`invalid value '${text}' for ${flag}: expected a size such as 512M, 10G or 4096B`)
-  return bytes
-}
 
 interface CreateValues {
   order?: string | undefined

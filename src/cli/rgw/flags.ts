@@ -1,7 +1,7 @@
 // The flag parser of the `radosgw-admin` commands. It derives each command's flags from its usage, and also accepts radosgw-admin's other
 // flags.
-import { SepiolaError } from '../../base/mod.ts'
-import { parseFlags, wholeNumber } from '../common/globals.ts'
+import { SepiolaError, UsageError } from '../../base/mod.ts'
+import { parseFlags } from '../common/globals.ts'
 import { wrongArguments } from '../common/tool.ts'
 import { type Command, commandArgs, rgwTool } from './usage.ts'
 
@@ -14,6 +14,8 @@ export interface ParsedFlags {
   /** Returns all values of a repeatable flag. */
   all(flag: string): readonly string[]
   number(flag: keyof typeof ranges): number | undefined
+  /** Returns the value of a flag that takes true or false. */
+  bool(flag: (typeof booleans)[number]): boolean | undefined
   readonly words: readonly string[]
 }
 
@@ -33,18 +35,52 @@ const ignoredFlags = {
 
 const repeatableFlags: ReadonlySet<string> = new Set(['condition'])
 
-const ranges = { 'max-buckets': [0, 1_000_000], 'max-entries': [1, 1_000_000], 'max-concurrent-ios': [1, 1000] } as const
+const LIMIT = [-1, 1_000_000] as const
+const RATE = [0, Number.MAX_SAFE_INTEGER] as const
+const ranges = {
+  'max-buckets': LIMIT,
+  'max-users': LIMIT,
+  'max-roles': LIMIT,
+  'max-groups': LIMIT,
+  'max-access-keys': LIMIT,
+  'max-objects': [-1, Number.MAX_SAFE_INTEGER],
+  'max-read-ops': RATE,
+  'max-write-ops': RATE,
+  'max-list-ops': RATE,
+  'max-delete-ops': RATE,
+  'max-entries': [1, 1_000_000],
+  'max-concurrent-ios': [1, 1000],
+} as const
+const booleans = ['generate-key', 'show-log-entries', 'show-log-sum'] as const
+
+/** Each pair of flags contradicts itself. */
+const exclusive = [
+  ['admin', 'no-admin'],
+  ['account-root', 'no-account-root'],
+] as const
+
+function integer(flag: string, text: string, [min, max]: readonly [number, number]): number {
+  if (/^-?\d+$/.test(text) && Number(text) >= min && Number(text) <= max) return Number(text)
+  throw new UsageError(`invalid value '${text}' for --${flag}: expected an integer from ${min} to ${max}`)
+}
+
+/** Joins a limit with a negative value, which would otherwise be read as another flag. */
+const withNegatives = (args: readonly string[]): string[] =>
+  args.flatMap((arg, at) => {
+    const isLimit = (index: number): boolean => /^--max-[a-z-]+$/.test(args[index] ?? '') && /^-\d/.test(args[index + 1] ?? '')
+    return isLimit(at - 1) ? [] : isLimit(at) ? `${arg}=${args[at + 1]}` : arg
+  })
 
 const noZones = "not supported; the cluster has a single zone named 'default'"
 /** The message for each radosgw-admin flag that is not supported. */
 const unsupportedFlags: Readonly<Record<string, string>> = {
-  tenant: 'tenants are not supported',
+  tenant: 'this flag applies only to commands that name a user, an account or a bucket',
   subuser: "this flag applies only to the 'subuser' and 'key' commands",
   caps: "use 'sepiola caps add' to grant capabilities",
-  'generate-key': "every user is created with a key; use 'sepiola key rm' to remove it",
-  'op-mask': "operation masks are not supported; use 'sepiola user suspend' to block all of a user's requests",
+  'generate-key': "use 'sepiola key create' and 'key rm' to change a user's keys",
+  'op-mask': "use 'sepiola user modify' to set a user's operation mask",
   'temp-url-key': "set this key as a subuser with 'swift post -m Temp-URL-Key:KEY'",
-  'account-id': 'accounts are not supported',
+  'account-id': 'this command does not apply to an account',
   'object-version': 'this command applies only to the current version of an object',
   'placement-id': 'the only placement target is default-placement',
   'default-placement': 'the only placement target is default-placement',
@@ -70,7 +106,9 @@ export function readFlags(name: Command, argv: readonly string[]): ParsedFlags {
   // As in Ceph, --bucket_id is the same as --bucket-id.
   const plain = argv.map((arg) => arg.replace(/^--[\w-]+/, (flag) => flag.replaceAll('_', '-')))
   // `metadata get` accepts its key with or without the flag.
-  const args = plain.filter((arg) => arg !== '--metadata-key').map((arg) => arg.replace(/^--metadata-key=/, ''))
+  const args = withNegatives(plain)
+    .filter((arg) => arg !== '--metadata-key')
+    .map((arg) => arg.replace(/^--metadata-key=/, ''))
   const ways = commandArgs(name)
   const options: Record<string, { type: 'string' | 'boolean'; multiple?: boolean }> = {
     ...ignoredFlags,
@@ -91,7 +129,8 @@ export function readFlags(name: Command, argv: readonly string[]): ParsedFlags {
   const known = new Set(ways.flatMap(flagsOf))
   for (const [flag, why] of Object.entries(unsupportedFlags)) {
     const value = known.has(flag) ? undefined : values[flag]
-    if (typeof value === 'string' && !defaultValues.has(value)) throw new SepiolaError('EOPNOTSUPP', `--${flag}: ${why}`)
+    const isDefault = flag === 'tenant' ? value === '' : defaultValues.has(value as string)
+    if (typeof value === 'string' && !isDefault) throw new SepiolaError('EOPNOTSUPP', `--${flag}: ${why}`)
   }
   const keyType = values['key-type'] ?? 's3'
   if (keyType !== 's3' && keyType !== 'swift')
@@ -100,23 +139,30 @@ export function readFlags(name: Command, argv: readonly string[]): ParsedFlags {
     throw wrongArguments(rgwTool, name, 'a Swift key requires --subuser and cannot be used with --access-key')
   if (values['system'])
     throw new SepiolaError('EOPNOTSUPP', '--system: system users are not supported because the cluster has a single zone')
+  if ((values['ratelimit-scope'] ?? 'bucket') !== 'bucket')
+    throw new SepiolaError('EOPNOTSUPP', '--ratelimit-scope: only buckets have rate limits')
   if (values['secret'] !== undefined) values['secret-key'] ??= values['secret']
   const isGiven = (flag: string): boolean => values[flag] !== undefined && values[flag] !== ''
   const missing = ways.map((way) => flagsOf(requiredPart(way)).filter((flag) => !isGiven(flag)))
   const least = missing.sort((a, b) => a.length - b.length)[0] ?? []
   if (least.length > 0) throw wrongArguments(rgwTool, name, `--${least[0]} is required`)
   const get = (flag: string): string | undefined => (typeof values[flag] === 'string' ? (values[flag] as string) : undefined)
+  // Only a command that creates or modifies a user takes both the user and an account.
+  for (const [one, other] of [...exclusive, ...(name.startsWith('user ') ? [] : [['uid', 'account-id'] as const])]) {
+    if (isGiven(one) && isGiven(other)) throw wrongArguments(rgwTool, name, `--${one} cannot be used with --${other}`)
+  }
   const numbers = new Map(
-    Object.entries(ranges).flatMap(([flag, [from, to]]) =>
-      isGiven(flag) ? [[flag, wholeNumber(`--${flag}`, get(flag), 0, from, to)]] : [],
-    ),
+    Object.entries(ranges).flatMap(([flag, range]) => (isGiven(flag) ? [[flag, integer(flag, get(flag) as string, range)]] : [])),
   )
+  const wrong = booleans.find((flag) => !/^(?:true|false|1|0)$/.test(get(flag) ?? 'true'))
+  if (wrong) throw new UsageError(`invalid value '${get(wrong)}' for --${wrong}: expected true or false`)
   return {
     get,
     must: (flag) => get(flag) as string,
     has: (flag) => values[flag] === true,
     all: (flag) => (Array.isArray(values[flag]) ? (values[flag] as string[]) : []),
     number: (flag) => numbers.get(flag),
+    bool: (flag) => (get(flag) === undefined ? undefined : /^(?:true|1)$/.test(get(flag) as string)),
     words: positionals,
   }
 }

@@ -1,6 +1,20 @@
 // The handlers of the `radosgw-admin` commands.
 
-import { SepiolaError } from '../../base/mod.ts'
+import {
+  bucketNames,
+  createUser,
+  findAccount,
+  modifyUser,
+  ownerBehind,
+  putKey,
+  qualifiedBucket,
+  qualifiedUid,
+  removeUser,
+  splitBucketName,
+  statsOfBuckets,
+  tenantOf,
+  type UserSettings,
+} from '../../rgw/admin/mod.ts'
 import {
   type BulkOptions,
   bucketStats,
@@ -43,6 +57,7 @@ import {
   zoneList,
 } from '../../rgw/mod.ts'
 import type { CliIo } from '../common/io.ts'
+import { accounts } from './accounts.ts'
 import type { ParsedFlags } from './flags.ts'
 import { identity } from './identity.ts'
 import type { Command } from './usage.ts'
@@ -68,38 +83,72 @@ async function withObjectProgress<T>(given: ParsedFlags, io: CliIo, what: string
   }
 }
 
-async function bucketNames(store: Store, uid: string | undefined): Promise<string[]> {
-  if (uid === undefined) return store.buckets.names()
-  await store.users.info(uid)
-  return store.users.bucketNames(uid)
+/** Returns the flags with user IDs and bucket names in their stored form. A bucket's default tenant is that of the user or account. */
+export async function withStoredNames(store: Store, given: ParsedFlags): Promise<ParsedFlags> {
+  const [uid, newUid, subuser, bucket, id] = ['uid', 'new-uid', 'subuser', 'bucket', 'account-id'].map(given.get)
+  const account = id && bucket ? await store.accounts.find(id) : undefined
+  const tenant = given.get('tenant') || tenantOf(uid ?? '') || account?.tenant
+  const stored = new Map([
+    ['uid', uid && qualifiedUid(uid, tenant)],
+    ['new-uid', newUid && qualifiedUid(newUid, tenant)],
+    ['subuser', subuser?.includes(':') ? qualifiedUid(subuser, tenant) : subuser],
+    ['bucket', bucket && qualifiedBucket(bucket, tenant)],
+    ['account-id', id || undefined],
+  ])
+  const get = (flag: string): string | undefined => (stored.has(flag) ? stored.get(flag) : given.get(flag))
+  return { ...given, get, must: (flag) => get(flag) as string }
 }
 
+/** Returns the user or the existing account that the flags name. */
+async function ownerOf(store: Store, given: ParsedFlags): Promise<string | undefined> {
+  const id = given.get('account-id')
+  return id === undefined ? given.get('uid') : (await store.accounts.info(id)).id
+}
+const newOwner = async (store: Store, given: ParsedFlags): Promise<string> => (await ownerOf(store, given)) as string
+
+/** Lists the stored names of the buckets of the given owner, or else of the given tenant, or else of all buckets. */
+async function selectedBuckets(store: Store, given: ParsedFlags): Promise<string[]> {
+  const tenant = given.get('tenant')
+  return (await bucketNames(store, await ownerOf(store, given))).filter((name) => !tenant || splitBucketName(name).tenant === tenant)
+}
+async function selectedUsers(store: Store, given: ParsedFlags): Promise<string[]> {
+  const [id, name, tenant, prefix] = ['account-id', 'account-name', 'tenant', 'path-prefix'].map(given.get)
+  const scope = id || name ? (await findAccount(store, { id, name, tenant })).id : undefined
+  const uids: string[] = []
+  for (const uid of scope ? (await store.users.inScope(scope)).map((user) => user.uid) : await store.users.ls()) {
+    if (tenant && tenantOf(uid) !== tenant) continue
+    if (prefix === undefined || ((await store.users.find(uid))?.path ?? '/').startsWith(prefix)) uids.push(uid)
+  }
+  return uids
+}
+
+const switchOf = (given: ParsedFlags, flag: string): boolean | undefined => given.has(flag) || (given.has(`no-${flag}`) ? false : undefined)
+const settingsOf = (given: ParsedFlags): UserSettings => ({
+  displayName: given.get('display-name'),
+  email: given.get('email'),
+  maxBuckets: given.number('max-buckets'),
+  admin: switchOf(given, 'admin'),
+  opMask: given.get('op-mask'),
+  path: given.get('path'),
+  accountId: given.get('account-id'),
+  accountRoot: switchOf(given, 'account-root'),
+})
+
 const users = {
-  'user create': (store, given) =>
-    shown(
-      store.users.create({
-        uid: given.must('uid'),
-        displayName: given.must('display-name'),
-        email: given.get('email'),
-        accessKey: given.get('access-key'),
-        secretKey: given.get('secret-key'),
-        maxBuckets: given.number('max-buckets'),
-        admin: given.has('admin'),
-      }),
-    ),
+  'user create': (store, given) => {
+    const [accessKey, secretKey] = [given.get('access-key'), given.get('secret-key')]
+    const keyless = given.bool('generate-key') === false && accessKey === undefined && secretKey === undefined
+    const names = { uid: given.must('uid'), displayName: given.must('display-name') }
+    return shown(createUser(store, { ...settingsOf(given), ...names, accessKey, secretKey, keyless, caps: given.get('caps') }))
+  },
   'user info': async (store, given) =>
     userJson(await store.users.info(given.get('uid') ?? (await store.users.holder(given.must('access-key'))))),
-  'user ls': (store) => store.users.ls(),
-  'user modify': async (store, given) => {
+  'user ls': selectedUsers,
+  'user modify': async (store, given, io) => {
     const uid = given.must('uid')
-    const user = await store.users.modify(uid, {
-      displayName: given.get('display-name'),
-      email: given.get('email'),
-      maxBuckets: given.number('max-buckets'),
-      admin: given.has('admin') ? true : given.has('no-admin') ? false : undefined,
-    })
+    const user = await withObjectProgress(given, io, 'moving', (work) => modifyUser(store, uid, settingsOf(given), work))
     const [accessKey, secretKey] = [given.get('access-key'), given.get('secret-key')]
-    return userJson(accessKey === undefined && secretKey === undefined ? user : await store.users.addKey(uid, { accessKey, secretKey }))
+    return userJson(accessKey === undefined && secretKey === undefined ? user : await putKey(store, uid, { accessKey, secretKey }))
   },
   'user rename': (store, given, io) =>
     withObjectProgress(given, io, 'renaming', (work) => shown(renameUser(store, given.must('uid'), given.must('new-uid'), work))),
@@ -111,51 +160,47 @@ const users = {
       io.err(`bucket '${bucket}' ${what}${given.has('fix') ? ': fixed' : '; use --fix to repair the list'}`)
   },
   'user stats': (store, given) => userStats(store, given.must('uid')),
-  'user rm': async (store, given, io) => {
-    const uid = given.must('uid')
-    const owned = await bucketNames(store, uid)
-    if (given.has('purge-data')) {
-      for (const name of owned)
-        await withObjectProgress(given, io, `removing ${name}`, (work) => removeBucket(store, name, { ...work, purge: true }))
-    } else if (owned.length > 0)
-      throw new SepiolaError('ENOTEMPTY', `cannot remove user '${uid}': it still owns buckets; use --purge-data to remove them too`)
-    await store.users.rm(uid)
-  },
+  'user rm': (store, given, io) =>
+    withObjectProgress(given, io, 'removing', (work) =>
+      removeUser(store, given.must('uid'), given.has('purge-data'), '--purge-data', work),
+    ),
 } satisfies Partial<Record<Command, Handler>>
 
 const buckets = {
   'bucket list': async (store, given, io) => {
     const bucket = given.get('bucket')
-    if (bucket === undefined) return bucketNames(store, given.get('uid'))
+    if (bucket === undefined) {
+      const names = await selectedBuckets(store, given)
+      // As in Ceph, an owner's buckets are listed without their tenant.
+      return (await ownerOf(store, given)) === undefined ? names : names.map((name) => splitBucketName(name).name)
+    }
     const { objects, next } = await listBucket(store, bucket, given.get('marker') ?? '', given.number('max-entries') ?? MAX_ENTRIES)
     if (next !== undefined) io.err(`the listing is truncated; continue with --marker=${quoted(next)}`)
     return objects
   },
   'bucket stats': async (store, given) => {
     const bucket = given.get('bucket')
-    if (bucket !== undefined) return bucketStats(store, bucket)
-    const all: object[] = []
-    for (const name of await bucketNames(store, given.get('uid'))) {
-      // A bucket may have been deleted since it was listed.
-      if (await store.buckets.find(name)) all.push(await bucketStats(store, name))
-    }
-    return all
+    return bucket === undefined ? statsOfBuckets(store, await selectedBuckets(store, given)) : bucketStats(store, bucket)
   },
   'bucket limit check': async (store, given) => {
     const uid = given.get('uid')
-    if (uid !== undefined) await store.users.info(uid)
-    return limitCheck(store, uid === undefined ? await store.users.ls() : [uid], given.has('warnings-only'))
+    const accountIds = async (): Promise<string[]> =>
+      (await store.accounts.list()).filter(({ tenant }) => tenant === (given.get('tenant') || tenant)).map(({ id }) => id)
+    const all = uid === undefined ? [...(await selectedUsers(store, given)), ...(await accountIds())] : [await ownerBehind(store, uid)]
+    return limitCheck(store, all, given.has('warnings-only'))
   },
   'bucket check': (store, given, io) =>
     withObjectProgress(given, io, 'checking', (work) =>
       checkBucket(store, given.must('bucket'), { ...work, fix: given.has('fix'), heads: given.has('check-objects') }),
     ),
   'bucket link': async (store, given) =>
-    void (await linkBucket(store, given.must('bucket'), given.must('uid'), given.get('bucket-new-name'))),
-  'bucket unlink': (store, given) => unlinkBucket(store, given.must('bucket'), given.must('uid')),
+    void (await linkBucket(store, given.must('bucket'), await newOwner(store, given), given.get('bucket-new-name'))),
+  'bucket unlink': async (store, given) => unlinkBucket(store, given.must('bucket'), await newOwner(store, given)),
   'bucket chown': async (store, given, io) => {
-    const [bucket, uid] = [given.must('bucket'), given.must('uid')]
-    const done = await withObjectProgress(given, io, 'changing', (work) => chownBucket(store, bucket, uid, given.get('marker') ?? '', work))
+    const [bucket, owner] = [given.must('bucket'), await newOwner(store, given)]
+    const done = await withObjectProgress(given, io, 'changing', (work) =>
+      chownBucket(store, bucket, owner, given.get('marker') ?? '', work),
+    )
     io.err(`${done} objects processed in ${bucket}`)
   },
   'bucket policy test': async (store, given, io) => {
@@ -172,7 +217,7 @@ const buckets = {
   },
   'bucket radoslist': async (store, given, io) => {
     const bucket = given.get('bucket')
-    for (const name of bucket === undefined ? await store.buckets.names() : [bucket])
+    for (const name of bucket === undefined ? await selectedBuckets(store, given) : [bucket])
       for await (const oid of radosObjectsOf(store, name)) io.out(`${oid}\n`)
   },
   'bucket rm': async (store, given, io) => {
@@ -232,4 +277,4 @@ const zones = {
   'period list': async () => ({ periods: [] }),
 } satisfies Partial<Record<Command, Handler>>
 
-export const handlers: Readonly<Record<Command, Handler>> = { ...users, ...identity, ...buckets, ...objects, ...zones }
+export const handlers: Readonly<Record<Command, Handler>> = { ...users, ...accounts, ...identity, ...buckets, ...objects, ...zones }

@@ -1,5 +1,6 @@
 // The handlers of `radosgw-admin key|role|subuser|caps ...`, which manage identities.
 import { parseJsonFile, SepiolaError } from '../../base/mod.ts'
+import { attaching, putKey, scopeOf } from '../../rgw/admin/mod.ts'
 import {
   attach,
   attachedJson,
@@ -7,6 +8,7 @@ import {
   checkPolicy,
   checkSessionLength,
   providerJson,
+  type Role,
   removeSubuser,
   removeSwiftKey,
   roleJson,
@@ -23,6 +25,15 @@ type Handler = (store: Store, given: ParsedFlags) => Promise<unknown>
 
 const role = (given: ParsedFlags): string => given.must('role-name')
 const policy = (given: ParsedFlags): string => given.must('policy-name')
+/** Returns the namespace of a role or a provider: the ID of an existing account, or ''. */
+async function scope(store: Store, given: ParsedFlags): Promise<string> {
+  const id = given.get('account-id')
+  return id === undefined ? '' : (await store.accounts.info(id)).id
+}
+const readRole = async (store: Store, given: ParsedFlags): Promise<Role> => store.roles.info(role(given), await scope(store, given))
+async function updateRole(store: Store, given: ParsedFlags, change: (role: Role) => Role): Promise<void> {
+  await store.roles.update(role(given), change, await scope(store, given))
+}
 /** A policy usually comes from "$(cat FILE)": it may have a byte order mark, and a syntax error should name its line. */
 function documentOf(given: ParsedFlags, flag: 'assume-role-policy-doc' | 'policy-doc'): string {
   const text = given.must(flag).replace(/^\ufeff/, '')
@@ -43,7 +54,7 @@ export const identity = {
   'key create': async (store, given) => {
     if (given.get('subuser') === undefined) {
       const key = { accessKey: given.get('access-key'), secretKey: given.get('secret-key') }
-      return userJson(await store.users.addKey(given.must('uid'), key))
+      return userJson(await putKey(store, given.must('uid'), key))
     }
     const { uid, name } = subuser(given)
     return userJson(await setSubuser(store, uid, name, keyOf(given), true))
@@ -71,56 +82,59 @@ export const identity = {
     const { uid, name } = subuser(given)
     return userJson(await removeSubuser(store, uid, name))
   },
-  'user policy attach': async (store, given) =>
-    void (await store.users.update(given.must('uid'), (user) => attach(user, given.must('policy-arn'), true))),
+  'user policy attach': async (store, given) => {
+    const uid = given.must('uid')
+    await store.users.update(uid, await attaching(store, scopeOf(await store.users.info(uid)), given.must('policy-arn')))
+  },
   'user policy detach': async (store, given) =>
     void (await store.users.update(given.must('uid'), (user) => attach(user, given.must('policy-arn'), false))),
   'user policy list attached': async (store, given) => attachedJson(await store.users.info(given.must('uid'))),
 
   'oidc-provider create': async (store, given) => {
     const clientId = given.get('client-id')
-    return providerJson(await store.providers.create({ url: given.must('provider-url'), clientIds: clientId ? clientId.split(',') : [] }))
+    const provider = { url: given.must('provider-url'), clientIds: clientId ? clientId.split(',') : [] }
+    return providerJson(await store.providers.create(provider, await scope(store, given)))
   },
-  'oidc-provider get': async (store, given) => providerJson(await store.providers.info(given.must('provider-url'))),
-  'oidc-provider list': async (store) => (await store.providers.list()).map(providerJson),
-  'oidc-provider rm': (store, given) => store.providers.remove(given.must('provider-url')),
+  'oidc-provider get': async (store, given) =>
+    providerJson(await store.providers.info(given.must('provider-url'), await scope(store, given))),
+  'oidc-provider list': async (store, given) => (await store.providers.list(await scope(store, given))).map((one) => providerJson(one)),
+  'oidc-provider rm': async (store, given) => store.providers.remove(given.must('provider-url'), await scope(store, given)),
 
   'role create': async (store, given) => {
     const made = { name: role(given), trust: documentOf(given, 'assume-role-policy-doc'), path: given.get('path') }
-    const seconds = given.get('max-session-duration')
-    return roleJson(await store.roles.create({ ...made, maxSessionS: seconds === undefined ? undefined : Number(seconds) }))
+    const [seconds, accountId] = [given.get('max-session-duration'), given.get('account-id')]
+    return roleJson(await store.roles.create({ ...made, accountId, maxSessionS: seconds === undefined ? undefined : Number(seconds) }))
   },
-  'role get': async (store, given) => roleJson(await store.roles.info(role(given))),
-  'role list': async (store, given) => (await store.roles.list(given.get('path-prefix'))).map(roleJson),
-  'role update': async (store, given) => {
+  'role get': async (store, given) => roleJson(await readRole(store, given)),
+  'role list': async (store, given) => (await store.roles.list(given.get('path-prefix'), await scope(store, given))).map(roleJson),
+  'role update': (store, given) => {
     const maxSessionS = checkSessionLength(Number(given.must('max-session-duration')))
-    await store.roles.update(role(given), (one) => ({ ...one, maxSessionS }))
+    return updateRole(store, given, (one) => ({ ...one, maxSessionS }))
   },
-  'role rm': (store, given) => store.roles.remove(role(given)),
+  'role rm': async (store, given) => store.roles.remove(role(given), await scope(store, given)),
   'role policy attach': async (store, given) =>
-    void (await store.roles.update(role(given), (one) => attach(one, given.must('policy-arn'), true))),
-  'role policy detach': async (store, given) =>
-    void (await store.roles.update(role(given), (one) => attach(one, given.must('policy-arn'), false))),
-  'role policy list attached': async (store, given) => attachedJson(await store.roles.info(role(given))),
+    updateRole(store, given, await attaching(store, await scope(store, given), given.must('policy-arn'))),
+  'role policy detach': (store, given) => updateRole(store, given, (one) => attach(one, given.must('policy-arn'), false)),
+  'role policy list attached': async (store, given) => attachedJson(await readRole(store, given)),
   'role-trust-policy modify': async (store, given) => {
     const trust = checkPolicy(documentOf(given, 'assume-role-policy-doc'), 'trust')
-    await store.roles.update(role(given), (one) => ({ ...one, trust }))
+    await updateRole(store, given, (one) => ({ ...one, trust }))
   },
   'role-policy put': async (store, given) => {
     const [name, value] = [policy(given), checkPolicy(documentOf(given, 'policy-doc'), 'identity')]
-    await store.roles.update(role(given), (one) => ({
+    await updateRole(store, given, (one) => ({
       ...one,
       policies: [...one.policies.filter((other) => other.name !== name), { name, value }],
     }))
   },
-  'role-policy list': async (store, given) => (await store.roles.info(role(given))).policies.map(({ name }) => name),
+  'role-policy list': async (store, given) => (await readRole(store, given)).policies.map(({ name }) => name),
   'role-policy get': async (store, given) => {
-    const found = (await store.roles.info(role(given))).policies.find(({ name }) => name === policy(given))
+    const found = (await readRole(store, given)).policies.find(({ name }) => name === policy(given))
     if (!found) throw new SepiolaError('ENOENT', `role '${role(given)}' has no policy '${policy(given)}'`)
     return { 'Permission policy': found.value }
   },
   'role-policy rm': async (store, given) => {
-    await store.roles.update(role(given), (one) => {
+    await updateRole(store, given, (one) => {
       if (!one.policies.some(({ name }) => name === policy(given)))
         throw new SepiolaError('ENOENT', `role '${role(given)}' has no policy '${policy(given)}'`)
       return { ...one, policies: one.policies.filter(({ name }) => name !== policy(given)) }

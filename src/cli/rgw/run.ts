@@ -11,14 +11,14 @@ export async function runRgw(argv: readonly string[], io: CliIo, connect: Connec
   const found = findCommand(tool, argv)
   if (!found) throw unknownCommand(tool, argv)
   const given = readFlags(found.name as Command, found.args)
-  const [{ createNodeEnv }, { openStore }, { handlers }] = await Promise.all([
+  const [{ createNodeEnv }, { openStore }, { handlers, withStoredNames }] = await Promise.all([
     import('../../env/node/mod.ts'),
     import('../../rgw/mod.ts'),
     import('./handlers.ts'),
   ])
   const store = await openStore(createNodeEnv(), await connect())
   try {
-    const answer = await handlers[found.name as Command](store, given, io)
+    const answer = await handlers[found.name as Command](store, await withStoredNames(store, given), io)
     if (answer !== undefined) io.out(`${JSON.stringify(answer, null, io.format === 'json' && !given.has('pretty-format') ? 0 : 4)}\n`)
   } finally {
     await store.stop()

@@ -2,9 +2,6 @@
 const oneZone = 'multisite replication is not supported'
 const noLogs = 'multisite replication is not supported, so the gateway keeps no replication logs'
 const s3Copies = "use 'aws s3 sync' or 'rclone sync' to copy objects to another cluster"
-const noQuota = "user and bucket quotas are not supported; use 'sepiola osd pool set-quota' to limit the total storage"
-const noRates = 'rate limits are not supported; an overloaded gateway responds with 503 SlowDown'
-const noUsage = "the usage log is not supported; 'sepiola user stats' and 'bucket stats' show the storage in use"
 const accessLogs = "not supported; use 'aws s3api put-bucket-logging' for access logs, or read the gateway's own log in DIR/log/rgw.a.log"
 const noScripts = 'the gateway does not support Lua scripts'
 const histories = "not supported; use 'sepiola bucket check --check-objects' to compare the index with each object's versions"
@@ -22,13 +19,9 @@ const each = (group: string, verbs: string, sentence: string): Record<string, st
   Object.fromEntries(verbs.split(' ').map((verb) => [`${group} ${verb}`, sentence]))
 
 export const instead: Readonly<Record<string, string>> = {
-  account: "accounts are not supported; 'sepiola user ls' lists all users",
   mfa: 'multi-factor authentication is not supported',
-  quota: noQuota,
-  'global quota': noQuota,
-  ratelimit: noRates,
-  'global ratelimit': noRates,
-  usage: noUsage,
+  'global quota': "default quotas are not supported; use 'sepiola quota set' for each user or account",
+  'global ratelimit': "default rate limits are not supported; use 'sepiola ratelimit set' for each bucket",
 
   'bucket check olh': histories,
   'bucket check unlinked': histories,

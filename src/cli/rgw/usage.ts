@@ -5,21 +5,30 @@ import { instead } from './unsupported.ts'
 
 const ofUser = '--uid UID'
 const ofSubuser = '--subuser SUBUSER [--uid UID] [--access ACCESS] [--key-type TYPE] [--access-key A] [--secret-key S]'
-const ofProvider = '--provider-url URL'
-const ofRole = '--role-name ROLE'
+const inAccount = '[--account-id ID]'
+const ofProvider = `--provider-url URL ${inAccount}`
+const ofRole = `--role-name ROLE ${inAccount}`
 const ofBucket = '--bucket BUCKET'
 const ofObject = '--bucket BUCKET --object KEY'
+/** Returns one form of a command for each way to name its subject. */
+const forms = (subjects: readonly string[], rest = ''): string => subjects.map((subject) => `${subject} ${rest}`.trim()).join('\n')
+const owners = [ofUser, '--account-id ID']
+const accounts = ['--account-id ID', '--account-name NAME [--tenant TENANT]', '--email E']
+const accountLimits = '[--max-users N] [--max-roles N] [--max-groups N] [--max-access-keys N] [--max-buckets N]'
+const quotaHolders = [...owners.map((owner) => `${owner} --quota-scope SCOPE`), `${ofBucket} [--quota-scope SCOPE] [--uid UID]`]
+const ofRateLimit = `${ofBucket} [--ratelimit-scope SCOPE]`
+const usagePart = '[--uid UID | --account-id ID] [--bucket BUCKET] [--start-date DATE] [--end-date DATE]'
 
 /** The arguments of each command, with one line per form, and its description. */
 const commands = {
   'user create': [
-    `${ofUser} --display-name NAME [--email E] [--access-key A] [--secret-key S] [--max-buckets N] [--admin]`,
+    `${ofUser} --display-name NAME [--email E] [--access-key A] [--secret-key S] [--generate-key BOOL] [--max-buckets N] [--admin] [--caps CAPS] [--op-mask MASK] [--account-id ID [--account-root]] [--path PATH]`,
     'Creates a user with an S3 key pair.',
   ],
   'user info': [`${ofUser}\n--access-key A`, 'Shows a user and its keys.'],
-  'user ls': ['', 'Lists the users.'],
+  'user ls': ['[--account-id ID | --account-name NAME] [--tenant TENANT] [--path-prefix PATH]', 'Lists the users.'],
   'user modify': [
-    `${ofUser} [--display-name NAME] [--email E] [--max-buckets N] [--admin | --no-admin] [--access-key A [--secret-key S]]`,
+    `${ofUser} [--display-name NAME] [--email E] [--max-buckets N] [--admin | --no-admin] [--access-key A [--secret-key S]] [--op-mask MASK] [--account-id ID] [--account-root | --no-account-root] [--path PATH]`,
     'Changes the given settings of a user.',
   ],
   'user rename': [`${ofUser} --new-uid UID`, "Changes a user's ID. The user keeps its keys, buckets and objects."],
@@ -34,18 +43,51 @@ const commands = {
   ],
   'key rm': [`--access-key A [--uid UID]\n--subuser SUBUSER [--uid UID]`, "Removes an S3 key pair, or a subuser's Swift key."],
 
+  'account create': [
+    `[--account-name NAME] [--account-id ID] [--email E] [--tenant TENANT] ${accountLimits}`,
+    'Creates an account, which owns the buckets of its users and roles.',
+  ],
+  'account get': [forms(accounts), 'Shows an account.'],
+  'account list': ['', 'Lists the account IDs.'],
+  'account modify': [
+    forms(['--account-id ID [--account-name NAME]', '--account-name NAME [--tenant TENANT]'], `[--email E] ${accountLimits}`),
+    'Changes the given settings of an account.',
+  ],
+  'account stats': [forms(accounts, '[--sync-stats]'), "Shows an account's storage usage."],
+  'account rm': [forms(accounts), 'Removes an account that has no users, buckets or other resources.'],
+
+  'quota set': [
+    forms(quotaHolders, '[--max-size SIZE] [--max-objects N]'),
+    'Sets the limits of a quota. They apply while the quota is enabled.',
+  ],
+  'quota enable': [forms(quotaHolders, '[--max-size SIZE] [--max-objects N]'), 'Enables the quota of a user, an account or a bucket.'],
+  'quota disable': [forms(quotaHolders), 'Disables a quota, and keeps its limits.'],
+  'ratelimit get': [ofRateLimit, "Shows a bucket's rate limit."],
+  'ratelimit set': [
+    `${ofRateLimit} [--max-read-ops N] [--max-write-ops N] [--max-list-ops N] [--max-delete-ops N] [--max-read-bytes SIZE] [--max-write-bytes SIZE]`,
+    'Sets the requests and bytes that each gateway allows a bucket per minute. They apply while the rate limit is enabled.',
+  ],
+  'ratelimit enable': [ofRateLimit, "Enables a bucket's rate limit."],
+  'ratelimit disable': [ofRateLimit, "Disables a bucket's rate limit, and keeps its values."],
+  'usage show': [
+    `${usagePart} [--categories LIST] [--show-log-entries BOOL] [--show-log-sum BOOL]`,
+    'Shows the number of requests and of transferred bytes for each owner, bucket and hour.',
+  ],
+  'usage trim': [`${usagePart} [--yes-i-really-mean-it]`, 'Removes entries from the usage log.'],
+  'usage clear': ['--yes-i-really-mean-it', 'Removes all entries from the usage log.'],
+
   'subuser create': [ofSubuser, "Creates a subuser with its own key and limited access to the user's data."],
   'subuser modify': [ofSubuser, "Changes a subuser's access level or key."],
   'subuser rm': [`--subuser SUBUSER [--uid UID]`, 'Removes a subuser and its keys.'],
   'caps add': [`${ofUser} --caps CAPS`, 'Grants a user capabilities for the admin API.'],
   'caps rm': [`${ofUser} --caps CAPS`, "Revokes a user's capabilities for the admin API."],
-  'user policy attach': [`${ofUser} --policy-arn ARN`, 'Attaches an AWS managed policy to a user.'],
+  'user policy attach': [`${ofUser} --policy-arn ARN`, 'Attaches a managed policy to a user.'],
   'user policy detach': [`${ofUser} --policy-arn ARN`, 'Detaches a managed policy from a user.'],
   'user policy list attached': [ofUser, 'Lists the managed policies that are attached to a user.'],
 
   'oidc-provider create': [`${ofProvider} [--client-id ID]`, 'Registers an OpenID Connect identity provider.'],
   'oidc-provider get': [ofProvider, 'Shows an OpenID Connect provider.'],
-  'oidc-provider list': ['', 'Lists the OpenID Connect providers.'],
+  'oidc-provider list': [inAccount, 'Lists the OpenID Connect providers.'],
   'oidc-provider rm': [ofProvider, 'Removes an OpenID Connect provider.'],
 
   'role create': [
@@ -53,10 +95,10 @@ const commands = {
     'Creates a role that users can assume.',
   ],
   'role get': [ofRole, 'Shows a role.'],
-  'role list': ['[--path-prefix PATH]', 'Lists the roles.'],
+  'role list': [`[--path-prefix PATH] ${inAccount}`, 'Lists the roles.'],
   'role update': [`${ofRole} --max-session-duration SECONDS`, "Changes a role's maximum session duration."],
   'role rm': [ofRole, 'Removes a role that has no policies.'],
-  'role policy attach': [`${ofRole} --policy-arn ARN`, 'Attaches an AWS managed policy to a role.'],
+  'role policy attach': [`${ofRole} --policy-arn ARN`, 'Attaches a managed policy to a role.'],
   'role policy detach': [`${ofRole} --policy-arn ARN`, 'Detaches a managed policy from a role.'],
   'role policy list attached': [ofRole, 'Lists the managed policies that are attached to a role.'],
   'role-trust-policy modify': [
@@ -68,13 +110,19 @@ const commands = {
   'role-policy get': [`${ofRole} --policy-name NAME`, 'Shows an inline policy of a role.'],
   'role-policy rm': [`${ofRole} --policy-name NAME`, 'Removes an inline policy from a role.'],
 
-  'bucket list': [`[--uid UID]\n${ofBucket} [--max-entries N] [--marker KEY]`, 'Lists the buckets, or the objects in one bucket.'],
-  'bucket stats': ['[--bucket BUCKET | --uid UID]', 'Shows the owner, size and object count of buckets.'],
+  'bucket list': [
+    `[--uid UID | --account-id ID]\n${ofBucket} [--max-entries N] [--marker KEY]`,
+    'Lists the buckets, or the objects in one bucket.',
+  ],
+  'bucket stats': ['[--bucket BUCKET | --uid UID | --account-id ID]', 'Shows the owner, size and object count of buckets.'],
   'bucket limit check': ['[--uid UID] [--warnings-only]', 'Shows how full the bucket index shards are.'],
   'bucket check': [`${ofBucket} [--check-objects] [--fix]`, "Checks a bucket's index against its objects."],
-  'bucket link': [`${ofBucket} ${ofUser} [--bucket-new-name NAME]`, 'Links a bucket to another user, and optionally renames it.'],
-  'bucket unlink': [`${ofBucket} ${ofUser}`, "Removes a bucket from its owner's bucket list. Use 'bucket link' to undo this."],
-  'bucket chown': [`${ofBucket} ${ofUser} [--marker KEY]`, 'Changes the owner of a bucket and of all its objects.'],
+  'bucket link': [
+    forms(owners, `${ofBucket} [--bucket-new-name NAME]`),
+    'Links a bucket to another user or account, and optionally renames it.',
+  ],
+  'bucket unlink': [forms(owners, ofBucket), "Removes a bucket from its owner's bucket list. Use 'bucket link' to undo this."],
+  'bucket chown': [forms(owners, `${ofBucket} [--marker KEY]`), 'Changes the owner of a bucket and of all its objects.'],
   'bucket radoslist': ['[--bucket BUCKET]', 'Lists the RADOS objects that store the data of buckets.'],
   'bucket policy test': [
     `${ofBucket} --action ACTION [--object KEY] [--uid UID] [--role-name ROLE] [--condition CONDITION] [--infile FILE]`,
@@ -120,22 +168,25 @@ const commands = {
 } as const satisfies Record<string, readonly [args: string, does: string]>
 
 export type Command = keyof typeof commands
-export const commandArgs = (name: Command): readonly string[] => commands[name][0].split('\n')
+/** Returns the forms of a command. A form that names a user or a bucket also accepts its tenant. */
+export const commandArgs = (name: Command): readonly string[] =>
+  commands[name][0].split('\n').map((way) => (/--(?:uid|bucket) /.test(way) ? `${way} [--tenant TENANT]` : way))
 
-const usage = ([name, [args]]: [string, readonly [string, string]]): [string, string] => [
+const usage = (name: string): [string, string] => [
   name,
-  args
-    .split('\n')
+  commandArgs(name as Command)
     .map((way) => `sepiola ${name} ${way}`.trimEnd())
     .join('\n'),
 ]
 
 export const rgwTool: Tool = {
   name: '',
-  usages: Object.fromEntries(Object.entries(commands).map(usage)),
+  usages: Object.fromEntries(Object.keys(commands).map(usage)),
   does: Object.fromEntries(Object.entries(commands).map(([name, [, does]]) => [name, does])),
   aliases: {
     'user list': 'user ls',
+    'account ls': 'account list',
+    'account info': 'account get',
     'user key create': 'key create',
     'user key rm': 'key rm',
     'bucket ls': 'bucket list',
@@ -159,7 +210,41 @@ export const rgwTool: Tool = {
     '--email': "the user's email address",
     '--access-key': 'the access key ID (default: a random key)',
     '--secret-key': 'the secret key (default: a random key)',
-    '--max-buckets': 'the maximum number of buckets that the user can own; 0 means no limit',
+    '--max-buckets': 'the maximum number of buckets that it can own; 0 means no limit, and -1 allows no new bucket',
+    '--generate-key': 'false creates the user without a key (default: true)',
+    '--op-mask': 'the operations that the user can perform: a list of read, write and delete, or * (default)',
+    '--tenant': 'the tenant of the user or bucket; --uid TENANT$UID and --bucket TENANT/BUCKET also name it',
+    '--account-id': 'the account ID: 12 digits, or RGW and 17 digits',
+    'account create --account-id': 'the account ID: 12 digits, or RGW and 17 digits (default: 12 random digits)',
+    'account create --email': "the account's email address",
+    'account get --email': "the account's email address",
+    'account modify --email': "the account's email address",
+    'account stats --email': "the account's email address",
+    'account rm --email': "the account's email address",
+    'user modify --account-id': 'move the user and its buckets into this account; this cannot be undone',
+    '--account-name': 'the account name',
+    '--account-root': 'make the user a root user of its account, which needs no policy',
+    '--no-account-root': 'make a root user an ordinary user of its account',
+    '--max-users': 'the maximum number of users (default: 1000)',
+    '--max-roles': 'the maximum number of roles (default: 1000)',
+    '--max-groups': 'the maximum number of groups (default: 1000)',
+    '--max-access-keys': 'the maximum number of access keys of each user (default: 4)',
+    '--quota-scope': "user or account for all the owner's buckets together, or bucket for each bucket",
+    '--max-size': 'the maximum size, in bytes or such as 10G; -1 means no limit',
+    '--max-objects': 'the maximum number of objects; -1 means no limit',
+    '--ratelimit-scope': 'bucket; users have no rate limits',
+    '--max-read-ops': 'the number of GET and HEAD requests; 0 means no limit',
+    '--max-write-ops': 'the number of other requests; 0 means no limit',
+    '--max-list-ops': 'the number of listings, which also count as reads; 0 means no limit',
+    '--max-delete-ops': 'the number of requests to delete objects, which also count as writes; 0 means no limit',
+    '--max-read-bytes': 'the downloaded bytes, such as 10G; 0 means no limit',
+    '--max-write-bytes': 'the uploaded bytes, such as 10G; 0 means no limit',
+    '--start-date': 'the start of the period in UTC, such as 2027-02-01 or "2027-02-01 16:00:00"',
+    '--end-date': 'the end of the period, which is not included',
+    '--categories': 'show only these comma-separated categories, such as put_obj,get_obj',
+    '--show-log-entries': 'false omits the entries for each hour',
+    '--show-log-sum': 'false omits the summary',
+    '--yes-i-really-mean-it': 'confirm the removal of all entries',
     '--admin': 'give the user full access to every bucket',
     '--no-admin': "revoke the user's admin access",
     '--purge-data': "also delete the user's buckets and objects",
@@ -176,8 +261,8 @@ export const rgwTool: Tool = {
     '--client-id': 'a comma-separated list of accepted token audiences (default: any audience)',
     '--role-name': 'the role name',
     '--assume-role-policy-doc': 'the trust policy in JSON, which defines who can assume the role',
-    '--path': "the path in the role's ARN (default: /)",
-    '--path-prefix': 'list only the roles whose path begins with this prefix',
+    '--path': 'the path in the ARN (default: /)',
+    '--path-prefix': 'list only the entries whose path begins with this prefix',
     '--max-session-duration': 'the maximum session duration in seconds, from 900 to 43200',
     '--policy-name': 'the policy name',
     '--policy-doc': 'the permission policy in JSON',
@@ -210,8 +295,8 @@ export const rgwTool: Tool = {
     '--infile': 'a local file; - means standard input',
     'gc list --include-all': 'also list entries that are not due yet',
     'gc process --include-all': 'also process entries that are not due yet, although clients may still be reading that data',
-    SECTION: 'user, bucket or bucket.instance',
-    'METADATA-KEY': 'user:UID, bucket:NAME or bucket.instance:NAME:ID',
+    SECTION: 'account, user, bucket or bucket.instance',
+    'METADATA-KEY': 'account:ID, user:UID, bucket:NAME or bucket.instance:NAME:ID',
   },
   notes: "The output is JSON, as in radosgw-admin. 'sepiola COMMAND' and 'sepiola radosgw-admin COMMAND' are equivalent.",
 }

@@ -1,14 +1,15 @@
-// Admin commands for buckets: remove, link, unlink, change the owner, and list. Also renames and checks users.
+// Admin commands for buckets: remove, link, unlink, change the owner, and list. Also checks an owner's bucket list.
 import { checkOptions, forEachLimit, SepiolaError } from '../../base/mod.ts'
+import { splitBucketName, storedBucketName } from '../access/accounts.ts'
 import type { Version } from '../bucket/history.ts'
 import { type Bucket, ownedBy } from '../bucket/layout.ts'
 import type { ListedVersion } from '../bucket/list-versions.ts'
 import { extentsOf } from '../bucket/stripes.ts'
 import { S3Error } from '../common/errors.ts'
-import type { User } from '../identity/users.ts'
 import { isBucketName } from '../request/request.ts'
 import type { Store } from '../store.ts'
 import { inBucket } from './open-store.ts'
+import { checkOwner, ownerBehind } from './owners.ts'
 import { objectsOf } from './usage.ts'
 
 export interface BulkOptions {
@@ -82,69 +83,73 @@ export async function removeBucket(store: Store, name: string, options: BulkOpti
   })
 }
 
-/** Makes a user the owner of a bucket, and optionally renames the bucket. @throws SepiolaError ENOENT (bucket or user), EEXIST, EINVAL. */
-export function linkBucket(store: Store, name: string, uid: string, newName?: string): Promise<Bucket> {
+/**
+ * Makes a user or an account the owner of a bucket, and optionally renames the bucket. As in Ceph, the bucket moves to its new owner's
+ * tenant. @throws SepiolaError ENOENT (bucket or owner), EEXIST, EINVAL.
+ */
+export function linkBucket(store: Store, name: string, owner: string, newName?: string): Promise<Bucket> {
   return inBucket(name, async () => {
-    await store.users.info(uid)
+    const tenant = await checkOwner(store, owner, 'own a bucket')
     if (newName !== undefined && !isBucketName(newName))
       throw new SepiolaError(
         'EINVAL',
         `invalid bucket name '${newName}': expected 3 to 63 lower-case letters, digits, '.' or '-' that follow S3's naming rules`,
       )
-    const bucket = await store.buckets.give(name, uid)
-    return newName === undefined || newName === name ? bucket : store.buckets.rename(name, newName)
+    const stored = storedBucketName(tenant, newName ?? splitBucketName(name).name)
+    await store.buckets.get(name)
+    if (stored !== name && (await store.buckets.find(stored))) throw new S3Error('BucketAlreadyExists', undefined, { BucketName: stored })
+    const bucket = await store.buckets.give(name, owner)
+    return stored === name ? bucket : store.buckets.rename(name, stored)
   })
 }
 
 /**
- * Removes a bucket from a user's bucket list. The owner does not change. @throws SepiolaError ENOENT, or EINVAL if another user owns it.
+ * Removes a bucket from the bucket list of a user or an account. The owner does not change. @throws SepiolaError ENOENT, or EINVAL if the
+ * bucket has another owner.
  */
-export function unlinkBucket(store: Store, name: string, uid: string): Promise<void> {
+export function unlinkBucket(store: Store, name: string, id: string): Promise<void> {
   return inBucket(name, async () => {
-    await store.users.info(uid)
-    const isListed = (await store.users.bucketNames(uid)).includes(name)
-    const { owner } = await store.buckets.get(name)
-    if (owner !== uid && !isListed) throw new SepiolaError('EINVAL', `bucket '${name}' belongs to user '${owner}', not to '${uid}'`)
-    await store.buckets.unlist(name, uid)
+    await checkOwner(store, id, 'own a bucket')
+    const isListed = (await store.users.bucketNames(id)).includes(name)
+    const { owner, ownedByAccount } = await store.buckets.get(name)
+    if (owner !== id && !isListed)
+      throw new SepiolaError('EINVAL', `bucket '${name}' belongs to ${ownedByAccount ? 'account' : 'user'} '${owner}', not to '${id}'`)
+    await store.buckets.unlist(name, id)
   })
 }
 
 /**
- * Makes a user the owner of a bucket and of its objects after the key `marker`. @returns the number of objects examined. @throws the errors
- * of `linkBucket`.
+ * Makes a user or an account the owner of a bucket and of its objects after the key `marker`. @returns the number of objects examined.
+ * @throws the errors of `linkBucket`.
  */
-export async function chownBucket(store: Store, name: string, uid: string, marker: string, work: BulkOptions): Promise<number> {
+export async function chownBucket(store: Store, name: string, owner: string, marker: string, work: BulkOptions): Promise<number> {
   checkOptions(work, { atOnce: 'number', signal: 'signal', onProgress: 'function' })
   return inBucket(name, async () => {
-    const bucket = await linkBucket(store, name, uid)
-    return forEachObject(store, bucket, marker, work, async ({ key, id, marker, entry }) => {
-      if (entry.owner === uid) return
-      try {
-        if (bucket.versioning !== '') await store.versions.amend(bucket, key, id, (version) => givenTo(version, uid))
-        if (!marker)
-          await store.objects.updateHead(bucket, key, (head) => ({ ...head, owner: uid, acl: ownedBy(head.acl, head.owner, uid) }), id)
-      } catch (error) {
-        if (!isGone(error)) throw error
-      }
-    })
+    const bucket = await linkBucket(store, name, owner)
+    return forEachObject(store, bucket, marker, work, (version) => chownObject(store, bucket, version, owner))
   })
+}
+
+/** Passes a bucket, and the objects of `from` in it, to another owner. The bucket comes last, so a second attempt finds it in the old list. */
+export function transferBucket(store: Store, name: string, from: string, to: string, work: BulkOptions): Promise<void> {
+  return inBucket(name, async () => {
+    const bucket = await store.buckets.get(name)
+    await forEachObject(store, bucket, '', work, async (version) => version.entry.owner === from && chownObject(store, bucket, version, to))
+    await store.buckets.give(name, to)
+  })
+}
+
+async function chownObject(store: Store, bucket: Bucket, { key, id, marker, entry }: ListedVersion, owner: string): Promise<void> {
+  if (entry.owner === owner) return
+  try {
+    if (bucket.versioning !== '') await store.versions.amend(bucket, key, id, (version) => givenTo(version, owner))
+    if (!marker) await store.objects.updateHead(bucket, key, (head) => ({ ...head, owner, acl: ownedBy(head.acl, head.owner, owner) }), id)
+  } catch (error) {
+    if (!isGone(error)) throw error
+  }
 }
 const givenTo = (version: Version, owner: string): Version => ({ ...version, entry: { ...version.entry, owner } }) as Version
 const isGone = (error: unknown): boolean => error instanceof S3Error && (error.code === 'NoSuchKey' || error.code === 'NoSuchVersion')
-
-/**
- * Changes a user's ID, keeping its keys, buckets and objects. Requests may be denied during the rename. @throws SepiolaError ENOENT,
- * EEXIST, EINVAL.
- */
-export async function renameUser(store: Store, uid: string, newUid: string, work: BulkOptions): Promise<User> {
-  checkOptions(work, { atOnce: 'number', signal: 'signal', onProgress: 'function' })
-  return store.users.rename(uid, newUid, async () => {
-    await store.events.topics.rename(await store.users.info(uid), newUid)
-    // Include the buckets of the new ID: an interrupted attempt may have transferred a bucket but not its objects.
-    const owned = [...(await store.buckets.list(uid)), ...(await store.buckets.list(newUid))]
-    for (const name of new Set(owned.map((bucket) => bucket.name))) await chownBucket(store, name, newUid, '', work)
-  })
-}
 
 // The flags of Ceph's bucket index entries.
 const VERSION_FLAG = 1
@@ -222,11 +227,11 @@ export interface BucketListMismatch {
   readonly what: 'is not there' | 'belongs to another' | 'is not listed'
 }
 /**
- * Compares a user's bucket list with the bucket records, and returns the differences. With `fix`, repairs the list. @throws SepiolaError
+ * Compares the bucket list of a user, or of its account, with the bucket records, and returns the differences. With `fix`, repairs the list. @throws SepiolaError
  * ENOENT.
  */
-export async function checkUser(store: Store, uid: string, fix: boolean): Promise<BucketListMismatch[]> {
-  await store.users.info(uid)
+export async function checkUser(store: Store, id: string, fix: boolean): Promise<BucketListMismatch[]> {
+  const uid = await ownerBehind(store, id)
   const wrong: BucketListMismatch[] = []
   const listed = new Set(await store.users.bucketNames(uid))
   for (const name of listed) {

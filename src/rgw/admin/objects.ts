@@ -1,6 +1,7 @@
 // `radosgw-admin object`: inspects, writes, removes and reindexes single objects.
 
 import { SepiolaError } from '../../base/mod.ts'
+import { splitBucketName } from '../access/accounts.ts'
 import { newTag } from '../bucket/context.ts'
 import type { Bucket, Head, Piece } from '../bucket/layout.ts'
 import { S3Error } from '../common/errors.ts'
@@ -34,7 +35,7 @@ function manifestOf(bucket: Bucket, head: Head, pieces: readonly Piece[]): objec
     rules,
     tail_instance: '',
     tail_placement: {
-      bucket: { name: bucket.name, marker: bucket.id, bucket_id: bucket.id, tenant: '', explicit_placement: noPlacement },
+      bucket: { ...splitBucketName(bucket.name), marker: bucket.id, bucket_id: bucket.id, explicit_placement: noPlacement },
       placement_rule: `default-placement${head.storageClass && `/${head.storageClass}`}`,
     },
   }

@@ -1,10 +1,17 @@
-// Bucket and user statistics in radosgw-admin's format. Every call computes them from the bucket index.
+// Bucket, user and account statistics in radosgw-admin's format. Every call computes them from the bucket index.
 import { forEachLimit } from '../../base/mod.ts'
+import { splitBucketName } from '../access/accounts.ts'
 import { type Bucket, shardName } from '../bucket/layout.ts'
 import { listUploads } from '../bucket/list.ts'
 import { allVersions, type ListedVersion } from '../bucket/list-versions.ts'
+import { LOCK_SETTING } from '../bucket/locks.ts'
+import { settingOf } from '../bucket/settings.ts'
+import { isCode } from '../common/errors.ts'
+import { quotaOf } from '../identity/quota.ts'
 import type { Store } from '../store.ts'
+import { quotaJson } from './json.ts'
 import { inBucket } from './open-store.ts'
+import { ownerBehind } from './owners.ts'
 
 /** The totals for one kind of index entry. */
 export interface Tally {
@@ -65,7 +72,7 @@ export async function uploadUsage(store: Store, bucket: Bucket): Promise<Tally> 
 }
 
 const kib = (bytes: number): number => Math.ceil(bytes / 1024)
-const tallyJson = ({ objects, bytes, rounded }: Tally): object => ({
+export const tallyJson = ({ objects, bytes, rounded }: Tally): object => ({
   size: bytes,
   size_actual: rounded,
   size_utilized: bytes,
@@ -79,7 +86,6 @@ export const usageJson = ({ main, uploads }: Usage): object => ({
   ...(uploads.objects > 0 ? { 'rgw.multimeta': tallyJson(uploads) } : {}),
 })
 
-export const noQuota = { enabled: false, check_on_raw: false, max_size: -1, max_size_kb: 0, max_objects: -1 }
 export const noPlacement = { data_pool: '', data_extra_pool: '', index_pool: '' }
 
 /** Returns a bucket's statistics, as `radosgw-admin bucket stats` prints them. @throws SepiolaError ENOENT. */
@@ -95,9 +101,9 @@ export function bucketStats(store: Store, name: string): Promise<object> {
     ])
     const each = (value: (n: number) => number | string): string => shards.map((n) => `${n}#${value(n)}`).join()
     return {
-      bucket: bucket.name,
+      bucket: splitBucketName(name).name,
       num_shards: bucket.shards,
-      tenant: '',
+      tenant: splitBucketName(name).tenant,
       zonegroup: 'default',
       placement_rule: 'default-placement',
       explicit_placement: noPlacement,
@@ -112,43 +118,53 @@ export function bucketStats(store: Store, name: string): Promise<object> {
       versioning: { '': 'off', Enabled: 'enabled' }[bucket.versioning] ?? 'suspended',
       versioned: bucket.versioning !== '',
       versioning_enabled: bucket.versioning === 'Enabled',
+      object_lock_enabled: settingOf(bucket, LOCK_SETTING) !== undefined,
+      mfa_enabled: false,
       max_marker: each(() => ''),
       usage: usageJson(usage),
-      bucket_quota: noQuota,
+      bucket_quota: quotaJson(quotaOf(bucket.quota)),
     }
   })
 }
 
-/** Lists the buckets in a user's bucket list that still exist. */
-async function* bucketsOf({ buckets }: Store, uid: string): AsyncGenerator<Bucket> {
-  for (const { name } of await buckets.list(uid)) {
+/** Returns the statistics of several buckets, except for buckets that have been deleted since they were listed. */
+export async function statsOfBuckets(store: Store, names: readonly string[]): Promise<object[]> {
+  const all: object[] = []
+  for (const name of names) {
+    try {
+      all.push(await bucketStats(store, name))
+    } catch (error) {
+      if (!isCode(error, 'ENOENT')) throw error
+    }
+  }
+  return all
+}
+
+/** Lists the buckets in an owner's bucket list that still exist. */
+async function* bucketsOf({ buckets }: Store, owner: string): AsyncGenerator<Bucket> {
+  for (const { name } of await buckets.list(owner)) {
     const bucket = await buckets.find(name)
     if (bucket) yield bucket
   }
 }
 
+/** Counts the objects of a user or an account. A member of an account stands for the account. @throws SepiolaError ENOENT. */
+export async function ownerTally(store: Store, id: string): Promise<Tally> {
+  const total = newTally()
+  for await (const bucket of bucketsOf(store, await ownerBehind(store, id))) {
+    for await (const { entry } of objectsOf(store, bucket)) count(total, entry.size)
+  }
+  return total
+}
+const nowText = (store: Store): string => new Date(store.context.env.clock.now()).toISOString()
+
 /** Returns a user's statistics, as `radosgw-admin user stats` prints them. @throws SepiolaError ENOENT. */
 export async function userStats(store: Store, uid: string): Promise<object> {
-  await store.users.info(uid)
-  const total = newTally()
-  for await (const bucket of bucketsOf(store, uid)) {
-    const { main } = await usageOf(store, bucket)
-    total.objects += main.objects
-    total.bytes += main.bytes
-    total.rounded += main.rounded
-  }
-  const now = new Date(store.context.env.clock.now()).toISOString()
-  return {
-    stats: {
-      size: total.bytes,
-      size_actual: total.rounded,
-      size_kb: kib(total.bytes),
-      size_kb_actual: kib(total.rounded),
-      num_objects: total.objects,
-    },
-    last_stats_sync: now,
-    last_stats_update: now,
-  }
+  return { stats: tallyJson(await ownerTally(store, uid)), last_stats_sync: nowText(store), last_stats_update: nowText(store) }
+}
+/** Returns an account's statistics, as `radosgw-admin account stats` prints them. @throws SepiolaError ENOENT. */
+export async function accountStats(store: Store, id: string): Promise<object> {
+  return { stats: tallyJson(await ownerTally(store, id)), last_synced: nowText(store), last_updated: nowText(store) }
 }
 
 /** The number of objects above which an index shard is reported as full (Ceph's rgw_safe_max_objects_per_shard). */
@@ -169,8 +185,8 @@ export async function limitCheck(store: Store, uids: readonly string[], warnings
       const status = percent > 100 ? `OVER ${percent}%` : percent >= WARN_PERCENT ? `WARN ${percent}%` : 'OK'
       if (warningsOnly && status === 'OK') continue
       buckets.push({
-        bucket: bucket.name,
-        tenant: '',
+        bucket: splitBucketName(bucket.name).name,
+        tenant: splitBucketName(bucket.name).tenant,
         num_objects: objects,
         num_shards: bucket.shards,
         objects_per_shard: perShard,

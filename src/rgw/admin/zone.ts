@@ -1,12 +1,14 @@
 // `radosgw-admin zone`, `zonegroup` and `metadata`: shows the single zone, and metadata records by key.
 
 import { SepiolaError } from '../../base/mod.ts'
+import { splitBucketName } from '../access/accounts.ts'
 import { settingOf } from '../bucket/settings.ts'
 import type { IoCtx } from '../common/rados.ts'
-import { userJson } from '../identity/users.ts'
+import { quotaOf } from '../identity/quota.ts'
 import type { Store } from '../store.ts'
+import { accountJson, quotaJson, userJson } from './json.ts'
 import { inBucket } from './open-store.ts'
-import { noPlacement, noQuota } from './usage.ts'
+import { noPlacement } from './usage.ts'
 
 const ZONE = 'default'
 const PLACEMENT = 'default-placement'
@@ -74,7 +76,7 @@ export const zonegroupJson = async (store: Store): Promise<object> => ({
 export const zoneList = { default_info: ZONE, zones: [ZONE] }
 export const zonegroupList = { default_info: ZONE, zonegroups: [ZONE] }
 
-const sections = ['bucket', 'bucket.instance', 'user']
+const sections = ['account', 'bucket', 'bucket.instance', 'user']
 const noSection = (section: string): SepiolaError =>
   new SepiolaError('ENOENT', `unknown metadata section '${section}': expected one of ${sections.join(', ')}`)
 
@@ -82,6 +84,7 @@ const noSection = (section: string): SepiolaError =>
 export async function metadataList(store: Store, section: string | undefined): Promise<string[]> {
   if (section === undefined) return sections
   if (section === 'user') return store.users.ls()
+  if (section === 'account') return (await store.accounts.list()).map(({ id }) => id)
   if (!sections.includes(section)) throw noSection(section)
   const names = await store.buckets.names()
   if (section === 'bucket') return names
@@ -89,7 +92,7 @@ export async function metadataList(store: Store, section: string | undefined): P
   return buckets.flatMap((bucket) => (bucket ? [`${bucket.name}:${bucket.id}`] : []))
 }
 
-/** Returns a metadata record. @param key user:UID, bucket:NAME or bucket.instance:NAME:ID. @throws SepiolaError ENOENT. */
+/** Returns a metadata record. @param key account:ID, user:UID, bucket:NAME or bucket.instance:NAME:ID. @throws SepiolaError ENOENT. */
 export async function metadataGet(store: Store, key: string): Promise<object> {
   const [section = '', name = '', id] = key.split(':')
   if (!sections.includes(section)) throw noSection(section)
@@ -98,13 +101,18 @@ export async function metadataGet(store: Store, key: string): Promise<object> {
     const { version, mtime } = await pool.stat(oid)
     return { key, ver: { tag: '', ver: version }, mtime: mtime.toISOString(), data }
   }
+  if (section === 'account') {
+    // Accounts share one RADOS object, so a record has no version of its own.
+    const account = await store.accounts.info(key.slice('account:'.length))
+    return { key, ver: { tag: '', ver: 1 }, mtime: new Date(account.createdMs).toISOString(), data: accountJson(account) }
+  }
   if (section === 'user') {
     const uid = key.slice('user:'.length)
     return record(users, uid, { ...userJson(await store.users.info(uid)), attrs: [] })
   }
   return inBucket(name, async () => {
     const bucket = await store.buckets.get(name)
-    const place = { name, marker: bucket.id, bucket_id: bucket.id, tenant: '', explicit_placement: noPlacement }
+    const place = { ...splitBucketName(name), marker: bucket.id, bucket_id: bucket.id, explicit_placement: noPlacement }
     const createdAt = new Date(bucket.createdMs).toISOString()
     if (section === 'bucket') {
       const linked = String((await store.users.bucketNames(bucket.owner)).includes(name))
@@ -120,7 +128,7 @@ export async function metadataGet(store: Store, key: string): Promise<object> {
       zonegroup: ZONE,
       placement_rule: PLACEMENT,
       has_instance_obj: 'false',
-      quota: noQuota,
+      quota: quotaJson(quotaOf(bucket.quota)),
       num_shards: bucket.shards,
       requester_pays: String(Buffer.from(settingOf(bucket, 'requestPayment') ?? '').includes('>Requester<')),
       has_website: String(settingOf(bucket, 'website') !== undefined),

@@ -6,6 +6,8 @@ export type { IoCtx, WriteOp }
 
 /** The methods of a RADOS connection that the gateway uses. */
 export interface RgwRados {
+  /** The ID of the cluster. */
+  readonly fsid?: string
   createPool(name: string, options?: CreatePoolOptions): Promise<unknown>
   openPool(name: string): Promise<IoCtx>
   /** Required for server-side encryption, which stores its master keys on the monitors. */

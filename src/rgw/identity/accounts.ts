@@ -10,13 +10,14 @@ import { type Quota, quotaOf, quotaRecord } from './quota.ts'
 import { invalid } from './records.ts'
 import { Table, type TableFormat } from './table.ts'
 
-/** The limits of an account. A negative value imposes no limit of the account's own. */
+/** The limits of an account. A negative value imposes no limit of the account's own, except for `maxBuckets`. */
 export interface AccountLimits {
   readonly maxUsers: number
   readonly maxRoles: number
   readonly maxGroups: number
   /** For each user. */
   readonly maxAccessKeys: number
+  /** As for a user: 0 imposes no limit, and a negative value allows no new bucket. */
   readonly maxBuckets: number
 }
 export interface Account extends AccountLimits {

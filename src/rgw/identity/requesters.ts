@@ -6,6 +6,7 @@ import { parseStoredPolicy } from '../access/parse-policy.ts'
 import type { Policy, Requester } from '../access/policy.ts'
 import type { Groups } from './groups.ts'
 import type { ManagedPolicies } from './managed-policies.ts'
+import { opMaskPolicies } from './op-mask.ts'
 import { membershipOf, type NameValue } from './records.ts'
 import type { Role } from './roles.ts'
 import type { UserStore } from './user-store.ts'
@@ -57,7 +58,11 @@ export class Requesters {
       const inherited = await Promise.all(groups.map((group) => this.#permissions(group, `group ${group.name}`)))
       const owner = await this.#owner(user, user)
       const identity = { uid, name, path, admin, tags, accountRoot, owner, ...membershipOf(user) }
-      return { ...identity, boundary, policies: [...policies, ...inherited.flatMap((group) => group.policies)] }
+      return {
+        ...identity,
+        boundary,
+        policies: [...policies, ...opMaskPolicies(user.deniedOps), ...inherited.flatMap((group) => group.policies)],
+      }
     })
   }
 

@@ -13,6 +13,7 @@ import {
   type AccessKey,
   anonymous,
   checkKey,
+  checkProfile,
   checkUid,
   decodeUser,
   encodeUser,
@@ -27,9 +28,8 @@ export const KEYS_MAX = 100
 const SERVICE_ACCOUNTS_MAX = 1000
 /** The size above which a user's record accepts no further service account. */
 const RECORD_MAX_BYTES = 1 << 20
-const EMAIL_MAX = 320
 
-const optionalFields = 'uniqueId path tags accountId accountRoot rootUid groups boundary quota bucketQuota'.split(' ')
+const optionalFields = 'uniqueId path tags accountId accountRoot rootUid groups boundary quota bucketQuota deniedOps placement'.split(' ')
 /** A whole user may be passed as a change. `true` marks the fields that every user has. */
 const USER_FIELDS = Object.fromEntries([...Object.keys(anonymous).map((key) => [key, true]), ...optionalFields.map((key) => [key, false])])
 
@@ -87,6 +87,10 @@ export class UserStore {
     rootUid?: string | undefined
     /** The ARN of a permissions boundary. */
     boundary?: string | undefined
+    suspended?: boolean | undefined
+    caps?: readonly NameValue[] | undefined
+    deniedOps?: readonly string[] | undefined
+    placement?: string | undefined
   }): Promise<User> {
     checkOptions(options, {
       uid: 'string',
@@ -103,10 +107,13 @@ export class UserStore {
       accountRoot: 'boolean',
       rootUid: 'string',
       boundary: 'string',
+      suspended: 'boolean',
+      caps: 'array',
+      deniedOps: 'string[]',
+      placement: 'string',
     })
     const uid = checkUid(options.uid)
-    if (options.displayName === '' || options.displayName.length > 256) throw invalid('invalid display name: expected 1 to 256 characters')
-    if ((options.email ?? '').length > EMAIL_MAX) throw invalid(`invalid email address: expected at most ${EMAIL_MAX} characters`)
+    checkProfile(options)
     const made = this.#newKey()
     const given = checkKey({ accessKey: options.accessKey ?? made.accessKey, secretKey: options.secretKey ?? made.secretKey })
     const key = options.keyless ? undefined : given
@@ -114,14 +121,14 @@ export class UserStore {
       uid,
       displayName: options.displayName,
       email: options.email ?? '',
-      suspended: false,
+      suspended: options.suspended ?? false,
       maxBuckets: options.maxBuckets ?? DEFAULT_MAX_BUCKETS,
       admin: options.admin ?? false,
       keys: key ? [key] : [],
       createdMs: this.#env.clock.now(),
       policies: [],
       attached: [],
-      caps: [],
+      caps: options.caps ?? [],
       subusers: [],
       swiftKeys: [],
       swiftMetadata: [],
@@ -130,6 +137,8 @@ export class UserStore {
       tags: options.tags ?? [],
       ...membershipOf(options),
       ...(options.accountRoot ? { accountRoot: true } : {}),
+      ...(options.deniedOps?.length ? { deniedOps: options.deniedOps } : {}),
+      ...(options.placement ? { placement: options.placement } : {}),
       ...(options.boundary ? { boundary: options.boundary } : {}),
     }
     await this.#members.check(user)

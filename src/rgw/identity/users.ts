@@ -30,6 +30,7 @@ export interface User extends Membership {
   readonly displayName: string
   readonly email: string
   readonly suspended: boolean
+  /** 0 imposes no limit, and a negative value allows no new bucket. */
   readonly maxBuckets: number
   /** Whether the user can access every bucket. */
   readonly admin: boolean
@@ -62,6 +63,10 @@ export interface User extends Membership {
   readonly quota?: Quota | undefined
   /** The quota of each bucket of the user that has none of its own. */
   readonly bucketQuota?: Quota | undefined
+  /** The kinds of operations that the user's operation mask excludes: `read`, `write` or `delete`. */
+  readonly deniedOps?: readonly string[] | undefined
+  /** The default placement target, optionally followed by a slash and a storage class. */
+  readonly placement?: string | undefined
 }
 export interface UserChange {
   readonly displayName?: string | undefined
@@ -109,7 +114,8 @@ export function decodeUser(bytes: Uint8Array): User {
   const record = decodeRecord(pb.RgwUser, bytes, 'a user')
   const keys = record.keys.map(decodeKey)
   const [policies, caps, subusers] = [record.policies, record.caps, record.subusers].map(namedOf) as [NameValue[], NameValue[], NameValue[]]
-  const { uid, displayName, email, suspended, maxBuckets, admin, createdMs, attached, accountRoot, groups, boundary } = record
+  const { uid, displayName, email, suspended, admin, createdMs, attached, accountRoot, groups, boundary } = record
+  const maxBuckets = record.noNewBuckets ? -1 : record.maxBuckets
   const basics = { uid, displayName, email, suspended, maxBuckets, admin, keys, createdMs, policies, attached, caps, subusers }
   return {
     ...basics,
@@ -122,13 +128,21 @@ export function decodeUser(bytes: Uint8Array): User {
     ...(accountRoot ? { accountRoot } : {}),
     ...(groups.length > 0 ? { groups } : {}),
     ...(boundary ? { boundary } : {}),
+    ...(record.deniedOps.length > 0 ? { deniedOps: record.deniedOps } : {}),
+    ...(record.placement ? { placement: record.placement } : {}),
     ...(record.quota ? { quota: quotaOf(record.quota) } : {}),
     ...(record.bucketQuota ? { bucketQuota: quotaOf(record.bucketQuota) } : {}),
   }
 }
 export function encodeUser(user: User): Uint8Array {
-  const { keys, policies, attached, caps, subusers, groups = [] } = user
-  const isLimited = user.accountId || user.rootUid || user.boundary || groups.length > 0 || keys.some(({ service }) => service)
+  const { keys, policies, attached, caps, subusers, groups = [], deniedOps = [] } = user
+  const isLimited =
+    user.accountId ||
+    user.rootUid ||
+    user.boundary ||
+    groups.length + deniedOps.length > 0 ||
+    user.maxBuckets < 0 ||
+    keys.some(({ service }) => service)
   const record = {
     ...user,
     keys: [...keys],
@@ -140,6 +154,9 @@ export function encodeUser(user: User): Uint8Array {
     swiftMetadata: [...user.swiftMetadata],
     tags: [...(user.tags ?? [])],
     groups: [...groups],
+    deniedOps: [...deniedOps],
+    maxBuckets: Math.max(0, user.maxBuckets),
+    noNewBuckets: user.maxBuckets < 0,
     quota: quotaRecord(user.quota),
     bucketQuota: quotaRecord(user.bucketQuota),
   }
@@ -167,43 +184,10 @@ export function checkKey({ accessKey, secretKey }: AccessKey): AccessKey {
   return { accessKey, secretKey }
 }
 
-const shownPermissions: Readonly<Record<string, string>> = {
-  read: 'read',
-  write: 'write',
-  readwrite: 'read-write',
-  full: 'full-control',
+const EMAIL_MAX = 320
+/** Validates the fields that are given. @throws SepiolaError EINVAL. */
+export function checkProfile({ displayName, email = '', maxBuckets = 0 }: UserChange): void {
+  if (displayName === '' || (displayName ?? '').length > 256) throw invalid('invalid display name: expected 1 to 256 characters')
+  if (email.length > EMAIL_MAX) throw invalid(`invalid email address: expected at most ${EMAIL_MAX} characters`)
+  if (maxBuckets !== (maxBuckets | 0)) throw invalid(`invalid bucket limit ${maxBuckets}: expected an integer below 2^31`)
 }
-
-type UserLists = 'policies' | 'attached' | 'caps' | 'subusers' | 'swiftKeys' | 'swiftMetadata'
-/** Formats a user as radosgw-admin prints it. Omitted lists are treated as empty. */
-export const userJson = (user: Omit<User, UserLists> & Partial<Pick<User, UserLists>>): object => ({
-  user_id: user.uid,
-  display_name: user.displayName,
-  email: user.email,
-  suspended: user.suspended ? 1 : 0,
-  max_buckets: user.maxBuckets,
-  subusers: (user.subusers ?? []).map(({ name, value }) => ({
-    id: `${user.uid}:${name}`,
-    permissions: shownPermissions[value] ?? '<none>',
-  })),
-  keys: user.keys.map(({ accessKey, secretKey, subuser, inactive }) => ({
-    user: subuser ? `${user.uid}:${subuser}` : user.uid,
-    access_key: accessKey,
-    secret_key: secretKey,
-    ...(inactive ? { active: false } : {}),
-  })),
-  swift_keys: (user.swiftKeys ?? []).map(({ name, value }) => ({ user: `${user.uid}:${name}`, secret_key: value })),
-  caps: (user.caps ?? []).map(({ name, value }) => ({ type: name, perm: value })),
-  op_mask: 'read, write, delete',
-  ...(user.admin ? { admin: 'true' } : {}),
-  default_placement: '',
-  default_storage_class: '',
-  placement_tags: [],
-  bucket_quota: { enabled: false, check_on_raw: false, max_size: -1, max_size_kb: 0, max_objects: -1 },
-  user_quota: { enabled: false, check_on_raw: false, max_size: -1, max_size_kb: 0, max_objects: -1 },
-  temp_url_keys: (user.swiftMetadata ?? [])
-    .filter(({ setter }) => setter)
-    .map(({ name, value }) => ({ key: name?.endsWith('-2') ? 1 : 0, val: value })),
-  type: 'rgw',
-  mfa_ids: [],
-})

@@ -55,12 +55,13 @@ export function percentDecode(text: string): Buffer | undefined {
 
 const compareText = (a: string, b: string): number => (a < b ? -1 : a > b ? 1 : 0)
 
-export function canonicalQuery(query: SignedHead['query'], except?: string): string {
+/** @param sortsValues whether the values of a repeated parameter are sorted, as AWS specifies. */
+export function canonicalQuery(query: SignedHead['query'], except?: string, sortsValues = true): string {
   if (query.length === 0) return ''
   return query
     .filter(([name]) => name !== except)
     .map(([name, value]) => [uriEncode(name), uriEncode(value)] as const)
-    .sort((a, b) => compareText(a[0], b[0]) || compareText(a[1], b[1]))
+    .sort((a, b) => compareText(a[0], b[0]) || (sortsValues ? compareText(a[1], b[1]) : 0))
     .map(([name, value]) => `${name}=${value}`)
     .join('&')
 }
@@ -80,6 +81,7 @@ export function canonicalRequest(
   payloadHash: string,
   except?: string,
   blanks: RegExp = blankRuns[0],
+  sortsValues = true,
 ): string {
   const { rawPath } = head
   const path = isPlainPath(rawPath) ? rawPath : uriEncode(percentDecode(rawPath) ?? Buffer.from(rawPath, 'latin1'), true)
@@ -89,7 +91,7 @@ export function canonicalRequest(
     headers += `${name}:${canonicalValue(head.headers.get(name) ?? '', blanks)}\n`
     names = names === undefined ? name : `${names};${name}`
   }
-  return `${head.method}\n${path}\n${canonicalQuery(head.query, except)}\n${headers}\n${names ?? ''}\n${payloadHash}`
+  return `${head.method}\n${path}\n${canonicalQuery(head.query, except, sortsValues)}\n${headers}\n${names ?? ''}\n${payloadHash}`
 }
 
 export interface Scope {

@@ -255,6 +255,9 @@ export function verifySignature(head: SignedHead, claim: Claim, key: Uint8Array)
     text = stringToSign(claim.amzDate, claim.scope, canonical)
     if (equalSignatures(sign(key, text), claim.signature)) return { claim, key }
   }
+  // MinIO's SDKs sign the values of a repeated parameter in the order in which they send them.
+  const unsorted = canonicalRequest(head, claim.signedHeaders, claim.payloadHash, except, undefined, false)
+  if (equalSignatures(sign(key, stringToSign(claim.amzDate, claim.scope, unsorted)), claim.signature)) return { claim, key }
   throw new S3Error('SignatureDoesNotMatch', undefined, {
     AWSAccessKeyId: claim.accessKey,
     StringToSign: text,

@@ -39,6 +39,8 @@ export interface UsageNote {
   readonly bucket: string
   /** AWS's name of the operation. */
   readonly operation: string
+  /** Counts the transferred bytes against the bucket's rate limit. */
+  readonly meter?: ((sentBytes: number, receivedBytes: number) => void) | undefined
 }
 
 const HOUR_MS = 3_600_000

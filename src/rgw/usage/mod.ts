@@ -7,6 +7,7 @@ import { Counter } from './counter.ts'
 import { bucketQuotaOf, inForce } from './limits.ts'
 import { UsageLog } from './log.ts'
 import { type QuotaParts, Quotas } from './quotas.ts'
+import { RateLimits } from './rate-limits.ts'
 import { currentRecord, objectSource, partSource } from './sources.ts'
 import { NOTHING, plus, type Totals } from './totals.ts'
 
@@ -32,6 +33,7 @@ const COUNTS_KEPT = 10_000
 export class Usage {
   readonly log: UsageLog
   readonly quotas: Quotas
+  readonly rates: RateLimits
   readonly #given: QuotaParts
   readonly #counted = new Map<string, Counted>()
 
@@ -39,6 +41,7 @@ export class Usage {
     this.#given = given
     this.log = new UsageLog(given.context)
     this.quotas = new Quotas(given)
+    this.rates = new RateLimits(given.context.env.clock)
   }
 
   /** Returns what a bucket stores, as quotas count it. This lists the bucket, unless it has not changed since the last call. */

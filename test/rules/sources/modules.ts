@@ -60,6 +60,7 @@ export const modules: Readonly<Record<string, Module>> = {
     publicFiles: [
       'access/accounts.ts',
       'access/duplicate-keys.ts',
+      'admin/mod.ts',
       'access/own-keys.ts',
       'auth/key-holder.ts',
       'store.ts',

@@ -48,10 +48,13 @@ test("none of ceph's words mean something of the gateway's", () => {
 
 describe('typed as they are', () => {
   test.each<[line: string, code: number, said: RegExp]>([
-    ['radosgw-admin quota set --uid a --max-size 1G', 95, /^sepiola: 'radosgw-admin quota': user and bucket quotas are not supported/],
-    ['quota enable --quota-scope=user --uid=a', 95, /^sepiola: 'quota': user and bucket quotas are not supported/],
+    ['radosgw-admin quota set --uid a --max-size 1G', 2, /--quota-scope is required/],
+    ['radosgw-admin global quota set --max-size 1G', 95, /^sepiola: 'radosgw-admin global quota': default quotas are not supported/],
+    ['quota set --quota-scope=user --uid=a --max-size -1 --max-objects -1', 1, /no cluster in/],
+    ['ratelimit get --ratelimit-scope user --bucket a', 95, /only buckets have rate limits/],
+    ['bucket link --bucket a --uid a --account-id 1', 2, /--uid cannot be used with --account-id/],
     ['subuser create --uid a --subuser a:swift --access full --key-type swift', 1, /no cluster in/],
-    ['usage show --uid a', 95, /'sepiola user stats'/],
+    ['usage show --show-log-sum no', 2, /invalid value 'no' for --show-log-sum/],
     ['caps add --uid a --caps users=read', 1, /no cluster in/],
     ['lc reshard fix', 95, /stores its own rules/],
     ['bucket reshard --bucket a --num-shards 23', 95, /bucket limit check/],
@@ -60,7 +63,7 @@ describe('typed as they are', () => {
     ['realm get-default', 95, /realms and periods are not supported/],
     ['radosgw-admin log list', 95, /DIR\/log/],
     ['radosgw-admin pools list', 95, /zone get/],
-    ['user create --uid a --display-name A --tenant t', 95, /--tenant: tenants are not supported/],
+    ['role list --tenant default', 95, /--tenant: this flag applies only to/],
     ['key create --uid a --key-type swift', 2, /a Swift key requires --subuser/],
     ['key create --uid a --key-type ssh', 2, /invalid value 'ssh' for --key-type: expected s3 or swift/],
     ['radosgw-admin', 2, /missing command; 'sepiola help radosgw-admin' lists the commands/],
@@ -78,7 +81,7 @@ describe('typed as they are', () => {
     ['bucket rm --bucket a --purge-object', 2, /did you mean '--purge-objects'/],
     ['object rm --bucket a --object -x', 2, /--object requires a value; if the value begins with a dash, write --object=-VALUE$/],
     ['metadata get', 2, /missing argument/],
-    ['user create --uid a --display-name A --max-buckets=-1', 2, /invalid value '-1' for --max-buckets: expected an integer/],
+    ['user create --uid a --display-name A --max-buckets=-2', 2, /invalid value '-2' for --max-buckets: expected an integer/],
     // As far as a stopped cluster lets them.
     ['radosgw-admin --id admin user list', 1, /no cluster in/],
     ['user list', 1, /no cluster in/],
@@ -97,7 +100,7 @@ describe('typed as they are', () => {
     ['help radosgw-admin', /radosgw-admin COMMAND/],
     ['help bucket rm', /--purge-objects {2}also delete the bucket.s objects/],
     ['help zone', /zone get/],
-    ['help quota', /^quota: user and bucket quotas are not supported/],
+    ['help mfa', /^mfa: multi-factor authentication is not supported/],
     ['user help create', /^usage: sepiola user create/],
     ['radosgw-admin user create --help', /^usage: sepiola user create/],
   ])('%s', async (line, said) => expect((await run(line)).said).toMatch(said))

@@ -211,7 +211,7 @@ test('an index that lost entries, or has too many, is made to say what the heads
 
 test('records are listed and shown by their keys', async () => {
   const { run } = await photos()
-  expect(await run('metadata list')).toEqual(['bucket', 'bucket.instance', 'user'])
+  expect(await run('metadata list')).toEqual(['account', 'bucket', 'bucket.instance', 'user'])
   expect(await run('metadata list user')).toEqual(['tester'])
   const [instance] = await run('metadata list bucket.instance')
   expect(await run(`metadata get bucket.instance:${instance}`)).toMatchObject({

@@ -1,0 +1,11 @@
+// The admin commands that the command line uses in addition to the exports of the package.
+export { scopeOf, splitBucketName, tenantOf } from '../access/accounts.ts'
+export type { NewAccount } from '../identity/accounts.ts'
+export { findAccount, modifyAccount, removeAccount } from './accounts.ts'
+export { accountJson } from './json.ts'
+export { bucketNames, ownerBehind, qualifiedBucket, qualifiedUid } from './owners.ts'
+export { changeBucketQuota, changeOwnerQuota, changeRateLimit, rateLimitJson } from './quotas.ts'
+export { accountStats, statsOfBuckets } from './usage.ts'
+export { showUsage, trimUsage, type UsageSelection } from './usage-log.ts'
+export { createUser, modifyUser, removeUser, type UserSettings } from './user-changes.ts'
+export { attaching, putKey } from './users.ts'
