@@ -27,6 +27,7 @@ const table: Record<string, [name: string, inputs: number, file: string, exporte
     ['select-csv', 80, 'select', 'csv'],
     ['select-json', 80, 'select', 'json'],
     ['swift', 150, 'swift'],
+    ['minio-admin', 120, 'minio-admin'],
   ],
   cluster: [
     ['msgr-handshake', 200, 'handshakes', 'own'],

@@ -21,6 +21,7 @@ import {
 } from './call.ts'
 import { policyNames } from './users.ts'
 
+/** MinIO has no limit, and its users often have a policy for each bucket, so this is more than IAM allows. */
 const ATTACHED_MAX = 100
 const actions = { action: 'UpdatePolicyAssociation', formerly: 'AttachUserOrGroupPolicy' }
 

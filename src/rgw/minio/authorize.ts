@@ -87,7 +87,7 @@ export function permit(call: AdminCall, need: Need): void {
 }
 
 /** Whether the caller's credentials have fewer permissions or a shorter life than their user. */
-export function isLimited({ requester: { sessionPolicies, token, role, subuser }, user, accessKey }: AdminCall): boolean {
+function isLimited({ requester: { sessionPolicies, token, role, subuser }, user, accessKey }: AdminCall): boolean {
   const expires = user.keys.find((key) => key.accessKey === accessKey)?.service?.expiresMs !== undefined
   return expires || (sessionPolicies?.length ?? 0) > 0 || token !== undefined || role !== undefined || subuser !== undefined
 }
@@ -96,6 +96,6 @@ export function isLimited({ requester: { sessionPolicies, token, role, subuser }
 export function refuseIfLimited(call: AdminCall): void {
   if (!isLimited(call)) return
   const message =
-    "Credentials that expire or have a policy of their own cannot create or change access keys. Use the user's own access key."
+    "Credentials that expire or have a policy of their own cannot create users or create or change access keys. Use the user's own access key."
   throw new ServiceError('XMinioIAMActionNotAllowed', message, 403)
 }

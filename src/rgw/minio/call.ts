@@ -69,6 +69,11 @@ type Shape = Readonly<Record<string, keyof FieldTypes>>
 type Fields<S extends Shape> = { readonly [name in keyof S]?: FieldTypes[S[name]] }
 
 const NAMES_MAX = 1000
+const DEPTH_MAX = 16
+/** JSON.parse accepts any depth, but JSON.stringify would overflow the stack. */
+export const isShallow = (value: unknown, levels = DEPTH_MAX): boolean =>
+  typeof value !== 'object' || value === null || (levels > 0 && Object.values(value).every((one) => isShallow(one, levels - 1)))
+
 const fieldTypes: Readonly<Record<keyof FieldTypes, readonly [description: string, test: (value: unknown) => boolean]>> = {
   string: ['a string', (value) => typeof value === 'string' && value.isWellFormed()],
   boolean: ['true or false', (value) => typeof value === 'boolean'],
@@ -77,7 +82,7 @@ const fieldTypes: Readonly<Record<keyof FieldTypes, readonly [description: strin
     `a list of at most ${NAMES_MAX} strings`,
     (value) => Array.isArray(value) && value.length <= NAMES_MAX && value.every(fieldTypes.string[1]),
   ],
-  any: ['any value', () => true],
+  any: [`nested at most ${DEPTH_MAX} levels deep`, (value) => isShallow(value)],
 }
 
 export const isObject = (value: unknown): value is Readonly<Record<string, unknown>> =>

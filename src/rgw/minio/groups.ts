@@ -3,6 +3,7 @@ import { userName } from '../access/accounts.ts'
 import { quote } from '../access/policy-error.ts'
 import { isCode } from '../common/errors.ts'
 import { ServiceError } from '../common/service-error.ts'
+import { GROUPS_PER_USER_MAX } from '../iam/groups.ts'
 import type { Group } from '../identity/groups.ts'
 import type { User } from '../identity/users.ts'
 import { Account, noSuch } from './account.ts'
@@ -20,8 +21,6 @@ import {
   timeText,
 } from './call.ts'
 import { policyNames } from './users.ts'
-
-const GROUPS_PER_USER_MAX = 100
 
 const membersOf = async (account: Account, { id }: Group): Promise<User[]> =>
   (await account.users()).filter(({ groups }) => groups?.includes(id))

@@ -2,15 +2,13 @@
 import { userName } from '../access/accounts.ts'
 import { quote } from '../access/policy-error.ts'
 import { ServiceError } from '../common/service-error.ts'
+import { VERSIONS_MAX } from '../iam/managed-policies.ts'
 import { defaultDocument, type ManagedPolicy, policyArn } from '../identity/managed-policies.ts'
 import { strictText } from '../request/request.ts'
 import { Account, type NamedPolicy, noSuch, notAllowed } from './account.ts'
 import { permit } from './authorize.ts'
 import { type AdminCall, type AdminOperations, done, json, oneOf, optional, required, timeText } from './call.ts'
 import { policyForMinio, policyFromMinio } from './policy-document.ts'
-
-/** IAM's limit. The oldest version is dropped when a further one is added. */
-const VERSIONS_MAX = 5
 
 /** Authorizes a call for the policy in the parameter name, and returns the policy if it exists. */
 async function permitFor(call: AdminCall, action: string, iamAction: (isStored: boolean) => string): Promise<NamedPolicy | undefined> {
@@ -21,6 +19,7 @@ async function permitFor(call: AdminCall, action: string, iamAction: (isStored: 
   return policy
 }
 
+/** Drops the oldest version if the policy has as many as IAM allows. */
 function withDocument(policy: ManagedPolicy, document: string, createdMs: number): ManagedPolicy {
   if (defaultDocument(policy) === document) return policy
   const lastVersion = policy.lastVersion + 1

@@ -8,7 +8,7 @@ import { Pattern } from '../access/pattern.ts'
 import { PolicyError, quote } from '../access/policy-error.ts'
 import { ServiceError } from '../common/service-error.ts'
 import { POLICIES_MAX, policySize } from '../identity/records.ts'
-import { isObject } from './call.ts'
+import { isObject, isShallow } from './call.ts'
 
 type Json = Readonly<Record<string, unknown>>
 
@@ -73,6 +73,7 @@ function convert(text: string): string {
   } catch {
     // parsePolicy reports the error.
   }
+  if (!isShallow(document)) throw new PolicyError('The policy is nested too deeply')
   if (!isObject(document) || [...duplicateKeys(text)].length > 0) return text
   const statements = listOf(document['Statement'])
   if (statements.some(isAdded)) throw new PolicyError(`A Sid cannot start with ${ADDED}`)
@@ -87,8 +88,7 @@ export function policyFromMinio(text: string): string {
     parsePolicy(converted, { kind: 'identity' }, '')
     return converted
   } catch (error) {
-    // A deeply nested document overflows the stack of JSON.stringify.
-    if (error instanceof PolicyError || error instanceof RangeError) throw new ServiceError('XMinioMalformedIAMPolicy', error.message)
+    if (error instanceof PolicyError) throw new ServiceError('XMinioMalformedIAMPolicy', error.message)
     throw error
   }
 }

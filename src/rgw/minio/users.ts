@@ -72,10 +72,8 @@ async function addUser(call: AdminCall): Promise<void> {
   const iamActions = user ? ['CreateAccessKey'] : ['CreateUser', 'CreateAccessKey']
   permit(call, { action: 'CreateUser', isOwn, iam: iamActions.map((action) => account.onUser(action, accessKey, user)) })
   checkAccessKey(accessKey)
-  if (user) {
-    refuseIfLimited(call)
-    account.checkManageable(user)
-  }
+  refuseIfLimited(call)
+  if (user) account.checkManageable(user)
   const holder = await store.users.byAccessKey(accessKey)
   if (holder && (holder.uid !== user?.uid || holder.keys.some((key) => key.accessKey === accessKey && (key.service || key.subuser))))
     throw new ServiceError('XMinioInvalidIAMCredentials', `The access key ${quote(accessKey)} is already in use. Choose another name.`, 403)

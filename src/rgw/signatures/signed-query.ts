@@ -5,12 +5,16 @@ import { checkHeaderText } from '../common/header-text.ts'
 import { subResources } from '../common/sub-resources.ts'
 import type { SignedHead } from './canonical.ts'
 
+/** The parameters of MinIO's APIs that are sets. Their order has no meaning. */
+const isSet = (name: string, rawPath: string): boolean =>
+  name === 'events' || (rawPath.startsWith('/minio/admin/') && ['user', 'users', 'group', 'policy'].includes(name))
+
 /** Signatures sort the query, so they do not cover which of two values comes first. @throws S3Error InvalidArgument. */
-export function checkSingleValues({ query }: SignedHead): void {
+export function checkSingleValues({ query, rawPath }: SignedHead): void {
   if (query.length < 2) return
   const values = new Map(query)
   for (const [name, value] of query)
-    if (values.get(name) !== value)
+    if (values.get(name) !== value && !isSet(name, rawPath))
       throw new S3Error('InvalidArgument', `The query parameter ${name} is specified more than once with different values.`, {
         ArgumentName: name,
       })
