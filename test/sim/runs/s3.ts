@@ -3,6 +3,7 @@
 // - Acknowledged objects exist, removed objects do not, and no version under a legal hold has been deleted.
 // - The listings agree with the heads, and the garbage collector has left exactly the RADOS objects that they refer to.
 // - Every event has arrived, and the events of each key are in order.
+// - With every third seed the owner has a quota, and each remaining gateway knows exactly how much of it is free.
 import { Options, silentLogger } from '../../../src/base/mod.ts'
 import type { Env } from '../../../src/env/mod.ts'
 import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
@@ -17,6 +18,7 @@ import { ensurePools } from '../../../src/rgw/common/rados.ts'
 import { notificationDocument } from '../../../src/rgw/events/configuration.ts'
 import { topicArn } from '../../../src/rgw/events/topics.ts'
 import { Store } from '../../../src/rgw/store.ts'
+import { TRUSTED_MS } from '../../../src/rgw/usage/meter.ts'
 import { COLD, KEPT, KEYS, PLAIN, readData, SimGateway, STRIPE_BYTES } from '../clients/s3-gateway.ts'
 import { EXPIRING_BYTES, S3Ledger } from '../clients/s3-ledger.ts'
 import type { Counts } from '../job.ts'
@@ -39,12 +41,14 @@ const DAY_MS = 86_400_000
 /** Gateways require clocks that agree within a minute, so their clocks do not jump with the others. */
 const SKEW_MS_MAX = 5000
 
+const QUOTA_BYTES = 2 ** 30
+
 export interface S3SeedResult extends Verdict {
   readonly operations: Counts
   readonly faultCounts: Counts
 }
 
-async function makeBuckets({ buckets, classes, events }: Store): Promise<void> {
+async function makeBuckets({ buckets, classes, events, users }: Store, hasQuota: boolean): Promise<void> {
   const rule = (filter: string, action: string): string => `<Rule><Status>Enabled</Status><Filter>${filter}</Filter>${action}</Rule>`
   const move = rule('', `<Transition><Days>1</Days><StorageClass>${COLD}</StorageClass></Transition>`)
   const lifecycle = (own: string) => ({
@@ -61,6 +65,16 @@ async function makeBuckets({ buckets, classes, events }: Store): Promise<void> {
     settings: [lifecycle(old), { name: 'notification', document: Buffer.from(told) }],
     versioning: 'Enabled',
   })
+  if (!hasQuota) return
+  await users.create({ uid: 'owner', displayName: 'Owner' })
+  await users.update('owner', (user) => ({ ...user, quota: { enabled: true, maxSize: QUOTA_BYTES, maxObjects: -1 } }))
+}
+
+/** Compares a gateway's running totals with a listing. @throws Error if they differ. */
+async function checkQuota({ buckets, objects, usage }: Store): Promise<void> {
+  const charged = QUOTA_BYTES - (await (await objects.gaugeOf(await buckets.get(PLAIN))).expect('new', 0))
+  const { size } = await usage.ofOwner('owner')
+  if (charged !== size) throw new Error(`a gateway charges ${charged} bytes to the quota, but the buckets hold ${size}`)
 }
 
 /** The final check, which runs after every gateway has stopped. @throws Error on a violation. */
@@ -100,6 +114,9 @@ export async function runS3Seed(seed: number, { log, plain = false }: { log?: Lo
   const { world } = cluster
   const ledger = new S3Ledger()
   const running = new Set<string>()
+  /** The stores of the gateways that have finished their last request. */
+  const idle = new Map<string, Store>()
+  const hasQuota = seed % 3 === 0
   let [lives, stopped, isReceiverAway] = [0, false, false]
 
   const receiver = new SimRandom(seed, 'receiver')
@@ -145,6 +162,7 @@ export async function runS3Seed(seed: number, { log, plain = false }: { log?: Lo
     }
     await store.events.start()
     await Promise.all([repeat(() => gateway.request(), 150), repeat(() => gateway.chore(), 1500)])
+    idle.set(process, store)
   }
   const born = (): void => {
     const process = `client.gateway${lives++}`
@@ -162,7 +180,7 @@ export async function runS3Seed(seed: number, { log, plain = false }: { log?: Lo
     await boot(cluster, 'buckets', async (rados) => {
       // The pool that faults are aimed at.
       await makePool(cluster, rados, `default.rgw.buckets.${random.pick(['data', 'index'])}`, plan)
-      await makeBuckets(await storeOf('client.maker'))
+      await makeBuckets(await storeOf('client.maker'), hasQuota)
       cluster.kill('client.maker')
     })
     for (let n = 0; n < GATEWAYS; n++) born()
@@ -180,6 +198,16 @@ export async function runS3Seed(seed: number, { log, plain = false }: { log?: Lo
       () => cluster.unconverged === undefined && running.size === GATEWAYS && ledger.hasAllEvents,
       CONVERGE_MS_MAX,
     )
+    if (hasQuota) {
+      await step(cluster, 'last requests', () => [...running].every((process) => idle.has(process)), CONVERGE_MS_MAX)
+      await world.run(2 * TRUSTED_MS)
+      let agree = false
+      Promise.all([...running].map((process) => checkQuota(idle.get(process) as Store))).then(
+        () => (agree = true),
+        reportFailure(cluster, 'the quota check'),
+      )
+      await step(cluster, 'quota check', () => agree, CONVERGE_MS_MAX)
+    }
     for (const process of [...running]) cluster.kill(process)
     // Let the requests that the gateways had already sent arrive.
     await world.run(5000)

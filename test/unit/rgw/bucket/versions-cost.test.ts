@@ -26,6 +26,8 @@ async function operationsOf({ rados, store, bucket }: Scene, act: () => Promise<
 test('in a bucket that has never kept versions, PUT, GET and DELETE are the operations that they are without them', async () => {
   const at = await scene()
   const { store, bucket } = at
+  // The owner's record, which holds its quotas, is read once in 5 seconds.
+  await store.users.byUid(bucket.owner)
   const shard = /^write \.dir\.ID\.\d+$/
   const [pending, end] = ['write .dir.ID.pending', 'write .dir.ID.pending']
   for (let n = 0; n < 2; n++) {
