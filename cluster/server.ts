@@ -7,7 +7,7 @@ import { daemonState, isAlive } from '../src/datadir/daemon-state.ts'
 import { daemonsOf, hasCluster, readLayout } from '../src/datadir/layout.ts'
 import { disown, isMoved, movedText, own } from '../src/datadir/owner-process.ts'
 import { createReserve } from '../src/datadir/reserves.ts'
-import { createNodeEnv, createPrivateFiles, shrinkAtRest, tuneYoungGeneration } from '../src/env/node/mod.ts'
+import { countBuffers, createNodeEnv, createPrivateFiles, shrinkAtRest, tuneYoungGeneration } from '../src/env/node/mod.ts'
 import { Cluster } from './cluster.ts'
 import type { ClusterOptions } from './config/options.ts'
 import { freePorts } from './config/ports.ts'
@@ -57,7 +57,10 @@ export async function startServer(options: ClusterOptions & { readonly dir: stri
   const reserves = Promise.all(daemonsOf(cluster.layout).map((daemon) => createReserve(env, dir, cluster.layout, daemon))).catch(
     (error: Error) => log.warn({ err: error.message }, 'the reserve file could not be created'),
   )
-  setTimeout(tuneYoungGeneration, TUNE_AFTER_MS).unref()
+  setTimeout(() => {
+    countBuffers()
+    tuneYoungGeneration()
+  }, TUNE_AFTER_MS).unref()
   shrinkAtRest()
   return {
     cluster,

@@ -63,6 +63,7 @@ const CLUSTER_WIDE_OPTIONS: Readonly<Partial<Record<keyof ClusterOptions, string
   size: 'the pool size',
   store: 'the store',
   topology: 'the topology',
+  adminUid: 'the S3 admin user',
   accessKey: 'the S3 keys',
   s3Region: 'the S3 region',
   s3Domains: 'the S3 domains',

@@ -46,6 +46,8 @@ export interface ClusterOptions {
   portBase?: number
   /** The port of the first S3 gateway. Further gateways use the next ports. Default: 0, which picks free ports. */
   s3Port?: number
+  /** The uid of a new cluster's S3 admin user. It cannot be changed later. Default: admin. */
+  adminUid?: string
   /** The admin user's S3 access key, which requires `secretKey`. Default: a random key. */
   accessKey?: string
   /** The admin user's S3 secret key, which requires `accessKey`. Default: a random key. */
@@ -173,6 +175,7 @@ export const CLUSTER_OPTIONS: OptionTypes<ClusterOptions> = {
   machine: 'boolean|string',
   portBase: 'number',
   s3Port: 'number',
+  adminUid: 'string',
   accessKey: 'string',
   secretKey: 'string',
   revokesOldKey: 'boolean',

@@ -5,7 +5,15 @@ import { readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { hostname, networkInterfaces } from 'node:os'
 import { makeFolderDurably, writeFileDurably } from '../../src/datadir/files.ts'
-import { type ClusterLayout, hasJoined, paths, type S3Settings, type S3UserRecord, writeLayout } from '../../src/datadir/layout.ts'
+import {
+  adminUidOf,
+  type ClusterLayout,
+  hasJoined,
+  paths,
+  type S3Settings,
+  type S3UserRecord,
+  writeLayout,
+} from '../../src/datadir/layout.ts'
 import { ownAuthority, s3Tls } from '../../src/datadir/tls.ts'
 import { removeFile } from '../../src/env/node/mod.ts'
 import { isAnyAddress, isHostName, isLoopback } from './addresses.ts'
@@ -40,15 +48,16 @@ export async function checkS3(asked: ClusterOptions): Promise<void> {
       throw invalid(`invalid access ${JSON.stringify(access)} for the public bucket '${name}': expected download, upload or public`)
   }
   const named = typeof asked.s3Anonymous === 'object' ? [...buckets, ...asked.s3Anonymous] : buckets
-  if (!accessKey && named.length === 0 && users.length === 0) return
+  if (!accessKey && asked.adminUid === undefined && named.length === 0 && users.length === 0) return
   const { checkKey, checkUid, isBucketName } = await import('../../src/rgw/mod.ts')
   for (const one of keys) {
     if (one.accessKey !== undefined && one.secretKey !== undefined) checkKey({ accessKey: one.accessKey, secretKey: one.secretKey })
   }
+  const adminUid = checkUid(asked.adminUid ?? 'admin')
   for (const { uid } of users) {
     checkUid(uid)
-    if (uid === 'admin')
-      throw invalid("the user 'admin' always exists and cannot be added: set its keys with --access-key and --secret-key")
+    if (uid === adminUid)
+      throw invalid(`the user '${uid}' always exists and cannot be added: set its keys with --access-key and --secret-key`)
   }
   for (const name of named) {
     if (!isBucketName(name)) throw invalid(`invalid bucket name '${name}': use 3 to 63 characters from a-z, 0-9, '.' and '-'`)
@@ -84,8 +93,11 @@ function revokedKeysOf({ accessKey, revokesOldKey }: ClusterOptions, before: S3S
 /** @param before the settings of an existing cluster. They are kept unless the options change them. */
 export function s3SettingsOf(asked: ClusterOptions, before?: S3Settings): S3Settings {
   const { accessKey, secretKey, s3Region, s3Domains, s3Anonymous, buckets, users } = asked
+  if (before && asked.adminUid !== undefined && asked.adminUid !== adminUidOf(before))
+    throw invalid(`cannot change adminUid from '${adminUidOf(before)}' to '${asked.adminUid}': omit it, or create a new cluster`)
   return {
     ...before,
+    ...(asked.adminUid === undefined ? {} : { adminUid: asked.adminUid }),
     region: s3Region ?? before?.region ?? 'us-east-1',
     accessKeyId: accessKey ?? before?.accessKeyId ?? newAccessKey(),
     secretAccessKey: secretKey ?? before?.secretAccessKey ?? newSecretKey(),

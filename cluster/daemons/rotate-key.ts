@@ -9,9 +9,10 @@ import { daemonState } from '../../src/datadir/daemon-state.ts'
 import { writeFileDurably } from '../../src/datadir/files.ts'
 import { writeDaemonKeyring } from '../../src/datadir/folder-ownership.ts'
 import { type AdminCommand, entityOf } from '../../src/datadir/keys.ts'
-import { parseDaemonId, paths, readLayout } from '../../src/datadir/layout.ts'
+import { daemonsOf, parseDaemonId, paths, readLayout } from '../../src/datadir/layout.ts'
 import { noteAuthority } from '../../src/datadir/tls.ts'
 import { signalDaemon } from './processes.ts'
+import { sharedPid } from './runner.ts'
 
 const USED_MS_MAX = 15_000
 
@@ -42,8 +43,10 @@ export async function rotateKey(dir: string, daemon: string, command: AdminComma
   const entity = entityOf(daemon)
   const answer = async (args: Readonly<Record<string, unknown>>): Promise<string> => new TextDecoder().decode(await command(args))
   writeDaemonKeyring(dir, daemon, await answer({ prefix: 'auth get-or-create-pending', entity }))
-  const { state } = daemonState(dir, daemon)
-  if (state !== 'running') return false
+  const { state, pid } = daemonState(dir, daemon)
+  // SIGHUP would stop a program that runs the daemons inside its own process.
+  const isShared = sharedPid(daemonsOf(readLayout(dir)).map(({ name }) => daemonState(dir, name))) === pid
+  if (state !== 'running' || (isShared && pid !== undefined)) return false
   signalDaemon(dir, daemon, 'SIGHUP')
   for (const until = performance.now() + USED_MS_MAX; performance.now() < until; await sleep(100)) {
     const [shown] = JSON.parse(await answer({ prefix: 'auth get', entity, format: 'json' })) as { pending_key?: string }[]

@@ -6,7 +6,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import { Options, parseMonHosts, SepiolaError, versionMetadata } from '../../src/base/mod.ts'
 import { crushLocation, readKey } from '../../src/datadir/identity.ts'
-import { type ClusterLayout, type DaemonId, followLayout, hasJoined, isAmongOthers, paths } from '../../src/datadir/layout.ts'
+import { adminUidOf, type ClusterLayout, type DaemonId, followLayout, hasJoined, isAmongOthers, paths } from '../../src/datadir/layout.ts'
 import { recordHome } from '../../src/datadir/linked-folders.ts'
 import { daemonTls, s3Tls } from '../../src/datadir/tls.ts'
 import type { Env } from '../../src/env/mod.ts'
@@ -183,7 +183,12 @@ async function startOne(
       rados.monClient.onConfig = ({ values }) =>
         options.configure(values, (option, why) => log.warn({ option, error: why }, 'ignoring an invalid option from the monitors'))
       rados.monClient.subscribe('config', 0)
-      const initialUser = { uid: 'admin', displayName: 'Admin', accessKey: layout.s3.accessKeyId, secretKey: layout.s3.secretAccessKey }
+      const initialUser = {
+        uid: adminUidOf(layout.s3),
+        displayName: 'Admin',
+        accessKey: layout.s3.accessKeyId,
+        secretKey: layout.s3.secretAccessKey,
+      }
       const { region, domains, anonymous, buckets, publicBuckets, users, revokedKeys, anyCredentials, webhooks } = layout.s3
       await waitForOsds(rados, layout)
       const rgw = await startRgw({

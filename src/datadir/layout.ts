@@ -30,6 +30,8 @@ export interface S3UserRecord {
 /** The startup settings of the S3 gateways. Their addresses are in `rgws`. */
 export interface S3Settings {
   readonly region: string
+  /** The uid of the admin user, if it is not `admin`. */
+  readonly adminUid?: string
   /** The access key of the admin user. */
   readonly accessKeyId: string
   readonly secretAccessKey: string
@@ -50,6 +52,8 @@ export interface S3Settings {
   readonly anyCredentials?: boolean | 'everywhere'
   readonly webhooks?: readonly { readonly id: string; readonly endpoint: string; readonly authToken?: string | undefined }[]
 }
+
+export const adminUidOf = ({ adminUid }: S3Settings): string => adminUid ?? 'admin'
 
 /** The identity of a data directory as one machine of a cluster that has several. */
 export interface Machine {

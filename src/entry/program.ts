@@ -62,8 +62,8 @@ stderr.on('error', () => {})
 const isDaemon = process.argv[2] === 'daemon'
 if (!isDaemon) {
   onInterrupt(() => interrupted.abort())
-  // Only long-running commands need this.
-  setTimeout(async () => (await import('../env/node/mod.ts')).countBuffers(), 500).unref()
+  // Only long-running commands need this. `server` does it after its startup, which the changed V8 flags would slow down.
+  if (process.argv[2] !== 'server') setTimeout(async () => (await import('../env/node/mod.ts')).countBuffers(), 500).unref()
 }
 // Keep the process alive until the command finishes. It may be waiting only for unreferenced timers.
 const alive = setInterval(() => {}, 2 ** 30)

@@ -29,12 +29,13 @@ afterEach(async () => {
   rmSync(folder, { recursive: true, force: true })
 })
 
-const keysOf = (user: string) => ({ MINIO_ROOT_USER: user, MINIO_ROOT_PASSWORD: `${user}-secret` })
+const secretOf = (user: string): string => (user === 'zoe' ? 'zoe-secret' : `clé de ${user}`)
+const keysOf = (user: string) => ({ MINIO_ROOT_USER: user, MINIO_ROOT_PASSWORD: secretOf(user) })
 const commandLine = (...flags: string[]): string[] => ['server', dir, '--address', '127.0.0.1:0', '--json', ...flags]
 const clientOf = (endpoint: string, user: string, ca?: string): S3 =>
   new S3({
     ...{ endpoint, region: 'us-east-1', forcePathStyle: true, maxAttempts: 1, requestHandler: { httpsAgent: { ca } } },
-    credentials: { accessKeyId: user, secretAccessKey: `${user}-secret` },
+    credentials: { accessKeyId: user, secretAccessKey: secretOf(user) },
   })
 
 async function serve(env: Record<string, string>, ...flags: string[]) {
@@ -68,7 +69,7 @@ test('acknowledged writes survive kill -9, and changed root credentials replace 
   const first = await serve({ ...keysOf('first'), MINIO_DEFAULT_BUCKETS: 'logs' })
   expect((await clientOf(first.API, 'first').listBuckets()).Buckets?.map(({ Name }) => Name)).toEqual(['logs', 'photos'])
   expect((await fetch(first.WebUI)).status).toBe(200)
-  await admin('user create --uid zoe --display-name Zoe --access-key zoe --secret-key zoe-secret')
+  await admin('user create --uid admin --display-name Zoe --access-key zoe --secret-key zoe-secret')
   expect(await sepiola(commandLine(), { env: keysOf('first') })).toMatchObject({
     code: 1,
     stderr: expect.stringContaining('already running'),
@@ -84,7 +85,10 @@ test('acknowledged writes survive kill -9, and changed root credentials replace 
   await expect(read(clientOf(second.API, 'first'))).rejects.toMatchObject({ name: 'InvalidAccessKeyId' })
   expect(await second.stop('SIGTERM')).toBe(0)
 
-  expect(await sepiola(commandLine(), { env: keysOf('zoe') })).toMatchObject({ code: 1, stderr: expect.stringContaining("by user 'zoe'") })
+  expect(await sepiola(commandLine(), { env: keysOf('zoe') })).toMatchObject({
+    code: 1,
+    stderr: expect.stringContaining("by user 'admin'"),
+  })
   const files = makeCertificates('test', ['127.0.0.1'])
   writeDeep(join(folder, '.minio/certs/public.crt'), files.cert)
   writeDeep(join(folder, '.minio/certs/private.key'), files.key)
@@ -105,6 +109,7 @@ test('a server gains a disk and a machine, and its data moves there', async () =
   const alone = await serve(keysOf('root'))
   await clientOf(alone.API, 'root').createBucket(object)
   await clientOf(alone.API, 'root').putObject({ ...object, Body: 'moved' })
+  await admin('cluster rotate-key rgw.a')
   expect(await admin('cluster add-osd')).toBe('osd.1\n')
   expect(await alone.stop('SIGINT')).toBe(0)
 

@@ -11,6 +11,7 @@ const plain: ReadonlySet<string> = new Set([
   'down',
   'join',
   'leave',
+  'server',
   'cluster',
   'thrash',
   'lab',

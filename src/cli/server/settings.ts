@@ -4,7 +4,9 @@ import { homedir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { isLoopback } from '../../../cluster/internal.ts'
 import { type ClusterOptions, hasCluster, hasJoined, readLayout } from '../../../cluster/mod.ts'
+import { adminUidOf } from '../../datadir/layout.ts'
 import { isInImage } from '../../datadir/server-folder.ts'
+import { checkKey } from '../../rgw/mod.ts'
 import { UsageError } from '../common/io.ts'
 import { anyCredentialsChoice, machineOptions, toggleFlag } from '../lifecycle/up.ts'
 import { folderOf, type ListenAddress, listenAddress, type ServerArguments } from './arguments.ts'
@@ -21,6 +23,8 @@ export interface ServerSettings {
 }
 
 const DEFAULT_KEY = 'minioadmin'
+/** It is not `admin`, because setup scripts for MinIO often add a user of that name. */
+const ROOT_UID = 'sepiola-root'
 const DEFAULT_ADDRESS: ListenAddress = { host: undefined, port: 9000 }
 const ALL_ADDRESSES = '0.0.0.0'
 const LOOPBACK = '127.0.0.1'
@@ -42,7 +46,13 @@ interface RootKey {
 function givenKey(variables: Variables): RootKey | undefined {
   const user = variables.secret('ROOT_USER', 'ACCESS_KEY')
   const password = variables.secret('ROOT_PASSWORD', 'SECRET_KEY')
-  if (user && password) return { accessKey: user.value, secretKey: password.value }
+  if (user && password) {
+    try {
+      return checkKey({ accessKey: user.value, secretKey: password.value })
+    } catch (error) {
+      throw new UsageError(`cannot use ${user.name} and ${password.name}: ${(error as Error).message}`)
+    }
+  }
   if (user) throw new UsageError(`${user.name} is set without a password: set MINIO_ROOT_PASSWORD too`)
   if (password) throw new UsageError(`${password.name} is set without a user: set MINIO_ROOT_USER too`)
   return undefined
@@ -90,14 +100,19 @@ function certificateIn(folder: string, isGiven: boolean, warnings: string[]): Cl
   return false
 }
 
-function consoleOptions(variables: Variables, address: ListenAddress | undefined, anyHost: string): ClusterOptions['dashboard'] {
+function consoleOptions(
+  variables: Variables,
+  address: ListenAddress | undefined,
+  anyHost: string,
+  rootUser: string,
+): ClusterOptions['dashboard'] {
   const origin = variables.find('BROWSER_REDIRECT_URL')?.value
   const s3Url = variables.find('SERVER_URL')?.value ?? ''
   if (variables.isOn('BROWSER') === false) return false
   const host = address ? (address.host ?? anyHost) : LOOPBACK
   // A published container port is reached under names that the server cannot know.
   const origins = [...(isLoopback(host) ? [] : ['*']), ...(origin === undefined ? [] : [origin])]
-  return { host, port: address?.port || undefined, rootUser: 'admin', origins, s3Url }
+  return { host, port: address?.port || undefined, rootUser, origins, s3Url }
 }
 
 /** @throws UsageError, or SepiolaError if DIR cannot be used. */
@@ -137,7 +152,8 @@ export function serverSettings({ values, positionals }: ServerArguments, environ
 
   const certs = resolve(values['certs-dir'] ?? join(homedir(), '.minio', 'certs'))
   const s3Tls = certificateIn(certs, values['certs-dir'] !== undefined, warnings)
-  const dashboard = consoleOptions(variables, consoleAddress, anyHost)
+  const adminUid = before ? adminUidOf(before.s3) : ROOT_UID
+  const dashboard = consoleOptions(variables, consoleAddress, anyHost, adminUid)
   if (s3Tls && typeof dashboard === 'object' && !isLoopback(dashboard.host ?? LOOPBACK))
     warnings.push('the console uses plain HTTP even though S3 uses HTTPS: put it behind a proxy that adds TLS, or set MINIO_BROWSER=off')
   const { buckets, publicBuckets } = defaultBuckets(variables)
@@ -145,6 +161,7 @@ export function serverSettings({ values, positionals }: ServerArguments, environ
   const options = {
     ...machine,
     ...(before ? {} : { osds: machine.osds ?? 1, portBase: machine.portBase ?? (inImage ? 6789 : 0) }),
+    adminUid,
     ...key,
     dir: survey.dataDir,
     store: 'block',

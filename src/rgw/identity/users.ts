@@ -179,8 +179,8 @@ export function checkUid(uid: string): string {
 export function checkKey({ accessKey, secretKey }: AccessKey): AccessKey {
   if (!/^[\w.+=@:-]{1,128}$/.test(accessKey))
     throw invalid('invalid access key: expected 1 to 128 letters, digits or characters from . _ + = @ : -')
-  if (!/^[\x21-\x7e]{1,256}$/.test(secretKey))
-    throw invalid('invalid secret key: expected 1 to 256 printable ASCII characters without spaces')
+  if (!/^[^\p{Cc}\p{Cs}]{1,256}$/u.test(secretKey) || secretKey.trim() !== secretKey)
+    throw invalid('invalid secret key: expected 1 to 256 characters, without control characters and without a space at either end')
   return { accessKey, secretKey }
 }
 

@@ -27,10 +27,10 @@ export function checkAccessKey(accessKey: string): string {
   throw new ServiceError('XMinioAdminInvalidAccessKey', message)
 }
 export function checkSecretKey(secretKey: string): string {
-  if (/^[\x21-\x7e]{8,256}$/.test(secretKey)) return secretKey
+  if (/^[^\p{Cc}\p{Cs}]{8,256}$/u.test(secretKey) && secretKey.trim() === secretKey) return secretKey
   throw new ServiceError(
     'XMinioAdminInvalidSecretKey',
-    'The secret key is invalid: expected 8 to 256 printable ASCII characters without spaces',
+    'The secret key is invalid: expected 8 to 256 characters, without control characters and without a space at either end',
   )
 }
 

@@ -61,6 +61,7 @@ test.each<[string, Environment, RegExp]>([
   ['--console-address 192.0.2.1:9001', {}, /with the default credentials/],
   ['--address 9000', KEYS, /invalid value '9000' for --address/],
   ['', { MINIO_CONSOLE_ADDRESS: ':65536' }, /for MINIO_CONSOLE_ADDRESS/],
+  ['', { ...KEYS, MINIO_ROOT_PASSWORD: 'two\nlines' }, /cannot use MINIO_ROOT_USER and MINIO_ROOT_PASSWORD: invalid secret key/],
   ['', { MINIO_ROOT_USER: 'root' }, /set MINIO_ROOT_PASSWORD too/],
   ['', { MINIO_SECRET_KEY: 'root-secret' }, /set MINIO_ROOT_USER too/],
   ['', { ...KEYS, MINIO_ROOT_PASSWORD_FILE: at('absent') }, /cannot read .*MINIO_ROOT_PASSWORD_FILE/],
