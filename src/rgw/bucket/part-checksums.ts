@@ -6,6 +6,7 @@ import {
   type ChecksumType,
   checksumMismatch,
   combineChecksums,
+  DEFAULT_ALGORITHM,
   startChecksum,
   supportsType,
 } from '../checksum/mod.ts'
@@ -45,7 +46,7 @@ export async function checksumOf(
       throw new S3Error('InvalidPart', message, { PartNumber: String(part.number) })
     }
   })
-  if (upload.checksumAlgorithm === '') return given && verifiedWhole(given, parts, sumOfData)
+  if (upload.checksumAlgorithm === '') return given ? verifiedWhole(given, parts, sumOfData) : defaultChecksum(parts)
   const algorithm = upload.checksumAlgorithm as ChecksumAlgorithm
   const type = upload.checksumType as ChecksumType
   if (given && given.algorithm !== algorithm) throw checksumMismatch(algorithm, given.algorithm)
@@ -59,6 +60,12 @@ export async function checksumOf(
   const value = combineChecksums(algorithm, type, values)
   if (given && given.value !== value && given.value !== value.replace(/-\d+$/, '')) throw badDigest(algorithm)
   return { algorithm, type, value }
+}
+
+/** Undefined if the client sent other checksums with the parts. */
+function defaultChecksum(parts: readonly pb.RgwPart[]): StoredChecksum | undefined {
+  const values = valuesOf(DEFAULT_ALGORITHM, parts)
+  return values && { algorithm: DEFAULT_ALGORITHM, type: 'FULL_OBJECT', value: combineChecksums(DEFAULT_ALGORITHM, 'FULL_OBJECT', values) }
 }
 
 /** For an upload without a checksum algorithm, a checksum sent on completion covers the full object. */

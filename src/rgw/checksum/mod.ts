@@ -1,10 +1,9 @@
 // S3 object checksums: computes them on streamed data, and combines the checksums of parts.
 import { createHash, type Hash } from 'node:crypto'
 import { crc32 as zlibCrc32 } from 'node:zlib'
-import { crc32c, createXxh64, Xxh3 } from '../../base/mod.ts'
+import { crc32c, crc64nvme, createXxh64, Xxh3 } from '../../base/mod.ts'
 import { S3Error } from '../common/errors.ts'
 import { CRC32, CRC32C, CRC64NVME, type CrcShape, combineCrcs } from './combine.ts'
-import { Crc64Nvme } from './crc64nvme.ts'
 
 export const checksumAlgorithms = [
   'CRC32',
@@ -19,6 +18,8 @@ export const checksumAlgorithms = [
   'XXHASH128',
 ] as const
 export type ChecksumAlgorithm = (typeof checksumAlgorithms)[number]
+/** As in AWS, data that arrives without a checksum gets this one. */
+export const DEFAULT_ALGORITHM = 'CRC64NVME'
 export type ChecksumType = 'FULL_OBJECT' | 'COMPOSITE'
 
 const lengths: Record<ChecksumAlgorithm, number> = {
@@ -45,7 +46,8 @@ export function wantedAlgorithm(headers: ReadonlyMap<string, string>): ChecksumA
     `Checksum algorithm provided is unsupported. Please try again with any of the valid types: [${checksumAlgorithms.join(', ')}]`,
   )
 }
-export const checksumHeader = (algorithm: ChecksumAlgorithm): string => `x-amz-checksum-${algorithm.toLowerCase()}`
+const headerNames = Object.fromEntries(checksumAlgorithms.map((name) => [name, `x-amz-checksum-${name.toLowerCase()}`]))
+export const checksumHeader = (algorithm: ChecksumAlgorithm): string => headerNames[algorithm] as string
 /** Returns the name of the algorithm's element in S3's XML documents. */
 export const checksumElement = (algorithm: ChecksumAlgorithm): string => `Checksum${algorithm}`
 
@@ -61,10 +63,10 @@ export interface RunningChecksum {
   digest(): string
 }
 
+const scratch = Buffer.alloc(8)
 const big = (value: bigint, length: number): string => {
-  const bytes = Buffer.alloc(8)
-  bytes.writeBigUInt64BE(value)
-  return bytes.subarray(8 - length).toString('base64')
+  scratch.writeBigUInt64BE(value)
+  return scratch.toString('base64', 8 - length)
 }
 
 class Crc32Sum implements RunningChecksum {
@@ -78,6 +80,15 @@ class Crc32Sum implements RunningChecksum {
   }
   digest(): string {
     return big(BigInt(this.#value), 4)
+  }
+}
+class Crc64Sum implements RunningChecksum {
+  #value = 0n
+  update(data: Uint8Array): void {
+    this.#value = crc64nvme(data, this.#value)
+  }
+  digest(): string {
+    return big(this.#value, 8)
   }
 }
 class HashSum implements RunningChecksum {
@@ -99,10 +110,8 @@ export function startChecksum(algorithm: ChecksumAlgorithm): RunningChecksum {
       return new Crc32Sum((data, previous) => zlibCrc32(data, previous))
     case 'CRC32C':
       return new Crc32Sum(crc32c)
-    case 'CRC64NVME': {
-      const crc = new Crc64Nvme()
-      return { update: (data) => crc.update(data), digest: () => big(crc.value(), 8) }
-    }
+    case 'CRC64NVME':
+      return new Crc64Sum()
     case 'SHA1':
       return new HashSum('sha1')
     case 'SHA256':
