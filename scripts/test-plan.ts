@@ -38,6 +38,7 @@ const LONG_IN_PROCESS_TESTS: readonly string[] = [
   'test/unit/osd/daemon/pg-num.test.ts',
   'test/unit/rgw/bucket/versions-cost.test.ts',
   'test/unit/rgw/bucket/versions-crash.test.ts',
+  'test/unit/rgw/iam/parameters.test.ts',
   'test/unit/store/fsck.test.ts',
 ]
 

@@ -1,6 +1,6 @@
 // Programs that keep their data in S3, unchanged, against one small cluster: AWS's SDKs, pyarrow, DuckDB, OpenTofu and restic.
 import { randomBytes } from 'node:crypto'
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
+import { existsSync, globSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { S3 } from '@aws-sdk/client-s3'
@@ -120,6 +120,37 @@ test('OpenTofu keeps its state in a bucket, and is refused the lock while anothe
   expect(await keys()).toEqual(['main.tfstate'])
   expect(await outputOf(tofu, ['output', '-raw', 'greeting'])).toBe('hello')
 })
+
+test("OpenTofu with AWS's provider creates, changes and destroys buckets, users, groups, roles, policies and topics", async (context) => {
+  const tofu = installed('opentofu', 'tofu')
+  const [provider] = globSync(join(root, '.tmp/clients/terraform-provider-aws/plugins/*/hashicorp/aws/*/*'))
+  if (!provider || !(await hasProgram(tofu))) skip(context, 'tofu and terraform-provider-aws')
+  const folder = join(dir, 'resources')
+  mkdirSync(folder)
+  writeFileSync(join(folder, 'main.tf'), readFileSync(script('resources.tf')))
+  // With an override, OpenTofu needs no registry, and does not compute the checksum of the provider's 1.3 GB on every run.
+  const settings = `provider_installation {\n dev_overrides {\n "registry.terraform.io/hashicorp/aws" = ${JSON.stringify(provider)}\n }\n}\n`
+  writeFileSync(join(folder, 'tofurc'), settings)
+  const env = { TF_CLI_CONFIG_FILE: join(folder, 'tofurc'), TF_INPUT: '0', TF_CLI_ARGS: '-no-color', AWS_EC2_METADATA_DISABLED: 'true' }
+  const inStage = (stage: string, ...args: string[]): Promise<string> =>
+    outputOf(tofu, [`-chdir=${folder}`, ...args], { ...env, TF_VAR_stage: stage })
+
+  await inStage('test', 'apply', '-auto-approve')
+  expect(await inStage('test', 'plan', '-detailed-exitcode')).toContain('No changes')
+  await inStage('live', 'apply', '-auto-approve')
+  const credentials = JSON.parse(await inStage('live', 'output', '-json', 'key'))
+  const app = new S3({ endpoint: cluster.s3.endpoint, region: cluster.s3.region, forcePathStyle: true, credentials })
+  const put = (Key: string): Promise<string> =>
+    app.putObject({ Bucket: 'photos', Key, Body: 'x' }).then(
+      () => 'ok',
+      ({ name }: Error) => name,
+    )
+  const results = [await put('live/a'), await put('test/a'), await put('locked/a')]
+  app.destroy()
+  expect(results).toEqual(['ok', 'AccessDenied', 'AccessDenied'])
+  await inStage('live', 'destroy', '-auto-approve')
+  await expect(s3.headBucket({ Bucket: 'photos' })).rejects.toMatchObject({ name: 'NotFound' })
+}, 300_000)
 
 test('restic backs up, prunes and restores in a bucket that keeps versions', async (context) => {
   if (!(await hasProgram('restic'))) skip(context, 'restic')

@@ -238,6 +238,8 @@ export function checkAttributes(attributes: ReadonlyMap<string, string>): void {
         if (value !== 'None' && !/^\d{1,9}$/.test(value)) throw wrong(name, 'the value must be a non-negative integer')
         break
       default:
+        // Terraform turns off the logging of deliveries, which the gateway never does.
+        if (name.endsWith('SuccessFeedbackSampleRate') && value === '0') break
         if (value !== '') throw wrong(name, 'this topic attribute is not supported; remove it')
     }
   }

@@ -4,7 +4,8 @@ import { ServiceError } from '../common/service-error.ts'
 import { newEntityId } from '../identity/records.ts'
 import type { AccessKey, User } from '../identity/users.ts'
 import type { XmlNode } from '../xml/mod.ts'
-import type { ServiceCall, ServiceOperations } from './call.ts'
+import { accessDenied } from './authorize.ts'
+import type { ServiceCall, ServiceOperation, ServiceOperations } from './call.ts'
 import { type IamUser, onExisting, onList, onMoved, onNew, scopeIn, USER, withName } from './entities.ts'
 import { boundaryNode } from './policies.ts'
 import { boundaryIn } from './policy-catalogue.ts'
@@ -45,6 +46,13 @@ async function ordinaryUser(call: ServiceCall): Promise<IamUser> {
 }
 
 const needs = onExisting(USER)
+/** A service account with an expiry or a policy could otherwise obtain a key without these limits. */
+const needsUnlimitedKey: ServiceOperation['needs'] = async (call, action) => {
+  const service = call.user.keys.find(({ accessKey }) => accessKey === call.requester.serviceAccount)?.service
+  if (service?.expiresMs === undefined && service?.policy === undefined) return needs(call, action)
+  const reason = 'a service account with an expiry or a policy cannot create or activate access keys'
+  throw accessDenied(call, action, '*', { reason, cause: `because ${reason}` })
+}
 
 export const userOperations: ServiceOperations = {
   ...tagOperations(USER),
@@ -95,7 +103,7 @@ export const userOperations: ServiceOperations = {
   },
   CreateAccessKey: {
     takes: ['UserName'],
-    needs,
+    needs: needsUnlimitedKey,
     async run(call) {
       const user = await USER.read(call)
       const key = (await call.store.users.addKey(user.uid)).keys.at(-1) as AccessKey
@@ -118,7 +126,7 @@ export const userOperations: ServiceOperations = {
   },
   UpdateAccessKey: {
     takes: ['UserName', 'AccessKeyId', 'Status'],
-    needs,
+    needs: needsUnlimitedKey,
     async run(call) {
       const [accessKey, status] = [call.input.required('AccessKeyId'), call.input.required('Status')]
       if (status !== 'Active' && status !== 'Inactive') throw new ServiceError('ValidationError', 'Status must be Active or Inactive.')

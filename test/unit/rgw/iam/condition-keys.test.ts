@@ -57,6 +57,8 @@ beforeAll(async () => {
   await must(call(fixture, 'AttachUserPolicy', { UserName: 'alice', PolicyArn: ADMINISTRATOR }))
   await createRole(fixture, 'caller', trusting('*'), [allow('*')], { Path: '/team/', ...tagParams('team', 'yellow') })
   await createRole(fixture, 'target', trusting('*'), [], tagParams('team', 'red'))
+  // The tests expect accountless roles, whose sessions act for the user who opens them.
+  for (const name of ['caller', 'target']) await fixture.rgw.store.roles.update(name, (role) => ({ ...role, rootUid: undefined }))
   roleId = textOf(await call(fixture, 'GetRole', { RoleName: 'caller' }), 'RoleId')
   await must(send(fixture, {}, 'PUT', `/${BUCKET}`, { headers: { 'x-amz-bucket-object-lock-enabled': 'true' } }))
   const put = await must(send(fixture, {}, 'PUT', `/${BUCKET}/kept`, { headers: { 'x-amz-tagging': 'team=red', ...md5('x') }, body: 'x' }))
@@ -142,8 +144,14 @@ const ofService = {
 const ofAssuming = { 'sts:rolesessionname': 'job', 'aws:resourcetag/team': 'red', 'iam:resourcetag/team': 'red' }
 const assuming = (): Probe => ({
   action: 'sts:AssumeRole',
-  values: { ...ofAssuming, 'sts:externalid': 'agreed' },
-  send: (by) => assume(fixture, by, TARGET, { ExternalId: 'agreed' }),
+  values: {
+    ...ofAssuming,
+    'sts:externalid': 'agreed',
+    'aws:requesttag/team': 'blue',
+    'aws:tagkeys': 'team',
+    'sts:transitivetagkeys': 'team',
+  },
+  send: (by) => assume(fixture, by, TARGET, { ExternalId: 'agreed', ...tagParams('team', 'blue'), 'TransitiveTagKeys.member.1': 'team' }),
 })
 
 /** Stores a policy with a Deny, or without any. A session policy is only validated here. */
@@ -166,6 +174,9 @@ const kindsFor = ({ kinds }: Caller, { action }: Probe): Kind[] =>
     kind === 'trust' ? action.startsWith('sts:Assume') : kind !== 'bucket' || (action.startsWith('s3:') && action !== 's3:CreateBucket'),
   )
 
+/** The topics belong to another user, so SNS refuses in any case, and only the message shows a Deny. */
+const isRefusal = ({ code, body }: Reply): boolean => code === 'AccessDenied' || body.includes('explicit deny')
+
 /** The keys whose Deny is refused or has no effect on a request, or has an effect on other values too. */
 async function failures(caller: Caller, kind: Kind, probe: Probe, values: Params, { control = true } = {}): Promise<string[]> {
   const opened = await caller.open({})
@@ -173,9 +184,9 @@ async function failures(caller: Caller, kind: Kind, probe: Probe, values: Params
     const denial = { Action: probe.action, Condition: { [operator]: { [key]: value } } }
     if (kind === 'session') {
       const Policy = policy(allow('*'), { Effect: 'Deny', Resource: '*', ...denial })
-      return (await probe.send(await caller.open({ Policy }))).code === 'AccessDenied'
+      return isRefusal(await probe.send(await caller.open({ Policy })))
     }
-    return (await store(kind, denial)).code ?? (await probe.send(opened)).code === 'AccessDenied'
+    return (await store(kind, denial)).code ?? isRefusal(await probe.send(opened))
   }
   const found: string[] = []
   for (const [key, value] of Object.entries(values)) {
@@ -348,17 +359,6 @@ test('every key of the reference that no test above or below fills is refused, i
   expect(accepted).toEqual([])
 })
 
-test('a topic takes no policy', async () => {
-  const document = policy({ Effect: 'Deny', Principal: '*', Action: 'sns:*', Resource: '*' })
-  const replies = [
-    await call(fixture, 'SetTopicAttributes', { TopicArn: 'arn:aws:sns:default::full', AttributeName: 'Policy', AttributeValue: document }),
-    await call(fixture, 'CreateTopic', { Name: 'guarded', 'Attributes.entry.1.key': 'Policy', 'Attributes.entry.1.value': document }),
-    await call(fixture, 'CreateTopic', { Name: 'guarded', DataProtectionPolicy: document }),
-    await call(fixture, 'AddPermission', { TopicArn: 'arn:aws:sns:default::full' }),
-  ]
-  expect(replies.map(outcome)).toEqual(['InvalidParameter', 'InvalidParameter', 'ValidationError', 'InvalidAction'])
-})
-
 test('each key that the reference lists for an action is evaluated for it, or refused', async () => {
   const probes = [...s3Probes(fixture, versionId), ...serviceProbes(fixture, provider), assuming()]
   const found: string[] = []
@@ -377,7 +377,7 @@ test('each key that the reference lists for an action is evaluated for it, or re
       // The short run tries every kind of policy with a few actions.
       const isWhole = isLong || /^(?:s3:PutObject|s3:ListBucket|iam:AttachUserPolicy|sts:AssumeRole)$/.test(action)
       // Allowed calls would remove the tags and entities that later probes need.
-      const control = !/:(?:Delete|Untag|Tag)/.test(action)
+      const control = !/:(?:Delete|Untag|Tag)|Boundary/.test(action)
       for (const [n, [caller, kind]] of ways.slice(0, isWhole ? undefined : 1).entries())
         found.push(...(await failures(caller, kind, probe, values, { control: control && n === 0 })))
     }

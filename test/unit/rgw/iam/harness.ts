@@ -58,9 +58,24 @@ export const trusting = (Principal: unknown, more: object = {}): object => ({ Ef
 export const variable = (key: string): string => `\${${key}}`
 export const tagParams = (Key: string, Value: string): Params => ({ 'Tags.member.1.Key': Key, 'Tags.member.1.Value': Value })
 
-export async function createUser(fixture: Fixture, UserName: string, more: Params = {}): Promise<Signer> {
-  await must(call(fixture, 'CreateUser', { UserName, ...more }))
-  return credentialsOf(call(fixture, 'CreateAccessKey', { UserName }))
+/** Creates a standalone user. @param more Path and one tag, as in CreateUser. */
+export async function createUser(fixture: Fixture, uid: string, more: Params = {}): Promise<Signer> {
+  const [name, value = ''] = [more['Tags.member.1.Key'], more['Tags.member.1.Value']]
+  await fixture.rgw.store.users.create({ uid, displayName: uid, keyless: true, path: more['Path'], tags: name ? [{ name, value }] : [] })
+  return credentialsOf(call(fixture, 'CreateAccessKey', { UserName: uid }))
+}
+/** Creates a user in the account of `by`. */
+export async function createMember(fixture: Fixture, UserName: string, by: Signer = {}, more: Params = {}): Promise<Signer> {
+  await must(call(fixture, 'CreateUser', { UserName, ...more }, by))
+  return credentialsOf(call(fixture, 'CreateAccessKey', { UserName }, by))
+}
+/** Creates an account. @returns its root user, whose name is `root`. */
+export async function createAccount(fixture: Fixture, accountId: string): Promise<Signer> {
+  const { accounts, users } = fixture.rgw.store
+  await accounts.create({ id: accountId })
+  const uid = `root-${accountId}`
+  await users.create({ uid, displayName: 'root', accountId, accountRoot: true, accessKey: uid, secretKey: 'secret' })
+  return { accessKey: uid, secret: 'secret' }
 }
 /** @returns its ARN. */
 export async function createRole(

@@ -3,6 +3,7 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { createNodeEnv } from '../../../../src/env/node/mod.ts'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
+import { accountIdOf } from '../../../../src/rgw/access/accounts.ts'
 import type { Shape } from '../../../../src/rgw/iam/shape.ts'
 import { type Fixture, startFixture } from '../harness.ts'
 import {
@@ -20,7 +21,7 @@ import {
   textsOf,
   trusting,
 } from './harness.ts'
-import { operations, populate, sampleCall } from './sample-calls.ts'
+import { operations, populate, sampleCall, samplePolicy, stored } from './sample-calls.ts'
 
 const provider = new IdentityProvider()
 const nowMs = Date.now()
@@ -28,30 +29,20 @@ let source = new SimRandom(1, 'iam')
 let fixture: Fixture
 let initial: string
 
-async function stored(): Promise<string> {
-  const { users, roles, providers, events } = fixture.rgw.store
-  const all = [
-    await Promise.all((await users.ls()).map((uid) => users.info(uid))),
-    await roles.list(),
-    await providers.list(),
-    await events.topics.all(),
-  ]
-  return JSON.stringify(all, (_key, value) => (value instanceof Map ? [...value] : value))
-}
 async function start(): Promise<void> {
   const env = createNodeEnv()
   const random = { bytes: (n: number) => source.bytes(n), below: (n: number) => source.below(n), float: () => source.float() }
   source = new SimRandom(1, 'iam')
   fixture = await startFixture({ rgw: { env: { ...env, random, clock: { now: () => nowMs, monotonic: () => env.clock.monotonic() } } } })
   await populate(fixture, provider)
-  initial = await stored()
+  initial = await stored(fixture)
 }
 /** What a call answers and stores, starting from the same state each time. */
 async function observe(name: string, params: Params): Promise<{ code: string; seen: string }> {
   source = new SimRandom(2, 'iam')
   const reply = await call(fixture, name, params)
   expect(reply.status, reply.body).not.toBe(500)
-  const after = await stored()
+  const after = await stored(fixture)
   if (after !== initial) await fixture.stop().then(start)
   return { code: outcome(reply), seen: reply.body.replace(textOf(reply, 'RequestId'), '') + after }
 }
@@ -63,6 +54,12 @@ afterAll(() => fixture.stop().then(() => provider.stop()))
 const otherValues = (): Params => ({
   UserName: 'nobody',
   RoleName: 'nobody',
+  GroupName: 'nobody',
+  VersionId: 'v1',
+  ClientID: 'third',
+  Scope: 'Local',
+  PolicyUsageFilter: 'PermissionsBoundary',
+  ResourceArn: 'arn:aws:sns:default::missing',
   AccessKeyId: 'full2',
   PolicyName: 'q',
   Path: '/else/',
@@ -73,7 +70,7 @@ const otherValues = (): Params => ({
   Policy: policy(allow('s3:List*')),
   PolicyDocument: policy(allow('s3:List*')),
   AssumeRolePolicyDocument: policy(trusting({ AWS: 'other' })),
-  PolicyArn: ADMINISTRATOR,
+  PolicyArn: samplePolicy('missing'),
   PermissionsBoundary: ADMINISTRATOR,
   Url: 'https://other.invalid',
   RoleArn: 'arn:aws:iam:::role/team/other',
@@ -91,6 +88,10 @@ function encode(name: string, shape: Shape, text = (min: number) => '7'.repeat(M
   return { [name]: shape.type === 'boolean' ? 'true' : String(shape.min ?? 1) }
 }
 
+/** They list entities that the gateway never has, so their filters and page sizes cannot matter. */
+const alwaysEmpty =
+  /^List(?:\w*MFADevices|SSHPublicKeys|SigningCertificates|ServiceSpecificCredentials|InstanceProfilesForRole|AccountAliases)$/
+
 describe.each(operations)('$service $name', (operation) => {
   const { name, input } = operation
   const members = Object.entries(input.members ?? {})
@@ -98,14 +99,14 @@ describe.each(operations)('$service $name', (operation) => {
   test('honours or refuses each parameter of its model', async () => {
     const sample = sampleCall(operation, provider)
     const plain = await observe(name, sample)
-    expect(plain.code).toBe('ok')
+    expect(plain.code).toBe(name.endsWith('LoginProfile') ? 'NoSuchEntity' : 'ok')
     expect(await observe(name, sample)).toEqual(plain)
     const others = otherValues()
     const dropped: string[] = []
     for (const [member, shape] of members) {
       const other = others[member]
       const { seen } = await observe(name, { ...sample, ...(other === undefined ? encode(member, shape) : { [member]: other }) })
-      if (seen === plain.seen) dropped.push(member)
+      if (seen === plain.seen && (!alwaysEmpty.test(name) || /^(?:User|Role)Name$/.test(member))) dropped.push(member)
     }
     expect(dropped).toEqual([])
   })
@@ -122,25 +123,29 @@ describe.each(operations)('$service $name', (operation) => {
       if (type === 'list') replies.set(`${member} with a gap`, await call(fixture, name, { ...sample, [`${member}.member.3`]: 'x' }))
       if (max === undefined || type === 'list') continue
       // Names that exist already may be longer than AWS allows.
-      const isExisting = /^(?:Marker|AccessKeyId|UserName|PolicyName)$/.test(member) && !/^(?:CreateUser$|Put)/.test(name)
+      const isExisting = /^(?:Marker|AccessKeyId|UserName|PolicyName)$/.test(member) && !/^(?:CreateUser$|CreatePolicy$|Put)/.test(name)
       const tooLong = 'a'.repeat((isExisting || (member === 'UserName' && name !== 'CreateUser') ? 2048 : max) + 1)
       replies.set(member, await call(fixture, name, { ...sample, [member]: type === 'integer' ? String(max + 1) : tooLong }))
     }
     expect([...replies].filter(([, reply]) => reply.code !== 'ValidationError').map(([what]) => what)).toEqual([])
-    expect(await stored()).toBe(initial)
+    expect(await stored(fixture)).toBe(initial)
   })
 })
 
-test('a permissions boundary is refused, and an empty list is not', async () => {
-  const bounded = await call(fixture, 'CreateUser', { UserName: 'bounded', PermissionsBoundary: ADMINISTRATOR })
-  expect(textOf(bounded, 'Message')).toBe('The parameter PermissionsBoundary of CreateUser is not supported. Remove it from the request.')
-  await must(call(fixture, 'AssumeRole', { RoleArn: 'arn:aws:iam:::role/team/full', RoleSessionName: 'job', PolicyArns: '', Tags: '' }))
+test('an unsupported parameter is refused by name, unless it is an empty list', async () => {
+  const refused = await call(fixture, 'CreateTopic', { Name: 'guarded', DataProtectionPolicy: '{}' })
+  expect(textOf(refused, 'Message')).toBe('The parameter DataProtectionPolicy of CreateTopic is not supported. Remove it from the request.')
+  await must(call(fixture, 'AssumeRole', { RoleArn: 'arn:aws:iam:::role/team/full', RoleSessionName: 'job', ProvidedContexts: '' }))
 })
 
 test('a user keeps its path and tags, and a listing honours the path and the page size', async () => {
   await must(call(fixture, 'CreateUser', { UserName: 'deep', Path: '/a/b/', ...tagParams('Team', 'green') }))
   const user = await call(fixture, 'GetUser', { UserName: 'deep' })
-  expect(['Arn', 'Key', 'Value'].map((name) => textOf(user, name))).toEqual(['arn:aws:iam:::user/a/b/deep', 'Team', 'green'])
+  expect(['Arn', 'Key', 'Value'].map((name) => textOf(user, name))).toEqual([
+    `arn:aws:iam::${accountIdOf('tester')}:user/a/b/deep`,
+    'Team',
+    'green',
+  ])
   expect(textsOf(await call(fixture, 'ListUsers', { PathPrefix: '/a/' }), 'UserName')).toEqual(['deep'])
   const first = await call(fixture, 'ListUsers', { PathPrefix: '/team/', MaxItems: '2' })
   const second = await call(fixture, 'ListUsers', { PathPrefix: '/team/', MaxItems: '2', Marker: textOf(first, 'Marker') })

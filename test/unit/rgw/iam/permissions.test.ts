@@ -43,6 +43,8 @@ async function resourceOf({ service, name }: ModelOperation): Promise<string> {
     Account: '',
     UserNameWithPath: `${PATH.slice(1)}${subject}`,
     RoleNameWithPath: `${PATH.slice(1)}${subject}`,
+    GroupNameWithPath: `${PATH.slice(1)}${subject}`,
+    PolicyNameWithPath: `${PATH.slice(1)}${subject}`,
     OidcProviderName: name.startsWith('Create') ? NEW_PROVIDER : provider.name,
     TopicName: subject,
   }
@@ -53,7 +55,7 @@ async function resourceOf({ service, name }: ModelOperation): Promise<string> {
 async function isAuthorized(name: string, params: Params, ...statements: object[]): Promise<boolean> {
   const session = await credentialsOf(assume(fixture, {}, 'arn:aws:iam:::role/caller', { Policy: policy(...statements) }))
   const code = outcome(await call(fixture, name, params, session))
-  expect(['ok', 'AccessDenied', 'NoSuchEntity', 'NotFound', 'EntityAlreadyExists']).toContain(code)
+  expect(['ok', 'AccessDenied', 'NoSuchEntity', 'NotFound', 'ResourceNotFound', 'EntityAlreadyExists', 'DeleteConflict']).toContain(code)
   return code !== 'AccessDenied'
 }
 
@@ -63,10 +65,10 @@ const guarded = operations.filter(({ name }) => !['GetCallerIdentity', 'GetSessi
 test.each(guarded)('$service $name needs its actions on its resource, and nothing else', async (operation) => {
   const { service, name, input } = operation
   const { dependentActions, resourceTypes } = await iamActionDetails(service, name)
-  const isTaggedCreate = service === 'iam' && name.startsWith('Create') && input.members?.['Tags'] !== undefined
+  const isTaggedCreate = name.startsWith('Create') && input.members?.['Tags'] !== undefined
   const actions = [`${service}:${name}`, ...dependentActions, ...resourceTypes.flatMap((type) => type.dependentActions)]
   // IAM user guide, "Tags for AWS Identity and Access Management resources".
-  if (isTaggedCreate) actions.push(`iam:${name.replace('Create', 'Tag')}`)
+  if (isTaggedCreate) actions.push(service === 'sns' ? 'sns:TagResource' : `iam:${name.replace('Create', 'Tag')}`)
   const params = {
     ...sampleCall(operation, provider),
     ...(isTaggedCreate && tagParams('a', 'b')),
@@ -85,7 +87,9 @@ test.each(guarded)('$service $name needs its actions on its resource, and nothin
     const withAccount = resource.replace(/:(?:default)?::/, ':eu-west-1:123456789012:')
     expect(await may(allow('*'), { Effect: 'Deny', Action: '*', Resource: withAccount }), `Deny on ${withAccount}`).toBe(false)
   }
-  expect(await may(allow(actions, resource))).toBe(true)
+  // These standalone users are outside the group's account, so the action must also be allowed on them.
+  const member = /UserToGroup|UserFromGroup/.test(name) ? [resource.replace(':group/', ':user/')] : []
+  expect(await may(allow(actions, [resource, ...member]))).toBe(true)
 })
 
 test('the gateway serves exactly the operations that policies are checked against', async () => {
@@ -93,10 +97,8 @@ test('the gateway serves exactly the operations that policies are checked agains
   const served = [...servedOperations].map(([name, { service }]) => `${service}:${name}`)
   // GetTopic is Ceph's.
   expect(served.sort()).toEqual([...operations.map(({ service, name }) => `${service}:${name}`), 'sns:GetTopic'].sort())
-  // Providers get tags only when they are created.
-  expect([...served.filter((action) => !action.startsWith('sts:')), 'iam:TagOpenIDConnectProvider'].sort()).toEqual(
-    [...iamActions, ...snsActions].sort(),
-  )
+  // Only buckets publish to topics.
+  expect([...served.filter((action) => !action.startsWith('sts:')), 'sns:Publish'].sort()).toEqual([...iamActions, ...snsActions].sort())
 })
 
 test('rights on the own user give no rights on other things', async () => {

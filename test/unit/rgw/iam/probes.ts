@@ -3,7 +3,7 @@ import { createHash } from 'node:crypto'
 import type { Fixture } from '../harness.ts'
 import type { Reply } from '../wire.ts'
 import { call, type IdentityProvider, type Params, type Signer, send, tagParams } from './harness.ts'
-import { operations, sampleCall } from './sample-calls.ts'
+import { BOUNDARY, operations, sampleCall } from './sample-calls.ts'
 
 export interface Probe {
   readonly action: string
@@ -145,19 +145,26 @@ export function s3Probes(fixture: Fixture, versionId: string): Probe[] {
   ]
 }
 
-/** The sample call of each operation of IAM and SNS. Every existing user, role and provider has the tag `team` = `red`. */
+/** The sample call of each operation of IAM and SNS. Every existing user, role, policy, provider and topic has the tag `team` = `red`. */
 export function serviceProbes(fixture: Fixture, provider: IdentityProvider): Probe[] {
   return operations
     .filter(({ service }) => service !== 'sts')
     .map((operation) => {
       const { service, name, input } = operation
-      const hasTags = service === 'iam' && input.members?.['Tags'] !== undefined
-      const params: Params = { ...sampleCall(operation, provider), ...(hasTags && tagParams('team', 'blue')) }
-      const isOnExisting = service === 'iam' && !/^(?:Create|List)(?:User|Role|OpenIDConnectProvider)s?$/.test(name)
+      const hasTags = input.members?.['Tags'] !== undefined
+      const params: Params = {
+        ...sampleCall(operation, provider),
+        ...(hasTags && tagParams('team', 'blue')),
+        ...(/^Create(?:User|Role)$/.test(name) && { PermissionsBoundary: BOUNDARY }),
+      }
+      const isOnExisting = !/^(?:Create|List)(?:User|Role|Policy|Policies|OpenIDConnectProvider|Topic)s?$/.test(name)
       const values = {
         ...(hasTags && { 'aws:requesttag/team': 'blue' }),
         ...((hasTags || name.startsWith('Untag')) && { 'aws:tagkeys': 'team' }),
         ...(isOnExisting && { 'aws:resourcetag/team': 'red', 'iam:resourcetag/team': 'red' }),
+        ...(/User|Role/.test(name) &&
+          !name.startsWith('Create') && { 'iam:permissionsboundary': params['PermissionsBoundary'] ?? BOUNDARY }),
+        ...(/^Create(?:User|Role)$/.test(name) && { 'iam:permissionsboundary': BOUNDARY }),
         ...(params['PolicyArn'] && { 'iam:policyarn': params['PolicyArn'] }),
       }
       return { action: `${service}:${name}`, values, send: (by: Signer) => call(fixture, name, params, by) }

@@ -1,8 +1,12 @@
-// One valid call of every operation of IAM, STS and SNS, and the users, roles, provider and topics that these calls act on.
+// One valid call of every operation of IAM, STS and SNS, and the entities that these calls act on.
+import { arnAccount, type Membership, scopeOf } from '../../../../src/rgw/access/accounts.ts'
+import { storedTopicName, topicArn } from '../../../../src/rgw/events/topics.ts'
 import { serviceModels } from '../../../../src/rgw/iam/service-models.ts'
 import type { Shape } from '../../../../src/rgw/iam/shape.ts'
+import { policyArn } from '../../../../src/rgw/identity/managed-policies.ts'
+import { uniqueIdOf } from '../../../../src/rgw/identity/users.ts'
 import type { Fixture } from '../harness.ts'
-import { ADMINISTRATOR, allow, call, type IdentityProvider, must, type Params, policy, tagParams, trusting } from './harness.ts'
+import { ADMINISTRATOR, allow, type IdentityProvider, type Params, policy, tagParams, trusting } from './harness.ts'
 
 export interface ModelOperation {
   readonly service: string
@@ -14,6 +18,7 @@ export const operations: readonly ModelOperation[] = Object.entries(serviceModel
 )
 
 export const PATH = '/team/'
+export const BOUNDARY = ADMINISTRATOR
 const READ_ONLY = 'arn:aws:iam::aws:policy/IAMReadOnlyAccess'
 const tags = [
   { name: 'team', value: 'red' },
@@ -21,46 +26,85 @@ const tags = [
 ]
 const trust = policy(trusting('*', { Condition: { StringEqualsIfExists: { 'sts:ExternalId': 'agreed' } } }))
 
-/** `full` and `other` have two of everything. `empty` can be deleted. */
-export async function populate(fixture: Fixture, provider: IdentityProvider): Promise<void> {
-  const { users, roles, providers } = fixture.rgw.store
-  const policies = ['p', 'q'].map((name) => ({ name, value: policy(allow(`s3:Get${name}*`)) }))
-  const filled = { policies, attached: [READ_ONLY, ADMINISTRATOR] }
+/** The groups and policies of the shared namespace belong to the fixture's admin. */
+const ownedBy = (account: Membership): Membership => (account.accountId ? account : { rootUid: 'tester' })
+export const samplePolicy = (name: string, account: Membership = {}): string => policyArn({ name, path: PATH, ...ownedBy(account) })
+
+/** `full` and `other` have two of everything. `empty` can be deleted. By default, the users are standalone users. */
+export async function populate(fixture: Fixture, provider: IdentityProvider, account: Membership = {}): Promise<void> {
+  const { users, roles, groups, policies, providers, events } = fixture.rgw.store
+  const scope = scopeOf(account)
+  const inline = ['p', 'q'].map((name) => ({ name, value: policy(allow(`s3:Get${name}*`)) }))
+  const filled = { policies: inline, attached: [READ_ONLY, ADMINISTRATOR, samplePolicy('full', account)] }
+  const groupIds: string[] = []
   for (const name of ['full', 'other', 'empty']) {
-    await users.create({ uid: name, displayName: name, keyless: true, path: PATH, tags })
-    await roles.create({ name, trust, path: PATH, tags })
-    if (name === 'empty') continue
-    for (const n of [1, 2]) await users.addKey(name, { accessKey: `${name}${n}`, secretKey: 'secret' })
-    await users.update(name, (user) => ({ ...user, ...filled }))
-    await roles.update(name, (role) => ({ ...role, ...filled }))
+    await users.create({ uid: name, displayName: name, keyless: true, path: PATH, tags, boundary: BOUNDARY, ...account })
+    await roles.create({ name, trust, path: PATH, tags, boundary: BOUNDARY, ...account })
+    groupIds.push((await groups.create({ name, path: PATH, ...ownedBy(account) })).id)
+    await policies.create({ name, path: PATH, tags, document: policy(allow('s3:List*')), ...ownedBy(account) })
   }
-  await providers.create({ url: provider.url, tags })
-  for (const Name of ['full', 'other']) await must(call(fixture, 'CreateTopic', { Name }))
+  for (const name of ['full', 'other']) {
+    for (const n of [1, 2]) await users.addKey(name, { accessKey: `${name}${n}`, secretKey: 'secret' })
+    await users.update(name, (user) => ({ ...user, ...filled, groups: groupIds.slice(0, 2) }))
+    await roles.update(name, (role) => ({ ...role, ...filled }), scope)
+    await groups.update(scope, name, (group) => ({ ...group, ...filled }))
+    const second = { id: 'v2', document: policy(allow('s3:Get*')), createdMs: 0 }
+    await policies.update(scope, name, (one) => ({ ...one, versions: [...one.versions, second], lastVersion: 2 }))
+    const ownerId = scope || uniqueIdOf(await users.info('tester'))
+    await events.topics.put(storedTopicName(scope, name), scope || 'tester', new Map(), ownerId, { tags })
+  }
+  await providers.create({ url: provider.url, clientIds: ['app', 'second'], tags }, scope)
 }
 
-/** The user, role or topic that an operation's sample acts on. */
+/** Everything that IAM and SNS store in a namespace. */
+export async function stored(fixture: Fixture, scope = ''): Promise<string> {
+  const { users, roles, groups, policies, providers, events } = fixture.rgw.store
+  const topics = (await events.topics.all()).filter(({ name }) => (scope === '' ? !name.includes(':') : name.startsWith(scope)))
+  const all = await Promise.all([
+    users.inScope(scope),
+    roles.list('/', scope),
+    groups.list(scope),
+    policies.list(scope),
+    providers.list(scope),
+  ])
+  return JSON.stringify([all, topics], (_key, value) => (value instanceof Map ? [...value] : value))
+}
+
+/** The entity that an operation's sample acts on. */
 export const subjectOf = (name: string): string =>
-  /^Create(?:User|Role|Topic)$/.test(name) ? 'new' : /^Delete(?:User|Role)$/.test(name) ? 'empty' : 'full'
+  /^Create(?:User|Role|Group|Policy|Topic)$/.test(name) ? 'new' : /^Delete(?:User|Role|Group|Policy)$/.test(name) ? 'empty' : 'full'
 export const NEW_PROVIDER = 'new.invalid'
 
-export function sampleCall({ name, input }: Pick<ModelOperation, 'name' | 'input'>, provider: IdentityProvider): Params {
+export function sampleCall(
+  { name, input }: Pick<ModelOperation, 'name' | 'input'>,
+  provider: IdentityProvider,
+  account: Membership = {},
+): Params {
   const subject = subjectOf(name)
+  const topic = topicArn(storedTopicName(scopeOf(account), 'full'))
   const values: Record<string, string | Params> = {
     UserName: subject,
     RoleName: subject,
+    GroupName: subject,
     Name: subject,
     AccessKeyId: 'full1',
     Status: 'Inactive',
-    PolicyName: 'p',
+    PolicyName: name === 'CreatePolicy' ? subject : 'p',
     PolicyDocument: name === 'UpdateAssumeRolePolicy' ? policy(trusting('*')) : policy(allow('s3:*')),
     AssumeRolePolicyDocument: trust,
-    PolicyArn: name.startsWith('Attach') ? 'arn:aws:iam::aws:policy/IAMFullAccess' : READ_ONLY,
+    PolicyArn: samplePolicy(name.startsWith('Attach') ? 'other' : subject, account),
+    VersionId: 'v2',
+    PermissionsBoundary: READ_ONLY,
+    Description: 'text',
     Url: `https://${NEW_PROVIDER}`,
-    OpenIDConnectProviderArn: provider.arn,
-    RoleArn: `arn:aws:iam:::role${PATH}full`,
+    OpenIDConnectProviderArn: `arn:aws:iam::${scopeOf(account)}:oidc-provider/${provider.name}`,
+    ClientID: 'second',
+    ThumbprintList: { 'ThumbprintList.member.1': 'a'.repeat(40) },
+    RoleArn: `arn:aws:iam::${arnAccount(account)}:role${PATH}full`,
     RoleSessionName: 'job',
-    WebIdentityToken: provider.token(),
-    TopicArn: 'arn:aws:sns:default::full',
+    WebIdentityToken: input.members?.['WebIdentityToken'] ? provider.token() : '',
+    TopicArn: topic,
+    ResourceArn: topic,
     AttributeName: 'OpaqueData',
     Tags: tagParams('team', 'blue'),
     TagKeys: { 'TagKeys.member.1': 'team' },
