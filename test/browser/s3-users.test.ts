@@ -62,6 +62,8 @@ describe.skipIf(!hasChromium)('the console', () => {
     await page.keyboard.press('Escape')
     await page.getByRole('table', { name: 'Access keys' }).getByText(settings.credentials.accessKeyId).waitFor()
     expect(await page.content()).not.toContain(settings.credentials.secretAccessKey)
+    await root.show('users', { uid: 'alice' })
+    await page.getByRole('row', { name: settings.credentials.accessKeyId }).getByText('Not shown').waitFor()
   })
 
   test("a policy and lifecycle rules are saved from templates, and a mistake shows the gateway's message", async () => {
@@ -99,6 +101,8 @@ describe.skipIf(!hasChromium)('the console', () => {
       await button(page, 'Apply').click()
     }
     await root.show(view, params)
+    await page.getByRole('heading', { level: 1, name: view }).waitFor()
+    await button(page, 'Show usage and quota').click()
     await button(page, 'Edit quota…').click()
     await apply('much', '')
     await page.getByRole('alert').getByText("'much'").waitFor()

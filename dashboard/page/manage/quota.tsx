@@ -1,4 +1,5 @@
 // Quota: the usage and the limits of a bucket or an S3 user, and the form that changes the limits.
+import { useState } from 'preact/hooks'
 import { ask, formatBytes, formatNumber, Loaded, Meter, useFetched } from '../kit/mod.ts'
 import { FormButton } from './form.tsx'
 import { text } from './texts.ts'
@@ -44,9 +45,8 @@ function Line({ label, used, max, format }: { label: string; used: number; max: 
   )
 }
 
-/** @param version triggers a reload when it changes. */
-export function Quota({ of, version }: { of: Subject; version?: unknown }) {
-  const fetched = useFetched((signal) => load(of, signal), [optionOf(of)], version)
+function Figures({ of }: { of: Subject }) {
+  const fetched = useFetched((signal) => load(of, signal), [optionOf(of)])
   const quota = (verb: string, ...flags: string[]) => [
     'quota',
     verb,
@@ -91,5 +91,18 @@ export function Quota({ of, version }: { of: Subject; version?: unknown }) {
         )
       }}
     </Loaded>
+  )
+}
+
+/** Loads on request, because computing the usage reads the whole index of each bucket. */
+export function Quota({ of }: { of: Subject }) {
+  const [isShown, setShown] = useState(false)
+  if (isShown) return <Figures of={of} />
+  return (
+    <div class="row">
+      <button type="button" onClick={() => setShown(true)}>
+        {text.quotas.show}
+      </button>
+    </div>
   )
 }

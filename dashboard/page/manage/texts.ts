@@ -87,6 +87,7 @@ export const text = texts(
     key: 'Key',
     quotas: {
       title: 'Quota',
+      show: 'Show usage and quota',
       edit: 'Edit quota',
       size: 'Size',
       objects: 'Objects',
@@ -96,6 +97,7 @@ export const text = texts(
       sizeHint: 'For example 500M or 10G. Leave it empty for no limit.',
       objectsHint: 'Leave it empty for no limit.',
     },
+    serviceAccount: (name: string) => `Not shown (service account${name && ` “${name}”`})`,
     accessKey: 'Access key',
     secretKey: 'Secret key',
     newKey: 'New key',
@@ -195,6 +197,7 @@ export const text = texts(
     key: '密钥',
     quotas: {
       title: '配额',
+      show: '显示用量和配额',
       edit: '编辑配额',
       size: '大小',
       objects: '对象数',
@@ -204,6 +207,7 @@ export const text = texts(
       sizeHint: '例如 500M 或 10G。留空表示不限。',
       objectsHint: '留空表示不限。',
     },
+    serviceAccount: (name) => `不显示（服务账号${name && `“${name}”`}）`,
     accessKey: '访问密钥',
     secretKey: '私有密钥',
     newKey: '新建密钥',

@@ -44,5 +44,7 @@ export async function identityOf(host: ClusterHost, typed: UserKey): Promise<Ide
     const now = await withStore(host, (store) => verified(store, key))
     return now?.user.uid === uid && now.isOwnKey === isOwnKey
   }
-  return isOwnKey && uid === host.settings.rootUser ? { isStillValid } : { isStillValid, s3User: { uid, name: displayName, key } }
+  return isOwnKey && uid === host.settings.rootUser
+    ? { isStillValid }
+    : { isStillValid, s3User: { uid, name: isOwnKey ? displayName : key.accessKeyId, key } }
 }

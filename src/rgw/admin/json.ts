@@ -25,11 +25,12 @@ type ShownUser = Omit<User, UserLists> & Partial<Pick<User, UserLists>>
 export const subusersJson = ({ uid, subusers = [] }: ShownUser): object[] =>
   subusers.map(({ name, value }) => ({ id: `${uid}:${name}`, permissions: shownPermissions[value] ?? '<none>' }))
 export const keysJson = ({ uid, keys }: ShownUser): object[] =>
-  keys.map(({ accessKey, secretKey, subuser, inactive }) => ({
+  keys.map(({ accessKey, secretKey, subuser, inactive, service }) => ({
     user: subuser ? `${uid}:${subuser}` : uid,
     access_key: accessKey,
     secret_key: secretKey,
     ...(inactive ? { active: false } : {}),
+    ...(service ? { service_account: service.name } : {}),
   }))
 export const swiftKeysJson = ({ uid, swiftKeys = [] }: ShownUser): object[] =>
   swiftKeys.map(({ name, value }) => ({ user: `${uid}:${name}`, secret_key: value }))

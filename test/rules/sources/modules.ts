@@ -62,6 +62,8 @@ export const modules: Readonly<Record<string, Module>> = {
       'access/duplicate-keys.ts',
       'admin/mod.ts',
       'access/own-keys.ts',
+      'admin/objects.ts',
+      'admin/open-store.ts',
       'auth/key-holder.ts',
       'store.ts',
       'events/webhooks.ts',

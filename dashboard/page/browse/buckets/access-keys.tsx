@@ -125,7 +125,7 @@ function KeyTable({ list: { keys, mayManage }, bucket }: { list: KeyList; bucket
     </>
   )
   const columns: Column<KeyEntry>[] = [
-    { title: text.accessKey, cell: ({ accessKey }) => <Copyable value={accessKey} /> },
+    { title: text.accessKey, cell: ({ accessKey }) => (bucket ? <code>{accessKey}</code> : <Copyable value={accessKey} />) },
     { title: text.access, cell: scope },
     {
       title: text.actions,

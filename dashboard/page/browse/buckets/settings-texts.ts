@@ -6,7 +6,7 @@ export const settingsText = texts(
     keys: 'Access keys',
     yourKeys: 'Your keys',
     create: 'Create a key for this bucket',
-    accesses: { 'read-only': 'Read-only', 'read-write': 'Read and write' },
+    accesses: { 'read-only': 'Read-only', 'read-write': 'Read-write' },
     aboutAccess: {
       'read-only': 'The key can list and download the objects of this bucket.',
       'read-write': 'The key can also upload and delete objects. It cannot change the settings of the bucket.',

@@ -78,7 +78,7 @@ function BucketPanel({ bucket, prefix }: { bucket: string; prefix: string }) {
           <DocumentSection bucket={bucket} name="lifecycle" />
           {isAdministrator() && (
             <Section title={s3Text.quota}>
-              <Quota of={{ bucket: storedName }} version={changes.value} />
+              <Quota of={{ bucket: storedName }} />
             </Section>
           )}
         </>

@@ -13,7 +13,7 @@ interface Info {
   readonly suspended: 0 | 1
   /** The buckets of an account's user count towards the account's quota. */
   readonly account_id?: string
-  readonly keys: readonly { readonly access_key: string; readonly secret_key: string }[]
+  readonly keys: readonly { readonly access_key: string; readonly secret_key: string; readonly service_account?: string }[]
 }
 interface Props {
   readonly uid: string
@@ -44,7 +44,11 @@ function Keys({ uid, info, reload }: Props) {
               </>
             ),
           },
-          { title: text.secretKey, cell: ({ secret_key }) => <Secret value={secret_key} /> },
+          {
+            title: text.secretKey,
+            cell: ({ secret_key, service_account: name }) =>
+              name === undefined ? <Secret value={secret_key} /> : <span class="name muted">{text.serviceAccount(name)}</span>,
+          },
           {
             title: text.actions,
             cell: ({ access_key }) => (
@@ -101,7 +105,7 @@ function User({ uid, onRemoved }: { uid: string; onRemoved(): void }) {
           <Keys uid={uid} info={info} reload={fetched.reload} />
           {!info.account_id && (
             <Card title={text.quotas.title}>
-              <Quota of={{ uid }} />
+              <Quota key={uid} of={{ uid }} />
             </Card>
           )}
         </SelectionCards>
