@@ -1,19 +1,24 @@
-# The Sepiola image. By default it runs a whole cluster, with S3 on port 9000. For several containers, see deploy/ and docs/operations/containers.md.
-FROM node:24-slim AS build
+# The Sepiola image. By default it runs a whole cluster, with S3 on port 9000. It also accepts the command line of MinIO's image.
+# See docs/operations/containers.md. BASE must be a Debian image with Node and npm.
+ARG BASE=docker.io/library/node:24-slim
+
+FROM $BASE AS build
 WORKDIR /build
 COPY . .
-RUN npm ci --ignore-scripts && npm pack && mv sepiola-*.tgz sepiola.tgz
+RUN npm ci --ignore-scripts && node scripts/build.ts --no-types && npm pack --ignore-scripts --silent \
+  && npm install --global --prefix /opt/sepiola --no-audit --no-fund ./sepiola-*.tgz \
+  && node scripts/build-mc.ts /opt/sepiola/bin/mc.mjs
 
-FROM node:24-slim
-WORKDIR /opt/sepiola
-COPY --from=build /build/sepiola.tgz .
-RUN npm install --global --no-audit --no-fund ./sepiola.tgz && npm cache clean --force
-RUN install -d -o 1000 -g 1000 /data /join
-USER 1000:1000
-WORKDIR /data
-# The data directory is a subdirectory, because the volume's root may contain lost+found.
-ENV SEPIOLA_DIR=/data/sepiola
+FROM $BASE
+RUN apt-get update && apt-get install -y --no-install-recommends ca-certificates curl tini && rm -rf /var/lib/apt/lists/* \
+  && install -d -o 1000 -g 1000 -m 1777 /data /join && ln -s /opt/sepiola/bin/mc.mjs /usr/bin/mc
+COPY --from=build /opt/sepiola /opt/sepiola
+COPY deploy/image/ /usr/bin/
+# The data directory of `up` is a subdirectory, because the volume's root may contain lost+found.
+ENV SEPIOLA_DIR=/data/sepiola SEPIOLA_IN_IMAGE=1 MC_CONFIG_DIR=/tmp/.mc
 VOLUME /data
 EXPOSE 9000
-ENTRYPOINT ["sepiola"]
+# There is no USER, because compose files for MinIO mount folders that only root can write. deploy/image/sepiola drops root for `up`.
+# tini reaps the daemons that `sepiola cluster start` leaves to the first process.
+ENTRYPOINT ["tini", "-s", "--", "/usr/bin/docker-entrypoint.sh"]
 CMD ["up", "--s3-host", "0.0.0.0", "--restart"]

@@ -4,6 +4,7 @@ import { longestFirst } from './test/support/longest-first.ts'
 
 const LONG = [
   'samples',
+  'image',
   'up',
   'ceph-test',
   'pack',

@@ -52,6 +52,8 @@ spec:
       terminationGracePeriodSeconds: 40
       securityContext:
         runAsNonRoot: true
+        runAsUser: 1000
+        runAsGroup: 1000
         fsGroup: 1000
         # Without this, Kubernetes would make the keys readable by the group at every start.
         fsGroupChangePolicy: OnRootMismatch
@@ -126,6 +128,8 @@ spec:
       terminationGracePeriodSeconds: 40
       securityContext:
         runAsNonRoot: true
+        runAsUser: 1000
+        runAsGroup: 1000
         fsGroup: 1000
         # Without this, Kubernetes would make the keys readable by the group at every start.
         fsGroupChangePolicy: OnRootMismatch

@@ -1,7 +1,7 @@
 // Runs `sepiola` commands inside a container, and waits for a state of its cluster.
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
-import type { StartedTestContainer } from 'testcontainers'
+import { type StartedTestContainer, Wait, type WaitStrategy } from 'testcontainers'
 import { checkOptions, SepiolaError } from '../../src/base/mod.ts'
 
 const POLL_MS = 250
@@ -29,4 +29,20 @@ export async function waitUntil(goal: string, options: { timeoutMs?: number }, o
     if (last === undefined) return
     if (performance.now() >= deadline) throw new SepiolaError('ETIMEDOUT', `${goal} after ${timeoutMs} ms: ${last}`)
   }
+}
+
+/** Waits until `up` or `join` reports that the daemons run. If it fails instead, the error has its last messages. */
+export function untilRunning(): WaitStrategy {
+  const strategy = Wait.forLogMessage(/^running; /m)
+  const wait = strategy.waitUntilReady.bind(strategy)
+  strategy.waitUntilReady = (container, ...rest) =>
+    wait(container, ...rest).catch(async (cause: Error) => {
+      const frames = await container.logs({ stderr: true, tail: 5 })
+      let text = ''
+      // A frame has a header of 8 bytes, which ends with the length of its text.
+      for (let at = 8; at <= frames.length; at += frames.readUInt32BE(at - 4) + 8)
+        text += frames.subarray(at, at + frames.readUInt32BE(at - 4))
+      throw new SepiolaError('EIO', `the cluster in the container did not start: ${text.trim() || cause.message}`, { cause })
+    })
+  return strategy
 }

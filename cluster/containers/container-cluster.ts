@@ -1,13 +1,13 @@
 // SepiolaContainerCluster: a cluster of three containers on a network of their own, which survives the loss of any one container.
 import { get } from 'node:http'
-import { GenericContainer, getContainerRuntimeClient, Network, type StartedNetwork, type StartedTestContainer, Wait } from 'testcontainers'
+import { GenericContainer, getContainerRuntimeClient, Network, type StartedNetwork, type StartedTestContainer } from 'testcontainers'
 import { SepiolaError, unknownName } from '../../src/base/mod.ts'
 import type { MachineRow } from '../../src/mon/types.ts'
 import { freePorts } from '../config/ports.ts'
 import type { S3Access } from '../s3.ts'
 import { allClean, type ClusterStatus, describe } from '../startup/status.ts'
-import { readJson, runIn, waitUntil } from './commands.ts'
-import { type ContainerClusterOptions, optionFlags, READY, S3_PORT, STARTUP_TIMEOUT_MS, upFlags } from './options.ts'
+import { readJson, runIn, untilRunning, waitUntil } from './commands.ts'
+import { type ContainerClusterOptions, optionFlags, S3_PORT, STARTUP_TIMEOUT_MS, upFlags } from './options.ts'
 import { HostSettings } from './settings.ts'
 
 /** The name of a container, which is also its host name and its name in `sepiola machine ls`. */
@@ -48,7 +48,7 @@ export class SepiolaContainerCluster {
         .withEnvironment(environment)
         .withExposedPorts({ container: S3_PORT, host: ports[NAMES.indexOf(name)] as number })
         .withCommand([...command, `--host=${name}`, '--osds=1'])
-        .withWaitStrategy(Wait.forLogMessage(READY))
+        .withWaitStrategy(untilRunning())
         .withStartupTimeout(STARTUP_TIMEOUT_MS)
         .start())
     let settings: HostSettings | undefined

@@ -2,7 +2,7 @@
 //
 // Ceph's clients connect to the addresses in the cluster's maps. The daemons therefore advertise 127.0.0.1, listen on all addresses, and
 // have their ports published under the same numbers.
-import { AbstractStartedContainer, GenericContainer, type StartedTestContainer, Wait } from 'testcontainers'
+import { AbstractStartedContainer, GenericContainer, type StartedTestContainer } from 'testcontainers'
 import { checkOptions, SepiolaError } from '../../src/base/mod.ts'
 import type { CephAccess } from '../../src/datadir/ceph-files.ts'
 import { freePorts, isFree, portSeries } from '../config/ports.ts'
@@ -11,8 +11,8 @@ import { checkFaults, type Faults, machineFaults } from '../faults/injected.ts'
 import { checkS3Faults, s3FaultFlags } from '../faults/s3-faults.ts'
 import type { S3Access } from '../s3.ts'
 import { allClean, type ClusterStatus, describe } from '../startup/status.ts'
-import { readJson, runIn, waitUntil } from './commands.ts'
-import { type ContainerOptions, flagsOf, READY, S3_PORT, STARTUP_TIMEOUT_MS, upFlags } from './options.ts'
+import { readJson, runIn, untilRunning, waitUntil } from './commands.ts'
+import { type ContainerOptions, flagsOf, S3_PORT, STARTUP_TIMEOUT_MS, upFlags } from './options.ts'
 import { HostSettings } from './settings.ts'
 
 /** Returns free ports of the host: first the gateway's, then those that `--port-base` gives to the monitors and OSDs. */
@@ -38,8 +38,8 @@ export class SepiolaContainer extends GenericContainer {
     const { mons = 1, osds = 3, mds = 0, ...shared } = options
     this.#counts = { mons, osds, mds }
     checkOptions(this.#counts, { mons: 'number', osds: 'number', mds: 'number' })
-    this.#flags = [...upFlags(shared), ...flagsOf(this.#counts), '--option=ms_bind_all_addresses=true']
-    this.withWaitStrategy(Wait.forLogMessage(READY)).withStartupTimeout(STARTUP_TIMEOUT_MS)
+    this.#flags = [...upFlags(shared), ...flagsOf(this.#counts)]
+    this.withWaitStrategy(untilRunning()).withStartupTimeout(STARTUP_TIMEOUT_MS)
   }
 
   /** Starts the container, and resolves when the cluster is healthy. */

@@ -17,8 +17,6 @@ export interface ContainerOptions extends ContainerClusterOptions {
 /** The port of the gateway inside a container. */
 export const S3_PORT = 9000
 export const STARTUP_TIMEOUT_MS = 120_000
-/** The line that `up` and `join` print when the daemons are ready. */
-export const READY = /^running; /m
 
 const SHARED = {
   buckets: 'string[]',
@@ -41,8 +39,9 @@ function userText(user: NonNullable<ClusterOptions['users']>[number]): string {
   return accessKey === undefined ? uid : `${uid},${accessKey},${secretKey}`
 }
 
-export const optionFlags = ({ options = {} }: ContainerClusterOptions): string[] =>
-  Object.entries(options).map(([name, value]) => `--option=${name}=${value}`)
+/** The daemons listen on all addresses, because published ports and Testcontainers' networks each reach a container at another address. */
+export const optionFlags = ({ options }: ContainerClusterOptions): string[] =>
+  Object.entries({ ms_bind_all_addresses: true, ...options }).map(([name, value]) => `--option=${name}=${value}`)
 
 /** Returns the flags of `up` for the shared options. @throws SepiolaError EINVAL. */
 export function upFlags(given: ContainerClusterOptions): string[] {

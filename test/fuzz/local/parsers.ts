@@ -19,6 +19,7 @@ import {
   textOf,
 } from '../../../src/base/mod.ts'
 import { parseAuthorizedKeys } from '../../../src/cephfs/sftp/keys.ts'
+import { parseHostVariable } from '../../../src/cli/mc/aliases.ts'
 import { parseServerArguments } from '../../../src/cli/server/arguments.ts'
 import { serverSettings } from '../../../src/cli/server/settings.ts'
 import { mayRun, monCapsProblem, parseMonCaps } from '../../../src/mon/core/auth/caps.ts'
@@ -113,6 +114,7 @@ export const settings = textTarget({
     'mon_allow_pool_delete=true',
   ],
   monHosts: [(text) => unlessRefused(() => parseMonHosts([text])), '10.0.0.1:6789', '[::1]:3300'],
+  mcHost: [(text) => parseHostVariable('MC_HOST_a', text), 'https://user:p@ss/word:token@[::1]:9000/', 'http://minio'],
   network: [parseNetwork, '10.0.0.0/8', 'fe00::1:2/64'],
   entity: [parseEntity, 'client.a.b', 'osd.12'],
   pg: [parsePgId, '1.2f'],
