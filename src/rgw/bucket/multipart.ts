@@ -258,6 +258,7 @@ export class Multipart {
     wanted: readonly CompletePart[],
     options: {
       condition?: PutOptions['condition']
+      beforeCommit?: PutOptions['beforeCommit']
       /** The checksum of the whole object, as computed by the client. */
       checksum?: GivenChecksum | undefined
       readonly checksumType?: string | undefined
@@ -311,6 +312,7 @@ export class Multipart {
       uploadId,
       manifestSize: chunksLength([manifest]),
     }
+    await options.beforeCommit?.(head)
     const gauge = await this.#objects.gaugeOf(bucket)
     return gauge.complete(key, size, uploadId, () => this.#commit(bucket, key, upload, { head, manifest, parts }, options.condition))
   }

@@ -51,6 +51,8 @@ export interface PutOptions {
   readonly placement?: Placement | undefined
   /** Called with the head that the PUT would replace. Throws S3Error to reject the PUT. */
   readonly condition?: ((current: Head | undefined) => void) | undefined
+  /** Called when the data is complete. The PUT fails if it rejects. */
+  readonly beforeCommit?: ((head: pb.RgwHead.$Properties) => Promise<void>) | undefined
   readonly signal?: AbortSignal | undefined
 }
 
@@ -169,6 +171,7 @@ export class S3Objects {
         storageClass: placement?.storageClass,
         tail: placement && { ...tail(), size: writer.size },
       }
+      if (options.beforeCommit) await options.beforeCommit(head)
       if (intent) await this.#gc.renew(intent)
       options.signal?.throwIfAborted()
     } catch (error) {

@@ -2,41 +2,35 @@
 // not wait for their records, so a gateway that is killed loses its most recent records.
 import type { StoreContext } from '../bucket/context.ts'
 import type { Bucket } from '../bucket/layout.ts'
+import { BATCH_BYTES, type Batch, type Deliver, rollMsOf } from './batch.ts'
+import { Journal } from './journal.ts'
 import { type LogRecord, lineOf } from './record.ts'
 import { targetOf } from './target.ts'
 
-const OBJECT_BYTES = 4 << 20
 /** The maximum size of all batches, including those being written. Further records are dropped with a warning. */
 const HELD_BYTES_MAX = 64 << 20
 
-export interface Batch {
-  /** The bucket record at the time of the first log record. */
-  readonly source: Bucket
-  readonly firstMs: number
-  readonly lines: string[]
-}
-/** Writes a batch. @returns the key of the log object. */
-export type Deliver = (batch: Batch) => Promise<string>
-
 export class LogBatcher {
-  readonly #context: Pick<StoreContext, 'env' | 'log' | 'options'>
+  /** The logs of the type Journal, which are not held in memory. */
+  readonly journal: Journal
+  readonly #context: StoreContext
   readonly #deliver: Deliver
   readonly #open = new Map<string, Batch & { bytes: number; readonly timer: { cancel(): void } }>()
   readonly #writing = new Set<Promise<unknown>>()
   #heldBytes = 0
   #dropped = 0
 
-  constructor(context: Pick<StoreContext, 'env' | 'log' | 'options'>, deliver: Deliver) {
+  constructor(context: StoreContext, deliver: Deliver) {
     this.#context = context
     this.#deliver = deliver
+    this.journal = new Journal(context, deliver)
   }
 
   /** Adds a record to a bucket's log, if logging is enabled. */
   add(source: Bucket, record: LogRecord): void {
     const { clock, timers } = this.#context.env
     const target = targetOf(source)
-    if (!target) return
-    const rollMs = 1000 * (target.rollSeconds ?? this.#context.options.get('rgw_bucket_logging_obj_roll_time'))
+    if (!target || target.journal) return
     const line = lineOf(source, record)
     if (this.#heldBytes > HELD_BYTES_MAX) {
       this.#dropped++
@@ -47,13 +41,13 @@ export class LogBatcher {
       firstMs: clock.now(),
       lines: [],
       bytes: 0,
-      timer: timers.after(rollMs, () => this.roll(source.id)),
+      timer: timers.after(rollMsOf(source, this.#context.options), () => this.roll(source.id)),
     }
     this.#open.set(source.id, batch)
     batch.lines.push(line)
     batch.bytes += line.length
     this.#heldBytes += line.length
-    if (batch.bytes >= OBJECT_BYTES) void this.roll(source.id)
+    if (batch.bytes >= BATCH_BYTES || batch.lines.length === target.batchSize) void this.roll(source.id)
   }
 
   /**
@@ -89,6 +83,6 @@ export class LogBatcher {
   }
 
   async stop(): Promise<void> {
-    await Promise.allSettled([...[...this.#open.keys()].map((id) => this.roll(id)), ...this.#writing])
+    await Promise.allSettled([...[...this.#open.keys()].map((id) => this.roll(id)), ...this.#writing, this.journal.stop()])
   }
 }

@@ -1,4 +1,4 @@
-// Access log records: the 26 fields in S3's user guide ("Amazon S3 server access log format").
+// Access log records: the 26 fields in S3's user guide ("Amazon S3 server access log format"), and the 8 fields of Ceph's journal.
 import type { Bucket } from '../bucket/layout.ts'
 
 /** A field that is undefined, empty or 0 is written as a dash. */
@@ -42,11 +42,19 @@ function timeOf(ms: number): string {
   return `[${day}/${month}/${year}:${time} +0000]`
 }
 
+const startOf = (bucket: Bucket, atMs: number): string[] => [word(bucket.owner), word(bucket.name.replace('/', ':')), timeOf(atMs)]
+
+export interface JournalRecord extends Pick<LogRecord, 'operation' | 'key' | 'versionId'> {
+  readonly size?: number | null | undefined
+  readonly etag?: string | null | undefined
+}
+
+export const journalLineOf = (bucket: Bucket, atMs: number, { operation, key, size, versionId, etag }: JournalRecord): string =>
+  `${[...startOf(bucket, atMs), operation, word(key), size ?? '-', word(versionId), etag || '-'].join(' ')}\n`
+
 export function lineOf(bucket: Bucket, record: LogRecord): string {
   const fields = [
-    word(bucket.owner),
-    word(bucket.name.replace('/', ':')),
-    timeOf(record.atMs),
+    ...startOf(bucket, record.atMs),
     ...[record.address, record.requester, record.id, record.operation, record.key].map(word),
     phrase(record.requestLine),
     ...[record.status, record.errorCode, record.sentBytes, record.objectBytes].map(word),

@@ -26,13 +26,28 @@ export interface LogTarget {
   readonly partition: string | undefined
   /** Ceph's ObjectRollTime. */
   readonly rollSeconds: number | undefined
+  /** Ceph's RecordsBatchSize: the maximum number of records that a gateway holds in memory. */
+  readonly batchSize: number | undefined
+  /** Set for Ceph's LoggingType Journal: the keys whose changes are recorded. */
+  readonly journal: { readonly prefix: string; readonly suffix: string } | undefined
+}
+
+function journalOf(enabled: XmlElement): LogTarget['journal'] {
+  const type = enabled.one('LoggingType')?.text.trim() ?? 'Standard'
+  const rules = enabled.one('Filter')?.one('S3Key')?.all('FilterRule') ?? []
+  if (type !== 'Standard' && type !== 'Journal') throw new S3Error('MalformedXML')
+  if (type === 'Standard' && rules.length > 0) throw new S3Error('InvalidArgument', 'A Filter requires the LoggingType Journal.')
+  const values = new Map(rules.map((rule) => [rule.must('Name').text.trim().toLowerCase(), rule.one('Value')?.text ?? '']))
+  if (values.has('regex')) throw new S3Error('NotImplemented', 'The filter rule regex is not implemented. Use prefix or suffix.')
+  if (values.size < rules.length || [...values.keys()].some((name) => name !== 'prefix' && name !== 'suffix'))
+    throw new S3Error('InvalidArgument', 'A Filter can have one rule named prefix and one rule named suffix.')
+  return type === 'Journal' ? { prefix: values.get('prefix') ?? '', suffix: values.get('suffix') ?? '' } : undefined
 }
 
 /** Returns undefined if logging is disabled. @throws S3Error. */
 export function parseTarget(document: XmlElement): LogTarget | undefined {
   const enabled = document.one('LoggingEnabled')
   if (!enabled) return undefined
-  if ((enabled.one('LoggingType')?.text.trim() ?? 'Standard') !== 'Standard') enabled.refuse('LoggingType')
   const partitioned = enabled.one('TargetObjectKeyFormat')?.one('PartitionedPrefix')
   const partition = partitioned && (partitioned.one('PartitionDateSource')?.text.trim() ?? 'DeliveryTime')
   if (partitioned && partition !== 'DeliveryTime' && partition !== 'EventTime') throw new S3Error('MalformedXML')
@@ -43,7 +58,18 @@ export function parseTarget(document: XmlElement): LogTarget | undefined {
   const rollSeconds = roll && Number(roll.text)
   if (rollSeconds !== undefined && !(rollSeconds >= 1 && rollSeconds <= ROLL_SECONDS_MAX))
     throw new S3Error('InvalidArgument', `ObjectRollTime must be from 1 to ${ROLL_SECONDS_MAX} seconds.`)
-  return { bucket: enabled.must('TargetBucket').text.trim(), prefix, partition, rollSeconds }
+  const batch = enabled.one('RecordsBatchSize')
+  const batchSize = batch && Number(batch.text)
+  if (batchSize !== undefined && batchSize < 0) throw new S3Error('InvalidArgument', 'RecordsBatchSize must not be negative.')
+  // Ceph reports 0 if no size was set.
+  return {
+    bucket: enabled.must('TargetBucket').text.trim(),
+    prefix,
+    partition,
+    rollSeconds,
+    batchSize: batchSize || undefined,
+    journal: journalOf(enabled),
+  }
 }
 
 export const targetOf = parsedSetting(LOGGING.name, (document) => parseTarget(parseTrustedXml(document, LOGGING.root)))
@@ -73,8 +99,8 @@ export function logKey(
 export function checkTarget(
   source: Bucket,
   target: Bucket | undefined,
-  { prefix, key }: { prefix: string; key: string },
-  nowMs: number,
+  to: LogTarget,
+  { region, nowMs, key = logKey(source, to, region, { eventMs: nowMs, nowMs }) }: { region: string; nowMs: number; key?: string },
 ): asserts target is Bucket {
   if (!target) throw new S3Error('InvalidTargetBucketForLogging')
   const known = new Map<string, KeyValues | undefined>([
@@ -86,7 +112,7 @@ export function checkTarget(
   ])
   const who = { uid: undefined, admin: false, service: LOG_SERVICE, policies: [] }
   const keys: Keys = (name) => known.get(name) ?? globalKey({ who, nowMs, resourceOwner: target.owner }, name)
-  const decisions = [prefix, key].map((name) =>
+  const decisions = [to.prefix, key].map((name) =>
     decide({ who, action: 's3:PutObject', ...resourceNames(target.name, name), keys }, accessOf(target)),
   )
   const isDenied = decisions.some(({ allowed, by }) => !allowed && by)

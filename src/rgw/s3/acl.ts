@@ -1,4 +1,5 @@
 // GET and PUT of ?acl, of buckets and of objects.
+
 import type { pb } from '../../../proto/mod.ts'
 import { type Grant, groupUri, ofOwner } from '../access/acl.ts'
 import { accessOf, aclRecord, grantsOf } from '../bucket/access.ts'
@@ -8,6 +9,7 @@ import { readDocument } from '../request/verified-body.ts'
 import { escapeXml, parseXml, xmlDocument } from '../xml/mod.ts'
 import { concealing, openObject, ownBucket, permitHead, updateBucket } from './authorize.ts'
 import { checkAcl, grantsOfDocument, grantsOfHeaders } from './grantees.ts'
+import { journalOf } from './journal.ts'
 import { announce } from './notifications.ts'
 import { type Operation, ownerNode, type S3Call } from './operation.ts'
 import { versionOf } from './version-ids.ts'
@@ -79,8 +81,9 @@ export const putBucketAcl: Operation = async (call) => {
 
 export const putObjectAcl: Operation = async (call) => {
   const bucket = await ownBucket(call)
-  const { head } = await openObject(call, bucket, undefined)
+  const { head, versionId } = await openObject(call, bucket, undefined)
   const grants = await givenAcl(call, bucket, head.owner, await readBody(call))
+  await journalOf(call, bucket, 'REST.PUT.ACL')?.({ ...head, versionId })
   const change = (current: Head): pb.RgwHead.$Properties => ({ ...permitHead(call, bucket, current), acl: aclRecord(grants) })
   const changed = await concealing(call, bucket, {}, call.store.objects.updateHead(bucket, call.key, change, versionOf(call.query)))
   await announce(call, bucket, 'ObjectAcl:Put', changed)

@@ -7,6 +7,7 @@ import { S3Error } from '../common/errors.ts'
 import { headerChecksum, readDocument } from '../request/verified-body.ts'
 import { parseXml, type XmlElement, xmlDocument } from '../xml/mod.ts'
 import { checkGivenKey, cryptHeaders, objectKey } from './encryption.ts'
+import { journalOf } from './journal.ts'
 import { expirationHeader } from './lifecycle.ts'
 import { uploadIdOf, uploadToWrite } from './multipart-access.ts'
 import { announce } from './notifications.ts'
@@ -41,6 +42,7 @@ export const completeMultipartUpload: Operation = async (call) => {
     throw new S3Error('InvalidRequest', 'The x-amz-mp-object-size header is not a non-negative integer.')
   const head = await store.multipart.complete(bucket, key, uploadIdOf(call), parts, {
     condition: writeCondition(call, bucket),
+    beforeCommit: journalOf(call, bucket, 'REST.POST.UPLOAD'),
     checksum: headerChecksum(headers),
     checksumType: headers.get('x-amz-checksum-type')?.toUpperCase(),
     size: size === undefined ? undefined : Number(size),

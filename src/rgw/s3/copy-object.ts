@@ -1,4 +1,5 @@
 // CopyObject: PUT /bucket/key with x-amz-copy-source
+
 import type { Head } from '../bucket/layout.ts'
 import type { StoredHead } from '../bucket/versions.ts'
 import { type ChecksumAlgorithm, checksumElement, wantedAlgorithm } from '../checksum/mod.ts'
@@ -8,6 +9,7 @@ import { actionFor } from './actions.ts'
 import { checkNotDenied, expectedBucket, permit, precheck } from './authorize.ts'
 import { openSource, uploadOf, withEitherPlus } from './copy-source.ts'
 import { asksForCrypt, newCrypt, writtenCryptHeaders } from './encryption.ts'
+import { journalOf } from './journal.ts'
 import { expirationHeader } from './lifecycle.ts'
 import { metadataOf } from './metadata.ts'
 import { newObject, tagsOfMetadata } from './new-object.ts'
@@ -86,15 +88,17 @@ export const copyObject: Operation = withEitherPlus(async (request) => {
     condition?.(current)
     if (inPlace && target.versioning === '' && current?.tag !== from.tag) throw new S3Error('ConditionalRequestConflict')
   }
+  const beforeCommit = journalOf(call, target, 'REST.PUT.OBJECT')
   const isPlain = from.parts === 0 && !crypt && !from.crypt && algorithm === (from.checksum?.algorithm || undefined)
   if (inPlace && isPlain && from.storageClass === (own.placement?.storageClass ?? '') && target.versioning === '') {
+    await beforeCommit?.(from)
     head = await store.objects.updateHead(target, call.key, (current) => {
       check(current)
       return { ...current, owner: own.owner, acl: own.acl, metadata, mtimeMs: store.context.env.clock.now() }
     })
   } else {
     const upload = uploadOf(source, 0, from.size, algorithm)
-    const options = { metadata, ...own, crypt, condition: inPlace ? check : condition, signal }
+    const options = { metadata, ...own, crypt, condition: inPlace ? check : condition, beforeCommit, signal }
     head = await store.objects.put(target, call.key, upload, options)
   }
   await announce(call, target, 'ObjectCreated:Copy', head)

@@ -1,7 +1,9 @@
 // DeleteObject: DELETE /bucket/key
+
 import type { RemoveResult } from '../bucket/versions.ts'
 import { S3Error } from '../common/errors.ts'
 import { ownBucket } from './authorize.ts'
+import { journalRemoval } from './journal.ts'
 import { announceRemoval } from './notifications.ts'
 import { bypassOf } from './object-lock.ts'
 import type { Operation } from './operation.ts'
@@ -20,6 +22,7 @@ export const deleteObject: Operation = async (call) => {
     owner: call.owner.id,
     bypass: bypassOf(call, bucket),
   })
+  await journalRemoval(call, bucket, 'REST.DELETE.OBJECT', call.key, removed)
   await announceRemoval(call, bucket, call.key, versionId, removed)
   return { status: 204, headers: { ...versionHeaders(removed.versionId), ...markerHeader(removed) } }
 }

@@ -1,4 +1,5 @@
 // DeleteObjects: POST /bucket?delete, with up to 1,000 keys.
+
 import { forEachLimit } from '../../base/mod.ts'
 import { isVersionId } from '../bucket/history.ts'
 import { S3Error, s3ErrorOf } from '../common/errors.ts'
@@ -7,6 +8,7 @@ import { readDocument } from '../request/verified-body.ts'
 import { parseXml, type XmlNode, xmlDocument } from '../xml/mod.ts'
 import { actionFor } from './actions.ts'
 import { expectedBucket, permit, precheckObjects } from './authorize.ts'
+import { journalRemoval } from './journal.ts'
 import { failureOf, logTouch } from './log-touch.ts'
 import { announceRemoval } from './notifications.ts'
 import { bypassOf } from './object-lock.ts'
@@ -57,6 +59,7 @@ export const deleteObjects: Operation = async (call) => {
         bypass: bypassOf(call, bucket, target),
       })
       logTouch(call, bucket, { ...touch, status: 204 })
+      await journalRemoval(call, bucket, 'REST.POST.DELETE_MULTI_OBJECT', key, removed)
       await announceRemoval(call, bucket, key, versionId, removed)
       const marker = removed.marker ? { DeleteMarker: true, DeleteMarkerVersionId: removed.versionId } : {}
       results[n] = { Deleted: { Key: key, VersionId: versionId, ...marker } }

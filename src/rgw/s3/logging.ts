@@ -6,23 +6,30 @@ import { newTag } from '../bucket/context.ts'
 import { regionOf } from '../bucket/layout.ts'
 import { settingOf, withSetting } from '../bucket/settings.ts'
 import { serviceCause } from '../events/record.ts'
-import type { Batch } from '../logs/batcher.ts'
+import type { Batch } from '../logs/batch.ts'
 import { checkTarget, findTarget, LOGGING, logKey, parseTarget, targetOf } from '../logs/target.ts'
 import { readDocument, uploadOfBytes } from '../request/verified-body.ts'
 import { contentOf, parseTrustedXml, parseXml, type XmlNode, xmlDocument } from '../xml/mod.ts'
 import { ownBucket, updateBucket } from './authorize.ts'
 import { newCrypt } from './encryption.ts'
-import type { Operation, S3Call } from './operation.ts'
+import { httpTime, type Operation, type S3Call } from './operation.ts'
 
 const DOCUMENT_MAX_BYTES = 64 << 10
+/** The setting that holds the time of the configuration's last change. */
+const MODIFIED = 'logging-modified'
 
-/** Like Ceph, reports the key format even if the client has set none. */
+/** Like Ceph, reports the time of the last change, and the key format even if the client has set none. */
 export const getBucketLogging: Operation = async (call) => {
-  const document = settingOf(await ownBucket(call), LOGGING.name)
+  const bucket = await ownBucket(call)
+  const [document, modified] = [LOGGING.name, MODIFIED].map((name) => settingOf(bucket, name))
   const enabled = document && parseTrustedXml(document, LOGGING.root).one('LoggingEnabled')
   const TargetObjectKeyFormat = enabled?.one('TargetObjectKeyFormat') ? undefined : { SimplePrefix: '' }
   const LoggingEnabled = enabled && { ...(contentOf(enabled) as XmlNode), TargetObjectKeyFormat }
-  return { status: 200, body: xmlDocument(LOGGING.root, { LoggingEnabled }) }
+  return {
+    status: 200,
+    headers: { 'last-modified': modified && Buffer.from(modified).toString() },
+    body: xmlDocument(LOGGING.root, { LoggingEnabled }),
+  }
 }
 
 export const putBucketLogging: Operation = async (call) => {
@@ -30,19 +37,25 @@ export const putBucketLogging: Operation = async (call) => {
   const source = await ownBucket(call)
   const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
   const target = parseTarget(parseXml(body, LOGGING.root))
+  const nowMs = store.context.env.clock.now()
   if (target) {
-    const nowMs = store.context.env.clock.now()
-    const key = logKey(source, target, regionOf(source, call.region), { eventMs: nowMs, nowMs })
-    checkTarget(source, await findTarget(store.buckets, source, target), { ...target, key }, nowMs)
+    checkTarget(source, await findTarget(store.buckets, source, target), target, { region: regionOf(source, call.region), nowMs })
   }
   // This request is logged under the new configuration.
-  call.access.bucket = await updateBucket(call, (bucket) => withSetting(bucket, LOGGING.name, target && body))
+  call.access.bucket = await updateBucket(call, (bucket) => {
+    if (Buffer.from(settingOf(bucket, LOGGING.name) ?? '').equals(body)) return bucket
+    return withSetting(withSetting(bucket, LOGGING.name, target && body), MODIFIED, target && Buffer.from(httpTime(nowMs)))
+  })
   await call.logs.roll(source.id)
+  if (targetOf(source)?.journal) await call.logs.journal.roll(source)
+  // Records that the previous target refused go to the new one.
+  if (target?.journal) await call.logs.journal.roll(call.access.bucket)
   return { status: 200 }
 }
 
 export const flushBucketLogging: Operation = async (call) => {
-  const key = await call.logs.flush((await ownBucket(call)).id)
+  const bucket = await ownBucket(call)
+  const key = await (targetOf(bucket)?.journal ? call.logs.journal.flush(bucket) : call.logs.flush(bucket.id))
   return { status: 200, body: xmlDocument('PostBucketLoggingOutput', { FlushedLoggingObject: key }) }
 }
 
@@ -58,7 +71,7 @@ export async function deliverLog(
   const id = newTag(store.context).slice(0, 16).toUpperCase()
   const key = logKey(source, target, regionOf(source, region), { eventMs: firstMs, nowMs: store.context.env.clock.now() }) + id
   const bucket = await findTarget(store.buckets, source, target)
-  checkTarget(source, bucket, { ...target, key }, store.context.env.clock.now())
+  checkTarget(source, bucket, target, { region, key, nowMs: store.context.env.clock.now() })
   const crypt = await newCrypt({ headers: new Map(), keys }, bucket)
   const head = await store.objects.put(bucket, key, uploadOfBytes(Buffer.from(lines.join(''))), {
     metadata: { contentType: 'text/plain' },

@@ -9,6 +9,7 @@ import { readDocument } from '../request/verified-body.ts'
 import { parseTrustedXml, parseXml, type XmlElement, xmlDocument } from '../xml/mod.ts'
 import { parseIsoTime } from '../xml/schema.ts'
 import { type AccessScope, isAllowed, openObject, ownBucket } from './authorize.ts'
+import { journalOf } from './journal.ts'
 import type { Operation, S3Call, Setting } from './operation.ts'
 import { versionHeaders } from './version-ids.ts'
 
@@ -123,6 +124,7 @@ async function amendLock(call: S3Call, change: (lock: Lock, bypass: boolean) => 
   const { bucket, opened } = await openLocked(call)
   const bypass = bypassOf(call, bucket)
   const { versionId = 'null' } = opened
+  await journalOf(call, bucket, call.query.has('retention') ? 'REST.PUT.RETENTION' : 'REST.PUT.LEGAL_HOLD')?.({ ...opened.head, versionId })
   const isThere = await call.store.versions.amend(bucket, call.key, versionId, (version) =>
     Object.assign(version, { lock: change(version.lock ?? {}, bypass) }),
   )

@@ -1,9 +1,11 @@
 // PutObject: PUT /bucket/key
+
 import { EMPTY_BYTES } from '../../base/mod.ts'
 import { checksumHeader } from '../checksum/mod.ts'
 import { openUpload } from '../request/verified-body.ts'
 import { ownBucket } from './authorize.ts'
 import { newCrypt, writtenCryptHeaders } from './encryption.ts'
+import { journalOf } from './journal.ts'
 import { expirationHeader } from './lifecycle.ts'
 import { metadataOf } from './metadata.ts'
 import { newObject } from './new-object.ts'
@@ -27,7 +29,18 @@ export const putObject: Operation = async (call) => {
     const current = await store.objects.peek(bucket, call.key, signal)
     condition(current)
   }
-  const head = await store.objects.put(bucket, call.key, upload, { metadata, owner, acl, lock, placement, crypt, condition, signal })
+  const beforeCommit = journalOf(call, bucket, 'REST.PUT.OBJECT')
+  const head = await store.objects.put(bucket, call.key, upload, {
+    metadata,
+    owner,
+    acl,
+    lock,
+    placement,
+    crypt,
+    condition,
+    beforeCommit,
+    signal,
+  })
   await announce(call, bucket, call.method === 'POST' ? 'ObjectCreated:Post' : 'ObjectCreated:Put', head)
   const checksum = upload.digest().checksum
   return {

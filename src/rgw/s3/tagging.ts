@@ -6,6 +6,7 @@ import type { Head } from '../bucket/layout.ts'
 import { readDocument } from '../request/verified-body.ts'
 import { parseXml, type XmlElement, xmlDocument } from '../xml/mod.ts'
 import { concealing, openObject, ownBucket, permitHead } from './authorize.ts'
+import { journalOf, journalRemoval } from './journal.ts'
 import { checkTags } from './metadata.ts'
 import { announce } from './notifications.ts'
 import type { Operation, S3Call, Setting } from './operation.ts'
@@ -37,8 +38,11 @@ async function setTags(call: S3Call, tags: Tag[], event: 'Put' | 'Delete'): Prom
     ...permitHead(call, bucket, head, asked),
     metadata: { ...head.metadata, tags },
   })
+  const record = event === 'Put' ? journalOf(call, bucket, 'REST.PUT.OBJECT_TAGGING') : undefined
+  if (record) await openObject(call, bucket, undefined, asked).then(({ head, versionId }) => record({ ...head, versionId }))
   const changed = call.store.objects.updateHead(bucket, call.key, change, versionOf(call.query))
   const head = await concealing(call, bucket, asked, changed)
+  if (event === 'Delete') await journalRemoval(call, bucket, 'REST.DELETE.OBJECT_TAGGING', call.key, head)
   await announce(call, bucket, `ObjectTagging:${event}`, head)
   return versionHeaders(head.versionId)
 }

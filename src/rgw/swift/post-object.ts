@@ -1,9 +1,11 @@
 // POST of a Swift object, which replaces its metadata. Versions are immutable, so in a versioned bucket the object is copied to a new
 // version.
+
 import type { Head, Metadata } from '../bucket/layout.ts'
 import { S3Error } from '../common/errors.ts'
 import { hasExpired } from '../lifecycle/expirer.ts'
 import { concealing, ownBucket } from '../s3/authorize.ts'
+import { journalOf } from '../s3/journal.ts'
 import { announce } from '../s3/notifications.ts'
 import { bucketNameOf, type SwiftCall, type SwiftOperation } from './call.ts'
 import { open } from './content.ts'
@@ -32,6 +34,7 @@ export const postObject: SwiftOperation = async (call) => {
       if (hasExpired(head, nowMs)) throw new S3Error('NoSuchKey')
       return { ...head, metadata: replaced(call, head), mtimeMs: nowMs }
     }
+    await journalOf(s3, bucket, 'REST.PUT.OBJECT')?.({})
     const changed = await concealing(s3, bucket, {}, objects.updateHead(bucket, call.object, change))
     await scheduleExpiry(call, changed.metadata ?? {})
     await announce(s3, bucket, 'ObjectCreated:Copy', changed)

@@ -137,8 +137,8 @@ export const documentSchemas = {
       // Ceph's extensions.
       LoggingType: text,
       ObjectRollTime: integer,
-      RecordsBatchSize: unsupported,
-      Filter: unsupported,
+      RecordsBatchSize: integer,
+      Filter: eventFilter,
     }),
   }),
   CompleteMultipartUpload: structure({

@@ -163,3 +163,68 @@ test.each([
     outcome === 'accepted' ? 1 : 0,
   ])
 })
+
+const configure = (extensions: string) =>
+  sendSigned(fixture, 'PUT', `/${Bucket}?logging`, {
+    body: `<BucketLoggingStatus><LoggingEnabled><TargetBucket>logs</TargetBucket><TargetPrefix/>${extensions}</LoggingEnabled></BucketLoggingStatus>`,
+  })
+const JOURNAL = '<LoggingType>Journal</LoggingType>'
+const filter = (name: string) => `<Filter><S3Key><FilterRule><Name>${name}</Name><Value>in/</Value></FilterRule></S3Key></Filter>`
+const flushedText = async (from = fixture) => {
+  const Key = /<FlushedLoggingObject>(.*?)</.exec((await sendSigned(from, 'POST', `/${Bucket}?logging`)).body)?.[1]
+  return (await (await from.s3.getObject({ Bucket: 'logs', Key })).Body?.transformToString()) ?? ''
+}
+
+test('a journal has the changes of the selected keys, and another gateway can deliver them', async () => {
+  const { s3 } = fixture
+  await configure(JOURNAL + filter('prefix'))
+  const object = { Bucket, Key: 'in/a b' }
+  await s3.putObject({ Bucket, Key: 'out', Body: 'abc' })
+  await sendSigned(fixture, 'PUT', `/${Bucket}/in/refused`, { anonymous: true })
+  await s3.copyObject({ ...object, CopySource: `${Bucket}/out` })
+  await s3.headObject(object)
+  await s3.putObjectAcl({ ...object, ACL: 'private' })
+  await s3.putObjectTagging({ ...object, Tagging: { TagSet: [] } })
+  await s3.deleteObject(object)
+  const upload = { ...object, UploadId: (await s3.createMultipartUpload(object)).UploadId }
+  const { ETag } = await s3.uploadPart({ ...upload, PartNumber: 1, Body: 'abc' })
+  await s3.completeMultipartUpload({ ...upload, MultipartUpload: { Parts: [{ PartNumber: 1, ETag }] } })
+  await s3.deleteObjects({ Bucket, Delete: { Objects: [{ Key: object.Key }, { Key: 'out' }] } })
+  const other = await startFixture({ rados: fixture.rados })
+  const text = await flushedText(other).finally(() => other.stop())
+  const abc = `in/a%20b 3 - ${ETag?.slice(1, -1)}`
+  expect(text.replace(/^tester shop \[.*?\] /gm, '').split('\n')).toEqual([
+    `REST.PUT.OBJECT ${abc}`,
+    `REST.PUT.ACL ${abc}`,
+    `REST.PUT.OBJECT_TAGGING ${abc}`,
+    'REST.DELETE.OBJECT in/a%20b - - -',
+    expect.stringMatching(/^REST.POST.UPLOAD in\/a%20b 3 - \w{32}-1$/),
+    'REST.POST.DELETE_MULTI_OBJECT in/a%20b - - -',
+    '',
+  ])
+  expect([(await flush()).status, (await logs()).length]).toEqual([200, 1])
+})
+
+test('a write fails while its journal cannot be delivered, a deletion succeeds, and no record is lost', async () => {
+  const { s3 } = fixture
+  const put = async (Key: string) => (await refusal(s3.putObject({ Bucket, Key, Body: '' }))).name
+  await configure(JOURNAL)
+  await put('first')
+  await s3.putBucketPolicy({
+    Bucket: 'logs',
+    Policy: JSON.stringify({ Statement: { Effect: 'Deny', Principal: '*', Action: 's3:PutObject', Resource: '*' } }),
+  })
+  expect([await put('second'), (await flush()).status]).toEqual(['AccessDenied', 403])
+  await s3.deleteObject({ Bucket, Key: 'first' })
+  await s3.deleteBucketPolicy({ Bucket: 'logs' })
+  expect([await put('third'), (await s3.listObjectsV2({ Bucket })).KeyCount]).toEqual(['ServiceUnavailable', 0])
+  expect([await flushedText(), await put('fourth')]).toEqual([expect.stringContaining('REST.PUT.OBJECT first 0'), 'accepted'])
+})
+
+test("Ceph's other extensions apply or are refused", async () => {
+  const refused = [JOURNAL + filter('regex'), JOURNAL + filter('other'), filter('prefix'), '<RecordsBatchSize>-1</RecordsBatchSize>']
+  expect(await Promise.all(refused.map(async (one) => (await configure(one)).status))).toEqual([501, 400, 400, 400])
+  await configure('<RecordsBatchSize>2</RecordsBatchSize>')
+  expect((await sendSigned(fixture, 'GET', `/${Bucket}?logging`)).headers['last-modified']).toMatch(/ GMT$/)
+  await expect.poll(logs).toHaveLength(1)
+})
