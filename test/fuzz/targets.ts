@@ -28,6 +28,7 @@ const table: Record<string, [name: string, inputs: number, file: string, exporte
     ['select-json', 80, 'select', 'json'],
     ['swift', 150, 'swift'],
     ['minio-admin', 120, 'minio-admin'],
+    ['admin-api', 120, 'admin-api'],
   ],
   cluster: [
     ['msgr-handshake', 200, 'handshakes', 'own'],

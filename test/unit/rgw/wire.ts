@@ -26,6 +26,8 @@ export type SignedRequestArgs = [
     /** Default s3; others do not say what the body hashes to. */
     service?: string
     host?: string
+    /** Signs `sha256` without sending it, as go-ceph does. */
+    isHashImplied?: boolean
   },
 ]
 /** The headers of a request that is signed by hand, so that any part of it can be wrong. */
@@ -37,7 +39,10 @@ export function headersOf(fixture: Fixture, ...[method, path, given = {}]: Signe
     host: given.host ?? url.host,
     ...(given.anonymous
       ? {}
-      : { 'x-amz-date': date, ...(given.service ? {} : { 'x-amz-content-sha256': given.sha256 ?? sha256Hex(body) }) }),
+      : {
+          'x-amz-date': date,
+          ...(given.service || given.isHashImplied ? {} : { 'x-amz-content-sha256': given.sha256 ?? sha256Hex(body) }),
+        }),
     ...(method === 'GET' || method === 'HEAD' ? {} : { 'content-length': String(body.byteLength) }),
     ...given.headers,
   }
@@ -49,7 +54,11 @@ export function headersOf(fixture: Fixture, ...[method, path, given = {}]: Signe
       .map((name) => name.toLowerCase())
       .filter((name) => name === 'host' || name.startsWith('x-amz-'))
       .sort()
-    const canonical = canonicalRequest(head, signed, headers['x-amz-content-sha256'] ?? (given.service ? sha256Hex(body) : ''))
+    const canonical = canonicalRequest(
+      head,
+      signed,
+      headers['x-amz-content-sha256'] ?? (given.service ? sha256Hex(body) : (given.sha256 ?? '')),
+    )
     const key = signingKey(given.secret ?? credentials.secretAccessKey, scope)
     const signature = sign(key, stringToSign(date, scope, canonical))
     headers['authorization'] =
