@@ -9,7 +9,7 @@ import { run, UpCluster } from '../support/program.ts'
 // Apple's compiler has the same name.
 const haveSwift = (await run('sh', ['-c', 'swift --version 2>&1'])).stdout.includes('swiftclient')
 
-test.skipIf(!haveSwift)('swift uploads in segments, downloads, shares and deletes', async () => {
+test.skipIf(!haveSwift)('swift uploads in segments, downloads, shares, keeps versions and deletes', async () => {
   const cwd = mkdtempSync(join(tmpdir(), 'sepiola-swift-'))
   onTestFinished(() => rmSync(cwd, { recursive: true, force: true }))
   const cluster = await UpCluster.start(['--mons', '1', '--osds', '1', '--mds', '0'])
@@ -33,6 +33,12 @@ test.skipIf(!haveSwift)('swift uploads in segments, downloads, shares and delete
   const path = (await swift('tempurl GET 600 /v1/AUTH_alice/box/whole key')).trim()
   const parts = await (await fetch(`${endpoint}/swift${path}`, { headers: { range: 'bytes=0-1999999,-32' } })).text()
   expect([parts.includes(content.slice(0, 2_000_000)), parts.includes(content.slice(-32))]).toEqual([true, true])
+  await swift('post --header X-Versions-Enabled:true box')
+  await swift('upload --header X-Delete-After:3600 --object-name whole box big')
+  expect(await swift('stat box whole')).toMatch(/X-Delete-At: \d+/)
+  const versions = JSON.parse(await swift('list --versions --json --prefix whole box')) as { version_id: string }[]
+  expect(versions.map((one) => one.version_id === 'null')).toEqual([false, true])
+  expect(await swift('stat --version-id null box whole')).not.toContain('X-Delete-At')
   await swift('delete --all')
   expect(await swift('stat')).toMatch(/Containers: 0\s+Objects: 0\s/)
 })
