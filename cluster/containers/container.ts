@@ -15,7 +15,7 @@ import { readJson, runIn, untilRunning, waitUntil } from './commands.ts'
 import { type ContainerOptions, flagsOf, S3_PORT, STARTUP_TIMEOUT_MS, upFlags } from './options.ts'
 import { HostSettings } from './settings.ts'
 
-/** Returns free ports of the host: first the gateway's, then those that `--port-base` gives to the monitors and OSDs. */
+/** Returns free ports of the host: first the gateway's, then the ports that `--port-base` gives to the monitors and OSDs. */
 async function choosePorts(mons: number, osds: number): Promise<[s3: number, ...daemons: number[]]> {
   const series = (first: number, length: number): number[] => Array.from({ length }, (_, n) => first + n)
   for (let tries = 0; tries < 20; tries++) {

@@ -5,6 +5,7 @@ import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { Engine, IMAGE, whyNoEngine } from '../support/containers/engine.ts'
 import { hasValidator, pods } from '../support/containers/manifests.ts'
+import { readPage } from '../support/pages.ts'
 import { hasProgram, root } from '../support/program.ts'
 import { untilAnyMayFail } from '../support/three-hosts.ts'
 
@@ -40,10 +41,10 @@ describe.skipIf(whyNot)('the image', () => {
   }
 
   /** Starts a compose file for MinIO, in which only the names of MinIO's images are replaced. */
-  async function project(name: string) {
+  async function project(name: string, text = readFileSync(join(SUPPORT, `${name}.yaml`), 'utf8')) {
     const file = join(engine.folder, name, 'compose.yaml')
     cpSync(join(SUPPORT, 'seed'), join(file, '../seed'), { recursive: true })
-    writeFileSync(file, readFileSync(join(SUPPORT, `${name}.yaml`), 'utf8').replace(/image: \S*minio\/(minio|mc)$/gm, `image: ${IMAGE}`))
+    writeFileSync(file, text.replace(/image: \S*minio\/(minio|mc)$/gm, `image: ${IMAGE}`))
     await engine.compose(file, 'up', '--detach')
     const logs = (service: string): Promise<string> => engine.podman('logs', `${name}-${service}-1`)
     return {
@@ -97,10 +98,18 @@ describe.skipIf(whyNot)('the image', () => {
     expect(await signed('app-user:app-password', 'http://127.0.0.1:9200/private')).toContain('<ListBucketResult')
   })
 
+  test.concurrent("runs the manual's compose file", async () => {
+    const sample = /```yaml\n([^`]*)```/.exec(readPage('docs/operations/containers.md'))?.[1] as string
+    // The cluster of deploy/ publishes the sample's ports at the same time.
+    await using stack = await project('manual', sample.replaceAll('127.0.0.1:90', '127.0.0.1:95'))
+    await stack.finished('create-buckets')
+    expect(await signed('app-user:app-password', 'http://127.0.0.1:9500/photos')).toContain('<ListBucketResult')
+  })
+
   test.concurrent('sends events to the webhook of a compose file for MinIO', async () => {
     await using stack = await project('webhook')
     await stack.finished('setup')
-    for (const key of ['skipped.jpg', 'note.txt']) await put('minioadmin:minioadmin', `http://127.0.0.1:9300/uploads/${key}`, 'text')
+    for (const key of ['skipped.jpg', 'note.txt']) await put('uploader:uploader-secret', `http://127.0.0.1:9300/uploads/${key}`, 'text')
     await untilItContains('note.txt', () => stack.logs('receiver'))
     const events = (await stack.logs('receiver')).match(/(?<=^Bearer hook-token )\{.*/gm)?.map((line) => JSON.parse(line))
     expect(events).toMatchObject([

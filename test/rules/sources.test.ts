@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest'
 import { entryPoints } from '../../scripts/build.ts'
 import { LOADER_ENTRY, programEntry } from '../../scripts/build-entries.ts'
 import { labEntry, RUNTIME_ENTRY } from '../../scripts/build-lab.ts'
+import { MC_ENTRY } from '../../scripts/build-mc.ts'
 import { PAGE_ENTRY } from '../../scripts/build-page.ts'
 import { isShell } from './sources/modules.ts'
 import { blank, files, importsOf, isLocal, lines, read, root, target } from './sources/reader.ts'
@@ -71,7 +72,15 @@ describe('files', () => {
       reached.add(file)
       if (/\.tsx?$/.test(file)) for (const i of importsOf(file).filter(isLocal)) visit(target(i))
     }
-    for (const entry of [...Object.values(entryPoints), LOADER_ENTRY, programEntry.source, PAGE_ENTRY, labEntry.source, RUNTIME_ENTRY])
+    for (const entry of [
+      ...Object.values(entryPoints),
+      LOADER_ENTRY,
+      programEntry.source,
+      PAGE_ENTRY,
+      labEntry.source,
+      RUNTIME_ENTRY,
+      MC_ENTRY,
+    ])
       visit(entry)
     expect(lines(files.filter((file) => !reached.has(file)))).toBe('')
   })

@@ -104,8 +104,9 @@ export class Client {
       const request = (url.protocol === 'https:' ? httpsRequest : httpRequest)(url, options, resolve)
       request.on('timeout', () => request.destroy(new Error(`no response for ${IDLE_TIMEOUT_MS / 1000} seconds`)))
       request.on('error', (cause: NodeJS.ErrnoException) => reject(new Error(`cannot reach ${url.origin}: ${cause.message || cause.code}`)))
-      if (isStream) body.on('error', (error) => (reject(error), request.destroy())).pipe(request)
-      else request.end(body)
+      if (!isStream) return void request.end(body)
+      body.on('error', reject).on('error', () => request.destroy())
+      body.pipe(request)
     })
     const { statusCode = 0 } = response
     if (statusCode >= 300) throw errorOf(statusCode, await buffer(response), `${method} ${url.origin}${rawPath}`)

@@ -32,5 +32,8 @@ services:
     command:
       - |
         mc alias set local http://minio:9000 minioadmin minioadmin
+        mc admin info local
+        mc admin user add local uploader uploader-secret
+        mc admin policy set local readwrite user=uploader
         mc mb -p local/uploads
         mc event add local/uploads arn:minio:sqs::PRIMARY:webhook --event put --suffix .txt
