@@ -1,6 +1,6 @@
 // IAM's operations on OpenID Connect providers. A provider in the shared namespace has no account.
 import { ServiceError } from '../common/service-error.ts'
-import { type Provider, providerName, providerNameIn } from '../identity/providers.ts'
+import { listedClientIds, NO_CLIENT_ID, type Provider, providerName, providerNameIn } from '../identity/providers.ts'
 import { listOf, type ServiceCall, type ServiceOperations, type Target } from './call.ts'
 import { creating, type EntityType, onExisting, onList, scopeIn } from './entities.ts'
 import { time } from './responses.ts'
@@ -55,8 +55,9 @@ export const providerOperations: ServiceOperations = {
     takes: [ARN],
     needs,
     async run(call) {
-      const { url, clientIds, thumbprints, createdMs, tags } = await PROVIDER.read(call)
-      const lists = { ClientIDList: listOf(clientIds), ThumbprintList: listOf(thumbprints) }
+      const provider = await PROVIDER.read(call)
+      const { url, thumbprints, createdMs, tags } = provider
+      const lists = { ClientIDList: listOf(listedClientIds(provider)), ThumbprintList: listOf(thumbprints) }
       return { Url: providerName(url), ...lists, CreateDate: time(createdMs), Tags: tagsNode(tags) }
     },
   },
@@ -77,7 +78,9 @@ export const providerOperations: ServiceOperations = {
     takes: [ARN, 'ClientID'],
     needs,
     async run(call) {
-      await PROVIDER.update(call, ({ clientIds }) => ({ clientIds: [...new Set([...clientIds, call.input.required('ClientID')])] }))
+      await PROVIDER.update(call, (provider) => ({
+        clientIds: [...new Set([...listedClientIds(provider), call.input.required('ClientID')])],
+      }))
       return undefined
     },
   },
@@ -85,7 +88,10 @@ export const providerOperations: ServiceOperations = {
     takes: [ARN, 'ClientID'],
     needs,
     async run(call) {
-      await PROVIDER.update(call, ({ clientIds }) => ({ clientIds: clientIds.filter((id) => id !== call.input.required('ClientID')) }))
+      await PROVIDER.update(call, ({ clientIds }) => {
+        const others = clientIds.filter((id) => id !== call.input.required('ClientID'))
+        return { clientIds: others.length === 0 && clientIds.length > 0 ? [NO_CLIENT_ID] : others }
+      })
       return undefined
     },
   },

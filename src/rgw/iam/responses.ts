@@ -42,13 +42,13 @@ export function page<T>(
 }
 
 /** Returns one page of the entities below the call's PathPrefix, sorted by name without regard to case. */
-export function pageByName<T extends { readonly name: string; readonly path?: string | undefined }>(
+export function pageByName<T extends { readonly name: string; readonly path?: string | undefined; readonly id?: string }>(
   call: ServiceCall,
   element: string,
   entities: readonly T[],
   nodeOf: (entity: T) => XmlNode,
 ): XmlNode {
-  const keyOf = ({ name }: T): string => `${name.toLowerCase()} ${name}`
+  const keyOf = ({ name, id = name }: T): string => `${name.toLowerCase()} ${id}`
   const sorted = entities.filter((entity) => isBelow(call, entity)).sort((a, b) => (keyOf(a) < keyOf(b) ? -1 : 1))
   return page(call, element, sorted, keyOf, nodeOf)
 }

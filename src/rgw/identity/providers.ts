@@ -26,6 +26,10 @@ const URL_MAX = 255
 const CLIENT_IDS_MAX = 100
 const THUMBPRINTS_MAX = 5
 
+/** Takes the place of a provider's last client ID, because an empty list would accept any audience. */
+export const NO_CLIENT_ID = '\0'
+export const listedClientIds = ({ clientIds }: Provider): string[] => clientIds.filter((id) => id !== NO_CLIENT_ID)
+
 /** Returns the name that policies use: the URL without its scheme. */
 export const providerName = (url: string): string => trimTrailing(url.replace(/^https?:\/\//, ''), '/')
 export const providerArn = ({ url, accountId }: Pick<Provider, 'url' | 'accountId'>): string => providerArnOf(providerName(url), accountId)
@@ -129,6 +133,6 @@ export const providerJson = (provider: Provider): object => ({
   Arn: providerArn(provider),
   CreateDate: new Date(provider.createdMs).toISOString(),
   Url: provider.url,
-  ClientIDList: provider.clientIds,
+  ClientIDList: listedClientIds(provider),
   ThumbprintList: provider.thumbprints,
 })

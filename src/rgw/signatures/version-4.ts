@@ -62,8 +62,8 @@ function dateOf(text: string): string | undefined {
   return Number.isNaN(at) ? undefined : formatAmzDate(at)
 }
 
-/** The services whose clients need not send x-amz-content-sha256. */
-const formServices = ['iam', 'sts', 'sns']
+/** The services for which a call of IAM, STS or SNS can be signed. Some clients of Ceph's gateway sign every call for S3. */
+const formServices = ['iam', 'sts', 'sns', 's3']
 
 const malformed = (message: string): S3Error =>
   new S3Error('AuthorizationHeaderMalformed', `The authorization header is malformed; ${message}`)

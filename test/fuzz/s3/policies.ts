@@ -1,4 +1,4 @@
-// Bucket, identity, trust and session policies. An accepted policy is also evaluated.
+// Bucket, identity, trust, session and topic policies. An accepted policy is also evaluated.
 import type { Draw } from '../engine/draw.ts'
 import type { Target } from '../engine/target.ts'
 import { mutateJson } from '../mutate/json.ts'
@@ -7,12 +7,13 @@ import { CONTENT, elementOf, GUEST, startGateway } from './gateway.ts'
 import { request } from './request.ts'
 
 interface Input {
-  readonly kind: 'bucket' | 'identity' | 'trust' | 'session'
+  readonly kind: 'bucket' | 'identity' | 'trust' | 'session' | 'topic'
   readonly policy: string
   /** Of the requests on which the policy is evaluated. */
   readonly agent: string
 }
 
+const TopicArn = 'arn:aws:sns:default::guarded'
 const variable = (text: string): string => `$\{${text}}`
 const conditions = [
   { StringLike: { 'aws:UserAgent': ['*a?b*', `${variable("aws:username, 'x'")}*`] } },
@@ -49,10 +50,15 @@ function policyOf(draw: Draw, kind: Input['kind']): object {
   const statement = (): object => ({
     Sid: `s${draw.below(1e6)}`,
     Effect: draw.pick(['Allow', 'Deny']),
-    ...(kind === 'bucket' || kind === 'trust' ? { Principal: draw.pick(principals) } : {}),
+    ...(kind !== 'identity' && kind !== 'session' ? { Principal: draw.pick(principals) } : {}),
     ...(kind === 'trust'
       ? { Action: 'sts:AssumeRole' }
-      : { Action: ['s3:Get*', 's3:PutObject'], Resource: ['arn:aws:s3:::BUCKET/*', `arn:aws:s3:::BUCKET/${variable('aws:username')}/*`] }),
+      : kind === 'topic'
+        ? { Action: 'sns:*', Resource: TopicArn }
+        : {
+            Action: ['s3:Get*', 's3:PutObject'],
+            Resource: ['arn:aws:s3:::BUCKET/*', `arn:aws:s3:::BUCKET/${variable('aws:username')}/*`],
+          }),
     Condition: draw.pick(conditions),
   })
   return { Version: '2012-10-17', Statement: draw.list(1, 2, statement) }
@@ -70,10 +76,11 @@ export const target: Target<Input> = async (harness) => {
     )
   const trust = JSON.stringify({ Statement: { Effect: 'Allow', Principal: principals[1], Action: 'sts:AssumeRole' } })
   for (const RoleName of ['fixed', 'changed']) await must(iam({ Action: 'CreateRole', RoleName, AssumeRolePolicyDocument: trust }))
+  await must(gateway.call('sns', Object.entries({ Action: 'CreateTopic', Name: 'guarded' })))
   return {
     ...gateway,
     generate(draw) {
-      const kind = draw.pick(['bucket', 'bucket', 'identity', 'trust', 'session'])
+      const kind = draw.pick(['bucket', 'bucket', 'identity', 'trust', 'session', 'topic'])
       const policy = mutateJson(draw, policyOf(draw, kind), { words, max: kind === 'bucket' ? 20_000 : 2000 })
       return { kind, policy, agent: draw.chance(0.3) ? 'a'.repeat(8000) : oddText(draw) }
     },
@@ -85,9 +92,12 @@ export const target: Target<Input> = async (harness) => {
         identity: () => iam({ Action: 'PutUserPolicy', UserName: 'guest', PolicyName: 'p', PolicyDocument: policy }),
         trust: () => iam({ Action: 'UpdateAssumeRolePolicy', RoleName: 'changed', PolicyDocument: policy }),
         session: () => assume('fixed', { Policy: policy }),
+        topic: () =>
+          gateway.call('sns', Object.entries({ Action: 'SetTopicAttributes', TopicArn, AttributeName: 'Policy', AttributeValue: policy })),
       }[kind]()
       if (!answer.ok) return false
       if (kind === 'trust') await assume('changed')
+      else if (kind === 'topic') await gateway.call('sns', Object.entries({ Action: 'GetTopicAttributes', TopicArn }), GUEST)
       else if (kind === 'session') {
         const keys = { accessKey: elementOf(answer, 'AccessKeyId'), secretKey: elementOf(answer, 'SecretAccessKey') }
         await get({ 'x-amz-security-token': elementOf(answer, 'SessionToken') }, keys)

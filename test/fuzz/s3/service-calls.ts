@@ -1,4 +1,5 @@
 // The query protocol of IAM, STS and SNS.
+import { accountIdOf } from '../../../src/rgw/access/accounts.ts'
 import type { Target } from '../engine/target.ts'
 import { mutateText, oddText } from '../mutate/text.ts'
 import { GUEST, serviceRequest, startGateway } from './gateway.ts'
@@ -20,6 +21,8 @@ const tags = { 'Tags.member.1.Key': 'a', 'Tags.member.1.Value': 'b' }
 const topic = { TopicArn: 'arn:aws:sns:default::t' }
 const provider = { OpenIDConnectProviderArn: 'arn:aws:iam:::oidc-provider/MOCKHOST' }
 const managed = { PolicyArn: 'arn:aws:iam::aws:policy/AmazonS3ReadOnlyAccess' }
+const group = { GroupName: 'g' }
+const own = { PolicyArn: `arn:aws:iam::${accountIdOf('admin')}:policy/own` }
 const policyCalls = (kind: string, holder: object): Record<string, object> => ({
   [`Put${kind}Policy`]: { ...holder, PolicyName: 'p', PolicyDocument: policy },
   [`Get${kind}Policy`]: { ...holder, PolicyName: 'p' },
@@ -50,6 +53,17 @@ const calls: Record<string, Record<string, object>> = {
     ListRoleTags: role,
     ...policyCalls('User', user),
     ...policyCalls('Role', role),
+    ...policyCalls('Group', group),
+    CreateGroup: { ...group, Path: '/a/' },
+    GetGroup: { ...group, ...page },
+    UpdateGroup: { ...group, NewGroupName: 'G' },
+    AddUserToGroup: { ...group, ...user },
+    CreatePolicy: { PolicyName: 'own', PolicyDocument: policy, Description: 'd', ...tags },
+    CreatePolicyVersion: { ...own, PolicyDocument: policy, SetAsDefault: 'true' },
+    DeletePolicyVersion: { ...own, VersionId: 'v2' },
+    ListPolicies: { Scope: 'All', OnlyAttached: 'false', ...page },
+    ListEntitiesForPolicy: { ...managed, EntityFilter: 'User', ...page },
+    PutUserPermissionsBoundary: { ...user, PermissionsBoundary: own.PolicyArn },
     CreateOpenIDConnectProvider: { 'ClientIDList.member.1': 'app', 'ThumbprintList.member.1': 'a'.repeat(40) },
     GetOpenIDConnectProvider: provider,
     ListOpenIDConnectProviders: {},
@@ -72,6 +86,7 @@ const calls: Record<string, Record<string, object>> = {
     GetTopicAttributes: topic,
     SetTopicAttributes: { ...topic, AttributeName: 'OpaqueData', AttributeValue: 'b' },
     DeleteTopic: topic,
+    TagResource: { ResourceArn: topic.TopicArn, ...tags },
   },
 }
 const addressParameters: Record<string, string> = { CreateOpenIDConnectProvider: 'Url', CreateTopic: 'Attributes.entry.2.value' }

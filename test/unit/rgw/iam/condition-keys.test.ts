@@ -26,6 +26,7 @@ import {
   createUser,
   credentialsOf,
   IdentityProvider,
+  makeAccountless,
   must,
   outcome,
   type Params,
@@ -57,8 +58,7 @@ beforeAll(async () => {
   await must(call(fixture, 'AttachUserPolicy', { UserName: 'alice', PolicyArn: ADMINISTRATOR }))
   await createRole(fixture, 'caller', trusting('*'), [allow('*')], { Path: '/team/', ...tagParams('team', 'yellow') })
   await createRole(fixture, 'target', trusting('*'), [], tagParams('team', 'red'))
-  // The tests expect accountless roles, whose sessions act for the user who opens them.
-  for (const name of ['caller', 'target']) await fixture.rgw.store.roles.update(name, (role) => ({ ...role, rootUid: undefined }))
+  await makeAccountless(fixture, 'caller', 'target')
   roleId = textOf(await call(fixture, 'GetRole', { RoleName: 'caller' }), 'RoleId')
   await must(send(fixture, {}, 'PUT', `/${BUCKET}`, { headers: { 'x-amz-bucket-object-lock-enabled': 'true' } }))
   const put = await must(send(fixture, {}, 'PUT', `/${BUCKET}/kept`, { headers: { 'x-amz-tagging': 'team=red', ...md5('x') }, body: 'x' }))

@@ -90,6 +90,10 @@ export async function createRole(
     await must(call(fixture, 'PutRolePolicy', { RoleName, PolicyName: 'p', PolicyDocument: policy(...statements) }))
   return textOf(created, 'Arn')
 }
+/** Removes roles from the admin's account. The sessions of an accountless role act for the user who opens them. */
+export async function makeAccountless(fixture: Fixture, ...names: string[]): Promise<void> {
+  for (const name of names) await fixture.rgw.store.roles.update(name, (role) => ({ ...role, rootUid: undefined }))
+}
 export const assume = (fixture: Fixture, by: Signer, RoleArn: string, more: Params = {}): Promise<Reply> =>
   call(fixture, 'AssumeRole', { RoleArn, RoleSessionName: 'job', ...more }, by)
 export const signIn = (fixture: Fixture, WebIdentityToken: string, RoleArn: string, more: Params = {}): Promise<Reply> =>

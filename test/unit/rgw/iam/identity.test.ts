@@ -9,6 +9,7 @@ import {
 } from '@aws-sdk/client-s3'
 import { getSignedUrl } from '@aws-sdk/s3-request-presigner'
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { accountIdOf } from '../../../../src/rgw/access/accounts.ts'
 import { commandLine } from '../command-line.ts'
 import { type Fixture, refusal, startFixture } from '../harness.ts'
 import { type Reply, sendSigned } from '../wire.ts'
@@ -91,7 +92,10 @@ test('only admins, and those whom they let, administer', async () => {
   expect((await iam('ListUsers', {}, { secret: 'wrong' })).code).toBe('SignatureDoesNotMatch')
   const unsigned = await sendSigned(fixture, 'POST', '/', { anonymous: true, headers: form, body: 'Action=ListUsers&Version=2010-05-08' })
   expect(unsigned.code).toBe('MissingAuthenticationToken')
-  expect([(await iam('CreateGroup')).code, (await iam('GetRole', { RoleName: 'none' })).code]).toEqual(['InvalidAction', 'NoSuchEntity'])
+  expect([(await iam('CreateInstanceProfile')).code, (await iam('GetRole', { RoleName: 'none' })).code]).toEqual([
+    'InvalidAction',
+    'NoSuchEntity',
+  ])
 })
 
 test('a role gives those whom it trusts what its policies allow, for a while', async () => {
@@ -108,7 +112,7 @@ test('a role gives those whom it trusts what its policies allow, for a while', a
   expect((await assume({ RoleArn: 'arn:aws:iam:::role/none' })).code).toBe('AccessDenied')
   expect((await assume({ DurationSeconds: '7200' })).code).toBe('ValidationError')
   const reply = await assume({ Policy: document({ Action: ['s3:GetObject', 's3:PutObject'] }) })
-  expect(text(reply, 'Arn')).toBe('arn:aws:sts:::assumed-role/reader/job')
+  expect(text(reply, 'Arn')).toBe(`arn:aws:sts::${accountIdOf('tester')}:assumed-role/reader/job`)
   const credentials = credentialsOf(reply)
   const s3 = fixture.client({ credentials })
   // Both the role and the session's policy must allow it.
@@ -116,7 +120,7 @@ test('a role gives those whom it trusts what its policies allow, for a while', a
   const url = await getSignedUrl(s3, new GetObjectCommand({ Bucket, Key: 'a' }), { expiresIn: 60 })
   expect(await (await fetch(url)).text()).toBe('hello')
   const by = { accessKey: credentials.accessKeyId, secret: credentials.secretAccessKey, token: credentials.sessionToken }
-  expect(text(await sts('GetCallerIdentity', {}, by), 'Arn')).toBe('arn:aws:sts:::assumed-role/reader/job')
+  expect(text(await sts('GetCallerIdentity', {}, by), 'Arn')).toBe(`arn:aws:sts::${accountIdOf('tester')}:assumed-role/reader/job`)
   expect((await sts('GetSessionToken', {}, by)).code).toBe('AccessDenied')
   // A policy that is taken away is gone for sessions too.
   await iam('DeleteRolePolicy', { RoleName: 'reader', PolicyName: 'p' })

@@ -12,6 +12,7 @@ import {
   createUser,
   credentialsOf,
   IdentityProvider,
+  makeAccountless,
   must,
   outcome,
   policy,
@@ -36,6 +37,7 @@ beforeAll(async () => {
   const subuser = { accessKey: 'SUB', secret: 'secret' }
   const reader = await createRole(fixture, 'reader', trusting('*'), [], { Path: '/team/' })
   await createRole(fixture, 'target', trusting('*'))
+  await makeAccountless(fixture, 'reader', 'target')
   Object.assign(callers, {
     alice,
     subuser: await credentialsOf(call(fixture, 'GetSessionToken', {}, subuser)),

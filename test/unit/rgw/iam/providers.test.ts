@@ -44,6 +44,16 @@ async function register(tls?: { cert: string; key: string }, more: Params = {}) 
   return { provider, arn, attempt: async (token = provider.token()) => outcome(await signIn(fixture, token, arn)) }
 }
 
+test("removing a provider's last client ID admits no audience, until another is added", async () => {
+  const { provider, attempt } = await register(undefined, { 'ClientIDList.member.1': 'app' })
+  const params = { OpenIDConnectProviderArn: provider.arn }
+  await must(call(fixture, 'RemoveClientIDFromOpenIDConnectProvider', { ...params, ClientID: 'app' }))
+  expect((await call(fixture, 'GetOpenIDConnectProvider', params)).body).toContain('<ClientIDList></ClientIDList>')
+  expect(await attempt()).toBe('InvalidIdentityToken')
+  await must(call(fixture, 'AddClientIDToOpenIDConnectProvider', { ...params, ClientID: 'app' }))
+  expect(await attempt()).toBe('ok')
+})
+
 test('keys are fetched once, and again for an unknown key id, at a limited rate', async () => {
   const { provider, attempt } = await register()
   expect(await Promise.all([attempt(), attempt(), attempt(`${provider.token().slice(0, -8)}AAAAAAAA`)])).toEqual([

@@ -123,6 +123,11 @@ test('accounts have topics of the same name, and an event reaches the topic that
   await expect.poll(() => heard).toEqual(['/owner'])
 })
 
+test("a call can be signed for S3, as with Ceph's gateway", async () => {
+  const form = { service: 's3', body: 'Action=ListTopics', headers: { 'content-type': 'application/x-www-form-urlencoded' } }
+  expect(textsOf(await send(fixture, callers.owner, 'POST', '/', form), 'TopicArn')).toEqual([TopicArn])
+})
+
 test('a policy that cannot be evaluated is refused', async () => {
   const unknownKey = statement('Deny', '*', { Condition: { Null: { 'aws:SourceVpc': 'true' } } })
   for (const document of ['{', policy(allow('sns:*')), policy(unknownKey)])
