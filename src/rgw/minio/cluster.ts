@@ -122,7 +122,10 @@ export const clusterOperations: AdminOperations = {
     async run(call) {
       permit(call, { action: 'DataUsageInfo' })
       const { buckets, size, objects } = await usageOf(call)
-      const entries = buckets.map((one) => [splitBucketName(one.name).name, { size: one.size, objectsCount: one.objects }])
+      const entries = buckets.map((one) => [
+        splitBucketName(one.name).name,
+        { size: one.size, objectsCount: one.objects, versionsCount: one.objects },
+      ])
       const lastUpdate = timeText(call.store.context.env.clock.now())
       return json({
         lastUpdate,

@@ -47,6 +47,7 @@ export const scenarios: Readonly<Record<string, string>> = {
     cp m/data/a.txt m/data/copy.txt
     cp m/data/a.txt out/a.txt
     ! cp m/data/missing out/missing
+    cp --checksum CRC32C --storage-class REDUCED_REDUNDANCY a.txt m/data/checked.txt
     put b.txt m/data/put.txt
     get m/data/put.txt out/put.txt
     mv m/data/copy.txt m/data/moved.txt
@@ -75,6 +76,7 @@ export const scenarios: Readonly<Record<string, string>> = {
     diff tree m/data/tree
     tree --files m/data/tree
     mirror m/data/tree out/tree
+    ! mirror m/data/tree m/missing
     rm m/data/tree/one.txt
     diff tree m/data/tree
     mirror --overwrite --remove tree/sub m/data/tree
