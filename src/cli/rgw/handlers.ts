@@ -12,6 +12,7 @@ import {
   removeUser,
   splitBucketName,
   statsOfBuckets,
+  storedTopicName,
   tenantOf,
   type UserSettings,
 } from '../../rgw/admin/mod.ts'
@@ -229,6 +230,8 @@ const buckets = {
   },
 } satisfies Partial<Record<Command, Handler>>
 
+const topicOf = (given: ParsedFlags): string => storedTopicName(given.get('account-id') ?? '', given.must('topic'))
+
 const objects = {
   'object stat': (store, given) => objectStat(store, given.must('bucket'), given.must('object'), given.get('object-version')),
   'object manifest': (store, given) => objectManifest(store, given.must('bucket'), given.must('object'), given.get('object-version')),
@@ -240,9 +243,9 @@ const objects = {
   'lc list': (store) => lifecycleList(store),
   'lc get': (store, given) => lifecycleGet(store, given.must('bucket')),
   'lc process': (store, given) => lifecycleProcess(store, given.get('bucket'), given.get('at')),
-  'topic list': (store) => topicList(store),
-  'topic get': (store, given) => topicGet(store, given.must('topic')),
-  'topic rm': (store, given) => store.events.topics.remove(given.must('topic')),
+  'topic list': async (store, given) => topicList(store, await ownerOf(store, given)),
+  'topic get': (store, given) => topicGet(store, topicOf(given)),
+  'topic rm': (store, given) => store.events.topics.remove(topicOf(given)),
   'notification list': (store, given) => notificationList(store, given.must('bucket')),
   'gc list': (store, given) => garbageList(store, given.has('include-all')),
   'gc process': async (store, given, io) => {

@@ -144,9 +144,9 @@ const commands = {
   'lc get': [ofBucket, "Shows a bucket's lifecycle rules."],
   'lc process': ['[--bucket BUCKET] [--at DATE]', 'Applies the lifecycle rules now, expiring and transitioning the objects that are due.'],
 
-  'topic list': ['', 'Lists the notification topics.'],
-  'topic get': ['--topic TOPIC', 'Shows a notification topic.'],
-  'topic rm': ['--topic TOPIC', 'Removes a topic and its undelivered events.'],
+  'topic list': [inAccount, 'Lists the notification topics.'],
+  'topic get': [`--topic TOPIC ${inAccount}`, 'Shows a notification topic.'],
+  'topic rm': [`--topic TOPIC ${inAccount}`, 'Removes a topic and its undelivered events.'],
   'notification list': [ofBucket, 'Lists the event notifications that are configured on a bucket.'],
 
   'gc list': ['[--include-all]', 'Lists the garbage collection entries that are due.'],
@@ -286,7 +286,7 @@ export const rgwTool: Tool = {
     '--object-version': 'a version ID, or null for the null version (default: the latest version)',
     '--storage-class': 'an AWS storage class such as GLACIER, or a custom name',
     '--data-pool': 'the pool name; the pool is created if it does not exist',
-    '--topic': 'the topic name',
+    '--topic': "the topic name; ID:NAME also names an account's topic",
     '--action': 'the policy action, such as s3:GetObject',
     '--condition': 'a condition key of the request, such as aws:SourceIp=192.0.2.1; can be repeated',
     'bucket policy test --uid': 'the user who sends the request (default: an anonymous request)',

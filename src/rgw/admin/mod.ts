@@ -1,5 +1,6 @@
 // The admin commands that the command line uses in addition to the exports of the package.
 export { scopeOf, splitBucketName, tenantOf } from '../access/accounts.ts'
+export { storedTopicName } from '../events/topics.ts'
 export type { NewAccount } from '../identity/accounts.ts'
 export { findAccount, modifyAccount, removeAccount } from './accounts.ts'
 export { accountJson } from './json.ts'

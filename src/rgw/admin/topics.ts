@@ -14,7 +14,10 @@ const topicJson = ({ name, owner, attributes, region }: Topic): object => ({
   opaqueData: attributes.get('OpaqueData') ?? '',
 })
 
-export const topicList = async ({ events }: Store): Promise<object> => ({ topics: (await events.topics.all()).map(topicJson) })
+/** Lists all topics, or the topics of one owner. */
+export const topicList = async ({ events }: Store, owner?: string): Promise<object> => ({
+  topics: (await events.topics.all()).filter((topic) => topic.owner === (owner ?? topic.owner)).map(topicJson),
+})
 
 /** Returns a topic, as `radosgw-admin topic get` prints it. @throws SepiolaError ENOENT. */
 export async function topicGet({ events }: Store, name: string): Promise<object> {

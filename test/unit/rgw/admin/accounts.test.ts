@@ -23,7 +23,7 @@ async function setUp() {
 }
 
 test("a member's commands concern the account's buckets, and removing the member never deletes them", async () => {
-  const { run, fails, said } = await setUp()
+  const { run, fails, said, store } = await setUp()
   expect(await run('bucket list --uid root')).toEqual(['team'])
   for (const command of ['user stats --uid root', 'account stats --account-name acme'])
     expect(await run(command)).toMatchObject({ stats: { size: 4, num_objects: 1 } })
@@ -49,6 +49,10 @@ test("a member's commands concern the account's buckets, and removing the member
   expect(await run('role list')).toEqual([])
   await fails('account rm --email a@example.com', /still has roles, such as 'r'/)
   await run(`role rm --role-name r --account-id ${ID}`)
+  await store.events.topics.put(`${ID}:t`, ID, new Map())
+  expect((await run(`topic list --account-id ${ID}`)).topics).toHaveLength(1)
+  await fails(`account rm --account-id ${ID}`, /still has topics/)
+  await run(`topic rm --topic t --account-id ${ID}`)
   await run(`account rm --account-id ${ID}`)
   expect(await run('account list')).toEqual([])
 })
