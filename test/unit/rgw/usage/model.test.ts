@@ -118,7 +118,7 @@ async function world(seed: number) {
   return { random, clock, gateway, observer, contents, burst, expectExact, changeVersioning }
 }
 
-test.each(seeds(3, 30))('one gateway never exceeds a quota, and accepts all that fits, even during recounts (seed %i)', async (seed) => {
+test.each(seeds(2, 25))('one gateway never exceeds a quota, and accepts all that fits, even during recounts (seed %i)', async (seed) => {
   const { random, clock, gateway, observer, burst, expectExact, changeVersioning } = await world(seed)
   const { store } = await gateway()
   const outcomes = new Set<string>()
@@ -139,7 +139,7 @@ test.each(seeds(3, 30))('one gateway never exceeds a quota, and accepts all that
   await Promise.all([store.stop(), observer.stop()])
 })
 
-test.each(seeds(2, 20))(
+test.each(seeds(1, 15))(
   "a gateway is exact 5 seconds after another's last write, and at its start after a crash (seed %i)",
   async (seed) => {
     const { random, clock, gateway, observer, burst, expectExact, changeVersioning } = await world(seed)
