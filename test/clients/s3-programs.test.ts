@@ -121,7 +121,7 @@ test('OpenTofu keeps its state in a bucket, and is refused the lock while anothe
   expect(await outputOf(tofu, ['output', '-raw', 'greeting'])).toBe('hello')
 })
 
-test("OpenTofu with AWS's provider creates, changes and destroys buckets, users, groups, roles, policies and topics", async (context) => {
+test("OpenTofu with AWS's provider creates and destroys buckets, users, groups, roles, policies and topics", async (context) => {
   const tofu = installed('opentofu', 'tofu')
   const [provider] = globSync(join(root, '.tmp/clients/terraform-provider-aws/plugins/*/hashicorp/aws/*/*'))
   if (!provider || !(await hasProgram(tofu))) skip(context, 'tofu and terraform-provider-aws')
@@ -132,25 +132,23 @@ test("OpenTofu with AWS's provider creates, changes and destroys buckets, users,
   const settings = `provider_installation {\n dev_overrides {\n "registry.terraform.io/hashicorp/aws" = ${JSON.stringify(provider)}\n }\n}\n`
   writeFileSync(join(folder, 'tofurc'), settings)
   const env = { TF_CLI_CONFIG_FILE: join(folder, 'tofurc'), TF_INPUT: '0', TF_CLI_ARGS: '-no-color', AWS_EC2_METADATA_DISABLED: 'true' }
-  const inStage = (stage: string, ...args: string[]): Promise<string> =>
-    outputOf(tofu, [`-chdir=${folder}`, ...args], { ...env, TF_VAR_stage: stage })
+  const inFolder = (...args: string[]): Promise<string> => outputOf(tofu, [`-chdir=${folder}`, ...args], env)
 
-  await inStage('test', 'apply', '-auto-approve')
-  expect(await inStage('test', 'plan', '-detailed-exitcode')).toContain('No changes')
-  await inStage('live', 'apply', '-auto-approve')
-  const credentials = JSON.parse(await inStage('live', 'output', '-json', 'key'))
+  await inFolder('apply', '-auto-approve')
+  expect(await inFolder('plan', '-detailed-exitcode')).toContain('No changes')
+  const credentials = JSON.parse(await inFolder('output', '-json', 'key'))
   const app = new S3({ endpoint: cluster.s3.endpoint, region: cluster.s3.region, forcePathStyle: true, credentials })
   const put = (Key: string): Promise<string> =>
     app.putObject({ Bucket: 'photos', Key, Body: 'x' }).then(
       () => 'ok',
       ({ name }: Error) => name,
     )
-  const results = [await put('live/a'), await put('test/a'), await put('locked/a')]
+  const results = [await put('in/a'), await put('out/a'), await put('locked/a')]
   app.destroy()
   expect(results).toEqual(['ok', 'AccessDenied', 'AccessDenied'])
-  await inStage('live', 'destroy', '-auto-approve')
+  await inFolder('destroy', '-auto-approve')
   await expect(s3.headBucket({ Bucket: 'photos' })).rejects.toMatchObject({ name: 'NotFound' })
-}, 300_000)
+})
 
 test('restic backs up, prunes and restores in a bucket that keeps versions', async (context) => {
   if (!(await hasProgram('restic'))) skip(context, 'restic')

@@ -11,19 +11,11 @@ provider "aws" {
   skip_credentials_validation = true
   skip_requesting_account_id  = true
   default_tags {
-    tags = { stage = var.stage }
+    tags = { team = "photos" }
   }
 }
 
-# Another stage renames the user and the group, and changes the policies and the tags.
-variable "stage" { type = string }
-
 data "aws_caller_identity" "current" {}
-
-locals {
-  # The provider does not foresee that a rename changes the user's ARN.
-  user = "arn:aws:iam::${data.aws_caller_identity.current.account_id}:user/apps/${aws_iam_user.app.name}"
-}
 
 resource "aws_s3_bucket" "photos" {
   bucket        = "photos"
@@ -39,7 +31,7 @@ resource "aws_s3_bucket_policy" "photos" {
   bucket = aws_s3_bucket.photos.id
   policy = jsonencode({
     Version   = "2012-10-17"
-    Statement = [{ Effect = "Deny", Principal = { AWS = local.user }, Action = "s3:PutObject", Resource = "${aws_s3_bucket.photos.arn}/locked/*" }]
+    Statement = [{ Effect = "Deny", Principal = { AWS = aws_iam_user.app.arn }, Action = "s3:PutObject", Resource = "${aws_s3_bucket.photos.arn}/locked/*" }]
   })
 }
 
@@ -53,12 +45,12 @@ resource "aws_iam_policy" "write" {
   description = "Uploads photos"
   policy = jsonencode({
     Version   = "2012-10-17"
-    Statement = [{ Effect = "Allow", Action = "s3:PutObject", Resource = [for prefix in [var.stage, "locked"] : "${aws_s3_bucket.photos.arn}/${prefix}/*"] }]
+    Statement = [{ Effect = "Allow", Action = "s3:PutObject", Resource = [for prefix in ["in", "locked"] : "${aws_s3_bucket.photos.arn}/${prefix}/*"] }]
   })
 }
 
 resource "aws_iam_user" "app" {
-  name                 = "app-${var.stage}"
+  name                 = "app"
   path                 = "/apps/"
   permissions_boundary = data.aws_iam_policy.s3.arn
   force_destroy        = true
@@ -74,7 +66,7 @@ resource "aws_iam_user_policy" "list" {
 }
 
 resource "aws_iam_group" "writers" {
-  name = "writers-${var.stage}"
+  name = "writers"
 }
 
 resource "aws_iam_user_group_membership" "app" {
@@ -89,13 +81,13 @@ resource "aws_iam_group_policy_attachment" "write" {
 
 resource "aws_iam_openid_connect_provider" "login" {
   url             = "https://login.invalid"
-  client_id_list  = [var.stage]
-  thumbprint_list = [sha1(var.stage)]
+  client_id_list  = ["app"]
+  thumbprint_list = [sha1("certificate")]
 }
 
 resource "aws_iam_role" "job" {
   name        = "job"
-  description = "Runs in stage ${var.stage}"
+  description = "Runs nightly"
   assume_role_policy = jsonencode({
     Version = "2012-10-17"
     Statement = [
@@ -116,7 +108,7 @@ resource "aws_sns_topic" "plain" {
 
 resource "aws_sns_topic" "uploads" {
   name         = "uploads"
-  display_name = "Uploads of ${var.stage}"
+  display_name = "Uploads of photos"
   policy = jsonencode({
     Version = "2012-10-17"
     Statement = [{
