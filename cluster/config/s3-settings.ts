@@ -94,7 +94,9 @@ function revokedKeysOf({ accessKey, revokesOldKey }: ClusterOptions, before: S3S
 export function s3SettingsOf(asked: ClusterOptions, before?: S3Settings): S3Settings {
   const { accessKey, secretKey, s3Region, s3Domains, s3Anonymous, buckets, users } = asked
   if (before && asked.adminUid !== undefined && asked.adminUid !== adminUidOf(before))
-    throw invalid(`cannot change adminUid from '${adminUidOf(before)}' to '${asked.adminUid}': omit it, or create a new cluster`)
+    throw invalid(
+      `cannot set adminUid to '${asked.adminUid}', because this cluster's admin user is '${adminUidOf(before)}': omit it, or create a new cluster`,
+    )
   return {
     ...before,
     ...(asked.adminUid === undefined ? {} : { adminUid: asked.adminUid }),
