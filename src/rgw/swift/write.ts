@@ -1,4 +1,5 @@
 // Writes of Swift objects through S3's PutObject and CopyObject.
+import { splitBucketName } from '../access/accounts.ts'
 import { ownerIdOf } from '../access/principals.ts'
 import { accessOf } from '../bucket/access.ts'
 import type { Head, Metadata } from '../bucket/layout.ts'
@@ -8,7 +9,7 @@ import { cryptHeaders } from '../s3/encryption.ts'
 import { type S3Call, type S3Response, unquoted } from '../s3/operation.ts'
 import { putObject } from '../s3/put-object.ts'
 import { parseTrustedXml } from '../xml/mod.ts'
-import { asS3, containerOf, encodePath, type Fields, type SwiftCall } from './call.ts'
+import { asS3, bucketNameOf, containerOf, encodePath, type Fields, type SwiftCall } from './call.ts'
 import { scheduleExpiry } from './expiry.ts'
 
 export interface Written {
@@ -53,8 +54,11 @@ export async function copyStored(
   metadata: Metadata,
   more: Fields = {},
 ): Promise<Written> {
+  // S3 looks for the source in the caller's tenant, unless the name states another.
+  const { tenant } = splitBucketName(bucketNameOf(source))
+  const qualifier = tenant === (source.requester.owner?.tenant ?? '') ? '' : `${tenant}:`
   const headers = {
-    'x-amz-copy-source': pathOf(source) + (source.versionId === undefined ? '' : `?versionId=${source.versionId}`),
+    'x-amz-copy-source': qualifier + pathOf(source) + (source.versionId === undefined ? '' : `?versionId=${source.versionId}`),
     'x-amz-copy-source-if-match': head.etag,
     'x-amz-metadata-directive': 'REPLACE',
   }
