@@ -25,7 +25,7 @@ const AT_A_TIME = 16
 /** Above this number of meters, meters that have not been used for IDLE_MS are dropped. */
 const METERS_KEPT = 10_000
 const IDLE_MS = 60 * 60_000
-/** A refusal looks at this many buckets of an owner. More buckets are looked at once a second, so that refusals stay cheap. */
+/** A refusal looks at this many buckets of an owner. More buckets are checked every second at most, so that refusals stay cheap. */
 const FEW_BUCKETS = 16
 
 /** The gauge of a bucket without a quota. A quota may be set before the commit, and its meter then has to count again. */
