@@ -1,7 +1,8 @@
 // Key derivation for the encrypted bodies of MinIO's admin API. An Argon2id derivation needs 64 MiB, so a process runs one at a time and
 // limits the number that wait.
-import { argon2idKey, pbkdf2Key } from '../../env/node/key-derivation.ts'
+
 import { S3Error } from '../common/errors.ts'
+import { argon2idKey, pbkdf2Key } from './thread-pool-keys.ts'
 
 export type Derivation = 'argon2id' | 'pbkdf2'
 

@@ -34,7 +34,7 @@ export const modules: Readonly<Record<string, Module>> = {
   proto: { imports: ['src/base'] },
   'src/env': {
     imports: ['src/base'],
-    publicFiles: ['node/mod.ts', 'node/descriptors.ts', 'node/key-derivation.ts', 'node/program.ts', 'node/runtime.ts', 'sim/mod.ts'],
+    publicFiles: ['node/mod.ts', 'node/descriptors.ts', 'node/program.ts', 'node/runtime.ts', 'sim/mod.ts'],
   },
   'src/trace': { imports: ['src/base', 'src/env', 'proto'] },
   'src/crush': { imports: ['src/base'] },
@@ -113,7 +113,7 @@ const shells: readonly (readonly [prefix: string, reason: string])[] = [
   ['src/entry/', 'the entry points'],
   ['dashboard/', 'an HTTP server and a web page'],
   ['src/rgw/http/', 'the S3 gateway: an HTTP server and HTTP clients'],
-  ['src/rgw/minio/derived-keys.ts', "key derivation for MinIO's admin API, on the thread pool"],
+  ['src/rgw/minio/thread-pool-keys.ts', "key derivation for MinIO's admin API, on the thread pool"],
   ['src/mon/grpc/', 'the gRPC binding of the monitors'],
   ['src/rbd/nbd/', 'the NBD server'],
   ['src/cephfs/sftp/', 'the SFTP server'],
