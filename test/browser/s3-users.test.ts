@@ -58,7 +58,9 @@ describe.skipIf(!hasChromium)('the console', () => {
     const client = new S3Client(settings)
     onTestFinished(() => client.destroy())
     expect(await (await client.send(new GetObjectCommand({ Bucket, Key: 'cat.txt' }))).Body?.transformToString()).toBe('meow')
-    await expect(client.send(new PutObjectCommand({ Bucket, Key: 'dog.txt', Body: '' }))).rejects.toMatchObject({ name: 'AccessDenied' })
+    await expect(client.send(new PutObjectCommand({ Bucket, Key: 'dog.txt', Body: 'woof' }))).rejects.toMatchObject({
+      name: 'AccessDenied',
+    })
     await page.keyboard.press('Escape')
     await page.getByRole('table', { name: 'Access keys' }).getByText(settings.credentials.accessKeyId).waitFor()
     expect(await page.content()).not.toContain(settings.credentials.secretAccessKey)

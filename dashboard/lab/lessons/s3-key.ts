@@ -42,11 +42,11 @@ export const s3Key: Lesson = {
     t.chapter([ALICE, ...acting, head.pg], {
       en: [
         'The ID and the key name the head',
-        `Alice has noted the pending change in the index pool. She now joins the bucket ID and the key to the name of the head object: "${head.object}". It hashes to PG ${head.pg}, which CRUSH maps to ${and(acting)}. One atomic write stores the data and its metadata there.`,
+        `Alice has read the owner's quota, and has noted the pending change in the index pool. She now builds the name of the head object from the bucket ID and the key: "${head.object}". It hashes to PG ${head.pg}, which CRUSH maps to ${and(acting)}. One atomic write stores the data and its metadata there.`,
       ],
       zh: [
         'ID 与键组成头对象的名称',
-        `Alice 已在索引池中登记了这项待完成的更改。现在她把存储桶 ID 和键拼成头对象的名称：“${head.object}”。它哈希到 PG ${head.pg}，CRUSH 再把该 PG 映射到 ${andZh(acting)}。一次原子写入就把数据和元数据存到那里。`,
+        `Alice 已读取所有者的配额，并在索引池中登记了这项待完成的更改。现在她把存储桶 ID 和键拼成头对象的名称：“${head.object}”。它哈希到 PG ${head.pg}，CRUSH 再把该 PG 映射到 ${andZh(acting)}。一次原子写入就把数据和元数据存到那里。`,
       ],
     })
 

@@ -112,8 +112,10 @@ describe.each(seeds)('with seed %i', (seed) => {
 
   test('an S3 key is found from the bucket record without the index, and a large object through its head', async () => {
     const { at, asked } = await played('s3-key', seed)
-    const [record, pending, head, shard] = asked(1, 5, 'client.alice')
-    expect([record, pending, head, shard].join()).toMatch(/^photos .*\.pending .*,(default\.\w+)_cat\.jpg .*,\.dir\.\1\.\d+ /)
+    const [record, owner, pending, head, shard] = asked(1, 5, 'client.alice')
+    expect([record, owner, pending, head, shard].join()).toMatch(
+      /^photos .*,owner .*\.pending .*,(default\.\w+)_cat\.jpg .*,\.dir\.\1\.\d+ /,
+    )
     expect(at(4).operations.at(-1)?.outcome).toBe('done')
     expect(asked(4, 5, 'client.bob')).toEqual([record, head])
     expect(asked(5, 6, 'client.bob')).toEqual(['_holiday.mp4 ', '_shadow_', '_shadow_'].map((part) => expect.stringContaining(part)))
