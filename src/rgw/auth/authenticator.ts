@@ -1,10 +1,11 @@
 // Request authentication: identifies the sender by any form of signature, or as anonymous.
 import type { Policy, Requester } from '../access/policy.ts'
 import type { Bucket } from '../bucket/layout.ts'
+import { isContainerName } from '../common/bucket-names.ts'
 import { S3Error } from '../common/errors.ts'
 import { anonymousRequester } from '../identity/requesters.ts'
 import { anonymous } from '../identity/users.ts'
-import { bucketOfHost, isContainerName, type ParsedRequest } from '../request/request.ts'
+import { bucketOfHost, type ParsedRequest } from '../request/request.ts'
 import { corsHeaders } from '../s3/cors.ts'
 import type { S3Call } from '../s3/operation.ts'
 import { checkSingleValues, headersOfSignedUrl, refuseHeadersInUrl } from '../signatures/signed-query.ts'

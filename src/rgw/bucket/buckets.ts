@@ -6,9 +6,9 @@
 
 import { pb } from '../../../proto/mod.ts'
 import { addressedBucket, storedBucketName } from '../access/accounts.ts'
+import { isContainerName } from '../common/bucket-names.ts'
 import { isCode, S3Error } from '../common/errors.ts'
 import { EVEN_IF_FULL, objectExists, optionsToReplace, type WriteOp } from '../common/rados.ts'
-import { isContainerName } from '../request/request.ts'
 import { TtlCache } from './cache.ts'
 import { newTag, type StoreContext, sleep } from './context.ts'
 import { type BucketIndex, pendingEntries, readEntry } from './index.ts'

@@ -6,6 +6,7 @@ import { plainBucketName } from '../access/accounts.ts'
 import { mayBeForAdminApi } from '../admin-api/paths.ts'
 import { Authenticator, type AuthenticatorOptions, bucketOf, type Sender } from '../auth/authenticator.ts'
 import type { KeyHolder } from '../auth/key-holder.ts'
+import { isBucketName, isContainerName } from '../common/bucket-names.ts'
 import { S3Error, s3ErrorOf } from '../common/errors.ts'
 import type { RgwRados } from '../common/rados.ts'
 import { errorOf, isServiceCall, paramsOf, readParams } from '../iam/call.ts'
@@ -19,8 +20,6 @@ import { formUpload, isForm } from '../post/upload.ts'
 import {
   bucketOfHost,
   claimsSignature,
-  isBucketName,
-  isContainerName,
   KEY_MAX_BYTES,
   type ParsedRequest,
   type Peer,

@@ -6,10 +6,9 @@
 
 import { type AddressInfo, createServer, type OnReadOpts, type Server, Socket } from 'node:net'
 import { createServer as createTlsServer } from 'node:tls'
-import { EMPTY_BYTES, isBytes, isError, type Logger, releaseBuffer, SepiolaError, utf8 } from '../../base/mod.ts'
+import { EMPTY_BYTES, isBytes, isError, type Logger, otherLoopback, releaseBuffer, SepiolaError, utf8 } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { admitClient } from '../../env/node/descriptors.ts'
-import { otherLoopback } from '../../env/node/loopback.ts'
 import { isCode, S3Error, s3ErrorOf } from '../common/errors.ts'
 import { type MemoryAccount, type MemoryBudget, MINIMUM_BYTES } from '../common/memory-budget.ts'
 import { errorResponse, type Handler } from '../gateway/gateway.ts'

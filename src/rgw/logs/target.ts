@@ -10,8 +10,8 @@ import type { Buckets } from '../bucket/buckets.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { hasObjectLock } from '../bucket/locks.ts'
 import { parsedSetting } from '../bucket/settings.ts'
+import { isBucketName } from '../common/bucket-names.ts'
 import { S3Error } from '../common/errors.ts'
-import { isBucketName } from '../request/request.ts'
 import { parseTrustedXml, type XmlElement } from '../xml/mod.ts'
 
 export const LOGGING = { name: 'logging', root: 'BucketLoggingStatus' } as const

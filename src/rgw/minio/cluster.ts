@@ -3,10 +3,10 @@
 import { fromUtf8, version } from '../../base/mod.ts'
 import { splitBucketName, storedBucketName, tenantOf } from '../access/accounts.ts'
 import type { Bucket } from '../bucket/layout.ts'
+import { isContainerName } from '../common/bucket-names.ts'
 import { S3Error } from '../common/errors.ts'
 import { webhookArn } from '../events/webhooks.ts'
 import { NO_QUOTA, quotaOf } from '../identity/quota.ts'
-import { isContainerName } from '../request/request.ts'
 import { Account } from './account.ts'
 import { accessDenied, permit } from './authorize.ts'
 import {

@@ -4,7 +4,7 @@ import { Query } from '../request/request.ts'
 import { isAllowed, ownBucket } from './authorize.ts'
 import type { Operation, S3Call } from './operation.ts'
 
-/** Ceph's `read-stats` extension. Only the bucket's own account learns the quotas, and only those that are in force. */
+/** Ceph's `read-stats` extension. Only the bucket's own account learns the quotas, and only if they are enabled. */
 async function statsOf({ store, owner }: S3Call, bucket: Bucket): Promise<Record<string, number>> {
   const { objects, size } = await store.usage.ofBucket(bucket)
   const stats = { 'x-rgw-object-count': objects, 'x-rgw-bytes-used': size }

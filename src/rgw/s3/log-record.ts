@@ -2,9 +2,9 @@
 
 import { isBytes } from '../../base/mod.ts'
 import { plainBucketName } from '../access/accounts.ts'
+import { isBucketName } from '../common/bucket-names.ts'
 import { S3Error, s3ErrorOf } from '../common/errors.ts'
 import { targetOf } from '../logs/target.ts'
-import { isBucketName } from '../request/request.ts'
 import { type LoggedCall, senderFields } from './log-touch.ts'
 import { subResourceOf } from './mod.ts'
 import { encodeKey, type S3Call, type S3Response } from './operation.ts'

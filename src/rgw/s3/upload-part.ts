@@ -36,7 +36,7 @@ export const uploadPart: Operation = async (call) => {
     digests: store.context.env.digests,
   })
   const { etag, checksum: computed } = await store.multipart.putPart(bucket, key, uploadId, number, body, signal, cryptKey, pool)
-  // Clients repeat the checksums of parts on completion, so they must not receive one that they did not ask for.
+  // Clients repeat the checksums of parts on completion, so they must not receive a checksum that they did not request.
   const checksum =
     computed && (checksumAlgorithm || headers.has('x-amz-trailer') || headers.has(checksumHeader(computed.algorithm))) && computed
   return {

@@ -1,6 +1,7 @@
 // GET /info: the features and limits that clients adapt to.
 import type { Options } from '../../base/mod.ts'
-import { CONTAINER_NAME_MAX_BYTES, KEY_MAX_BYTES } from '../request/request.ts'
+import { CONTAINER_NAME_MAX_BYTES } from '../common/bucket-names.ts'
+import { KEY_MAX_BYTES } from '../request/request.ts'
 import { USER_METADATA_MAX_BYTES } from '../s3/metadata.ts'
 import type { S3Response } from '../s3/operation.ts'
 import { BULK_MAX } from './delete.ts'

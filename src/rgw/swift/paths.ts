@@ -1,7 +1,8 @@
 // Swift paths: distinguishes Swift requests from requests for S3 buckets named swift, auth and info. This is the only file of the folder
 // that a gateway loads at startup.
 import { storedBucketName, tenantOf } from '../access/accounts.ts'
-import { bucketOfHost, isContainerName, type ParsedRequest } from '../request/request.ts'
+import { isContainerName } from '../common/bucket-names.ts'
+import { bucketOfHost, type ParsedRequest } from '../request/request.ts'
 import type { Store } from '../store.ts'
 
 /** An account, a container or an object; '' for each part that is left out. */

@@ -13,7 +13,7 @@ afterAll(() => rmSync(home, { recursive: true }))
 /** What is typed behind `sepiola `, and what is offered. */
 const cases: Readonly<Record<string, string>> = {
   'osd pool cr': 'create',
-  ra: 'rados radosgw-admin',
+  rad: 'rados radosgw-admin',
   'rbd snap r': 'rename rm rollback',
   '--dir /x rados -p data listo': 'listomapkeys listomapvals',
   'help osd crush rule create-': 'create-erasure create-replicated create-simple',

@@ -12,7 +12,11 @@ export const ROOT: Keys = { accessKey: credentials.accessKeyId, secret: credenti
 export const keysOf = (name: string): Keys => ({ accessKey: name, secret: `${name}-secret` })
 
 export const random = { bytes: (length: number) => randomBytes(length) }
-export const ownerOf = (secret: string) => ({ secret, uid: 'test', signal: new AbortController().signal })
+export const ownerOf = (secret: string): { secret: string; uid: string; signal: AbortSignal } => ({
+  secret,
+  uid: 'test',
+  signal: new AbortController().signal,
+})
 
 const ENCRYPTED = /add-user|service-account|policy\/(at|de)tach/
 
