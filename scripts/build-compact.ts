@@ -21,17 +21,23 @@ function withClassNames(code: string): string {
 }
 
 /**
- * Matches a space next to punctuation, and a line break just inside braces. They separate no tokens.
- * The space in `a < !--b` stays, because `<!--` starts a comment.
+ * Matches a space next to punctuation or between a word and an operator, and a line break just inside braces, with the semicolon before it.
+ * They separate no tokens. The space in `a < !--b` stays, because `<!--` starts a comment.
  */
-const OPTIONAL_SPACE = /(?<=[,;:(){}[\]=?&|>]) | (?=[,;:(){}[\]=?&|<>])|(?<=\{)\n|\n(?=\})/g
+const OPTIONAL_SPACE = /(?<=[,;:(){}[\]=?&|>]) | (?=[,;:(){}[\]=?&|<>])|(?<=[\w$]) (?=[-+*!])|(?<=[-+*<]) (?=[\w$])|(?<=\{)\n|;?\n(?=\})/g
 
-/** Removes optional spaces. Literals are preserved, and so are import and export statements, whose form the chunk loader relies on. */
+/** Matches a semicolon that the parser would insert: the next line starts with a word. A class field named like a modifier needs it. */
+const OPTIONAL_SEMICOLON = /(?<!\b(?:get|set|static|async|accessor));(?=\n[\w$#])/g
+
+const squeezed = (code: string): string => code.replace(OPTIONAL_SEMICOLON, '').replace(OPTIONAL_SPACE, '')
+
+/** Removes optional spaces and semicolons. Literals are preserved, and so are import and export statements, whose form the chunk loader relies on. */
 function withoutOptionalSpaces(file: string, code: string): string {
   const preserved: { start: number; end: number }[] = []
   const preserve = (node: { start: number; end: number }): void => void preserved.push(node)
   new Visitor({
     Literal: preserve,
+    EmptyStatement: preserve,
     TemplateElement: preserve,
     ImportDeclaration: preserve,
     ExportNamedDeclaration: preserve,
@@ -40,11 +46,13 @@ function withoutOptionalSpaces(file: string, code: string): string {
   let position = 0
   for (const { start, end } of preserved.sort((a, b) => a.start - b.start)) {
     if (start < position) continue
-    result += code.slice(position, start).replace(OPTIONAL_SPACE, '') + code.slice(start, end)
+    result += squeezed(code.slice(position, start)) + code.slice(start, end)
     position = end
   }
-  return result + code.slice(position).replace(OPTIONAL_SPACE, '')
+  return result + squeezed(code.slice(position))
 }
+
+const normalized = (file: string, code: string): string => minifySync(file, code, { module: true, compress: false, mangle: false }).code
 
 /** Removes comments, indentation and optional spaces, and shortens the names of variables and private fields. */
 export function compact(file: string, bundle: string): string {
@@ -59,7 +67,9 @@ export function compact(file: string, bundle: string): string {
   if (errors.length > 0) throw new Error(`${file}: ${errors[0]?.message}`)
   // esbuild indents with spaces and the minifier with tabs, so a leading tab in the input belongs to a template literal.
   const unindented = /^\t/m.test(bundle) ? code : code.replace(/^\t+/gm, '')
-  const compacted = `${FIRST_LINE}\n${withoutOptionalSpaces(file, unindented).replaceAll(PRIVATE, '#')}`
+  const short = withoutOptionalSpaces(file, unindented)
+  if (normalized(file, short) !== normalized(file, code)) throw new Error(`${file}: removing spaces and semicolons has changed the code`)
+  const compacted = `${FIRST_LINE}\n${short.replaceAll(PRIVATE, '#')}`
   // V8 stores a source with two bytes per character if any character needs them. Characters that esbuild left unescaped cannot be escaped.
   return bundle.match(BEYOND_ASCII) ? compacted : compacted.replace(BEYOND_ASCII, escaped)
 }

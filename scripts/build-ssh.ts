@@ -23,6 +23,7 @@ export async function buildSsh(chunks: string): Promise<Metafile> {
     // ssh2 tries to require these native parts, and works without them.
     external: ['cpu-features', '*.node'],
     minify: true,
+    // ssh2 compares the name of one of its classes.
     keepNames: true,
     lineLimit: 140,
     legalComments: 'none',

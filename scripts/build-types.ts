@@ -24,7 +24,8 @@ export function buildTypes(dist: string, sources: readonly string[]): void {
     [...read(file).matchAll(/from ['"](\.[^'"]+)['"]/g)].map(([, path = '']) => join(dirname(file), declarationOf(path)))
   const named = new Set([...entries, ...entries.flatMap(importsOf)])
   for (const [file, left] of shakeTypes(entries, read)) {
-    const text = INSIDE.test(file) && !named.has(file) ? left.replace(/^ *\/\*\*[\s\S]*?\*\/\n?/gm, '') : left
+    const documented = INSIDE.test(file) && !named.has(file) ? left.replace(/^ *\/\*\*[\s\S]*?\*\/\n?/gm, '') : left
+    const text = documented.replace(/^(?: {4})+/gm, (indent) => '\t'.repeat(indent.length / 4))
     const kept = join(dist, 'types', file)
     mkdirSync(dirname(kept), { recursive: true })
     // The declarations use Node's types, so they must be loaded even if the user's configuration does not list them.

@@ -11,6 +11,7 @@ import { writeCommonJs } from './build-commonjs.ts'
 import { compact } from './build-compact.ts'
 import { buildEntries, programEntry } from './build-entries.ts'
 import { labEntry } from './build-lab.ts'
+import { withShortLinks } from './build-links.ts'
 import { buildPage } from './build-page.ts'
 import { buildSsh, SSH_FILE } from './build-ssh.ts'
 import { buildTypes } from './build-types.ts'
@@ -131,8 +132,9 @@ if (import.meta.main && !isFresh(dist, sources)) {
     splitting: true,
     chunkNames: 'chunks/[name]-[hash]',
   })
-  for (const file of readdirSync(dist, { recursive: true, encoding: 'utf8' }))
-    if (file.endsWith('.js')) writeFileSync(join(dist, file), compact(file, readFileSync(join(dist, file), 'utf8')))
+  const bundles = readdirSync(dist, { recursive: true, encoding: 'utf8' }).filter((file) => file.endsWith('.js'))
+  const compacted = new Map(bundles.map((file) => [file, compact(file, readFileSync(join(dist, file), 'utf8'))]))
+  for (const [file, code] of withShortLinks(compacted)) writeFileSync(join(dist, file), code)
   for (const [name, source] of exported) writeCommonJs(dist, name, source, metafile.outputs[`dist/chunks/${name}.js`]?.exports ?? [])
   await buildEntries(root, exported, metafile.outputs, FOR_NODE)
   writeFileSync(join(dist, 'NOTICES.txt'), noticesOf([metafile, await buildSsh(join(dist, 'chunks')), ...(await buildPage())]))
