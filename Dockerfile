@@ -1,6 +1,6 @@
 # The Sepiola image. By default it runs a whole cluster, with S3 on port 9000. It also accepts the command line of MinIO's image.
 # See docs/operations/containers.md. BASE must be a Debian image with Node and npm.
-ARG BASE=docker.io/library/node:24-slim
+ARG BASE=node:24-slim
 
 FROM $BASE AS build
 WORKDIR /build

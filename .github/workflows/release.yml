@@ -6,6 +6,9 @@ on:
 permissions:
   contents: read
 concurrency: release
+env:
+  REGISTRY: ${{ vars.IMAGE_REGISTRY }}
+  IMAGE: ${{ vars.IMAGE_NAME }}
 
 jobs:
   test:
@@ -17,6 +20,8 @@ jobs:
         with: { node-version: 24 }
       - name: Compare the tag with the package's version
         run: test "$GITHUB_REF_NAME" = "v$(node -p "require('./package.json').version")"
+      - name: Check that the image has a destination
+        run: test -n "$REGISTRY" && test -n "$IMAGE"
       - run: npm ci
       - run: npm test
 
@@ -47,12 +52,12 @@ jobs:
             sh -ec 'mc mb trial/files; mc cp /etc/os-release trial/files; mc cat trial/files/os-release | cmp - /etc/os-release'
       - uses: docker/login-action@v3
         with:
-          registry: ghcr.io
-          username: ${{ github.actor }}
-          password: ${{ github.token }}
+          registry: ${{ env.REGISTRY }}
+          username: ${{ vars.IMAGE_USER || github.actor }}
+          password: ${{ secrets.IMAGE_TOKEN || github.token }}
       - name: Push the image for this architecture
         run: |
-          image=ghcr.io/${GITHUB_REPOSITORY,,}:${GITHUB_REF_NAME#v}-$ARCH
+          image=$REGISTRY/$IMAGE:${GITHUB_REF_NAME#v}-$ARCH
           docker tag sepiola "$image"
           docker push "$image"
 
@@ -64,12 +69,12 @@ jobs:
     steps:
       - uses: docker/login-action@v3
         with:
-          registry: ghcr.io
-          username: ${{ github.actor }}
-          password: ${{ github.token }}
+          registry: ${{ env.REGISTRY }}
+          username: ${{ vars.IMAGE_USER || github.actor }}
+          password: ${{ secrets.IMAGE_TOKEN || github.token }}
       - name: Publish both architectures under one name
         run: |
-          name=ghcr.io/${GITHUB_REPOSITORY,,}
+          name=$REGISTRY/$IMAGE
           version=${GITHUB_REF_NAME#v}
           tags=(--tag "$name:$version")
           [[ $version == *-* ]] || tags+=(--tag "$name:latest")

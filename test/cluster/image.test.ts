@@ -129,7 +129,7 @@ describe.skipIf(whyNot)('the image', () => {
 
   test.concurrent('forms the cluster of deploy/compose.yaml, which survives the loss of one container and a stop of all', async () => {
     const compose = (...args: string[]) => engine.compose(join(root, 'deploy/compose.yaml'), ...args)
-    await engine.podman('tag', IMAGE, ...['one', 'two', 'three'].map((name) => `docker.io/library/sepiola-${name}`))
+    await engine.podman('tag', IMAGE, ...['one', 'two', 'three'].map((name) => `sepiola-${name}`))
     await compose('up', '--detach', '--no-build')
     await untilAnyMayFail(askIn('sepiola-two-1'))
     const keys = keysIn(await untilRunning('sepiola-one-1'))

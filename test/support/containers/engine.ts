@@ -20,7 +20,7 @@ export async function whyNoEngine(): Promise<string | undefined> {
   return missing ? `${missing} is missing: .ci/run installs it` : whyNoHosts()
 }
 
-/** The machine's control groups stay untouched. */
+/** The machine's control groups stay untouched, and short image names refer to local images. */
 const engineConf = (folder: string): string => `[containers]
 cgroups = "disabled"
 default_ulimits = []
@@ -28,6 +28,7 @@ log_driver = "k8s-file"
 init_path = "/usr/bin/catatonit"
 [engine]
 cgroup_manager = "cgroupfs"
+compat_api_enforce_docker_hub = false
 events_logger = "file"
 runtime = "crun"
 image_copy_tmp_dir = "${folder}"
@@ -82,7 +83,7 @@ export class Engine {
       'PATH=/usr/local/bin:/usr/sbin:/usr/bin',
       'npm_config_prefer_offline=true',
     ]
-    await this.podman('import', ...settings.map((one) => `--change=ENV=${one}`), BASE_IMAGE, 'docker.io/library/node:24-slim')
+    await this.podman('import', ...settings.map((one) => `--change=ENV=${one}`), BASE_IMAGE, 'node:24-slim')
     const cache = (await run('npm', ['config', 'get', 'cache'])).stdout.trim()
     mkdirSync(cache, { recursive: true })
     const flags = ['--network=host', '--layers=false', '--pull-never', `--volume=${cache}:/root/.npm:O`]

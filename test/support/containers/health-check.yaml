@@ -14,7 +14,7 @@ services:
       timeout: 20s
       retries: 10
   archive:
-    image: quay.io/minio/minio
+    image: minio/minio
     entrypoint: sh
     command: -c 'mkdir -p /export/reports && /usr/bin/minio server --address :9100 /export'
     volumes: ["archive:/export"]
