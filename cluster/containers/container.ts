@@ -12,7 +12,7 @@ import { checkS3Faults, s3FaultFlags } from '../faults/s3-faults.ts'
 import type { S3Access } from '../s3.ts'
 import { allClean, type ClusterStatus, describe } from '../startup/status.ts'
 import { readJson, runIn, untilRunning, waitUntil } from './commands.ts'
-import { type ContainerOptions, flagsOf, S3_PORT, STARTUP_TIMEOUT_MS, upFlags } from './options.ts'
+import { type ContainerOptions, flagsOf, S3_PORT, SHARED_OPTIONS, STARTUP_TIMEOUT_MS, upFlags } from './options.ts'
 import { HostSettings } from './settings.ts'
 
 /** Returns free ports of the host: first the gateway's, then the ports that `--port-base` gives to the monitors and OSDs. */
@@ -35,9 +35,9 @@ export class SepiolaContainer extends GenericContainer {
   /** @param image an image built from Sepiola's Dockerfile. @throws SepiolaError EINVAL. */
   constructor(image: string, options: ContainerOptions = {}) {
     super(image)
+    checkOptions(options, { ...SHARED_OPTIONS, mons: 'number', osds: 'number', mds: 'number' })
     const { mons = 1, osds = 3, mds = 0, ...shared } = options
     this.#counts = { mons, osds, mds }
-    checkOptions(this.#counts, { mons: 'number', osds: 'number', mds: 'number' })
     this.#flags = [...upFlags(shared), ...flagsOf(this.#counts)]
     this.withWaitStrategy(untilRunning()).withStartupTimeout(STARTUP_TIMEOUT_MS)
   }

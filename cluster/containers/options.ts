@@ -18,7 +18,7 @@ export interface ContainerOptions extends ContainerClusterOptions {
 export const S3_PORT = 9000
 export const STARTUP_TIMEOUT_MS = 120_000
 
-const SHARED = {
+export const SHARED_OPTIONS = {
   buckets: 'string[]',
   users: 'array',
   accessKey: 'string',
@@ -45,7 +45,7 @@ export const optionFlags = ({ options }: ContainerClusterOptions): string[] =>
 
 /** Returns the flags of `up` for the shared options. @throws SepiolaError EINVAL. */
 export function upFlags(given: ContainerClusterOptions): string[] {
-  checkOptions(given, SHARED)
+  checkOptions(given, SHARED_OPTIONS)
   const { buckets, users = [], accessKey, secretKey, s3Region } = given
   return [
     '--no-dashboard',

@@ -6,11 +6,20 @@ import { join } from 'node:path'
 
 export const SERVER_FOLDER = '.sepiola'
 
-export const holdsCluster = (dir: string): boolean => existsSync(join(dir, 'cluster.json'))
+/** Deno throws if it lacks permission to read. Commands that need no files must still run, and the others explain what is missing. */
+function isVisible(path: string): boolean {
+  try {
+    return existsSync(path)
+  } catch {
+    return false
+  }
+}
+
+export const holdsCluster = (dir: string): boolean => isVisible(join(dir, 'cluster.json'))
 
 /** Returns the data directory of the server in `dir` if there is one, and otherwise `dir` itself. */
 export const dataDirectoryIn = (dir: string): string =>
-  !holdsCluster(dir) && existsSync(join(dir, SERVER_FOLDER)) ? join(dir, SERVER_FOLDER) : dir
+  !holdsCluster(dir) && isVisible(join(dir, SERVER_FOLDER)) ? join(dir, SERVER_FOLDER) : dir
 
 export const isInImage = (environment: NodeJS.ProcessEnv): boolean => environment['SEPIOLA_IN_IMAGE'] === '1'
 

@@ -74,6 +74,9 @@ beforeAll(async () => {
     CrushMap: api.createDefaultMap(),
     SimWorld: world,
     SimMachine: world.machine('a'),
+    // These check their options before they use a container.
+    StartedSepiolaContainer: api.StartedSepiolaContainer.prototype,
+    StartedSepiolaContainerCluster: api.StartedSepiolaContainerCluster.prototype,
   })
   await io.operate('name', (op: Untyped) => (receivers.WriteOp = op.create()))
   await io.operateRead('name', (op: Untyped) => (receivers.ReadOp = op.stat()))
@@ -100,6 +103,7 @@ beforeAll(async () => {
     'RBD.create': [io, 'name', 1, {}],
     createImage: [io, 'name', 1, {}],
     'Cluster#inject': ['osd.0'],
+    'StartedSepiolaContainer#inject': ['osd.0'],
     'Rados.connect': [{ dir: cluster.dir }],
   }
 })

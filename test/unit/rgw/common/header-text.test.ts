@@ -52,7 +52,9 @@ test.each(texts)('%j', async (text) => {
     const inProcess = await fixture.rgw.answer({ method, url, headers: headersOf(fixture, ...request), body: Buffer.alloc(0), signal })
     const overHttp = await sendSigned(fixture, ...request)
     for (const { status, headers } of [inProcess, overHttp]) {
-      expect(status, `${method} ${url}`).toBeLessThan(300)
+      // As on AWS, a response-* parameter must fit ISO 8859-1.
+      if (url.includes('?response-') && /[\u0100-\uffff]/.test(text)) expect(status).toBe(400)
+      else expect(status, `${method} ${url}`).toBeLessThan(300)
       expect(new Headers(headers as Record<string, string>).has('x-split')).toBe(false)
     }
     expect(overHttp.body).not.toMatch(/^x-split/m)

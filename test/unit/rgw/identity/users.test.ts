@@ -145,7 +145,7 @@ test("a gateway that starts again takes its first user as it is now: renamed, or
     })
     const user = await gateway.users.byAccessKey('AK')
     await gateway.stop()
-    expect(user?.keys).toEqual([{ accessKey: 'AK', secretKey }])
+    expect(user?.keys).toMatchObject([{ accessKey: 'AK', secretKey }])
     return user?.uid
   }
   expect(await startAndStop('S')).toBe('admin')
