@@ -26,11 +26,14 @@ const unknown = (accessKey: string): S3Error => new S3Error('InvalidAccessKeyId'
 
 /** @throws S3Error InvalidAccessKeyId, InvalidToken, ExpiredToken, or AccessDenied for a suspended user. */
 export async function holderOf(store: Store, accessKey: string, token: string | undefined): Promise<KeyHolder> {
+  const user = await store.users.byAccessKey(accessKey)
+  let holder: KeyHolder
   // Test setups often send a dummy session token with a user's long-term key.
-  const holder =
-    token === undefined || (await store.users.byAccessKey(accessKey))
-      ? await ofUser(store, accessKey)
-      : await ofSession(store, accessKey, token)
+  if (user || token === undefined) {
+    const key = user?.keys.find((one) => one.accessKey === accessKey)
+    if (!user || !key || !isUsable(key, store)) throw unknown(accessKey)
+    holder = { user, secret: key.secretKey, requester: requesters.get(key) ?? (await requesterOfKey(store, user, key)) }
+  } else holder = await ofSession(store, accessKey, token)
   if (holder.user.suspended) throw new S3Error('AccessDenied', 'This user is suspended.')
   return holder
 }
@@ -40,13 +43,6 @@ const requesters = new WeakMap<AccessKey, Requester>()
 
 const isUsable = ({ inactive, service }: AccessKey, { context }: Store): boolean =>
   !inactive && (service?.expiresMs === undefined || context.env.clock.now() < service.expiresMs)
-
-async function ofUser(store: Store, accessKey: string): Promise<KeyHolder> {
-  const user = await store.users.byAccessKey(accessKey)
-  const key = user?.keys.find((one) => one.accessKey === accessKey)
-  if (!user || !key || !isUsable(key, store)) throw unknown(accessKey)
-  return { user, secret: key.secretKey, requester: requesters.get(key) ?? (await requesterOfKey(store, user, key)) }
-}
 
 async function requesterOfKey(store: Store, user: User, key: AccessKey): Promise<Requester> {
   const { accessKey, subuser, service } = key

@@ -292,6 +292,7 @@ function siteOf(request: ParsedRequest, domains: readonly string[]): string | un
 
 /** Proxy headers are trusted only if the options enable them, because any client can send them. */
 function peerOf({ peer }: WireRequest, { headers }: ParsedRequest, options: Options): Peer {
+  if (!headers.has('x-forwarded-for') && !headers.has('x-forwarded-proto') && !headers.has('forwarded')) return peer
   const forwarded = options.get('rgw_remote_addr_param') === 'HTTP_X_FORWARDED_FOR' ? headers.get('x-forwarded-for') : undefined
   const https = headers.get('x-forwarded-proto') === 'https' || /(^|[;,]\s*)proto="?https\b/i.test(headers.get('forwarded') ?? '')
   return {

@@ -98,7 +98,7 @@ function responseHeaders(
   // As in AWS. Otherwise any client could build a URL that serves a public object as a different type.
   if (call.access.requester.uid === undefined && [...call.query.names()].some((name) => name.startsWith('response-')))
     throw new S3Error('InvalidRequest', 'Request specific response headers cannot be used for anonymous GET requests.')
-  applyOverrides(headers, call.query)
+  if (!call.query.isEmpty) applyOverrides(headers, call.query)
   if (span.partial) headers['content-range'] = `bytes ${span.from}-${span.to - 1}/${head.size}`
   return headers
 }

@@ -79,6 +79,9 @@ export interface OperationRequest {
 /** Returns the name of a request's operation, or '' if it is not an S3 operation. */
 export function operationName({ method, bucket, key, query, headers }: OperationRequest): string {
   if (bucket === '') return method === 'GET' ? (query.has('usage') ? 'GetUsage' : 'ListBuckets') : ''
+  // The most frequent requests need no lookup.
+  if (key !== '' && query.isEmpty && method === 'GET') return 'GetObject'
+  if (key !== '' && query.isEmpty && method === 'PUT') return headers.has('x-amz-copy-source') ? 'CopyObject' : 'PutObject'
   const names = key === '' ? ofBuckets : ofObjects
   const sub = method === 'HEAD' ? '' : ([...query.names()].find((name) => `${method} ${name}` in names) ?? '')
   const name = names[`${method} ${sub}`] ?? ''

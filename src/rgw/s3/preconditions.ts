@@ -15,13 +15,22 @@ function dateOf(text: string | undefined): number | undefined {
 
 const failed = (condition: string): S3Error => new S3Error('PreconditionFailed', undefined, { Condition: condition })
 
+const conditionHeaders = (prefix: string) => ({
+  match: `${prefix}if-match`,
+  noneMatch: `${prefix}if-none-match`,
+  modifiedSince: `${prefix}if-modified-since`,
+  unmodifiedSince: `${prefix}if-unmodified-since`,
+})
+const OF_READ = conditionHeaders('')
+const OF_COPY_SOURCE = conditionHeaders('x-amz-copy-source-')
+
 /** Evaluates the preconditions of a GET or HEAD. @returns 'not modified' for a 304 response. @throws S3Error PreconditionFailed. */
-export function checkRead(headers: ReadonlyMap<string, string>, head: Head, prefix = ''): 'proceed' | 'not modified' {
+export function checkRead(headers: ReadonlyMap<string, string>, head: Head, names = OF_READ): 'proceed' | 'not modified' {
   const seconds = Math.floor(head.mtimeMs / 1000) * 1000
-  const ifMatch = headers.get(`${prefix}if-match`)
-  const ifNoneMatch = headers.get(`${prefix}if-none-match`)
-  const modifiedSince = dateOf(headers.get(`${prefix}if-modified-since`))
-  const unmodifiedSince = dateOf(headers.get(`${prefix}if-unmodified-since`))
+  const ifMatch = headers.get(names.match)
+  const ifNoneMatch = headers.get(names.noneMatch)
+  const modifiedSince = dateOf(headers.get(names.modifiedSince))
+  const unmodifiedSince = dateOf(headers.get(names.unmodifiedSince))
   if (ifMatch !== undefined) {
     if (!matches(ifMatch, head.etag)) throw failed('If-Match')
   } else if (unmodifiedSince !== undefined && seconds > unmodifiedSince) throw failed('If-Unmodified-Since')
@@ -40,7 +49,7 @@ export function rangeHolds(headers: ReadonlyMap<string, string>, head: Head): bo
 
 /** Evaluates the x-amz-copy-source-if-* headers, which never result in 304. @throws S3Error PreconditionFailed. */
 export function checkCopySource(headers: ReadonlyMap<string, string>, head: Head): void {
-  if (checkRead(headers, head, 'x-amz-copy-source-') === 'not modified') throw failed('x-amz-copy-source-If-None-Match')
+  if (checkRead(headers, head, OF_COPY_SOURCE) === 'not modified') throw failed('x-amz-copy-source-If-None-Match')
 }
 
 /** Comparing an ETag reveals something about the object's content, so it needs the right to read the object. */
