@@ -1,6 +1,7 @@
 // Admin commands that show topics and bucket notifications in radosgw-admin's format.
 import { SepiolaError } from '../../base/mod.ts'
 import { notificationsOf } from '../events/configuration.ts'
+import { rulesOf } from '../events/filter.ts'
 import { type Topic, topicArn } from '../events/topics.ts'
 import type { Store } from '../store.ts'
 import { inBucket } from './open-store.ts'
@@ -30,7 +31,7 @@ export async function topicGet({ events }: Store, name: string): Promise<object>
 export const notificationList = ({ buckets }: Store, name: string): Promise<object> =>
   inBucket(name, async () => ({
     notifications: notificationsOf(await buckets.get(name)).map(({ id, topicArn, events, ...filter }) => {
-      const FilterRules = Object.entries(filter).flatMap(([Name, Value]) => (Value === '' ? [] : [{ Name, Value }]))
-      return { TopicArn: topicArn, Id: id, Events: events, Filter: { S3Key: { FilterRules } } }
+      const containers = Object.fromEntries(rulesOf(filter).map(([name, FilterRules]) => [name, { FilterRules }]))
+      return { TopicArn: topicArn, Id: id, Events: events, Filter: { S3Key: { FilterRules: [] }, ...containers } }
     }),
   }))

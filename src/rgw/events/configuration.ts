@@ -3,19 +3,18 @@ import type { Bucket } from '../bucket/layout.ts'
 import { parsedSetting } from '../bucket/settings.ts'
 import { S3Error } from '../common/errors.ts'
 import { parseTrustedXml, parseXml, type XmlElement, xmlDocument } from '../xml/mod.ts'
+import { type Filter, filterNode, parseFilter, rulesOf } from './filter.ts'
 import { webhookOfArn } from './webhooks.ts'
 
 export const NOTIFICATION = 'notification'
 const ROOT = 'NotificationConfiguration'
 
-export interface Notification {
+export interface Notification extends Filter {
   readonly id: string
   /** The ARN of a topic, or of a webhook target. */
   readonly topicArn: string
   /** Event types such as s3:ObjectCreated:Put or s3:ObjectCreated:*. An empty list matches all events. */
   readonly events: readonly string[]
-  readonly prefix: string
-  readonly suffix: string
 }
 
 const groups: Readonly<Record<string, readonly string[]>> = {
@@ -36,7 +35,6 @@ const known: ReadonlySet<string> = new Set([
   ...Object.entries(groups).flatMap(([group, kinds]) => ['*', ...kinds].map((kind) => `s3:${group}:${kind}`)),
 ])
 const CONFIGURATIONS_MAX = 100
-const VALUE_MAX = 1024
 
 const wrong = (message: string, name: string, value: string): S3Error =>
   new S3Error('InvalidArgument', message, { ArgumentName: name, ArgumentValue: value })
@@ -45,21 +43,6 @@ const wrong = (message: string, name: string, value: string): S3Error =>
 export function checkEventName(name: string): string {
   if (!known.has(name)) throw wrong('The event is not supported for notifications', 'Event', name)
   return name
-}
-
-function filterOf(configuration: XmlElement): Pick<Notification, 'prefix' | 'suffix'> {
-  const filter = configuration.one('Filter')
-  const found = new Map<string, string>()
-  for (const rule of filter?.one('S3Key')?.all('FilterRule') ?? []) {
-    const name = rule.must('Name').text.trim().toLowerCase()
-    const value = rule.one('Value')?.text ?? ''
-    if (name !== 'prefix' && name !== 'suffix') throw wrong('filter rule name must be either prefix or suffix', 'FilterRule.Name', name)
-    if (found.has(name)) throw wrong(`Cannot specify more than one ${name} rule in a filter.`, 'FilterRule.Name', name)
-    if (Buffer.byteLength(value) > VALUE_MAX)
-      throw wrong('Size of filter rule value cannot exceed 1024 bytes in UTF-8 representation', 'FilterRule.Value', value)
-    found.set(name, value)
-  }
-  return { prefix: found.get('prefix') ?? '', suffix: found.get('suffix') ?? '' }
 }
 
 /** @param newId generates an ID for each configuration that has none. @throws S3Error. */
@@ -76,7 +59,7 @@ function notificationsIn(document: XmlElement, newId: () => string): Notificatio
       // The only queues are webhook targets. As in MinIO, their configurations need no ID.
       if ((kind === 'Queue') !== (webhookOfArn(topicArn) !== undefined)) throw unreachable(topicArn)
       const events = one.all('Event').map(({ text }) => checkEventName(text.trim()))
-      return { id: one.one('Id')?.text.trim() || (kind === 'Queue' ? '' : newId()), topicArn, events, ...filterOf(one) }
+      return { id: one.one('Id')?.text.trim() || (kind === 'Queue' ? '' : newId()), topicArn, events, ...parseFilter(one.one('Filter')) }
     }),
   )
   if (found.length > CONFIGURATIONS_MAX)
@@ -93,7 +76,7 @@ function notificationsIn(document: XmlElement, newId: () => string): Notificatio
 export function checkOverlaps(notifications: readonly Notification[]): void {
   const queues = notifications.filter(({ topicArn }) => webhookOfArn(topicArn) !== undefined)
   const repeats = (a: Notification, b: Notification): boolean =>
-    a.topicArn === b.topicArn && a.prefix === b.prefix && a.suffix === b.suffix && a.events.join() === b.events.join()
+    a.topicArn === b.topicArn && a.events.join() === b.events.join() && JSON.stringify(rulesOf(a)) === JSON.stringify(rulesOf(b))
   const repeated = queues.find((one, n) => queues.slice(0, n).some((earlier) => repeats(earlier, one)))
   if (repeated) throw wrong(OVERLAPPING, 'Queue', repeated.topicArn)
 }
@@ -106,18 +89,7 @@ export const unreachable = (arn: string): S3Error =>
 const configurationsOf = (notifications: readonly Notification[], kind: 'Topic' | 'Queue') =>
   notifications
     .filter(({ topicArn }) => (kind === 'Queue') === (webhookOfArn(topicArn) !== undefined))
-    .map(({ id, topicArn, events, prefix, suffix }) => {
-      const rules = [
-        { Name: 'prefix', Value: prefix },
-        { Name: 'suffix', Value: suffix },
-      ].filter(({ Value }) => Value !== '')
-      return {
-        Id: id,
-        [kind]: topicArn,
-        Event: events,
-        Filter: rules.length > 0 ? { S3Key: { FilterRule: rules } } : undefined,
-      }
-    })
+    .map((one) => ({ Id: one.id, [kind]: one.topicArn, Event: one.events, Filter: filterNode(one) }))
 export const notificationDocument = (notifications: readonly Notification[]): string =>
   xmlDocument(ROOT, {
     TopicConfiguration: configurationsOf(notifications, 'Topic'),

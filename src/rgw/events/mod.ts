@@ -12,6 +12,7 @@ import type { Bucket } from '../bucket/layout.ts'
 import { EVEN_IF_FULL } from '../common/rados.ts'
 import type { UserStore } from '../identity/user-store.ts'
 import { isFor, isRead, type Notification, notificationsOf } from './configuration.ts'
+import { passesCephRules } from './filter.ts'
 import { minioEventName, webhookMessage } from './minio-record.ts'
 import { type Delivery, EventQueue, type QueuedEvent } from './queue.ts'
 import { configuredTopic, recipientsOf } from './recipients.ts'
@@ -100,11 +101,14 @@ export class Events {
       const event = { group: `${bucket.id}/${change.key}`, queuedMs: at.nowMs, sequencer: at.sequencer, body: JSON.stringify(record) }
       return this.#queueOf(topic).add({ ...event, recipient })
     }
-    const wanted = notificationsOf(bucket).filter((one) => !webhookOfArn(one.topicArn) && isFor(one, name, change.key))
+    const passed: Notification[] = []
+    for (const one of notificationsOf(bucket))
+      if (await passesCephRules(one, change.key, change.metadata ?? change.removedMetadata)) passed.push(one)
+    const wanted = passed.filter((one) => !webhookOfArn(one.topicArn) && isFor(one, name, change.key))
     // A webhook receives an event once, even if several configurations match.
     const matches = (one: Notification, id: string): boolean =>
       webhookOfArn(one.topicArn) === id && [name, minioEventName(name)].some((event) => isFor(one, event, change.key))
-    const webhooks = this.webhooks.filter(({ id }) => notificationsOf(bucket).some((one) => matches(one, id)))
+    const webhooks = this.webhooks.filter(({ id }) => passed.some((one) => matches(one, id)))
     await Promise.all([
       ...webhooks.map(({ id }) => {
         const body = webhookMessage(cause, bucket, name, change, { ...at, configurationId: '' })

@@ -56,6 +56,8 @@ export interface KeyChange {
   readonly etag?: string | undefined
   readonly versionId?: string | undefined
   readonly metadata?: pb.RgwMetadata.$Properties | null | undefined
+  /** The metadata that a removed object had. Only filters use it. */
+  readonly removedMetadata?: pb.RgwMetadata.$Properties | null | undefined
 }
 
 export const encodedKey = (key: string): string =>

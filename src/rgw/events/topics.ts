@@ -6,7 +6,7 @@ import type { StoreContext } from '../bucket/context.ts'
 import { decodeRecord, encodeRecord } from '../bucket/layout.ts'
 import { isCode } from '../common/errors.ts'
 import type { Accounts } from '../identity/accounts.ts'
-import { type NameValue, namedOf } from '../identity/records.ts'
+import { type NameValue, namedOf, UPDATE_ATTEMPTS } from '../identity/records.ts'
 import { type User, uniqueIdOf } from '../identity/users.ts'
 
 export interface Topic {
@@ -143,7 +143,7 @@ export class Topics {
   /** Writes a record only if it has not changed since it was read, so that two users cannot both create a topic. */
   async #change(name: string, change: (before: Topic | undefined) => Topic | undefined): Promise<void> {
     const { events } = this.#context.pools
-    for (let attempt = 0; attempt < 10; attempt++) {
+    for (let attempt = 0; attempt < UPDATE_ATTEMPTS; attempt++) {
       const before = await this.#record(name)
       const topic = change(before && decode(before))
       if (!topic) return

@@ -79,7 +79,10 @@ const endpointOf = ({ name, attributes }: Topic): Record<string, string | boolea
   EndpointArgs: [...attributes].flatMap(([key, value]) => (key === 'Policy' ? [] : [`${key}=${value}`])).join('&'),
   EndpointTopic: splitTopicName(name).name,
   HasStoredSecret: /^https?:\/\/[^/]*@/i.test(attributes.get('push-endpoint') ?? ''),
-  Persistent: true,
+  Persistent: attributes.get('persistent') === 'true',
+  TimeToLive: attributes.get('time_to_live') ?? 'None',
+  MaxRetries: attributes.get('max_retries') ?? 'None',
+  RetrySleepDuration: attributes.get('retry_sleep_duration') ?? 'None',
 })
 const fieldsOf = (topic: Topic): Record<string, string> => ({
   User: topic.owner,
@@ -87,7 +90,11 @@ const fieldsOf = (topic: Topic): Record<string, string> => ({
   TopicArn: topicArn(topic.name, topic.region),
   OpaqueData: topic.attributes.get('OpaqueData') ?? '',
 })
-const shownTopic = (topic: Topic): XmlNode => ({ ...fieldsOf(topic), EndPoint: endpointOf(topic) })
+const shownTopic = (topic: Topic): XmlNode => ({
+  ...fieldsOf(topic),
+  EndPoint: endpointOf(topic),
+  Policy: topic.attributes.get('Policy') ?? '',
+})
 
 /** On AWS every topic has a policy, and Terraform fails without one. This policy has the same effect as none. */
 const defaultPolicy = ({ name, owner, region }: Topic): string =>

@@ -8,6 +8,7 @@ import type { Bucket, Head } from '../bucket/layout.ts'
 import type { S3Objects } from '../bucket/objects.ts'
 import { isCode, S3Error } from '../common/errors.ts'
 import { EVEN_IF_FULL } from '../common/rados.ts'
+import { metadataToRemove } from '../events/removals.ts'
 import { EXPIRED, MARKED, type ReportServices, report } from './report.ts'
 
 const HINTS_OBJECT = 'expiries'
@@ -110,8 +111,9 @@ export class Expirer {
       if (!hasExpired(head, nowMs)) throw new S3Error('PreconditionFailed')
     }
     try {
+      const removedMetadata = await metadataToRemove(this.#parts.objects, bucket, key)
       const { marker, versionId } = await this.#parts.objects.remove(bucket, key, check)
-      await report(this.#context, this.#parts, bucket, marker ? MARKED : EXPIRED, { key, versionId })
+      await report(this.#context, this.#parts, bucket, marker ? MARKED : EXPIRED, { key, versionId, removedMetadata })
     } catch (error) {
       if (!(error instanceof S3Error && ['PreconditionFailed', 'NoSuchKey', 'NoSuchBucket'].includes(error.code))) throw error
     }

@@ -16,6 +16,7 @@ import type { StorageClasses } from '../bucket/storage-classes.ts'
 import type { Transitions } from '../bucket/transitions.ts'
 import { S3Error } from '../common/errors.ts'
 import type { KeyChange } from '../events/record.ts'
+import { metadataToRemove } from '../events/removals.ts'
 import { dueOf, type EvaluationContext, type RankedVersion } from './due-actions.ts'
 import { ABORTED, EXPIRED, type LifecycleAction, MARKED, movedTo, type ReportServices, report } from './report.ts'
 import { activeRules, dueMs, hasTags, invalidRules, type LifecycleRule, MINIMUM_SETTING } from './rules.ts'
@@ -129,11 +130,12 @@ export class LifecycleRun {
       if (latest ? newest.length > 1 : newest[0]?.id === now?.id) throw new S3Error('PreconditionFailed')
     }
     const { objects } = this.#parts
+    const removedMetadata = await metadataToRemove(objects, this.#bucket, key, isCurrent ? undefined : id)
     const removed = isCurrent
       ? await objects.remove(this.#bucket, key, (head) => checkSame(version, head))
       : await objects.remove(this.#bucket, key, undefined, { versionId: id, check })
     this.#done[isCurrent ? 'objects' : marker ? 'markers' : 'versions']++
-    await this.#report(isCurrent && removed.marker ? MARKED : EXPIRED, { key, versionId: removed.versionId })
+    await this.#report(isCurrent && removed.marker ? MARKED : EXPIRED, { key, versionId: removed.versionId, removedMetadata })
   }
 
   #report(action: LifecycleAction, change: KeyChange): Promise<void> {

@@ -2,6 +2,7 @@
 
 import type { RemoveResult } from '../bucket/versions.ts'
 import { S3Error } from '../common/errors.ts'
+import { metadataToRemove } from '../events/removals.ts'
 import { ownBucket } from './authorize.ts'
 import { journalRemoval } from './journal.ts'
 import { announceRemoval } from './notifications.ts'
@@ -17,13 +18,14 @@ export const deleteObject: Operation = async (call) => {
   const versionId = versionOf(call.query)
   const bucket = await ownBucket(call)
   const condition = removalCondition(call, bucket, { key: call.key, versionId }, removalPreconditions(call.headers))
+  const metadata = await metadataToRemove(call.store.objects, bucket, call.key, versionId)
   const removed = await call.store.objects.remove(bucket, call.key, condition, {
     versionId,
     owner: call.owner.id,
     bypass: bypassOf(call, bucket),
   })
   await journalRemoval(call, bucket, 'REST.DELETE.OBJECT', call.key, removed)
-  await announceRemoval(call, bucket, call.key, versionId, removed)
+  await announceRemoval(call, bucket, call.key, versionId, removed, metadata)
   return { status: 204, headers: { ...versionHeaders(removed.versionId), ...markerHeader(removed) } }
 }
 

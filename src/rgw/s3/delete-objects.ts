@@ -3,6 +3,7 @@
 import { forEachLimit } from '../../base/mod.ts'
 import { isVersionId } from '../bucket/history.ts'
 import { S3Error, s3ErrorOf } from '../common/errors.ts'
+import { metadataToRemove } from '../events/removals.ts'
 import { KEY_MAX_BYTES } from '../request/request.ts'
 import { readDocument } from '../request/verified-body.ts'
 import { parseXml, type XmlNode, xmlDocument } from '../xml/mod.ts'
@@ -53,6 +54,7 @@ export const deleteObjects: Operation = async (call) => {
       permit(withIfMatch(call, demands.etag), bucket, { ...target, action: actionFor('s3:DeleteObject', versionId) })
       if (key === '' || Buffer.byteLength(key) > KEY_MAX_BYTES) throw new S3Error(key === '' ? 'InvalidArgument' : 'KeyTooLongError')
       if (versionId !== undefined && versionId !== 'null' && !isVersionId(versionId)) throw new S3Error('NoSuchVersion')
+      const metadata = await metadataToRemove(store.objects, bucket, key, versionId)
       const removed = await store.objects.remove(bucket, key, removalCondition(call, bucket, target, demands), {
         versionId,
         owner: call.owner.id,
@@ -60,7 +62,7 @@ export const deleteObjects: Operation = async (call) => {
       })
       logTouch(call, bucket, { ...touch, status: 204 })
       await journalRemoval(call, bucket, 'REST.POST.DELETE_MULTI_OBJECT', key, removed)
-      await announceRemoval(call, bucket, key, versionId, removed)
+      await announceRemoval(call, bucket, key, versionId, removed, metadata)
       const marker = removed.marker ? { DeleteMarker: true, DeleteMarkerVersionId: removed.versionId } : {}
       results[n] = { Deleted: { Key: key, VersionId: versionId, ...marker } }
     } catch (error) {

@@ -9,11 +9,13 @@ import { S3Error } from '../common/errors.ts'
 import {
   checkOverlaps,
   NOTIFICATION,
+  type Notification,
   notificationDocument,
   notificationsOf,
   parseNotifications,
   unreachable,
 } from '../events/configuration.ts'
+import { checkPatterns } from '../events/filter.ts'
 import { withRecipients } from '../events/recipients.ts'
 import type { KeyChange } from '../events/record.ts'
 import { publishRefusal, type TopicUse, topicOwnerOf } from '../events/topic-access.ts'
@@ -53,15 +55,27 @@ export const announceRemoval = (
   key: string,
   asked: string | undefined,
   removed: { readonly versionId?: string | undefined; readonly marker?: boolean | undefined },
+  removedMetadata: KeyChange['removedMetadata'],
 ): Promise<void> => {
   const isMarked = removed.marker === true && asked === undefined
-  return announce(call, bucket, `ObjectRemoved:${isMarked ? 'DeleteMarkerCreated' : 'Delete'}`, { key, versionId: removed.versionId })
+  return announce(call, bucket, `ObjectRemoved:${isMarked ? 'DeleteMarkerCreated' : 'Delete'}`, {
+    key,
+    versionId: removed.versionId,
+    removedMetadata,
+  })
 }
 
-export const getBucketNotification: Operation = async (call) => ({
-  status: 200,
-  body: notificationDocument(notificationsOf(await ownBucket(call))),
-})
+/** In Ceph's extension, the value of the parameter is the ID of one notification. */
+const idOf = ({ query }: S3Call): string | undefined => query.get('notification') || undefined
+const storedForm = (notifications: readonly Notification[]): Uint8Array | undefined =>
+  notifications.length > 0 ? Buffer.from(notificationDocument(notifications)) : undefined
+
+export const getBucketNotification: Operation = async (call) => {
+  const id = idOf(call)
+  const found = notificationsOf(await ownBucket(call)).filter((one) => one.id === (id ?? one.id))
+  if (id !== undefined && found.length === 0) throw new S3Error('NoSuchKey', 'The bucket has no notification with this ID.', { Id: id })
+  return { status: 200, body: notificationDocument(found) }
+}
 
 /** @throws S3Error AccessDenied, or InvalidArgument if neither the requester nor the topic belongs to an account. */
 function checkPublish(call: S3Call, bucket: Bucket, arn: string, use: TopicUse): void {
@@ -77,10 +91,13 @@ function checkPublish(call: S3Call, bucket: Bucket, arn: string, use: TopicUse):
 export const putBucketNotification: Operation = async (call) => {
   const bucket = await ownBucket(call)
   const { store, headers } = call
+  if (idOf(call) !== undefined)
+    throw new S3Error('InvalidArgument', 'A PUT replaces all notifications of the bucket. Send the parameter notification without a value.')
   const { body } = await readDocument(call.body, headers, call.verified, DOCUMENT_MAX_BYTES)
   const { random } = store.context.env
   const notifications = parseNotifications(body, () => Buffer.from(random.bytes(12)).toString('hex'))
   checkOverlaps(notifications)
+  await checkPatterns(notifications)
   const topics = new Map<string, Topic>()
   const recipients = new Map<string, string>()
   for (const { topicArn } of notifications) {
@@ -97,7 +114,7 @@ export const putBucketNotification: Operation = async (call) => {
     if (topic) topics.set(name, topic)
     recipients.set(name, topic ? recipientOf(topic) : uniqueIdOf(caller))
   }
-  const document = notifications.length > 0 ? Buffer.from(notificationDocument(notifications)) : undefined
+  const document = storedForm(notifications)
   await updateBucket(call, (current) => withRecipients(withSetting(current, NOTIFICATION, document), recipients))
   await store.events.announceTest(call, bucket, [...topics.values()])
   return { status: 200, body: new Uint8Array(0) }
@@ -105,6 +122,11 @@ export const putBucketNotification: Operation = async (call) => {
 
 export const deleteBucketNotification: Operation = async (call) => {
   await ownBucket(call)
-  await updateBucket(call, (current) => withRecipients(withSetting(current, NOTIFICATION, undefined), new Map()))
+  const id = idOf(call)
+  await updateBucket(call, (current) => {
+    const kept = id === undefined ? [] : notificationsOf(current).filter((one) => one.id !== id)
+    const changed = withSetting(current, NOTIFICATION, storedForm(kept))
+    return kept.length > 0 ? changed : withRecipients(changed, new Map())
+  })
   return { status: 204 }
 }

@@ -98,20 +98,24 @@ function readFields(authorization: string, services?: readonly string[]): Header
   return { ...parseCredential(credential, malformed, services), signedHeaders: signed.toLowerCase().split(';'), signature }
 }
 
+/** Ceph's admin clients also manage bucket notifications, and sign those requests without declaring a hash. */
+const impliedHashOf = ({ impliedPayloadHash, query }: SignedHead): string | undefined =>
+  impliedPayloadHash ?? (query.length === 1 && query[0]?.[0] === 'notification' ? 'UNSIGNED-PAYLOAD' : undefined)
+
 function parseHeader(head: SignedHead, authorization: string, formHash: string | undefined): Claim {
   const { accessKey, scope, signedHeaders, signature } =
     formHash === undefined ? readS3Fields(authorization) : readFields(authorization, formServices)
   const amzDate = dateOf(head.headers.get('x-amz-date') ?? head.headers.get('date') ?? '')
   if (amzDate === undefined) throw new S3Error('AccessDenied', 'AWS authentication requires a valid Date or x-amz-date header')
   if (!amzDate.startsWith(scope.date)) throw malformed('the Credential date does not match the date of the request.')
-  const payloadHash = head.headers.get('x-amz-content-sha256') ?? formHash ?? head.impliedPayloadHash
+  const payloadHash = head.headers.get('x-amz-content-sha256') ?? formHash ?? impliedHashOf(head)
   if (payloadHash === undefined) {
     throw new S3Error('InvalidRequest', 'Missing required header for this request: x-amz-content-sha256')
   }
   return { accessKey, scope, signedHeaders, signature, amzDate, payloadHash, presigned: false }
 }
 
-function parsePresigned(head: SignedHead, nowMs: number): Claim {
+function parsePresigned(head: SignedHead, nowMs: number, formHash: string | undefined): Claim {
   const complain = (message: string): S3Error => new S3Error('AuthorizationQueryParametersError', message)
   const found = new Map<string, string>()
   for (const [name, value] of head.query) {
@@ -130,8 +134,10 @@ function parsePresigned(head: SignedHead, nowMs: number): Claim {
     return value
   }
   if (need('X-Amz-Algorithm') !== 'AWS4-HMAC-SHA256') throw complain('X-Amz-Algorithm only supports "AWS4-HMAC-SHA256".')
-  const { accessKey, scope } = parseCredential(need('X-Amz-Credential'), (message) =>
-    complain(`Error parsing the X-Amz-Credential parameter; ${message}`),
+  const { accessKey, scope } = parseCredential(
+    need('X-Amz-Credential'),
+    (message) => complain(`Error parsing the X-Amz-Credential parameter; ${message}`),
+    formHash === undefined ? undefined : formServices,
   )
   const signature = need('X-Amz-Signature')
   const amzDate = need('X-Amz-Date')
@@ -156,7 +162,7 @@ function parsePresigned(head: SignedHead, nowMs: number): Claim {
       ServerTime: new Date(nowMs).toISOString(),
     })
   }
-  const payloadHash = found.get('x-amz-content-sha256') ?? head.headers.get('x-amz-content-sha256') ?? 'UNSIGNED-PAYLOAD'
+  const payloadHash = found.get('x-amz-content-sha256') ?? head.headers.get('x-amz-content-sha256') ?? formHash ?? 'UNSIGNED-PAYLOAD'
   const signedHeaders = need('X-Amz-SignedHeaders').toLowerCase().split(';')
   return { accessKey, scope, signedHeaders, signature, amzDate, payloadHash, presigned: true }
 }
@@ -180,7 +186,7 @@ export function parseClaim(head: SignedHead, nowMs: number, formHash?: string, s
     else if (/^(AWS |AWS4-)/.test(authorization)) {
       throw new S3Error('InvalidRequest', 'The authorization mechanism you have provided is not supported. Please use AWS4-HMAC-SHA256.')
     } else throw new S3Error('InvalidArgument', 'Unsupported Authorization Type', { ArgumentName: 'Authorization' })
-  } else if (presigned) claim = parsePresigned(head, nowMs)
+  } else if (presigned) claim = parsePresigned(head, nowMs, formHash)
   else return undefined
   checkSignedHeaders(head, claim)
   if (!claim.presigned) {

@@ -58,12 +58,9 @@ export const lifecycleRule = structure({
   AbortIncompleteMultipartUpload: structure({ DaysAfterInitiation: integer }),
 })
 
+const filterRules = structure({ FilterRule: many(structure(texts('Name', 'Value'))) })
 /** S3Metadata and S3Tags are Ceph's extensions. */
-const eventFilter = structure({
-  S3Key: structure({ FilterRule: many(structure(texts('Name', 'Value'))) }),
-  S3Metadata: unsupported,
-  S3Tags: unsupported,
-})
+const eventFilter = structure({ S3Key: filterRules, S3Metadata: filterRules, S3Tags: filterRules })
 const eventTarget = (arn: string) => many(structure({ ...texts('Id', arn), Event: many(text), Filter: eventFilter }))
 
 const objectFilter = (more: Record<string, Schema> = {}): Schema =>
@@ -138,7 +135,7 @@ export const documentSchemas = {
       LoggingType: text,
       ObjectRollTime: integer,
       RecordsBatchSize: integer,
-      Filter: eventFilter,
+      Filter: structure({ S3Key: filterRules, S3Metadata: unsupported, S3Tags: unsupported }),
     }),
   }),
   CompleteMultipartUpload: structure({

@@ -16,6 +16,7 @@ import { allVersions } from '../../../src/rgw/bucket/list-versions.ts'
 import { S3Error } from '../../../src/rgw/common/errors.ts'
 import { ensurePools } from '../../../src/rgw/common/rados.ts'
 import { notificationDocument } from '../../../src/rgw/events/configuration.ts'
+import { parseFilter } from '../../../src/rgw/events/filter.ts'
 import { topicArn } from '../../../src/rgw/events/topics.ts'
 import { Store } from '../../../src/rgw/store.ts'
 import { TRUSTED_MS } from '../../../src/rgw/usage/meter.ts'
@@ -57,7 +58,7 @@ async function makeBuckets({ buckets, classes, events, users }: Store, hasQuota:
   })
   const small = rule(`<ObjectSizeLessThan>${EXPIRING_BYTES}</ObjectSizeLessThan>`, '<Expiration><Days>1</Days></Expiration>')
   const old = rule('<Prefix>old/</Prefix>', '<NoncurrentVersionExpiration><NoncurrentDays>1</NoncurrentDays></NoncurrentVersionExpiration>')
-  const told = notificationDocument([{ id: 'all', topicArn: topicArn('news'), events: ['s3:ObjectCreated:*'], prefix: '', suffix: '' }])
+  const told = notificationDocument([{ id: 'all', topicArn: topicArn('news'), events: ['s3:ObjectCreated:*'], ...parseFilter(undefined) }])
   await classes.placementOf(COLD)
   await events.topics.put('news', 'owner', new Map([['push-endpoint', 'the receiver of the run']]))
   await buckets.create(PLAIN, 'owner', 0, '', { settings: [lifecycle(small)] })
