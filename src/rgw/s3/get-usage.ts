@@ -1,7 +1,7 @@
 // Ceph's usage statistics: GET /?usage returns the usage log, the quotas and the stored totals of the requester's account.
 import { compareUtf8 } from '../../base/mod.ts'
 import { S3Error } from '../common/errors.ts'
-import type { UsageEntry, UsageFigures } from '../usage/log.ts'
+import { HOUR_MS, type UsageEntry, type UsageFigures } from '../usage/log.ts'
 import { NOTHING, plus, type Totals } from '../usage/totals.ts'
 import { xmlDocument } from '../xml/mod.ts'
 import { permit } from './authorize.ts'
@@ -40,7 +40,10 @@ const categoriesNode = (entries: readonly UsageEntry[]) => ({
 export const getUsage: Operation = async (call) => {
   const { store, owner } = call
   permit(call, undefined)
-  const filter = { owner: owner.id, startMs: dateOf(call, 'start-date'), endMs: dateOf(call, 'end-date') }
+  // The log keeps the entries of a removed owner, which a later owner with the same ID must not see.
+  const { createdMs = 0 } = (await store.accounts.find(owner.id)) ?? (await store.users.find(owner.id)) ?? {}
+  const startMs = Math.max(dateOf(call, 'start-date') ?? 0, createdMs - (createdMs % HOUR_MS))
+  const filter = { owner: owner.id, startMs, endMs: dateOf(call, 'end-date') }
   const hours: [UsageEntry, ...UsageEntry[]][] = []
   const sums = new Map<string, UsageEntry>()
   let count = 0

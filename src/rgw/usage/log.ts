@@ -43,7 +43,7 @@ export interface UsageNote {
   readonly meter?: ((sentBytes: number, receivedBytes: number) => void) | undefined
 }
 
-const HOUR_MS = 3_600_000
+export const HOUR_MS = 3_600_000
 const DAY_MS = 24 * HOUR_MS
 /** The number of unwritten records that starts a write early. Twice as many are kept while a write is slow, and the rest are dropped. */
 const RECORDS_PER_WRITE = 10_000

@@ -3,7 +3,7 @@ import { request } from 'node:http'
 import { expect, test } from 'vitest'
 import type { Quota } from '../../../../src/rgw/identity/quota.ts'
 import { signedForm } from '../../../support/signed-form.ts'
-import { credentials, refusal } from '../harness.ts'
+import { credentials, openTestStore, refusal } from '../harness.ts'
 import { ACCOUNT, status, swiftGateway } from '../swift/harness.ts'
 import { headersOf, sendSigned } from '../wire.ts'
 
@@ -198,6 +198,15 @@ test("the usage log counts S3 and Swift requests under the bucket's owner, in Ce
   expect([sum('get_obj', 'ops'), sum('get_obj', 'successfulOps'), sum('get_obj', 'bytesSent')]).toEqual([2, 1, 5])
   expect(await Array.fromAsync(rgw.store.usage.log.read({ bucket: 'invented-name' }))).toEqual([])
   expect((await Array.fromAsync(rgw.store.usage.log.read({ bucket: '-' }))).map(({ category }) => category)).toContain('list_bucket')
+})
+
+test('GET /?usage hides the entries from before its sender was created', async () => {
+  const { rados, rgw } = fixture()
+  const earlier = await openTestStore(rados.another(), { now: () => Date.now() - 86_400_000 })
+  earlier.usage.log.add({ log: earlier.usage.log, owner: 'tester', bucket: 'of-a-removed-user', operation: 'PutObject' }, true, 0, 0)
+  await earlier.stop()
+  expect(await Array.fromAsync(rgw.store.usage.log.read({ bucket: 'of-a-removed-user' }))).toHaveLength(1)
+  expect((await sendSigned(fixture(), 'GET', '/?usage&start-date=2020-01-01')).body).not.toContain('of-a-removed-user')
 })
 
 test('GET /?usage needs a signature and valid dates', async () => {
