@@ -6,7 +6,6 @@ import {
   findAccount,
   modifyUser,
   ownerBehind,
-  putKey,
   qualifiedBucket,
   qualifiedUid,
   removeUser,
@@ -149,7 +148,7 @@ const users = {
     const uid = given.must('uid')
     const user = await withObjectProgress(given, io, 'moving', (work) => modifyUser(store, uid, settingsOf(given), work))
     const [accessKey, secretKey] = [given.get('access-key'), given.get('secret-key')]
-    return userJson(accessKey === undefined && secretKey === undefined ? user : await putKey(store, uid, { accessKey, secretKey }))
+    return userJson(accessKey === undefined && secretKey === undefined ? user : await store.users.addKey(uid, { accessKey, secretKey }))
   },
   'user rename': (store, given, io) =>
     withObjectProgress(given, io, 'renaming', (work) => shown(renameUser(store, given.must('uid'), given.must('new-uid'), work))),

@@ -1,6 +1,6 @@
 // The handlers of `radosgw-admin key|role|subuser|caps ...`, which manage identities.
 import { parseJsonFile, SepiolaError } from '../../base/mod.ts'
-import { attaching, putKey, scopeOf } from '../../rgw/admin/mod.ts'
+import { attaching, scopeOf } from '../../rgw/admin/mod.ts'
 import {
   attach,
   attachedJson,
@@ -54,7 +54,7 @@ export const identity = {
   'key create': async (store, given) => {
     if (given.get('subuser') === undefined) {
       const key = { accessKey: given.get('access-key'), secretKey: given.get('secret-key') }
-      return userJson(await putKey(store, given.must('uid'), key))
+      return userJson(await store.users.addKey(given.must('uid'), key))
     }
     const { uid, name } = subuser(given)
     return userJson(await setSubuser(store, uid, name, keyOf(given), true))

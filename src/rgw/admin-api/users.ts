@@ -7,16 +7,7 @@ import { qualifiedUid } from '../admin/owners.ts'
 import { changeOwnerQuota } from '../admin/quotas.ts'
 import { ownerTally, tallyJson } from '../admin/usage.ts'
 import { createUser, modifyUser, removeUser, type UserSettings } from '../admin/user-changes.ts'
-import {
-  changeCaps,
-  putKey,
-  removeSubuser,
-  removeSwiftKey,
-  type SubuserChange,
-  setKeyActive,
-  setSubuser,
-  subuserNames,
-} from '../admin/users.ts'
+import { changeCaps, removeSubuser, removeSwiftKey, type SubuserChange, setKeyActive, setSubuser, subuserNames } from '../admin/users.ts'
 import { ServiceError } from '../common/service-error.ts'
 import { checkKey, type User } from '../identity/users.ts'
 import { type AdminCall, type AdminOperation, type AdminOperations, invalidArgument, type Parameters, pageOf } from './call.ts'
@@ -142,7 +133,7 @@ async function postUser(call: AdminCall): Promise<object> {
   const before = await userOf(call)
   const key = await ownKeyOf(call, before.uid, params.flag('generate-key') ?? false)
   const user = await modifyUser(store, before.uid, await settingsOf(call, before), { signal })
-  return shown(key ? await named('KeyExists', putKey(store, user.uid, key)) : user)
+  return shown(key ? await named('KeyExists', store.users.addKey(user.uid, key)) : user)
 }
 
 async function createKey(call: AdminCall): Promise<object[]> {
@@ -160,7 +151,7 @@ async function createKey(call: AdminCall): Promise<object[]> {
   const isKnown = user.keys.some(({ accessKey }) => accessKey === key.accessKey)
   const keepsSecret = isKnown && active !== undefined && key.secretKey === undefined && !generate
   if (!keepsSecret) checkComplete(key, generate ?? true)
-  const changed = keepsSecret ? user : await named('KeyExists', putKey(store, user.uid, { ...key, subuser }))
+  const changed = keepsSecret ? user : await named('KeyExists', store.users.addKey(user.uid, { ...key, subuser }))
   const accessKey = key.accessKey ?? (changed.keys.at(-1)?.accessKey as string)
   return s3Keys(active === undefined ? changed : await setKeyActive(store, user.uid, accessKey, active))
 }

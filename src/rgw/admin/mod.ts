@@ -9,4 +9,4 @@ export { changeBucketQuota, changeOwnerQuota, changeRateLimit, rateLimitJson } f
 export { accountStats, statsOfBuckets } from './usage.ts'
 export { showUsage, trimUsage, type UsageSelection } from './usage-log.ts'
 export { createUser, modifyUser, removeUser, type UserSettings } from './user-changes.ts'
-export { attaching, putKey } from './users.ts'
+export { attaching } from './users.ts'

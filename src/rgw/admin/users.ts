@@ -43,16 +43,6 @@ export function withCaps(caps: readonly NameValue[], text: string, add: boolean)
 export const changeCaps = (store: Store, uid: string, text: string, add: boolean): Promise<User> =>
   store.users.update(uid, (user) => ({ ...user, caps: withCaps(user.caps, text, add) }))
 
-/** Adds an access key. A key that the user already has gets a new secret, and keeps its subuser. @throws SepiolaError ENOENT, EEXIST, EINVAL. */
-export async function putKey(
-  store: Store,
-  uid: string,
-  key: Pick<Partial<AccessKey>, 'accessKey' | 'secretKey' | 'subuser'>,
-): Promise<User> {
-  const before = (await store.users.info(uid)).keys.find(({ accessKey }) => accessKey === key.accessKey)
-  const user = await store.users.addKey(uid, { ...key, subuser: key.subuser ?? before?.subuser })
-  return before?.inactive ? setKeyActive(store, uid, before.accessKey, false) : user
-}
 /** Activates or deactivates an access key. @throws SepiolaError ENOENT. */
 export const setKeyActive = (store: Store, uid: string, accessKey: string, active: boolean): Promise<User> =>
   store.users.update(uid, (user) => {
@@ -92,7 +82,7 @@ export async function setSubuser(store: Store, uid: string, name: string, option
     return { ...current, subusers: [...others, { name, value: access ?? before?.value ?? '' }] }
   })
   if (swiftKey) return store.users.setSwiftKey(uid, name, swiftKey.secretKey)
-  return key ? putKey(store, uid, { ...key, subuser: name }) : user
+  return key ? store.users.addKey(uid, { ...key, subuser: name }) : user
 }
 /** Removes a subuser and its keys. @throws SepiolaError ENOENT. */
 export async function removeSubuser(store: Store, uid: string, name: string): Promise<User> {

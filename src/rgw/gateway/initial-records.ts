@@ -59,7 +59,7 @@ async function revokeKeys(users: UserStore, { accessKey }: InitialUser, revoked:
 async function ensureUser(users: UserStore, { uid, displayName, accessKey, secretKey }: InitialUser, admin: boolean): Promise<void> {
   const holder = await users.byAccessKey(accessKey)
   if (holder?.keys.some((key) => key.accessKey === accessKey && key.secretKey === secretKey)) return
-  if (holder) return void (await users.addKey(holder.uid, { accessKey, secretKey }))
+  if (holder) return void (await users.addKey(holder.uid, { accessKey, secretKey, inactive: false }))
   try {
     await users.create({ uid, displayName, accessKey, secretKey, admin })
   } catch (error) {

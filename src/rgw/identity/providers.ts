@@ -7,7 +7,7 @@ import { decodeRecord, encodeRecord } from '../bucket/layout.ts'
 import { isCode } from '../common/errors.ts'
 import { type IoCtx, optionsToReplace, type Pools } from '../common/rados.ts'
 import { ProviderKeys } from './provider-keys.ts'
-import { type NameValue, namedOf } from './records.ts'
+import { type NameValue, namedOf, UPDATE_ATTEMPTS } from './records.ts'
 
 export interface Provider {
   /** The account that the provider belongs to. Undefined in the shared namespace. */
@@ -108,7 +108,7 @@ export class Providers {
   }
   /** Updates a provider, retrying after concurrent changes. @throws SepiolaError ENOENT, EINVAL, and any error from `change`. */
   async update(name: string, change: (provider: Provider) => Provider, scope = ''): Promise<Provider> {
-    for (let attempt = 0; attempt < 10; attempt++) {
+    for (let attempt = 0; attempt < UPDATE_ATTEMPTS; attempt++) {
       const oid = providerName((await this.info(name, scope)).url)
       const [{ version }, bytes] = await this.#poolOf(scope).operateRead(oid, (op) => op.stat().read())
       const provider = change(decodeProvider(bytes, scope))

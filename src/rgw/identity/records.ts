@@ -55,3 +55,6 @@ export function checkPolicy(text: string, kind: 'identity' | 'trust'): string {
     throw error
   }
 }
+
+/** Of concurrent changes to one record, one succeeds in each round. Terraform sends ten at a time by default. */
+export const UPDATE_ATTEMPTS = 100

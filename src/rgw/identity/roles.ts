@@ -11,7 +11,17 @@ import { ACCOUNTS_VERSION, decodeRecord, encodeRecord } from '../bucket/layout.t
 import { isCode } from '../common/errors.ts'
 import { type IoCtx, optionsToReplace, type Pools } from '../common/rados.ts'
 import type { Accounts } from './accounts.ts'
-import { checkName, checkPath, checkPolicy, invalid, membershipOf, type NameValue, namedOf, newEntityId } from './records.ts'
+import {
+  checkName,
+  checkPath,
+  checkPolicy,
+  invalid,
+  membershipOf,
+  type NameValue,
+  namedOf,
+  newEntityId,
+  UPDATE_ATTEMPTS,
+} from './records.ts'
 
 export interface Role extends Membership {
   readonly name: string
@@ -140,7 +150,7 @@ export class Roles {
   /** Updates a role, retrying after concurrent changes. @throws SepiolaError ENOENT, and any error from `change`. */
   async update(name: string, change: (role: Role) => Role, scope = ''): Promise<Role> {
     const [pool, oid] = [this.#poolOf(scope), objectName(name, scope)]
-    for (let attempt = 0; attempt < 10; attempt++) {
+    for (let attempt = 0; attempt < UPDATE_ATTEMPTS; attempt++) {
       await this.info(name, scope)
       const [{ version }, bytes] = await pool.operateRead(oid, (op) => op.stat().read())
       const role = change(decodeRole(bytes))

@@ -1,14 +1,14 @@
 // The gateway's users. The pool default.rgw.meta stores a record for each user ID, and a mapping from each access key to its user ID.
 import { checkOptions, forEachLimit, fromUtf8, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
-import { scopeOf, tenantOf } from '../access/accounts.ts'
+import { scopeOf, tenantOf, userName } from '../access/accounts.ts'
 import { TtlCache } from '../bucket/cache.ts'
 import { userBuckets } from '../bucket/layout.ts'
 import { isCode } from '../common/errors.ts'
 import { ensurePools, optionsToReplace, type Pools, type RgwRados } from '../common/rados.ts'
 import { Accounts } from './accounts.ts'
 import { Members } from './members.ts'
-import { checkPolicy, invalid, membershipOf, type NameValue } from './records.ts'
+import { checkPolicy, invalid, membershipOf, type NameValue, UPDATE_ATTEMPTS } from './records.ts'
 import {
   type AccessKey,
   anonymous,
@@ -255,7 +255,7 @@ export class UserStore {
 
   /** Updates a user's record, retrying after concurrent changes. @throws SepiolaError ENOENT, and any error from `change`. */
   async update(uid: string, change: (user: User) => User | Promise<User>): Promise<User> {
-    for (let attempt = 0; attempt < 10; attempt++) {
+    for (let attempt = 0; attempt < UPDATE_ATTEMPTS; attempt++) {
       checkUid(uid)
       let stat: { version: number }
       let bytes: Uint8Array
@@ -294,7 +294,8 @@ export class UserStore {
   }
 
   /**
-   * Adds an access key, or replaces the secret of an existing key. @throws SepiolaError ENOENT, EEXIST (another user has the key), EINVAL.
+   * Adds an access key, or replaces the secret of an existing key, which keeps its subuser, its limits and its status.
+   * @throws SepiolaError ENOENT, EEXIST (another user has the key), EINVAL.
    */
   async addKey(uid: string, given: Partial<AccessKey> = {}): Promise<User> {
     checkOptions(given, {
@@ -307,25 +308,26 @@ export class UserStore {
     })
     const made = this.#newKey()
     const named = checkKey({ accessKey: given.accessKey ?? made.accessKey, secretKey: given.secretKey ?? made.secretKey })
-    const { subuser, service } = given
+    const { subuser, service, inactive, createdMs = this.#env.clock.now() } = given
     if (service?.policy !== undefined) checkPolicy(service.policy, 'identity')
     const before = await this.info(uid)
     const max = service ? SERVICE_ACCOUNTS_MAX : Math.min(KEYS_MAX, await this.accounts.limit(scopeOf(before), 'maxAccessKeys'))
-    const key = { ...named, createdMs: this.#env.clock.now(), ...(subuser ? { subuser } : {}), ...(service ? { service } : {}) }
+    const limits = { ...(subuser ? { subuser } : {}), ...(service ? { service } : {}), ...(inactive === undefined ? {} : { inactive }) }
+    const key = { ...named, createdMs, ...limits }
     if (!before.keys.some((k) => k.accessKey === key.accessKey)) await this.#claimKey(key.accessKey, uid)
     return this.update(uid, (user) => {
       const others = user.keys.filter((k) => k.accessKey !== key.accessKey)
       const replaced = user.keys.find((k) => k.accessKey === key.accessKey)
-      // A service account never takes the place of another key, and a new secret does not lift a service account's limits.
+      // A service account never takes the place of another key.
       if (replaced && service) throw new SepiolaError('EEXIST', `access key '${key.accessKey}' already exists`)
       const refusal = (limit: string): SepiolaError =>
         new SepiolaError(
           max === KEYS_MAX ? 'EINVAL' : 'EDQUOT',
-          `cannot add an access key to user '${uid}': the limit is ${limit}; remove a key first`,
+          `cannot add an access key to user '${userName(user)}': the limit is ${limit}; remove a key first`,
         )
       if (!replaced && others.filter((k) => !k.service === !service).length >= max) throw refusal(`${max} keys`)
       if (service && encodeUser(user).length > RECORD_MAX_BYTES) throw refusal('1 MiB of keys and policies')
-      return { ...user, keys: [...others, replaced?.service ? { ...key, service: replaced.service } : key] }
+      return { ...user, keys: [...others, { ...replaced, ...key }] }
     })
   }
 

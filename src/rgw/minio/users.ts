@@ -83,7 +83,7 @@ async function addUser(call: AdminCall): Promise<void> {
   const tenant = tenantOf(call.user.uid)
   const newUid = account.scope === '' ? accessKey : (tenant && `${tenant}$`) + newEntityId(store.context.env.random, 'AIDA')
   const saved = user
-    ? await store.users.addKey(user.uid, { accessKey, secretKey })
+    ? await store.users.addKey(user.uid, { accessKey, secretKey, inactive: false })
     : await store.users.create({ uid: newUid, displayName: accessKey, accessKey, secretKey, ...account.membership })
   if (saved.suspended !== suspended && !isOwn) await store.users.modify(saved.uid, { suspended })
 }
