@@ -70,8 +70,9 @@ const crossesAccounts = (who: Requester, { owner, isOwnedByAccount = false, tena
   ownerIdOf(who) !== owner &&
   (who.accountId !== undefined || isOwnedByAccount || (who.owner?.tenant ?? '') !== tenant)
 
-/** The requester as the other account's ACLs see it: they name accounts, not users or roles. */
+/** The requester as the other account's ACLs see it. They name accounts, and as in Ceph they can name a user by its ID. */
 const asAccount = (who: Requester): Requester => ({ uid: ownerIdOf(who), admin: who.admin, policies: [] })
+const asUser = ({ uid }: Requester): Requester => ({ uid, admin: false, policies: [] })
 
 /** Decides a request. @param object undefined if the object does not exist yet, or if the request is for the bucket. */
 export function decide(question: AccessQuery, bucket: BucketAccess | undefined, object?: ObjectAccess, relation?: Relation): Decision {
@@ -104,7 +105,10 @@ export function decide(question: AccessQuery, bucket: BucketAccess | undefined, 
   const restricted = open && bucket?.restrictPublicBuckets === true && bucket.isPolicyPublic && ownerIdOf(who) !== bucket.owner
   if (open && !restricted) return allowedBy(open)
   const rest = byOwnerOrAcl(isAcross ? asAccount(who) : who, action, bucket, object, relation)
-  if (rest.allowed || !restricted) return rest
+  if (rest.allowed) return rest
+  const personal = isAcross && !who.role && who.uid !== ownerIdOf(who) && byOwnerOrAcl(asUser(who), action, bucket, object, relation)
+  if (personal && personal.allowed) return personal
+  if (!restricted) return rest
   return { allowed: false, reason: 'the bucket policy is public, and RestrictPublicBuckets limits access to the bucket owner' }
 }
 

@@ -169,11 +169,22 @@ export function parsePrincipals(value: unknown, not: boolean, federated: boolean
  */
 export type MatchMode = 'broad' | 'narrow' | 'direct' | 'exact'
 
+/** As in Ceph, a user of an account also keeps the names that it has, or had before it joined the account, as a standalone user. */
+function isNamedByUid(principal: Principal, { uid = '', subuser, path }: RequesterIdentity, reading: MatchMode, budget: Budget): boolean {
+  if (principal.type !== 'account' && (principal.type !== 'user' || principal.name === '*')) return false
+  const { account } = principal
+  // Other account fields stand for a namespace or for another account, which may have a namesake.
+  const isOwn = account === uid || account === accountIdOf(uid)
+  if (!isOwn && (principal.type === 'account' || (account !== '' && account !== tenantOf(uid)))) return false
+  return isNamed(principal, { uid, subuser, path, admin: false }, reading, budget)
+}
+
 function isNamed(principal: Principal, who: RequesterIdentity, reading: MatchMode, budget: Budget): boolean {
   const { uid, role, subuser, accountId } = who
   if (uid === undefined) return principal.type === 'service' && principal.name === who.service
   // A role trusts only the providers of its own namespace, so the account in the provider's ARN does not matter.
   if (who.provider !== undefined) return principal.type === 'provider' && who.provider.endsWith(`:oidc-provider/${principal.name}`)
+  if (accountId !== undefined && !role && isNamedByUid(principal, who, reading, budget)) return true
   const isBroad = reading === 'broad'
   const [owner, tenant] = [ownerIdOf(who) as string, tenantOf(uid)]
   const isOwner = (account: string): boolean => account === owner || account === accountIdOf(owner)
@@ -188,7 +199,8 @@ function isNamed(principal: Principal, who: RequesterIdentity, reading: MatchMod
     case 'account': {
       const { account } = principal
       if (reading === 'exact') return false
-      if (accountId === undefined && isUser(account)) return true
+      // IAM's callers choose the names of their users, so such a name must not stand for an account or a tenant in an Allow.
+      if (accountId === undefined && (who.rootUid === undefined || isBroad) && isUser(account)) return true
       if (role && isBroad && (account === role.id || account === `${role.id}:${role.session}`)) return true
       return (isOwner(account) || isNamespace(account)) && (reading !== 'direct' || isRoot(who))
     }

@@ -145,3 +145,49 @@ test('the users of a standalone user follow its rename, and prevent its removal'
   await users.rm('aide')
   await users.rm('chief')
 })
+
+test("a new secret keeps a key's subuser and its status", async () => {
+  const { users } = fixture.rgw
+  await users.update(`${A}-root`, (user) => ({ ...user, subusers: [{ name: 'reader', value: 'read' }] }))
+  await users.addKey(`${A}-root`, { accessKey: 'READER', subuser: 'reader', inactive: true })
+  const renewed = async (more = {}) => signerOf(await users.addKey(`${A}-root`, { accessKey: 'READER', ...more }))
+  expect(await read(await renewed())).toBe('InvalidAccessKeyId')
+  const key = await renewed({ inactive: false })
+  expect([await read(key), await write(key)]).toEqual(['ok', 'AccessDenied'])
+})
+
+test('policies and ACLs that name a user by its user ID still apply after it joins an account', async () => {
+  const [old, namesake] = [await addUser(fixture, 'old'), await addUser(fixture, 'peer', { accountId: B })]
+  await must(send(fixture, {}, 'PUT', '/lasting'))
+  await must(send(fixture, {}, 'PUT', '/lasting/a', { body: 'x', headers: { 'x-amz-grant-read': 'id=old' } }))
+  await fixture.rgw.users.update('old', (user) => ({ ...user, accountId: B, displayName: 'Olga' }))
+  await fixture.rgw.users.setName(`${B}-peer`, 'old')
+  expect(await read(old, '/lasting/a')).toBe('AccessDenied')
+  for (const uid of ['old', `${B}-peer`]) await setPolicy(fixture, uid, allow('s3:*'))
+  expect([await read(old, '/lasting/a'), await read(namesake, '/lasting/a')]).toEqual(['ok', 'AccessDenied'])
+
+  const writes = async (AWS: string, Effect: string): Promise<string[]> => {
+    const statement = { ...allow('s3:PutObject', 'arn:aws:s3:::lasting/*'), Principal: '*' }
+    const body = policy({ ...statement, Effect, Principal: { AWS } }, ...(Effect === 'Deny' ? [statement] : []))
+    await must(send(fixture, {}, 'PUT', '/lasting?policy', { body }))
+    return [await write(old, '/lasting/b'), await write(namesake, '/lasting/b')]
+  }
+  for (const name of ['arn:aws:iam:::user/old', `arn:aws:iam::${accountIdOf('old')}:user/old`, 'arn:aws:iam::old:root', 'old']) {
+    expect(await writes(name, 'Allow'), name).toEqual(['ok', 'AccessDenied'])
+    expect((await writes(name, 'Deny'))[0], name).toBe('AccessDenied')
+  }
+  for (const name of ['arn:aws:iam:::root', 'arn:aws:iam:::user/*', `arn:aws:iam::${A}:user/old`])
+    expect(await writes(name, 'Allow'), name).toEqual(['AccessDenied', 'AccessDenied'])
+})
+
+test('an IAM user that is named like an account or a tenant does not get its access', async () => {
+  await addUser(fixture, 'maker-of-names')
+  for (const name of [accountIdOf('partner'), 'acme']) {
+    const user = await addUser(fixture, name, { rootUid: 'maker-of-names' })
+    await setPolicy(fixture, name, allow('s3:*'))
+    const body = policy({ ...allow('s3:GetObject', 'arn:aws:s3:::ours/*'), Principal: { AWS: `arn:aws:iam::${name}:root` } })
+    await must(send(fixture, rootA, 'PUT', '/ours?policy', { body }))
+    expect(await read(user), name).toBe('AccessDenied')
+  }
+  await must(send(fixture, rootA, 'DELETE', '/ours?policy'))
+})
