@@ -89,6 +89,12 @@ const sources: Readonly<Record<string, Source>> = {
   's3:x-amz-copy-source': copySource,
 }
 
+/** An upload that sets tags or an ACL has no object yet, so the bucket's tags apply to all its actions. */
+function resourceTags({ action, bucket, head }: KeyContext): Parameters<typeof tagValues>[0] {
+  const isOfObject = needsObject(action) && (head !== undefined || !action.startsWith('s3:Put'))
+  return isOfObject ? head?.metadata?.tags : bucket && bucketTagsOf(bucket)
+}
+
 export function requestKeys(call: S3Call, known: KeyContext): Keys {
   let tags = known.requestTags
   const requestTags = (): readonly Tag[] => (tags ??= parseTagging(call.headers.get('x-amz-tagging') ?? ''))
@@ -100,8 +106,7 @@ export function requestKeys(call: S3Call, known: KeyContext): Keys {
     if (Object.hasOwn(sources, name)) return [sources[name]?.(call, known) ?? []].flat()
     if (name.startsWith('s3:x-amz-')) return [headers.get(name.slice('s3:'.length)) || []].flat()
     if (name.startsWith('s3:existingobjecttag/')) return tagValues(known.head?.metadata?.tags, name)
-    if (name.startsWith('s3:resourcetag/'))
-      return tagValues(needsObject(known.action) ? known.head?.metadata?.tags : known.bucket && bucketTagsOf(known.bucket), name)
+    if (name.startsWith('s3:resourcetag/')) return tagValues(resourceTags(known), name)
     if (name === 's3:requestobjecttagkeys' || name === 'aws:tagkeys') return requestTags().map((tag) => tag.name)
     if (name.startsWith('s3:requestobjecttag/') || name.startsWith('aws:requesttag/')) return tagValues(requestTags(), name)
     const region = call.verified.claim.scope.region || call.region

@@ -79,3 +79,13 @@ test("a web identity's claim gives tags with several values, which the trust pol
   await fixture.rgw.store.roles.create({ name: 'web', trust: policy(trusting('*')) })
   expect(outcome(await signIn(fixture, provider.token(), 'arn:aws:iam:::role/web'))).toBe('InvalidIdentityToken')
 })
+
+test("the bucket's tags decide an upload that sets tags and an ACL", async () => {
+  const arn = await addRole('uploader', trusting('*'))
+  const upload = async (team: string): Promise<string> => {
+    const by = await credentialsOf(assume(fixture, root, arn, tagParams('team', team)))
+    const headers = { 'x-amz-tagging': `team=${team}`, 'x-amz-grant-read': `id=${ACCOUNT}` }
+    return outcome(await send(fixture, by, 'PUT', '/teams/new', { body: 'x', headers }))
+  }
+  expect([await upload('red'), await upload('blue')]).toEqual(['ok', 'AccessDenied'])
+})
