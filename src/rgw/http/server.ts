@@ -206,7 +206,8 @@ export class HttpServer implements ConnectionHost {
     if (known.status >= 500) {
       const cause = error instanceof S3Error ? error.cause : error
       const err = isError(cause) ? (cause.stack ?? String(cause)) : String(cause ?? error)
-      this.#options.log.error({ id: wire.id, method: wire.method, url: wire.url, code: known.code, err }, 'request failed')
+      // The query string can hold secret keys and tokens.
+      this.#options.log.error({ id: wire.id, method: wire.method, url: wire.url.split('?', 1)[0], code: known.code, err }, 'request failed')
     }
     if (reply.status === 0) await this.#send(errorResponse(error, wire), exchange, wire.notes)
     else connection.cut()

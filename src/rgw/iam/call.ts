@@ -58,9 +58,12 @@ export interface ServiceOperation {
 }
 export type ServiceOperations = Readonly<Record<string, ServiceOperation>>
 
-/** S3 has no POST on the service itself. */
-export const isServiceCall = ({ method, bucket, headers }: ParsedRequest): boolean =>
-  method === 'POST' && bucket === '' && /^application\/x-www-form-urlencoded\b/i.test(headers.get('content-type') ?? '')
+/** The parameters are in a form or in the query string. S3 has no POST on the service itself, and no parameter Action. */
+export function isServiceCall({ method, bucket, headers, query }: ParsedRequest): boolean {
+  if (bucket !== '' || (method !== 'POST' && method !== 'GET')) return false
+  if (query.some(([name]) => name === 'Action')) return true
+  return method === 'POST' && /^application\/x-www-form-urlencoded\b/i.test(headers.get('content-type') ?? '')
+}
 
 const BODY_MAX_BYTES = 256 << 10
 /** Reads the form body of a call, and computes its SHA-256. @throws S3Error MaxMessageLengthExceeded. */

@@ -1,4 +1,6 @@
 // IAM's operations on roles.
+import { arnAccount, type Membership } from '../access/accounts.ts'
+import { ServiceError } from '../common/service-error.ts'
 import { checkPolicy } from '../identity/records.ts'
 import type { Role } from '../identity/roles.ts'
 import type { XmlNode } from '../xml/mod.ts'
@@ -31,15 +33,26 @@ const updateSettings = (call: ServiceCall): Promise<Role> =>
     maxSessionS: call.input.integer('MaxSessionDuration') ?? role.maxSessionS,
   }))
 
+/** As in Ceph, a tag of a role without an account can have several values. */
+const hasMultivaluedTags = (role: Membership): boolean => arnAccount(role) === ''
+
+/** The shared namespace stores roles by their exact names, but IAM's names are unique regardless of case. @throws ServiceError. */
+async function checkUnique(call: ServiceCall): Promise<void> {
+  const wanted = ROLE.nameIn(call).toLowerCase()
+  const other = scopeIn(call) === '' && (await ROLE.list(call)).find(({ name }) => name.toLowerCase() === wanted)
+  if (other) throw new ServiceError('EntityAlreadyExists', `Role with name ${other.name} already exists.`, 409)
+}
+
 const needs = onExisting(ROLE)
 
 export const roleOperations: ServiceOperations = {
-  ...tagOperations(ROLE),
+  ...tagOperations(ROLE, hasMultivaluedTags),
   CreateRole: {
     takes: ['RoleName', 'AssumeRolePolicyDocument', 'Path', 'Description', 'MaxSessionDuration', 'PermissionsBoundary', 'Tags'],
     needs: onNew(ROLE),
     async run(call) {
       const { input } = call
+      await checkUnique(call)
       const role = await call.store.roles.create({
         name: ROLE.nameIn(call),
         trust: input.required('AssumeRolePolicyDocument'),
@@ -47,7 +60,7 @@ export const roleOperations: ServiceOperations = {
         description: input.text('Description'),
         maxSessionS: input.integer('MaxSessionDuration'),
         boundary: await boundaryIn(call),
-        tags: withNewTags(call),
+        tags: withNewTags(call, [], hasMultivaluedTags(ROLE.membership(call))),
         ...ROLE.membership(call),
       })
       return { Role: roleNode(role) }

@@ -16,22 +16,26 @@ function withoutTags(tags: readonly NameValue[], names: readonly string[]): Name
   const removed = new Set(names.map((name) => name.toLowerCase()))
   return tags.filter(({ name }) => !removed.has(name.toLowerCase()))
 }
-/** Merges the call's tags into the existing tags. @throws ServiceError. */
-export function withNewTags({ input }: ServiceCall, before: readonly NameValue[] = []): NameValue[] {
+const pairOf = ({ name, value }: NameValue): string => `${name}\n${value}`
+/** Merges the call's tags into the existing tags. @param isMultivalued whether a key can have several values. @throws ServiceError. */
+export function withNewTags({ input }: ServiceCall, before: readonly NameValue[] = [], isMultivalued = false): NameValue[] {
   const added = input.tags
   const names = added.map(({ name }) => name.toLowerCase())
-  if (new Set(names).size < names.length)
+  if (names.some((name) => name.startsWith('aws:')))
+    throw new ServiceError('InvalidInput', "A tag key cannot start with 'aws:', which is reserved.")
+  if (new Set(isMultivalued ? added.map(pairOf) : names).size < names.length)
     throw new ServiceError('InvalidInput', 'Duplicate tag keys found. Please note that Tag keys are case insensitive.')
   const tags = [...withoutTags(before, names), ...added]
   if (tags.length > TAGS_MAX) throw limitExceeded(`The request would exceed the limit of ${TAGS_MAX} tags for a resource.`)
   return tags
 }
 
-export const tagOperations = (of: EntityType<{ readonly tags?: readonly NameValue[] | undefined }>): ServiceOperations => ({
+type Tagged = { readonly tags?: readonly NameValue[] | undefined }
+export const tagOperations = <E extends Tagged>(of: EntityType<Tagged, E>, isMultivalued?: (entity: E) => boolean): ServiceOperations => ({
   [`Tag${of.type}`]: {
     takes: [of.parameter, 'Tags'],
     needs: onExisting(of),
-    run: async (call) => void (await of.update(call, ({ tags }) => ({ tags: withNewTags(call, tags) }))),
+    run: async (call) => void (await of.update(call, (entity) => ({ tags: withNewTags(call, entity.tags, isMultivalued?.(entity)) }))),
   },
   [`Untag${of.type}`]: {
     takes: [of.parameter, 'TagKeys'],
@@ -41,6 +45,6 @@ export const tagOperations = (of: EntityType<{ readonly tags?: readonly NameValu
   [`List${of.type}Tags`]: {
     takes: [of.parameter, ...PAGING],
     needs: onExisting(of),
-    run: async (call) => page(call, 'Tags', (await of.read(call)).tags ?? [], ({ name }) => name, tagNode),
+    run: async (call) => page(call, 'Tags', (await of.read(call)).tags ?? [], pairOf, tagNode),
   },
 })

@@ -76,7 +76,9 @@ export async function webIdentityOf({ input, store, fetchJson }: ServiceCall, sc
   if (kid !== undefined && typeof kid !== 'string') throw invalid("the token's key ID (kid) is not a string")
   const provider = typeof said['iss'] === 'string' ? await store.providers.find(said['iss'], scope) : undefined
   if (!provider)
-    throw invalid("the token's issuer (iss) is not a registered identity provider; register it with 'sepiola oidc-provider create'")
+    throw invalid(
+      `the token's issuer (iss) is not a registered identity provider; register it with 'sepiola oidc-provider create${scope && ` --account-id ${scope}`}'`,
+    )
 
   const bytes = Buffer.from(signature, 'base64url')
   const verifies = (key: SigningKey): boolean => (key.use ?? 'sig') === 'sig' && isSigned(alg, key, `${head}.${body}`, bytes)

@@ -1,27 +1,34 @@
 // The life cycle of an account's users, groups and managed policies, and its effect on requests.
 import { afterAll, beforeAll, expect, test } from 'vitest'
+import { silentLogger } from '../../../../src/base/mod.ts'
 import { type Fixture, startFixture } from '../harness.ts'
+import { sendSigned } from '../wire.ts'
 import {
   allow,
   call,
   createAccount,
   createMember,
+  createUser,
   must,
   outcome,
   type Params,
   policy,
   type Signer,
   send,
+  tagParams,
   textOf,
   textsOf,
+  trusting,
 } from './harness.ts'
 
 const ID = '123456789012'
 let fixture: Fixture
 let root: Signer
+const errors: unknown[] = []
+const log: typeof silentLogger = { ...silentLogger, child: () => log, error: (fields) => void errors.push(fields) }
 
 beforeAll(async () => {
-  fixture = await startFixture()
+  fixture = await startFixture({ rgw: { log } })
   root = await createAccount(fixture, ID)
   await must(send(fixture, root, 'PUT', '/photos'))
 })
@@ -167,4 +174,55 @@ test('a delegate can create only users with the required boundary, which limits 
   expect(await lists(bounded)).toBe('AccessDenied')
   await iam('DeleteUserPermissionsBoundary', { UserName: 'bounded' })
   expect(await lists(bounded)).toBe('ok')
+})
+
+const AssumeRolePolicyDocument = policy(trusting('*'))
+
+test('the names of roles are unique regardless of case, with and without an account', async () => {
+  for (const by of [root, {}]) {
+    const create = (RoleName: string) => tried('CreateRole', { RoleName, AssumeRolePolicyDocument }, by)
+    expect([await create('Twin'), await create('twin')]).toEqual(['ok', 'EntityAlreadyExists'])
+  }
+})
+
+test('only a role without an account has tags with several values, and no tag key starts with aws:', async () => {
+  const keeper = await createUser(fixture, 'keeper')
+  await fixture.rgw.users.update('keeper', (user) => ({ ...user, caps: [{ name: 'roles', value: '*' }] }))
+  const role = { RoleName: 'tagged', ...tagParams('team', 'red'), 'Tags.member.2.Key': 'team', 'Tags.member.2.Value': 'blue' }
+  const create = (by: Signer) => tried('CreateRole', { ...role, AssumeRolePolicyDocument }, by)
+  expect([await create(root), await create(keeper), await tried('TagRole', role, keeper)]).toEqual(['InvalidInput', 'ok', 'ok'])
+  const first = await call(fixture, 'ListRoleTags', { RoleName: 'tagged', MaxItems: '1' }, keeper)
+  const rest = await call(fixture, 'ListRoleTags', { RoleName: 'tagged', Marker: textOf(first, 'Marker') }, keeper)
+  expect([textsOf(first, 'Value'), textsOf(rest, 'Value')]).toEqual([['blue'], ['red']])
+  expect(await tried('TagRole', { RoleName: 'tagged', ...tagParams('AWS:team', 'red') }, keeper)).toBe('InvalidInput')
+})
+
+test('concurrent changes to one entity all succeed', async () => {
+  await iam('CreateUser', { UserName: 'busy' })
+  await iam('CreateRole', { RoleName: 'busy', AssumeRolePolicyDocument })
+  const provider = textOf(await iam('CreateOpenIDConnectProvider', { Url: 'https://busy.invalid' }), 'OpenIDConnectProviderArn')
+  const entities: Record<string, Params> = {
+    TagUser: { UserName: 'busy' },
+    TagRole: { RoleName: 'busy' },
+    TagOpenIDConnectProvider: { OpenIDConnectProviderArn: provider },
+    TagResource: { ResourceArn: textOf(await iam('CreateTopic', { Name: 'busy' }), 'TopicArn') },
+  }
+  for (const [action, named] of Object.entries(entities)) {
+    const results = await Promise.all(Array.from({ length: 15 }, (_, n) => tried(action, { ...named, ...tagParams(`k${n}`, '') })))
+    expect(new Set(results), action).toEqual(new Set(['ok']))
+  }
+})
+
+test.each(['GET', 'POST'])('%s can send a call in the query string', async (method) => {
+  const url = '/?Action=GetCallerIdentity&Version=2011-06-15'
+  expect(textOf(await send(fixture, root, method, url, { service: 'sts' }), 'Account')).toBe(ID)
+  expect(outcome(await send(fixture, { anonymous: true }, method, url))).toBe('MissingAuthenticationToken')
+})
+
+test('the log of a failed request omits the query string, which can hold a token', async () => {
+  fixture.rados.delay = () => Promise.reject(new Error('broken'))
+  const { status } = await sendSigned(fixture, 'GET', '/?Action=GetUser&UserName=hidden', { service: 'iam' })
+  fixture.rados.delay = undefined
+  expect([status, errors]).toEqual([500, expect.arrayContaining([expect.objectContaining({ url: '/' })])])
+  expect(JSON.stringify(errors)).not.toContain('hidden')
 })
