@@ -106,8 +106,10 @@ export function decide(question: AccessQuery, bucket: BucketAccess | undefined, 
   if (open && !restricted) return allowedBy(open)
   const rest = byOwnerOrAcl(isAcross ? asAccount(who) : who, action, bucket, object, relation)
   if (rest.allowed) return rest
-  const personal = isAcross && !who.role && who.uid !== ownerIdOf(who) && byOwnerOrAcl(asUser(who), action, bucket, object, relation)
-  if (personal && personal.allowed) return personal
+  if (isAcross && !who.role && who.uid !== ownerIdOf(who)) {
+    const personal = byOwnerOrAcl(asUser(who), action, bucket, object, relation)
+    if (personal.allowed) return personal
+  }
   if (!restricted) return rest
   return { allowed: false, reason: 'the bucket policy is public, and RestrictPublicBuckets limits access to the bucket owner' }
 }
