@@ -40,7 +40,13 @@ export function quotaChangeOf(call: Pick<AdminCall, 'body' | 'params'>): QuotaCh
   const { body, params } = call
   if (body !== '') return quotaIn(documentOf(call))
   const [bytes, kib] = [params.integer('max-size'), params.integer('max-size-kb')]
-  return { enabled: params.flag('enabled'), maxSize: kib === undefined ? bytes : kib * 1024, maxObjects: params.integer('max-objects') }
+  // A quota without a size limit is shown as -1 bytes and 0 KiB. A client that sends it back must not forbid all writes.
+  const isUnlimited = bytes !== undefined && bytes < 0 && kib === 0
+  return {
+    enabled: params.flag('enabled'),
+    maxSize: kib === undefined || isUnlimited ? bytes : kib * 1024,
+    maxObjects: params.integer('max-objects'),
+  }
 }
 
 /** Reads a document that has both quotas of a user. @throws ServiceError InvalidArgument. */
