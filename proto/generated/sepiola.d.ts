@@ -5057,6 +5057,7 @@ export namespace sepiola {
     bucketQuota?: RgwQuota.$Properties | null
     deniedOps: string[]
     placement: string
+    placementTags: string[]
     noNewBuckets: boolean
     constructor(properties?: RgwUser.$Properties)
     static encode(message: RgwUser.$Properties): Uint8Array
@@ -5093,6 +5094,7 @@ export namespace sepiola {
       bucketQuota?: RgwQuota.$Properties | null
       deniedOps?: string[] | null
       placement?: string | null
+      placementTags?: string[] | null
       noNewBuckets?: boolean | null
     }
   }

@@ -10949,6 +10949,7 @@ class RgwUser {
     this.deniedOps = w.NONE
     this.placement = ''
     this.noNewBuckets = false
+    this.placementTags = w.NONE
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwUser, m) }
@@ -11004,6 +11005,7 @@ function writeRgwUser(m, b, p) {
   if (v != null && v !== '') { b[p++] = 210; b[p++] = 3; p = w.writeText(b, p, v) }
   v = m.noNewBuckets
   if (v != null && v !== false) { b[p++] = 216; b[p++] = 3; p = w.writeU32(b, p, v ? 1 : 0) }
+  { const list = m.placementTags; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 226; b[p++] = 3; p = w.writeText(b, p, v) } }
   return p
 }
 function readRgwUser(b, p, to) {
@@ -11042,6 +11044,7 @@ function readRgwUser(b, p, to) {
       case 458: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.deniedOps === w.NONE) m.deniedOps = [v]; else m.deniedOps.push(v); continue
       case 466: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.placement = v; continue
       case 472: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.noNewBuckets = v; continue
+      case 482: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.placementTags === w.NONE) m.placementTags = [v]; else m.placementTags.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }

@@ -90,7 +90,6 @@ const SETTINGS =
 
 async function settingsOf({ store, params }: AdminCall, before?: User): Promise<UserSettings> {
   if (params.flag('system')) throw invalidArgument('system users are not supported, because the cluster has a single zone')
-  if (params.text('placement-tags')) throw invalidArgument('placement tags are not supported, because the cluster has one placement target')
   const email = params.raw('email')
   if (email && email !== before?.email && (await store.users.byEmail(email)).some(({ uid }) => uid !== before?.uid))
     throw new AdminError('EmailExists', `email address '${email}' already belongs to another user`)
@@ -102,6 +101,7 @@ async function settingsOf({ store, params }: AdminCall, before?: User): Promise<
     suspended: params.flag('suspended'),
     opMask: params.text('op-mask'),
     placement: storageClass === undefined ? target : `${target ?? 'default-placement'}/${storageClass}`,
+    placementTags: params.raw('placement-tags')?.split(/[,; ]/).filter(Boolean),
     accountId: params.text('account-id'),
     accountRoot: params.flag('account-root'),
     path: params.text('path'),

@@ -51,7 +51,7 @@ export const userJson = (user: ShownUser): object => ({
   ...(user.admin ? { admin: 'true' } : {}),
   default_placement: user.placement?.split('/')[0] ?? '',
   default_storage_class: user.placement?.split('/')[1] ?? '',
-  placement_tags: [],
+  placement_tags: user.placementTags ?? [],
   bucket_quota: quotaJson(user.bucketQuota),
   user_quota: quotaJson(user.quota),
   temp_url_keys: (user.swiftMetadata ?? [])

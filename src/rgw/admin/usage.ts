@@ -6,6 +6,7 @@ import { listUploads } from '../bucket/list.ts'
 import { allVersions, type ListedVersion } from '../bucket/list-versions.ts'
 import { LOCK_SETTING } from '../bucket/locks.ts'
 import { settingOf } from '../bucket/settings.ts'
+import { defaultClassOf } from '../bucket/storage-classes.ts'
 import { isCode } from '../common/errors.ts'
 import { quotaOf } from '../identity/quota.ts'
 import type { Store } from '../store.ts'
@@ -105,7 +106,7 @@ export function bucketStats(store: Store, name: string): Promise<object> {
       num_shards: bucket.shards,
       tenant: splitBucketName(name).tenant,
       zonegroup: 'default',
-      placement_rule: 'default-placement',
+      placement_rule: ['default-placement', defaultClassOf(bucket) ?? []].flat().join('/'),
       explicit_placement: noPlacement,
       id: bucket.id,
       marker: bucket.id,

@@ -13,8 +13,9 @@ import { withCaps } from './users.ts'
 export interface UserSettings extends UserChange {
   /** Such as `read, write`. */
   readonly opMask?: string | undefined
-  /** The default placement target, optionally followed by /STANDARD. */
+  /** The default placement target, optionally followed by a slash and the default storage class of new buckets. */
   readonly placement?: string | undefined
+  readonly placementTags?: readonly string[] | undefined
   readonly path?: string | undefined
   readonly accountId?: string | undefined
   readonly accountRoot?: boolean | undefined
@@ -29,17 +30,28 @@ export interface NewUser extends UserSettings {
   readonly caps?: string | undefined
 }
 
-/** Validates the settings, and returns them as the fields of a user. */
+const PLACEMENT_TAGS_MAX = 32
+const PLACEMENT_TAG_LENGTH_MAX = 128
+
+async function checkPlacement({ classes }: Store, { placement = 'default-placement', placementTags = [] }: UserSettings): Promise<void> {
+  const [target, ...rest] = placement.split('/')
+  if (target !== 'default-placement') throw invalid(`invalid placement '${target}': the only target is default-placement`)
+  if (rest.length > 0 && !(await classes.all()).has(rest.join('/')))
+    throw invalid(`storage class '${rest.join('/')}' does not exist; add it with 'sepiola zonegroup placement add'`)
+  if (placementTags.length > PLACEMENT_TAGS_MAX || placementTags.some((tag) => tag.length > PLACEMENT_TAG_LENGTH_MAX))
+    throw invalid(`invalid placement tags: expected at most ${PLACEMENT_TAGS_MAX} tags of up to ${PLACEMENT_TAG_LENGTH_MAX} characters`)
+}
+
+/** Validates the mask and the path, and returns the settings as the fields of a user. */
 function fieldsOf<T extends UserSettings>({ opMask, ...fields }: T): Omit<T, 'opMask'> & Pick<User, 'deniedOps'> {
-  const { placement, path } = fields
-  if (placement !== undefined && !/^default-placement(?:\/STANDARD)?$/.test(placement))
-    throw invalid(`invalid placement '${placement}': the only target is default-placement, and its default storage class is STANDARD`)
+  const { path } = fields
   if (path !== undefined) checkPath('user', path)
   return { ...fields, deniedOps: opMask === undefined ? undefined : parseOpMask(opMask) }
 }
 
 /** @throws SepiolaError EEXIST, EINVAL, ENOENT (account), EDQUOT. */
 export async function createUser(store: Store, { caps, ...given }: NewUser): Promise<User> {
+  await checkPlacement(store, given)
   return store.users.create({ ...fieldsOf(given), caps: withCaps([], caps ?? '', true) })
 }
 
@@ -48,6 +60,7 @@ export async function modifyUser(store: Store, uid: string, settings: UserSettin
   const change = Object.fromEntries(Object.entries(fieldsOf(settings)).filter(([, value]) => value !== undefined))
   const { accountId } = settings
   checkProfile(settings)
+  await checkPlacement(store, settings)
   const user = await store.users.update(uid, async (before) => {
     if (accountId !== undefined && before.accountId === undefined) await checkCanJoin(store, before)
     return { ...before, ...change }

@@ -7,6 +7,7 @@ import { isCode, S3Error } from '../common/errors.ts'
 import { TtlCache } from './cache.ts'
 import type { StoreContext } from './context.ts'
 import { decodeRecord, encodeRecord } from './layout.ts'
+import { parsedSetting } from './settings.ts'
 
 export const STANDARD = 'STANDARD'
 /** AWS's classes, from warmest to coldest. */
@@ -21,6 +22,9 @@ export interface Placement {
 
 /** Returns the storage class of a head, an index entry or an upload. */
 export const classOf = ({ storageClass }: { readonly storageClass?: string | null }): string => storageClass || STANDARD
+/** The bucket setting that holds the class of the objects that name none. A bucket takes it from the user that creates it. */
+export const DEFAULT_CLASS_SETTING = 'default-storage-class'
+export const defaultClassOf = parsedSetting(DEFAULT_CLASS_SETTING, (document) => new TextDecoder().decode(document))
 /** Objects of such a class must be restored before they are read. */
 export const isArchive = (name: string): boolean => name === 'GLACIER' || name === 'DEEP_ARCHIVE'
 /** Lifecycle rules move objects to colder classes or, as in Ceph, back to STANDARD. A custom class is colder than all but the archives. */

@@ -29,7 +29,8 @@ const SERVICE_ACCOUNTS_MAX = 1000
 /** The size above which a user's record accepts no further service account. */
 const RECORD_MAX_BYTES = 1 << 20
 
-const optionalFields = 'uniqueId path tags accountId accountRoot rootUid groups boundary quota bucketQuota deniedOps placement'.split(' ')
+const optionalFields =
+  'uniqueId path tags accountId accountRoot rootUid groups boundary quota bucketQuota deniedOps placement placementTags'.split(' ')
 /** A whole user may be passed as a change. `true` marks the fields that every user has. */
 const USER_FIELDS = Object.fromEntries([...Object.keys(anonymous).map((key) => [key, true]), ...optionalFields.map((key) => [key, false])])
 
@@ -91,6 +92,7 @@ export class UserStore {
     caps?: readonly NameValue[] | undefined
     deniedOps?: readonly string[] | undefined
     placement?: string | undefined
+    placementTags?: readonly string[] | undefined
   }): Promise<User> {
     checkOptions(options, {
       uid: 'string',
@@ -111,6 +113,7 @@ export class UserStore {
       caps: 'array',
       deniedOps: 'string[]',
       placement: 'string',
+      placementTags: 'string[]',
     })
     const uid = checkUid(options.uid)
     checkProfile(options)
@@ -139,6 +142,7 @@ export class UserStore {
       ...(options.accountRoot ? { accountRoot: true } : {}),
       ...(options.deniedOps?.length ? { deniedOps: options.deniedOps } : {}),
       ...(options.placement ? { placement: options.placement } : {}),
+      ...(options.placementTags ? { placementTags: options.placementTags } : {}),
       ...(options.boundary ? { boundary: options.boundary } : {}),
     }
     await this.#members.check(user)

@@ -67,6 +67,8 @@ export interface User extends Membership {
   readonly deniedOps?: readonly string[] | undefined
   /** The default placement target, optionally followed by a slash and a storage class. */
   readonly placement?: string | undefined
+  /** In Ceph they grant access to restricted placement targets. The only target here is unrestricted. */
+  readonly placementTags?: readonly string[] | undefined
 }
 export interface UserChange {
   readonly displayName?: string | undefined
@@ -130,6 +132,7 @@ export function decodeUser(bytes: Uint8Array): User {
     ...(boundary ? { boundary } : {}),
     ...(record.deniedOps.length > 0 ? { deniedOps: record.deniedOps } : {}),
     ...(record.placement ? { placement: record.placement } : {}),
+    ...(record.placementTags.length > 0 ? { placementTags: record.placementTags } : {}),
     ...(record.quota ? { quota: quotaOf(record.quota) } : {}),
     ...(record.bucketQuota ? { bucketQuota: quotaOf(record.bucketQuota) } : {}),
   }
@@ -155,6 +158,7 @@ export function encodeUser(user: User): Uint8Array {
     tags: [...(user.tags ?? [])],
     groups: [...groups],
     deniedOps: [...deniedOps],
+    placementTags: [...(user.placementTags ?? [])],
     maxBuckets: Math.max(0, user.maxBuckets),
     noNewBuckets: user.maxBuckets < 0,
     quota: quotaRecord(user.quota),

@@ -8,6 +8,7 @@ import type { BucketSettings } from '../bucket/buckets.ts'
 import { type Bucket, DEFAULT_LOCATION, regionOf } from '../bucket/layout.ts'
 import { hasObjectLock, LOCK_SETTING } from '../bucket/locks.ts'
 import { settingOf } from '../bucket/settings.ts'
+import { DEFAULT_CLASS_SETTING, STANDARD } from '../bucket/storage-classes.ts'
 import { isBucketName } from '../common/bucket-names.ts'
 import { S3Error } from '../common/errors.ts'
 import { readDocument } from '../request/verified-body.ts'
@@ -127,8 +128,11 @@ export const createBucket: Operation = async (call) => {
       }
   const asked = { requestTags: tags, locationConstraint }
   permitSettings(call, undefined, settings, asked)
+  const storageClass = call.user.placement?.split('/')[1] ?? STANDARD
+  const inherited = storageClass === STANDARD ? [] : [{ name: DEFAULT_CLASS_SETTING, document: Buffer.from(storageClass) }]
   try {
-    const created = await store.buckets.create(bucket, owner.id, owner.maxBuckets, constraint, settings)
+    const all = { ...settings, settings: [...(settings.settings ?? []), ...inherited] }
+    const created = await store.buckets.create(bucket, owner.id, owner.maxBuckets, constraint, all)
     store.events.announceBucket(call, created, 'BucketCreated:*')
   } catch (error) {
     store.buckets.forget(bucket)

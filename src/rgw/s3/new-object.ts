@@ -6,7 +6,7 @@ import { ownerIdOf } from '../access/principals.ts'
 import { accessOf, aclRecord } from '../bucket/access.ts'
 import type { Bucket, Metadata } from '../bucket/layout.ts'
 import type { Lock } from '../bucket/locks.ts'
-import { type Placement, STANDARD } from '../bucket/storage-classes.ts'
+import { defaultClassOf, type Placement, STANDARD } from '../bucket/storage-classes.ts'
 import { type AccessScope, checkNotDenied, permit } from './authorize.ts'
 import { checkAcl, grantsOfHeaders } from './grantees.ts'
 import { newLock } from './object-lock.ts'
@@ -44,7 +44,7 @@ export async function newObject(call: S3Call, bucket: Bucket, metadata: Metadata
   if (headers.has('x-amz-object-lock-legal-hold')) permit(call, bucket, { ...asked, action: 's3:PutObjectLegalHold' })
   const { owner, acl } = await ownerAndAcl(call, bucket, asked)
   const lock = newLock(call, bucket)
-  const storageClass = call.headers.get('x-amz-storage-class') || STANDARD
+  const storageClass = call.headers.get('x-amz-storage-class') || defaultClassOf(bucket) || STANDARD
   return { owner, acl, lock, placement: storageClass === STANDARD ? undefined : await call.store.classes.placementOf(storageClass) }
 }
 

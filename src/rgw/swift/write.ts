@@ -3,6 +3,7 @@ import { splitBucketName } from '../access/accounts.ts'
 import { ownerIdOf } from '../access/principals.ts'
 import { accessOf } from '../bucket/access.ts'
 import type { Head, Metadata } from '../bucket/layout.ts'
+import { classOf } from '../bucket/storage-classes.ts'
 import { permit } from '../s3/authorize.ts'
 import { copyObject } from '../s3/copy-object.ts'
 import { cryptHeaders } from '../s3/encryption.ts'
@@ -72,5 +73,5 @@ export async function copyStored(
 export const sameStorage = ({ crypt, storageClass }: Head): Fields => ({
   ...cryptHeaders(crypt),
   'x-amz-server-side-encryption-context': crypt?.context || undefined,
-  'x-amz-storage-class': storageClass || undefined,
+  'x-amz-storage-class': classOf({ storageClass }),
 })

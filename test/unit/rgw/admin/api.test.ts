@@ -53,7 +53,6 @@ const differences: Record<string, string> = {
   'GET ratelimit?ratelimit-scope=user&uid=a': '501 NotImplemented',
   'GET ratelimit?global=true': '501 NotImplemented',
   'GET usage?start=bad&show-entries=false&show-summary=false': '400 InvalidArgument',
-  'POST user?uid=b&placement-tags=x,y': '400 InvalidArgument',
 }
 /** Resharding, S3 Select's counters, and fields that keep the format of radosgw-admin 16. */
 const absent =
@@ -139,6 +138,30 @@ test('an operation mask limits a user and its subusers to the kinds that it name
   // A new secret leaves the key with its subuser.
   const { json } = await call('PUT user?key&uid=masked&access-key=masked-sub&secret-key=new')
   expect(json).toContainEqual({ user: 'masked:full', access_key: 'masked-sub', secret_key: 'new', active: true })
+})
+
+test('a quota that is read and sent back stays the same', async () => {
+  const quota = 'user?quota&uid=test&quota-type=bucket'
+  for (const size of [-1, 0, 4096]) {
+    await call(`PUT ${quota}&max-size=${size}`)
+    const { json } = await call(`GET ${quota}`)
+    await call(`PUT ${quota}&max-size=${json.max_size}&max-size-kb=${json.max_size_kb}&max-objects=${json.max_objects}`)
+    expect((await call(`GET ${quota}`)).json).toEqual(json)
+  }
+})
+
+test('a user keeps its placement tags, and its default storage class applies to its new buckets', async () => {
+  const settings = 'placement-tags=ssd,fast&default-storage-class=STANDARD_IA'
+  await call(`PUT user?uid=placed&display-name=P&access-key=placed&secret-key=placed&${settings}`)
+  const { json } = await call('GET user?uid=placed')
+  expect(json).toMatchObject({ placement_tags: ['ssd', 'fast'], default_storage_class: 'STANDARD_IA' })
+  await call('PUT /placed', 'placed')
+  expect(await outcome('POST user?uid=placed&default-storage-class=NONE')).toBe('400 InvalidArgument')
+  expect((await call('POST user?uid=placed&placement-tags=&default-storage-class=STANDARD')).json.placement_tags).toEqual([])
+  await call('PUT /placed/a | data', 'placed')
+  await call('PUT /placed/b | data', 'placed', { headers: { 'x-amz-storage-class': 'STANDARD' } })
+  expect((await call('GET /placed', 'placed')).body.match(/(?<=<StorageClass>)\w+/g)).toEqual(['STANDARD_IA', 'STANDARD'])
+  expect((await call('GET bucket?bucket=placed')).json.placement_rule).toBe('default-placement/STANDARD_IA')
 })
 
 test("a bucket's rate limit refuses requests with SlowDown while it is enabled", async () => {
