@@ -46,7 +46,13 @@ export function freeRange(text = process.env['SEPIOLA_FREE_PORTS'] || '10000-319
   throw new SepiolaError('EINVAL', `SEPIOLA_FREE_PORTS must be a range of ports such as 20000-20999, not ${JSON.stringify(text)}`)
 }
 
-/** Returns `count` distinct free ports that are not in `taken`. */
+/** The unprivileged ports to which browsers and `fetch` refuse to connect (Fetch Standard, "Port blocking"). */
+const BLOCKED_PORTS: ReadonlySet<number> = new Set([
+  1719, 1720, 1723, 2049, 3659, 4045, 4190, 5060, 5061, 6000, 6566, 6665, 6666, 6667, 6668, 6669, 6679, 6697, 10_080,
+])
+const isUsable = (port: number, taken: readonly number[]): boolean => port <= 65_535 && !BLOCKED_PORTS.has(port) && !taken.includes(port)
+
+/** Returns `count` distinct free ports that are not in `taken`, and that browsers connect to. */
 export async function freePorts(host: string, count: number, taken: readonly number[] = []): Promise<number[]> {
   const found = new Map<number, Server>()
   const [first, last] = freeRange()
@@ -59,7 +65,7 @@ export async function freePorts(host: string, count: number, taken: readonly num
       )
     }
     const port = randomInt(first, last + 1)
-    const server = found.has(port) || taken.includes(port) ? undefined : await tryListen(host, port)
+    const server = found.has(port) || !isUsable(port, taken) ? undefined : await tryListen(host, port)
     if (server) found.set(port, server)
   }
   await Promise.all([...found.values()].map(close))
@@ -69,7 +75,7 @@ export async function freePorts(host: string, count: number, taken: readonly num
 /** Returns the ports that follow `port`, or any free ports if one of those is `taken` or in use. */
 export async function portsAfter(host: string, port: number, count: number, taken: readonly number[]): Promise<number[]> {
   const next = Array.from({ length: count }, (_, i) => port + 1 + i)
-  const servers = await Promise.all(next.map((one) => (one > 65_535 || taken.includes(one) ? undefined : tryListen(host, one))))
+  const servers = await Promise.all(next.map((one) => (isUsable(one, taken) ? tryListen(host, one) : undefined)))
   await Promise.all(servers.map((server) => server && close(server)))
   return servers.every(Boolean) ? next : freePorts(host, count, taken)
 }
