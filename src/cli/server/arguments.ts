@@ -31,10 +31,14 @@ const UNSUPPORTED: ReadonlyMap<string, string> = new Map([
   ['--sftp', 'objects are served only through S3 and Swift'],
 ])
 
+/** Node's parser takes quadratic time in the number of arguments. */
+const ARGUMENTS_MAX = 1000
+
 export type ServerArguments = ReturnType<typeof parseFlags<typeof flags>>
 
 /** @throws UsageError. */
 export function parseServerArguments(argv: readonly string[]): ServerArguments {
+  if (argv.length > ARGUMENTS_MAX) throw new UsageError(`too many arguments: 'sepiola server' accepts at most ${ARGUMENTS_MAX}`)
   // Go programs also accept long flags with one dash.
   const words = argv.map((word) => (/^-[a-z][a-z-]+(=|$)/.test(word) ? `-${word}` : word))
   for (const [flag = ''] of words.map((word) => word.split('='))) {
