@@ -17,29 +17,42 @@ const PROCESS_FOLDERS = /^test\/(cluster|clients|samples|browser)\//
 
 /** The tests with real processes that `npm test` runs: each interface once, through the built program. */
 const SHORT_PROCESS_TESTS: readonly string[] = [
-  'test/cluster/up.test.ts',
   'test/cluster/librados.test.ts',
   'test/cluster/embedded.test.ts',
   'test/cluster/lifecycle.test.ts',
-  'test/cluster/full-disk.test.ts',
   'test/cluster/cephfs-programs.test.ts',
   'test/clients/stock-clients.test.ts',
   'test/clients/ceph-rados.test.ts',
 ]
 
-/** The in-process files and folders that only the long run includes: simulations with many seeds, and the costliest units. */
+/** The in-process files, by prefix, that only the long run includes: simulations with many seeds, and the costliest units. */
 const LONG_IN_PROCESS_TESTS: readonly string[] = [
   'test/sim/regressions.test.ts',
   'test/sim/runs/',
+  'test/sim/sim.test.ts',
+  'test/unit/bench/scale.test.ts',
   'test/unit/cephfs/client/large.test.ts',
+  'test/unit/cephfs/node/differential-',
+  'test/unit/cephfs/node/glob.test.ts',
   'test/unit/cluster/provision/recreate-file-systems.test.ts',
+  'test/unit/cluster/snapshots/exact.test.ts',
   'test/unit/cluster/thrash/run.test.ts',
+  'test/unit/datadir/foreign-files.test.ts',
+  'test/unit/mds/stress.test.ts',
   'test/unit/osd/copy/copy-from.test.ts',
   'test/unit/osd/daemon/pg-num.test.ts',
+  'test/unit/osd/daemon/replies.test.ts',
+  'test/unit/rbd/cluster.test.ts',
+  'test/unit/rbd/model.test.ts',
+  'test/unit/rgw/bucket/gc-early.test.ts',
   'test/unit/rgw/bucket/versions-cost.test.ts',
   'test/unit/rgw/bucket/versions-crash.test.ts',
   'test/unit/rgw/iam/parameters.test.ts',
+  'test/unit/store/contract.test.ts',
+  'test/unit/store/crash-cycles.test.ts',
   'test/unit/store/fsck.test.ts',
+  'test/unit/store/full-disk.test.ts',
+  'test/unit/store/power-loss.test.ts',
 ]
 
 /** A file that imports one of these modules does more in the long run, so it is in both runs. */

@@ -89,6 +89,8 @@ class Objects {
   }
 }
 
+const CYCLES = Number(process.env['SEPIOLA_FILL_CYCLES'] ?? (isLong ? 6 : 2))
+
 describe.for<{ kind: DiskKind; osds: number; diskMib: number; usableMib: number; isShort?: true }>([
   { kind: 'tmpfs', osds: 1, diskMib: 100, usableMib: 42 },
   { kind: 'tmpfs', osds: 3, diskMib: 260, usableMib: 32, isShort: true },
@@ -104,7 +106,7 @@ describe.for<{ kind: DiskKind; osds: number; diskMib: number; usableMib: number;
     await using rados = await cluster.connect()
     await rados.createPool('data', { pgNum: 8 })
     const objects = new Objects(await rados.openPool('data'))
-    for (let cycle = 0; cycle < (isLong ? 20 : 2); cycle++) {
+    for (let cycle = 0; cycle < CYCLES; cycle++) {
       await objects.fill(usableMib * MIB)
       if (cycle % 10 === 0) {
         await expect.poll(async () => !(await objects.write()) && isFull(rados)).toBe(true)

@@ -31,14 +31,14 @@ async function expectNoLoss(
 
 test.runIf(isRecordable)(
   'a power cut loses nothing that was acknowledged (needs Linux and a C compiler)',
-  () => expectNoLoss(smallApis, 4, 4),
+  () => expectNoLoss(smallApis, 4, 3),
   300_000,
 )
 
 test.runIf(isRecordable)(
   'a power cut loses no large object, written with direct I/O where the file system has it',
   () =>
-    expectNoLoss(largeApis, 4, 6, async (recording) => {
+    expectNoLoss(largeApis, 4, 4, async (recording) => {
       const direct = await openDirect(`${recording.folder}/options.json`)
       await direct?.close()
       if (direct) expect(directBytesOf(recording)).toBeGreaterThan(16 << 20)

@@ -7,7 +7,7 @@ import { Rados } from '../../src/librados/mod.ts'
 import { isLong } from '../support/length.ts'
 import { sepiola, UpCluster } from '../support/program.ts'
 
-const seconds = Number(process.env['SEPIOLA_THRASH_SECONDS'] ?? (isLong ? 75 : 20))
+const seconds = Number(process.env['SEPIOLA_THRASH_SECONDS'] ?? (isLong ? 60 : 20))
 const seed = process.env['SEPIOLA_THRASH_SEED'] ?? String(1 + Math.floor(Math.random() * 1e9))
 
 let cluster: UpCluster

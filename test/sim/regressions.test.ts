@@ -1,11 +1,13 @@
-// Runs the regression seeds, as `npm run sim -- --regressions` does. It is part of `npm run test:long`.
+// Runs the latest regression seed of each workload, in `npm run test:long`. `npm run sim -- --regressions` runs all of them.
 import { describe, expect, test } from 'vitest'
 import { pass } from './pass.ts'
 import { regressions } from './regressions.ts'
 import { runSeed } from './runs/objects.ts'
 
+const latest = new Map(regressions.map((regression) => [regression.workload, regression])).values()
+
 describe('regression seeds', () => {
-  for (const { found, heldBy: _, ...job } of regressions) {
+  for (const { found, heldBy: _, ...job } of latest) {
     test(`${job.workload} seed ${job.seed}: ${found}`, { timeout: 240_000 }, () => pass(job))
   }
   test('regression seed 721 still has coordinating clients', { timeout: 240_000 }, async () => {

@@ -1,5 +1,5 @@
-// The regression seeds: every seed that has failed, with the bug that it found. They run in `npm run test:long`. None is ever removed,
-// although the behaviour of a seed changes with the code that it runs.
+// The regression seeds: every seed that has failed, with the bug that it found. `npm run sim -- --regressions` runs them. None is ever
+// removed, although the behaviour of a seed changes with the code that it runs.
 import type { Job } from './job.ts'
 
 export interface Regression extends Job {

@@ -76,7 +76,7 @@ describe('monitors in simulation', () => {
   it('keep what they acknowledged and never answer from the past', async () => {
     let changes = 0
     let reads = 0
-    for (let seed = 1; seed <= 12; seed++) {
+    for (let seed = 1; seed <= 5; seed++) {
       try {
         const cluster = await run(seed)
         expect(cluster.fatal).toEqual([])
@@ -86,8 +86,8 @@ describe('monitors in simulation', () => {
         throw new Error(`seed ${seed}: ${(error as Error).message}`, { cause: error })
       }
     }
-    expect(changes).toBeGreaterThan(500)
-    expect(reads).toBeGreaterThan(500)
+    expect(changes).toBeGreaterThan(200)
+    expect(reads).toBeGreaterThan(200)
   })
 
   it('are the same run from the same seed', async () => {

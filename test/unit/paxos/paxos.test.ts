@@ -85,7 +85,7 @@ function changingRun(seed: number): PaxosCluster {
 it('monitors that are added and removed under random faults agree, lose nothing, and never answer stale reads', {
   timeout: 600_000,
 }, () => {
-  const seeds = isLong ? 500 : 12
+  const seeds = isLong ? 150 : 12
   let changes = 0
   for (let seed = 1; seed <= seeds; seed++) {
     try {

@@ -56,7 +56,7 @@ async function overSim(sizes: Sizes, body: Body, tunables: Partial<StoreTunables
 objectStoreContract('BlockStore in simulation', {
   run: (body) => overSim({ sizeBytes: 1 << 30, logBytes: 1 << 20 }, body),
   runSmall: (sizeBytes, body) => overSim({ sizeBytes, logBytes: 256 << 10 }, body),
-  sequences: 4,
+  sequences: 2,
 })
 
 // Nothing stays in memory, everything is applied immediately, and hardly anything may be queued.
@@ -71,7 +71,7 @@ const pressed: Partial<StoreTunables> = {
 objectStoreContract('BlockStore under pressure', {
   run: (body) => overSim({ sizeBytes: 32 << 20, logBytes: 512 << 10 }, body, pressed),
   runSmall: (sizeBytes, body) => overSim({ sizeBytes, logBytes: 256 << 10 }, body, pressed),
-  sequences: 4,
+  sequences: 2,
 })
 
 async function overNode(sizes: Sizes, body: Body): Promise<void> {

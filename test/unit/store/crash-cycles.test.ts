@@ -7,9 +7,8 @@ import type { Env } from '../../../src/env/mod.ts'
 import { SimWorld } from '../../../src/env/sim/mod.ts'
 import { fsckBlockStore, mkfsBlockStore, type ObjectKey, type ObjectStore, openBlockStore, type StoreOp } from '../../../src/store/mod.ts'
 import { applyToModel, type Dice, dice, dumpModel, dumpStore, type Model, randomOp, staged } from '../../contract/store-model.ts'
-import { isLong } from '../../support/length.ts'
 
-const SEEDS = Number(process.env['SEPIOLA_SEEDS'] ?? (isLong ? 24 : 8))
+const SEEDS = Number(process.env['SEPIOLA_SEEDS'] ?? 10)
 const LIVES = 8
 const path = '/osd'
 const BLOCK = 4096

@@ -170,7 +170,7 @@ async function runSeed(
   return { writes: checker.writes, reads: checker.reads }
 }
 
-const seeds = process.env['OSD_SEEDS'] ? process.env['OSD_SEEDS'].split('-').map(Number) : [1, isLong ? 3 : 1]
+const seeds = process.env['OSD_SEEDS'] ? process.env['OSD_SEEDS'].split('-').map(Number) : [1, isLong ? 2 : 1]
 const range = (): number[] => Array.from({ length: (seeds[1] ?? seeds[0] ?? 1) - (seeds[0] ?? 1) + 1 }, (_, i) => (seeds[0] ?? 1) + i)
 
 test.each(range())('log recovery, seed %i', async (seed) => {

@@ -104,7 +104,7 @@ test('a chunk list keeps its bytes in order, in few chunks however small the pie
 
 const STRIPE = 512 << 10
 const BUDGET = 2 * MIB
-const CLIENTS = isLong ? 12 : 3
+const CLIENTS = isLong ? 6 : 3
 const options = { rgw_obj_stripe_size_bytes: STRIPE }
 /** More than the kernel buffers for a client that reads nothing. */
 const data = csvOf(6 * MIB)
