@@ -77,7 +77,7 @@ export async function webIdentityOf({ input, store, fetchJson }: ServiceCall, sc
   const provider = typeof said['iss'] === 'string' ? await store.providers.find(said['iss'], scope) : undefined
   if (!provider)
     throw invalid(
-      `the token's issuer (iss) is not a registered identity provider; register it with 'sepiola oidc-provider create${scope && ` --account-id ${scope}`}'`,
+      `the token's issuer (iss) is not a registered identity provider; register it with 'sepiola oidc-provider create'${scope && ' and the flag --account-id'}`,
     )
 
   const bytes = Buffer.from(signature, 'base64url')
