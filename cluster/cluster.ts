@@ -163,6 +163,7 @@ export class Cluster implements AsyncDisposable {
     let cluster: Cluster | undefined
     let origin: Origin | undefined
     let dashboard: Promise<void> | undefined
+    const startup = Promise.withResolvers<void>()
     let ran = false
     // Keep the program alive during startup. Neither the daemons' processes nor an Env's timers do that.
     anchor.hold()
@@ -174,7 +175,7 @@ export class Cluster implements AsyncDisposable {
       cluster = new Cluster(dir, prepared, options)
       if (origin?.osds && isInlineRunner(cluster.#runner)) cluster.#runner.startFrom(origin.osds)
       if (origin && cluster.#clock) cluster.#clock.offsetMs = origin.source.head.clockOffsetMs
-      dashboard = cluster.#startDashboard(options)
+      dashboard = cluster.#startDashboard(options, startup.promise)
       // Explicit dashboard settings may be rejected. Find that out before starting any daemon.
       if (options.dashboard !== true) await dashboard
       const starting = cluster.#startingCluster()
@@ -201,15 +202,17 @@ export class Cluster implements AsyncDisposable {
       if (faults.length === 0 || !(error instanceof SepiolaError)) throw error
       throw new SepiolaError(error.code, [error.message, ...faults].join('\n'), { cause: error })
     } finally {
+      startup.resolve()
       await lock?.release()
       anchor.release()
     }
   }
 
   /** With `dashboard: true`, a failure is only a warning. With explicit settings it fails the startup. */
-  async #startDashboard({ dashboard, log = silentLogger, onWarning = emitWarning }: ClusterOptions): Promise<void> {
+  async #startDashboard(options: ClusterOptions, started: Promise<void>): Promise<void> {
+    const { dashboard, log = silentLogger, onWarning = emitWarning } = options
     if (!dashboard) return
-    const served = { dir: this.dir, runner: this.#runner, layout: this.#layout, log }
+    const served = { dir: this.dir, runner: this.#runner, layout: this.#layout, log, started }
     try {
       this.#dashboard = await launchDashboard(served, await chooseSettings(this.dir, this.layout, dashboard === true ? {} : dashboard))
     } catch (error) {

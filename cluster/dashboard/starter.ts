@@ -14,6 +14,8 @@ export interface ServedCluster {
   readonly runner: Runner
   readonly log: Logger
   layout(): ClusterLayout
+  /** Resolves when the startup of the daemons has ended. Until then, the S3 users may be missing or have outdated keys. */
+  readonly started?: Promise<void> | undefined
 }
 
 export interface DashboardServerOptions {

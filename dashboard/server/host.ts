@@ -30,6 +30,7 @@ export class ClusterHost implements ServedCluster {
   readonly runner: Runner
   readonly log: Logger
   readonly layout: () => ClusterLayout
+  readonly started: ServedCluster['started']
   readonly commands: CommandRunner
   readonly settings: HostSettings
   readonly #stopping = new AbortController()
@@ -46,6 +47,7 @@ export class ClusterHost implements ServedCluster {
     this.runner = cluster.runner
     this.log = cluster.log
     this.layout = cluster.layout
+    this.started = cluster.started
   }
 
   /** Opens a new connection as client.admin, which the caller must close. @throws SepiolaError ETIMEDOUT, ESHUTDOWN. */

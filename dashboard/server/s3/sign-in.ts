@@ -5,6 +5,7 @@ import type { ClusterHost } from '../host.ts'
 import { HttpError, type UserKey } from '../http/route.ts'
 import { isSameSecret } from '../http/secrets.ts'
 import type { Identity } from '../http/sessions.ts'
+import { READ_MS, withTimeout } from '../timeouts.ts'
 import { withStore } from './store.ts'
 
 const ACCESS_KEY_MAX = 128
@@ -34,10 +35,17 @@ export async function userOf(store: Store, key: UserKey): Promise<SignedInUser> 
   return user
 }
 
+/** An administrator needs the dashboard most while the users cannot be read. */
+function withAdvice(error: unknown): never {
+  if (!(error instanceof HttpError) || error.status < 500) throw error
+  throw new HttpError(error.status, `${error.message}. An administrator can sign in with the password that 'sepiola dashboard' prints`)
+}
+
 /** @throws HttpError 401, 503, 504. */
 export async function identityOf(host: ClusterHost, typed: UserKey): Promise<Identity> {
   if (host.layout().rgws.length === 0) throw wrongKey()
-  const { user, isOwnKey, secret } = await withStore(host, (store) => userOf(store, typed))
+  await withTimeout(READ_MS, 'the cluster is still starting; try again in a moment', host.signal, async () => host.started)
+  const { user, isOwnKey, secret } = await withStore(host, (store) => userOf(store, typed)).catch(withAdvice)
   const key = { ...typed, secretAccessKey: secret }
   const { uid, displayName } = user
   async function isStillValid(): Promise<boolean> {
