@@ -20,7 +20,12 @@ export function readTlsFiles(choice: Exclude<TlsChoice, true>): TlsFiles {
     }
   }
   const files = { cert: read('certificate', choice.cert), key: read('key', choice.key), ca: read('CA', choice.ca) }
-  checkCertificates(files)
+  try {
+    checkCertificates(files)
+  } catch (cause) {
+    const paths = [...new Set([choice.cert, choice.key, choice.ca])].join(', ')
+    throw new SepiolaError('EINVAL', `${(cause as Error).message} (files: ${paths})`, { cause })
+  }
   return files
 }
 

@@ -35,7 +35,7 @@ export function processRunner(dir: string, layout: () => ClusterLayout): Runner 
     if (shared === undefined) return
     throw new SepiolaError(
       'EOPNOTSUPP',
-      `cannot inject faults: the daemons run inside another program (pid ${shared}). Start them as separate processes with 'sepiola test --processes' or { mode: 'processes' }`,
+      `cannot inject faults: the daemons run inside another program (pid ${shared}). Start them as separate processes with 'sepiola up', 'sepiola test --processes' or { mode: 'processes' }`,
     )
   }
   return {

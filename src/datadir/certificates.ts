@@ -187,8 +187,8 @@ export function checkCertificates({ ca, cert, key }: TlsFiles): void {
       throw new SepiolaError('EINVAL', `cannot load the TLS ${what}: ${(cause as Error).message}`, { cause })
     }
   }
-  read('CA certificate', () => new X509Certificate(ca))
   const leaf = read('certificate', () => new X509Certificate(cert))
+  read('CA certificate', () => new X509Certificate(ca))
   const secret = read('private key', () => createPrivateKey(key))
   if (!leaf.checkPrivateKey(secret))
     throw new SepiolaError(

@@ -27,16 +27,16 @@ const FILES = {
 
 /** URL stands for the server, and ~ for the folder with FILES. */
 const SCRIPT = `
-  alias set s URL ${ACCESS} wrong-secret; alias set s URL ${ACCESS} ${SECRET}; ready s; ready s --cluster-read; ls variable
+  alias set s URL ${ACCESS} wrong-secret; alias set s URL ${ACCESS} ${SECRET}; ready s; ready s --cluster-read; ls variable; alias ls s; alias ls none
   mb s/one; mb s/one; mb -p s/one; mb s/one s/two/folder; mb s/No_; mb --with-lock s/locked; mb --with-versioning s/kept
   ls s/one; ls s/none; stat s/one; stat s/none; version enable s/two; version suspend s/two; version enable s/none
   cp ~/seed/a.txt s/one; cp ~/seed/a.txt s/one/x-b.txt; cp ~/seed s/one; cp ~/none s/one; cp ~/seed/a.txt s/none
   cp -r ~/seed s/one/x; cp -r ~/seed/ s/one/y; cp -r ~/seed/. s/one/z/; cp ~/seed/a.txt s/one/x; cp ~/seed/a.txt ~/user.json s/one/both/
   mirror ~/seed s/kept/m; mirror ~/seed s/kept/m; cp ~/user.json s/kept/m/a.txt; mirror ~/seed s/kept/m; mirror --overwrite ~/seed s/kept/m
-  cat s/one/a.txt; cat s/one/none; stat s/one/a.txt; stat s/one/none
+  cat s/one/a.txt; cat s/one/none; stat s/one/a.txt; stat s/one/none; stat s/one/y; stat s/one/y/; stat s/one/a
   anonymous set download s/one; anonymous set none s/one; anonymous set download s/one/y/; anonymous set upload s/one/in
   anonymous set public s/one/y/; anonymous set private s/one/y/; anonymous set public s/two; anonymous set wrong s/two; anonymous set public s/none
-  anonymous set-json ~/bucket.json s/one
+  anonymous set-json ~/bucket.json s/one; anonymous get s/none
   event add s/one ${ARN} --event put --suffix .jpg; event add s/one ${ARN} --event put --suffix .jpg; event add -p s/one ${ARN} --event put --suffix .jpg
   event add s/one ${ARN} --event delete --prefix y/; event add s/two ${ARN}; event add s/kept arn:minio:sqs::NONE:webhook
   admin user add s app app-secret; ls app/kept; admin policy create s lister ~/user.json; admin policy attach s lister --user app; ls app/kept

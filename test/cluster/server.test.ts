@@ -2,15 +2,17 @@
 import type { ChildProcess } from 'node:child_process'
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
-import { createServer } from 'node:net'
+import { createServer as createHttpsServer } from 'node:https'
+import { type AddressInfo, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
 import { S3 } from '@aws-sdk/client-s3'
-import { afterEach, beforeEach, expect, test } from 'vitest'
+import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { readLayout } from '../../src/datadir/layout.ts'
 import { makeCertificates } from '../support/certificates.ts'
 import { treeOf, writeDeep } from '../support/directory-fixtures.ts'
+import { unusedPort } from '../support/ports.ts'
 import { exited, program, sepiola, sepiolaOk, spawn } from '../support/program.ts'
 import { Cluster } from '../support/shipped.ts'
 
@@ -52,7 +54,7 @@ async function serve(env: Record<string, string>, ...flags: string[]) {
     child.kill(signal)
     return exited(child)
   }
-  return { ...summary, stop }
+  return { ...summary, errors: () => errors, stop }
 }
 const object = { Bucket: 'photos', Key: 'k' }
 const read = async (s3: S3): Promise<string | undefined> => (await s3.getObject(object)).Body?.transformToString()
@@ -96,6 +98,28 @@ test('acknowledged writes survive kill -9, and changed root credentials replace 
   await expect(read(clientOf(third.API, 'second', files.ca))).rejects.toMatchObject({ name: 'SignatureDoesNotMatch' })
   await expect(read(clientOf(third.API, 'zoe', files.ca))).rejects.toMatchObject({ name: 'AccessDenied' })
   expect(readdirSync(dir).sort()).toEqual(['.sepiola', 'photos'])
+})
+
+test('a sign-in during the startup waits for the root user, and webhooks trust each usable file in CAs', async () => {
+  const files = makeCertificates('test', ['127.0.0.1'])
+  writeDeep(join(folder, 'certs/CAs/a-broken.crt'), files.ca.slice(0, 200))
+  writeDeep(join(folder, 'certs/CAs/ca.crt'), files.ca)
+  await using receiver = createHttpsServer(files, (_request, response) => response.setHeader('connection', 'close').end())
+  await once(receiver.listen(0, '127.0.0.1'), 'listening')
+  const hook = `https://127.0.0.1:${(receiver.address() as AddressInfo).port}`
+  const env = { ...keysOf('zoe'), MINIO_DEFAULT_BUCKETS: 'photos', MINIO_NOTIFY_WEBHOOK_ENABLE: 'on', MINIO_NOTIFY_WEBHOOK_ENDPOINT: hook }
+  const address = `127.0.0.1:${await unusedPort()}`
+  const starting = serve(env, '--console-address', address, '--certs-dir', join(folder, 'certs'))
+  const body = JSON.stringify({ accessKey: 'zoe', secretKey: secretOf('zoe') })
+  const signIn = () => fetch(`http://${address}/api/session`, { method: 'POST', body })
+  expect((await vi.waitFor(signIn, { interval: 5, timeout: 60_000 })).status).not.toBe(401)
+
+  const { API, errors } = await starting
+  const s3 = clientOf(API, 'zoe')
+  const QueueConfigurations = [{ QueueArn: 'arn:minio:sqs::_:webhook', Events: ['s3:ObjectCreated:*' as const] }]
+  await s3.putBucketNotificationConfiguration({ ...object, NotificationConfiguration: { QueueConfigurations } })
+  await Promise.all([once(receiver, 'request'), s3.putObject({ ...object, Body: 'v' })])
+  expect(errors()).toMatch(/cannot trust \S*a-broken\.crt/)
 })
 
 test("MinIO's data is refused and unchanged", async () => {

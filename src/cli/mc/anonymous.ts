@@ -1,7 +1,7 @@
 // `mc anonymous` and its older name `mc policy`: grants access without credentials, with the bucket policies that MinIO's client writes.
 import { readFileSync } from 'node:fs'
 import { isDeepStrictEqual } from 'node:util'
-import { ignoring } from './client.ts'
+import { ignoring, type Target } from './client.ts'
 import type { McCommand, McCommands } from './command.ts'
 
 type OneOrMany = string | readonly string[]
@@ -62,29 +62,54 @@ function meaningOf(statements: readonly Statement[]): Set<string> {
   return new Set(all.filter((one) => one.endsWith(',null]') || !all.includes(one.replace(/,"[^"]*"\]$/, ',null]'))))
 }
 
+const query = { policy: '' }
+
+/** Reads the policy of a target's bucket. `isCustom` means that the grants do not express all of its anonymous access. */
+async function policyOf({ client, bucket, key }: Target) {
+  const arn = `arn:aws:s3:::${bucket}`
+  const stored = await client.send('GET', { bucket, query }).catch(ignoring('NoSuchBucketPolicy'))
+  const statements = stored ? [(JSON.parse(stored.toString()) as { Statement: Statement | Statement[] }).Statement].flat() : []
+  const open = statements.filter(allowsAnyone)
+  const grants = open.flatMap((statement) => grantsIn(arn, statement))
+  const expand = (some: readonly Grant[]): Statement[] => some.flatMap((grant) => statementsOf(arn, grant))
+  const isCustom = !isDeepStrictEqual(meaningOf(open), meaningOf(expand(grants)))
+  return { statements, grants, expand, isCustom, prefix: key.endsWith('*') ? key.slice(0, -1) : key }
+}
+
+/** Names the anonymous access to a target. Grants for shorter prefixes count, and a longer prefix with more access makes it custom. */
+async function permissionOf(target: Target): Promise<string> {
+  const { grants, isCustom, prefix } = await policyOf(target)
+  const has = new Set(grants.filter((grant) => prefix.startsWith(grant.prefix)).map(({ access }) => access))
+  if (isCustom || grants.some((grant) => grant.prefix.startsWith(prefix) && !has.has(grant.access))) return 'custom'
+  return has.size > 1 ? 'public' : ([...has][0] ?? 'private')
+}
+
+const get: McCommand = {
+  usage: 'ALIAS/BUCKET[/PREFIX]',
+  count: [1, 1],
+  async run([text], _flags, { target, print }) {
+    print(`Access permission for \`${text}\` is \`${await permissionOf(target(text, 'bucket'))}\``)
+  },
+}
+
 const set: McCommand = {
   usage: 'private|download|upload|public ALIAS/BUCKET[/PREFIX]',
   count: [2, 2],
   async run([permission, text = ''], _flags, { target, print }) {
     const wanted = PERMISSIONS.get(permission)
     if (!wanted) throw new Error(`invalid permission '${permission}': expected private, download, upload or public`)
-    const { client, bucket, key } = target(text, 'bucket')
-    const prefix = key.endsWith('*') ? key.slice(0, -1) : key
-    const [arn, query] = [`arn:aws:s3:::${bucket}`, { policy: '' }]
-    const stored = await client.send('GET', { bucket, query }).catch(ignoring('NoSuchBucketPolicy'))
-    const statements = stored ? [(JSON.parse(stored.toString()) as { Statement: Statement | Statement[] }).Statement].flat() : []
-    const open = statements.filter(allowsAnyone)
-    const grants = open.flatMap((statement) => grantsIn(arn, statement))
-    const expand = (some: readonly Grant[]): Statement[] => some.flatMap((grant) => statementsOf(arn, grant))
+    const found = target(text, 'bucket')
+    const { client, bucket } = found
+    const { statements, grants, expand, isCustom, prefix } = await policyOf(found)
     // Rewriting such statements could grant more or less than their author meant.
-    if (!isDeepStrictEqual(meaningOf(open), meaningOf(expand(grants))))
+    if (isCustom)
       throw new Error(`the bucket '${bucket}' has a custom policy for anonymous access: replace it with 'mc anonymous set-json'`)
     const next = expand([...grants.filter((grant) => grant.prefix !== prefix), ...wanted.map((access) => ({ prefix, access }))])
     const unique = new Map(next.map((statement) => [JSON.stringify(statement), statement])).values()
     const Statement = [...statements.filter((statement) => !allowsAnyone(statement)), ...unique]
     if (Statement.length > 0) await client.send('PUT', { bucket, query, body: JSON.stringify({ Version: '2012-10-17', Statement }) })
     else await client.send('DELETE', { bucket, query })
-    print(`Access permission for \`${text}\` is set to \`${wanted.length > 0 ? permission : 'private'}\``)
+    print(`Access permission for \`${text}\` is set to \`${await permissionOf(found)}\``)
   },
 }
 
@@ -93,7 +118,7 @@ const setJson: McCommand = {
   count: [2, 2],
   async run([file, text = ''], _flags, { target, print }) {
     const { client, bucket } = target(text, 'bucket')
-    await client.send('PUT', { bucket, query: { policy: '' }, body: readFileSync(file) })
+    await client.send('PUT', { bucket, query, body: readFileSync(file) })
     print(`Access permission for \`${text}\` is set from \`${file}\``)
   },
 }
@@ -101,6 +126,8 @@ const setJson: McCommand = {
 export const anonymousCommands: McCommands = {
   'anonymous set': set,
   'anonymous set-json': setJson,
+  'anonymous get': get,
+  'policy get': get,
   'policy set': set,
   'policy set-json': setJson,
 }

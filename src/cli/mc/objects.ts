@@ -37,7 +37,14 @@ export const objectCommands: McCommands = {
       forEach(targets, async (text) => {
         const { client, bucket, key } = target(text, 'bucket')
         const response = await client.open('HEAD', { bucket, key }).catch(ignoring('404'))
-        if (!response) throw new Error(`'${text}' does not exist`)
+        if (!response) {
+          // As in MinIO's client, a name that is not an object is a prefix.
+          const entries = key ? await Array.fromAsync(client.list(bucket, key, false)) : []
+          if (entries.length === 0) throw new Error(`'${text}' does not exist`)
+          for (const { key: name, size, modified } of entries)
+            print(`Name      : ${name}\n${modified ? `Size      : ${sizeText(size)}` : 'Type      : folder'}`)
+          return
+        }
         const { etag, 'content-length': size, 'content-type': type } = response.resume().headers
         print(`Name      : ${key || bucket}`)
         print(key ? `Size      : ${sizeText(Number(size))}\nETag      : ${etag}\nType      : ${type}` : 'Type      : folder')

@@ -4,6 +4,7 @@ import { homedir } from 'node:os'
 import { join } from 'node:path'
 import type { Writable } from 'node:stream'
 import { version } from '../../base/version.ts'
+import { trustAuthorities } from '../common/authorities.ts'
 import { parseFlags } from '../common/globals.ts'
 import { adminCommands } from './admin.ts'
 import { Aliases } from './aliases.ts'
@@ -60,8 +61,10 @@ function findCommand(argv: readonly string[]): { name: string; rest: string[] } 
   )
 }
 
-function contextOf(flags: McFlags, environment: NodeJS.ProcessEnv, stdout: Writable): McContext {
-  const aliases = new Aliases(String(flags['config-dir'] || environment['MC_CONFIG_DIR'] || join(homedir(), '.mc')), environment)
+function contextOf(flags: McFlags, environment: NodeJS.ProcessEnv, stdout: Writable, stderr: Writable): McContext {
+  const folder = String(flags['config-dir'] || environment['MC_CONFIG_DIR'] || join(homedir(), '.mc'))
+  const aliases = new Aliases(folder, environment)
+  trustAuthorities(join(folder, 'certs', 'CAs'), (message) => stderr.write(`mc: <WARNING> ${message}\n`))
   const isInsecure = flags['insecure'] === true || /^(1|true)$/i.test(environment['MC_INSECURE'] ?? '')
   return {
     aliases,
@@ -94,7 +97,7 @@ export async function runMc(
       const { usage, count, flags, run } = commands[name] as McCommands[string]
       const limits = { min: count[0], max: count[1], usage: `mc ${name} ${usage}` }
       const { values, positionals } = parseFlags(rest, { ...globalFlags, ...flags }, limits)
-      await run(positionals as [string], values, contextOf(values, environment, stdout))
+      await run(positionals as [string], values, contextOf(values, environment, stdout, stderr))
     }
     return 0
   } catch (error) {

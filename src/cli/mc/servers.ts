@@ -22,21 +22,25 @@ const set: McCommand = {
   },
 }
 
+const noAlias = (name: string): Error => new Error(`the alias '${name}' does not exist; 'mc alias list' lists the aliases`)
+
 const remove: McCommand = {
   usage: 'ALIAS',
   count: [1, 1],
   async run([name], _flags, { aliases, print }) {
-    if (!aliases.stored().has(name)) throw new Error(`the alias '${name}' does not exist; 'mc alias list' lists the aliases`)
+    if (!aliases.stored().has(name)) throw noAlias(name)
     aliases.save(name, undefined)
     print(`Removed \`${name}\` successfully.`)
   },
 }
 
 const list: McCommand = {
-  usage: '',
-  count: [0, 0],
-  async run(_args, _flags, { aliases, print }) {
-    for (const [name, { url, accessKey }] of aliases.stored()) print(`${name}\n  URL       : ${url}\n  AccessKey : ${accessKey}`)
+  usage: '[ALIAS]',
+  count: [0, 1],
+  async run([wanted], _flags, { aliases, print }) {
+    const shown = [...aliases.stored()].filter(([name]) => !wanted || name === wanted)
+    if (wanted && shown.length === 0) throw noAlias(wanted)
+    for (const [name, { url, accessKey }] of shown) print(`${name}\n  URL       : ${url}\n  AccessKey : ${accessKey}`)
   },
 }
 
@@ -46,6 +50,7 @@ export const serverCommands: McCommands = {
   'alias list': list,
   'config host add': set,
   'config host remove': remove,
+  'config host list': list,
   ready: {
     usage: 'ALIAS [--cluster-read]',
     count: [1, 1],

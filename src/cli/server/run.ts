@@ -1,12 +1,11 @@
 // `sepiola server DIR`: runs a single-node cluster in this process until it is interrupted, as `minio server` does.
-import { readFileSync } from 'node:fs'
-import { join } from 'node:path'
 import { startServer } from '../../../cluster/internal.ts'
 import { type Cluster, checkDashboard, replaceFile } from '../../../cluster/mod.ts'
 import { hostPort, type Logger, SepiolaError } from '../../base/mod.ts'
 import { isInImage, serverRecordPath } from '../../datadir/server-folder.ts'
-import { commandWord, entriesOf } from '../../env/node/mod.ts'
+import { commandWord } from '../../env/node/mod.ts'
 import { webhookArn } from '../../rgw/events/webhooks.ts'
+import { trustAuthorities } from '../common/authorities.ts'
 import type { Globals } from '../common/globals.ts'
 import type { CliIo } from '../common/io.ts'
 import { inspectMachines } from '../lifecycle/machines.ts'
@@ -21,18 +20,6 @@ function loggerOf(report: Report, bound: object = {}): Logger {
   const at = (level: Parameters<Report>[0]) => (fields: object, message: string) =>
     report(level, `${message} ${JSON.stringify({ ...bound, ...fields })}`)
   return { debug() {}, info() {}, warn: at('warning'), error: at('error'), child: (fields) => loggerOf(report, { ...bound, ...fields }) }
-}
-
-/** Adds the CA certificates in a folder to the certificates that this process trusts. */
-function trustAuthorities(folder: string, report: Report): void {
-  const files = entriesOf(folder).filter((entry) => !entry.isDirectory() && !entry.name.startsWith('.'))
-  if (files.length === 0) return
-  try {
-    const tls = process.getBuiltinModule('node:tls')
-    tls.setDefaultCACertificates([...tls.getCACertificates(), ...files.map(({ name }) => readFileSync(join(folder, name), 'utf8'))])
-  } catch (error) {
-    report('warning', `cannot trust the certificates in ${folder} (${(error as Error).message}): name them in NODE_EXTRA_CA_CERTS instead`)
-  }
 }
 
 function recordForOtherCommands({ options }: ServerSettings, report: Report): void {
@@ -60,7 +47,10 @@ function summaryOf(cluster: Cluster, { folder, options }: ServerSettings, showsU
 /** Rethrows an error whose advice names a flag of `up`, with the server's flag instead. */
 function withOwnFlags(error: unknown): never {
   if (!(error instanceof SepiolaError)) throw error
-  const message = error.message.replace(/--s3-port$/, '--address').replace(/--dashboard-port$/, '--console-address')
+  const message = error.message
+    .replace(/--s3-port$/, '--address')
+    .replace(/--dashboard-port$/, '--console-address')
+    .replace('directory with --dir', 'directory')
   throw new SepiolaError(error.code, message, { cause: error })
 }
 
@@ -73,7 +63,7 @@ export async function runServer(argv: readonly string[], globals: Globals, io: C
   await checkUsage(settings.options)
   await asUsage(() => checkDashboard(settings.options.dashboard))
   settings.warnings.forEach(warn)
-  trustAuthorities(settings.authorities, report)
+  trustAuthorities(settings.authorities, warn)
   if (isInImage(process.env)) recordForOtherCommands(settings, report)
   await using server = await startServer({ ...settings.options, log: loggerOf(report), onWarning: warn, signal: io.signal }).catch(
     withOwnFlags,

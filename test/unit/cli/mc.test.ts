@@ -1,8 +1,13 @@
 // The image's `mc` against a gateway: its aliases, its refusals and its wait. test/clients/image-mc.test.ts compares it with MinIO's client.
+import { once } from 'node:events'
 import { mkdtempSync, rmSync, statSync } from 'node:fs'
+import { createServer } from 'node:https'
+import type { AddressInfo } from 'node:net'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
+import { makeCertificates } from '../../support/certificates.ts'
+import { writeDeep } from '../../support/directory-fixtures.ts'
 import { ownMc } from '../../support/mc.ts'
 import { credentials, startFixture } from '../rgw/harness.ts'
 
@@ -55,6 +60,17 @@ test('an invalid variable is reported without its secret', async () => {
   expect([stderr.includes('MC_HOST_bad'), stderr.includes('hidden')]).toEqual([true, false])
 })
 
+test('the certificates in certs/CAs are trusted, and any other file there is reported', async () => {
+  const files = makeCertificates('test', ['127.0.0.1'])
+  await using server = createServer(files, (_request, response) => response.setHeader('connection', 'close').end('read'))
+  await once(server.listen(0, '127.0.0.1'), 'listening')
+  const more = { MC_CONFIG_DIR: join(folder, 'tls'), MC_HOST_s: `https://127.0.0.1:${(server.address() as AddressInfo).port}` }
+  expect((await mc('cat s/b/k', more)).code).toBe(1)
+  writeDeep(join(folder, 'tls/certs/CAs/notes.txt'))
+  writeDeep(join(folder, 'tls/certs/CAs/ca.crt'), files.ca)
+  expect(await mc('cat s/b/k', more)).toEqual({ code: 0, stdout: 'read', stderr: expect.stringMatching(/cannot trust \S*notes\.txt/) })
+})
+
 const READ = { Effect: 'Allow', Principal: '*', Action: 's3:GetObject', Resource: 'arn:aws:s3:::custom/*' }
 const setPolicy = (Statement: object) =>
   s3.putBucketPolicy({ Bucket: 'custom', Policy: JSON.stringify({ Version: '2012-10-17', Statement }) })
@@ -76,4 +92,17 @@ test('policy set keeps the other statements of a policy', async () => {
   expect((await fetch(`${rgw.endpoint}/custom`)).status).toBe(200)
   await mc('policy set none s/custom')
   expect(await statements()).toEqual([deny])
+})
+
+test('anonymous set and get report the access that is in effect', async () => {
+  const steps = [
+    ['get s/photos', 'private'],
+    ['set download s/photos', 'download'],
+    ['set none s/photos/secret/', 'download'],
+    ['set upload s/photos/inbox/', 'public'],
+    ['set none s/photos', 'custom'],
+    ['get s/photos/inbox/a', 'upload'],
+    ['get s/photos/other/', 'private'],
+  ]
+  for (const [line, access] of steps) expect((await mc(`anonymous ${line}`)).stdout, line).toContain(`\`${access}\`\n`)
 })
