@@ -26,15 +26,18 @@ const BODY_MAX_BYTES = 256 << 10
 
 type AdminContext = Pick<AdminCall, 'store' | 'region' | 'monitors' | 'startedMs'>
 
+function notImplemented(name: string): ServiceError {
+  const advice = "It supports users, groups, policies, access keys, quotas and info. For other tasks, see 'sepiola --help'."
+  return new ServiceError('NotImplemented', `Sepiola does not implement the MinIO admin operation ${quote(name)}. ${advice}`, 501)
+}
+
 function operationOf({ method, key, query }: ParsedRequest): AdminOperation {
+  if (key.startsWith('kms/')) throw notImplemented(`${method} ${key}`)
   // Newer clients repeat the request with version 3 after this status.
   if (!key.startsWith(PREFIX)) throw new ServiceError('XMinioAdminVersionMismatch', 'Sepiola supports version 3 of the admin API.', 426)
   const name = `${method} ${key.slice(PREFIX.length)}`
   const operation = adminOperations.get(name)
-  if (!operation) {
-    const advice = "It supports users, groups, policies, access keys, quotas and info. For other tasks, see 'sepiola --help'."
-    throw new ServiceError('NotImplemented', `Sepiola does not implement the MinIO admin operation ${quote(name)}. ${advice}`, 501)
-  }
+  if (!operation) throw notImplemented(name)
   const unknown = query.find(([parameter]) => !operation.takes.includes(parameter))
   if (unknown) throw invalidArgument(`The parameter ${quote(unknown[0])} is not supported by ${name}.`)
   return operation
@@ -48,7 +51,10 @@ async function serve(context: AdminContext, authenticator: Authenticator, reques
     throw new S3Error('AccessDenied', 'An admin request must have a Signature Version 4 in its Authorization header.')
   const operation = operationOf(request)
   const { accessKey } = verified.claim
-  const { secret } = await holderOf(store, accessKey, tokenOf(request))
+  const { secret } = await holderOf(store, accessKey, tokenOf(request)).catch((error) => {
+    const message = "The admin API does not accept any credentials, because it encrypts with the secret key. Use the root user's keys."
+    throw verified.isUnchecked && error instanceof S3Error ? new S3Error('InvalidAccessKeyId', message) : error
+  })
   const { body } = await readDocument(wire.body, headers, verified, BODY_MAX_BYTES)
   const { id, peer, signal } = wire
   const sender = { user, requester, accessKey, keyOwner: { secret, uid: user.uid, signal }, peer }

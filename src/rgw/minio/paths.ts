@@ -3,7 +3,7 @@
 import { bucketOfHost, type ParsedRequest, type Query } from '../request/request.ts'
 import type { Store } from '../store.ts'
 
-export const mayBeForMinioAdmin = ({ bucket, key }: ParsedRequest): boolean => bucket === 'minio' && /^admin\/v\d\//.test(key)
+export const mayBeForMinioAdmin = ({ bucket, key }: ParsedRequest): boolean => bucket === 'minio' && /^(admin|kms)\/v\d\//.test(key)
 
 /** Whether the sender is MinIO's Go library for the admin API, which mc uses. */
 export const isFromMadmin = (headers: ParsedRequest['headers']): boolean => /\bmadmin-go\//.test(headers.get('user-agent') ?? '')

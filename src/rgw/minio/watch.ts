@@ -26,7 +26,9 @@ class Watch implements Watcher {
   readonly #request: ParsedRequest
   readonly #filter: Filter
   #call: S3Call
-  #backlog = ' '
+  /** A client that asks for pings gets whole lines. It fails instead of reconnecting if the response ends after a space. */
+  readonly #pingText: string
+  #backlog: string
   #state: 'open' | 'ended' | 'overrun' = 'open'
   #isPingDue = false
   #wake = (): void => {}
@@ -36,6 +38,8 @@ class Watch implements Watcher {
     this.#call = call
     this.#request = request
     this.#filter = filter
+    this.#pingText = call.query.has('ping') ? '{"Records":null}\n' : ' '
+    this.#backlog = this.#pingText
   }
 
   /** Each decision has its own budget, because the request has no end. */
@@ -94,7 +98,7 @@ class Watch implements Watcher {
       else if (this.#isPingDue) {
         this.#isPingDue = false
         if (!(await this.#isStillAllowed())) return
-        this.#backlog += ' '
+        this.#backlog += this.#pingText
       } else await new Promise<void>((resolve) => (this.#wake = resolve))
     }
   }

@@ -9,6 +9,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { checkWebhooks } from '../../../../src/rgw/events/webhooks.ts'
 import type { Availability } from '../../../../src/rgw/gateway/health.ts'
 import { type Fixture, refusal, startFixture } from '../harness.ts'
+import { Admin, keysOf } from '../minio/harness.ts'
 
 const HEALTHY = { reads: true, writes: true, withoutThisMachine: true }
 let availability: Availability | undefined = HEALTHY
@@ -129,6 +130,10 @@ describe('any credentials', () => {
     }
     const version2 = { authorization: `AWS test:${'A'.repeat(27)}=`, date: new Date().toUTCString() }
     expect(await statusOf('/private/any', { headers: version2 })).toBe(200)
+  })
+
+  test("are refused by MinIO's admin API, which says why", async () => {
+    expect((await new Admin(fixture, keysOf('test')).send('GET list-users')).json['Message']).toMatch(/Use the root user's keys/)
   })
 
   test('may sign the chunks of an upload', async () => {

@@ -145,6 +145,7 @@ describe('permissions', () => {
 describe('requests', () => {
   test('unknown operations, parameters and fields are refused by name', async () => {
     expect((await root.send('POST service?action=stop')).json['Message']).toMatch(/does not implement .*POST service/)
+    expect((await askSigned(fixture, 'GET', '/minio/kms/v1/key/status')).body).toMatch(/does not implement .*GET kms\/v1\/key\/status/)
     expect((await root.send('GET groups?marker=a')).json['Message']).toMatch(/marker.* is not supported/)
     expect((await root.send('PUT add-user?accessKey=xyz', { secretKey: 'long-enough', policy: 'a' })).json['Message']).toMatch(/policy/)
     expect((await askSigned(fixture, 'GET', '/minio/admin/v3/groups', { anonymous: true })).status).toBe(403)
@@ -238,10 +239,8 @@ describe('watching', () => {
     await s3(ROOT, 'GET', '/shared/seen')
     await root.must('DELETE remove-user?accessKey=watcher')
     const text = await response.text()
-    const records = text
-      .trim()
-      .split('\n')
-      .map((line) => JSON.parse(line).Records[0])
+    expect(text).toMatch(/^\{"Records":null\}\n.*\n$/s)
+    const records = text.split(/(?<=\n)/).flatMap((line) => JSON.parse(line).Records ?? [])
     expect(records.map(({ eventName, s3: { object } }) => `${eventName} ${object.key}`)).toEqual([
       's3:ObjectCreated:Put seen',
       's3:ObjectAccessed:Get seen',
