@@ -48,33 +48,48 @@ export async function probeMonitors(monHosts: readonly string[], signal?: AbortS
   }
 }
 
-/** Returns a server's unverified certificate chain, or an empty list if it does not use TLS. No application data is sent. */
-function chainOf(to: Endpoint): Promise<string[]> {
+/**
+ * Returns a server's unverified certificate chain, an empty list if it does not use TLS, or undefined if it did not respond. No application
+ * data is sent.
+ */
+function chainOf(to: Endpoint, timeout: number): Promise<string[] | undefined> {
   return new Promise((resolve) => {
-    const socket = process.getBuiltinModule('node:tls').connect({ ...to, rejectUnauthorized: false, timeout: PROBE_TIMEOUT_MS })
+    const socket = process.getBuiltinModule('node:tls').connect({ ...to, rejectUnauthorized: false, timeout })
     const chain: string[] = []
+    let hasResponded = false
+    socket.once('connect', () => (hasResponded = true))
     socket.once('secureConnect', () => {
       let one: DetailedPeerCertificate | undefined = socket.getPeerCertificate(true)
       for (; one?.raw && !chain.includes(pemOf(one.raw)); one = one.issuerCertificate) chain.push(pemOf(one.raw))
       socket.destroy()
     })
-    socket.once('timeout', () => socket.destroy())
+    socket.once('timeout', () => {
+      hasResponded = false
+      socket.destroy()
+    })
     socket.on('error', () => {})
-    socket.once('close', () => resolve(chain))
+    socket.once('close', () => resolve(hasResponded ? chain : undefined))
   })
 }
 
 /**
- * Fetches the CA certificate that a token pins from any monitor that presents it. Later connections are verified against it. @throws
- * SepiolaError EACCES.
+ * Fetches the CA certificate that a token pins from any monitor that presents it. Later connections are verified against it.
+ * @param timeoutsMs the timeout of each attempt. A busy monitor, or a lost DNS reply, can fail the first.
+ * @throws SepiolaError EACCES, ETIMEDOUT.
  */
-export async function pinnedAuthority(monHosts: readonly string[], pin: string): Promise<string> {
-  const shown = (await Promise.all(parseMonHosts(monHosts).map(chainOf))).flat()
-  const ca = shown.find((pem) => pinOf(pem) === pin)
-  if (ca) return ca
-  const what = shown.length > 0 ? 'presents a certificate from a different CA' : 'does not use TLS'
-  throw new SepiolaError(
-    'EACCES',
-    `the server at ${monHosts.join(', ')} ${what}, so it is not a monitor of the cluster that issued the token. Check the address, or request a new token`,
-  )
+export async function pinnedAuthority(monHosts: readonly string[], pin: string, timeoutsMs = [3000, 6000, 12_000]): Promise<string> {
+  const server = `the server at ${monHosts.join(', ')}`
+  for (const timeoutMs of timeoutsMs) {
+    const chains = await Promise.all(parseMonHosts(monHosts).map((to) => chainOf(to, timeoutMs)))
+    const shown = chains.flatMap((chain) => chain ?? [])
+    const ca = shown.find((pem) => pinOf(pem) === pin)
+    if (ca) return ca
+    if (chains.includes(undefined)) continue
+    const what = shown.length > 0 ? 'presents a certificate from a different CA' : 'does not use TLS'
+    throw new SepiolaError(
+      'EACCES',
+      `${server} ${what}, so it is not a monitor of the cluster that issued the token. Check the address, or request a new token`,
+    )
+  }
+  throw new SepiolaError('ETIMEDOUT', `${server} did not complete a TLS handshake. Check that the monitor is running, and try again`)
 }

@@ -155,6 +155,7 @@ describe.skipIf(whyNot)('the image', () => {
       if (n === 0) await untilRunning(hostname)
     }
     const names = all.map(({ hostname }) => hostname)
+    for (const name of names) await untilRunning(name)
     expect((await untilAnyMayFail(askIn('sepiola-more-0'))).map(({ name }) => name).sort()).toEqual(names)
     await engine.podman('kill', ...names)
   })
