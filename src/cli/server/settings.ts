@@ -33,6 +33,12 @@ const ALREADY_TRUE: ReadonlyMap<string, RegExp> = new Map([
   ['MINIO_UPDATE', /^off$/i],
   ['MINIO_CALLHOME_ENABLE', /^off$/i],
   ['MINIO_API_ROOT_ACCESS', /^on$/i],
+  ['MINIO_KMS_AUTO_ENCRYPTION', /^off$/i],
+])
+/** These values are refused, because a server that only warned would be less protected than its operator believes. */
+const PROTECTIONS: ReadonlyMap<string, readonly [value: RegExp, advice: string]> = new Map([
+  ['MINIO_API_ROOT_ACCESS', [/^(off|false|no|0|disabled)$/i, 'give the root user a long random password']],
+  ['MINIO_KMS_AUTO_ENCRYPTION', [/^(on|true|yes|1|enabled)$/i, "set each bucket's default encryption with 'mc encrypt set sse-s3'"]],
 ])
 
 const wordsOf = (variable: Variable | undefined): string[] => variable?.value.split(/[\s,;]+/).filter((word) => word !== '') ?? []
@@ -179,6 +185,8 @@ export function serverSettings({ values, positionals }: ServerArguments, environ
     dashboard,
   } as const
   for (const { name, value } of variables.unused()) {
+    const [protects, advice] = PROTECTIONS.get(name) ?? []
+    if (protects?.test(value)) throw new UsageError(`${name}=${value} is not supported: remove it, and ${advice}`)
     if (!ALREADY_TRUE.get(name)?.test(value))
       warnings.push(`${name} is not supported and has no effect; 'sepiola help server' lists the variables`)
   }

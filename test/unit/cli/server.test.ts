@@ -71,6 +71,8 @@ test.each<[string, Environment, RegExp]>([
   ['', { [`${HOOK}ENABLE_X`]: 'on' }, /set MINIO_NOTIFY_WEBHOOK_ENDPOINT_X/],
   ['--certs-dir @half', {}, /private\.key does not exist/],
   ['--s3-any-credentials=all', {}, /expected on, off or everywhere/],
+  ['', { MINIO_API_ROOT_ACCESS: 'off' }, /MINIO_API_ROOT_ACCESS=off is not supported/],
+  ['', { MINIO_KMS_AUTO_ENCRYPTION: 'on' }, /default encryption/],
   ['second', {}, /give one local folder/],
   ['--sftp=address=:8022', {}, /--sftp is not supported/],
 ])('refuses %j with %j', (line, environment, message) => {
