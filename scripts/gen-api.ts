@@ -62,9 +62,9 @@ function declarationText(symbol: ts.Symbol): string {
     .map((node) => node.getSourceFile().text.slice(node.getStart(undefined, true), node.end))
     .join('\n')
     .replace(/^(?:export )?(?:declare )?/gm, '')
-    .replace(/^ *(?:#private;|private constructor\(\);)\n/gm, '')
+    .replace(/^\t*(?:#private;|private constructor\(\);)\n/gm, '')
     .replace(/import\("[^"]+"\)\./g, '')
-    .replace(/^(?: {4})+/gm, (indent) => ' '.repeat(indent.length / 2))
+    .replace(/^\t+/gm, (indent) => '  '.repeat(indent.length))
 }
 
 const exported = new Set(entries.flatMap(({ name }) => exportsOf(name).map(resolve)))
