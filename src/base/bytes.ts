@@ -4,7 +4,19 @@ export type Chunks = readonly Uint8Array[]
 export const EMPTY_BYTES = new Uint8Array(0)
 const encoder = new TextEncoder()
 const decoder = new TextDecoder()
-export const utf8 = (text: string): Uint8Array => encoder.encode(text)
+/** V8 keeps arrays up to this length on its heap. TextEncoder always allocates outside it, which takes several times longer. */
+const ON_HEAP_BYTES = 64
+
+export function utf8(text: string): Uint8Array {
+  if (text.length > ON_HEAP_BYTES) return encoder.encode(text)
+  const bytes = new Uint8Array(text.length)
+  for (let at = 0; at < text.length; at++) {
+    const code = text.charCodeAt(at)
+    if (code > 127) return encoder.encode(text)
+    bytes[at] = code
+  }
+  return bytes
+}
 export const fromUtf8 = (bytes: Uint8Array): string => decoder.decode(bytes)
 
 export function chunksLength(chunks: Chunks): number {

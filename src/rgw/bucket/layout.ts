@@ -83,12 +83,15 @@ const VERSIONS_VERSION = 2
 /** The record version of users and roles with limits that older gateways would ignore, such as membership of an account. */
 export const ACCOUNTS_VERSION = 3
 
+/** Copies an object and adds fields. V8 takes several times longer for a spread that is followed by new fields. */
+export const withFields = <T extends object, More extends object>(value: T, more: More): T & More => Object.assign({}, value, more)
+
 /** A record's bytes, stamped with its version. */
 export const encodeRecord = <In extends object, Out>(
   codec: Codec<In & Partial<VersionedRecord>, Out>,
   value: In,
   version = RECORD_VERSION,
-): Uint8Array => codec.encode({ ...value, v: version, compat: version })
+): Uint8Array => codec.encode(withFields(value, { v: version, compat: version }))
 export const encodeBucket = (bucket: pb.RgwBucket.$Properties): Uint8Array =>
   encodeRecord(pb.RgwBucket, bucket, bucket.versioning ? VERSIONS_VERSION : RECORD_VERSION)
 

@@ -12,7 +12,18 @@ import { type OpenedObject, openHead, type ReadRange, readObject, tagValue } fro
 import type { BucketIndex, Outcome, PendingEntry } from './index.ts'
 import { VersioningStartedError } from './index-pending.ts'
 import { decrypted, keyStream, type ObjectCrypt } from './key-stream.ts'
-import { type Bucket, encodeRecord, entryOf, HEAD_XATTR, type Head, headName, type Metadata, type Piece, TAG_XATTR } from './layout.ts'
+import {
+  type Bucket,
+  encodeRecord,
+  entryOf,
+  HEAD_XATTR,
+  type Head,
+  headName,
+  type Metadata,
+  type Piece,
+  TAG_XATTR,
+  withFields,
+} from './layout.ts'
 import type { Lock } from './locks.ts'
 import type { GaugeOf } from './metering.ts'
 import type { SlowUploads } from './slow-uploads.ts'
@@ -219,7 +230,7 @@ export class S3Objects {
     options: { condition?: PutOptions['condition']; blind: boolean; uploadId?: string; lock?: Lock | undefined },
   ): Promise<{ head: StoredHead; refused?: unknown }> {
     let pending = first
-    const head = { ...record, mtimeMs: this.#context.env.clock.now() } as Head
+    const head = withFields(record, { mtimeMs: this.#context.env.clock.now() }) as Head
     if (bucket.versioning !== '') {
       const { refused, versionId } = await this.#versions.put(bucket, key, pending, head, data, options)
       return { head: { ...head, versionId }, refused }

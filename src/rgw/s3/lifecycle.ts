@@ -51,7 +51,9 @@ export const putLifecycle: Operation = async (call) => {
 
 /** Returns x-amz-expiration if a rule will expire the current version. The date uses real days, regardless of `rgw_lc_debug_interval`. */
 export function expirationHeader(bucket: Bucket, key: string, head: Head): Record<string, string> {
-  const about = activeRules(bucket).filter((rule) => appliesTo(rule, key, head.size) && hasTags(rule, head.metadata?.tags))
+  const rules = activeRules(bucket)
+  if (rules.length === 0) return {}
+  const about = rules.filter((rule) => appliesTo(rule, key, head.size) && hasTags(rule, head.metadata?.tags))
   const expiry = expiryOf(about, head.mtimeMs, 0)
   return expiry ? { 'x-amz-expiration': `expiry-date="${httpTime(expiry.atMs)}", rule-id="${encodeURIComponent(expiry.rule.id)}"` } : {}
 }
