@@ -7,6 +7,7 @@ import { daemonState, isAlive } from '../src/datadir/daemon-state.ts'
 import { daemonsOf, hasCluster, readLayout } from '../src/datadir/layout.ts'
 import { disown, isMoved, movedText, own } from '../src/datadir/owner-process.ts'
 import { createReserve } from '../src/datadir/reserves.ts'
+import { postponeKeepingCode } from '../src/env/node/heap.ts'
 import { countBuffers, createNodeEnv, createPrivateFiles, shrinkAtRest, tuneYoungGeneration } from '../src/env/node/mod.ts'
 import { Cluster } from './cluster.ts'
 import type { ClusterOptions } from './config/options.ts'
@@ -43,6 +44,7 @@ async function startOnFreePorts(options: ClusterOptions & { readonly dir: string
 export async function startServer(options: ClusterOptions & { readonly dir: string; readonly log: Logger }): Promise<Server> {
   const { dir, log } = options
   createPrivateFiles()
+  postponeKeepingCode()
   // A bug in one request must not affect the others.
   process.on('unhandledRejection', (error) => log.error({ err: isError(error) ? error.stack : String(error) }, 'unexpected rejection'))
   const cluster = await startOnFreePorts({ ...options, mode: 'inline', keepAlive: true })

@@ -7,11 +7,18 @@ import { runInNewContext } from 'node:vm'
 import { KEEP_CODE } from './chunks/script.ts'
 import { thisRuntime } from './runtime.ts'
 
+let isPostponed = false
+
 /**
  * Saves the compiled code for the next process, if it was not cached yet. Only the first call has an effect, and it must come before any
  * flag is set.
  */
-export const keepCompiledCode = (): void => void (process as NodeJS.EventEmitter).emit(KEEP_CODE)
+export const keepCompiledCode = (): void => void (isPostponed || (process as NodeJS.EventEmitter).emit(KEEP_CODE))
+
+/** Leaves the saving, which blocks the process for a tenth of a second, to `countBuffers` or to the program's exit. */
+export function postponeKeepingCode(): void {
+  isPostponed = true
+}
 
 /** The V8 versions that are known to have the flags. V8 prints a warning for an unknown flag, and offers no way to query them. */
 const KNOWN_V8 = { from: 13.6, to: 14.6 }
@@ -32,6 +39,7 @@ export const startupHeapOptions = (): string[] => (hasKnownFlags() ? ['--min-sem
  * @param growingPercent the growth of heap and buffers after a collection that triggers the next.
  */
 export function countBuffers(growingPercent?: number): void {
+  isPostponed = false
   keepCompiledCode()
   if (!hasKnownFlags()) return
   setFlagsFromString('--external-memory-accounted-in-global-limit')
