@@ -129,7 +129,7 @@ test("OpenTofu with AWS's provider creates and destroys buckets, users, groups, 
   mkdirSync(folder)
   writeFileSync(join(folder, 'main.tf'), readFileSync(script('resources.tf')))
   // With an override, OpenTofu needs no registry, and does not compute the checksum of the provider's 1.3 GB on every run.
-  const settings = `provider_installation {\n dev_overrides {\n "registry.terraform.io/hashicorp/aws" = ${JSON.stringify(provider)}\n }\n}\n`
+  const settings = `provider_installation {\n dev_overrides {\n "hashicorp/aws" = ${JSON.stringify(provider)}\n }\n}\n`
   writeFileSync(join(folder, 'tofurc'), settings)
   const env = { TF_CLI_CONFIG_FILE: join(folder, 'tofurc'), TF_INPUT: '0', TF_CLI_ARGS: '-no-color', AWS_EC2_METADATA_DISABLED: 'true' }
   const inFolder = (...args: string[]): Promise<string> => outputOf(tofu, [`-chdir=${folder}`, ...args], env)

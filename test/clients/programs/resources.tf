@@ -1,7 +1,7 @@
 # Buckets, users, groups, roles, policies and topics, managed with the stock AWS provider. AWS_ENDPOINT_URL names the gateway.
 terraform {
   required_providers {
-    aws = { source = "registry.terraform.io/hashicorp/aws" }
+    aws = { source = "hashicorp/aws" }
   }
 }
 
