@@ -47,5 +47,5 @@ Variables (each also works with the prefix SEPIOLA_, which takes precedence):
   MINIO_CONFIG_ENV_FILE      a file of NAME=VALUE lines, which override the environment
   SEPIOLA_ANY_CREDENTIALS    on or everywhere: the default of --s3-any-credentials
 
-Any other MINIO_ variable has no effect and causes a warning. Those that disable the root user or encrypt all objects
-are refused.`
+Any other MINIO_ variable has no effect and causes a warning. A variable that disables the root user or encrypts
+all objects is refused.`

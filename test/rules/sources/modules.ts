@@ -34,7 +34,7 @@ export const modules: Readonly<Record<string, Module>> = {
   proto: { imports: ['src/base'] },
   'src/env': {
     imports: ['src/base'],
-    publicFiles: ['node/mod.ts', 'node/descriptors.ts', 'node/program.ts', 'node/runtime.ts', 'sim/mod.ts'],
+    publicFiles: ['node/mod.ts', 'node/descriptors.ts', 'node/heap.ts', 'node/program.ts', 'node/runtime.ts', 'sim/mod.ts'],
   },
   'src/trace': { imports: ['src/base', 'src/env', 'proto'] },
   'src/crush': { imports: ['src/base'] },
