@@ -87,9 +87,18 @@ export function resolveTarget(rados: Rados, target: Target, options: LocateOptio
   }
 }
 
+const STAT_TIMEOUT_MS = 5000
+
 async function resolveRados(rados: Rados, { pool, oid }: TargetOf<'rados'>, { namespace, signal }: LocateOptions): Promise<LocateResult> {
   const io = await rados.openPool(pool, { namespace })
-  const stat = await absent(io.stat(oid, { signal }))
+  const stat = await absent(io.stat(oid, { signal, timeoutMs: STAT_TIMEOUT_MS })).catch(async (error: unknown) => {
+    if (!(error instanceof RadosError && error.code === 'ETIMEDOUT')) throw error
+    // The PG serves no reads, so its OSDs are asked directly.
+    const { copies } = await rados.describeObject(pool, oid, { namespace, ...(signal && { signal }) })
+    const stored = copies.find(({ state }) => state === 'ok')
+    if (stored || copies.some(({ state }) => state === 'absent')) return stored
+    throw error
+  })
   const size = stat?.size ?? 0
   const about = { pool, pool_id: io.poolId, namespace, oid }
   return {

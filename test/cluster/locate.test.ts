@@ -118,11 +118,15 @@ test('a file: dentries, layout and objects; and an OSD that is gone has no copy 
   expect(plain).toMatch(/directory object .* omap key "f_head"/)
   expect(plain.match(/primary +ok/g)).toHaveLength(2)
 
+  // While its primary is paused and not marked down, the PG serves no reads.
+  const before = await locate('rados:rbd/greeting')
+  const primary = before.objects[0]?.copies.find(({ role }) => role === 'primary')?.osd
   await cluster.ok('osd', 'set', 'nodown')
-  await cluster.ok('cluster', 'pause', 'osd.1')
+  await cluster.ok('cluster', 'pause', `osd.${primary}`)
   const paused = await locate('rados:rbd/greeting')
-  expect(paused.objects[0]?.copies.find(({ osd }) => osd === 1)?.state).toBe('no answer')
-  await cluster.ok('cluster', 'resume', 'osd.1')
+  expect(paused.objects[0]?.copies.find(({ osd }) => osd === primary)?.state).toBe('no answer')
+  expect(paused.size).toBe(before.size)
+  await cluster.ok('cluster', 'resume', `osd.${primary}`)
   await cluster.ok('osd', 'unset', 'nodown')
 })
 
