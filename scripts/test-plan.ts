@@ -55,8 +55,8 @@ const LONG_IN_PROCESS_TESTS: readonly string[] = [
   'test/unit/store/power-loss.test.ts',
 ]
 
-/** A file that imports one of these modules does more in the long run, so it is in both runs. */
-const hasLongForm = (file: string): boolean => /support\/(length|commands-inside)\.ts'/.test(readFileSync(join(root, file), 'utf8'))
+/** A file that imports this module does more in the long run, so it is in both runs. */
+const hasLongForm = (file: string): boolean => readFileSync(join(root, file), 'utf8').includes("support/length.ts'")
 
 export const testFiles = (): string[] =>
   readdirSync(join(root, 'test'), { recursive: true, encoding: 'utf8' })
