@@ -21,7 +21,7 @@ function runStep({ script, description, files }: Step, reportFile: string): Step
 
 print(
   isLong
-    ? 'The long run takes about 25 minutes on two idle cores.'
+    ? 'The long run takes about 30 minutes on two idle cores.'
     : 'The tests have a budget of 8 minutes on two idle cores. `npm run test:long` runs the slower tests.',
 )
 const reports = mkdtempSync(join(tmpdir(), 'sepiola-reports-'))
