@@ -2,7 +2,7 @@
 // AWS's classes always exist, and their pools are created on first use. Each piece records its pool, so the pool of a class can change at
 // any time.
 import { pb } from '../../../proto/mod.ts'
-import { SepiolaError } from '../../base/mod.ts'
+import { fromUtf8, SepiolaError } from '../../base/mod.ts'
 import { isCode, S3Error } from '../common/errors.ts'
 import { TtlCache } from './cache.ts'
 import type { StoreContext } from './context.ts'
@@ -24,7 +24,7 @@ export interface Placement {
 export const classOf = ({ storageClass }: { readonly storageClass?: string | null }): string => storageClass || STANDARD
 /** The bucket setting that holds the class of the objects that name none. A bucket takes it from the user that creates it. */
 export const DEFAULT_CLASS_SETTING = 'default-storage-class'
-export const defaultClassOf = parsedSetting(DEFAULT_CLASS_SETTING, (document) => new TextDecoder().decode(document))
+export const defaultClassOf = parsedSetting(DEFAULT_CLASS_SETTING, fromUtf8)
 /** Objects of such a class must be restored before they are read. */
 export const isArchive = (name: string): boolean => name === 'GLACIER' || name === 'DEEP_ARCHIVE'
 /** Lifecycle rules move objects to colder classes or, as in Ceph, back to STANDARD. A custom class is colder than all but the archives. */

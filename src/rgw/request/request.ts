@@ -2,6 +2,7 @@
 
 import type { Random } from '../../env/mod.ts'
 import { S3Error } from '../common/errors.ts'
+import { toHex } from '../common/hex.ts'
 import type { MemoryAccount } from '../common/memory-budget.ts'
 import { isPlainPath, percentDecode, type SignedHead } from '../signatures/canonical.ts'
 import type { UsageNote } from '../usage/log.ts'
@@ -9,15 +10,7 @@ import type { UsageNote } from '../usage/log.ts'
 export const KEY_MAX_BYTES = 1024
 const QUERY_PARAMETERS_MAX = 200
 
-const HEX_DIGITS = Buffer.from('0123456789ABCDEF')
-const idDigits = Buffer.alloc(16)
-
-/** Returns 16 hexadecimal digits. Every request needs an ID, so no intermediate strings are built. */
-export function newRequestId(random: Random): string {
-  const bytes = random.bytes(8)
-  for (let at = 0; at < 16; at++) idDigits[at] = HEX_DIGITS[((bytes[at >> 1] as number) >> (at & 1 ? 0 : 4)) & 15] as number
-  return idDigits.toString('latin1')
-}
+export const newRequestId = (random: Random): string => toHex(random.bytes(8)).toUpperCase()
 
 /** A request as the HTTP server passes it to the gateway. */
 export interface WireRequest {
