@@ -11,7 +11,7 @@ import { UsageError } from '../common/io.ts'
 import { anyCredentialsChoice, machineOptions, toggleFlag } from '../lifecycle/up.ts'
 import { folderOf, type ListenAddress, listenAddress, type ServerArguments } from './arguments.ts'
 import { surveyServerFolder } from './folder.ts'
-import { type Variable, Variables } from './variables.ts'
+import { OFF, ON, type Variable, Variables } from './variables.ts'
 
 export interface ServerSettings {
   /** The absolute path of DIR. */
@@ -37,8 +37,8 @@ const ALREADY_TRUE: ReadonlyMap<string, RegExp> = new Map([
 ])
 /** These values are refused, because a server that only warned would be less protected than its operator believes. */
 const PROTECTIONS: ReadonlyMap<string, readonly [value: RegExp, advice: string]> = new Map([
-  ['MINIO_API_ROOT_ACCESS', [/^(off|false|no|0|disabled)$/i, 'give the root user a long random password']],
-  ['MINIO_KMS_AUTO_ENCRYPTION', [/^(on|true|yes|1|enabled)$/i, "set each bucket's default encryption with 'mc encrypt set sse-s3'"]],
+  ['MINIO_API_ROOT_ACCESS', [OFF, 'give the root user a long random password']],
+  ['MINIO_KMS_AUTO_ENCRYPTION', [ON, "set each bucket's default encryption with 'mc encrypt set sse-s3'"]],
 ])
 
 const wordsOf = (variable: Variable | undefined): string[] => variable?.value.split(/[\s,;]+/).filter((word) => word !== '') ?? []

@@ -11,6 +11,10 @@ const FILE_MAX_BYTES = 64 << 10
 /** Container engines mount secrets here, and MinIO's image resolves a bare file name against it. */
 const SECRETS = '/run/secrets'
 
+/** The spellings of the two values of a switch. */
+export const ON = /^(on|true|t|yes|1|enabled)$/i
+export const OFF = /^(off|false|f|no|0|disabled)$/i
+
 /** A variable that is set, with its full name. */
 export interface Variable {
   readonly name: string
@@ -64,8 +68,8 @@ export class Variables {
   isOn(name: string): boolean | undefined {
     const found = this.find(name)
     if (!found) return undefined
-    if (/^(on|true|t|yes|1|enabled)$/i.test(found.value)) return true
-    if (/^(off|false|f|no|0|disabled)$/i.test(found.value)) return false
+    if (ON.test(found.value)) return true
+    if (OFF.test(found.value)) return false
     throw new UsageError(`invalid value '${found.value}' for ${found.name}: expected on or off`)
   }
 
