@@ -1564,6 +1564,7 @@ export namespace sepiola {
     nearfullRatioPpm: number
     erasureProfiles: ErasureProfile.$Properties[]
     minCompatClient?: number | null
+    format?: number | null
     constructor(properties?: OsdMap.$Properties)
     static encode(message: OsdMap.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -1592,6 +1593,7 @@ export namespace sepiola {
       nearfullRatioPpm?: number | null
       erasureProfiles?: ErasureProfile.$Properties[] | null
       minCompatClient?: number | null
+      format?: number | null
     }
   }
   class OsdMapIncremental {
@@ -1620,6 +1622,7 @@ export namespace sepiola {
     newErasureProfiles: ErasureProfile.$Properties[]
     oldErasureProfiles: string[]
     minCompatClient?: number | null
+    format?: number | null
     constructor(properties?: OsdMapIncremental.$Properties)
     static encode(message: OsdMapIncremental.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -1652,6 +1655,7 @@ export namespace sepiola {
       newErasureProfiles?: ErasureProfile.$Properties[] | null
       oldErasureProfiles?: string[] | null
       minCompatClient?: number | null
+      format?: number | null
     }
   }
   class PgScrubInfo {

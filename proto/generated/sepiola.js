@@ -3389,6 +3389,7 @@ class OsdMap {
     this.nearfullRatioPpm = 0
     this.erasureProfiles = w.NONE
     this.minCompatClient = null
+    this.format = null
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeOsdMap, m) }
@@ -3430,6 +3431,8 @@ function writeOsdMap(m, b, p) {
   { const list = m.erasureProfiles; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 250; b[p++] = 1; s = p++; p = writeErasureProfile(v, b, p); p = w.writeLength(b, s, p) } }
   v = m.minCompatClient
   if (v != null) { b[p++] = 136; b[p++] = 2; p = w.writeU32(b, p, v) }
+  v = m.format
+  if (v != null) { b[p++] = 192; b[p++] = 2; p = w.writeU32(b, p, v) }
   return p
 }
 function readOsdMap(b, p, to) {
@@ -3460,6 +3463,7 @@ function readOsdMap(b, p, to) {
       case 152: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.nearfullRatioPpm = v; continue
       case 250: e = w.readEnd(b, p, to); v = readErasureProfile(b, w.readTo, e); p = e; w.countItem(); if (m.erasureProfiles === w.NONE) m.erasureProfiles = [v]; else m.erasureProfiles.push(v); continue
       case 264: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.minCompatClient = v; continue
+      case 320: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.format = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -3493,6 +3497,7 @@ class OsdMapIncremental {
     this.newErasureProfiles = w.NONE
     this.oldErasureProfiles = w.NONE
     this.minCompatClient = null
+    this.format = null
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeOsdMapIncremental, m) }
@@ -3536,6 +3541,8 @@ function writeOsdMapIncremental(m, b, p) {
   { const list = m.oldErasureProfiles; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 130; b[p++] = 2; p = w.writeText(b, p, v) } }
   v = m.minCompatClient
   if (v != null) { b[p++] = 136; b[p++] = 2; p = w.writeU32(b, p, v) }
+  v = m.format
+  if (v != null) { b[p++] = 192; b[p++] = 2; p = w.writeU32(b, p, v) }
   return p
 }
 function readOsdMapIncremental(b, p, to) {
@@ -3572,6 +3579,7 @@ function readOsdMapIncremental(b, p, to) {
       case 250: e = w.readEnd(b, p, to); v = readErasureProfile(b, w.readTo, e); p = e; w.countItem(); if (m.newErasureProfiles === w.NONE) m.newErasureProfiles = [v]; else m.newErasureProfiles.push(v); continue
       case 258: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.oldErasureProfiles === w.NONE) m.oldErasureProfiles = [v]; else m.oldErasureProfiles.push(v); continue
       case 264: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.minCompatClient = v; continue
+      case 320: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.format = v; continue
     }
     p = w.skip(b, p, to, t)
   }

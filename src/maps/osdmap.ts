@@ -3,7 +3,7 @@
 // The steps from the raw set to the acting set are Ceph's: crush -> upmap -> up -> primary affinity -> pg_temp / primary_temp.
 
 import { pb } from '../../proto/mod.ts'
-import type { Epoch, PgId } from '../base/mod.ts'
+import { type Epoch, type PgId, UNNAMED_FORMAT } from '../base/mod.ts'
 import { type CrushMap, decodeCrushMap, doRule, hash32_2, ITEM_NONE } from '../crush/mod.ts'
 import { blocklistHas, parseInstance } from './blocklist.ts'
 import { nextBlocklist, nextOsds, nextPools, nextProfiles, type PbIncremental, withEdits, without } from './increments.ts'
@@ -52,6 +52,7 @@ interface OsdMapFields {
   readonly backfillfullRatio: number
   readonly nearfullRatio: number
   readonly minCompatClient: number | undefined
+  readonly format: number | undefined
   readonly erasureProfiles: ReadonlyMap<string, ErasureProfile>
 }
 
@@ -137,6 +138,10 @@ export class OSDMap {
   /** The oldest Ceph release whose clients must be supported. librbd uses it to choose the clone format. */
   get minCompatClient(): number {
     return this.#parts.minCompatClient ?? LUMINOUS
+  }
+  /** The newest disk and wire format that the cluster may use. `sepiola upgrade finalize` raises it. */
+  get format(): number {
+    return this.#parts.format ?? UNNAMED_FORMAT
   }
   get erasureProfiles(): ReadonlyMap<string, ErasureProfile> {
     return this.#parts.erasureProfiles
@@ -351,6 +356,7 @@ export class OSDMap {
       backfillfullRatio: ratio(inc.backfillfullRatioPpm, old.backfillfullRatio),
       nearfullRatio: ratio(inc.nearfullRatioPpm, old.nearfullRatio),
       minCompatClient: inc.minCompatClient ?? old.minCompatClient,
+      format: inc.format ?? old.format,
       erasureProfiles: nextProfiles(old.erasureProfiles, inc),
     }
     const osds = osdTable.changedFrom(old.osdTable).map((id) => [old.osdTable.get(id), osdTable.get(id)] as const)
@@ -392,6 +398,7 @@ export class OSDMap {
       backfillfullRatio: ratio(m.backfillfullRatioPpm, 0),
       nearfullRatio: ratio(m.nearfullRatioPpm, 0),
       minCompatClient: from.minCompatClient ?? undefined,
+      format: from.format ?? undefined,
       erasureProfiles: new Map(m.erasureProfiles.map(({ name, values }) => [name ?? '', { ...values }])),
     })
   }
@@ -427,6 +434,7 @@ export class OSDMap {
       backfillfullRatioPpm: Math.round(p.backfillfullRatio * 1e6),
       nearfullRatioPpm: Math.round(p.nearfullRatio * 1e6),
       minCompatClient: p.minCompatClient ?? null,
+      format: p.format ?? null,
       erasureProfiles: [...p.erasureProfiles].map(([name, values]) => ({ name, values: { ...values } })),
     }
   }

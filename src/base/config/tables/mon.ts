@@ -1,4 +1,5 @@
 // The options of monitors.
+import { NEWEST_FORMAT, UNNAMED_FORMAT } from '../../format.ts'
 import type { OptionSpec } from './option-spec.ts'
 
 export const monOptions = {
@@ -25,6 +26,14 @@ export const monOptions = {
     max: 1000,
     description: 'The number of failure reports needed to mark an OSD down. By default, the reports must come from different hosts.',
     takesEffect: 'immediately',
+  },
+  mon_initial_format: {
+    type: 'number',
+    default: NEWEST_FORMAT,
+    min: UNNAMED_FORMAT,
+    max: NEWEST_FORMAT,
+    description: 'The format of a new cluster. With a lower format, the previous release can run the cluster until it is finalized.',
+    takesEffect: 'on restart',
   },
   mon_osd_reporter_subtree_level: {
     type: 'string',

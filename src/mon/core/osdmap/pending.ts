@@ -65,6 +65,7 @@ export class PendingMap {
   readonly #erasureProfiles = new Map<string, ErasureProfile | undefined>()
   readonly metadata = new Map<number, OsdMetadata | undefined>()
   minCompatClient: number | undefined
+  newFormat: number | undefined
   #upChanged = false
   #inChanged = false
 
@@ -86,6 +87,7 @@ export class PendingMap {
       this.#maxOsd === base.maxOsd &&
       this.#crush === undefined &&
       this.minCompatClient === undefined &&
+      this.newFormat === undefined &&
       Object.keys(this.#ratios).length === 0 &&
       [this.#osds, this.#removedOsds, this.#pools, this.#removedPools, this.#pgTemp, this.#primaryTemp].every((part) => part.size === 0) &&
       [this.#upmap, this.#upmapItems, this.#blocklist, this.#erasureProfiles, this.metadata].every((part) => part.size === 0)
@@ -295,6 +297,7 @@ export class PendingMap {
     inc.newErasureProfiles = [...this.#erasureProfiles].flatMap(([name, values]) => (values ? [{ name, values: { ...values } }] : []))
     inc.oldErasureProfiles = [...this.#erasureProfiles].flatMap(([name, values]) => (values ? [] : [name]))
     if (this.minCompatClient !== undefined) inc.minCompatClient = this.minCompatClient
+    if (this.newFormat !== undefined) inc.format = this.newFormat
     const { full, backfillfull, nearfull } = this.#ratios
     if (full !== undefined) inc.fullRatioPpm = Math.round(full * 1e6)
     if (backfillfull !== undefined) inc.backfillfullRatioPpm = Math.round(backfillfull * 1e6)

@@ -2,7 +2,7 @@
 //   osdmap/N  pb.OsdMapIncremental      osdmap/full_N  pb.OsdMap, every 32nd    osdmap/first, osdmap/last  the stored range
 //   osdmap/metadata_N  the host metadata from osd.N's boot           osdmap/stamps  the times of the last up/down and in/out changes
 import { pb } from '../../../../proto/mod.ts'
-import { assert, type EntityName, fromUtf8, utf8 } from '../../../base/mod.ts'
+import { assert, type EntityName, fromUtf8, UNNAMED_FORMAT, utf8 } from '../../../base/mod.ts'
 import { createDefaultMap, encodeCrushMap, MapFlag, OSDMap } from '../../../maps/mod.ts'
 import type { Command, DaemonMessage, DaemonReply, MonContext, MonService, StoreReader, StoreWrite } from '../common/service.ts'
 import type { PgMapService } from '../pgmap/service.ts'
@@ -111,6 +111,7 @@ export class OsdMapService implements MonService {
   createInitial(context: MonContext): void {
     const failureDomain = CHOOSELEAF_TYPES[context.options.get('osd_crush_chooseleaf_type')] ?? 'host'
     const crush = createDefaultMap({ failureDomain })
+    const format = context.options.get('mon_initial_format')
     this.#initial = OSDMap.fromPb({
       fsid: context.fsid,
       epoch: 1,
@@ -122,6 +123,7 @@ export class OsdMapService implements MonService {
       fullRatioPpm: DEFAULT_RATIOS.full,
       backfillfullRatioPpm: DEFAULT_RATIOS.backfillfull,
       nearfullRatioPpm: DEFAULT_RATIOS.nearfull,
+      format: format > UNNAMED_FORMAT ? format : null,
     })
   }
   onElected(context: MonContext): void {
