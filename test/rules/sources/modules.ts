@@ -26,7 +26,7 @@ const SERVICES = [
   'src/rgw',
   'src/cephfs',
 ]
-const FRONT_END = [...SERVICES, 'src/locate', 'src/lab-contract', 'cluster']
+const FRONT_END = [...SERVICES, 'src/locate', 'src/backup', 'src/lab-contract', 'cluster']
 
 /** The modules by folder, from the lowest layer to the highest. */
 export const modules: Readonly<Record<string, Module>> = {
@@ -68,6 +68,7 @@ export const modules: Readonly<Record<string, Module>> = {
       'store.ts',
       'events/webhooks.ts',
       'minio/encrypted-body.ts',
+      's3-client/mod.ts',
       'signatures/canonical.ts',
       'xml/mod.ts',
     ],
@@ -77,6 +78,7 @@ export const modules: Readonly<Record<string, Module>> = {
     publicFiles: ['sftp/mod.ts', 'sftp/files.ts', 'sftp/text.ts', 'unmount-on-abort.ts'],
   },
   'src/locate': { imports: SERVICES },
+  'src/backup': { imports: SERVICES },
   'src/lab-contract': { imports: [], publicFiles: 'all' },
   cluster: {
     imports: SERVICES,
@@ -113,6 +115,7 @@ const shells: readonly (readonly [prefix: string, reason: string])[] = [
   ['src/entry/', 'the entry points'],
   ['dashboard/', 'an HTTP server and a web page'],
   ['src/rgw/http/', 'the S3 gateway: an HTTP server and HTTP clients'],
+  ['src/rgw/s3-client/http-transport.ts', 'the connections to remote S3 servers'],
   ['src/rgw/minio/thread-pool-keys.ts', "key derivation for MinIO's admin API, on the thread pool"],
   ['src/mon/grpc/', 'the gRPC binding of the monitors'],
   ['src/rbd/nbd/', 'the NBD server'],

@@ -1,0 +1,61 @@
+// The types of the outbound S3 client: requests, responses, and the transport that carries them.
+
+/** An S3 server, and the credentials for it. Buckets are addressed by path. */
+export interface S3Endpoint {
+  /** An origin, such as https://s3.example.com:9000. */
+  readonly url: string
+  readonly accessKey: string
+  readonly secretKey: string
+  readonly sessionToken?: string | undefined
+  /** Default: us-east-1, or the region that the server asks for. */
+  readonly region?: string | undefined
+  /** The certificates to trust instead of Node's, in PEM format. */
+  readonly ca?: string | undefined
+}
+
+/** A request body that is streamed. `open` is called once for each attempt. */
+export interface StreamedBody {
+  readonly length: number
+  open(): AsyncIterable<Uint8Array>
+}
+
+/** HTTP headers with lower-case names. Values are text, and are sent as UTF-8. */
+export type HeaderValues = Readonly<Record<string, string>>
+
+export interface S3Request {
+  readonly method: 'GET' | 'HEAD' | 'PUT' | 'POST' | 'DELETE'
+  readonly bucket?: string
+  readonly key?: string
+  /** A parameter without a value is ''. An undefined parameter is not sent. */
+  readonly query?: Readonly<Record<string, string | undefined>>
+  readonly headers?: HeaderValues
+  /** The signature covers text and bytes, but not a stream. */
+  readonly body?: string | Uint8Array | StreamedBody
+  readonly signal?: AbortSignal | undefined
+}
+
+export interface S3Response<Body> {
+  readonly status: number
+  readonly headers: HeaderValues
+  readonly body: Body
+}
+
+/** A response whose body is still arriving. Read the body to its end, or call `discard`. A truncated body throws. */
+export interface OpenResponse extends S3Response<AsyncIterable<Uint8Array>> {
+  discard(): void
+}
+
+export interface SignedRequest {
+  readonly method: string
+  /** The encoded path and query. */
+  readonly target: string
+  readonly headers: HeaderValues
+  readonly body: Uint8Array | AsyncIterable<Uint8Array>
+  readonly signal: AbortSignal | undefined
+}
+
+/** Carries requests to a server. A failure that another attempt may cure is a retriable SepiolaError. */
+export interface Transport {
+  exchange(request: SignedRequest): Promise<OpenResponse>
+  close(): void
+}
