@@ -424,6 +424,7 @@ export namespace sepiola {
     max: number
     namespace: string
     allNamespaces: boolean
+    snap: number
     constructor(properties?: PgList.$Properties)
     static encode(message: PgList.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -438,6 +439,7 @@ export namespace sepiola {
       max?: number | null
       namespace?: string | null
       allNamespaces?: boolean | null
+      snap?: number | null
     }
   }
   class PgListReply {
@@ -5369,6 +5371,7 @@ export namespace sepiola {
     versioning: string
     versionedMs: number
     closed: boolean
+    foreignIds: boolean
     acl?: RgwAcl.$Properties | null
     swiftMetadata: RgwSwiftItem.$Properties[]
     swiftArchive: string
@@ -5396,6 +5399,7 @@ export namespace sepiola {
       versioning?: string | null
       versionedMs?: number | null
       closed?: boolean | null
+      foreignIds?: boolean | null
       acl?: RgwAcl.$Properties | null
       swiftMetadata?: RgwSwiftItem.$Properties[] | null
       swiftArchive?: string | null
@@ -5507,6 +5511,7 @@ export namespace sepiola {
     checksumType: string
     storageClass: string
     restoredUntilMs: number
+    origin: string
     versionId: string
     marker: boolean
     more: boolean
@@ -5527,6 +5532,7 @@ export namespace sepiola {
       checksumType?: string | null
       storageClass?: string | null
       restoredUntilMs?: number | null
+      origin?: string | null
       versionId?: string | null
       marker?: boolean | null
       more?: boolean | null
@@ -5542,6 +5548,7 @@ export namespace sepiola {
     uploadId: string
     entry?: RgwDirEntry.$Properties | null
     lock?: RgwLock.$Properties | null
+    foreignId: string
     constructor(properties?: RgwVersion.$Properties)
     static encode(message: RgwVersion.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -5558,6 +5565,7 @@ export namespace sepiola {
       uploadId?: string | null
       entry?: RgwDirEntry.$Properties | null
       lock?: RgwLock.$Properties | null
+      foreignId?: string | null
     }
   }
   class RgwLock {
@@ -5728,6 +5736,7 @@ export namespace sepiola {
     storageClass: string
     tail?: RgwPiece.$Properties | null
     restoredUntilMs: number
+    origin: string
     acl?: RgwAcl.$Properties | null
     crypt?: RgwCrypt.$Properties | null
     constructor(properties?: RgwHead.$Properties)
@@ -5754,6 +5763,7 @@ export namespace sepiola {
       storageClass?: string | null
       tail?: RgwPiece.$Properties | null
       restoredUntilMs?: number | null
+      origin?: string | null
       acl?: RgwAcl.$Properties | null
       crypt?: RgwCrypt.$Properties | null
     }

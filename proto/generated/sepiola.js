@@ -910,6 +910,7 @@ class PgList {
     this.max = 0
     this.namespace = ''
     this.allNamespaces = false
+    this.snap = 0
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writePgList, m) }
@@ -931,6 +932,8 @@ function writePgList(m, b, p) {
   if (v != null && v !== '') { b[p++] = 50; p = w.writeText(b, p, v) }
   v = m.allNamespaces
   if (v != null && v !== false) { b[p++] = 56; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.snap
+  if (v != null && v !== 0) { b[p++] = 64; p = w.writeU64(b, p, v) }
   return p
 }
 function readPgList(b, p, to) {
@@ -947,6 +950,7 @@ function readPgList(b, p, to) {
       case 40: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.max = v; continue
       case 50: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.namespace = v; continue
       case 56: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.allNamespaces = v; continue
+      case 64: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.snap = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -11609,6 +11613,7 @@ class RgwBucket {
     this.versioning = ''
     this.versionedMs = 0
     this.closed = false
+    this.foreignIds = false
     this.acl = null
     this.swiftMetadata = w.NONE
     this.swiftArchive = ''
@@ -11649,6 +11654,8 @@ function writeRgwBucket(m, b, p) {
   if (v != null && v !== 0) { b[p++] = 168; b[p++] = 1; p = w.writeU64(b, p, v) }
   v = m.closed
   if (v != null && v !== false) { b[p++] = 176; b[p++] = 1; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.foreignIds
+  if (v != null && v !== false) { b[p++] = 192; b[p++] = 1; p = w.writeU32(b, p, v ? 1 : 0) }
   v = m.acl
   if (v != null) { b[p++] = 242; b[p++] = 1; s = p++; p = writeRgwAcl(v, b, p); p = w.writeLength(b, s, p) }
   { const list = m.swiftMetadata; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 194; b[p++] = 2; s = p++; p = writeRgwSwiftItem(v, b, p); p = w.writeLength(b, s, p) } }
@@ -11683,6 +11690,7 @@ function readRgwBucket(b, p, to) {
       case 162: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.versioning = v; continue
       case 168: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.versionedMs = v; continue
       case 176: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.closed = v; continue
+      case 192: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.foreignIds = v; continue
       case 242: e = w.readEnd(b, p, to); v = readRgwAcl(b, w.readTo, e); p = e; m.acl = v; continue
       case 322: e = w.readEnd(b, p, to); v = readRgwSwiftItem(b, w.readTo, e); p = e; w.countItem(); if (m.swiftMetadata === w.NONE) m.swiftMetadata = [v]; else m.swiftMetadata.push(v); continue
       case 330: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.swiftArchive = v; continue
@@ -11914,6 +11922,7 @@ class RgwDirEntry {
     this.checksumType = ''
     this.storageClass = ''
     this.restoredUntilMs = 0
+    this.origin = ''
     this.versionId = ''
     this.marker = false
     this.more = false
@@ -11944,6 +11953,8 @@ function writeRgwDirEntry(m, b, p) {
   if (v != null && v !== '') { b[p++] = 74; p = w.writeText(b, p, v) }
   v = m.restoredUntilMs
   if (v != null && v !== 0) { b[p++] = 80; p = w.writeU64(b, p, v) }
+  v = m.origin
+  if (v != null && v !== '') { b[p++] = 154; b[p++] = 1; p = w.writeText(b, p, v) }
   v = m.versionId
   if (v != null && v !== '') { b[p++] = 162; b[p++] = 1; p = w.writeText(b, p, v) }
   v = m.marker
@@ -11969,6 +11980,7 @@ function readRgwDirEntry(b, p, to) {
       case 66: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.checksumType = v; continue
       case 74: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.storageClass = v; continue
       case 80: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.restoredUntilMs = v; continue
+      case 154: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.origin = v; continue
       case 162: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.versionId = v; continue
       case 168: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.marker = v; continue
       case 176: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.more = v; continue
@@ -11989,6 +12001,7 @@ class RgwVersion {
     this.uploadId = ''
     this.entry = null
     this.lock = null
+    this.foreignId = ''
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwVersion, m) }
@@ -12014,6 +12027,8 @@ function writeRgwVersion(m, b, p) {
   if (v != null) { b[p++] = 66; s = p++; p = writeRgwDirEntry(v, b, p); p = w.writeLength(b, s, p) }
   v = m.lock
   if (v != null) { b[p++] = 74; s = p++; p = writeRgwLock(v, b, p); p = w.writeLength(b, s, p) }
+  v = m.foreignId
+  if (v != null && v !== '') { b[p++] = 122; p = w.writeText(b, p, v) }
   return p
 }
 function readRgwVersion(b, p, to) {
@@ -12032,6 +12047,7 @@ function readRgwVersion(b, p, to) {
       case 58: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.uploadId = v; continue
       case 66: e = w.readEnd(b, p, to); v = readRgwDirEntry(b, w.readTo, e); p = e; m.entry = v; continue
       case 74: e = w.readEnd(b, p, to); v = readRgwLock(b, w.readTo, e); p = e; m.lock = v; continue
+      case 122: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.foreignId = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -12382,6 +12398,7 @@ class RgwHead {
     this.storageClass = ''
     this.tail = null
     this.restoredUntilMs = 0
+    this.origin = ''
     this.acl = null
     this.crypt = null
     if (m !== undefined) w.assign(this, m)
@@ -12425,6 +12442,8 @@ function writeRgwHead(m, b, p) {
   if (v != null) { b[p++] = 130; b[p++] = 1; s = p++; p = writeRgwPiece(v, b, p); p = w.writeLength(b, s, p) }
   v = m.restoredUntilMs
   if (v != null && v !== 0) { b[p++] = 136; b[p++] = 1; p = w.writeU64(b, p, v) }
+  v = m.origin
+  if (v != null && v !== '') { b[p++] = 234; b[p++] = 1; p = w.writeText(b, p, v) }
   v = m.acl
   if (v != null) { b[p++] = 242; b[p++] = 1; s = p++; p = writeRgwAcl(v, b, p); p = w.writeLength(b, s, p) }
   v = m.crypt
@@ -12455,6 +12474,7 @@ function readRgwHead(b, p, to) {
       case 122: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.storageClass = v; continue
       case 130: e = w.readEnd(b, p, to); v = readRgwPiece(b, w.readTo, e); p = e; m.tail = v; continue
       case 136: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.restoredUntilMs = v; continue
+      case 234: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.origin = v; continue
       case 242: e = w.readEnd(b, p, to); v = readRgwAcl(b, w.readTo, e); p = e; m.acl = v; continue
       case 250: e = w.readEnd(b, p, to); v = readRgwCrypt(b, w.readTo, e); p = e; m.crypt = v; continue
     }

@@ -6,6 +6,7 @@ import { isAccountId } from './access/accounts.ts'
 import { Buckets } from './bucket/buckets.ts'
 import type { StoreContext } from './bucket/context.ts'
 import { GarbageCollector } from './bucket/gc.ts'
+import { Imports } from './bucket/imports.ts'
 import { BucketIndex } from './bucket/index.ts'
 import { type Bucket, decodeRecord, encodeRecord } from './bucket/layout.ts'
 import { Multipart } from './bucket/multipart.ts'
@@ -45,6 +46,7 @@ export class Store {
   readonly versions: Versions
   readonly objects: S3Objects
   readonly multipart: Multipart
+  readonly imports: Imports
   readonly classes: StorageClasses
   readonly transitions: Transitions
   readonly lifecycle: Lifecycle
@@ -92,6 +94,7 @@ export class Store {
     const gaugeOf = (bucket: Bucket) => this.usage.quotas.gaugeOf(bucket)
     this.objects = new S3Objects(context, { index, gc, budget, slow, versions, reread, gaugeOf })
     this.multipart = new Multipart(context, this.index, this.gc, this.objects, budget, slow)
+    this.imports = new Imports(context, { buckets: this.buckets, objects: this.objects, versions, gc, budget, slow })
     this.classes = new StorageClasses(context)
     this.transitions = new Transitions(context, { objects: this.objects, versions, gc, budget, slow })
     this.users = new UserStore(context.env, context.pools)

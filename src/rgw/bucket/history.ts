@@ -9,6 +9,7 @@
 //
 // A key without a history has at most the pre-versioning object. Enabling versioning therefore needs no migration, and unversioned buckets
 // have no histories. Version IDs sort newest first, so a listing can start at any version without reading the earlier ones.
+// An imported version (imports.ts) has such an ID too, but clients see its foreign ID, under which the history holds a copy of its record.
 import { pb } from '../../../proto/mod.ts'
 import { isCode } from '../common/errors.ts'
 import { EVEN_IF_FULL, type WriteOp } from '../common/rados.ts'
@@ -24,15 +25,20 @@ export const HISTORY_BASE = 2 ** 52
 const ORDER_DIGITS = 14
 const NULL_NAME = 'n'
 const versionName = (id: string): string => `v${id}`
+const foreignName = (id: string): string => `f${id}`
+/** Returns the omap keys at which a version may be, given its own ID or the one that clients see. */
+const namesFor = (id: string | undefined): string[] => (!id ? [] : id === 'null' ? [NULL_NAME] : [foreignName(id), versionName(id)])
 const tokenName = (tagOrUpload: string): string => `t${tagOrUpload}`
 
 export const isVersionId = (text: string): boolean => /^[01][0-9a-f]{37}$/.test(text)
+/** Whether a version can be imported with this ID. */
+export const isForeignId = (text: string): boolean => /^[\w.+/=~:-]{1,255}$/.test(text)
 export const versionId = (order: number, tag: string): string =>
   (Number.MAX_SAFE_INTEGER - order).toString(16).padStart(ORDER_DIGITS, '0') + tag
 export const tagOf = ({ id }: Pick<Version, 'id'>): string => id.slice(ORDER_DIGITS)
-const orderOf = ({ id }: Version): number => Number.MAX_SAFE_INTEGER - Number.parseInt(id.slice(0, ORDER_DIGITS), 16)
+const orderOf = ({ id }: Pick<Version, 'id'>): number => Number.MAX_SAFE_INTEGER - Number.parseInt(id.slice(0, ORDER_DIGITS), 16)
 /** Returns the version ID that clients see. */
-export const clientVersionId = (version: Pick<Version, 'id' | 'isNull'>): string => (version.isNull ? 'null' : version.id)
+export const clientVersionId = (version: Version): string => (version.isNull ? 'null' : version.foreignId || version.id)
 export const headOf = (bucketId: string, key: string, version: Version): string =>
   version.first ? headName(bucketId, key) : versionHeadName(bucketId, key, tagOf(version))
 
@@ -44,11 +50,14 @@ export interface History {
   readonly nullVersion: Version | undefined
   /** The version with the requested ID. */
   readonly named: Version | undefined
+  /** The version that `olderThan` names. */
+  readonly newer?: Version | undefined
   /** The ID of the version that the requested upload created. */
   readonly uploaded: string | undefined
 }
 export interface HistoryQuery {
   readonly id?: string | undefined
+  readonly olderThan?: string | undefined
   readonly uploadId?: string | undefined
 }
 
@@ -60,24 +69,25 @@ export async function readHistory(
   { pools }: StoreContext,
   bucketId: string,
   key: string,
-  { id, uploadId }: HistoryQuery = {},
+  { id, olderThan, uploadId }: HistoryQuery = {},
   max = 3,
 ): Promise<History | undefined> {
-  const names = [NULL_NAME, ...(id ? [versionName(id)] : []), ...(uploadId ? [tokenName(uploadId)] : [])]
+  const names = [NULL_NAME, ...namesFor(id), ...namesFor(olderThan), ...(uploadId ? [tokenName(uploadId)] : [])]
   try {
     const [stat, page, found] = await pools.index.operateRead(historyName(bucketId, key), (op) =>
       op.stat().omapGet({ prefix: 'v', max }).omapGetByKeys(names),
     )
-    const at = (name: string | undefined): Version | undefined => {
-      const bytes = name === undefined ? undefined : found.get(name)
+    const at = (wanted: string | undefined): Version | undefined => {
+      const bytes = namesFor(wanted).reduce<Uint8Array | undefined>((first, name) => first ?? found.get(name), undefined)
       return bytes && decodeVersion(bytes)
     }
     const upload = uploadId && found.get(tokenName(uploadId))
     return {
       version: stat.version,
       newest: page.entries.map(([, bytes]) => decodeVersion(bytes)),
-      nullVersion: at(NULL_NAME),
-      named: at(id && versionName(id)),
+      nullVersion: at('null'),
+      named: at(id),
+      newer: at(olderThan),
       uploaded: upload ? Buffer.from(upload).toString('latin1') : undefined,
     }
   } catch (error) {
@@ -142,11 +152,26 @@ export async function namedIn(
 
 /** The change that an operation makes to a history. */
 export interface HistoryChange {
-  /** The new newest version. `changeHistory` assigns its ID. */
-  readonly add?: { readonly tag: string; readonly version: Omit<pb.RgwVersion.$Properties, 'id'> } | undefined
+  /** A new version, which is the newest unless it has an `order`. `changeHistory` assigns its ID. */
+  readonly add?: { readonly tag: string; readonly order?: number; readonly version: Omit<pb.RgwVersion.$Properties, 'id'> } | undefined
   readonly remove?: Version | undefined
   /** An existing version with changed attributes. */
   readonly replace?: Version | undefined
+}
+
+/** The distance at which an import goes above a version with the same date. It leaves positions for later imports between them. */
+const IMPORT_GAP = 256
+
+/** Returns the position of an imported version: by its date, but below `now.newer`. An ID of another Sepiola keeps its position. */
+export function importedOrder(
+  { newest: [newest], newer }: History,
+  { versionId: id, mtimeMs }: { versionId: string; mtimeMs: number },
+): number {
+  const own = isVersionId(id) && Math.abs(orderOf({ id }) / 1000 - mtimeMs) < 3_600_000 ? orderOf({ id }) : undefined
+  if (newer) return Math.max(0, Math.min(own ?? mtimeMs * 1000 + 999, orderOf(newer) - 1))
+  if (own !== undefined) return own
+  const byDate = mtimeMs * 1000 + 500
+  return newest && (newest.entry?.mtimeMs ?? 0) <= mtimeMs ? Math.max(byDate, orderOf(newest) + IMPORT_GAP) : byDate
 }
 
 const namesOf = (version: Version): string[] => [
@@ -154,6 +179,7 @@ const namesOf = (version: Version): string[] => [
   ...(version.marker ? [] : [tokenName(tagOf(version))]),
   ...(version.uploadId === '' ? [] : [tokenName(version.uploadId)]),
   ...(version.isNull ? [NULL_NAME] : []),
+  ...(version.foreignId ? [foreignName(version.foreignId)] : []),
 ]
 const pairsOf = (version: Version): [string, Uint8Array | string][] =>
   namesOf(version).map((name) => [name, name.startsWith('t') ? version.id : encodeVersion(version)])
@@ -167,7 +193,7 @@ export async function changeHistory(
   { add, remove, replace }: HistoryChange,
 ): Promise<{ version: number; newest: readonly Version[]; added: Version | undefined } | undefined> {
   const newest = now.newest[0]
-  const order = Math.max(env.clock.now() * 1000, newest ? orderOf(newest) + 1 : 0)
+  const order = add?.order ?? Math.max(env.clock.now() * 1000, newest ? orderOf(newest) + 1 : 0)
   const added = add && pb.RgwVersion.decode(pb.RgwVersion.encode({ ...add.version, id: versionId(order, add.tag) }))
   const kept = now.newest.filter(({ id }) => id !== remove?.id).map((version) => (version.id === replace?.id ? replace : version))
   const set = [...(now.version === undefined ? kept : replace ? [replace] : []), ...(added ? [added] : [])].flatMap(pairsOf)
@@ -181,7 +207,7 @@ export async function changeHistory(
   }
   try {
     const { version } = await pools.index.operate(historyName(bucketId, key), build, EVEN_IF_FULL)
-    return { version, newest: added ? [added, ...kept] : kept, added }
+    return { version, newest: added ? [added, ...kept].sort((a, b) => (a.id < b.id ? -1 : 1)) : kept, added }
   } catch (error) {
     if (isCode(error, 'EEXIST', 'ENOENT', 'ERANGE', 'EOVERFLOW')) return undefined
     throw error

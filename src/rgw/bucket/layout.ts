@@ -143,6 +143,7 @@ export const entryOf = (head: pb.RgwHead.$Properties): pb.RgwDirEntry.$Propertie
   checksumType: head.checksum?.type ?? '',
   storageClass: head.storageClass ?? '',
   restoredUntilMs: head.restoredUntilMs ?? 0,
+  origin: head.origin ?? '',
 })
 
 /** Returns the number of RADOS objects in a piece of this size. */

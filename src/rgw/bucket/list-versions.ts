@@ -3,7 +3,7 @@
 import { pb } from '../../../proto/mod.ts'
 import { compareUtf8 } from '../../base/mod.ts'
 import type { StoreContext } from './context.ts'
-import { clientVersionId, olderVersions, readHistory, type Version } from './history.ts'
+import { clientVersionId, isVersionId, olderVersions, readHistory, type Version } from './history.ts'
 import type { BucketIndex } from './index.ts'
 import type { Bucket, DirEntry } from './layout.ts'
 import { folderOf, type Listing, type ListQuery, listAllKeys } from './list.ts'
@@ -72,9 +72,10 @@ async function restOf(
   const isShown = afterId !== undefined && key.startsWith(query.prefix) && folderOf(query, key) === undefined
   const history = isShown ? await readHistory(context, bucketId, key, { id: afterId }, 1) : undefined
   if (!history) return { found: [], more: false }
-  // If the null version was deleted, its position is unknown. Listing versions twice is better than omitting them.
-  const after = afterId === 'null' ? history.nullVersion : history.named
-  const { versions, more } = await olderVersions(context, bucketId, key, afterId === 'null' ? (after?.id ?? '') : (afterId as string), max)
+  // If the null version or an imported version was deleted, its position is unknown. Listing versions twice is better than omitting them.
+  const after = history.named
+  const position = after?.id ?? (isVersionId(afterId as string) ? (afterId as string) : '')
+  const { versions, more } = await olderVersions(context, bucketId, key, position, max)
   const newest = history.newest[0]
   const newerOf = (n: number): Version | undefined => versions[n - 1] ?? after ?? newest
   return { found: versions.map((version, n) => listed(key, version, version.id === newest?.id ? undefined : newerOf(n))), more }

@@ -9,6 +9,7 @@ import { EVEN_IF_FULL, type WriteOp } from '../common/rados.ts'
 import { newTag, type StoreContext, sleep } from './context.ts'
 import type { GarbageCollector, Intent } from './gc.ts'
 import { type OpenedObject, openHead, type ReadRange, readObject, tagValue } from './heads.ts'
+import { isVersionId } from './history.ts'
 import type { BucketIndex, Outcome, PendingEntry } from './index.ts'
 import { VersioningStartedError } from './index-pending.ts'
 import { decrypted, keyStream, type ObjectCrypt } from './key-stream.ts'
@@ -30,7 +31,7 @@ import type { SlowUploads } from './slow-uploads.ts'
 import { isRefusedForSpace } from './space-pressure.ts'
 import type { Placement } from './storage-classes.ts'
 import { type ByteBudget, type Pacing, StripeWriter } from './stripes.ts'
-import type { RemoveOptions, RemoveResult, StoredHead, Versions } from './versions.ts'
+import type { Insertion, RemoveOptions, RemoveResult, StoredHead, Versions } from './versions.ts'
 
 export type { OpenedObject }
 
@@ -227,15 +228,15 @@ export class S3Objects {
     first: PendingEntry,
     record: pb.RgwHead.$Properties,
     data: readonly Uint8Array[],
-    options: { condition?: PutOptions['condition']; blind: boolean; uploadId?: string; lock?: Lock | undefined },
+    options: { condition?: PutOptions['condition']; blind: boolean; uploadId?: string; lock?: Lock | undefined; imported?: Insertion },
   ): Promise<{ head: StoredHead; refused?: unknown }> {
     let pending = first
-    const head = withFields(record, { mtimeMs: this.#context.env.clock.now() }) as Head
+    const head = withFields(record, { mtimeMs: record.mtimeMs ?? this.#context.env.clock.now() }) as Head
     if (bucket.versioning !== '') {
       const { refused, versionId } = await this.#versions.put(bucket, key, pending, head, data, options)
       return { head: { ...head, versionId }, refused }
     }
-    let expected: ExpectedHead | undefined = options.blind ? { kind: 'no tails' } : undefined
+    let expected: ExpectedHead | undefined = options.blind ? { kind: 'no tails' } : options.imported && { kind: 'absent' }
     try {
       for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
         if (this.#context.env.clock.now() - pending.startedMs > this.#context.limits.pendingStaleMs / 2) {
@@ -318,7 +319,14 @@ export class S3Objects {
     const opened = await this.#openMaybe(bucket, key, want, signal, versionId)
     if (opened) return opened
     if (versionId === undefined || versionId === 'null') throw new S3Error('NoSuchKey', undefined, { Key: key })
+    await this.checkVersionId(bucket, versionId)
     throw new S3Error('NoSuchVersion', undefined, { Key: key, VersionId: versionId })
+  }
+
+  /** The version IDs of other stores are valid only in buckets that have imported some. @throws S3Error InvalidArgument. */
+  async checkVersionId(bucket: Bucket, id: string | undefined): Promise<void> {
+    if (id === undefined || id === 'null' || isVersionId(id) || bucket.foreignIds || (await this.#reread(bucket)).foreignIds) return
+    throw new S3Error('InvalidArgument', 'Invalid version id specified', { ArgumentName: 'versionId', ArgumentValue: id })
   }
 
   /** Returns the current head, or undefined if the key does not exist. */
@@ -363,6 +371,7 @@ export class S3Objects {
    * `versionId` names a version to remove.
    */
   async remove(bucket: Bucket, key: string, condition?: PutOptions['condition'], options: RemoveOptions = {}): Promise<RemoveResult> {
+    if (options.versionId !== undefined) await this.checkVersionId(bucket, options.versionId)
     return (await this.gaugeOf(bucket)).remove(key, options.versionId, () => this.#remove(bucket, key, condition, options))
   }
 

@@ -36,6 +36,9 @@ const ATTEMPTS = 50
 type HistoryLookup = HistoryQuery & { readonly seen?: Promise<History>; readonly bypass?: boolean }
 type Condition = ((current: Head | undefined) => void) | undefined
 
+/** Adds an imported version to a history (imports.ts). `decide` throws to refuse it. */
+export type Insertion = HistoryQuery & { readonly decide: (now: History) => HistoryChange }
+
 /** A head that has been written, with its version ID if the bucket is versioned. */
 export type StoredHead = Head & { readonly versionId?: string | undefined }
 
@@ -78,12 +81,14 @@ export class Versions {
     pending: PendingEntry,
     head: Head,
     data: readonly Uint8Array[],
-    { condition, uploadId = '', lock }: { condition?: Condition; uploadId?: string | undefined; lock?: Lock | undefined },
+    options: { condition?: Condition; uploadId?: string | undefined; lock?: Lock | undefined; imported?: Insertion },
   ): Promise<{ refused?: unknown; versionId?: string }> {
+    const { condition, uploadId = '', lock, imported } = options
+    const query = { uploadId, id: imported?.id, olderThan: imported?.olderThan }
     const oid = versionHeadName(bucket.id, key, head.tag)
     const isNull = bucket.versioning !== 'Enabled'
     // The history is read concurrently with the write to save time. A later change of it is detected.
-    const seen = this.#look(bucket, key, { uploadId })
+    const seen = this.#look(bucket, key, query)
     seen.catch(() => {})
     let isWritten = false
     try {
@@ -95,7 +100,8 @@ export class Versions {
           .setXattr(TAG_XATTR, tagValue(head)),
       )
       isWritten = true
-      const made = await this.#change(bucket, key, pending, { uploadId, seen }, async (now) => {
+      const made = await this.#change(bucket, key, pending, { seen, ...query }, async (now) => {
+        if (imported) return imported.decide(now)
         const uploaded = await this.#uploadedHead(bucket, key, now, uploadId)
         if (uploaded) condition?.(uploaded)
         else if (condition) condition(await this.#currentHead(bucket, key, now))
@@ -159,6 +165,15 @@ export class Versions {
       })
       if (versionId === undefined) return { versionId: made?.added && clientVersionId(made.added), marker: true }
       return { versionId, marker: removed?.marker }
+    } catch (error) {
+      throw error instanceof ChangeRefusal ? error.refused : error
+    }
+  }
+
+  /** Applies a change that needs no new head. @throws any error from `decide`. */
+  async change(bucket: Bucket, key: string, pending: PendingEntry, query: HistoryQuery, decide: Insertion['decide']): Promise<void> {
+    try {
+      await this.#change(bucket, key, pending, query, async (now) => decide(now))
     } catch (error) {
       throw error instanceof ChangeRefusal ? error.refused : error
     }
@@ -236,13 +251,13 @@ export class Versions {
   }
 
   /** Returns the content of a key's first history, after waiting for unversioned writes to the key to finish. */
-  async #begin(bucket: Bucket, key: string, { id }: HistoryQuery): Promise<History> {
+  async #begin(bucket: Bucket, key: string, { id, olderThan }: HistoryQuery): Promise<History> {
     while (await this.#isUnversionedWritePending(bucket, key)) {
       await this.#index.flush(bucket)
       await sleep(this.#context.env.timers, this.#context.limits.completeLingerMs)
     }
     const now = await firstHistory(this.#context, bucket.id, key)
-    return { ...now, named: now.newest.find((version) => version.id === id) }
+    return { ...now, named: now.newest.find((version) => version.id === id), newer: olderThan === 'null' ? now.nullVersion : undefined }
   }
 
   async #isUnversionedWritePending(bucket: Bucket, key: string): Promise<boolean> {

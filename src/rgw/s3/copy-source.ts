@@ -49,7 +49,9 @@ export async function openSource(call: S3Call): Promise<CopySource> {
   const given = call.headers.get('x-amz-copy-source') ?? ''
   const mark = given.indexOf(VERSION_MARK)
   const [path, version] = mark < 0 ? [given] : [given.slice(0, mark), given.slice(mark + VERSION_MARK.length)]
-  const versionId = checkedVersion(version)
+  const versionId = checkedVersion(
+    version?.replace(/%([2-7][0-9a-f])/gi, (_all, code: string) => String.fromCharCode(Number.parseInt(code, 16))),
+  )
   const bytes = percentDecode(Buffer.from((path ?? '').replaceAll('+', ' '), 'utf8').toString('latin1'))
   const decoded = ((bytes && strictText(bytes)) ?? '').replace(/^\//, '')
   const slash = decoded.indexOf('/')

@@ -1,7 +1,8 @@
 // DeleteObjects: POST /bucket?delete, with up to 1,000 keys.
 
 import { forEachLimit } from '../../base/mod.ts'
-import { isVersionId } from '../bucket/history.ts'
+import { isForeignId } from '../bucket/history.ts'
+import type { Bucket } from '../bucket/layout.ts'
 import { S3Error, s3ErrorOf } from '../common/errors.ts'
 import { metadataToRemove } from '../events/removals.ts'
 import { KEY_MAX_BYTES } from '../request/request.ts'
@@ -29,6 +30,14 @@ function withIfMatch(call: S3Call, etag: string | undefined): S3Call {
   return { ...call, headers }
 }
 
+/** @throws S3Error NoSuchVersion for an ID that the bucket cannot have. */
+async function checkVersion({ store }: S3Call, bucket: Bucket, id: string): Promise<void> {
+  if (!isForeignId(id)) throw new S3Error('NoSuchVersion')
+  await store.objects.checkVersionId(bucket, id).catch((error: unknown) => {
+    throw error instanceof S3Error && error.code === 'InvalidArgument' ? new S3Error('NoSuchVersion') : error
+  })
+}
+
 export const deleteObjects: Operation = async (call) => {
   const { store } = call
   const bucket = await expectedBucket(call)
@@ -53,7 +62,7 @@ export const deleteObjects: Operation = async (call) => {
     try {
       permit(withIfMatch(call, demands.etag), bucket, { ...target, action: actionFor('s3:DeleteObject', versionId) })
       if (key === '' || Buffer.byteLength(key) > KEY_MAX_BYTES) throw new S3Error(key === '' ? 'InvalidArgument' : 'KeyTooLongError')
-      if (versionId !== undefined && versionId !== 'null' && !isVersionId(versionId)) throw new S3Error('NoSuchVersion')
+      if (versionId !== undefined) await checkVersion(call, bucket, versionId)
       const metadata = await metadataToRemove(store.objects, bucket, key, versionId)
       const removed = await store.objects.remove(bucket, key, removalCondition(call, bucket, target, demands), {
         versionId,

@@ -8,8 +8,8 @@ import { KEY_MAX_BYTES } from '../request/request.ts'
 import { type XmlNode, xmlDocument } from '../xml/mod.ts'
 import { ownBucket } from './authorize.ts'
 import { listedMetadata } from './list-metadata.ts'
-import { listParameters, ownerNames } from './list-objects.ts'
-import { encodeKey, isoTime, type Operation, ownerNode, quoted } from './operation.ts'
+import { listedTime, listParameters, ownerNames } from './list-objects.ts'
+import { encodeKey, type Operation, ownerNode, quoted } from './operation.ts'
 import { restoreStatus } from './restore-object.ts'
 import { checkedVersion } from './version-ids.ts'
 
@@ -28,6 +28,7 @@ export const listObjectVersions: Operation = async (call) => {
   // A marker that is too long to be a key has no versions to continue in.
   const afterId = Buffer.byteLength(keyMarker) > KEY_MAX_BYTES ? undefined : markerId
   const bucket = await ownBucket(call)
+  await store.objects.checkVersionId(bucket, markerId)
   const listing =
     max === 0
       ? { versions: [], commonPrefixes: [], truncated: false, last: { key: '', id: undefined } }
@@ -41,7 +42,7 @@ export const listObjectVersions: Operation = async (call) => {
   const encode = (text: string): string => encodeKey(text, encoding)
   const shown = ({ key, id, latest, marker, entry }: ListedVersion): XmlNode => {
     const owner = ownerNode(entry.owner, owners.get(entry.owner) ?? '')
-    const common = { Key: encode(key), VersionId: id, IsLatest: latest, LastModified: isoTime(entry.mtimeMs) }
+    const common = { Key: encode(key), VersionId: id, IsLatest: latest, LastModified: listedTime(entry) }
     if (marker) return { ...common, Owner: owner }
     return {
       ...common,

@@ -1,6 +1,7 @@
 // ListObjects and ListObjectsV2: GET /bucket
 
 import { plainBucketName } from '../access/accounts.ts'
+import type { DirEntry } from '../bucket/layout.ts'
 import { type Listing, listObjects } from '../bucket/list.ts'
 import { classOf } from '../bucket/storage-classes.ts'
 import { S3Error } from '../common/errors.ts'
@@ -26,7 +27,7 @@ const ownersOf = ({ entries }: Listing): string[] => entries.map(({ entry }) => 
 function contents(call: S3Call, { entries }: Listing, encoding: string | undefined, owners: Map<string, string> | undefined): XmlNode[] {
   return entries.map(({ key, entry }) => ({
     Key: encodeKey(key, encoding),
-    LastModified: isoTime(entry.mtimeMs),
+    LastModified: listedTime(entry),
     ETag: quoted(entry.etag),
     ChecksumAlgorithm: entry.checksumAlgorithm || undefined,
     ChecksumType: entry.checksumType || undefined,
@@ -113,4 +114,9 @@ export const listObjectsV2: Operation = async (call) => {
       CommonPrefixes: prefixes(listing, encoding),
     }),
   }
+}
+
+/** An imported object keeps the milliseconds that its source listed. */
+export function listedTime({ mtimeMs, origin }: DirEntry): string {
+  return origin ? new Date(mtimeMs).toISOString() : isoTime(mtimeMs)
 }

@@ -1,14 +1,14 @@
 // Version IDs in requests and responses.
-import { isVersionId } from '../bucket/history.ts'
+import { isForeignId } from '../bucket/history.ts'
 import { S3Error } from '../common/errors.ts'
 import type { Query } from '../request/request.ts'
 
 /** Returns the requested version ID, or undefined for the current version. @throws S3Error InvalidArgument. */
 export const versionOf = (query: Query): string | undefined => checkedVersion(query.get('versionId'))
 
-/** @throws S3Error InvalidArgument for a malformed version ID. */
+/** @throws S3Error InvalidArgument for an ID that no bucket can have. The store checks it against the bucket. */
 export function checkedVersion(id: string | undefined): string | undefined {
-  if (id === undefined || id === 'null' || isVersionId(id)) return id
+  if (id === undefined || isForeignId(id)) return id
   const message = id === '' ? 'Version id cannot be the empty string' : 'Invalid version id specified'
   throw new S3Error('InvalidArgument', message, { ArgumentName: 'versionId', ArgumentValue: id })
 }

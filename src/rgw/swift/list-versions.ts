@@ -18,6 +18,7 @@ export async function* walkVersions(
   if (query.reverse || given.has('path')) throw notImplemented('The versions parameter together with reverse or path')
   const afterId = checkedVersion(given.get('version_marker') || undefined)
   if (afterId !== undefined && query.after === '') throw new SwiftError(400, 'The version_marker parameter requires marker.')
+  await store.objects.checkVersionId(bucket, afterId)
   for (let next: VersionQuery = { ...query, afterId, max: Math.min(query.limit, VERSIONS_AT_A_TIME) }; ; ) {
     signal.throwIfAborted()
     const { versions, commonPrefixes, truncated, last } = await listVersions(store.context, store.index, bucket, next)
