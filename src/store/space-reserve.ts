@@ -87,6 +87,13 @@ export class SpaceReserve {
     return adjusted
   }
 
+  /** Releases the part of the reserve beyond `targetBytes`. */
+  async trim(targetBytes: number): Promise<void> {
+    const trimmed = this.#adjusting.then(() => releaseReserve(this.#env.disk, this.#directory, Number.POSITIVE_INFINITY, targetBytes))
+    this.#adjusting = trimmed.catch(() => {})
+    await trimmed
+  }
+
   /** Creates the reserve on a file system with ample space, where `adjust` leaves it alone. */
   async createInAdvance(targetBytes: number): Promise<void> {
     const { freeBytes } = await this.#env.disk.space(this.#directory)

@@ -24,6 +24,10 @@ export class Allocator {
   written = 0
   /** True if the file system is low on space. Free blocks in the file are then used before it grows, however fragmented they are. */
   prefersHoles = false
+  /** While the file shrinks, the length that it is to have. Blocks from here on are used only if no others are free. */
+  ceiling: number
+  /** The maximum of `usedBlocks` since this field was last set. */
+  mostUsedBlocks = 0
   #used: Uint32Array<ArrayBuffer>
   #groupFree: Uint16Array<ArrayBuffer>
   #free: number
@@ -33,7 +37,7 @@ export class Allocator {
   /** @param log the blocks of the write-ahead log, which are never free. */
   constructor(totalBlocks: number, log: Run = { start: 0, count: 0 }) {
     assert(totalBlocks > firstDataBlock, 'a store has space for data')
-    this.totalBlocks = totalBlocks
+    this.totalBlocks = this.ceiling = totalBlocks
     this.#used = new Uint32Array(0)
     this.#groupFree = new Uint16Array(0)
     this.#free = totalBlocks - firstDataBlock
@@ -44,7 +48,24 @@ export class Allocator {
   get freeBlocks(): number {
     return this.#free
   }
-  /** The high-water mark. No block at or above it has ever been used. */
+  /** The number of blocks that are not free, including the superblock and the log. */
+  get usedBlocks(): number {
+    return this.totalBlocks - this.#free
+  }
+  /** The block after the last one in use. */
+  get usedEnd(): number {
+    let end = this.#highWater
+    while (end > firstDataBlock && !this.isUsed(end - 1))
+      end -= end % groupBlocks === 0 && this.#groupFree[end / groupBlocks - 1] === groupBlocks ? groupBlocks : 1
+    return end
+  }
+  /** Records that the file is being truncated to `end` blocks, after which no block may be in use. */
+  truncate(end: number): void {
+    assert(end >= this.usedEnd, 'only free blocks are cut off')
+    this.#highWater = Math.min(this.#highWater, end)
+    this.written = Math.min(this.written, end)
+  }
+  /** The high-water mark. No block at or above it has been used since the file was last truncated. */
   get highWater(): number {
     return this.#highWater
   }
@@ -58,7 +79,8 @@ export class Allocator {
   }
   /** Returns true if `count` blocks should be allocated at the high-water mark rather than from gaps. */
   prefersEnd(count: number): boolean {
-    return this.#freeBelow < (this.prefersHoles ? count : Math.max(count * 4, (this.#highWater - this.#log.count) >>> 2))
+    const fillsGaps = this.prefersHoles || this.ceiling < this.totalBlocks
+    return this.#freeBelow < (fillsGaps ? count : Math.max(count * 4, (this.#highWater - this.#log.count) >>> 2))
   }
   #takesEnd(count: number): boolean {
     const end = this.#highWater + count
@@ -67,7 +89,7 @@ export class Allocator {
   }
   /**
    * Returns the high-water mark after `allocate(count)`, or 0 if it would not move. The space must be requested from the file system before
-   * the allocation. The mark never falls, so blocks below it count as part of the file even if they are freed without having been written.
+   * the allocation. Blocks below the mark count as part of the file even if they are freed without having been written.
    */
   endAfter(count: number): number {
     if (this.#takesEnd(count)) return this.#highWater + count
@@ -88,12 +110,15 @@ export class Allocator {
     const runs: Run[] = []
     let left = count
     if (this.#takesEnd(count)) left -= this.#take(runs, this.#highWater, left)
-    if (left > 0) left = this.#scan(runs, this.#cursor, this.#highWater, left)
-    if (left > 0) left = this.#scan(runs, firstDataBlock, Math.min(this.#cursor, this.#highWater), left)
+    const end = Math.min(this.ceiling, this.#highWater)
+    if (left > 0) left = this.#scan(runs, this.#cursor, end, left)
+    if (left > 0) left = this.#scan(runs, firstDataBlock, Math.min(this.#cursor, end), left)
+    if (left > 0) left = this.#scan(runs, end, this.#highWater, left)
     if (left > 0) left -= this.#take(runs, this.#highWater, left)
     assert(left === 0, 'the count of free blocks is right')
     const last = runs[runs.length - 1]
     if (last && last.start + last.count < this.#highWater) this.#cursor = last.start + last.count
+    this.mostUsedBlocks = Math.max(this.mostUsedBlocks, this.usedBlocks)
     return runs
   }
 

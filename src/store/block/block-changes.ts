@@ -29,6 +29,8 @@ export class BlockChanges {
   /** Makes the blocks that earlier transactions have freed available again. */
   readonly #reclaim: (() => Promise<void>) | undefined
   readonly #nameOf: (onode: Onode) => string
+  /** No block from here on is overwritten in place. A block that changes all the time would otherwise keep the file from shrinking. */
+  readonly #ceiling: number
   /** The spans of the ops that have run so far. */
   readonly spans: Span[] = []
   /** The index of the current op. */
@@ -50,6 +52,7 @@ export class BlockChanges {
     this.#state = state
     this.#reclaim = reclaim
     this.#nameOf = nameOf
+    this.#ceiling = state.allocator.ceiling
   }
 
   /** Returns the onode's shards, other than the first, whose records must be rewritten. */
@@ -79,6 +82,8 @@ export class BlockChanges {
       blocks.delete(block)
       freed.push(block)
     }
+    const copied = state.copiedBlocks
+    if (copied?.size) for (const block of [...this.#deferred.keys(), ...this.#freed]) copied.delete(block)
     state.totals.blocks += this.#taken - this.#freed.length
     if (this.#placed.length === 0) return undefined
     const written = Promise.all(this.#placed.map(({ runs, whole }) => state.writeRuns(runs, whole)))
@@ -103,9 +108,19 @@ export class BlockChanges {
     for (let block = 0; block < copy.mapped; block++) {
       const number = copy.map[block] as number
       if (number === 0) continue
-      this.#setRefs(number, this.#refsOf(number) + 1)
+      this.#setRefs(number, this.refsOf(number) + 1)
       this.#touch(copy, block)
     }
+  }
+  /** Replaces one block of an onode with a copy, which `adopt` must account for. */
+  relocate(onode: Onode, index: number, copy: number): void {
+    this.#drop(onode.map[index] as number)
+    this.#map(onode, index, copy, onode.checksums[index] as number)
+  }
+  /** Accounts for a block that was allocated elsewhere and is now mapped by `refs` objects. */
+  adopt(block: number, refs: number): void {
+    if (refs > 1) this.#setRefs(block, refs)
+    this.#taken++
   }
   /** Releases all blocks of an onode that is being removed. */
   dropAll(onode: Onode): void {
@@ -141,7 +156,7 @@ export class BlockChanges {
     }
   }
 
-  #refsOf(block: number): number {
+  refsOf(block: number): number {
     return this.#refs?.get(block) ?? this.#state.shared.get(block) ?? 1
   }
   #setRefs(block: number, refs: number): void {
@@ -150,7 +165,7 @@ export class BlockChanges {
   }
   #drop(block: number): void {
     if (block === 0) return
-    const refs = this.#refsOf(block) - 1
+    const refs = this.refsOf(block) - 1
     assert(refs >= 0, 'a released block has a reference')
     if (refs > 0 || this.#refs?.has(block)) this.#setRefs(block, refs)
     if (refs === 0) this.#freed.push(block)
@@ -280,7 +295,7 @@ export class BlockChanges {
   }
   #isOwn(onode: Onode, block: number): boolean {
     const number = block < onode.mapped ? (onode.map[block] as number) : 0
-    return number !== 0 && this.#refsOf(number) === 1
+    return number !== 0 && number < this.#ceiling && this.refsOf(number) === 1
   }
 
   /** @param fresh the new locations for the logged blocks that need one. */

@@ -51,6 +51,31 @@ export class BlockFile {
     this.#end = this.#dataEnd = this.#grantedUpTo = allocator.written = Math.floor(bytes / blockBytes)
   }
 
+  /** The length of the file, including the blocks that are being written. */
+  get blocks(): number {
+    return this.#end
+  }
+
+  /**
+   * Cuts off the blocks from `end` on, which must all be free. Later writes to those blocks wait for it. It does nothing while such blocks are
+   * being written, and the caller then tries again.
+   */
+  async truncate(end: number): Promise<void> {
+    const count = Number.POSITIVE_INFINITY
+    const busy = this.#filling ?? this.#under(end, count)
+    if (busy) return void (await busy)
+    if (this.#isStopped) throw new SepiolaError('ESHUTDOWN', 'the block file is closed')
+    this.#allocator.truncate(end)
+    this.#end = this.#grantedUpTo = end
+    this.#dataEnd = Math.min(this.#dataEnd, end)
+    this.#wanted = Math.min(this.#wanted, end)
+    const cut = { start: end, count, done: this.#file.truncate(end * blockBytes) }
+    this.#writes.add(cut)
+    await cut.done.finally(() => this.#writes.delete(cut))
+    // ext4 and XFS reuse freed blocks only after their journal has committed.
+    await this.sync()
+  }
+
   /** Reads blocks after any writes to them that are in flight. */
   read(start: number, count: number): Promise<Uint8Array> {
     const before = this.#under(start, count)

@@ -93,6 +93,12 @@ export class OnodeCache {
     }
   }
 
+  /** Returns an object without caching it, so that a scan evicts nothing. @throws SepiolaError EIO. */
+  peek(key: BinaryKey): Onode | null {
+    const known = this.#changed.has(key) ? this.#changed.get(key) : this.#slots.get(key)?.onode
+    return known === undefined ? loadOnode(this.#view, key) : known
+  }
+
   /** Stores a changed onode. @returns the additional bytes of memory that are held until the checkpoint. */
   change(key: BinaryKey, onode: Onode | null): number {
     const before = this.#changed.size

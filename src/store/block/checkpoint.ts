@@ -85,29 +85,28 @@ export async function writeCheckpoint(state: StoreState, from: number, cut: Cut,
   state.checkpoints++
 }
 
+export interface CheckpointHooks {
+  /** @returns a promise that the checkpoint must wait for, if any. */
+  readonly beforeCheckpoint: () => Promise<unknown> | undefined
+  readonly afterCheckpoint: () => void
+}
+
 /** Schedules checkpoints. */
 export class Checkpoints {
   readonly #state: StoreState
   readonly #log: Log
   readonly #env: Pick<Env, 'timers' | 'rare'>
   readonly #applyAll: () => void
-  readonly #before: () => Promise<unknown> | undefined
+  readonly #hooks: CheckpointHooks
   #seq: number
   #timer: TimerHandle | undefined
   #running: Promise<void> | undefined
   /** The checkpoint that starts when the running one has finished. */
   #next: Promise<void> | undefined
 
-  /** @param applyAll applies all logged transactions. @param before returns a promise that the checkpoint must wait for, if any. */
-  constructor(
-    state: StoreState,
-    log: Log,
-    env: Pick<Env, 'timers' | 'rare'>,
-    seq: number,
-    applyAll: () => void,
-    before: () => Promise<unknown> | undefined,
-  ) {
-    this.#before = before
+  /** @param applyAll applies all logged transactions. */
+  constructor(state: StoreState, log: Log, env: Pick<Env, 'timers' | 'rare'>, seq: number, applyAll: () => void, hooks: CheckpointHooks) {
+    this.#hooks = hooks
     this.#state = state
     this.#log = log
     this.#env = env
@@ -147,7 +146,7 @@ export class Checkpoints {
     this.#timer?.cancel()
     this.#timer = undefined
     try {
-      const prepared = this.#log.isNeeded && !this.#log.failure ? this.#before() : undefined
+      const prepared = this.#log.isNeeded && !this.#log.failure ? this.#hooks.beforeCheckpoint() : undefined
       if (prepared) await prepared
       if (this.#log.isNeeded) this.#applyAll()
       if (!this.#log.isNeeded || this.#log.failure) return
@@ -155,6 +154,7 @@ export class Checkpoints {
       await writeCheckpoint(this.#state, this.#seq, cut, () => new Promise((resolve) => this.#env.timers.soon(resolve)))
       this.#seq = cut.seq
       this.#log.checkpointed(cut.seq)
+      this.#hooks.afterCheckpoint()
     } catch (error) {
       this.#log.fail(error)
     }

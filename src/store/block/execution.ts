@@ -23,7 +23,7 @@ import {
   wholePart,
   within,
 } from './parts.ts'
-import type { AnyOp, LogRecord } from './record.ts'
+import type { AnyOp, LogRecord, RelocateOp } from './record.ts'
 import type { Span } from './span.ts'
 import { StagedBlocks } from './staged.ts'
 import type { StoreState } from './state.ts'
@@ -187,6 +187,7 @@ export class Execution {
     if (op.op === 'setMeta') return this.#put(metaKey(op.key), Buffer.from(op.value))
     if (op.op === 'purge') return this.#purge(op.range)
     if (op.op === 'carryUp') return this.#carryUp(op.key)
+    if (op.op === 'relocate') return this.#relocate(op)
     if (op.op === 'createCollection') return this.#createCollection(op.cid)
     const collection = this.#collection(op.cid)
     switch (op.op) {
@@ -432,6 +433,18 @@ export class Execution {
 
   #clonedLength({ cid, oid, offset, length }: StoreOp & { op: 'cloneRange' }): number {
     return Math.max(0, Math.min(length, this.#source(cid, oid).onode.size - offset))
+  }
+
+  /** Moves each block that is unchanged since it was copied, provided that all objects that map it are known. */
+  #relocate({ moves, unused }: RelocateOp): void {
+    for (const { owners, index, from, to } of moves) {
+      if (!this.#state.copiedBlocks?.delete(from)) continue
+      const works = owners.map((key) => this.#workOf(key, true)).filter(({ onode }) => onode?.map[index] === from)
+      if (works.length !== this.blocks.refsOf(from)) continue
+      for (const work of works) this.blocks.relocate(this.#change(work), index, to)
+      this.blocks.adopt(to, works.length)
+      unused.delete(to)
+    }
   }
 
   #name(onode: Onode): string {

@@ -18,8 +18,8 @@ const kvMemoryBytes = 4 << 20
  * The maximum space reserved for a compaction. It writes its output before it deletes its input, which in a small LevelDB can be
  * everything.
  */
-const compactionBytesMax = 64 << 20
-const allKeys = { gte: new Uint8Array(0), lt: new Uint8Array([0xff]) }
+export const compactionBytesMax = 64 << 20
+export const allKeys = { gte: new Uint8Array(0), lt: new Uint8Array([0xff]) }
 /** Manual compactions take at most a third of the time. */
 const compactionPause = { factor: 2, minMs: 1000 }
 
@@ -54,6 +54,11 @@ export class FreeSpace {
     return this.#state.allocator.prefersHoles ? this.#reserve.adjust(this.#reserveBytes, this.#state.open.bytes) : undefined
   }
 
+  /** Called when the block file has shrunk, because a smaller store needs a smaller reserve. */
+  trimReserve(): Promise<void> {
+    return this.#reserve.trim(this.#reserveBytes)
+  }
+
   async measure(): Promise<StoreSpace> {
     const state = this.#state
     const { superblock, allocator, totals, file } = state
@@ -67,7 +72,7 @@ export class FreeSpace {
     const freeBytes = freeNow - Math.max(0, allocator.highWater - writtenBefore) * blockBytes
     const dataBytes = totals.blocks * blockBytes
     const usedBytes = dataBytes + omapBytes + superblock.logBytes
-    // Freed blocks in the file can be reused, although they are not returned to the file system.
+    // Freed blocks in the file can be reused until they are returned to the file system.
     const inFile = (allocator.readyBlocks + state.freedBlocks) * blockBytes
     const inStore = (allocator.freeBlocks + state.freedBlocks) * blockBytes
     const free = Math.max(0, freeBytes - headroom)

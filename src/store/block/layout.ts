@@ -48,6 +48,10 @@ export interface StoreTunables {
   readonly omapSliceKeys: number
   /** The size of the onode cache in bytes, including block maps. */
   readonly cacheBytes: number
+  /** The free space in the block file that is never worth a shrink. The KV store may hold half as much garbage. */
+  readonly shrinkMinBytes: number
+  /** How long space must stay unused before it is returned to the file system. */
+  readonly shrinkDelayMs: number
 }
 export const defaultTunables: StoreTunables = {
   deferredMaxBytes: 32 << 10,
@@ -64,4 +68,6 @@ export const defaultTunables: StoreTunables = {
   omapSliceKeys: 256,
   // With 8 MiB, overwrites of 20,000 small objects are about 20% slower than with 16 MiB.
   cacheBytes: 12 << 20,
+  shrinkMinBytes: 16 << 20,
+  shrinkDelayMs: 2000,
 }

@@ -15,6 +15,22 @@ type CleanupOp =
   | { readonly op: 'purge'; readonly range: PartRange }
   /** Copies up a slice of the omap layers of the object with this key. */
   | { readonly op: 'carryUp'; readonly key: BinaryKey }
+  | RelocateOp
+/** Points block maps at copies of their blocks (reclaim/relocate.ts). */
+export interface RelocateOp {
+  readonly op: 'relocate'
+  readonly moves: readonly BlockMove[]
+  /** The copies. The op removes those that it maps, and the caller frees the rest. */
+  readonly unused: Set<number>
+}
+export interface BlockMove {
+  /** The keys of the objects that may map the block. */
+  readonly owners: readonly BinaryKey[]
+  /** The block's position in those objects. Clones share a block only at the same position. */
+  readonly index: number
+  readonly from: number
+  readonly to: number
+}
 export type AnyOp = StoreOp | InternalOp
 
 export interface LogRecord {
@@ -37,7 +53,7 @@ const codes = {
 /**
  * Cleanup ops change nothing visible, and refer to IDs that a replay reassigns. They are therefore not logged, but restarted after a mount.
  */
-export const isCleanupOp = (op: AnyOp): op is CleanupOp => op.op === 'purge' || op.op === 'carryUp'
+export const isCleanupOp = (op: AnyOp): op is CleanupOp => op.op === 'purge' || op.op === 'carryUp' || op.op === 'relocate'
 
 function opToPb(op: Exclude<AnyOp, CleanupOp>): pb.StoreChange {
   switch (op.op) {

@@ -67,6 +67,8 @@ export class StoreState {
   readonly garbage: PartRange[] = []
   /** The objects whose omap layers still have to be copied up. */
   readonly layered = new Set<BinaryKey>()
+  /** While blocks are relocated, those that have been read for a copy. A block leaves the set when it is overwritten or freed. */
+  copiedBlocks: Set<number> | undefined
   /** The bytes written to omaps since the store was opened or last compacted. */
   omapWrittenBytes = 0
   /** The number of checkpoints completed since the store was opened. */
@@ -103,12 +105,16 @@ export class StoreState {
     return this.open.blocks.get(block) ?? this.closed?.blocks.get(block)
   }
 
+  /** The number of blocks of zeros that small writes keep ahead of the data. */
+  get zerosAhead(): number {
+    const most = this.allocator.prefersHoles ? aheadBlocksMin : aheadBlocksMax
+    return Math.min(Math.max(this.totals.blocks >> 1, aheadBlocksMin), most, (2 * this.superblock.logBytes) / blockBytes)
+  }
   /** Preallocates zeros if necessary when `count` blocks are allocated. */
   keepZerosAhead(count: number): void {
-    const { allocator, totals, superblock } = this
+    const { allocator } = this
     if (count >= largeBlocks || !allocator.prefersEnd(Math.max(count, largeBlocks / 4))) return
-    const most = allocator.prefersHoles ? aheadBlocksMin : aheadBlocksMax
-    const ahead = Math.min(Math.max(totals.blocks >> 1, aheadBlocksMin), most, (2 * superblock.logBytes) / blockBytes)
+    const ahead = this.zerosAhead
     this.file.keepAhead(allocator.highWater + (ahead >> 1), allocator.highWater + ahead)
   }
 

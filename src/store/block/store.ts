@@ -37,6 +37,8 @@ import { type MountResult, mountState } from './mount.ts'
 import { omapPairs, omapValues } from './omap-reads.ts'
 import { mappedRanges, type Onode } from './onode.ts'
 import { keyIn, keysOf, within } from './parts.ts'
+import { KvSweeper } from './reclaim/kv-sweeper.ts'
+import { Shrinker } from './reclaim/shrinker.ts'
 import type { InternalOp } from './record.ts'
 import type { StoreState } from './state.ts'
 import { type QueuedTransaction, Transactions } from './transactions.ts'
@@ -66,7 +68,8 @@ async function openOnce(env: Env, path: string, options: BlockStoreOptions): Pro
   try {
     const layers = env.rare('store.small omaps in layers') ? { omapCopiedKeys: 0, omapRemovedKeys: 0, omapSliceKeys: 2 } : {}
     const slices = env.rare('store.small slices') ? { sliceRecords: 3 } : {}
-    const mounted = await mountState(env.disk, opened, { ...defaultTunables, ...layers, ...slices, ...options.tunables }, log)
+    const shrinks = env.rare('store.shrinks eagerly') ? { shrinkMinBytes: 0, shrinkDelayMs: 200 } : {}
+    const mounted = await mountState(env.disk, opened, { ...defaultTunables, ...layers, ...slices, ...shrinks, ...options.tunables }, log)
     return new BlockStore(env, opened, mounted, options)
   } catch (error) {
     await opened.close()
@@ -80,6 +83,8 @@ export class BlockStore implements ObjectStore {
   readonly #freeSpace: FreeSpace
   readonly #state: StoreState
   readonly #transactions: Transactions
+  /** The tasks that return space to the file system. */
+  readonly #reclaimers: readonly (Shrinker | KvSweeper)[]
   readonly #staging = new Set<Promise<unknown>>()
   #purging = false
   #carrying = false
@@ -102,12 +107,16 @@ export class BlockStore implements ObjectStore {
       failStop: this.#failStop,
       onCleanupNeeded: () => this.#cleanUp(),
       beforeCheckpoint: () => this.#freeSpace.beforeCheckpoint(),
+      afterCheckpoint: () => this.#reclaim(),
       onFailure: (error) => {
         this.#log.error({ error: error.message, path: opened.path }, 'the object store failed and now rejects all transactions')
         options.onFailure?.(error)
       },
     })
+    const host = { state, transactions: this.#transactions, queue: (op: InternalOp) => this.#queueOwn(op) }
+    this.#reclaimers = [new Shrinker(host, env, () => this.#freeSpace.trimReserve()), new KvSweeper(state, env, opened.path)]
     this.#cleanUp()
+    this.#reclaim()
   }
 
   /** The error with which the store rejects transactions, or undefined if it is healthy. */
@@ -130,7 +139,7 @@ export class BlockStore implements ObjectStore {
   }
   async #close(): Promise<void> {
     try {
-      await Promise.allSettled(this.#staging)
+      await Promise.allSettled([...this.#staging, ...this.#reclaimers.map((task) => task.stop())])
       await this.#transactions.close()
     } finally {
       await this.#freeSpace.close()
@@ -188,6 +197,10 @@ export class BlockStore implements ObjectStore {
     } finally {
       this.#staging.delete(staging)
     }
+  }
+
+  #reclaim(): void {
+    for (const task of this.#reclaimers) task.consider()
   }
 
   #cleanUp(): void {

@@ -3,7 +3,7 @@
 import { type Chunks, chunksLength, type MaybePromise, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { StagedData, WireBytes } from '../types.ts'
-import { Checkpoints } from './checkpoint.ts'
+import { type CheckpointHooks, Checkpoints } from './checkpoint.ts'
 import { DeferredApply, type PlainTransaction } from './deferred-apply.ts'
 import { Execution } from './execution.ts'
 import { blockBytes } from './layout.ts'
@@ -25,13 +25,11 @@ export interface QueuedTransaction {
   readonly onApplied: ((execution: Execution) => void) | undefined
 }
 
-export interface TransactionsOptions {
+export interface TransactionsOptions extends CheckpointHooks {
   readonly failStop: boolean
   readonly onFailure: (error: SepiolaError) => void
   /** Called after each transaction that leaves work for background cleanup. */
   readonly onCleanupNeeded: () => void
-  /** @returns a promise that the checkpoint must wait for, if any. */
-  readonly beforeCheckpoint: () => Promise<unknown> | undefined
 }
 
 /** Jobs run in order, one at a time. */
@@ -60,7 +58,7 @@ export class Transactions {
     this.#options = options
     this.#log = new Log(state, env, seq, options.onFailure)
     this.deferredApply = new DeferredApply(state, (error) => this.#log.fail(error))
-    this.#checkpoints = new Checkpoints(state, this.#log, env, seq, () => this.deferredApply.applyAll(), options.beforeCheckpoint)
+    this.#checkpoints = new Checkpoints(state, this.#log, env, seq, () => this.deferredApply.applyAll(), options)
     this.#maxRecordBytes = state.superblock.logBytes / 4 - 2 * blockBytes
   }
 
@@ -69,6 +67,11 @@ export class Transactions {
   }
   fail(cause: unknown): void {
     this.#log.fail(cause)
+  }
+
+  /** Resolves when all logged transactions have been checkpointed, or when the store has failed. */
+  checkpoint(): Promise<void> {
+    return this.#checkpoints.make()
   }
 
   /** Shuts down cleanly, with all transactions durable and checkpointed. */

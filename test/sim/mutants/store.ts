@@ -5,6 +5,7 @@ import { type Mutant, where } from './plant.ts'
 const onBlocks = where({ where: ({ store }) => store === 'block' })
 const inTakeOvers = where({ where: ({ theme }) => theme === 'takeOvers' })
 const inLives = where({ tests: 'test/unit/store/crash-cycles.test.ts' })
+const inShrinks = where({ tests: 'test/unit/store/shrink.test.ts' })
 const inReplays = where({ tests: 'test/unit/store/replay.test.ts' })
 const inUpgrades = where({ tests: 'test/unit/store/upgrade.test.ts' })
 const inSegments = where({ tests: 'test/unit/osd/disk/log-segments.test.ts' })
@@ -44,6 +45,24 @@ const bugs: readonly Mutant[] = [
     at('checkpoint'),
     '  const runs = blockRuns(blocks)\n',
     '  const runs = blockRuns(blocks)\n  blocks.release()\n',
+  ),
+  inShrinks(
+    'a block that was overwritten after it was copied is relocated',
+    at('block-changes'),
+    'if (copied?.size)',
+    'if (copied && false)',
+  ),
+  inShrinks(
+    'a relocated block forgets that it is shared',
+    at('block-changes'),
+    '    if (refs > 1) this.#setRefs(block, refs)\n    this.#taken++',
+    '    this.#taken++',
+  ),
+  inShrinks(
+    'a block is relocated for only some of its objects',
+    at('execution'),
+    'works.length !== this.blocks.refsOf(from)',
+    'works.length === 0',
   ),
   inLives('a checkpoint omits deferred writes', at('checkpoint'), 'if (this.#log.isNeeded) this.#applyAll()', ''),
   inLives(

@@ -107,14 +107,23 @@ function sluggish(env: Env, isPlacingSlowly: boolean): Env {
   return { ...env, kv: { open: openKv }, disk: { ...env.disk, open } }
 }
 
-async function run(seed: number): Promise<void> {
+/** Takes the free blocks at the start of the file for a while, so that objects land at its end and have to be moved later. */
+async function crowdOut(env: Env, store: ObjectStore, d: Dice): Promise<void> {
+  const held = await Promise.all(Array.from({ length: 24 }, () => store.stage?.([new Uint8Array(12 * BLOCK)])))
+  env.timers.after(d.below(60), () => {
+    for (const blocks of held) blocks?.release()
+  })
+}
+
+async function run(seed: number, isShrinking: boolean): Promise<void> {
   const d = dice(seed)
   const world = new SimWorld({ seed, rareSites: seed % 3 === 0 ? 0.5 : 0 })
-  const isSmall = seed % 4 === 0
+  const isSmall = seed % 4 === 0 && !isShrinking
   const tunables = {
     deferredMaxBytes: 16 << 10,
     sliceRecords: [4, 128][d.below(2)] as number,
-    applyDelayMs: [2, 15, 500][d.below(3)] as number,
+    applyDelayMs: [2, 15, isShrinking ? 5 : 500][d.below(3)] as number,
+    ...(isShrinking ? { shrinkMinBytes: 0, shrinkDelayMs: 1 } : {}),
   }
   const first = world.process('osd')
   let model = applyToModel(
@@ -142,7 +151,7 @@ async function run(seed: number): Promise<void> {
   for (let life = 1; life <= LIVES; life++) {
     const env = world.process('osd')
     const kill = { powerLoss: d.below(3) > 0, tear: d.below(2) === 0 }
-    if (life < LIVES) world.machine('osd').crashAt(1 + d.below(d.below(3) === 0 ? 8 : 90), kill)
+    if (life < LIVES) world.machine('osd').crashAt(1 + d.below(d.below(3) === 0 ? 8 : isShrinking ? 300 : 90), kill)
     const live = async (): Promise<void> => {
       expect((await fsckBlockStore(env, path)).errors).toEqual([])
       const store = await openBlockStore(seed % 5 < 2 ? sluggish(env, seed % 5 === 0) : env, path, { tunables })
@@ -157,7 +166,9 @@ async function run(seed: number): Promise<void> {
         const seen = JSON.stringify(await dumpStore(store))
         expect(seen).toBe(textOf(statesOf(model, sent, isSmall).states.at(-1) as Model))
       }
+      if (isShrinking) await crowdOut(env, store, d)
       await work(env, store, d, sent, look)
+      if (isShrinking) await work(env, store, d, sent, look)
       expect(store.failure).toBeUndefined()
     }
     let outcome: { error?: unknown } | undefined
@@ -172,4 +183,6 @@ async function run(seed: number): Promise<void> {
   }
 }
 
-test.each(Array.from({ length: SEEDS }, (_, i) => i + 1))('seed %i', run)
+const seeds = (count: number): number[] => Array.from({ length: count }, (_, i) => i + 1)
+test.each(seeds(SEEDS))('seed %i', (seed) => run(seed, false))
+test.each(seeds(Math.ceil(SEEDS / 10)))('seed %i, while the file shrinks', (seed) => run(seed, true))
