@@ -98,9 +98,8 @@ async function startOne(
   layout: ClusterLayout,
   daemon: DaemonId,
   onFatal: (error: Error) => void,
-  { image, ...ofGateway }: InlineParts = {},
+  { image, options = new Options(layout.options), ...ofGateway }: InlineParts & { readonly options?: Options } = {},
 ): Promise<RunningDaemon> {
-  const options = new Options(layout.options)
   const log = env.log.child({ daemon: daemon.name })
   const dataDir = paths.data(dir, daemon.name)
   const monHosts = parseMonHosts(layout.monHosts)
@@ -221,7 +220,7 @@ async function startOne(
       rados.serviceRegister('rgw', daemon.id, {
         id: daemon.id,
         ...env.machine,
-        ...versionMetadata,
+        ...versionMetadata(options),
         'frontend_type#0': 'http',
         'frontend_config#0': `${layout.s3.tls ? 'ssl_' : ''}endpoint=${self.host}:${self.port}`,
         zone_name: 'default',

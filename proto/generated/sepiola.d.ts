@@ -3844,6 +3844,7 @@ export namespace sepiola {
     features: number
     peerNonce: number
     process: string
+    format: number
     constructor(properties?: MsgrHello.$Properties)
     static encode(message: MsgrHello.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -3866,6 +3867,7 @@ export namespace sepiola {
       features?: number | null
       peerNonce?: number | null
       process?: string | null
+      format?: number | null
     }
   }
   class MsgrChallenge {
@@ -5952,6 +5954,118 @@ export namespace sepiola {
       queuedMs?: number | null
       body?: string | null
       recipient?: string | null
+    }
+  }
+  class RgwReplication {
+    replica: boolean
+    revision: number
+    destinations: RgwDestinationState.$Properties[]
+    constructor(properties?: RgwReplication.$Properties)
+    static encode(message: RgwReplication.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): RgwReplication
+  }
+  namespace RgwReplication {
+    interface $Properties {
+      replica?: boolean | null
+      revision?: number | null
+      destinations?: RgwDestinationState.$Properties[] | null
+    }
+  }
+  class RgwDestinationState {
+    arn: string
+    status: string
+    copied: boolean
+    remoteId: string
+    storageClass: string
+    kmsKeyId: string
+    constructor(properties?: RgwDestinationState.$Properties)
+    static encode(message: RgwDestinationState.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): RgwDestinationState
+  }
+  namespace RgwDestinationState {
+    interface $Properties {
+      arn?: string | null
+      status?: string | null
+      copied?: boolean | null
+      remoteId?: string | null
+      storageClass?: string | null
+      kmsKeyId?: string | null
+    }
+  }
+  class RgwReplicationTarget {
+    v: number
+    compat: number
+    name: string
+    owner: string
+    ownerId: string
+    endpoint: string
+    accessKey: string
+    secretKey: string
+    region: string
+    ca: string
+    type: string
+    constructor(properties?: RgwReplicationTarget.$Properties)
+    static encode(message: RgwReplicationTarget.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): RgwReplicationTarget
+  }
+  namespace RgwReplicationTarget {
+    interface $Properties {
+      v?: number | null
+      compat?: number | null
+      name?: string | null
+      owner?: string | null
+      ownerId?: string | null
+      endpoint?: string | null
+      accessKey?: string | null
+      secretKey?: string | null
+      region?: string | null
+      ca?: string | null
+      type?: string | null
+    }
+  }
+  class RgwReplicationEntry {
+    v: number
+    compat: number
+    arn: string
+    key: string
+    versionId: string
+    error: string
+    constructor(properties?: RgwReplicationEntry.$Properties)
+    static encode(message: RgwReplicationEntry.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): RgwReplicationEntry
+  }
+  namespace RgwReplicationEntry {
+    interface $Properties {
+      v?: number | null
+      compat?: number | null
+      arn?: string | null
+      key?: string | null
+      versionId?: string | null
+      error?: string | null
+    }
+  }
+  class RgwReplicationScan {
+    v: number
+    compat: number
+    tag: string
+    all: boolean
+    after: string
+    constructor(properties?: RgwReplicationScan.$Properties)
+    static encode(message: RgwReplicationScan.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): RgwReplicationScan
+  }
+  namespace RgwReplicationScan {
+    interface $Properties {
+      v?: number | null
+      compat?: number | null
+      tag?: string | null
+      all?: boolean | null
+      after?: string | null
     }
   }
   class StateHead {

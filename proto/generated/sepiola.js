@@ -8337,6 +8337,7 @@ class MsgrHello {
     this.features = 0
     this.peerNonce = 0
     this.process = ''
+    this.format = 0
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeMsgrHello, m) }
@@ -8374,6 +8375,8 @@ function writeMsgrHello(m, b, p) {
   if (v != null && v !== 0) { b[p++] = 112; p = w.writeU32(b, p, v) }
   v = m.process
   if (v != null && v !== '') { b[p++] = 122; p = w.writeText(b, p, v) }
+  v = m.format
+  if (v != null && v !== 0) { b[p++] = 128; b[p++] = 1; p = w.writeU32(b, p, v) }
   return p
 }
 function readMsgrHello(b, p, to) {
@@ -8398,6 +8401,7 @@ function readMsgrHello(b, p, to) {
       case 104: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.features = v; continue
       case 112: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.peerNonce = v; continue
       case 122: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.process = v; continue
+      case 128: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.format = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -12878,6 +12882,249 @@ function readRgwEvent(b, p, to) {
   w.checkEnd(p, to)
   return m
 }
+class RgwReplication {
+  constructor(m) {
+    this.replica = false
+    this.revision = 0
+    this.destinations = w.NONE
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeRgwReplication, m) }
+  static decode(b) { return w.decode(readRgwReplication, b) }
+}
+function writeRgwReplication(m, b, p) {
+  let v, s
+  v = m.replica
+  if (v != null && v !== false) { b[p++] = 8; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.revision
+  if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
+  { const list = m.destinations; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 26; s = p++; p = writeRgwDestinationState(v, b, p); p = w.writeLength(b, s, p) } }
+  return p
+}
+function readRgwReplication(b, p, to) {
+  const m = new RgwReplication()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.replica = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.revision = v; continue
+      case 26: e = w.readEnd(b, p, to); v = readRgwDestinationState(b, w.readTo, e); p = e; w.countItem(); if (m.destinations === w.NONE) m.destinations = [v]; else m.destinations.push(v); continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class RgwDestinationState {
+  constructor(m) {
+    this.arn = ''
+    this.status = ''
+    this.copied = false
+    this.remoteId = ''
+    this.storageClass = ''
+    this.kmsKeyId = ''
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeRgwDestinationState, m) }
+  static decode(b) { return w.decode(readRgwDestinationState, b) }
+}
+function writeRgwDestinationState(m, b, p) {
+  let v, s
+  v = m.arn
+  if (v != null && v !== '') { b[p++] = 10; p = w.writeText(b, p, v) }
+  v = m.status
+  if (v != null && v !== '') { b[p++] = 18; p = w.writeText(b, p, v) }
+  v = m.copied
+  if (v != null && v !== false) { b[p++] = 24; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.remoteId
+  if (v != null && v !== '') { b[p++] = 34; p = w.writeText(b, p, v) }
+  v = m.storageClass
+  if (v != null && v !== '') { b[p++] = 42; p = w.writeText(b, p, v) }
+  v = m.kmsKeyId
+  if (v != null && v !== '') { b[p++] = 50; p = w.writeText(b, p, v) }
+  return p
+}
+function readRgwDestinationState(b, p, to) {
+  const m = new RgwDestinationState()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.arn = v; continue
+      case 18: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.status = v; continue
+      case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.copied = v; continue
+      case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.remoteId = v; continue
+      case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.storageClass = v; continue
+      case 50: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.kmsKeyId = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class RgwReplicationTarget {
+  constructor(m) {
+    this.v = 0
+    this.compat = 0
+    this.name = ''
+    this.owner = ''
+    this.ownerId = ''
+    this.endpoint = ''
+    this.accessKey = ''
+    this.secretKey = ''
+    this.region = ''
+    this.ca = ''
+    this.type = ''
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeRgwReplicationTarget, m) }
+  static decode(b) { return w.decode(readRgwReplicationTarget, b) }
+}
+function writeRgwReplicationTarget(m, b, p) {
+  let v, s
+  v = m.v
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
+  v = m.compat
+  if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
+  v = m.name
+  if (v != null && v !== '') { b[p++] = 26; p = w.writeText(b, p, v) }
+  v = m.owner
+  if (v != null && v !== '') { b[p++] = 34; p = w.writeText(b, p, v) }
+  v = m.ownerId
+  if (v != null && v !== '') { b[p++] = 42; p = w.writeText(b, p, v) }
+  v = m.endpoint
+  if (v != null && v !== '') { b[p++] = 50; p = w.writeText(b, p, v) }
+  v = m.accessKey
+  if (v != null && v !== '') { b[p++] = 58; p = w.writeText(b, p, v) }
+  v = m.secretKey
+  if (v != null && v !== '') { b[p++] = 66; p = w.writeText(b, p, v) }
+  v = m.region
+  if (v != null && v !== '') { b[p++] = 74; p = w.writeText(b, p, v) }
+  v = m.ca
+  if (v != null && v !== '') { b[p++] = 82; p = w.writeText(b, p, v) }
+  v = m.type
+  if (v != null && v !== '') { b[p++] = 90; p = w.writeText(b, p, v) }
+  return p
+}
+function readRgwReplicationTarget(b, p, to) {
+  const m = new RgwReplicationTarget()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.v = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.compat = v; continue
+      case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.name = v; continue
+      case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.owner = v; continue
+      case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.ownerId = v; continue
+      case 50: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.endpoint = v; continue
+      case 58: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.accessKey = v; continue
+      case 66: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.secretKey = v; continue
+      case 74: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.region = v; continue
+      case 82: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.ca = v; continue
+      case 90: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.type = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class RgwReplicationEntry {
+  constructor(m) {
+    this.v = 0
+    this.compat = 0
+    this.arn = ''
+    this.key = ''
+    this.versionId = ''
+    this.error = ''
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeRgwReplicationEntry, m) }
+  static decode(b) { return w.decode(readRgwReplicationEntry, b) }
+}
+function writeRgwReplicationEntry(m, b, p) {
+  let v, s
+  v = m.v
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
+  v = m.compat
+  if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
+  v = m.arn
+  if (v != null && v !== '') { b[p++] = 26; p = w.writeText(b, p, v) }
+  v = m.key
+  if (v != null && v !== '') { b[p++] = 34; p = w.writeText(b, p, v) }
+  v = m.versionId
+  if (v != null && v !== '') { b[p++] = 42; p = w.writeText(b, p, v) }
+  v = m.error
+  if (v != null && v !== '') { b[p++] = 50; p = w.writeText(b, p, v) }
+  return p
+}
+function readRgwReplicationEntry(b, p, to) {
+  const m = new RgwReplicationEntry()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.v = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.compat = v; continue
+      case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.arn = v; continue
+      case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.key = v; continue
+      case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.versionId = v; continue
+      case 50: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.error = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class RgwReplicationScan {
+  constructor(m) {
+    this.v = 0
+    this.compat = 0
+    this.tag = ''
+    this.all = false
+    this.after = ''
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeRgwReplicationScan, m) }
+  static decode(b) { return w.decode(readRgwReplicationScan, b) }
+}
+function writeRgwReplicationScan(m, b, p) {
+  let v, s
+  v = m.v
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
+  v = m.compat
+  if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
+  v = m.tag
+  if (v != null && v !== '') { b[p++] = 26; p = w.writeText(b, p, v) }
+  v = m.all
+  if (v != null && v !== false) { b[p++] = 32; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.after
+  if (v != null && v !== '') { b[p++] = 42; p = w.writeText(b, p, v) }
+  return p
+}
+function readRgwReplicationScan(b, p, to) {
+  const m = new RgwReplicationScan()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.v = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.compat = v; continue
+      case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.tag = v; continue
+      case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.all = v; continue
+      case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.after = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
 class StateHead {
   constructor(m) {
     this.takenMs = 0
@@ -13510,4 +13757,4 @@ function readStoreOmapLayer(b, p, to) {
   w.checkEnd(p, to)
   return m
 }
-export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, PoolSnap, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonJoin, MonRefusal, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredAnswer, StoredLogEntries, StoredLogEntry, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgLogSegment, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwStorageClass, RgwAccessKey, RgwServiceAccount, RgwQuota, RgwUser, RgwSwiftItem, RgwTableHeader, RgwAccount, RgwMember, RgwGroup, RgwManagedPolicy, RgwPolicyVersion, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwChecksum, RgwDirEntry, RgwVersion, RgwLock, RgwPending, RgwPiece, RgwManifest, RgwMetadata, RgwLargeObject, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwUsage, RgwUsageCategory, RgwTopic, RgwEvent, StateHead, StatePair, StateRecord, StoreSuperblock, StoreStats, StoreCheckpoint, StoreRecord, StoreTravelled, StoreSpan, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }
+export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, PoolSnap, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonJoin, MonRefusal, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredAnswer, StoredLogEntries, StoredLogEntry, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgLogSegment, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwStorageClass, RgwAccessKey, RgwServiceAccount, RgwQuota, RgwUser, RgwSwiftItem, RgwTableHeader, RgwAccount, RgwMember, RgwGroup, RgwManagedPolicy, RgwPolicyVersion, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwChecksum, RgwDirEntry, RgwVersion, RgwLock, RgwPending, RgwPiece, RgwManifest, RgwMetadata, RgwLargeObject, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwUsage, RgwUsageCategory, RgwTopic, RgwEvent, RgwReplication, RgwDestinationState, RgwReplicationTarget, RgwReplicationEntry, RgwReplicationScan, StateHead, StatePair, StateRecord, StoreSuperblock, StoreStats, StoreCheckpoint, StoreRecord, StoreTravelled, StoreSpan, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }

@@ -7,6 +7,9 @@ export const NEWEST_FORMAT = 3
 /** The format of a map or a daemon that names none. */
 export const UNNAMED_FORMAT = 2
 
+/** Returns the newest format that a daemon supports, according to its metadata. */
+export const supportedFormat = (metadata: Readonly<Record<string, unknown>>): number => Number(metadata['sepiola_format']) || UNNAMED_FORMAT
+
 /**
  * Refuses a feature that the previous release could not read.
  * @param feature the subject of the error message, such as 'bucket replication'.

@@ -6,5 +6,8 @@ declare const SEPIOLA_LABORATORY: true | undefined
 export const version: string =
   typeof SEPIOLA_VERSION === 'string' && typeof SEPIOLA_LABORATORY === 'undefined' ? SEPIOLA_VERSION : '0.0.0-source'
 
-/** The version fields of a daemon's metadata, with Ceph's names. */
-export const versionMetadata = { ceph_version: `sepiola version ${version}`, ceph_version_short: version }
+/** The version fields of a daemon's metadata. `ceph_version` includes the format, because two releases can have the same number. */
+export function versionMetadata(options: { get(name: 'debug_announced_format'): number }): Record<string, string> {
+  const format = options.get('debug_announced_format')
+  return { ceph_version: `sepiola version ${version} (format ${format})`, ceph_version_short: version, sepiola_format: String(format) }
+}

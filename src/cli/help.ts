@@ -13,8 +13,10 @@ Run a cluster
   up                 create or restart a cluster, and wait for HEALTH_OK
   server DIR         run a durable S3 server in one process, with MinIO's flags and variables
   down               stop the cluster's daemons
+  service            start the cluster at boot, with systemd or launchd: install, print, uninstall
   join, leave        add this machine to an existing cluster, or remove it permanently
   machine            manage machines and join tokens: ls, drain, rm, token create|ls|rm
+  upgrade            show the release of every daemon, and finish an upgrade: status, finalize
   dashboard          print the URL and password of the web dashboard
   cluster            manage daemons: ls, start, add-osd, add-mon, add-mds, add-rgw, rebuild, rotate-key
                      inject faults: kill, pause, resume, partition, heal, inject
@@ -79,6 +81,7 @@ const tools: Readonly<Record<ToolName, () => Promise<Tool>>> = {
 const own: Readonly<Record<OwnCommand, () => Promise<string>>> = {
   up: async () => upHelp,
   server: async () => (await import('./server/help.ts')).serverHelp,
+  service: async () => (await import('./service/help.ts')).serviceHelp,
   completion: async () => (await import('./completion/usage.ts')).completionHelp,
   down: async () => "usage: sepiola down [--dir D]\n\nStops all daemons of the data directory D cleanly. Run 'sepiola up' to restart them.",
   join: async () => (await import('./lifecycle/join.ts')).joinHelp,

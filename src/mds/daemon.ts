@@ -119,7 +119,9 @@ export class MdsDaemon implements Dispatcher, RankHost {
       seq,
       epoch: this.#map?.epoch ?? 0,
       metadata:
-        this.#state === 'up:boot' ? { ...this.env.machine, ...versionMetadata, addr: `${this.#addr?.host}:${this.#addr?.port}` } : {},
+        this.#state === 'up:boot'
+          ? { ...this.env.machine, ...versionMetadata(this.options), addr: `${this.#addr?.host}:${this.#addr?.port}` }
+          : {},
       health: this.#health(),
       stopping,
       damage: this.#damage,

@@ -21,6 +21,7 @@ import { LocalCommands, type Reply, reportRequest } from './requests/local-reque
 import { encodeMessage } from './requests/nested-messages.ts'
 import { Proposals } from './requests/proposals.ts'
 import { ClientSessions } from './sessions/client-sessions.ts'
+import { FormatGuard } from './sessions/format-guard.ts'
 import { Subscriptions } from './sessions/subscriptions.ts'
 import { issueTickets } from './sessions/tickets.ts'
 import type { OpenedStore } from './store/mkfs.ts'
@@ -63,6 +64,7 @@ export class MonitorDaemon {
   readonly #leadership: Leadership
   #tickMissed = false
   readonly #lowDisks: LowDisks
+  readonly #formats: FormatGuard
 
   constructor(parts: MonitorParts) {
     const { env, store, services, log } = parts
@@ -75,6 +77,7 @@ export class MonitorDaemon {
     this.#onFatal = parts.onFatal
     this.#monSecret = parts.monSecret
     this.#lowDisks = new LowDisks(parts.name)
+    this.#formats = new FormatGuard(services, store)
     const self = entity(`mon.${parts.name}`)
     const { options } = parts
     services.monmap.load(store)
@@ -129,7 +132,7 @@ export class MonitorDaemon {
       self,
       auth: {
         client: { credentialFor: async () => ({ kind: 'key', name: self, secret: this.#monSecret }) },
-        server: { lookupKey: (name) => this.lookupKey(name), openTicket: () => undefined },
+        server: { lookupKey: (name) => this.lookupKey(name), openTicket: () => undefined, refusal: this.#formats.refusal },
       },
       dispatcher: this.#dispatcher(),
       other: createCephListener(parts, this, this.#clients),
@@ -298,6 +301,7 @@ export class MonitorDaemon {
   #refresh(): void {
     const context = this.#context()
     for (const service of this.#services.all) service.refresh(this.#store, context)
+    this.#formats.refresh()
     this.#clients.checkKeys()
     this.#applyConfig()
   }
@@ -384,6 +388,7 @@ export class MonitorDaemon {
     return {
       onMessage: (session, message) => this.#onMessage(session, message),
       onConnect: (session) => {
+        this.#formats.opened(session)
         if (this.#members.isMonitor(session)) this.#members.links.onConnect(session)
         else this.#clients.opened(session)
       },
@@ -397,7 +402,7 @@ export class MonitorDaemon {
   }
 
   #onMessage(session: Session, message: Message): void {
-    if (this.#stopped) return
+    if (this.#stopped || this.#formats.refuses(session, message)) return
     if (!this.#members.isMonitor(session)) this.#clients.handle(session, message)
     else if (!this.#members.handle(session, message)) this.#onPeerMessage(this.#members.links.rankOf(session), message)
   }

@@ -1,6 +1,6 @@
 // The accepting side of the handshake. Until a peer has authenticated, none of its data is trusted and little memory is allocated for it.
 import { pb } from '../../proto/mod.ts'
-import { EMPTY_BYTES, type EntityName, errno, joinChunks, type Logger, parseEntity, SepiolaError } from '../base/mod.ts'
+import { EMPTY_BYTES, type EntityName, errno, joinChunks, type Logger, parseEntity, SepiolaError, UNNAMED_FORMAT } from '../base/mod.ts'
 import type { Connection, Random, Timers } from '../env/mod.ts'
 import { formsOf } from './auth/ceph-key.ts'
 import { BadFrame, FrameType, type InFrame, outFrame } from './frame.ts'
@@ -28,6 +28,7 @@ export interface AcceptedHandshake {
   readonly name: EntityName
   readonly nonce: number
   readonly process: string
+  readonly format: number
   readonly caps: Readonly<Record<string, string>>
   /** The key with which the peer authenticated, or undefined if it used a ticket. */
   readonly secret: Uint8Array | undefined
@@ -114,6 +115,11 @@ export function acceptHandshake(connection: Connection, options: AcceptorOptions
         )
         return
       }
+      const refusal = options.auth?.refusal?.(hello.name, hello.format)
+      if (refusal !== undefined) {
+        refuse('EACCES', refusal)
+        return
+      }
       if (hello.peerNonce !== 0 && hello.peerNonce !== options.nonce) {
         refuse('ESTALE', `${options.self} has restarted`)
         return
@@ -126,6 +132,7 @@ export function acceptHandshake(connection: Connection, options: AcceptorOptions
         name: hello.name,
         nonce: hello.nonce,
         process: hello.process,
+        format: hello.format,
         caps: known.caps,
         secret: hello.auth === AuthKind.key ? secret : undefined,
         isGood: known.isGood,
@@ -167,6 +174,7 @@ interface Hello {
   name: EntityName
   nonce: number
   process: string
+  format: number
   policy: 'lossless' | 'lossy'
   sessionId: string
   resume: boolean
@@ -193,6 +201,7 @@ function readHello(frame: InFrame, self: EntityName): Hello | string {
     name: entity.name,
     nonce: hello.nonce,
     process: hello.process.slice(0, PROCESS_CHARS_MAX),
+    format: hello.format || UNNAMED_FORMAT,
     policy: hello.policy === Policy.lossless ? 'lossless' : 'lossy',
     sessionId: Buffer.from(hello.session).toString('hex'),
     resume: hello.resume,

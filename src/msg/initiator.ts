@@ -10,6 +10,7 @@ import type { Credential, SessionPolicy } from './types.ts'
 export interface HandshakeOptions {
   readonly self: EntityName
   readonly nonce: number
+  readonly format: number
   readonly to: Endpoint
   readonly peerType: 'mon' | 'osd' | 'mds'
   readonly expect: EntityName | undefined
@@ -96,6 +97,7 @@ function shakeHands(env: Env, options: HandshakeOptions, link: Link, onReady: (d
     inSeq: options.inSeq,
     peerNonce: options.expectNonce,
     process: env.processes?.self,
+    format: options.format,
   })
   link.onFrame = (frame) => {
     const challenge = expectFrame(frame, FrameType.challenge, () => pb.MsgrChallenge.decode(frame.header))

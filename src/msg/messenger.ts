@@ -74,6 +74,7 @@ class MessengerImpl implements Messenger, SessionHost {
   readonly maxQueueBytes: number
   readonly dataStays: boolean
   readonly #nonce: number
+  readonly #format: number
   readonly #bindsAll: boolean
   readonly #auth: { client?: AuthClient; server?: AuthServer }
   readonly #other: OtherProtocol | undefined
@@ -101,6 +102,7 @@ class MessengerImpl implements Messenger, SessionHost {
     this.dispatcher = options.dispatcher
     this.maxFrameBytes = options.options.get('ms_max_frame_bytes')
     this.maxQueueBytes = options.options.get('ms_max_send_queue_bytes')
+    this.#format = options.options.get('debug_announced_format')
     this.#bindsAll = options.options.get('ms_bind_all_addresses')
     this.dataStays = options.dataStays ?? false
     this.#nonce = options.nonce ?? randomNonce(options.env)
@@ -244,6 +246,7 @@ class MessengerImpl implements Messenger, SessionHost {
         {
           self: this.self,
           nonce: this.#nonce,
+          format: this.#format,
           to,
           peerType,
           expect,
@@ -371,6 +374,7 @@ class MessengerImpl implements Messenger, SessionHost {
       peerCaps: accepted.caps,
       peerSecret: accepted.secret,
       peerProcess: accepted.process,
+      peerFormat: accepted.format,
       id: sessionId,
     })
     session.attempt = accepted.attempt

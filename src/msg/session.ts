@@ -66,6 +66,7 @@ export interface SessionIdentity {
   peerCaps: Readonly<Record<string, string>>
   peerSecret: Uint8Array | undefined
   readonly peerProcess?: string
+  readonly peerFormat?: number
   /** 8 bytes in hex. */
   readonly id: string
 }
@@ -130,6 +131,9 @@ export class SessionImpl implements Session {
   }
   get peerProcess(): string {
     return this.identity.peerProcess ?? ''
+  }
+  get peerFormat(): number | undefined {
+    return this.identity.peerFormat
   }
   peerEnded = false
   get closed(): boolean {

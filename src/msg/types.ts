@@ -57,6 +57,8 @@ export interface Session {
   readonly peerSecret?: Uint8Array | undefined
   /** The peer's process identifier for `Env.processes`, or '' if it is unknown. Set only on sessions that the peer opened. */
   readonly peerProcess?: string
+  /** The newest cluster format that the peer supports. Set only on sessions that a Sepiola peer opened. */
+  readonly peerFormat?: number | undefined
   /** True if the peer has announced that its process is exiting, so it will not reconnect. */
   readonly peerEnded?: boolean
   /** True if the peer is a Ceph client, whose messages are translated in both directions. */
@@ -138,6 +140,8 @@ export interface AuthServer {
    * @throws SepiolaError EAGAIN if its service secret has not been received yet, so that the peer should retry.
    */
   openTicket(blob: Uint8Array): OpenedTicket | undefined
+  /** Returns the reason for refusing an authenticated peer that supports no format above `format`, or undefined to accept it. */
+  refusal?(name: EntityName, format: number): string | undefined
 }
 
 /** A second protocol on a messenger's port. Its clients must send the first bytes. */

@@ -1,6 +1,6 @@
 // Monitor commands such as `sepiola status` and `sepiola osd tree`. The arguments are parsed into the command that `ceph` would send.
 // Arguments that match no monitor command may be a radosgw-admin command, such as `sepiola user ls`.
-import { errorCodeOf } from '../../base/mod.ts'
+import { errorCodeOf, NEWEST_FORMAT } from '../../base/mod.ts'
 import { monCommands, parseCommandLine, verbatimCommands } from '../../mon/mod.ts'
 import { errnoOf } from '../common/exit-code.ts'
 import type { Globals } from '../common/globals.ts'
@@ -9,6 +9,7 @@ import { type CliIo, type Connect, UsageError } from '../common/io.ts'
 import { findCommand, unsupportedCommand } from '../common/tool.ts'
 import { cephTool } from './tool.ts'
 
+const SHOWS_UPGRADE = ['status', 'upgrade status', 'upgrade finalize']
 const PRINTS_SECRETS = /^(auth|config-key|fs authorize|machine token)\b/
 
 export async function runMonCommand(argv: readonly string[], globals: Globals, io: CliIo, connect: Connect): Promise<number> {
@@ -27,7 +28,10 @@ export async function runMonCommand(argv: readonly string[], globals: Globals, i
   const data = input === undefined ? undefined : await io.readFile(input)
   if (globals.verbose) io.err(`Submitting command: ${JSON.stringify({ ...parsed.args, format: globals.format })}`)
   const rados = await connect()
-  const { rc, outs, out } = await rados.monCommand({ ...parsed.args, format: globals.format }, data, { signal: io.signal })
+  let reply = await rados.monCommand({ ...parsed.args, format: globals.format }, data, { signal: io.signal })
+  if (SHOWS_UPGRADE.includes(found.name) && rados.osdMap.format < NEWEST_FORMAT)
+    reply = await (await import('./upgrade.ts')).withUpgradeState(rados, found.name, reply, { format: globals.format, signal: io.signal })
+  const { rc, outs, out } = reply
   if (out.byteLength > 0) {
     if (output !== undefined) await io.writeFile(output, out, { isSecret: PRINTS_SECRETS.test(found.name) })
     else {

@@ -25,6 +25,7 @@ import { FsMapService } from './fsmap/service.ts'
 import { HealthService } from './health/service.ts'
 import { OsdMapService } from './osdmap/service.ts'
 import { PgMapService } from './pgmap/service.ts'
+import { Upgrades } from './upgrade/commands.ts'
 
 export interface MapServices {
   readonly osdmap: OsdMapService
@@ -33,6 +34,7 @@ export interface MapServices {
   readonly health: HealthService
   readonly servicemap: ServiceMapService
   readonly monmeta: MonMetaService
+  readonly upgrades: Upgrades
 }
 
 export function createMapServices(): MapServices {
@@ -42,6 +44,7 @@ export function createMapServices(): MapServices {
   const health = new HealthService(osdmap, pgmap, fsmap)
   const servicemap = new ServiceMapService()
   const monmeta = new MonMetaService()
+  const upgrades = new Upgrades({ monmeta, osdmap, fsmap, servicemap })
   osdmap.commands = [
     ...treeCommands(osdmap, pgmap),
     ...osdCommands(osdmap, pgmap),
@@ -56,9 +59,13 @@ export function createMapServices(): MapServices {
     autoscaleCommand(osdmap, pgmap),
     repeerCommand(osdmap),
   ]
-  pgmap.commands = [...statusCommands({ osdmap, pgmap, fsmap, health, servicemap }), ...pgCommands(osdmap, pgmap), ...scrubCommands(osdmap)]
+  pgmap.commands = [
+    ...statusCommands({ osdmap, pgmap, fsmap, health, servicemap, upgrades }),
+    ...pgCommands(osdmap, pgmap),
+    ...scrubCommands(osdmap),
+  ]
   fsmap.commands = [...fsCommands(fsmap, osdmap, pgmap), ...mdsCommands(fsmap)]
-  monmeta.commands = [...versionCommands({ monmeta, osdmap, fsmap, servicemap }), ...daemonSafetyCommands(fsmap)]
+  monmeta.commands = [...versionCommands({ monmeta, osdmap, fsmap, servicemap }), ...daemonSafetyCommands(fsmap), ...upgrades.commands]
   osdmap.poolUser = (id) => fsmap.userOf(id)?.name
-  return { osdmap, pgmap, fsmap, health, servicemap, monmeta }
+  return { osdmap, pgmap, fsmap, health, servicemap, monmeta, upgrades }
 }

@@ -1,12 +1,14 @@
 // The service registry. Services are refreshed, ticked and polled for pending changes in this order.
 
 import { type AuthService, createAuthService, type Entity, type KeyringCodec } from './auth/service.ts'
+import { BalancerService } from './balancer/service.ts'
 import { CommandResultService } from './cluster/command-results.ts'
 import { type ConfigService, createConfigService } from './cluster/config.ts'
 import { createConfigKeyService } from './cluster/config-key.ts'
 import { createLogService, type LogService } from './cluster/log.ts'
 import type { MonMapRecord, SeatedPlace } from './cluster/mon-addresses.ts'
 import { createMonMapService, type MonMapService } from './cluster/monmap.ts'
+import { balancerCommands } from './commands/balancer.ts'
 import { fsAuthorizeCommand } from './commands/fs/authorize.ts'
 import { reportCommand } from './commands/report.ts'
 import type { Command, MonService } from './common/service.ts'
@@ -45,17 +47,27 @@ export function createServices(seeds: ServiceSeeds): Services {
   maps.osdmap.forgetKey = (entity, context) => {
     removeKey?.run({ args: { prefix: 'auth rm', entity }, data: new Uint8Array(0), who: 'mon.' }, context)
   }
+  const balancer = new BalancerService(maps.osdmap, maps.pgmap)
+  const setConfig = config.commands?.find(({ prefix }) => prefix === 'config set')
+  balancer.commands = balancerCommands({
+    ...maps,
+    balancer,
+    setOption: (name, value, context) =>
+      setConfig?.run({ args: { prefix: 'config set', who: 'mon', name, value }, data: new Uint8Array(0), who: 'mon.' }, context),
+  })
   const { codec, certify } = seeds
   const commands = (): Command[] => all.flatMap((service) => service.commands ?? [])
   const machines = createMachineService({
     auth,
     monmap,
     osdmap: maps.osdmap,
+    pgmap: maps.pgmap,
     codec,
     monitorsKey: seeds.keyring.get('mon.'),
     certify,
     commands,
   })
+  maps.upgrades.machines = () => machines.all
   // The log service comes last, so that entries that other services write are committed with their changes.
   maps.monmeta.commands = [...maps.monmeta.commands, reportCommand(() => all), fsAuthorizeCommand(auth, maps.fsmap)]
   const all: MonService[] = [
@@ -70,6 +82,7 @@ export function createServices(seeds: ServiceSeeds): Services {
     maps.servicemap,
     maps.monmeta,
     machines,
+    balancer,
     answers,
     log,
   ]

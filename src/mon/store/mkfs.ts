@@ -1,6 +1,16 @@
 // Creation (mkfs) and opening of a monitor's data directory.
 import { pb } from '../../../proto/mod.ts'
-import { assert, checkOptions, fromUtf8, type Logger, type Options, SepiolaError, utf8 } from '../../base/mod.ts'
+import {
+  assert,
+  checkOptions,
+  fromUtf8,
+  type Logger,
+  NEWEST_FORMAT,
+  type Options,
+  SepiolaError,
+  UNNAMED_FORMAT,
+  utf8,
+} from '../../base/mod.ts'
 import { shellWord } from '../../base/text/shell-word.ts'
 import type { Env } from '../../env/mod.ts'
 import { cephKeyOf, formatKey, formatKeyring, type KeyringEntry, MON_KEY, parseKeyring } from '../../msg/mod.ts'
@@ -108,6 +118,13 @@ export async function mkfsMonitor(options: MkfsMonitorOptions): Promise<void> {
   }
 }
 
+/** Raises the version of the store's identity to the cluster's format, so that earlier releases refuse to open the store. */
+export function markFormat(store: MonStore, format: number): void {
+  const identity = pb.MonIdentity.decode(store.get(MON_PREFIX, 'identity') as Uint8Array)
+  if (format > UNNAMED_FORMAT && format > identity.version)
+    void store.seed([{ prefix: MON_PREFIX, key: 'identity', value: pb.MonIdentity.encode({ ...identity, version: format }) }])
+}
+
 export interface OpenedStore {
   readonly store: MonStore
   readonly services: Services
@@ -153,7 +170,7 @@ export async function openMonitorStore(
       }
     }
     const identity = decoded('identity', () => pb.MonIdentity.decode(read('identity')))
-    if (identity.version !== IDENTITY_VERSION)
+    if (identity.version < IDENTITY_VERSION || identity.version > NEWEST_FORMAT)
       throw new SepiolaError(
         'EINVAL',
         `the monitor store in ${dataDir} has the unknown format ${identity.version}; use the version of Sepiola that wrote it`,

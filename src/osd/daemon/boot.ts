@@ -4,7 +4,7 @@
 //      ^------------------the map shows the OSD as down------------------------------|
 //   active --stop()--> stopping --the map shows the OSD as down, or timeout--> stopped
 import type { MessageBody } from '../../../proto/mod.ts'
-import { type Logger, utf8, versionMetadata } from '../../base/mod.ts'
+import { type Logger, type Options, utf8, versionMetadata } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { OSDMap } from '../../maps/mod.ts'
 import type { Addr } from '../../msg/types.ts'
@@ -18,6 +18,7 @@ const MARK_DOWN_WAIT_MS = 1000
 export interface BootHost {
   readonly env: Env
   readonly log: Logger
+  readonly options: Options
   readonly whoami: number
   readonly map: OSDMap
   readonly epoch: number
@@ -133,7 +134,7 @@ function metadataOf(host: BootHost): Record<string, string> {
   const { machine } = host.env
   return {
     ...machine,
-    ...versionMetadata,
+    ...versionMetadata(host.options),
     osd_objectstore: host.objectStore === 'memory' ? 'memstore' : 'bluestore',
     bluestore_bdev_size: String(host.disk.space?.totalBytes ?? 0),
   }

@@ -1,7 +1,7 @@
 // The OSD's store of OSDMaps. Full maps are kept by epoch in the omap of one object in the "meta" collection, with a superblock that
 // records the range of epochs. A PG record never refers to a map that is not durable, because both are written to the same store in order.
 import { type MessageBody, pb } from '../../../proto/mod.ts'
-import { SepiolaError } from '../../base/mod.ts'
+import { NEWEST_FORMAT, SepiolaError, UNNAMED_FORMAT } from '../../base/mod.ts'
 import { OSDMap } from '../../maps/mod.ts'
 import { Damage } from '../../store/mod.ts'
 import type { ObjectStore, StoreOp } from '../../store/types.ts'
@@ -9,7 +9,8 @@ import type { ObjectStore, StoreOp } from '../../store/types.ts'
 const META = 'meta'
 const MAPS = { hash: 0, namespace: '', name: 'osdmaps', snap: 0 } as const
 const SUPERBLOCK = 'superblock'
-const FORMAT = 1
+/** The superblock's version until the cluster is finalized. It then has the cluster's format, which earlier releases refuse. */
+const FIRST_VERSION = 1
 const RECENT_MAX = 32
 const mapKey = (epoch: number): string => `full.${epoch.toString().padStart(10, '0')}`
 
@@ -40,7 +41,7 @@ export class MapStore {
     const bytes = await unlessLost(async () => (await this.#store.omapGet(META, MAPS, [SUPERBLOCK])).get(SUPERBLOCK))
     if (!bytes) return undefined
     const block = pb.OsdSuperblock.decode(bytes)
-    if (block.compat > FORMAT)
+    if (block.compat > NEWEST_FORMAT)
       throw new SepiolaError(
         'EIO',
         `this OSD's data was written by a newer version of Sepiola (format ${block.compat}); upgrade Sepiola to use it`,
@@ -106,7 +107,9 @@ export class MapStore {
     if (trimTo - this.oldest >= 32) {
       for (; this.oldest < trimTo; this.oldest++) removed.push(mapKey(this.oldest))
     }
-    const block = { version: FORMAT, compat: FORMAT, oldestMap: this.oldest, newestMap: this.newest }
+    const format = this.#recent.get(this.newest)?.format ?? UNNAMED_FORMAT
+    const version = format > UNNAMED_FORMAT ? format : FIRST_VERSION
+    const block = { version, compat: version, oldestMap: this.oldest, newestMap: this.newest }
     pairs.push([SUPERBLOCK, pb.OsdSuperblock.encode(block)])
     const ops: StoreOp[] = []
     if (removed.length > 0) ops.push({ op: 'omapRm', cid: META, oid: MAPS, keys: removed })

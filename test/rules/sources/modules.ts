@@ -34,7 +34,17 @@ export const modules: Readonly<Record<string, Module>> = {
   proto: { imports: ['src/base'] },
   'src/env': {
     imports: ['src/base'],
-    publicFiles: ['node/mod.ts', 'node/descriptors.ts', 'node/heap.ts', 'node/program.ts', 'node/runtime.ts', 'sim/mod.ts'],
+    publicFiles: [
+      'node/mod.ts',
+      'node/descriptors.ts',
+      'node/heap.ts',
+      'node/log-rotation.ts',
+      'node/logger.ts',
+      'node/service-manager.ts',
+      'node/program.ts',
+      'node/runtime.ts',
+      'sim/mod.ts',
+    ],
   },
   'src/trace': { imports: ['src/base', 'src/env', 'proto'] },
   'src/crush': { imports: ['src/base'] },
@@ -49,7 +59,7 @@ export const modules: Readonly<Record<string, Module>> = {
   'src/datadir': { imports: ['src/base', 'src/env', 'src/msg', 'src/store'], publicFiles: 'all' },
   'src/mon': {
     imports: [...COMMON, 'src/paxos', 'src/maps', 'src/msg', 'src/ceph', 'src/store'],
-    publicFiles: ['types.ts', 'requests/nested-messages.ts'],
+    publicFiles: ['types.ts', 'upgrade.ts', 'requests/nested-messages.ts'],
   },
   'src/osd': { imports: [...COMMON, ...MAPS, 'src/msg', 'src/ceph', 'src/store'], publicFiles: ['pg/pg.ts'] },
   'src/librados': { imports: [...COMMON, ...MAPS, 'src/msg', 'src/datadir'], publicFiles: ['types.ts', 'pool/stream-reader.ts'] },
@@ -88,6 +98,7 @@ export const modules: Readonly<Record<string, Module>> = {
       'daemons/main.ts',
       'daemons/sweeper.ts',
       'dashboard/main.ts',
+      'service/mod.ts',
       // The parts that the entry points wire together.
       'containers/mod.ts',
       'dashboard/starter.ts',

@@ -1,7 +1,24 @@
 // The options of Paxos, authentication, the messenger, tracing and librados clients.
+import { NEWEST_FORMAT, UNNAMED_FORMAT } from '../../format.ts'
 import type { OptionSpec } from './option-spec.ts'
 
 export const commonOptions = {
+  log_max_bytes: {
+    type: 'number',
+    default: 8 << 20,
+    min: 4096,
+    max: 128 << 20,
+    description: "The size at which a daemon's log file is rotated.",
+    takesEffect: 'immediately',
+  },
+  log_max_files: {
+    type: 'number',
+    default: 4,
+    min: 0,
+    max: 999,
+    description: 'The number of rotated log files that each daemon keeps.',
+    takesEffect: 'immediately',
+  },
   paxos_max_versions: {
     type: 'number',
     default: 500,
@@ -9,6 +26,15 @@ export const commonOptions = {
     max: 100_000,
     description: 'The number of recent changes and map versions that the monitors keep. Older ones are deleted.',
     takesEffect: 'immediately',
+  },
+  debug_announced_format: {
+    type: 'number',
+    default: NEWEST_FORMAT,
+    min: UNNAMED_FORMAT,
+    max: NEWEST_FORMAT,
+    description: 'For tests of upgrades: the newest format that a daemon claims to support.',
+    takesEffect: 'on restart',
+    format: 3,
   },
   auth_service_ticket_ttl_ms: {
     type: 'number',

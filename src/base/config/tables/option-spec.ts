@@ -9,6 +9,8 @@ export interface OptionSpec {
   readonly words?: readonly string[]
   /** For a string: it must be empty or an HTTP or HTTPS URL. */
   readonly isUrl?: true
+  /** The cluster format that introduced the option, if it is above 2. Earlier releases do not start with it in cluster.json. */
+  readonly format?: number
   readonly description: string
   readonly takesEffect: 'immediately' | 'on restart'
 }

@@ -19,7 +19,7 @@ export class MonMetaService implements MonService {
 
   refresh(_store: unknown, context: MonContext): void {
     const { name, nowMs, machine } = context
-    if (!this.#known.has(name)) this.#known.set(name, { sinceMs: nowMs, metadata: { ...machine, ...versionMetadata } })
+    if (!this.#known.has(name)) this.#known.set(name, { sinceMs: nowMs, metadata: { ...machine, ...versionMetadata(context.options) } })
   }
   hasPending(): boolean {
     return false

@@ -1,7 +1,7 @@
 // The ServiceMap: the services that run on top of the cluster, such as gateways and programs that register through librados. Every monitor
 // in quorum receives each beacon and keeps it in memory. A service that stops sending beacons is removed.
-import type { pb } from '../../../../proto/mod.ts'
-import { isDrawnGlobalId, stamp } from '../../../base/mod.ts'
+import { pb } from '../../../../proto/mod.ts'
+import { fromUtf8, isDrawnGlobalId, stamp, utf8 } from '../../../base/mod.ts'
 import { answer } from '../common/command-output.ts'
 import type { Command, DaemonMessage, MonContext, MonService } from '../common/service.ts'
 
@@ -57,21 +57,34 @@ export class ServiceMapService implements MonService {
 
   handle(message: DaemonMessage, context: MonContext): [] {
     if (message.type !== 'ServiceBeacon') return []
-    const { body: beacon } = message
+    this.#hear(message.body, context)
+    return []
+  }
+  /** A monitor that has restarted would otherwise know no gateway until its next beacon. */
+  exportMemory(): Uint8Array | undefined {
+    const beacons = this.gateways().map((beacon) => Buffer.from(pb.ServiceBeacon.encode(beacon)).toString('base64'))
+    return beacons.length > 0 ? utf8(JSON.stringify(beacons)) : undefined
+  }
+  importMemory(bytes: Uint8Array, context: MonContext): void {
+    for (const text of JSON.parse(fromUtf8(bytes)) as string[]) {
+      const beacon = pb.ServiceBeacon.decode(Buffer.from(text, 'base64'))
+      if (beacon.startMs > (this.#services.get(beacon.service)?.get(beacon.daemon)?.beacon.startMs ?? -1)) this.#hear(beacon, context)
+    }
+  }
+  #hear(beacon: pb.ServiceBeacon, context: MonContext): void {
     const { service, daemon, gid } = beacon
-    if (service === '' || daemon === '') return []
+    if (service === '' || daemon === '') return
     const known = this.#services.get(service)?.get(daemon)
     if (beacon.stopping) {
       if (known?.beacon.gid === gid) this.#forget(service, daemon, context)
-      return []
+      return
     }
-    if (!known && this.#size >= DAEMONS_MAX) return []
+    if (!known && this.#size >= DAEMONS_MAX) return
     const isNew = known?.beacon.gid !== gid
     if (isNew) this.#changed(context)
     const daemons = this.#services.get(service) ?? new Map<string, Daemon>()
     this.#services.set(service, daemons)
     daemons.set(daemon, { beacon, heardMs: context.monotonicMs, epoch: isNew ? this.#epoch : (known?.epoch ?? this.#epoch) })
-    return []
   }
   tick(context: MonContext): void {
     for (const [service, daemons] of this.#services) {
@@ -92,6 +105,10 @@ export class ServiceMapService implements MonService {
     this.#changed(context)
   }
 
+  /** Returns the latest beacon of each S3 gateway. */
+  gateways(): pb.ServiceBeacon[] {
+    return [...(this.#services.get('rgw')?.values() ?? [])].map(({ beacon }) => beacon)
+  }
   /** Returns the metadata that each daemon reports, by service. */
   metadata(): [service: string, daemons: Readonly<Record<string, string>>[]][] {
     return [...this.#services].map(([service, daemons]) => [service, [...daemons.values()].map(({ beacon }) => beacon.metadata)])

@@ -12,6 +12,8 @@ import type { OsdMapService } from '../osdmap/service.ts'
 import { progressJson, progressLines } from '../pgmap/progress.ts'
 import type { Io, PgMapService, PgView, Sums } from '../pgmap/service.ts'
 import { doubleCountedBytes, writableBytes } from '../pgmap/shared-disks.ts'
+import type { Upgrades } from '../upgrade/commands.ts'
+import { statusSection } from '../upgrade/survey.ts'
 
 export interface StatusSources {
   readonly osdmap: OsdMapService
@@ -19,6 +21,7 @@ export interface StatusSources {
   readonly fsmap: FsMapService
   readonly health: HealthService
   readonly servicemap: ServiceMapService
+  readonly upgrades: Upgrades
 }
 
 export interface Space {
@@ -133,7 +136,7 @@ function osdSummaryText(map: OSDMap | undefined, osdmap: OsdMapService, nowMs: n
   return `${osds.length} osds: ${up} up${since(osdmap.stamps.upMs)}, ${inside} in${since(osdmap.stamps.inMs)}${tail}`
 }
 
-function statusJson({ osdmap, pgmap, fsmap, health, servicemap }: StatusSources, context: MonContext): object {
+function statusJson({ osdmap, pgmap, fsmap, health, servicemap, upgrades }: StatusSources, context: MonContext): object {
   const { map, stamps } = osdmap
   const osds = map?.osds ?? []
   const ranks = context.quorum.map((name) => context.mons.find((mon) => mon.name === name)?.rank ?? -1)
@@ -160,6 +163,7 @@ function statusJson({ osdmap, pgmap, fsmap, health, servicemap }: StatusSources,
     mgrmap: { available: false, num_standbys: 0, modules: [], services: {} },
     servicemap: servicemap.json(),
     progress_events: progressJson(pgmap.progress.events),
+    upgrade: map && statusSection(upgrades.survey(context))?.json,
   }
 }
 
@@ -187,7 +191,7 @@ function pgLines(views: readonly PgView[], sums: Sums): string[] {
   return lines.map((line, i) => `${i === 0 ? '    pgs:     ' : '             '}${line}`)
 }
 
-function statusText({ osdmap, pgmap, fsmap, health, servicemap }: StatusSources, context: MonContext): string {
+function statusText({ osdmap, pgmap, fsmap, health, servicemap, upgrades }: StatusSources, context: MonContext): string {
   const { map } = osdmap
   const views = pgmap.views()
   const sums = pgmap.sum()
@@ -224,6 +228,7 @@ function statusText({ osdmap, pgmap, fsmap, health, servicemap }: StatusSources,
   }
   const { events } = pgmap.progress
   if (events.length > 0) lines.push('  progress:', ...events.flatMap((event) => progressLines(event).map((line) => `    ${line}`)), ' ')
+  if (map) lines.push(...(statusSection(upgrades.survey(context))?.lines ?? []))
   return lines.join('\n')
 }
 

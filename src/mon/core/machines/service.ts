@@ -3,14 +3,16 @@ import type { Command, CommandRequest, CommandResult, MonContext, MonService } f
 import { announce, join, update } from './admission.ts'
 import type { MachineDependencies } from './dependencies.ts'
 import { listMachines } from './overview.ts'
-import { PREFIX, Records } from './records.ts'
+import { type MachineRecord, PREFIX, Records } from './records.ts'
 import { drain, forgetUnconfirmed, remove } from './removal.ts'
+import { setReplicas } from './replica-count.ts'
 import { spreadReplicas } from './replica-placement.ts'
 import { createToken, expireTokens, listTokens, revokeToken } from './tokens.ts'
 
 export interface MachineService extends MonService {
   /** The number of machines, not counting the first. */
   readonly joined: number
+  readonly all: readonly MachineRecord[]
 }
 
 export function createMachineService(others: Omit<MachineDependencies, 'records'>): MachineService {
@@ -25,6 +27,9 @@ export function createMachineService(others: Omit<MachineDependencies, 'records'
   ): Command => ({ prefix: `machine ${words}`, permission, args, description, run: (request, context) => run(parts, request, context) })
   return {
     name: PREFIX,
+    get all() {
+      return records.machines
+    },
     get joined() {
       return records.machines.filter(({ uuid }) => uuid !== parts.monmap.map.fsid).length
     },
@@ -44,6 +49,16 @@ export function createMachineService(others: Omit<MachineDependencies, 'records'
       command('announce', 'rw', [], "internal, used by 'sepiola up': publish the settings that all machines share", announce),
       command('join', 'rw', [], "internal, used by 'sepiola join': admit a machine", join),
       command('update', 'rw', ['name'], 'internal, used by a joined machine at startup: update its list of daemons', update),
+      {
+        ...command(
+          '',
+          'rw',
+          ['replicas'],
+          'raise the number of replicas of new pools, and of all pools that have the default size',
+          setReplicas,
+        ),
+        prefix: 'osd pool set-replicas',
+      },
     ],
     refresh: (store) => records.refresh(store),
     onDeposed: () => records.dropPending(),

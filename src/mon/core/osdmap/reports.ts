@@ -1,7 +1,7 @@
 // OSD report handling on the leader: boots, beacons, failures, shutdowns, up_thru requests and pg_temp requests. The state is kept only for
 // the current term. A new leader rebuilds it from later reports.
 
-import { fromUtf8 } from '../../../base/mod.ts'
+import { fromUtf8, supportedFormat } from '../../../base/mod.ts'
 import {
   CrushError,
   createOrMove,
@@ -132,6 +132,11 @@ export class OsdReports {
     }
     if (known && (known.state & OsdState.destroyed) !== 0) {
       context.clog('error', `ignoring boot request from osd.${id}: it has been destroyed`)
+      return
+    }
+    // The request was already on its way when the cluster was finalized. Later requests are refused with their sessions.
+    if ('ceph_version_short' in body.metadata && supportedFormat(body.metadata) < (pending.newFormat ?? map.format)) {
+      context.clog('warn', `ignoring boot request from osd.${id}: its release does not support the cluster's format`)
       return
     }
     if (hasOsdFlag(pending, id, 'noup')) {

@@ -1,0 +1,63 @@
+// `status` and `upgrade` through a monitor of the previous release, which knows nothing of formats. The command line then builds the answer
+// from commands that both releases have.
+import { fromUtf8, negativeErrno, utf8 } from '../../base/mod.ts'
+import type { CommandResult, Rados } from '../../librados/mod.ts'
+import type { MachineRow } from '../../mon/types.ts'
+import { type DaemonSighting, finalizeRefusal, statusSection, surveyOf, surveyText, type UpgradeSurvey } from '../../mon/upgrade.ts'
+import type { Globals } from '../common/globals.ts'
+
+type Metadata = Readonly<Record<string, unknown>>
+interface Status {
+  readonly quorum_names: readonly string[]
+  readonly servicemap: { readonly services: { readonly rgw?: { readonly daemons: Record<string, { readonly metadata?: Metadata }> } } }
+}
+
+async function survey(rados: Rados, signal: AbortSignal): Promise<UpgradeSurvey> {
+  const ask = async <T>(prefix: string, otherwise: T): Promise<T> => {
+    const { rc, out } = await rados.monCommand({ prefix, format: 'json' }, undefined, { signal })
+    return rc < 0 ? otherwise : (JSON.parse(fromUtf8(out)) as T)
+  }
+  const [status, machines, mons, osds, mdss] = await Promise.all([
+    ask<Status>('status', { quorum_names: [], servicemap: { services: {} } }),
+    ask<MachineRow[]>('machine ls', []),
+    ask<Metadata[]>('mon metadata', []),
+    ask<Metadata[]>('osd metadata', []),
+    ask<Metadata[]>('mds metadata', []),
+  ])
+  const daemons = new Map<string, DaemonSighting>()
+  const add = (name: string, isRunning: boolean, metadata: Metadata | undefined): unknown =>
+    daemons.set(name, { name, machine: machines.find((row) => row.daemons.includes(name))?.name, isRunning, metadata })
+  for (const mon of mons) {
+    const isRunning = status.quorum_names.includes(String(mon['name']))
+    add(`mon.${mon['name']}`, isRunning, isRunning ? mon : undefined)
+  }
+  for (const osd of osds) if (osd['ceph_version']) add(`osd.${osd['id']}`, rados.osdMap.isUp(Number(osd['id'])), osd)
+  const servers = machines.flatMap((row) => row.daemons).filter((name) => name.startsWith('mds.') || name.startsWith('rgw.'))
+  for (const name of servers.sort()) add(name, false, undefined)
+  for (const mds of mdss) add(`mds.${mds['name']}`, true, mds)
+  for (const { metadata } of Object.values(status.servicemap.services.rgw?.daemons ?? {}))
+    if (metadata) add(`rgw.${metadata['id']}`, true, metadata)
+  return surveyOf(rados.osdMap.format, [...daemons.values()])
+}
+
+/** Completes or replaces a reply if it comes from a monitor of the previous release. */
+export async function withUpgradeState(
+  rados: Rados,
+  prefix: string,
+  reply: CommandResult,
+  { format, signal }: Pick<Globals, 'format'> & { readonly signal: AbortSignal },
+): Promise<CommandResult> {
+  const json = (value: object): string => JSON.stringify(value, undefined, format === 'json-pretty' ? 4 : 0)
+  if (prefix === 'status') {
+    const text = fromUtf8(reply.out)
+    if (reply.rc < 0 || (format === 'plain' ? text.includes('\n  upgrade:\n') : 'upgrade' in JSON.parse(text))) return reply
+    const section = statusSection(await survey(rados, signal))
+    const out = format === 'plain' ? [text, ...(section?.lines ?? [])].join('\n') : json({ ...JSON.parse(text), upgrade: section?.json })
+    return { ...reply, out: utf8(out) }
+  }
+  // Older monitors answer an unknown command with EINVAL.
+  if (reply.rc !== negativeErrno('EINVAL')) return reply
+  const found = await survey(rados, signal)
+  if (prefix === 'upgrade finalize') return { ...reply, rc: negativeErrno('EBUSY'), outs: finalizeRefusal(found) }
+  return { rc: 0, outs: '', out: utf8(format === 'plain' ? surveyText(found) : json(found)) }
+}

@@ -1,0 +1,106 @@
+// `upgrade status` and `upgrade finalize`. Finalizing raises the format in the OSD map once every daemon is known to support it.
+//
+// An OSD's release is recorded at each boot, by every release, so it is known while the OSD is down. Other daemons must be running, because
+// a record of theirs could date from before a rollback.
+import { NEWEST_FORMAT } from '../../../base/mod.ts'
+import { OsdState } from '../../../maps/mod.ts'
+import type { MonMetaService } from '../cluster/mon-metadata.ts'
+import type { ServiceMapService } from '../cluster/servicemap.ts'
+import { mapOf } from '../commands/args.ts'
+import { answer, failure } from '../common/command-output.ts'
+import type { Command, CommandRequest, CommandResult, MonContext } from '../common/service.ts'
+import type { FsMapService } from '../fsmap/service.ts'
+import type { MachineRecord } from '../machines/records.ts'
+import type { OsdMapService } from '../osdmap/service.ts'
+import { type DaemonSighting, finalizeRefusal, surveyOf, surveyText, type UpgradeSurvey } from './survey.ts'
+
+interface Sources {
+  readonly monmeta: MonMetaService
+  readonly osdmap: OsdMapService
+  readonly fsmap: FsMapService
+  readonly servicemap: ServiceMapService
+}
+
+export class Upgrades {
+  /** Returns the machines, whose records list the daemons that should be running. */
+  machines: () => readonly MachineRecord[] = () => []
+  /** Returns the format that a daemon announced on an open session with this monitor. A restart shows there before its metadata arrives. */
+  sessionFormat: (daemon: string) => number | undefined = () => undefined
+  readonly commands: readonly Command[] = [
+    {
+      prefix: 'upgrade status',
+      description: "show the cluster's format, the release of every daemon, and whether the upgrade can be finalized",
+      args: [],
+      permission: 'r',
+      run: (request, context) => {
+        const survey = this.survey(context)
+        return answer(request, survey, () => surveyText(survey))
+      },
+    },
+    {
+      prefix: 'upgrade finalize',
+      description: 'start using the newest disk and wire format; afterwards the previous release cannot run the cluster',
+      args: [],
+      permission: 'rw',
+      run: (request, context) => this.#finalize(request, context),
+    },
+  ]
+  readonly #sources: Sources
+
+  constructor(sources: Sources) {
+    this.#sources = sources
+  }
+
+  survey(context: MonContext): UpgradeSurvey {
+    const sightings = [...this.#monitors(context), ...this.#osds(context), ...this.#servers()]
+    const current = sightings.map((sighting) => {
+      const format = this.sessionFormat(sighting.name)
+      return format === undefined ? sighting : { ...sighting, metadata: { ...sighting.metadata, sepiola_format: format } }
+    })
+    return surveyOf(mapOf(this.#sources.osdmap).format, current)
+  }
+
+  #monitors({ mons, quorum }: MonContext): DaemonSighting[] {
+    const machines = this.machines()
+    return mons.map(({ name }) => ({
+      name: `mon.${name}`,
+      machine: machines.find((machine) => machine.mons.includes(name))?.name,
+      isRunning: quorum.includes(name),
+      metadata: quorum.includes(name) ? this.#sources.monmeta.metadata(name) : undefined,
+    }))
+  }
+
+  /** Omits OSDs that have never booted or have been destroyed. */
+  #osds({ isLeader }: MonContext): DaemonSighting[] {
+    const { osdmap } = this.#sources
+    const pending = isLeader ? osdmap.pending : undefined
+    return (pending ?? mapOf(osdmap)).osds.flatMap(({ id, up, state }) => {
+      const metadata = pending?.metadata.get(id) ?? osdmap.metadata(id)
+      return metadata && (state & OsdState.destroyed) === 0 ? [{ name: `osd.${id}`, machine: undefined, isRunning: up, metadata }] : []
+    })
+  }
+
+  #servers(): DaemonSighting[] {
+    const { fsmap, servicemap } = this.#sources
+    const servers = new Map<string, DaemonSighting>()
+    for (const { name: machine, mdss, rgws } of this.machines())
+      for (const name of [...mdss.map((id) => `mds.${id}`), ...rgws.map((id) => `rgw.${id}`)])
+        servers.set(name, { name, machine, isRunning: false, metadata: undefined })
+    const running = [
+      ...(fsmap.map?.daemons ?? []).map(({ name }) => [`mds.${name}`, fsmap.metadata(name) ?? {}] as const),
+      ...servicemap.gateways().map(({ daemon, metadata }) => [`rgw.${daemon}`, metadata] as const),
+    ]
+    for (const [name, metadata] of running) servers.set(name, { name, machine: servers.get(name)?.machine, isRunning: true, metadata })
+    return [...servers.values()].sort((a, b) => (a.name < b.name ? -1 : 1))
+  }
+
+  #finalize(request: CommandRequest, context: MonContext): CommandResult {
+    const survey = this.survey(context)
+    const json = { format: Math.max(survey.format, NEWEST_FORMAT), previous_format: survey.format }
+    if (survey.finalized) return answer(request, json, '', `the cluster already uses format ${survey.format}`)
+    if (survey.blocked_by.length > 0) return failure('EBUSY', finalizeRefusal(survey))
+    this.#sources.osdmap.pending.newFormat = NEWEST_FORMAT
+    context.clog('info', `the upgrade is finalized: the format rises from ${survey.format} to ${NEWEST_FORMAT}`)
+    return { ...answer(request, json, '', `the cluster now uses format ${NEWEST_FORMAT}`), afterCommit: true }
+  }
+}
