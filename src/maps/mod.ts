@@ -9,4 +9,6 @@ export * from './placement.ts'
 export * from './scrub-intervals.ts'
 export * from './split.ts'
 export * from './types.ts'
-export { staleExceptions } from './upmap.ts'
+/** @internal */
+export { domainTypesOf, staleExceptions } from './upmap.ts'
+export * from './write-holds.ts'

@@ -455,7 +455,8 @@ function pairs(e: pb.UpmapItems.$Properties): [number, number][] {
 
 const weightOf = (osd: OsdInfo | undefined): number => (osd?.exists ? osd.weight : 0)
 
-const PLACEMENT_FIELDS = ['type', 'size', 'crushRule', 'pgNum', 'pgpNum', 'flags'] as const satisfies readonly (keyof Pool)[]
+/** @internal The pool fields that CRUSH's result depends on. */
+export const PLACEMENT_FIELDS = ['type', 'size', 'crushRule', 'pgNum', 'pgpNum', 'flags'] as const satisfies readonly (keyof Pool)[]
 /** Returns true if no pool field that CRUSH uses has changed. For example, a snapshot does not move any PG. */
 function haveSamePlacement(a: ReadonlyMap<number, Pool>, b: ReadonlyMap<number, Pool>): boolean {
   if (a === b) return true

@@ -2,7 +2,7 @@
 // A pg_upmap or pg_upmap_items entry is stale if it refers to something that no longer exists or violates the rule's failure domains. A
 // pg_temp or primary_temp entry is stale if it is redundant or unusable.
 import type { PgId } from '../base/mod.ts'
-import { ITEM_NONE, RuleOp } from '../crush/mod.ts'
+import { ITEM_NONE, type Rule, RuleOp } from '../crush/mod.ts'
 import type { OSDMap } from './osdmap.ts'
 import { pgKey, pgOfKey } from './placement.ts'
 
@@ -17,7 +17,17 @@ export interface StaleMappings {
 }
 
 const hasPg = (map: OSDMap, { pool, seed }: PgId): boolean => seed < (map.pools.get(pool)?.pgNum ?? 0)
-const isOut = (map: OSDMap, osd: number): boolean => map.exists(osd) && map.weight(osd) === 0
+/** An OSD with a CRUSH weight of 0 is being drained, as is one that is marked out. */
+const isOut = (map: OSDMap, osd: number): boolean => map.exists(osd) && (map.weight(osd) === 0 || map.crush.itemWeight(osd) === 0)
+
+/** A committed CRUSH map never changes, and a balanced cluster checks thousands of entries against the same few rules. */
+const reached = new WeakMap<OSDMap['crush'], Map<Rule, ReadonlySet<number>>>()
+function devicesOf(crush: OSDMap['crush'], rule: Rule): ReadonlySet<number> {
+  const byRule = reached.get(crush) ?? new Map<Rule, ReadonlySet<number>>()
+  const devices = byRule.get(rule) ?? new Set(crush.takesOf(rule).flatMap((take) => crush.devicesUnder(take)))
+  reached.set(crush, byRule.set(rule, devices))
+  return devices
+}
 
 /** Returns true if a set satisfies its pool's rule: the rule can select every OSD, and no two OSDs share a failure domain. */
 function fitsRule(map: OSDMap, pool: number, osds: readonly number[]): boolean {
@@ -26,8 +36,7 @@ function fitsRule(map: OSDMap, pool: number, osds: readonly number[]): boolean {
   if (!rule) return false
   const members = osds.filter((osd) => osd !== ITEM_NONE)
   if (new Set(members).size !== members.length) return false
-  const devices = new Set(crush.takesOf(rule).flatMap((take) => crush.devicesUnder(take)))
-  if (!members.every((osd) => devices.has(osd))) return false
+  if (!members.every((osd) => devicesOf(crush, rule).has(osd))) return false
   const domains = rule.steps
     .filter(({ op, arg2 }) => (op === RuleOp.chooseleafFirstn || op === RuleOp.chooseleafIndep) && arg2 > 0)
     .map(({ arg2 }) => arg2)
@@ -35,6 +44,22 @@ function fitsRule(map: OSDMap, pool: number, osds: readonly number[]): boolean {
     const of = members.map((osd) => crush.ancestorOfType(osd, type))
     return of.every((id) => id !== undefined) && new Set(of).size === of.length
   })
+}
+
+const CHOICES: readonly number[] = [RuleOp.chooseFirstn, RuleOp.chooseIndep, RuleOp.chooseleafFirstn, RuleOp.chooseleafIndep]
+/** @internal Returns the bucket types among which a rule chooses, such as rack and host. */
+export const domainTypesOf = ({ steps }: Rule): number[] => [
+  ...new Set(steps.filter(({ op, arg2 }) => CHOICES.includes(op) && arg2 > 0).map(({ arg2 }) => arg2)),
+]
+
+/** Returns true if no failure domain holds more members of `mapped` than the one that holds most of CRUSH's own choice. */
+function isAsSpread({ crush, pools }: OSDMap, pool: number, raw: readonly number[], mapped: readonly number[]): boolean {
+  const rule = crush.rules[pools.get(pool)?.crushRule ?? -1]
+  const mostInOne = (osds: readonly number[], type: number): number => {
+    const domains = osds.filter((osd) => osd !== ITEM_NONE).map((osd) => crush.ancestorOfType(osd, type))
+    return Math.max(0, ...domains.map((domain) => domains.filter((other) => other === domain).length))
+  }
+  return (rule ? domainTypesOf(rule) : []).every((type) => mostInOne(mapped, type) <= mostInOne(raw, type))
 }
 
 function isUpmapValid(map: OSDMap, pg: PgId, osds: readonly number[]): boolean {
@@ -50,7 +75,7 @@ function validPairs(map: OSDMap, pg: PgId, pairs: Pairs): Pairs {
   const raw = map.pgToRaw(pg)
   const left = pairs.filter(([from, to]) => raw.includes(from) && map.exists(to) && !isOut(map, to) && !raw.includes(to))
   const mapped = raw.map((osd) => left.find(([from]) => from === osd)?.[1] ?? osd)
-  return fitsRule(map, pg.pool, mapped) ? left : []
+  return fitsRule(map, pg.pool, mapped) && isAsSpread(map, pg.pool, raw, mapped) ? left : []
 }
 
 const equal = (a: readonly number[], b: readonly number[]): boolean => a.length === b.length && a.every((osd, i) => osd === b[i])

@@ -40,7 +40,8 @@ describe.skipIf(await lacks('ceph', 'rados', 'osdmaptool', 'monmaptool', 'crusht
   test('tell and ping one monitor, and hear that there is no manager', async () => {
     expect(JSON.parse(await ceph('tell mon.b mon_status'))).toMatchObject({ name: 'b', rank: 1 })
     expect(JSON.parse(await ceph('ping mon.c'))).toMatchObject({ mon_status: { name: 'c' } })
-    expect(await programs.run('ceph', ['balancer', 'status'])).toMatchObject({
+    expect(JSON.parse(await ceph('balancer status'))).toMatchObject({ active: true, mode: 'upmap' })
+    expect(await programs.run('ceph', ['crash', 'ls'])).toMatchObject({
       code: 95,
       stderr: expect.stringContaining('no manager daemon'),
     })

@@ -56,7 +56,7 @@ function cephPool(pool: Pool): Input<typeof poolTable> {
       name,
       byName(Object.entries(applicationMetadata(noted))),
     ]),
-    autoscaleMode: Math.max(0, AUTOSCALE_MODES.indexOf(pool.options['pg_autoscale_mode'] ?? 'off')),
+    autoscaleMode: Math.max(0, AUTOSCALE_MODES.indexOf(pool.options['pg_autoscale_mode'] ?? 'on')),
   }
 }
 

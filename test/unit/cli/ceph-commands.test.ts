@@ -50,7 +50,7 @@ describe('typed as they are', () => {
   test.each<[line: string, code: number, said: RegExp]>([
     ['orch ls', 95, /this cluster has no manager daemon; use 'sepiola cluster' to list/],
     ['mgr module enable dashboard', 95, /this cluster has no manager daemon/],
-    ['balancer status', 95, /osd reweight-by-utilization/],
+    ['balancer optimize plan', 95, /sepiola balancer on/],
     ['crash ls', 95, /its log/],
     ['device ls', 95, /osd metadata/],
     ['features', 95, /sepiola versions/],

@@ -72,7 +72,29 @@ export const monOptions = {
     min: 0.001,
     max: 1,
     description:
-      'After you change the number of PGs in a pool, data moves in steps. This is the largest fraction of replicas that may be waiting to move.',
+      'The balancer and a change in the number of PGs move data in steps. This is the largest fraction of replicas that may be waiting to move.',
+    takesEffect: 'immediately',
+  },
+  mon_balancer_active: {
+    type: 'boolean',
+    default: true,
+    description: "Whether the balancer moves PGs to even out how full the disks are. 'balancer on' and 'balancer off' set it.",
+    takesEffect: 'immediately',
+  },
+  mon_balancer_mode: {
+    type: 'string',
+    default: 'upmap',
+    words: ['upmap', 'none'],
+    description: "How the balancer moves PGs: upmap, or none for not at all. 'balancer mode' sets it.",
+    takesEffect: 'immediately',
+  },
+  mon_balancer_min_bytes: {
+    type: 'number',
+    default: 64 << 20,
+    min: 1,
+    max: 2 ** 50,
+    description:
+      'The balancer moves nothing while the pools hold less data than this, and a pool with less data is not split because of it.',
     takesEffect: 'immediately',
   },
   mon_max_pg_per_osd: {

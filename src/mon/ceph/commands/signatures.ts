@@ -5,13 +5,15 @@ const typed = (type: string, ...names: string[]): [string, string][] => names.ma
 /** Types by argument name. All other arguments are strings, which the commands validate. */
 const TYPES = new Map([
   ...typed('Int', 'epoch', 'num', 'newmax', 'prior_version', 'pg_num', 'pgp_num', 'size', 'snapid', 'oload', 'max_osds'),
-  ...typed('Float', 'weight', 'ratio', 'expire', 'max_change'),
-  ...typed('Bool', 'force', 'sticky', 'show_shadow', 'no_increasing', 'yes_i_really_mean_it'),
+  ...typed('Int', 'pg_num_min', 'pg_num_max', 'target_size_bytes'),
+  ...typed('Float', 'target_size_ratio', 'weight', 'ratio', 'expire', 'max_change'),
+  ...typed('Bool', 'bulk', 'force', 'sticky', 'show_shadow', 'no_increasing', 'yes_i_really_mean_it'),
   ...typed('Poolname', 'pool', 'pool2', 'pools', 'poolstr', 'pool_name', 'srcpool', 'destpool'),
   ['object', 'Objectname'],
   ['pgid', 'Pgid'],
   ['uuid', 'UUID'],
   ['detail', 'detail'],
+  ['autoscale_mode', 'on|off|warn'],
   ['pool_type', 'replicated|erasure'],
   ['output_method', 'plain|tree'],
   ['filter_by', 'class|name'],
@@ -33,18 +35,14 @@ const FLAGS: Readonly<Record<string, readonly string[]>> = {
   'osd pool delete': VERY_SURE,
   'osd reweight-by-utilization': ['no_increasing?'],
   'osd test-reweight-by-utilization': ['no_increasing?'],
-  'osd pool create': [
-    'autoscale_mode?:on|off|warn',
-    'pg_num_min?:Int',
-    'pg_num_max?:Int',
-    'bulk?:Bool',
-    'target_size_bytes?:Int',
-    'target_size_ratio?:Float',
-    SURE,
-  ],
+  'osd pool create': [SURE],
 }
 /** Arguments in the table that Ceph replaces with different arguments. */
-const REPLACED: Readonly<Record<string, readonly string[]>> = { 'sure?': [SURE], 'size?': ['expected_num_objects?:Int', 'size?'] }
+const REPLACED: Readonly<Record<string, readonly string[]>> = {
+  'sure?': [SURE],
+  'size?': ['expected_num_objects?:Int', 'size?'],
+  'pg_num_max?': ['pg_num_max?', 'bulk?'],
+}
 
 function withType(argument: string): string {
   const type = TYPES.get(argument.replace(/[?*]$/, ''))

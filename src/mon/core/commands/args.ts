@@ -67,11 +67,19 @@ export function parseIntegerArg(
 export function optionalIntegerArg(request: CommandRequest, name: string, bounds: { min?: number; max?: number } = {}): number | undefined {
   return textArg(request, name) === undefined ? undefined : integerArg(request, name, bounds)
 }
-export function floatArg(request: CommandRequest, name: string, { min, max }: { min: number; max: number }): number {
-  const value = text(request, name)
+export function floatArg(request: CommandRequest, name: string, bounds: { min: number; max: number }): number {
+  return parseFloatArg(name, text(request, name), bounds)
+}
+export function parseFloatArg(name: string, value: string, { min, max }: { min: number; max: number }): number {
   const n = /^[+-]?(\d+(?:\.\d*)?|\.\d+)(e[+-]?\d+)?$/i.test(value) ? Number(value) : Number.NaN
   if (!(n >= min && n <= max)) throw invalid(`${name} must be a number between ${min} and ${max}, not '${value}'`)
   return n
+}
+
+export function parseBooleanArg(value: string): boolean {
+  if (['true', '1', 'yes'].includes(value)) return true
+  if (['false', '0', 'no'].includes(value)) return false
+  throw invalid(`expecting value 'true', 'false', '0', or '1', not '${value}'`)
 }
 
 /** Looks up a CRUSH item by name. `what` is the noun for the error message. @throws SepiolaError ENOENT. */

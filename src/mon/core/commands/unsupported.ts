@@ -8,6 +8,7 @@ const stretch = "stretch mode is not supported; spread replicas across racks or 
 const weightSets = "weight sets cannot be edited; balance data with 'sepiola osd reweight-by-utilization' or 'osd pg-upmap-items'"
 const tiers =
   "cache tiers are not supported; place a pool on fast disks with a device class rule ('sepiola osd crush rule create-replicated')"
+const noPlans = "the balancer keeps no plans; use 'sepiola balancer on' to run it, and 'sepiola balancer status' to follow it"
 const released = 'release and feature requirements are not configurable; all daemons run the version of the sepiola program'
 const recovery = (verb: string): string => `list the pool's PGs with 'sepiola pg ls-by-pool POOL', then run 'sepiola pg ${verb} PGID...'`
 
@@ -16,7 +17,8 @@ export const unsupportedCommandHints: Readonly<Record<string, string>> = {
   // Commands of ceph-mgr and its modules.
   mgr: manager('the monitors perform its functions'),
   orch: manager("use 'sepiola cluster' to list, start, stop and add daemons"),
-  balancer: manager("use 'sepiola osd reweight-by-utilization' to move data from fuller OSDs to emptier ones"),
+  ...Object.fromEntries(['dump', 'execute', 'ls', 'optimize', 'reset', 'rm', 'show'].map((verb) => [`balancer ${verb}`, noPlans])),
+  'balancer pool': "the balancer treats all pools together; use 'sepiola osd pg-upmap' to keep a PG on OSDs of your choice",
   crash: manager("use 'sepiola cluster ls' to find a crashed daemon, and read its log in DIR/log/NAME.log"),
   dashboard: manager("use 'sepiola dashboard' to print the address of the built-in dashboard"),
   device: manager("use 'sepiola osd metadata' to show the OSDs' disks, and smartctl to check their health"),

@@ -2,7 +2,7 @@
 import { type MapFlagName, mapFlagNames, type OSDMap, OsdState, osdStateNames, PoolFlag } from '../../../maps/mod.ts'
 import type { MonContext } from '../common/service.ts'
 import { bytesText, percent, setText } from '../common/text.ts'
-import { autoscaleMode, poolTarget } from '../osdmap/autoscale.ts'
+import { autoscaleMode, poolTargets } from '../osdmap/autoscale.ts'
 import { locationText } from '../osdmap/reports.ts'
 import type { PgView } from '../pgmap/service.ts'
 import { checkFilesystems } from './fs-checks.ts'
@@ -195,8 +195,8 @@ function* checkPools({ map, pgmap, context }: HealthInputs): Generator<Check | u
     `${single.length} pool(s) have no replicas configured`,
     single.map(({ name }) => `pool '${name}' has no replicas configured`),
   )
-  const watched = pools.filter((pool) => autoscaleMode(pool) === 'warn')
-  const off = map ? watched.map((pool) => ({ pool, ...poolTarget(map, pgmap, pool) })).filter(({ adjust }) => adjust) : []
+  const targets = map && pools.some((pool) => autoscaleMode(pool) === 'warn') ? poolTargets(map, pgmap, context) : []
+  const off = targets.filter(({ pool, adjust }) => adjust && autoscaleMode(pool) === 'warn')
   for (const [code, word, such] of [
     ['POOL_TOO_FEW_PGS', 'few', off.filter(({ now, final }) => now < final)],
     ['POOL_TOO_MANY_PGS', 'many', off.filter(({ now, final }) => now > final)],

@@ -4,6 +4,7 @@ import type { AuthService, Entity, KeyringCodec } from '../auth/service.ts'
 import type { MonMapService } from '../cluster/monmap.ts'
 import type { Command, CommandRequest, MonContext } from '../common/service.ts'
 import type { OsdMapService } from '../osdmap/service.ts'
+import type { PgMapService } from '../pgmap/service.ts'
 import type { Records } from './records.ts'
 import type { Certify } from './types.ts'
 
@@ -12,6 +13,7 @@ export interface MachineDependencies {
   readonly auth: AuthService
   readonly monmap: MonMapService
   readonly osdmap: OsdMapService
+  readonly pgmap: PgMapService
   readonly codec: KeyringCodec
   /** The key that all monitors share. */
   readonly monitorsKey: Entity | undefined

@@ -8,7 +8,8 @@
 // rule named after its size. Other rules are never changed, and neither is the first rule once an administrator has edited it.
 import { addSimpleRule, type CrushMap, PoolType, type Rule, RuleOp, removeRule } from '../../../maps/mod.ts'
 import type { MonContext } from '../common/service.ts'
-import { type MachineDependencies, run } from './dependencies.ts'
+import type { MachineDependencies } from './dependencies.ts'
+import { keepsServing, poolsOfDefaultSize, resize } from './replica-count.ts'
 
 type Steps = Rule['steps']
 interface Host {
@@ -85,15 +86,16 @@ export function spreadReplicas(parts: MachineDependencies, context: MonContext):
   const hosts = hostsUnder(pending.crush, root, hostType)
   if (!hosts) return
   const isOfOwnName = (rule: number): boolean => pending.crush.ruleNames.get(rule)?.startsWith(FOR_SIZE) === true
-  const pools = (): typeof pending.pools =>
-    pending.pools.filter(({ type, crushRule }) => type === PoolType.replicated && (crushRule === FIRST_RULE || isOfOwnName(crushRule)))
+  const isManaged = ({ type, crushRule }: (typeof pending.pools)[number]): boolean =>
+    type === PoolType.replicated && (crushRule === FIRST_RULE || isOfOwnName(crushRule))
 
   let defaultSize = context.options.get('osd_pool_default_size')
-  const grown = Math.min(USUAL_SIZE, hosts.length)
-  if (charter.sizeGrows && grown > spread.size && defaultSize === spread.size) {
-    for (const { name, size } of pools())
-      if (size === defaultSize) run(parts, context, { prefix: 'osd pool set', pool: name, var: 'size', val: grown })
-    run(parts, context, { prefix: 'config set', who: 'global', name: 'osd_pool_default_size', value: String(grown) })
+  // The size grows by one at a time, and not at all once an administrator has lowered it.
+  const grown = defaultSize + 1
+  const mayGrow = charter.sizeGrows && defaultSize >= spread.size && grown <= Math.min(USUAL_SIZE, hosts.length)
+  const growing = mayGrow ? poolsOfDefaultSize(pending, context).filter(isManaged) : []
+  if (mayGrow && keepsServing(parts, growing, grown, context)) {
+    resize(parts, growing, grown, context)
     records.set('spread', { size: grown })
     context.clog('info', `increased the default pool size to ${grown} because ${hosts.length} hosts now have OSDs`)
     defaultSize = grown
@@ -112,7 +114,7 @@ export function spreadReplicas(parts: MachineDependencies, context: MonContext):
   }
   const usual = stepsFor(defaultSize, hosts, root, hostType)
   give(FIRST_RULE, usual)
-  for (const { id, size, crushRule } of pools()) {
+  for (const { id, size, crushRule } of pending.pools.filter(isManaged)) {
     const steps = stepsFor(size, hosts, root, hostType)
     // A smaller pool can use the first rule, because extra tries do not change its placement.
     const fitsFirst = size === 1 || same(steps, usual) || (size < defaultSize && defaultSize <= hosts.length)

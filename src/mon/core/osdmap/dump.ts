@@ -16,7 +16,7 @@ import {
 } from '../../../maps/mod.ts'
 import { setText } from '../common/text.ts'
 import { addrString } from './address.ts'
-import { autoscaleMode } from './autoscale.ts'
+import { autoscaleMode, isBulk } from './autoscale.ts'
 import type { Stamps } from './service.ts'
 
 const POOL_FLAG_NAMES: readonly [bit: number, name: string][] = [
@@ -58,10 +58,8 @@ const NO_HIT_SETS = {
 }
 /** Ceph prints a zero time as a number, not as a date. */
 const time = (ms: number): string => (ms === 0 ? '0.000000' : stamp(ms))
-const poolFlags = (flags: number): string =>
-  POOL_FLAG_NAMES.filter(([bit]) => (flags & bit) !== 0)
-    .map(([, name]) => name)
-    .join(',')
+const poolFlags = (pool: Pool): string =>
+  [...POOL_FLAG_NAMES.filter(([bit]) => (pool.flags & bit) !== 0).map(([, name]) => name), ...(isBulk(pool) ? ['bulk'] : [])].join(',')
 
 /** Ceph's release names. The first is release 1. */
 export const RELEASES = [
@@ -70,8 +68,9 @@ export const RELEASES = [
 ]
 export const requiredClient = (map: OSDMap): string => RELEASES[map.minCompatClient - 1] ?? 'unknown'
 
-/** Excludes pg_autoscale_mode, which is printed as a separate field. */
-const ownOptions = ({ options }: Pool): [string, string][] => Object.entries(options).filter(([key]) => key !== 'pg_autoscale_mode')
+/** Excludes pg_autoscale_mode, which is printed as a separate field, and bulk, which is printed as a flag. */
+const ownOptions = ({ options }: Pool): [string, string][] =>
+  Object.entries(options).filter(([key]) => key !== 'pg_autoscale_mode' && key !== 'bulk')
 
 export function poolJson(pool: Pool): object {
   return {
@@ -79,7 +78,7 @@ export function poolJson(pool: Pool): object {
     pool_name: pool.name,
     create_time: stamp(pool.createdMs),
     flags: pool.flags,
-    flags_names: poolFlags(pool.flags),
+    flags_names: poolFlags(pool),
     type: pool.type,
     size: pool.size,
     min_size: pool.minSize,
@@ -164,7 +163,7 @@ const targetsText = ({ pgNum, pgpNum, pgNumTarget, pgpNumTarget, pgNumPending }:
 
 export function poolDetailText(pool: Pool): string {
   const type = pool.type === PoolType.erasure ? `erasure profile ${pool.erasureProfile}` : 'replicated'
-  const flags = poolFlags(pool.flags)
+  const flags = poolFlags(pool)
   const quota = [
     pool.quotaMaxBytes > 0 ? ` max_bytes ${pool.quotaMaxBytes}` : '',
     pool.quotaMaxObjects > 0 ? ` max_objects ${pool.quotaMaxObjects}` : '',

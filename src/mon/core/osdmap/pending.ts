@@ -10,6 +10,7 @@ import {
   type OSDMap,
   type OsdInfo,
   OsdState,
+  PLACEMENT_FIELDS,
   type Pool,
   pgKey,
   pgOfKey,
@@ -91,6 +92,18 @@ export class PendingMap {
       Object.keys(this.#ratios).length === 0 &&
       [this.#osds, this.#removedOsds, this.#pools, this.#removedPools, this.#pgTemp, this.#primaryTemp].every((part) => part.size === 0) &&
       [this.#upmap, this.#upmapItems, this.#blocklist, this.#erasureProfiles, this.metadata].every((part) => part.size === 0)
+    )
+  }
+  /** True if an edit may move PGs. */
+  get changesPlacement(): boolean {
+    const { base } = this
+    const isSameOsd = ({ id, weight }: OsdInfo): boolean => base.osd(id)?.weight === weight
+    const isSamePool = (pool: PoolFields): boolean => PLACEMENT_FIELDS.every((field) => base.pools.get(pool.id)?.[field] === pool[field])
+    return (
+      this.#crush !== undefined ||
+      [this.#removedOsds, this.#removedPools, this.#upmap, this.#upmapItems].some(({ size }) => size > 0) ||
+      ![...this.#osds.values()].every(isSameOsd) ||
+      ![...this.#pools.values()].every(isSamePool)
     )
   }
   get upChanged(): boolean {
@@ -261,9 +274,7 @@ export class PendingMap {
   build(nowMs: number): { incremental: Incremental; map: OSDMap } {
     const incremental = this.#incremental(nowMs)
     const map = this.base.apply(incremental)
-    const placing =
-      this.#crush !== undefined || [this.#osds, this.#removedOsds, this.#pools, this.#removedPools].some(({ size }) => size > 0)
-    const stale = staleExceptions(map, { upmaps: placing || this.#upmap.size > 0 || this.#upmapItems.size > 0 })
+    const stale = staleExceptions(map, { upmaps: this.changesPlacement })
     if (Object.values(stale).every((list) => list.length === 0)) return { incremental, map }
     for (const pg of stale.upmaps) this.setUpmap(pg, undefined)
     for (const { pg, pairs } of stale.items) this.setUpmapItems(pg, pairs.length > 0 ? pairs : undefined)

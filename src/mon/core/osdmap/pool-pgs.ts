@@ -75,6 +75,11 @@ export class PoolPgs {
     const next = Math.min(pool.pgNumTarget, pool.pgNum * SPLIT_MAX)
     context.clog('info', `pool '${pool.name}' pg_num ${pool.pgNum} -> ${next}`)
     pending.editPool(pool.id, atEpoch(pending.epoch, next, next))
+    // Without their parent's items, the new PGs would all move at once, back to the disks that the balancer has relieved.
+    for (let seed = pool.pgNum; seed < next; seed++) {
+      const items = pending.base.pgUpmapItems.get(pgKey(pool.id, ancestorOf(seed, pool.pgNum)))
+      if (items) pending.setUpmapItems({ pool: pool.id, seed }, items)
+    }
   }
   #reportsOf(pool: Fields): ReturnType<PgMapService['report']>[] {
     return Array.from({ length: pool.pgNum }, (_, seed) => this.#pgmap.report({ pool: pool.id, seed }))
@@ -103,6 +108,7 @@ export class PoolPgs {
     if (context.monotonicMs < (this.#pauses.get(pool.id) ?? 0)) return
     const floor = Math.max(pool.pgNumTarget, pool.pgpNum, mergeFloor(pool.pgNum), pool.pgNum - MERGES_MAX)
     const views = new Map(this.#pgmap.views().map((view) => [pgKey(view.pg.pool, view.pg.seed), view]))
+    if (alignItems(pending, pool, floor)) return
     let next = pool.pgNum
     while (next > floor) {
       const pair = [next - 1, ancestorOf(next - 1, floor)].map((seed) => views.get(pgKey(pool.id, seed)))
@@ -179,6 +185,19 @@ export class PoolPgs {
     pending.editPool(pool.id, { ...atEpoch(pending.epoch, pool.pgNumPending, pool.pgNumPending), merges })
     return true
   }
+}
+
+/** Gives the PGs from `floor` up the items of the PGs that they will merge into, so that each pair meets. Returns true if any differed. */
+function alignItems(pending: PendingMap, pool: Fields, floor: number): boolean {
+  const itemsOf = (seed: number) => pending.base.pgUpmapItems.get(pgKey(pool.id, seed))
+  let isChanged = false
+  for (let seed = floor; seed < pool.pgNum; seed++) {
+    const items = itemsOf(ancestorOf(seed, floor))
+    if (String(items) === String(itemsOf(seed))) continue
+    pending.setUpmapItems({ pool: pool.id, seed }, items)
+    isChanged = true
+  }
+  return isChanged
 }
 
 /** Removes all placement overrides of a PG. */

@@ -27,6 +27,17 @@ function fileSystems(stats: readonly OsdReport[]): FileSystem[] {
 export const doubleCountedBytes = (stats: readonly OsdReport[]): number =>
   fileSystems(stats).reduce((sum, { claimed, free }) => sum + Math.max(0, claimed - free), 0)
 
+/** Returns each OSD's capacity by its id. OSDs on one file system each count an equal share of its free space. */
+export function ownCapacities(stats: readonly OsdReport[]): Map<number, number> {
+  const shares = new Map(fileSystems(stats).flatMap(({ free, osds }) => [...osds].map((osd) => [osd, free / osds.size] as const)))
+  return new Map(
+    stats.map(({ osd, totalBytes, fileSystemClaimBytes }) => [
+      osd,
+      totalBytes - Math.max(0, fileSystemClaimBytes - (shares.get(osd) ?? fileSystemClaimBytes)),
+    ]),
+  )
+}
+
 /**
  * Returns the bytes that can be written, split across OSDs by `shares`, until an OSD or a shared file system is full. Returns Infinity if
  * none of the OSDs has reported.

@@ -13,6 +13,8 @@ const EPOCH_MS = Date.UTC(2026, 10, 23, 12)
 export class MapDriver {
   readonly services = createMapServices()
   readonly log: string[] = []
+  /** Further services that a test adds. */
+  readonly more: MonService[] = []
   readonly options: Options
   nowMs = EPOCH_MS
   quorum = ['a', 'b', 'c']
@@ -43,6 +45,7 @@ export class MapDriver {
       this.services.health,
       this.services.servicemap,
       this.services.monmeta,
+      ...this.more,
     ]
   }
   get map(): OSDMap {

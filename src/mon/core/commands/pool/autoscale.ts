@@ -2,7 +2,7 @@
 import { answer } from '../../common/command-output.ts'
 import type { Command } from '../../common/service.ts'
 import { bytesText, textTable } from '../../common/text.ts'
-import { autoscaleMode, poolTarget } from '../../osdmap/autoscale.ts'
+import { autoscaleMode, isBulk, optionOf, poolTargets } from '../../osdmap/autoscale.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
 import type { PgMapService } from '../../pgmap/service.ts'
 import { mapOf } from '../args.ts'
@@ -13,30 +13,29 @@ export function autoscaleCommand(osdmap: OsdMapService, pgmap: PgMapService): Co
     description: 'show the current and the recommended number of PGs of each pool',
     args: [],
     permission: 'r',
-    run: (request) => {
-      const map = mapOf(osdmap)
-      const rows = [...map.pools.values()].map((pool) => ({ pool, ...poolTarget(map, pgmap, pool) }))
-      const json = rows.map(({ pool, root, rate, used, ratio, ideal, final, now, adjust }) => ({
+    run: (request, context) => {
+      const rows = poolTargets(mapOf(osdmap), pgmap, context)
+      const json = rows.map(({ pool, root, rate, used, actualRatio, targetRatio, ratio, ideal, final, now, adjust }) => ({
         pool_id: pool.id,
         pool_name: pool.name,
         crush_root_id: root.id,
         pg_autoscale_mode: autoscaleMode(pool),
         pg_num_target: now,
         logical_used: used,
-        target_bytes: 0,
+        target_bytes: optionOf(pool, 'target_size_bytes'),
         raw_used_rate: rate,
         subtree_capacity: root.capacity,
         actual_raw_used: used * rate,
-        raw_used: used * rate,
-        actual_capacity_ratio: ratio,
+        raw_used: Math.max(used, optionOf(pool, 'target_size_bytes')) * rate,
+        actual_capacity_ratio: actualRatio,
         capacity_ratio: ratio,
-        target_ratio: 0,
-        effective_target_ratio: 0,
+        target_ratio: optionOf(pool, 'target_size_ratio'),
+        effective_target_ratio: targetRatio,
         pg_num_ideal: Math.floor(ideal),
         pg_num_final: final,
         would_adjust: adjust,
         bias: 1,
-        bulk: false,
+        bulk: isBulk(pool),
       }))
       return answer(request, json, () =>
         textTable(
@@ -57,20 +56,19 @@ export function autoscaleCommand(osdmap: OsdMapService, pgmap: PgMapService): Co
             { head: 'AUTOSCALE' },
             { head: 'BULK' },
           ],
-          rows.map(({ pool, root, rate, used, ratio, final, now, adjust }) => [
+          rows.map(({ pool, root, rate, used, sizeRatio, targetRatio, final, now, adjust }) => [
             pool.name,
             bytesText(used),
-            '',
+            optionOf(pool, 'target_size_bytes') > 0 ? bytesText(optionOf(pool, 'target_size_bytes')) : '',
             rate.toFixed(1),
             bytesText(root.capacity),
-            ratio.toFixed(4),
-            '',
-            '',
+            sizeRatio.toFixed(4),
+            ...[optionOf(pool, 'target_size_ratio'), targetRatio].map((ratio) => (ratio > 0 ? ratio.toFixed(4) : '')),
             '1.0',
             String(now),
             adjust ? String(final) : '',
             autoscaleMode(pool),
-            'False',
+            isBulk(pool) ? 'True' : 'False',
           ]),
         ),
       )

@@ -1,10 +1,10 @@
 // `ceph osd pool ...`: commands that create, list, modify and remove pools.
 import { misspelledKey, SepiolaError } from '../../../../base/mod.ts'
-import { type Pool, PoolFlag, PoolType } from '../../../../maps/mod.ts'
+import { PoolFlag, PoolType } from '../../../../maps/mod.ts'
 import { answer, committed, failure, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../../common/service.ts'
 import { percent } from '../../common/text.ts'
-import { autoscaleMode, autoscaleModes } from '../../osdmap/autoscale.ts'
+import { autoscaleMode, isBulk, PG_NUM_MAX } from '../../osdmap/autoscale.ts'
 import { poolDetailText, poolJson } from '../../osdmap/dump.ts'
 import type { PendingMap } from '../../osdmap/pending.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
@@ -18,6 +18,7 @@ import {
   mapOf,
   missing,
   optionalIntegerArg,
+  parseBooleanArg,
   parseIntegerArg,
   pendingPoolNamed,
   poolNamed,
@@ -25,13 +26,14 @@ import {
 } from '../args.ts'
 import { clientIoText, ioJson, recoveryIoText } from '../status.ts'
 import { poolApplicationCommands } from './applications.ts'
+import { AUTOSCALE_OPTIONS, autoscaleOptionsOf, checkBounds, withAutoscaleOption, withinBounds } from './autoscale-options.ts'
 import { DEFAULT_PROFILE, erasureRule, erasureShape } from './erasure.ts'
 import { poolQuotaCommands } from './quotas.ts'
 
 /** Variables that a pool has only after they have been set. */
-const POOL_OPTIONS = ['recovery_priority', 'scrub_min_interval', 'scrub_max_interval', 'deep_scrub_interval']
+const POOL_OPTIONS = ['recovery_priority', 'scrub_min_interval', 'scrub_max_interval', 'deep_scrub_interval', ...AUTOSCALE_OPTIONS]
+const SIZING_ARGS = ['autoscale_mode?', 'pg_num_min?', 'pg_num_max?', 'target_size_bytes?', 'target_size_ratio?']
 
-const PG_NUM_MAX = 65_536
 const NAME_CHARS_MAX = 256
 const SIZE_MAX = 10
 
@@ -43,8 +45,8 @@ export function poolCommands(osdmap: OsdMapService, pgmap: PgMapService): Comman
   return [
     {
       prefix: 'osd pool create',
-      description: 'create pool',
-      args: ['pool', 'pg_num?', 'pgp_num?', 'pool_type?', 'erasure_code_profile?', 'rule?', 'size?'],
+      description: 'create pool; with --bulk, it gets the PGs for a large amount of data from the start',
+      args: ['pool', 'pg_num?', 'pgp_num?', 'pool_type?', 'erasure_code_profile?', 'rule?', 'size?', ...SIZING_ARGS],
       permission: 'rw',
       run: bind(pools.create),
     },
@@ -86,7 +88,7 @@ export function poolCommands(osdmap: OsdMapService, pgmap: PgMapService): Comman
   ]
 }
 
-const minSizeFor = (size: number, context: MonContext): number => {
+export const minSizeFor = (size: number, context: MonContext): number => {
   const wanted = context.options.get('osd_pool_default_min_size')
   return wanted > 0 ? Math.min(wanted, size) : size - Math.floor(size / 2)
 }
@@ -145,14 +147,15 @@ class PoolCommands {
     const named = words.filter((word) => word !== undefined && !/^-?\d+$/.test(word)) as string[]
     const erasure = named[0] === 'erasure'
     const ruleName = named.find((word) => word !== 'replicated')
-    const first = numbers[0] ?? String(defaultPgNum(pending, request, context))
+    const options = autoscaleOptionsOf(request)
+    const first = numbers[0] ?? String(withinBounds(options, defaultPgNum(pending, request, context)))
     const pgNum = parseIntegerArg('pg_num', first, { min: 1, max: PG_NUM_MAX })
     const pgpNum = numbers[1] === undefined ? pgNum : parseIntegerArg('pgp_num', numbers[1], { min: 1 })
     if (pgpNum > pgNum) throw invalid(`invalid pgp_num ${pgpNum}: it must not be greater than pg_num (${pgNum})`)
+    checkBounds(options, pgNum)
     const known = pending.poolByName(name)
     if (known) return committed(`pool '${name}' already exists`)
-    const mode = textArg(request, 'autoscale_mode')
-    const pool = { ...newPool(name, pgNum, pgpNum, context), options: mode === undefined ? {} : autoscaleOption(mode) }
+    const pool = { ...newPool(name, pgNum, pgpNum, context), options }
     if (erasure) {
       // Ceph's clients expect such a pool to take only appends until allow_ec_overwrites is set.
       if (!request.speaksCeph) pool.flags |= PoolFlag.ecOverwrites
@@ -264,6 +267,7 @@ class PoolCommands {
         : {}),
       ...Object.fromEntries(Object.entries(pool.options).map(([key, value]) => [key, Number(value)])),
       pg_autoscale_mode: autoscaleMode(pool),
+      bulk: isBulk(pool),
     }
   }
 
@@ -277,6 +281,7 @@ class PoolCommands {
     return committed(`set pool ${pool.id} ${variable} to ${value}`)
   }
   #change(pool: Fields, variable: string, value: string, request: CommandRequest, context: MonContext): Partial<Fields> {
+    if (AUTOSCALE_OPTIONS.includes(variable)) return { options: withAutoscaleOption(pool.options, variable, value) }
     switch (variable) {
       case 'size': {
         if (pool.type === PoolType.erasure) throw new SepiolaError('EPERM', 'can not change the size of an erasure-coded pool')
@@ -331,8 +336,6 @@ class PoolCommands {
             'are you SURE? this will remap all placement groups in this pool, this triggers large data movement, pass --yes-i-really-mean-it if you really do.',
           )
         return { flags: withFlag(pool.flags, PoolFlag.hashpspool, parseBooleanArg(value)) }
-      case 'pg_autoscale_mode':
-        return { options: { ...pool.options, ...autoscaleOption(value) } }
       case 'recovery_priority':
         return { options: { ...pool.options, recovery_priority: String(parseIntegerArg(variable, value, { min: -10, max: 10 })) } }
       case 'scrub_min_interval':
@@ -359,6 +362,7 @@ class PoolCommands {
         `'pg_num' must be greater than 0 and less than or equal to ${PG_NUM_MAX} (you may adjust 'mon max pool pg num' for higher values)`,
       )
     if (pgNumTarget === pool.pgNumTarget) return {}
+    checkBounds(pool.options, pgNumTarget)
     if (pgNumTarget > pool.pgNum) this.#checkPgCount(this.#osdmap.pending, (pgNumTarget - pool.pgNum) * pool.size, context)
     const together = pool.pgpNumTarget === pool.pgNumTarget
     return { pgNumTarget, pgpNumTarget: together ? pgNumTarget : Math.min(pool.pgpNumTarget, pgNumTarget) }
@@ -444,17 +448,8 @@ class PoolCommands {
   }
 }
 
-function autoscaleOption(value: string): Pool['options'] {
-  if (!autoscaleModes.some((mode) => mode === value)) throw invalid(`specified invalid mode ${value}: expected on, off or warn`)
-  return { pg_autoscale_mode: value }
-}
 function mayChangePgs(pool: Fields, what: string): void {
   if ((pool.flags & PoolFlag.nopgchange) === 0) return
   throw new SepiolaError('EPERM', `pool ${what} change is disabled; you must unset nopgchange flag for the pool first`)
 }
 const withFlag = (flags: number, bit: number, on: boolean): number => (on ? flags | bit : flags & ~bit)
-function parseBooleanArg(value: string): boolean {
-  if (['true', '1', 'yes'].includes(value)) return true
-  if (['false', '0', 'no'].includes(value)) return false
-  throw invalid(`expecting value 'true', 'false', '0', or '1', not '${value}'`)
-}

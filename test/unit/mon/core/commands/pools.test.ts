@@ -12,15 +12,15 @@ function withPools(): MapDriver {
 const GIB = 2 ** 30
 
 describe('pg_autoscale_mode', () => {
-  it('is off, and shown wherever the pool is', () => {
+  it('is on, and shown wherever the pool is', () => {
     const driver = withPools()
-    expect(driver.run('osd pool get a pg_autoscale_mode').text).toBe('pg_autoscale_mode: off')
+    expect(driver.run('osd pool get a pg_autoscale_mode').text).toBe('pg_autoscale_mode: on')
     expect(driver.run('osd pool set a pg_autoscale_mode warn')).toMatchObject({ rc: 0, outs: 'set pool 1 pg_autoscale_mode to warn' })
     expect(driver.run('osd pool get a pg_autoscale_mode').text).toBe('pg_autoscale_mode: warn')
     expect(driver.run('osd pool ls detail').text).toMatch(/'a' .* autoscale_mode warn last_change .* stripe_width 0\n/)
     expect(driver.json<unknown>('osd pool ls detail')).toMatchObject([
       { pg_autoscale_mode: 'warn', options: {} },
-      { pg_autoscale_mode: 'off' },
+      { pg_autoscale_mode: 'on' },
     ])
     expect(driver.run('osd pool set a pg_autoscale_mode maybe')).toMatchObject({ rc: -22 })
   })
@@ -50,9 +50,52 @@ describe('pg_autoscale_mode', () => {
   })
 })
 
+describe('the hints for the autoscaler', () => {
+  it.each<[flags: string, pgNum: number]>([
+    ['8', 8],
+    ['8 --bulk', 128],
+    ['8 --bulk --pg-num-max 64', 64],
+    ['8 --bulk --autoscale-mode off', 8],
+    ['--pg-num-min 64', 64],
+    ['--pg-num-max 4', 4],
+    ['8 --target-size-bytes 5G', 64],
+    ['8 --target-size-ratio 0.2', 128],
+    ['128', 128],
+    ['128 --autoscale-mode on', 32],
+    ['128 --autoscale-mode on --pg-num-min 8', 8],
+  ])('an empty pool created with %s gets %i PGs', (flags, pgNum) => {
+    const driver = threeOsds()
+    expect(driver.run(`osd pool create a ${flags}`).rc).toBe(0)
+    driver.report(undefined, { lastActiveMs: driver.nowMs })
+    driver.advance(1000)
+    expect(driver.map.poolByName('a')?.pgNumTarget).toBe(pgNum)
+  })
+  it('are shown, removed by 0, and refused if they are invalid or contradict each other', () => {
+    const driver = threeOsds()
+    driver.run('osd pool create a 8 --bulk --pg-num-min 4 --pg-num-max 16')
+    expect(driver.json('osd pool get a all')).toMatchObject({ bulk: true, pg_num_min: 4, pg_num_max: 16 })
+    expect(driver.run('osd pool ls detail').text).toMatch(/flags hashpspool,bulk stripe_width 0 pg_num_min 4 pg_num_max 16/)
+    const bad = [
+      'pg_num 2',
+      'pg_num 32',
+      'pg_num_min 32',
+      'bulk maybe',
+      'target_size_bytes 1X',
+      'target_size_bytes 9P',
+      'target_size_ratio -1',
+    ]
+    for (const words of bad) expect(driver.run(`osd pool set a ${words}`).rc, words).toBe(-22)
+    expect(driver.run('osd pool create b 8 --pg-num-min 16').rc).toBe(-22)
+    for (const name of ['bulk', 'pg_num_min', 'pg_num_max']) driver.run(`osd pool set a ${name} 0`)
+    expect(driver.map.poolByName('a')?.options).toEqual({})
+  })
+})
+
 describe('osd pool autoscale-status', () => {
   it('proposes PGs by what pools hold, and nothing where it is near enough', () => {
     const driver = withPools()
+    driver.run('osd pool set a pg_autoscale_mode off')
+    driver.run('osd pool set b pg_autoscale_mode off')
     // 30 GiB of disks; pool a holds half of them with its three copies.
     const { pgmap } = driver.services
     driver.report(undefined, { objects: 1, bytes: 0 })

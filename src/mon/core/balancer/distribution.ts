@@ -1,0 +1,121 @@
+// The balancer's view of a cluster: how full each OSD is, how large each PG is, and where a pool's CRUSH rule lets a PG move.
+import type { PgId } from '../../../base/mod.ts'
+import { domainTypesOf, type OSDMap, type Pool, pgKey } from '../../../maps/mod.ts'
+import type { PgMapService } from '../pgmap/service.ts'
+import { ownCapacities } from '../pgmap/shared-disks.ts'
+
+const FULL_WEIGHT = 0x10000
+/** The average space that an object takes beyond its length, because the store allocates whole blocks. */
+const OBJECT_OVERHEAD_BYTES = 2048
+
+export interface Disk {
+  readonly osd: number
+  /** Scaled by the override weight, so that `osd reweight` still gives an OSD less data. */
+  readonly capacity: number
+  /** The bytes in use once every PG has reached its up set. */
+  used: number
+  readonly pgs: Set<PlacedPg>
+}
+export interface PlacedPg {
+  readonly pg: PgId
+  readonly pool: Pool
+  readonly scope: RuleScope
+  /** The estimated size of one replica or shard. */
+  bytes: number
+  readonly osds: number[]
+}
+
+export const fillOf = ({ used, capacity }: Disk): number => used / capacity
+/** Returns the difference between the fullest and the emptiest disk, as a fraction. */
+export const spreadOf = (disks: readonly Disk[]): number =>
+  disks.length === 0 ? 0 : Math.max(...disks.map(fillOf)) - Math.min(...disks.map(fillOf))
+/** Returns the standard deviation of the fill, weighted by capacity. Every move of the balancer lowers it. */
+export function scoreOf(disks: readonly Disk[]): number {
+  const sum = (of: (disk: Disk) => number): number => disks.reduce((total, disk) => total + of(disk), 0)
+  const capacity = sum((disk) => disk.capacity)
+  if (capacity === 0) return 0
+  const mean = sum((disk) => disk.used) / capacity
+  return Math.sqrt(sum((disk) => disk.capacity * (fillOf(disk) - mean) ** 2) / capacity)
+}
+
+/** The disks that a CRUSH rule can choose, and their failure domains. */
+export class RuleScope {
+  readonly name: string
+  readonly disks: readonly Disk[]
+  /** For each OSD: which of the rule's `take` steps reach it, and its bucket of each type that the rule chooses. */
+  readonly #places = new Map<number, { readonly takes: string; readonly domains: readonly (number | undefined)[] }>()
+
+  constructor({ crush }: OSDMap, id: number, disks: readonly Disk[]) {
+    const rule = crush.rules[id]
+    const reached = (rule ? crush.takesOf(rule) : []).map((take) => new Set(crush.devicesUnder(take)))
+    const types = rule ? domainTypesOf(rule) : []
+    for (const osd of new Set(reached.flatMap((devices) => [...devices]))) {
+      const takes = reached.map((devices) => devices.has(osd)).join()
+      this.#places.set(osd, { takes, domains: types.map((type) => crush.ancestorOfType(osd, type)) })
+    }
+    this.name = crush.ruleNames.get(id) ?? String(id)
+    this.disks = disks.filter(({ osd }) => this.#places.has(osd))
+  }
+
+  /**
+   * Returns true if `to` may replace `from` in a PG's OSDs. The PG must keep the shape that CRUSH gave it: for example one replica in each
+   * of three hosts, or two in one host and one in another.
+   */
+  permits(osds: readonly number[], from: number, to: number): boolean {
+    const [source, target] = [this.#places.get(from), this.#places.get(to)]
+    if (!source || source.takes !== target?.takes || osds.includes(to)) return false
+    return target.domains.every((domain, level) => {
+      const former = source.domains[level]
+      const membersIn = (bucket: number | undefined): number =>
+        osds.filter((osd) => this.#places.get(osd)?.domains[level] === bucket).length
+      return domain !== undefined && (domain === former || membersIn(domain) + 1 === membersIn(former))
+    })
+  }
+}
+
+/** Returns the OSDs that should hold data, without their PGs. */
+export function disksOf(map: OSDMap, pgmap: PgMapService): Disk[] {
+  const stats = pgmap.osdStatsIn(map).filter(({ osd }) => map.isUp(osd) && map.crush.itemWeight(osd) > 0)
+  const capacities = ownCapacities(stats)
+  return stats
+    .map(({ osd, usedBytes }) => {
+      const capacity = ((capacities.get(osd) ?? 0) * map.weight(osd)) / FULL_WEIGHT
+      return { osd, capacity, used: usedBytes, pgs: new Set<PlacedPg>() }
+    })
+    .filter(({ capacity }) => capacity > 0)
+}
+
+export interface Distribution {
+  readonly disks: readonly Disk[]
+  /** The rules of the pools that hold data. */
+  readonly scopes: readonly RuleScope[]
+}
+
+/** The fill of the disks is measured. The sizes of PGs are estimates, scaled so that they add up to the measured data. */
+export function distributionOf(map: OSDMap, pgmap: PgMapService): Distribution {
+  const disks = new Map(disksOf(map, pgmap).map((disk) => [disk.osd, disk]))
+  const scopes = new Map<number, RuleScope>()
+  const all: { placed: PlacedPg; acting: readonly number[] }[] = []
+  let estimated = 0
+  for (const { pg, report, placed } of pgmap.views()) {
+    const pool = map.pools.get(pg.pool)
+    if (!pool || !report || report.bytes === 0) continue
+    const scope = scopes.get(pool.crushRule) ?? new RuleScope(map, pool.crushRule, [...disks.values()])
+    scopes.set(pool.crushRule, scope)
+    const bytes = report.bytes / (pool.dataChunks ?? 1) + report.objects * OBJECT_OVERHEAD_BYTES
+    estimated += bytes * placed.acting.filter((osd) => disks.has(osd)).length
+    all.push({ placed: { pg, pool, scope, bytes, osds: [...map.pgToUpmapped(pg)] }, acting: placed.acting })
+  }
+  const measured = [...disks.keys()].reduce((sum, osd) => sum + (pgmap.osdStat(osd)?.dataBytes ?? 0), 0)
+  for (const { placed, acting } of all) {
+    if (measured > 0 && estimated > 0) placed.bytes *= measured / estimated
+    // An administrator has chosen every OSD of a PG that has a pg_upmap entry.
+    const isPinned = map.pgUpmap.has(pgKey(placed.pg.pool, placed.pg.seed))
+    for (const disk of acting.flatMap((osd) => disks.get(osd) ?? [])) disk.used -= placed.bytes
+    for (const disk of placed.osds.flatMap((osd) => disks.get(osd) ?? [])) {
+      disk.used += placed.bytes
+      if (!isPinned) disk.pgs.add(placed)
+    }
+  }
+  return { disks: [...disks.values()], scopes: [...scopes.values()] }
+}
