@@ -4,6 +4,7 @@ import { resolve } from 'node:path'
 import { checkOptions, hostPort, SepiolaError } from '../src/base/mod.ts'
 import { abandonCreation, clearDirectory } from '../src/datadir/creation.ts'
 import { lockDirectory } from '../src/datadir/directory-lock.ts'
+import { inspectDisk } from '../src/datadir/disks.ts'
 import { ownCredentials } from '../src/datadir/identity.ts'
 import { hasCluster, hasJoined, type JoinedLayout, readLayout, writeLayout } from '../src/datadir/layout.ts'
 import { assertRunsDaemons, commandWord, createNodeEnv } from '../src/env/node/mod.ts'
@@ -18,6 +19,7 @@ import { enrol, withdraw } from './machines/enrol.ts'
 import { type Invitation, openJoinSession, readToken } from './machines/invitation.ts'
 import { applicationFor, portChooser } from './machines/membership.ts'
 import { openSession, ownCaller } from './machines/session.ts'
+import { checkDisk, checkDisks } from './provision/disks.ts'
 import { assertMonitorMayJoin, awaitMonitor, fetchMonMap, prepareMonitor } from './provision/monitors.ts'
 import { withDirectoryLock } from './provision/osds.ts'
 
@@ -118,16 +120,19 @@ export async function joinCluster(options: JoinOptions): Promise<Cluster> {
   const startedAt = performance.now()
   const dir = resolve(options.dir)
   const { mons, machine, invitation: _, token, ...rest } = options
+  const disks = checkDisks(options)
   assertRunsDaemons()
   checkJoined(options)
   checkRange('the number of monitors', mons, 0, 16)
   await checkS3(options)
   if (typeof machine === 'string') checkMachineName(machine)
   const isNew = !hasCluster(dir)
-  if (isNew && !(mons || options.osds || options.mds || options.rgw))
-    throw invalid('cannot join a cluster without daemons: set osds, mons, mds or rgw to 1 or more')
+  if (isNew && !(mons || options.osds || options.disks || options.mds || options.rgw))
+    throw invalid('cannot join a cluster without daemons: set disks, or set osds, mons, mds or rgw to 1 or more')
   if (!isNew) await joinedIn(dir, token)
-  const admission = isNew ? await enrolIn(dir, options) : undefined
+  // Whether an OSD on a disk belongs to the cluster is known only after the join. The disks are added when the machine starts.
+  if (isNew) for (const path of disks) checkDisk(dir, path, inspectDisk(dir, path).identity?.ceph_fsid)
+  const admission = isNew ? await enrolIn(dir, options.disks ? { ...options, osds: 0 } : options) : undefined
   let cluster: Cluster | undefined
   try {
     cluster = await Cluster.start({ ...rest, ...(isNew ? { tls: undefined } : {}), machine: machine ?? true, dir, mode: 'processes' })

@@ -14,6 +14,11 @@ export interface ClusterOptions {
   mons?: number
   /** The number of OSDs, from 1 to 100. Default: 3. */
   osds?: number
+  /**
+   * Directories on the OSDs' disks, one for each OSD. They replace `osds`, and select the block store. In an existing cluster, an empty disk
+   * adds an OSD, and a disk with an OSD of the cluster rejoins with its data. Default: the OSDs store their data in `dir`.
+   */
+  disks?: readonly string[]
   /** The number of S3 gateways, from 0 to 16. Default: 1. */
   rgw?: number
   /**
@@ -165,6 +170,7 @@ export type S3TlsChoice = boolean | { readonly cert: string; readonly key: strin
 export const CLUSTER_OPTIONS: OptionTypes<ClusterOptions> = {
   mons: 'number',
   osds: 'number',
+  disks: 'string[]',
   rgw: 'number',
   mds: 'number',
   size: 'number',

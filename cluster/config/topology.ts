@@ -11,8 +11,10 @@ export const LEVELS = DEFAULT_TYPES.slice(2, -1)
 type Level = (typeof LEVELS)[number]
 const COUNTS = ['osds', 'mons', 'mds', 'rgw'] as const
 
-/** A host, with its number of daemons of each kind and the CRUSH buckets above it, such as `rack`. */
-export type TopologyHost = { readonly name: string } & { readonly [count in (typeof COUNTS)[number]]?: number } & {
+/** A host, with its number of daemons of each kind and the CRUSH buckets above it, such as `rack`. Each of its `disks` gets one OSD. */
+export type TopologyHost = { readonly name: string; readonly disks?: readonly string[] } & {
+  readonly [count in (typeof COUNTS)[number]]?: number
+} & {
   readonly [level in Level]?: string
 }
 /** The CRUSH hierarchy of a cluster, as a list of simulated hosts. */
@@ -30,6 +32,8 @@ export interface Placement {
   readonly domains: number
   /** The location of each OSD, by id. */
   readonly osds: readonly Location[]
+  /** The disk of each OSD that has one, by id. */
+  readonly disks: readonly (string | undefined)[]
   readonly mons: number | undefined
   readonly mds: number | undefined
   readonly rgw: number | undefined
@@ -53,6 +57,7 @@ export function placeByTopology(topology: Topology): Placement {
   /** The parent of each bucket. A bucket can have only one parent. */
   const parents = new Map<string, string>()
   const osds: Location[] = []
+  const disks: (string | undefined)[] = []
   const sums: Partial<Record<(typeof COUNTS)[number], number>> = {}
   for (const host of hosts as readonly TopologyHost[]) {
     const location = locationOf(host)
@@ -74,9 +79,17 @@ export function placeByTopology(topology: Topology): Placement {
         throw wrong(`has an invalid value ${String(n)} for '${count}' of host '${host.name}': expected a whole number from 0 to 100`)
       sums[count] = (sums[count] ?? 0) + n
     }
-    for (let n = host.osds ?? 0; n > 0; n--) osds.push(location)
+    const own: unknown = host.disks ?? new Array(host.osds ?? 0).fill(undefined)
+    if (!Array.isArray(own) || (host.disks && !own.every((path) => typeof path === 'string')))
+      throw wrong(`has an invalid value for 'disks' of host '${host.name}': expected a list of paths`)
+    if (own.length !== (host.osds ?? own.length))
+      throw wrong(`gives host '${host.name}' ${host.osds} OSDs and ${own.length} disks: each disk gets one OSD, so omit 'osds'`)
+    for (const path of own) {
+      osds.push(location)
+      disks.push(path)
+    }
   }
-  if (osds.length === 0) throw wrong("has no OSDs: set 'osds' for at least one host")
+  if (osds.length === 0) throw wrong("has no OSDs: set 'osds' or 'disks' for at least one host")
   const domainOf = (location: Location, id: number): string | undefined => (failureDomain === 'osd' ? String(id) : location[failureDomain])
   const without = osds.find((location, id) => domainOf(location, id) === undefined)
   if (without)
@@ -84,7 +97,7 @@ export function placeByTopology(topology: Topology): Placement {
       `uses the failure domain '${failureDomain}', but host '${without['host']}' has no ${failureDomain}: set '${failureDomain}' for that host`,
     )
   const domains = new Set(osds.map(domainOf)).size
-  return { chooseleafType, domains, osds, mons: sums.mons, mds: sums.mds, rgw: sums.rgw }
+  return { chooseleafType, domains, osds, disks, mons: sums.mons, mds: sums.mds, rgw: sums.rgw }
 }
 
 /** Validates a host and returns its location, from the root down. */
@@ -92,7 +105,7 @@ function locationOf(host: TopologyHost): Location {
   const value: unknown = host
   if (typeof value !== 'object' || value === null)
     throw wrong("has an entry in 'hosts' that is not an object: expected an object such as { name: 'node1', osds: 3 }")
-  const allowed: readonly string[] = ['name', ...COUNTS, ...LEVELS]
+  const allowed: readonly string[] = ['name', 'disks', ...COUNTS, ...LEVELS]
   for (const key of Object.keys(host)) if (!allowed.includes(key)) throw wrong(`has a host with an ${unknownName('key', key, allowed)}`)
   return locationFrom(host.name, host)
 }

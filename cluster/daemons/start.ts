@@ -5,6 +5,7 @@ import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import { Options, parseMonHosts, SepiolaError, versionMetadata } from '../../src/base/mod.ts'
+import { diskOf, whyDiskMissing } from '../../src/datadir/disks.ts'
 import { crushLocation, readKey } from '../../src/datadir/identity.ts'
 import { adminUidOf, type ClusterLayout, type DaemonId, followLayout, hasJoined, isAmongOthers, paths } from '../../src/datadir/layout.ts'
 import { recordHome } from '../../src/datadir/linked-folders.ts'
@@ -17,6 +18,7 @@ import type { Rgw, RgwOptions } from '../../src/rgw/mod.ts'
 import type { DiskImage, MemoryDisk } from '../../src/store/mod.ts'
 import { isLoopback } from '../config/addresses.ts'
 import { mkfsIfNew } from './mkfs.ts'
+import { postJson } from './post-json.ts'
 import { trackMonitorsAsClient, trackMonitorsAsMonitor } from './track-monitors.ts'
 
 /** The parts of an in-process daemon that snapshots and the clock need, by kind of daemon. */
@@ -65,7 +67,7 @@ async function loadClasses(modules: string): Promise<void> {
 }
 
 const memoryFiles = () => import('../state-file/memory-file.ts')
-async function diskOf(dir: string, osd: string, image: DiskImage | undefined): Promise<MemoryDisk> {
+async function memoryDiskOf(dir: string, osd: string, image: DiskImage | undefined): Promise<MemoryDisk> {
   const { MemoryDisk } = await import('../../src/store/mod.ts')
   if (image) return MemoryDisk.from(image)
   return existsSync(paths.memory(dir, osd)) ? (await memoryFiles()).takeMemoryFile(dir, osd) : new MemoryDisk()
@@ -103,6 +105,8 @@ async function startOne(
   const log = env.log.child({ daemon: daemon.name })
   const dataDir = paths.data(dir, daemon.name)
   const monHosts = parseMonHosts(layout.monHosts)
+  const missing = whyDiskMissing(dir, daemon.name, layout)
+  if (missing !== undefined) throw new SepiolaError('EIO', missing)
   await mkfsIfNew(env, dir, layout, daemon)
   recordHome(dir, daemon.name)
   switch (daemon.kind) {
@@ -111,7 +115,19 @@ async function startOne(
       const places = layout.mons.map(({ id, host, port, grpcPort }) => ({ name: id, host, port, grpcPort }))
       const tls = daemonTls(dir, layout)
       const certify = tls && (await import('../../src/datadir/certificates.ts')).certify
-      const monitor = await startMonitor({ env, name: daemon.id, dataDir, places, options, log, grpc: true, tls, certify, onFatal })
+      const monitor = await startMonitor({
+        env,
+        name: daemon.id,
+        dataDir,
+        places,
+        options,
+        log,
+        grpc: true,
+        tls,
+        certify,
+        postJson,
+        onFatal,
+      })
       return stoppingFirst(trackMonitorsAsMonitor(env, dir, layout, monitor), {
         inside: { mon: monitor.daemon, options },
         stop: monitor.stop,
@@ -124,11 +140,12 @@ async function startOne(
       const secret = readKey(paths.daemonKeyring(dir, daemon.name), daemon.name)
       const { Rewinder, startOsd } = await import('../../src/osd/mod.ts')
       await loadClasses(options.get('osd_class_modules'))
-      const disk = layout.store === 'memory' ? await diskOf(dir, daemon.name, image) : undefined
+      const disk = layout.store === 'memory' ? await memoryDiskOf(dir, daemon.name, image) : undefined
       const osd = await startOsd({
         env,
         id: self.id,
         dataDir,
+        disk: diskOf(dir, daemon.name),
         store: layout.store,
         ...(disk && { memory: { disk, commitDelayMs: 0 } }),
         monHosts,

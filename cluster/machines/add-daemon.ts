@@ -4,35 +4,60 @@ import type { AdminCommand } from '../../src/datadir/keys.ts'
 import { type ClusterLayout, daemonsOf, hasJoined, type JoinedLayout, readLayout } from '../../src/datadir/layout.ts'
 import { checkJoined } from '../config/machine-settings.ts'
 import { invalid } from '../config/options.ts'
-import { makeOsd, type OsdPlace, withDirectoryLock } from '../provision/osds.ts'
+import { diskPath } from '../provision/disks.ts'
+import { forgetPurged, makeOsd, type OsdPlace, withDirectoryLock } from '../provision/osds.ts'
 import { makeServer } from '../provision/servers.ts'
 import { updateMembership } from './membership.ts'
-import { openSession, ownCaller } from './session.ts'
+import { openSession, ownCaller, type Session } from './session.ts'
 
 const QUORUM_MS = 30_000
 
-async function requestDaemon(dir: string, kind: 'osd' | 'mds' | 'rgw'): Promise<{ name: string; layout: ClusterLayout }> {
-  const was = readLayout(dir) as JoinedLayout
-  await using session = await openSession(was.monHosts, ownCaller(dir, was), QUORUM_MS)
-  // This update drops the OSDs that have been purged.
-  const before = (await updateMembership(dir, was, {}, session)) as JoinedLayout
-  const wanted = { [kind === 'osd' ? 'osds' : kind]: before[`${kind}s`].length + 1 }
-  checkJoined(wanted)
-  const layout = await updateMembership(dir, before, wanted, session)
-  const added = daemonsOf(layout).find(({ name }) => !daemonsOf(before).some((one) => one.name === name))
-  return { name: added?.name as string, layout }
+/** Runs `work` on a machine that has joined, after an update that drops the OSDs that have been purged or have moved. */
+async function asMember<T>(dir: string, work: (session: Session) => Promise<T>): Promise<T> {
+  const layout = readLayout(dir) as JoinedLayout
+  await using session = await openSession(layout.monHosts, ownCaller(dir, layout), QUORUM_MS)
+  await updateMembership(dir, layout, {}, session)
+  return await work(session)
 }
 
-/** Creates an OSD in the data directory, without starting it. @throws SepiolaError EINVAL, EBUSY. */
-export const addOsd = (dir: string, place: OsdPlace, command: AdminCommand): Promise<{ name: string; layout: ClusterLayout }> =>
-  withDirectoryLock(dir, () => {
-    if (!hasJoined(readLayout(dir))) return makeOsd(dir, place, command)
-    if (Object.values(place).some((bucket) => bucket !== undefined))
-      throw invalid(
-        "cannot set a CRUSH location for an OSD on a machine that has joined a cluster. Add the OSD without a location, then move the machine's host bucket with 'sepiola osd crush move'",
-      )
-    return requestDaemon(dir, 'osd')
-  })
+async function requestDaemon(dir: string, kind: 'osd' | 'mds' | 'rgw', session: Session, disk?: string): Promise<string> {
+  const before = readLayout(dir) as JoinedLayout
+  const wanted = { [kind === 'osd' ? 'osds' : kind]: before[`${kind}s`].length + 1 }
+  checkJoined(wanted)
+  const layout = await updateMembership(dir, before, { ...wanted, disk }, session)
+  return daemonsOf(layout).find(({ name }) => !daemonsOf(before).some((one) => one.name === name))?.name as string
+}
+
+type Warn = (text: string) => void
+
+/** As `addOsd`, for a caller that holds the directory lock. @returns the OSD's name. */
+export async function createOsd(dir: string, given: OsdPlace, admin: AdminCommand, warn: Warn): Promise<string> {
+  const { disk: text, ...location } = given
+  const disk = text === undefined ? undefined : diskPath(text)
+  const add = async (command: AdminCommand, create: () => Promise<string>): Promise<string> =>
+    disk === undefined ? create() : (await import('./add-disk.ts')).addDisk(disk, location, { dir, command, create, warn })
+  if (!hasJoined(readLayout(dir))) {
+    if (disk !== undefined) await forgetPurged(dir, readLayout(dir), admin)
+    return add(admin, async () => (await makeOsd(dir, { ...location, disk }, admin)).name)
+  }
+  if (Object.values(location).some((bucket) => bucket !== undefined))
+    throw invalid(
+      "cannot set a CRUSH location for an OSD on a machine that has joined a cluster. Add the OSD without a location, then move the machine's host bucket with 'sepiola osd crush move'",
+    )
+  return asMember(dir, (session) => add(session.command, () => requestDaemon(dir, 'osd', session, disk)))
+}
+
+/**
+ * Creates an OSD in the data directory, without starting it. A disk that holds an OSD of the cluster keeps that OSD.
+ * @throws SepiolaError EINVAL, EBUSY, or ENOENT, EEXIST and EACCES for the disk.
+ */
+export const addOsd = (
+  dir: string,
+  place: OsdPlace,
+  command: AdminCommand,
+  warn: Warn = (text) => process.emitWarning(text, 'SepiolaWarning'),
+): Promise<{ name: string; layout: ClusterLayout }> =>
+  withDirectoryLock(dir, async () => ({ name: await createOsd(dir, place, command, warn), layout: readLayout(dir) }))
 
 /**
  * Creates a monitor, metadata server or gateway in the data directory, without starting it.
@@ -44,7 +69,7 @@ export const addServer = (dir: string, kind: 'mon' | 'mds' | 'rgw', command: Adm
   withDirectoryLock(dir, async () => {
     const layout = readLayout(dir)
     if (!hasJoined(layout)) return makeServer(dir, kind, command, id)
-    if (kind !== 'mon') return (await requestDaemon(dir, kind)).name
+    if (kind !== 'mon') return asMember(dir, (session) => requestDaemon(dir, kind, session))
     throw invalid(
       `cannot add a monitor this way on a machine that has joined a cluster: run 'sepiola down', then 'sepiola join --token TOKEN --mons ${layout.mons.length + 1}'`,
     )

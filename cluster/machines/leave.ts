@@ -3,6 +3,7 @@
 import { setTimeout as sleep } from 'node:timers/promises'
 import { checkOptions, fromUtf8, hostPort, SepiolaError } from '../../src/base/mod.ts'
 import { abandonCreation, clearDirectory } from '../../src/datadir/creation.ts'
+import { whyDiskMissing } from '../../src/datadir/disks.ts'
 import { assertReplaceable } from '../../src/datadir/folder-ownership.ts'
 import { crushLocation } from '../../src/datadir/identity.ts'
 import { assertRunFilesKept } from '../../src/datadir/in-use.ts'
@@ -65,7 +66,7 @@ export async function leave(dir: string, options: LeaveOptions = {}): Promise<st
     await assertRunFilesKept(dir, layout)
     assertReplaceable(
       dir,
-      daemonsOf(layout).map((daemon) => daemon.name),
+      daemonsOf(layout).flatMap(({ name }) => (whyDiskMissing(dir, name, layout) === undefined ? [name] : [])),
     )
     const name = layout.machine?.name ?? (crushLocation()['host'] as string)
     const { monHosts, failures } = await probeMonitors(layout.monHosts, options.signal)

@@ -1,8 +1,10 @@
 // The daemons of a machine that has joined. The machine requests them from the monitors and stores the reply.
 import { createHash, createPublicKey } from 'node:crypto'
-import { existsSync, readFileSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { SepiolaError } from '../../src/base/mod.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
+import { unlinkDisk } from '../../src/datadir/disk-links.ts'
+import { formatDisk, isOsdPresent, unlinkUnusedDisks } from '../../src/datadir/disks.ts'
 import { writeFileDurably } from '../../src/datadir/files.ts'
 import {
   assertReplaceable,
@@ -25,7 +27,10 @@ import { useS3Tls } from '../config/s3-settings.ts'
 import { requestMkfs } from '../daemons/mkfs.ts'
 import type { Session } from './session.ts'
 
-export type DaemonRequest = Pick<ClusterOptions, 'osds' | 'mds' | 'rgw' | 'portBase' | 's3Port' | 's3Host'>
+export type DaemonRequest = Pick<ClusterOptions, 'osds' | 'mds' | 'rgw' | 'portBase' | 's3Port' | 's3Host'> & {
+  /** The disk of the one OSD that is added. */
+  readonly disk?: string | undefined
+}
 
 /** The target layout of a machine. New daemons have ports but no ids yet. */
 export type PlannedLayout = JoinedLayout
@@ -36,7 +41,7 @@ export const NO_S3: S3Settings = { region: 'us-east-1', accessKeyId: '', secretA
 const DEFAULT_PORTS = { portBase: 6789, s3Port: 9000 }
 
 /** The uuid is deterministic, so that a repeated request names the same OSD. */
-function uuidOfOsd(machine: string, n: number): string {
+export function uuidOfOsd(machine: string, n: number): string {
   const hex = createHash('sha256').update(`${machine} ${n}`).digest('hex')
   return `${hex.slice(0, 8)}-${hex.slice(8, 12)}-8${hex.slice(13, 16)}-a${hex.slice(17, 20)}-${hex.slice(20, 32)}`
 }
@@ -100,7 +105,7 @@ export function applicationFor(dir: string, { machine, osds, mdss, rgws, tls }: 
 }
 
 /** Writes keys, certificates and mkfs requests. @returns the matching layout, which the caller must write. */
-export async function storeAdmission(dir: string, plan: PlannedLayout, admission: JoinReply): Promise<JoinedLayout> {
+export async function storeAdmission(dir: string, plan: PlannedLayout, admission: JoinReply, disk?: string): Promise<JoinedLayout> {
   const { fsid, name, charter, certificate } = admission
   const { machine } = plan
   const made = plan.osds.filter(({ id }) => id === NO_ID)
@@ -127,7 +132,10 @@ export async function storeAdmission(dir: string, plan: PlannedLayout, admission
   const keys = parseKeyring(admission.keyring)
   for (const daemon of daemonsOf(layout).filter(({ kind }) => kind !== 'mon')) {
     const isNew = osds.some(({ id, uuid }) => `osd.${id}` === daemon.name && made.some((one) => one.uuid === uuid))
-    storeKey(dir, daemon.name, formatKeyring(new Map([...keys].filter(([entity]) => entity === entityOf(daemon.name)))), isNew)
+    if (isNew) emptyOsdFolder(dir, daemon.name, disk)
+    else if (daemon.kind === 'osd' && !(isOsdPresent(dir, daemon.name, layout) && isOwned(dir, daemon.name))) continue
+    writeDaemonKeyring(dir, daemon.name, formatKeyring(new Map([...keys].filter(([entity]) => entity === entityOf(daemon.name)))))
+    if (isNew) requestMkfs(dir, daemon.name)
   }
   if (charter.tls) writeTlsFiles(dir, { ca: charter.tls.ca, ...(certificate ? { cert: certificate } : {}) })
   const files = isHttps && daemonTls(dir, layout)
@@ -136,16 +144,14 @@ export async function storeAdmission(dir: string, plan: PlannedLayout, admission
   return layout
 }
 
-function storeKey(dir: string, daemon: string, keyring: string, isNewOsd: boolean): void {
-  const data = paths.data(dir, daemon)
-  if (isNewOsd) {
-    if (isAlive(daemonState(dir, daemon)))
-      throw new SepiolaError('EBUSY', `${daemon} has been purged but is still running: stop it with 'sepiola cluster kill ${daemon}'`)
-    assertReplaceable(dir, [daemon])
-    emptyDaemonFolder(dir, daemon)
-  } else if (daemon.startsWith('osd.') && !(existsSync(data) && isOwned(dir, daemon))) return // its disk is missing, or is the wrong disk
-  writeDaemonKeyring(dir, daemon, keyring)
-  if (isNewOsd) requestMkfs(dir, daemon)
+function emptyOsdFolder(dir: string, osd: string, disk: string | undefined): void {
+  if (isAlive(daemonState(dir, osd)))
+    throw new SepiolaError('EBUSY', `${osd} has been purged but is still running: stop it with 'sepiola cluster kill ${osd}'`)
+  // The link of a purged OSD that had this id.
+  unlinkDisk(paths.data(dir, osd))
+  assertReplaceable(dir, [osd])
+  if (disk !== undefined) formatDisk(dir, osd, disk)
+  emptyDaemonFolder(dir, osd)
 }
 
 /**
@@ -154,6 +160,7 @@ function storeKey(dir: string, daemon: string, keyring: string, isNewOsd: boolea
  */
 export async function updateMembership(dir: string, before: JoinedLayout, wanted: DaemonRequest, session: Session): Promise<ClusterLayout> {
   const plan = await planFor(before, wanted)
+  unlinkUnusedDisks(dir, before)
   // The monitors choose the ids, and must not create a daemon whose folder is then refused.
   for (const kind of ['osd', 'mds', 'rgw'] as const) {
     if (plan[`${kind}s`].length > before[`${kind}s`].length) assertSpareFoldersReplaceable(dir, before, kind)
@@ -164,10 +171,11 @@ export async function updateMembership(dir: string, before: JoinedLayout, wanted
   }
   const application = applicationFor(dir, plan, ownCredentials(dir, before).key)
   const admission = await session.send<JoinReply>({ prefix: 'machine update', name: before.machine.name }, application)
-  const layout = await storeAdmission(dir, plan, admission)
+  const layout = await storeAdmission(dir, plan, admission, wanted.disk)
   // If the cluster has no CA, each machine creates its own for S3.
   if (layout.s3.tls === 'own') await useS3Tls(dir, { ...layout, s3: before.s3.tls ? layout.s3 : { ...layout.s3, tls: undefined } }, true)
   writeLayout(dir, layout)
+  unlinkUnusedDisks(dir, layout)
   const gone = daemonsOf(before).filter(({ name, kind }) => kind !== 'osd' && !daemonsOf(layout).some((one) => one.name === name))
   for (const { name } of gone) removeDaemonFolder(dir, name)
   return layout

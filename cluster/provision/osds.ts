@@ -1,20 +1,24 @@
 // Adds and removes OSDs in a running cluster. A new OSD gets its id and key from the monitors. Purged OSDs are dropped from cluster.json.
 import { randomUUID } from 'node:crypto'
-import { checkOptions, SepiolaError } from '../../src/base/mod.ts'
+import { checkOptions, machineEntity, SepiolaError } from '../../src/base/mod.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
 import { lockDirectory } from '../../src/datadir/directory-lock.ts'
+import { assertLinkable, formatDisk, inspectDisk, unlinkUnusedDisks } from '../../src/datadir/disks.ts'
 import { assertReplaceable, emptyDaemonFolder, writeDaemonKeyring } from '../../src/datadir/folder-ownership.ts'
 import { crushLocation } from '../../src/datadir/identity.ts'
 import { assertStoresClosed } from '../../src/datadir/in-use.ts'
 import { type AdminCommand, askMonitors, requestKey } from '../../src/datadir/keys.ts'
-import { type ClusterLayout, hostOf, readLayout, writeLayout } from '../../src/datadir/layout.ts'
+import { type ClusterLayout, hostOf, isAmongOthers, readLayout, writeLayout } from '../../src/datadir/layout.ts'
 import { createNodeEnv } from '../../src/env/node/mod.ts'
+import type { MachineRow } from '../../src/mon/types.ts'
 import { freePorts, portsOf } from '../config/ports.ts'
 import { LEVELS, locationFrom } from '../config/topology.ts'
 import { requestMkfs } from '../daemons/mkfs.ts'
 
-/** The CRUSH location of a new OSD. A host that already has OSDs keeps its location. */
+/** The disk and the CRUSH location of a new OSD. A host that already has OSDs keeps its location. */
 export interface OsdPlace {
+  /** A directory on the OSD's disk. If it holds an OSD of this cluster, that OSD rejoins with its data. Default: none. */
+  readonly disk?: string
   readonly host?: string
   /** The host's rack. Any other CRUSH type above host can be given in the same way. */
   readonly rack?: string
@@ -24,9 +28,9 @@ export interface OsdPlace {
 const OSDS_MAX = 1000
 const text = (bytes: Uint8Array): string => new TextDecoder().decode(bytes)
 
-function locationOf(layout: ClusterLayout, place: OsdPlace): Readonly<Record<string, string>> {
-  checkOptions<Record<string, string | undefined>>(place, Object.fromEntries(['host', ...LEVELS].map((level) => [level, 'string'])))
-  const { host, ...above } = place
+export function locationOf(layout: ClusterLayout, place: OsdPlace): Readonly<Record<string, string>> {
+  checkOptions<Record<string, string | undefined>>(place, Object.fromEntries(['disk', 'host', ...LEVELS].map((level) => [level, 'string'])))
+  const { host, disk: _, ...above } = place
   const own = layout.machine ? { root: 'default', host: layout.machine.name } : crushLocation()
   const name = host ?? (Object.keys(above).length === 0 ? (own['host'] as string) : undefined)
   if (name === undefined) throw new SepiolaError('EINVAL', 'the CRUSH location has no host: add --host NAME')
@@ -66,6 +70,7 @@ export async function withDirectoryLock<T>(dir: string, change: () => Promise<T>
 /** Creates a new OSD at the monitors and in the data directory, without starting it. */
 export async function makeOsd(dir: string, place: OsdPlace, command: AdminCommand): Promise<{ name: string; layout: ClusterLayout }> {
   const before = await forgetPurged(dir, readLayout(dir), command)
+  unlinkUnusedDisks(dir, before)
   const location = locationOf(before, place)
   if (before.osds.length >= OSDS_MAX)
     throw new SepiolaError('ENOSPC', `cannot add an OSD: this cluster already has the maximum of ${OSDS_MAX}`)
@@ -73,6 +78,7 @@ export async function makeOsd(dir: string, place: OsdPlace, command: AdminComman
   const expected = nextOsdNames(await askMonitors<number[]>(command, { prefix: 'osd ls' }), 1)
   assertReplaceable(dir, expected)
   await assertStoresClosed(dir, expected)
+  if (place.disk !== undefined) assertLinkable(dir, expected[0] as string, inspectDisk(dir, place.disk))
   const uuid = randomUUID()
   const id = Number(text(await command({ prefix: 'osd new', uuid })).trim())
   if (!Number.isInteger(id)) throw new SepiolaError('EIO', 'internal error: the monitors did not return an id for the new OSD')
@@ -80,6 +86,7 @@ export async function makeOsd(dir: string, place: OsdPlace, command: AdminComman
   const keyring = await requestKey(name, command)
   // The folder may hold the data of a purged OSD, or of an attempt that did not finish.
   assertReplaceable(dir, [name])
+  if (place.disk !== undefined) formatDisk(dir, name, place.disk)
   emptyDaemonFolder(dir, name)
   writeDaemonKeyring(dir, name, keyring)
   requestMkfs(dir, name)
@@ -92,8 +99,8 @@ export async function makeOsd(dir: string, place: OsdPlace, command: AdminComman
 }
 
 /**
- * Drops from cluster.json the OSDs that have been purged, which have no key at the monitors. Their data is kept until a new OSD reuses the
- * id.
+ * Drops from cluster.json the OSDs that have been purged, which have no key at the monitors, or that another machine now runs. Their data
+ * is kept until a new OSD reuses the id or the disk.
  * @throws SepiolaError EBUSY if a purged OSD is still running.
  */
 export async function forgetPurged(dir: string, layout: ClusterLayout, command: AdminCommand): Promise<ClusterLayout> {
@@ -101,7 +108,10 @@ export async function forgetPurged(dir: string, layout: ClusterLayout, command: 
     auth_dump: { entity: string }[]
   }
   const known = new Set(entities.map(({ entity }) => entity))
-  const osds = layout.osds.filter(({ id }) => known.has(`osd.${id}`))
+  // Only machines that have joined have a key of their own.
+  const machines = isAmongOthers(dir, layout) ? await askMonitors<MachineRow[]>(command, { prefix: 'machine ls' }) : []
+  const elsewhere = machines.flatMap(({ name, daemons }) => (known.has(machineEntity(name)) ? daemons : []))
+  const osds = layout.osds.filter(({ id }) => known.has(`osd.${id}`) && !elsewhere.includes(`osd.${id}`))
   if (osds.length === layout.osds.length) return layout
   const running = layout.osds.find((osd) => !osds.includes(osd) && isAlive(daemonState(dir, `osd.${osd.id}`)))
   if (running)
@@ -111,5 +121,6 @@ export async function forgetPurged(dir: string, layout: ClusterLayout, command: 
     )
   const next = { ...layout, osds }
   writeLayout(dir, next)
+  unlinkUnusedDisks(dir, next)
   return next
 }

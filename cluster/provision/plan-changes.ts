@@ -69,8 +69,10 @@ export async function planChanges(layout: ClusterLayout, asked: ClusterOptions, 
   return { layout: next, newOsds, leastMons: mons, gone: names(layout).filter((name) => !names(next).includes(name)), options, notes }
 }
 
+export const placeAt = (location: Location): OsdPlace => Object.fromEntries(Object.entries(location).filter(([level]) => level !== 'root'))
+
 /** Returns the locations in a topology that have no OSD yet. @throws SepiolaError EINVAL if a host already has a different location. */
-function missingPlaces({ osds }: ClusterLayout, wanted: readonly Location[]): OsdPlace[] {
+export function missingPlaces({ osds }: ClusterLayout, wanted: readonly Location[]): OsdPlace[] {
   const text = (location: Location | undefined): string => JSON.stringify(Object.entries(location ?? {}).sort())
   const there = osds.map(({ location }) => location)
   const missing: OsdPlace[] = []
@@ -82,7 +84,7 @@ function missingPlaces({ osds }: ClusterLayout, wanted: readonly Location[]): Os
       )
     const at = there.findIndex((location) => text(location) === text(place))
     if (at >= 0) there.splice(at, 1)
-    else missing.push(Object.fromEntries(Object.entries(place).filter(([level]) => level !== 'root')))
+    else missing.push(placeAt(place))
   }
   return missing
 }

@@ -6,6 +6,7 @@ import { SepiolaError } from '../../src/base/mod.ts'
 import { cephNotes } from '../../src/datadir/ceph-files.ts'
 import { abandonCreation } from '../../src/datadir/creation.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
+import { assertLinkable, linkDisk } from '../../src/datadir/disks.ts'
 import { assertReplaceable, assertSpareFoldersReplaceable } from '../../src/datadir/folder-ownership.ts'
 import {
   type ClusterLayout,
@@ -25,13 +26,21 @@ import { clientTls, noteAuthority, writeTlsFiles } from '../../src/datadir/tls.t
 import type { Env } from '../../src/env/mod.ts'
 import { assertRunsDaemons, commandWord } from '../../src/env/node/mod.ts'
 import { checkHostText } from '../config/addresses.ts'
-import { asMachine, checkJoined, checkMachineName, checkMultiHostChanges, withMachineDefaults } from '../config/machine-settings.ts'
+import {
+  asMachine,
+  checkJoined,
+  checkJoinedS3,
+  checkMachineName,
+  checkMultiHostChanges,
+  withMachineDefaults,
+} from '../config/machine-settings.ts'
 import { type ClusterOptions, checkChoices, daemonOptions, invalid } from '../config/options.ts'
 import { assertPorts } from '../config/ports.ts'
 import { checkAnyCredentials, checkS3, s3Notes, s3SettingsOf, useS3Tls } from '../config/s3-settings.ts'
 import { placeByTopology } from '../config/topology.ts'
 import { endAbandoned } from '../daemons/process-runner.ts'
 import { stopDaemon } from '../daemons/processes.ts'
+import { checkDisk, checkDisks, diskPath, planDisks, systemDiskWarnings, withDisks } from './disks.ts'
 import { nextOsdNames } from './osds.ts'
 import { type Changes, planChanges, withNewAddresses } from './plan-changes.ts'
 import { provision } from './provision.ts'
@@ -43,12 +52,15 @@ export interface PreparedCluster extends Omit<Changes, 'layout'> {
   readonly before: ClusterLayout | undefined
   /** Whether memory-store OSDs start with the data of a snapshot. */
   readonly isRestored?: boolean
+  /** Warnings about the disks. */
+  readonly warnings?: readonly string[]
 }
 
 /** Checks the syntax of hosts and names, without using files or the network. @throws SepiolaError EINVAL. */
 export async function checkWords(asked: ClusterOptions): Promise<void> {
   if (asked.machine && asked.host !== undefined) checkHostText(asked.host)
   if (typeof asked.machine === 'string') checkMachineName(asked.machine)
+  if (asked.disks) checkDisks(asked)
   const { s3Host, s3Region, s3Domains } = asked
   await checkS3({ s3Host, s3Region, s3Domains })
 }
@@ -62,26 +74,31 @@ export async function prepare(env: Env, dir: string, given: ClusterOptions): Pro
   if (given.mode === 'processes') assertRunsDaemons()
   const options = daemonOptions(given)
   await checkS3(given)
+  const disks = checkDisks(given)
   finishRestore(dir)
   const before = hasCluster(dir) ? readLayout(dir) : undefined
-  const asked = await withMachineDefaults(given, before)
+  const asked = await withMachineDefaults(given.disks ? { ...given, osds: undefined } : given, before)
   const withTls = await checkTls(dir, asked, before)
   if (!before) {
     asked.onProgress?.('creating the cluster')
     const layout = await withTls(await make(env, dir, asked, options))
-    return { layout, before, newOsds: [], gone: [], options: {}, notes: [...s3Notes(layout), ...cephNotes(layout)] }
+    const warnings = disks.flatMap((path) => systemDiskWarnings(dir, path))
+    return { layout, before, warnings, newOsds: [], gone: [], options: {}, notes: [...s3Notes(layout), ...cephNotes(layout)] }
   }
   asked.onProgress?.('reading the data directory')
   await assertStopped(dir, before)
-  const changes = hasJoined(before) ? compareJoined(before, asked, options) : await planChanges(before, asked, options)
+  const plan = planDisks(dir, before, disks)
+  const requested = hasJoined(before) ? compareJoined(before, asked, options) : await planChanges(before, asked, options)
+  const changes = withDisks(dir, requested, asked, plan)
   const next = checkAnyCredentials(asMachine(changes.layout, asked, false))
   if (isAmongOthers(dir, before)) checkMultiHostChanges(before, next, asked)
   assertFoldersUsable(dir, before, { ...changes, layout: next })
   await assertPorts(next)
+  for (const [name, disk] of plan.moved) linkDisk(dir, name, disk)
   if (JSON.stringify(next) !== JSON.stringify(before)) writeLayout(dir, next)
   const isRestored = asked.from !== undefined || before.osds.some(({ id }) => existsSync(paths.memory(dir, `osd.${id}`)))
   const notes = [...changes.notes.filter((note) => !isRestored || note !== MEMORY_STORE_NOTE), ...s3Notes(next), ...cephNotes(next)]
-  return { ...changes, notes, layout: await withTls(next), before, isRestored }
+  return { ...changes, notes, warnings: plan.warnings, layout: await withTls(next), before, isRestored }
 }
 
 /** Checks the folders of the daemons that a start adds or removes. @throws SepiolaError EEXIST. */
@@ -139,24 +156,27 @@ function compareJoined(before: JoinedLayout, asked: ClusterOptions, given: Chang
   const bringsCertificate = machine.joined.bringsCertificate || typeof asked.tls === 'object'
   const joined = { ...machine.joined, options: { ...machine.joined.options, ...given }, bringsCertificate }
   const layout = { ...before, ...rest, options: { ...before.options, ...given }, machine: { ...machine, joined } }
-  return { layout, newOsds: [], gone: [], options: {}, notes: [] }
+  return { layout, newOsds: [], gone: [], options: {}, notes: checkJoinedS3(before, asked) }
 }
 
 async function make(env: Env, dir: string, asked: ClusterOptions, options: Changes['options']): Promise<ClusterLayout> {
   const { mode = 'inline' } = asked
   const placement = asked.topology && placeByTopology(asked.topology)
-  const osds = placement?.osds.length ?? asked.osds ?? 3
+  const disks = (placement?.disks ?? asked.disks ?? []).map((path) => (path === undefined ? path : diskPath(path)))
+  for (const [id, path] of disks.entries()) if (path !== undefined) assertLinkable(dir, `osd.${id}`, checkDisk(dir, path, undefined))
+  const osds = placement?.osds.length ?? asked.disks?.length ?? asked.osds ?? 3
   const size = asked.size ?? Math.min(3, placement?.domains ?? osds)
   const sizeGrows = size < 3 && asked.size === undefined && options['osd_pool_default_size'] === undefined
   return provision(env, dir, {
     mons: placement?.mons ?? asked.mons ?? (mode === 'inline' ? 1 : 3),
     osds,
+    disks,
     mds: placement?.mds ?? asked.mds ?? 0,
     rgw: placement?.rgw ?? asked.rgw ?? 1,
     size,
     finish: (layout) => checkAnyCredentials(asMachine(sizeGrows ? { ...layout, sizeGrows } : layout, asked, true)),
     ...(placement ? { placement } : {}),
-    store: asked.store ?? (mode === 'inline' ? 'memory' : 'block'),
+    store: asked.store ?? (mode === 'inline' && !disks.some(Boolean) ? 'memory' : 'block'),
     temporary: asked.dir === undefined,
     host: asked.host ?? '127.0.0.1',
     portBase: asked.portBase ?? 0,

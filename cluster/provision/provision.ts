@@ -4,6 +4,7 @@ import { randomUUID } from 'node:crypto'
 import { dirname, join } from 'node:path'
 import { hostPort } from '../../src/base/mod.ts'
 import { beginCreation } from '../../src/datadir/creation.ts'
+import { formatDisk } from '../../src/datadir/disks.ts'
 import { replaceFile, syncAll, syncFolder } from '../../src/datadir/files.ts'
 import { ensureDaemonFolder } from '../../src/datadir/folder-ownership.ts'
 import { entityOf, makeKeys } from '../../src/datadir/keys.ts'
@@ -19,6 +20,8 @@ import { requestMkfs } from '../daemons/mkfs.ts'
 export interface ProvisionOptions {
   readonly mons: number
   readonly osds: number
+  /** The checked disk of each OSD that has one, by id. */
+  readonly disks?: readonly (string | undefined)[]
   readonly mds: number
   readonly rgw: number
   readonly size: number
@@ -115,6 +118,7 @@ export async function provision(env: Env, dir: string, options: ProvisionOptions
     written.push(path)
   }
   beginCreation(dir, write)
+  for (const [id, disk] of options.disks?.entries() ?? []) if (disk !== undefined) formatDisk(dir, `osd.${id}`, disk)
   const keys = makeKeys(env, layout)
   const keyringOf = (name: string): string => formatKeyring(new Map([[name, keys.get(name) as KeyringEntry]]))
   write(paths.keyring(dir), keyringOf('client.admin'))

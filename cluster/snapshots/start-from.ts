@@ -1,12 +1,14 @@
 // Creates the data directory of a new cluster from a snapshot.
 import { SepiolaError } from '../../src/base/mod.ts'
 import { beginCreation } from '../../src/datadir/creation.ts'
+import { formatDisk } from '../../src/datadir/disks.ts'
 import { replaceFile, writeFileDurably } from '../../src/datadir/files.ts'
 import { hasCluster, paths } from '../../src/datadir/layout.ts'
 import { commitRestore } from '../../src/datadir/restore-staging.ts'
 import type { Env } from '../../src/env/mod.ts'
 import { removeFile } from '../../src/env/node/mod.ts'
 import { type ClusterOptions, checkChoices } from '../config/options.ts'
+import { checkDisk, checkDisks } from '../provision/disks.ts'
 import type { CapturedState, ClusterState } from '../state-file/cluster-state.ts'
 import type { StateSource } from '../state-file/head.ts'
 import { emptyLayout, restoredLayout } from './restored-layout.ts'
@@ -26,11 +28,14 @@ export async function makeFromState(env: Env, dir: string, state: ClusterState |
   if (hasCluster(dir))
     throw new SepiolaError('EEXIST', `${dir} already contains a cluster: restore the snapshot into that cluster, or choose a new directory`)
   const isInline = asked.mode !== 'processes'
-  const { store = isInline ? 'memory' : 'block' } = asked
+  const disks = checkDisks(asked)
+  for (const path of disks) checkDisk(dir, path, undefined)
+  const { store = isInline && disks.length === 0 ? 'memory' : 'block' } = asked
   const source = await sourceOf(state, isInline && store === 'memory')
   const layout = await restoredLayout(source.head.layout, emptyLayout(source.head.layout, store))
   const durably = asked.dir !== undefined
   beginCreation(dir, durably ? writeFileDurably : replaceFile)
+  for (const [i, { id }] of layout.osds.slice(0, disks.length).entries()) formatDisk(dir, `osd.${id}`, disks[i] as string)
   const kept = await stageSource({ env, dir, layout, durably }, source, isInline)
   commitRestore(dir, durably)
   removeFile(paths.provisioning(dir))

@@ -1,7 +1,8 @@
 // Error messages and repair advice for daemons that could not start with their cluster.
 import { existsSync } from 'node:fs'
 import { type ErrorCode, INJECTED, SepiolaError } from '../../src/base/mod.ts'
-import { parseDaemonId, paths } from '../../src/datadir/layout.ts'
+import { whyDiskMissing } from '../../src/datadir/disks.ts'
+import { hasCluster, parseDaemonId, paths } from '../../src/datadir/layout.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
 import { REMOVED } from '../provision/monitors.ts'
 
@@ -44,6 +45,13 @@ export function describeMissing(
   const data = paths.data(dir, name)
   const command = (words: string): string => `'sepiola ${words} --dir ${commandWord(dir)}'`
   const start = serves === 'none' ? command('up') : isInline ? `cluster.start('${name}')` : command(`cluster start ${name}`)
+  const replace = command(`cluster replace-osd ${name}`)
+  const noDisk = hasCluster(dir) ? whyDiskMissing(dir, name) : undefined
+  if (noDisk !== undefined) {
+    const found = `mount its disk, then start it with ${start}; if the disk has moved, name its new path with ${serves === 'none' ? command('up --disk PATH') : command('cluster add-osd --disk PATH')}`
+    const failed = isInline || serves === 'none' ? [] : [`if the disk has failed, mount a new one and run ${replace}`]
+    return [`${name} could not start: ${noDisk}`, found, ...failed].join('\n  ')
+  }
   const where = dataNamed(dir, name, reason) ? '' : ` (its directory is ${data})`
   const lines = [`${name} ${/^(exited|was) /.test(reason) ? '' : 'could not start: '}${reason}${where}`]
   if (kind === 'mon' && reason.includes(REMOVED)) return lines.join('')
@@ -53,8 +61,8 @@ export function describeMissing(
   else if (reason.includes('objectstore fsck')) lines.push(`then start it with ${start}`)
   else lines.push(`to repair it, run 'sepiola objectstore fsck --repair ${commandWord(data)}', then start it with ${start}`)
   if (isDamaged && kind === 'osd' && serves === 'all') {
-    const add = isInline ? 'cluster.addOsd()' : command('cluster add-osd')
-    lines.push(`if that does not help, replace it: run ${command(`osd purge ${id} --yes-i-really-mean-it`)}, then ${add}`)
+    const purge = `${command(`osd purge ${id} --yes-i-really-mean-it`)}, then cluster.addOsd()`
+    lines.push(`if that does not help, replace it: run ${isInline ? purge : replace}`)
   }
   if (isDamaged && kind === 'mon' && serves !== 'none') {
     const rebuild = isInline ? `cluster.rebuildMonitor('${name}')` : command(`cluster rebuild ${name}`)

@@ -1,22 +1,26 @@
 // Startup of one machine of a cluster that has several. The other machines may be down and may start in any order, so a missing quorum is
 // not a failure. The daemons wait for it indefinitely.
-import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
+import { isOsdPresent } from '../../src/datadir/disks.ts'
 import { askMonitors, ensureKey } from '../../src/datadir/keys.ts'
-import { daemonsOf, hasJoined, parseDaemonId, paths } from '../../src/datadir/layout.ts'
+import { daemonsOf, hasJoined, parseDaemonId } from '../../src/datadir/layout.ts'
 import type { MachineRow } from '../../src/mon/types.ts'
+import { changesS3 } from '../config/machine-settings.ts'
+import { createOsd } from '../machines/add-daemon.ts'
 import { announce } from '../machines/announce.ts'
 import { type DaemonRequest, updateMembership } from '../machines/membership.ts'
+import { checkOptionFormats } from '../machines/option-formats.ts'
 import { probeMonitors } from '../machines/reachability.ts'
 import { openSession, ownCaller, type Session } from '../machines/session.ts'
+import { changeSharedS3 } from '../machines/shared-s3.ts'
 import { awaitMonitor, makeMonitor, settleMonitors } from '../provision/monitors.ts'
-import { makeOsd } from '../provision/osds.ts'
 import type { PreparedCluster } from '../provision/prepare.ts'
 import { applyChanges, makeFileSystem } from './apply-changes.ts'
 import { cannotServe, type MissingDaemon, missingFor } from './missing-daemons.ts'
 import { allActive, allClean, type ClusterStatus, describe } from './status.ts'
 import type { StartingCluster, StartupOptions, StartupResult } from './types.ts'
+import { emitWarning } from './warnings.ts'
 
 const POLL_MS = 100
 /** The time to wait for a quorum when it is likely or required. Otherwise only one attempt is made. */
@@ -68,7 +72,11 @@ export class MultiHostStartup {
     for (const name of named('rgw')) void this.#start(name)
     await Promise.all(named('osd', 'mds').map((name) => this.#start(name)))
     if (!session) return { status: undefined, missing: [...this.#missing.values()], waiting: found as string }
-    for (const place of this.#prepared.newOsds) await this.#start((await makeOsd(cluster.dir, place, session.command)).name)
+    for (const place of this.#prepared.newOsds) {
+      const name = await createOsd(cluster.dir, place, session.command, this.#options.onWarning ?? emitWarning)
+      this.#missing.delete(name)
+      await this.#start(name)
+    }
     return { status: await this.#settle(session), missing: [...this.#missing.values()] }
   }
 
@@ -86,7 +94,13 @@ export class MultiHostStartup {
     const { layout, before, newOsds, leastMons = 0 } = this.#prepared
     const { osds = 0, mds = layout.mdss.length, rgw = layout.rgws.length } = this.#options
     const wantsOthers = hasJoined(layout) && (osds > layout.osds.length || mds !== layout.mdss.length || rgw !== layout.rgws.length)
-    return wantsOthers || leastMons > layout.mons.length || newOsds.length > 0 || JSON.stringify(layout) !== JSON.stringify(before)
+    return (
+      wantsOthers ||
+      (hasJoined(layout) && changesS3(this.#options)) ||
+      leastMons > layout.mons.length ||
+      newOsds.length > 0 ||
+      JSON.stringify(layout) !== JSON.stringify(before)
+    )
   }
 
   /** @returns a session, or a sentence that explains why there is no quorum yet. */
@@ -102,7 +116,8 @@ export class MultiHostStartup {
       const { monHosts, failures: unreached } = await probeMonitors(layout.monHosts, signal)
       failures = unreached
       try {
-        if (monHosts.length > 0) return await openSession(monHosts, ownCaller(dir, layout), ATTEMPT_MS, signal)
+        if (monHosts.length > 0)
+          return await this.#unlessRecovering(await openSession(monHosts, ownCaller(dir, layout), ATTEMPT_MS, signal))
       } catch (error) {
         if ((error as SepiolaError).code !== 'ETIMEDOUT') throw error
       }
@@ -117,6 +132,21 @@ export class MultiHostStartup {
     )
   }
 
+  /** A monitor that is being recovered accepts no changes until this machine's OSDs have sent it their maps. */
+  async #unlessRecovering(session: Session): Promise<Session | string> {
+    const { is_recovering } = await askMonitors<{ is_recovering?: boolean }>(session.command, { prefix: 'mon dump' }).catch(
+      async (error) => {
+        await session[Symbol.asyncDispose]()
+        throw error
+      },
+    )
+    if (!is_recovering) return session
+    await session[Symbol.asyncDispose]()
+    const why = 'the cluster is being recovered from one monitor'
+    if (!this.#hasChanges) return why
+    throw new SepiolaError('EAGAIN', `cannot apply the changes that the flags request: ${why}. Start this machine without those flags`)
+  }
+
   async #syncWithMonitors(session: Session): Promise<void> {
     const cluster = this.#cluster
     const { dir } = cluster
@@ -124,17 +154,20 @@ export class MultiHostStartup {
     await settleMonitors(dir, command, REMOVED_MS)
     for (const name of this.#missing.keys()) if (!daemonsOf(cluster.layout).some((one) => one.name === name)) this.#missing.delete(name)
     const { layout } = cluster
-    if (hasJoined(layout)) await updateMembership(dir, layout, this.#options, session)
-    else {
+    if (hasJoined(layout)) {
+      await checkOptionFormats(layout, this.#prepared.before, command)
+      await updateMembership(dir, layout, this.#options, session)
+      if (changesS3(this.#options)) await changeSharedS3(dir, this.#options, session)
+    } else {
       while (cluster.layout.mons.length < (this.#prepared.leastMons ?? 0)) {
         const name = await makeMonitor(dir, command)
         await this.#start(name)
         await awaitMonitor(command, parseDaemonId(name).id)
       }
       await applyChanges(cluster, this.#prepared, command)
-      await Promise.all([makeFileSystem(cluster.layout, command), announce(dir, cluster.layout, command)])
+      await Promise.all([makeFileSystem(cluster.layout, command), announce(dir, cluster.layout, command, this.#options)])
       for (const { name, kind } of daemonsOf(cluster.layout)) {
-        if (kind !== 'mon' && (kind !== 'osd' || existsSync(paths.data(dir, name)))) await ensureKey(dir, name, command)
+        if (kind !== 'mon' && (kind !== 'osd' || isOsdPresent(dir, name, cluster.layout))) await ensureKey(dir, name, command)
       }
     }
   }

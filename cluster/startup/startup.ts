@@ -1,16 +1,16 @@
 // Cluster startup: starts the daemons of a prepared cluster and waits until it is healthy, or until waiting no longer helps.
 
-import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
+import { isOsdPresent } from '../../src/datadir/disks.ts'
 import { askMonitors, ensureKey } from '../../src/datadir/keys.ts'
-import { daemonsOf, isAmongOthers, parseDaemonId, paths } from '../../src/datadir/layout.ts'
+import { daemonsOf, isAmongOthers, parseDaemonId } from '../../src/datadir/layout.ts'
 import type { ClusterOptions } from '../config/options.ts'
+import { createOsd } from '../machines/add-daemon.ts'
 import { announce } from '../machines/announce.ts'
 import { awaitMonitor, makeMonitor, settleMonitors } from '../provision/monitors.ts'
-import { makeOsd } from '../provision/osds.ts'
 import type { PreparedCluster } from '../provision/prepare.ts'
 import { recreateFileSystems } from '../provision/recreate-file-systems.ts'
 import { applyChanges, makeFileSystem } from './apply-changes.ts'
@@ -18,6 +18,7 @@ import { cannotServe, describeMissing, type MissingDaemon, missingFor } from './
 import { isServing, type PgView, type Readiness, readinessOf } from './readiness.ts'
 import { allActive, allClean, type ClusterStatus, describe } from './status.ts'
 import type { StartingCluster, StartupOptions, StartupResult } from './types.ts'
+import { emitWarning } from './warnings.ts'
 
 const POLL_MS = 100
 /** The time for which readiness must stay unchanged before startup stops waiting for HEALTH_OK. */
@@ -38,9 +39,12 @@ const pause = (polls: number): Promise<void> => sleep(polls < FAST_POLLS ? 4 : 2
 export async function startCluster(
   cluster: StartingCluster,
   prepared: PreparedCluster,
-  options: ClusterOptions,
+  given: ClusterOptions,
   ran: () => void,
 ): Promise<StartupResult> {
+  // The OSDs of disks are in `prepared`.
+  const options = given.disks ? { ...given, osds: undefined } : given
+  for (const text of prepared.warnings ?? []) (options.onWarning ?? emitWarning)(text)
   if (isAmongOthers(cluster.dir, prepared.layout))
     return new (await import('./multi-host.ts')).MultiHostStartup(cluster, prepared, options).run(ran)
   const start = new Startup(cluster, prepared, options)
@@ -83,7 +87,8 @@ class Startup {
     ran()
     await this.#addMonitors()
     for (const place of newOsds) {
-      const { name } = await makeOsd(this.#cluster.dir, place, this.#cluster.command)
+      const name = await createOsd(this.#cluster.dir, place, this.#cluster.command, this.#options.onWarning ?? emitWarning)
+      this.#missing.delete(name)
       await this.#start(name)
     }
     // Do not wait for backfill to the new OSDs.
@@ -148,8 +153,8 @@ class Startup {
     const { dir, command } = this.#cluster
     try {
       const { kind } = parseDaemonId(name)
-      // Do not create a key for an OSD whose directory is missing: it cannot start anyway.
-      if (kind !== 'mon' && (kind !== 'osd' || existsSync(paths.data(dir, name)))) await ensureKey(dir, name, command)
+      // Do not create a key for an OSD whose disk is missing: it cannot start anyway.
+      if (kind !== 'mon' && (kind !== 'osd' || isOsdPresent(dir, name, this.#cluster.layout))) await ensureKey(dir, name, command)
       await this.#cluster.start(name)
       this.#ready.add(name)
     } catch (error) {
@@ -178,7 +183,7 @@ class Startup {
     const forPools = before ? Promise.resolve() : Promise.all(osds).then(() => this.#osdsUp())
     const told = [
       forPools.then(() => makeFileSystem(cluster.layout, cluster.command)),
-      announce(cluster.dir, cluster.layout, cluster.command),
+      announce(cluster.dir, cluster.layout, cluster.command, this.#options),
     ]
     await Promise.all([...mons, ...started.values(), ...told])
   }

@@ -15,10 +15,12 @@ Run a cluster
   down               stop the cluster's daemons
   service            start the cluster at boot, with systemd or launchd: install, print, uninstall
   join, leave        add this machine to an existing cluster, or remove it permanently
+  disk ls            list the OSDs' disks with their machines, capacity and use
   machine            manage machines and join tokens: ls, drain, rm, token create|ls|rm
   upgrade            show the release of every daemon, and finish an upgrade: status, finalize
   dashboard          print the URL and password of the web dashboard
   cluster            manage daemons: ls, start, add-osd, add-mon, add-mds, add-rgw, rebuild, rotate-key
+                     recover from the loss of machines: recover-monitor, fetch-admin-key
                      inject faults: kill, pause, resume, partition, heal, inject
                      back up and restore the whole cluster: snapshot, restore
   thrash             inject random faults under load and verify every result

@@ -9,6 +9,7 @@ import type { Disk } from '../env/mod.ts'
 import { removeEmptyFolder } from '../env/node/mod.ts'
 import { assertMayCreateIn } from './creation.ts'
 import { isStarting } from './daemon-state.ts'
+import { followMovedDisks } from './disks.ts'
 import { makeFolderDurably, makePrivateFolder, unwritable } from './files.ts'
 import { makeContentsPrivate, markExistingFolders } from './folder-ownership.ts'
 import { assertNotInUseElsewhere } from './in-use.ts'
@@ -37,6 +38,7 @@ function assertMayLock(dir: string): void {
  */
 export function prepareForDaemons(dir: string): void {
   if (!hasCluster(dir)) return
+  followMovedDisks(dir, readLayout(dir))
   assertLinksNotShared(dir)
   // Backups often leave these folders out, and users delete them to free space.
   for (const folder of [paths.run(dir), join(dir, 'log')]) if (!lstatSync(folder, { throwIfNoEntry: false })) makePrivateFolder(folder)

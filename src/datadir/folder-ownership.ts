@@ -2,13 +2,14 @@
 //
 // - A directory has a random id in `directory.id`. Each folder that Sepiola fills gets a file of that name first, with the id and the folder's name.
 // - Files are removed only from a folder with this mark, and only if contents.ts lists their names.
-// - A folder is used in place. A link or a mount point is never replaced.
+// - A folder is used in place. A user's link or a mount point is never replaced.
 import { randomUUID } from 'node:crypto'
 import { existsSync, lstatSync, readFileSync, readlinkSync, statSync } from 'node:fs'
 import { basename, dirname, join, relative, sep } from 'node:path'
 import { SepiolaError } from '../base/mod.ts'
 import { entriesOf, type FolderSurvey, makePrivate, removeContents, removeEmptyFolder, removeFile, surveyFolder } from '../env/node/mod.ts'
 import { DAEMON_FOLDER, daemonContents, directoryContents, HOME, MARK } from './contents.ts'
+import { linkedDisk, linkTarget, unlinkDisk } from './disk-links.ts'
 import { makeFolderDurably, makePrivateFolder, replaceFile, writeFileDurably } from './files.ts'
 import { type ClusterLayout, type DaemonKind, daemonsOf, hasCluster, parseDaemonId, paths, readLayout } from './layout.ts'
 
@@ -49,9 +50,15 @@ export function isUnfinished(dir: string): boolean {
   return found?.isFile() === true && found.size === 0
 }
 
-function osdIdentity(folder: string): { whoami?: unknown; ceph_fsid?: unknown } | undefined {
+/** The contents of osd.json. */
+export interface OsdIdentity {
+  readonly whoami: number
+  readonly ceph_fsid: string
+  readonly osd_fsid: string
+}
+export function osdIdentity(folder: string): OsdIdentity | undefined {
   try {
-    return JSON.parse(readFileSync(join(folder, 'osd.json'), 'utf8')) as object
+    return JSON.parse(readFileSync(join(folder, 'osd.json'), 'utf8')) as OsdIdentity
   } catch {
     return undefined
   }
@@ -161,14 +168,21 @@ export function emptyDaemonFolder(dir: string, name: string, kept: readonly stri
   removeContents(folder, contentsOf(name), [join(folder, MARK), join(folder, HOME), ...kept])
 }
 
-/** Removes a daemon's files if they are this directory's, and then its folder if that is empty and is neither a link nor a mount point. */
+/**
+ * Removes a daemon's files if they are this directory's, and then its folder if that is empty and is neither a user's link nor a mount
+ * point.
+ */
 export function removeDaemonFolder(dir: string, name: string): void {
+  removeOwnedFolder(dir, name)
+  unlinkDisk(paths.data(dir, name))
+}
+function removeOwnedFolder(dir: string, name: string): void {
   const folder = paths.data(dir, name)
   if (whyNoFolder(folder) !== undefined || !isOwned(dir, name)) return
   if (!hasMark(dir, folder) && survey(dir, name).foreign.length > 0) return
   removeContents(folder, contentsOf(name), [join(folder, MARK)])
   removeFile(join(folder, MARK))
-  removeEmptyFolder(folder)
+  removeEmptyFolder(linkedDisk(folder) === undefined ? folder : (linkTarget(folder) as string))
 }
 
 /** The folders of a cluster's daemons that hold its data. A mount point whose disk is missing is not among them. */

@@ -5,12 +5,13 @@
 //   machine.keyring     the key of a machine that has joined; joining.json holds it during the join (cluster/machines/enrol.ts)
 //   others.json         the monitor addresses, while the cluster has other machines (other-machines.ts)
 //   ceph.conf           for Ceph's own tools, with ceph.client.admin.keyring (ceph-files.ts)
+//   disks.json          the paths at which the OSDs have had disks (disk-records.ts)
 //   dashboard.json      the dashboard's address and password (0600)
 //   mon.a/ osd.0/ ...   each daemon's data and keyring
 //   run/                a JSON pid file per running daemon, exit statuses, the owning process (owner-process.ts), and the current
 //                       partition and injected faults
 //   tls/                the CA, certificate and key of the cluster and of the S3 endpoint, if TLS is enabled
-//   log/                a log file per daemon
+//   log/                a log file per daemon, and its rotated files
 //   restoring/          a snapshot that is being restored (restore-staging.ts)
 //   starting            the lock of the program that is starting or changing the cluster (directory-lock.ts)
 // A new name must also be listed in contents.ts, or it is never removed.
@@ -29,6 +30,8 @@ export interface S3UserRecord {
 }
 /** The startup settings of the S3 gateways. Their addresses are in `rgws`. */
 export interface S3Settings {
+  /** The number of changes that machines other than the first have made (cluster/machines/shared-s3.ts). */
+  readonly revision?: number
   readonly region: string
   /** The uid of the admin user, if it is not `admin`. */
   readonly adminUid?: string

@@ -1,12 +1,13 @@
 // Protects symlinked daemon data from being used by two data directories. A copy of a directory has the same id and the same links as the
 // original. A daemon's folder that is a link, or whose store or block file is a link, therefore records the directory from which the daemon
 // last started. Another directory may use the data only when that directory no longer links to it.
-import { existsSync, lstatSync, readFileSync, realpathSync, statSync } from 'node:fs'
+import { lstatSync, readFileSync, realpathSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { SepiolaError } from '../base/mod.ts'
 import { HOME } from './contents.ts'
+import { isSameFile } from './disk-links.ts'
 import { replaceFile } from './files.ts'
-import { daemonFoldersIn, hasMark, whyNoFolder } from './folder-ownership.ts'
+import { daemonFoldersIn, hasMark, readMark, whyNoFolder } from './folder-ownership.ts'
 import { hasCluster, paths } from './layout.ts'
 
 const isLink = (path: string): boolean => lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink() === true
@@ -28,11 +29,13 @@ function readHome(folder: string): string {
   }
 }
 
-/** Compares by device and inode, because a directory can be mounted at several paths. */
-function isSameFile(a: string, b: string): boolean {
-  if (!existsSync(a) || !existsSync(b)) return false
-  const [first, second] = [statSync(a, { bigint: true }), statSync(b, { bigint: true })]
-  return first.dev === second.dev && first.ino === second.ino
+/** Returns the other data directory that still links to a daemon's folder, if there is one. */
+export function otherUserOf(dir: string, folder: string): string | undefined {
+  const home = readHome(folder)
+  if (home === '' || !hasCluster(home) || isSameFile(home, dir)) return undefined
+  // A mark with another id belongs to another machine of the cluster, and the monitors decide who runs that OSD.
+  const isCopy = readMark(folder).split(' ')[0] === readMark(dir)
+  return isCopy && daemonFoldersIn(home).some((name) => isSameFile(paths.data(home, name), folder)) ? home : undefined
 }
 
 export function recordHome(dir: string, name: string): void {
@@ -49,7 +52,7 @@ export function recordHome(dir: string, name: string): void {
 export function assertLinksNotShared(dir: string): void {
   for (const name of daemonFoldersIn(dir)) {
     const home = readHome(paths.data(dir, name))
-    if (home === '' || !hasCluster(home) || isSameFile(home, dir)) continue
+    if (home === '' || !hasCluster(home) || isSameFile(home, dir) || !hasMark(dir, paths.data(dir, name))) continue
     const shared = linksOf(dir, name).find((link) => isSameFile(join(home, link), join(dir, link)))
     if (shared === undefined) continue
     const link = join(dir, shared)

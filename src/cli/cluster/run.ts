@@ -2,7 +2,7 @@
 
 import { addAbortListener } from 'node:events'
 import { resolve } from 'node:path'
-import { addedButStopped, assertNotInUseElsewhere, assertStatesKnown } from '../../../cluster/internal.ts'
+import { addedButStopped, assertNotInUseElsewhere, assertStatesKnown, replaceOsd } from '../../../cluster/internal.ts'
 import {
   addOsd,
   addServer,
@@ -33,6 +33,7 @@ import { connector } from '../common/connect.ts'
 import { type Globals, parseFlags, wholeNumber } from '../common/globals.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
 import { unknownCommand } from '../common/tool.ts'
+import { progressLine } from '../lifecycle/up.ts'
 import { runState } from './snapshot.ts'
 import { clusterTool } from './usage.ts'
 
@@ -47,6 +48,11 @@ const commandOf =
     if (rc < 0) throw RadosError.of(rc, outs)
     return out
   }
+
+function oneDisk(paths: readonly string[] = []): string | undefined {
+  if (paths.length > 1) throw new UsageError('--disk can be given only once here: run the command once for each disk')
+  return paths[0]
+}
 
 export async function runCluster(argv: readonly string[], globals: Globals, io: CliIo): Promise<number> {
   const [verb = '', ...rest] = argv
@@ -144,10 +150,25 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
     case 'add-osd': {
       const { values } = parseFlags(
         rest,
-        { host: { type: 'string' }, rack: { type: 'string' } },
-        { min: 0, max: 0, usage: 'sepiola cluster add-osd [--host H] [--rack R]' },
+        { disk: { type: 'string', multiple: true }, host: { type: 'string' }, rack: { type: 'string' } } as const,
+        { min: 0, max: 0, usage: 'sepiola cluster add-osd [--disk PATH] [--host H] [--rack R]' },
       )
-      return add(async (rados) => (await addOsd(dir, values, commandOf(rados))).name)
+      const place = { ...values, disk: oneDisk(values.disk) }
+      return add(async (rados) => (await addOsd(dir, place, commandOf(rados), io.err)).name)
+    }
+    case 'replace-osd': {
+      const usage = 'sepiola cluster replace-osd OSD [--disk PATH] [--force]'
+      const flags = { disk: { type: 'string', multiple: true }, force: { type: 'boolean' } } as const
+      const { values, positionals } = parseFlags(rest, flags, { min: 1, max: 1, usage })
+      const id = /^(?:osd\.)?(\d{1,9})$/.exec(positionals[0] as string)?.[1]
+      if (id === undefined) throw new UsageError(`invalid OSD '${positionals[0]}': expected a name such as osd.1; usage: ${usage}`)
+      const name = `osd.${Number(id)}`
+      const options = { disk: oneDisk(values.disk), force: values.force, signal: io.signal, onWarning: io.err }
+      const progress = progressLine(io)
+      await replaceOsd(dir, name, runner(), { ...options, onProgress: progress.show }).finally(progress.clear)
+      io.out(globals.format === 'plain' ? `${name}\n` : `${JSON.stringify({ id: name })}\n`)
+      io.err(`replaced the disk of ${name} and started it; 'sepiola status' shows the recovery`)
+      return 0
     }
     case 'add-mon': {
       const [id] = parseFlags(rest, {}, { min: 0, max: 1, usage: 'sepiola cluster add-mon [NAME]' }).positionals
@@ -177,6 +198,10 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
       io.err(`rebuilt and started ${name}`)
       return 0
     }
+    case 'recover-monitor':
+      return (await import('./recover.ts')).runRecoverMonitor(rest, dir, io, runner(), known)
+    case 'fetch-admin-key':
+      return (await import('./recover.ts')).runFetchAdminKey(rest, dir, io)
     case 'rotate-key': {
       const isAdmin = rest.length === 1 && rest[0] === 'client.admin'
       const name = isAdmin ? 'client.admin' : oneDaemon()

@@ -7,7 +7,14 @@ const commands: Readonly<Record<string, readonly [args: string, does: string]>> 
   start: ['ID', 'Starts a daemon that is not running.'],
   pause: ['ID', 'Pauses a daemon (SIGSTOP).'],
   resume: ['ID', 'Resumes a paused daemon (SIGCONT).'],
-  'add-osd': ['[--host H] [--rack R]', 'Creates and starts a new OSD. The cluster then rebalances data onto it.'],
+  'add-osd': [
+    '[--disk PATH] [--host H] [--rack R]',
+    'Creates and starts a new OSD. The cluster then rebalances data onto it. A disk that has moved here rejoins with its data instead.',
+  ],
+  'replace-osd': [
+    'OSD [--disk PATH] [--force]',
+    'Gives an OSD a new, empty disk, and recovers its data from the other OSDs. Refuses if data would be lost. Run it again if it is interrupted.',
+  ],
   'add-mon': [
     '[NAME]',
     "Creates and starts a new monitor, and waits until it joins the quorum. To remove a monitor, use 'sepiola mon remove'.",
@@ -15,6 +22,11 @@ const commands: Readonly<Record<string, readonly [args: string, does: string]>> 
   'add-mds': ['', 'Creates and starts a metadata server. Adding the first one also creates the file system.'],
   'add-rgw': ['', 'Creates and starts an S3 gateway.'],
   rebuild: ['ID', 'Rebuilds a damaged monitor from the other monitors.'],
+  'recover-monitor': [
+    'ID [--lost-osds IDS] [--wait SECONDS] [--yes-i-really-mean-it]',
+    'Makes a surviving monitor the only monitor, after a majority of the monitors has been lost permanently.',
+  ],
+  'fetch-admin-key': ['', "Writes the key of client.admin to this machine's keyring. The machine must have a monitor."],
   'rotate-key': ['ID', 'Replaces the key of a daemon without a restart. Use client.admin as the ID to replace the admin key.'],
   snapshot: [
     'FILE',
@@ -34,10 +46,17 @@ export const clusterTool: Tool = {
   does: Object.fromEntries(Object.entries(commands).map(([name, [, does]]) => [name, does])),
   words: {
     ID: 'a daemon name, such as mon.a, osd.0, mds.a or rgw.a',
+    'recover-monitor ID': 'a monitor of this machine, such as mon.a',
+    '--lost-osds': 'the OSDs that are lost too, such as 1,2; the recovery needs the maps of all other OSDs',
+    'recover-monitor --wait': 'how long to wait for the other OSDs (default: 30)',
+    '--yes-i-really-mean-it': 'confirm the operation',
     'rebuild ID': 'a monitor name, such as mon.b',
     FILE: 'the path of a cluster snapshot file',
     NAME: 'the name of the new monitor (default: the next unused letter)',
     '--signal': 'the signal to send; TERM stops the daemon cleanly',
+    OSD: 'an OSD of this machine, such as osd.1',
+    '--disk': "a directory on the OSD's disk, usually its mount point",
+    '--force': 'replace the disk even if it holds the only copy of some data',
     '--host': 'the host of the OSD in the CRUSH map',
     '--rack': 'the rack of the OSD in the CRUSH map',
     GROUP: 'a comma-separated list of daemons, such as osd.0,osd.1',

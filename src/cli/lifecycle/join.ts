@@ -11,7 +11,7 @@ const joinUsage = 'sepiola join (--token TOKEN | --token-file FILE | --mon HOST:
 export const joinHelp = `usage: ${joinUsage}
 
 Adds this machine to a cluster that was started on another machine with 'sepiola up --host ADDRESS', and starts daemons for it.
-By default the machine runs three OSDs. If you pass any of --osds, --mons, --mds and --rgw, it runs only the daemons that you specify.
+By default the machine runs three OSDs. If you pass any of --disk, --osds, --mons, --mds and --rgw, it runs only the daemons that you specify.
 To restart the daemons later, run the command again with the same data directory. That needs no token.
 
 Credentials:
@@ -23,6 +23,7 @@ Credentials:
 Daemons:
   --dir D                    this machine's data directory (default: $SEPIOLA_DIR, or ./sepiola-data)
   --osds N                   the number of OSDs on this machine
+  --disk PATH                run one OSD on the disk that is mounted at PATH; can be repeated; a disk from another machine keeps its data
   --mons N                   the number of monitors on this machine
   --mds N                    the number of metadata servers on this machine
   --rgw N                    the number of S3 gateways on this machine
@@ -84,10 +85,10 @@ export async function runJoin(argv: readonly string[], globals: Globals, io: Cli
   await checkUsage(given)
   await asUsage(() => parseMonHosts(globals.mon?.split(',') ?? []))
   if (isNew && typeof token === 'string') await asUsage(() => readToken(token))
-  const counts = [given.mons, given.osds, given.mds, given.rgw]
+  const counts = [given.mons, given.osds, given.disks?.length, given.mds, given.rgw]
   const osds = isNew && counts.every((count) => count === undefined) ? 3 : given.osds
   if (isNew && !osds && !counts.some(Boolean))
-    throw new UsageError('a machine must join with at least one daemon; set --osds, --mons, --mds or --rgw to 1 or more')
+    throw new UsageError('a machine must join with at least one daemon; pass --disk, or set --osds, --mons, --mds or --rgw to 1 or more')
   const invitation = (): Invitation => invitationBy(token, globals)
   const own = { osds, tls, invitation, token: typeof token === 'string' ? token : undefined }
   return serve((more) => joinCluster({ ...given, ...own, ...more }), values, globals, io)

@@ -17,7 +17,9 @@ Cluster options:
   --dir D                    the data directory (default: $SEPIOLA_DIR, or ./sepiola-data)
   --mons N                   the number of monitors (default: 3)
   --osds N                   the number of OSDs (default: 3)
-  --topology FILE            a file that places the OSDs in hosts and racks; cannot be used with --osds
+  --disk PATH                run one OSD on the disk that is mounted at PATH, instead of in D; can be repeated
+                             In an existing cluster, an empty disk adds an OSD, and a disk that has moved rejoins with its data.
+  --topology FILE            a file that places the OSDs in hosts and racks; cannot be used with --osds or --disk
   --mds N                    the number of metadata servers (default: 1)
   --rgw N                    the number of S3 gateways (default: 1)
   --size N                   the number of replicas in each pool (default: 3, or the number of OSDs if that is smaller)

@@ -37,6 +37,7 @@ import { upUsage } from './up-help.ts'
 export const machineFlags = {
   mons: { type: 'string' },
   osds: { type: 'string' },
+  disk: { type: 'string', multiple: true },
   mds: { type: 'string' },
   rgw: { type: 'string' },
   host: { type: 'string' },
@@ -143,6 +144,7 @@ export function machineOptions(values: MachineFlags, least: 0 | 1): ClusterOptio
   return {
     mons: number('mons', least, least === 0 ? 16 : 25),
     osds: number('osds', least, 100),
+    disks: values.disk,
     mds: number('mds', 0, 16),
     rgw: number('rgw', 0, 16),
     host: values.host,

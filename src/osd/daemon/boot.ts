@@ -23,7 +23,7 @@ export interface BootHost {
   readonly map: OSDMap
   readonly epoch: number
   readonly disk: DiskSpace
-  readonly identity: { readonly fsid: string; readonly uuid: string }
+  readonly identity: { readonly fsid: string; readonly uuid: string; readonly dataDir?: string; readonly disk?: string | undefined }
   readonly objectStore: string
   readonly crushLocation: Readonly<Record<string, string>>
   /** Called when the map marks this OSD up. */
@@ -132,10 +132,16 @@ function bootMessage(host: BootHost, addr: Addr): Partial<MessageBody<'OsdBoot'>
 /** Returns the OSD metadata under Ceph's keys. Machine details that the Env does not provide are omitted. */
 function metadataOf(host: BootHost): Record<string, string> {
   const { machine } = host.env
+  const { dataDir, disk } = host.identity
+  const { usedBytes, shared } = host.disk.space ?? {}
   return {
     ...machine,
     ...versionMetadata(host.options),
     osd_objectstore: host.objectStore === 'memory' ? 'memstore' : 'bluestore',
     bluestore_bdev_size: String(host.disk.space?.totalBytes ?? 0),
+    // The monitors divide the capacity of a file system among the OSDs that share it.
+    ...(shared && { file_system: shared.fileSystem, file_system_free_bytes: String(shared.freeBytes), osd_used_bytes: String(usedBytes) }),
+    ...(shared && dataDir !== undefined && { osd_data: dataDir }),
+    ...(disk !== undefined && { disk }),
   }
 }

@@ -9,6 +9,8 @@ export interface StartOsdOptions {
   readonly env: Env
   readonly id: number
   readonly dataDir: string
+  /** The path of the OSD's own disk, if it has one. It is reported in the OSD's metadata. */
+  readonly disk?: string | undefined
   /** The type of object store. A 'memory' store loses all data when the OSD stops. */
   readonly store: 'block' | 'memory'
   /** The disk of a memory store, for callers that preserve it across restarts. */

@@ -7,6 +7,7 @@ import { createCephListener } from '../ceph/listener.ts'
 import { OsdDaemon } from './daemon.ts'
 import { initializeStore, readIdentity } from './data-dir.ts'
 import { startSurvivingFullDisk } from './full-disk.ts'
+import { MonitorRecovery } from './monitor-recovery.ts'
 import type { Osd, StartOsdOptions } from './start-options.ts'
 import type { OsdIdentity } from './types.ts'
 
@@ -21,6 +22,7 @@ export async function startOsd(options: StartOsdOptions): Promise<Osd> {
     env: 'object',
     id: 'number',
     dataDir: 'string',
+    disk: 'string',
     store: 'string',
     memory: 'object',
     monHosts: 'array',
@@ -37,7 +39,7 @@ export async function startOsd(options: StartOsdOptions): Promise<Osd> {
 
 async function startOnce(options: StartOsdOptions): Promise<Osd> {
   const { env, id, dataDir, log } = options
-  const identity = await readIdentity(env, dataDir, id)
+  const identity = { ...(await readIdentity(env, dataDir, id)), dataDir, disk: options.disk }
   let running: OsdDaemon | undefined
   const store = await openStore(options, identity, (error) => running?.fatal(error))
   const name = `osd.${id}` as EntityName
@@ -57,6 +59,7 @@ async function startOnce(options: StartOsdOptions): Promise<Osd> {
     },
   })
   running = daemon
+  const recovery = new MonitorRecovery(daemon, daemon.mapStore)
   const mon = new MonClient({
     env,
     monHosts: options.monHosts,
@@ -67,6 +70,7 @@ async function startOnce(options: StartOsdOptions): Promise<Osd> {
     nonce,
     services: ['osd'],
     onOsdMaps: (maps) => daemon.onOsdMaps(maps),
+    acceptsRecovery: (state): boolean => recovery.accepts(state, mon),
     onConfig: (update) => daemon.onConfig(update.values),
     onMessage: (message) => daemon.scrubs.onMonitor(message),
   })

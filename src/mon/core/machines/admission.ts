@@ -3,7 +3,7 @@
 // - A request is fully validated before anything changes, and repeating it has no further effect.
 // - A machine receives only the keys of its own daemons. The monitors' key is sent only by `join`, to a machine that runs a monitor.
 // - A machine that is admitted but never confirms that it has saved the reply (`update`) is removed again.
-import { DAEMON_CAPS, equalBytes, fromUtf8, machineEntity, SepiolaError, utf8 } from '../../../base/mod.ts'
+import { DAEMON_CAPS, equalBytes, fromUtf8, machineEntity, requireFormat, SepiolaError, utf8 } from '../../../base/mod.ts'
 import type { Entity } from '../auth/service.ts'
 import { invalid, mapOf, missing, text } from '../commands/args.ts'
 import { committed } from '../common/command-output.ts'
@@ -23,20 +23,20 @@ import {
 } from './types.ts'
 
 const MACHINES_MAX = 1000
-const OSDS_MAX = 100
+export const OSDS_MAX = 100
 const SERVERS_MAX = 16
 const REQUEST_BYTES_MAX = 1 << 20
 const RESERVED_MS = 600_000
 const PLURALS: Readonly<Record<DaemonKind, string>> = { mon: 'monitors', osd: 'OSDs', mds: 'metadata servers', rgw: 'gateways' }
 
 const isText = (value: unknown): value is string => typeof value === 'string'
-const isUuid = (value: unknown): boolean => isText(value) && /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(value)
+export const isUuid = (value: unknown): boolean => isText(value) && /^[0-9a-f]{8}(-[0-9a-f]{4}){3}-[0-9a-f]{12}$/.test(value)
 const isHost = (value: unknown): boolean => isText(value) && /^[\w.:-]{1,253}$/.test(value)
 const isCount = (value: unknown): boolean => Number.isInteger(value) && (value as number) >= 0 && (value as number) <= SERVERS_MAX
 const isListOf = (is: (one: unknown) => boolean, value: unknown): boolean => Array.isArray(value) && value.every(is)
 
 /** Parses the JSON input of a command. @throws SepiolaError EINVAL naming the first invalid field. */
-function dataOf<T>({ args, data }: CommandRequest, checks: { readonly [Field in keyof T]?: (value: unknown) => boolean }): T {
+export function dataOf<T>({ args, data }: CommandRequest, checks: { readonly [Field in keyof T]?: (value: unknown) => boolean }): T {
   let value: Record<string, unknown>
   try {
     value = { ...JSON.parse(fromUtf8(data.subarray(0, REQUEST_BYTES_MAX))) }
@@ -51,6 +51,10 @@ function dataOf<T>({ args, data }: CommandRequest, checks: { readonly [Field in 
   }
   return value as T
 }
+function isS3Change(change: JoinRequest['s3']): boolean {
+  const { region, accessKeyId, secretAccessKey } = { ...change?.settings } as Record<string, unknown>
+  return [region, accessKeyId, secretAccessKey].every(isText) && isListOf(isText, change?.names)
+}
 const joinRequestOf = (request: CommandRequest): JoinRequest =>
   dataOf<JoinRequest>(request, {
     uuid: isUuid,
@@ -63,7 +67,15 @@ const joinRequestOf = (request: CommandRequest): JoinRequest =>
     osds: (osds) =>
       isListOf(isUuid, osds) && (osds as string[]).length <= OSDS_MAX && new Set(osds as string[]).size === (osds as string[]).length,
     publicKey: (key) => key === undefined || isText(key),
+    s3: (s3) => s3 === undefined || isS3Change(s3 as JoinRequest['s3']),
   })
+
+const revisionOf = ({ s3 }: SharedSettings): number => s3?.revision ?? 0
+const withS3 = (charter: SharedSettings, s3: SharedSettings['s3'], names: readonly string[]): SharedSettings => ({
+  ...charter,
+  s3,
+  tls: charter.tls && { ...charter.tls, names },
+})
 
 export function announce({ records }: MachineDependencies, request: CommandRequest, { fsid }: MonContext): CommandResult {
   const isIds = (ids: unknown): boolean => isListOf(isText, ids)
@@ -82,9 +94,14 @@ export function announce({ records }: MachineDependencies, request: CommandReque
   if (others.some((other) => other.name === name))
     throw new SepiolaError('EEXIST', `another machine in the cluster is already named ${name}`)
   for (const before of records.machines) if (before.uuid === fsid && before.name !== name) records.set(`machine/${before.name}`, undefined)
-  records.set(`machine/${name}`, { uuid: fsid, name, host, mons, osds, mdss, rgws, kinds: DAEMON_KINDS })
-  records.set('charter', { charter, authorityKey })
-  return { rc: 0, outs: '', out: '', afterCommit: records.hasPending }
+  // A disk may have moved to another machine since this machine last started.
+  const own = osds.filter(({ id, uuid }) => !others.some((other) => other.osds.some((osd) => osd.id === id && osd.uuid === uuid)))
+  records.set(`machine/${name}`, { uuid: fsid, name, host, mons, osds: own, mdss, rgws, kinds: DAEMON_KINDS })
+  const kept = records.get('charter')?.charter
+  // Another machine has changed the S3 settings. The reply has them, and the first machine announces again.
+  const newer = kept && revisionOf(kept) > revisionOf(charter) ? kept : undefined
+  records.set('charter', { charter: newer ? withS3(charter, newer.s3, newer.tls?.names ?? []) : charter, authorityKey })
+  return { rc: 0, outs: '', out: newer ? JSON.stringify(newer.s3) : '', afterCommit: records.hasPending }
 }
 
 /** Returns an unused name, so that machines with the same host name still become separate CRUSH hosts. */
@@ -136,8 +153,18 @@ export function update(parts: MachineDependencies, request: CommandRequest, cont
   return result
 }
 
-const kindNotAllowed = (kind: DaemonKind): SepiolaError =>
+export const kindNotAllowed = (kind: DaemonKind): SepiolaError =>
   new SepiolaError('EACCES', `the join token does not allow ${PLURALS[kind]}; create a token that does with 'sepiola machine token create'`)
+
+/** Only a machine with a gateway may change the S3 settings. It already has the S3 keys, and access to every bucket and user. */
+function changedCharter({ osdmap }: MachineDependencies, charter: SharedSettings, { s3, rgw }: JoinRequest): SharedSettings {
+  if (!s3) return charter
+  if (rgw === 0) throw new SepiolaError('EACCES', 'cannot change the S3 settings: only a machine that runs a gateway may change them')
+  requireFormat(mapOf(osdmap), 3, 'changing the S3 settings on a machine that has joined')
+  if (s3.settings.revision !== revisionOf(charter) + 1)
+    throw new SepiolaError('EAGAIN', 'cannot change the S3 settings: another machine has just changed them; try again')
+  return withS3(charter, s3.settings, s3.names)
+}
 
 /** @param before The machine's record before this request. */
 function admit(
@@ -159,7 +186,8 @@ function admit(
       'EEXIST',
       'cannot add an OSD: its UUID is already used by an OSD on another machine; do not copy OSD directories between machines',
     )
-  const { charter, authorityKey } = kept
+  const { authorityKey } = kept
+  const charter = isJoin ? kept.charter : changedCharter(parts, kept.charter, requested)
   const { tls } = charter
   if (requested.publicKey !== undefined && !(tls && authorityKey && parts.certify)) {
     const why = "the monitors cannot sign this machine's certificate because they do not have the CA's private key"
@@ -191,6 +219,7 @@ function admit(
   if (!auth.newest(machineEntity(name))) addMachineKey(parts, name, requested.key, context)
   if (!isJoin && requested.mds > 0) makeFirstFileSystem(parts, context)
   records.set(`machine/${name}`, machine)
+  records.set('charter', { charter, authorityKey })
   if (!isJoin && !records.get('spread')) records.set('spread', { size: charter.size })
   const admission: JoinReply = {
     fsid: context.fsid,

@@ -2,6 +2,7 @@
 import type { Command, CommandRequest, CommandResult, MonContext, MonService } from '../common/service.ts'
 import { announce, join, update } from './admission.ts'
 import type { MachineDependencies } from './dependencies.ts'
+import { changeOsd, listDisks } from './disks.ts'
 import { listMachines } from './overview.ts'
 import { type MachineRecord, PREFIX, Records } from './records.ts'
 import { drain, forgetUnconfirmed, remove } from './removal.ts'
@@ -48,7 +49,14 @@ export function createMachineService(others: Omit<MachineDependencies, 'records'
       command('token rm', 'rw', ['id'], 'revoke a join token', revokeToken),
       command('announce', 'rw', [], "internal, used by 'sepiola up': publish the settings that all machines share", announce),
       command('join', 'rw', [], "internal, used by 'sepiola join': admit a machine", join),
-      command('update', 'rw', ['name'], 'internal, used by a joined machine at startup: update its list of daemons', update),
+      command(
+        'update',
+        'rw',
+        ['name'],
+        'internal, used by a joined machine at startup: update its list of daemons',
+        (...given) => changeOsd(...given) ?? update(...given),
+      ),
+      { ...command('ls', 'r', [], "list each OSD's disk with its machine, state, capacity and use", listDisks), prefix: 'disk ls' },
       {
         ...command(
           '',

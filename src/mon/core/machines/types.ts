@@ -14,10 +14,12 @@ export interface SharedSettings {
   readonly sizeGrows?: boolean | undefined
   readonly options: Readonly<Record<string, string | number | boolean>>
   /** The gateway settings, including keys. Sent only to machines that run a gateway. */
-  readonly s3?: object | undefined
+  readonly s3?: SharedS3Settings | undefined
   /** Absent if the cluster does not use TLS. */
   readonly tls?: SharedTlsSettings | undefined
 }
+/** The monitors interpret only the revision, which counts the changes by machines that have joined. */
+export type SharedS3Settings = object & { readonly revision?: number | undefined }
 export interface SharedTlsSettings {
   /** PEM. */
   readonly ca: string
@@ -60,6 +62,8 @@ export interface JoinRequest {
   readonly rgw: number
   /** The PEM public key for which the monitors should issue a certificate. */
   readonly publicKey?: string | undefined
+  /** For `machine update`: the next revision of the S3 settings, and the names that certificates need with them. */
+  readonly s3?: { readonly settings: SharedS3Settings; readonly names: readonly string[] } | undefined
 }
 export interface JoinReply extends Daemons {
   readonly fsid: string
@@ -84,4 +88,27 @@ export interface MachineRow {
   readonly down: readonly string[]
   /** The impact of losing this machine, given the current state of the others. */
   readonly without_it: { readonly quorum: boolean; readonly pgs_stopped: number; readonly pgs_lost: number }
+}
+
+/** The input of a `machine update` that changes one OSD is `{ change }`. The reply is the OSD's keyring. */
+export type OsdChange = { readonly id: number; readonly uuid: string } & (
+  | { readonly kind: 'replace'; readonly successor: string; readonly force: boolean }
+  /** The machine takes over the OSD. `key` is the base64 key from its disk. */
+  | { readonly kind: 'adopt'; readonly key: string | undefined }
+)
+
+/** A row of `disk ls`. */
+export interface DiskRow {
+  readonly osd: number
+  readonly machine: string
+  /** The path at which the OSD last started. It is empty for the memory store, and for an OSD of an older release. */
+  readonly path: string
+  /** False if the path is a folder in the machine's data directory. */
+  readonly own_disk: boolean
+  readonly up: boolean
+  readonly in: boolean
+  readonly crush_weight: number
+  readonly total_bytes: number
+  /** Null if the OSD has not reported since the monitors started. */
+  readonly used_bytes: number | null
 }

@@ -20,6 +20,7 @@ import { addrString, isAddr, isAddressed, type LooseAddr, sameAddr } from './add
 import { FailureReports, Laggards } from './failures.ts'
 import { hasOsdFlag } from './pending.ts'
 import type { OsdMapSource } from './source.ts'
+import { AUTOMATIC_WEIGHT, weighByCapacity } from './weights.ts'
 
 type Boot = Extract<Message, { type: 'OsdBoot' }>
 type Failure = Extract<Message, { type: 'OsdFailure' }>
@@ -155,9 +156,15 @@ export class OsdReports {
     if (known && !known.up && sameAddr(known.addr, body.addr) && known.deadEpoch < known.downAt)
       this.#laggards.returned(id, context.monotonicMs, context.options.get('osd_heartbeat_grace_ms'))
     if (!known) pending.createOsd(id, {})
+    const before = pending.metadata.has(id) ? pending.metadata.get(id) : this.#service.metadata(id)
+    // An OSD that an administrator has added to the CRUSH map keeps that weight.
+    const hasNewDisk = pending.crush.parentOf(id) === undefined || (before !== undefined && known?.upFrom === 0)
     this.#place(message, context)
     pending.editOsd(id, this.#bootFields(pending.osd(id) as OsdInfo, message, known === undefined))
-    pending.metadata.set(id, metadataOf(message))
+    const noted = before?.[AUTOMATIC_WEIGHT]
+    pending.metadata.set(id, { ...metadataOf(message), ...(noted !== undefined && { [AUTOMATIC_WEIGHT]: noted }) })
+    if (hasNewDisk && body.crushWeight === 0 && body.metadata['file_system'])
+      weighByCapacity(pending, id, (osd) => this.#service.metadata(osd))
     this.#recordBeacon(id, context, 0)
     context.clog('info', `osd.${id} [${addrString(body.addr)}] boot`)
   }
