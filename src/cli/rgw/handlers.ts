@@ -4,7 +4,9 @@ import {
   bucketNames,
   createUser,
   findAccount,
+  type MoveProgress,
   modifyUser,
+  moveBucket,
   ownerBehind,
   qualifiedBucket,
   qualifiedUid,
@@ -57,6 +59,7 @@ import {
   zoneList,
 } from '../../rgw/mod.ts'
 import type { CliIo } from '../common/io.ts'
+import { bytesText } from '../common/text.ts'
 import { accounts } from './accounts.ts'
 import type { ParsedFlags } from './flags.ts'
 import { identity } from './identity.ts'
@@ -202,6 +205,25 @@ const buckets = {
       chownBucket(store, bucket, owner, given.get('marker') ?? '', work),
     )
     io.err(`${done} objects processed in ${bucket}`)
+  },
+  'bucket move': async (store, given, io) => {
+    const [bucket, pool] = [given.must('bucket'), given.must('data-pool')]
+    const show = ({ pass, checked, total, movedBytes }: MoveProgress): void =>
+      io.progress(
+        `${pass === 1 ? 'moving' : 'checking'}: ${checked} of ${Math.max(checked, total)} objects, ${bytesText(movedBytes)} moved`,
+      )
+    const work = { atOnce: given.number('max-concurrent-ios'), signal: io.signal, onProgress: io.interactive ? show : undefined }
+    const done = await moveBucket(store, bucket, pool, work).finally(() => io.interactive && io.progress(''))
+    if (done.unfinishedUploads > 0)
+      io.err(`${done.unfinishedUploads} unfinished uploads have data in another pool; run the command again when they have finished`)
+    return {
+      bucket,
+      data_pool: pool,
+      moved_objects: done.movedObjects,
+      moved_bytes: done.movedBytes,
+      objects_in_other_classes: done.inOtherClasses,
+      unfinished_uploads: done.unfinishedUploads,
+    }
   },
   'bucket policy test': async (store, given, io) => {
     const file = given.get('infile')

@@ -123,6 +123,10 @@ const commands = {
   ],
   'bucket unlink': [forms(owners, ofBucket), "Removes a bucket from its owner's bucket list. Use 'bucket link' to undo this."],
   'bucket chown': [forms(owners, `${ofBucket} [--marker KEY]`), 'Changes the owner of a bucket and of all its objects.'],
+  'bucket move': [
+    `${ofBucket} --data-pool POOL [--max-concurrent-ios N]`,
+    "Moves a bucket's data to another pool, such as an erasure-coded one, while the bucket is in use. Run it again to resume.",
+  ],
   'bucket radoslist': ['[--bucket BUCKET]', 'Lists the RADOS objects that store the data of buckets.'],
   'bucket policy test': [
     `${ofBucket} --action ACTION [--object KEY] [--uid UID] [--role-name ROLE] [--condition CONDITION] [--infile FILE]`,
@@ -286,6 +290,8 @@ export const rgwTool: Tool = {
     '--object-version': 'a version ID, or null for the null version (default: the latest version)',
     '--storage-class': 'an AWS storage class such as GLACIER, or a custom name',
     '--data-pool': 'the pool name; the pool is created if it does not exist',
+    'bucket move --data-pool': 'an existing pool; default.rgw.buckets.data moves the bucket back',
+    'bucket move --max-concurrent-ios': 'the number of objects to move concurrently (default: 8)',
     '--topic': "the topic name; ID:NAME also names an account's topic",
     '--action': 'the policy action, such as s3:GetObject',
     '--condition': 'a condition key of the request, such as aws:SourceIp=192.0.2.1; can be repeated',

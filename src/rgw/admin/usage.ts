@@ -6,7 +6,7 @@ import { listUploads } from '../bucket/list.ts'
 import { allVersions, type ListedVersion } from '../bucket/list-versions.ts'
 import { LOCK_SETTING } from '../bucket/locks.ts'
 import { settingOf } from '../bucket/settings.ts'
-import { defaultClassOf } from '../bucket/storage-classes.ts'
+import { dataPoolOf, defaultClassOf } from '../bucket/storage-classes.ts'
 import { isCode } from '../common/errors.ts'
 import { quotaOf } from '../identity/quota.ts'
 import type { Store } from '../store.ts'
@@ -107,7 +107,7 @@ export function bucketStats(store: Store, name: string): Promise<object> {
       tenant: splitBucketName(name).tenant,
       zonegroup: 'default',
       placement_rule: ['default-placement', defaultClassOf(bucket) ?? []].flat().join('/'),
-      explicit_placement: noPlacement,
+      explicit_placement: { ...noPlacement, data_pool: dataPoolOf(bucket) ?? '' },
       id: bucket.id,
       marker: bucket.id,
       index_type: 'Normal',

@@ -11,6 +11,7 @@ import { isCode, S3Error } from '../common/errors.ts'
 import { EVEN_IF_FULL, objectExists, optionsToReplace, type WriteOp } from '../common/rados.ts'
 import { TtlCache } from './cache.ts'
 import { newTag, type StoreContext, sleep } from './context.ts'
+import { bucketFeatures } from './format-3.ts'
 import { type BucketIndex, pendingEntries, readEntry } from './index.ts'
 import {
   type Bucket,
@@ -31,6 +32,9 @@ export type BucketSettings = Pick<
   'acl' | 'settings' | 'swiftMetadata' | 'swiftArchive' | 'swiftHistory' | 'versioning' | 'versionedMs'
 >
 
+/** How long a gateway may use a bucket's record without reading it again. */
+export const BUCKET_TTL_MS = 5000
+
 export class Buckets {
   readonly #context: StoreContext
   readonly #index: BucketIndex
@@ -42,7 +46,7 @@ export class Buckets {
     this.#isAccount = isAccount
     this.#context = context
     this.#index = index
-    this.#cache = new TtlCache(context.env.clock)
+    this.#cache = new TtlCache(context.env.clock, BUCKET_TTL_MS)
     this.#owned = new OwnedBuckets(context)
   }
 
@@ -151,6 +155,7 @@ export class Buckets {
       pendingBeside: true,
       region,
     }
+    await this.#context.pools.format.admit(bucketFeatures, bucket)
     await this.#createShards(bucket.id, bucket.shards)
     const record = encodeBucket(bucket)
     try {
@@ -237,6 +242,7 @@ export class Buckets {
     for (let attempt = 0; attempt < 20; attempt++) {
       const { bucket, version } = await this.#current(name)
       const changed = await change(bucket)
+      await this.#context.pools.format.admit(bucketFeatures, changed, bucket)
       const record = encodeBucket(changed)
       const options = optionsToReplace(record, encodeBucket(bucket))
       try {

@@ -23,6 +23,7 @@ export interface OpenedObject {
   /** The version ID that clients see. Undefined in a bucket that has never had versioning enabled. */
   readonly versionId?: string | undefined
   readonly lock?: Lock | undefined
+  readonly replication?: pb.RgwReplication.$Properties | null | undefined
 }
 export interface ReadRange {
   readonly offset: number
@@ -93,25 +94,31 @@ export async function* readObject(
     }
     while (at < inHead) {
       const length = takePiece(pacing, inHead - at)
+      let found: Uint8Array | { readonly tail: Piece }
       try {
-        yield await rereadHead(context, opened, at, length, signal)
+        found = await rereadHead(context, opened, at, length, signal)
+        if (!('tail' in found)) yield found
       } finally {
         pacing?.memory.release(length)
       }
+      if ('tail' in found) return yield* readExtents(context, extentsOf(bucketId, [found.tail], 0, at, to), signal, pacing)
       at += length
     }
   }
   if (at < to) yield* readExtents(context, extentsOf(bucketId, pieces, head.headSize, at, to), signal, pacing)
 }
 
-/** Reads a range of a head's data, if the head still holds the same object. Its metadata may have changed. @throws S3Error SlowDown. */
+/**
+ * Reads a range of a head's data, if the head still holds the same object. Its metadata may have changed. If a transition has moved the data
+ * out of the head, returns the piece that now holds all of it. @throws S3Error SlowDown.
+ */
 async function rereadHead(
   { pools }: StoreContext,
   { oid, head }: OpenedObject,
   offset: number,
   length: number,
   signal: AbortSignal | undefined,
-): Promise<Uint8Array> {
+): Promise<Uint8Array | { readonly tail: Piece }> {
   const replaced = (): S3Error => new S3Error('SlowDown', 'The object was replaced or deleted while it was being read. Try again.')
   const [record, bytes] = await pools.data
     .operateRead(oid, (op) => op.getXattr(HEAD_XATTR).read(offset, length), { signal })
@@ -119,6 +126,7 @@ async function rereadHead(
       throw isCode(error, 'ENOENT', 'ENODATA') ? replaced() : error
     })
   const now = decodeRecord(pb.RgwHead, record, 'an object head')
+  if (now.tag === head.tag && now.tail) return { tail: now.tail }
   if (now.tag !== head.tag || now.headSize !== head.headSize) throw replaced()
   if (bytes.byteLength !== length)
     throw new SepiolaError(

@@ -10,13 +10,13 @@ import { S3Error } from '../common/errors.ts'
 import type { Buckets } from './buckets.ts'
 import { newTag, type StoreContext } from './context.ts'
 import type { GarbageCollector, Intent } from './gc.ts'
-import { type History, type HistoryChange, importedOrder, isForeignId } from './history.ts'
+import { type History, type HistoryChange, importedOrder, isForeignId, isVersionId, tagOf } from './history.ts'
 import { keyStream, type ObjectCrypt } from './key-stream.ts'
 import { type Bucket, encodeRecord, entryOf, type Head, type Metadata, type Piece } from './layout.ts'
 import { hasObjectLock, type Lock } from './locks.ts'
 import type { S3Objects } from './objects.ts'
 import type { SlowUploads } from './slow-uploads.ts'
-import type { Placement } from './storage-classes.ts'
+import { type Placement, standardPlacement } from './storage-classes.ts'
 import { type ByteBudget, StripeWriter } from './stripes.ts'
 import type { Versions } from './versions.ts'
 
@@ -58,6 +58,8 @@ export interface ImportedVersion {
   readonly olderThan?: string | undefined
   /** Decides whether a different null version is replaced. Default: never. */
   readonly replaces?: ((current: pb.RgwDirEntry.$Properties) => boolean) | undefined
+  /** Whether replication delivers the version. A replica is not replicated onward. */
+  readonly isReplica?: boolean | undefined
   readonly signal?: AbortSignal | undefined
 }
 
@@ -95,8 +97,15 @@ function changeFor(version: ImportedVersion, tag: string, entry: pb.RgwDirEntry.
   const isNull = versionId === 'null'
   const current = isNull ? now.nullVersion : now.named
   if (current) checkReplacement(version, current.entry ?? {})
-  const record = { isNull, foreignId: isNull ? '' : versionId, marker: !content, entry, lock: content?.lock }
+  const replication = version.isReplica ? { replica: true } : undefined
+  const record = { isNull, foreignId: isNull ? '' : versionId, marker: !content, entry, lock: content?.lock, replication }
   return { add: { tag, order: importedOrder(now, version), version: record }, remove: current }
+}
+
+/** The tag orders versions with the same position. It begins like the tag in a Sepiola ID, so that both stores choose the same order. */
+function tagFor(context: StoreContext, { versionId: id }: ImportedVersion): string {
+  const shared = isVersionId(id) ? tagOf({ id }).slice(0, 6) : ''
+  return shared + newTag(context).slice(shared.length)
 }
 
 /** @throws S3Error if the bucket cannot hold the version. */
@@ -144,7 +153,7 @@ export class Imports {
   async #putMarker(given: Bucket, version: ImportedVersion): Promise<void> {
     const { objects, versions } = this.#services
     const { key, versionId, olderThan, mtimeMs, origin, owner = given.owner } = version
-    const tag = newTag(this.#context)
+    const tag = tagFor(this.#context, version)
     const { bucket, pending } = await objects.prepare(given, key, tag, 'delete')
     const decide = (now: History): HistoryChange => changeFor(version, tag, { mtimeMs, owner, origin }, now)
     await versions.change(bucket, key, pending, { id: versionId, olderThan }, decide)
@@ -153,9 +162,9 @@ export class Imports {
   async #putObject(bucket: Bucket, version: ImportedVersion, content: ImportedContent): Promise<void> {
     const { objects, gc, budget, slow } = this.#services
     const { key, mtimeMs, origin, signal, owner = bucket.owner } = version
-    const { size, etag, metadata, checksum, acl, crypt, placement } = content
+    const { size, etag, metadata, checksum, acl, crypt, placement = standardPlacement(bucket) } = content
     const stripeSize = this.#context.options.get('rgw_obj_stripe_size_bytes')
-    const tag = newTag(this.#context)
+    const tag = tagFor(this.#context, version)
     // All parts are stored in one piece, as after a transition. The manifest only gives their sizes and names their key streams.
     const parts = content.parts?.map((part, n) => ({ ...part, number: n + 1, tag: newTag(this.#context), stripeSize }))
     const isAllInTail = parts !== undefined || placement !== undefined

@@ -28,7 +28,7 @@ import type { PutOptions, S3Objects, StoredChecksum, Upload } from './objects.ts
 import { checksumOf, type GivenChecksum, sumOf } from './part-checksums.ts'
 import type { SlowUploads } from './slow-uploads.ts'
 import { isRefusedForSpace } from './space-pressure.ts'
-import type { Placement } from './storage-classes.ts'
+import { dataPoolOf, type Placement } from './storage-classes.ts'
 import { type ByteBudget, extentsOf, readExtents, StripeWriter } from './stripes.ts'
 import { newUploadId } from './upload-ids.ts'
 import type { StoredHead } from './versions.ts'
@@ -159,7 +159,7 @@ export class Multipart {
 
   /**
    * Stores a part, replacing any part with the same number. Durable once resolved. @param cryptKey the object's key, if it is encrypted.
-   * @param pool the upload's data pool.
+   * @param classPool the pool of the upload's storage class, unless that is STANDARD.
    */
   async putPart(
     bucket: Bucket,
@@ -169,9 +169,10 @@ export class Multipart {
     upload: Upload,
     signal?: AbortSignal,
     cryptKey?: Uint8Array,
-    pool?: string,
+    classPool?: string,
   ): Promise<{ etag: string; mtimeMs: number; checksum: StoredChecksum | undefined }> {
     const stripeSize = this.#context.options.get('rgw_obj_stripe_size_bytes')
+    const pool = classPool || dataPoolOf(bucket)
     const piece: Piece = { number, size: upload.size, tag: newTag(this.#context), stripeSize, pool }
     const owner = { bucketId: bucket.id, key, uploadId }
     const gauge = await this.#objects.gaugeOf(bucket)

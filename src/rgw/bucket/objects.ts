@@ -29,7 +29,7 @@ import type { Lock } from './locks.ts'
 import type { GaugeOf } from './metering.ts'
 import type { SlowUploads } from './slow-uploads.ts'
 import { isRefusedForSpace } from './space-pressure.ts'
-import type { Placement } from './storage-classes.ts'
+import { type Placement, standardPlacement } from './storage-classes.ts'
 import { type ByteBudget, type Pacing, StripeWriter } from './stripes.ts'
 import type { Insertion, RemoveOptions, RemoveResult, StoredHead, Versions } from './versions.ts'
 
@@ -107,7 +107,7 @@ export class S3Objects {
     this.gaugeOf = given.gaugeOf
   }
 
-  /** Writes a pending entry for a key. Also returns the bucket, which is read again if versioning has just been enabled. */
+  /** Writes a pending entry for a key. Also returns the bucket, which is read again if its versioning or replication has changed. */
   async prepare(
     bucket: Bucket,
     key: string,
@@ -120,7 +120,9 @@ export class S3Objects {
     } catch (error) {
       if (!(error instanceof VersioningStartedError)) throw error
       const now = await this.#reread(bucket)
-      return { bucket: now, pending: await this.#index.prepare(now, key, tag, kind) }
+      const isSame = now.versioning === bucket.versioning && now.replicationEpoch === bucket.replicationEpoch
+      if (isSame) throw new S3Error('OperationAborted')
+      return this.prepare(now, key, tag, kind)
     }
   }
 
@@ -128,7 +130,7 @@ export class S3Objects {
   async put(bucket: Bucket, key: string, upload: Upload, options: PutOptions): Promise<StoredHead> {
     const stripeSize = this.#context.options.get('rgw_obj_stripe_size_bytes')
     const tag = newTag(this.#context)
-    const { placement } = options
+    const { placement = standardPlacement(bucket) } = options
     const pool = placement?.pool
     const small = upload.size <= stripeSize
     const gauge = await this.gaugeOf(bucket)
@@ -461,7 +463,7 @@ export class S3Objects {
           pending,
           isIndexed ? { kind: 'put', version: written.version, entry: entryOf(head) } : { kind: 'unchanged' },
         )
-        return { ...head, versionId: current.versionId }
+        return { ...head, versionId: current.versionId, replication: current.replication }
       } catch (error) {
         if (isCode(error, 'ERANGE', 'EOVERFLOW', 'ENOENT')) continue
         this.#settle(bucket, pending)

@@ -1,4 +1,4 @@
-// Storage classes. Each class has a data pool. Heads always stay in the STANDARD pool, where keys are looked up.
+// Storage classes. Each class has a data pool. Heads always stay in the default pool, where keys are looked up.
 // AWS's classes always exist, and their pools are created on first use. Each piece records its pool, so the pool of a class can change at
 // any time.
 import { pb } from '../../../proto/mod.ts'
@@ -6,7 +6,7 @@ import { fromUtf8, SepiolaError } from '../../base/mod.ts'
 import { isCode, S3Error } from '../common/errors.ts'
 import { TtlCache } from './cache.ts'
 import type { StoreContext } from './context.ts'
-import { decodeRecord, encodeRecord } from './layout.ts'
+import { type Bucket, decodeRecord, encodeRecord } from './layout.ts'
 import { parsedSetting } from './settings.ts'
 
 export const STANDARD = 'STANDARD'
@@ -14,7 +14,7 @@ export const STANDARD = 'STANDARD'
 const ofAws = [STANDARD, 'REDUCED_REDUNDANCY', 'STANDARD_IA', 'INTELLIGENT_TIERING', 'ONEZONE_IA', 'GLACIER_IR', 'GLACIER', 'DEEP_ARCHIVE']
 const CLASSES_OBJECT = 'storage_classes'
 
-/** The class and data pool of an object that is not in STANDARD. */
+/** The class and data pool of an object whose data is not in the default pool. */
 export interface Placement {
   readonly storageClass: string
   readonly pool: string
@@ -25,6 +25,14 @@ export const classOf = ({ storageClass }: { readonly storageClass?: string | nul
 /** The bucket setting that holds the class of the objects that name none. A bucket takes it from the user that creates it. */
 export const DEFAULT_CLASS_SETTING = 'default-storage-class'
 export const defaultClassOf = parsedSetting(DEFAULT_CLASS_SETTING, fromUtf8)
+/** The bucket setting that names the pool for the data of STANDARD objects, if `bucket move` has changed it. */
+export const DATA_POOL_SETTING = 'data-pool'
+export const dataPoolOf = parsedSetting(DATA_POOL_SETTING, fromUtf8)
+/** Returns the placement of a bucket's STANDARD objects, or undefined if they are stored in the default pool. */
+export function standardPlacement(bucket: Bucket): Placement | undefined {
+  const pool = dataPoolOf(bucket)
+  return pool === undefined ? undefined : { storageClass: '', pool }
+}
 /** Objects of such a class must be restored before they are read. */
 export const isArchive = (name: string): boolean => name === 'GLACIER' || name === 'DEEP_ARCHIVE'
 /** Lifecycle rules move objects to colder classes or, as in Ceph, back to STANDARD. A custom class is colder than all but the archives. */

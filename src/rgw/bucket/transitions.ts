@@ -1,4 +1,5 @@
-// Storage class transitions, and restores of archived objects. The object keeps its version, ETag, time, lock and encryption key.
+// Transitions between storage classes or pools, and restores of archived objects. The object keeps its version, ETag, time, lock and
+// encryption key.
 //
 //   lease new stripes -> copy the stored bytes -> log the old stripes -> update the head -> update the index
 //
@@ -13,7 +14,7 @@ import { tagOf } from './history.ts'
 import { type Bucket, entryOf, type Head } from './layout.ts'
 import type { S3Objects } from './objects.ts'
 import type { SlowUploads } from './slow-uploads.ts'
-import { type Placement, STANDARD } from './storage-classes.ts'
+import { dataPoolOf, type Placement, STANDARD } from './storage-classes.ts'
 import { type ByteBudget, StripeWriter } from './stripes.ts'
 import type { StoredHead, Versions } from './versions.ts'
 
@@ -39,10 +40,20 @@ export class Transitions {
    * concurrently.
    */
   async move(bucket: Bucket, opened: OpenedObject, to: Placement): Promise<StoredHead> {
-    const { storageClass, pool } = to.storageClass === STANDARD ? { storageClass: '', pool: undefined } : to
+    const { storageClass, pool } = to.storageClass === STANDARD ? { storageClass: '', pool: dataPoolOf(bucket) } : to
+    if (opened.head.storageClass === storageClass) return this.#change(bucket, opened, {})
+    return this.#change(bucket, opened, { ...(await this.#copy(bucket, opened, pool)), storageClass, restoredUntilMs: 0 })
+  }
+
+  /** Moves an object's data to a pool, or to the default pool. Clients see no change. @throws S3Error as `move` does. */
+  async relocate(bucket: Bucket, opened: OpenedObject, pool: string | undefined, signal?: AbortSignal): Promise<void> {
+    await this.#updateHead(bucket, opened, await this.#copy(bucket, opened, pool, signal))
+  }
+
+  /** Copies the stored bytes to new stripes. @returns the fields of a head that refers to them. */
+  async #copy(bucket: Bucket, opened: OpenedObject, pool: string | undefined, signal?: AbortSignal): Promise<pb.RgwHead.$Properties> {
     const { objects, gc, budget, slow } = this.#parts
     const { key, head, pieces } = opened
-    if (head.storageClass === storageClass) return this.#change(bucket, opened, {})
     const stripeSize = this.#context.options.get('rgw_obj_stripe_size_bytes')
     const tail = { number: 1, size: head.size, tag: newTag(this.#context), stripeSize, pool }
     const owner = { bucketId: bucket.id, key, headTag: head.tag }
@@ -54,11 +65,11 @@ export class Transitions {
       headSize: 0,
       budget,
       slow,
-      signal: undefined,
+      signal,
       beforeStripes: renew,
     })
     try {
-      for await (const chunk of objects.read(bucket, opened, 0, head.size)) {
+      for await (const chunk of objects.read(bucket, opened, 0, head.size, signal)) {
         await writer.write(chunk)
         await renew()
       }
@@ -68,7 +79,7 @@ export class Transitions {
     }
     await gc.defer({ ...owner, uploadId: head.uploadId }, pieces)
     await renew()
-    return this.#change(bucket, opened, { storageClass, tail, headSize: 0, restoredUntilMs: 0 })
+    return { tail, headSize: 0 }
   }
 
   /**
@@ -79,16 +90,20 @@ export class Transitions {
     return this.#change(bucket, opened, { restoredUntilMs })
   }
 
-  async #change(bucket: Bucket, { key, head, versionId }: OpenedObject, fields: pb.RgwHead.$Properties): Promise<StoredHead> {
-    const { objects, versions } = this.#parts
+  #updateHead(bucket: Bucket, { key, head, versionId }: OpenedObject, fields: pb.RgwHead.$Properties): Promise<StoredHead> {
     const change = (current: Head): pb.RgwHead.$Properties => {
       if (tagValue(current) !== tagValue(head)) throw new S3Error('OperationAborted')
       return { ...current, ...fields }
     }
-    const changed = await objects.updateHead(bucket, key, change, versionId)
+    return this.#parts.objects.updateHead(bucket, key, change, versionId)
+  }
+
+  async #change(bucket: Bucket, opened: OpenedObject, fields: pb.RgwHead.$Properties): Promise<StoredHead> {
+    const { key, head, versionId } = opened
+    const changed = await this.#updateHead(bucket, opened, fields)
     // Version listings read the storage class from the history.
     if (versionId !== undefined)
-      await versions.amend(bucket, key, versionId, (version) =>
+      await this.#parts.versions.amend(bucket, key, versionId, (version) =>
         tagOf(version) === head.tag ? { ...version, entry: entryOf(changed) } : version,
       )
     return changed

@@ -12,5 +12,6 @@ test('versions, locks, lifecycle and events under faults', { timeout: 240_000 },
     if (!ok) throw new Error(`replay: npm run sim -- --workload s3 --seed ${seed}\n${report}`)
     counts = merged(counts, operations)
   }
-  for (const what of ['expired', 'moved', 'collected', 'refusedEvents', 'AccessDenied']) expect(counts[what], what).toBeGreaterThan(0)
+  for (const what of ['expired', 'moved', 'movesWithData', 'collected', 'refusedEvents', 'AccessDenied'])
+    expect(counts[what], what).toBeGreaterThan(0)
 })

@@ -4,11 +4,13 @@
 // - The listings agree with the heads, and the garbage collector has left exactly the RADOS objects that they refer to.
 // - Every event has arrived, and the events of each key are in order.
 // - With every third seed the owner has a quota, and each remaining gateway knows exactly how much of it is free.
+// With every fourth seed, the buckets also move between the default pool and an erasure-coded one, and a last move leaves nothing behind.
 import { Options, silentLogger } from '../../../src/base/mod.ts'
 import type { Env } from '../../../src/env/mod.ts'
 import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
 import { isCode, type Rados } from '../../../src/librados/mod.ts'
 import { whereIsS3Object } from '../../../src/rgw/admin/locate.ts'
+import { moveBucket } from '../../../src/rgw/admin/move-bucket.ts'
 import { uploadsOf } from '../../../src/rgw/admin/usage.ts'
 import { defaultLimits } from '../../../src/rgw/bucket/context.ts'
 import { pendingEntries } from '../../../src/rgw/bucket/index.ts'
@@ -20,6 +22,7 @@ import { parseFilter } from '../../../src/rgw/events/filter.ts'
 import { topicArn } from '../../../src/rgw/events/topics.ts'
 import { Store } from '../../../src/rgw/store.ts'
 import { TRUSTED_MS } from '../../../src/rgw/usage/meter.ts'
+import { createErasurePool } from '../checks/shards.ts'
 import { COLD, KEPT, KEYS, PLAIN, readData, SimGateway, STRIPE_BYTES } from '../clients/s3-gateway.ts'
 import { EXPIRING_BYTES, S3Ledger } from '../clients/s3-ledger.ts'
 import type { Counts } from '../job.ts'
@@ -43,6 +46,7 @@ const DAY_MS = 86_400_000
 const SKEW_MS_MAX = 5000
 
 const QUOTA_BYTES = 2 ** 30
+const SHARDS_POOL = 'shards'
 
 export interface S3SeedResult extends Verdict {
   readonly operations: Counts
@@ -79,13 +83,14 @@ async function checkQuota({ buckets, objects, usage }: Store): Promise<void> {
 }
 
 /** The final check, which runs after every gateway has stopped. @throws Error on a violation. */
-async function checkEnd(store: Store, ledger: S3Ledger): Promise<void> {
+async function checkEnd(store: Store, ledger: S3Ledger, hasMoves: boolean): Promise<void> {
   const { context, index, buckets } = store
   const [plain, kept] = [await buckets.get(PLAIN), await buckets.get(KEPT)]
   for (const bucket of [plain, kept]) {
     for await (const { key, tag } of pendingEntries(context, bucket.id)) await index.reconcile(bucket, key, tag, { abandoned: true })
     for await (const { key, uploadId } of uploadsOf(store, bucket)) await store.multipart.abort(bucket, key, uploadId)
   }
+  if (hasMoves) for (const { name } of [plain, kept]) await moveBucket(store, name, SHARDS_POOL)
   await index.flush()
   await store.gc.process(context.env.clock.now() + DAY_MS)
   for (const key of KEYS) ledger.checkRead(key, ledger.tick(), await readData(store, plain, key))
@@ -97,10 +102,13 @@ async function checkEnd(store: Store, ledger: S3Ledger): Promise<void> {
       const { head, extents } = await whereIsS3Object(store, bucket.name, key, id)
       if (head.etag !== entry.etag)
         throw new Error(`${bucket.name}/${key} is listed with ETag ${entry.etag}, but its head has ${head.etag}`)
+      if (hasMoves && entry.storageClass === '' && extents.some(({ pool }) => pool === context.pools.data.poolName))
+        throw new Error(`${bucket.name}/${key} has data in the default pool after its bucket was moved`)
       for (const { pool, oid } of [head, ...extents]) named.add(`${pool}/${oid}`)
     }
   }
-  for (const pool of [context.pools.data, await context.pools.ofStripes((await store.classes.placementOf(COLD)).pool)]) {
+  for (const name of ['', (await store.classes.placementOf(COLD)).pool, ...(hasMoves ? [SHARDS_POOL] : [])]) {
+    const pool = await context.pools.ofStripes(name)
     for await (const { oid } of pool.list())
       if (!named.delete(`${pool.poolName}/${oid}`)) throw new Error(`${pool.poolName}/${oid} is leaked: no listed object refers to it`)
   }
@@ -118,6 +126,7 @@ export async function runS3Seed(seed: number, { log, plain = false }: { log?: Lo
   /** The stores of the gateways that have finished their last request. */
   const idle = new Map<string, Store>()
   const hasQuota = seed % 3 === 0
+  const hasMoves = seed % 4 === 2
   let [lives, stopped, isReceiverAway] = [0, false, false]
 
   const receiver = new SimRandom(seed, 'receiver')
@@ -161,8 +170,16 @@ export async function runS3Seed(seed: number, { log, plain = false }: { log?: Lo
         await world.sleep(own.float() * pauseMsMax)
       }
     }
+    const move = async (): Promise<void> => {
+      const pool = own.pick([SHARDS_POOL, SHARDS_POOL, store.context.pools.data.poolName])
+      const onProgress = ({ movedBytes }: { movedBytes: number }): void => ledger.count('movesWithData', Math.sign(movedBytes))
+      await moveBucket(store, own.pick([PLAIN, KEPT]), pool, { onProgress }).catch((error) => {
+        // Another gateway has begun a move, or clients kept changing objects.
+        if (!isCode(error, 'ECANCELED', 'EAGAIN') && !/is incomplete/.test(error.message)) throw error
+      })
+    }
     await store.events.start()
-    await Promise.all([repeat(() => gateway.request(), 150), repeat(() => gateway.chore(), 1500)])
+    await Promise.all([repeat(() => gateway.request(), 150), repeat(() => gateway.chore(), 1500), hasMoves && repeat(move, 500)])
     idle.set(process, store)
   }
   const born = (): void => {
@@ -179,6 +196,7 @@ export async function runS3Seed(seed: number, { log, plain = false }: { log?: Lo
   const scenario = async (): Promise<void> => {
     await cluster.mkfs()
     await boot(cluster, 'buckets', async (rados) => {
+      if (hasMoves) await createErasurePool(cluster, rados, SHARDS_POOL, 1, { osds: plan.osds, k: 2, m: 1, stripeUnit: 4096 })
       // The pool that faults are aimed at.
       await makePool(cluster, rados, `default.rgw.buckets.${random.pick(['data', 'index'])}`, plan)
       await makeBuckets(await storeOf('client.maker'), hasQuota)
@@ -214,7 +232,7 @@ export async function runS3Seed(seed: number, { log, plain = false }: { log?: Lo
     await world.run(5000)
     let checked = false
     storeOf('client.checker')
-      .then((store) => checkEnd(store, ledger))
+      .then((store) => checkEnd(store, ledger, hasMoves))
       .then(() => (checked = true), reportFailure(cluster, 'the final check'))
     await step(cluster, 'final check', () => checked, CONVERGE_MS_MAX)
   }
