@@ -4,7 +4,7 @@ import type { Endpoint, Env } from '../../src/env/mod.ts'
 import { type KillOptions, type LogSink, type ProcessOptions, SimRandom, SimStorage, SimWorld } from '../../src/env/sim/mod.ts'
 import { type Anchor, Rados } from '../../src/librados/mod.ts'
 import { type Mds, startMds } from '../../src/mds/mod.ts'
-import { type Monitor, mkfsMonitor, startMonitor } from '../../src/mon/mod.ts'
+import { type Monitor, mkfsMonitor, type StartMonitorOptions, startMonitor } from '../../src/mon/mod.ts'
 import { formatKeyring, generateKey, type KeyringEntry } from '../../src/msg/mod.ts'
 import { mkfsOsd, type Osd, startOsd } from '../../src/osd/mod.ts'
 import { logPlace, MemoryDisk } from '../../src/store/mod.ts'
@@ -51,6 +51,8 @@ export class SimCluster {
   osdIds: readonly number[]
   readonly monitors = new Map<string, Monitor>()
   readonly osds = new Map<number, Osd>()
+  /** The CRUSH host and the capacity of OSDs that do not have the defaults. Set before the OSD's store is created. */
+  readonly osdShapes = new Map<number, { readonly host: string; readonly bytes: number }>()
   readonly mdsNames: readonly string[]
   readonly mdss = new Map<string, Mds>()
   readonly keyring = new Map<EntityName, KeyringEntry>()
@@ -62,6 +64,8 @@ export class SimCluster {
   onAcknowledged: (() => void) | undefined
   /** Called once, at the next acknowledgement. */
   readonly atNextAcknowledgement = new Set<() => void>()
+  /** The client with which monitors that start from now on call the health webhook. */
+  postJson: StartMonitorOptions['postJson']
   /** Called when a fault begins. */
   onFault: ((kind: string) => void) | undefined
   /** The daemons whose disks are failing. They are allowed to exit. */
@@ -177,7 +181,7 @@ export class SimCluster {
           uuid: `5e91a000-0000-4000-8000-00000000010${id}`,
           store: this.#options.store,
           logBytes: this.#options.logBytes,
-          sizeBytes: Number(this.#options.options['bluestore_block_size_bytes'] ?? 0),
+          sizeBytes: this.osdShapes.get(id)?.bytes ?? Number(this.#options.options['bluestore_block_size_bytes'] ?? 0),
         }),
       )
     }
@@ -207,7 +211,16 @@ export class SimCluster {
   async mkfsOsd(id: number, uuid: string): Promise<void> {
     const process = `osd.${id}`
     const { store, logBytes } = this.#options
-    await mkfsOsd({ env: this.world.process(process), dataDir: DATA, id, fsid: FSID, uuid, store, logBytes })
+    await mkfsOsd({
+      env: this.world.process(process),
+      dataDir: DATA,
+      id,
+      fsid: FSID,
+      uuid,
+      store,
+      logBytes,
+      sizeBytes: this.osdShapes.get(id)?.bytes ?? 0,
+    })
     this.world.machine(process).storage.settle()
     this.world.kill(process, { powerLoss: false })
   }
@@ -242,9 +255,12 @@ export class SimCluster {
     const monHosts = this.monEndpoints
     const secret = (this.keyring.get(process as EntityName) as KeyringEntry | undefined)?.key as Uint8Array
     const commitDelayMs = (): number => this.#options.commitMs * Math.min(world.machine(process).slowness, SLOWNESS_MAX)
+    const shape = this.osdShapes.get(Number(id))
     const starting =
       kind === 'mon'
-        ? startMonitor({ ...common, dataDir: DATA, name: id }).then((monitor) => void this.monitors.set(id, monitor))
+        ? startMonitor({ ...common, dataDir: DATA, name: id, postJson: this.postJson }).then(
+            (monitor) => void this.monitors.set(id, monitor),
+          )
         : kind === 'mds'
           ? startMds({ ...common, name: id, monHosts, secret, host: mdsHost(this.mdsNames.indexOf(id)), port: MDS_PORT }).then(
               (mds) => void this.mdss.set(id, mds),
@@ -254,12 +270,12 @@ export class SimCluster {
               dataDir: DATA,
               id: Number(id),
               store: this.#options.store,
-              memory: { disk: this.#disks[Number(id)] as MemoryDisk, commitDelayMs },
+              memory: { disk: this.#disks[Number(id)] as MemoryDisk, commitDelayMs, ...(shape && { totalBytes: shape.bytes }) },
               monHosts,
               secret,
               host: osdHost(Number(id)),
               port: OSD_PORT,
-              crushLocation: { root: 'default', host: `host-${id}` },
+              crushLocation: { root: 'default', host: shape?.host ?? `host-${id}` },
             }).then((osd) => void this.osds.set(Number(id), osd))
     starting.catch(onFatal)
   }
@@ -319,14 +335,18 @@ export class SimCluster {
     }
   }
 
+  protected get quorumProblem(): string | undefined {
+    const quorums = new Set([...this.monitors.values()].map((m) => m.quorum.join()))
+    if (this.monitors.size < this.monNames.length) return 'monitors are missing'
+    return quorums.size === 1 && quorums.has(this.monNames.join()) ? undefined : `quorums: ${[...quorums].join(' / ')}`
+  }
   /**
    * Describes what is not yet healthy. Undefined if every daemon runs, all monitors are in the quorum, all OSDs are up and every PG is
    * active+clean.
    */
   get unconverged(): string | undefined {
-    const quorums = new Set([...this.monitors.values()].map((m) => m.quorum.join()))
-    if (this.monitors.size < this.monNames.length) return 'monitors are missing'
-    if (quorums.size !== 1 || !quorums.has(this.monNames.join())) return `quorums: ${[...quorums].join(' / ')}`
+    const { quorumProblem } = this
+    if (quorumProblem) return quorumProblem
     if (this.osds.size < this.osdIds.length) return 'OSDs are missing'
     if (this.mdss.size < this.mdsNames.length) return 'metadata servers are missing'
     const osds = [...this.osds.values()]

@@ -16,6 +16,8 @@ export const workloadNames = [
   'lostpgs',
   'fulldisk',
   'membership',
+  'monrecovery',
+  'grow',
   'ceph-objects',
   'ceph-erasure',
   'ceph-poolsnaps',

@@ -6,9 +6,11 @@ import type { Counts, Job, Outcome, RunOptions, WorkloadName } from './job.ts'
 import { runGarbageSeed } from './runs/ceph-garbage.ts'
 import { runFileSystemSeed } from './runs/cephfs.ts'
 import { runFullDiskSeed } from './runs/full-disk.ts'
+import { runGrowSeed } from './runs/grow/run.ts'
 import { runLostPgsSeed } from './runs/lost-pgs.ts'
 import { runLostRecordsSeed } from './runs/lost-records.ts'
 import { runMembershipSeed } from './runs/membership/run.ts'
+import { runMonitorRecoverySeed } from './runs/monitor-recovery.ts'
 import { runSeed } from './runs/objects.ts'
 import { runPoolSnapsSeed } from './runs/pool-snaps.ts'
 import { runImageSeed } from './runs/rbd.ts'
@@ -79,6 +81,8 @@ async function runOnce({ workload, seed, snapshots, plain, pgNum }: Job, log?: L
     lostpgs: () => counted(runLostPgsSeed, seed, common),
     states: () => counted(runStatesSeed, seed, common),
     membership: () => counted(runMembershipSeed, seed, common),
+    grow: () => counted(runGrowSeed, seed, common),
+    monrecovery: () => counted(runMonitorRecoverySeed, seed, common),
     'ceph-objects': () => objects(seed, { ...ofObjects, ceph: true }),
     'ceph-erasure': () => objects(seed, { ...ofObjects, erasure: true, ceph: true }),
     'ceph-poolsnaps': () => poolSnaps(seed, { ...common, ceph: true }),
