@@ -5,6 +5,9 @@ import type { Rados } from '../librados/mod.ts'
 /** The keyed hash of a chunk's content, as 32 hexadecimal digits. */
 export type ChunkId = string
 
+/** The names of all temporary snapshots begin with this text. */
+export const SNAPSHOT_PREFIX = 'sepiola-backup-'
+
 export const CHUNK_BYTES_MAX = 8 * 2 ** 20
 
 export interface BackupRecord {

@@ -1,0 +1,109 @@
+// `backup create`: runs each kind of data against the repository, and records checkpoints from which a killed backup resumes.
+import { version } from '../base/mod.ts'
+import type { Rados } from '../librados/mod.ts'
+import { isDamage } from './errors.ts'
+import type { ChunkStore } from './repository/chunk-store.ts'
+import type { RepositoryLock } from './repository/lock.ts'
+import { type Manifest, newBackupId, type Repository } from './repository/repository.ts'
+import { sectionOpener, TreeWriter } from './repository/tree.ts'
+import { type CaptureContext, type ChunkId, type DataKind, type SectionWriter, SNAPSHOT_PREFIX } from './section.ts'
+
+const CHECKPOINT_MS = 30_000
+
+export interface CreateOptions {
+  readonly kinds: readonly DataKind[]
+  readonly signal: AbortSignal
+  onNote?(text: string): void
+  onProgress?(progress: { section: string; bytesRead: number; bytesWritten: number }): void
+}
+
+/** Returns a function that finds a section's records in the first of the earlier backups that has them. */
+function previousRecords(store: ChunkStore, earlier: readonly Manifest[]): (section: string) => SectionWriter['previous'] {
+  const open = sectionOpener(store)
+  const roots = earlier.map(({ sections }) => new Map(sections.map(({ name, root }) => [name, root])))
+  return (name) => {
+    const sections = roots.map((byName) => open(name, byName.get(name)))
+    return async (key) => {
+      for (const section of sections) {
+        const record = await section.get(key).catch((error: unknown) => {
+          if (!isDamage(error)) throw error
+        })
+        if (record?.chunks.every((id) => store.has(id))) return record
+      }
+      return undefined
+    }
+  }
+}
+
+export const createBackup = (repository: Repository, rados: Rados, options: CreateOptions): Promise<Manifest> =>
+  repository.locked('create', (lock) => create(repository, rados, lock, options))
+
+async function create(repository: Repository, rados: Rados, lock: RepositoryLock, options: CreateOptions): Promise<Manifest> {
+  const { env, target } = repository
+  const { signal } = options
+  const start = { id: newBackupId(env), fsid: rados.fsid, version, startedMs: env.clock.now() }
+  const ofCluster = ({ manifest }: { manifest?: Manifest | undefined }) => (manifest?.fsid === rados.fsid ? [manifest] : [])
+  const interrupted = (await repository.manifests('unfinished')).flatMap(ofCluster)
+  const finished = (await repository.manifests('backups')).flatMap(ofCluster)
+  const store = await repository.openChunks()
+  const previousIn = previousRecords(store, [...interrupted.slice(-3).reverse(), ...finished.slice(-1)])
+  const roots = new Map<string, ChunkId | undefined>()
+  const notes = new Set<string>()
+  let [bytesRead, checkpointAt, current] = [0, env.clock.monotonic(), '']
+
+  const save = async (folder: 'backups' | 'unfinished', sections: Iterable<[string, ChunkId | undefined]>): Promise<Manifest> => {
+    await store.flush()
+    if (folder === 'backups') await store.writeIndex(store.index.packs.filter(({ isIndexed }) => !isIndexed))
+    await lock.check()
+    const totals = { finishedMs: env.clock.now(), bytesRead, bytesWritten: store.bytesWritten, notes: [...notes] }
+    const manifest = { ...start, ...totals, sections: Array.from(sections, ([name, root]) => ({ name, root })) }
+    await repository.writeManifest(folder, manifest)
+    checkpointAt = env.clock.monotonic()
+    return manifest
+  }
+  const showProgress = (): void => options.onProgress?.({ section: current, bytesRead, bytesWritten: store.bytesWritten })
+
+  const context: CaptureContext = {
+    rados,
+    signal,
+    snapshotName: `${SNAPSHOT_PREFIX}${repository.keys.repositoryId}`,
+    note(text) {
+      if (!notes.has(text)) options.onNote?.(text)
+      notes.add(text)
+    },
+    get: (id) => store.get(id),
+    async put(bytes) {
+      signal.throwIfAborted()
+      return store.put(bytes, 'data')
+    },
+    countRead(bytes) {
+      bytesRead += bytes
+      showProgress()
+    },
+    async section(name, fill) {
+      current = name
+      const tree = new TreeWriter((page) => store.put(page, 'pages'))
+      await fill({
+        previous: previousIn(name),
+        async add(record) {
+          signal.throwIfAborted()
+          await tree.add(record)
+          showProgress()
+          if (env.clock.monotonic() - checkpointAt >= CHECKPOINT_MS || env.rare('backup.checkpoint'))
+            await save('unfinished', [...roots, [name, await tree.root()]])
+        },
+      })
+      roots.set(name, await tree.root())
+    },
+  }
+
+  for (const problem of store.damage.values()) context.note(`${problem}; run 'sepiola backup verify'`)
+  try {
+    for (const kind of options.kinds) await kind.capture(context)
+    const manifest = await save('backups', roots)
+    for (const { id } of [...interrupted, start]) await target.remove(`unfinished/${id}`)
+    return manifest
+  } finally {
+    await store.settle()
+  }
+}

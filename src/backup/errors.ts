@@ -1,0 +1,16 @@
+// The errors of a damaged or incomplete repository.
+import { SepiolaError } from '../base/mod.ts'
+
+export const hasCode = (error: unknown, ...codes: string[]): error is Error & { code: string } =>
+  error instanceof Error && codes.includes((error as { code?: string }).code ?? '')
+
+/** Damage is reported with EBADMSG, which distinguishes it from a target that is only unreachable. */
+export const damaged = (what: string, problem: string): SepiolaError => new SepiolaError('EBADMSG', `${what} is damaged: ${problem}`)
+export const isDamage = (error: unknown): error is Error => hasCode(error, 'EBADMSG')
+
+/** Resolves with undefined if the call fails with ENOENT or one of the other codes. */
+export const absent = <T>(call: Promise<T>, ...codes: string[]): Promise<T | undefined> =>
+  call.catch((error: unknown) => {
+    if (!hasCode(error, 'ENOENT', ...codes)) throw error
+    return undefined
+  })

@@ -1,0 +1,10 @@
+// Backup and restore of a running cluster. docs/internals/backup.md describes the design and the format.
+export { createBackup } from './create.ts'
+export { pruneBackups, type Retention } from './prune.ts'
+export { type Manifest, Repository } from './repository/repository.ts'
+export { restoreBackup } from './restore.ts'
+export type { Selection } from './section.ts'
+export { folderTarget } from './targets/folder.ts'
+export { s3Target } from './targets/s3.ts'
+export type { Target } from './targets/types.ts'
+export { verifyBackups } from './verify.ts'

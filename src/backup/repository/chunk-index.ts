@@ -1,0 +1,96 @@
+// ChunkIndex: finds the pack and the position of a chunk. It is a hash table in typed arrays, and takes 40 to 80 bytes for each chunk.
+import type { ChunkId } from '../section.ts'
+import { ENTRY_BYTES, encodeEntries, ID_BYTES, type PackDirectory } from './packs.ts'
+
+/** A slot holds the ID in four words, the number of the pack, the offset and the length. */
+const WORDS = 7
+
+export interface Pack {
+  readonly name: string
+  /** The size with which the pack was written. */
+  readonly size: number
+  /** The pack's chunks are in the slots from `first` up to, but not including, `end`. */
+  readonly first: number
+  readonly end: number
+  /** Whether an index file lists the pack. */
+  isIndexed: boolean
+}
+
+export interface ChunkPlace {
+  readonly pack: Pack
+  readonly offset: number
+  readonly length: number
+}
+
+export class ChunkIndex {
+  readonly packs: Pack[] = []
+  #slots = new Uint32Array(1024 * WORDS)
+  /** Slot numbers plus one, with linear probing. At most half of the buckets are used. */
+  #buckets = new Uint32Array(2048)
+  #count = 0
+
+  get slotCount(): number {
+    return this.#count
+  }
+
+  /** Adds a pack, without the chunks that end beyond `sizeNow`. A chunk that is already known keeps its place. */
+  add({ name, size, entries }: PackDirectory, isIndexed: boolean, sizeNow = size): void {
+    const first = this.#count
+    for (let at = 0, offset = 0; at < entries.byteLength; at += ENTRY_BYTES) {
+      const length = entries.readUInt32LE(at + ID_BYTES)
+      if (offset + length > sizeNow) break
+      if (this.#count * WORDS === this.#slots.length) this.#grow()
+      const words = [0, 4, 8, 12].map((word) => entries.readUInt32BE(at + word))
+      this.#slots.set([...words, this.packs.length, offset, length], this.#count * WORDS)
+      this.#link(this.#count++)
+      offset += length
+    }
+    this.packs.push({ name, size, first, end: this.#count, isIndexed })
+  }
+
+  /** Returns a chunk's slot, or undefined if no pack has the chunk. */
+  find(id: ChunkId): number | undefined {
+    const words = [0, 8, 16, 24].map((at) => Number.parseInt(id.slice(at, at + 8), 16))
+    const found = this.#buckets[this.#bucketOf(words)] as number
+    return found === 0 ? undefined : found - 1
+  }
+
+  idAt(slot: number): ChunkId {
+    return Array.from(this.#idWords(slot), (word) => word.toString(16).padStart(8, '0')).join('')
+  }
+
+  placeAt(slot: number): ChunkPlace {
+    const [pack = 0, offset = 0, length = 0] = this.#slots.subarray(slot * WORDS + 4, (slot + 1) * WORDS)
+    return { pack: this.packs[pack] as Pack, offset, length }
+  }
+
+  directoryOf({ name, size, first, end }: Pack): PackDirectory {
+    const chunks = Array.from({ length: end - first }, (_, i) => [this.idAt(first + i), this.placeAt(first + i).length] as const)
+    return { name, size, entries: encodeEntries(chunks) }
+  }
+
+  #idWords(slot: number): Uint32Array {
+    return this.#slots.subarray(slot * WORDS, slot * WORDS + 4)
+  }
+
+  /** Returns the bucket that holds an ID, or the empty bucket in which it belongs. */
+  #bucketOf(words: ArrayLike<number>): number {
+    const mask = this.#buckets.length - 1
+    for (let bucket = (words[0] as number) & mask; ; bucket = (bucket + 1) & mask) {
+      const at = ((this.#buckets[bucket] as number) - 1) * WORDS
+      if (at < 0 || [0, 1, 2, 3].every((word) => this.#slots[at + word] === words[word])) return bucket
+    }
+  }
+
+  #link(slot: number): void {
+    this.#buckets[this.#bucketOf(this.#idWords(slot))] ||= slot + 1
+  }
+
+  #grow(): void {
+    const slots = new Uint32Array(this.#slots.length * 2)
+    slots.set(this.#slots)
+    this.#slots = slots
+    this.#buckets = new Uint32Array(this.#buckets.length * 2)
+    for (let slot = 0; slot < this.#count; slot++) this.#link(slot)
+  }
+}

@@ -1,0 +1,84 @@
+// The lock that lets one command at a time change a repository. A command writes a lock file, and then gives way if it sees another.
+// That needs no atomic operation from the target. The lock of a process that has exited, or that has not renewed it, is removed.
+import { fromUtf8, isoStamp, SepiolaError, utf8 } from '../../base/mod.ts'
+import type { Env } from '../../env/mod.ts'
+import { absent } from '../errors.ts'
+import type { Target } from '../targets/types.ts'
+import { hex } from './keys.ts'
+import { ID_BYTES, isRandomName } from './packs.ts'
+
+const RENEW_MS = 60_000
+/** It is also the tolerance for clocks that differ. */
+export const LOCK_EXPIRY_MS = 15 * 60_000
+
+interface LockFile {
+  readonly command: string
+  readonly host: string
+  readonly process: string
+  readonly renewedMs: number
+}
+
+export interface RepositoryLock {
+  /** Call it before each step that relies on being alone. @throws SepiolaError EBUSY if another command may have taken the lock. */
+  check(): Promise<void>
+  release(): Promise<void>
+}
+
+async function readLock(target: Target, path: string): Promise<LockFile | undefined> {
+  const bytes = await absent(target.read(path))
+  try {
+    const lock = bytes && JSON.parse(fromUtf8(bytes))
+    return Number.isFinite(lock?.renewedMs) && typeof lock.process === 'string' ? lock : undefined
+  } catch {
+    return undefined
+  }
+}
+
+/** @throws SepiolaError EBUSY. */
+export async function lockRepository(env: Env, target: Target, command: string): Promise<RepositoryLock> {
+  const own = hex(env.random.bytes(ID_BYTES))
+  const path = `locks/${own}`
+  let renewedMs = env.clock.now()
+  const write = async (): Promise<void> => {
+    const file: LockFile = { command, host: env.machine?.hostname ?? '', process: env.processes?.self ?? '', renewedMs: env.clock.now() }
+    await target.write(path, utf8(JSON.stringify(file)))
+    renewedMs = file.renewedMs
+  }
+  const isFresh = (): boolean => env.clock.now() - renewedMs < LOCK_EXPIRY_MS / 2
+  const isPresent = async (): Promise<boolean> => (await absent(target.read(path))) !== undefined
+
+  await write()
+  try {
+    for (const { name } of await target.list('locks')) {
+      if (name === own || !isRandomName(name)) continue
+      const other = await readLock(target, `locks/${name}`)
+      if (other && env.clock.now() - other.renewedMs < LOCK_EXPIRY_MS && !env.processes?.isGone(other.process))
+        throw new SepiolaError(
+          'EBUSY',
+          `'backup ${other.command}' on ${other.host || 'another machine'} is using ${target.location}; wait until it ends. ` +
+            `If it was killed, try again after ${isoStamp(other.renewedMs + LOCK_EXPIRY_MS)}, or delete ${target.location}/locks/${name}`,
+        )
+      await target.remove(`locks/${name}`)
+    }
+  } catch (error) {
+    await target.remove(path).catch(() => {})
+    throw error
+  }
+
+  // A lock that has been removed or has lapsed is not renewed. After a failed renewal, `check` fails in time.
+  let renewal = Promise.resolve()
+  const timer = env.timers.every(RENEW_MS, () => {
+    renewal = renewal.then(async () => (isFresh() && (await isPresent()) ? write() : undefined)).catch(() => {})
+  })
+  return {
+    async check() {
+      if (!(await isPresent()) || !isFresh())
+        throw new SepiolaError('EBUSY', `the lock on ${target.location} was removed or could not be renewed; run the command again`)
+    },
+    async release() {
+      timer.cancel()
+      await renewal
+      await target.remove(path).catch(() => {})
+    },
+  }
+}

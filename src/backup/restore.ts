@@ -1,0 +1,111 @@
+// `backup restore`: checks that the backup is complete and that nothing would be overwritten, and then runs the steps of each kind of
+// data. The monitors record the progress, so the same command continues after a crash.
+import { hash } from 'node:crypto'
+import { errorCodeOf, fromUtf8, SepiolaError } from '../base/mod.ts'
+import type { Rados } from '../librados/mod.ts'
+import { absent, damaged } from './errors.ts'
+import { Reachable } from './repository/reachable.ts'
+import { findBackup, type Repository } from './repository/repository.ts'
+import { sectionOpener } from './repository/tree.ts'
+import type { DataKind, RestoreContext, RestoreStep, Selection } from './section.ts'
+
+const NAMES_SHOWN = 5
+
+export interface RestoreOptions {
+  readonly kinds: readonly DataKind[]
+  /** Default: the latest backup. */
+  readonly id?: string | undefined
+  readonly selection?: Selection | undefined
+  /** Checks and lists the steps, but changes nothing. */
+  readonly dryRun?: boolean
+  readonly signal: AbortSignal
+  onNote?(text: string): void
+  onProgress?(progress: { step: string; bytes: number }): void
+}
+
+const someOf = (names: readonly string[]): string =>
+  names.slice(0, NAMES_SHOWN).join(', ') + (names.length > NAMES_SHOWN ? ` and ${names.length - NAMES_SHOWN} more` : '')
+
+/** The record names the furthest step that has begun, and the step that is running. */
+function progressRecord(rados: Rados, backupId: string, selection: Selection | undefined) {
+  const scope = selection ? hash('sha256', JSON.stringify([selection.type, selection.name, selection.as]), 'hex').slice(0, 16) : 'all'
+  const key = `backup/restore/${backupId}/${scope}`
+  const run = async (verb: string, val?: string): Promise<string> => {
+    const { rc, outs, out } = await rados.monCommand({ prefix: `config-key ${verb}`, key, ...(val !== undefined && { val }) })
+    if (rc < 0) throw new SepiolaError(errorCodeOf(rc), `cannot record the progress of the restore: ${outs}`)
+    return fromUtf8(out)
+  }
+  return {
+    get: async (): Promise<{ furthest?: string; running?: string }> => JSON.parse((await absent(run('get'))) ?? '{}'),
+    set: (furthest: string, running: string) => run('set', JSON.stringify({ furthest, running })),
+    clear: () => run('rm'),
+  }
+}
+
+/** @returns the backup's ID and the names of the steps. @throws SepiolaError EBADMSG, EEXIST, ENOENT. */
+export async function restoreBackup(
+  repository: Repository,
+  rados: Rados,
+  options: RestoreOptions,
+): Promise<{ id: string; steps: string[] }> {
+  const { selection, signal } = options
+  const { id, manifest, damage } = findBackup(repository, await repository.manifests('backups'), options.id)
+  if (!manifest) throw new SepiolaError('EBADMSG', `${damage}; choose another backup with --backup`)
+  const store = await repository.openChunks()
+  // Damage in one part must not prevent restoring another. A selected part fails when it reaches a missing chunk.
+  const broken = selection ? [] : await new Reachable(store, signal).follow(manifest)
+  if (broken.length > 0)
+    throw damaged(`backup ${id}`, `data of ${someOf(broken)} is missing; nothing was restored; run 'sepiola backup verify'`)
+
+  const open = sectionOpener(store)
+  const notes = new Set<string>()
+  const progress = { step: '', bytes: 0 }
+  const context: RestoreContext = {
+    rados,
+    signal,
+    backupId: id,
+    selection,
+    note(text) {
+      if (!notes.has(text)) options.onNote?.(text)
+      notes.add(text)
+    },
+    async get(chunk) {
+      signal.throwIfAborted()
+      const bytes = await store.get(chunk)
+      progress.bytes += bytes.byteLength
+      options.onProgress?.(progress)
+      return bytes
+    },
+    sections: (prefix) => manifest.sections.filter(({ name }) => name.startsWith(prefix)).map(({ name, root }) => open(name, root)),
+  }
+  const steps: RestoreStep[] = []
+  for (const kind of options.kinds) for (const step of await kind.plan(context)) steps.push(step)
+  if (selection && steps.length === 0) throw new SepiolaError('ENOENT', `backup ${id} contains no ${selection.type} '${selection.name}'`)
+
+  const record = progressRecord(rados, id, selection)
+  const { furthest, running } = await record.get()
+  const begun = new Set(steps.slice(0, steps.findIndex(({ name }) => name === furthest) + 1))
+  const conflicts: string[] = []
+  // A finished step runs again if its result has been removed since.
+  const remaining: RestoreStep[] = []
+  for (const step of steps) {
+    if (step.name === running || step.name === furthest || !(await step.conflicts())) remaining.push(step)
+    else if (!begun.has(step)) conflicts.push(step.name)
+  }
+  if (conflicts.length > 0)
+    throw new SepiolaError(
+      'EEXIST',
+      `nothing was restored, because the cluster already has ${someOf(conflicts)}; restore into a new cluster, or restore one part under another name with --as`,
+    )
+  if (begun.size > 0) context.note(`continuing a restore that was interrupted at ${running}`)
+  if (!options.dryRun) {
+    for (const step of remaining) {
+      progress.step = step.name
+      options.onProgress?.(progress)
+      await record.set(begun.has(step) ? (furthest as string) : step.name, step.name)
+      await step.run(begun.has(step))
+    }
+    await record.clear()
+  }
+  return { id, steps: remaining.map(({ name }) => name) }
+}

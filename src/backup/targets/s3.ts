@@ -1,0 +1,36 @@
+// A repository under a prefix of an S3 bucket.
+import { hash } from 'node:crypto'
+import { EMPTY_BYTES } from '../../base/mod.ts'
+import { ignoring, type S3Client } from '../../rgw/s3-client/mod.ts'
+import type { Target, TargetFile } from './types.ts'
+
+/** @param folder the prefix, without a slash at either end. */
+export function s3Target(client: S3Client, bucket: string, folder: string): Target {
+  const keyOf = (path: string): string => (folder ? `${folder}/${path}` : path)
+  return {
+    location: `${client.origin}/${bucket}${folder && `/${folder}`}`,
+    async list(name) {
+      const prefix = keyOf(name && `${name}/`)
+      const files: TargetFile[] = []
+      for await (const { key, size } of client.list(bucket, prefix)) {
+        if (key !== prefix) files.push({ name: key.slice(prefix.length), size })
+        // The top level is listed only to find out whether it is empty.
+        if (name === '' && files.length >= 1000) break
+      }
+      return files
+    },
+    async read(path, range) {
+      const headers: Record<string, string> = range ? { range: `bytes=${range.offset}-${range.offset + range.length - 1}` } : {}
+      const response = await client.send({ method: 'GET', bucket, key: keyOf(path), headers }).catch(ignoring(416))
+      if (!response) return EMPTY_BYTES
+      return range && response.status === 200 ? response.body.subarray(range.offset, range.offset + range.length) : response.body
+    },
+    async write(path, body) {
+      // A bucket with Object Lock requires Content-MD5.
+      await client.send({ method: 'PUT', bucket, key: keyOf(path), headers: { 'content-md5': hash('md5', body, 'base64') }, body })
+    },
+    async remove(path) {
+      await client.send({ method: 'DELETE', bucket, key: keyOf(path) }).catch(ignoring('NoSuchKey'))
+    },
+  }
+}

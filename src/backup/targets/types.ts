@@ -1,0 +1,20 @@
+// Target: the storage that holds a repository's files.
+
+export interface TargetFile {
+  readonly name: string
+  readonly size: number
+}
+
+/** A path is a file name, or FOLDER/NAME. */
+export interface Target {
+  /** The folder or URL, for messages. */
+  readonly location: string
+  /** Lists a folder, or the top level if `folder` is ''. A missing folder is empty. */
+  list(folder: string): Promise<TargetFile[]>
+  /** Reads a file or a range of it. The result is short only at the end of the file. @throws SepiolaError ENOENT. */
+  read(path: string, range?: { readonly offset: number; readonly length: number }): Promise<Uint8Array>
+  /** Creates or replaces a file atomically. It is durable on return. A crash can leave a file named PATH.tmp. */
+  write(path: string, data: Uint8Array): Promise<void>
+  /** Removes a file durably. Succeeds if it does not exist. */
+  remove(path: string): Promise<void>
+}
