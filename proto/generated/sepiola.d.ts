@@ -739,6 +739,7 @@ export namespace sepiola {
     globalId: number
     serviceSecretsSealed: Uint8Array
     restoredMs: number
+    recovery?: MonRecovery.$Properties | null
     constructor(properties?: AuthTickets.$Properties)
     static encode(message: AuthTickets.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -752,6 +753,7 @@ export namespace sepiola {
       globalId?: number | null
       serviceSecretsSealed?: Uint8Array | null
       restoredMs?: number | null
+      recovery?: MonRecovery.$Properties | null
     }
   }
   class ServiceSecrets {
@@ -836,6 +838,24 @@ export namespace sepiola {
       failed?: boolean | null
       failedForMs?: number | null
       immediate?: boolean | null
+    }
+  }
+  class OsdMapOffer {
+    osd: number
+    oldest: number
+    newest: number
+    maps: Uint8Array[]
+    constructor(properties?: OsdMapOffer.$Properties)
+    static encode(message: OsdMapOffer.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): OsdMapOffer
+  }
+  namespace OsdMapOffer {
+    interface $Properties {
+      osd?: number | null
+      oldest?: number | null
+      newest?: number | null
+      maps?: Uint8Array[] | null
     }
   }
   class OsdAlive {
@@ -1309,6 +1329,7 @@ export namespace sepiola {
     mons: MonInfo.$Properties[]
     createdMs: number
     membersEpoch: number
+    recovery?: MonRecovery.$Properties | null
     constructor(properties?: MonMap.$Properties)
     static encode(message: MonMap.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -1322,6 +1343,23 @@ export namespace sepiola {
       mons?: MonInfo.$Properties[] | null
       createdMs?: number | null
       membersEpoch?: number | null
+      recovery?: MonRecovery.$Properties | null
+    }
+  }
+  class MonRecovery {
+    epoch: number
+    osdEpoch: number
+    osdModifiedMs: number
+    constructor(properties?: MonRecovery.$Properties)
+    static encode(message: MonRecovery.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): MonRecovery
+  }
+  namespace MonRecovery {
+    interface $Properties {
+      epoch?: number | null
+      osdEpoch?: number | null
+      osdModifiedMs?: number | null
     }
   }
   class PoolSnap {
@@ -1834,6 +1872,146 @@ export namespace sepiola {
       objects?: ScrubObject.$Properties[] | null
       result?: number | null
       logged?: ScrubLogged.$Properties[] | null
+    }
+  }
+  class BackupPool {
+    v: number
+    name: string
+    size: number
+    minSize: number
+    pgNum: number
+    flags: number
+    rule: string
+    domains: number
+    application: { [k: string]: string }
+    options: { [k: string]: string }
+    quotaMaxBytes: number
+    quotaMaxObjects: number
+    profileName: string
+    profile: { [k: string]: string }
+    constructor(properties?: BackupPool.$Properties)
+    static encode(message: BackupPool.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): BackupPool
+  }
+  namespace BackupPool {
+    interface $Properties {
+      v?: number | null
+      name?: string | null
+      size?: number | null
+      minSize?: number | null
+      pgNum?: number | null
+      flags?: number | null
+      rule?: string | null
+      domains?: number | null
+      application?: { [k: string]: string } | null
+      options?: { [k: string]: string } | null
+      quotaMaxBytes?: number | null
+      quotaMaxObjects?: number | null
+      profileName?: string | null
+      profile?: { [k: string]: string } | null
+    }
+  }
+  class BackupSecret {
+    v: number
+    value: string
+    constructor(properties?: BackupSecret.$Properties)
+    static encode(message: BackupSecret.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): BackupSecret
+  }
+  namespace BackupSecret {
+    interface $Properties {
+      v?: number | null
+      value?: string | null
+    }
+  }
+  class BackupAttributes {
+    xattrs: KeyValue.$Properties[]
+    omapHeader: Uint8Array
+    omap: KeyValue.$Properties[]
+    constructor(properties?: BackupAttributes.$Properties)
+    static encode(message: BackupAttributes.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): BackupAttributes
+  }
+  namespace BackupAttributes {
+    interface $Properties {
+      xattrs?: KeyValue.$Properties[] | null
+      omapHeader?: Uint8Array | null
+      omap?: KeyValue.$Properties[] | null
+    }
+  }
+  class BackupRadosObject {
+    v: number
+    poolId: number
+    version: number
+    mtimeMs: number
+    size: number
+    attributes?: BackupAttributes.$Properties | null
+    pages: number
+    hasBlockMap: boolean
+    locator: string
+    name: string
+    pool: string
+    constructor(properties?: BackupRadosObject.$Properties)
+    static encode(message: BackupRadosObject.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): BackupRadosObject
+  }
+  namespace BackupRadosObject {
+    interface $Properties {
+      v?: number | null
+      poolId?: number | null
+      version?: number | null
+      mtimeMs?: number | null
+      size?: number | null
+      attributes?: BackupAttributes.$Properties | null
+      pages?: number | null
+      hasBlockMap?: boolean | null
+      locator?: string | null
+      name?: string | null
+      pool?: string | null
+    }
+  }
+  class BackupBucket {
+    v: number
+    record: Uint8Array
+    format: number
+    constructor(properties?: BackupBucket.$Properties)
+    static encode(message: BackupBucket.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): BackupBucket
+  }
+  namespace BackupBucket {
+    interface $Properties {
+      v?: number | null
+      record?: Uint8Array | null
+      format?: number | null
+    }
+  }
+  class BucketRestore {
+    v: number
+    backup: string
+    source: string
+    bucketId: string
+    after: Uint8Array
+    complete: boolean
+    expiring: boolean
+    constructor(properties?: BucketRestore.$Properties)
+    static encode(message: BucketRestore.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): BucketRestore
+  }
+  namespace BucketRestore {
+    interface $Properties {
+      v?: number | null
+      backup?: string | null
+      source?: string | null
+      bucketId?: string | null
+      after?: Uint8Array | null
+      complete?: boolean | null
+      expiring?: boolean | null
     }
   }
   class LockLocker {
@@ -3557,6 +3735,7 @@ export namespace sepiola {
   class MonRefusal {
     why: string
     isRemoved: boolean
+    recoveryEpoch: number
     constructor(properties?: MonRefusal.$Properties)
     static encode(message: MonRefusal.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -3566,6 +3745,7 @@ export namespace sepiola {
     interface $Properties {
       why?: string | null
       isRemoved?: boolean | null
+      recoveryEpoch?: number | null
     }
   }
   class MonForward {
@@ -3814,6 +3994,30 @@ export namespace sepiola {
       channel?: string | null
       text?: string | null
       rank?: string | null
+    }
+  }
+  class HealthWebhookState {
+    version: number
+    url: string
+    token: string
+    reported: { [k: string]: string }
+    firstId: number
+    nextId: number
+    dropped: number
+    constructor(properties?: HealthWebhookState.$Properties)
+    static encode(message: HealthWebhookState.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): HealthWebhookState
+  }
+  namespace HealthWebhookState {
+    interface $Properties {
+      version?: number | null
+      url?: string | null
+      token?: string | null
+      reported?: { [k: string]: string } | null
+      firstId?: number | null
+      nextId?: number | null
+      dropped?: number | null
     }
   }
   class PgMapMemory {
@@ -4300,6 +4504,7 @@ export namespace sepiola {
     oldestMap: number
     newestMap: number
     mounted: number
+    recoveryEpoch: number
     constructor(properties?: OsdSuperblock.$Properties)
     static encode(message: OsdSuperblock.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -4312,6 +4517,7 @@ export namespace sepiola {
       oldestMap?: number | null
       newestMap?: number | null
       mounted?: number | null
+      recoveryEpoch?: number | null
     }
   }
   class PgQuery {
@@ -5374,6 +5580,7 @@ export namespace sepiola {
     versionedMs: number
     closed: boolean
     foreignIds: boolean
+    replicationEpoch: number
     acl?: RgwAcl.$Properties | null
     swiftMetadata: RgwSwiftItem.$Properties[]
     swiftArchive: string
@@ -5402,6 +5609,7 @@ export namespace sepiola {
       versionedMs?: number | null
       closed?: boolean | null
       foreignIds?: boolean | null
+      replicationEpoch?: number | null
       acl?: RgwAcl.$Properties | null
       swiftMetadata?: RgwSwiftItem.$Properties[] | null
       swiftArchive?: string | null
@@ -5551,6 +5759,7 @@ export namespace sepiola {
     entry?: RgwDirEntry.$Properties | null
     lock?: RgwLock.$Properties | null
     foreignId: string
+    replication?: RgwReplication.$Properties | null
     constructor(properties?: RgwVersion.$Properties)
     static encode(message: RgwVersion.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -5568,6 +5777,7 @@ export namespace sepiola {
       entry?: RgwDirEntry.$Properties | null
       lock?: RgwLock.$Properties | null
       foreignId?: string | null
+      replication?: RgwReplication.$Properties | null
     }
   }
   class RgwLock {
@@ -5960,6 +6170,7 @@ export namespace sepiola {
     replica: boolean
     revision: number
     destinations: RgwDestinationState.$Properties[]
+    expiry: boolean
     constructor(properties?: RgwReplication.$Properties)
     static encode(message: RgwReplication.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -5970,6 +6181,7 @@ export namespace sepiola {
       replica?: boolean | null
       revision?: number | null
       destinations?: RgwDestinationState.$Properties[] | null
+      expiry?: boolean | null
     }
   }
   class RgwDestinationState {
@@ -5979,6 +6191,7 @@ export namespace sepiola {
     remoteId: string
     storageClass: string
     kmsKeyId: string
+    refused: boolean
     constructor(properties?: RgwDestinationState.$Properties)
     static encode(message: RgwDestinationState.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -5992,6 +6205,7 @@ export namespace sepiola {
       remoteId?: string | null
       storageClass?: string | null
       kmsKeyId?: string | null
+      refused?: boolean | null
     }
   }
   class RgwReplicationTarget {
@@ -6066,6 +6280,102 @@ export namespace sepiola {
       tag?: string | null
       all?: boolean | null
       after?: string | null
+    }
+  }
+  class RgwReplica {
+    v: number
+    compat: number
+    versionId: string
+    mtimeMs: number
+    marker: boolean
+    hasData: boolean
+    size: number
+    etag: string
+    checksum?: RgwChecksum.$Properties | null
+    parts: RgwPiece.$Properties[]
+    lock?: RgwLock.$Properties | null
+    constructor(properties?: RgwReplica.$Properties)
+    static encode(message: RgwReplica.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): RgwReplica
+  }
+  namespace RgwReplica {
+    interface $Properties {
+      v?: number | null
+      compat?: number | null
+      versionId?: string | null
+      mtimeMs?: number | null
+      marker?: boolean | null
+      hasData?: boolean | null
+      size?: number | null
+      etag?: string | null
+      checksum?: RgwChecksum.$Properties | null
+      parts?: RgwPiece.$Properties[] | null
+      lock?: RgwLock.$Properties | null
+    }
+  }
+  class RgwMigration {
+    v: number
+    compat: number
+    ownsBucket: boolean
+    settings: RgwMigratedSetting.$Properties[]
+    constructor(properties?: RgwMigration.$Properties)
+    static encode(message: RgwMigration.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): RgwMigration
+  }
+  namespace RgwMigration {
+    interface $Properties {
+      v?: number | null
+      compat?: number | null
+      ownsBucket?: boolean | null
+      settings?: RgwMigratedSetting.$Properties[] | null
+    }
+  }
+  class RgwMigratedSetting {
+    name: string
+    source: string
+    target: string
+    constructor(properties?: RgwMigratedSetting.$Properties)
+    static encode(message: RgwMigratedSetting.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): RgwMigratedSetting
+  }
+  namespace RgwMigratedSetting {
+    interface $Properties {
+      name?: string | null
+      source?: string | null
+      target?: string | null
+    }
+  }
+  class RgwPushedVersion {
+    v: number
+    compat: number
+    id: string
+    mtimeMs: number
+    size: number
+    etag: string
+    isMarker: boolean
+    targetId: string
+    targetEtag: string
+    uploadId: string
+    constructor(properties?: RgwPushedVersion.$Properties)
+    static encode(message: RgwPushedVersion.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): RgwPushedVersion
+  }
+  namespace RgwPushedVersion {
+    interface $Properties {
+      v?: number | null
+      compat?: number | null
+      id?: string | null
+      mtimeMs?: number | null
+      size?: number | null
+      etag?: string | null
+      isMarker?: boolean | null
+      targetId?: string | null
+      targetEtag?: string | null
+      uploadId?: string | null
     }
   }
   class StateHead {

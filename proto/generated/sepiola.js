@@ -1603,6 +1603,7 @@ class AuthTickets {
     this.globalId = 0
     this.serviceSecretsSealed = w.NO_BYTES
     this.restoredMs = 0
+    this.recovery = null
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeAuthTickets, m) }
@@ -1621,6 +1622,8 @@ function writeAuthTickets(m, b, p) {
   if (v != null && v.length > 0) { b[p++] = 42; p = w.writeBytes(b, p, v) }
   v = m.restoredMs
   if (v != null && v !== 0) { b[p++] = 48; p = w.writeU64(b, p, v) }
+  v = m.recovery
+  if (v != null) { b[p++] = 58; s = p++; p = writeMonRecovery(v, b, p); p = w.writeLength(b, s, p) }
   return p
 }
 function readAuthTickets(b, p, to) {
@@ -1636,6 +1639,7 @@ function readAuthTickets(b, p, to) {
       case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.globalId = v; continue
       case 42: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.serviceSecretsSealed = v; continue
       case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.restoredMs = v; continue
+      case 58: e = w.readEnd(b, p, to); v = readMonRecovery(b, w.readTo, e); p = e; m.recovery = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -1822,6 +1826,45 @@ function readOsdFailure(b, p, to) {
       case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.failed = v; continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.failedForMs = v; continue
       case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.immediate = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class OsdMapOffer {
+  constructor(m) {
+    this.osd = 0
+    this.oldest = 0
+    this.newest = 0
+    this.maps = w.NONE
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeOsdMapOffer, m) }
+  static decode(b) { return w.decode(readOsdMapOffer, b) }
+}
+function writeOsdMapOffer(m, b, p) {
+  let v, s
+  v = m.osd
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
+  v = m.oldest
+  if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
+  v = m.newest
+  if (v != null && v !== 0) { b[p++] = 24; p = w.writeU32(b, p, v) }
+  { const list = m.maps; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 34; p = w.writeBytes(b, p, v) } }
+  return p
+}
+function readOsdMapOffer(b, p, to) {
+  const m = new OsdMapOffer()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.osd = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.oldest = v; continue
+      case 24: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.newest = v; continue
+      case 34: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; w.countItem(); if (m.maps === w.NONE) m.maps = [v]; else m.maps.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -2845,6 +2888,7 @@ class MonMap {
     this.mons = w.NONE
     this.createdMs = 0
     this.membersEpoch = 0
+    this.recovery = null
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeMonMap, m) }
@@ -2863,6 +2907,8 @@ function writeMonMap(m, b, p) {
   if (v != null && v !== 0) { b[p++] = 40; p = w.writeU64(b, p, v) }
   v = m.membersEpoch
   if (v != null && v !== 0) { b[p++] = 48; p = w.writeU32(b, p, v) }
+  v = m.recovery
+  if (v != null) { b[p++] = 58; s = p++; p = writeMonRecovery(v, b, p); p = w.writeLength(b, s, p) }
   return p
 }
 function readMonMap(b, p, to) {
@@ -2878,6 +2924,43 @@ function readMonMap(b, p, to) {
       case 34: e = w.readEnd(b, p, to); v = readMonInfo(b, w.readTo, e); p = e; w.countItem(); if (m.mons === w.NONE) m.mons = [v]; else m.mons.push(v); continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.createdMs = v; continue
       case 48: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.membersEpoch = v; continue
+      case 58: e = w.readEnd(b, p, to); v = readMonRecovery(b, w.readTo, e); p = e; m.recovery = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class MonRecovery {
+  constructor(m) {
+    this.epoch = 0
+    this.osdEpoch = 0
+    this.osdModifiedMs = 0
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeMonRecovery, m) }
+  static decode(b) { return w.decode(readMonRecovery, b) }
+}
+function writeMonRecovery(m, b, p) {
+  let v
+  v = m.epoch
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
+  v = m.osdEpoch
+  if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
+  v = m.osdModifiedMs
+  if (v != null && v !== 0) { b[p++] = 24; p = w.writeU64(b, p, v) }
+  return p
+}
+function readMonRecovery(b, p, to) {
+  const m = new MonRecovery()
+  let v
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.epoch = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.osdEpoch = v; continue
+      case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.osdModifiedMs = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -3963,6 +4046,320 @@ function readScrubMap(b, p, to) {
       case 34: e = w.readEnd(b, p, to); v = readScrubObject(b, w.readTo, e); p = e; w.countItem(); if (m.objects === w.NONE) m.objects = [v]; else m.objects.push(v); continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; v = w.s32Of(v); m.result = v; continue
       case 50: e = w.readEnd(b, p, to); v = readScrubLogged(b, w.readTo, e); p = e; w.countItem(); if (m.logged === w.NONE) m.logged = [v]; else m.logged.push(v); continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class BackupPool {
+  constructor(m) {
+    this.v = 0
+    this.name = ''
+    this.size = 0
+    this.minSize = 0
+    this.pgNum = 0
+    this.flags = 0
+    this.rule = ''
+    this.domains = 0
+    this.application = w.NO_ENTRIES
+    this.options = w.NO_ENTRIES
+    this.quotaMaxBytes = 0
+    this.quotaMaxObjects = 0
+    this.profileName = ''
+    this.profile = w.NO_ENTRIES
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeBackupPool, m) }
+  static decode(b) { return w.decode(readBackupPool, b) }
+}
+function writeBackupPool(m, b, p) {
+  let v, s
+  v = m.v
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
+  v = m.name
+  if (v != null && v !== '') { b[p++] = 18; p = w.writeText(b, p, v) }
+  v = m.size
+  if (v != null && v !== 0) { b[p++] = 24; p = w.writeU32(b, p, v) }
+  v = m.minSize
+  if (v != null && v !== 0) { b[p++] = 32; p = w.writeU32(b, p, v) }
+  v = m.pgNum
+  if (v != null && v !== 0) { b[p++] = 40; p = w.writeU32(b, p, v) }
+  v = m.flags
+  if (v != null && v !== 0) { b[p++] = 48; p = w.writeU64(b, p, v) }
+  v = m.rule
+  if (v != null && v !== '') { b[p++] = 58; p = w.writeText(b, p, v) }
+  v = m.domains
+  if (v != null && v !== 0) { b[p++] = 64; p = w.writeU32(b, p, v) }
+  v = m.application
+  if (v != null) for (const k of Object.keys(v)) { b[p++] = 74; s = p++; b[p++] = 10; p = w.writeText(b, p, k); b[p++] = 18; p = w.writeText(b, p, v[k]); p = w.writeLength(b, s, p) }
+  v = m.options
+  if (v != null) for (const k of Object.keys(v)) { b[p++] = 82; s = p++; b[p++] = 10; p = w.writeText(b, p, k); b[p++] = 18; p = w.writeText(b, p, v[k]); p = w.writeLength(b, s, p) }
+  v = m.quotaMaxBytes
+  if (v != null && v !== 0) { b[p++] = 88; p = w.writeU64(b, p, v) }
+  v = m.quotaMaxObjects
+  if (v != null && v !== 0) { b[p++] = 96; p = w.writeU64(b, p, v) }
+  v = m.profileName
+  if (v != null && v !== '') { b[p++] = 106; p = w.writeText(b, p, v) }
+  v = m.profile
+  if (v != null) for (const k of Object.keys(v)) { b[p++] = 114; s = p++; b[p++] = 10; p = w.writeText(b, p, k); b[p++] = 18; p = w.writeText(b, p, v[k]); p = w.writeLength(b, s, p) }
+  return p
+}
+function readBackupPool(b, p, to) {
+  const m = new BackupPool()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.v = v; continue
+      case 18: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.name = v; continue
+      case 24: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.size = v; continue
+      case 32: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.minSize = v; continue
+      case 40: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.pgNum = v; continue
+      case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.flags = v; continue
+      case 58: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.rule = v; continue
+      case 64: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.domains = v; continue
+      case 74: {
+      e = w.readEnd(b, p, to); p = w.readTo; let k = ''; v = ''; while (p < e) { const t = b[p++], to = e, f = w.readEnd(b, p, to); if (t === 10) k = w.readText(b, w.readTo, f); else if (t === 18) v = w.readText(b, w.readTo, f); p = f }
+      w.countItem(); if (m.application === w.NO_ENTRIES) m.application = {}
+      if (k !== '__proto__') m.application[k] = v
+      continue }
+      case 82: {
+      e = w.readEnd(b, p, to); p = w.readTo; let k = ''; v = ''; while (p < e) { const t = b[p++], to = e, f = w.readEnd(b, p, to); if (t === 10) k = w.readText(b, w.readTo, f); else if (t === 18) v = w.readText(b, w.readTo, f); p = f }
+      w.countItem(); if (m.options === w.NO_ENTRIES) m.options = {}
+      if (k !== '__proto__') m.options[k] = v
+      continue }
+      case 88: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.quotaMaxBytes = v; continue
+      case 96: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.quotaMaxObjects = v; continue
+      case 106: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.profileName = v; continue
+      case 114: {
+      e = w.readEnd(b, p, to); p = w.readTo; let k = ''; v = ''; while (p < e) { const t = b[p++], to = e, f = w.readEnd(b, p, to); if (t === 10) k = w.readText(b, w.readTo, f); else if (t === 18) v = w.readText(b, w.readTo, f); p = f }
+      w.countItem(); if (m.profile === w.NO_ENTRIES) m.profile = {}
+      if (k !== '__proto__') m.profile[k] = v
+      continue }
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class BackupSecret {
+  constructor(m) {
+    this.v = 0
+    this.value = ''
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeBackupSecret, m) }
+  static decode(b) { return w.decode(readBackupSecret, b) }
+}
+function writeBackupSecret(m, b, p) {
+  let v, s
+  v = m.v
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
+  v = m.value
+  if (v != null && v !== '') { b[p++] = 18; p = w.writeText(b, p, v) }
+  return p
+}
+function readBackupSecret(b, p, to) {
+  const m = new BackupSecret()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.v = v; continue
+      case 18: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.value = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class BackupAttributes {
+  constructor(m) {
+    this.xattrs = w.NONE
+    this.omapHeader = w.NO_BYTES
+    this.omap = w.NONE
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeBackupAttributes, m) }
+  static decode(b) { return w.decode(readBackupAttributes, b) }
+}
+function writeBackupAttributes(m, b, p) {
+  let v, s
+  { const list = m.xattrs; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 10; s = p++; p = writeKeyValue(v, b, p); p = w.writeLength(b, s, p) } }
+  v = m.omapHeader
+  if (v != null && v.length > 0) { b[p++] = 18; p = w.writeBytes(b, p, v) }
+  { const list = m.omap; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 26; s = p++; p = writeKeyValue(v, b, p); p = w.writeLength(b, s, p) } }
+  return p
+}
+function readBackupAttributes(b, p, to) {
+  const m = new BackupAttributes()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 10: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; w.countItem(); if (m.xattrs === w.NONE) m.xattrs = [v]; else m.xattrs.push(v); continue
+      case 18: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.omapHeader = v; continue
+      case 26: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; w.countItem(); if (m.omap === w.NONE) m.omap = [v]; else m.omap.push(v); continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class BackupRadosObject {
+  constructor(m) {
+    this.v = 0
+    this.poolId = 0
+    this.version = 0
+    this.mtimeMs = 0
+    this.size = 0
+    this.attributes = null
+    this.pages = 0
+    this.hasBlockMap = false
+    this.locator = ''
+    this.name = ''
+    this.pool = ''
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeBackupRadosObject, m) }
+  static decode(b) { return w.decode(readBackupRadosObject, b) }
+}
+function writeBackupRadosObject(m, b, p) {
+  let v, s
+  v = m.v
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
+  v = m.poolId
+  if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
+  v = m.version
+  if (v != null && v !== 0) { b[p++] = 24; p = w.writeU64(b, p, v) }
+  v = m.mtimeMs
+  if (v != null && v !== 0) { b[p++] = 32; p = w.writeU64(b, p, v) }
+  v = m.size
+  if (v != null && v !== 0) { b[p++] = 40; p = w.writeU64(b, p, v) }
+  v = m.attributes
+  if (v != null) { b[p++] = 50; s = p++; p = writeBackupAttributes(v, b, p); p = w.writeLength(b, s, p) }
+  v = m.pages
+  if (v != null && v !== 0) { b[p++] = 56; p = w.writeU32(b, p, v) }
+  v = m.hasBlockMap
+  if (v != null && v !== false) { b[p++] = 64; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.locator
+  if (v != null && v !== '') { b[p++] = 74; p = w.writeText(b, p, v) }
+  v = m.name
+  if (v != null && v !== '') { b[p++] = 82; p = w.writeText(b, p, v) }
+  v = m.pool
+  if (v != null && v !== '') { b[p++] = 90; p = w.writeText(b, p, v) }
+  return p
+}
+function readBackupRadosObject(b, p, to) {
+  const m = new BackupRadosObject()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.v = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.poolId = v; continue
+      case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.version = v; continue
+      case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.mtimeMs = v; continue
+      case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.size = v; continue
+      case 50: e = w.readEnd(b, p, to); v = readBackupAttributes(b, w.readTo, e); p = e; m.attributes = v; continue
+      case 56: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.pages = v; continue
+      case 64: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.hasBlockMap = v; continue
+      case 74: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.locator = v; continue
+      case 82: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.name = v; continue
+      case 90: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.pool = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class BackupBucket {
+  constructor(m) {
+    this.v = 0
+    this.record = w.NO_BYTES
+    this.format = 0
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeBackupBucket, m) }
+  static decode(b) { return w.decode(readBackupBucket, b) }
+}
+function writeBackupBucket(m, b, p) {
+  let v, s
+  v = m.v
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
+  v = m.record
+  if (v != null && v.length > 0) { b[p++] = 18; p = w.writeBytes(b, p, v) }
+  v = m.format
+  if (v != null && v !== 0) { b[p++] = 24; p = w.writeU32(b, p, v) }
+  return p
+}
+function readBackupBucket(b, p, to) {
+  const m = new BackupBucket()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.v = v; continue
+      case 18: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.record = v; continue
+      case 24: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.format = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class BucketRestore {
+  constructor(m) {
+    this.v = 0
+    this.backup = ''
+    this.source = ''
+    this.bucketId = ''
+    this.after = w.NO_BYTES
+    this.complete = false
+    this.expiring = false
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeBucketRestore, m) }
+  static decode(b) { return w.decode(readBucketRestore, b) }
+}
+function writeBucketRestore(m, b, p) {
+  let v, s
+  v = m.v
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
+  v = m.backup
+  if (v != null && v !== '') { b[p++] = 18; p = w.writeText(b, p, v) }
+  v = m.source
+  if (v != null && v !== '') { b[p++] = 26; p = w.writeText(b, p, v) }
+  v = m.bucketId
+  if (v != null && v !== '') { b[p++] = 34; p = w.writeText(b, p, v) }
+  v = m.after
+  if (v != null && v.length > 0) { b[p++] = 42; p = w.writeBytes(b, p, v) }
+  v = m.complete
+  if (v != null && v !== false) { b[p++] = 48; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.expiring
+  if (v != null && v !== false) { b[p++] = 56; p = w.writeU32(b, p, v ? 1 : 0) }
+  return p
+}
+function readBucketRestore(b, p, to) {
+  const m = new BucketRestore()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.v = v; continue
+      case 18: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.backup = v; continue
+      case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.source = v; continue
+      case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.bucketId = v; continue
+      case 42: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.after = v; continue
+      case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.complete = v; continue
+      case 56: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.expiring = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -7708,6 +8105,7 @@ class MonRefusal {
   constructor(m) {
     this.why = ''
     this.isRemoved = false
+    this.recoveryEpoch = 0
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeMonRefusal, m) }
@@ -7719,6 +8117,8 @@ function writeMonRefusal(m, b, p) {
   if (v != null && v !== '') { b[p++] = 10; p = w.writeText(b, p, v) }
   v = m.isRemoved
   if (v != null && v !== false) { b[p++] = 16; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.recoveryEpoch
+  if (v != null && v !== 0) { b[p++] = 24; p = w.writeU32(b, p, v) }
   return p
 }
 function readMonRefusal(b, p, to) {
@@ -7730,6 +8130,7 @@ function readMonRefusal(b, p, to) {
     switch (t) {
       case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.why = v; continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.isRemoved = v; continue
+      case 24: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.recoveryEpoch = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -8287,6 +8688,62 @@ function readStoredLogEntry(b, p, to) {
       case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.channel = v; continue
       case 50: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.text = v; continue
       case 58: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.rank = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class HealthWebhookState {
+  constructor(m) {
+    this.version = 0
+    this.url = ''
+    this.token = ''
+    this.reported = w.NO_ENTRIES
+    this.firstId = 0
+    this.nextId = 0
+    this.dropped = 0
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeHealthWebhookState, m) }
+  static decode(b) { return w.decode(readHealthWebhookState, b) }
+}
+function writeHealthWebhookState(m, b, p) {
+  let v, s
+  v = m.version
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
+  v = m.url
+  if (v != null && v !== '') { b[p++] = 18; p = w.writeText(b, p, v) }
+  v = m.token
+  if (v != null && v !== '') { b[p++] = 26; p = w.writeText(b, p, v) }
+  v = m.reported
+  if (v != null) for (const k of Object.keys(v)) { b[p++] = 34; s = p++; b[p++] = 10; p = w.writeText(b, p, k); b[p++] = 18; p = w.writeText(b, p, v[k]); p = w.writeLength(b, s, p) }
+  v = m.firstId
+  if (v != null && v !== 0) { b[p++] = 40; p = w.writeU64(b, p, v) }
+  v = m.nextId
+  if (v != null && v !== 0) { b[p++] = 48; p = w.writeU64(b, p, v) }
+  v = m.dropped
+  if (v != null && v !== 0) { b[p++] = 56; p = w.writeU64(b, p, v) }
+  return p
+}
+function readHealthWebhookState(b, p, to) {
+  const m = new HealthWebhookState()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.version = v; continue
+      case 18: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.url = v; continue
+      case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.token = v; continue
+      case 34: {
+      e = w.readEnd(b, p, to); p = w.readTo; let k = ''; v = ''; while (p < e) { const t = b[p++], to = e, f = w.readEnd(b, p, to); if (t === 10) k = w.readText(b, w.readTo, f); else if (t === 18) v = w.readText(b, w.readTo, f); p = f }
+      w.countItem(); if (m.reported === w.NO_ENTRIES) m.reported = {}
+      if (k !== '__proto__') m.reported[k] = v
+      continue }
+      case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.firstId = v; continue
+      case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.nextId = v; continue
+      case 56: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.dropped = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -9342,6 +9799,7 @@ class OsdSuperblock {
     this.oldestMap = 0
     this.newestMap = 0
     this.mounted = 0
+    this.recoveryEpoch = 0
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeOsdSuperblock, m) }
@@ -9359,6 +9817,8 @@ function writeOsdSuperblock(m, b, p) {
   if (v != null && v !== 0) { b[p++] = 32; p = w.writeU32(b, p, v) }
   v = m.mounted
   if (v != null && v !== 0) { b[p++] = 40; p = w.writeU32(b, p, v) }
+  v = m.recoveryEpoch
+  if (v != null && v !== 0) { b[p++] = 48; p = w.writeU32(b, p, v) }
   return p
 }
 function readOsdSuperblock(b, p, to) {
@@ -9373,6 +9833,7 @@ function readOsdSuperblock(b, p, to) {
       case 24: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.oldestMap = v; continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.newestMap = v; continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.mounted = v; continue
+      case 48: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.recoveryEpoch = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -11618,6 +12079,7 @@ class RgwBucket {
     this.versionedMs = 0
     this.closed = false
     this.foreignIds = false
+    this.replicationEpoch = 0
     this.acl = null
     this.swiftMetadata = w.NONE
     this.swiftArchive = ''
@@ -11660,6 +12122,8 @@ function writeRgwBucket(m, b, p) {
   if (v != null && v !== false) { b[p++] = 176; b[p++] = 1; p = w.writeU32(b, p, v ? 1 : 0) }
   v = m.foreignIds
   if (v != null && v !== false) { b[p++] = 192; b[p++] = 1; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.replicationEpoch
+  if (v != null && v !== 0) { b[p++] = 200; b[p++] = 1; p = w.writeU32(b, p, v) }
   v = m.acl
   if (v != null) { b[p++] = 242; b[p++] = 1; s = p++; p = writeRgwAcl(v, b, p); p = w.writeLength(b, s, p) }
   { const list = m.swiftMetadata; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 194; b[p++] = 2; s = p++; p = writeRgwSwiftItem(v, b, p); p = w.writeLength(b, s, p) } }
@@ -11695,6 +12159,7 @@ function readRgwBucket(b, p, to) {
       case 168: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.versionedMs = v; continue
       case 176: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.closed = v; continue
       case 192: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.foreignIds = v; continue
+      case 200: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.replicationEpoch = v; continue
       case 242: e = w.readEnd(b, p, to); v = readRgwAcl(b, w.readTo, e); p = e; m.acl = v; continue
       case 322: e = w.readEnd(b, p, to); v = readRgwSwiftItem(b, w.readTo, e); p = e; w.countItem(); if (m.swiftMetadata === w.NONE) m.swiftMetadata = [v]; else m.swiftMetadata.push(v); continue
       case 330: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.swiftArchive = v; continue
@@ -12006,6 +12471,7 @@ class RgwVersion {
     this.entry = null
     this.lock = null
     this.foreignId = ''
+    this.replication = null
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwVersion, m) }
@@ -12033,6 +12499,8 @@ function writeRgwVersion(m, b, p) {
   if (v != null) { b[p++] = 74; s = p++; p = writeRgwLock(v, b, p); p = w.writeLength(b, s, p) }
   v = m.foreignId
   if (v != null && v !== '') { b[p++] = 122; p = w.writeText(b, p, v) }
+  v = m.replication
+  if (v != null) { b[p++] = 242; b[p++] = 1; s = p++; p = writeRgwReplication(v, b, p); p = w.writeLength(b, s, p) }
   return p
 }
 function readRgwVersion(b, p, to) {
@@ -12052,6 +12520,7 @@ function readRgwVersion(b, p, to) {
       case 66: e = w.readEnd(b, p, to); v = readRgwDirEntry(b, w.readTo, e); p = e; m.entry = v; continue
       case 74: e = w.readEnd(b, p, to); v = readRgwLock(b, w.readTo, e); p = e; m.lock = v; continue
       case 122: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.foreignId = v; continue
+      case 242: e = w.readEnd(b, p, to); v = readRgwReplication(b, w.readTo, e); p = e; m.replication = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -12887,6 +13356,7 @@ class RgwReplication {
     this.replica = false
     this.revision = 0
     this.destinations = w.NONE
+    this.expiry = false
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwReplication, m) }
@@ -12899,6 +13369,8 @@ function writeRgwReplication(m, b, p) {
   v = m.revision
   if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
   { const list = m.destinations; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 26; s = p++; p = writeRgwDestinationState(v, b, p); p = w.writeLength(b, s, p) } }
+  v = m.expiry
+  if (v != null && v !== false) { b[p++] = 32; p = w.writeU32(b, p, v ? 1 : 0) }
   return p
 }
 function readRgwReplication(b, p, to) {
@@ -12911,6 +13383,7 @@ function readRgwReplication(b, p, to) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.replica = v; continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.revision = v; continue
       case 26: e = w.readEnd(b, p, to); v = readRgwDestinationState(b, w.readTo, e); p = e; w.countItem(); if (m.destinations === w.NONE) m.destinations = [v]; else m.destinations.push(v); continue
+      case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.expiry = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -12925,6 +13398,7 @@ class RgwDestinationState {
     this.remoteId = ''
     this.storageClass = ''
     this.kmsKeyId = ''
+    this.refused = false
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwDestinationState, m) }
@@ -12944,6 +13418,8 @@ function writeRgwDestinationState(m, b, p) {
   if (v != null && v !== '') { b[p++] = 42; p = w.writeText(b, p, v) }
   v = m.kmsKeyId
   if (v != null && v !== '') { b[p++] = 50; p = w.writeText(b, p, v) }
+  v = m.refused
+  if (v != null && v !== false) { b[p++] = 56; p = w.writeU32(b, p, v ? 1 : 0) }
   return p
 }
 function readRgwDestinationState(b, p, to) {
@@ -12959,6 +13435,7 @@ function readRgwDestinationState(b, p, to) {
       case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.remoteId = v; continue
       case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.storageClass = v; continue
       case 50: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.kmsKeyId = v; continue
+      case 56: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.refused = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -13119,6 +13596,212 @@ function readRgwReplicationScan(b, p, to) {
       case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.tag = v; continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.all = v; continue
       case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.after = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class RgwReplica {
+  constructor(m) {
+    this.v = 0
+    this.compat = 0
+    this.versionId = ''
+    this.mtimeMs = 0
+    this.marker = false
+    this.hasData = false
+    this.size = 0
+    this.etag = ''
+    this.checksum = null
+    this.parts = w.NONE
+    this.lock = null
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeRgwReplica, m) }
+  static decode(b) { return w.decode(readRgwReplica, b) }
+}
+function writeRgwReplica(m, b, p) {
+  let v, s
+  v = m.v
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
+  v = m.compat
+  if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
+  v = m.versionId
+  if (v != null && v !== '') { b[p++] = 26; p = w.writeText(b, p, v) }
+  v = m.mtimeMs
+  if (v != null && v !== 0) { b[p++] = 32; p = w.writeU64(b, p, v) }
+  v = m.marker
+  if (v != null && v !== false) { b[p++] = 40; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.hasData
+  if (v != null && v !== false) { b[p++] = 48; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.size
+  if (v != null && v !== 0) { b[p++] = 56; p = w.writeU64(b, p, v) }
+  v = m.etag
+  if (v != null && v !== '') { b[p++] = 66; p = w.writeText(b, p, v) }
+  v = m.checksum
+  if (v != null) { b[p++] = 74; s = p++; p = writeRgwChecksum(v, b, p); p = w.writeLength(b, s, p) }
+  { const list = m.parts; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 82; s = p++; p = writeRgwPiece(v, b, p); p = w.writeLength(b, s, p) } }
+  v = m.lock
+  if (v != null) { b[p++] = 90; s = p++; p = writeRgwLock(v, b, p); p = w.writeLength(b, s, p) }
+  return p
+}
+function readRgwReplica(b, p, to) {
+  const m = new RgwReplica()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.v = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.compat = v; continue
+      case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.versionId = v; continue
+      case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.mtimeMs = v; continue
+      case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.marker = v; continue
+      case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.hasData = v; continue
+      case 56: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.size = v; continue
+      case 66: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.etag = v; continue
+      case 74: e = w.readEnd(b, p, to); v = readRgwChecksum(b, w.readTo, e); p = e; m.checksum = v; continue
+      case 82: e = w.readEnd(b, p, to); v = readRgwPiece(b, w.readTo, e); p = e; w.countItem(); if (m.parts === w.NONE) m.parts = [v]; else m.parts.push(v); continue
+      case 90: e = w.readEnd(b, p, to); v = readRgwLock(b, w.readTo, e); p = e; m.lock = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class RgwMigration {
+  constructor(m) {
+    this.v = 0
+    this.compat = 0
+    this.ownsBucket = false
+    this.settings = w.NONE
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeRgwMigration, m) }
+  static decode(b) { return w.decode(readRgwMigration, b) }
+}
+function writeRgwMigration(m, b, p) {
+  let v, s
+  v = m.v
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
+  v = m.compat
+  if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
+  v = m.ownsBucket
+  if (v != null && v !== false) { b[p++] = 24; p = w.writeU32(b, p, v ? 1 : 0) }
+  { const list = m.settings; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 34; s = p++; p = writeRgwMigratedSetting(v, b, p); p = w.writeLength(b, s, p) } }
+  return p
+}
+function readRgwMigration(b, p, to) {
+  const m = new RgwMigration()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.v = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.compat = v; continue
+      case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.ownsBucket = v; continue
+      case 34: e = w.readEnd(b, p, to); v = readRgwMigratedSetting(b, w.readTo, e); p = e; w.countItem(); if (m.settings === w.NONE) m.settings = [v]; else m.settings.push(v); continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class RgwMigratedSetting {
+  constructor(m) {
+    this.name = ''
+    this.source = ''
+    this.target = ''
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeRgwMigratedSetting, m) }
+  static decode(b) { return w.decode(readRgwMigratedSetting, b) }
+}
+function writeRgwMigratedSetting(m, b, p) {
+  let v, s
+  v = m.name
+  if (v != null && v !== '') { b[p++] = 10; p = w.writeText(b, p, v) }
+  v = m.source
+  if (v != null && v !== '') { b[p++] = 18; p = w.writeText(b, p, v) }
+  v = m.target
+  if (v != null && v !== '') { b[p++] = 26; p = w.writeText(b, p, v) }
+  return p
+}
+function readRgwMigratedSetting(b, p, to) {
+  const m = new RgwMigratedSetting()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.name = v; continue
+      case 18: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.source = v; continue
+      case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.target = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class RgwPushedVersion {
+  constructor(m) {
+    this.v = 0
+    this.compat = 0
+    this.id = ''
+    this.mtimeMs = 0
+    this.size = 0
+    this.etag = ''
+    this.isMarker = false
+    this.targetId = ''
+    this.targetEtag = ''
+    this.uploadId = ''
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeRgwPushedVersion, m) }
+  static decode(b) { return w.decode(readRgwPushedVersion, b) }
+}
+function writeRgwPushedVersion(m, b, p) {
+  let v, s
+  v = m.v
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
+  v = m.compat
+  if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
+  v = m.id
+  if (v != null && v !== '') { b[p++] = 26; p = w.writeText(b, p, v) }
+  v = m.mtimeMs
+  if (v != null && v !== 0) { b[p++] = 32; p = w.writeU64(b, p, v) }
+  v = m.size
+  if (v != null && v !== 0) { b[p++] = 40; p = w.writeU64(b, p, v) }
+  v = m.etag
+  if (v != null && v !== '') { b[p++] = 50; p = w.writeText(b, p, v) }
+  v = m.isMarker
+  if (v != null && v !== false) { b[p++] = 56; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.targetId
+  if (v != null && v !== '') { b[p++] = 66; p = w.writeText(b, p, v) }
+  v = m.targetEtag
+  if (v != null && v !== '') { b[p++] = 74; p = w.writeText(b, p, v) }
+  v = m.uploadId
+  if (v != null && v !== '') { b[p++] = 82; p = w.writeText(b, p, v) }
+  return p
+}
+function readRgwPushedVersion(b, p, to) {
+  const m = new RgwPushedVersion()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.v = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.compat = v; continue
+      case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.id = v; continue
+      case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.mtimeMs = v; continue
+      case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.size = v; continue
+      case 50: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.etag = v; continue
+      case 56: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.isMarker = v; continue
+      case 66: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.targetId = v; continue
+      case 74: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.targetEtag = v; continue
+      case 82: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.uploadId = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -13757,4 +14440,4 @@ function readStoreOmapLayer(b, p, to) {
   w.checkEnd(p, to)
   return m
 }
-export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, PoolSnap, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonJoin, MonRefusal, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredAnswer, StoredLogEntries, StoredLogEntry, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgLogSegment, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwStorageClass, RgwAccessKey, RgwServiceAccount, RgwQuota, RgwUser, RgwSwiftItem, RgwTableHeader, RgwAccount, RgwMember, RgwGroup, RgwManagedPolicy, RgwPolicyVersion, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwChecksum, RgwDirEntry, RgwVersion, RgwLock, RgwPending, RgwPiece, RgwManifest, RgwMetadata, RgwLargeObject, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwUsage, RgwUsageCategory, RgwTopic, RgwEvent, RgwReplication, RgwDestinationState, RgwReplicationTarget, RgwReplicationEntry, RgwReplicationScan, StateHead, StatePair, StateRecord, StoreSuperblock, StoreStats, StoreCheckpoint, StoreRecord, StoreTravelled, StoreSpan, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }
+export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdMapOffer, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, MonRecovery, PoolSnap, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, BackupPool, BackupSecret, BackupAttributes, BackupRadosObject, BackupBucket, BucketRestore, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonJoin, MonRefusal, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredAnswer, StoredLogEntries, StoredLogEntry, HealthWebhookState, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgLogSegment, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwStorageClass, RgwAccessKey, RgwServiceAccount, RgwQuota, RgwUser, RgwSwiftItem, RgwTableHeader, RgwAccount, RgwMember, RgwGroup, RgwManagedPolicy, RgwPolicyVersion, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwChecksum, RgwDirEntry, RgwVersion, RgwLock, RgwPending, RgwPiece, RgwManifest, RgwMetadata, RgwLargeObject, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwUsage, RgwUsageCategory, RgwTopic, RgwEvent, RgwReplication, RgwDestinationState, RgwReplicationTarget, RgwReplicationEntry, RgwReplicationScan, RgwReplica, RgwMigration, RgwMigratedSetting, RgwPushedVersion, StateHead, StatePair, StateRecord, StoreSuperblock, StoreStats, StoreCheckpoint, StoreRecord, StoreTravelled, StoreSpan, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }

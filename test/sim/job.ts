@@ -1,7 +1,7 @@
 // A job (one seed of one workload) and its outcome: the types that the runs, the campaign and the command line share.
 import type { workloadNames } from '../../src/lab-contract/seeds.ts'
 
-export type WorkloadName = (typeof workloadNames)[number]
+export type WorkloadName = (typeof workloadNames)[number] | 'backup'
 
 export interface RunOptions {
   /** False prevents clients from taking snapshots. It applies only to the object workloads. */

@@ -17,8 +17,12 @@ import { runImageSeed } from './runs/rbd.ts'
 import { runS3Seed } from './runs/s3.ts'
 import { runSpaceSeed } from './runs/space.ts'
 import { runStatesSeed } from './runs/states.ts'
+import { runUpgradeSeed } from './runs/upgrade.ts'
 
 export { workloadNames }
+
+/** A backup needs Node's scrypt and zstd. The path is a variable, so that the laboratory's bundle leaves the workload out. */
+const BACKUP_RUN = './runs/backup/run.ts'
 
 /** The workload of each seed in a mixed campaign. Most seeds run `objects`, because everything else is built on objects. */
 const mixture: readonly (WorkloadName | undefined)[] = [undefined, 'erasure', undefined, 'rbd', undefined, 'poolsnaps', undefined, 'cephfs']
@@ -83,6 +87,8 @@ async function runOnce({ workload, seed, snapshots, plain, pgNum }: Job, log?: L
     membership: () => counted(runMembershipSeed, seed, common),
     grow: () => counted(runGrowSeed, seed, common),
     monrecovery: () => counted(runMonitorRecoverySeed, seed, common),
+    backup: async () => counted((await import(BACKUP_RUN)).runBackupSeed, seed, common),
+    upgrade: () => counted(runUpgradeSeed, seed, common),
     'ceph-objects': () => objects(seed, { ...ofObjects, ceph: true }),
     'ceph-erasure': () => objects(seed, { ...ofObjects, erasure: true, ceph: true }),
     'ceph-poolsnaps': () => poolSnaps(seed, { ...common, ceph: true }),

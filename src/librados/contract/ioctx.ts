@@ -198,7 +198,10 @@ export interface IoCtx {
   /** Performs several read steps on one consistent state of an object, and returns their results in order. Rejects if a step fails. */
   operateRead<R extends readonly unknown[]>(oid: string, build: (op: ReadOp<[]>) => ReadOp<R>, options?: CallOptions): Promise<R>
 
-  /** Iterates over all objects in hash order. Objects that are created or removed during the listing may or may not appear. */
+  /**
+   * Iterates over all objects in hash order. Objects that are created or removed during the listing may or may not appear. A handle for a
+   * snapshot lists the objects of that snapshot.
+   */
   list(options?: ListOptions): AsyncIterable<ListedObject>
   /** Returns one page of objects and the cursor for the next page. */
   listPage(options?: ListOptions): Promise<ListPage>

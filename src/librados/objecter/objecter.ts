@@ -185,11 +185,11 @@ export class Objecter {
 
   /** Lists one page of a PG's objects. */
   async list(request: PgListRequest): Promise<MessageBody<'PgListReply'>> {
-    const { pool, place, cursor, max, namespace, allNamespaces } = request
+    const { pool, place, cursor, max, namespace, allNamespaces, snap = 0 } = request
     const question = new OsdQuery(
       { pool, flags: OpFlag.read },
       (placements) => placements.ofPg({ pool, seed: pgAtPlace(place, placements.map.pools.get(pool)?.pgNum ?? 1).seed }),
-      (session, tid, { pg }, epoch) => session.send('PgList', { tid, epoch, pg, cursor, max, namespace, allNamespaces }),
+      (session, tid, { pg }, epoch) => session.send('PgList', { tid, epoch, pg, cursor, max, namespace, allNamespaces, snap }),
     )
     const message = await this.#query(question, request)
     return message.body as MessageBody<'PgListReply'>

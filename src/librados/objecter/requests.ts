@@ -50,4 +50,5 @@ export interface PgListRequest extends CallOptions {
   readonly max: number
   readonly namespace: string
   readonly allNamespaces: boolean
+  readonly snap?: number
 }

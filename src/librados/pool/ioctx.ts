@@ -473,6 +473,7 @@ export class PoolIoCtx implements IoCtx {
       max: pageSize,
       namespace: this.namespace,
       allNamespaces,
+      snap: this.snap,
       ...options,
     })
     if (reply.result < 0) throw RadosError.of(reply.result, `cannot list the objects in pool ${this.poolName}: ${errorText(reply.result)}`)

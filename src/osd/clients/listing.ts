@@ -3,7 +3,18 @@ import type { MessageBody } from '../../../proto/mod.ts'
 import { ALL_NAMESPACES, errno, fromUtf8, type PgId, SepiolaError, utf8 } from '../../base/mod.ts'
 import type { TimerHandle } from '../../env/mod.ts'
 import type { Session } from '../../msg/types.ts'
-import { compareObjects, compareStored, keyOf, LogOp, type ObjectInfo, type ObjectKey, pgFromPb, servedPg } from '../core/mod.ts'
+import {
+  atSnapshot,
+  compareObjects,
+  compareStored,
+  keyOf,
+  LogOp,
+  NO_SNAPSHOTS,
+  type ObjectInfo,
+  type ObjectKey,
+  pgFromPb,
+  servedPg,
+} from '../core/mod.ts'
 import { isMember } from '../disk/pg-store.ts'
 import type { Pg } from '../pg/pg.ts'
 import { isDamage, repairHeadAndClones } from '../scrub/read-repair.ts'
@@ -72,14 +83,14 @@ export function listPg(host: ClientHost, session: Session, body: MessageBody<'Pg
   const namespace = body.allNamespaces ? ALL_NAMESPACES : body.namespace
   readPg(host, session, { pgid, epoch: body.epoch, namespace }, async (pg) => {
     const from = body.cursor.length > 0 ? decodeCursor(body.cursor) : undefined
-    const { objects, end, after } = await page(pg, namespace, from, Math.min(body.max || 1000, LIST_MAX))
+    const { objects, end, after } = await page(pg, namespace, from, Math.min(body.max || 1000, LIST_MAX), body.snap)
     const cursor = end || !after ? new Uint8Array(0) : encodeCursor(after)
     return { result: 0, objects, end, cursor, pgNum: host.map.pools.get(pgid.pool)?.pgNum ?? 0 }
   }).then(answer, (error) => host.fatal(error))
 }
 
-/** Lists up to `max` objects after `from`, in one namespace or in ALL_NAMESPACES. */
-export async function page(pg: Pg, namespace: string, from: ObjectKey | undefined, max: number): Promise<Page> {
+/** Lists up to `max` objects after `from`, in one namespace or in ALL_NAMESPACES. With `snap`, lists the objects of that snapshot. */
+export async function page(pg: Pg, namespace: string, from: ObjectKey | undefined, max: number, snap = 0): Promise<Page> {
   let after = from
   const found: ObjectKey[] = []
   let end = false
@@ -107,7 +118,7 @@ export async function page(pg: Pg, namespace: string, from: ObjectKey | undefine
       }
       after = oid
       if (namespace !== ALL_NAMESPACES && oid.namespace !== namespace) continue
-      if (await isVisible(pg, oid, behindClones.has(keyOf(oid)))) found.push(oid)
+      if (await (snap === 0 ? isVisible(pg, oid, behindClones.has(keyOf(oid))) : isInSnapshot(pg, oid, snap))) found.push(oid)
     }
     if (found.length < max && last && !end) after = last
   }
@@ -134,6 +145,12 @@ async function recordOf(pg: Pg, oid: ObjectKey): Promise<ObjectInfo | undefined>
 async function isVisible(pg: Pg, oid: ObjectKey, behindClones: boolean): Promise<boolean> {
   if (pg.core.missing.has(oid)) return pg.core.log.latest(oid)?.op !== LogOp.whiteout
   return !behindClones || !(await recordOf(pg, oid))?.whiteout
+}
+
+async function isInSnapshot(pg: Pg, oid: ObjectKey, snap: number): Promise<boolean> {
+  if (pg.core.missing.has(oid)) await pg.recovery.recovered(oid)
+  const info = await recordOf(pg, oid)
+  return info !== undefined && !pg.isRemovedSnap(snap) && atSnapshot(info.snapshots ?? NO_SNAPSHOTS, !info.whiteout, snap) !== undefined
 }
 
 /** An object whose hash does not match its name has a locator key in its object info. */

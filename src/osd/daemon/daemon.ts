@@ -27,6 +27,7 @@ import { MapStore, newerMaps } from '../disk/map-store.ts'
 import type { Pg } from '../pg/pg.ts'
 import { RecoveryPace } from '../recovery/pace.ts'
 import { OsdScrubs } from '../scrub/osd-scrubs.ts'
+import { WriteHolds } from '../snaps/write-holds.ts'
 import { OsdCounters } from '../stats/counters.ts'
 import { Stopwatch } from '../stats/stopwatch.ts'
 import { LargeReadThrottle } from '../throttling/large-reads.ts'
@@ -87,10 +88,12 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
     (message) => this.isRunning && this.#onPgMessage(this.whoami, message),
   )
   readonly history = new OpHistory()
+  readonly holds: WriteHolds = new WriteHolds(this)
   readonly counters = new OsdCounters()
   readonly objectStore: string
   #map: OSDMap | undefined
-  readonly #maps: MapStore
+  /** @internal */
+  readonly mapStore: MapStore
   readonly #loading: PgLoader
   readonly #creator: PgCreator
   readonly crushLocation: Readonly<Record<string, string>>
@@ -138,9 +141,9 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
     })
     this.scrubs = new OsdScrubs(this)
     this.copies = new CopyFetcher(this, (body) => serveCopyGet(this, this.whoami, body))
-    this.#maps = new MapStore(this.store)
-    this.#loading = new PgLoader(this, this.#maps)
-    this.#creator = new PgCreator(this, this.#maps)
+    this.mapStore = new MapStore(this.store)
+    this.#loading = new PgLoader(this, this.mapStore)
+    this.#creator = new PgCreator(this, this.mapStore)
     this.#peers = new FailureDetector(this)
   }
 
@@ -174,7 +177,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
   /** Loads the maps and PGs from the store. @throws SepiolaError if the stored data cannot be decoded. */
   async load(): Promise<void> {
     this.#leaseHorizon = this.env.clock.monotonic() + this.options.get('osd_read_lease_ms')
-    this.#map = await this.#maps.load()
+    this.#map = await this.mapStore.load()
     if (!(await this.#loading.atStart(this.#map))) this.#map = undefined
     await this.disk.look()
   }
@@ -218,10 +221,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
     this.#boot.state = 'stopped'
     this.copies.close()
     for (const timer of this.#timers) timer.cancel()
-    this.#reports.stop()
-    this.#peers.stop()
-    this.pace.stop()
-    for (const pg of this.pgs.values()) pg.stop()
+    for (const part of [this.#reports, this.#peers, this.pace, this.holds, ...this.pgs.values()]) part.stop()
     this.#mapWaiters.clear()
   }
 
@@ -244,7 +244,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
 
   // --- maps ---
   recentMap(epoch: number): OSDMap | undefined {
-    return this.#maps.recent(epoch)
+    return this.mapStore.recent(epoch)
   }
   onOsdMaps(body: MessageBody<'OsdMaps'>): void {
     if (this.#boot.state === 'stopped') return
@@ -266,7 +266,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
       if (body.newest > this.epoch && this.#boot.state !== 'stopping') this.#mon?.subscribe('osdmap', this.epoch + 1)
       return
     }
-    this.#maps.add(fresh, gap, this.#keepMapsFrom(body.oldest)).catch((error) => this.fatal(error))
+    this.mapStore.add(fresh, gap, this.#keepMapsFrom(body.oldest)).catch((error) => this.fatal(error))
     if (!this.#loading.isDue) {
       for (const map of fresh) this.#advance(map)
       this.#usePgs()
@@ -311,6 +311,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
 
   #mapChanged(): void {
     const { map } = this
+    this.holds.follow()
     this.copies.mapChanged()
     this.cephClients.mapChanged()
     this.#sessions.follow(map)

@@ -7,6 +7,7 @@ import type { PgOsd } from '../common/running-pg.ts'
 import type { CopyFetcher } from '../copy/fetch.ts'
 import type { CommitLatency } from '../disk/commit-latency.ts'
 import type { OsdScrubs } from '../scrub/osd-scrubs.ts'
+import type { WriteHolds } from '../snaps/write-holds.ts'
 import type { OsdCounters } from '../stats/counters.ts'
 import type { Stopwatch } from '../stats/stopwatch.ts'
 import type { LargeReadThrottle } from '../throttling/large-reads.ts'
@@ -18,6 +19,7 @@ export interface PgHost extends PgOsd {
   /** The history of client operations. */
   readonly history: { note(pgid: string, op: ClientOp, tookMs: number, complaintMs: number): void }
   readonly counters: OsdCounters
+  readonly holds: WriteHolds
   readonly stopwatch: Stopwatch
   readonly answers: LargeReadThrottle
   readonly recoverySlots: Throttle

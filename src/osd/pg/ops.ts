@@ -322,7 +322,7 @@ export class PgOps {
       return
     }
     const bytes = transactionBytes(outcome.changes as readonly Change[] as readonly StoreOp[])
-    const delay = pg.host.disk.delay(op.need, bytes, core.actingBackfill.map(osdOf), pg.host.whoami)
+    const delay = pg.host.holds.delay(core.pg.pool) ?? pg.host.disk.delay(op.need, bytes, core.actingBackfill.map(osdOf), pg.host.whoami)
     if (delay) return delay.then(() => (interval === pg.interval ? this.#order(op, state, context, ran, shardData) : undefined))
     const spaceError = pg.refusal(op.need, bytes)
     if (spaceError) {

@@ -19,7 +19,9 @@ import {
   abandonedKey,
   type Bucket,
   decodeRecord,
+  EPOCH_XATTR,
   entryOf,
+  epochValue,
   HEAD_XATTR,
   headName,
   historyName,
@@ -126,11 +128,27 @@ export class BucketIndex {
 
   /**
    * Writes a pending entry. Durable once resolved. Every call must be followed by `complete`.
-   * @throws S3Error NoSuchBucket, SlowDown; VersioningStartedError if versioning was enabled after the bucket's record was read.
+   * @throws S3Error NoSuchBucket, SlowDown; VersioningStartedError if versioning was enabled after the bucket's record was read, or if
+   * `followsRules` is set and the replication rules have changed since.
    */
-  prepare(bucket: Bucket, key: string, tag: string, kind: 'put' | 'delete'): Promise<PendingEntry> {
+  prepare(bucket: Bucket, key: string, tag: string, kind: 'put' | 'delete', followsRules = true): Promise<PendingEntry> {
     if (this.#entriesOf(bucket, key).waiting >= WAITING_MAX) return Promise.reject(new S3Error('SlowDown'))
-    return this.#pendingsOf(bucket.id).prepare(key, tag, bucket.versioning === '' ? kind : VERSION_KIND, kind === 'delete')
+    if (bucket.versioning === '') return this.#pendingsOf(bucket.id).prepare(key, tag, kind, kind === 'delete')
+    return this.#pendingsOf(bucket.id).prepare(
+      key,
+      tag,
+      VERSION_KIND,
+      kind === 'delete',
+      followsRules ? bucket.replicationEpoch : undefined,
+    )
+  }
+
+  /** Makes gateways with a cached record of the bucket read its new replication rules before they write. */
+  async rejectOlderEpochs({ id, replicationEpoch }: Bucket): Promise<void> {
+    const value = epochValue(replicationEpoch)
+    await this.#context.pools.index
+      .operate(pendingName(id), (op) => op.assertExists().cmpXattr(EPOCH_XATTR, 'lt', value).setXattr(EPOCH_XATTR, value), EVEN_IF_FULL)
+      .catch((error: unknown) => isCode(error, 'ECANCELED', 'ENOENT') || Promise.reject(error))
   }
 
   /**
@@ -171,6 +189,14 @@ export class BucketIndex {
     await this.#entriesOf(bucket, key).apply([await this.#lookAt(bucket, key)], along)
     this.#pendingsOf(bucket.id).noteChange()
     this.#pendingsOf(bucket.id).end(key, tag)
+  }
+
+  /** Writes the index entries of keys from their heads and histories, in a bucket that no client can write to yet. */
+  async build(bucket: Bucket, keys: readonly string[]): Promise<void> {
+    const found = await Promise.all(keys.map(async (key) => ({ key, state: await readEntry(this.#context, bucket, key) })))
+    const changes = found.flatMap(({ key, state }) => (state?.entry ? [{ key, ...state }] : []))
+    const shards = Map.groupBy(changes, ({ key }) => this.#entriesOf(bucket, key))
+    await Promise.all([...shards].map(([writer, some]) => writer.apply(some)))
   }
 
   async #lookAt(bucket: Bucket, key: string): Promise<Change> {

@@ -26,7 +26,7 @@ const SERVICES = [
   'src/rgw',
   'src/cephfs',
 ]
-const FRONT_END = [...SERVICES, 'src/locate', 'src/backup', 'src/lab-contract', 'cluster']
+const FRONT_END = [...SERVICES, 'src/locate', 'src/backup', 'src/migrate', 'src/lab-contract', 'cluster']
 
 /** The modules by folder, from the lowest layer to the highest. */
 export const modules: Readonly<Record<string, Module>> = {
@@ -59,12 +59,12 @@ export const modules: Readonly<Record<string, Module>> = {
   'src/datadir': { imports: ['src/base', 'src/env', 'src/msg', 'src/store'], publicFiles: 'all' },
   'src/mon': {
     imports: [...COMMON, 'src/paxos', 'src/maps', 'src/msg', 'src/ceph', 'src/store'],
-    publicFiles: ['types.ts', 'upgrade.ts', 'requests/nested-messages.ts'],
+    publicFiles: ['types.ts', 'upgrade.ts', 'requests/nested-messages.ts', 'store/recover.ts'],
   },
   'src/osd': { imports: [...COMMON, ...MAPS, 'src/msg', 'src/ceph', 'src/store'], publicFiles: ['pg/pg.ts'] },
   'src/librados': { imports: [...COMMON, ...MAPS, 'src/msg', 'src/datadir'], publicFiles: ['types.ts', 'pool/stream-reader.ts'] },
   'src/mds': { imports: [...COMMON, 'src/librados', 'src/maps', 'src/msg'] },
-  'src/rbd': { imports: [...COMMON, 'src/ceph', 'src/librados'] },
+  'src/rbd': { imports: [...COMMON, 'src/ceph', 'src/librados'], publicFiles: ['pool/snapshot-objects.ts'] },
   'src/rgw': {
     imports: [...COMMON, 'src/librados'],
     publicFiles: [
@@ -76,7 +76,9 @@ export const modules: Readonly<Record<string, Module>> = {
       'admin/open-store.ts',
       'auth/key-holder.ts',
       'store.ts',
+      'stored.ts',
       'events/webhooks.ts',
+      'migration/mod.ts',
       'minio/encrypted-body.ts',
       's3-client/mod.ts',
       'signatures/canonical.ts',
@@ -85,10 +87,11 @@ export const modules: Readonly<Record<string, Module>> = {
   },
   'src/cephfs': {
     imports: [...COMMON, 'src/librados', 'src/maps', 'src/msg'],
-    publicFiles: ['sftp/mod.ts', 'sftp/files.ts', 'sftp/text.ts', 'unmount-on-abort.ts'],
+    publicFiles: ['client/data/striper.ts', 'sftp/mod.ts', 'sftp/files.ts', 'sftp/text.ts', 'unmount-on-abort.ts'],
   },
   'src/locate': { imports: SERVICES },
   'src/backup': { imports: SERVICES },
+  'src/migrate': { imports: [...COMMON, 'src/librados', 'src/rgw'] },
   'src/lab-contract': { imports: [], publicFiles: 'all' },
   cluster: {
     imports: SERVICES,
@@ -99,6 +102,9 @@ export const modules: Readonly<Record<string, Module>> = {
       'daemons/sweeper.ts',
       'dashboard/main.ts',
       'service/mod.ts',
+      // Rare commands, which the others do not load.
+      'machines/monitor-key.ts',
+      'machines/recover-monitor.ts',
       // The parts that the entry points wire together.
       'containers/mod.ts',
       'dashboard/starter.ts',

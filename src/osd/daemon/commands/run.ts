@@ -12,6 +12,7 @@ import {
   utf8,
   version,
 } from '../../../base/mod.ts'
+import { writeHoldsOf } from '../../../maps/mod.ts'
 import type { Session } from '../../../msg/types.ts'
 import { checkCommandAccess } from '../../clients/access.ts'
 import { opsInFlight } from '../../clients/op-tracker.ts'
@@ -72,6 +73,7 @@ const OSD_COMMANDS: Readonly<Record<string, OsdCommand>> = {
     run: ({ options }, command) => ({ json: {}, text: injectArgs(options, command['injected_args']) }),
   },
   injectdataerr: { permission: 'rw', run: async (osd, command) => ({ text: await injectDataError(osd, command) }) },
+  dump_write_holds: { permission: 'r', run: ({ map }) => ({ json: [...map.pools.values()].flatMap(writeHoldsOf) }) },
   dump_blocked_ops: { permission: 'r', run: (osd) => ({ json: opsInFlight(osd, osd.options.get('osd_op_complaint_time_ms')) }) },
   // As in Ceph, this clears OSD_TOO_MANY_REPAIRS. Here it also acknowledges OSD_RECORDS_LOST.
   clear_shards_repaired: {

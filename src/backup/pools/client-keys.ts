@@ -1,0 +1,41 @@
+// The keys and capabilities of the cluster's clients (`sepiola auth`). A cluster keeps its own administrator, daemons and machines.
+import { pb } from '../../../proto/mod.ts'
+import { compareBytes, fromUtf8, machineEntity, utf8 } from '../../base/mod.ts'
+import { absent } from '../../librados/mod.ts'
+import type { CaptureContext, RestoreContext, RestoreStep } from '../section.ts'
+import { command } from './monitors.ts'
+import { decodeValue, RECORD_VERSION } from './records.ts'
+
+const SECTION = 'pools/client-keys'
+
+const isClient = (name: string): boolean =>
+  name.startsWith('client.') && name !== 'client.admin' && !name.startsWith('client.rgw.') && !name.startsWith(machineEntity(''))
+
+export async function captureClientKeys(context: CaptureContext): Promise<void> {
+  const { auth_dump: all } = JSON.parse(await command(context, { prefix: 'auth ls', format: 'json' })) as {
+    auth_dump: { entity: string }[]
+  }
+  const names = all.flatMap(({ entity }) => (isClient(entity) ? [utf8(entity)] : [])).sort(compareBytes)
+  await context.section(SECTION, async (writer) => {
+    for (const key of names) {
+      const keyring = await absent(command(context, { prefix: 'auth get', entity: fromUtf8(key) }))
+      if (keyring !== undefined) await writer.add({ key, value: pb.BackupSecret.encode({ v: RECORD_VERSION, value: keyring }), chunks: [] })
+    }
+  })
+}
+
+export function planClientKeys(context: RestoreContext): RestoreStep[] {
+  return context.sections(SECTION).map((section) => ({
+    name: 'client keys',
+    conflicts: async () => false,
+    async run() {
+      for await (const { key, value } of section.records()) {
+        const [entity, keyring] = [fromUtf8(key), decodeValue(pb.BackupSecret, value).value]
+        const existing = await absent(command(context, { prefix: 'auth get', entity }))
+        if (existing === undefined) await command(context, { prefix: 'auth add', entity }, utf8(keyring))
+        else if (existing !== keyring)
+          context.note(`${entity} exists and keeps its key and capabilities, which differ from those in the backup`)
+      }
+    },
+  }))
+}

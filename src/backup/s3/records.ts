@@ -1,0 +1,124 @@
+// The gateway's records other than buckets: users, keys, accounts, groups, roles, policies, providers, topics, storage classes and the
+// usage log. The root and meta pools are copied whole, so a new kind of record needs no change here. A restore only adds what is missing.
+import { pb } from '../../../proto/mod.ts'
+import { compareBytes, equalBytes, fromUtf8, joinChunks, SepiolaError } from '../../base/mod.ts'
+import { absent, type IoCtx, isCode } from '../../librados/mod.ts'
+import { decodeRecord, encodeRecord, type Pools, queueName, userBuckets } from '../../rgw/stored.ts'
+import { inOrder } from '../pools/ahead.ts'
+import type { Entry } from '../pools/attributes.ts'
+import { createObject, type ObjectContent } from '../pools/create-object.ts'
+import { contentOf, ObjectCopier } from '../pools/objects.ts'
+import { decodeValue, joinKey, splitKey } from '../pools/records.ts'
+import type { CaptureContext, RestoreContext } from '../section.ts'
+import { RESTORES_NAMESPACE } from './restore-bucket.ts'
+import { isSameUser, mergeUser } from './users.ts'
+
+/** The record keys are POOL, NAMESPACE, NAME, where POOL is root, meta or log. */
+const SECTION = 's3/records'
+const TOPICS = 'topics'
+const AT_A_TIME = 16
+const ATTEMPTS = 20
+
+const poolsByRole = ({ root, users, gc }: Pools): Readonly<Record<string, IoCtx>> => ({ root, meta: users, log: gc })
+function placeOf(pools: Pools, key: Uint8Array): { role: string; io: IoCtx; oid: string } {
+  const [role = '', namespace = '', oid = ''] = splitKey(key)
+  const pool = poolsByRole(pools)[role]
+  if (!pool) throw new SepiolaError('EBADMSG', `the backup has an S3 record of the unknown pool '${role}'`)
+  return { role, io: pool.withNamespace(namespace), oid }
+}
+const isIn = (io: IoCtx, place: IoCtx): boolean => io.poolId === place.poolId && io.namespace === place.namespace
+
+/** Lists the buckets' names and the keys of the other records. The log pool has mostly queues of work, which a backup leaves out. */
+export async function listRecords(pools: Pools, signal: AbortSignal): Promise<{ buckets: string[]; keys: Uint8Array[] }> {
+  const buckets: string[] = []
+  const keys = [joinKey('log', pools.events.namespace, TOPICS)]
+  for await (const { oid } of pools.usage.list({ signal })) keys.push(joinKey('log', pools.usage.namespace, oid))
+  for await (const { oid, namespace } of pools.root.list({ allNamespaces: true, signal })) keys.push(joinKey('root', namespace, oid))
+  for await (const { oid, namespace } of pools.users.list({ allNamespaces: true, signal })) {
+    const isBucketList = namespace === pools.users.namespace && oid.endsWith(userBuckets(''))
+    if (namespace === pools.buckets.namespace) buckets.push(oid)
+    else if (!isBucketList && namespace !== RESTORES_NAMESPACE) keys.push(joinKey('meta', namespace, oid))
+  }
+  return { buckets: buckets.sort(), keys: keys.sort(compareBytes) }
+}
+
+export async function captureRecords(context: CaptureContext, pools: Pools, keys: readonly Uint8Array[]): Promise<void> {
+  const copier = new ObjectCopier()
+  await context.section(SECTION, async (writer) => {
+    for await (const one of inOrder(keys, AT_A_TIME, (key) => copier.capture(context, writer, { ...placeOf(pools, key), key })))
+      if (one) await writer.add(one.record)
+  })
+}
+
+async function* savedRecords(context: RestoreContext, pools: Pools, prefix?: Uint8Array) {
+  for (const section of context.sections(SECTION)) {
+    for await (const { key, value, chunks } of section.records(prefix)) {
+      const object = decodeValue(pb.BackupRadosObject, value)
+      yield { ...placeOf(pools, key), content: () => contentOf(context, object, chunks) }
+    }
+  }
+}
+async function dataOf(content: ObjectContent): Promise<Uint8Array> {
+  const chunks: Uint8Array[] = []
+  for await (const { data } of content.data) chunks.push(data)
+  return joinChunks(chunks)
+}
+
+/** Whether a user of the backup has the ID of an unrelated user of the cluster, who would receive its buckets. */
+export async function hasUserConflict(context: RestoreContext, pools: Pools): Promise<boolean> {
+  let found = false
+  for await (const { io, oid, content } of savedRecords(context, pools, joinKey('meta', pools.users.namespace))) {
+    const existing = await absent(io.read(oid))
+    if (!existing || isSameUser(existing, await dataOf(content()))) continue
+    context.note(`the cluster has another S3 user with the ID '${oid}'; rename it with 'sepiola user rename'`)
+    found = true
+  }
+  return found
+}
+
+export async function restoreRecords(context: RestoreContext, pools: Pools): Promise<void> {
+  const restored = inOrder(savedRecords(context, pools), AT_A_TIME, async ({ role, io, oid, content }) => {
+    const what = `S3 record '${oid}' (${io.namespace || role})`
+    // Every visible topic has a queue.
+    if (isIn(io, pools.events)) {
+      for await (const { omap } of content().attributes) for (const [name] of omap) await io.operate(queueName(name), (op) => op.create())
+    }
+    if (await createObject(context, io, oid, content())) return
+    const data = await dataOf(content())
+    if (isIn(io, pools.users)) return mergeUser(context, io, oid, data)
+    // Each cluster has its own zone record and its own key for sessions.
+    if (role !== 'root' && !equalBytes(await io.read(oid), data)) context.note(`${what} exists and differs from the backup; it was kept`)
+    for await (const { omap } of content().attributes) {
+      const kept = await addEntries(io, oid, omap, isIn(io, pools.iam))
+      for (const name of isIn(io, pools.usage) ? [] : kept)
+        context.note(`'${name}' in ${what} exists and differs from the backup; it was kept`)
+    }
+  })
+  for await (const _ of restored) context.signal.throwIfAborted()
+}
+
+/**
+ * Adds the omap entries that an object lacks. @returns the names of those that exist with another value.
+ * @param isTable whether the object is an IAM table (src/rgw/identity/table.ts). Its "i" entries precede the "n" entries that they name.
+ */
+async function addEntries(io: IoCtx, oid: string, entries: readonly Entry[], isTable: boolean): Promise<string[]> {
+  const ownerOf = ([key, value]: Entry): string => (isTable && key.startsWith('i') ? `n${fromUtf8(value).toLowerCase()}` : key)
+  const keys = new Set(entries.flatMap((entry) => [entry[0], ownerOf(entry)]))
+  for (let attempt = 0; entries.length > 0; attempt++) {
+    const [{ version }, header, found] = await io.operateRead(oid, (op) => op.stat().omapGetHeader().omapGetByKeys(keys))
+    const added = entries.filter((entry) => !found.has(entry[0]) && !found.has(ownerOf(entry)))
+    try {
+      if (added.length > 0)
+        await io.operate(oid, (op) => {
+          op.assertVersion(version).omapSet(added)
+          if (!isTable) return
+          const { count } = decodeRecord(pb.RgwTableHeader, header, 'the header of an IAM table')
+          op.omapSetHeader(encodeRecord(pb.RgwTableHeader, { count: count + added.filter(([key]) => key.startsWith('n')).length }))
+        })
+      return entries.flatMap(([key, value]) => (equalBytes(found.get(key) ?? value, value) ? [] : key.slice(isTable ? 1 : 0)))
+    } catch (error) {
+      if (attempt >= ATTEMPTS || !isCode(error, 'ERANGE', 'EOVERFLOW')) throw error
+    }
+  }
+  return []
+}

@@ -1,0 +1,39 @@
+// Restores an S3 user whose ID the cluster already has. A new cluster creates its own administrator, and often the users of its settings.
+import { pb } from '../../../proto/mod.ts'
+import type { IoCtx } from '../../librados/mod.ts'
+import { decodeRecord, uniqueIdOf } from '../../rgw/stored.ts'
+import type { RestoreContext } from '../section.ts'
+
+const decode = (bytes: Uint8Array): pb.RgwUser => decodeRecord(pb.RgwUser, bytes, 'a user')
+const idOf = (user: pb.RgwUser): string => uniqueIdOf({ ...user, uniqueId: user.uniqueId || undefined })
+
+/** Whether two records stand for the same person: they have one origin, are both administrators, or share an access key and its secret. */
+export function isSameUser(existing: Uint8Array, saved: Uint8Array): boolean {
+  const [a, b] = [decode(existing), decode(saved)]
+  const sharesKey = a.keys.some((one) => b.keys.some((other) => one.accessKey === other.accessKey && one.secretKey === other.secretKey))
+  return idOf(a) === idOf(b) || (a.admin && b.admin) || sharesKey
+}
+
+/** Identifies an item in one of a user's lists. */
+const nameOf = (item: string | { accessKey?: string; name?: string }): string | undefined =>
+  typeof item === 'string' ? item : (item.accessKey ?? item.name)
+
+/**
+ * Gives a user that was created anew the keys, policies, groups, quotas and other items that it had in the backup, and keeps all its own. A
+ * user of the same origin is left alone, so that a key which was revoked after the backup stays revoked.
+ */
+export async function mergeUser(context: RestoreContext, io: IoCtx, uid: string, savedBytes: Uint8Array): Promise<void> {
+  const [{ version }, bytes] = await io.operateRead(uid, (op) => op.stat().read())
+  const [existing, saved] = [decode(bytes), decode(savedBytes)]
+  if (idOf(existing) === idOf(saved)) return
+  if (!isSameUser(bytes, savedBytes)) return context.note(`S3 user '${uid}' was created during the restore, and was kept`)
+  const merged: Record<string, unknown> = { ...existing, v: Math.max(existing.v, saved.v), compat: Math.max(existing.compat, saved.compat) }
+  for (const [field, value] of Object.entries(saved)) {
+    const own = merged[field]
+    if (Array.isArray(value) && Array.isArray(own))
+      merged[field] = [...own, ...value.filter((item) => !own.some((other) => nameOf(other) === nameOf(item)))]
+    else if (typeof value === 'object' || field === 'boundary') merged[field] = own || value
+  }
+  await io.operate(uid, (op) => op.assertVersion(version).writeFull(pb.RgwUser.encode(merged)))
+  context.note(`S3 user '${uid}' exists; it keeps its own keys and settings, and received the others from the backup`)
+}

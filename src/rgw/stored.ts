@@ -1,0 +1,12 @@
+// The gateway's stored layout, for programs that copy its RADOS objects.
+export { bucketArn, plainBucketName, splitBucketName } from './access/accounts.ts'
+export { defaultLimits, newTag } from './bucket/context.ts'
+export { openHead } from './bucket/heads.ts'
+export { headOf, olderVersions } from './bucket/history.ts'
+export * from './bucket/layout.ts'
+export { listAllKeys } from './bucket/list.ts'
+export { dataPoolOf } from './bucket/storage-classes.ts'
+export { ByteBudget } from './bucket/stripes.ts'
+export { ensurePools, type Pools } from './common/rados.ts'
+export { queueName } from './events/topics.ts'
+export { uniqueIdOf } from './identity/users.ts'
