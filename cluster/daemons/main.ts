@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs'
 import { clearInterval, setInterval, setTimeout } from 'node:timers'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { hostPort, isError } from '../../src/base/mod.ts'
+import { hostPort, isError, Options } from '../../src/base/mod.ts'
 import { removeTemporaryCluster } from '../../src/datadir/creation.ts'
 import { daemonState, isAlive, logBytes, removePidFile, writePidFile } from '../../src/datadir/daemon-state.ts'
 import { replaceFile } from '../../src/datadir/files.ts'
@@ -24,7 +24,6 @@ import { daemonTls } from '../../src/datadir/tls.ts'
 import {
   countBuffers,
   createNodeEnv,
-  createPinoLogger,
   createPrivateFiles,
   keepCodeInPauses,
   limitBufferGarbage,
@@ -36,6 +35,7 @@ import type { S3Fault } from '../../src/rgw/mod.ts'
 import { type Faults, injectable, readFaults } from '../faults/injected.ts'
 import { partitionable, readPartition } from '../faults/partitions.ts'
 import { readUses, remainingFaults, usesWith } from '../faults/s3-faults.ts'
+import { BoundedLog } from './bounded-log.ts'
 import { becomeDaemon, notifyParent, wakePaused } from './processes.ts'
 import { type RunningDaemon, startDaemon } from './start.ts'
 
@@ -85,7 +85,8 @@ async function waitForDependents(dir: string, layout: ClusterLayout, { kind }: D
  * graceful stop and 1 after a failure.
  */
 export async function daemonMain(dir: string, name: string): Promise<void> {
-  const log = createPinoLogger({ level: process.env['SEPIOLA_LOG_LEVEL'] ?? 'info' })
+  const bounded = new BoundedLog(dir, name)
+  const log = bounded.createLogger()
   createPrivateFiles()
   let isRunning = false
   const fail = async (what: string, cause: unknown): Promise<never> => {
@@ -104,7 +105,8 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
   try {
     const daemon = parseDaemonId(name)
     const layout = readLayout(dir)
-    const logFrom = logBytes(dir, name)
+    const options = new Options(layout.options)
+    let logFrom = logBytes(dir, name)
     const base = createNodeEnv({ logger: log, tls: daemonTls(dir, layout) })
     let names = daemonsByAddress(layout)
     let started: RunningDaemon | undefined
@@ -124,6 +126,17 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
     isRunning = true
     const keepAlive = setInterval(() => {}, 1 << 30)
     let stopping: Promise<void> | undefined
+    // Only the holder of the lock rotates the log.
+    bounded.options = options
+    bounded.onRotated = () => {
+      const isRecorded = logFrom === 0
+      logFrom = 0
+      try {
+        if (!isRecorded && !stopping) writePidFile(dir, name, { ready: started !== undefined, logFrom })
+      } catch {
+        // The disk is full. The offset serves only to find the cause of an exit.
+      }
+    }
     let reserving: Promise<void> | undefined
     const end = async (reason: string): Promise<void> => {
       log.info({ daemon: name, reason }, 'stopping')
@@ -158,6 +171,7 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
       layout,
       daemon,
       (error) => void fail('exiting after a fatal error', error),
+      { options },
     )
     followFaults()
     signals.on('SIGHUP', () => {

@@ -4,11 +4,12 @@ import { closeSync, openSync, writeSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
 import { setTimeout } from 'node:timers'
 import { fileURLToPath } from 'node:url'
-import { SepiolaError } from '../../src/base/mod.ts'
+import { Options, SepiolaError } from '../../src/base/mod.ts'
 import { daemonState, isAlive, logBytes, processOf, removePidFile, writePidFile } from '../../src/datadir/daemon-state.ts'
 import { describeSignalExit, lastError } from '../../src/datadir/exit-cause.ts'
 import { replaceFile, unwritable } from '../../src/datadir/files.ts'
-import { type ClusterLayout, daemonsOf, paths } from '../../src/datadir/layout.ts'
+import { type ClusterLayout, daemonsOf, paths, readLayout } from '../../src/datadir/layout.ts'
+import { rotateLog } from '../../src/env/node/log-rotation.ts'
 import {
   type HeldLock,
   isRunning,
@@ -21,6 +22,7 @@ import {
   startupHeapOptions,
   takeLock,
 } from '../../src/env/node/mod.ts'
+import { logLimitsOf } from './bounded-log.ts'
 
 /** Returns the script that runs a daemon: the built program if this file is bundled into a chunk of dist/, otherwise its source. */
 export function entryPoint(): string {
@@ -80,8 +82,10 @@ export async function becomeDaemon(dir: string, daemon: string, logFrom?: number
  */
 export async function spawnDaemon(dir: string, daemon: string, signal?: AbortSignal): Promise<void> {
   if (signal?.aborted) throw new SepiolaError('ECANCELED', `the start of ${daemon} was cancelled`)
-  const logFrom = logBytes(dir, daemon)
   const { ended } = daemonState(dir, daemon)
+  // A daemon that fails at every start never gets to rotate its own log.
+  rotateLog(paths.log(dir, daemon), logLimitsOf(new Options(readLayout(dir).options)))
+  const logFrom = logBytes(dir, daemon)
   const log = openLog(dir, daemon)
   if (ended !== undefined) writeSync(log, `${JSON.stringify({ level: 40, time: new Date(), daemon, msg: `the previous run ${ended}` })}\n`)
   removeFile(paths.ended(dir, daemon))

@@ -1,10 +1,12 @@
 // The entry point of the dashboard's process. The dashboard is not a cluster daemon: faults do not affect it, so it can always show and
 // clear them.
 import { setInterval } from 'node:timers'
+import { Options } from '../../src/base/mod.ts'
 import { daemonState, isAlive, isStarting, removePidFile, writePidFile } from '../../src/datadir/daemon-state.ts'
 import { DASHBOARD, daemonsOf, followLayout, paths, readLayout } from '../../src/datadir/layout.ts'
 import { whenAbandoned } from '../../src/datadir/owner-process.ts'
-import { createPinoLogger, receiveSignals } from '../../src/env/node/mod.ts'
+import { receiveSignals } from '../../src/env/node/mod.ts'
+import { BoundedLog } from '../daemons/bounded-log.ts'
 import { processRunner } from '../daemons/process-runner.ts'
 import { becomeDaemon, notifyParent, wakePaused } from '../daemons/processes.ts'
 import { readSettings } from './settings.ts'
@@ -19,12 +21,14 @@ const OUTLIVES_MS = 60_000
 
 /** Runs the dashboard until it is signalled to stop. The promise resolves once it has started. */
 export async function dashboardMain(dir: string): Promise<void> {
-  const log = createPinoLogger({ level: process.env['SEPIOLA_LOG_LEVEL'] ?? 'info' }).child({ daemon: DASHBOARD })
+  const bounded = new BoundedLog(dir, DASHBOARD)
+  const log = bounded.createLogger().child({ daemon: DASHBOARD })
   try {
     const layout = followLayout(dir, readLayout(dir))
     const runner = processRunner(dir, layout)
     const settings = readSettings(dir)
     const lock = await becomeDaemon(dir, DASHBOARD)
+    bounded.options = new Options(layout().options)
     const server = await startDashboardServer({
       ...settings,
       cluster: { dir, runner, log, layout, password: settings.password },

@@ -16,7 +16,7 @@ export function lastError(path: string, from = 0): string | undefined {
   }
   try {
     const { size } = fstatSync(fd)
-    const start = Math.max(from, size - LOG_TAIL_BYTES)
+    const start = Math.max(from > size ? 0 : from, size - LOG_TAIL_BYTES) // the log may have been rotated since
     const tail = Buffer.alloc(Math.max(0, size - start))
     const lines = tail
       .subarray(0, readSync(fd, tail, 0, tail.length, start))

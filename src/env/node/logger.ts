@@ -14,11 +14,17 @@ const PIPE_RETRY_MS = 10
  */
 export function createPinoLogger(options: { level?: string; file?: string } = {}): Logger {
   checkOptions(options, { level: 'string', file: 'string' })
-  const { level = 'info', file } = options
+  return createLineLogger(options.file === undefined ? 1 : openSync(options.file, 'a'), options.level)
+}
+
+/** @param beforeWrite called with the number of bytes that are about to be written. */
+export function createLineLogger(fd: number, level = 'info', beforeWrite?: (bytes: number) => void): Logger {
   const { pino } = loadPino()
   const known = Object.hasOwn(pino.levels.values, level) || level === 'silent' ? level : 'info'
-  const fd = file === undefined ? 1 : openSync(file, 'a')
-  const destination = lossyDestination((bytes) => writeSync(fd, bytes))
+  const destination = lossyDestination((bytes) => {
+    beforeWrite?.(bytes.length)
+    return writeSync(fd, bytes)
+  })
   return pino({ level: known, base: null, timestamp: pino.stdTimeFunctions.isoTime }, destination)
 }
 

@@ -10,6 +10,7 @@ export const commonOptions = {
     max: 128 << 20,
     description: "The size at which a daemon's log file is rotated.",
     takesEffect: 'immediately',
+    format: 3,
   },
   log_max_files: {
     type: 'number',
@@ -18,6 +19,7 @@ export const commonOptions = {
     max: 999,
     description: 'The number of rotated log files that each daemon keeps.',
     takesEffect: 'immediately',
+    format: 3,
   },
   paxos_max_versions: {
     type: 'number',
@@ -65,6 +67,7 @@ export const commonOptions = {
     description:
       "Whether monitors, OSDs and metadata servers listen on all addresses, instead of only on the address that they advertise. Use it to publish a container's ports.",
     takesEffect: 'on restart',
+    format: 3,
   },
   ms_service_mode: {
     type: 'string',
