@@ -58,31 +58,45 @@ export function checkMultiHostChanges(before: ClusterLayout, next: ClusterLayout
     )
 }
 
-/** The options that the first machine sets for the whole cluster. */
-const CLUSTER_WIDE_OPTIONS: Readonly<Partial<Record<keyof ClusterOptions, string>>> = {
+/** The options that are fixed when the cluster is created. */
+const CREATION_OPTIONS: Readonly<Partial<Record<keyof ClusterOptions, string>>> = {
   size: 'the pool size',
   store: 'the store',
   topology: 'the topology',
   adminUid: 'the S3 admin user',
-  accessKey: 'the S3 keys',
-  s3Region: 'the S3 region',
-  s3Domains: 'the S3 domains',
-  s3Tls: 'HTTPS for S3',
-  s3Anonymous: 'anonymous S3 access',
-  s3AnyCredentials: 'S3 access with any credentials',
-  s3Webhooks: 'the webhook targets',
-  publicBuckets: 'the public buckets',
-  buckets: 'the buckets',
-  users: 'the S3 users',
+}
+/** The options that change the S3 settings of the whole cluster. */
+const S3_OPTIONS = [
+  ...['accessKey', 's3Region', 's3Domains', 's3Tls', 's3Anonymous', 's3AnyCredentials', 's3Webhooks'],
+  ...['publicBuckets', 'buckets', 'users'],
+] as readonly (keyof ClusterOptions)[]
+
+export const changesS3 = (asked: ClusterOptions): boolean => S3_OPTIONS.some((option) => asked[option] !== undefined)
+
+/** Checks that a machine that has joined can apply the S3 options. @returns notices about them. @throws SepiolaError EINVAL. */
+export function checkJoinedS3(layout: ClusterLayout, asked: ClusterOptions): string[] {
+  if (!changesS3(asked)) return []
+  if ((asked.rgw ?? layout.rgws.length) === 0)
+    throw invalid('cannot change the S3 settings on a machine without a gateway: use a machine that has one, or add --rgw 1')
+  if (typeof asked.s3Tls === 'object')
+    throw invalid(
+      "cannot use --s3-tls-cert on a machine that has joined a cluster: its gateways use the machine's certificate, from --tls-cert",
+    )
+  if (asked.s3AnyCredentials === true && !isLoopback(hostOf(layout)))
+    throw invalid(`cannot accept any credentials on ${hostOf(layout)}: choose 'everywhere' (--s3-any-credentials=everywhere) or 'off'`)
+  const { accessKeyId } = layout.s3
+  const isReplaced = accessKeyId !== '' && accessKeyId !== (asked.accessKey ?? accessKeyId) && !asked.revokesOldKey
+  return [
+    'the other machines apply the S3 settings at their next start',
+    ...(isReplaced ? [`the previous access key ${accessKeyId} stays valid until you remove it with 'sepiola key rm'`] : []),
+  ]
 }
 
 /** @throws SepiolaError EINVAL. */
 export function checkJoined(asked: ClusterOptions): void {
-  const [, what] = Object.entries(CLUSTER_WIDE_OPTIONS).find(([option]) => asked[option as keyof ClusterOptions] !== undefined) ?? []
+  const [, what] = Object.entries(CREATION_OPTIONS).find(([option]) => asked[option as keyof ClusterOptions] !== undefined) ?? []
   if (what)
-    throw invalid(
-      `cannot set ${what} on a machine that has joined a cluster: omit that option here, and set it on the cluster's first machine`,
-    )
+    throw invalid(`cannot set ${what} on a machine that has joined a cluster, because it was set when the cluster was created: omit it`)
   checkRange('the number of OSDs', asked.osds, 0, 100)
   checkRange('the number of metadata servers', asked.mds, 0, 16)
   checkRange('the number of gateways', asked.rgw, 0, 16)

@@ -7,9 +7,10 @@ import { checkOptions, hostPort, SepiolaError, textOf } from '../../src/base/mod
 import { writeCephFiles } from '../../src/datadir/ceph-files.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
 import { writeFileDurably } from '../../src/datadir/files.ts'
-import { assertReplaceable, writeDaemonKeyring } from '../../src/datadir/folder-ownership.ts'
+import { assertReplaceable, isOwned, writeDaemonKeyring } from '../../src/datadir/folder-ownership.ts'
 import { type AdminCommand, askMonitors } from '../../src/datadir/keys.ts'
 import { type ClusterLayout, parseDaemonId, paths, readLayout, writeLayout } from '../../src/datadir/layout.ts'
+import { entriesOf } from '../../src/env/node/mod.ts'
 import type { MonMapSeed } from '../../src/mon/mod.ts'
 import { formatKeyring, MON_KEY, parseKeyring } from '../../src/msg/mod.ts'
 import { isFree, portsAfter, portsOf } from '../config/ports.ts'
@@ -36,9 +37,11 @@ export async function fetchMonMap(command: AdminCommand): Promise<MonMapSeed> {
 
 /** The key that all monitors share. @throws SepiolaError ENOENT. */
 export function monitorsKey(dir: string): Uint8Array {
-  for (const { id } of readLayout(dir).mons) {
+  // The folders of removed monitors stay, so a machine that has lost all its monitors can add one again.
+  const removed = entriesOf(dir).flatMap(({ name }) => (name.startsWith('mon.') && isOwned(dir, name) ? name : []))
+  for (const name of [...readLayout(dir).mons.map(({ id }) => `mon.${id}`), ...removed]) {
     try {
-      const entry = parseKeyring(textOf(readFileSync(paths.daemonKeyring(dir, `mon.${id}`)))).get(MON_KEY)
+      const entry = parseKeyring(textOf(readFileSync(paths.daemonKeyring(dir, name)))).get(MON_KEY)
       if (entry) return entry.key
     } catch {
       // The keyring is damaged. Every other monitor's keyring has the same key.

@@ -1,0 +1,80 @@
+// Commands that are sent with the key that all monitors share. A machine that runs a monitor has this key, and its monitor's store holds every
+// other key, so it needs nothing from the cluster's first machine.
+import { randomBytes } from 'node:crypto'
+import { existsSync, readFileSync } from 'node:fs'
+import { entity, errorCodeOf, fromUtf8, Options, parseMonHosts, SepiolaError, silentLogger, textOf } from '../../src/base/mod.ts'
+import { writeCephFiles } from '../../src/datadir/ceph-files.ts'
+import { writeFileDurably } from '../../src/datadir/files.ts'
+import { paths, readLayout } from '../../src/datadir/layout.ts'
+import { clientTls, noteAuthority } from '../../src/datadir/tls.ts'
+import type { Endpoint } from '../../src/env/mod.ts'
+import { createNodeEnv } from '../../src/env/node/mod.ts'
+import { createMessenger, formatKeyring, parseKeyring } from '../../src/msg/mod.ts'
+import { monitorsKey } from '../provision/monitors.ts'
+import { withDirectoryLock } from '../provision/osds.ts'
+
+const TIMEOUT_MS = 10_000
+const ADMIN = entity('client.admin')
+
+/**
+ * Sends one command to one monitor, and returns its output.
+ * @param tell whether the monitor answers for itself, which needs no quorum.
+ * @throws SepiolaError ECONNREFUSED, ECONNRESET or ETIMEDOUT if it does not answer, and the command's errors.
+ */
+export async function askWithMonitorKey(dir: string, monHost: string, args: object, tell = false): Promise<string> {
+  const tls = clientTls(dir, readLayout(dir))
+  const env = createNodeEnv(tls ? { tls } : {})
+  // Under the name of a real monitor, this session would count as that monitor's.
+  const self = entity(`mon.command-${randomBytes(8).toString('hex')}`)
+  const secret = monitorsKey(dir)
+  const { promise, resolve, reject } = Promise.withResolvers<string>()
+  const messenger = createMessenger({
+    env,
+    self,
+    auth: { client: { credentialFor: async () => ({ kind: 'key', name: self, secret }) } },
+    options: new Options(),
+    log: silentLogger,
+    dispatcher: {
+      onMessage(_session, { type, body, data }) {
+        if (type !== 'MonCommandReply') return
+        if (body.rc < 0) reject(new SepiolaError(errorCodeOf(body.rc), body.outs))
+        else resolve(fromUtf8(data))
+      },
+      onRefused: () => reject(new SepiolaError('ECONNREFUSED', `no monitor is listening at ${monHost}`)),
+      onReset: (_session, why, error) =>
+        reject(new SepiolaError('ECONNRESET', `the connection to ${monHost} failed: ${error?.message ?? why}`)),
+    },
+  })
+  const timer = env.timers.after(TIMEOUT_MS, () => reject(new SepiolaError('ETIMEDOUT', `the monitor at ${monHost} did not answer`)))
+  try {
+    const addr = parseMonHosts([monHost])[0] as Endpoint
+    messenger.connect({ addr, peerType: 'mon', policy: 'lossy' }).send('MonCommand', { tid: 1, cmd: JSON.stringify(args), tell })
+    return await promise
+  } finally {
+    timer.cancel()
+    await messenger.close()
+  }
+}
+
+/**
+ * Writes the current key of client.admin to the directory's keyring. Other keys in that file stay.
+ * @throws SepiolaError ENOENT if this machine has no monitor, ETIMEDOUT without a quorum.
+ */
+export async function fetchAdminKey(dir: string): Promise<string> {
+  const layout = readLayout(dir)
+  if (layout.mons.length === 0)
+    throw new SepiolaError('ENOENT', `cannot fetch the admin key: ${dir} has no monitor; run this command on a machine that has one`)
+  const asked = layout.monHosts.map((host) => askWithMonitorKey(dir, host, { prefix: 'auth get', entity: ADMIN }))
+  const fetched = await Promise.any(asked).catch(({ errors }: AggregateError) => {
+    const why = errors.map(({ message }: Error) => message).join('; ')
+    throw new SepiolaError('ETIMEDOUT', `cannot fetch the admin key, which needs a quorum of the monitors: ${why}`)
+  })
+  const path = paths.keyring(dir)
+  await withDirectoryLock(dir, async () => {
+    const before = existsSync(path) ? parseKeyring(textOf(readFileSync(path))) : []
+    writeFileDurably(path, formatKeyring(new Map([...before, ...parseKeyring(fetched)])))
+    noteAuthority(dir, layout)
+    writeCephFiles(dir, layout)
+  })
+  return path
+}
