@@ -45,6 +45,7 @@ export const messageTypes = {
   OsdPgReadyToMerge: { id: 88, codec: pb.OsdPgReadyToMerge },
   ServiceBeacon: { id: 89, codec: pb.ServiceBeacon },
   OsdScrub: { id: 90, codec: pb.OsdScrub },
+  OsdMapOffer: { id: 95, codec: pb.OsdMapOffer },
   MonPaxos: { id: 96, codec: pb.MonPaxos },
   MonForward: { id: 97, codec: pb.MonForward },
   MonForwardReply: { id: 98, codec: pb.MonForwardReply },

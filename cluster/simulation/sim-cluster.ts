@@ -53,6 +53,8 @@ export class SimCluster {
   readonly osds = new Map<number, Osd>()
   /** The CRUSH host and the capacity of OSDs that do not have the defaults. Set before the OSD's store is created. */
   readonly osdShapes = new Map<number, { readonly host: string; readonly bytes: number }>()
+  /** Options that apply to one daemon, from its next start. */
+  readonly ownOptions = new Map<string, SimClusterOptions['options']>()
   readonly mdsNames: readonly string[]
   readonly mdss = new Map<string, Mds>()
   readonly keyring = new Map<EntityName, KeyringEntry>()
@@ -251,7 +253,12 @@ export class SimCluster {
       world.scheduler.soon(undefined, () => world.kill(process, { powerLoss: false }))
     }
     const restored = this.restoredMs > 0 ? { mon_restored_ms: this.restoredMs } : {}
-    const common = { env, options: new Options({ ...this.#options.options, ...restored }), log: env.log, onFatal }
+    const common = {
+      env,
+      options: new Options({ ...this.#options.options, ...restored, ...this.ownOptions.get(process) }),
+      log: env.log,
+      onFatal,
+    }
     const monHosts = this.monEndpoints
     const secret = (this.keyring.get(process as EntityName) as KeyringEntry | undefined)?.key as Uint8Array
     const commitDelayMs = (): number => this.#options.commitMs * Math.min(world.machine(process).slowness, SLOWNESS_MAX)

@@ -18,6 +18,7 @@ export const workloadNames = [
   'membership',
   'monrecovery',
   'grow',
+  'upgrade',
   'ceph-objects',
   'ceph-erasure',
   'ceph-poolsnaps',

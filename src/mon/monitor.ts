@@ -342,7 +342,8 @@ export class MonitorDaemon {
   #tickServices(): void {
     this.#tickMissed = false
     const context = this.#context()
-    for (const service of this.#services.all) this.#guarded(`the tick of ${service.name}`, () => service.tick?.(context))
+    const ticking = this.#services.all.filter(({ name }) => !this.#services.recovery.blocks(name))
+    for (const service of ticking) this.#guarded(`the tick of ${service.name}`, () => service.tick?.(context))
     if (this.#leadership.isLeading) for (const mds of this.#services.fsmap.suspects(context)) this.#mdsProbe.suspect(mds)
     if (this.#proposals.hasPending()) this.#proposals.soon()
   }
@@ -389,7 +390,7 @@ export class MonitorDaemon {
       onMessage: (session, message) => this.#onMessage(session, message),
       onConnect: (session) => {
         this.#formats.opened(session)
-        if (this.#members.isMonitor(session)) this.#members.links.onConnect(session)
+        if (this.#members.isMonitor(session)) this.#members.onConnect(session)
         else this.#clients.opened(session)
       },
       onReset: (session, reason) => {
@@ -484,7 +485,7 @@ export class MonitorDaemon {
           if (rank !== this.#node.config.rank) this.#toPeer(rank, 'MonRoute', { to, ...encoded }, data)
         }
       },
-      tickets: (requester, tid, services) => issueTickets(this.#env, this.#services.auth, requester, { tid, services }, this.#options),
+      tickets: (requester, tid, services) => issueTickets(this.#env, this.#services, requester, { tid, services }, this.#options),
       versions: (topic) => this.#subscriptions.service(topic)?.versions?.(topic),
     }
   }

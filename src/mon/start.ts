@@ -8,6 +8,9 @@ import { createGrpcServer, type GrpcServer } from './grpc/mod.ts'
 import { MonitorDaemon } from './monitor.ts'
 import type { Reply } from './requests/local-requests.ts'
 import { openMonitorStore } from './store/mkfs.ts'
+import { type PostJson, WebhookSender } from './webhook-sender.ts'
+
+const WEBHOOK_POLL_MS = 250
 
 /** The options of `startMonitor`. */
 export interface StartMonitorOptions {
@@ -25,6 +28,8 @@ export interface StartMonitorOptions {
   readonly tls?: { readonly cert: string | Uint8Array; readonly key: string | Uint8Array } | undefined
   /** Signs the certificates of machines that join. */
   readonly certify?: Certify | undefined
+  /** Calls the health webhook. Without it, this monitor delivers no events. */
+  readonly postJson?: PostJson | undefined
   /** Called after the monitor has stopped because of a disk failure, a broken invariant or its removal. The process must then exit. */
   readonly onFatal?: (error: Error) => void
 }
@@ -45,7 +50,7 @@ export interface Monitor {
   command(args: object, data?: Uint8Array): Promise<Reply>
   stop(): Promise<void>
   /**
-   * Immediately closes the gRPC server, the only resource that does not use the Env. Call this when killing the Env of an in-process
+   * Immediately closes the gRPC server and a call of the webhook, which do not use the Env. Call this when killing the Env of an in-process
    * monitor.
    */
   abandon(): Promise<void>
@@ -66,15 +71,18 @@ export async function startMonitor(options: StartMonitorOptions): Promise<Monito
     grpc: 'boolean',
     tls: 'object',
     certify: 'function',
+    postJson: 'function',
     onFatal: 'function',
   })
   const { env, name, log } = options
   let daemon: MonitorDaemon | undefined
   let grpc: GrpcServer | undefined
+  let stopWebhook: (() => void) | undefined
   let isStarted = false
   let ended: Error | undefined
   const onFatal = (error: Error): void => {
     log.error({ error: error.message }, `mon.${name} is exiting`)
+    stopWebhook?.()
     void daemon?.stop().catch(() => {})
     void grpc?.close().catch(() => {})
     ended ??= error
@@ -95,6 +103,14 @@ export async function startMonitor(options: StartMonitorOptions): Promise<Monito
   }
   isStarted = true
   const running = daemon
+  if (options.postJson) {
+    const sender = new WebhookSender(env, running.services.webhook, options.postJson)
+    const timer = env.timers.every(WEBHOOK_POLL_MS, () => void (running.isLeader && running.isReadable && sender.poll()))
+    stopWebhook = () => {
+      timer.cancel()
+      sender.abort()
+    }
+  }
   return {
     name,
     addr: running.addr,
@@ -111,9 +127,13 @@ export async function startMonitor(options: StartMonitorOptions): Promise<Monito
     },
     command: (args, data = EMPTY_BYTES) => running.handleCommand('client.admin' as EntityName, { mon: 'allow *' }, args, data),
     async stop(): Promise<void> {
+      stopWebhook?.()
       await grpc?.close()
       await running.stop()
     },
-    abandon: async () => grpc?.close(),
+    async abandon(): Promise<void> {
+      stopWebhook?.()
+      await grpc?.close()
+    },
   }
 }

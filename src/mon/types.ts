@@ -1,2 +1,5 @@
-// The types of the machine protocol, for programs that do not load the monitor itself.
+// The types of the machine protocol and of other commands' output, for programs that do not load the monitor itself.
+
+export type { WebhookStatus } from './core/health/webhook.ts'
 export * from './core/machines/types.ts'
+export type { RecoveryStatus } from './core/recovery/service.ts'

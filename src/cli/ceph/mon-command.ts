@@ -28,6 +28,7 @@ export async function runMonCommand(argv: readonly string[], globals: Globals, i
   const data = input === undefined ? undefined : await io.readFile(input)
   if (globals.verbose) io.err(`Submitting command: ${JSON.stringify({ ...parsed.args, format: globals.format })}`)
   const rados = await connect()
+  if (found.name === 'health webhook test') return (await import('./webhook-test.ts')).testWebhook(rados, io)
   let reply = await rados.monCommand({ ...parsed.args, format: globals.format }, data, { signal: io.signal })
   if (SHOWS_UPGRADE.includes(found.name) && rados.osdMap.format < NEWEST_FORMAT)
     reply = await (await import('./upgrade.ts')).withUpgradeState(rados, found.name, reply, { format: globals.format, signal: io.signal })

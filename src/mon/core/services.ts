@@ -1,5 +1,6 @@
 // The service registry. Services are refreshed, ticked and polled for pending changes in this order.
 
+import { UNNAMED_FORMAT } from '../../base/mod.ts'
 import { type AuthService, createAuthService, type Entity, type KeyringCodec } from './auth/service.ts'
 import { BalancerService } from './balancer/service.ts'
 import { CommandResultService } from './cluster/command-results.ts'
@@ -12,9 +13,11 @@ import { balancerCommands } from './commands/balancer.ts'
 import { fsAuthorizeCommand } from './commands/fs/authorize.ts'
 import { reportCommand } from './commands/report.ts'
 import type { Command, MonService } from './common/service.ts'
+import { WebhookService } from './health/webhook.ts'
 import { createMachineService, type MachineService } from './machines/service.ts'
 import type { Certify } from './machines/types.ts'
 import { createMapServices, type MapServices } from './map-services.ts'
+import { RecoveryService } from './recovery/service.ts'
 
 export interface ServiceSeeds {
   readonly monmap: MonMapRecord
@@ -33,14 +36,17 @@ export interface Services extends MapServices {
   readonly answers: CommandResultService
   readonly log: LogService
   readonly machines: MachineService
+  readonly recovery: RecoveryService
+  readonly webhook: WebhookService
 }
 
 export function createServices(seeds: ServiceSeeds): Services {
+  const format = (): number => maps.osdmap.map?.format ?? UNNAMED_FORMAT
   const monmap = createMonMapService(seeds.monmap, seeds.places)
   const auth = createAuthService(seeds.keyring, seeds.codec)
-  const config = createConfigService(seeds.config)
+  const config = createConfigService(seeds.config, format)
   const configKey = createConfigKeyService()
-  const answers = new CommandResultService()
+  const answers = new CommandResultService(format)
   const log = createLogService()
   const maps = createMapServices()
   const removeKey = auth.commands?.find(({ prefix }) => prefix === 'auth rm')
@@ -68,6 +74,8 @@ export function createServices(seeds: ServiceSeeds): Services {
     commands,
   })
   maps.upgrades.machines = () => machines.all
+  const recovery = new RecoveryService(monmap, maps.osdmap, maps.fsmap)
+  const webhook = new WebhookService(maps.health)
   // The log service comes last, so that entries that other services write are committed with their changes.
   maps.monmeta.commands = [...maps.monmeta.commands, reportCommand(() => all), fsAuthorizeCommand(auth, maps.fsmap)]
   const all: MonService[] = [
@@ -83,8 +91,10 @@ export function createServices(seeds: ServiceSeeds): Services {
     maps.monmeta,
     machines,
     balancer,
+    recovery,
+    webhook,
     answers,
     log,
   ]
-  return { all, commands: commands(), ...maps, monmap, auth, config, answers, log, machines }
+  return { all, commands: commands(), ...maps, monmap, auth, config, answers, log, machines, recovery, webhook }
 }

@@ -7,6 +7,7 @@
 //   session that it used.
 // - A seat is generated with its store, so no votes have been cast under it. A monitor that adopts a seat from `mon add` is treated as
 //   having lost its promises.
+// - After a recovery from one monitor, every monitor with an earlier membership is dismissed, whether or not the map ever listed it.
 // - A single monitor removes a newly added second monitor that never joins the quorum.
 import type { pb } from '../../../proto/mod.ts'
 import { entity, type Logger, type Options, SepiolaError } from '../../base/mod.ts'
@@ -196,6 +197,16 @@ export class Members {
     return this.links.rankOf(session) !== undefined || (session.policy === 'lossless' && session.peer.startsWith('mon.'))
   }
 
+  onConnect(session: Session): void {
+    this.links.onConnect(session)
+    // Earlier monitors that have a quorum among themselves would not send anything unasked.
+    if (this.#recoveryEpoch > 0 && this.links.rankOf(session) === undefined)
+      this.sendPaxos(this.#numberOf(session), { op: 'probe', epoch: this.#host.node().epoch })
+  }
+  get #recoveryEpoch(): number {
+    return this.#map.recovery?.epoch ?? 0
+  }
+
   onReset(session: Session, reason: string): void {
     for (const [number, known] of this.#strangers) {
       if (known !== session) continue
@@ -225,9 +236,11 @@ export class Members {
     const message = decodePaxos(body)
     if (!message) throw new SepiolaError('EINVAL', 'malformed Paxos message')
     const { membersEpoch } = this.#map
+    const recoveryEpoch = this.#recoveryEpoch
     const rank = body.membersEpoch === membersEpoch ? this.#rankOf(sender) : NO_RANK
     if (rank !== NO_RANK) this.#host.step({ type: 'message', from: rank, message })
-    else if (this.#monmap.isRemoved(sender) && this.#host.node().quorum.length > 0) session.send('MonRefusal', { isRemoved: true })
+    else if (body.membersEpoch < recoveryEpoch || (this.#monmap.isRemoved(sender) && this.#host.node().quorum.length > 0))
+      session.send('MonRefusal', { isRemoved: true, recoveryEpoch: recoveryEpoch || undefined })
     else this.#host.step({ type: 'stranger', from: this.#numberOf(session), message, isAhead: body.membersEpoch > membersEpoch })
   }
 
@@ -240,7 +253,9 @@ export class Members {
     return this.#nextStranger++
   }
 
-  #onRefusal({ why, isRemoved }: pb.MonRefusal): void {
+  #onRefusal({ why, isRemoved, recoveryEpoch }: pb.MonRefusal): void {
+    // The lost monitors may have removed the survivor.
+    if (isRemoved && recoveryEpoch < this.#recoveryEpoch) return
     if (isRemoved) void this.#host.store.seed([removedEntry]).then(() => this.#host.end(this.#removal()))
     else if (why !== this.#lastRefusal) this.#host.log.warn({}, `mon.${this.#self.name} is waiting to be added to the monmap: ${why}`)
     this.#lastRefusal = why

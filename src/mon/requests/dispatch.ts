@@ -75,6 +75,7 @@ const OSD_SELF_REPORTS: ReadonlySet<string> = new Set([
   'OsdBoot',
   'OsdBeacon',
   'OsdAlive',
+  'OsdMapOffer',
   'OsdPgTemp',
   'OsdPgReadyToMerge',
   'OsdMarkMeDown',
@@ -89,6 +90,7 @@ export class Dispatch {
   /** The `tell` commands, which this monitor answers itself. */
   readonly #own: ReadonlyMap<string, Command>
   readonly #handlers = new Map<MessageName, { service: MonService; everywhere: boolean }>()
+  readonly #blocks: (work: string) => string | undefined
   #waiting: Request[] = []
   readonly #forwarded = new Map<number, Request>()
   #tid = 0
@@ -96,6 +98,8 @@ export class Dispatch {
   constructor(host: DispatchHost, services: readonly MonService[], log: Logger) {
     this.#host = host
     this.#log = log
+    const blockers = services.filter((service) => service.blocks)
+    this.#blocks = (work) => blockers.map((service) => service.blocks?.(work)).find(Boolean)
     this.#commands = new Map(services.flatMap((s) => s.commands ?? []).map((c) => [c.prefix, c]))
     this.#own = new Map(tellCommands(services, () => host.sessions()).map((c) => [c.prefix, c]))
     for (const service of services) {
@@ -232,7 +236,8 @@ export class Dispatch {
     if (!handler || !this.#mayReport(requester, message)) {
       throw new SepiolaError('EACCES', `${requester.name} is not allowed to send ${message.type}`)
     }
-    if (handler.everywhere) {
+    if (this.#blocks(message.type)) requester.done()
+    else if (handler.everywhere) {
       if (!this.#host.isInQuorum) return void this.#wait(request)
       if (requester.isLocal) this.#host.toQuorum('MonForward', this.#envelope(request, 0, true), message.data)
       this.#run(request, handler.service)
@@ -345,6 +350,8 @@ export class Dispatch {
       this.#reply(requester, tid, runCommand(command, { args, data: message.data, who: requester.name }, this.#host.context()))
       return
     }
+    const blocked = command.permission === 'rw' && this.#blocks(command.prefix)
+    if (blocked) return void refuse('EAGAIN', blocked)
     const needsLeader = command.permission === 'rw' || command.leader === true
     if (!this.#host.isInQuorum) return void this.#wait(request)
     if (needsLeader && !this.#host.isLeader) return void this.#forward(request)

@@ -5,12 +5,13 @@ import { type EntityName, globalIdOf, type Options, parseEntity } from '../../ba
 import type { Env } from '../../env/mod.ts'
 import { generateKey, sealFor, sealTicket } from '../../msg/mod.ts'
 import { mayReport, parseMonCaps } from '../core/auth/caps.ts'
-import { type AuthService, TICKET_SERVICES } from '../core/auth/service.ts'
+import { TICKET_SERVICES } from '../core/auth/service.ts'
+import type { Services } from '../core/services.ts'
 
 /** Returns the reply to AuthGetTickets, or undefined if no service secrets exist yet. */
 export function issueTickets(
   env: Env,
-  auth: AuthService,
+  { auth, monmap }: Pick<Services, 'auth' | 'monmap'>,
   who: { name: EntityName; nonce: number; host: string | undefined; secret: Uint8Array | undefined },
   request: { tid: number; services: readonly string[] },
   options: Options,
@@ -52,5 +53,6 @@ export function issueTickets(
     })
     serviceSecretsSealed = new Uint8Array(sealFor(key, pb.ServiceSecrets.encode({ secrets }), env.random))
   }
-  return { tid: request.tid, rc: 0, tickets, globalId, serviceSecretsSealed, restoredMs: options.get('mon_restored_ms') }
+  const { recovery } = monmap.map
+  return { tid: request.tid, rc: 0, tickets, globalId, serviceSecretsSealed, restoredMs: options.get('mon_restored_ms'), recovery }
 }

@@ -1,5 +1,5 @@
 // MonClientApi: the interface of MonClient that OSDs, librados and tools use. The implementation is in monclient.ts.
-import type { MessageBody, MessageName } from '../../../proto/mod.ts'
+import type { MessageBody, MessageName, pb } from '../../../proto/mod.ts'
 import type { EntityName, Logger, Options } from '../../base/mod.ts'
 import type { Endpoint, Env } from '../../env/mod.ts'
 import type { AuthClient, AuthServer, Message } from '../types.ts'
@@ -32,6 +32,8 @@ export interface MonClientOptions {
    * Called when the cluster has been restored from a snapshot. Maps are then sent again, with epochs that the client may have seen before.
    */
   onRestored?: () => void
+  /** @internal Decides whether to use a monitor, given the cluster's last recovery from one monitor. A refused monitor is asked again. */
+  acceptsRecovery?: (recovery: pb.MonRecovery.$Properties | undefined) => boolean
   /** Called after each connection to a monitor, once subscriptions, kept reports and pending requests have been resent. */
   onConnected?: (monitor: EntityName) => void
 }

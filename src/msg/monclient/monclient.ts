@@ -1,6 +1,6 @@
 // MonClient: a daemon's or client's connection to the monitors. It finds a monitor in quorum, and fails over when that monitor disconnects
 // or stops responding. After a failover it resumes its subscriptions, and resends kept reports and unanswered commands (with the same tid).
-import type { MessageBody, MessageName } from '../../../proto/mod.ts'
+import type { MessageBody, MessageName, pb } from '../../../proto/mod.ts'
 import { checkOptions, EMPTY_BYTES, type EntityName, errno, type Logger, type Options, SepiolaError } from '../../base/mod.ts'
 import type { Endpoint, Env, TimerHandle } from '../../env/mod.ts'
 import { createMessenger, randomNonce } from '../messenger.ts'
@@ -37,6 +37,9 @@ export class MonClient implements MonClientApi {
   readonly #onFsMap: MonClientOptions['onFsMap']
   readonly #onRestored: MonClientOptions['onRestored']
   #restoredMs: number | undefined
+  readonly #acceptsRecovery: MonClientOptions['acceptsRecovery']
+  /** The newest recovery from one monitor that this client has seen. Monitors from before it are never used again. */
+  #recovery: pb.MonRecovery.$Properties | undefined
   readonly #isChatty: boolean
   #heardAt = 0
   #doubted: Session | undefined
@@ -82,6 +85,7 @@ export class MonClient implements MonClientApi {
       isChatty: 'boolean',
       onMessage: 'function',
       onRestored: 'function',
+      acceptsRecovery: 'function',
       onConnected: 'function',
     })
     this.name = options.name
@@ -97,6 +101,7 @@ export class MonClient implements MonClientApi {
     this.#services = options.services ?? ['osd']
     this.#onFsMap = options.onFsMap
     this.#onRestored = options.onRestored
+    this.#acceptsRecovery = options.acceptsRecovery
     this.#isChatty = options.isChatty ?? false
     this.#initialHosts = dedupe(options.monHosts)
     this.#hosts = [...this.#initialHosts]
@@ -337,10 +342,12 @@ export class MonClient implements MonClientApi {
     const mons = (map.mons ?? []).flatMap((m) => (m.addr?.host && m.addr.port ? [{ host: m.addr.host, port: m.addr.port }] : []))
     if (mons.length > 0) this.#hosts = dedupe([...mons, ...this.#initialHosts])
     this.onMonMap?.(map)
+    // Reports were dropped during the recovery, and a new session sends the kept ones again.
+    if (map.recovery?.osdEpoch && this.#recovery && !this.#recovery.osdEpoch) this.#abandon('has finished its recovery')
   }
 
   #heardCandidate(session: Session, reply: MessageBody<'AuthTickets'>): void {
-    if (reply.rc === 0) this.#adopt(session, reply)
+    if (reply.rc === 0 && this.#accepts(reply)) this.#adopt(session, reply)
     else if (reply.rc === -errno.EACCES) {
       session.close()
       this.#hunt.failed(
@@ -349,6 +356,13 @@ export class MonClient implements MonClientApi {
         true,
       )
     } else this.#hunt.notYet(session)
+  }
+
+  #accepts({ recovery, restoredMs }: MessageBody<'AuthTickets'>): boolean {
+    const isRestored = restoredMs > (this.#restoredMs ?? restoredMs)
+    if ((recovery?.epoch ?? 0) < (this.#recovery?.epoch ?? 0) && !isRestored) return false
+    this.#recovery = recovery ?? undefined
+    return this.#acceptsRecovery?.(this.#recovery) ?? true
   }
 
   #adopt(session: Session, tickets: MessageBody<'AuthTickets'>): void {

@@ -30,6 +30,8 @@ export class MapStore {
   readonly #store: ObjectStore
   oldest = 0
   newest = 0
+  /** The last recovery from one monitor that this OSD has seen, or 0. */
+  recoveryEpoch = 0
   readonly #recent = new Map<number, OSDMap>()
 
   constructor(store: ObjectStore) {
@@ -48,6 +50,7 @@ export class MapStore {
       )
     this.oldest = block.oldestMap
     this.newest = block.newestMap
+    this.recoveryEpoch = block.recoveryEpoch
     return this.newest > 0 ? unlessLost(() => this.get(this.newest)) : undefined
   }
   /** Returns the oldest epoch, but not below `epoch`, from which all maps are readable. */
@@ -62,6 +65,11 @@ export class MapStore {
     this.#recent.clear()
     const isThere = await this.#store.collectionExists(META)
     await this.#store.queueTransaction(isThere ? [{ op: 'remove', cid: META, oid: MAPS }, touched] : mkfsMetaOps())
+  }
+
+  recordRecovery(epoch: number): Promise<void> {
+    this.recoveryEpoch = epoch
+    return this.add([], false, 0)
   }
 
   /** Returns a stored map. @throws SepiolaError ENOENT, EIO. */
@@ -110,7 +118,7 @@ export class MapStore {
     const format = this.#recent.get(this.newest)?.format ?? UNNAMED_FORMAT
     const version = format > UNNAMED_FORMAT ? format : FIRST_VERSION
     const block = { version, compat: version, oldestMap: this.oldest, newestMap: this.newest }
-    pairs.push([SUPERBLOCK, pb.OsdSuperblock.encode(block)])
+    pairs.push([SUPERBLOCK, pb.OsdSuperblock.encode({ ...block, recoveryEpoch: this.recoveryEpoch || undefined })])
     const ops: StoreOp[] = []
     if (removed.length > 0) ops.push({ op: 'omapRm', cid: META, oid: MAPS, keys: removed })
     ops.push({ op: 'omapSet', cid: META, oid: MAPS, pairs })

@@ -65,6 +65,7 @@ export const meanings: Readonly<Record<MessageName, Meaning>> = {
       '监视器签发票据，其他守护进程凭它确认对方身份。',
     ),
   ),
+  OsdMapOffer: notable('map', 'An OSD sends a recovered monitor the maps that it lacks.', 'OSD 把恢复后的监视器缺少的映射发给它。'),
   OsdBoot: notable('map', 'An OSD asks to be marked up.', 'OSD 请求被标记为 up。'),
   ...each(
     ['OsdBeacon', 'MdsBeacon', 'MdsBeaconReply', 'ServiceBeacon'],

@@ -156,6 +156,8 @@ export function parseMonCaps(text: string | undefined): MonCaps | undefined {
 const serviceOf = (prefix: string): string => {
   // These commands create keys.
   if (prefix === 'fs authorize' || (prefix.startsWith('machine ') && prefix !== 'machine ls')) return 'auth'
+  // These decide where the monitors send requests.
+  if (prefix.startsWith('health webhook ') && prefix !== 'health webhook show') return 'auth'
   const first = prefix.split(' ', 1)[0] as string
   return serviceNames[first] ?? (SERVICES.has(first) ? first : 'mon')
 }

@@ -1,12 +1,15 @@
-// The audit log format of commands. Any client that can read the cluster log sees these entries, so config-key values, which may be secret,
-// are omitted.
+// The audit log format of commands. Any client that can read the cluster log sees these entries, so config-key values and webhook URLs,
+// which may be secret, are omitted.
 const COMMAND_CHARS_MAX = 1000
 const STORES_VALUE = ['config-key set', 'config-key put']
 
 /** Formats a command for the audit log. */
 export function auditedCommand(args: { readonly prefix: string; readonly key?: unknown }): string {
   const { prefix, key } = args
-  return JSON.stringify([STORES_VALUE.includes(prefix) ? { prefix, key } : args]).slice(0, COMMAND_CHARS_MAX)
+  return JSON.stringify([STORES_VALUE.includes(prefix) || prefix === 'health webhook set' ? { prefix, key } : args]).slice(
+    0,
+    COMMAND_CHARS_MAX,
+  )
 }
 
 /** Removes the config-key value that earlier releases wrote into an audit log entry. */

@@ -21,6 +21,9 @@ export interface MonMapService extends MonService {
 
 export const LATEST_MONMAP = ['monmap', 'latest'] as const
 
+/** Whether a recovery from one monitor is in progress (recovery/service.ts). */
+export const isCollectingMaps = ({ recovery }: MonMapRecord): boolean => Boolean(recovery?.epoch && !recovery.osdEpoch)
+
 export function monMapWrites(map: MonMapRecord): StoreWrite[] {
   const value = pb.MonMap.encode(map)
   const [prefix, latest] = LATEST_MONMAP
@@ -43,6 +46,7 @@ export function createMonMapService(seed: MonMapRecord, places: readonly SeatedP
     min_mon_release: 16,
     min_mon_release_name: 'pacific',
     election_strategy: 1,
+    ...(isCollectingMaps(map) ? { is_recovering: true } : {}),
     mons: [...map.mons].map((m) => ({
       rank: m.rank,
       name: m.name,

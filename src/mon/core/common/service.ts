@@ -99,6 +99,9 @@ export interface MonService {
   /** Handles one of `messages`. The body comes from a peer and must be validated. An exception is logged, and the message is dropped. */
   handle?(message: DaemonMessage, context: MonContext): readonly DaemonReply[]
 
+  /** Returns why a change must not run now. @param work the prefix of a command, the type of a report, or a service's name for its tick. */
+  blocks?(work: string): string | undefined
+
   /** Returns the newest and oldest versions of a topic. Version 0 means that none exists yet. */
   versions?(topic: string): { newest: number; oldest: number }
   /**

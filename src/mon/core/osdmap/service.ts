@@ -176,6 +176,18 @@ export class OsdMapService implements MonService {
     for (let gone = this.#oldest; gone > 0 && gone < oldest; gone++) writes.push(erase(`full_${gone}`), erase(String(gone)))
     return writes
   }
+  /** Returns the writes that append consecutive maps from another source. If they do not follow the stored maps, they replace them. */
+  writesToAdopt(maps: readonly OSDMap[]): StoreWrite[] {
+    const last = this.#map?.epoch ?? 0
+    const first = maps[0]?.epoch === last + 1 ? this.#oldest : (maps[0]?.epoch ?? this.#oldest)
+    const writes = [put('first', utf8(String(first))), put('last', utf8(String(maps.at(-1)?.epoch ?? last)))]
+    for (let gone = this.#oldest; gone < first && gone <= last; gone++) writes.push(erase(`full_${gone}`), erase(String(gone)))
+    for (const map of maps) {
+      if (map.epoch === first || map.epoch % FULL_EVERY === 0) writes.push(put(`full_${map.epoch}`, map.encode()))
+      writes.push(put(String(map.epoch), encodeIncremental({ fsid: map.fsid, epoch: map.epoch, full: map.toPb() })))
+    }
+    return writes
+  }
   /**
    * Returns the oldest epoch to keep. Keeps the configured number of epochs, and all that an unclean PG may need for its past intervals.
    */

@@ -1,0 +1,158 @@
+// Recovery of a cluster whose monitors have lost their majority permanently, from one surviving monitor in this data directory. The
+// operation can be repeated: after an interruption, it continues where it was.
+import { setTimeout as sleep } from 'node:timers/promises'
+import { hostPort, SepiolaError } from '../../src/base/mod.ts'
+import { writeCephFiles } from '../../src/datadir/ceph-files.ts'
+import { isAlive } from '../../src/datadir/daemon-state.ts'
+import { type ClusterLayout, daemonsOf, isAmongOthers, paths, readLayout, writeLayout } from '../../src/datadir/layout.ts'
+import { recordOtherMachines } from '../../src/datadir/other-machines.ts'
+import { createNodeEnv } from '../../src/env/node/mod.ts'
+import { readMonitorMap, recoverMonitorStore } from '../../src/mon/store/recover.ts'
+import type { RecoveryStatus } from '../../src/mon/types.ts'
+import type { Runner } from '../daemons/runner.ts'
+import { withDirectoryLock } from '../provision/osds.ts'
+import { askWithMonitorKey } from './monitor-key.ts'
+
+export interface RecoveryRequest {
+  /** The survivor, such as mon.a. */
+  readonly monitor: string
+  /** Without confirmation, nothing is changed. */
+  readonly isConfirmed: boolean
+  /** The OSDs whose maps are not waited for. */
+  readonly lostOsds: readonly number[]
+  /** The time to wait for the other OSDs, from the last progress. */
+  readonly waitMs: number
+  readonly signal: AbortSignal
+  onProgress(text: string): void
+  onWarning(text: string): void
+}
+
+const POLL_MS = 200
+
+interface MonStatus {
+  readonly name: string
+  readonly quorum: readonly number[]
+  readonly monmap: {
+    readonly fsid: string
+    readonly is_recovering?: boolean
+    readonly mons: readonly { readonly name: string; readonly addr: string }[]
+  }
+}
+
+const statusAt = async (dir: string, host: string): Promise<MonStatus> =>
+  JSON.parse(await askWithMonitorKey(dir, host, { prefix: 'mon_status' }, true))
+
+async function membersAt(dir: string, host: string): ReturnType<typeof readMonitorMap> {
+  const { monmap } = await statusAt(dir, host)
+  const monHosts = monmap.mons.map(({ addr }) => {
+    const at = addr.lastIndexOf(':')
+    return hostPort({ host: addr.slice(0, at), port: Number.parseInt(addr.slice(at + 1), 10) })
+  })
+  return { monHosts, isCollecting: monmap.is_recovering === true }
+}
+
+/** Asks every monitor that may exist. @throws SepiolaError EBUSY if they have a quorum, or would have one with the survivor. */
+async function assertNoMajority(dir: string, monHosts: readonly string[], survivor: string): Promise<void> {
+  const { fsid } = readLayout(dir)
+  const asked = [...new Set(monHosts)].map((host) => statusAt(dir, host))
+  const running = (await Promise.allSettled(asked)).flatMap((one) => (one.status === 'fulfilled' ? one.value : []))
+  const names = new Set([survivor, ...running.map(({ name }) => name)])
+  for (const { name, quorum, monmap } of running.filter((one) => one.monmap.fsid === fsid)) {
+    const present = monmap.mons.filter((mon) => names.has(mon.name)).map((mon) => `mon.${mon.name}`)
+    if (quorum.length > 0)
+      throw new SepiolaError(
+        'EBUSY',
+        `no recovery is needed: mon.${name} is in a quorum; to remove a lost monitor, use 'sepiola mon remove'`,
+      )
+    if (present.length * 2 > monmap.mons.length)
+      throw new SepiolaError(
+        'EBUSY',
+        `no recovery is needed: ${present.join(', ')} are a majority of the monitors; make sure that they run and can reach each other`,
+      )
+  }
+}
+
+/** Makes the survivor the only monitor, unless an earlier attempt has done so. The caller must hold the directory lock. */
+async function isolate(dir: string, runner: Runner, place: ClusterLayout['mons'][number], request: RecoveryRequest): Promise<void> {
+  const { monitor, isConfirmed } = request
+  const layout = readLayout(dir)
+  const env = createNodeEnv()
+  const host = hostPort(place)
+  const isRunning = runner.states().some((state) => state.name === monitor && isAlive(state))
+  const known = isRunning ? await membersAt(dir, host) : await readMonitorMap(env, paths.data(dir, monitor))
+  if (!known.isCollecting) {
+    request.onProgress('looking for the other monitors')
+    await assertNoMajority(dir, [...layout.monHosts, ...known.monHosts], place.id)
+    if (known.monHosts.length === 1)
+      throw new SepiolaError('EBUSY', `no recovery is needed: ${monitor} is the only monitor; start it with 'sepiola up'`)
+    if (!isConfirmed)
+      throw new SepiolaError(
+        'EPERM',
+        `this removes every monitor except ${monitor} permanently, and loses the keys and settings that only they have. If they cannot be started again, add --yes-i-really-mean-it`,
+      )
+    request.signal.throwIfAborted()
+    await runner.stop(monitor)
+    await recoverMonitorStore(env, paths.data(dir, monitor), place.id)
+  }
+  for (const { id } of layout.mons) if (id !== place.id) await runner.stop(`mon.${id}`)
+  if (isAmongOthers(dir, layout)) recordOtherMachines(dir, [host])
+  const next = { ...layout, mons: [place], monHosts: [host] }
+  writeLayout(dir, next)
+  writeCephFiles(dir, next)
+}
+
+async function startStopped(dir: string, runner: Runner, kinds: readonly string[], { onWarning }: RecoveryRequest): Promise<void> {
+  const running = runner.states().flatMap((state) => (isAlive(state) ? state.name : []))
+  const stopped = daemonsOf(readLayout(dir)).filter(({ name, kind }) => kinds.includes(kind) && !running.includes(name))
+  await Promise.all(
+    stopped.map(({ name }) => runner.start(name).catch((error: Error) => onWarning(`cannot start ${name}: ${error.message}`))),
+  )
+}
+
+async function collectMaps(dir: string, host: string, { lostOsds, waitMs, signal, onProgress }: RecoveryRequest): Promise<void> {
+  let seen = { text: '', sinceMs: 0 }
+  for (; ; await sleep(POLL_MS, undefined, { signal })) {
+    const status: RecoveryStatus = JSON.parse(await askWithMonitorKey(dir, host, { prefix: 'mon recovery status', format: 'json' }))
+    if (status.state !== 'collecting') return
+    const awaited = status.waiting_for.filter((id) => !lostOsds.includes(id))
+    const names = awaited.map((id) => `osd.${id}`).join(', ')
+    const text = `at OSD map ${status.osdmap_epoch}, waiting for ${names || 'the monitor'}`
+    if (text !== seen.text) seen = { text, sinceMs: performance.now() }
+    onProgress(text)
+    if (awaited.length === 0) {
+      // A map that has just arrived may name more OSDs.
+      await askWithMonitorKey(dir, host, { prefix: 'mon recovery finish', ids: lostOsds.map(String) }).catch((error: SepiolaError) => {
+        if (error.code !== 'EBUSY') throw error
+      })
+    } else if (performance.now() - seen.sinceMs > waitMs)
+      throw new SepiolaError(
+        'ETIMEDOUT',
+        `the recovery is waiting for the maps of ${names}, and finishes by itself once these OSDs run. If they are lost, repeat this command with --lost-osds ${status.waiting_for.join(',')}`,
+      )
+  }
+}
+
+/**
+ * Recovers the cluster, and starts this machine's daemons.
+ * @throws SepiolaError EBUSY (the monitors have a majority), EPERM (it is not confirmed), EINVAL or EIO (the survivor is unusable),
+ * ETIMEDOUT (OSDs are missing).
+ */
+export async function recoverMonitor(dir: string, runner: Runner, request: RecoveryRequest): Promise<void> {
+  const { monitor } = request
+  const place = readLayout(dir).mons.find(({ id }) => `mon.${id}` === monitor)
+  if (!place) throw new SepiolaError('EINVAL', `cannot recover the cluster from ${monitor}: name a monitor of this machine`)
+  await withDirectoryLock(dir, async () => {
+    await isolate(dir, runner, place, request)
+    if (!runner.states().some((state) => state.name === monitor && isAlive(state))) await runner.start(monitor)
+    await startStopped(dir, runner, ['osd'], request)
+  })
+  await collectMaps(dir, hostPort(place), request)
+  await startStopped(dir, runner, ['mds'], request)
+  // A gateway becomes ready only when its pools serve, which may need OSDs that are still down.
+  const giveUp = new AbortController()
+  await Promise.race([
+    startStopped(dir, runner, ['rgw'], request),
+    sleep(request.waitMs, undefined, { signal: giveUp.signal }).catch(() => {}),
+  ])
+  giveUp.abort()
+}
