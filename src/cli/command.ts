@@ -15,6 +15,7 @@ const isOfPg = (words: readonly string[]): boolean => words.length > 1 && /^\d+\
 const handlers: Record<string, () => Promise<Handler>> = {
   up: async () => (await import('./lifecycle/up.ts')).runUp,
   server: async () => (await import('./server/run.ts')).runServer,
+  service: async () => (await import('./service/run.ts')).runService,
   down: async () => (await import('./lifecycle/up.ts')).runDown,
   join: async () => (await import('./lifecycle/join.ts')).runJoin,
   leave: async () => (await import('./lifecycle/join.ts')).runLeave,
@@ -38,6 +39,7 @@ const handlers: Record<string, () => Promise<Handler>> = {
   test: async () => (await import('./lifecycle/test.ts')).runTest,
   thrash: async () => (await import('./thrash.ts')).runThrash,
   locate: async () => (await import('./locate.ts')).runLocate,
+  migrate: async () => (await import('./migrate/run.ts')).runMigrate,
   objectstore: async () => {
     const { runObjectstore } = await import('./objectstore.ts')
     return (argv, _globals, io) => runObjectstore(argv, io)

@@ -19,7 +19,7 @@ Run a cluster
   machine            manage machines and join tokens: ls, drain, rm, token create|ls|rm
   upgrade            show the release of every daemon, and finish an upgrade: status, finalize
   dashboard          print the URL and password of the web dashboard
-  cluster            manage daemons: ls, start, add-osd, add-mon, add-mds, add-rgw, rebuild, rotate-key
+  cluster            manage daemons: ls, start, add-osd, replace-osd, add-mon, add-mds, add-rgw, rebuild, rotate-key
                      recover from the loss of machines: recover-monitor, fetch-admin-key
                      inject faults: kill, pause, resume, partition, heal, inject
                      back up and restore the whole cluster: snapshot, restore
@@ -42,6 +42,7 @@ Store data
   fs                 files (like cephfs-shell): ls, put, get, cat, mkdir, rm, mv, stat, du, tree; serve --sftp exports them over SFTP
   user, bucket, object, gc, ...
                      S3 users, buckets and objects (like radosgw-admin; 'sepiola help radosgw-admin' lists all commands)
+  migrate FROM TO    copy buckets, versions and users from MinIO, radosgw or any S3 server, or buckets to one
   locate             trace an S3 object, image, file or RADOS object to the OSDs that store it
 
 Tools that need no running cluster
@@ -98,6 +99,7 @@ const own: Readonly<Record<OwnCommand, () => Promise<string>>> = {
   test: async () => (await import('./lifecycle/test.ts')).testHelp,
   thrash: async () => (await import('./thrash.ts')).thrashHelp,
   locate: async () => (await import('./locate.ts')).locateHelp,
+  migrate: async () => (await import('./migrate/help.ts')).migrateHelp,
   objectstore: async () => (await import('./objectstore.ts')).objectstoreHelp,
   crushtool: async () => (await import('./crushtool.ts')).crushtoolHelp,
 }

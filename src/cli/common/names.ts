@@ -6,6 +6,7 @@ export type ToolName = (typeof toolNames)[number]
 export const ownCommands = [
   'up',
   'server',
+  'service',
   'completion',
   'down',
   'join',
@@ -16,6 +17,7 @@ export const ownCommands = [
   'thrash',
   'lab',
   'locate',
+  'migrate',
   'objectstore',
   'crushtool',
 ] as const

@@ -13,6 +13,7 @@ import { radosgwAdminTool, rgwTool } from '../rgw/usage.ts'
 const more = [
   ...['fsck', 'list', 'export'].map((word) => `objectstore ${word}`),
   ...['bash', 'zsh', 'fish', 'powershell'].map((word) => `completion ${word}`),
+  ...['install', 'print', 'uninstall', 'run'].map((word) => `service ${word}`),
   'help',
 ]
 

@@ -54,7 +54,15 @@ function withOwnFlags(error: unknown): never {
   throw new SepiolaError(error.code, message, { cause: error })
 }
 
-export async function runServer(argv: readonly string[], globals: Globals, io: CliIo): Promise<number> {
+export const runServer = (argv: readonly string[], globals: Globals, io: CliIo): Promise<number> => serveFolder(argv, globals, io)
+
+/** @param onReady replaces the summary and the join token, which a service must keep out of its journal. */
+export async function serveFolder(
+  argv: readonly string[],
+  globals: Globals,
+  io: CliIo,
+  onReady?: (cluster: Cluster) => Promise<void>,
+): Promise<number> {
   const parsed = parseServerArguments(argv)
   const { quiet, json = globals.format !== 'plain', anonymous, host } = parsed.values
   const report: Report = (level, message) => io.err(json ? JSON.stringify({ level, message }) : `${level}: ${message}`)
@@ -69,9 +77,10 @@ export async function runServer(argv: readonly string[], globals: Globals, io: C
     withOwnFlags,
   )
   const { cluster } = server
-  const { invitation, notes } = await inspectMachines(cluster, host !== undefined, undefined)
+  const { invitation, notes } = await inspectMachines(cluster, host !== undefined && !onReady, undefined)
   for (const note of [...cluster.notes, ...notes]) warn(note)
-  if (!quiet) {
+  if (onReady) await onReady(cluster)
+  else if (!quiet) {
     const summary = summaryOf(cluster, settings, !anonymous)
     const lines = Object.entries(summary).flatMap(([label, value]) => (value === undefined ? [] : `${label}: ${value}`))
     const text = ['Sepiola Object Storage Server', ...lines, '', ...invitationLines(invitation)].join('\n')

@@ -1,0 +1,137 @@
+// `sepiola service install`, `print` and `uninstall`. They change only the unit's file, and print the commands that change the rest of the
+// system.
+import { existsSync, lstatSync, realpathSync, statSync } from 'node:fs'
+import { dirname, join, resolve } from 'node:path'
+import { daemonState, daemonsOf, isAlive, readLayout } from '../../../cluster/mod.ts'
+import { entryPoint } from '../../../cluster/service/mod.ts'
+import { SepiolaError } from '../../base/mod.ts'
+import { DISK_FOLDER } from '../../datadir/disk-links.ts'
+import { diskPathsOf } from '../../datadir/disks.ts'
+import { paths } from '../../datadir/layout.ts'
+import { commandWord } from '../../env/node/mod.ts'
+import { commandFor, type ServiceManager, UNIT_FOLDERS, unprivilegedOwnerOf, userIdOf } from '../../env/node/service-manager.ts'
+import { type CliIo, UsageError } from '../common/io.ts'
+import type { ServiceArguments } from './arguments.ts'
+import type { ServiceDefinition } from './definition.ts'
+import { launchdJob } from './launchd.ts'
+import { systemdUnit } from './systemd.ts'
+import { removeUnit, signed, writeUnit } from './unit-file.ts'
+
+const FIRST_UNPRIVILEGED_PORT = 1024
+
+function managerOf({ manager }: ServiceArguments): ServiceManager {
+  if (manager) return manager
+  throw new UsageError('this system has neither systemd nor launchd: to write a unit for another machine, pass --manager')
+}
+function unitPathOf(given: ServiceArguments): string {
+  const manager = managerOf(given)
+  return resolve(given.unitDir ?? UNIT_FOLDERS[manager], `${given.name}.${manager === 'systemd' ? 'service' : 'plist'}`)
+}
+
+/** @throws SepiolaError ENOENT if the cluster does not exist, UsageError. */
+function define({ name, dir, waitSeconds, variables, server, ...given }: ServiceArguments): ServiceDefinition {
+  if (server && !existsSync(paths.layout(dir)))
+    throw new SepiolaError('ENOENT', `no server in ${server.folder}: run 'sepiola server ${commandWord(server.folder)}' once to create it`)
+  if (variables !== undefined && !existsSync(variables)) throw new SepiolaError('ENOENT', `--variables: ${variables} does not exist`)
+  const { mons, osds, mdss, rgws } = readLayout(dir)
+  const user = given.user ?? unprivilegedOwnerOf(dir) ?? 'sepiola'
+  if (user === 'root' || userIdOf(user) === 0)
+    throw new UsageError(`the service cannot run as ${user}: choose an unprivileged user with --user`)
+  const program = commandFor(entryPoint())
+  const command = [
+    ...[...program, 'service', 'run', '--wait', String(waitSeconds)],
+    ...(variables === undefined ? [] : ['--variables', variables]),
+    ...(server ? ['--', 'server', ...server.argv] : ['--dir', dir]),
+  ]
+  const invalid = command.find((word) => /[\p{Cc}\uFFFE\uFFFF]/u.test(word))
+  if (invalid !== undefined)
+    throw new UsageError(`a unit cannot contain ${JSON.stringify(invalid)}, which has a control character: rename it`)
+  const used = [dir, ...diskPathsOf(dir), program[0], program.at(-1), variables, server?.certs].filter((path) => path !== undefined)
+  const ports = [
+    ...[mons, osds, mdss, rgws].flat().map(({ port }) => port),
+    ...(server?.argv ?? []).flatMap((word) => /^--(?:console-)?address=.*:(\d+)$/.exec(word)?.slice(1).map(Number) ?? []),
+  ]
+  return {
+    ...{ name, user, command, dir, waitSeconds },
+    paths: used.flatMap((path) => (existsSync(path) ? [path, realpathSync(path)] : path)),
+    log: paths.log(dir, 'service'),
+    hasPrivilegedPort: ports.some((port) => port > 0 && port < FIRST_UNPRIVILEGED_PORT),
+  }
+}
+
+const unitOf = (service: ServiceDefinition, manager: ServiceManager): string =>
+  signed((manager === 'systemd' ? systemdUnit : launchdJob)(service), service.dir, manager)
+
+/** Returns the folders on the way to a path that only root may enter. */
+function closedFoldersAbove(path: string): string[] {
+  const folder = dirname(path)
+  if (folder === path) return []
+  const found = statSync(folder, { throwIfNoEntry: false })
+  return [...closedFoldersAbove(folder), ...(found?.uid === 0 && (found.mode & 0o011) === 0 ? [folder] : [])]
+}
+
+/** Returns the commands that remain to be run as root. */
+function nextSteps({ name, user, dir }: ServiceDefinition, given: ServiceArguments, path: string): string[] {
+  const { manager, variables, server } = given
+  const uid = userIdOf(user)
+  const disks = diskPathsOf(dir).filter((disk) => existsSync(disk))
+  const foreign = [server?.folder ?? dir, ...disks, ...(variables === undefined ? [] : [variables])].filter(
+    (one) => statSync(one).uid !== uid || (one === server?.folder && statSync(dir).uid !== uid),
+  )
+  const isRunning = daemonsOf(readLayout(dir)).some((daemon) => isAlive(daemonState(dir, daemon.name)))
+  const addUser =
+    manager === 'systemd' ? `useradd --system --no-create-home --shell "$(command -v nologin)" ${user}` : `sysadminctl -addUser ${user}`
+  const unit = dirname(path) === UNIT_FOLDERS.systemd ? `${name}.service` : commandWord(path)
+  return [
+    ...(isRunning ? [`sepiola down --dir ${commandWord(dir)}`] : []),
+    ...(uid === undefined ? [addUser] : []),
+    // A disk may also hold other files, which keep their owner.
+    ...foreign.map((one) =>
+      disks.includes(one) && existsSync(join(one, DISK_FOLDER))
+        ? `chown ${user} ${commandWord(one)} && chown -R ${user} ${commandWord(join(one, DISK_FOLDER))}`
+        : `chown -R ${user} ${commandWord(one)}`,
+    ),
+    ...(manager === 'systemd'
+      ? ['systemctl daemon-reload', `systemctl enable --now ${unit}`]
+      : [`launchctl bootstrap system ${commandWord(path)}`]),
+  ]
+}
+
+const printJson = (io: CliIo, value: object): void => io.out(`${JSON.stringify(value, undefined, io.format === 'json-pretty' ? 2 : 0)}\n`)
+
+export function printService(given: ServiceArguments, io: CliIo): void {
+  const manager = managerOf(given)
+  const unit = unitOf(define(given), manager)
+  if (io.format === 'plain') io.out(unit)
+  else printJson(io, { manager, unit })
+}
+
+export function installService(given: ServiceArguments, io: CliIo): void {
+  const service = define(given)
+  const path = unitPathOf(given)
+  writeUnit(path, unitOf(service, managerOf(given)), service.dir)
+  const steps = nextSteps(service, given, path)
+  if (io.format !== 'plain') printJson(io, { path, user: service.user, steps })
+  else io.out(`wrote ${path}\nTo start the service now and at every boot, run as root:\n${steps.map((step) => `  ${step}\n`).join('')}`)
+  for (const folder of new Set(service.paths.flatMap(closedFoldersAbove)))
+    io.err(
+      `warning: only root may enter ${folder}, so ${service.user} cannot reach the service's files in it: move them, and install again`,
+    )
+  if (given.server && given.variables === undefined && Object.keys(process.env).some((name) => name.startsWith('MINIO_')))
+    io.err(
+      "warning: the service does not inherit this shell's MINIO_ variables: put them in a file, and install again with --variables FILE",
+    )
+}
+
+export function uninstallService(given: ServiceArguments, io: CliIo): void {
+  const path = unitPathOf(given)
+  const unit = `${given.name}.service`
+  const isSystemd = given.manager === 'systemd'
+  removeUnit(path, () => {
+    if (isSystemd && lstatSync(join(dirname(path), 'multi-user.target.wants', unit), { throwIfNoEntry: false }))
+      throw new SepiolaError('EBUSY', `${unit} is still enabled: run 'systemctl disable --now ${unit}' first`)
+  })
+  const steps = [isSystemd ? 'systemctl daemon-reload' : `launchctl bootout system/${given.name}`]
+  if (io.format !== 'plain') printJson(io, { path, steps })
+  else io.out(`removed ${path}\nTo finish, run as root:\n  ${steps[0]}\n`)
+}

@@ -1,0 +1,66 @@
+// `sepiola service`: the dispatcher, and `service run`, the main process of the service. Its output goes to the journal, so it prints no
+// keys, passwords or tokens.
+import { existsSync } from 'node:fs'
+import { Cluster, daemonsOf, isAlive, readLayout } from '../../../cluster/mod.ts'
+import { awaitAddressesAndDisks, BoundedLog, supervise } from '../../../cluster/service/mod.ts'
+import { Options } from '../../base/mod.ts'
+import { paths } from '../../datadir/layout.ts'
+import { assertRunsDaemons, createPrivateFiles } from '../../env/node/mod.ts'
+import { takeNotifier } from '../../env/node/service-manager.ts'
+import type { Globals } from '../common/globals.ts'
+import type { CliIo } from '../common/io.ts'
+import { parseServiceArguments, type ServiceArguments } from './arguments.ts'
+import { installService, printService, uninstallService } from './install.ts'
+
+function readyText(cluster: Cluster): string {
+  const running = cluster.daemons().filter(isAlive).length
+  const health = cluster.startedHealth === 'NO_QUORUM' ? 'waiting for a quorum of the monitors' : cluster.startedHealth
+  return `started ${running} of ${daemonsOf(cluster.layout).length} daemons; state at start: ${health}`
+}
+
+async function serve({ dir, waitSeconds, variables, server }: ServiceArguments, globals: Globals, io: CliIo): Promise<void> {
+  assertRunsDaemons()
+  createPrivateFiles()
+  const { signal } = io
+  const report = (text: string): void => io.err(io.format === 'plain' ? text : JSON.stringify({ message: text }))
+  const notify = takeNotifier(report)
+  const layout = readLayout(dir)
+  // launchd has no journal, and sends the output to this file.
+  new BoundedLog(dir, 'service').options = new Options(layout.options)
+  const onWaiting = (why: string): void => {
+    report(`waiting up to ${waitSeconds} s: ${why}`)
+    void notify(`STATUS=waiting: ${why}`)
+  }
+  await awaitAddressesAndDisks(dir, layout, { waitMs: waitSeconds * 1000, signal, onWaiting })
+  // Readiness does not depend on a quorum, which may need machines that boot later.
+  const onReady = (cluster: Cluster): Promise<void> => {
+    report(readyText(cluster))
+    return notify('READY=1', `STATUS=${readyText(cluster)}`)
+  }
+  if (server) {
+    if (variables !== undefined) process.env['SEPIOLA_CONFIG_ENV_FILE'] = variables
+    await (await import('../server/run.ts')).serveFolder(server.argv, globals, io, onReady)
+    return
+  }
+  const dashboard = existsSync(paths.dashboard(dir))
+  await using cluster = await Cluster.start({ dir, mode: 'processes', dashboard, onWarning: report, signal })
+  for (const note of cluster.notes) report(`note: ${note}`)
+  await onReady(cluster)
+  await supervise(cluster, dashboard, signal, report)
+  report('stopping')
+  await notify('STOPPING=1')
+}
+
+export async function runService(argv: readonly string[], globals: Globals, io: CliIo): Promise<number> {
+  const given = parseServiceArguments(argv, globals)
+  if (given.verb === 'install') installService(given, io)
+  else if (given.verb === 'print') printService(given, io)
+  else if (given.verb === 'uninstall') uninstallService(given, io)
+  else {
+    await serve(given, globals, io).catch((error: Error) => {
+      // A service that is stopped during its start has not failed.
+      if (!io.signal.aborted) throw error
+    })
+  }
+  return 0
+}

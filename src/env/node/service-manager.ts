@@ -1,0 +1,53 @@
+// The system's service manager and accounts: where units are stored, which user owns a path, and notifications to systemd.
+import { execFile, spawnSync } from 'node:child_process'
+import { statSync } from 'node:fs'
+import { runtimeWords } from './runtime.ts'
+import { thisSystem } from './system.ts'
+
+export type ServiceManager = 'systemd' | 'launchd'
+
+export const thisManager: ServiceManager | undefined = thisSystem === 'linux' ? 'systemd' : thisSystem === 'macos' ? 'launchd' : undefined
+export const UNIT_FOLDERS: Readonly<Record<ServiceManager, string>> = { systemd: '/etc/systemd/system', launchd: '/Library/LaunchDaemons' }
+
+/** The folders that each of systemd's sandbox settings hides or makes read-only. */
+export const SANDBOXED_FOLDERS = {
+  'ProtectSystem=full': ['/usr', '/boot', '/efi', '/etc'],
+  'ProtectHome=yes': ['/home', '/root', '/run/user'],
+  'PrivateTmp=yes': ['/tmp', '/var/tmp'],
+  'PrivateDevices=yes': ['/dev'],
+} as const
+
+/** Returns the command that runs a script on this runtime. */
+export const commandFor = (script: string): string[] => [process.execPath, ...runtimeWords([]), script]
+
+function askId(...words: string[]): string | undefined {
+  const { status, stdout } = spawnSync('id', words, { encoding: 'utf8' })
+  return status === 0 ? stdout.trim() : undefined
+}
+/** Returns undefined if the user does not exist. */
+export const userIdOf = (name: string): number | undefined => [askId('-u', '--', name)].map((id) => (id ? Number(id) : undefined))[0]
+/** Returns the name of a path's owner, or undefined if that is root or has no name. */
+export function unprivilegedOwnerOf(path: string): string | undefined {
+  const { uid } = statSync(path)
+  return uid === 0 ? undefined : askId('-un', String(uid))
+}
+
+const NOTIFY_TIMEOUT_MS = 10_000
+
+/**
+ * Returns a function that sends assignments such as READY=1 to systemd, in order, or does nothing if systemd did not start this process.
+ * Node has no datagram sockets of the Unix domain, so `systemd-notify` sends them. The daemons do not inherit the socket.
+ */
+export function takeNotifier(onFailure: (why: string) => void): (...assignments: string[]) => Promise<void> {
+  const env = { ...process.env }
+  delete process.env['NOTIFY_SOCKET']
+  let last = Promise.resolve()
+  const send = (assignments: string[]): Promise<void> =>
+    new Promise((resolve) => {
+      execFile('systemd-notify', assignments, { env, timeout: NOTIFY_TIMEOUT_MS }, (error) => {
+        if (error) onFailure(`cannot notify systemd: ${error.message.trim()}`)
+        resolve()
+      })
+    })
+  return (...assignments) => (env['NOTIFY_SOCKET'] ? (last = last.then(() => send(assignments))) : last)
+}
