@@ -38,7 +38,7 @@ export class WriteHolds {
     for (const pool of map.pools.values()) {
       for (const { snapshot, epoch, ms } of writeHoldsOf(pool)) {
         const name = `${pool.id} ${snapshot}`
-        if (!gone.delete(name) && (map.osd(whoami)?.upFrom ?? 0) <= epoch) this.#holds.set(name, this.#begin(pool.id, ms))
+        if ((map.osd(whoami)?.upFrom ?? 0) <= epoch && !gone.delete(name)) this.#holds.set(name, this.#begin(pool.id, ms))
       }
     }
     for (const [name, hold] of gone) {

@@ -1,0 +1,169 @@
+// Buckets and S3 identities in a backup: a restored cluster answers S3 requests as the original did.
+import { createHash, randomBytes } from 'node:crypto'
+import type { S3 } from '@aws-sdk/client-s3'
+import { expect, test } from 'vitest'
+import { s3Kind } from '../../../src/backup/s3/mod.ts'
+import { forEachLimit, range } from '../../../src/base/mod.ts'
+import { openStore } from '../../../src/rgw/mod.ts'
+import { type Files, type Simulated, simulated } from './clusters.ts'
+
+const SLOW = { timeout: 300_000 }
+const CUSTOMER = { SSECustomerAlgorithm: 'AES256', SSECustomerKey: 'k'.repeat(32) }
+const ALICE = { accessKeyId: 'ALICEKEY', secretAccessKey: 'alice-secret' }
+const options = { rgw_obj_stripe_size_bytes: 1 << 20 }
+const storeOf = ({ rados }: Simulated) => openStore(rados.env, rados)
+const policyOf = (bucket: string): string =>
+  JSON.stringify({
+    Version: '2012-10-17',
+    Statement: [{ Effect: 'Deny', Principal: '*', Action: 's3:PutObject', Resource: [`arn:aws:s3:::${bucket}/frozen/*`] }],
+  })
+
+async function fill(s3: S3): Promise<void> {
+  const [Bucket, Key] = ['kept', 'doc']
+  await s3.createBucket({ Bucket, ObjectOwnership: 'ObjectWriter' })
+  await s3.putObject({ Bucket, Key, Body: 'before versioning' })
+  await s3.putObject({ Bucket, Key: '_only', Body: 'no history', ACL: 'authenticated-read' })
+  await s3.putBucketVersioning({ Bucket, VersioningConfiguration: { Status: 'Enabled' } })
+  await s3.putObject({ Bucket, Key, Body: randomBytes(5 << 19), Tagging: 'a=b', Metadata: { note: 'x' }, ChecksumAlgorithm: 'SHA256' })
+  await s3.deleteObject({ Bucket, Key })
+  await s3.putObject({ Bucket, Key: 'cold/é😀', Body: 'cold', StorageClass: 'STANDARD_IA' })
+  await s3.putObject({ Bucket, Key: 'empty', Body: Buffer.alloc(0), Metadata: { large: 'm'.repeat(1500) } })
+  await s3.putObject({ Bucket, Key: 'sse-s3', Body: 'secret', ServerSideEncryption: 'AES256' })
+  await s3.putObject({ Bucket, Key: 'sse-kms', Body: 'secret', ServerSideEncryption: 'aws:kms', SSEKMSKeyId: 'mine' })
+  await s3.putObject({ Bucket, Key: 'sse-c', Body: 'secret', ...CUSTOMER })
+  const upload = {
+    Bucket,
+    Key: 'parts',
+    UploadId: (await s3.createMultipartUpload({ Bucket, Key: 'parts', ServerSideEncryption: 'AES256' })).UploadId,
+  }
+  const Parts = []
+  for (const [n, size] of [5 << 20, 10].entries())
+    Parts.push({ PartNumber: n + 1, ETag: (await s3.uploadPart({ ...upload, PartNumber: n + 1, Body: randomBytes(size) })).ETag })
+  await s3.completeMultipartUpload({ ...upload, MultipartUpload: { Parts } })
+  await s3.putBucketTagging({ Bucket, Tagging: { TagSet: [{ Key: 'team', Value: 'a' }] } })
+  await s3.putBucketPolicy({ Bucket, Policy: policyOf(Bucket) })
+  await s3.createBucket({ Bucket: 'locked', ObjectLockEnabledForBucket: true })
+  const lock = { ObjectLockMode: 'COMPLIANCE', ObjectLockRetainUntilDate: new Date('2040-01-01'), ObjectLockLegalHoldStatus: 'ON' } as const
+  await s3.putObject({ Bucket: 'locked', Key, Body: 'held', ...lock })
+}
+
+/** Returns everything that S3 tells about a bucket's versions. */
+async function contentsOf(s3: S3, Bucket: string): Promise<unknown> {
+  const plain = ({ $metadata: _, ...rest }: { $metadata: unknown }) => rest
+  const { Versions = [], DeleteMarkers } = await s3.listObjectVersions({ Bucket })
+  const objects = []
+  for (const { Key, VersionId } of Versions) {
+    const version = { Bucket, Key, VersionId }
+    const readable = { ...version, ...(Key === 'sse-c' && CUSTOMER) }
+    const { Body, ...headers } = await s3.getObject({ ...readable, ChecksumMode: 'ENABLED' })
+    const data = createHash('md5').update((await Body?.transformToByteArray()) ?? '')
+    const others = [s3.getObjectTagging(version), s3.getObjectAcl(version), s3.headObject({ ...readable, PartNumber: 1 })]
+    objects.push([data.digest('hex'), ...[headers, ...(await Promise.all(others))].map(plain)])
+  }
+  const { Contents } = await s3.listObjectsV2({ Bucket })
+  return { Versions, DeleteMarkers, Contents, objects, versioning: plain(await s3.getBucketVersioning({ Bucket })) }
+}
+
+async function namesIn({ rados }: Simulated, pool: string): Promise<string[]> {
+  return (await Array.fromAsync((await rados.openPool(pool)).list())).map(({ oid }) => oid)
+}
+
+test('a cluster of another size, with users and master keys of its own, serves everything as the original did', SLOW, async () => {
+  const [source, target] = [await simulated({ options }), await simulated({ seed: 2, osds: 3 })]
+  const [before, after] = [await storeOf(source), await storeOf(target)]
+  await before.users.create({ uid: 'alice', displayName: 'Alice', accessKey: ALICE.accessKeyId, secretKey: ALICE.secretAccessKey })
+  const admin = await before.users.holder(source.sim.s3.accessKeyId)
+  await before.users.addKey(admin, { accessKey: 'OLDADMIN', secretKey: 'old-admin-secret' })
+  const account = await before.accounts.create({ name: 'old' })
+  await after.accounts.create({ name: 'new' })
+  await before.users.create({ uid: 'member', displayName: 'member', accountId: account.id })
+  await before.events.topics.put('news', 'alice', new Map())
+  await before.context.pools.users.withNamespace('future').omapSet('kind', [['a', 'record']])
+  await fill(source.s3(ALICE))
+  await target.s3().createBucket({ Bucket: 'own' })
+  await target.s3().putObject({ Bucket: 'own', Key: 'sse', Body: 'own secret', ServerSideEncryption: 'AES256' })
+  const files: Files = new Map()
+  expect((await source.backUp(files)).notes).toEqual([])
+
+  await expect(target.restore(files, { chunksMax: 9 })).rejects.toThrow('interrupted')
+  await expect(target.s3().headBucket({ Bucket: 'kept' })).rejects.toMatchObject({ name: 'NotFound' })
+  await target.restore(files)
+  await target.sim.sleep(6000)
+  const s3 = target.s3(ALICE)
+  for (const Bucket of ['kept', 'locked']) expect(await contentsOf(s3, Bucket)).toEqual(await contentsOf(source.s3(ALICE), Bucket))
+  expect((await s3.listBuckets()).Buckets).toEqual((await source.s3(ALICE).listBuckets()).Buckets)
+  expect((await s3.getBucketTagging({ Bucket: 'kept' })).TagSet).toEqual([{ Key: 'team', Value: 'a' }])
+  const { VersionId } = await s3.headObject({ Bucket: 'locked', Key: 'doc' })
+  await expect(s3.deleteObject({ Bucket: 'locked', Key: 'doc', VersionId })).rejects.toMatchObject({ name: 'AccessDenied' })
+  await s3.putObject({ Bucket: 'kept', Key: 'doc', Body: 'newer' })
+  expect((await s3.listObjectsV2({ Bucket: 'kept', Prefix: 'doc' })).Contents).toMatchObject([{ Size: 5 }])
+  for (const client of [target.s3(), target.s3({ accessKeyId: 'OLDADMIN', secretAccessKey: 'old-admin-secret' })])
+    expect(await (await client.getObject({ Bucket: 'own', Key: 'sse' })).Body?.transformToString()).toBe('own secret')
+  expect((await after.accounts.list()).map(({ name }) => name).sort()).toEqual(['new', 'old'])
+  const table = await after.context.pools.iam.omapGetHeader('accounts/')
+  expect(table.at(-1)).toBe(2)
+  expect(await after.users.membersOf(account.id)).toEqual(await before.users.membersOf(account.id))
+  expect(await after.events.topics.all()).toEqual(await before.events.topics.all())
+  await after.context.pools.events.stat('queue.news')
+  expect((await after.context.pools.users.withNamespace('future').omapGet('kind')).entries).toHaveLength(1)
+})
+
+test('one bucket is restored under another name, and an abandoned restore leaves nothing behind', SLOW, async () => {
+  const cluster = await simulated({ options })
+  const s3 = cluster.s3()
+  await fill(s3)
+  const [files, expected] = [new Map() as Files, await contentsOf(s3, 'kept')]
+  const stored = (await namesIn(cluster, 'default.rgw.buckets.data')).length
+  const { id } = await cluster.backUp(files)
+  await cluster.sim.sleep(2000)
+  await cluster.backUp(files)
+  const selection = { type: 'bucket', name: 'kept', as: 'copy' } as const
+  await expect(cluster.restore(files, { selection: { ...selection, as: undefined } })).rejects.toThrow('already has bucket kept')
+  await expect(cluster.restore(files, { selection: { ...selection, as: 'A/b' } })).rejects.toThrow("invalid bucket name 'A/b'")
+  await expect(cluster.restore(files, { selection, id, chunksMax: 6 })).rejects.toThrow('interrupted')
+  await cluster.restore(files, { selection })
+  expect(await contentsOf(s3, 'copy')).toEqual(expected)
+  expect((await s3.getBucketPolicy({ Bucket: 'copy' })).Policy).toBe(policyOf('copy'))
+  // The bucket 'locked' has one object.
+  expect(await namesIn(cluster, 'default.rgw.buckets.data')).toHaveLength(2 * stored - 1)
+})
+
+test('a restore is refused if an unrelated user has the ID of a user in the backup', SLOW, async () => {
+  const [source, target] = [await simulated(), await simulated({ seed: 2 })]
+  for (const cluster of [source, target]) await (await storeOf(cluster)).users.create({ uid: 'alice', displayName: 'Alice' })
+  const files: Files = new Map()
+  await source.backUp(files)
+  await expect(target.restore(files)).rejects.toThrow('already has S3 users and settings')
+})
+
+test('a backup fails if its snapshots are removed while it runs', SLOW, async () => {
+  const { s3, rados, backUp } = await simulated({ buckets: ['photos'] })
+  await s3().putObject({ Bucket: 'photos', Key: 'a', Body: 'a' })
+  const index = await rados.openPool('default.rgw.buckets.index')
+  const sabotaged: typeof s3Kind = {
+    ...s3Kind,
+    capture: (context) =>
+      s3Kind.capture({
+        ...context,
+        async section(name, write) {
+          for (const snapshot of index.snapList()) await index.snapRemove(snapshot.name)
+          return context.section(name, write)
+        },
+      }),
+  }
+  await expect(backUp(new Map(), [sabotaged])).rejects.toThrow('was removed during the backup')
+})
+
+test('after a change of 1 %, a backup reads and writes at most 5 %', SLOW, async () => {
+  const cluster = await simulated({ buckets: ['photos'] })
+  const s3 = cluster.s3()
+  await s3.putBucketVersioning({ Bucket: 'photos', VersioningConfiguration: { Status: 'Enabled' } })
+  const put = (n: number) => s3.putObject({ Bucket: 'photos', Key: `2026/picture-${n}.jpg`, Body: randomBytes(16 << 10) })
+  await forEachLimit(range(0, 200), 20, put)
+  const files: Files = new Map()
+  const full = await cluster.backUp(files)
+  await Promise.all([17, 131].map(put))
+  const { bytesRead, bytesWritten } = await cluster.backUp(files)
+  expect(bytesRead / full.bytesRead).toBeLessThan(0.05)
+  expect(bytesWritten / full.bytesWritten).toBeLessThan(0.05)
+})
