@@ -83,10 +83,11 @@ spec:
             - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
           ports:
             - { name: s3, containerPort: 9000 }
-          # The gateway opens its port only after it has connected to the monitors.
+          # Ready means that this pod's monitor is in quorum and its OSDs are serving. Until then, the disruption budget protects the other pods.
           readinessProbe:
-            tcpSocket: { port: s3 }
+            httpGet: { path: /minio/health/machine, port: s3, scheme: HTTPS }
             periodSeconds: 5
+            timeoutSeconds: 3
           resources:
             requests: { cpu: 250m, memory: 768Mi }
           securityContext:
@@ -161,10 +162,11 @@ spec:
             - { name: NAMESPACE, valueFrom: { fieldRef: { fieldPath: metadata.namespace } } }
           ports:
             - { name: s3, containerPort: 9000 }
-          # The gateway opens its port only after it has connected to the monitors.
+          # Ready means that this pod's monitor is in quorum and its OSDs are serving. Until then, the disruption budget protects the other pods.
           readinessProbe:
-            tcpSocket: { port: s3 }
+            httpGet: { path: /minio/health/machine, port: s3, scheme: HTTPS }
             periodSeconds: 5
+            timeoutSeconds: 3
           resources:
             requests: { cpu: 250m, memory: 768Mi }
           securityContext:

@@ -1,6 +1,6 @@
 // The availability of a gateway's pools, for its health routes. The OSD map shows whether each PG has enough OSDs. A read from each
 // primary shows whether the map is current, because a failed OSD stays in it until the monitors notice.
-import { SepiolaError } from '../../src/base/mod.ts'
+import { fromUtf8, SepiolaError } from '../../src/base/mod.ts'
 import type { ClusterLayout } from '../../src/datadir/layout.ts'
 import type { Rados } from '../../src/librados/mod.ts'
 import { OsdState, type Pool, PoolFlag } from '../../src/maps/mod.ts'
@@ -31,9 +31,24 @@ async function readFromPrimaries(rados: Rados, pools: readonly Pool[], signal: A
   await Promise.all([...byPrimary.values()].map(read))
 }
 
+/** A PG that is only being moved to this machine has all its replicas elsewhere, and does not count. */
+async function hasRejoined(rados: Rados, { mons, osds }: ClusterLayout, signal: AbortSignal): Promise<boolean> {
+  const { rc, out } = await rados.monCommand({ prefix: 'quorum_status', format: 'json' }, undefined, { signal })
+  const quorum = rc < 0 ? [] : (JSON.parse(fromUtf8(out)) as { quorum_names: string[] }).quorum_names
+  if (quorum.length === 0 || !mons.every(({ id }) => quorum.includes(id))) return false
+  const map = rados.osdMap
+  const local = osds.map(({ id }) => id).filter((id) => map.isIn(id))
+  const isMissed = ({ id, size }: Pool): boolean =>
+    [...map.pgsOfPool(id)].some((pg) => {
+      const { up, acting } = map.pgToUpActing(pg)
+      return acting.filter((osd) => map.isUp(osd)).length < size && local.some((osd) => up.includes(osd) && !acting.includes(osd))
+    })
+  return local.every((id) => map.isUp(id)) && ![...map.pools.values()].some(isMissed)
+}
+
 export const availabilityCheck =
   (rados: Rados, layout: () => ClusterLayout): Check =>
-  async (signal) => {
+  async (signal, wanted) => {
     const pools = [...rados.osdMap.pools.values()].filter(isOfGateway)
     // Also fetches the map: a client learns of a change only when it sends a request.
     await readFromPrimaries(rados, pools, signal)
@@ -53,6 +68,7 @@ export const availabilityCheck =
       pgs.some(({ up }) => up.some((osd) => (map.osd(osd)?.state ?? 0) & OsdState.full))
     return {
       reads,
+      hasRejoined: wanted?.hasRejoined === true && (await hasRejoined(rados, layout(), signal)),
       writes: reads && !isFull && !map.hasFlag('pausewr'),
       withoutThisMachine:
         mons.length * 2 < monHosts.length && pgs.every(({ up, minSize }) => up.filter((osd) => !local.has(osd)).length >= minSize),

@@ -1,5 +1,6 @@
-// MinIO's health routes, /minio/health/live, ready, cluster and cluster/read. They need no signature, and respond even while the cluster
-// does not. A bucket named minio keeps its objects: signed and virtual-hosted requests, and public objects at these paths, go to S3.
+// MinIO's health routes (/minio/health/live, ready, cluster and cluster/read), and Sepiola's /minio/health/machine. They need no
+// signature, and respond even while the cluster does not.
+// A bucket named minio keeps its objects: signed and virtual-hosted requests, and public objects at these paths, go to S3.
 import type { Timers } from '../../env/mod.ts'
 import { isCode } from '../common/errors.ts'
 import type { Pools } from '../common/rados.ts'
@@ -14,9 +15,11 @@ export interface Availability {
   readonly writes: boolean
   /** Whether they would also be served without the daemons of the gateway's machine. */
   readonly withoutThisMachine: boolean
+  /** Whether the machine's monitors are in quorum and its OSDs serve their PGs, so that another machine may stop. */
+  readonly hasRejoined?: boolean
 }
 /** It must settle soon after the signal aborts. A rejection counts as unavailable. */
-export type AvailabilityCheck = (signal: AbortSignal) => Promise<Availability>
+export type AvailabilityCheck = (signal: AbortSignal, wanted?: { readonly hasRejoined: boolean }) => Promise<Availability>
 
 export interface HealthOptions {
   readonly timers: Timers
@@ -27,7 +30,7 @@ export interface HealthOptions {
 }
 
 const PREFIX = '/minio/health/'
-const ROUTES = ['health/live', 'health/ready', 'health/cluster', 'health/cluster/read']
+const ROUTES = ['health/live', 'health/ready', 'health/cluster', 'health/cluster/read', 'health/machine']
 const CHECK_TIMEOUT_MS = 2000
 /** The time allowed for looking up a bucket named minio. Kubernetes waits one second for a probe. */
 const LOOKUP_TIMEOUT_MS = 500
@@ -46,7 +49,7 @@ export class HealthRoutes implements Handler {
   readonly #next: Handler
   readonly #options: HealthOptions
   /** Concurrent requests share one check and one lookup, so that probes cannot queue up work in a stalled cluster. */
-  #checking: Promise<Availability> | undefined
+  readonly #checking = new Map<boolean, Promise<Availability>>()
   #lookingUp: Promise<boolean> | undefined
 
   constructor(next: Handler, options: HealthOptions) {
@@ -71,27 +74,31 @@ export class HealthRoutes implements Handler {
 
   async #statusOf(route: string, isMaintenance: boolean): Promise<number> {
     if (route === 'health/live') return 200
-    const { reads, writes, withoutThisMachine } = await this.#availability()
+    const { reads, writes, withoutThisMachine, hasRejoined } = await this.#availability(route === 'health/machine')
+    if (route === 'health/machine') return reads && hasRejoined ? 200 : 503
     const isServed = route === 'health/cluster' ? writes : reads
     if (isMaintenance && route !== 'health/ready') return isServed && withoutThisMachine ? 200 : 412
     return isServed ? 200 : 503
   }
 
-  async #availability(): Promise<Availability> {
+  /** @param hasRejoined whether to ask the monitors too. The other routes do not depend on a quorum. */
+  async #availability(hasRejoined: boolean): Promise<Availability> {
     const { timers, check, readyStore } = this.#options
     const store = readyStore()
     if (!store) return UNAVAILABLE
-    if (this.#checking) return this.#checking
+    const shared = this.#checking.get(hasRejoined)
+    if (shared) return shared
     const timeout = new AbortController()
     const timer = timers.after(CHECK_TIMEOUT_MS, () => timeout.abort())
-    this.#checking = (check ? check(timeout.signal) : readEachPool(store.context.pools, timeout.signal))
+    const checking = (check ? check(timeout.signal, { hasRejoined }) : readEachPool(store.context.pools, timeout.signal))
       .catch(() => UNAVAILABLE)
       .finally(() => {
         timer.cancel()
         timeout.abort()
-        this.#checking = undefined
+        this.#checking.delete(hasRejoined)
       })
-    return this.#checking
+    this.#checking.set(hasRejoined, checking)
+    return checking
   }
 
   async #hasBucket(): Promise<boolean> {

@@ -1,4 +1,4 @@
-// Reads the StatefulSets of deploy/kubernetes.yaml, with the YAML parser that kubernetes-validate installs.
+// Reads the resources of deploy/kubernetes.yaml, with the YAML parser that kubernetes-validate installs.
 import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { root, run } from '../program.ts'
@@ -14,15 +14,19 @@ interface StatefulSet {
     replicas: number
     serviceName: string
     updateStrategy?: object
-    template: { spec: { securityContext: { runAsUser: number; runAsGroup: number }; containers: [{ args: string[] }] } }
+    template: {
+      metadata: { labels: object }
+      spec: { securityContext: { runAsUser: number; runAsGroup: number }; containers: [{ args: string[]; readinessProbe: object }] }
+    }
   }
 }
 
-export async function statefulSets(): Promise<StatefulSet[]> {
+export async function resources<T>(wanted: string): Promise<T[]> {
   const script = 'import json, sys, yaml; print(json.dumps(list(yaml.safe_load_all(open(sys.argv[1])))))'
   const { stdout } = await run(join(VALIDATOR, '../python'), ['-c', script, MANIFESTS])
-  return (JSON.parse(stdout) as StatefulSet[]).filter(({ kind }) => kind === 'StatefulSet')
+  return (JSON.parse(stdout) as (T & { kind: string })[]).filter(({ kind }) => kind === wanted)
 }
+export const statefulSets = (): Promise<StatefulSet[]> => resources('StatefulSet')
 
 /** Returns the pods that Kubernetes would create in the namespace `default`. */
 export async function pods(): Promise<{ hostname: string; dnsName: string; user: string; args: string[] }[]> {
