@@ -1,0 +1,33 @@
+// Everything in the inventory that the previous release lacks, and why a cluster that is not finalized can still roll back.
+// A name is a whole group, such as a new message, or GROUP.MEMBER. Empty both tables when a release is made.
+
+/** Written or sent only after `sepiola upgrade finalize`. The key is the file that checks the format. */
+export const gated: Readonly<Record<string, string>> = {
+  'src/mon/core/upgrade/commands.ts': 'OsdMap.format OsdMapIncremental.format',
+  'src/rgw/identity/format-3.ts': `RgwAccessKey.service RgwServiceAccount RgwQuota RgwMember RgwOidcProvider.tags
+    RgwUser.path RgwUser.tags RgwUser.account_id RgwUser.account_root RgwUser.root_uid RgwUser.groups RgwUser.boundary RgwUser.quota
+    RgwUser.bucket_quota RgwUser.denied_ops RgwUser.placement RgwUser.placement_tags RgwUser.no_new_buckets
+    RgwRole.account_id RgwRole.root_uid RgwRole.boundary`,
+  'src/rgw/identity/accounts.ts': 'RgwAccount RgwTableHeader RgwTopic.region',
+  'src/rgw/identity/groups.ts': 'RgwGroup',
+  'src/rgw/identity/managed-policies.ts': 'RgwManagedPolicy RgwPolicyVersion',
+  'src/rgw/bucket/format-3.ts': 'RgwBucket.swift_archive RgwBucket.swift_history RgwBucket.owned_by_account RgwBucket.quota',
+  'src/rgw/events/topics.ts': 'RgwTopic.tags',
+  'src/rgw/swift/expiry.ts': 'RgwMetadata.delete_at_ms',
+}
+
+/** The previous release ignores these, or drops them when it rewrites a record. The key says why that is safe. */
+export const ignorable: Readonly<Record<string, string>> = {
+  'Its absence identifies the previous release.': 'MsgrHello.format',
+  'An older monitor runs a resent command again, as it always did. Failures that it would misread are not stored before format 3.':
+    'MonCommand.oldest_tid StoredAnswer.rc StoredAnswer.client StoredAnswer.tid StoredAnswer.oldest_tid',
+  'An older MDS cancels a wait by unlocking its range, as it always did.': 'FileLock.wait_id',
+  'Written only by a recovery from one monitor. An older daemon ignores it, and the recovery waits for an older OSD as for a lost one.':
+    'MonMap.recovery MonRecovery AuthTickets.recovery MonRefusal.recovery_epoch OsdSuperblock.recovery_epoch',
+  'Sent only to a monitor that has asked for it.': 'OsdMapOffer messages.OsdMapOffer',
+  'Stored under a prefix that an older monitor replicates but never reads. Only a newer leader calls the webhook.': 'HealthWebhookState',
+  'Hints about free space, which a peer may lack.': 'OsdPing.cleanup_bytes OsdPing.file_system',
+  'A record without it has a default, as the records of the previous release do.': `RgwAccessKey.created_ms RgwUser.unique_id
+    RgwLock.hold_off RgwUpload.initiator RgwUpload.policy_headers RgwTopic.owner_id RgwEvent.recipient`,
+  'Stored in objects that the previous release never reads.': 'RgwUsage RgwUsageCategory',
+}
