@@ -133,3 +133,9 @@ export async function assertPorts(layout: ClusterLayout): Promise<void> {
     }),
   )
 }
+
+/** Returns the port for another OSD. On a machine that others can join, it follows the last OSD's, inside the range that a firewall allows. */
+export async function nextOsdPort(layout: ClusterLayout, host: string): Promise<number> {
+  const last = layout.machine && layout.osds.length > 0 ? Math.max(...layout.osds.map(({ port }) => port)) : 65_535
+  return (await portsAfter(host, last, 1, portsOf(layout)))[0] as number
+}

@@ -12,7 +12,7 @@ import { type ClusterLayout, hasJoined, hostOf, paths, readLayout, writeLayout }
 import { commandWord, isStoreOpen } from '../../src/env/node/mod.ts'
 import type { OsdChange } from '../../src/mon/types.ts'
 import { formatKey } from '../../src/msg/mod.ts'
-import { freePorts, portsOf } from '../config/ports.ts'
+import { nextOsdPort } from '../config/ports.ts'
 import { assertBlockStore, assertNoCopy, checkDisk, osdAt, osdOn, systemDiskWarnings } from '../provision/disks.ts'
 import { locationOf, type OsdPlace } from '../provision/osds.ts'
 import { portChooser } from './membership.ts'
@@ -58,7 +58,7 @@ async function adopt(dir: string, disk: DiskContents, place: OsdPlace, command: 
   writeMark(dir, paths.data(dir, name), name, writeFileDurably)
   writeDaemonKeyring(dir, name, keyring)
   const host = hostOf(layout)
-  const port = hasJoined(layout) ? await portChooser(layout, {})('osd', host) : ((await freePorts(host, 1, portsOf(layout)))[0] as number)
+  const port = hasJoined(layout) ? await portChooser(layout, {})('osd', host) : await nextOsdPort(layout, host)
   const osds = [...layout.osds.filter((osd) => osd.id !== id), { id, uuid, host, port, location }]
   writeLayout(dir, { ...layout, osds: osds.sort((a, b) => a.id - b.id) })
   return name

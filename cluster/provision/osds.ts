@@ -11,7 +11,7 @@ import { type AdminCommand, askMonitors, requestKey } from '../../src/datadir/ke
 import { type ClusterLayout, hostOf, isAmongOthers, readLayout, writeLayout } from '../../src/datadir/layout.ts'
 import { createNodeEnv } from '../../src/env/node/mod.ts'
 import type { MachineRow } from '../../src/mon/types.ts'
-import { freePorts, portsOf } from '../config/ports.ts'
+import { nextOsdPort } from '../config/ports.ts'
 import { LEVELS, locationFrom } from '../config/topology.ts'
 import { requestMkfs } from '../daemons/mkfs.ts'
 
@@ -91,7 +91,7 @@ export async function makeOsd(dir: string, place: OsdPlace, command: AdminComman
   writeDaemonKeyring(dir, name, keyring)
   requestMkfs(dir, name)
   const host = hostOf(before)
-  const [port] = (await freePorts(host, 1, portsOf(before))) as [number]
+  const port = await nextOsdPort(before, host)
   const layout = readLayout(dir)
   const next = { ...layout, osds: [...layout.osds, { id, uuid, host, port, location }].sort((a, b) => a.id - b.id) }
   writeLayout(dir, next)

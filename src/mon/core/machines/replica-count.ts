@@ -94,5 +94,5 @@ export function setReplicas(parts: MachineDependencies, request: CommandRequest,
     )
   }
   resize(parts, pools, size, context)
-  return committed(`set the size of ${pools.length} pools, and of new pools, to ${size}`)
+  return committed(`set the size of ${pools.length} pool${pools.length === 1 ? '' : 's'}, and of new pools, to ${size}`)
 }

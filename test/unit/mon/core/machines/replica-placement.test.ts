@@ -72,3 +72,13 @@ test('a pool with a custom rule keeps it', () => {
   spread()
   expect(shares(3)).toContain('2+1')
 })
+
+test('an upmap item is dropped if it puts all replicas on one of two hosts', () => {
+  const { driver, shares } = hostsWith([3, 3], [3])
+  for (const pg of [...driver.map.pgsOfPool(1)].slice(0, 4)) {
+    const raw = driver.map.pgToRaw(pg)
+    const third = [0, 1, 2, 3, 4, 5].find((osd) => !raw.includes(osd) && osd < 3 === (raw[0] as number) < 3)
+    expect(driver.run(`osd pg-upmap-items 1.${pg.seed} ${raw[2]} ${third}`).rc).toBe(0)
+  }
+  expect([shares(3), driver.map.pgUpmapItems.size]).toEqual([['2+1'], 0])
+})
