@@ -10,7 +10,7 @@ import type { Credential, SessionPolicy } from './types.ts'
 export interface HandshakeOptions {
   readonly self: EntityName
   readonly nonce: number
-  readonly format: number
+  readonly format?: number
   readonly to: Endpoint
   readonly peerType: 'mon' | 'osd' | 'mds'
   readonly expect: EntityName | undefined

@@ -1,5 +1,5 @@
 // S3 errors: the code, the HTTP status and the default message of each, as AWS documents them.
-import { SepiolaError } from '../../base/mod.ts'
+import { FormatTooOld, SepiolaError } from '../../base/mod.ts'
 import { selectErrors } from './select-errors.ts'
 
 const table = {
@@ -129,6 +129,7 @@ export class S3Error extends Error {
 /** Converts any error to an S3 error. A slow or unavailable cluster yields a retryable error, and an unknown error yields InternalError. */
 export function s3ErrorOf(error: unknown): S3Error {
   if (error instanceof S3Error) return error
+  if (error instanceof FormatTooOld) return new S3Error('NotImplemented', error.message)
   if (error instanceof SepiolaError) {
     if (error.code === 'ENOSPC' || error.code === 'EDQUOT')
       return new S3Error('ServiceUnavailable', 'The cluster is full. Delete data or add capacity, then try again.', {}, { cause: error })

@@ -1,5 +1,5 @@
 // The gateway's interface to librados, and its pools, which are those of RGW's default zone.
-import { type ErrorCode, SepiolaError } from '../../base/mod.ts'
+import { SepiolaError } from '../../base/mod.ts'
 import type { CommandResult, CreatePoolOptions, IoCtx, WriteOp } from '../../librados/mod.ts'
 import { FormatGate } from './format-gate.ts'
 
@@ -42,7 +42,6 @@ const pools = {
 } as const satisfies Record<string, readonly [name: string, pgNum: number]>
 
 const CLASS_PG_NUM = 8
-const EPERM = 1
 
 export interface Pools {
   /** What may be written to these pools. */
@@ -73,8 +72,8 @@ export interface Pools {
   ofStripes(name: string | null | undefined): Promise<IoCtx>
   /** Creates the pool of a storage class if it does not exist. */
   ensure(name: string): Promise<unknown>
-  /** Marks an existing pool as one for the gateway's data. @throws SepiolaError ENOENT, or EINVAL if the pool has another purpose. */
-  adopt(name: string): Promise<void>
+  /** For commands about pools. */
+  readonly monitors: Pick<RgwRados, 'monCommand'>
 }
 
 export async function objectExists(pool: IoCtx, oid: string): Promise<boolean> {
@@ -102,18 +101,6 @@ async function openOrCreate(rados: RgwRados, name: string, pgNum: number): Promi
   return rados.openPool(name)
 }
 
-async function adopt(rados: RgwRados, name: string): Promise<void> {
-  const refused = (code: ErrorCode, why: string): SepiolaError =>
-    new SepiolaError(code, `cannot store objects in pool '${name}': ${why}; create a pool with 'sepiola osd pool create NAME 8 8 erasure'`)
-  if (Object.values(pools).some(([own]) => own === name)) throw refused('EINVAL', "it holds the gateway's metadata")
-  await rados.openPool(name).catch((error: unknown) => {
-    throw error instanceof SepiolaError && error.code === 'ENOENT' ? refused('ENOENT', 'it does not exist') : error
-  })
-  const result = await rados.monCommand?.({ prefix: 'osd pool application enable', pool: name, app: 'rgw' })
-  if (result?.rc === -EPERM) throw refused('EINVAL', 'another application uses it')
-  if (result && result.rc < 0) throw new SepiolaError('EIO', `cannot enable the application 'rgw' on pool '${name}': ${result.outs}`)
-}
-
 /** Opens the gateway's pools, creating any that are missing. */
 export async function ensurePools(rados: RgwRados): Promise<Pools> {
   const opened = await Promise.all(Object.values(pools).map(([name, pgNum]) => openOrCreate(rados, name, pgNum)))
@@ -136,6 +123,6 @@ export async function ensurePools(rados: RgwRados): Promise<Pools> {
     nonEc: of('nonEc'),
     ofStripes: (name) => (name ? rados.openPool(name) : data),
     ensure: (name) => openOrCreate(rados, name, CLASS_PG_NUM),
-    adopt: (name) => adopt(rados, name),
+    monitors: rados,
   }
 }

@@ -131,8 +131,9 @@ export class Events {
 
   /** Earlier releases did not record the topics' owners. Their configurations reach topics of the bucket's owner and of admins. */
   async #mayReceive(topic: Topic, bucket: Bucket): Promise<boolean> {
-    const recipients = recipientsOf(bucket)
-    if (recipients) return reaches(topic, recipients.get(topic.name) ?? '')
+    // Such a release may also have replaced the configuration since, and left the recipients as they were.
+    const recipient = recipientsOf(bucket)?.get(topic.name)
+    if (recipient !== undefined) return reaches(topic, recipient)
     return topic.owner === bucket.owner || (await this.#users.byUid(topic.owner))?.admin === true
   }
 

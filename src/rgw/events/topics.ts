@@ -39,6 +39,11 @@ const decode = (bytes: Uint8Array): Topic => {
     attributes: new Map((attributes ?? []).map((one) => [one.name ?? '', one.value ?? ''])),
   }
 }
+/** The features that need format 3. A gateway of format 2 keeps the attribute Policy, but ignores it. */
+const topicFeatures = ({ tags, attributes }: Topic): unknown[] => [
+  tags?.length && 'tagging a topic',
+  attributes.get('Policy') && 'a topic policy',
+]
 const encode = ({ attributes, tags = [], ...topic }: Topic): Uint8Array =>
   encodeRecord(pb.RgwTopic, { ...topic, tags: [...tags], attributes: [...attributes].map(([name, value]) => ({ name, value })) })
 
@@ -147,6 +152,7 @@ export class Topics {
       const before = await this.#record(name)
       const topic = change(before && decode(before))
       if (!topic) return
+      await this.#context.pools.format.admit(topicFeatures, topic, before && decode(before))
       // The queue is created first, so that every visible topic has a queue.
       await events.operate(queueName(name), (op) => op.create())
       try {

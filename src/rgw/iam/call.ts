@@ -119,7 +119,8 @@ function known(error: unknown): { readonly code: string; readonly status: number
 export function errorOf(error: unknown, namespace: string, id: string): S3Response {
   const { code, status, message } = known(error)
   // A full or busy cluster is not an internal error, and clients can parse the cause only in this service's format.
-  if (status >= 500 && status !== 503 && !(error instanceof ServiceError)) throw error instanceof S3Error ? error : s3ErrorOf(error)
+  if (status >= 500 && status !== 501 && status !== 503 && !(error instanceof ServiceError))
+    throw error instanceof S3Error ? error : s3ErrorOf(error)
   const body = xmlDocument(
     'ErrorResponse',
     { Error: { Type: status >= 500 ? 'Receiver' : 'Sender', Code: code, Message: message }, RequestId: id },

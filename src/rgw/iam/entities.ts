@@ -50,7 +50,9 @@ export interface IdentityType<E extends Identity = Identity> extends EntityType<
 export const scopeIn = ({ requester }: ServiceCall): string => scopeOf(requester)
 
 /** The membership of what the caller creates. A session of an accountless role may have no standalone user to act for. */
-export function membershipIn({ requester }: ServiceCall): Membership {
+export function membershipIn({ requester, store }: ServiceCall): Membership {
+  // Before format 3 there are no accounts, so users and roles are standalone, as in the previous release.
+  if (!store.context.pools.format.isOpen && scopeOf(requester) === '') return {}
   const membership = membershipFor(requester)
   const { rootUid = '' } = membership
   return rootUid.startsWith(WEB_IDENTITY) || (requester.role && isAccountId(rootUid) && requester.rootUid === undefined) ? {} : membership

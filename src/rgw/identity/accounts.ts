@@ -73,8 +73,10 @@ export class Accounts {
   readonly #users: Pools['users']
   readonly #table: Table<Account>
   readonly #cache: TtlCache<Account | undefined>
+  readonly #gate: Pools['format']
 
-  constructor(env: Pick<Env, 'clock' | 'random'>, pools: Pick<Pools, 'users'>, onChange?: () => void) {
+  constructor(env: Pick<Env, 'clock' | 'random'>, pools: Pick<Pools, 'users' | 'format'>, onChange?: () => void) {
+    this.#gate = pools.format
     this.#env = env
     this.#users = pools.users
     this.#cache = new TtlCache(env.clock)
@@ -92,6 +94,7 @@ export class Accounts {
     const chosen = Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined))
     const account = { name: '', email: '', tenant: '', ...defaultLimits, ...chosen, id, createdMs: this.#env.clock.now() }
     check(account)
+    await this.#gate.require('an account')
     // Buckets, ACLs and policies name accounts and standalone users in the same fields.
     for await (const { oid } of given.id === undefined ? [] : this.#users.list()) {
       if (accountIdOf(oid) === id) throw new SepiolaError('EEXIST', `account ID '${id}' already belongs to user '${oid}'`)

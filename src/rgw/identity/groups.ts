@@ -19,6 +19,8 @@ export interface Group extends Membership {
   readonly disabled: boolean
 }
 
+type NewGroup = Pick<Group, 'name'> & Partial<Pick<Group, 'attached' | 'disabled'>> & { readonly path?: string | undefined }
+
 const format: TableFormat<Group> = {
   table: 'groups',
   noun: 'group',
@@ -40,19 +42,22 @@ function checked(group: Group): Group {
 export class Groups {
   readonly #env: Pick<Env, 'clock' | 'random'>
   readonly #accounts: Accounts
+  readonly #gate: Pools['format']
   readonly #table: Table<Group>
 
-  constructor(env: Pick<Env, 'clock' | 'random'>, pools: Pick<Pools, 'iam'>, accounts: Accounts, onChange: () => void) {
+  constructor(env: Pick<Env, 'clock' | 'random'>, pools: Pick<Pools, 'iam' | 'format'>, accounts: Accounts, onChange: () => void) {
+    this.#gate = pools.format
     this.#env = env
     this.#accounts = accounts
     this.#table = new Table(pools.iam, format, onChange)
   }
 
   /** @throws SepiolaError EEXIST, EINVAL, EDQUOT. */
-  async create(given: Membership & { readonly name: string; readonly path?: string | undefined }): Promise<Group> {
-    const { name, path = '/' } = given
+  async create(given: Membership & NewGroup): Promise<Group> {
+    const { name, path = '/', attached = [], disabled = false } = given
     const identity = { name, path, id: newEntityId(this.#env.random, 'AGPA'), createdMs: this.#env.clock.now(), ...membershipOf(given) }
-    const group = checked({ ...identity, policies: [], attached: [], disabled: false })
+    const group = checked({ ...identity, policies: [], attached, disabled })
+    await this.#gate.require('a group')
     return this.#table.create(scopeOf(group), group, await this.#accounts.limit(scopeOf(group), 'maxGroups'))
   }
   find(scope: string, name: string): Promise<Group | undefined> {

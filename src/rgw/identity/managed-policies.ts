@@ -55,9 +55,11 @@ const format: TableFormat<ManagedPolicy> = {
 export class ManagedPolicies {
   readonly #env: Pick<Env, 'clock' | 'random'>
   readonly #accounts: Accounts
+  readonly #gate: Pools['format']
   readonly #table: Table<ManagedPolicy>
 
-  constructor(env: Pick<Env, 'clock' | 'random'>, pools: Pick<Pools, 'iam'>, accounts: Accounts, onChange: () => void) {
+  constructor(env: Pick<Env, 'clock' | 'random'>, pools: Pick<Pools, 'iam' | 'format'>, accounts: Accounts, onChange: () => void) {
+    this.#gate = pools.format
     this.#env = env
     this.#accounts = accounts
     this.#table = new Table(pools.iam, format, onChange)
@@ -79,6 +81,7 @@ export class ManagedPolicies {
       lastVersion: 1,
       ...membershipOf(given),
     }
+    await this.#gate.require('a customer managed policy')
     return this.#table.create(scopeOf(policy), policy, await this.#accounts.limit(scopeOf(policy), 'maxPolicies'))
   }
   find(scope: string, name: string): Promise<ManagedPolicy | undefined> {

@@ -6,6 +6,7 @@ import { providerArnOf } from '../access/principals.ts'
 import { decodeRecord, encodeRecord } from '../bucket/layout.ts'
 import { isCode } from '../common/errors.ts'
 import { type IoCtx, optionsToReplace, type Pools } from '../common/rados.ts'
+import { providerFeatures } from './format-3.ts'
 import { ProviderKeys } from './provider-keys.ts'
 import { type NameValue, namedOf, UPDATE_ATTEMPTS } from './records.ts'
 
@@ -57,8 +58,10 @@ export class Providers {
   readonly keys: ProviderKeys
   readonly #env: Pick<Env, 'clock'>
   readonly #pool: Pools['providers']
+  readonly #gate: Pools['format']
 
-  constructor(env: Pick<Env, 'clock'>, pools: Pick<Pools, 'providers'>) {
+  constructor(env: Pick<Env, 'clock'>, pools: Pick<Pools, 'providers' | 'format'>) {
+    this.#gate = pools.format
     this.#env = env
     this.#pool = pools.providers
     this.keys = new ProviderKeys(env.clock)
@@ -77,6 +80,7 @@ export class Providers {
         `invalid identity provider URL '${given.url}': expected an http:// or https:// URL of at most ${URL_MAX} characters, without credentials, a query or a fragment`,
       )
     const { clientIds = [], thumbprints = [], tags = [] } = given
+    await this.#gate.admit(providerFeatures, given)
     const record = encodeProvider({ url, clientIds, thumbprints, tags, createdMs: this.#env.clock.now() })
     try {
       await this.#poolOf(scope).operate(providerName(url), (op) => op.create({ exclusive: true }).writeFull(record))
@@ -112,6 +116,7 @@ export class Providers {
       const oid = providerName((await this.info(name, scope)).url)
       const [{ version }, bytes] = await this.#poolOf(scope).operateRead(oid, (op) => op.stat().read())
       const provider = change(decodeProvider(bytes, scope))
+      await this.#gate.admit(providerFeatures, provider, decodeProvider(bytes, scope))
       const record = encodeProvider(provider)
       try {
         await this.#poolOf(scope).operate(oid, (op) => op.assertVersion(version).writeFull(record), optionsToReplace(record, bytes))

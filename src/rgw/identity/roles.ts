@@ -11,6 +11,7 @@ import { ACCOUNTS_VERSION, decodeRecord, encodeRecord } from '../bucket/layout.t
 import { isCode } from '../common/errors.ts'
 import { type IoCtx, optionsToReplace, type Pools } from '../common/rados.ts'
 import type { Accounts } from './accounts.ts'
+import { roleFeatures } from './format-3.ts'
 import {
   checkName,
   checkPath,
@@ -69,9 +70,11 @@ export class Roles {
   readonly #pool: Pools['roles']
   readonly #cache: TtlCache<Role | undefined>
   readonly #accounts: Accounts
+  readonly #gate: Pools['format']
   readonly #trusts = new WeakMap<Role, Policy>()
 
-  constructor(env: Pick<Env, 'clock' | 'random'>, pools: Pick<Pools, 'roles'>, accounts: Accounts) {
+  constructor(env: Pick<Env, 'clock' | 'random'>, pools: Pick<Pools, 'roles' | 'format'>, accounts: Accounts) {
+    this.#gate = pools.format
     this.#accounts = accounts
     this.#env = env
     this.#pool = pools.roles
@@ -104,6 +107,7 @@ export class Roles {
       ...membershipOf(given),
       ...(boundary ? { boundary } : {}),
     }
+    await this.#gate.admit(roleFeatures, role)
     const max = await this.#accounts.limit(scope, 'maxRoles')
     if (scope !== '' && (await this.#names(scope)).length >= max)
       throw new SepiolaError('EDQUOT', `cannot create another role in account '${scope}': the limit is ${max}`)
@@ -154,6 +158,7 @@ export class Roles {
       await this.info(name, scope)
       const [{ version }, bytes] = await pool.operateRead(oid, (op) => op.stat().read())
       const role = change(decodeRole(bytes))
+      await this.#gate.admit(roleFeatures, role, decodeRole(bytes))
       const record = encodeRole(role)
       try {
         await pool.operate(oid, (op) => op.assertVersion(version).writeFull(record), optionsToReplace(record, bytes))

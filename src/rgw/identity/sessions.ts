@@ -8,6 +8,7 @@ import { decodeRecord, encodeRecord } from '../bucket/layout.ts'
 import { isCode, S3Error } from '../common/errors.ts'
 import { EVEN_IF_FULL, type Pools } from '../common/rados.ts'
 import { equalSignatures } from '../signatures/version-4.ts'
+import { sessionFeatures } from './format-3.ts'
 
 const KEY_OBJECT = 'session_key'
 
@@ -53,9 +54,11 @@ export interface Credentials {
 export class Sessions {
   readonly #env: Pick<Env, 'random' | 'clock'>
   readonly #root: Pools['root']
+  readonly #gate: Pools['format']
   #key: Promise<Uint8Array> | undefined
 
-  constructor(env: Pick<Env, 'random' | 'clock'>, pools: Pick<Pools, 'root'>) {
+  constructor(env: Pick<Env, 'random' | 'clock'>, pools: Pick<Pools, 'root' | 'format'>) {
+    this.#gate = pools.format
     this.#env = env
     this.#root = pools.root
   }
@@ -83,6 +86,7 @@ export class Sessions {
   }
 
   async issue(session: Session): Promise<Credentials> {
+    await this.#gate.admit(sessionFeatures, session)
     const accessKey = `ASIA${Buffer.from(this.#env.random.bytes(8)).toString('hex').toUpperCase()}`
     const said = Buffer.from(JSON.stringify({ ...session, issuedMs: this.#env.clock.now(), accessKey })).toString('base64url')
     return { accessKey, secretKey: await this.#sign('secret', said), token: `${said}.${await this.#sign('token', said)}` }
@@ -94,8 +98,10 @@ export class Sessions {
     if (!equalSignatures(await this.#sign('token', said), signature)) throw new S3Error('InvalidToken')
     const session = JSON.parse(Buffer.from(said, 'base64url').toString()) as IssuedSession & { readonly accessKey: string }
     if (session.accessKey !== accessKey) throw new S3Error('InvalidToken')
-    // Tokens of earlier releases have no time of issue, and name their user and role only by name. Clients fetch new ones.
-    if (session.issuedMs === undefined || this.#env.clock.now() > session.expiresMs) throw new S3Error('ExpiredToken')
-    return { session, secretKey: await this.#sign('secret', said) }
+    // Tokens of earlier releases have no time of issue, and name their user and role only by name. They are valid only while
+    // such a release can still issue them.
+    if ((session.issuedMs === undefined && this.#gate.isOpen) || this.#env.clock.now() > session.expiresMs)
+      throw new S3Error('ExpiredToken')
+    return { session: { ...session, issuedMs: session.issuedMs ?? 0 }, secretKey: await this.#sign('secret', said) }
   }
 }

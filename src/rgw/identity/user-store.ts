@@ -5,8 +5,10 @@ import { scopeOf, tenantOf, userName } from '../access/accounts.ts'
 import { TtlCache } from '../bucket/cache.ts'
 import { userBuckets } from '../bucket/layout.ts'
 import { isCode } from '../common/errors.ts'
+import { FormatGate } from '../common/format-gate.ts'
 import { ensurePools, optionsToReplace, type Pools, type RgwRados } from '../common/rados.ts'
 import { Accounts } from './accounts.ts'
+import { userFeatures } from './format-3.ts'
 import { Members } from './members.ts'
 import { checkPolicy, invalid, membershipOf, type NameValue, UPDATE_ATTEMPTS } from './records.ts'
 import {
@@ -41,13 +43,15 @@ export class UserStore {
   readonly #members: Members
   readonly #env: Pick<Env, 'clock' | 'random'>
   readonly #pools: Pick<Pools, 'users' | 'keys'>
+  readonly #gate: FormatGate
   readonly #byKey: TtlCache<User | undefined>
 
-  constructor(env: Pick<Env, 'clock' | 'random'>, pools: Pick<Pools, 'users' | 'keys'>) {
+  constructor(env: Pick<Env, 'clock' | 'random'>, pools: Pick<Pools, 'users' | 'keys'> & Partial<Pick<Pools, 'format'>>) {
+    this.#gate = pools.format ?? new FormatGate()
     this.#env = env
     this.#pools = pools
     this.#byKey = new TtlCache(env.clock)
-    this.accounts = new Accounts(env, pools, () => this.forget())
+    this.accounts = new Accounts(env, { users: pools.users, format: this.#gate }, () => this.forget())
     this.#members = new Members(pools, this.accounts, (uid) => this.find(uid))
   }
 
@@ -135,7 +139,8 @@ export class UserStore {
       subusers: [],
       swiftKeys: [],
       swiftMetadata: [],
-      uniqueId: `${uid}/${Buffer.from(this.#env.random.bytes(8)).toString('hex')}`,
+      // A gateway of format 2 would drop this ID when it rewrites the record, and the user would lose its topics and sessions.
+      uniqueId: this.#gate.isOpen ? `${uid}/${Buffer.from(this.#env.random.bytes(8)).toString('hex')}` : undefined,
       path: options.path,
       tags: options.tags ?? [],
       ...membershipOf(options),
@@ -145,6 +150,7 @@ export class UserStore {
       ...(options.placementTags ? { placementTags: options.placementTags } : {}),
       ...(options.boundary ? { boundary: options.boundary } : {}),
     }
+    await this.#gate.admit(userFeatures, user)
     await this.#members.check(user)
     await this.#checkNotAccount(uid)
     if (await this.find(uid)) throw new SepiolaError('EEXIST', `user '${uid}' already exists`)
@@ -271,6 +277,7 @@ export class UserStore {
       }
       const before = decodeUser(bytes)
       const user = await change(before)
+      await this.#gate.admit(userFeatures, user, before)
       const record = encodeUser(user)
       await this.#members.move(before, user)
       try {

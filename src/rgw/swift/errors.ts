@@ -1,4 +1,5 @@
 // Swift errors, which consist of a status and a message, and the conversion of S3 errors to them.
+import { FormatTooOld } from '../../base/mod.ts'
 import { type S3Code, S3Error } from '../common/errors.ts'
 
 export class SwiftError extends Error {
@@ -35,6 +36,7 @@ const otherwise: Partial<Record<S3Code, readonly [status: number, message: strin
  */
 export function refusalOf(error: unknown): SwiftError {
   if (error instanceof SwiftError) return error
+  if (error instanceof FormatTooOld) return new SwiftError(501, error.message)
   if (!(error instanceof S3Error) || (error.status >= 500 && error.code !== 'NotImplemented')) throw error
   const [status, message] = otherwise[error.code] ?? [error.status, error.message]
   return new SwiftError(status, message)

@@ -11,6 +11,7 @@ const DELETE_AT_MAX_S = 9_999_999_999
 export function deleteAtOf({ headers, store }: SwiftCall, keptMs: number): number {
   const name = ['x-delete-after', 'x-delete-at'].find((one) => headers.get(one))
   if (name === undefined) return headers.has('x-remove-delete-at') || headers.has('x-remove-delete-after') ? 0 : keptMs
+  store.context.pools.format.requireNow('the expiry of an object')
   const text = headers.get(name) ?? ''
   const nowS = Math.floor(store.context.env.clock.now() / 1000)
   const atS = Number(text) + (name === 'x-delete-after' ? nowS : 0)

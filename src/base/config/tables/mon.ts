@@ -32,8 +32,9 @@ export const monOptions = {
     default: NEWEST_FORMAT,
     min: UNNAMED_FORMAT,
     max: NEWEST_FORMAT,
-    description: 'The format of a new cluster. With a lower format, the previous release can run the cluster until it is finalized.',
+    description: 'For tests of upgrades: the format with which a new cluster starts.',
     takesEffect: 'on restart',
+    format: 3,
   },
   mon_osd_reporter_subtree_level: {
     type: 'string',
@@ -80,6 +81,7 @@ export const monOptions = {
     default: true,
     description: "Whether the balancer moves PGs to even out how full the disks are. 'balancer on' and 'balancer off' set it.",
     takesEffect: 'immediately',
+    format: 3,
   },
   mon_balancer_mode: {
     type: 'string',
@@ -87,6 +89,7 @@ export const monOptions = {
     words: ['upmap', 'none'],
     description: "How the balancer moves PGs: upmap, or none for not at all. 'balancer mode' sets it.",
     takesEffect: 'immediately',
+    format: 3,
   },
   mon_balancer_min_bytes: {
     type: 'number',
@@ -96,6 +99,7 @@ export const monOptions = {
     description:
       'The balancer moves nothing while the pools hold less data than this, and a pool with less data is not split because of it.',
     takesEffect: 'immediately',
+    format: 3,
   },
   mon_max_pg_per_osd: {
     type: 'number',

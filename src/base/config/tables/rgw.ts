@@ -25,6 +25,7 @@ export const rgwOptions = {
     max: 86_400,
     description: 'The number of seconds between two searches for Swift objects that have expired and are to be deleted.',
     takesEffect: 'immediately',
+    format: 3,
   },
   rgw_bucket_logging_obj_roll_time: {
     type: 'number',
@@ -39,6 +40,7 @@ export const rgwOptions = {
     default: true,
     description: 'Whether gateways count the requests and the transferred bytes of each owner, bucket and hour.',
     takesEffect: 'immediately',
+    format: 3,
   },
   rgw_usage_log_tick_interval: {
     type: 'number',
@@ -47,6 +49,7 @@ export const rgwOptions = {
     max: 86_400,
     description: 'The number of seconds for which a gateway buffers the figures of the usage log before it writes them.',
     takesEffect: 'immediately',
+    format: 3,
   },
   rgw_usage_log_retention_days: {
     type: 'number',
@@ -55,6 +58,7 @@ export const rgwOptions = {
     max: 36_500,
     description: "The age in days at which an entry of the usage log is removed, when its owner's log next grows.",
     takesEffect: 'immediately',
+    format: 3,
   },
   rgw_crypt_vault_addr: {
     type: 'string',

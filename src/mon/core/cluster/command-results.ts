@@ -6,7 +6,7 @@
 // has its own limit. When an overall limit is exceeded, the oldest result is dropped.
 //   answers/N  pb.StoredAnswer, N in 16 digits          answers/last  the newest N
 import { pb } from '../../../../proto/mod.ts'
-import { EMPTY_BYTES, errno, fromUtf8, utf8 } from '../../../base/mod.ts'
+import { EMPTY_BYTES, errno, fromUtf8, NEWEST_FORMAT, utf8 } from '../../../base/mod.ts'
 import { failure } from '../common/command-output.ts'
 import type { CommandResult, MonService, StoreReader, StoreWrite } from '../common/service.ts'
 
@@ -46,6 +46,12 @@ export class CommandResultService implements MonService {
   #dropped: number[] = []
   readonly #pending = new Map<string, CommandId & { readonly result: CommandResult }>()
   #last = 0
+  readonly #format: () => number
+
+  /** @param format returns the cluster's format. */
+  constructor(format: () => number = () => NEWEST_FORMAT) {
+    this.#format = format
+  }
 
   /** Runs a command unless it has run before. Leader only, between two rounds. */
   once(id: CommandId, run: () => CommandResult): CommandResult {
@@ -58,7 +64,8 @@ export class CommandResultService implements MonService {
     if (rc === -errno.EAGAIN && outs === '') return { rc, outs, out }
     // Even a failure may depend on a change that is still pending.
     const result = { rc, outs, out, afterCommit: true }
-    this.#pending.set(id.request, { ...id, result })
+    // A monitor of format 2 would report a stored failure to a Ceph client as a success. It looks up no other client's results.
+    if (rc === 0 || id.tid !== 0 || this.#format() >= 3) this.#pending.set(id.request, { ...id, result })
     return result
   }
 

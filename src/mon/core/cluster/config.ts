@@ -2,12 +2,14 @@
 // the option table, and pushes them to daemons. The most specific section takes precedence.
 import {
   fromUtf8,
+  NEWEST_FORMAT,
   OptionError,
   type OptionName,
   optionSpecs,
   parseConf,
   parseEntity,
   parseOption,
+  requireOptionFormat,
   stamp,
   textOf,
   utf8,
@@ -53,7 +55,11 @@ function sectionsOf(who: string): string[] {
 
 const isSection = (text: string): boolean => text === 'global' || types.includes(text) || parseEntity(text) !== undefined
 
-export function createConfigService(initial: Readonly<Record<string, string | number | boolean>>): ConfigService {
+/** @param format returns the cluster's format. */
+export function createConfigService(
+  initial: Readonly<Record<string, string | number | boolean>>,
+  format: () => number = () => NEWEST_FORMAT,
+): ConfigService {
   const values = new Map<string, string>() // "section/name"
   let version = 0
   let pending: Change[] = []
@@ -95,6 +101,7 @@ export function createConfigService(initial: Readonly<Record<string, string | nu
       return failure('EINVAL', error.message)
     }
     if (values.get(key(who, name)) === value) return committed('')
+    requireOptionFormat({ format: format() }, name)
     pending.push({ section: who, name, value, previous: values.get(key(who, name)) })
     return committed('')
   }
@@ -131,6 +138,7 @@ export function createConfigService(initial: Readonly<Record<string, string | nu
         try {
           if (!isSection(section) || value.length > VALUE_BYTES_MAX) return true
           parseOption(name, value)
+          requireOptionFormat({ format: format() }, name)
         } catch {
           return true
         }
