@@ -1976,7 +1976,6 @@ export namespace sepiola {
   }
   class BackupBucket {
     v: number
-    record: Uint8Array
     format: number
     constructor(properties?: BackupBucket.$Properties)
     static encode(message: BackupBucket.$Properties): Uint8Array
@@ -1986,7 +1985,6 @@ export namespace sepiola {
   namespace BackupBucket {
     interface $Properties {
       v?: number | null
-      record?: Uint8Array | null
       format?: number | null
     }
   }

@@ -4281,7 +4281,6 @@ function readBackupRadosObject(b, p, to) {
 class BackupBucket {
   constructor(m) {
     this.v = 0
-    this.record = w.NO_BYTES
     this.format = 0
     if (m !== undefined) w.assign(this, m)
   }
@@ -4289,25 +4288,22 @@ class BackupBucket {
   static decode(b) { return w.decode(readBackupBucket, b) }
 }
 function writeBackupBucket(m, b, p) {
-  let v, s
+  let v
   v = m.v
   if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
-  v = m.record
-  if (v != null && v.length > 0) { b[p++] = 18; p = w.writeBytes(b, p, v) }
   v = m.format
-  if (v != null && v !== 0) { b[p++] = 24; p = w.writeU32(b, p, v) }
+  if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
   return p
 }
 function readBackupBucket(b, p, to) {
   const m = new BackupBucket()
-  let v, e
+  let v
   while (p < to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
     switch (t) {
       case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.v = v; continue
-      case 18: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.record = v; continue
-      case 24: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.format = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.format = v; continue
     }
     p = w.skip(b, p, to, t)
   }

@@ -71,8 +71,8 @@ export class BucketCapture {
 
   /** @param record the bucket's stored record. */
   async run(record: Uint8Array): Promise<void> {
-    const value = pb.BackupBucket.encode({ v: RECORD_VERSION, record, format: this.#context.rados.osdMap.format })
-    await this.#writer.add({ key: BUCKET_KEY, value, chunks: [] })
+    const value = pb.BackupBucket.encode({ v: RECORD_VERSION, format: this.#context.rados.osdMap.format })
+    await this.#writer.add({ key: BUCKET_KEY, value, chunks: [await this.#context.put(record)] })
     const heads = flat(inOrder(this.#keys(), KEYS_AT_A_TIME, (key) => this.#history(key)))
     const stripes = flat(inOrder(heads, KEYS_AT_A_TIME, async (work) => ('done' in work ? [work] : this.#head(work))))
     for await (const done of inOrder(stripes, STRIPES_AT_A_TIME, async (work) => ('done' in work ? work.done : this.#stripe(work))))

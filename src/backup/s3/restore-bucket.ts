@@ -82,10 +82,11 @@ export class BucketRestore {
   async run(source: string, isResumed: boolean): Promise<void> {
     const { store, name } = this.#target
     const first = await this.#section.get(BUCKET_KEY)
-    if (!first) throw new SepiolaError('EBADMSG', `the backup has no record of bucket '${source}'`)
+    const [recordChunk] = first?.chunks ?? []
+    if (!first || !recordChunk) throw new SepiolaError('EBADMSG', `the backup has no record of bucket '${source}'`)
     const saved = decodeValue(pb.BackupBucket, first.value)
     await requireLatestFormat(this.#context.rados, saved.format, `restoring bucket '${source}' from this backup`)
-    const original = decodeRecord(pb.RgwBucket, saved.record, 'a bucket record')
+    const original = decodeRecord(pb.RgwBucket, await this.#context.get(recordChunk), 'a bucket record')
     let marker = await this.#continued(source)
     // The marker is removed last, so the earlier run had finished.
     if (!marker && isResumed && (await this.#stored(name))?.createdMs === original.createdMs) return

@@ -9,6 +9,7 @@
 // - The leader, or a peon, does not check whether its lease has expired. The silence that expired the lease has already made it leave the
 //   quorum.
 
+import { backupMutants } from './backup.ts'
 import { cephMutants } from './ceph.ts'
 import { membershipMutants } from './membership.ts'
 import { type Edit, type Mutant, where } from './plant.ts'
@@ -470,5 +471,6 @@ export const mutants: readonly Mutant[] = [
   ),
   ...cephMutants,
   ...membershipMutants,
+  ...backupMutants,
   ...statesMutants,
 ]

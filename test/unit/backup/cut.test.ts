@@ -70,7 +70,7 @@ test('the stored records keep their bytes, and a later version is refused', () =
     pb.BackupRadosObject.encode(object),
     pb.BackupPool.encode({ ...pool, ...named }),
     pb.BackupSecret.encode({ v: 1, value: 's' }),
-    pb.BackupBucket.encode({ v: 1, record: Uint8Array.of(1), format: 3 }),
+    pb.BackupBucket.encode({ v: 1, format: 3 }),
     pb.BucketRestore.encode(marker),
   ]
   expect(records.map(hex)).toMatchInlineSnapshot(`
@@ -78,7 +78,7 @@ test('the stored records keep their bytes, and a later version is refused', () =
       "0801100218032004280532100a060a01611201011201021a030a0162380640014a016c52016e5a0170",
       "080112017018032002280830043a017240054a050a0161120052060a016f120131580660076a016572060a016b120132",
       "0801120173",
-      "08011201011803",
+      "08011003",
       "08011201621a01732201692a010130013801",
     ]
   `)

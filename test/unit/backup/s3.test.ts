@@ -1,9 +1,10 @@
 // Buckets and S3 identities in a backup: a restored cluster answers S3 requests as the original did.
 import { createHash, randomBytes } from 'node:crypto'
 import type { S3 } from '@aws-sdk/client-s3'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { s3Kind } from '../../../src/backup/s3/mod.ts'
 import { forEachLimit, range } from '../../../src/base/mod.ts'
+import { RadosError } from '../../../src/librados/mod.ts'
 import { openStore } from '../../../src/rgw/mod.ts'
 import { type Files, type Simulated, simulated } from './clusters.ts'
 
@@ -152,6 +153,20 @@ test('a backup fails if its snapshots are removed while it runs', SLOW, async ()
       }),
   }
   await expect(backUp(new Map(), [sabotaged])).rejects.toThrow('was removed during the backup')
+})
+
+test('with OSDs that cannot hold writes, a cut counts only if nothing was written meanwhile', SLOW, async () => {
+  const { sim, rados, backUp } = await simulated({ buckets: ['photos'], options: { mon_initial_format: 2 } })
+  vi.spyOn(rados, 'tellOsd').mockRejectedValue(new RadosError('EINVAL', 'unknown command'))
+  await sim.sleep(2000)
+  await backUp(new Map())
+  const [data, tellPg] = [await rados.openPool('default.rgw.buckets.data'), rados.tellPg.bind(rados)]
+  vi.spyOn(rados, 'tellPg').mockImplementation(async (pgid, command) => {
+    if (pgid === `${data.poolId}.0`) await data.append('busy', Buffer.from('x'))
+    return tellPg(pgid, command)
+  })
+  await expect(backUp(new Map())).rejects.toThrow('OSDs of an earlier release cannot delay writes')
+  expect(data.snapList()).toEqual([])
 })
 
 test('after a change of 1 %, a backup reads and writes at most 5 %', SLOW, async () => {
