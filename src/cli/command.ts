@@ -20,6 +20,7 @@ const handlers: Record<string, () => Promise<Handler>> = {
   join: async () => (await import('./lifecycle/join.ts')).runJoin,
   leave: async () => (await import('./lifecycle/join.ts')).runLeave,
   dashboard: async () => (await import('./lifecycle/dashboard.ts')).runDashboard,
+  backup: async () => (await import('./backup/run.ts')).runBackup,
   cluster: async () => (await import('./cluster/run.ts')).runCluster,
   rados: async () => {
     const { runRados } = await import('./rados/run.ts')
@@ -61,7 +62,7 @@ const handlers: Record<string, () => Promise<Handler>> = {
 
 const startDaemons: ReadonlySet<string> = new Set(['up', 'join', 'test', 'thrash'])
 /** Commands that accept `help` and `--version` after their name, as Ceph's separate programs do. */
-const tools: ReadonlySet<string> = new Set(['rados', 'rbd', 'radosgw-admin', 'user', 'bucket', 'object', 'cluster', 'fs'])
+const tools: ReadonlySet<string> = new Set(['backup', 'rados', 'rbd', 'radosgw-admin', 'user', 'bucket', 'object', 'cluster', 'fs'])
 
 /** Runs a command line. @returns the exit code (common/exit-code.ts). */
 export async function main(
@@ -154,7 +155,9 @@ async function watch(rados: Rados, words: readonly string[], { dir, mon }: Globa
 async function run(words: readonly string[], globals: Globals, io: CliIo, connect: Connect): Promise<number> {
   const [verb = '', ...args] = words
   if (globals.watch) return (await import('./ceph/watch.ts')).runWatch(globals, io, connect)
-  const load = Object.hasOwn(handlers, verb) ? handlers[verb] : undefined
+  // Ceph's `service dump` and `service perf` go to the monitors.
+  const isOfMonitors = verb === 'service' && ['dump', 'perf'].includes(args[0] ?? '')
+  const load = Object.hasOwn(handlers, verb) && !isOfMonitors ? handlers[verb] : undefined
   const toDaemon = daemonCommand(verb, args)
   if (toDaemon)
     return (await import('./common/in-out-files.ts')).withOutput(args, io, async (rest, to) =>

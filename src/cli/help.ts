@@ -22,7 +22,8 @@ Run a cluster
   cluster            manage daemons: ls, start, add-osd, replace-osd, add-mon, add-mds, add-rgw, rebuild, rotate-key
                      recover from the loss of machines: recover-monitor, fetch-admin-key
                      inject faults: kill, pause, resume, partition, heal, inject
-                     back up and restore the whole cluster: snapshot, restore
+                     save and reset the state of a one-machine cluster: snapshot, restore
+  backup             back up the running cluster to a folder or S3: create, list, verify, restore, prune
   thrash             inject random faults under load and verify every result
   test -- COMMAND    run a test suite in any language against a temporary cluster
 
@@ -75,6 +76,7 @@ The exit code is 0 on success and 2 for a usage error. If a ceph, rbd or radosgw
 `
 
 const tools: Readonly<Record<ToolName, () => Promise<Tool>>> = {
+  backup: async () => (await import('./backup/usage.ts')).backupTool,
   cluster: async () => clusterTool,
   fs: async () => (await import('./fs/usage.ts')).fsTool,
   rados: async () => (await import('./rados/usage.ts')).radosTool,

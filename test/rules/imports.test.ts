@@ -30,7 +30,7 @@ const pureNode: Readonly<Record<string, readonly string[]>> = {
     'Hmac',
     'KeyObject',
   ],
-  'node:zlib': ['crc32', 'createGunzip'],
+  'node:zlib': ['crc32', 'createGunzip', 'inflateRawSync'],
   'node:stream': ['Readable', 'Writable', 'Transform', 'addAbortSignal'],
   'node:stream/web': ['ReadableStream', 'WritableStream'],
   'node:events': ['EventEmitter', 'addAbortListener'],

@@ -1,6 +1,6 @@
 // The top-level command names that the CLI handles itself: tools with subcommands, and commands that Ceph does not have. Other commands go
 // to the monitors.
-export const toolNames = ['cluster', 'fs', 'rados', 'rbd', 'radosgw-admin'] as const
+export const toolNames = ['backup', 'cluster', 'fs', 'rados', 'rbd', 'radosgw-admin'] as const
 export type ToolName = (typeof toolNames)[number]
 
 export const ownCommands = [

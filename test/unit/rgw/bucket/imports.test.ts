@@ -78,8 +78,8 @@ test('foreign IDs work in every S3 and Swift operation that names a version, and
   const { Deleted } = await s3.deleteObjects({ Bucket, Delete: { Objects: [{ Key, VersionId: all[2] }] } })
   expect(Deleted).toMatchObject([{ DeleteMarker: true, DeleteMarkerVersionId: all[2] }])
   await s3.createBucket({ Bucket: 'native' })
-  for (const call of ['getObject', 'deleteObject'] as const)
-    expect((await refusal(s3[call]({ ...named, Bucket: 'native' }))).name).toBe('InvalidArgument')
+  for (const call of [s3.getObjectTagging, s3.deleteObject] as ((input: typeof named) => Promise<unknown>)[])
+    expect((await refusal(call.call(s3, { ...named, Bucket: 'native' }))).name).toBe('InvalidArgument')
 })
 
 test('versions with one date keep their order, newest or oldest first, and stay below what a client wrote later', async () => {

@@ -1,0 +1,29 @@
+// The help text of `sepiola migrate`.
+export const migrateUsage = 'sepiola migrate FROM TO [OPTIONS]'
+
+export const migrateHelp = `usage: ${migrateUsage}
+
+Copies buckets with their versions and settings from an S3 server into this cluster, or from this cluster to an S3 server. It never changes
+FROM, and at TO it replaces and deletes only what it created. Run it again to resume, or to catch up with changes.
+
+One of FROM and TO is a server, and the other is this cluster. Only FROM can have a prefix.
+  http[s]://HOST[:PORT][/BUCKET[/PREFIX]]   an S3 server, such as MinIO or radosgw
+  s3://[BUCKET[/PREFIX]]                    the buckets of this cluster
+
+The server's key is read from AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN.
+
+  --users FILE       first create the users, groups, keys and policies in FILE, which is the ZIP file of 'mc admin cluster iam export'
+                     or the output of 'radosgw-admin metadata get user:UID' for each user; - reads standard input
+  --owner UID        the owner of new buckets (default: the user with the same ID as at the source, or else the admin user)
+  --dry-run          show what would be done, and change nothing
+  --compare          only compare the two sides, and list the differences
+  --recheck          also bring the tags and locks of earlier copies up to date; this costs a request for each version
+  --keep-deleted     keep the copies of versions that have been deleted at the source
+  --rate SIZE        transfer at most SIZE per second, such as 50M
+  --concurrency N    the number of objects in flight (default: 64)
+  --skip-acls        do not copy the ACLs of objects, which saves a request for each object
+  --trust-etags      do not check the data against its ETag, for a source whose ETags are not MD5s
+  --region REGION    the server's region (default: the one that the server asks for)
+  --ca FILE          the CA certificate of the server
+
+The exit code is 0 if everything was migrated, 3 if the listed items were left behind, and 1 if the migration stopped early.`

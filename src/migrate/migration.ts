@@ -1,0 +1,168 @@
+// A migration between this cluster and a remote S3 server: identities first, then each bucket, and at last the settings that act on objects.
+import { Options as ConfigOptions, type FormatSource, SepiolaError, silentLogger } from '../base/mod.ts'
+import type { Env } from '../env/mod.ts'
+import { defaultLimits, ensurePools, localS3, type RgwRados, Store, type Webhook } from '../rgw/migration/mod.ts'
+import { RemoteS3Error, S3Client, type S3Endpoint, type Transport, textIn } from '../rgw/s3-client/mod.ts'
+import { IdentityImport } from './identities/create.ts'
+import type { Identities } from './identities/types.ts'
+import type { Location } from './locations.ts'
+import { pacer } from './pace.ts'
+import { Refusal, type Report, reasonOf } from './report.ts'
+import { type Finish, pullBucket, pushBucket } from './s3/bucket.ts'
+import type { Cluster, Owners } from './s3/cluster-target.ts'
+import type { Job, Options } from './s3/types.ts'
+
+export interface Migration extends Options {
+  readonly env: Pick<Env, 'clock' | 'timers' | 'random' | 'digests'>
+  readonly rados: RgwRados & FormatSource
+  readonly from: Location
+  readonly to: Location
+  readonly server: S3Endpoint
+  /** Default: HTTP or HTTPS. */
+  readonly transport?: Transport | undefined
+  readonly identities?: Identities | undefined
+  /** The owner of new buckets, and the root of MinIO's users. Default: a bucket's own owner if it exists here, or the admin user. */
+  readonly owner?: string | undefined
+  /** The gateway's webhook targets, which the notifications of a MinIO bucket can name. */
+  readonly webhooks?: readonly Webhook[] | undefined
+  readonly report: Report
+  readonly signal: AbortSignal
+}
+
+/** Less than a gateway's, because few large objects are in flight. */
+const LIMITS = { ...defaultLimits, window: 2 }
+
+async function defaultOwner({ users }: Store, { owner, server }: Migration): Promise<string> {
+  if (owner !== undefined) return owner
+  const holder = await users.byAccessKey(server.accessKey)
+  const isRootKey =
+    holder?.admin && holder.keys.some(({ accessKey, secretKey }) => accessKey === server.accessKey && secretKey === server.secretKey)
+  if (holder && isRootKey) return holder.uid
+  const [first] = (await users.inScope('')).filter(({ admin }) => admin).sort((a, b) => a.createdMs - b.createdMs)
+  if (!first) throw new SepiolaError('ENOENT', 'this cluster has no S3 admin user; name the owner of the new buckets with --owner')
+  return first.uid
+}
+
+async function* bucketsOf(client: S3Client, signal: AbortSignal): AsyncGenerator<string> {
+  let token: string | undefined
+  do {
+    const page = await client.document('ListAllMyBucketsResult', { method: 'GET', query: { 'continuation-token': token }, signal })
+    yield* (page.one('Buckets')?.all('Bucket') ?? []).map((bucket) => textIn(bucket, 'Name'))
+    const next = textIn(page, 'ContinuationToken')
+    token = next === token ? undefined : next
+  } while (token)
+}
+
+class Run {
+  readonly #given: Migration
+  readonly #job: Job
+  readonly #cluster: Cluster
+  readonly #clients: S3Client[] = []
+  readonly #finishes: Finish[] = []
+
+  constructor(given: Migration, cluster: Cluster) {
+    this.#given = given
+    this.#cluster = cluster
+    this.#job = { ...given, pace: given.bytesPerSecond === undefined ? undefined : pacer(given.env, given.bytesPerSecond) }
+  }
+
+  #connect(keys: Partial<S3Endpoint> = {}): S3Client {
+    const { env, server, transport } = this.#given
+    const client = new S3Client(env, { ...server, ...keys }, transport && { transport })
+    this.#clients.push(client)
+    return client
+  }
+
+  async run(): Promise<void> {
+    try {
+      await (this.#given.from.kind === 'server' ? this.#pull() : this.#push())
+      this.#job.report.progress = { step: 'copying the last settings', versions: 0, bytes: 0 }
+      for (const finish of this.#finishes) await finish()
+    } finally {
+      for (const client of this.#clients) client.close()
+    }
+  }
+
+  /** One of several buckets is left behind if a server refuses it. */
+  async #bucket(name: string, migrate: () => Promise<Finish>): Promise<void> {
+    try {
+      this.#finishes.push(await migrate())
+    } catch (error) {
+      const isRefusal = error instanceof Refusal || (error instanceof RemoteS3Error && !error.retriable)
+      if (!isRefusal) throw error
+      if (this.#given.from.bucket !== undefined) throw new SepiolaError('EINVAL', `cannot migrate the bucket '${name}': ${error.message}`)
+      this.#job.report.leave({ kind: 'bucket', name, reason: error.message })
+    }
+  }
+
+  async #push(): Promise<void> {
+    const { from, to, server, signal } = this.#given
+    const { store, client: local } = this.#cluster
+    const client = this.#connect()
+    // Wrong credentials are one error, not one for each bucket.
+    if (from.bucket === undefined) await bucketsOf(client, signal).next()
+    // As in S3 requests, TENANT:BUCKET names the bucket of a tenant.
+    for (const bucket of from.bucket === undefined ? await store.buckets.names() : [from.bucket.replace(':', '/')]) {
+      const plan = { from: { client: local, bucket }, to: to.bucket ?? bucket, prefix: from.prefix }
+      await this.#bucket(bucket, async () => {
+        if (plan.to.includes('/'))
+          throw new Refusal('it belongs to a tenant; migrate it alone, as s3://TENANT:BUCKET, and name the target bucket')
+        return pushBucket(this.#job, this.#cluster, client, server.region, plan)
+      })
+    }
+    this.#job.report.note('users, keys and their policies are not copied to another server')
+  }
+
+  async #pull(): Promise<void> {
+    const { from, to, server, identities, owner, signal } = this.#given
+    const { store } = this.#cluster
+    if (owner !== undefined && (await store.ownerName(owner)) === undefined)
+      throw new SepiolaError('ENOENT', `user '${owner}' does not exist`)
+    const client = this.#connect()
+    const buckets = from.bucket === undefined ? await Array.fromAsync(bucketsOf(client, signal)) : [from.bucket]
+    let root: Promise<string> | undefined
+    const fallback = (): Promise<string> => (root ??= defaultOwner(store, this.#given))
+    const imported = new IdentityImport(this.#job, store, { uid: fallback, accessKey: server.accessKey })
+    if (identities) await imported.run(identities)
+    const exported = new Set(identities?.users.map(({ uid }) => uid))
+    const isKnown = async (id: string): Promise<boolean> =>
+      exported.has(id) ? imported.known.has(id) : /^[^/]{1,200}$/.test(id) && (await store.users.byUid(id)) !== undefined
+    const owners: Owners = { fallback, isKnown, isForced: owner !== undefined }
+    const pull = (through: S3Client, bucket: string): Promise<void> =>
+      this.#bucket(bucket, () =>
+        pullBucket(this.#job, this.#cluster, owners, { from: { client: through, bucket }, to: to.bucket ?? bucket, prefix: from.prefix }),
+      )
+    for (const bucket of buckets) await pull(client, bucket)
+    if (from.bucket !== undefined) return
+    // radosgw lists only the buckets of a key's own user.
+    for (const { uid, isMember, keys } of identities?.users ?? []) {
+      if (isMember || keys.some(({ accessKey }) => accessKey === server.accessKey)) continue
+      const key = keys.find(({ subuser, inactive }) => !subuser && !inactive)
+      const own = key && imported.known.has(uid) ? this.#connect({ ...key, sessionToken: undefined }) : undefined
+      const leave = (reason: string): string[] => {
+        this.#job.report.leave({ kind: 'bucket', name: `buckets of ${uid}`, reason })
+        return []
+      }
+      if (!own) leave(key ? 'the user was left behind' : 'the user has no S3 key with which they could be listed')
+      else
+        for (const bucket of await Array.fromAsync(bucketsOf(own, signal)).catch((error) => leave(reasonOf(error)))) await pull(own, bucket)
+    }
+  }
+}
+
+/** Runs a migration to its end. The results are in `report`. @throws SepiolaError if it cannot continue; running it again resumes it. */
+export async function migrate(given: Migration): Promise<void> {
+  const { env, rados, webhooks } = given
+  const store = new Store(
+    { env, pools: await ensurePools(rados), options: new ConfigOptions(), log: silentLogger, limits: LIMITS },
+    { webhooks },
+  )
+  await store.checkZone()
+  const local = localS3(store, rados)
+  try {
+    await new Run(given, { ...local, store, rados }).run()
+  } finally {
+    await local.stop()
+    await store.stop()
+  }
+}

@@ -1,0 +1,20 @@
+// Compares the tags and locks of a version and its copy.
+import type { Lock } from '../../rgw/migration/mod.ts'
+import type { Tag } from './types.ts'
+
+type Tags = readonly { readonly name?: string | null; readonly value?: string | null }[]
+const textOf = (tags: Tags): string => JSON.stringify(tags.map(({ name, value }) => [name ?? '', value ?? '']).sort())
+export const areSameTags = (a: readonly Tag[], b: Tags): boolean => textOf(a) === textOf(b)
+
+/** Returns the parts of the original's lock that protect more than the copy's, if there are any. A migration never weakens a lock. */
+export function stricterLock(original: Lock | undefined, copy: Lock | null | undefined): Lock | undefined {
+  const [untilMs, copyUntilMs] = [original?.retainUntilMs ?? 0, copy?.retainUntilMs ?? 0]
+  const mode = original?.mode === 'COMPLIANCE' || copy?.mode === 'COMPLIANCE' ? 'COMPLIANCE' : 'GOVERNANCE'
+  const isStricter = untilMs > copyUntilMs || (original?.mode === 'COMPLIANCE' && copy?.mode !== mode)
+  const addsHold = original?.legalHold && !copy?.legalHold
+  if (!isStricter && !addsHold) return undefined
+  return {
+    ...(isStricter ? { mode, retainUntilMs: Math.max(untilMs, copyUntilMs) } : {}),
+    ...(addsHold ? { legalHold: true, holdOff: false } : {}),
+  }
+}

@@ -1,0 +1,220 @@
+// One pass over a bucket: walks the listings of the source and the target side by side, and removes or reports their differences.
+//
+// The listings only suggest differences. A version is looked up before it counts as missing, and a copy is deleted only after the source has
+// said that the original is gone. A server that lists in another order therefore costs requests, but no data. Memory holds a few pages and
+// the versions in flight. Keys are processed concurrently, and the versions of one key in turn.
+import { compareUtf8, SepiolaError } from '../../base/mod.ts'
+import { ByteBudget } from '../../rgw/migration/mod.ts'
+import { Refusal, reasonOf } from '../report.ts'
+import { Cursor, PAGE_SIZE } from './listing.ts'
+import type { BucketReader } from './reader.ts'
+import { type Copy, isSameVersion, type Job, type Mode, NOT_OURS, type Target, type Version } from './types.ts'
+
+/** The memory for all transfers, and the most that one transfer is expected to hold. */
+const BYTES_IN_FLIGHT = 64 << 20
+const BYTES_PER_TRANSFER = 16 << 20
+const REASONS_MAX = 10_000
+
+/** The state of the key that the listings have reached. */
+interface Lane {
+  readonly key: string
+  /** The last of the key's tasks. */
+  tail: Promise<void> | undefined
+  /** The oldest version so far that both sides have. */
+  newerId?: string | undefined
+  isAtTarget: boolean
+  /** For a target that only appends: the latest run of missing versions, and the first version of each earlier run. */
+  missing: Version[]
+  readonly runs: Version[]
+}
+
+export interface Sides {
+  readonly source: BucketReader
+  readonly target: Target
+  readonly prefix: string
+  /** Why earlier passes could not copy or delete a version. */
+  readonly reasons: Map<string, string>
+}
+
+export class Pass {
+  differences = 0
+  equal = 0
+  readonly #job: Job
+  readonly #sides: Sides
+  readonly #mode: Mode
+  readonly #rechecks: boolean
+  readonly #slots: ByteBudget
+  readonly #memory = new ByteBudget(BYTES_IN_FLIGHT)
+  #failure: { readonly error: unknown } | undefined
+
+  constructor(job: Job, sides: Sides, mode: Mode, rechecks: boolean) {
+    this.#job = job
+    this.#sides = sides
+    this.#mode = mode
+    this.#rechecks = rechecks
+    this.#slots = new ByteBudget(job.concurrency)
+  }
+
+  async run(): Promise<void> {
+    try {
+      await this.#walk()
+    } catch (error) {
+      this.#failure ??= { error }
+    }
+    await this.#slots.take(this.#job.concurrency)
+    if (this.#failure) throw this.#failure.error
+  }
+
+  async #walk(): Promise<void> {
+    const { source, target, prefix } = this.#sides
+    const [originals, copies] = [new Cursor(source.versions(prefix)), new Cursor(target.versions(prefix))]
+    let [original, copy] = [await originals.next(), await copies.next()]
+    let lane: Lane | undefined
+    while ((original || copy) && !this.#failure) {
+      this.#job.signal.throwIfAborted()
+      const order = !copy ? -1 : !original ? 1 : compare(original, copy)
+      const { key } = (order > 0 ? copy : original) as Version
+      if (lane?.key !== key) {
+        await this.#end(lane)
+        lane = { key, tail: undefined, isAtTarget: false, missing: [], runs: [] }
+      }
+      lane.isAtTarget ||= copy?.key === key
+      if (order > 0) await this.#onlyAtTarget(lane, copy as Copy)
+      else await this.#atSource(lane, original as Version, order === 0 ? copy : undefined)
+      if (order <= 0) original = await originals.next()
+      if (order >= 0) copy = await copies.next()
+    }
+    await this.#end(lane)
+  }
+
+  /** Queues a task after the key's earlier tasks. Resolves when the queue has space for it. */
+  async #queue(lane: Lane, task: () => Promise<void>): Promise<void> {
+    await this.#slots.take(1)
+    const start = (): Promise<void> | undefined => (this.#failure ? undefined : task())
+    lane.tail = (lane.tail ?? Promise.resolve())
+      .then(start)
+      .catch((error: unknown) => {
+        this.#failure ??= { error }
+      })
+      .then(() => this.#slots.give(1))
+  }
+
+  /** Runs an action on one version. If only this version is affected by its failure, the pass continues. */
+  async #attempt(version: Version, action: () => Promise<void>): Promise<void> {
+    try {
+      await action()
+    } catch (error) {
+      this.#job.signal.throwIfAborted()
+      const reason = reasonOf(error)
+      // A server that has stopped responding ends the migration.
+      if (error instanceof SepiolaError && error.retriable) {
+        await this.#sides.source.probe()
+        await this.#sides.target.client.send({ method: 'HEAD', bucket: this.#sides.target.bucket, signal: this.#job.signal })
+      }
+      this.differences++
+      if (this.#mode !== 'copy') this.#leave('version', version, reason)
+      else if (this.#sides.reasons.size < REASONS_MAX) this.#sides.reasons.set(nameOf(version), reason)
+    }
+  }
+
+  #leave(kind: 'version' | 'attribute', version: Version, reason: string): void {
+    const { source, reasons } = this.#sides
+    const versionId = source.withVersions ? version.id : undefined
+    this.#job.report.leave({ kind, name: `${source.bucket}/${version.key}`, versionId, reason: reasons.get(nameOf(version)) ?? reason })
+  }
+
+  async #atSource(lane: Lane, version: Version, listed: Copy | undefined): Promise<void> {
+    const isListed = listed !== undefined && isSameVersion(version, listed)
+    if (isListed && !lane.tail && !this.#rechecks) return this.#onBothSides(lane, version, listed)
+    const mustLook = !isListed && (lane.isAtTarget || this.#mode === 'compare')
+    const settle = async (): Promise<void> => {
+      const copy = mustLook ? await this.#sides.target.find(version) : listed
+      if (!copy || !isSameVersion(version, copy)) return this.#onlyAtSource(lane, version, copy)
+      this.#onBothSides(lane, version, copy)
+      if (this.#rechecks && copy.isOwn && !copy.isMarker) await this.#recheck(version, copy)
+    }
+    await this.#queue(lane, () => this.#attempt(version, settle))
+  }
+
+  #onBothSides(lane: Lane, version: Version, copy: Copy): void {
+    this.#job.report.progress.versions++
+    const isMisplaced = copy.isLatest && lane.newerId !== undefined
+    lane.newerId = version.id
+    if (!isMisplaced) return void this.equal++
+    this.differences++
+    if (this.#mode !== 'copy') this.#leave('version', version, 'it is the current version at the target, but not at the source')
+  }
+
+  async #recheck(version: Version, copy: Copy): Promise<void> {
+    const { source, target } = this.#sides
+    try {
+      const attributes = await source.attributes(version)
+      if (!attributes || !(await target.update(copy, attributes))) return
+      if (this.#mode === 'compare') throw new Refusal('its tags or its lock differ')
+      this.#job.report.totals.updated++
+    } catch (error) {
+      this.#job.signal.throwIfAborted()
+      this.#leave('attribute', version, reasonOf(error))
+    }
+  }
+
+  async #onlyAtSource(lane: Lane, version: Version, other: Copy | undefined): Promise<void> {
+    if (other && !other.isOwn) throw new Refusal(NOT_OURS)
+    if (this.#mode === 'compare') throw new Refusal(other ? 'it differs at the target' : 'it is missing at the target')
+    if (!this.#sides.target.appendsOnly) return this.#copy(lane, version)
+    if (lane.newerId !== undefined) throw new Refusal('the target has newer versions, and cannot insert an older one below them')
+    if (lane.missing.length === (this.#job.pageSize ?? PAGE_SIZE)) lane.runs.push(lane.missing.splice(0)[0] as Version)
+    lane.missing.push(version)
+  }
+
+  async #copy(lane: Lane, version: Version): Promise<void> {
+    const { totals, progress } = this.#job.report
+    const bytes = Math.min(version.size, BYTES_PER_TRANSFER)
+    await this.#memory.take(bytes)
+    try {
+      const isCopied = this.#mode === 'plan' || (await this.#sides.target.copy(version, lane.newerId))
+      this.differences++
+      progress.versions++
+      if (!isCopied) return
+      lane.newerId = version.id
+      totals.copied++
+      totals.bytes += version.size
+    } finally {
+      this.#memory.give(bytes)
+    }
+  }
+
+  async #end(lane: Lane | undefined): Promise<void> {
+    if (lane?.tail && this.#sides.target.appendsOnly) await this.#queue(lane, () => this.#append(lane))
+  }
+
+  /** Copies a key's missing versions oldest first. Each earlier run of them is listed again. */
+  async #append(lane: Lane): Promise<void> {
+    for (let run = lane.missing; run[0]; ) {
+      for (const version of run.toReversed()) if (!this.#failure) await this.#attempt(version, () => this.#copy(lane, version))
+      const [first, end] = [lane.runs.pop(), run[0]]
+      if (!first) return
+      run = [first]
+      const rest = new Cursor(this.#sides.source.versions(lane.key, first))
+      for (let next = await rest.next(); next?.key === lane.key && next.id !== end.id; next = await rest.next()) run.push(next)
+    }
+  }
+
+  async #onlyAtTarget(lane: Lane, copy: Copy): Promise<void> {
+    if (!copy.isOwn || this.#job.keepDeleted) return
+    const settle = async (): Promise<void> => {
+      const original = await this.#sides.source.head(copy)
+      // A replaced original is copied again. That overwrites this copy, unless the target has given it an ID.
+      if (original && (copy.targetId === 'null' || (original.etag === copy.etag && original.isMarker === copy.isMarker))) return
+      if (this.#mode === 'compare') throw new Refusal('it was deleted at the source, but its copy remains')
+      if (this.#mode === 'copy') await this.#sides.target.remove(copy)
+      this.differences++
+      this.#job.report.totals.deleted++
+    }
+    await this.#queue(lane, () => this.#attempt(copy, settle))
+  }
+}
+
+const nameOf = ({ id, key }: Version): string => `${id} ${key}`
+/** The order of listings: by key, and then newest first. */
+const compare = (a: Version, b: Version): number => compareUtf8(a.key, b.key) || (a.id === b.id ? 0 : b.mtimeMs - a.mtimeMs || -1)

@@ -1,0 +1,203 @@
+// A bucket of a remote S3 server as the target. The server assigns new version IDs and dates, so the ledger records which copy belongs to
+// which original. An intent precedes each write. After a crash, the key's current version is taken for the copy if it fits the intent.
+import { checksumAlgorithms, checksumHeader } from '../../rgw/migration/mod.ts'
+import { ignoring, type S3Request } from '../../rgw/s3-client/mod.ts'
+import { xmlDocument } from '../../rgw/xml/mod.ts'
+import { Refusal } from '../report.ts'
+import { areSameTags, stricterLock } from './attributes.ts'
+import type { Ledger, Pushed } from './ledger.ts'
+import { BucketReader, SSE } from './reader.ts'
+import {
+  type Attributes,
+  type Copy,
+  type Description,
+  type Job,
+  NOT_OURS,
+  type S3Bucket,
+  type Shape,
+  type Target,
+  type Version,
+} from './types.ts'
+import { activeLock, uploadVersion, withDocument } from './upload.ts'
+
+interface Given {
+  readonly job: Job
+  readonly source: BucketReader
+  readonly shape: Shape
+  readonly ledger: Ledger
+  /** The region of new buckets. */
+  readonly region: string | undefined
+}
+
+const copyOf = (key: string, { id, mtimeMs, size, etag, isMarker, targetId }: Pushed, isLatest: boolean): Copy => ({
+  ...{ key, id, mtimeMs, size, etag, isMarker, isLatest, targetId },
+  owner: '',
+  isOwn: true,
+})
+
+export class RemoteTarget implements Target {
+  readonly client: Target['client']
+  readonly bucket: string
+  exists = false
+  readonly #given: Given
+  readonly #reader: BucketReader
+
+  static async open(given: Given, place: S3Bucket): Promise<RemoteTarget> {
+    const target = new RemoteTarget(given, place)
+    await target.#prepare()
+    given.job.report.note('the target cannot keep dates, version IDs and owners: it assigns its own')
+    return target
+  }
+
+  private constructor(given: Given, place: S3Bucket) {
+    this.#given = given
+    this.#reader = new BucketReader(given.job, place)
+    ;({ client: this.client, bucket: this.bucket } = place)
+  }
+
+  get appendsOnly(): boolean {
+    return this.#given.source.withVersions
+  }
+
+  #send(request: S3Request) {
+    return this.client.send({ bucket: this.bucket, signal: this.#given.job.signal, ...request })
+  }
+
+  async #prepare(): Promise<void> {
+    const { job, source, shape, region = 'us-east-1' } = this.#given
+    let found = await this.#reader.inspect().catch(ignoring('NoSuchBucket'))
+    this.exists = found !== undefined
+    if (job.mode !== 'copy') return
+    if (!found) {
+      const body = region === 'us-east-1' ? '' : xmlDocument('CreateBucketConfiguration', { LocationConstraint: region })
+      const locked = { method: 'PUT', body, headers: { 'x-amz-bucket-object-lock-enabled': 'true' } } as const
+      if (!(shape.hasLocks && (await this.#send(locked).catch(ignoring(501))))) await this.#send({ method: 'PUT', body })
+      found = await this.#reader.inspect()
+      this.exists = true
+    }
+    if (shape.hasLocks && !found.hasLocks) job.report.note('the target cannot keep locks in a bucket without Object Lock')
+    if (!source.withVersions || found.versioning === 'Enabled') return
+    const enable = withDocument(xmlDocument('VersioningConfiguration', { Status: 'Enabled' }))
+    await this.#send({ method: 'PUT', query: { versioning: '' }, ...enable }).catch(ignoring(400, 405, 501))
+    if ((await this.#reader.inspect()).versioning === 'Enabled') return
+    source.withVersions = false
+    job.report.leave({
+      kind: 'setting',
+      name: `${source.bucket}?versioning`,
+      reason: 'the target cannot keep versions, so only current objects are copied',
+    })
+  }
+
+  /** Returns the ledger's entries for versions of the target, and completes those of interrupted writes. */
+  async #entriesOf(versions: readonly Omit<Version, 'mtimeMs' | 'owner'>[]): Promise<(Pushed | undefined)[]> {
+    const { job, ledger } = this.#given
+    const entries = (await ledger.ofTargets(versions)).map((entry, n) => (entry?.targetEtag === versions[n]?.etag ? entry : undefined))
+    const unknown = [...versions.entries()].filter(([n, { isLatest }]) => isLatest && !entries[n])
+    const intents = await ledger.intents(unknown.map(([, { key }]) => key))
+    for (const [at, [n, { key, id, etag, size, isMarker }]] of unknown.entries()) {
+      const intent = intents[at]
+      if (!intent || intent.size !== size || intent.isMarker !== isMarker || (intent.targetEtag || etag) !== etag) continue
+      entries[n] = Object.assign(intent, { targetId: id, targetEtag: etag, uploadId: '' })
+      if (job.mode === 'copy') await ledger.commit(key, intent)
+    }
+    return entries
+  }
+
+  async *versions(prefix: string): AsyncGenerator<Copy[]> {
+    if (!this.exists) return
+    for await (const page of this.#reader.versions(prefix)) {
+      const entries = await this.#entriesOf(page)
+      yield page.map((version, n) =>
+        entries[n] ? copyOf(version.key, entries[n], version.isLatest) : { ...version, targetId: version.id, isOwn: false },
+      )
+    }
+  }
+
+  /** Returns the key's current object at the target, if this migration did not create it. */
+  async #foreignObject(key: string): Promise<Copy | undefined> {
+    const found = await this.#reader.head({ key, id: '' })
+    if (!found || found.isMarker) return undefined
+    const id = found.headers['x-amz-version-id'] || 'null'
+    const current = { key, id, etag: found.etag, size: Number(found.headers['content-length']), isMarker: false, isLatest: true }
+    return (await this.#entriesOf([current]))[0] ? undefined : { ...current, mtimeMs: 0, owner: '', targetId: id, isOwn: false }
+  }
+
+  async #pushed(version: Version): Promise<Copy | undefined> {
+    const { key } = version
+    const entry = await this.#given.ledger.ofSource(version)
+    const found = entry && (await this.#reader.head({ key, id: entry.targetId }))
+    return entry && found?.etag === entry.targetEtag ? copyOf(key, entry, version.isLatest) : undefined
+  }
+
+  /** An object that is already at the target with the same data counts as a copy, although the migration never changes it. */
+  async find(version: Version): Promise<Copy | undefined> {
+    if (!this.exists) return undefined
+    const copy = (await this.#pushed(version)) ?? (await this.#foreignObject(version.key))
+    return copy && !copy.isOwn && version.isLatest ? { ...copy, mtimeMs: version.mtimeMs } : copy
+  }
+
+  async copy(version: Version): Promise<boolean> {
+    const { job, source, ledger } = this.#given
+    const { key } = version
+    const [foreign, original, [interrupted]] = await Promise.all([this.#foreignObject(key), source.head(version), ledger.intents([key])])
+    if (foreign) throw new Refusal(NOT_OURS)
+    if (original?.etag !== version.etag || (await this.#pushed(version))) return false
+    if (interrupted?.uploadId) await this.#send({ method: 'DELETE', key, query: { uploadId: interrupted.uploadId } }).catch(ignoring(404))
+    if (version.isMarker) {
+      await ledger.intend(key, version)
+      const { headers } = await this.#send({ method: 'DELETE', key })
+      if (!headers['x-amz-version-id']) throw new Refusal('the target creates no delete marker for a key without a current object')
+      await ledger.commit(key, { ...version, targetId: headers['x-amz-version-id'], targetEtag: '' })
+      return true
+    }
+    const description = await source.describe(version, original.headers)
+    const intent = { ...version, targetEtag: description.isEtagOfData && !description.headers[SSE] ? version.etag : '' }
+    await ledger.intend(key, intent)
+    const onUploadId = (uploadId: string): Promise<void> => ledger.intend(key, { ...intent, uploadId })
+    const assigned = await uploadVersion({ job, source, target: this, version, description, onUploadId })
+    await ledger.commit(key, { ...version, ...assigned })
+    await this.#reportLosses(version, description, assigned)
+    return true
+  }
+
+  async #reportLosses(version: Version, { headers, grants, tags, lock }: Description, assigned: { targetId: string; targetEtag: string }) {
+    const { job, source } = this.#given
+    const leave = (reason: string): void =>
+      job.report.leave({ kind: 'attribute', name: `${source.bucket}/${version.key}`, versionId: version.id, reason })
+    if (assigned.targetEtag !== version.etag) job.report.note('the target cannot keep the ETags of some objects')
+    if (headers['x-amz-storage-class']) job.report.note("the target's default storage class is used for all objects")
+    if (headers[SSE] === 'aws:kms') job.report.note("objects that are encrypted with aws:kms are encrypted with the target's own key")
+    if (checksumAlgorithms.some((one) => headers[checksumHeader(one)])) job.report.note('checksums other than the ETag are not copied')
+    if (grants.length > 0) leave('its ACL is not copied, so only its owner has access')
+    if (tags.length === 0 && !lock) return
+    // Some servers accept these headers and ignore them.
+    const kept = await this.#reader.attributes({ ...version, id: assigned.targetId, etag: assigned.targetEtag })
+    if (kept && !areSameTags(tags, kept.tags)) leave('the target did not keep its tags')
+    if (kept && stricterLock(activeLock(lock, job.env.clock.now()), kept.lock)) leave('the target did not keep its lock')
+  }
+
+  #versionQuery({ targetId }: Copy): { versionId: string | undefined } {
+    return { versionId: this.#reader.withVersions ? targetId : undefined }
+  }
+
+  async remove(copy: Copy): Promise<void> {
+    if (await this.#pushed(copy)) await this.#send({ method: 'DELETE', key: copy.key, query: this.#versionQuery(copy) })
+    await this.#given.ledger.forget(copy)
+  }
+
+  async update(copy: Copy, { tags, lock }: Attributes): Promise<boolean> {
+    const { job, ledger } = this.#given
+    const now = await this.#reader.attributes({ ...copy, id: copy.targetId, etag: (await ledger.ofSource(copy))?.targetEtag ?? '' })
+    if (!now) return false
+    const { mode: Mode, retainUntilMs, legalHold } = stricterLock(activeLock(lock, job.env.clock.now()), now.lock) ?? {}
+    const Tag = tags.map(({ name, value }) => ({ Key: name, Value: value }))
+    const changes = Object.entries({
+      tagging: !areSameTags(tags, now.tags) && xmlDocument('Tagging', { TagSet: { Tag } }),
+      retention: Mode && xmlDocument('Retention', { Mode, RetainUntilDate: new Date(retainUntilMs ?? 0).toISOString() }),
+      'legal-hold': legalHold && xmlDocument('LegalHold', { Status: 'ON' }),
+    }).filter((change): change is [string, string] => Boolean(change[1]))
+    for (const [name, document] of job.mode === 'copy' ? changes : [])
+      await this.#send({ method: 'PUT', key: copy.key, query: { [name]: '', ...this.#versionQuery(copy) }, ...withDocument(document) })
+    return changes.length > 0
+  }
+}

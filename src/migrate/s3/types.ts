@@ -1,0 +1,115 @@
+// The types that the parts of a bucket migration share.
+import type { Env } from '../../env/mod.ts'
+import type { Lock } from '../../rgw/migration/mod.ts'
+import type { HeaderValues, S3Client } from '../../rgw/s3-client/mod.ts'
+import type { Report } from '../report.ts'
+
+/** `plan` and `compare` change nothing. `plan` counts the differences as work, and `compare` reports them as left behind. */
+export type Mode = 'copy' | 'plan' | 'compare'
+
+export interface Options {
+  readonly mode: Mode
+  /** The number of versions in flight. */
+  readonly concurrency: number
+  readonly bytesPerSecond?: number | undefined
+  /** Keeps the copies of versions that the source no longer has. */
+  readonly keepDeleted?: boolean | undefined
+  /** Reads the tags and locks of versions that were copied earlier, and applies their changes. */
+  readonly recheck?: boolean | undefined
+  readonly skipAcls?: boolean | undefined
+  /** Does not check data against its ETag. */
+  readonly trustEtags?: boolean | undefined
+  /** The number of versions in a listing page, and of a key's versions that are held in memory. Default: 1000. */
+  readonly pageSize?: number | undefined
+}
+
+export interface Job extends Options {
+  readonly env: Pick<Env, 'clock' | 'timers'>
+  readonly report: Report
+  readonly signal: AbortSignal
+  readonly pace: ((bytes: number) => Promise<void> | undefined) | undefined
+}
+
+/** A bucket on either side. */
+export interface S3Bucket {
+  readonly client: Pick<S3Client, 'open' | 'send' | 'document' | 'retry' | 'origin'>
+  readonly bucket: string
+}
+
+/** A version or a delete marker, as it is listed. In a bucket without versioning its ID is 'null'. */
+export interface Version {
+  readonly key: string
+  readonly id: string
+  readonly mtimeMs: number
+  readonly size: number
+  /** Without quotes. */
+  readonly etag: string
+  readonly isMarker: boolean
+  readonly isLatest: boolean
+  /** The owner's ID, or ''. */
+  readonly owner: string
+}
+/** A version at the target. If it is a copy, the fields of `Version` are those of its original. */
+export interface Copy extends Version {
+  readonly targetId: string
+  /** Whether this migration created it. */
+  readonly isOwn: boolean
+}
+
+export interface Tag {
+  readonly name: string
+  readonly value: string
+}
+export interface Grant {
+  readonly id?: string | undefined
+  readonly uri?: string | undefined
+  readonly permission: string
+}
+/** The attributes of a version that can change. */
+export interface Attributes {
+  readonly tags: readonly Tag[]
+  readonly lock: Lock | undefined
+}
+export interface Part {
+  readonly size: number
+  readonly headers: HeaderValues
+}
+export interface Description extends Attributes {
+  readonly headers: HeaderValues
+  /** Undefined if the object has no parts, or if the source does not reveal them. */
+  readonly parts: readonly Part[] | undefined
+  /** The grants to others than the version's owner. */
+  readonly grants: readonly Grant[]
+  /** Whether the data can be checked against the ETag. */
+  readonly isEtagOfData: boolean
+}
+
+/** What a bucket must be like before it can hold the versions of another. */
+export interface Shape {
+  readonly versioning: '' | 'Enabled' | 'Suspended'
+  readonly hasLocks: boolean
+  /** The owner's ID, or '' if the server has no ACLs. */
+  readonly owner: string
+}
+
+export interface Target extends S3Bucket {
+  /** Whether the bucket exists. It is false only in a run that changes nothing. */
+  readonly exists: boolean
+  /** Whether a key's versions must be added oldest first, because the target makes each the newest. */
+  readonly appendsOnly: boolean
+  /** Lists pages of versions, by key and then newest first. */
+  versions(prefix: string): AsyncIterable<readonly Copy[]>
+  /** Returns the version that is in the place of this one. It may differ. */
+  find(version: Version): Promise<Copy | undefined>
+  /** @param newerId the next newer version that the target has. @returns false if there was nothing to do. @throws Refusal. */
+  copy(version: Version, newerId: string | undefined): Promise<boolean>
+  /** Removes a copy, unless it has been replaced. */
+  remove(copy: Copy): Promise<void>
+  /** Applies changed tags, and a stricter lock. @returns whether they differed. */
+  update(copy: Copy, attributes: Attributes): Promise<boolean>
+}
+
+export const isSameVersion = (a: Version, b: Version): boolean =>
+  a.mtimeMs === b.mtimeMs && a.isMarker === b.isMarker && a.size === b.size && a.etag === b.etag
+
+export const NOT_OURS = 'the target has a different object with this name, which this migration did not create'

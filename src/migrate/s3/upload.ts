@@ -1,0 +1,98 @@
+// Writes one version to a remote S3 server, with the original's part sizes, so that it gets the same ETag.
+import { createHash, hash } from 'node:crypto'
+import { type Lock, REDIRECT, standardHeaders } from '../../rgw/migration/mod.ts'
+import { type HeaderValues, type S3Request, textIn } from '../../rgw/s3-client/mod.ts'
+import { parseTrustedXml, xmlDocument } from '../../rgw/xml/mod.ts'
+import { unquoted } from './listing.ts'
+import { type BucketReader, SSE } from './reader.ts'
+import type { Description, Job, S3Bucket, Version } from './types.ts'
+
+const PUT_BYTES_MAX = 5 * 2 ** 30
+/** For a larger object whose parts are unknown. S3's largest object then has fewer than 10,000 parts. */
+const PART_BYTES = 2 ** 30
+
+/** Returns the parts of a request that send a document. Several operations require its MD5. */
+export const withDocument = (body: string): Pick<S3Request, 'body' | 'headers'> => ({
+  body,
+  headers: { 'content-md5': hash('md5', body, 'base64') },
+})
+
+/** S3 refuses a retention that has ended. */
+export const activeLock = (lock: Lock | undefined, nowMs: number): Lock =>
+  (lock?.retainUntilMs ?? 0) > nowMs ? (lock as Lock) : { legalHold: lock?.legalHold ?? false }
+
+function headersOf({ headers, tags, lock }: Description, nowMs: number): Record<string, string> {
+  const isKept = (name: string): boolean => name in standardHeaders || name.startsWith('x-amz-meta-') || name === REDIRECT
+  const kept = Object.fromEntries(Object.entries(headers).filter(([name]) => isKept(name)))
+  if (tags.length > 0)
+    kept['x-amz-tagging'] = tags.map(({ name, value }) => `${encodeURIComponent(name)}=${encodeURIComponent(value)}`).join('&')
+  // The name of a key in this cluster means nothing to the target.
+  if (headers[SSE]) kept[SSE] = 'AES256'
+  const { mode, retainUntilMs, legalHold } = activeLock(lock, nowMs)
+  if (mode) kept['x-amz-object-lock-mode'] = mode
+  if (retainUntilMs) kept['x-amz-object-lock-retain-until-date'] = new Date(retainUntilMs).toISOString()
+  if (legalHold) kept['x-amz-object-lock-legal-hold'] = 'ON'
+  return kept
+}
+
+interface Upload {
+  readonly job: Job
+  readonly source: BucketReader
+  readonly target: S3Bucket
+  readonly version: Version
+  readonly description: Description
+  /** Is awaited before a multipart upload receives data. */
+  onUploadId(uploadId: string): Promise<void>
+}
+
+/** Sends bytes [from, to) with their MD5, so that the target refuses damaged data. Unless it is the ETag, the bytes are read twice. */
+async function sendRange(upload: Upload, from: number, to: number, request: Pick<S3Request, 'query' | 'headers'>): Promise<HeaderValues> {
+  const { job, source, target, version, description } = upload
+  const md5 = createHash('md5')
+  const isKnown = description.isEtagOfData && !description.parts && to - from === version.size
+  if (!isKnown) for await (const chunk of source.read(version, from, to, { isPaced: false })) md5.update(chunk)
+  const headers = { ...request.headers, 'content-md5': (isKnown ? Buffer.from(version.etag, 'hex') : md5.digest()).toString('base64') }
+  const body = { length: to - from, open: () => source.read(version, from, to) }
+  return (
+    await target.client.send({ ...request, method: 'PUT', bucket: target.bucket, key: version.key, headers, body, signal: job.signal })
+  ).headers
+}
+
+/** @returns the ID and the ETag that the target has assigned. */
+export async function uploadVersion(upload: Upload): Promise<{ targetId: string; targetEtag: string }> {
+  const { job, target, version, description } = upload
+  const { client, bucket } = target
+  const { key, size } = version
+  const headers = headersOf(description, job.env.clock.now())
+  if (!description.parts && size <= PUT_BYTES_MAX) {
+    const answer = await sendRange(upload, 0, size, { headers })
+    return { targetId: answer['x-amz-version-id'] || 'null', targetEtag: unquoted(answer['etag']) }
+  }
+  const evenParts = Array.from({ length: Math.ceil(size / PART_BYTES) }, (_, n) => ({ size: Math.min(PART_BYTES, size - n * PART_BYTES) }))
+  const common = { bucket, key, signal: job.signal }
+  const begun = await client.document('InitiateMultipartUploadResult', { ...common, method: 'POST', query: { uploads: '' }, headers })
+  const uploadId = textIn(begun, 'UploadId')
+  try {
+    await upload.onUploadId(uploadId)
+    const Part: { PartNumber: number; ETag: string }[] = []
+    let at = 0
+    for (const part of description.parts ?? evenParts) {
+      const PartNumber = Part.length + 1
+      const answer = await sendRange(upload, at, at + part.size, { query: { uploadId, partNumber: String(PartNumber) } })
+      Part.push({ PartNumber, ETag: answer['etag'] ?? '' })
+      at += part.size
+    }
+    const done = await client.send({
+      ...common,
+      method: 'POST',
+      query: { uploadId },
+      body: xmlDocument('CompleteMultipartUpload', { Part }),
+    })
+    const result = parseTrustedXml(Buffer.from(done.body.toString().trimStart()), 'CompleteMultipartUploadResult')
+    return { targetId: done.headers['x-amz-version-id'] || 'null', targetEtag: unquoted(textIn(result, 'ETag')) }
+  } catch (error) {
+    // If this fails too, the next run finds the upload in the ledger.
+    if (!job.signal.aborted) await client.send({ ...common, method: 'DELETE', query: { uploadId } }).catch(() => {})
+    throw error
+  }
+}
