@@ -22,6 +22,7 @@ import { Vault } from './http/vault.ts'
 import type { UserStore } from './identity/user-store.ts'
 import { MasterKeys } from './kms/master-keys.ts'
 import { LogBatcher } from './logs/batcher.ts'
+import { startReplicator } from './replicator/mod.ts'
 import { deliverLog } from './s3/logging.ts'
 import { Store } from './store.ts'
 
@@ -205,6 +206,7 @@ class GatewayInstance {
   isReady = false
   hasStopped = false
   readonly #logs: LogBatcher
+  #replicator: { stop(): Promise<void> } | undefined
   #isGivenUp = false
   #stopping: Promise<void> | undefined
 
@@ -231,6 +233,7 @@ class GatewayInstance {
           store.gc.start()
           store.lifecycle.start()
           store.expirer.start()
+          if (!this.#stopping) this.#replicator ??= startReplicator({ store, keys, region })
           await store.events.start(given.onEvent)
           const domains = [...new Set([...(given.domains ?? []), 'localhost'])]
           const unsigned = given.unsignedIsInitialUser ? given.initialUser?.accessKey : undefined
@@ -272,7 +275,7 @@ class GatewayInstance {
   /** Stops background work, and flushes access logs and index updates. */
   stop(): Promise<void> {
     if (this.#stopping) return this.#stopping
-    this.#stopping = Promise.all([this.store.lifecycle.stop(), this.store.expirer.stop()]).then(async () => {
+    this.#stopping = Promise.all([this.store.lifecycle.stop(), this.store.expirer.stop(), this.#replicator?.stop()]).then(async () => {
       await this.#logs.stop()
       await this.store.stop()
       this.hasStopped = true

@@ -33,6 +33,7 @@ import { isUid } from './identity/users.ts'
 import { Expirer } from './lifecycle/expirer.ts'
 import type { ReportServices } from './lifecycle/report.ts'
 import { Lifecycle } from './lifecycle/scheduler.ts'
+import { Replication } from './replication/mod.ts'
 import { Usage } from './usage/mod.ts'
 
 const ZONE_OBJECT = 'zone_info.default'
@@ -44,6 +45,7 @@ export class Store {
   readonly gc: GarbageCollector
   readonly buckets: Buckets
   readonly versions: Versions
+  readonly replication: Replication
   readonly objects: S3Objects
   readonly multipart: Multipart
   readonly imports: Imports
@@ -85,7 +87,8 @@ export class Store {
     )
     this.gc = new GarbageCollector(context)
     this.buckets = new Buckets(context, this.index, async (owner) => (await this.accounts.find(owner)) !== undefined)
-    this.versions = new Versions(context, this.index, this.gc)
+    this.replication = new Replication(context)
+    this.versions = new Versions(context, this.index, this.gc, this.replication)
     const { index, gc, versions } = this
     const reread = (bucket: Bucket): Promise<Bucket> => {
       this.buckets.forget(bucket.name)

@@ -9,6 +9,7 @@ import { scrapeHealth, scrapeQuorum } from './monitors.ts'
 import { OsdCounters } from './osd-counters.ts'
 import { scrapeOsdMap } from './osdmap.ts'
 import { scrapePgs, scrapeSpace } from './pools.ts'
+import { scrapeReplication } from './replication.ts'
 import { Scrape } from './scrape.ts'
 
 export function routes(host: ClusterHost): Routes {
@@ -23,6 +24,7 @@ export function routes(host: ClusterHost): Routes {
       scrapeHealth(scrape, checksSeen),
       scrapeQuorum(scrape, monitors),
       work.scrape(scrape),
+      scrapeReplication(scrape, host),
       ...[scrapeOsdMap, scrapeSpace, scrapePgs, scrapeFileSystems, scrapeGateways].map((part) => part(scrape)),
     ])
     return scrape.out

@@ -63,6 +63,7 @@ import { bytesText } from '../common/text.ts'
 import { accounts } from './accounts.ts'
 import type { ParsedFlags } from './flags.ts'
 import { identity } from './identity.ts'
+import { replication } from './replication.ts'
 import type { Command } from './usage.ts'
 
 /** @returns the value to print as JSON, or undefined to print nothing. */
@@ -301,4 +302,12 @@ const zones = {
   'period list': async () => ({ periods: [] }),
 } satisfies Partial<Record<Command, Handler>>
 
-export const handlers: Readonly<Record<Command, Handler>> = { ...users, ...accounts, ...identity, ...buckets, ...objects, ...zones }
+export const handlers: Readonly<Record<Command, Handler>> = {
+  ...users,
+  ...accounts,
+  ...replication,
+  ...identity,
+  ...buckets,
+  ...objects,
+  ...zones,
+}

@@ -18,6 +18,7 @@ const accountLimits = '[--max-users N] [--max-roles N] [--max-groups N] [--max-a
 const quotaHolders = [...owners.map((owner) => `${owner} --quota-scope SCOPE`), `${ofBucket} [--quota-scope SCOPE] [--uid UID]`]
 const ofRateLimit = `${ofBucket} [--ratelimit-scope SCOPE]`
 const usagePart = '[--uid UID | --account-id ID] [--bucket BUCKET] [--start-date DATE] [--end-date DATE]'
+const targetSettings = '[--secret-key-file FILE | --secret-key S] [--ca-file FILE] [--region REGION] [--type TYPE]'
 
 /** The arguments of each command, with one line per form, and its description. */
 const commands = {
@@ -153,6 +154,21 @@ const commands = {
   'topic rm': [`--topic TOPIC ${inAccount}`, 'Removes a topic and its undelivered events.'],
   'notification list': [ofBucket, 'Lists the event notifications that are configured on a bucket.'],
 
+  'replication target add': [
+    forms(owners, `--target NAME --endpoint URL --access-key A ${targetSettings}`),
+    "Registers a remote S3 server to which one owner's buckets can replicate.",
+  ],
+  'replication target modify': [
+    `--target NAME [--endpoint URL] [--access-key A] ${targetSettings}`,
+    'Changes the given settings of a target.',
+  ],
+  'replication target list': ['', 'Lists the replication targets, without their secret keys.'],
+  'replication target rm': ['--target NAME', 'Removes a target that no bucket replicates to.'],
+  'replication status': ['[--bucket BUCKET]', 'Shows the backlog, the lag and the failures of each replication destination.'],
+  'replication failures': [`${ofBucket} [--max-entries N]`, 'Lists the versions that failed to replicate, with the reasons.'],
+  'replication retry': [ofBucket, 'Queues the failed versions of a bucket again.'],
+  'replication resync': [ofBucket, 'Sends every version that the rules select and a destination lacks, including replicas.'],
+
   'gc list': ['[--include-all]', 'Lists the garbage collection entries that are due.'],
   'gc process': ['[--include-all]', 'Runs garbage collection for the entries that are due.'],
 
@@ -194,6 +210,7 @@ export const rgwTool: Tool = {
     'user key create': 'key create',
     'user key rm': 'key rm',
     'bucket ls': 'bucket list',
+    'replication target ls': 'replication target list',
     'buckets list': 'bucket list',
     'bucket lc process': 'lc process',
     'bucket lc get': 'lc get',
@@ -293,6 +310,20 @@ export const rgwTool: Tool = {
     'bucket move --data-pool': 'an existing pool; default.rgw.buckets.data moves the bucket back',
     'bucket move --max-concurrent-ios': 'the number of objects to move concurrently (default: 8)',
     '--topic': "the topic name; ID:NAME also names an account's topic",
+    '--target': 'the name of the target; a rule names its buckets as arn:aws:s3:::NAME/BUCKET',
+    '--endpoint': "the target's address, such as https://s3.example.com",
+    '--secret-key-file': 'a file with the secret key; - means standard input',
+    '--ca-file': "a PEM file with the certificates to trust for the target (default: Node's)",
+    '--region': "the target's region (default: the region that it asks for)",
+    '--type': 'sepiola, minio or s3 (default: ask the target, which also checks the keys)',
+    'replication target add --uid': 'the user whose buckets can use the target',
+    'replication target add --account-id': 'the account whose buckets can use the target',
+    ...Object.fromEntries(
+      ['add', 'modify'].flatMap((verb) => [
+        [`replication target ${verb} --access-key`, 'an access key ID of the target'],
+        [`replication target ${verb} --secret-key`, 'its secret key; other users of this machine can see arguments'],
+      ]),
+    ),
     '--action': 'the policy action, such as s3:GetObject',
     '--condition': 'a condition key of the request, such as aws:SourceIp=192.0.2.1; can be repeated',
     'bucket policy test --uid': 'the user who sends the request (default: an anonymous request)',

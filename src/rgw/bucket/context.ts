@@ -3,6 +3,7 @@ import type { Logger, Options } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { toHex } from '../common/hex.ts'
 import type { Pools } from '../common/rados.ts'
+import type { S3Endpoint, Transport } from '../s3-client/types.ts'
 
 export interface StoreContext {
   readonly env: Pick<Env, 'clock' | 'timers' | 'random' | 'digests'>
@@ -10,6 +11,8 @@ export interface StoreContext {
   readonly options: Options
   readonly log: Logger
   readonly limits: StoreLimits
+  /** Carries the requests to replication targets. Default: HTTP or HTTPS. */
+  readonly openTransport?: ((endpoint: S3Endpoint) => Transport) | undefined
 }
 
 /** The limits of the bucket layer. Tests set smaller values. */
@@ -22,8 +25,12 @@ export interface StoreLimits {
   readonly gcWaitMs: number
   /** The interval between garbage collection runs. */
   readonly gcPeriodMs: number
-  /** The lease of the gateway that delivers a topic's events. Another gateway takes over when it expires. */
+  /** The lease of the gateway that delivers a topic's events or a replication queue. Another gateway takes over when it expires. */
   readonly eventLeaseMs: number
+  /** The interval between searches for replication work that other processes have queued. */
+  readonly replicationSweepMs: number
+  /** The first delay after a temporary replication error. It doubles up to `eventLeaseMs`. */
+  readonly replicationRetryMs: number
   /** The lease of an upload in progress on its stripes. It is renewed after a third of this time. */
   readonly intentLeaseMs: number
   /** The maximum number of stripe writes in flight per upload, and of stripes read ahead per download. */
@@ -41,6 +48,8 @@ export const defaultLimits: StoreLimits = {
   gcWaitMs: 30 * 60_000,
   gcPeriodMs: 60_000,
   eventLeaseMs: 15_000,
+  replicationSweepMs: 5000,
+  replicationRetryMs: 250,
   intentLeaseMs: 60 * 60_000,
   window: 4,
   memoryBytesMax: 160 << 20,

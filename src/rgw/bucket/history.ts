@@ -28,6 +28,9 @@ const versionName = (id: string): string => `v${id}`
 const foreignName = (id: string): string => `f${id}`
 /** Returns the omap keys at which a version may be, given its own ID or the one that clients see. */
 const namesFor = (id: string | undefined): string[] => (!id ? [] : id === 'null' ? [NULL_NAME] : [foreignName(id), versionName(id)])
+/** Pending versions sort oldest first, so each digit of the ID is inverted. */
+const inverted = (id: string): string => id.replace(/[0-9a-f]/g, (digit) => (15 - Number.parseInt(digit, 16)).toString(16))
+const pendingName = (id: string): string => `q${inverted(id)}`
 const tokenName = (tagOrUpload: string): string => `t${tagOrUpload}`
 
 export const isVersionId = (text: string): boolean => /^[01][0-9a-f]{37}$/.test(text)
@@ -134,6 +137,15 @@ export async function olderVersions(
   }
 }
 
+/** Lists the IDs of the versions that are waiting to be replicated, oldest first. */
+export async function* pendingVersions({ pools }: StoreContext, bucketId: string, key: string): AsyncGenerator<string> {
+  try {
+    for await (const [name] of pools.index.omapEntries(historyName(bucketId, key), { prefix: 'q' })) yield inverted(name.slice(1))
+  } catch (error) {
+    if (!isCode(error, 'ENOENT')) throw error
+  }
+}
+
 /** Maps each tag or upload ID that the history contains to its version ID. Returns undefined if the key has no history. */
 export async function namedIn(
   { pools }: StoreContext,
@@ -180,9 +192,10 @@ const namesOf = (version: Version): string[] => [
   ...(version.uploadId === '' ? [] : [tokenName(version.uploadId)]),
   ...(version.isNull ? [NULL_NAME] : []),
   ...(version.foreignId ? [foreignName(version.foreignId)] : []),
+  ...(version.replication?.destinations?.some(({ status }) => status === 'PENDING') ? [pendingName(version.id)] : []),
 ]
 const pairsOf = (version: Version): [string, Uint8Array | string][] =>
-  namesOf(version).map((name) => [name, name.startsWith('t') ? version.id : encodeVersion(version)])
+  namesOf(version).map((name) => [name, name.startsWith('t') ? version.id : name.startsWith('q') ? '' : encodeVersion(version)])
 
 /** Applies a change atomically. @returns the key's new state, or undefined if the history changed concurrently. */
 export async function changeHistory(
@@ -199,6 +212,7 @@ export async function changeHistory(
   const set = [...(now.version === undefined ? kept : replace ? [replace] : []), ...(added ? [added] : [])].flatMap(pairsOf)
   const names = new Set(set.map(([name]) => name))
   const gone = now.version === undefined || !remove ? [] : namesOf(remove).filter((name) => !names.has(name))
+  if (replace?.replication && !names.has(pendingName(replace.id))) gone.push(pendingName(replace.id))
   const build = (op: WriteOp): void => {
     if (now.version === undefined) op.create({ exclusive: true })
     else op.assertExists().assertVersion(now.version)

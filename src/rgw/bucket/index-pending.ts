@@ -5,7 +5,7 @@ import { pb } from '../../../proto/mod.ts'
 import { isCode, S3Error } from '../common/errors.ts'
 import { EVEN_IF_FULL } from '../common/rados.ts'
 import type { StoreContext } from './context.ts'
-import { CLOSED_XATTR, encodeRecord, pendingKey, pendingName } from './layout.ts'
+import { CLOSED_XATTR, EPOCH_XATTR, encodeRecord, epochValue, pendingKey, pendingName } from './layout.ts'
 import { isRefusedForSpace } from './space-pressure.ts'
 
 /** A durable pending entry. The caller that prepared it must complete it. */
@@ -18,6 +18,8 @@ interface QueuedPrepare {
   readonly pending: PendingEntry
   readonly kind: string
   readonly isDeletion: boolean
+  /** The epoch of the replication rules that the operation applies, if it depends on them. */
+  readonly epoch: number | undefined
   readonly resolve: (pending: PendingEntry) => void
   readonly reject: (error: unknown) => void
 }
@@ -31,7 +33,7 @@ export interface Probe {
 
 /** The `op` value of versioned operations. */
 export const VERSION_KIND = 'version'
-/** Versioning has been enabled on the bucket. The caller must read the bucket's record again. */
+/** Versioning has been enabled on the bucket, or its replication rules have changed. The caller must read the bucket's record again. */
 export class VersioningStartedError extends Error {}
 
 export const BATCH_MAX = 200
@@ -87,12 +89,12 @@ export class PendingWriter {
   }
 
   /** Durable once resolved. @throws S3Error NoSuchBucket, SlowDown; VersioningStartedError. */
-  prepare(key: string, tag: string, kind: string, isDeletion: boolean): Promise<PendingEntry> {
+  prepare(key: string, tag: string, kind: string, isDeletion: boolean, epoch?: number): Promise<PendingEntry> {
     if (this.#prepares.length >= WAITING_MAX) return Promise.reject(new S3Error('SlowDown'))
     const pending = { key, tag, startedMs: this.#context.env.clock.now() }
     return new Promise((resolve, reject) => {
       this.begun++
-      this.#prepares.push({ pending, kind, isDeletion, resolve, reject })
+      this.#prepares.push({ pending, kind, isDeletion, epoch, resolve, reject })
       this.#pump()
     })
   }
@@ -164,7 +166,8 @@ export class PendingWriter {
     this.#timer?.cancel()
     this.#timer = undefined
     const knows = this.#prepares[0]?.kind === VERSION_KIND
-    const others = this.#prepares.findIndex(({ kind }) => (kind === VERSION_KIND) !== knows)
+    const first = this.#prepares[0]?.epoch
+    const others = this.#prepares.findIndex(({ kind, epoch }) => (kind === VERSION_KIND) !== knows || epoch !== first)
     let prepares = this.#prepares.splice(0, others < 0 ? BATCH_MAX : Math.min(others, BATCH_MAX))
     const ended = this.#ended.splice(0, BATCH_MAX)
     try {
@@ -215,6 +218,7 @@ export class PendingWriter {
         op.assertExists()
         if (expected !== undefined) op.assertVersion(expected)
         if (mustBeOpen) op.cmpXattr(CLOSED_XATTR, 'eq', '')
+        if (prepares[0]?.epoch !== undefined) op.cmpXattr(EPOCH_XATTR, 'lt', epochValue(prepares[0].epoch + 1))
         if (ended.length > 0) op.omapRmKeys(ended)
         if (prepares.length > 0) {
           op.omapSet(

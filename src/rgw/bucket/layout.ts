@@ -9,6 +9,9 @@ export const TAG_XATTR = 'user.rgw.tag'
 export const UPLOAD_XATTR = 'user.rgw.upload'
 /** Set on the pending-entries object to reject unversioned operations. */
 export const CLOSED_XATTR = 'user.rgw.closed'
+/** Set on the pending-entries object to reject versions that would be marked by outdated replication rules. */
+export const EPOCH_XATTR = 'user.rgw.epoch'
+export const epochValue = (epoch: number): string => String(epoch).padStart(10, '0')
 
 export const INDEX_SHARDS = 11
 export const shardName = (bucketId: string, shard: number): string => `.dir.${bucketId}.${shard}`

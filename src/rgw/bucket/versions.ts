@@ -32,15 +32,23 @@ import { isRefusedForSpace } from './space-pressure.ts'
 
 const ATTEMPTS = 50
 
-/** `seen` is a recent read of the key's history. `bypass` bypasses governance mode. */
-type HistoryLookup = HistoryQuery & { readonly seen?: Promise<History>; readonly bypass?: boolean }
+/** `seen` is a recent read of the key's history. `bypass` bypasses governance mode. `head` belongs to the version that is added. */
+type HistoryLookup = HistoryQuery & { readonly seen?: Promise<History>; readonly bypass?: boolean; readonly head?: Head }
 type Condition = ((current: Head | undefined) => void) | undefined
 
 /** Adds an imported version to a history (imports.ts). `decide` throws to refuse it. */
 export type Insertion = HistoryQuery & { readonly decide: (now: History) => HistoryChange }
 
+/** Connects the changes of versions to replication. */
+export interface ReplicationHooks {
+  /** Returns the state of a new version, or undefined if no rule selects it. @param head undefined for a delete marker. */
+  initialState(bucket: Bucket, key: string, head: Head | undefined): pb.RgwReplication.$Properties | undefined
+  /** Queues a key for the pending destinations of a version, or for all destinations. Durable once resolved. */
+  enqueue(bucket: Bucket, key: string, version?: Version): Promise<void>
+}
+
 /** A head that has been written, with its version ID if the bucket is versioned. */
-export type StoredHead = Head & { readonly versionId?: string | undefined }
+export type StoredHead = Head & Pick<OpenedObject, 'versionId' | 'replication'>
 
 /** The result of a DELETE: the delete marker that it created, or the version that it removed. */
 export interface RemoveResult {
@@ -52,6 +60,8 @@ export interface RemoveOptions {
   readonly versionId?: string | undefined
   /** The owner of a new delete marker. Default: the bucket owner. */
   readonly owner?: string | undefined
+  /** Whether the object has expired. Its delete marker is not replicated. */
+  readonly isExpiry?: boolean | undefined
   /** Whether to bypass governance mode. */
   readonly bypass?: boolean | undefined
   /** Called with the version that `versionId` names and the key's newest versions. Throws S3Error to prevent the removal. */
@@ -62,10 +72,12 @@ export class Versions {
   readonly #context: StoreContext
   readonly #index: BucketIndex
   readonly #gc: GarbageCollector
+  readonly #replication: ReplicationHooks
   /** The latest change in progress for each key. */
   readonly #lastChanges = new Map<string, Promise<unknown>>()
 
-  constructor(context: StoreContext, index: BucketIndex, gc: GarbageCollector) {
+  constructor(context: StoreContext, index: BucketIndex, gc: GarbageCollector, replication: ReplicationHooks) {
+    this.#replication = replication
     this.#context = context
     this.#index = index
     this.#gc = gc
@@ -100,7 +112,7 @@ export class Versions {
           .setXattr(TAG_XATTR, tagValue(head)),
       )
       isWritten = true
-      const made = await this.#change(bucket, key, pending, { seen, ...query }, async (now) => {
+      const made = await this.#change(bucket, key, pending, { seen, head, ...query }, async (now) => {
         if (imported) return imported.decide(now)
         const uploaded = await this.#uploadedHead(bucket, key, now, uploadId)
         if (uploaded) condition?.(uploaded)
@@ -146,7 +158,7 @@ export class Versions {
     bucket: Bucket,
     key: string,
     pending: PendingEntry,
-    { versionId, owner = bucket.owner, condition, check, bypass = false }: RemoveOptions & { condition?: Condition },
+    { versionId, owner = bucket.owner, condition, check, bypass = false, isExpiry }: RemoveOptions & { condition?: Condition },
   ): Promise<RemoveResult> {
     const isNull = bucket.versioning !== 'Enabled'
     let removed: Version | undefined
@@ -156,7 +168,11 @@ export class Versions {
         if (versionId === undefined) {
           condition?.(await this.#currentHead(bucket, key, now))
           const entry = { mtimeMs: this.#context.env.clock.now(), owner }
-          return { add: { tag: pending.tag, version: { isNull, marker: true, entry } }, remove: isNull ? now.nullVersion : undefined }
+          const replication = isExpiry && this.#context.pools.format.isOpen ? { expiry: true } : undefined
+          return {
+            add: { tag: pending.tag, version: { isNull, marker: true, entry, replication } },
+            remove: isNull ? now.nullVersion : undefined,
+          }
         }
         removed = versionId === 'null' ? now.nullVersion : now.named
         check?.(removed, now.newest)
@@ -182,7 +198,7 @@ export class Versions {
   /** Updates a version's record in the history. @returns false if the version does not exist. */
   async amend(bucket: Bucket, key: string, versionId: string, change: (version: Version) => Version): Promise<boolean> {
     // A full cluster admits this as it does a deletion: it adds no version, and a lock must be lifted before its version can be deleted.
-    const pending = await this.#index.prepare(bucket, key, newTag(this.#context), 'delete')
+    const pending = await this.#index.prepare(bucket, key, newTag(this.#context), 'delete', false)
     try {
       const made = await this.#change(bucket, key, pending, { id: versionId === 'null' ? undefined : versionId }, async (now) => {
         const version = versionId === 'null' ? now.nullVersion : now.named
@@ -207,6 +223,8 @@ export class Versions {
   ): Promise<{ added: Version | undefined } | undefined> {
     try {
       const made = await this.#serialized(`${bucket.id}_${key}`, () => this.#tryChange(bucket, key, query, decide))
+      // The pending entry stays until the key is queued, so that a crash in between is found.
+      if (made?.changed?.replication) await this.#replication.enqueue(bucket, key, made.changed)
       this.#index.complete(bucket, pending, made?.outcome ?? { kind: 'unchanged' })
       return made
     } catch (error) {
@@ -219,9 +237,9 @@ export class Versions {
   async #tryChange(
     bucket: Bucket,
     key: string,
-    { seen, bypass = false, ...query }: HistoryLookup,
+    { seen, bypass = false, head, ...query }: HistoryLookup,
     decide: (now: History) => Promise<HistoryChange | undefined>,
-  ): Promise<{ added: Version | undefined; outcome: Outcome } | undefined> {
+  ): Promise<{ added: Version | undefined; changed: Version | undefined; outcome: Outcome } | undefined> {
     const deferred = new Set<string>()
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
       const now = await ((attempt === 0 && seen) || this.#look(bucket, key, query))
@@ -233,13 +251,15 @@ export class Versions {
         throw new ChangeRefusal(refused)
       }
       if (!change) return undefined
+      if (change.add) change.add.version.replication ??= this.#replication.initialState(bucket, key, head)
       if (change.remove && !deferred.has(change.remove.id)) await this.#defer(bucket, key, change.remove)
       if (change.remove) deferred.add(change.remove.id)
       const made = await changeHistory(this.#context, bucket.id, key, now, change)
       if (made) {
         const version = HISTORY_BASE + made.version
         const entry = historyEntry(made.newest)
-        return { added: made.added, outcome: entry ? { kind: 'put', version, entry } : { kind: 'delete', version } }
+        const changed = made.added ?? change.replace
+        return { added: made.added, changed, outcome: entry ? { kind: 'put', version, entry } : { kind: 'delete', version } }
       }
       if (attempt > 2) await sleep(this.#context.env.timers, this.#context.env.random.below(5 * attempt))
     }
@@ -278,8 +298,9 @@ export class Versions {
     await this.#gc.deferVersion({ bucketId: bucket.id, key, headTag: tagOf(version), uploadId: version.uploadId }, opened?.pieces ?? [])
   }
 
-  /** For an operation with an unknown outcome, logs its head so that the collector removes it unless the history refers to it. */
+  /** For an operation with an unknown outcome, logs its head so that the collector removes it unless the history refers to it, and queues its key for replication. */
   async deferLost(bucket: Bucket, key: string, tag: string): Promise<void> {
+    await this.#replication.enqueue(bucket, key)
     const opened = await openHead(this.#context, versionHeadName(bucket.id, key, tag), key)
     if (opened) {
       const { uploadId } = opened.head
@@ -320,7 +341,8 @@ export class Versions {
       if (!version || (byId && version.isNull)) return undefined
       if (version.marker) throw markerError(version, key, versionId)
       const opened = await openHead(this.#context, headOf(bucket.id, key, version), key, want, signal)
-      if (opened) return { ...opened, versionId: clientVersionId(version), lock: version.lock ?? undefined }
+      if (opened)
+        return { ...opened, versionId: clientVersionId(version), lock: version.lock ?? undefined, replication: version.replication }
       // The version was removed concurrently.
     }
     throw new S3Error('SlowDown')

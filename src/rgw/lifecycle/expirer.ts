@@ -112,7 +112,7 @@ export class Expirer {
     }
     try {
       const removedMetadata = await metadataToRemove(this.#parts.objects, bucket, key)
-      const { marker, versionId } = await this.#parts.objects.remove(bucket, key, check)
+      const { marker, versionId } = await this.#parts.objects.remove(bucket, key, check, { isExpiry: true })
       await report(this.#context, this.#parts, bucket, marker ? MARKED : EXPIRED, { key, versionId, removedMetadata })
     } catch (error) {
       if (!(error instanceof S3Error && ['PreconditionFailed', 'NoSuchKey', 'NoSuchBucket'].includes(error.code))) throw error

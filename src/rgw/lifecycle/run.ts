@@ -1,5 +1,5 @@
 // One run of a bucket's lifecycle rules. It lists the versions under the rules' prefixes in order, and deletes and transitions them as a
-// client would. It skips versions that changed after they were listed, and never deletes a locked version.
+// client would. It skips versions that changed after they were listed, and never deletes a locked version or one that has not been replicated yet.
 
 import { forEachLimit } from '../../base/mod.ts'
 import type { StoreContext } from '../bucket/context.ts'
@@ -17,6 +17,8 @@ import type { Transitions } from '../bucket/transitions.ts'
 import { S3Error } from '../common/errors.ts'
 import type { KeyChange } from '../events/record.ts'
 import { metadataToRemove } from '../events/removals.ts'
+import { configurationOf } from '../replication/rules.ts'
+import { isOutstanding } from '../replication/states.ts'
 import { dueOf, type EvaluationContext, type RankedVersion } from './due-actions.ts'
 import { ABORTED, EXPIRED, type LifecycleAction, MARKED, movedTo, type ReportServices, report } from './report.ts'
 import { activeRules, dueMs, hasTags, invalidRules, type LifecycleRule, MINIMUM_SETTING } from './rules.ts'
@@ -126,13 +128,16 @@ export class LifecycleRun {
     const isCurrent = latest && !marker
     const check = (now: Version | undefined, newest: readonly Version[]): void => {
       checkSame(version, now?.entry)
+      if (isOutstanding(this.#bucket, now?.replication)) throw new S3Error('PreconditionFailed')
       // A marker must still be the only version. A noncurrent version must still be noncurrent, because a user may have restored it.
       if (latest ? newest.length > 1 : newest[0]?.id === now?.id) throw new S3Error('PreconditionFailed')
     }
     const { objects } = this.#parts
+    const isReplicated = isCurrent && configurationOf(this.#bucket) !== undefined
+    if (isReplicated && isOutstanding(this.#bucket, (await objects.open(this.#bucket, key, undefined, undefined, id)).replication)) return
     const removedMetadata = await metadataToRemove(objects, this.#bucket, key, isCurrent ? undefined : id)
     const removed = isCurrent
-      ? await objects.remove(this.#bucket, key, (head) => checkSame(version, head))
+      ? await objects.remove(this.#bucket, key, (head) => checkSame(version, head), { isExpiry: true })
       : await objects.remove(this.#bucket, key, undefined, { versionId: id, check })
     this.#done[isCurrent ? 'objects' : marker ? 'markers' : 'versions']++
     await this.#report(isCurrent && removed.marker ? MARKED : EXPIRED, { key, versionId: removed.versionId, removedMetadata })

@@ -64,6 +64,8 @@ export const objectActions = {
   'PUT legal-hold': 's3:PutObjectLegalHold',
   'POST restore': 's3:RestoreObject',
   'POST select': 's3:GetObject',
+  // A delete marker needs s3:ReplicateDelete instead.
+  'PUT replication': 's3:ReplicateObject',
   'POST uploads': 's3:PutObject',
   'PUT uploadId': 's3:PutObject',
   'POST uploadId': 's3:PutObject',

@@ -5,6 +5,7 @@ import type { Bucket } from '../bucket/layout.ts'
 import type { OpenedObject } from '../bucket/objects.ts'
 import { type ChecksumAlgorithm, checksumHeader } from '../checksum/mod.ts'
 import { S3Error } from '../common/errors.ts'
+import { statusOf } from '../replication/states.ts'
 import { actionFor } from './actions.ts'
 import { isAllowed, openObject, ownBucket } from './authorize.ts'
 import { cryptHeaders, objectKey } from './encryption.ts'
@@ -94,6 +95,8 @@ function responseHeaders(
     headers['x-amz-tagging-count'] = String(tags)
   if (partNumber !== undefined && head.parts > 0) Object.assign(headers, partHeaders(opened, partNumber, checksum))
   Object.assign(headers, versionHeaders(versionId), lockHeaders(call, bucket, opened), cryptHeaders(head.crypt), classHeaders(call, head))
+  const replication = opened.replication && statusOf(bucket, opened.replication)
+  if (replication) headers['x-amz-replication-status'] = replication
   if (call.query.get('versionId') === undefined) Object.assign(headers, expirationHeader(bucket, call.key, head))
   // As in AWS. Otherwise any client could build a URL that serves a public object as a different type.
   if (call.access.requester.uid === undefined && [...call.query.names()].some((name) => name.startsWith('response-')))

@@ -16,7 +16,7 @@ import {
 } from './access-settings.ts'
 import { getBucketAcl, getObjectAcl, putBucketAcl, putObjectAcl } from './acl.ts'
 import { actionFor, bucketActions, objectActions } from './actions.ts'
-import { getBucketLocation, getBucketReplication } from './bucket-config.ts'
+import { getBucketLocation } from './bucket-config.ts'
 import { completeMultipartUpload } from './complete-multipart-upload.ts'
 import { copyObject } from './copy-object.ts'
 import { corsSetting } from './cors.ts'
@@ -43,6 +43,7 @@ import { getObjectLegalHold, getObjectRetention, objectLock, putObjectLegalHold,
 import type { Operation } from './operation.ts'
 import { checkParameters } from './parameters.ts'
 import { putObject } from './put-object.ts'
+import { deleteBucketReplication, getBucketReplication, getReplicaProtocol, putBucketReplication, putReplica } from './replication.ts'
 import { requestPayment } from './request-payment.ts'
 import { restoreObject } from './restore-object.ts'
 import { selectObjectContent } from './select-object-content.ts'
@@ -85,6 +86,8 @@ export const bucketOperations = {
   'PUT website': putSetting(website),
   'DELETE website': deleteSetting(website),
   'GET replication': getBucketReplication,
+  'PUT replication': putBucketReplication,
+  'DELETE replication': deleteBucketReplication,
   'GET ownershipControls': getSetting(ownershipControls),
   'PUT ownershipControls': putSetting(ownershipControls),
   'DELETE ownershipControls': deleteSetting(ownershipControls),
@@ -135,6 +138,7 @@ export const objectOperations = {
   'PUT retention': putObjectRetention,
   'GET legal-hold': getObjectLegalHold,
   'PUT legal-hold': putObjectLegalHold,
+  'PUT replication': putReplica,
   'POST uploads': createMultipartUpload,
   'PUT uploadId': uploadPart,
   'GET uploadId': listParts,
@@ -181,7 +185,8 @@ export function route(method: string, bucket: string, key: string, query: Query,
   const name = `${method} ${sub}`
   let operation: Operation | undefined
   let action = 's3:ListAllMyBuckets'
-  if (bucket === '') operation = method === 'GET' && sub === '' ? (query.has('usage') ? getUsage : listBuckets) : undefined
+  if (bucket === '' && name === 'GET replication') operation = getReplicaProtocol
+  else if (bucket === '') operation = method === 'GET' && sub === '' ? (query.has('usage') ? getUsage : listBuckets) : undefined
   else if (key === '') {
     operation = find(bucketOperations, name)
     action = bucketActionOf[name] ?? ''

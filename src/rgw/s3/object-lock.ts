@@ -5,6 +5,7 @@ import { checkRetention, hasObjectLock, LOCK_SETTING, type Lock } from '../bucke
 import type { OpenedObject } from '../bucket/objects.ts'
 import { settingOf } from '../bucket/settings.ts'
 import { S3Error } from '../common/errors.ts'
+import { afterChange } from '../replication/states.ts'
 import { readDocument } from '../request/verified-body.ts'
 import { parseTrustedXml, parseXml, type XmlElement, xmlDocument } from '../xml/mod.ts'
 import { parseIsoTime } from '../xml/schema.ts'
@@ -73,7 +74,7 @@ function holdOf(text: string | undefined): boolean {
 }
 
 /** Returns the lock of a new version, from the request headers or from the bucket's default retention. @throws S3Error. */
-export function newLock({ headers, store }: S3Call, bucket: Bucket): Lock | undefined {
+export function newLock({ headers, store }: Pick<S3Call, 'headers' | 'store'>, bucket: Bucket): Lock | undefined {
   const given = LOCK_HEADERS.map((name) => headers.get(name))
   const [mode, until, hold] = given
   const document = settingOf(bucket, LOCK_SETTING)
@@ -126,7 +127,7 @@ async function amendLock(call: S3Call, change: (lock: Lock, bypass: boolean) => 
   const { versionId = 'null' } = opened
   await journalOf(call, bucket, call.query.has('retention') ? 'REST.PUT.RETENTION' : 'REST.PUT.LEGAL_HOLD')?.({ ...opened.head, versionId })
   const isThere = await call.store.versions.amend(bucket, call.key, versionId, (version) =>
-    Object.assign(version, { lock: change(version.lock ?? {}, bypass) }),
+    afterChange(Object.assign(version, { lock: change(version.lock ?? {}, bypass) })),
   )
   if (!isThere) throw new S3Error('NoSuchVersion', undefined, { Key: call.key, VersionId: versionId })
   return versionHeaders(versionId)

@@ -52,6 +52,7 @@ const ofObjects: Names = {
   'DELETE ': 'DeleteObject',
   'GET attributes': 'GetObjectAttributes',
   'GET torrent': 'GetObjectTorrent',
+  'PUT replication': 'ReplicateObject',
   'POST restore': 'RestoreObject',
   'POST select': 'SelectObjectContent',
   'POST uploads': 'CreateMultipartUpload',

@@ -3,6 +3,7 @@
 import type { pb } from '../../../proto/mod.ts'
 import { compareUtf8 } from '../../base/mod.ts'
 import type { Head } from '../bucket/layout.ts'
+import { afterChange } from '../replication/states.ts'
 import { readDocument } from '../request/verified-body.ts'
 import { parseXml, type XmlElement, xmlDocument } from '../xml/mod.ts'
 import { concealing, openObject, ownBucket, permitHead } from './authorize.ts'
@@ -42,6 +43,9 @@ async function setTags(call: S3Call, tags: Tag[], event: 'Put' | 'Delete'): Prom
   if (record) await openObject(call, bucket, undefined, asked).then(({ head, versionId }) => record({ ...head, versionId }))
   const changed = call.store.objects.updateHead(bucket, call.key, change, versionOf(call.query))
   const head = await concealing(call, bucket, asked, changed)
+  // A scan may have selected the version since it was read.
+  if (head.versionId !== undefined && (head.replication?.destinations?.length || bucket.replicationEpoch > 0))
+    await call.store.versions.amend(bucket, call.key, head.versionId, afterChange)
   if (event === 'Delete') await journalRemoval(call, bucket, 'REST.DELETE.OBJECT_TAGGING', call.key, head)
   await announce(call, bucket, `ObjectTagging:${event}`, head)
   return versionHeaders(head.versionId)

@@ -2,6 +2,7 @@
 
 import { hasObjectLock } from '../bucket/locks.ts'
 import { S3Error } from '../common/errors.ts'
+import { configurationOf } from '../replication/rules.ts'
 import { readDocument } from '../request/verified-body.ts'
 import { parseXml, xmlDocument } from '../xml/mod.ts'
 import { ownBucket, permitAgain } from './authorize.ts'
@@ -31,6 +32,10 @@ export const putBucketVersioning: Operation = async (call) => {
     permitAgain(call, current)
     if (status === 'Suspended' && hasObjectLock(current)) {
       const message = 'An Object Lock configuration is present on this bucket, so the versioning state cannot be changed.'
+      throw new S3Error('InvalidBucketState', message)
+    }
+    if (status === 'Suspended' && configurationOf(current)) {
+      const message = 'A replication configuration is present on this bucket, so you cannot change the versioning state. Delete it first.'
       throw new S3Error('InvalidBucketState', message)
     }
   })

@@ -89,6 +89,31 @@ const inventoryField = oneOf(
   'StorageClass',
 )
 
+const status = { Status: required(oneOf('Enabled', 'Disabled')) }
+const minutes = structure({ Minutes: integer })
+const replicationRule = structure({
+  ...status,
+  ...texts('ID', 'Prefix'),
+  Priority: integer,
+  Filter: objectFilter(),
+  DeleteMarkerReplication: structure({ Status: oneOf('Enabled', 'Disabled') }),
+  ExistingObjectReplication: structure(status),
+  SourceSelectionCriteria: structure({ SseKmsEncryptedObjects: structure(status), ReplicaModifications: structure(status) }),
+  // MinIO's extension.
+  DeleteReplication: structure(status),
+  Destination: required(
+    structure({
+      Bucket: required(text),
+      Account: headerText,
+      StorageClass: text,
+      AccessControlTranslation: structure({ Owner: required(oneOf('Destination')) }),
+      EncryptionConfiguration: structure({ ReplicaKmsKeyID: headerText }),
+      Metrics: structure({ ...status, EventThreshold: minutes }),
+      ReplicationTime: structure({ ...status, Time: required(minutes) }),
+    }),
+  ),
+})
+
 const checksums = ['CRC32', 'CRC32C', 'CRC64NVME', 'SHA1', 'SHA256', 'SHA512', 'MD5', 'XXHASH64', 'XXHASH3', 'XXHASH128']
 const restoreTier = oneOf('Standard', 'Bulk', 'Expedited')
 
@@ -197,6 +222,7 @@ export const documentSchemas = {
     BlockPublicPolicy: boolean,
     RestrictPublicBuckets: boolean,
   }),
+  ReplicationConfiguration: structure({ Role: text, Rule: required(many(replicationRule)) }),
   RequestPaymentConfiguration: structure({ Payer: text }),
   RestoreRequest: structure({
     Days: integer,

@@ -1,0 +1,68 @@
+// A version on its way to a destination: its headers and its data, and the interface of the senders.
+
+import { createHash } from 'node:crypto'
+import type { OpenedObject } from '../bucket/heads.ts'
+import type { Version } from '../bucket/history.ts'
+import type { Head } from '../bucket/layout.ts'
+import type { DestinationState } from '../replication/states.ts'
+import { objectHeaders } from '../s3/metadata.ts'
+import type { HeaderValues, StreamedBody } from '../s3-client/mod.ts'
+import { uriEncode } from '../signatures/canonical.ts'
+
+/** Smaller data is sent from memory. */
+export const SMALL_BYTES = 1 << 20
+export const SSE = 'x-amz-server-side-encryption'
+
+export interface Outgoing {
+  readonly key: string
+  readonly version: Version
+  readonly state: DestinationState
+  /** Undefined for a delete marker. */
+  readonly opened: OpenedObject | undefined
+  /** Reads the plain bytes [from, to). */
+  read(from: number, to: number): AsyncIterable<Uint8Array>
+  readonly signal: AbortSignal
+}
+
+export interface Sender {
+  /** Whether the destination orders versions by their source, and not by their arrival. */
+  readonly keepsOrder: boolean
+  /** Creates the version. @returns the ID that the destination assigned, or '' if it keeps the source's. */
+  copy(outgoing: Outgoing): Promise<string>
+  /** Sends the tags and the lock of a version that has been copied. */
+  update(outgoing: Outgoing): Promise<void>
+  close(): void
+}
+
+/** An error that another attempt cannot cure. The version becomes FAILED. */
+export class Refusal extends Error {}
+
+/** Returns the headers with which PutObject would create this version, except for its lock. */
+export function headersOf(head: Head, { storageClass, kmsKeyId }: DestinationState): Record<string, string> {
+  const { etag, 'last-modified': date, 'accept-ranges': ranges, ...stored } = objectHeaders(head, { checksum: false })
+  // Response headers hold UTF-8 bytes, but the client takes text.
+  const headers = Object.fromEntries(Object.entries(stored).map(([name, value]) => [name, Buffer.from(value, 'latin1').toString()]))
+  const tags = head.metadata?.tags?.map(({ name, value }) => `${uriEncode(name ?? '')}=${uriEncode(value ?? '')}`) ?? []
+  if (tags.length > 0) headers['x-amz-tagging'] = tags.join('&')
+  if (storageClass || head.storageClass) headers['x-amz-storage-class'] = storageClass || head.storageClass
+  if (head.crypt?.mode) headers[SSE] = head.crypt.mode
+  if (head.crypt?.mode === 'aws:kms' && kmsKeyId) headers[`${SSE}-aws-kms-key-id`] = kmsKeyId
+  if (head.crypt?.context) headers[`${SSE}-context`] = head.crypt.context
+  return headers
+}
+
+export const md5Header = (body: Uint8Array | string): HeaderValues => ({ 'content-md5': createHash('md5').update(body).digest('base64') })
+
+/** Returns a request body with its Content-MD5. Large data is read twice, so that the destination can refuse damage before it commits. */
+export async function payloadOf(
+  length: number,
+  open: () => AsyncIterable<Uint8Array>,
+): Promise<{ body: Uint8Array | StreamedBody; headers: HeaderValues }> {
+  if (length <= SMALL_BYTES) {
+    const body = Buffer.concat(await Array.fromAsync(open()))
+    return { body, headers: md5Header(body) }
+  }
+  const md5 = createHash('md5')
+  for await (const chunk of open()) md5.update(chunk)
+  return { body: { length, open }, headers: { 'content-md5': md5.digest('base64') } }
+}

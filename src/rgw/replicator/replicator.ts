@@ -1,0 +1,94 @@
+// The replicator of a gateway. It delivers what this gateway queues, and its sweeps find the work that other processes left behind.
+
+import { setMaxListeners } from 'node:events'
+import { forEachLimit, range } from '../../base/mod.ts'
+import { pendingEntries } from '../bucket/index.ts'
+import { type Bucket, pendingName } from '../bucket/layout.ts'
+import { objectExists } from '../common/rados.ts'
+import type { WorkListener } from '../replication/mod.ts'
+import { SHARDS } from '../replication/queue.ts'
+import { configurationOf } from '../replication/rules.ts'
+import type { ReplicatorServices } from './delivery.ts'
+import { Lane } from './lane.ts'
+import { runScan } from './scan.ts'
+
+const BUCKETS_AT_A_TIME = 4
+
+export class Replicator implements WorkListener {
+  readonly #services: ReplicatorServices
+  readonly #stopping = new AbortController()
+  /** By bucket ID and destination. An idle lane is dropped. */
+  readonly #lanes = new Map<string, Lane>()
+  readonly #scans = new Map<string, Promise<void>>()
+
+  constructor(services: ReplicatorServices) {
+    this.#services = services
+    setMaxListeners(0, this.#stopping.signal)
+  }
+
+  queued(bucket: Bucket, arn: string, shard: number): void {
+    const name = `${bucket.id} ${arn}`
+    const lane = this.#lanes.get(name) ?? new Lane(this.#services, bucket, arn, this.#stopping.signal, () => this.#lanes.delete(name))
+    this.#lanes.set(name, lane)
+    lane.bucket = bucket
+    lane.want(shard)
+  }
+
+  scanStarted(bucket: Bucket): void {
+    if (this.#scans.has(bucket.id) || this.#stopping.signal.aborted) return
+    const scan = runScan(this.#services.store, bucket, this.#stopping.signal).catch((error: unknown) => this.#warn(bucket, error))
+    this.#scans.set(
+      bucket.id,
+      scan.finally(() => this.#scans.delete(bucket.id)),
+    )
+  }
+
+  /** Looks for work in the registered buckets. */
+  async sweep(registered: readonly Pick<Bucket, 'id' | 'name'>[]): Promise<void> {
+    await forEachLimit(registered, BUCKETS_AT_A_TIME, async (known) => {
+      if (!this.#stopping.signal.aborted) await this.#sweepBucket(known).catch((error: unknown) => this.#warn(known, error))
+    })
+  }
+
+  async stop(): Promise<void> {
+    this.#stopping.abort()
+    await Promise.all([...this.#scans.values(), ...[...this.#lanes.values()].map((lane) => lane.stopped())])
+  }
+
+  async #sweepBucket(known: Pick<Bucket, 'id' | 'name'>): Promise<void> {
+    const { context, index, replication } = this.#services.store
+    const bucket = await this.#locate(known)
+    if (!bucket) return
+    const queues = replication.queuesOf(bucket)
+    for (const shard of range(0, SHARDS)) for (const arn of await queues.destinations(shard, 'e')) this.queued(bucket, arn, shard)
+    this.scanStarted(bucket)
+    if (!configurationOf(bucket)) return
+    // A gateway that exited between a commit and its queue entry has left a pending index entry. Reconciling it queues the key.
+    for await (const { key, tag, startedMs } of pendingEntries(context, bucket.id)) {
+      if (context.env.clock.now() - startedMs >= context.limits.pendingStaleMs) await index.reconcile(bucket, key, tag, { abandoned: true })
+    }
+  }
+
+  /** Returns a registered bucket. Records its new name if it was renamed, and removes its queues if it was deleted. */
+  async #locate({ id, name }: Pick<Bucket, 'id' | 'name'>): Promise<Bucket | undefined> {
+    const { context, buckets, replication } = this.#services.store
+    const named = await buckets.find(name)
+    if (named?.id === id) return named
+    if (!(await objectExists(context.pools.index, pendingName(id)))) {
+      await replication.queuesOf({ id, name }).unregister()
+      return undefined
+    }
+    for (const other of await buckets.names()) {
+      const bucket = await buckets.find(other)
+      if (bucket?.id !== id) continue
+      await replication.queuesOf(bucket).register()
+      return bucket
+    }
+    return undefined
+  }
+
+  #warn({ name }: Pick<Bucket, 'name'>, error: unknown): void {
+    if (!this.#stopping.signal.aborted)
+      this.#services.store.context.log.warn({ bucket: name, err: String(error) }, 'cannot look for versions to replicate; retrying')
+  }
+}

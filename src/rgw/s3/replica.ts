@@ -1,0 +1,113 @@
+// Receives replicas: PUT /bucket/key?replication from another Sepiola, or a direct call for a destination in the same cluster. A replica
+// keeps its version ID, date and ETag, belongs to the bucket's owner, and is never replicated onward. Every step is safe to repeat.
+
+import type { pb } from '../../../proto/mod.ts'
+import type { ImportedContent } from '../bucket/imports.ts'
+import type { Bucket, Head, Metadata } from '../bucket/layout.ts'
+import { checkRetention, hasObjectLock, type Lock } from '../bucket/locks.ts'
+import { defaultClassOf, STANDARD } from '../bucket/storage-classes.ts'
+import { S3Error } from '../common/errors.ts'
+import type { Cause } from '../events/record.ts'
+import { OBJECT_BYTES_MAX, RECORD_BYTES_MAX, readReplica } from '../replication/replica-record.ts'
+import { openUpload } from '../request/verified-body.ts'
+import { expectedBucket, permit, precheckObjects } from './authorize.ts'
+import { newCrypt } from './encryption.ts'
+import { journalOf } from './journal.ts'
+import { metadataOf } from './metadata.ts'
+import { tagsOfMetadata } from './new-object.ts'
+import { newLock } from './object-lock.ts'
+import { type Operation, refuseHeaders, type S3Call } from './operation.ts'
+
+/** The actions that a replica can need. Each throws S3Error AccessDenied if the sender lacks it. */
+export type ReplicaPermit = (action: 's3:ReplicateObject' | 's3:ReplicateDelete' | 's3:ReplicateTags') => void
+
+export interface IncomingReplica extends Pick<S3Call, 'store' | 'keys' | 'key' | 'headers' | 'signal'> {
+  readonly replica: pb.RgwReplica
+  readonly data: AsyncIterable<Uint8Array>
+  readonly permit: ReplicaPermit
+  readonly cause: Cause
+}
+
+async function contentOf(incoming: IncomingReplica, bucket: Bucket, metadata: Metadata): Promise<ImportedContent> {
+  const { store, headers, replica, data } = incoming
+  const storageClass = headers.get('x-amz-storage-class') || defaultClassOf(bucket) || STANDARD
+  const usual = replica.lock?.mode ? undefined : newLock({ store, headers: new Map() }, bucket)
+  return {
+    size: replica.size,
+    etag: replica.etag,
+    body: data,
+    parts:
+      replica.parts.length > 0 ? replica.parts.map(({ size, checksum }) => ({ size: size ?? 0, checksum: checksum ?? '' })) : undefined,
+    metadata,
+    checksum: replica.checksum ?? undefined,
+    lock: usual ? { ...replica.lock, mode: usual.mode, retainUntilMs: usual.retainUntilMs } : (replica.lock ?? undefined),
+    crypt: await newCrypt(incoming, bucket),
+    placement: storageClass === STANDARD ? undefined : await store.classes.placementOf(storageClass),
+  }
+}
+
+const tagText = (metadata: Metadata | null | undefined): string => JSON.stringify(tagsOfMetadata(metadata ?? {}))
+
+/** Gives an existing version the tags and the lock of its source. A retention is never shortened or removed. */
+async function update({ store, key, replica, permit }: IncomingReplica, bucket: Bucket, metadata: Metadata): Promise<void> {
+  const { versionId, lock: wanted } = replica
+  const { head } = await store.objects.open(bucket, key, undefined, undefined, versionId)
+  if (head.etag !== replica.etag || head.mtimeMs !== replica.mtimeMs) throw conflict(versionId)
+  if (tagText(head.metadata) !== tagText(metadata)) {
+    permit('s3:ReplicateTags')
+    await store.objects.updateHead(bucket, key, (now: Head) => ({ ...now, metadata: { ...now.metadata, tags: metadata.tags } }), versionId)
+  }
+  if (!wanted) return
+  if (!hasObjectLock(bucket))
+    throw new S3Error('InvalidRequest', 'The version is locked, but the bucket does not have Object Lock enabled.')
+  await store.versions.amend(bucket, key, versionId, (version) => {
+    const now: Lock = version.lock ?? {}
+    const lock = wanted.mode ? wanted : { ...wanted, mode: now.mode, retainUntilMs: now.retainUntilMs }
+    checkRetention(now, lock, store.context.env.clock.now(), false)
+    return Object.assign(version, { lock })
+  })
+}
+
+const conflict = (versionId: string): S3Error =>
+  new S3Error('InvalidRequest', `The destination already has a different version with the ID ${versionId}.`)
+
+/** @throws S3Error; NoSuchVersion or NoSuchKey if a replica without data names a missing version. */
+export async function storeReplica(incoming: IncomingReplica, given: Bucket): Promise<void> {
+  const { store, key, replica, permit, signal } = incoming
+  const { versionId, mtimeMs, marker, hasData } = replica
+  permit(marker ? 's3:ReplicateDelete' : 's3:ReplicateObject')
+  const metadata = metadataOf(incoming.headers)
+  if (hasData && metadata.tags?.length) permit('s3:ReplicateTags')
+  if (given.versioning !== 'Enabled') throw new S3Error('InvalidBucketState', 'The destination bucket must have versioning enabled.')
+  await store.context.pools.format.require('bucket replication')
+  const bucket = given.foreignIds
+    ? given
+    : await store.buckets.update(given.name, (now) => (now.id === given.id ? { ...now, foreignIds: true } : now))
+  if (bucket.id !== given.id) throw new S3Error('OperationAborted')
+  // Reading the body to its end verifies the record.
+  if (!hasData) for await (const _ of incoming.data) throw new S3Error('InvalidRequest', 'The replica record announces no data.')
+  if (!hasData && !marker) return update(incoming, bucket, metadata)
+  const content = marker ? undefined : await contentOf(incoming, bucket, metadata)
+  const outcome = await store.imports.put(bucket, { key, versionId, mtimeMs, content, signal, isReplica: true })
+  if (outcome === 'conflict') throw conflict(versionId)
+  if (outcome === 'present' && !marker) await update(incoming, bucket, metadata)
+  // A repeated delivery repeats the event, because the first one may have been interrupted before it.
+  const event = marker ? 'ObjectRemoved:DeleteMarkerCreated' : 'ObjectCreated:Put'
+  if (store.events.isHeard(bucket))
+    await store.events.announce(incoming.cause, bucket, event, { key, versionId, size: content?.size, etag: content?.etag, metadata })
+}
+
+export const putReplica: Operation = async (call) => {
+  const { store, headers } = call
+  refuseHeaders(headers)
+  const bucket = await expectedBucket(call)
+  precheckObjects(call, bucket, ['s3:ReplicateObject', 's3:ReplicateDelete'])
+  const maxBytes = OBJECT_BYTES_MAX + 2 * RECORD_BYTES_MAX
+  using body = openUpload(call.body, headers, call.verified, { maxBytes, digests: store.context.env.digests })
+  const { replica, data } = await readReplica(body)
+  const allow: ReplicaPermit = (action) => permit(call, bucket, { action })
+  allow(replica.marker ? 's3:ReplicateDelete' : 's3:ReplicateObject')
+  await journalOf(call, bucket, replica.marker ? 'REST.DELETE.OBJECT' : 'REST.PUT.OBJECT')?.(replica)
+  await storeReplica({ ...call, replica, data, permit: allow, cause: call }, bucket)
+  return { status: 200, objectBytes: replica.size, headers: { 'x-amz-replication-status': 'REPLICA' }, body: new Uint8Array(0) }
+}
