@@ -1,7 +1,7 @@
 // The balancer's view of a cluster: how full each OSD is, how large each PG is, and where a pool's CRUSH rule lets a PG move.
 import type { PgId } from '../../../base/mod.ts'
 import { domainTypesOf, type OSDMap, type Pool, pgKey } from '../../../maps/mod.ts'
-import type { PgMapService } from '../pgmap/service.ts'
+import type { PgMapService, PgView } from '../pgmap/service.ts'
 import { ownCapacities } from '../pgmap/shared-disks.ts'
 
 const FULL_WEIGHT = 0x10000
@@ -14,15 +14,15 @@ export interface Disk {
   readonly capacity: number
   /** The bytes in use once every PG has reached its up set. */
   used: number
-  readonly pgs: Set<PlacedPg>
+  readonly pgs: PlacedPg[]
 }
 export interface PlacedPg {
   readonly pg: PgId
   readonly pool: Pool
   readonly scope: RuleScope
   /** The estimated size of one replica or shard. */
-  bytes: number
-  readonly osds: number[]
+  readonly bytes: number
+  readonly osds: readonly number[]
 }
 
 export const fillOf = ({ used, capacity }: Disk): number => used / capacity
@@ -80,7 +80,7 @@ export function disksOf(map: OSDMap, pgmap: PgMapService): Disk[] {
   return stats
     .map(({ osd, usedBytes }) => {
       const capacity = ((capacities.get(osd) ?? 0) * map.weight(osd)) / FULL_WEIGHT
-      return { osd, capacity, used: usedBytes, pgs: new Set<PlacedPg>() }
+      return { osd, capacity, used: usedBytes, pgs: [] }
     })
     .filter(({ capacity }) => capacity > 0)
 }
@@ -95,26 +95,28 @@ export interface Distribution {
 export function distributionOf(map: OSDMap, pgmap: PgMapService): Distribution {
   const disks = new Map(disksOf(map, pgmap).map((disk) => [disk.osd, disk]))
   const scopes = new Map<number, RuleScope>()
-  const all: { placed: PlacedPg; acting: readonly number[] }[] = []
-  let estimated = 0
-  for (const { pg, report, placed } of pgmap.views()) {
-    const pool = map.pools.get(pg.pool)
-    if (!pool || !report || report.bytes === 0) continue
+  const views = pgmap.views()
+  const estimateOf = ({ pg, report }: PgView): number =>
+    report?.bytes ? report.bytes / (map.pools.get(pg.pool)?.dataChunks ?? 1) + report.objects * OBJECT_OVERHEAD_BYTES : 0
+  const estimated = views.reduce((sum, view) => sum + estimateOf(view) * view.placed.acting.length, 0)
+  const measured = pgmap.osdStatsUp(map).reduce((sum, { dataBytes }) => sum + dataBytes, 0)
+  const scale = measured > 0 && estimated > 0 ? measured / estimated : 1
+  for (const view of views) {
+    const [pool, bytes] = [map.pools.get(view.pg.pool), estimateOf(view) * scale]
+    if (!pool || bytes === 0) continue
     const scope = scopes.get(pool.crushRule) ?? new RuleScope(map, pool.crushRule, [...disks.values()])
     scopes.set(pool.crushRule, scope)
-    const bytes = report.bytes / (pool.dataChunks ?? 1) + report.objects * OBJECT_OVERHEAD_BYTES
-    estimated += bytes * placed.acting.filter((osd) => disks.has(osd)).length
-    all.push({ placed: { pg, pool, scope, bytes, osds: [...map.pgToUpmapped(pg)] }, acting: placed.acting })
-  }
-  const measured = [...disks.keys()].reduce((sum, osd) => sum + (pgmap.osdStat(osd)?.dataBytes ?? 0), 0)
-  for (const { placed, acting } of all) {
-    if (measured > 0 && estimated > 0) placed.bytes *= measured / estimated
+    const placed = { pg: view.pg, pool, scope, bytes, osds: view.placed.up }
     // An administrator has chosen every OSD of a PG that has a pg_upmap entry.
-    const isPinned = map.pgUpmap.has(pgKey(placed.pg.pool, placed.pg.seed))
-    for (const disk of acting.flatMap((osd) => disks.get(osd) ?? [])) disk.used -= placed.bytes
-    for (const disk of placed.osds.flatMap((osd) => disks.get(osd) ?? [])) {
-      disk.used += placed.bytes
-      if (!isPinned) disk.pgs.add(placed)
+    const isPinned = map.pgUpmap.has(pgKey(pool.id, view.pg.seed))
+    for (const osd of view.placed.acting) {
+      const disk = disks.get(osd)
+      if (disk) disk.used -= bytes
+    }
+    for (const osd of placed.osds) {
+      const disk = disks.get(osd)
+      if (disk) disk.used += bytes
+      if (!isPinned) disk?.pgs.push(placed)
     }
   }
   return { disks: [...disks.values()], scopes: [...scopes.values()] }

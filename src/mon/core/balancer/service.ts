@@ -34,7 +34,7 @@ const STARTING = busy('Waiting for the OSDs to report')
 function obstacle(map: OSDMap, pgmap: PgMapService): string | undefined {
   const flag = (['norebalance', 'nobackfill', 'norecover'] as const).find((name) => map.hasFlag(name))
   if (flag) return `The flag ${flag} is set; clear it with 'osd unset ${flag}'`
-  const views = pgmap.views()
+  const views = pgmap.views().filter(({ state }) => state !== 'active+clean')
   if (views.some(({ states }) => states.has('degraded') || states.has('undersized'))) return 'Some PGs are degraded; waiting for recovery'
   if (views.some(({ states }) => !states.has('active'))) return 'Some PGs are inactive; waiting for peering'
   if (views.some(({ states }) => !states.has('clean') && !states.has('backfill_toofull')))
@@ -48,7 +48,8 @@ function obstacle(map: OSDMap, pgmap: PgMapService): string | undefined {
 function hasStrays(map: OSDMap, pgmap: PgMapService): boolean {
   const counts = new Map<number, number>()
   for (const { placed } of pgmap.views()) {
-    for (const osd of new Set([...placed.up, ...placed.acting])) counts.set(osd, (counts.get(osd) ?? 0) + 1)
+    for (const osd of placed.up === placed.acting ? placed.up : new Set([...placed.up, ...placed.acting]))
+      counts.set(osd, (counts.get(osd) ?? 0) + 1)
   }
   return pgmap.osdStatsUp(map).some(({ osd, numPgs }) => numPgs > (counts.get(osd) ?? 0))
 }
@@ -62,7 +63,7 @@ function limitOf(scope: RuleScope): string {
   const byFill = [...scope.disks].sort((a, b) => fillOf(a) - fillOf(b))
   const [emptiest, fullest] = [byFill[0], byFill.at(-1)] as [(typeof byFill)[number], (typeof byFill)[number]]
   const fact = `osd.${fullest.osd} is ${pointsText(spreadOf(byFill))} fuller than osd.${emptiest.osd}`
-  const own = [...fullest.pgs].filter((placed) => placed.scope === scope)
+  const own = fullest.pgs.filter((placed) => placed.scope === scope)
   if (own.length === 0) return `${fact}, and has no PG of CRUSH rule ${scope.name} that could move`
   if (own.some(({ osds }) => scope.permits(osds, fullest.osd, emptiest.osd)))
     return `${fact}, and its PGs are too large to move there; raise pg_num or add capacity`
@@ -146,7 +147,7 @@ export class BalancerService implements MonService {
   #check(map: OSDMap, context: MonContext): Outcome {
     const pgmap = this.#pgmap
     const even: Outcome = { state: 'balanced', text: 'The distribution is already even' }
-    const storedBytes = pgmap.sum().bytes
+    const storedBytes = pgmap.views().reduce((sum, { report }) => sum + (report?.bytes ?? 0), 0)
     const leastBytes = context.options.get('mon_balancer_min_bytes')
     const why = obstacle(map, pgmap) ?? (this.#osdmap.pending.changesPlacement ? 'Waiting for a map change' : undefined)
     if (why) this.#cleanSinceMs = this.#quietSinceMs = undefined
