@@ -24,4 +24,6 @@ Options of install and uninstall:
 
 Options of install, print and run:
   --wait SECONDS             how long to wait for the addresses and disks, up to 3600 (default: 90); an OSD whose disk comes later starts then
-  --variables FILE           a file of NAME=VALUE lines with a server's variables, such as MINIO_ROOT_PASSWORD; the unit holds only its path`
+  --variables FILE           a file of NAME=VALUE lines with a server's variables, such as MINIO_ROOT_PASSWORD; the unit holds only its path
+
+The monitor commands 'service dump' and 'service perf' are unrelated: they report on the S3 gateways.`

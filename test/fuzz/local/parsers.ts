@@ -22,6 +22,7 @@ import { parseAuthorizedKeys } from '../../../src/cephfs/sftp/keys.ts'
 import { parseHostVariable } from '../../../src/cli/mc/aliases.ts'
 import { parseServerArguments } from '../../../src/cli/server/arguments.ts'
 import { serverSettings } from '../../../src/cli/server/settings.ts'
+import { parseServiceArguments } from '../../../src/cli/service/arguments.ts'
 import { mayRun, monCapsProblem, parseMonCaps } from '../../../src/mon/core/auth/caps.ts'
 import { formatToken, parseToken } from '../../../src/mon/core/machines/token-text.ts'
 import { cephKeyOf, formatKey, formatKeyring, parseKeyring } from '../../../src/msg/mod.ts'
@@ -171,6 +172,10 @@ export const serverInput = textTarget({
   flags: [
     orUsage((text) => parseServerArguments(text.split(' '))),
     '/data -address=:9000 --console-address [::1]:1 -S certs --s3-any-credentials',
+  ],
+  service: [
+    orUsage((text) => parseServiceArguments(text.split(' '), { dir: 'data', mon: undefined })),
+    'install --user a --unit b.c --manager launchd --wait 5 --variables f -- server /data --option a=b -S certs',
   ],
   address: [orUsage((MINIO_ADDRESS) => serverWith({ MINIO_ADDRESS })), ':9000', '[::1]:9000', 'localhost:0'],
   buckets: [orUsage((MINIO_DEFAULT_BUCKETS) => serverWith({ MINIO_DEFAULT_BUCKETS })), 'one,two:public;three:none'],

@@ -24,7 +24,7 @@ export const ignorable: Readonly<Record<string, string>> = {
   'An older MDS cancels a wait by unlocking its range, as it always did.': 'FileLock.wait_id',
   'Written only by a recovery from one monitor. An older daemon ignores it, and the recovery waits for an older OSD as for a lost one.':
     'MonMap.recovery MonRecovery AuthTickets.recovery MonRefusal.recovery_epoch OsdSuperblock.recovery_epoch',
-  'Sent only to a monitor that has asked for it.': 'OsdMapOffer messages.OsdMapOffer',
+  'Sent only to a monitor that has asked for it.': 'OsdMapOffer messageTypes.OsdMapOffer',
   'Stored under a prefix that an older monitor replicates but never reads. Only a newer leader calls the webhook.': 'HealthWebhookState',
   'Hints about free space, which a peer may lack.': 'OsdPing.cleanup_bytes OsdPing.file_system',
   'A record without it has a default, as the records of the previous release do.': `RgwAccessKey.created_ms RgwUser.unique_id

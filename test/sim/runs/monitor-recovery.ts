@@ -101,7 +101,11 @@ export async function runMonitorRecoverySeed(
     }
     if (!random.chance(0.25)) return
     // Enough epochs for the monitors and OSDs to trim the survivor's newest.
-    for (let n = 0; n < 300; n++) await finish('a new map', cluster.insist(toggleFlag(n)))
+    for (let n = 0; n < 350; n++) {
+      await finish('a new map', cluster.insist(toggleFlag(n)))
+      // The PGs must report that they are clean at a later epoch.
+      if (n === 280) await crash('osd.0', 1000).then(() => finish('reports', world.sleep(30_000)))
+    }
   }
 
   const loseMonitors = async (): Promise<void> => {

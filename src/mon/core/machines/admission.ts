@@ -9,6 +9,7 @@ import { invalid, mapOf, missing, text } from '../commands/args.ts'
 import { committed } from '../common/command-output.ts'
 import type { CommandRequest, CommandResult, MonContext } from '../common/service.ts'
 import { type MachineDependencies, monHostsOf, run } from './dependencies.ts'
+import { osdsOf } from './overview.ts'
 import type { MachineRecord } from './records.ts'
 import { spreadReplicas } from './replica-placement.ts'
 import { kindsOf } from './tokens.ts'
@@ -141,6 +142,14 @@ export function join(parts: MachineDependencies, request: CommandRequest, contex
   return admit(parts, { ...before, kinds: all, reservedUntilMs }, joinRequest, context, true)
 }
 
+/** After a recovery from one monitor, the OSD map may have OSDs of this machine that were created after its record was last stored. */
+function forgottenOsds(parts: MachineDependencies, known: MachineRecord, { osds }: JoinRequest): MachineRecord['osds'] {
+  if (!parts.monmap.map.recovery) return []
+  return osdsOf(parts, known)
+    .map((id) => ({ id, uuid: parts.osdmap.pending.osd(id)?.uuid ?? '' }))
+    .filter(({ uuid }) => osds.includes(uuid) && !known.osds.some((osd) => osd.uuid === uuid))
+}
+
 export function update(parts: MachineDependencies, request: CommandRequest, context: MonContext): CommandResult {
   const name = text(request, 'name')
   const joinRequest = joinRequestOf(request)
@@ -148,7 +157,8 @@ export function update(parts: MachineDependencies, request: CommandRequest, cont
   if (known?.uuid !== joinRequest.uuid || known.uuid === context.fsid)
     throw missing(`this machine has not joined the cluster as ${name}; run 'sepiola join' first`)
   if (known.reservedUntilMs) context.clog('info', `machine ${name} has joined at ${joinRequest.host}`)
-  const result = admit(parts, { ...known, reservedUntilMs: undefined }, { ...joinRequest, mons: 0 }, context, false)
+  const osds = [...known.osds, ...forgottenOsds(parts, known, joinRequest)]
+  const result = admit(parts, { ...known, osds, reservedUntilMs: undefined }, { ...joinRequest, mons: 0 }, context, false)
   spreadReplicas(parts, context)
   return result
 }

@@ -1,0 +1,49 @@
+// The restart policy of a service, on a clock of its own.
+import { expect, test } from 'vitest'
+import { Restarts } from '../../../cluster/service/restarts.ts'
+import type { DaemonState } from '../../../src/datadir/daemon-state.ts'
+
+const running: DaemonState = { name: 'osd.0', pid: 1, state: 'running' }
+const stopped: DaemonState = { name: 'osd.0', pid: undefined, state: 'stopped' }
+const dead: DaemonState = { ...stopped, state: 'dead', ended: 'was killed' }
+
+/** Checks once per second for 300 s. @returns the seconds at which a start was attempted, and the reports. */
+async function watch(first: DaemonState, stateAt: (second: number) => DaemonState, startsAt = (_second: number) => true) {
+  const [starts, reports]: [number[], string[]] = [[], []]
+  let second = 0
+  const start = async (): Promise<void> => {
+    starts.push(second)
+    if (!startsAt(second)) throw new Error('its disk is not mounted')
+  }
+  const restarts = new Restarts({ start, report: (text) => void reports.push(text) }, [first])
+  for (; second < 300; second++) {
+    restarts.check([stateAt(second)], second * 1000)
+    await Promise.resolve()
+  }
+  return { starts, reports }
+}
+
+test('a daemon that keeps crashing is restarted ever more slowly, and never given up', async () => {
+  expect((await watch(running, () => dead)).starts).toEqual([0, 1, 3, 7, 15, 31, 63, 123, 183, 243])
+})
+
+test('a daemon that has run for a minute is restarted immediately again', async () => {
+  const { starts } = await watch(running, (second) => (second < 40 || [200, 201].includes(second) ? dead : running))
+  expect(starts).toEqual([0, 1, 3, 7, 15, 31, 200, 201])
+})
+
+test('an OSD whose disk is missing at boot starts when the disk appears, and the problem is reported once', async () => {
+  const { reports } = await watch(
+    stopped,
+    (second) => (second > 63 ? running : stopped),
+    (second) => second >= 60,
+  )
+  expect(reports).toEqual(['cannot start osd.0, and will keep trying: its disk is not mounted', 'started osd.0'])
+})
+
+test.each([
+  ['was stopped on purpose', stopped],
+  ['has been removed', { ...dead, ended: 'exited: mon.b has been removed from the cluster' }],
+])('a daemon that %s is not restarted', async (_what, state) => {
+  expect((await watch(running, () => state)).starts).toEqual([])
+})
