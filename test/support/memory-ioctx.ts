@@ -121,6 +121,7 @@ export class MemoryRados implements RadosClient {
   async waitForLatestOsdMap(): Promise<void> {}
   /** Supports only `config-key get` and `config-key set`. */
   async monCommand(args: Readonly<Record<string, unknown>>): Promise<CommandResult> {
+    if (args['prefix'] === 'pg ls-by-pool') return { rc: 0, outs: '', out: Buffer.from('{"pg_stats":[{"state":"active+clean"}]}') }
     if (args['prefix'] === 'osd pool application enable') return { rc: 0, outs: '', out: new Uint8Array(0) }
     const { configKeys } = this.#shared
     const [key, value] = [String(args['key']), args['val']]

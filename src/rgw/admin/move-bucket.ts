@@ -13,6 +13,7 @@ import { DATA_POOL_SETTING, dataPoolOf } from '../bucket/storage-classes.ts'
 import { isCode, S3Error } from '../common/errors.ts'
 import type { Store } from '../store.ts'
 import { inBucket } from './open-store.ts'
+import { prepareTarget } from './target-pool.ts'
 import { uploadsOf } from './usage.ts'
 
 export interface MoveProgress {
@@ -173,16 +174,15 @@ class BucketMove {
 
 /**
  * Moves a bucket's data to an existing pool, and resolves when a pass has found nothing more to move.
- * @throws SepiolaError ENOENT, EINVAL, EOPNOTSUPP, and ECANCELED if another move has begun. After EAGAIN or EIO, some objects remain.
+ * @throws SepiolaError ENOENT, EINVAL, EOPNOTSUPP, EAGAIN, EIO, and ECANCELED if another move has begun.
  */
 export function moveBucket(store: Store, name: string, pool: string, options: MoveOptions = {}): Promise<MoveResult> {
   return inBucket(name, async () => {
     const { pools } = store.context
-    await store.buckets.get(name)
+    const current = dataPoolOf(await store.buckets.get(name)) ?? pools.data.poolName
     await pools.format.require('moving a bucket')
-    const isDefault = pool === pools.data.poolName
-    if (!isDefault) await pools.adopt(pool)
-    const document = isDefault ? undefined : Buffer.from(pool)
+    if (pool !== current) await prepareTarget(store.context, pool, options.signal)
+    const document = pool === pools.data.poolName ? undefined : Buffer.from(pool)
     const bucket = await store.buckets.update(name, (now) => withSetting(now, DATA_POOL_SETTING, document))
     return new BucketMove(store, bucket, options).run()
   })

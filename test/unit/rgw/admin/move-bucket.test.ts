@@ -104,6 +104,16 @@ test('a move stops when another one names a different pool', async () => {
   await expect(moveBucket(at.store, 'b', 'ec', { onProgress })).rejects.toMatchObject({ code: 'ECANCELED' })
 })
 
+test.for(['undersized+peered', 'active+undersized+degraded'])('a pool with a PG that stays %s is refused', async (state) => {
+  const at = await sceneWith()
+  at.rados.monCommand = async () => {
+    at.now += HOUR
+    return { rc: 0, outs: '', out: Buffer.from(JSON.stringify({ pg_stats: [{ state: 'active+clean' }, { state }] })) }
+  }
+  await expect(move(at)).rejects.toMatchObject({ code: 'EAGAIN', message: expect.stringContaining(state) })
+  expect((await at.store.buckets.get('b')).settings).toEqual([])
+})
+
 test.for([
   ['missing', 'ENOENT'],
   ['default.rgw.buckets.index', 'EINVAL'],
