@@ -51,6 +51,7 @@ const LONG_IN_PROCESS_TESTS: readonly string[] = [
   'test/unit/rgw/bucket/versions-cost.test.ts',
   'test/unit/rgw/bucket/versions-crash.test.ts',
   'test/unit/rgw/iam/parameters.test.ts',
+  'test/unit/rgw/replication/',
   'test/unit/store/contract.test.ts',
   'test/unit/store/crash-cycles.test.ts',
   'test/unit/store/fsck.test.ts',

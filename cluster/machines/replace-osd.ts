@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
 import { isAlive } from '../../src/datadir/daemon-state.ts'
 import { isSameFile, linkedDisk } from '../../src/datadir/disk-links.ts'
-import { isUnmounted, readDiskRecords, recordReplacement } from '../../src/datadir/disk-records.ts'
+import { readDiskRecords, recordReplacement } from '../../src/datadir/disk-records.ts'
 import { assertLinkable, diskOf, formatDisk, isOsdPresent } from '../../src/datadir/disks.ts'
 import { assertReplaceable, emptyDaemonFolder, writeDaemonKeyring } from '../../src/datadir/folder-ownership.ts'
 import { assertStoresClosed } from '../../src/datadir/in-use.ts'
@@ -47,12 +47,7 @@ const codeOf = (error: unknown): unknown => (error as { code?: unknown }).code
 /** Checks the place for the new OSD. @param path undefined for the OSD's folder itself. */
 async function checkTarget(dir: string, layout: ClusterLayout, osd: Osd, path: string | undefined, command: AdminCommand): Promise<void> {
   const name = `osd.${osd.id}`
-  if (path === undefined) {
-    const disk = diskOf(dir, name)
-    if (disk !== undefined && !isOsdPresent(dir, name, layout) && isUnmounted(dir, disk))
-      throw new SepiolaError('ENOENT', `cannot use the disk ${disk}: it is not mounted. Mount the new disk there, or name it with --disk.`)
-    return assertReplaceable(dir, [name])
-  }
+  if (path === undefined) return assertReplaceable(dir, [name])
   assertBlockStore(layout.store)
   const disk = checkDisk(dir, path, layout.fsid)
   const other = osdOn(disk, dir, layout) ?? osdAt(dir, layout, path) ?? name
@@ -63,7 +58,13 @@ async function checkTarget(dir: string, layout: ClusterLayout, osd: Osd, path: s
   }
   assertLinkable(dir, name, disk)
   if (diskOf(dir, name) === undefined) assertReplaceable(dir, [name])
-  if (!isSameFile(disk.folder, paths.data(dir, name))) await assertErasable(disk)
+  const isCurrent = isSameFile(disk.folder, paths.data(dir, name))
+  if (isOwn && !isCurrent)
+    throw new SepiolaError(
+      'EEXIST',
+      `cannot use the disk ${path}: it holds the data of ${name}. To start the OSD with that data, run 'sepiola cluster add-osd --disk ${commandWord(path)}'.`,
+    )
+  if (!isCurrent || disk.markedAs === undefined) await assertErasable(disk)
 }
 
 const refusal = (name: string, why: string, advice: string): SepiolaError =>

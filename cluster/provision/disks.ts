@@ -60,14 +60,14 @@ export function checkDisk(dir: string, path: string, fsid: string | undefined): 
   const inside = existsSync(dir) ? relative(realpathSync(dir), realpathSync(path)) : '..'
   if (inside.split(sep)[0] !== '..' && !isAbsolute(inside))
     throw refusal('EEXIST', path, `it is inside the data directory ${dir}. Mount it elsewhere.`)
+  const problem = whyNoFolder(folder)
+  if (problem !== undefined) throw refusal('EEXIST', path, problem)
   try {
     accessSync(existsSync(folder) ? folder : path, constants.R_OK | constants.W_OK | constants.X_OK)
   } catch (error) {
     const isReadOnly = (error as { code?: string }).code === 'EROFS'
     throw refusal('EACCES', path, isReadOnly ? 'it is mounted read-only.' : 'permission denied. Make this user its owner.')
   }
-  const problem = whyNoFolder(folder)
-  if (problem !== undefined) throw refusal('EEXIST', path, problem)
   const { files, foreign } = surveyFolder(folder, daemonContents.osd)
   if (foreign.length > 0)
     throw refusal('EEXIST', path, `${folder} contains files that Sepiola did not create: ${listOf(folder, foreign)}. Move them away.`)

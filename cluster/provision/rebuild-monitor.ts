@@ -15,10 +15,7 @@ import { fetchMonMap, monitorsKey, requestMonitorStore } from './monitors.ts'
 export async function rebuildMonitor(dir: string, daemon: string, command: AdminCommand): Promise<void> {
   const { kind, name, id } = parseDaemonId(daemon)
   if (kind !== 'mon')
-    throw new SepiolaError(
-      'EINVAL',
-      `cannot rebuild ${name}: it is not a monitor; to replace an OSD, use 'osd purge' and 'cluster add-osd'`,
-    )
+    throw new SepiolaError('EINVAL', `cannot rebuild ${name}: it is not a monitor; to replace an OSD, use 'cluster replace-osd'`)
   if (readLayout(dir).monHosts.length === 1)
     throw new SepiolaError(
       'EINVAL',

@@ -1,8 +1,8 @@
 // Error messages and repair advice for daemons that could not start with their cluster.
 import { existsSync } from 'node:fs'
 import { type ErrorCode, INJECTED, SepiolaError } from '../../src/base/mod.ts'
-import { whyDiskMissing } from '../../src/datadir/disks.ts'
-import { hasCluster, parseDaemonId, paths } from '../../src/datadir/layout.ts'
+import { isOsdPresent, whyDiskMissing } from '../../src/datadir/disks.ts'
+import { hasCluster, parseDaemonId, paths, readLayout } from '../../src/datadir/layout.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
 import { REMOVED } from '../provision/monitors.ts'
 
@@ -55,7 +55,7 @@ export function describeMissing(
   const where = dataNamed(dir, name, reason) ? '' : ` (its directory is ${data})`
   const lines = [`${name} ${/^(exited|was) /.test(reason) ? '' : 'could not start: '}${reason}${where}`]
   if (kind === 'mon' && reason.includes(REMOVED)) return lines.join('')
-  const isThere = existsSync(data)
+  const isThere = existsSync(data) && (kind !== 'osd' || !hasCluster(dir) || isOsdPresent(dir, name, readLayout(dir)))
   if (!isDamaged || (kind !== 'mon' && kind !== 'osd')) lines.push(`fix the cause, then start it with ${start}`)
   else if (!isThere) lines.push(`restore its directory, then start it with ${start}`)
   else if (reason.includes('objectstore fsck')) lines.push(`then start it with ${start}`)

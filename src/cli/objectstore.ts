@@ -1,5 +1,6 @@
 // `sepiola objectstore ...`: checks, lists and exports the store of a stopped OSD.
 import { SepiolaError } from '../base/mod.ts'
+import { osdFolderOn } from '../datadir/disks.ts'
 import { createNodeEnv } from '../env/node/mod.ts'
 import { checkMonitorStore, isMonitorFolder } from '../mon/mod.ts'
 import { type BlockStore, fsckBlockStore, type ObjectKey, openBlockStore } from '../store/mod.ts'
@@ -10,7 +11,7 @@ const objectstoreUsage = `usage: sepiola objectstore fsck DATA-DIR [--repair]
        sepiola objectstore export DATA-DIR [COLLECTION [NAME]] [-o FILE]`
 export const objectstoreHelp = `${objectstoreUsage}
 
-Inspects the store of a stopped OSD. DATA-DIR is the OSD's own directory. fsck also accepts a monitor's directory.
+Inspects the store of a stopped OSD. DATA-DIR is the OSD's own directory, or its disk. fsck also accepts a monitor's directory.
 
   fsck        check all metadata and data; the exit code is 1 if any error remains unrepaired
   list        list the objects, optionally of one collection (a PG ID, or meta)
@@ -24,12 +25,12 @@ const pageObjects = 256
 /** @returns the exit code. @throws UsageError, SepiolaError. */
 export async function runObjectstore(argv: readonly string[], io: Io): Promise<number> {
   const { words, repair, output } = parse(argv)
-  const [verb, path, collection, name, ...more] = words
+  const [verb, given, collection, name, ...more] = words
   const takes: Record<string, number> = { fsck: 2, list: 3, export: 4 }
   if (
     verb === undefined ||
     !Object.hasOwn(takes, verb) ||
-    path === undefined ||
+    given === undefined ||
     more.length > 0 ||
     words.length > (takes[verb] as number)
   ) {
@@ -39,6 +40,7 @@ export async function runObjectstore(argv: readonly string[], io: Io): Promise<n
   if (output !== undefined && (verb !== 'export' || name === undefined))
     throw new UsageError('-o can be used only when exporting a single object')
   const env = createNodeEnv()
+  const path = osdFolderOn(given)
   if (await isMonitorFolder(env, path)) {
     if (verb !== 'fsck')
       throw new SepiolaError('EINVAL', `${path} is a monitor's directory and contains no objects; only fsck can be used on it`)

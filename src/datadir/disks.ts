@@ -38,6 +38,9 @@ function markedName(dir: string, folder: string): string | undefined {
   return id === readMark(dir) ? name : undefined
 }
 
+/** Returns the folder of the OSD on a disk. Any other path is returned unchanged. */
+export const osdFolderOn = (path: string): string => (existsSync(join(path, DISK_FOLDER)) ? join(path, DISK_FOLDER) : path)
+
 export function inspectDisk(dir: string, path: string): DiskContents {
   const folder = osdIdentity(path) ? path : join(path, DISK_FOLDER)
   return { path, folder, identity: osdIdentity(folder), markedAs: markedName(dir, folder) }
@@ -54,7 +57,7 @@ function holds(dir: string, folder: string, { id, uuid }: Osd): boolean {
 /** Returns the path of an OSD's disk, or undefined if its data is in a plain folder of the data directory. */
 export function diskOf(dir: string, name: string): string | undefined {
   const folder = paths.data(dir, name)
-  const isMountPoint = (): boolean => isOnOwnDisk(folder) || readDiskRecords(dir).disks.some(({ path }) => path === folder)
+  const isMountPoint = (): boolean => isOnOwnDisk(folder) || (existsSync(folder) && isUnmounted(dir, folder))
   return linkedDisk(folder) ?? linkTarget(folder) ?? (isMountPoint() ? folder : undefined)
 }
 

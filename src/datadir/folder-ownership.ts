@@ -10,6 +10,7 @@ import { SepiolaError } from '../base/mod.ts'
 import { entriesOf, type FolderSurvey, makePrivate, removeContents, removeEmptyFolder, removeFile, surveyFolder } from '../env/node/mod.ts'
 import { DAEMON_FOLDER, daemonContents, directoryContents, HOME, MARK } from './contents.ts'
 import { linkedDisk, linkTarget, unlinkDisk } from './disk-links.ts'
+import { isUnmounted } from './disk-records.ts'
 import { makeFolderDurably, makePrivateFolder, replaceFile, writeFileDurably } from './files.ts'
 import { type ClusterLayout, type DaemonKind, daemonsOf, hasCluster, parseDaemonId, paths, readLayout } from './layout.ts'
 
@@ -113,6 +114,8 @@ function whyNotReplaceable(dir: string, name: string): string | undefined {
   const problem = whyNoFolder(folder)
   if (problem !== undefined) return problem
   const { files, foreign } = survey(dir, name)
+  if (files.length === 0 && existsSync(folder) && isUnmounted(dir, linkTarget(folder) ?? folder))
+    return `the disk of ${folder} is not mounted. Mount it, or remove ${folder} to use the data directory instead, then try again.`
   if (foreign.length > 0)
     return `${folder} contains files that Sepiola did not create: ${listOf(folder, foreign)}. Move them away, then try again.`
   // A crash can leave the first version of the mark under its temporary name.

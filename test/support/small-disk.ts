@@ -60,6 +60,12 @@ export class SmallDisk {
   sepiola(args: readonly string[]): Promise<RunResult> {
     return this.#run([process.execPath, program, ...args])
   }
+  /** Runs a shell script in the disk's namespace and root folder, for example to mount more disks there. @returns its output. */
+  async shell(script: string): Promise<string> {
+    const { code, stdout, stderr } = await this.#run(['sh', '-ec', `cd "$0"; ${script}`, this.inside('.')])
+    if (code !== 0) throw new Error(`'${script}' failed: ${stderr}`)
+    return String(stdout)
+  }
   /** Changes the size of a tmpfs, which takes its free space without using that much memory. */
   async resize(mebibytes: number): Promise<void> {
     const { code, stderr } = await this.#run(['mount', '-o', `remount,size=${mebibytes}m`, this.inside('.')])

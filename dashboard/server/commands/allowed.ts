@@ -15,11 +15,14 @@ const allowed: readonly string[] = [
   'config dump',
   'config set|rm osd osd_recovery_sleep_ms',
   'df',
+  'disk ls',
   'auth ls|get|get-or-create|caps|rm',
   'user ls|info|stats|create|modify|suspend|enable|rm',
   'key create|rm',
   'quota set|enable|disable',
   'bucket rm|stats',
+  'replication status|failures|retry',
+  'replication target list',
   'fs mkdir|mv|ln|snap',
   'fs rm /',
   'fs rm -r /',
@@ -32,5 +35,8 @@ const allowed: readonly string[] = [
 const patterns = allowed.map((line) => line.split(' ').map((choices) => choices.split('|')))
 const fits = (choice: string, word: string): boolean => choice === '*' || (choice === '/' ? word.startsWith('/') : choice === word)
 
+const namesLocalPath = (words: readonly string[]): boolean => words[0] === 'cluster' && words.some((word) => /^--disk(=|$)/.test(word))
+
 export const isAllowed = (words: readonly string[]): boolean =>
+  !namesLocalPath(words) &&
   patterns.some((pattern) => pattern.every((choices, i) => i < words.length && choices.some((one) => fits(one, words[i] as string))))

@@ -79,7 +79,8 @@ describe('commands', () => {
   })
   test('none reaches a file of the machine, or another cluster', async () => {
     const file = join(cluster.dir, 'written')
-    expect((await post(`rbd export disk ${file}`)).status).toBe(403)
+    for (const line of [`rbd export disk ${file}`, `cluster add-osd --disk ${file}`, `cluster add-osd --disk=${file}`])
+      expect((await post(line)).status).toBe(403)
     expect((await run(`osd pool ls -o ${file}`)).err).toContain("no access to this machine's files")
     for (const flags of ['--dir other', '--format=json --dir=other', '--format json --keyring=other'])
       expect((await post(`osd pool ls ${flags}`)).status).toBe(400)

@@ -69,7 +69,7 @@ function assertNoDataLost(parts: MachineDependencies, id: number): void {
   const unsettled: string[] = []
   for (const { id: pg, states, report, placed } of parts.pgmap.views()) {
     const isWhole = states.has('active') || states.has('peered')
-    const isCurrent = report && !report.acting.includes(id) && (states.has('clean') || report.reportedEpoch >= downAt)
+    const isCurrent = report && report.reportedEpoch >= downAt
     if (!placed.acting.some((osd) => map.isUp(osd))) lost.push(pg)
     else if (!isCurrent || states.has('stale')) unsettled.push(pg)
     else if (states.has('down') || states.has('incomplete') || report.unfound > 0) lost.push(pg)
