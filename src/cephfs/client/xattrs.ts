@@ -2,6 +2,8 @@
 import { Cap, MdsOp } from '../../../proto/mod.ts'
 import type { CapTable } from './caps/table.ts'
 import { Errno } from './errors.ts'
+import type { Inode } from './inode.ts'
+import type { Permissions } from './permissions.ts'
 import type { Requests } from './requests.ts'
 import { isSnapDirectory } from './snap-directory.ts'
 import type { PathWalker } from './walk.ts'
@@ -9,6 +11,7 @@ import type { PathWalker } from './walk.ts'
 export interface XattrsHost {
   readonly paths: Pick<PathWalker, 'walk'>
   readonly caps: Pick<CapTable, 'has'>
+  readonly permissions: Pick<Permissions, 'mayRead'>
   readonly requests: Pick<Requests, 'send'>
 }
 
@@ -17,10 +20,14 @@ function checkXattrName(name: string): void {
   if (!name.isWellFormed()) throw new Errno('EILSEQ')
 }
 
+/** An inode in a snapshot never changes. The MDS could not answer either, because it finds only directories by number there. */
+const isCached = (client: XattrsHost, inode: Inode): boolean => inode.snapid > 0 || client.caps.has(inode, Cap.xattrShared)
+
 export async function getxattr(client: XattrsHost, path: string, name: string): Promise<Buffer> {
   checkXattrName(name)
   const { inode } = await client.paths.walk(path)
-  if (!name.startsWith('ceph.') && client.caps.has(inode, Cap.xattrShared)) {
+  if (!name.startsWith('ceph.') && isCached(client, inode)) {
+    if (name.startsWith('user.') && !client.permissions.mayRead(inode)) throw new Errno('EACCES')
     const value = inode.xattrs.get(name)
     if (!value) throw new Errno('ENODATA')
     return Buffer.from(value)
@@ -43,7 +50,7 @@ export async function changeXattr(
 export async function listxattr(client: XattrsHost, path: string): Promise<string[]> {
   const { inode } = await client.paths.walk(path)
   if (isSnapDirectory(inode)) return []
-  if (client.caps.has(inode, Cap.xattrShared)) return [...inode.xattrs.keys()]
+  if (isCached(client, inode)) return [...inode.xattrs.keys()]
   const { pairs } = await client.requests.send({ op: MdsOp.listxattr, ino: inode.ino, snapid: inode.snapid })
   return pairs.map(({ key }) => key ?? '')
 }

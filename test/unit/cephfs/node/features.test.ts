@@ -18,6 +18,20 @@ afterEach(async () => {
   await cluster.end()
 })
 
+test('a snapshot keeps the extended attributes of files and directories', async () => {
+  await a.mkdir('/x')
+  await a.writeFile('/x/f', '')
+  for (const path of ['/x', '/x/f']) await a.setxattr(path, 'user.k', 'before')
+  await a.mkdir('/.snap/one')
+  for (const path of ['/x', '/x/f']) {
+    await a.setxattr(path, 'user.k', 'after')
+    expect([await b.listxattr(`/.snap/one${path}`), String(await b.getxattr(`/.snap/one${path}`, 'user.k'))]).toEqual([
+      ['user.k'],
+      'before',
+    ])
+  }
+})
+
 test('snapshots are directories under .snap: made, read, listed, removed', async () => {
   await a.mkdir('/d')
   await using handle = await a.open('/d/f', 'w')
