@@ -7,6 +7,7 @@ import type { RepositoryLock } from './repository/lock.ts'
 import { type Manifest, newBackupId, type Repository } from './repository/repository.ts'
 import { sectionOpener, TreeWriter } from './repository/tree.ts'
 import { type CaptureContext, type ChunkId, type DataKind, type SectionWriter, SNAPSHOT_PREFIX } from './section.ts'
+import { type BackupStatus, updateStatus } from './status.ts'
 
 const CHECKPOINT_MS = 30_000
 
@@ -36,7 +37,22 @@ function previousRecords(store: ChunkStore, earlier: readonly Manifest[]): (sect
 }
 
 export const createBackup = (repository: Repository, rados: Rados, options: CreateOptions): Promise<Manifest> =>
-  repository.locked('create', (lock) => create(repository, rados, lock, options))
+  repository.locked('create', async (lock) => {
+    const { env, keys, target } = repository
+    const report = (status: Omit<BackupStatus, 'location'>) =>
+      updateStatus(rados, keys.repositoryId, { location: target.location, ...status })
+    const attempt = { startedMs: env.clock.now() }
+    await report({ attempt })
+    try {
+      const manifest = await create(repository, rados, lock, options)
+      const { id, startedMs, finishedMs, bytesWritten } = manifest
+      await report({ succeeded: { id, startedMs, finishedMs, bytesWritten }, attempt: undefined })
+      return manifest
+    } catch (error) {
+      await report({ attempt: { ...attempt, error: String((error as Error).message).slice(0, 1000) } }).catch(() => {})
+      throw error
+    }
+  })
 
 async function create(repository: Repository, rados: Rados, lock: RepositoryLock, options: CreateOptions): Promise<Manifest> {
   const { env, target } = repository

@@ -1,13 +1,14 @@
 // `backup restore`: checks that the backup is complete and that nothing would be overwritten, and then runs the steps of each kind of
 // data. The monitors record the progress, so the same command continues after a crash.
 import { hash } from 'node:crypto'
-import { errorCodeOf, fromUtf8, SepiolaError } from '../base/mod.ts'
+import { SepiolaError } from '../base/mod.ts'
 import type { Rados } from '../librados/mod.ts'
 import { absent, damaged } from './errors.ts'
 import { Reachable } from './repository/reachable.ts'
 import { findBackup, type Repository } from './repository/repository.ts'
 import { sectionOpener } from './repository/tree.ts'
 import type { DataKind, RestoreContext, RestoreStep, Selection } from './section.ts'
+import { configKey } from './status.ts'
 
 const NAMES_SHOWN = 5
 
@@ -30,11 +31,7 @@ const someOf = (names: readonly string[]): string =>
 function progressRecord(rados: Rados, backupId: string, selection: Selection | undefined) {
   const scope = selection ? hash('sha256', JSON.stringify([selection.type, selection.name, selection.as]), 'hex').slice(0, 16) : 'all'
   const key = `backup/restore/${backupId}/${scope}`
-  const run = async (verb: string, val?: string): Promise<string> => {
-    const { rc, outs, out } = await rados.monCommand({ prefix: `config-key ${verb}`, key, ...(val !== undefined && { val }) })
-    if (rc < 0) throw new SepiolaError(errorCodeOf(rc), `cannot record the progress of the restore: ${outs}`)
-    return fromUtf8(out)
-  }
+  const run = (verb: string, value?: string): Promise<string> => configKey(rados, verb, key, value)
   return {
     get: async (): Promise<{ furthest?: string; running?: string }> => JSON.parse((await absent(run('get'))) ?? '{}'),
     set: (furthest: string, running: string) => run('set', JSON.stringify({ furthest, running })),

@@ -8,6 +8,9 @@ export type ChunkId = string
 /** The names of all temporary snapshots begin with this text. */
 export const SNAPSHOT_PREFIX = 'sepiola-backup-'
 
+/** The names of images and directories that a restore has not completed begin with this text. */
+export const RESTORE_PREFIX = 'sepiola-restore-'
+
 export const CHUNK_BYTES_MAX = 8 * 2 ** 20
 
 export interface BackupRecord {

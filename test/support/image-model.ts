@@ -477,6 +477,9 @@ export class ImageModel {
     for (const image of this.images) await this.check(image)
   }
   async close(): Promise<void> {
-    for (const image of this.images) await image.handle?.close()
+    for (const image of this.images) {
+      await image.handle?.close()
+      image.handle = undefined
+    }
   }
 }

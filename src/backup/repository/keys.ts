@@ -53,7 +53,7 @@ function compressed(bytes: Uint8Array): Uint8Array | undefined {
 }
 
 const passphraseKey = (passphrase: string, { salt, cost }: Pick<KeyFile, 'salt' | 'cost'>): Buffer =>
-  scryptSync(passphrase.normalize('NFC'), Buffer.from(salt, 'hex'), 32, { N: 2 ** cost, r: 8, p: 1, maxmem: 2 ** (cost + 11) })
+  scryptSync(passphrase.normalize('NFC'), Buffer.from(salt, 'hex'), 32, { N: 2 ** cost, r: 8, p: 1, maxmem: 2 ** (COST.max + 11) })
 const checksumOf = ({ format, id, cost, salt, key }: KeyFile): string => hash('sha256', [format, id, cost, salt, key].join(' '), 'hex')
 
 /** Creates the content of a key file. */

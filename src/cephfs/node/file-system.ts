@@ -65,6 +65,7 @@ export class FileSystem extends Base implements AsyncDisposable {
   readonly constants = constants as typeof constants & Node['constants']
 
   readonly #calls: Record<CallName, Call>
+  readonly #mount: Mount
 
   // The prototype also has every call, so that a program can replace a call for all file systems.
   static {
@@ -75,9 +76,10 @@ export class FileSystem extends Base implements AsyncDisposable {
     }
   }
 
-  private constructor(calls: FsCalls) {
+  private constructor(mount: Mount, umask: number) {
     super()
-    this.#calls = calls as unknown as Record<CallName, Call>
+    this.#mount = mount
+    this.#calls = new FsCalls(mount, umask) as unknown as Record<CallName, Call>
     const shared = FileSystem.prototype as unknown as Record<CallName, Call>
     for (const name of CALL_NAMES) defineCall(this, name, (...args) => shared[name].apply(this, args))
   }
@@ -114,7 +116,11 @@ export class FileSystem extends Base implements AsyncDisposable {
     } finally {
       port.awaited?.end()
     }
-    return new FileSystem(new FsCalls(mount, umask))
+    return new FileSystem(mount, umask)
+  }
+  /** @internal */
+  static mountOf(fs: FileSystem): Mount {
+    return fs.#mount
   }
 
   /** Returns this object, for programs that use `fs.promises`. */

@@ -87,7 +87,7 @@ export const modules: Readonly<Record<string, Module>> = {
   },
   'src/cephfs': {
     imports: [...COMMON, 'src/librados', 'src/maps', 'src/msg'],
-    publicFiles: ['client/data/striper.ts', 'sftp/mod.ts', 'sftp/files.ts', 'sftp/text.ts', 'unmount-on-abort.ts'],
+    publicFiles: ['node/snapshot-tree.ts', 'sftp/mod.ts', 'sftp/files.ts', 'sftp/text.ts', 'unmount-on-abort.ts'],
   },
   'src/locate': { imports: SERVICES },
   'src/backup': { imports: SERVICES },

@@ -1,4 +1,5 @@
-// Simulated clusters that are backed up to memory and restored, for the tests of the buckets and pools in a backup.
+// Simulated clusters that are backed up to memory and restored.
+import { hash } from 'node:crypto'
 import { S3 } from '@aws-sdk/client-s3'
 import { onTestFinished } from 'vitest'
 import { Cluster, type SimulationOptions } from '../../../cluster/mod.ts'
@@ -7,16 +8,35 @@ import { poolsKind } from '../../../src/backup/pools/mod.ts'
 import { s3Kind } from '../../../src/backup/s3/mod.ts'
 import type { DataKind } from '../../../src/backup/section.ts'
 import { fromUtf8 } from '../../../src/base/mod.ts'
+import type { IoCtx } from '../../../src/librados/types.ts'
+import { Image } from '../../../src/rbd/mod.ts'
 import { memoryTarget } from '../../support/memory-target.ts'
 
 const PASSPHRASE = 'test'
 const KINDS = [poolsKind, s3Kind]
 export type Files = Map<string, Uint8Array>
 
+interface RestoreChoices {
+  readonly selection?: Selection
+  readonly id?: string
+  readonly chunksMax?: number
+  readonly kinds?: readonly DataKind[]
+}
+
+/** Returns the content of an image and of each of its snapshots, in a form that can be compared. */
+export async function describeImage(io: IoCtx, name: string): Promise<unknown> {
+  await using head = await Image.open(io, name, { readOnly: true })
+  const states = [undefined, ...head.snapshots()].map(async (snapshot) => {
+    await using image = await Image.open(io, name, { snapshot: snapshot?.name, readOnly: true })
+    return [snapshot?.name, snapshot?.protected, image.size, hash('md5', await image.read(0, image.size))]
+  })
+  return { features: head.features, metadata: head.metadata, states: await Promise.all(states) }
+}
+
 /** Makes the kinds fail once they have read this many chunks. */
-const failingAfter = (chunks: number): DataKind[] => {
+const failingAfter = (chunks: number, kinds: readonly DataKind[]): DataKind[] => {
   let left = chunks
-  return KINDS.map((kind) => ({
+  return kinds.map((kind) => ({
     ...kind,
     plan: (context) => kind.plan({ ...context, get: (id) => (left-- > 0 ? context.get(id) : Promise.reject(new Error('interrupted'))) }),
   }))
@@ -39,9 +59,9 @@ export async function simulated(options: SimulationOptions = {}) {
       new S3({ ...sim.s3.client, ...(credentials && { credentials }) }),
     backUp: async (files: Files, kinds = KINDS) => createBackup(await open(files), rados, { kinds, signal }),
     /** @returns the notes. */
-    async restore(files: Files, { chunksMax, ...given }: { selection?: Selection; id?: string; chunksMax?: number } = {}) {
+    async restore(files: Files, { chunksMax, kinds: all = KINDS, ...given }: RestoreChoices = {}) {
       const notes: string[] = []
-      const kinds = chunksMax === undefined ? KINDS : failingAfter(chunksMax)
+      const kinds = chunksMax === undefined ? all : failingAfter(chunksMax, all)
       await restoreBackup(await open(files), rados, { kinds, signal, ...given, onNote: (note) => notes.push(note) })
       return notes
     },

@@ -1,0 +1,44 @@
+// The result of the latest backup to each repository. The monitors store it, so the dashboard can show it without the passphrase.
+import { errorCodeOf, fromUtf8, SepiolaError } from '../base/mod.ts'
+import type { Rados } from '../librados/mod.ts'
+import { absent } from './errors.ts'
+
+const PREFIX = 'backup/status/'
+
+export interface BackupStatus {
+  readonly location: string
+  /** The latest backup that finished. */
+  readonly succeeded?:
+    | { readonly id: string; readonly startedMs: number; readonly finishedMs: number; readonly bytesWritten: number }
+    | undefined
+  /** A later attempt, which is running, was killed, or failed with `error`. */
+  readonly attempt?: { readonly startedMs: number; readonly error?: string } | undefined
+}
+
+/** Runs a `config-key` command. @returns its output. @throws SepiolaError. */
+export async function configKey(rados: Pick<Rados, 'monCommand'>, verb: string, key?: string, val?: string): Promise<string> {
+  const { rc, outs, out } = await rados.monCommand({ prefix: `config-key ${verb}`, key, val })
+  if (rc < 0) throw new SepiolaError(errorCodeOf(rc), `'config-key ${verb} ${key ?? ''}' failed: ${outs}; backups need the admin key`)
+  return fromUtf8(out)
+}
+
+function parseStatus(text: string | undefined): BackupStatus | undefined {
+  try {
+    const status = JSON.parse(text ?? '')
+    return typeof status.location === 'string' ? status : undefined
+  } catch {
+    // An administrator can set the key to anything.
+    return undefined
+  }
+}
+
+export async function updateStatus(rados: Rados, repositoryId: string, change: BackupStatus): Promise<void> {
+  const key = PREFIX + repositoryId
+  await configKey(rados, 'set', key, JSON.stringify({ ...parseStatus(await absent(configKey(rados, 'get', key))), ...change }))
+}
+
+export async function backupStatuses(rados: Pick<Rados, 'monCommand'>): Promise<BackupStatus[]> {
+  const keys = (JSON.parse(await configKey(rados, 'ls')) as string[]).filter((key) => key.startsWith(PREFIX))
+  const values = await Promise.all(keys.map((key) => absent(configKey(rados, 'get', key))))
+  return values.flatMap((text) => parseStatus(text) ?? [])
+}

@@ -1,0 +1,36 @@
+// Reads the tree of a snapshot with all stored attributes, for backups. A directory takes one request for each page of entries.
+import { MdsOp } from '../../../proto/mod.ts'
+import type { Inode } from '../client/inode.ts'
+import { publicError } from './errors.ts'
+import { FileSystem } from './file-system.ts'
+
+export { objectName } from '../client/data/striper.ts'
+export type { Inode }
+
+export function snapshotTree(fs: FileSystem) {
+  const mount = FileSystem.mountOf(fs)
+  async function call<T>(path: string, run: () => Promise<T>): Promise<T> {
+    const { port, paths } = mount.client
+    port.awaited?.begin()
+    try {
+      return await paths.retryStale(run)
+    } catch (error) {
+      throw publicError(error, { syscall: 'scandir', path })
+    } finally {
+      port.awaited?.end()
+    }
+  }
+  return {
+    inodeAt: (path: string): Promise<Inode> => call(path, async () => (await mount.client.paths.walk(path)).inode),
+    /** @param path names the directory in errors. */
+    entriesOf: (directory: Inode, path: string) =>
+      call(path, async () => (await Array.fromAsync(mount.client.names.list(directory))).flat()),
+    /** Returns the names of the directory's current snapshots. A directory that has been removed has none. */
+    snapshotsOf: ({ ino }: Inode): Promise<string[]> =>
+      call('', () => mount.client.requests.send({ op: MdsOp.lsSnap, ino })).then(
+        ({ snaps }) => snaps.map(({ name }) => name ?? ''),
+        () => [],
+      ),
+  }
+}
+export type SnapshotTree = ReturnType<typeof snapshotTree>

@@ -1,0 +1,218 @@
+// The repository against a model: sections, damage to any file, a crash at any write, pruning and locks.
+import { describe, expect, test } from 'vitest'
+import {
+  createBackup,
+  type Manifest,
+  pruneBackups,
+  Repository,
+  restoreBackup,
+  type Target,
+  verifyBackups,
+} from '../../../src/backup/mod.ts'
+import { expiredBackups } from '../../../src/backup/prune.ts'
+import { LOCK_EXPIRY_MS } from '../../../src/backup/repository/lock.ts'
+import type { DataKind } from '../../../src/backup/section.ts'
+import { fromUtf8, range, utf8 } from '../../../src/base/mod.ts'
+import type { Env } from '../../../src/env/mod.ts'
+import { createNodeEnv } from '../../../src/env/node/mod.ts'
+import { SimRandom } from '../../../src/env/sim/mod.ts'
+import type { Rados } from '../../../src/librados/mod.ts'
+import { memoryTarget } from '../../support/memory-target.ts'
+import type { Files } from './clusters.ts'
+
+type Content = ReadonlyMap<string, string>
+const { signal } = new AbortController()
+let nowMs = Date.UTC(2027, 0, 1)
+const env: Env = {
+  ...createNodeEnv(),
+  random: new SimRandom(1, 'repository'),
+  clock: { now: () => (nowMs += 1000), monotonic: () => 0 },
+  processes: { self: 'killed', pid: 1, isGone: (name) => name === 'killed', onExit: () => () => {} },
+}
+/** The repository needs only the cluster's ID and its config-key store, which stays empty here. */
+const rados = {
+  fsid: 'one',
+  monCommand: async ({ prefix }: { prefix: string }) => ({ rc: prefix.endsWith('get') ? -2 : 0, outs: '', out: utf8('') }),
+} as unknown as Rados
+
+/** A kind of data that reuses a record if its value, the length of the text, is unchanged. */
+function kindOf(content: Content, reads: string[] = [], restored = new Map<string, string>()): DataKind {
+  return {
+    capture: (context) =>
+      context.section('test/texts', async (writer) => {
+        for (const [name, text] of [...content].sort(([a], [b]) => (a < b ? -1 : 1))) {
+          const [key, value] = [utf8(name), utf8(String(text.length))]
+          const previous = await writer.previous(key)
+          const isCurrent = previous && fromUtf8(previous.value) === fromUtf8(value)
+          if (!isCurrent) reads.push(name)
+          await writer.add(isCurrent ? previous : { key, value, chunks: [await context.put(utf8(text))] })
+        }
+      }),
+    plan: async (context) =>
+      context.sections('test/').map((section) => ({
+        name: 'texts',
+        conflicts: async () => false,
+        async run() {
+          for await (const { key, chunks } of section.records())
+            restored.set(fromUtf8(key), fromUtf8(await context.get(chunks[0] as string)))
+        },
+      })),
+  }
+}
+const random = new SimRandom(2, 'texts')
+const texts = (count: number, bytes: number): Map<string, string> =>
+  new Map([...range(0, count)].map((n) => [`key-${n}`, Buffer.from(random.bytes(bytes)).toString('hex')]))
+const open = async (target: Target, given = env): Promise<Repository> =>
+  (await Repository.exists(target)) ? Repository.open(given, target, 'pass') : Repository.create(given, target, 'pass', 1)
+const backUp = async (files: Files, content: Content, reads?: string[]) =>
+  createBackup(await open(memoryTarget(files)), rados, { kinds: [kindOf(content, reads)], signal })
+async function restore(files: Files, id?: string): Promise<Content> {
+  const restored = new Map<string, string>()
+  await restoreBackup(await open(memoryTarget(files)), rados, { kinds: [kindOf(new Map(), [], restored)], id, signal })
+  return restored
+}
+const verify = async (files: Files, repair = false) => verifyBackups(await open(memoryTarget(files)), { repair, signal })
+const sizeOf = (files: Files): number => [...files.values()].reduce((sum, bytes) => sum + bytes.length, 0)
+
+/** A target whose process is killed after this many changes. */
+function killedAfter(files: Files, changes: number): Target {
+  const target = memoryTarget(files)
+  const alive =
+    <A extends unknown[]>(call: (...args: A) => Promise<void>) =>
+    (...args: A) =>
+      changes-- > 0 ? call(...args) : Promise.reject(new Error('killed'))
+  return { ...target, write: alive(target.write), remove: alive(target.remove) }
+}
+
+test.each([0, 1, 17, 700])('a section of %i records is restored, and is stored encrypted', async (count) => {
+  const [files, content] = [new Map() as Files, texts(count, 20)]
+  await backUp(files, content)
+  expect(await restore(files)).toEqual(content)
+  expect([...files.values()].some((bytes) => /key-\d|test\/texts/.test(fromUtf8(bytes)))).toBe(false)
+  await expect(Repository.open(env, memoryTarget(files), 'wrong')).rejects.toThrow('wrong passphrase')
+})
+
+test('a scattered change of 1 % writes at most 5 %, and every backup stays restorable', async () => {
+  const [files, first] = [new Map() as Files, texts(1000, 4096)]
+  const { id } = await backUp(files, first)
+  const [size, second, reads] = [sizeOf(files), new Map(first), [] as string[]]
+  for (const n of range(0, 10)) second.set(`key-${n * 97}`, `${first.get(`key-${n * 97}`)}+`)
+  await backUp(files, second, reads)
+  expect(reads).toHaveLength(10)
+  expect(sizeOf(files) - size).toBeLessThan(size * 0.05)
+  expect([await restore(files, id), await restore(files)]).toEqual([first, second])
+})
+
+describe.each<[string, (bytes: Uint8Array) => Uint8Array | undefined]>([
+  ['a changed first byte', (bytes) => bytes.with(0, (bytes[0] as number) ^ 1)],
+  ['a changed middle byte', (bytes) => bytes.with(bytes.length >> 1, (bytes[bytes.length >> 1] as number) ^ 1)],
+  ['a changed last byte', (bytes) => bytes.with(-1, (bytes.at(-1) as number) ^ 1)],
+  ['a lost half', (bytes) => bytes.subarray(0, bytes.length >> 1)],
+  ['no content', () => new Uint8Array()],
+  ['no file', () => undefined],
+])('%s', (_name, harm) => {
+  test('in any file is named by verify, is never restored silently, and is cured by a repair and a new backup', async () => {
+    const [intact, content] = [new Map() as Files, texts(40, 100)]
+    await backUp(intact, content)
+    for (const [path, bytes] of intact) {
+      const [files, harmed] = [new Map(intact), harm(bytes)]
+      // Nothing records that an index or a whole backup once existed.
+      if (!harmed && /^(index|backups)\//.test(path)) continue
+      if (harmed) files.set(path, harmed)
+      else files.delete(path)
+      const { problems, backups } = await verify(files)
+      expect(problems.join(), path).toContain(path)
+      if (backups[0]?.damaged.length === 0) expect(await restore(files), path).toEqual(content)
+      else await expect(restore(files), path).rejects.toThrow('damaged')
+      await verify(files, true)
+      await backUp(files, content)
+      expect(await restore(files), path).toEqual(content)
+      expect(
+        (await verify(files)).problems.filter((problem) => !problem.startsWith('backups/')),
+        path,
+      ).toEqual([])
+    }
+  })
+})
+
+test('a backup that is killed at any write loses no earlier backup, and resumes from its checkpoint', async () => {
+  const [before, first, second] = [new Map() as Files, texts(30, 50), texts(30, 60)]
+  const { id } = await backUp(before, first)
+  const readCounts = new Set<number>()
+  for (let changes = 0, isDone = false; !isDone; changes++) {
+    const [files, reads] = [new Map(before), [] as string[]]
+    let adds = 0
+    const repository = await open(killedAfter(files, changes), { ...env, rare: () => ++adds % 12 === 0 })
+    isDone = await createBackup(repository, rados, { kinds: [kindOf(second)], signal }).then(Boolean, () => false)
+    expect((await verify(files)).problems).toEqual([])
+    await backUp(files, second, reads)
+    readCounts.add(reads.length)
+    expect([await restore(files, id), await restore(files)]).toEqual([first, second])
+  }
+  expect([...readCounts]).toEqual([30, 18, 6, 0])
+})
+
+test('a prune that is killed at any change loses nothing, and frees the space when it is repeated', async () => {
+  const [before, first] = [new Map() as Files, texts(60, 2000)]
+  const second = new Map([...first].slice(0, 20))
+  await backUp(before, first)
+  await backUp(before, second)
+  before.set('packs/mine.txt', utf8('not a pack'))
+  for (let changes = 0, isDone = false; !isDone; changes++) {
+    const files = new Map(before)
+    isDone = await pruneBackups(await open(killedAfter(files, changes)), { keep: { last: 1 }, signal }).then(Boolean, () => false)
+    expect([(await verify(files)).problems, await restore(files)]).toEqual([[], second])
+    expect((await pruneBackups(await open(memoryTarget(files)), { keep: { last: 1 }, signal })).kept).toHaveLength(1)
+    expect([sizeOf(files) < sizeOf(before) / 2, files.has('packs/mine.txt'), await restore(files)]).toEqual([true, true, second])
+  }
+})
+
+test('a dry run changes nothing, and no intact backup is pruned while a kept backup is damaged', async () => {
+  const files: Files = new Map()
+  await backUp(files, texts(5, 10))
+  const { id } = await backUp(files, texts(5, 20))
+  const [repository, before] = [await open(memoryTarget(files)), new Map(files)]
+  expect((await pruneBackups(repository, { keep: { last: 1 }, dryRun: true, signal })).kept).toEqual([id])
+  expect(files).toEqual(before)
+  files.set(`backups/${id}`, utf8('damaged'))
+  await expect(pruneBackups(repository, { keep: { last: 1 }, signal })).rejects.toThrow(`backup ${id} is damaged`)
+  expect((await pruneBackups(repository, { keep: {}, remove: id, signal })).removed).toEqual([id])
+  expect((await restore(files)).size).toBe(5)
+})
+
+test('retention rules keep the latest backup of each period, for each cluster', () => {
+  const days = ['2027-01-30T01', '2027-01-31T01', '2027-01-31T23', '2027-02-01T00', '2027-02-02T05', '2027-02-02T06']
+  const backups = days.map((day, n) => ({ id: String(n), fsid: 'one', startedMs: Date.parse(`${day}:00Z`) }) as Manifest)
+  const kept = (keep: object, all = backups) =>
+    all
+      .filter((one) => !expiredBackups(all, keep).includes(one))
+      .map(({ id }) => id)
+      .join('')
+  expect([{}, { last: 2 }, { daily: 3 }, { weekly: 2 }, { monthly: 9 }, { last: 2, monthly: 2 }].map((keep) => kept(keep))).toEqual([
+    '012345',
+    '45',
+    '235',
+    '25',
+    '25',
+    '245',
+  ])
+  expect(kept({ last: 1 }, [...backups, { ...(backups[5] as Manifest), id: 'x', fsid: 'two' }])).toBe('5x')
+})
+
+test('one command at a time changes a repository, and a command whose lock has expired commits nothing', async () => {
+  const files: Files = new Map()
+  const repository = await open(memoryTarget(files), { ...env, processes: undefined })
+  const other = () => pruneBackups(repository, { keep: {}, signal })
+  const capture = async (): Promise<void> => {
+    await expect(other()).rejects.toThrow("'backup create' on")
+    nowMs += LOCK_EXPIRY_MS
+    await other()
+  }
+  await expect(createBackup(repository, rados, { kinds: [{ ...kindOf(new Map()), capture }], signal })).rejects.toThrow('the lock')
+  expect([...files.keys()].filter((path) => path.includes('/'))).toEqual([])
+})
+
+test('a repository is not created among other files, and a later format is refused', async () => {
+  await expect(open(memoryTarget(new Map([['notes.txt', utf8('')]])))).rejects.toThrow("contains 'notes.txt'")
+  await expect(open(memoryTarget(new Map([['sepiola-backup.json', utf8('{"format":2}')]])))).rejects.toThrow('newer version')
+})
