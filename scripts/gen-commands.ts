@@ -1,4 +1,5 @@
 // Generates the command reference in docs/reference/commands from the program's help. With --check, fails if it is stale.
+import { backupTool } from '../src/cli/backup/usage.ts'
 import { cephTool } from '../src/cli/ceph/tool.ts'
 import { clusterTool } from '../src/cli/cluster/usage.ts'
 import { ownCommands } from '../src/cli/common/names.ts'
@@ -14,7 +15,8 @@ const write = (name: string, lines: readonly string[]): void =>
   writePage(`docs/reference/commands/${name}.md`, "scripts/gen-commands.ts from the program's help", lines)
 
 const toolPages: readonly { readonly name: string; readonly tool: Tool; readonly summary: string }[] = [
-  { name: 'cluster', tool: clusterTool, summary: 'Manage the daemons of a data directory, inject faults, back up and restore' },
+  { name: 'cluster', tool: clusterTool, summary: 'Manage the daemons of a data directory, inject faults, save and reset its state' },
+  { name: 'backup', tool: backupTool, summary: 'Back up a running cluster, and restore it' },
   { name: 'ceph', tool: cephTool, summary: 'Monitor and administer a cluster, as with the `ceph` program' },
   { name: 'rados', tool: radosTool, summary: 'Read and write RADOS objects' },
   { name: 'rbd', tool: rbdTool, summary: 'Manage block images' },

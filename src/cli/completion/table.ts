@@ -1,4 +1,5 @@
 // The table of commands and options for completion. It is derived from the help texts, so every documented command is completed.
+import { backupTool } from '../backup/usage.ts'
 import { cephTool } from '../ceph/tool.ts'
 import { clusterTool } from '../cluster/usage.ts'
 import { ownCommands } from '../common/names.ts'
@@ -29,7 +30,7 @@ export async function commandTable(): Promise<string> {
   const usages = new Map([
     ...more.map((name): [string, string] => [name, '']),
     ...(await Promise.all(own)),
-    ...[cephTool, clusterTool, radosTool, rbdTool, fsTool, rgwTool, radosgwAdminTool].flatMap(of),
+    ...[backupTool, cephTool, clusterTool, radosTool, rbdTool, fsTool, rgwTool, radosgwAdminTool].flatMap(of),
   ])
   return [...usages]
     .map(([name, usage]) => `${name} :${[...new Set(usage.match(/(?<![\w-])--[a-z][\w-]*/g))].join(' ')}`)

@@ -1,0 +1,201 @@
+// `sepiola backup create|list|verify|restore|prune`.
+import { isAbsolute, relative, resolve } from 'node:path'
+import {
+  allKinds,
+  createBackup,
+  type Manifest,
+  pruneBackups,
+  type Repository,
+  type Retention,
+  restoreBackup,
+  type Selection,
+  verifyBackups,
+} from '../../backup/mod.ts'
+import { isoStamp } from '../../base/mod.ts'
+import { FAILED } from '../common/exit-code.ts'
+import { type Globals, parseFlags } from '../common/globals.ts'
+import { type CliIo, type Connect, UsageError } from '../common/io.ts'
+import { bytesText, json, table } from '../common/text.ts'
+import { findCommand, unknownCommand } from '../common/tool.ts'
+import { repositoryFlags, withRepository } from './repository.ts'
+import { type BackupCommand, backupTool } from './usage.ts'
+
+const TEXT = { type: 'string' } as const
+const SWITCH = { type: 'boolean' } as const
+const PARTS = ['bucket', 'image', 'directory', 'pool'] as const
+const RULES = ['last', 'daily', 'weekly', 'monthly'] as const
+
+interface Call {
+  readonly args: readonly string[]
+  readonly usage: string
+  readonly globals: Globals
+  readonly io: CliIo
+  readonly connect: Connect
+}
+
+function parse<Flags extends Record<string, typeof TEXT | typeof SWITCH>>({ args, usage }: Call, flags: Flags) {
+  const given = args.flatMap((arg) => /^--[\w-]+/.exec(arg) ?? [])
+  const repeated = given.find((flag, i) => given.indexOf(flag) !== i)
+  if (repeated) throw new UsageError(`${repeated} can be given only once`)
+  const { values, positionals } = parseFlags(args, { ...repositoryFlags, ...flags }, { min: 1, max: 1, usage })
+  return { values, target: positionals[0] as string }
+}
+
+const print = (io: CliIo, value: unknown, text: string): void => (io.format === 'plain' ? io.out(text) : json(io, value))
+const lines = (texts: readonly string[]): string => texts.map((text) => `${text}\n`).join('')
+
+/** Returns the callbacks for notes, and for a progress line that changes at most ten times a second. */
+function reporter(io: CliIo) {
+  let shownAt = 0
+  return {
+    onNote: (text: string): void => io.err(`note: ${text}`),
+    show(text: () => string): void {
+      if (!io.interactive || performance.now() - shownAt < 100) return
+      shownAt = performance.now()
+      io.progress(text())
+    },
+  }
+}
+
+const summaryOf = ({ id, fsid, version, startedMs, finishedMs, bytesRead, bytesWritten, notes }: Manifest) => ({
+  id,
+  fsid,
+  version,
+  started: isoStamp(startedMs),
+  finished: isoStamp(finishedMs),
+  bytes_read: bytesRead,
+  bytes_written: bytesWritten,
+  notes,
+})
+
+async function create(call: Call): Promise<number> {
+  const { io, globals, connect } = call
+  const { values, target } = parse(call, {})
+  const within = relative(resolve(globals.dir), resolve(target))
+  if (!target.includes('://') && !/^\.\.(?:[/\\]|$)/.test(within) && !isAbsolute(within))
+    throw new UsageError(`${target} is inside the data directory ${globals.dir}; store backups on another disk or machine`)
+  const { onNote, show } = reporter(io)
+  const run = async (repository: Repository) =>
+    createBackup(repository, await connect(), {
+      kinds: allKinds,
+      signal: io.signal,
+      onNote,
+      onProgress: ({ section, bytesRead, bytesWritten }) =>
+        show(() => `read ${bytesText(bytesRead)}, wrote ${bytesText(bytesWritten)}: ${section}`),
+    })
+  const manifest = await withRepository(target, values, io, run, connect)
+  print(
+    io,
+    summaryOf(manifest),
+    `created backup ${manifest.id}: read ${bytesText(manifest.bytesRead)}, wrote ${bytesText(manifest.bytesWritten)}\n`,
+  )
+  return 0
+}
+
+async function list(call: Call): Promise<number> {
+  const { values, target } = parse(call, {})
+  const entries = await withRepository(target, values, call.io, (repository) => repository.manifests('backups'))
+  const rows = entries.map(({ id, manifest }) =>
+    manifest
+      ? [
+          id,
+          isoStamp(manifest.startedMs).replace(/\.\d+/, ''),
+          `${Math.ceil((manifest.finishedMs - manifest.startedMs) / 1000)} s`,
+          bytesText(manifest.bytesWritten),
+          manifest.fsid,
+        ]
+      : [id, 'DAMAGED', '', '', ''],
+  )
+  print(
+    call.io,
+    entries.map(({ id, manifest, damage }) => (manifest ? summaryOf(manifest) : { id, damage })),
+    table(['ID', 'STARTED', '>DURATION', '>WRITTEN', 'CLUSTER'], rows),
+  )
+  return entries.some(({ damage }) => damage) ? FAILED : 0
+}
+
+async function verify(call: Call): Promise<number> {
+  const { io } = call
+  const { values, target } = parse(call, { repair: SWITCH })
+  const { show } = reporter(io)
+  const onProgress = (bytes: number, total: number): void => show(() => `checked ${bytesText(bytes)} of ${bytesText(total)}`)
+  const report = await withRepository(target, values, io, (repository) =>
+    verifyBackups(repository, { repair: values.repair === true, signal: io.signal, onProgress }),
+  )
+  const { bytes, problems, backups } = report
+  const ok = problems.length === 0 && backups.every(({ damaged }) => damaged.length === 0)
+  const advice = values.repair
+    ? "the damaged data has been removed; run 'sepiola backup create', and then verify again"
+    : "damage found; run 'sepiola backup verify --repair', and then 'sepiola backup create'"
+  const verdicts = backups.map(({ id, damaged }) => `backup ${id}: ${damaged.length === 0 ? 'ok' : `DAMAGED: ${damaged.join(', ')}`}`)
+  print(io, { ok, ...report }, lines([...problems, ...verdicts, ok ? `no damage found in ${bytesText(bytes)}` : advice]))
+  return ok ? 0 : FAILED
+}
+
+async function restore(call: Call): Promise<number> {
+  const { io, connect } = call
+  const { values, target } = parse(call, {
+    backup: TEXT,
+    bucket: TEXT,
+    image: TEXT,
+    directory: TEXT,
+    pool: TEXT,
+    as: TEXT,
+    'dry-run': SWITCH,
+  })
+  const parts = PARTS.flatMap((type): Selection[] => (values[type] === undefined ? [] : [{ type, name: values[type], as: values.as }]))
+  if (parts.length > 1) throw new UsageError(`--${parts[0]?.type} cannot be used with --${parts[1]?.type}; restore one part at a time`)
+  if (values.as !== undefined && parts.length === 0) throw new UsageError('--as requires --bucket, --image, --directory or --pool')
+  const dryRun = values['dry-run'] === true
+  const { onNote, show } = reporter(io)
+  const { id, steps } = await withRepository(target, values, io, async (repository) =>
+    restoreBackup(repository, await connect(), {
+      kinds: allKinds,
+      id: values.backup,
+      selection: parts[0],
+      dryRun,
+      signal: io.signal,
+      onNote,
+      onProgress: ({ step, bytes }) => show(() => `read ${bytesText(bytes)}: ${step}`),
+    }),
+  )
+  print(
+    io,
+    { id, dry_run: dryRun, restored: steps },
+    lines([`${dryRun ? 'would restore' : 'restored'} from backup ${id}:`, ...steps.map((step) => `  ${step}`)]),
+  )
+  return 0
+}
+
+async function prune(call: Call): Promise<number> {
+  const { io } = call
+  const flags = { 'keep-last': TEXT, 'keep-daily': TEXT, 'keep-weekly': TEXT, 'keep-monthly': TEXT, backup: TEXT, 'dry-run': SWITCH }
+  const { values, target } = parse(call, flags)
+  const keep: Retention = Object.fromEntries(
+    RULES.flatMap((rule) => {
+      const text = values[`keep-${rule}`]
+      if (text !== undefined && !/^[1-9]\d{0,5}$/.test(text))
+        throw new UsageError(`invalid value '${text}' for --keep-${rule}: expected a whole number from 1 to 999999`)
+      return text === undefined ? [] : [[rule, Number(text)]]
+    }),
+  )
+  const dryRun = values['dry-run'] === true
+  const { kept, removed, bytesFreed } = await withRepository(target, values, io, (repository) =>
+    pruneBackups(repository, { keep, remove: values.backup, dryRun, signal: io.signal }),
+  )
+  const summary = `${dryRun ? 'would keep' : 'kept'} ${kept.length} of ${kept.length + removed.length} backups, and ${dryRun ? 'free' : 'freed'} ${bytesText(bytesFreed)}`
+  print(
+    io,
+    { dry_run: dryRun, kept, removed, bytes_freed: bytesFreed },
+    lines([...removed.map((id) => `${dryRun ? 'would remove' : 'removed'} backup ${id}`), summary]),
+  )
+  return 0
+}
+
+const handlers: Readonly<Record<BackupCommand, (call: Call) => Promise<number>>> = { create, list, verify, restore, prune }
+
+export async function runBackup(argv: readonly string[], globals: Globals, io: CliIo, connect: Connect): Promise<number> {
+  const found = findCommand(backupTool, argv)
+  if (!found) throw unknownCommand(backupTool, argv)
+  return handlers[found.name as BackupCommand]({ args: found.args, usage: backupTool.usages[found.name] as string, globals, io, connect })
+}

@@ -1,0 +1,51 @@
+// Usage of the `sepiola backup` commands and their arguments.
+import type { Tool } from '../common/tool.ts'
+
+const COMMON = '[--passphrase-file FILE] [--region REGION] [--ca FILE]'
+const commands = {
+  create: ['', 'Backs up the whole running cluster. Stores only what has changed, and continues an interrupted backup.'],
+  list: ['', 'Lists the backups, oldest first.'],
+  verify: [
+    '[--repair]',
+    'Reads and checks every file, and names the damaged files and backups. The exit code is 1 if there is any damage.',
+  ],
+  restore: [
+    '[--backup ID] [--bucket NAME | --image IMAGE | --directory PATH | --pool NAME] [--as NAME] [--dry-run]',
+    'Restores a backup, or one part of it, into a running cluster. Overwrites nothing. Run it again if it is interrupted.',
+  ],
+  prune: [
+    '[--keep-last N] [--keep-daily N] [--keep-weekly N] [--keep-monthly N] [--backup ID] [--dry-run]',
+    'Removes the backups that no --keep rule keeps, and frees their space. Without rules, it keeps all backups.',
+  ],
+} as const
+export type BackupCommand = keyof typeof commands
+
+export const backupTool: Tool = {
+  name: 'backup',
+  usages: Object.fromEntries(
+    Object.entries(commands).map(([name, [args]]) => [name, `sepiola backup ${name} TARGET ${args && `${args} `}${COMMON}`]),
+  ),
+  does: Object.fromEntries(Object.entries(commands).map(([name, [, does]]) => [name, does])),
+  aliases: { ls: 'list' },
+  words: {
+    TARGET: 'a folder, or http[s]://HOST[:PORT]/BUCKET[/FOLDER] with the key in AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY',
+    '--passphrase-file': 'a file whose first line is the passphrase (default: the variable SEPIOLA_BACKUP_PASSPHRASE)',
+    '--region': 'the region of an S3 target (default: the region that the server asks for)',
+    '--ca': 'the CA certificate of an S3 target, in PEM format',
+    '--repair': 'remove the damaged data, so that the next backup stores it again',
+    '--backup': 'the backup to restore (default: the latest)',
+    'prune --backup': 'remove this backup',
+    '--bucket': 'restore only this S3 bucket',
+    '--image': 'restore only this block image, given as POOL/[NAMESPACE/]IMAGE',
+    '--directory': 'restore only this directory or file, given as /PATH or FILE-SYSTEM:/PATH',
+    '--pool': 'restore only this pool, with its images',
+    '--as': 'restore the part under this name',
+    '--dry-run': 'show what would be done, and change nothing',
+    '--keep-last': 'keep the latest N backups',
+    '--keep-daily': 'keep the latest backup of each of the last N days that have a backup (UTC)',
+    '--keep-weekly': 'the same for weeks, which start on Monday',
+    '--keep-monthly': 'the same for months',
+  },
+  notes:
+    'Backups are encrypted with a passphrase. Without the passphrase, nothing can be restored. Only create and restore need a cluster.',
+}

@@ -1,0 +1,93 @@
+// `sepiola backup` with real processes: an S3 target, kill -9 halfway, a restore into another cluster, and wrong usage.
+import { randomBytes } from 'node:crypto'
+import { mkdtempSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { setTimeout as sleep } from 'node:timers/promises'
+import { S3 } from '@aws-sdk/client-s3'
+import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import { exited, program, spawn, UpCluster } from '../support/program.ts'
+import { runCommandInside } from '../support/run-command.ts'
+
+const SMALL = ['--mons', '1', '--mds', '0']
+const folder = mkdtempSync(join(tmpdir(), 'sepiola-backup-'))
+let source: UpCluster
+let other: UpCluster
+const clientOf = ({ s3: { endpoint, region } }: UpCluster, { s3: credentials }: UpCluster): S3 =>
+  new S3({ endpoint, region, credentials, forcePathStyle: true })
+
+beforeAll(async () => {
+  vi.stubEnv('SEPIOLA_BACKUP_PASSPHRASE', 'pässphrase')
+  source = await UpCluster.start([...SMALL, '--osds', '2'], runCommandInside)
+  other = await UpCluster.start([...SMALL, '--osds', '1', '--access-key', 'other-key', '--secret-key', 'other-secret'], runCommandInside)
+  for (const [name, value] of Object.entries(other.awsEnv())) vi.stubEnv(name, value)
+}, 120_000)
+afterAll(async () => {
+  vi.unstubAllEnvs()
+  await Promise.all([source?.stop(), other?.stop()])
+  rmSync(folder, { recursive: true })
+})
+
+test('a backup to S3 resumes after kill -9, stores one copy, and restores into another cluster with the old keys', {
+  timeout: 180_000,
+}, async () => {
+  const [s3, remote] = [clientOf(source, source), clientOf(other, other)]
+  await remote.createBucket({ Bucket: 'backups' })
+  await s3.createBucket({ Bucket: 'photos' })
+  await s3.putBucketVersioning({ Bucket: 'photos', VersioningConfiguration: { Status: 'Enabled' } })
+  const bodies = Array.from({ length: 10 }, () => randomBytes(8 << 20))
+  for (const [n, Body] of bodies.entries()) await s3.putObject({ Bucket: 'photos', Key: `photo-${n % 5}`, Body })
+  const stored = async (): Promise<number> =>
+    ((await remote.listObjectsV2({ Bucket: 'backups' })).Contents ?? []).reduce((sum, { Size = 0 }) => sum + Size, 0)
+
+  const target = `${other.s3.endpoint}/backups/site one`
+  const killed = spawn(process.execPath, [program, 'backup', 'create', target, '--dir', source.dir], { stdio: 'ignore' })
+  source.endWith(killed)
+  while ((await stored()) < 16 << 20 && killed.exitCode === null) await sleep(10)
+  killed.kill('SIGKILL')
+  await exited(killed)
+  expect((await source.json<{ bytes_written: number }>('backup', 'create', target)).bytes_written).toBeLessThan(65 << 20)
+  expect(await source.ok('backup', 'prune', target)).toContain('kept')
+  expect(await stored()).toBeLessThan(100 << 20)
+  expect(await source.ok('backup', 'verify', target)).toContain('no damage found')
+
+  expect(await other.ok('backup', 'restore', target)).toContain('bucket photos')
+  const restored = clientOf(other, source)
+  const { Versions = [] } = await s3.listObjectVersions({ Bucket: 'photos' })
+  expect((await restored.listObjectVersions({ Bucket: 'photos' })).Versions).toEqual(Versions)
+  const { Body } = await restored.getObject({ Bucket: 'photos', Key: 'photo-0', VersionId: Versions[1]?.VersionId })
+  expect(bodies[0]?.equals((await Body?.transformToByteArray()) as Uint8Array)).toBe(true)
+})
+
+test('a truncated backup in a folder is named, and is not restored', async () => {
+  const target = join(folder, 'truncated')
+  await source.ok('backup', 'create', target)
+  const packs = readdirSync(join(target, 'packs'))
+  for (const pack of packs) truncateSync(join(target, 'packs', pack), 100)
+  expect(await source.run('backup', 'verify', target)).toMatchObject({
+    code: 1,
+    stdout: expect.stringContaining(`packs/${packs[0]} is damaged`),
+  })
+  expect(await other.run('backup', 'restore', target)).toMatchObject({ code: 1, stderr: expect.stringContaining('nothing was restored') })
+})
+
+test('wrong usage is refused with its cause', async () => {
+  const [target, passphrase] = [join(folder, 'usage'), join(folder, 'passphrase')]
+  const cases: [args: string[], code: number, message: string][] = [
+    [['create', join(source.dir, 'inside')], 2, 'inside the data directory'],
+    [['create', join(folder, 'no', 'parent')], 1, 'does not exist'],
+    [['create', folder], 1, 'use an empty or new folder'],
+    [['create', 's3://bucket'], 2, 'invalid TARGET'],
+    [['create', `${other.s3.endpoint}/missing`], 1, 'NoSuchBucket'],
+    [['create', target, '--region', 'x'], 2, 'only with an S3 target'],
+    [['list', target], 1, 'no backups found'],
+    [['restore', target, '--as', 'x'], 2, '--as requires'],
+    [['restore', target, '--bucket', 'a', '--pool', 'b'], 2, 'one part at a time'],
+    [['restore', target, '--bucket', 'a', '--bucket', 'b'], 2, 'only once'],
+    [['prune', target, '--keep-last', '0'], 2, 'expected a whole number'],
+  ]
+  writeFileSync(passphrase, Buffer.from('\ufeffpa\u0308ssphrase\r\n', 'utf16le'))
+  for (const [args, code, message] of cases)
+    expect(await source.run('backup', ...args)).toMatchObject({ code, stderr: expect.stringContaining(message) })
+  expect((await source.run('backup', 'list', join(folder, 'truncated'), '--passphrase-file', passphrase)).code).toBe(0)
+})
