@@ -9,6 +9,7 @@ export const workloadNames = [
   'rbd',
   'cephfs',
   's3',
+  'replication',
   'space',
   'poolsnaps',
   'lostrecords',

@@ -20,6 +20,7 @@ const table: Record<string, [name: string, inputs: number, file: string, exporte
     ['forms', 150, 'forms'],
     ['s3-operations', 250, 'operations'],
     ['s3-documents', 250, 'documents'],
+    ['replicas', 60, 'replicas'],
     ['policies', 150, 'policies'],
     ['iam-sts-sns', 300, 'service-calls'],
     ['jwt', 100, 'web-tokens'],
@@ -55,6 +56,7 @@ const table: Record<string, [name: string, inputs: number, file: string, exporte
     ['settings', 500, 'parsers', 'settings'],
     ['server-settings', 200, 'parsers', 'serverInput'],
     ['join-tokens', 200, 'parsers', 'joinTokens'],
+    ['identity-exports', 100, 'identity-exports'],
     ['dashboard', 120, 'dashboard'],
   ],
 }

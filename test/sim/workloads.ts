@@ -14,6 +14,7 @@ import { runMonitorRecoverySeed } from './runs/monitor-recovery.ts'
 import { runSeed } from './runs/objects.ts'
 import { runPoolSnapsSeed } from './runs/pool-snaps.ts'
 import { runImageSeed } from './runs/rbd.ts'
+import { runReplicationSeed } from './runs/replication.ts'
 import { runS3Seed } from './runs/s3.ts'
 import { runSpaceSeed } from './runs/space.ts'
 import { runStatesSeed } from './runs/states.ts'
@@ -78,6 +79,7 @@ async function runOnce({ workload, seed, snapshots, plain, pgNum }: Job, log?: L
     rbd: () => images(seed, common),
     cephfs: () => fileSystem(seed, common),
     s3: () => counted(runS3Seed, seed, common),
+    replication: () => counted(runReplicationSeed, seed, common),
     space: () => smallDisks(seed, common),
     fulldisk: () => counted(runFullDiskSeed, seed, common),
     poolsnaps: () => poolSnaps(seed, common),

@@ -73,6 +73,12 @@ async function tourSettings(call: Call, bucket: string): Promise<void> {
   await call('DeleteBucketPolicy')
   await call('PutBucketAcl', { ACL: 'public-read' })
   expect((await call('GetBucketAcl'))['Grants']).toHaveLength(2)
+  const Destination = { Bucket: `arn:aws:s3:::${bucket}-copy` }
+  await call('CreateBucket', { Bucket: `${bucket}-copy`, ObjectLockEnabledForBucket: true })
+  const ReplicationConfiguration = { Role: '', Rules: [{ ID: 'one', Status: 'Enabled', Prefix: 'a', Destination }] }
+  await call('PutBucketReplication', { ReplicationConfiguration })
+  expect(await call('GetBucketReplication')).toMatchObject({ ReplicationConfiguration })
+  await call('DeleteBucketReplication')
   await expect(call('GetBucketReplication')).rejects.toThrow(/replication configuration was not found/)
 }
 

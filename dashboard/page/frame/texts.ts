@@ -7,6 +7,7 @@ export const text = texts(
     views: {
       overview: 'Overview',
       map: 'CRUSH map',
+      disks: 'Disks',
       pgs: 'Placement groups',
       charts: 'Charts',
       timeline: 'Timeline',
@@ -18,6 +19,7 @@ export const text = texts(
       buckets: 'Buckets',
       keys: 'Access keys',
       files: 'Files',
+      replication: 'Replication',
       images: 'Images',
       objects: 'Objects',
       pools: 'Pools',
@@ -52,6 +54,7 @@ export const text = texts(
     views: {
       overview: '概览',
       map: 'CRUSH 图',
+      disks: '磁盘',
       pgs: '归置组',
       charts: '图表',
       timeline: '时间线',
@@ -63,6 +66,7 @@ export const text = texts(
       buckets: '存储桶',
       keys: '访问密钥',
       files: '文件',
+      replication: '复制',
       images: '块映像',
       objects: '对象',
       pools: '存储池',

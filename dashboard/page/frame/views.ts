@@ -25,6 +25,11 @@ export const views: Readonly<Record<ViewName, View>> = {
     icon: 'M9 3h6v5H9zM3 16h6v5H3zM15 16h6v5h-6zM12 8v4M6 16v-4h12v4',
     load: async () => (await import('../map/view.tsx')).MapView,
   },
+  disks: {
+    group: 'watch',
+    icon: 'M4 4h16v7H4zM4 13h16v7H4zM7 7.5h1M7 16.5h1',
+    load: async () => (await import('../disks/view.tsx')).DisksView,
+  },
   pgs: {
     group: 'watch',
     icon: 'M4 4h6v6H4zM14 4h6v6h-6zM4 14h6v6H4zM14 14h6v6h-6z',
@@ -71,6 +76,11 @@ export const views: Readonly<Record<ViewName, View>> = {
     icon: 'M4 6c0-3 16-3 16 0S4 9 4 6l2 13c1 2 11 2 12 0l2-13',
     audience: 'signed-in',
     load: async () => (await import('../browse/buckets/view.tsx')).BucketsView,
+  },
+  replication: {
+    group: 'data',
+    icon: 'M4 8h14l-4-4M20 16H6l4 4',
+    load: async () => (await import('../replication/view.tsx')).ReplicationView,
   },
   keys: {
     group: 'data',

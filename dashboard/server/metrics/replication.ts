@@ -5,7 +5,7 @@ import { withStore } from '../s3/store.ts'
 import type { Scrape } from './scrape.ts'
 
 /** A longer queue cannot be counted within the timeout of a scrape. */
-export const COUNTED_MAX = 40_000
+const COUNTED_MAX = 40_000
 
 export async function scrapeReplication(scrape: Scrape, host: ClusterHost): Promise<void> {
   if (host.layout().rgws.length === 0) return

@@ -20,7 +20,7 @@ export const opMaskText = (denied: readonly string[] = []): string => kinds.filt
 const kindOf = (action: string): string =>
   /^s3:(?:Get|List)/.test(action)
     ? 'read'
-    : /^s3:(?:Delete(?:Bucket|Object|ObjectVersion)|AbortMultipartUpload)$/.test(action)
+    : /^s3:(?:Delete(?:Bucket|Object|ObjectVersion)|AbortMultipartUpload|ReplicateDelete)$/.test(action)
       ? 'delete'
       : 'write'
 

@@ -63,8 +63,9 @@ export async function checkDelegation(
 ): Promise<void> {
   const isOwner = isRoot(who) && ownerIdOf(who) === bucket.owner
   if (arn === '') {
-    if (isOwner || who.admin) return
-    throw new S3Error('AccessDenied', "Only the bucket's owner can configure replication without a Role.")
+    // A subuser, a service account or a session must not gain the full permissions of its user.
+    if ((isOwner || who.admin) && !who.sessionPolicies?.length && !who.boundary) return
+    throw new S3Error('AccessDenied', "Only the bucket's owner, with unrestricted credentials, can configure replication without a Role.")
   }
   const role = await trustingRole(store, bucket, arn, nowMs)
   const keys: Keys = (name) => (name === 'iam:passedtoservice' ? [EVENT_SERVICE] : own(name))

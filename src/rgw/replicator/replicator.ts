@@ -1,6 +1,5 @@
 // The replicator of a gateway. It delivers what this gateway queues, and its sweeps find the work that other processes left behind.
 
-import { setMaxListeners } from 'node:events'
 import { forEachLimit, range } from '../../base/mod.ts'
 import { pendingEntries } from '../bucket/index.ts'
 import { type Bucket, pendingName } from '../bucket/layout.ts'
@@ -23,7 +22,6 @@ export class Replicator implements WorkListener {
 
   constructor(services: ReplicatorServices) {
     this.#services = services
-    setMaxListeners(0, this.#stopping.signal)
   }
 
   queued(bucket: Bucket, arn: string, shard: number): void {

@@ -172,6 +172,21 @@ const documents: [line: string, document: object][] = [
   ],
   ['PUT /BUCKET?accelerate', { AccelerateConfiguration: { Status: 'Enabled' } }],
   ['PUT /BUCKET?requestPayment', { RequestPaymentConfiguration: { Payer: 'Requester' } }],
+  [
+    'PUT /BUCKET?replication',
+    {
+      ReplicationConfiguration: {
+        Role: '',
+        Rule: {
+          Status: 'Disabled',
+          Priority: 1,
+          Filter,
+          DeleteMarkerReplication: { Status: 'Disabled' },
+          Destination: { Bucket: 'arn:aws:s3:::second' },
+        },
+      },
+    },
+  ],
   ['PUT /BUCKET?analytics&id=a', { AnalyticsConfiguration: { Id: 'a', Filter, StorageClassAnalysis: {} } }],
   ['PUT /BUCKET?metrics&id=a', { MetricsConfiguration: { Id: 'a', Filter } }],
   [

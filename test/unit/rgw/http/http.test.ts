@@ -130,7 +130,7 @@ describe('refusals', () => {
     ).toEqual([400, 'MalformedXML'])
   })
   test('operations and features that are not there', async () => {
-    expect(await answer('PUT', `/${Bucket}?replication`, { body: '<x/>' })).toEqual([501, 'NotImplemented'])
+    expect(await answer('PUT', `/${Bucket}?abac`, { body: '<x/>' })).toEqual([501, 'NotImplemented'])
     expect(await answer('GET', `/${Bucket}/k?annotation`)).toEqual([501, 'NotImplemented'])
     expect(await answer('PATCH', `/${Bucket}/k`)).toEqual([405, 'MethodNotAllowed'])
     expect(await answer('PUT', `/${Bucket}/k2`, { headers: { 'x-amz-write-offset-bytes': '0' } })).toEqual([501, 'NotImplemented'])

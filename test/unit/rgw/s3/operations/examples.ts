@@ -75,6 +75,11 @@ async function logging({ bucket, owner }: Setup): Promise<Fields> {
   return { BucketLoggingStatus: { LoggingEnabled: { TargetBucket: `${bucket}-logs`, TargetPrefix: 'in/' } } }
 }
 
+async function replication({ bucket, owner }: Setup): Promise<Fields> {
+  await owner('CreateBucket', { Bucket: `${bucket}-copy`, ObjectLockEnabledForBucket: true })
+  return { ReplicationConfiguration: { Role: '', Rules: [{ Status: 'Enabled', Destination: { Bucket: `arn:aws:s3:::${bucket}-copy` } }] } }
+}
+
 const prepare: Record<string, Prepare> = {
   AbortMultipartUpload: upload,
   CompleteMultipartUpload: async (setup) => {
@@ -86,6 +91,7 @@ const prepare: Record<string, Prepare> = {
   CreateMultipartUpload: () => ({ Key }),
   DeleteBucket: plain,
   DeleteBucketPolicy: plain,
+  DeleteBucketReplication: plain,
   DeleteObject: onObject(),
   DeleteObjects: async ({ put, object }) => ({ Delete: { Objects: [await put(Key, object)] } }),
   DeleteObjectTagging: onObject(),
@@ -93,7 +99,7 @@ const prepare: Record<string, Prepare> = {
   GetBucketLocation: plain,
   GetBucketPolicy: after('PutBucketPolicy', ({ bucket }) => ({ Policy: policyOf(bucket) })),
   GetBucketPolicyStatus: plain,
-  GetBucketReplication: plain,
+  GetBucketReplication: after('PutBucketReplication', replication),
   GetObject: onObject(),
   GetObjectAcl: onObject(),
   GetObjectAttributes: onObject({ ObjectAttributes: ['ObjectSize'] }),
@@ -110,6 +116,7 @@ const prepare: Record<string, Prepare> = {
   ListParts: async (setup) => (await uploadWithPart(setup)).input,
   PutBucketAcl: () => ({ ACL: 'private' }),
   PutBucketPolicy: ({ bucket }) => ({ Policy: policyOf(bucket) }),
+  PutBucketReplication: replication,
   PutObject: () => ({ Key, Body }),
   PutObjectAcl: onObject({ ACL: 'private' }),
   PutObjectLegalHold: onObject({ LegalHold: { Status: 'ON' } }),
@@ -165,8 +172,6 @@ export async function outcomeOf(call: Promise<Fields>): Promise<string> {
   } catch (error) {
     const { name, $metadata } = error as { name: string; $metadata?: { httpStatusCode?: number } }
     if (!$metadata?.httpStatusCode) throw error
-    // The only answer that GetBucketReplication has.
-    if (name === 'ReplicationConfigurationNotFoundError') return 'ok'
     if (!/^(Unknown|UnknownError|NotFound|\d+)$/.test(name)) return name
     return $metadata.httpStatusCode === 403 ? 'AccessDenied' : String($metadata.httpStatusCode)
   }

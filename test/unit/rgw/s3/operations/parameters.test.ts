@@ -287,6 +287,7 @@ const probes: Record<string, Probe> = {
     },
   ),
   // The token is a permission to enable Object Lock on an existing bucket. Every bucket has that permission.
+  'PutBucketReplication Token': async ({ outcome }) => expect(await outcome({ Token: 'any' })).toBe('ok'),
   Token: async ({ run, owner }) => {
     const ObjectLockConfiguration = { ObjectLockEnabled: 'Enabled', Rule: { DefaultRetention: { Mode: 'GOVERNANCE', Days: 1 } } }
     await run({ Token: 'any', ObjectLockConfiguration })

@@ -76,7 +76,7 @@ async function send({ method, path, query, headers, body }: Request): Promise<st
   const url = `${path}?${query.map((pair) => pair.map(encodeURIComponent).join('=')).join('&')}`
   const answer = await fixture.rgw.answer({ method, url, headers, body, signal: new AbortController().signal })
   const text = Buffer.from(answer.body).toString()
-  if (answer.status < 300 || text.includes('ReplicationConfigurationNotFoundError')) return 'ok'
+  if (answer.status < 300) return 'ok'
   // An operation that ran and failed is no refusal.
   const isRefusal =
     method === 'HEAD' ||
