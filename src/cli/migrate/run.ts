@@ -1,11 +1,12 @@
 // `sepiola migrate`: reads the flags and the server's key, runs the migration, and prints what it left behind and its totals.
-import { SepiolaError, textOf } from '../../base/mod.ts'
+import { SepiolaError } from '../../base/mod.ts'
 import { hasCluster, readLayout } from '../../datadir/layout.ts'
 import { countBuffers } from '../../env/node/heap.ts'
 import { createNodeEnv } from '../../env/node/mod.ts'
 import { type LeftBehind, type Migration, migrate, parseLocations, Report, readIdentities, type Totals } from '../../migrate/mod.ts'
 import { type Globals, parseFlags, wholeNumber } from '../common/globals.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
+import { remoteServer } from '../common/remote-server.ts'
 import { parseSize } from '../common/sizes.ts'
 import { bytesText } from '../common/text.ts'
 import { migrateUsage } from './help.ts'
@@ -90,9 +91,7 @@ export async function runMigrate(argv: readonly string[], { dir, mon }: Globals,
   const concurrency = wholeNumber('--concurrency', values.concurrency, 64, 1, 1024)
   // A command that runs inside the dashboard must not use that program's variables or network.
   if (io.cutOff) throw new SepiolaError('EPERM', "'sepiola migrate' runs only on the command line")
-  const { AWS_ACCESS_KEY_ID: accessKey, AWS_SECRET_ACCESS_KEY: secretKey, AWS_SESSION_TOKEN: sessionToken } = process.env
-  if (!accessKey || !secretKey) throw new UsageError(`missing credentials for ${url}: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY`)
-  const ca = values.ca === undefined ? undefined : textOf(await io.readFile(values.ca))
+  const server = await remoteServer(url, values, io)
   const identities = values.users === undefined ? undefined : readIdentities(await io.readFile(values.users))
   const mode = values['dry-run'] ? 'plan' : values.compare ? 'compare' : 'copy'
   const rados = await connect()
@@ -103,9 +102,8 @@ export async function runMigrate(argv: readonly string[], { dir, mon }: Globals,
   try {
     using _progress = showProgress(io, report)
     await migrate({
-      ...{ rados, from, to, mode, concurrency, bytesPerSecond, identities, report },
+      ...{ rados, server, from, to, mode, concurrency, bytesPerSecond, identities, report },
       env: createNodeEnv(),
-      server: { url, accessKey, secretKey, sessionToken, region: values.region, ca },
       webhooks: mon === undefined && hasCluster(dir) ? readLayout(dir).s3.webhooks : undefined,
       owner: values.owner,
       recheck: values.recheck,

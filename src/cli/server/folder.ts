@@ -17,7 +17,8 @@ const IMAGE_FOLDER = 'sepiola'
 /** Names that file systems, file managers and git put into a folder that is otherwise empty. */
 const HARMLESS = new Set(['lost+found', '.snapshot', '.zfs', '.DS_Store', 'Thumbs.db', 'desktop.ini', '.gitkeep', '.keep', '.gitignore'])
 const NAMES_SHOWN = 5
-const HOW_TO_MOVE = "Start the server with an empty folder, and copy the data in through S3, for example with 'mc mirror' or 'rclone copy'."
+const HOW_TO_MOVE =
+  "Start the server with an empty folder, and copy the data in with 'sepiola migrate', or through S3, for example with 'mc mirror'."
 
 function entriesIn(dir: string): Dirent[] {
   try {
