@@ -59,15 +59,17 @@ function checkSpace({ osdmap, pgmap }: MachineDependencies, pools: Pools, size: 
   const map = mapOf(osdmap)
   const stats = pgmap.osdStatsIn(map)
   const total = (key: 'totalBytes' | 'usedBytes'): number => stats.reduce((sum, stat) => sum + stat[key], 0)
-  const needed = pools.reduce((sum, pool) => sum + pgmap.poolSum(pool.id).bytes * (size - pool.size), 0)
+  const ratio = map.backfillfullRatio || 1
+  const stored = pools.reduce((sum, { id }) => sum + pgmap.poolSum(id).bytes, 0)
+  const existing = stored * (pools[0]?.size ?? 0)
+  const needed = stored * size - existing
   // A disk holds at most one replica of an object, so the rest of a very large disk does not help.
-  const once = total('usedBytes') / (pools[0]?.size ?? 1)
-  const usable = stats.reduce((sum, { totalBytes }) => sum + Math.min(totalBytes * (map.backfillfullRatio || 1), once), 0)
-  const free = Math.min(usable, total('totalBytes') - doubleCountedBytes(stats)) - total('usedBytes')
+  const usable = stats.reduce((sum, { totalBytes }) => sum + Math.min(Math.floor(totalBytes * ratio), stored), 0)
+  const free = Math.max(0, Math.min(usable - existing, (total('totalBytes') - doubleCountedBytes(stats)) * ratio - total('usedBytes')))
   if (needed > free)
     throw new SepiolaError(
       'ENOSPC',
-      `cannot keep ${size} replicas: they need ${bytesText(needed)} more, but only ${bytesText(Math.max(0, Math.round(free)))} of them fit; add a disk first`,
+      `cannot keep ${size} replicas: they need ${bytesText(needed)} more, but only ${bytesText(Math.round(free))} of them fit; add a disk first`,
     )
 }
 

@@ -109,7 +109,7 @@ export async function runGrowSeed(
     mon_balancer_min_bytes: 4 * MIB,
     target_max_misplaced_ratio: random.pick([0.25, 0.5, 1]),
     // A short log turns log-based recovery into backfill.
-    ...(random.chance(0.7) ? { osd_min_pg_log_entries: 5, osd_max_pg_log_entries: 10 } : {}),
+    ...(random.chance(0.7) ? { osd_min_pg_log_entries: 10, osd_max_pg_log_entries: 20 } : {}),
   }
   const store = random.chance(0.25) ? 'block' : 'memory'
   const commitMs = random.pick([1, 5, 20])
