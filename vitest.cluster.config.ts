@@ -5,6 +5,7 @@ import { longestFirst } from './test/support/longest-first.ts'
 const LONG = [
   'samples',
   'image',
+  'upgrade',
   'up',
   'ceph-test',
   'pack',

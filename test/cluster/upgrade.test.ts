@@ -161,16 +161,17 @@ describe.skipIf(previous.whyNot)('a cluster of the previous release', () => {
   })
 
   test("refuses the previous release's daemons afterwards, and keeps serving its clients", async () => {
+    const startOld = async (daemon: string): Promise<string> => (await on('c', 'old', 'cluster', 'start', daemon)).stderr
+    load.restarting = MACHINES.indexOf('c')
+    await Promise.all(['rgw.c-a', 'mds.c-a'].map(async (daemon) => outputOf(await on('c', 'new', 'cluster', 'kill', daemon))))
+    const [gateway] = await Promise.all(['rgw.c-a', 'mds.c-a'].map(startOld))
+    expect(gateway).toMatch(OUTDATED)
+    await expect.poll(() => readFileSync(join(dirOf('c'), 'log/mds.c-a.log'), 'utf8')).toMatch(OUTDATED)
     await down('c')
-    running.set('c', 'old')
-    const [mon, osd, mds, rgw] = ['mon.c-a', 'osd.2', 'mds.c-a', 'rgw.c-a']
     expect(await on('c', 'old', 'up', '--detach')).toMatchObject({ code: 1, stderr: expect.stringMatching(OUTDATED) })
-    const errors = await Promise.all([mon, osd, mds, rgw].map(async (name) => (await on('c', 'old', 'cluster', 'start', name)).stderr))
-    expect(errors).toEqual(
-      [/has an unknown version/, /written by a newer version \(format 3\)/, OUTDATED, OUTDATED].map((error) =>
-        expect.stringMatching(error),
-      ),
-    )
+    const [monitor, osd] = await Promise.all(['mon.c-a', 'osd.2'].map(startOld))
+    expect(monitor).toContain('has an unknown version')
+    expect(osd).toContain('written by a newer version (format 3)')
     await up('c', 'new')
     await load.stop()
     expect(load.failures).toEqual([])

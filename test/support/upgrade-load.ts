@@ -17,7 +17,7 @@ interface Stream {
 }
 
 const SLOTS = 8
-const PAUSE_MS = 60
+const PAUSE_MS = 150
 const BLOCK_BYTES = 4096
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString()
 

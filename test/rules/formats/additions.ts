@@ -11,9 +11,12 @@ export const gated: Readonly<Record<string, string>> = {
   'src/rgw/identity/accounts.ts': 'RgwAccount RgwTableHeader RgwTopic.region',
   'src/rgw/identity/groups.ts': 'RgwGroup',
   'src/rgw/identity/managed-policies.ts': 'RgwManagedPolicy RgwPolicyVersion',
-  'src/rgw/bucket/format-3.ts': 'RgwBucket.swift_archive RgwBucket.swift_history RgwBucket.owned_by_account RgwBucket.quota',
+  'src/rgw/bucket/format-3.ts': `RgwBucket.swift_archive RgwBucket.swift_history RgwBucket.owned_by_account RgwBucket.quota
+    RgwBucket.replication_epoch RgwVersion.replication RgwReplication RgwDestinationState RgwReplicationEntry RgwReplicationScan`,
   'src/rgw/events/topics.ts': 'RgwTopic.tags',
   'src/rgw/swift/expiry.ts': 'RgwMetadata.delete_at_ms',
+  'src/rgw/bucket/imports.ts': 'RgwBucket.foreign_ids RgwVersion.foreign_id RgwReplica',
+  'src/mon/core/balancer/service.ts': 'monitorServices.balancer',
 }
 
 /** The previous release ignores these, or drops them when it rewrites a record. The key says why that is safe. */
@@ -23,11 +26,16 @@ export const ignorable: Readonly<Record<string, string>> = {
     'MonCommand.oldest_tid StoredAnswer.rc StoredAnswer.client StoredAnswer.tid StoredAnswer.oldest_tid',
   'An older MDS cancels a wait by unlocking its range, as it always did.': 'FileLock.wait_id',
   'Written only by a recovery from one monitor. An older daemon ignores it, and the recovery waits for an older OSD as for a lost one.':
-    'MonMap.recovery MonRecovery AuthTickets.recovery MonRefusal.recovery_epoch OsdSuperblock.recovery_epoch',
+    'MonMap.recovery MonRecovery AuthTickets.recovery MonRefusal.recovery_epoch OsdSuperblock.recovery_epoch monitorServices.recovery',
   'Sent only to a monitor that has asked for it.': 'OsdMapOffer messageTypes.OsdMapOffer',
-  'Stored under a prefix that an older monitor replicates but never reads. Only a newer leader calls the webhook.': 'HealthWebhookState',
+  'Stored under a prefix that an older monitor replicates but never reads. Only a newer leader calls the webhook.':
+    'HealthWebhookState monitorServices.webhook',
   'Hints about free space, which a peer may lack.': 'OsdPing.cleanup_bytes OsdPing.file_system',
   'A record without it has a default, as the records of the previous release do.': `RgwAccessKey.created_ms RgwUser.unique_id
     RgwLock.hold_off RgwUpload.initiator RgwUpload.policy_headers RgwTopic.owner_id RgwEvent.recipient`,
-  'Stored in objects that the previous release never reads.': 'RgwUsage RgwUsageCategory',
+  'Stored in objects that the previous release never reads.': `RgwUsage RgwUsageCategory RgwReplicationTarget BucketRestore
+    RgwMigration RgwMigratedSetting RgwPushedVersion`,
+  'Only an importer reads it. Without it, the importer treats the object as written by a client.': 'RgwHead.origin RgwDirEntry.origin',
+  'Stored in backups, not in the cluster.': 'BackupAttributes BackupBucket BackupPool BackupRadosObject BackupSecret',
+  'An older OSD lists the heads. A backup then checks that nothing was written since its snapshot.': 'PgList.snap',
 }
