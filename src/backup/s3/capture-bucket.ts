@@ -3,10 +3,11 @@
 //
 // The record keys are: (empty) the bucket; KEY, "" its history; KEY, VERSION its head; KEY, VERSION, PIECE, STRIPE a stripe.
 import { pb } from '../../../proto/mod.ts'
-import { SepiolaError } from '../../base/mod.ts'
+import { EMPTY_BYTES, SepiolaError } from '../../base/mod.ts'
 import type { Store } from '../../rgw/store.ts'
 import {
   type Bucket,
+  decodeRecord,
   headName,
   headOf,
   historyName,
@@ -113,7 +114,10 @@ export class BucketCapture {
       this.#context.countRead(page.versions.length * ENTRY_BYTES)
       return page
     }
-    const first = await read('', KEYS_AT_A_TIME)
+    // The record of a short history lists its versions.
+    const inline = history.object.attributes?.omap?.filter((entry) => entry.key?.startsWith('v'))
+    const known = inline?.map(({ value }) => decodeRecord(pb.RgwVersion, value ?? EMPTY_BYTES, 'a version'))
+    const first = known ? { versions: known, more: false } : await read('', KEYS_AT_A_TIME)
     return (async function* () {
       yield { done: history.record }
       for (let page = first; ; page = await read(page.versions.at(-1)?.id ?? '', PAGE)) {

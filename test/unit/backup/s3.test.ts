@@ -27,6 +27,8 @@ async function fill(s3: S3): Promise<void> {
   await s3.putBucketVersioning({ Bucket, VersioningConfiguration: { Status: 'Enabled' } })
   await s3.putObject({ Bucket, Key, Body: randomBytes(5 << 19), Tagging: 'a=b', Metadata: { note: 'x' }, ChecksumAlgorithm: 'SHA256' })
   await s3.deleteObject({ Bucket, Key })
+  // This history is too long for its record.
+  for (const n of range(0, 34)) await s3.putObject({ Bucket, Key: 'many', Body: `version ${n}` })
   await s3.putObject({ Bucket, Key: 'cold/é😀', Body: 'cold', StorageClass: 'STANDARD_IA' })
   await s3.putObject({ Bucket, Key: 'empty', Body: Buffer.alloc(0), Metadata: { large: 'm'.repeat(1500) } })
   await s3.putObject({ Bucket, Key: 'sse-s3', Body: 'secret', ServerSideEncryption: 'AES256' })
@@ -86,7 +88,7 @@ test('a cluster of another size, with users and master keys of its own, serves e
   const files: Files = new Map()
   expect((await source.backUp(files)).notes).toEqual([])
 
-  await expect(target.restore(files, { chunksMax: 9 })).rejects.toThrow('interrupted')
+  await expect(target.restore(files, { chunksMax: 20 })).rejects.toThrow('interrupted')
   await expect(target.s3().headBucket({ Bucket: 'kept' })).rejects.toMatchObject({ name: 'NotFound' })
   await target.restore(files)
   await target.sim.sleep(6000)

@@ -1,14 +1,16 @@
 // The `backup` workload. Several gateways write to two buckets, the users and a plain pool under the usual faults, while backups run and
 // are killed. Each finished backup is then restored into a new cluster of another size, by a process that is killed too. It must hold:
 // - for the buckets and the users together, the state of one instant between its start and its end;
-// - for each object of the plain pool, the state of such an instant.
+// - for each object of the plain pool, the state of such an instant;
+// - with every third seed, the same for an image, and for a file system.
 // No snapshot remains after a finished backup.
 import { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
+import { hasCode } from '../../../../src/backup/errors.ts'
+import { allKinds as kinds } from '../../../../src/backup/kinds.ts'
 import { createBackup, Repository, restoreBackup } from '../../../../src/backup/mod.ts'
-import { poolsKind } from '../../../../src/backup/pools/mod.ts'
 import { s3Kind } from '../../../../src/backup/s3/mod.ts'
 import type { DataKind } from '../../../../src/backup/section.ts'
-import { Options, SepiolaError, silentLogger } from '../../../../src/base/mod.ts'
+import { Options, silentLogger } from '../../../../src/base/mod.ts'
 import { type LogSink, SimRandom } from '../../../../src/env/sim/mod.ts'
 import type { Rados } from '../../../../src/librados/mod.ts'
 import { defaultLimits } from '../../../../src/rgw/bucket/context.ts'
@@ -32,13 +34,14 @@ import {
   step,
   type Verdict,
 } from '../../scenario.ts'
-import { checkInstant, type Span, Timeline } from './timeline.ts'
+import { checkInstant, type Item, type Span, Timeline } from './timeline.ts'
+import { createVolumes, FILES, fileWriter, IMAGE, imageWriter, itemsInVolumes } from './volumes.ts'
 import { itemsAmongUsers, itemsInBucket, itemsInPool, POOL, Writer } from './writer.ts'
 
 const GATEWAYS = 3
 const RESTORES_MAX = 3
 const PASSPHRASE = 'simulated'
-const kinds = [poolsKind, s3Kind]
+const hasVolumes = (seed: number): boolean => seed % 3 === 0
 const { signal } = new AbortController()
 
 async function storeOn({ world }: SimCluster, rados: Rados, size?: number): Promise<Store> {
@@ -76,6 +79,7 @@ async function checkRestore(seed: number, files: Map<string, Uint8Array>, timeli
   const cluster = new SimCluster({
     seed,
     mons: 1,
+    mdss: hasVolumes(seed) ? 1 : 0,
     osds,
     store: 'memory',
     commitMs: 1,
@@ -92,15 +96,19 @@ async function checkRestore(seed: number, files: Map<string, Uint8Array>, timeli
     const store = await storeOn(cluster, rados)
     const found = new Set([...(await itemsAmongUsers(store)), ...(await itemsInPool(await rados.openPool(POOL), timeline))])
     for (const name of [PLAIN, KEPT]) for (const serial of await itemsInBucket(store, timeline, name, name)) found.add(serial)
-    for (const items of Map.groupBy(timeline.items, ({ place }) => (place.startsWith(POOL) ? place : 'S3')).values())
-      checkInstant(items, found, span)
+    for (const serial of hasVolumes(seed) ? await itemsInVolumes(rados, timeline) : []) found.add(serial)
+    const unitOf = ({ place }: Item): string => ([POOL, IMAGE, FILES].some((name) => place.startsWith(name)) ? place : 'S3')
+    for (const items of Map.groupBy(timeline.items, unitOf).values()) checkInstant(items, found, span)
   }
   const verdict = await runScenario(
     seed,
     cluster,
     async () => {
       await cluster.mkfs()
-      await boot(cluster, 'pools', async (rados) => random.chance(0.7) && storeOn(cluster, rados))
+      await boot(cluster, 'pools', async (rados) => {
+        if (random.chance(0.7)) await storeOn(cluster, rados)
+        if (hasVolumes(seed)) await rados.monCommand({ prefix: 'fs volume create', name: 'cephfs' })
+      })
       await untilDone(cluster, 'restore', restore, (life) => random.float() * 200 * 1.5 ** life)
       await untilDone(cluster, 'check', check)
     },
@@ -116,20 +124,20 @@ export async function runBackupSeed(
   const random = new SimRandom(seed, 'plan')
   const drawn = planOf(seed, random, { snapshots: false, coordination: false, changePgNum: false, plain })
   const plan = { ...drawn, options: { ...drawn.options, ...(seed % 4 === 0 && { mon_initial_format: 2 }) } }
-  const cluster = clusterOf(seed, plan, log)
+  const cluster = clusterOf(seed, plan, log, hasVolumes(seed) ? 1 : 0)
   const { world } = cluster
   const timeline = new Timeline()
   const files = new Map<string, Uint8Array>()
   const finished: { readonly id: string; readonly span: Span }[] = []
   const counts: Record<string, number> = {}
   const count = (what: string): number => (counts[what] = (counts[what] ?? 0) + 1)
-  const running = new Set<string>()
+  const running = new Map<string, keyof typeof roles>()
   /** The writers make no pauses before this time, so that many writes meet a backup's snapshots. */
   let [rushUntilMs, stopped] = [0, false]
 
   const answers = ['ENOSPC', 'EDQUOT', 'ETIMEDOUT', 'EAGAIN', ...(plan.faults.includes('unreadable') ? ['EIO'] : [])]
   const tolerate = (error: unknown): void => {
-    if (!(error instanceof S3Error || (error instanceof SepiolaError && answers.includes(error.code)))) throw error
+    if (!(error instanceof S3Error || hasCode(error, ...answers))) throw error
     count(error.code)
   }
   const repeat = async (process: string, work: () => Promise<unknown>, pauseMs: () => number): Promise<void> => {
@@ -151,14 +159,14 @@ export async function runBackupSeed(
     for (const path of files.keys()) if (path.startsWith('locks/')) files.delete(path)
     const repository = await Repository.open(rados.env, memoryTarget(files, rados.env), PASSPHRASE)
     const span = timeline.begin()
-    const rushed: DataKind = {
-      ...s3Kind,
+    const rushed = (kind: DataKind): DataKind => ({
+      ...kind,
       capture(context) {
-        rushUntilMs = world.nowMs + 200
-        return s3Kind.capture(context)
+        if (kind === s3Kind || hasVolumes(seed)) rushUntilMs = world.nowMs + 150
+        return kind.capture(context)
       },
-    }
-    const { id, notes } = await createBackup(repository, rados, { kinds: [poolsKind, rushed], signal })
+    })
+    const { id, notes } = await createBackup(repository, rados, { kinds: kinds.map(rushed), signal })
     timeline.end(span)
     finished.push({ id, span })
     const damage = notes.find((note) => note.includes('damaged'))
@@ -171,18 +179,30 @@ export async function runBackupSeed(
     await repeat(
       process,
       () => backUp(rados),
-      () => random.float() * 2000,
+      () => random.float() * 3000,
     )
   }
-  const born = (role: 'gateway' | 'operator'): void => {
+  const volume = (writerOf: typeof imageWriter) => async (process: string) => {
+    const own = new SimRandom(seed, process)
+    const write = await writerOf(await cluster.connect(process), timeline, own)
+    await repeat(process, write, () => own.float() * (world.nowMs < rushUntilMs ? 10 : 300))
+  }
+  const roles = { gateway, operator, image: volume(imageWriter), mount: volume(fileWriter) }
+  const born = (role: keyof typeof roles): void => {
     const process = `client.${role}${count(`${role}s`)}`
-    running.add(process)
+    running.set(process, role)
     cluster.clients.push(process)
-    ;({ gateway, operator })[role](process).catch(reportFailure(cluster, process))
+    // A client that the cluster has blocklisted exits, and so does one that cannot start on a full cluster.
+    const exit = (error: unknown): void => {
+      if (!hasCode(error, 'ESHUTDOWN')) tolerate(error)
+      cluster.kill(process)
+    }
+    roles[role](process).catch(exit).catch(reportFailure(cluster, process))
   }
   world.onDeath((process) => {
-    const role = process.includes('gateway') ? 'gateway' : 'operator'
-    if (running.delete(process) && !stopped) world.scheduler.after(500, undefined, 'world', () => stopped || born(role))
+    const role = running.get(process)
+    running.delete(process)
+    if (role) world.scheduler.after(500, undefined, 'world', () => stopped || born(role))
   })
 
   const lanes = new FaultLanes(cluster, random)
@@ -196,12 +216,13 @@ export async function runBackupSeed(
       if (random.chance(0.5)) await classes.placementOf(COLD)
       await buckets.create(PLAIN, 'owner', 0)
       await buckets.create(KEPT, 'owner', 0, '', { versioning: 'Enabled' })
+      if (hasVolumes(seed)) await createVolumes(rados)
       await Repository.create(rados.env, memoryTarget(files, rados.env), PASSPHRASE, 4)
     })
     for (let n = 0; n < GATEWAYS; n++) born('gateway')
-    born('operator')
+    for (const role of hasVolumes(seed) ? (['operator', 'image', 'mount'] as const) : (['operator'] as const)) born(role)
     for (let n = 0; n < plan.faultLanes; n++) lanes.startRandom(plan.faults, plan.faultGapMsMax)
-    lanes.startEvery(5000, () => running.size > 0 && cluster.kill(random.pick([...running])))
+    lanes.startEvery(5000, () => running.size > 0 && cluster.kill(random.pick([...running.keys()])))
     const end = world.nowMs + Math.min(plan.workloadMs, 10_000)
     await step(cluster, 'workload', () => world.nowMs >= end, plan.workloadMs + 1000)
     await lanes.end()
@@ -209,7 +230,7 @@ export async function runBackupSeed(
     const known = finished.length
     await step(cluster, 'a backup without faults', () => finished.length > known, CONVERGE_MS_MAX)
     stopped = true
-    for (const process of [...running]) cluster.kill(process)
+    for (const process of [...running.keys()]) cluster.kill(process)
     const chosen = [...random.shuffle(finished.slice(0, -1)).slice(0, RESTORES_MAX - 1), ...finished.slice(-1)]
     for (const { id, span } of chosen) await checkRestore(seed, files, timeline, id, span)
     Object.assign(counts, { backups: finished.length, restores: chosen.length })

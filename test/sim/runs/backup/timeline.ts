@@ -57,3 +57,11 @@ export function checkInstant(items: readonly Item[], found: ReadonlySet<number>,
   const shown = fewest?.slice(0, 5).map((item) => `${found.has(item.serial) ? 'has' : 'lacks'} ${JSON.stringify(item)}`)
   throw new Error(`no instant of the backup ${JSON.stringify(backup)} explains what was restored; at best it ${shown?.join(', and ')}`)
 }
+
+/** Returns the serial number of a restored item. @throws Error if the item had another place or other data. */
+export function checked({ items }: Timeline, serial: number, place: string, data: Uint8Array | undefined): number {
+  const item = items[serial]
+  if (item?.place !== place || !data || !dataOf(item).equals(data))
+    throw new Error(`${place} was restored with data that nobody wrote to it`)
+  return serial
+}

@@ -6,7 +6,7 @@ import { allVersions } from '../../../../src/rgw/bucket/list-versions.ts'
 import { uploadOfBytes } from '../../../../src/rgw/request/verified-body.ts'
 import type { Store } from '../../../../src/rgw/store.ts'
 import { COLD, KEPT, PLAIN, readData, STRIPE_BYTES } from '../../clients/s3-gateway.ts'
-import { dataOf, type Item, type Timeline } from './timeline.ts'
+import { checked, dataOf, type Item, type Timeline } from './timeline.ts'
 
 export const POOL = 'loose'
 export const USERS = 'users'
@@ -88,13 +88,6 @@ export class Writer {
     const remove = () => objects.remove(bucket, key, undefined, { versionId })
     return { item, remove, ...(name === PLAIN && { replace: () => this.#s3Object(name, key, item) }) }
   }
-}
-
-function checked({ items }: Timeline, serial: number, place: string, data: Uint8Array | undefined): number {
-  const item = items[serial]
-  if (item?.place !== place || !data || !dataOf(item).equals(data))
-    throw new Error(`${place} was restored with data that nobody wrote to it`)
-  return serial
 }
 
 /** Returns the items in a restored bucket. @throws Error if its listing, its heads and its data disagree. */
