@@ -1,5 +1,7 @@
 // Adds a daemon to a running cluster. The first machine creates it as client.admin. A machine that has joined requests it from the
 // monitors.
+import { SepiolaError } from '../../src/base/mod.ts'
+import { readDiskRecords } from '../../src/datadir/disk-records.ts'
 import type { AdminCommand } from '../../src/datadir/keys.ts'
 import { type ClusterLayout, daemonsOf, hasJoined, type JoinedLayout, readLayout } from '../../src/datadir/layout.ts'
 import { checkJoined } from '../config/machine-settings.ts'
@@ -30,8 +32,7 @@ async function requestDaemon(dir: string, kind: 'osd' | 'mds' | 'rgw', session: 
 
 type Warn = (text: string) => void
 
-/** As `addOsd`, for a caller that holds the directory lock. @returns the OSD's name. */
-export async function createOsd(dir: string, given: OsdPlace, admin: AdminCommand, warn: Warn): Promise<string> {
+async function createOsd(dir: string, given: OsdPlace, admin: AdminCommand, warn: Warn): Promise<string> {
   const { disk: text, ...location } = given
   const disk = text === undefined ? undefined : diskPath(text)
   const add = async (command: AdminCommand, create: () => Promise<string>): Promise<string> =>
@@ -45,6 +46,21 @@ export async function createOsd(dir: string, given: OsdPlace, admin: AdminComman
       "cannot set a CRUSH location for an OSD on a machine that has joined a cluster. Add the OSD without a location, then move the machine's host bucket with 'sepiola osd crush move'",
     )
   return asMember(dir, (session) => add(session.command, () => requestDaemon(dir, 'osd', session, disk)))
+}
+
+/**
+ * Adds an OSD that the options of a start request. The caller must hold the directory lock.
+ * @returns its name, or undefined if a path that was in use before holds a disk that is refused, which must not fail every boot.
+ */
+export async function addOsdAtStart(dir: string, place: OsdPlace, admin: AdminCommand, warn: Warn): Promise<string | undefined> {
+  const isKnown = readDiskRecords(dir).disks.some(({ path }) => path === place.disk)
+  try {
+    return await createOsd(dir, place, admin, warn)
+  } catch (error) {
+    if (!isKnown || !(error instanceof SepiolaError) || !['EEXIST', 'EBUSY', 'EACCES'].includes(error.code)) throw error
+    warn(error.message)
+    return undefined
+  }
 }
 
 /**

@@ -7,7 +7,7 @@ import { askMonitors, ensureKey } from '../../src/datadir/keys.ts'
 import { daemonsOf, hasJoined, parseDaemonId } from '../../src/datadir/layout.ts'
 import type { MachineRow } from '../../src/mon/types.ts'
 import { changesS3 } from '../config/machine-settings.ts'
-import { createOsd } from '../machines/add-daemon.ts'
+import { addOsdAtStart } from '../machines/add-daemon.ts'
 import { announce } from '../machines/announce.ts'
 import { type DaemonRequest, updateMembership } from '../machines/membership.ts'
 import { checkOptionFormats } from '../machines/option-formats.ts'
@@ -73,7 +73,8 @@ export class MultiHostStartup {
     await Promise.all(named('osd', 'mds').map((name) => this.#start(name)))
     if (!session) return { status: undefined, missing: [...this.#missing.values()], waiting: found as string }
     for (const place of this.#prepared.newOsds) {
-      const name = await createOsd(cluster.dir, place, session.command, this.#options.onWarning ?? emitWarning)
+      const name = await addOsdAtStart(cluster.dir, place, session.command, this.#options.onWarning ?? emitWarning)
+      if (name === undefined) continue
       this.#missing.delete(name)
       await this.#start(name)
     }

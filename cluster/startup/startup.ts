@@ -8,7 +8,7 @@ import { isOsdPresent } from '../../src/datadir/disks.ts'
 import { askMonitors, ensureKey } from '../../src/datadir/keys.ts'
 import { daemonsOf, isAmongOthers, parseDaemonId } from '../../src/datadir/layout.ts'
 import type { ClusterOptions } from '../config/options.ts'
-import { createOsd } from '../machines/add-daemon.ts'
+import { addOsdAtStart } from '../machines/add-daemon.ts'
 import { announce } from '../machines/announce.ts'
 import { awaitMonitor, makeMonitor, settleMonitors } from '../provision/monitors.ts'
 import type { PreparedCluster } from '../provision/prepare.ts'
@@ -87,7 +87,8 @@ class Startup {
     ran()
     await this.#addMonitors()
     for (const place of newOsds) {
-      const name = await createOsd(this.#cluster.dir, place, this.#cluster.command, this.#options.onWarning ?? emitWarning)
+      const name = await addOsdAtStart(this.#cluster.dir, place, this.#cluster.command, this.#options.onWarning ?? emitWarning)
+      if (name === undefined) continue
       this.#missing.delete(name)
       await this.#start(name)
     }

@@ -64,6 +64,12 @@ describe.skipIf(await whyNoDisk('tmpfs'))('two machines with mounted disks', () 
     await refused('one', 'cluster add-osd --disk @copy', /running on two, so this disk is a copy/)
     expect(await ok('one', 'cluster ls')).not.toContain('osd.1')
     await refused('one', 'cluster add-osd --disk @mnt/b', /not mounted/)
+    // A service repeats its command at every boot, whatever is mounted then.
+    await ok('two', 'down')
+    await host.shell('mkdir clone; cp -a mnt/a/sepiola-osd clone; mount --bind clone mnt/c')
+    expect(await ok('two', `${JOIN} --disk @mnt/c`)).toMatch(/this disk is a copy.*osd\.2 could not start: .* holds another OSD/s)
+    await host.shell('umount mnt/c')
+    await ok('two', 'cluster start osd.2')
   })
 
   test('that machine replaces a failed disk, although no other OSD can take its data', async () => {

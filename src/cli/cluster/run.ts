@@ -43,8 +43,8 @@ const signalPattern = /^(?:SIG)?(KILL|TERM|INT|HUP|QUIT|ABRT|SEGV|STOP|CONT)$/
 /** Returns a function that sends a monitor command and resolves with its output. */
 const commandOf =
   (rados: Rados) =>
-  async (args: Readonly<Record<string, unknown>>): Promise<Uint8Array> => {
-    const { rc, outs, out } = await rados.monCommand(args)
+  async (args: Readonly<Record<string, unknown>>, data?: Uint8Array): Promise<Uint8Array> => {
+    const { rc, outs, out } = await rados.monCommand(args, data)
     if (rc < 0) throw RadosError.of(rc, outs)
     return out
   }
