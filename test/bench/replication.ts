@@ -91,10 +91,12 @@ await source.putBucketReplication({ Bucket, ReplicationConfiguration: { Role: ''
 
 const status = (): Promise<ReplicationStatus[]> => near.json('replication', 'status')
 async function drained(): Promise<void> {
+  const deadline = performance.now() + 90_000 + 50 * OBJECTS
   for (let rows = await status(); rows.some(({ pending, scanning }) => pending > 0 || scanning); rows = await status()) {
     console.log(
       rows.map(({ destination, pending, lag_seconds, error = '' }) => `${destination}: ${pending}, ${lag_seconds} s ${error}`).join('; '),
     )
+    assert(performance.now() < deadline, 'the backlog does not drain')
     await pause(1000)
   }
   assert.deepEqual(await near.json('replication', 'failures', '--bucket', Bucket), [])
@@ -137,11 +139,13 @@ assert.deepEqual(await listing(second, true), await listing(source, true))
 if (third) {
   const [own, copies] = [await listing(source, false), await listing(third, false)]
   let duplicates = 0
-  // MinIO derives the ETag of an encrypted object in its own way.
-  for (const [key, versions] of [...own].filter(([key]) => key !== 'encrypted')) {
-    const missing = versions.filter((version) => !copies.get(key)?.includes(version))
+  // MinIO derives the ETag of an encrypted object in its own way, and omits a marker that would hide no object.
+  const isObject = (version: string): boolean => !version.includes('marker')
+  for (const [key, versions] of [...own].filter(([key, all]) => key !== 'encrypted' && all.some(isObject))) {
+    const wanted = versions.filter((version) => isObject(version) || version.startsWith('true'))
+    const missing = wanted.filter((version) => !copies.get(key)?.includes(version))
     assert.deepEqual({ key, missing }, { key, missing: [] })
-    duplicates += (copies.get(key)?.length ?? 0) - versions.length
+    duplicates += (copies.get(key)?.filter(isObject).length ?? 0) - versions.filter(isObject).length
   }
   console.log(`MinIO has every version, and ${duplicates} duplicates`)
 }

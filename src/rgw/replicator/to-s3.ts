@@ -40,7 +40,11 @@ export class S3Sender implements Sender {
 
   async copy(outgoing: Outgoing): Promise<string> {
     const { opened, version, state } = outgoing
-    if (!opened) return idIn((await this.#client.send(this.#request(outgoing, 'DELETE', {}, this.#replicaHeaders()))).headers)
+    if (!opened) {
+      const { headers } = await this.#client.send(this.#request(outgoing, 'DELETE', {}, this.#replicaHeaders()))
+      // MinIO creates no marker for a key that has no version.
+      return headers['x-amz-version-id'] === undefined ? '' : idIn(headers)
+    }
     const { mode, until, hold } = this.#lockValues(version.lock)
     const headers = {
       ...headersOf(opened.head, state),
@@ -66,6 +70,7 @@ export class S3Sender implements Sender {
       const body = xmlDocument(root, content)
       return this.#client.send(this.#request(outgoing, 'PUT', { [sub]: '', versionId: state.remoteId ?? '' }, md5Header(body), body))
     }
+    if (!state.remoteId) return
     // A delete marker has nothing to update. S3 answers 405 if the marker exists.
     if (!opened)
       return void (await this.#client.send(this.#request(outgoing, 'HEAD', { versionId: state.remoteId ?? '' })).catch(ignoring(405)))
