@@ -107,6 +107,17 @@ describe.skipIf(!hasChromium)('the live views', () => {
       await sees('tr', row)
   })
 
+  test('list the disks, and say what to do about one that is down', async () => {
+    await tab.show('disks')
+    await sees('tr', /^osd\.2.*up.*% .*GiB/)
+    await cluster.stopDaemon('osd.2')
+    await sees('tr', /^osd\.2.*down/)
+    await sees('code', "cluster.start('osd.2')")
+    expect(await barriers(tab.page)).toEqual([])
+    await cluster.start('osd.2')
+    await cluster.waitForClean()
+  })
+
   test('keep working without a quorum, and report what is stale', async () => {
     await tab.show('overview')
     await Promise.all([cluster.pause('mon.a'), cluster.pause('osd.1')])

@@ -82,6 +82,11 @@ export const views: Readonly<Record<ViewName, View>> = {
     icon: 'M4 8h14l-4-4M20 16H6l4 4',
     load: async () => (await import('../replication/view.tsx')).ReplicationView,
   },
+  backups: {
+    group: 'data',
+    icon: 'M3 4h18v4H3zM5 8v12h14V8M10 12h4',
+    load: async () => (await import('../backups/view.tsx')).BackupsView,
+  },
   keys: {
     group: 'data',
     icon: 'M8 11a4 4 0 1 0 .01 0M11 12l8-8M16 7l3 3',
