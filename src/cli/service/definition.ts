@@ -16,6 +16,8 @@ export interface ServiceDefinition {
   readonly hasPrivilegedPort: boolean
 }
 
+/** The time that the daemons may take to start, after the wait for addresses and disks. If they take longer, they are stopped. */
+export const START_SECONDS = 240
 /** The time that the daemons may take to stop. Each of their four stages has 10 seconds, and 10 more after SIGKILL. */
 export const STOP_SECONDS = 120
 export const RESTART_SECONDS = 5

@@ -10,6 +10,7 @@ import { takeNotifier } from '../../env/node/service-manager.ts'
 import type { Globals } from '../common/globals.ts'
 import type { CliIo } from '../common/io.ts'
 import { parseServiceArguments, type ServiceArguments } from './arguments.ts'
+import { START_SECONDS } from './definition.ts'
 import { installService, printService, uninstallService } from './install.ts'
 
 function readyText(cluster: Cluster): string {
@@ -43,7 +44,14 @@ async function serve({ dir, waitSeconds, variables, server }: ServiceArguments, 
     return
   }
   const dashboard = existsSync(paths.dashboard(dir))
-  await using cluster = await Cluster.start({ dir, mode: 'processes', dashboard, onWarning: report, signal })
+  await using cluster = await Cluster.start({
+    dir,
+    mode: 'processes',
+    dashboard,
+    onWarning: report,
+    signal,
+    timeoutMs: START_SECONDS * 1000,
+  })
   for (const note of cluster.notes) report(`note: ${note}`)
   await onReady(cluster)
   await supervise(cluster, dashboard, signal, report)

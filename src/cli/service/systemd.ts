@@ -1,10 +1,7 @@
 // The text of a systemd unit. Quoting follows systemd.syntax(7), and the specifiers and variables of systemd.unit(5) and systemd.service(5).
 import { SANDBOXED_FOLDERS } from '../../env/node/service-manager.ts'
 import { UsageError } from '../common/io.ts'
-import { OPEN_FILES_MAX, RESTART_SECONDS, type ServiceDefinition, STOP_SECONDS } from './definition.ts'
-
-/** The time that the daemons may take to start, after the wait for addresses and disks. */
-const START_SECONDS = 240
+import { OPEN_FILES_MAX, RESTART_SECONDS, type ServiceDefinition, START_SECONDS, STOP_SECONDS } from './definition.ts'
 
 const quoted = (word: string): string => `"${word.replace(/["\\]/g, '\\$&').replaceAll('%', '%%')}"`
 
@@ -42,7 +39,7 @@ User=${user}
 ExecStart=${commandLine(command)}
 Restart=on-failure
 RestartSec=${RESTART_SECONDS}
-TimeoutStartSec=${waitSeconds + START_SECONDS}
+TimeoutStartSec=${waitSeconds + START_SECONDS + STOP_SECONDS}
 TimeoutStopSec=${STOP_SECONDS}
 # The main process stops the daemons in order, and restarts a daemon that the kernel has killed.
 KillMode=mixed

@@ -1,7 +1,7 @@
 // An OSD's part in a recovery from one monitor (src/mon/core/recovery/service.ts).
 //
 // - While the monitor collects maps, the OSD offers those that the monitor lacks.
-// - Once the OSD has seen a recovery, it never uses the earlier monitors again, even after a restart.
+// - Once the OSD has seen a recovery, it never uses the earlier monitors again, even after a restart (from format 3).
 // - An OSD that has maps of the earlier monitors with epochs that the recovered monitor has reused stops. Its PGs' history cannot be trusted.
 import type { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
@@ -38,7 +38,9 @@ export class MonitorRecovery {
   accepts(recovery: Recovery | undefined, mon: MonLink): boolean {
     const epoch = recovery?.epoch ?? 0
     if (epoch < this.#maps.recoveryEpoch) return false
-    if (epoch > this.#maps.recoveryEpoch) this.#maps.recordRecovery(epoch).catch((error) => this.#host.fatal(error))
+    // Before format 3, a monitor may still return to a release that does not report the recovery.
+    const mayRecord = (this.#maps.recent(this.#maps.newest)?.format ?? 0) >= 3
+    if (mayRecord && epoch > this.#maps.recoveryEpoch) this.#maps.recordRecovery(epoch).catch((error) => this.#host.fatal(error))
     this.#isCollecting = epoch > 0 && !recovery?.osdEpoch
     if (this.#isCollecting && !this.#isOffering) void this.#keepOffering(mon)
     if (!recovery?.osdEpoch) return true

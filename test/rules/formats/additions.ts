@@ -9,6 +9,7 @@ export const gated: Readonly<Record<string, string>> = {
     RgwUser.bucket_quota RgwUser.denied_ops RgwUser.placement RgwUser.placement_tags RgwUser.no_new_buckets
     RgwRole.account_id RgwRole.root_uid RgwRole.boundary`,
   'src/rgw/identity/accounts.ts': 'RgwAccount RgwTableHeader RgwTopic.region',
+  'src/osd/daemon/monitor-recovery.ts': 'OsdSuperblock.recovery_epoch',
   'src/rgw/identity/groups.ts': 'RgwGroup',
   'src/rgw/identity/managed-policies.ts': 'RgwManagedPolicy RgwPolicyVersion',
   'src/rgw/bucket/format-3.ts': `RgwBucket.swift_archive RgwBucket.swift_history RgwBucket.owned_by_account RgwBucket.quota
@@ -26,7 +27,7 @@ export const ignorable: Readonly<Record<string, string>> = {
     'MonCommand.oldest_tid StoredAnswer.rc StoredAnswer.client StoredAnswer.tid StoredAnswer.oldest_tid',
   'An older MDS cancels a wait by unlocking its range, as it always did.': 'FileLock.wait_id',
   'Written only by a recovery from one monitor. An older daemon ignores it, and the recovery waits for an older OSD as for a lost one.':
-    'MonMap.recovery MonRecovery AuthTickets.recovery MonRefusal.recovery_epoch OsdSuperblock.recovery_epoch monitorServices.recovery',
+    'MonMap.recovery MonRecovery AuthTickets.recovery MonRefusal.recovery_epoch monitorServices.recovery',
   'Sent only to a monitor that has asked for it.': 'OsdMapOffer messageTypes.OsdMapOffer',
   'Stored under a prefix that an older monitor replicates but never reads. Only a newer leader calls the webhook.':
     'HealthWebhookState monitorServices.webhook',

@@ -104,7 +104,7 @@ export async function runMonitorRecoverySeed(
     for (let n = 0; n < 350; n++) {
       await finish('a new map', cluster.insist(toggleFlag(n)))
       // The PGs must report that they are clean at a later epoch.
-      if (n === 280) await crash('osd.0', 1000).then(() => finish('reports', world.sleep(30_000)))
+      for (const osd of n === 280 ? ['osd.0', 'osd.1'] : []) await crash(osd, 1000).then(() => finish('reports', world.sleep(15_000)))
     }
   }
 
