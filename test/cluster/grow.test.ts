@@ -22,7 +22,7 @@ function startLoad(host: Host, settings: LoadSettings): (line: string | number) 
   const reports = createInterface({ input: child.stdout })[Symbol.asyncIterator]()
   return async (line) => {
     child.stdin.write(`${line}\n`)
-    return JSON.parse((await reports.next()).value)
+    return JSON.parse((await reports.next()).value as string)
   }
 }
 
