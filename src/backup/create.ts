@@ -1,5 +1,5 @@
 // `backup create`: runs each kind of data against the repository, and records checkpoints from which a killed backup resumes.
-import { version } from '../base/mod.ts'
+import { isoStamp, version } from '../base/mod.ts'
 import type { Rados } from '../librados/mod.ts'
 import { isDamage } from './errors.ts'
 import type { ChunkStore } from './repository/chunk-store.ts'
@@ -7,7 +7,7 @@ import type { RepositoryLock } from './repository/lock.ts'
 import { type Manifest, newBackupId, type Repository } from './repository/repository.ts'
 import { sectionOpener, TreeWriter } from './repository/tree.ts'
 import { type CaptureContext, type ChunkId, type DataKind, type SectionWriter, SNAPSHOT_PREFIX } from './section.ts'
-import { type BackupStatus, updateStatus } from './status.ts'
+import { updateStatus } from './status.ts'
 
 const CHECKPOINT_MS = 30_000
 
@@ -39,17 +39,16 @@ function previousRecords(store: ChunkStore, earlier: readonly Manifest[]): (sect
 export const createBackup = (repository: Repository, rados: Rados, options: CreateOptions): Promise<Manifest> =>
   repository.locked('create', async (lock) => {
     const { env, keys, target } = repository
-    const report = (status: Omit<BackupStatus, 'location'>) =>
-      updateStatus(rados, keys.repositoryId, { location: target.location, ...status })
-    const attempt = { startedMs: env.clock.now() }
-    await report({ attempt })
+    const attempt = { repository: keys.repositoryId, target: target.location, attempted: isoStamp(env.clock.now()), error: undefined }
+    await updateStatus(rados, { ...attempt, state: 'unfinished' })
     try {
       const manifest = await create(repository, rados, lock, options)
       const { id, startedMs, finishedMs, bytesWritten } = manifest
-      await report({ succeeded: { id, startedMs, finishedMs, bytesWritten }, attempt: undefined })
+      const latest = { id, started: isoStamp(startedMs), finished: isoStamp(finishedMs), bytes_written: bytesWritten }
+      await updateStatus(rados, { ...attempt, state: 'ok', latest })
       return manifest
     } catch (error) {
-      await report({ attempt: { ...attempt, error: String((error as Error).message).slice(0, 1000) } }).catch(() => {})
+      await updateStatus(rados, { ...attempt, state: 'failed', error: String((error as Error).message).slice(0, 1000) }).catch(() => {})
       throw error
     }
   })

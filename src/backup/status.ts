@@ -5,14 +5,16 @@ import { absent } from './errors.ts'
 
 const PREFIX = 'backup/status/'
 
+/** Times are in ISO 8601. */
 export interface BackupStatus {
-  readonly location: string
-  /** The latest backup that finished. */
-  readonly succeeded?:
-    | { readonly id: string; readonly startedMs: number; readonly finishedMs: number; readonly bytesWritten: number }
-    | undefined
-  /** A later attempt, which is running, was killed, or failed with `error`. */
-  readonly attempt?: { readonly startedMs: number; readonly error?: string } | undefined
+  readonly repository: string
+  readonly target: string
+  /** The state of the latest attempt. 'unfinished' means that it is running or was killed. */
+  readonly state: 'ok' | 'unfinished' | 'failed'
+  readonly attempted: string
+  readonly error?: string | undefined
+  /** The latest complete backup. */
+  readonly latest?: { readonly id: string; readonly started: string; readonly finished: string; readonly bytes_written: number }
 }
 
 /** Runs a `config-key` command. @returns its output. @throws SepiolaError. */
@@ -25,15 +27,15 @@ export async function configKey(rados: Pick<Rados, 'monCommand'>, verb: string, 
 function parseStatus(text: string | undefined): BackupStatus | undefined {
   try {
     const status = JSON.parse(text ?? '')
-    return typeof status.location === 'string' ? status : undefined
+    return typeof status.target === 'string' ? status : undefined
   } catch {
     // An administrator can set the key to anything.
     return undefined
   }
 }
 
-export async function updateStatus(rados: Rados, repositoryId: string, change: BackupStatus): Promise<void> {
-  const key = PREFIX + repositoryId
+export async function updateStatus(rados: Rados, change: BackupStatus): Promise<void> {
+  const key = PREFIX + change.repository
   await configKey(rados, 'set', key, JSON.stringify({ ...parseStatus(await absent(configKey(rados, 'get', key))), ...change }))
 }
 

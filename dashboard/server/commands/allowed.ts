@@ -16,6 +16,7 @@ const allowed: readonly string[] = [
   'config set|rm osd osd_recovery_sleep_ms',
   'df',
   'disk ls',
+  'backup status',
   'auth ls|get|get-or-create|caps|rm',
   'user ls|info|stats|create|modify|suspend|enable|rm',
   'key create|rm',

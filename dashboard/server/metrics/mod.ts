@@ -2,6 +2,7 @@
 // result.
 import type { ClusterHost } from '../host.ts'
 import { HttpError, type Routes } from '../http/route.ts'
+import { scrapeBackups } from './backups.ts'
 import { CONTENT_TYPE, type Exposition } from './exposition.ts'
 import { scrapeFileSystems } from './file-systems.ts'
 import { scrapeGateways } from './gateways.ts'
@@ -25,7 +26,7 @@ export function routes(host: ClusterHost): Routes {
       scrapeQuorum(scrape, monitors),
       work.scrape(scrape),
       scrapeReplication(scrape, host),
-      ...[scrapeOsdMap, scrapeSpace, scrapePgs, scrapeFileSystems, scrapeGateways].map((part) => part(scrape)),
+      ...[scrapeOsdMap, scrapeSpace, scrapePgs, scrapeFileSystems, scrapeGateways, scrapeBackups].map((part) => part(scrape)),
     ])
     return scrape.out
   }

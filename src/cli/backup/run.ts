@@ -1,4 +1,4 @@
-// `sepiola backup create|list|verify|restore|prune`.
+// `sepiola backup create|list|verify|restore|prune|status`.
 import { isAbsolute, relative, resolve } from 'node:path'
 import {
   allKinds,
@@ -11,6 +11,7 @@ import {
   type Selection,
   verifyBackups,
 } from '../../backup/mod.ts'
+import { backupStatuses } from '../../backup/status.ts'
 import { isoStamp } from '../../base/mod.ts'
 import { FAILED } from '../common/exit-code.ts'
 import { type Globals, parseFlags } from '../common/globals.ts'
@@ -192,7 +193,15 @@ async function prune(call: Call): Promise<number> {
   return 0
 }
 
-const handlers: Readonly<Record<BackupCommand, (call: Call) => Promise<number>>> = { create, list, verify, restore, prune }
+async function status({ args, usage, io, connect }: Call): Promise<number> {
+  parseFlags(args, {}, { min: 0, max: 0, usage })
+  const statuses = await backupStatuses(await connect())
+  const rows = statuses.map(({ target, latest, state, error }) => [target, latest?.id ?? 'none', error ? `${state}: ${error}` : state])
+  print(io, statuses, table(['TARGET', 'LATEST BACKUP', 'LATEST ATTEMPT'], rows))
+  return 0
+}
+
+const handlers: Readonly<Record<BackupCommand, (call: Call) => Promise<number>>> = { create, list, verify, restore, prune, status }
 
 export async function runBackup(argv: readonly string[], globals: Globals, io: CliIo, connect: Connect): Promise<number> {
   const found = findCommand(backupTool, argv)

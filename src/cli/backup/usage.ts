@@ -17,13 +17,17 @@ const commands = {
     '[--keep-last N] [--keep-daily N] [--keep-weekly N] [--keep-monthly N] [--backup ID] [--dry-run]',
     'Removes the backups that no --keep rule keeps, and frees their space. Without rules, it keeps all backups.',
   ],
+  status: ['', 'Shows the latest backup of this cluster to each target, and whether a later attempt failed. It needs no passphrase.'],
 } as const
 export type BackupCommand = keyof typeof commands
 
 export const backupTool: Tool = {
   name: 'backup',
   usages: Object.fromEntries(
-    Object.entries(commands).map(([name, [args]]) => [name, `sepiola backup ${name} TARGET ${args && `${args} `}${COMMON}`]),
+    Object.entries(commands).map(([name, [args]]) => [
+      name,
+      name === 'status' ? 'sepiola backup status' : `sepiola backup ${name} TARGET ${args && `${args} `}${COMMON}`,
+    ]),
   ),
   does: Object.fromEntries(Object.entries(commands).map(([name, [, does]]) => [name, does])),
   aliases: { ls: 'list' },
@@ -47,5 +51,5 @@ export const backupTool: Tool = {
     '--keep-monthly': 'the same for months',
   },
   notes:
-    'Backups are encrypted with a passphrase. Without the passphrase, nothing can be restored. Only create and restore need a cluster.',
+    'Backups are encrypted with a passphrase. Without the passphrase, nothing can be restored. Only create, restore and status need a cluster.',
 }

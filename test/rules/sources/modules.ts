@@ -90,7 +90,7 @@ export const modules: Readonly<Record<string, Module>> = {
     publicFiles: ['node/snapshot-tree.ts', 'sftp/mod.ts', 'sftp/files.ts', 'sftp/text.ts', 'unmount-on-abort.ts'],
   },
   'src/locate': { imports: SERVICES },
-  'src/backup': { imports: SERVICES },
+  'src/backup': { imports: SERVICES, publicFiles: ['status.ts'] },
   'src/migrate': { imports: [...COMMON, 'src/librados', 'src/rgw'] },
   'src/lab-contract': { imports: [], publicFiles: 'all' },
   cluster: {

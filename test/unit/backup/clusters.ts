@@ -30,7 +30,11 @@ export async function describeImage(io: IoCtx, name: string): Promise<unknown> {
     await using image = await Image.open(io, name, { snapshot: snapshot?.name, readOnly: true })
     return [snapshot?.name, snapshot?.protected, image.size, hash('md5', await image.read(0, image.size))]
   })
-  return { features: head.features, metadata: head.metadata, states: await Promise.all(states) }
+  return {
+    features: head.features.filter((feature) => feature !== 'operations'),
+    metadata: head.metadata,
+    states: await Promise.all(states),
+  }
 }
 
 /** Makes the kinds fail once they have read this many chunks. */
