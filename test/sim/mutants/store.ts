@@ -51,6 +51,7 @@ const bugs: readonly Mutant[] = [
     at('block-changes'),
     'if (copied?.size)',
     'if (copied && false)',
+    { file: at('block-changes'), find: ' && number < this.#ceiling', put: '' },
   ),
   inShrinks(
     'a relocated block forgets that it is shared',
