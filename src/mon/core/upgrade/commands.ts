@@ -2,15 +2,13 @@
 //
 // An OSD's release is recorded at each boot, by every release, so it is known while the OSD is down. Other daemons must be running, because
 // a record of theirs could date from before a rollback.
-import { NEWEST_FORMAT } from '../../../base/mod.ts'
-import { OsdState } from '../../../maps/mod.ts'
+import { NEWEST_FORMAT, SepiolaError } from '../../../base/mod.ts'
+import { type OSDMap, OsdState } from '../../../maps/mod.ts'
 import type { MonMetaService } from '../cluster/mon-metadata.ts'
 import type { ServiceMapService } from '../cluster/servicemap.ts'
-import { mapOf } from '../commands/args.ts'
 import { answer, failure } from '../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../common/service.ts'
 import type { FsMapService } from '../fsmap/service.ts'
-import type { MachineRecord } from '../machines/records.ts'
 import type { OsdMapService } from '../osdmap/service.ts'
 import { type DaemonSighting, finalizeRefusal, surveyOf, surveyText, type UpgradeSurvey } from './survey.ts'
 
@@ -21,9 +19,12 @@ interface Sources {
   readonly servicemap: ServiceMapService
 }
 
+/** A machine's name, and the ids of its daemons. */
+type Machine = { readonly name: string } & Readonly<Record<'mons' | 'mdss' | 'rgws', readonly string[]>>
+
 export class Upgrades {
   /** Returns the machines, whose records list the daemons that should be running. */
-  machines: () => readonly MachineRecord[] = () => []
+  machines: () => readonly Machine[] = () => []
   /** Returns the format that a daemon announced on an open session with this monitor. A restart shows there before its metadata arrives. */
   sessionFormat: (daemon: string) => number | undefined = () => undefined
   readonly commands: readonly Command[] = [
@@ -52,12 +53,14 @@ export class Upgrades {
   }
 
   survey(context: MonContext): UpgradeSurvey {
-    const sightings = [...this.#monitors(context), ...this.#osds(context), ...this.#servers()]
+    const { map } = this.#sources.osdmap
+    if (!map) throw new SepiolaError('EAGAIN', 'the monitors have not created the first OSD map yet; try again')
+    const sightings = [...this.#monitors(context), ...this.#osds(map, context), ...this.#servers()]
     const current = sightings.map((sighting) => {
       const format = this.sessionFormat(sighting.name)
       return format === undefined ? sighting : { ...sighting, metadata: { ...sighting.metadata, sepiola_format: format } }
     })
-    return surveyOf(mapOf(this.#sources.osdmap).format, current)
+    return surveyOf(map.format, current)
   }
 
   #monitors({ mons, quorum }: MonContext): DaemonSighting[] {
@@ -71,10 +74,10 @@ export class Upgrades {
   }
 
   /** Omits OSDs that have never booted or have been destroyed. */
-  #osds({ isLeader }: MonContext): DaemonSighting[] {
+  #osds(map: OSDMap, { isLeader }: MonContext): DaemonSighting[] {
     const { osdmap } = this.#sources
     const pending = isLeader ? osdmap.pending : undefined
-    return (pending ?? mapOf(osdmap)).osds.flatMap(({ id, up, state }) => {
+    return (pending ?? map).osds.flatMap(({ id, up, state }) => {
       const metadata = pending?.metadata.get(id) ?? osdmap.metadata(id)
       return metadata && (state & OsdState.destroyed) === 0 ? [{ name: `osd.${id}`, machine: undefined, isRunning: up, metadata }] : []
     })
