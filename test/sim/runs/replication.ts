@@ -235,7 +235,7 @@ export async function runReplicationSeed(
       return store.lifecycle.process(await store.buckets.get(BUCKET), store.context.env.clock.now() + 7 * 86_400_000)
     }
     startReplicator({ store, keys, region: '' }, async () => ({ Replicator }))
-    await Promise.all([repeat(() => request(store, ledger, own), 400), repeat(chore, 3000)])
+    await Promise.all([repeat(() => request(store, ledger, own), 800), repeat(chore, 3000)])
     if (running.has(process)) writers++
   }
   const born = (): void => {
