@@ -10,7 +10,7 @@ Runs the cluster in a data directory as a systemd or launchd service, which star
   install                    write the unit, and print the commands that enable it; a file that this command did not write is never replaced
   print                      print the unit
   uninstall                  remove the unit; the data stays
-  run                        the command in the unit: wait for the addresses and disks, start the daemons, and restart those that fail
+  run                        the command in the unit: wait for the addresses and disks, start the daemons, and restart failed daemons
 
 Options of install and print:
   --user NAME                the user who runs the daemons; not root (default: the owner of D, or sepiola if root owns D)

@@ -1,5 +1,5 @@
 // The file of a unit. Its last line is a signature with hashes of the data directory and of the text before it. Only a file with a valid
-// signature is replaced or removed, so a unit that somebody else wrote or edited always stays.
+// signature is replaced or removed, so a unit that an administrator wrote or edited always stays.
 import { createHash } from 'node:crypto'
 import { chmodSync, lstatSync, readFileSync } from 'node:fs'
 import { dirname } from 'node:path'

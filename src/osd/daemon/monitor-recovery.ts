@@ -1,6 +1,6 @@
 // An OSD's part in a recovery from one monitor (src/mon/core/recovery/service.ts).
 //
-// - While the monitor collects maps, the OSD offers those that the monitor lacks.
+// - While the monitor collects maps, the OSD offers the maps that the monitor lacks.
 // - Once the OSD has seen a recovery, it never uses the earlier monitors again, even after a restart (from format 3).
 // - An OSD that has maps of the earlier monitors with epochs that the recovered monitor has reused stops. Its PGs' history cannot be trusted.
 import type { pb } from '../../../proto/mod.ts'
