@@ -47,7 +47,7 @@ async function writeDifferences(
   })
 }
 
-async function removeUnfinished(io: IoCtx, name: string, signal: AbortSignal): Promise<void> {
+async function removeUnfinished({ rados, signal }: RestoreContext, io: IoCtx, name: string): Promise<void> {
   const image = await absent(Image.open(io, name))
   try {
     for (const snapshot of image?.snapshots() ?? []) {
@@ -63,7 +63,7 @@ async function removeUnfinished(io: IoCtx, name: string, signal: AbortSignal): P
     } catch (error) {
       if (!hasCode(error, 'EBUSY') || seconds === BUSY_SECONDS_MAX) throw error
     }
-    await new Promise<void>((resolve) => io.client.env.timers.after(1000, resolve))
+    await rados.awaited.during(new Promise<void>((resolve) => rados.env.timers.after(1000, resolve)))
     signal.throwIfAborted()
   }
 }
@@ -88,7 +88,7 @@ class ImageRestore {
   }
 
   step(record: ImageRecord, to: ImageSpec): RestoreStep {
-    const { rados, backupId, signal } = this.#context
+    const { rados, backupId } = this.#context
     const name = `image ${imageSpecName(to)}`
     const temporary = `${RESTORE_PREFIX}${backupId}-${record.id}`
     const idOf = async (io: IoCtx, image: string) => (await RBD.list(io)).find((entry) => entry.name === image)?.id
@@ -100,7 +100,7 @@ class ImageRestore {
       },
       run: async (isResumed) => {
         const io = await openNamespace(this.#context, to)
-        if (isResumed) await removeUnfinished(io, temporary, signal)
+        if (isResumed) await removeUnfinished(this.#context, io, temporary)
         if (isResumed && (await idOf(io, to.image))) return this.#context.note(`${name} exists already, and was left as it is`)
         await this.#build(record, io, temporary)
         await RBD.rename(io, temporary, to.image)

@@ -30,7 +30,7 @@ export function findMds(map: FSMap, who: string): MdsInfo | undefined {
 /** Returns the current file system map (FSMap). @throws SepiolaError ETIMEDOUT if the monitors do not send it within 10 seconds. */
 export function currentFsMap(rados: Rados): Promise<FSMap> {
   const port = portOf(rados)
-  return new Promise((resolve, reject) => {
+  const received = new Promise<FSMap>((resolve, reject) => {
     let unsubscribe: (() => void) | undefined
     // The listener may run before `subscribeFsMap` returns.
     const done = (): void => {
@@ -48,6 +48,7 @@ export function currentFsMap(rados: Rados): Promise<FSMap> {
       resolve(map)
     })
   })
+  return rados.awaited.during(received)
 }
 
 /**

@@ -84,3 +84,13 @@ test('after a change of 1 % to small and large files, a backup reads and writes 
   await source.restore(files, { kinds, selection: { type: 'directory', name: '/large', as: '/copy' } })
   expect(await describeTree(source.fs, '/copy')).toEqual(await describeTree(source.fs, '/large'))
 })
+
+test('a missing file system is created, if a metadata server is free for it', async () => {
+  const [source, target, files] = [await mounted(), await simulated({ rgw: 0, mds: 2 }), new Map() as Files]
+  await source.fs.writeFile('/file', 'text')
+  await source.backUp(files, kinds)
+  const selection = { type: 'directory', name: '/', as: 'second:/' } as const
+  await expect(source.restore(files, { kinds, selection })).rejects.toThrow('need 2 running metadata servers')
+  await target.restore(files, { kinds, selection })
+  expect(await (await FileSystem.mount(target.rados, { fs: 'second' })).readFile('/file', 'utf8')).toBe('text')
+})
