@@ -94,7 +94,7 @@ export async function addDisk(path: string, place: OsdPlace, addition: DiskAddit
   if (expected !== undefined)
     throw new SepiolaError(
       'EEXIST',
-      `cannot add the disk ${path}: it is the path of ${expected}. To replace that OSD's disk, run 'sepiola cluster replace-osd ${expected} --dir ${commandWord(dir)}'.`,
+      `cannot add the disk ${path}: it is the path of ${expected}. To replace that OSD's disk, run 'sepiola cluster replace-osd ${commandWord(expected)} --dir ${commandWord(dir)}'.`,
     )
   await assertErasable(disk)
   for (const text of systemDiskWarnings(dir, path)) warn(text)

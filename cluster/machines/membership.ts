@@ -144,14 +144,14 @@ export async function storeAdmission(dir: string, plan: PlannedLayout, admission
   return layout
 }
 
-function emptyOsdFolder(dir: string, osd: string, disk: string | undefined): void {
-  if (isAlive(daemonState(dir, osd)))
-    throw new SepiolaError('EBUSY', `${osd} has been purged but is still running: stop it with 'sepiola cluster kill ${osd}'`)
+function emptyOsdFolder(dir: string, name: string, disk: string | undefined): void {
+  if (isAlive(daemonState(dir, name)))
+    throw new SepiolaError('EBUSY', `${name} has been purged but is still running: stop it with 'sepiola cluster kill ${name}'`)
   // The link of a purged OSD that had this id.
-  unlinkDisk(paths.data(dir, osd))
-  assertReplaceable(dir, [osd])
-  if (disk !== undefined) formatDisk(dir, osd, disk)
-  emptyDaemonFolder(dir, osd)
+  unlinkDisk(paths.data(dir, name))
+  assertReplaceable(dir, [name])
+  if (disk !== undefined) formatDisk(dir, name, disk)
+  emptyDaemonFolder(dir, name)
 }
 
 /**

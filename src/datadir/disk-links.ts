@@ -2,9 +2,9 @@
 //
 // That folder is created only for a new OSD. If the disk is not mounted, the link dangles, so nothing can be written under the empty mount
 // point. Links that users have made are never changed here.
-import { lstatSync, readlinkSync, statSync, symlinkSync } from 'node:fs'
+import { lstatSync, readlinkSync, statSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
-import { removeFile } from '../env/node/mod.ts'
+import { linkFolder, removeFile } from '../env/node/mod.ts'
 import { syncFolder } from './files.ts'
 
 export const DISK_FOLDER = 'sepiola-osd'
@@ -22,8 +22,7 @@ export function linkedDisk(folder: string): string | undefined {
 /** Makes a daemon's folder, which must be absent or a link, a link to `target`. */
 export function link(folder: string, target: string): void {
   if (linkTarget(folder) !== undefined) removeFile(folder)
-  // Windows allows junctions without privileges. Other systems ignore the type.
-  symlinkSync(target, folder, 'junction')
+  linkFolder(folder, target)
   syncFolder(dirname(folder))
 }
 

@@ -2,7 +2,7 @@
 
 import { addAbortListener } from 'node:events'
 import { resolve } from 'node:path'
-import { addedButStopped, assertNotInUseElsewhere, assertStatesKnown, replaceOsd } from '../../../cluster/internal.ts'
+import { addedButStopped, assertNotInUseElsewhere, assertStatesKnown } from '../../../cluster/internal.ts'
 import {
   addOsd,
   addServer,
@@ -164,6 +164,7 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
       if (id === undefined) throw new UsageError(`invalid OSD '${positionals[0]}': expected a name such as osd.1; usage: ${usage}`)
       const name = `osd.${Number(id)}`
       const options = { disk: oneDisk(values.disk), force: values.force, signal: io.signal, onWarning: io.err }
+      const { replaceOsd } = await import('../../../cluster/machines/replace-osd.ts')
       const progress = progressLine(io)
       await replaceOsd(dir, name, runner(), { ...options, onProgress: progress.show }).finally(progress.clear)
       io.out(globals.format === 'plain' ? `${name}\n` : `${JSON.stringify({ id: name })}\n`)

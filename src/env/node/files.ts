@@ -1,5 +1,5 @@
 // Platform-specific helpers for syncing files and validating file names.
-import { closeSync, fsyncSync, openSync } from 'node:fs'
+import { closeSync, fsyncSync, openSync, symlinkSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { SepiolaError } from '../../base/mod.ts'
@@ -70,3 +70,6 @@ export function localName(name: string, system = thisSystem): string {
     `${JSON.stringify(name)} is not a valid file name on Windows: copy that file separately, under another name`,
   )
 }
+
+/** Creates a symbolic link to a folder. On Windows it is a junction, which needs no privilege. */
+export const linkFolder = (path: string, target: string): void => symlinkSync(target, path, 'junction')

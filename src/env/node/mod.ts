@@ -3,7 +3,8 @@
 
 export * from './deprecated.ts'
 export { anchor, createNodeEnv } from './env.ts'
-export { localName, socketPath, syncFile, syncFileSync, syncFolder, syncFolderSync, syncOpenFile } from './files.ts'
+/** @internal */
+export { linkFolder, localName, socketPath, syncFile, syncFileSync, syncFolder, syncFolderSync, syncOpenFile } from './files.ts'
 export {
   countBuffers,
   keepCodeInPauses,

@@ -105,6 +105,7 @@ export const modules: Readonly<Record<string, Module>> = {
       // Rare commands, which the others do not load.
       'machines/monitor-key.ts',
       'machines/recover-monitor.ts',
+      'machines/replace-osd.ts',
       // The parts that the entry points wire together.
       'containers/mod.ts',
       'dashboard/starter.ts',
