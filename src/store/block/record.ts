@@ -20,7 +20,7 @@ type CleanupOp =
 export interface RelocateOp {
   readonly op: 'relocate'
   readonly moves: readonly BlockMove[]
-  /** The copies. The op removes those that it maps, and the caller frees the rest. */
+  /** The copies. The op removes each copy that it maps, and the caller frees the rest. */
   readonly unused: Set<number>
 }
 export interface BlockMove {

@@ -67,7 +67,7 @@ export class StoreState {
   readonly garbage: PartRange[] = []
   /** The objects whose omap layers still have to be copied up. */
   readonly layered = new Set<BinaryKey>()
-  /** While blocks are relocated, those that have been read for a copy. A block leaves the set when it is overwritten or freed. */
+  /** During a relocation, the blocks that were read for a copy. A block leaves the set when it is overwritten or freed. */
   copiedBlocks: Set<number> | undefined
   /** The bytes written to omaps since the store was opened or last compacted. */
   omapWrittenBytes = 0
