@@ -175,7 +175,7 @@ export async function runS3Seed(seed: number, { log, plain = false }: { log?: Lo
       const onProgress = ({ movedBytes }: { movedBytes: number }): void => ledger.count('movesWithData', Math.sign(movedBytes))
       await moveBucket(store, own.pick([PLAIN, KEPT]), pool, { onProgress }).catch((error) => {
         // Another gateway has begun a move, or clients kept changing objects.
-        if (!isCode(error, 'ECANCELED', 'EAGAIN') && !/is incomplete/.test(error.message)) throw error
+        if (!['ECANCELED', 'EAGAIN'].includes(error.code) && !/is incomplete/.test(error.message)) throw error
       })
     }
     await store.events.start()
