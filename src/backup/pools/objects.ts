@@ -64,7 +64,7 @@ export class ObjectCopier {
       if (previous && identity.every(([field, value]) => previous.object[field as keyof pb.BackupRadosObject] === value)) return previous
       const hasBlockMap = wanted.isMutable === true && stat.size > BLOCK_MAP_BYTES_MIN
       try {
-        if (attempt >= ATTEMPTS) return await this.#within(stat.size, () => read(context, wanted, 'at once', previous))
+        if (attempt >= ATTEMPTS) return await this.#within(stat.size, () => read(context, wanted, 'whole', previous))
         return await this.admit(stat.size, () => read(context, wanted, hasBlockMap ? 'blocks' : 'chunks', previous))
       } catch (error) {
         const hasChanged = error instanceof SepiolaError && CHANGED.includes(error.code)
@@ -77,12 +77,12 @@ export class ObjectCopier {
 async function read(
   context: CaptureContext,
   wanted: ObjectToCapture,
-  method: 'chunks' | 'blocks' | 'at once',
+  method: 'chunks' | 'blocks' | 'whole',
   previous: CapturedObject | undefined,
 ): Promise<CapturedObject> {
   const { io, oid, key } = wanted
   const call = { signal: context.signal }
-  const length = { chunks: CHUNK_BYTES, blocks: 1, 'at once': undefined }[method]
+  const length = { chunks: CHUNK_BYTES, blocks: 1, whole: undefined }[method]
   const [stat, xattrs, omapHeader, first, start] = await io.operateRead(
     oid,
     (op) => op.stat().getXattrs().omapGetHeader().omapGet().read(0, length),
@@ -96,14 +96,14 @@ async function read(
     chunks.push(...(await captureObject(context, io, oid, stat, base)).chunks)
   }
   for (let offset = 0; method !== 'blocks' && offset < stat.size; offset += CHUNK_BYTES) {
-    const isRead = offset === 0 || method === 'at once'
+    const isRead = offset === 0 || method === 'whole'
     const bytes = isRead ? start.subarray(offset, offset + CHUNK_BYTES) : await io.read(oid, { offset, length: CHUNK_BYTES, ...call })
     context.countRead(bytes.length)
     chunks.push(await context.put(bytes))
   }
   const isOneRead = !first.more && method !== 'blocks' && start.length === stat.size
   if (!isOneRead && (await io.stat(oid, call)).version !== stat.version) {
-    if (method !== 'at once') throw new SepiolaError('ESTALE', `object ${io.poolName}/${oid} changed while it was read`)
+    if (method !== 'whole') throw new SepiolaError('ESTALE', `object ${io.poolName}/${oid} changed while it was read`)
     context.note(`the omap of object '${oid}' in pool '${io.poolName}' kept changing, so its entries are from different moments`)
   }
   const value = pb.BackupRadosObject.encode({

@@ -21,7 +21,7 @@ const SURE = { yes_i_really_mean_it: true }
 
 const domainTypeOf = (rule: Rule): number => rule.steps.findLast(({ op }) => CHOICES.includes(op))?.arg2 ?? 0
 
-/** Counts the failure domains of a type that have an OSD which is in, among those that a rule starts from. */
+/** Counts the failure domains of a type that have an OSD which is in, below the roots of a rule. */
 function countDomains(map: OSDMap, rule: Rule, type = domainTypeOf(rule)): number {
   const { crush } = map
   const osds = crush.takesOf(rule).flatMap((root) => crush.devicesUnder(root))
@@ -58,7 +58,7 @@ function replicatedRule(map: OSDMap, name = '', size = 1): number {
 }
 
 /** Returns the profile that is closest to the saved one and fits the cluster, or undefined if it has too few failure domains for any. */
-export function fitProfile(map: OSDMap, saved: Readonly<Record<string, string>>): Record<string, string> | undefined {
+function fitProfile(map: OSDMap, saved: Readonly<Record<string, string>>): Record<string, string> | undefined {
   const { crush } = map
   const rule = crush.rules[replicatedRule(map)] as Rule
   const { 'crush-root': _root, 'crush-device-class': _class, 'crush-failure-domain': domain = '', ...rest } = saved
@@ -124,7 +124,7 @@ async function create(context: Connection, saved: pb.BackupPool, pool: string): 
   const profile = saved.profileName === '' ? undefined : fitProfile(map, saved.profile)
   const rule = map.crush.ruleNames.get(replicatedRule(map, saved.rule, saved.size))
   const shape = profile ? await erasureArgs(context, saved, profile) : { pool_type: 'replicated', rule }
-  // A smaller cluster may not have room for as many PGs.
+  // A smaller cluster may not allow as many PGs.
   for (let pgNum = saved.pgNum; ; pgNum >>= 1) {
     try {
       await command(context, { prefix: 'osd pool create', pool, pg_num: pgNum, ...shape })

@@ -98,7 +98,7 @@ export async function restoreRecords(context: RestoreContext, pools: Pools): Pro
 }
 
 /**
- * Adds the omap entries that an object lacks. @returns the names of those that exist with another value.
+ * Adds the omap entries that an object lacks. @returns the names of the entries that have another value.
  * @param isTable whether the object is an IAM table (src/rgw/identity/table.ts). Its "i" entries precede the "n" entries that they name.
  */
 async function addEntries(io: IoCtx, oid: string, entries: readonly Entry[], isTable: boolean): Promise<string[]> {

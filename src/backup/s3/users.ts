@@ -19,7 +19,7 @@ const nameOf = (item: string | { accessKey?: string; name?: string }): string | 
   typeof item === 'string' ? item : (item.accessKey ?? item.name)
 
 /**
- * Gives a user that was created anew the keys, policies, groups, quotas and other items that it had in the backup, and keeps all its own. A
+ * Gives a user that was created again the keys, policies, groups, quotas and other items that it had in the backup, and keeps all its own. A
  * user of the same origin is left alone, so that a key which was revoked after the backup stays revoked.
  */
 export async function mergeUser(context: RestoreContext, io: IoCtx, uid: string, savedBytes: Uint8Array): Promise<void> {

@@ -1,7 +1,7 @@
 // Mutants of a backup's consistent cut.
 import { type Mutant, where } from './plant.ts'
 
-const ofBackups = where({ workload: 'backup' })
+const ofBackups = where({ tests: 'test/unit/backup/cut.test.ts' })
 
 export const backupMutants: readonly Mutant[] = [
   ofBackups('OSDs hold no writes after the snapshots of a backup', 'src/osd/pg/ops.ts', 'pg.host.holds.delay(core.pg.pool) ?? ', ''),

@@ -1,10 +1,10 @@
 // Write holds and listings at a snapshot, on which a backup's consistent cut is built, and the stored form of its records.
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { pb } from '../../../proto/mod.ts'
 import { decodeValue, joinKey, splitKey } from '../../../src/backup/pools/records.ts'
-import { removeCuts } from '../../../src/backup/s3/cut.ts'
+import { type Cut, removeCuts, takeCut } from '../../../src/backup/s3/cut.ts'
 import { compareBytes } from '../../../src/base/mod.ts'
-import { holdSnapshotName, releaseSnapshotName } from '../../../src/maps/mod.ts'
+import { holdSnapshotName, type OSDMap, releaseSnapshotName } from '../../../src/maps/mod.ts'
 import { simulated } from './clusters.ts'
 
 const hex = (bytes: Uint8Array): string => Buffer.from(bytes).toString('hex')
@@ -40,6 +40,31 @@ test('a hold delays writes until it is released or expires, and its snapshot lis
   await io.snapCreate('tests of a user')
   await removeCuts(rados, 'test')
   expect(io.snapList()).toMatchObject([{ name: 'tests of a user' }])
+})
+
+test('a cut does not lose an object that moves between pools while their snapshots are taken', { timeout: 60_000 }, async () => {
+  const { sim, rados } = await simulated({ rgw: 0 })
+  const client = await sim.connect()
+  for (const name of ['from', 'to']) await client.createPool(name, { pgNum: 1 })
+  const [from, to] = [await client.openPool('from'), await client.openPool('to')]
+  await from.writeFull('z', Buffer.from('data'))
+  const send = rados.monCommand.bind(rados)
+  let move: Promise<unknown> | undefined
+  // The move begins after the snapshot of its destination, and has time to finish before the snapshot of its source.
+  vi.spyOn(rados, 'monCommand').mockImplementation(async (args) => {
+    if (args['prefix'] === 'osd pool mksnap' && args['pool'] === 'from' && !move) {
+      await sim.sleep(300)
+      move = to.writeFull('a', Buffer.from('data')).then(() => from.remove('z'))
+      await sim.sleep(300)
+    }
+    return send(args)
+  })
+  const { signal } = new AbortController()
+  const poolsOf = async ({ pools }: OSDMap) => [...pools.values()]
+  const list = (cut: Cut) => Promise.all(['from', 'to'].map((name) => Array.fromAsync(cut.pool(name)?.list() ?? [])))
+  const { cut } = await takeCut({ rados, signal, prefix: 'test', poolsOf, list })
+  await move
+  expect(await list(cut)).toMatchObject([[{ oid: 'z' }], []])
 })
 
 test('record keys sort as their lists of names do', () => {
