@@ -1,5 +1,4 @@
 // `sepiola replication`: manages remote targets, and shows and repairs the state of replication. No result contains a secret key.
-import { X509Certificate } from 'node:crypto'
 import { forEachLimit, SepiolaError } from '../../base/mod.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { registeredBuckets } from '../replication/queue.ts'
@@ -54,11 +53,7 @@ async function withSettings({ context }: Store, before: Target, given: TargetSet
   if (given.ca && url.protocol !== 'https:') refuse(`a CA certificate needs an HTTPS endpoint, not ${url.origin}`)
   if (ca.length > CA_BYTES_MAX || ca.includes('PRIVATE KEY'))
     refuse(`the CA file must hold only certificates, of up to ${CA_BYTES_MAX} bytes`)
-  try {
-    if (given.ca !== undefined) new X509Certificate(ca)
-  } catch {
-    refuse('the CA file does not hold a certificate in PEM format')
-  }
+  if (given.ca !== undefined && !ca.includes('-----BEGIN CERTIFICATE-----')) refuse('the CA file does not hold a certificate in PEM format')
   const checked = { ...target, endpoint: url.origin }
   if (given.type !== undefined) return checked
   const type = await probeTarget(context, checked).catch((error: unknown) => {

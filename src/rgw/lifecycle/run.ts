@@ -1,5 +1,5 @@
 // One run of a bucket's lifecycle rules. It lists the versions under the rules' prefixes in order, and deletes and transitions them as a
-// client would. It skips versions that changed after they were listed, and never deletes a locked version or one that has not been replicated yet.
+// client would. It skips versions that changed after they were listed, and never deletes a version that is locked or not replicated yet.
 
 import { forEachLimit } from '../../base/mod.ts'
 import type { StoreContext } from '../bucket/context.ts'

@@ -28,7 +28,7 @@ export interface Route {
 
 const ATTEMPTS = 50
 const PAGE = 100
-/** Client errors that end without a change of the object, or that an operator can cure for all objects at once. */
+/** Client errors that end without a change of the object, or that an operator can cure for all objects together. */
 const TEMPORARY = new Set(
   (
     'NoSuchBucket InvalidBucketState QuotaExceeded XMinioAdminBucketQuotaExceeded OperationAborted RequestTimeout SlowDown ' +
