@@ -1,4 +1,4 @@
-// What a migration tells its user: progress, totals, and everything that it left behind. Items are passed on and counted, never collected.
+// The report of a migration: progress, totals, and everything that it left behind. Items are passed on and counted, never collected.
 import { SepiolaError } from '../base/mod.ts'
 import { S3Error, ServiceError } from '../rgw/migration/mod.ts'
 

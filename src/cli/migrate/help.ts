@@ -23,7 +23,7 @@ The server's key is read from AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_S
   --concurrency N    the number of objects in flight (default: 64)
   --skip-acls        do not copy the ACLs of objects, which saves a request for each object
   --trust-etags      do not check the data against its ETag, for a source whose ETags are not MD5s
-  --region REGION    the server's region (default: the one that the server asks for)
+  --region REGION    the server's region (default: us-east-1, unless the server asks for another)
   --ca FILE          the CA certificate of the server
 
 The exit code is 0 if everything was migrated, 3 if the listed items were left behind, and 1 if the migration stopped early.`

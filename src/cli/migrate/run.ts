@@ -1,7 +1,8 @@
 // `sepiola migrate`: reads the flags and the server's key, runs the migration, and prints what it left behind and its totals.
+import { setMaxListeners } from 'node:events'
 import { SepiolaError } from '../../base/mod.ts'
 import { hasCluster, readLayout } from '../../datadir/layout.ts'
-import { countBuffers } from '../../env/node/heap.ts'
+import { countBuffers, limitYoungGeneration } from '../../env/node/heap.ts'
 import { createNodeEnv } from '../../env/node/mod.ts'
 import { type LeftBehind, type Migration, migrate, parseLocations, Report, readIdentities, type Totals } from '../../migrate/mod.ts'
 import { type Globals, parseFlags, wholeNumber } from '../common/globals.ts'
@@ -13,6 +14,9 @@ import { migrateUsage } from './help.ts'
 
 const LEFT_BEHIND = 3
 const PROGRESS_MS = 500
+/** With these, the process stays under 300 MiB. At 30 percent, large objects cost almost half as much CPU again. */
+const HEAP_GROWING_PERCENT = 100
+const YOUNG_GENERATION_BYTES = 24 << 20
 
 const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const
 const flags = {
@@ -98,7 +102,10 @@ export async function runMigrate(argv: readonly string[], { dir, mon }: Globals,
   const output = printer(io)
   const report = new Report(output)
   let isFinished = false
-  countBuffers(30)
+  // Every request in flight listens to it.
+  setMaxListeners(0, io.signal)
+  countBuffers(HEAP_GROWING_PERCENT)
+  limitYoungGeneration(YOUNG_GENERATION_BYTES)
   try {
     using _progress = showProgress(io, report)
     await migrate({

@@ -2,7 +2,7 @@
 // under the flags that it was compiled with, and Node's own modules are compiled for the defaults. Without that cached code each process
 // takes 60 ms longer to start.
 import { setInterval } from 'node:timers'
-import { getHeapStatistics, setFlagsFromString } from 'node:v8'
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { KEEP_CODE } from './chunks/script.ts'
 import { thisRuntime } from './runtime.ts'
@@ -55,6 +55,21 @@ export function tuneYoungGeneration(): void {
   if (!hasKnownFlags()) return
   setFlagsFromString('--no-allocation-site-pretenuring')
   setFlagsFromString('--no-parallel-scavenge')
+}
+
+/**
+ * Stops the young generation from growing beyond about `maxBytes`. Under a steady load it otherwise reaches 128 MiB. V8 reads its own limit
+ * only at startup, but reads the factor by which the generation grows each time.
+ */
+export function limitYoungGeneration(maxBytes: number): void {
+  if (!hasKnownFlags()) return
+  let factor = 2
+  setInterval(() => {
+    const bytes = getHeapSpaceStatistics().find(({ space_name }) => space_name === 'new_space')?.space_size ?? 0
+    const wanted = bytes < maxBytes ? 2 : 1
+    if (wanted !== factor) setFlagsFromString(`--semi-space-growth-factor=${wanted}`)
+    factor = wanted
+  }, 50).unref()
 }
 
 /** V8's "memory reducer" makes its first collection 8 s after the start at the earliest. */

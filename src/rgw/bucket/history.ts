@@ -26,7 +26,7 @@ const ORDER_DIGITS = 14
 const NULL_NAME = 'n'
 const versionName = (id: string): string => `v${id}`
 const foreignName = (id: string): string => `f${id}`
-/** Returns the omap keys at which a version may be, given its own ID or the one that clients see. */
+/** Returns the omap keys at which a version may be, given its own ID or its ID for clients. */
 const namesFor = (id: string | undefined): string[] => (!id ? [] : id === 'null' ? [NULL_NAME] : [foreignName(id), versionName(id)])
 /** Pending versions sort oldest first, so each digit of the ID is inverted. */
 const inverted = (id: string): string => id.replace(/[0-9a-f]/g, (digit) => (15 - Number.parseInt(digit, 16)).toString(16))
