@@ -17,7 +17,7 @@ export interface StaleMappings {
 }
 
 const hasPg = (map: OSDMap, { pool, seed }: PgId): boolean => seed < (map.pools.get(pool)?.pgNum ?? 0)
-/** An OSD with a CRUSH weight of 0 is being drained, as is one that is marked out. */
+/** An OSD is being drained if it is marked out or has a CRUSH weight of 0. */
 const isOut = (map: OSDMap, osd: number): boolean => map.exists(osd) && (map.weight(osd) === 0 || map.crush.itemWeight(osd) === 0)
 
 /** A committed CRUSH map never changes, and a balanced cluster checks thousands of entries against the same few rules. */
@@ -52,7 +52,7 @@ export const domainTypesOf = ({ steps }: Rule): number[] => [
   ...new Set(steps.filter(({ op, arg2 }) => CHOICES.includes(op) && arg2 > 0).map(({ arg2 }) => arg2)),
 ]
 
-/** Returns true if no failure domain holds more members of `mapped` than the one that holds most of CRUSH's own choice. */
+/** Returns true if `mapped` puts no more members into a single failure domain than CRUSH's own choice does. */
 function isAsSpread({ crush, pools }: OSDMap, pool: number, raw: readonly number[], mapped: readonly number[]): boolean {
   const rule = crush.rules[pools.get(pool)?.crushRule ?? -1]
   const mostInOne = (osds: readonly number[], type: number): number => {

@@ -75,7 +75,7 @@ export class PoolPgs {
     const next = Math.min(pool.pgNumTarget, pool.pgNum * SPLIT_MAX)
     context.clog('info', `pool '${pool.name}' pg_num ${pool.pgNum} -> ${next}`)
     pending.editPool(pool.id, atEpoch(pending.epoch, next, next))
-    // Without their parent's items, the new PGs would all move at once, back to the disks that the balancer has relieved.
+    // Without their parent's items, the new PGs would all move together, back to the disks that the balancer has relieved.
     for (let seed = pool.pgNum; seed < next; seed++) {
       const items = pending.base.pgUpmapItems.get(pgKey(pool.id, ancestorOf(seed, pool.pgNum)))
       if (items) pending.setUpmapItems({ pool: pool.id, seed }, items)

@@ -1,4 +1,4 @@
-// The balancer and the autoscaler on a model of a cluster, in which data moves at once. SEPIOLA_SEEDS sets the number of random clusters.
+// The balancer and the autoscaler on a model of a cluster, in which data moves immediately. SEPIOLA_SEEDS sets the number of random clusters.
 import { expect, test } from 'vitest'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
 import { pgBits } from '../../../../src/maps/mod.ts'
