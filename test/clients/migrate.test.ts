@@ -138,6 +138,10 @@ async function expectPush(peer: Peer, Bucket: string): Promise<void> {
   expect(await migrate(peer, ...args('-locked'))).toMatchObject({ code: 0, left_behind: [] })
   await expectSame(here, there, Bucket, 'back', false)
   expect(await migrate(peer, ...args(''))).toMatchObject({ code: 0, copied: 0, settings: 0, equal: pushed.equal })
+  const marker = (await versionsOf(here, Bucket)).find(({ etag }) => etag === undefined)
+  await here.deleteObject({ Bucket, Key: marker?.key, VersionId: marker?.id })
+  expect(await migrate(peer, ...args(''))).toMatchObject({ code: 0, deleted: 1 })
+  expect(await versionsOf(there, 'back')).toHaveLength(pushed.equal - 1)
 }
 
 describe.skipIf(!hasMinio)('MinIO', { timeout: 240_000 }, () => {

@@ -96,15 +96,27 @@ export class BucketReader implements S3Bucket {
   }
 
   /** Looks a version up. An empty ID means the current object. @returns undefined only if the server says that there is none. */
-  async head(version: Pick<Version, 'key' | 'id'>): Promise<{ isMarker: boolean; etag: string; headers: HeaderValues } | undefined> {
+  async head(
+    version: Pick<Version, 'key' | 'id'> & Partial<Version>,
+  ): Promise<{ isMarker: boolean; etag: string; headers: HeaderValues } | undefined> {
     try {
       const { headers } = await this.client.send(this.#request('HEAD', version, {}, { 'x-amz-checksum-mode': 'ENABLED' }))
       return { isMarker: false, etag: unquoted(headers['etag']), headers }
     } catch (error) {
       if (!(error instanceof RemoteS3Error && [404, 405].includes(error.status))) throw error
-      const isMarker = this.withVersions && (error.status === 405 || error.headers['x-amz-delete-marker'] === 'true')
+      const saysMarker = error.status === 405 || error.headers['x-amz-delete-marker'] === 'true'
+      // radosgw gives the same response for a delete marker as for a version that does not exist.
+      const isMarker = this.withVersions && (saysMarker || (version.isMarker === true && (await this.#listsMarker(version))))
       return isMarker ? { isMarker, etag: '', headers: error.headers } : undefined
     }
+  }
+
+  async #listsMarker({ key, id }: Pick<Version, 'key' | 'id'>): Promise<boolean> {
+    for await (const page of this.versions(key)) {
+      if (page.some((one) => one.key === key && one.id === id && one.isMarker)) return true
+      if (page.some((one) => one.key !== key)) break
+    }
+    return false
   }
 
   /** @returns undefined if the version has been deleted or replaced since it was listed. */

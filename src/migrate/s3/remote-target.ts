@@ -125,7 +125,7 @@ export class RemoteTarget implements Target {
   async #pushed(version: Version): Promise<Copy | undefined> {
     const { key } = version
     const entry = await this.#given.ledger.ofSource(version)
-    const found = entry && (await this.#reader.head({ key, id: entry.targetId }))
+    const found = entry && (await this.#reader.head({ key, id: entry.targetId, isMarker: entry.isMarker }))
     return entry && found?.etag === entry.targetEtag ? copyOf(key, entry, version.isLatest) : undefined
   }
 
