@@ -8,7 +8,7 @@ import { readdirSync, readFileSync } from 'node:fs'
 import { type AddressInfo, connect, createServer, type Socket } from 'node:net'
 import { join } from 'node:path'
 import { setTimeout as pause } from 'node:timers/promises'
-import { S3 } from '@aws-sdk/client-s3'
+import { type ObjectVersion, S3 } from '@aws-sdk/client-s3'
 import { forEachLimit, range } from '../../src/base/mod.ts'
 import type { ReplicationStatus } from '../../src/rgw/admin/mod.ts'
 import { type S3Keys, UpCluster } from '../support/program.ts'
@@ -55,7 +55,8 @@ async function listing(s3: S3, isExact: boolean): Promise<Map<string, string[]>>
   for (let next: object | undefined = {}; next; ) {
     const page: Awaited<ReturnType<typeof list>> = await list(s3, next)
     for (const { Key = '', VersionId, LastModified, IsLatest, ...rest } of [...(page.Versions ?? []), ...(page.DeleteMarkers ?? [])]) {
-      const content = 'ETag' in rest ? `${rest.ETag} ${rest.Size}` : 'marker'
+      const { ETag, Size } = rest as ObjectVersion
+      const content = ETag ? `${ETag} ${Size}` : 'marker'
       keys.set(Key, [...(keys.get(Key) ?? []), `${IsLatest} ${content} ${isExact ? `${VersionId} ${LastModified?.getTime()}` : ''}`])
     }
     next = page.IsTruncated ? { KeyMarker: page.NextKeyMarker, VersionIdMarker: page.NextVersionIdMarker } : undefined
