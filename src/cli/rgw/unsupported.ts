@@ -1,7 +1,7 @@
 // Alternatives for the `radosgw-admin` commands that Sepiola does not support, by command prefix.
 const oneZone = 'multisite replication is not supported'
 const noLogs = 'multisite replication is not supported, so the gateway keeps no replication logs'
-const s3Copies = "use bucket replication instead; see 'sepiola replication --help'"
+const s3Copies = "use bucket replication instead; see 'sepiola replication target add --help'"
 const accessLogs = "not supported; use 'aws s3api put-bucket-logging' for access logs, or read the gateway's own log in DIR/log/rgw.a.log"
 const noScripts = 'the gateway does not support Lua scripts'
 const histories = "not supported; use 'sepiola bucket check --check-objects' to compare the index with each object's versions"
