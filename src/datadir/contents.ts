@@ -62,7 +62,7 @@ export const directoryContents: FolderContents = {
   ),
   folders: [
     [/^run$/, { files: runFiles }],
-    [/^log$/, { files: /^((mon|osd|mds|rgw)\.[\w-]{1,64}|dashboard|service)\.log(\.[1-9]\d{0,2})?$/ }],
+    [/^log$/, { files: /^((mon|osd|mds|rgw)\.[\w-]{1,64}|dashboard|service)\.log(\.old[1-9]\d{0,2})?$/ }],
     [/^tls$/, { files: named(/^(s3-)?(ca|ca-key|cert|key)\.pem$/) }],
     [/^sftp$/, { files: named('host_ed25519', 'password') }],
   ],

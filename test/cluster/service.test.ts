@@ -78,7 +78,7 @@ test('the service reports readiness, restarts processes, bounds logs, calls the 
   await expect.poll(() => pids().map((pid, i) => pid !== false && pid !== killed[i])).toEqual([true, true])
   const logs = () => readdirSync(join(dir, 'log')).map((name) => statSync(join(dir, 'log', name)).size)
   await expect.poll(() => Math.max(...logs())).toBeLessThanOrEqual(LOG_BYTES)
-  expect(readFileSync(join(dir, 'log', 'mon.a.log.1'), 'utf8')).toContain('a warning\n')
+  expect(readFileSync(join(dir, 'log', 'mon.a.log.old1'), 'utf8')).toContain('a warning\n')
 
   service.kill('SIGTERM')
   expect(await exited(service)).toBe(0)

@@ -6,7 +6,7 @@ import { removeFile, renameOverSync } from './removal.ts'
 
 export interface LogLimits {
   readonly maxBytes: number
-  /** The number of old files to keep, as NAME.1 (the newest), NAME.2 and so on. */
+  /** The number of old files to keep, as NAME.old1 (the newest), NAME.old2 and so on. NAME.1 may be logrotate's file. */
   readonly keptFiles: number
 }
 
@@ -22,13 +22,13 @@ function tailOf(fd: number, maxBytes: number): Buffer {
 }
 
 function shiftOldFiles(path: string, keptFiles: number): void {
-  const start = `${basename(path)}.`
+  const start = `${basename(path)}.old`
   const numbers = readdirSync(dirname(path), { withFileTypes: true })
     .filter((entry) => entry.isFile() && entry.name.startsWith(start) && /^[1-9]\d{0,2}$/.test(entry.name.slice(start.length)))
     .map(({ name }) => Number(name.slice(start.length)))
   for (const n of numbers.sort((a, b) => b - a)) {
-    if (n >= keptFiles) removeFile(`${path}.${n}`)
-    else if (!lstatSync(`${path}.${n + 1}`, { throwIfNoEntry: false })) renameOverSync(`${path}.${n}`, `${path}.${n + 1}`)
+    if (n >= keptFiles) removeFile(`${path}.old${n}`)
+    else if (!lstatSync(`${path}.old${n + 1}`, { throwIfNoEntry: false })) renameOverSync(`${path}.old${n}`, `${path}.old${n + 1}`)
   }
 }
 
@@ -44,7 +44,7 @@ export function rotateLog(path: string, { maxBytes, keptFiles }: LogLimits, comi
     const fd = openSync(path, constants.O_RDWR | constants.O_NOFOLLOW)
     try {
       shiftOldFiles(path, keptFiles)
-      if (keptFiles > 0) writeFileSync(`${path}.1`, tailOf(fd, maxBytes), { flag: 'wx', mode: 0o600 })
+      if (keptFiles > 0) writeFileSync(`${path}.old1`, tailOf(fd, maxBytes), { flag: 'wx', mode: 0o600 })
     } catch {
       // The bound matters more than the old lines.
     }

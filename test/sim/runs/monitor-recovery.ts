@@ -7,6 +7,7 @@ import type { Endpoint } from '../../../src/env/mod.ts'
 import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
 import { recoverMonitorStore } from '../../../src/mon/store/recover.ts'
+import type { MonClient } from '../../../src/msg/mod.ts'
 import type { Counts } from '../job.ts'
 import { boot, CONVERGE_MS_MAX, reportFailure, runScenario, step, type Verdict } from '../scenario.ts'
 
@@ -61,15 +62,16 @@ export async function runMonitorRecoverySeed(
   const faults: Record<string, number> = {}
   const osdsButLost = (): string[] => cluster.osdIds.filter((id) => id !== lostOsd).map((id) => `osd.${id}`)
   const monitor = () => cluster.monitors.get(name)
+  const monitorOf = (osd: number) => (cluster.osds.get(osd)?.monClient as MonClient | undefined)?.monitor
 
   /** Compares the maps of the OSDs that follow the survivor with its own, and checks that they never turn to another monitor. */
   const followers = new Set<number>()
   let isRecovering = false
   const check = (): void => {
-    for (const { id, daemon, monClient } of isRecovering ? cluster.osds.values() : []) {
-      if (monClient.monitor === survivor) followers.add(id)
-      else if (monClient.monitor && followers.has(id) && id !== lostOsd) cluster.violation(`osd.${id} follows ${monClient.monitor}`)
-      const own = monClient.monitor === survivor && daemon.epoch > 0 ? monitor()?.daemon.services.osdmap.mapAt(daemon.epoch) : undefined
+    for (const { id, daemon } of isRecovering ? cluster.osds.values() : []) {
+      if (monitorOf(id) === survivor) followers.add(id)
+      else if (monitorOf(id) && followers.has(id) && id !== lostOsd) cluster.violation(`osd.${id} follows ${monitorOf(id)}`)
+      const own = monitorOf(id) === survivor && daemon.epoch > 0 ? monitor()?.daemon.services.osdmap.mapAt(daemon.epoch) : undefined
       if (own && own.modifiedMs !== daemon.map.modifiedMs) cluster.violation(`osd.${id} and ${survivor} differ at epoch ${own.epoch}`)
     }
   }
@@ -166,7 +168,7 @@ export async function runMonitorRecoverySeed(
 
   /** An OSD that the recovery did not wait for either rejoins or stops. */
   const settleLostOsd = async (id: number): Promise<void> => {
-    await until(`the fate of osd.${id}`, () => !world.alive(`osd.${id}`) || cluster.osds.get(id)?.monClient.monitor === survivor)
+    await until(`the fate of osd.${id}`, () => !world.alive(`osd.${id}`) || monitorOf(id) === survivor)
     counts[world.alive(`osd.${id}`) ? 'rejoinedOsds' : 'refusedOsds'] = 1
     if (world.alive(`osd.${id}`)) return
     cluster.osdIds = cluster.osdIds.filter((other) => other !== id)

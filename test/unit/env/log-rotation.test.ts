@@ -47,21 +47,21 @@ test.each([0, 1, 3])('with %i old files, the newest lines are kept without a gap
 })
 
 test('an oversized log keeps its last whole lines, and a lower count removes the surplus files', () => {
-  for (const name of ['osd.0.log.1', 'osd.0.log.7', 'osd.0.log.1.gz', 'osd.01.log.1']) writeFileSync(join(dir, name), name)
+  for (const name of ['osd.0.log.old1', 'osd.0.log.old7', 'osd.0.log.1', 'osd.01.log.old1']) writeFileSync(join(dir, name), name)
   writeSync(fd, 'first line\nsecond\nthird\n')
   expect(rotateLog(path, { maxBytes: 16, keptFiles: 2 })).toBe(true)
   expect(contents()).toEqual({
     'osd.0.log': '',
-    'osd.0.log.1': 'second\nthird\n',
-    'osd.0.log.2': 'osd.0.log.1',
-    'osd.0.log.1.gz': 'osd.0.log.1.gz',
-    'osd.01.log.1': 'osd.01.log.1',
+    'osd.0.log.old1': 'second\nthird\n',
+    'osd.0.log.old2': 'osd.0.log.old1',
+    'osd.0.log.1': 'osd.0.log.1',
+    'osd.01.log.old1': 'osd.01.log.old1',
   })
 })
 
 test("a link's target is never changed, and the log is bounded even if it cannot be copied", () => {
   writeFileSync(join(dir, 'mine'), 'my text\n')
-  for (const name of ['linked.log', 'osd.0.log.1']) symlinkSync(join(dir, 'mine'), join(dir, name))
+  for (const name of ['linked.log', 'osd.0.log.old1']) symlinkSync(join(dir, 'mine'), join(dir, name))
   writeSync(fd, 'a line\n')
   expect([join(dir, 'linked.log'), path].map((one) => rotateLog(one, { maxBytes: 1, keptFiles: 2 }))).toEqual([false, true])
   expect(contents()).toMatchObject({ mine: 'my text\n', 'osd.0.log': '' })
