@@ -80,9 +80,26 @@ export class Guest {
   #over = false
   #wake: (() => void) | undefined
 
-  constructor(parts: GuestParts, initrd: string, disks: readonly string[], args: readonly string[]) {
+  constructor(
+    parts: GuestParts,
+    initrd: string,
+    disks: readonly string[],
+    args: readonly string[],
+    { memoryMiB = 256, mayReboot = false, more = [] as readonly string[] } = {},
+  ) {
     const append = ['console=ttyS0', 'quiet', 'panic=-1', 'nokaslr', 'mitigations=off', ...args].join(' ')
-    const machine = ['-accel', 'tcg', '-m', '256', '-nodefaults', '-nographic', '-no-reboot', '-serial', 'stdio']
+    const machine = [
+      '-accel',
+      'tcg',
+      ...more,
+      '-m',
+      String(memoryMiB),
+      '-nodefaults',
+      '-nographic',
+      ...(mayReboot ? [] : ['-no-reboot']),
+      '-serial',
+      'stdio',
+    ]
     const drives = disks.flatMap((disk) => ['-drive', `file=${disk},format=raw,if=virtio,cache=writeback,discard=unmap`])
     this.child = spawn('qemu-system-x86_64', [...machine, '-kernel', parts.kernel, '-initrd', initrd, '-append', append, ...drives], {
       stdio: ['ignore', 'pipe', 'pipe'],
