@@ -1,8 +1,8 @@
 // The errors of a damaged or incomplete repository.
-import { SepiolaError } from '../base/mod.ts'
+import { isError, SepiolaError } from '../base/mod.ts'
 
 export const hasCode = (error: unknown, ...codes: string[]): error is Error & { code: string } =>
-  error instanceof Error && codes.includes((error as { code?: string }).code ?? '')
+  isError(error) && codes.includes((error as { code?: string }).code ?? '')
 
 /** Damage is reported with EBADMSG, which distinguishes it from a target that is only unreachable. */
 export const damaged = (what: string, problem: string): SepiolaError => new SepiolaError('EBADMSG', `${what} is damaged: ${problem}`)

@@ -60,7 +60,7 @@ async function writeBlockMap(context: CaptureContext, blocks: readonly Block[]):
   return [await context.put(new Uint8Array(view.buffer)), ...numbers.keys()]
 }
 
-/** Returns the earlier blocks that are still current, with gaps for those that must be read. */
+/** Returns the earlier blocks that are still current, with a gap for each block that must be read. */
 async function unchangedBlocks(
   context: CaptureContext,
   io: IoCtx,

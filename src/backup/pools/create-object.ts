@@ -1,5 +1,5 @@
 // Creates a RADOS object from a backup, and never replaces one. A small object is created in one operation. A large object has a mark
-// until its last operation, so that a repeated restore can tell it from a complete object or from one that a client wrote.
+// until its last operation, so that a repeated restore can tell it from a complete object or from a client's object.
 import { equalBytes, utf8 } from '../../base/mod.ts'
 import { absent, type IoCtx, isCode, type WriteOp } from '../../librados/mod.ts'
 import type { RestoreContext } from '../section.ts'

@@ -1,4 +1,4 @@
-// S3Client: sends signed requests to a remote S3 server, and repeats those that fail for a temporary reason.
+// S3Client: sends signed requests to a remote S3 server, and repeats a request after a temporary failure.
 import { SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import {

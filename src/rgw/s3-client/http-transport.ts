@@ -3,7 +3,7 @@ import { isUtf8 } from 'node:buffer'
 import { once } from 'node:events'
 import * as http from 'node:http'
 import * as https from 'node:https'
-import { SepiolaError } from '../../base/mod.ts'
+import { isBytes, SepiolaError } from '../../base/mod.ts'
 import type { HeaderValues, OpenResponse, S3Endpoint, SignedRequest, Transport } from './types.ts'
 
 const IDLE_TIMEOUT_MS = 120_000
@@ -83,7 +83,7 @@ export function httpTransport({ url: origin, ca }: S3Endpoint): Transport {
         socket.destroy()
         reject(explain({ message: 'the server tried to switch protocols' }, signal))
       })
-      if (body instanceof Uint8Array) request.end(body)
+      if (isBytes(body)) request.end(body)
       else void writeBody(request, body, reject)
     })
 
