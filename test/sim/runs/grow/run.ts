@@ -132,6 +132,8 @@ export async function runGrowSeed(
     [0.4, 0.6],
   ])
   cluster.osdShapes.set(0, { host: 'one', bytes: first })
+  // A block store's log and metadata take several points of so small a disk, so its machines can be equally full only with two disks each.
+  const layouts = [store === 'block' ? [0.3, 0.7] : [1], [0.25, 0.75], [0.4, 0.6]]
   const load = new S3Load(cluster, seed)
   const lanes = new FaultLanes(cluster, random)
   let figures: Counts = {}
@@ -173,7 +175,7 @@ export async function runGrowSeed(
     if (hasFaults) lanes.startEvery(15_000, restartOne)
     for (const name of ['two', 'three']) {
       await fill(name === 'two' ? 0.18 : 0.25)
-      await wait(`machine ${name}`, operator.addMachine(name, disksOf([[1], [0.25, 0.75], [0.4, 0.6]])))
+      await wait(`machine ${name}`, operator.addMachine(name, disksOf(layouts)))
     }
     // This load fills a disk in seconds, which no balancer can follow.
     await wait('the balancer', operator.untilBalanced())
