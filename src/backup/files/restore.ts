@@ -34,8 +34,14 @@ function stepFor(context: RestoreContext, section: SectionReader, from: string, 
   const { rados, signal } = context
   const name = `directory ${to.fs}:${to.path || '/'}`
   const parent = to.path.slice(0, to.path.lastIndexOf('/') + 1) || '/'
-  const building = `${parent}.${RESTORE_PREFIX}${context.backupId}`
-  const complete = `${building}.complete`
+  const hidden = `.${RESTORE_PREFIX}${context.backupId}`
+  const complete = `${parent}${hidden}.complete`
+  /** Each attempt has its own directory, because the MDS may still run the queued requests of a killed attempt. */
+  const building = `${parent}${hidden}-${rados.instanceId}`
+  const removeAttempts = async (fs: FileSystem): Promise<void> => {
+    for (const entry of (await absent(fs.readdir(parent))) ?? [])
+      if (entry.startsWith(`${hidden}-`)) await fs.rm(parent + entry, { recursive: true, force: true, maxRetries: 3 })
+  }
   const hasFileSystem = async (): Promise<boolean> => (await currentFsMap(rados)).fsByName(to.fs) !== undefined
   /** The root always exists, so its entries are restored one by one. */
   const isTaken = async (fs: FileSystem): Promise<boolean> => {
@@ -52,7 +58,7 @@ function stepFor(context: RestoreContext, section: SectionReader, from: string, 
   async function restore(fs: FileSystem, isResumed: boolean): Promise<void> {
     const writer = new TreeWriter(context, fs)
     if (!(await exists(fs, complete))) {
-      await fs.rm(building, { recursive: true, force: true })
+      await removeAttempts(fs)
       if (isResumed && (await isTaken(fs))) return context.note(`${name} exists already, and was left as it is`)
       await fs.mkdir(parent, { recursive: true, mode: 0o755 })
       await fs.mkdir(building, { mode: 0o700 })
@@ -64,6 +70,7 @@ function stepFor(context: RestoreContext, section: SectionReader, from: string, 
       await forEachLimit((await absent(fs.readdir(tree))) ?? [], 16, (entry) => move(fs, `${tree}/${entry}`, `/${entry}`))
       await absent(fs.rmdir(tree))
     } else if (await exists(fs, tree)) await move(fs, tree, to.path)
+    await removeAttempts(fs)
     await fs.rmdir(complete)
     if (to.path === '') await writer.setRoot(section, from)
     const directory = await fs.open(parent)
