@@ -59,6 +59,8 @@ export interface ClusterOptions {
   secretKey?: string
   /** Revokes the admin user's previous access key when `accessKey` changes it. Default: false. */
   revokesOldKey?: boolean
+  /** Whether an existing cluster also starts if it can serve no data because OSDs are missing. Default: false. */
+  startsWithoutData?: boolean
   /** The address or host name on which the S3 gateways listen. Default: `host`. */
   s3Host?: string
   /** The region that the gateways report. Requests signed for other regions are accepted too. Default: us-east-1. */
@@ -185,6 +187,7 @@ export const CLUSTER_OPTIONS: OptionTypes<ClusterOptions> = {
   accessKey: 'string',
   secretKey: 'string',
   revokesOldKey: 'boolean',
+  startsWithoutData: 'boolean',
   s3Host: 'string',
   s3Region: 'string',
   s3Domains: 'string[]',

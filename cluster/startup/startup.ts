@@ -216,7 +216,7 @@ class Startup {
       if (readiness === 'healthy') return last
       if (readiness !== held?.readiness) held = { readiness, since: performance.now() }
       if (performance.now() - held.since > SETTLED_MS) {
-        if (readiness === 'serving') return last
+        if (readiness === 'serving' || (readiness === 'useless' && this.#options.startsWithoutData)) return last
         if (readiness === 'useless') throw cannotServe(cluster, absent, 'the cluster cannot serve any data')
       }
       this.#options.onProgress?.(describe(last))

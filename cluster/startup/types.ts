@@ -16,7 +16,7 @@ export interface StartingCluster extends AdviceContext {
   status(): Promise<ClusterStatus>
   readonly command: AdminCommand
 }
-export type StartupOptions = Pick<ClusterOptions, 'onProgress' | 'onWarning' | 'signal' | 'timeoutMs'>
+export type StartupOptions = Pick<ClusterOptions, 'onProgress' | 'onWarning' | 'signal' | 'startsWithoutData' | 'timeoutMs'>
 
 /** The result of a successful startup. */
 export interface StartupResult {

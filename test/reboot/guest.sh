@@ -16,7 +16,8 @@ is_live() { exec 3<>/dev/tcp/127.0.0.1/9100 && printf 'GET /minio/health/ready H
 if [ ! -e /srv/installed ]; then
   ip address add $ADDRESS/32 dev lo
   mount /mnt/late
-  sepiola up --host $ADDRESS --no-tls --disk /mnt/early --disk /mnt/late --mds 0 --rgw 0 --no-dashboard --detach \
+  mkdir /srv/third
+  sepiola up --host $ADDRESS --no-tls --disk /mnt/early --disk /mnt/late --disk /srv/third --mds 0 --rgw 0 --no-dashboard --detach \
     --access-key ACCESS --secret-key SECRET-OF-UP --option osd_heartbeat_grace_ms=20000 >/dev/null
   sepiola osd pool create data 1
   echo 'written before the reboot' | sepiola rados -p data put object -

@@ -113,7 +113,7 @@ export function installService(given: ServiceArguments, io: CliIo): void {
   const steps = nextSteps(service, given, path)
   if (io.format !== 'plain') printJson(io, { path, user: service.user, steps })
   else io.out(`wrote ${path}\nTo start the service now and at every boot, run as root:\n${steps.map((step) => `  ${step}\n`).join('')}`)
-  for (const folder of new Set(service.paths.flatMap(closedFoldersAbove)))
+  for (const folder of new Set(service.paths.flatMap(closedFoldersAbove).filter((one) => one !== given.server?.folder)))
     io.err(
       `warning: only root may enter ${folder}, so ${service.user} cannot reach the service's files in it: move them, and install again`,
     )

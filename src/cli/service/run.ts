@@ -44,7 +44,9 @@ async function serve({ dir, waitSeconds, variables, server }: ServiceArguments, 
     return
   }
   const dashboard = existsSync(paths.dashboard(dir))
+  // Even if no data can be served, the monitors must run to report that, and to accept a repair.
   await using cluster = await Cluster.start({
+    startsWithoutData: true,
     dir,
     mode: 'processes',
     dashboard,
