@@ -2,20 +2,9 @@
 import { errorCodeOf, fromUtf8, SepiolaError } from '../base/mod.ts'
 import type { Rados } from '../librados/mod.ts'
 import { absent } from './errors.ts'
+import type { BackupStatus } from './status-type.ts'
 
 const PREFIX = 'backup/status/'
-
-/** Times are in ISO 8601. */
-export interface BackupStatus {
-  readonly repository: string
-  readonly target: string
-  /** The state of the latest attempt. 'unfinished' means that it is running or was killed. */
-  readonly state: 'ok' | 'unfinished' | 'failed'
-  readonly attempted: string
-  readonly error?: string | undefined
-  /** The latest complete backup. */
-  readonly latest?: { readonly id: string; readonly started: string; readonly finished: string; readonly bytes_written: number }
-}
 
 /** Runs a `config-key` command. @returns its output. @throws SepiolaError. */
 export async function configKey(rados: Pick<Rados, 'monCommand'>, verb: string, key?: string, val?: string): Promise<string> {

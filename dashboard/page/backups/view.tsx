@@ -1,5 +1,5 @@
 // The backups view: the latest backup to each target, and a later attempt that has not succeeded.
-import type { BackupStatus } from '../../../src/backup/status.ts'
+import type { BackupStatus } from '../../../src/backup/status-type.ts'
 import { ask, Badge, Card, CommandLine, formatBytes, formatDate, formatDuration, Loaded, Table, useFetched } from '../kit/mod.ts'
 import { latest } from '../live/store.ts'
 import { text } from './texts.ts'

@@ -9,27 +9,13 @@ import { TARGET_TYPES, type Target, Targets } from '../replication/targets.ts'
 import { parseEndpointUrl } from '../s3-client/mod.ts'
 import type { Store } from '../store.ts'
 import { inBucket } from './open-store.ts'
+import type { ReplicationStatus } from './replication-status.ts'
 
 const CA_BYTES_MAX = 256 << 10
 const AT_A_TIME = 16
 
 /** Undefined leaves a setting unchanged. Without `type`, the server is contacted to find its type and to check the keys. */
 export type TargetSettings = { readonly [Name in 'endpoint' | 'accessKey' | 'secretKey' | 'region' | 'ca' | 'type']?: string | undefined }
-
-/** The state of replication from one bucket to one destination. */
-export interface ReplicationStatus {
-  readonly bucket: string
-  readonly destination: string
-  /** The number of changes that are waiting, and the size of their data. */
-  readonly pending: number
-  readonly pending_bytes: number
-  readonly failed: number
-  /** The age of the oldest change that is waiting. */
-  readonly lag_seconds: number
-  /** Whether existing versions are still being selected. */
-  readonly scanning: boolean
-  readonly error?: string
-}
 
 const targetJson = ({ name, owner, endpoint, type, region, accessKey, ca }: Target): object => ({
   ...{ name, owner, endpoint, type, region },
