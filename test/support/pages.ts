@@ -54,11 +54,12 @@ export const readPage = (page: string): string => readFileSync(join(root, page),
 function fencesOf(lines: readonly string[]): Fence[] {
   const fences: Fence[] = []
   for (let i = 0; i < lines.length; i++) {
-    const language = /^```(\w*)$/.exec(lines[i] as string)?.[1]
+    const [, indent = '', language] = /^( *)```(\w*)$/.exec(lines[i] as string) ?? []
     if (language === undefined) continue
-    const end = lines.indexOf('```', i + 1)
+    const end = lines.indexOf(`${indent}\`\`\``, i + 1)
     if (end < 0) throw new Error(`line ${i + 1}: unterminated code block`)
-    fences.push({ line: i + 1, language, text: `${lines.slice(i + 1, end).join('\n')}\n`, end: end + 1 })
+    const body = lines.slice(i + 1, end).map((line) => line.slice(indent.length))
+    fences.push({ line: i + 1, language, text: `${body.join('\n')}\n`, end: end + 1 })
     i = end
   }
   return fences
@@ -67,7 +68,7 @@ function fencesOf(lines: readonly string[]): Fence[] {
 function notesBefore(lines: readonly string[], fence: Fence): SampleNotes {
   const notes: Record<string, string> = {}
   for (let i = fence.line - 2; i >= 0; i--) {
-    const found = /^<!-- (given|needs|shown|file|numbers): (.+) -->$/.exec(lines[i] as string)
+    const found = /^ *<!-- (given|needs|shown|file|numbers): (.+) -->$/.exec(lines[i] as string)
     if (found) notes[found[1] as string] = found[2] as string
     else if (lines[i] !== '') break
   }
