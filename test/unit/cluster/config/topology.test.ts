@@ -36,7 +36,8 @@ test.each<[string, unknown]>([
       ],
     },
   ],
-  ["has a host with an unknown key 'disks'", { hosts: [{ name: 'a', disks: 1 }] }],
+  ["has a host with an unknown key 'drives'", { hosts: [{ name: 'a', drives: 1 }] }],
+  ["invalid value for 'disks' of host 'a'", { hosts: [{ name: 'a', disks: 1 }] }],
   ['has an invalid value', { hosts: [{ name: 'a', osds: 1.5 }] }],
   ['has no OSDs', { hosts: [{ name: 'a', mons: 1 }] }],
   [

@@ -1,7 +1,16 @@
 // Drives the map services as a leading monitor does, without Paxos: pending changes are committed immediately to a store of plain maps.
 import type { MessageBody, MessageName } from '../../../../proto/mod.ts'
 import { messageTypes } from '../../../../proto/mod.ts'
-import { EMPTY_BYTES, type EntityName, fromUtf8, negativeErrno, Options, SepiolaError, silentLogger } from '../../../../src/base/mod.ts'
+import {
+  EMPTY_BYTES,
+  type EntityName,
+  fromUtf8,
+  negativeErrno,
+  Options,
+  SepiolaError,
+  silentLogger,
+  versionMetadata,
+} from '../../../../src/base/mod.ts'
 import type { OSDMap } from '../../../../src/maps/mod.ts'
 import { checkArguments, parseCommandLine } from '../../../../src/mon/core/common/command-line.ts'
 import type { CommandResult, DaemonMessage, MonContext, MonService, StoreReader } from '../../../../src/mon/core/common/service.ts'
@@ -125,7 +134,7 @@ export class MapDriver {
         ],
         totalBytes: 10 * 2 ** 30,
         deviceClass: 'hdd',
-        metadata: { hostname: host },
+        metadata: { hostname: host, ...versionMetadata(new Options()) },
         ...more,
       },
       `osd.${osd}`,

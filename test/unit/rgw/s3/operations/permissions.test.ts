@@ -19,10 +19,16 @@ beforeAll(async () => {
 })
 afterAll(() => fixture.stop())
 
+/** The gateway refuses to let a caller act as the bucket's owner only after the policies have allowed PutBucketReplication. */
+function unlessDelegation(error: Error): Record<string, never> {
+  if (!error.message.includes('can configure replication without a Role')) throw error
+  return {}
+}
+
 async function prepared(row: Row): Promise<{ example: Example; run(caller: S3): Promise<string> }> {
   const example = await exampleOf(fixture, row.name, row)
   const input = { ...example.input, ...(await row.input(example)) }
-  return { example, run: (caller) => outcomeOf(callsBy(caller)(row.name, input)) }
+  return { example, run: (caller) => outcomeOf(callsBy(caller)(row.name, input).catch(unlessDelegation)) }
 }
 
 async function expectExactly(row: Row, callerWith: (bucket: string, statements: Statement[]) => Promise<S3>): Promise<void> {
@@ -58,6 +64,13 @@ describe('a session policy must allow each required action, and no other', () =>
   test.each(isLong ? rows : rows.filter(needsNoBucket))('$title', (row) =>
     expectExactly(row, (_bucket, statements) => sessionWith(fixture, ...statements)),
   )
+})
+
+test("neither policy lets a caller make replication act as the bucket's owner", async () => {
+  const { bucket, input } = await exampleOf(fixture, 'PutBucketReplication')
+  await setPolicy(fixture, bucket, { Action: 's3:*' })
+  for (const caller of [guest, await sessionWith(fixture, { Action: 's3:*' })])
+    await expect(callsBy(caller)('PutBucketReplication', input)).rejects.toThrow("Only the bucket's owner, with unrestricted credentials")
 })
 
 describe('ACL grants allow only the actions that AWS maps to them', () => {
