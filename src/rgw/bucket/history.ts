@@ -180,7 +180,9 @@ export function importedOrder(
   { versionId: id, mtimeMs }: { versionId: string; mtimeMs: number },
 ): number {
   const own = isVersionId(id) && Math.abs(orderOf({ id }) / 1000 - mtimeMs) < 3_600_000 ? orderOf({ id }) : undefined
-  if (newer) return Math.max(0, Math.min(own ?? mtimeMs * 1000 + 999, orderOf(newer) - 1))
+  // A date in whole seconds stands for the whole second, in which older versions can have exact positions.
+  const endOfDate = (mtimeMs + (mtimeMs % 1000 === 0 ? 1000 : 1)) * 1000 - 1
+  if (newer) return Math.max(0, Math.min(own ?? endOfDate, orderOf(newer) - 1))
   if (own !== undefined) return own
   const byDate = mtimeMs * 1000 + 500
   return newest && (newest.entry?.mtimeMs ?? 0) <= mtimeMs ? Math.max(byDate, orderOf(newest) + IMPORT_GAP) : byDate

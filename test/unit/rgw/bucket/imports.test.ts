@@ -1,6 +1,7 @@
 // Versions that are imported with the IDs, dates and ETags of another store.
 import { hash, randomBytes } from 'node:crypto'
 import { expect, test } from 'vitest'
+import { versionId as sepiolaId } from '../../../../src/rgw/bucket/history.ts'
 import type { ImportedVersion } from '../../../../src/rgw/bucket/imports.ts'
 import type { Bucket } from '../../../../src/rgw/bucket/layout.ts'
 import { allVersions } from '../../../../src/rgw/bucket/list-versions.ts'
@@ -92,6 +93,17 @@ test('versions with one date keep their order, newest or oldest first, and stay 
   await store.imports.put(bucket, version('i', 'x', { mtimeMs: DATE + 1000 }))
   await store.imports.put(bucket, version('old', undefined, { mtimeMs: 0 }))
   expect(await ids({ store, bucket })).toEqual([versionId, ...'ihgfedcba', 'old'])
+  await store.stop()
+})
+
+test("a null version with a date in whole seconds keeps its place between another Sepiola's versions of that second", async () => {
+  const { store } = await scene()
+  const bucket = await versioned(store, 'b')
+  const mtimeMs = DATE - 789
+  const [older, newer] = [100, 300].map((ms) => sepiolaId((mtimeMs + ms) * 1000, 'a'.repeat(24))) as [string, string]
+  for (const [id, olderThan] of [[older], [newer], ['null', newer]])
+    await store.imports.put(bucket, version(id as string, 'x', { mtimeMs, olderThan }))
+  expect(await ids({ store, bucket })).toEqual([newer, 'null', older])
   await store.stop()
 })
 
