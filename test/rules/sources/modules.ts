@@ -74,6 +74,7 @@ export const modules: Readonly<Record<string, Module>> = {
       'access/own-keys.ts',
       'admin/objects.ts',
       'admin/open-store.ts',
+      'admin/replication-status.ts',
       'auth/key-holder.ts',
       'store.ts',
       'stored.ts',
@@ -90,7 +91,7 @@ export const modules: Readonly<Record<string, Module>> = {
     publicFiles: ['node/snapshot-tree.ts', 'sftp/mod.ts', 'sftp/files.ts', 'sftp/text.ts', 'unmount-on-abort.ts'],
   },
   'src/locate': { imports: SERVICES },
-  'src/backup': { imports: SERVICES, publicFiles: ['status.ts'] },
+  'src/backup': { imports: SERVICES, publicFiles: ['status.ts', 'status-type.ts'] },
   'src/migrate': { imports: [...COMMON, 'src/librados', 'src/rgw'] },
   'src/lab-contract': { imports: [], publicFiles: 'all' },
   cluster: {
