@@ -316,7 +316,9 @@ export class HttpConnection implements RequestSink, BodySource {
   /** Uses real time, like the socket's timeout, so that advancing the cluster's clock in a test does not time out clients. */
   #awaitHead(): void {
     if (this.#deadline) return
-    const timer = setTimeout(() => this.#refuse(new BadMessage()), this.#host.limits.headMs).unref()
+    // A client with a spare connection could mistake an error for the response to its next request.
+    const expire = (): void => (this.isIdle ? this.#close() : this.#refuse(new BadMessage()))
+    const timer = setTimeout(expire, this.#host.limits.headMs).unref()
     this.#deadline = { cancel: () => clearTimeout(timer) }
   }
   #endDeadline(): void {

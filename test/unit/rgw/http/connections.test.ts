@@ -86,6 +86,12 @@ test("a connection that has yet to bring a request outlives a leap of the cluste
   expect(delays).not.toContain(headMs)
 })
 
+test('an unused connection is closed without a response', async () => {
+  const hasty = await startFixture({ limits: { headMs: 50 } })
+  onTestFinished(() => hasty.stop())
+  expect(await open('', hasty).answer).toBe('')
+})
+
 test('a head that does not come to its end is refused, and so is a connection too many', async () => {
   const [hasty, narrow] = await Promise.all([startFixture({ limits: { headMs: 50 } }), startFixture({ limits: { maxConnections: 1 } })])
   onTestFinished(async () => void (await Promise.all([hasty.stop(), narrow.stop()])))
