@@ -9,6 +9,10 @@ export * from './placement.ts'
 export * from './scrub-intervals.ts'
 export * from './split.ts'
 export * from './types.ts'
-/** @internal */
-export { domainTypesOf, staleExceptions } from './upmap.ts'
+export { staleExceptions } from './upmap.ts'
 export * from './write-holds.ts'
+
+// For other modules of Sepiola only.
+
+/** @internal */
+export { domainTypesOf } from './upmap.ts'

@@ -2,4 +2,4 @@
 import { unsupportedCommandHints } from './core/commands/unsupported.ts'
 
 /** @deprecated Use `unsupportedCommandHints`. */
-export const instead = unsupportedCommandHints
+export const instead: Readonly<Record<string, string>> = { balancer: "use 'sepiola balancer status'", ...unsupportedCommandHints }

@@ -3,8 +3,7 @@
 
 export * from './deprecated.ts'
 export { anchor, createNodeEnv } from './env.ts'
-/** @internal */
-export { linkFolder, localName, socketPath, syncFile, syncFileSync, syncFolder, syncFolderSync, syncOpenFile } from './files.ts'
+export { localName, socketPath, syncFile, syncFileSync, syncFolder, syncFolderSync, syncOpenFile } from './files.ts'
 export {
   countBuffers,
   keepCodeInPauses,
@@ -47,3 +46,8 @@ export { assertRunsDaemons, ownRuntimeWords } from './runtime.ts'
 export { commandLine, commandWord, setVariables } from './shell.ts'
 export type { TlsSettings } from './tls.ts'
 export { type Call, mountVfsPoint, type VfsCalls, type VfsPoint } from './vfs.ts'
+
+// For other modules of Sepiola only.
+
+/** @internal */
+export { linkFolder } from './files.ts'
