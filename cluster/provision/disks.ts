@@ -20,7 +20,8 @@ const PATH_BYTES_MAX = 1000
 
 /** @throws SepiolaError EINVAL. */
 export function diskPath(text: unknown): string {
-  const path = typeof text === 'string' && text !== '' ? resolve(text) : ''
+  if (typeof text !== 'string') throw invalid(`invalid disk: expected the path of a directory, but got a value of type ${typeof text}`)
+  const path = text === '' ? '' : resolve(text)
   if (path === '' || /\p{Cc}/u.test(path) || Buffer.byteLength(path) > PATH_BYTES_MAX)
     throw invalid(`invalid disk ${JSON.stringify(text)}: expected the path of a directory, of at most ${PATH_BYTES_MAX} bytes`)
   return path
