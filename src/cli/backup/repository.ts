@@ -62,7 +62,7 @@ export async function withRepository<T>(
     io.err(`created a new repository in ${target.location}; keep the passphrase safe, because nothing can be restored without it`)
     return await action(repository)
   } finally {
-    io.progress('')
+    if (io.interactive) io.progress('')
     client?.close()
   }
 }
