@@ -89,10 +89,14 @@ async function expectSame(from: S3, to: S3, Bucket: string, toBucket = Bucket, k
     if (keepsIds) expect(await versionsOf(to, toBucket + suffix)).toEqual(await versionsOf(from, Bucket + suffix))
     expect(await contentsOf(to, toBucket + suffix)).toEqual(await contentsOf(from, Bucket + suffix))
   }
-  expect((await to.getBucketLifecycleConfiguration({ Bucket: toBucket })).Rules).toMatchObject([{ ID: 'old', Expiration: { Days: 30 } }])
+  // The gateway caches each bucket's settings for a few seconds.
+  await expect
+    .poll(() => to.getBucketLifecycleConfiguration({ Bucket: toBucket }))
+    .toMatchObject({ Rules: [{ ID: 'old', Expiration: { Days: 30 } }] })
   expect((await to.getBucketTagging({ Bucket: toBucket })).TagSet).toEqual([{ Key: 'team', Value: 'a' }])
-  const { ObjectLockConfiguration: locks } = await to.getObjectLockConfiguration({ Bucket: `${toBucket}-locked` })
-  expect(locks?.Rule?.DefaultRetention?.Days).toBe(2)
+  await expect
+    .poll(() => to.getObjectLockConfiguration({ Bucket: `${toBucket}-locked` }))
+    .toMatchObject({ ObjectLockConfiguration: { Rule: { DefaultRetention: { Days: 2 } } } })
 }
 
 /** Tries reading, listing and writing with each key. The secret of a key is its name followed by '-secret'. */
@@ -244,7 +248,7 @@ describe.skipIf(await lacks(...CEPH_PROGRAMS))('radosgw', { timeout: 240_000 }, 
     expect(await migrate(radosgw, ...args)).toMatchObject({ code: 0, left_behind: [], buckets: 3 })
     await expectSame(from, to, 'reports')
     await expectReadable(radosgw, 'reports', 'erin', 'erin-secret')
-    expect((await to.getBucketCors({ Bucket: 'shared' })).CORSRules).toEqual(CORSRules)
+    await expect.poll(async () => (await to.getBucketCors({ Bucket: 'shared' })).CORSRules).toEqual(CORSRules)
     expect(await migrate(radosgw, ...args)).toMatchObject({ code: 0, copied: 0, deleted: 0, settings: 0, identities: 0 })
     const probe = (server: S3Keys) => decisions(server, [...users, 'reader'], ['reports', 'shared'])
     const before = await probe(radosgw.s3)
