@@ -1,4 +1,4 @@
-// The test plan: the steps and files of `npm test` and of `npm run test:long`. Every test file belongs to at least one of the two.
+// The test plan: the steps and files of `npm test`, `npm run test:long` and `npm run test:release`. Every test file belongs to a run.
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 
@@ -30,6 +30,8 @@ const LONG_IN_PROCESS_TESTS: readonly string[] = [
   'test/sim/regressions.test.ts',
   'test/sim/runs/',
   'test/sim/sim.test.ts',
+  'test/unit/backup/files.test.ts',
+  'test/unit/backup/images.test.ts',
   'test/unit/backup/pools.test.ts',
   'test/unit/backup/s3.test.ts',
   'test/unit/bench/scale.test.ts',
@@ -58,6 +60,9 @@ const LONG_IN_PROCESS_TESTS: readonly string[] = [
   'test/unit/store/full-disk.test.ts',
   'test/unit/store/power-loss.test.ts',
 ]
+
+/** The costliest files, which do not fit into the budget of `.ci/run`. They run before each release. */
+const RELEASE_TESTS: readonly string[] = ['test/clients/ceph-test.test.ts', 'test/cluster/image.test.ts', 'test/sim/regressions.test.ts']
 
 /** A file that imports this module does more in the long run, so it is in both runs. */
 const hasLongForm = (file: string): boolean => readFileSync(join(root, file), 'utf8').includes("support/length.ts'")
@@ -88,7 +93,7 @@ export function shortRun(): Step[] {
 }
 
 export function longRun(): Step[] {
-  const files = testFiles().filter((file) => !isInShortRun(file) || hasLongForm(file))
+  const files = testFiles().filter((file) => (!isInShortRun(file) || hasLongForm(file)) && !RELEASE_TESTS.includes(file))
   return [
     build,
     {
@@ -103,3 +108,9 @@ export function longRun(): Step[] {
     },
   ]
 }
+
+export const releaseRun = (): Step[] => [
+  build,
+  { script: 'test:inside', description: 'simulated seeds that have failed', files: RELEASE_TESTS.filter((file) => !usesProcesses(file)) },
+  { script: 'test:cluster', description: "the container image, and Ceph's test programs", files: RELEASE_TESTS.filter(usesProcesses) },
+]

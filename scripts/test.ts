@@ -1,12 +1,13 @@
-// `npm test` and `npm run test:long`: runs every step of the plan, also after a step has failed, and ends with one summary.
+// `npm test`, `test:long` and `test:release`: runs every step of the plan, also after a step has failed, and ends with one summary.
 import { spawnSync } from 'node:child_process'
 import { existsSync, mkdtempSync, readFileSync, rmSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
-import { longRun, type Step, shortRun } from './test-plan.ts'
+import { longRun, releaseRun, type Step, shortRun } from './test-plan.ts'
 import { type StepResult, stepResult, summaryOf, type VitestReport } from './test-summary.ts'
 
-const isLong = process.argv.includes('--long')
+const isRelease = process.argv.includes('--release')
+const isLong = isRelease || process.argv.includes('--long')
 const print = (text: string): void => void process.stdout.write(`${text}\n`)
 
 function runStep({ script, description, files }: Step, reportFile: string): StepResult {
@@ -19,14 +20,12 @@ function runStep({ script, description, files }: Step, reportFile: string): Step
   return stepResult(script, status === 0, (performance.now() - startedMs) / 1000, report)
 }
 
-print(
-  isLong
-    ? 'The long run takes about 30 minutes on two idle cores.'
-    : 'The tests have a budget of 8 minutes on two idle cores. `npm run test:long` runs the slower tests.',
-)
+if (!isLong) print('The tests have a budget of 8 minutes on two idle cores. `npm run test:long` runs the slower tests.')
+else if (!isRelease) print('The long run takes about 30 minutes on two idle cores.')
+const steps = isRelease ? releaseRun() : isLong ? longRun() : shortRun()
 const reports = mkdtempSync(join(tmpdir(), 'sepiola-reports-'))
 try {
-  const results = (isLong ? longRun() : shortRun()).map((step, index) => runStep(step, join(reports, `${index}.json`)))
+  const results = steps.map((step, index) => runStep(step, join(reports, `${index}.json`)))
   print(`\n${summaryOf(results)}`)
   process.exitCode = results.every(({ ok }) => ok) ? 0 : 1
 } finally {

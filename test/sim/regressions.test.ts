@@ -1,4 +1,4 @@
-// Runs the latest regression seed of each workload, in `npm run test:long`. `npm run sim -- --regressions` runs all of them.
+// Runs the latest regression seed of each workload, in `npm run test:release`. `npm run sim -- --regressions` runs all of them.
 import { describe, expect, test } from 'vitest'
 import { pass } from './pass.ts'
 import { regressions } from './regressions.ts'

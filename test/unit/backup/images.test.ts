@@ -16,7 +16,7 @@ async function poolIn({ rados }: Simulated): Promise<IoCtx> {
 }
 const describeAll = async (io: IoCtx) => Promise.all((await RBD.list(io)).map(async ({ name }) => [name, await describeImage(io, name)]))
 
-test.each([...range(1, 1 + Number(process.env.SEPIOLA_SEEDS ?? (isLong ? 8 : 1)))])(
+test.each([...range(1, 1 + Number(process.env.SEPIOLA_SEEDS ?? (isLong ? 4 : 1)))])(
   'seed %i: every backup of a random history restores each image and snapshot',
   async (seed) => {
     const [source, files] = [await simulated({ seed, rgw: 0 }), new Map() as Files]

@@ -1,11 +1,11 @@
 // The plan and the summary of `npm test` and `npm run test:long`.
 import { resolve } from 'node:path'
 import { expect, test } from 'vitest'
-import { longRun, shortRun, testFiles } from '../../../scripts/test-plan.ts'
+import { longRun, releaseRun, shortRun, testFiles } from '../../../scripts/test-plan.ts'
 import { stepResult, summaryOf } from '../../../scripts/test-summary.ts'
 
-test('the two runs together include every test file, and name no missing file', () => {
-  const planned = new Set([...shortRun(), ...longRun()].flatMap(({ files = [] }) => files))
+test('the runs together include every test file, and name no missing file', () => {
+  const planned = new Set([...shortRun(), ...longRun(), ...releaseRun()].flatMap(({ files = [] }) => files))
   expect([...planned].sort()).toEqual(testFiles())
 })
 
