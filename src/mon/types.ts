@@ -1,5 +1,6 @@
 // The types of the machine protocol and of other commands' output, for programs that do not load the monitor itself.
 
 export type { WebhookStatus } from './core/health/webhook.ts'
+export type { DiskRow } from './core/machines/disk-row.ts'
 export * from './core/machines/types.ts'
 export type { RecoveryStatus } from './core/recovery/service.ts'

@@ -59,7 +59,7 @@ export const modules: Readonly<Record<string, Module>> = {
   'src/datadir': { imports: ['src/base', 'src/env', 'src/msg', 'src/store'], publicFiles: 'all' },
   'src/mon': {
     imports: [...COMMON, 'src/paxos', 'src/maps', 'src/msg', 'src/ceph', 'src/store'],
-    publicFiles: ['types.ts', 'upgrade.ts', 'requests/nested-messages.ts', 'store/recover.ts'],
+    publicFiles: ['types.ts', 'upgrade.ts', 'core/machines/disk-row.ts', 'requests/nested-messages.ts', 'store/recover.ts'],
   },
   'src/osd': { imports: [...COMMON, ...MAPS, 'src/msg', 'src/ceph', 'src/store'], publicFiles: ['pg/pg.ts'] },
   'src/librados': { imports: [...COMMON, ...MAPS, 'src/msg', 'src/datadir'], publicFiles: ['types.ts', 'pool/stream-reader.ts'] },

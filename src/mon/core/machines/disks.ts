@@ -12,9 +12,10 @@ import type { CommandRequest, CommandResult, MonContext } from '../common/servic
 import { bytesText, weightText } from '../common/text.ts'
 import { dataOf, isUuid, kindNotAllowed, OSDS_MAX } from './admission.ts'
 import { type MachineDependencies, run } from './dependencies.ts'
+import type { DiskRow } from './disk-row.ts'
 import { osdsOf } from './overview.ts'
 import type { MachineRecord } from './records.ts'
-import type { DiskRow, OsdChange } from './types.ts'
+import type { OsdChange } from './types.ts'
 
 /** Stands in a machine's record for an OSD that it has lost. The machine may still list the uuid, which must not create a new OSD. */
 const GONE = -1
