@@ -11,7 +11,7 @@ import type { BucketReader } from './reader.ts'
 import { type Copy, isSameVersion, type Job, type Mode, NOT_OURS, type Target, type Version } from './types.ts'
 
 /** The memory for all transfers, and the most that one transfer is expected to hold. */
-const BYTES_IN_FLIGHT = 48 << 20
+const BYTES_IN_FLIGHT = 32 << 20
 const BYTES_PER_TRANSFER = 16 << 20
 const REASONS_MAX = 10_000
 
