@@ -107,7 +107,7 @@ describe.skipIf(!hasChromium)('the live views', () => {
       await sees('tr', row)
   })
 
-  test('list the disks, and say what to do about one that is down', async () => {
+  test('list the disks, and say what to do about an OSD that is down', async () => {
     await tab.show('disks')
     await sees('tr', /^osd\.2.*up.*% .*GiB/)
     await cluster.stopDaemon('osd.2')

@@ -192,7 +192,7 @@ export async function runBackupSeed(
     const process = `client.${role}${count(`${role}s`)}`
     running.set(process, role)
     cluster.clients.push(process)
-    // A client that the cluster has blocklisted exits, and so does one that cannot start on a full cluster.
+    // A client exits if the cluster has blocklisted it, or if it cannot start on a full cluster.
     const exit = (error: unknown): void => {
       if (!hasCode(error, 'ESHUTDOWN')) tolerate(error)
       cluster.kill(process)
