@@ -96,3 +96,8 @@ test('a service whose address never appears fails, so that its manager starts it
   const { code, stderr } = await sepiola(['service', 'run', '--wait', '0', '--dir', dir])
   expect([code, stderr]).toEqual([1, expect.stringMatching(/cannot listen on 192\.0\.2\.1.*waited 0 s/)])
 })
+
+test.skipIf(process.arch !== 'x64')('a processor without SSE 4.1 is named as the cause', async () => {
+  const { code, stderr } = await run(process.execPath, ['--no-enable-sse4-1', program, 'service', 'run', '--dir', dir])
+  expect([code, stderr]).toEqual([1, expect.stringMatching(/^sepiola: Sepiola needs a processor .* SSE 4\.1 .*\n$/)])
+})
