@@ -41,7 +41,7 @@ const bounds = ({ type, min, max }: OptionSpec): string =>
   type !== 'number' ? type : max === undefined ? `${min} or more` : `${min} to ${max}`
 
 const row = ([name, spec]: readonly [string, OptionSpec]): string =>
-  `| \`${name}\` | ${readable(name, spec.default)} | ${bounds(spec)} | ${spec.takesEffect === 'on restart' ? 'yes' : ''} | ${spec.description.replaceAll('|', '\\|')} |`
+  `| \`${name}\` | ${readable(name, spec.default)} | ${bounds(spec)} | ${spec.isReadAtStart ? 'with `--option`' : spec.takesEffect === 'on restart' ? 'yes' : ''} | ${spec.description.replaceAll('|', '\\|')} |`
 
 const left = new Map<string, OptionSpec>(Object.entries(optionSpecs))
 const tables = sections.flatMap(([title, prefix]) => {
@@ -54,7 +54,7 @@ const tables = sections.flatMap(([title, prefix]) => {
 writePage('docs/reference/options.md', 'scripts/gen-options.ts from the table of options', [
   '# Options',
   '',
-  "Options have Ceph's names where Ceph has the same option. The name of a duration or a size usually ends with its unit. Counts and sizes are integers. A change applies immediately, unless the table marks it as needing a restart of the daemon.",
+  "Options have Ceph's names where Ceph has the same option. The name of a duration or a size usually ends with its unit. Counts and sizes are integers. A change applies immediately, unless the table marks it as needing a restart of the daemon. Options that are marked with `--option` are read before a daemon reaches the monitors, so `config set` does not change them.",
   '',
   '| Scope | How to set an option |',
   '|---|---|',

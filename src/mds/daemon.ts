@@ -1,7 +1,7 @@
 // One incarnation of an MDS daemon. The monitors identify it by its gid and fence it by its librados instance. It sends beacons and holds a
 // rank when the FSMap assigns one. When the map drops it, it stops and a new incarnation starts.
 import { type MessageBody, type MessageName, SessionOp } from '../../proto/mod.ts'
-import { type Logger, type Options, SepiolaError, versionMetadata } from '../base/mod.ts'
+import { everyByOption, type Logger, type Options, SepiolaError, versionMetadata } from '../base/mod.ts'
 import type { Env, TimerHandle } from '../env/mod.ts'
 import type { Rados } from '../librados/mod.ts'
 import { FSMap } from '../maps/mod.ts'
@@ -98,9 +98,12 @@ export class MdsDaemon implements Dispatcher, RankHost {
   start(mon: MonLink, addr: Addr): void {
     this.#mon = mon
     this.#addr = addr
+    // The configuration comes first, because a rank reads its options when it starts.
+    mon.subscribe('config', 0)
     mon.subscribe('fsmap', 0)
     this.#beacon()
-    this.#timers.push(this.env.timers.every(this.options.get('mds_beacon_interval_ms'), () => this.#beacon()))
+    const intervalMs = (): number => this.options.get('mds_beacon_interval_ms')
+    this.#timers.push(everyByOption(this.env.timers, this.options, intervalMs, () => this.#beacon()))
   }
 
   // --- the monitors ---

@@ -124,6 +124,8 @@ class Runner implements Mds {
       nonce,
       services: ['osd', 'mds'],
       isChatty: true,
+      onConfig: ({ values }) =>
+        options.configure(values, (option, why) => log.warn({ option, error: why }, 'ignoring an invalid option from the monitors')),
       onFsMap: (map) => this.#instance?.daemon.onFsMap(map),
       onMessage: (message) => this.#instance?.daemon.onMessageOfMonitor(message),
     })

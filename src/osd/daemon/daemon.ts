@@ -39,7 +39,7 @@ import { dumpOsd, type OsdDump } from './dump.ts'
 import { MapWaiters } from './map-waiters.ts'
 import type { MonLink } from './mon-link.ts'
 import { FailureDetector, type FailureDetectorHost } from './peers/failure-detector.ts'
-import { confirmLeases, leasesConfirmed, renewLeases } from './peers/leases.ts'
+import { confirmLeases, keepLeases, leasesConfirmed } from './peers/leases.ts'
 import { type PeerHost, peerMessage } from './peers/messages.ts'
 import { Outbox } from './peers/outbox.ts'
 import { osdOfSession, PeerSessions } from './peers/sessions.ts'
@@ -197,7 +197,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
     // A new OSD requests all available maps, because a PG's history may start in any of them.
     mon.subscribe('osdmap', this.epoch + 1)
     mon.subscribe('config', 0)
-    this.#every(this.options.get('osd_read_lease_ms') / 3, () => renewLeases(this))
+    this.#timers.push(keepLeases(this))
     this.#every(BEACON_INTERVAL_MS, () => this.#reports.beacon())
     this.#every(RETRY_INTERVAL_MS, () => this.#tick())
     this.#peers.start(mon)
@@ -354,7 +354,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
   }
 
   // --- PGs ---
-  create(pg: PgId, epoch: number, history: PgHistory, past: readonly PastInterval[], then: () => void): void {
+  create(pg: PgId, epoch: number, history: PgHistory, past: readonly PastInterval[], then?: () => void): void {
     this.#creator.create(pg, epoch, history, past, then)
   }
   created(): void {

@@ -36,6 +36,7 @@ export const commonOptions = {
     max: NEWEST_FORMAT,
     description: 'For tests of upgrades: the newest format that a daemon claims to support.',
     takesEffect: 'on restart',
+    isReadAtStart: true,
     format: 3,
   },
   auth_service_ticket_ttl_ms: {
@@ -67,6 +68,7 @@ export const commonOptions = {
     description:
       "Whether monitors, OSDs and metadata servers listen on all addresses, instead of only on the address that they advertise. Use it to publish a container's ports.",
     takesEffect: 'on restart',
+    isReadAtStart: true,
     format: 3,
   },
   ms_service_mode: {
@@ -84,6 +86,7 @@ export const commonOptions = {
     max: 1 << 30,
     description: 'The maximum size of a network message. Keep it above osd_max_object_size_bytes, so that a whole object can be read.',
     takesEffect: 'on restart',
+    isReadAtStart: true,
   },
   ms_max_send_queue_bytes: {
     type: 'number',
@@ -92,6 +95,7 @@ export const commonOptions = {
     max: 8 * 2 ** 30,
     description: 'The maximum amount of unsent or unacknowledged data for one peer. Beyond it, the session with that peer is reset.',
     takesEffect: 'on restart',
+    isReadAtStart: true,
   },
   otel_exporter_otlp_endpoint: {
     type: 'string',

@@ -10,6 +10,7 @@ export const monOptions = {
     max: 60_000,
     description: "How long a monitor may answer queries without hearing from the monitors' leader.",
     takesEffect: 'on restart',
+    isReadAtStart: true,
   },
   mon_election_timeout_ms: {
     type: 'number',
@@ -18,6 +19,7 @@ export const monOptions = {
     max: 60_000,
     description: 'The time to wait for votes before the election of a leading monitor is decided or restarted.',
     takesEffect: 'on restart',
+    isReadAtStart: true,
   },
   mon_osd_min_down_reporters: {
     type: 'number',

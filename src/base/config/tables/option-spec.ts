@@ -11,6 +11,8 @@ export interface OptionSpec {
   readonly isUrl?: true
   /** The cluster format that introduced the option, if it is above 2. Earlier releases do not start with it in cluster.json. */
   readonly format?: number
+  /** A daemon reads it before it has the monitors' configuration, so only its start-up arguments count. */
+  readonly isReadAtStart?: true
   readonly description: string
   readonly takesEffect: 'immediately' | 'on restart'
 }

@@ -9,6 +9,7 @@ export const osdOptions = {
     max: 60_000,
     description: 'The interval between heartbeat pings to each peer OSD.',
     takesEffect: 'on restart',
+    isReadAtStart: true,
   },
   osd_heartbeat_grace_ms: {
     type: 'number',
@@ -100,6 +101,7 @@ export const osdOptions = {
     description:
       'A comma-separated list of paths to modules with custom object classes (code that runs on OSDs). Each module exports a default object that maps names to classes.',
     takesEffect: 'on restart',
+    isReadAtStart: true,
   },
   osd_max_copies: {
     type: 'number',
@@ -342,6 +344,7 @@ export const osdOptions = {
     max: 2 ** 52,
     description: 'The capacity of a new OSD that stores its data on disk. 0 uses the free space of its file system.',
     takesEffect: 'on restart',
+    isReadAtStart: true,
   },
   memstore_device_bytes: {
     type: 'number',
@@ -350,6 +353,7 @@ export const osdOptions = {
     max: 2 ** 40,
     description: 'The capacity of an OSD that keeps its data in memory.',
     takesEffect: 'on restart',
+    isReadAtStart: true,
   },
   osd_pg_log_dups_tracked: {
     type: 'number',

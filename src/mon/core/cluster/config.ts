@@ -5,6 +5,7 @@ import {
   NEWEST_FORMAT,
   OptionError,
   type OptionName,
+  type OptionSpec,
   optionSpecs,
   parseConf,
   parseEntity,
@@ -100,10 +101,14 @@ export function createConfigService(
       if (!(error instanceof OptionError)) throw error
       return failure('EINVAL', error.message)
     }
-    if (values.get(key(who, name)) === value) return committed('')
+    const { isReadAtStart }: Partial<OptionSpec> = optionSpecs[name as OptionName] ?? {}
+    const warning = isReadAtStart
+      ? `warning: this value does not take effect, because daemons read ${name} before they reach the monitors; restart each machine with 'sepiola up --option ${name}=VALUE'`
+      : ''
+    if (values.get(key(who, name)) === value) return committed(warning)
     requireOptionFormat({ format: format() }, name)
     pending.push({ section: who, name, value, previous: values.get(key(who, name)) })
-    return committed('')
+    return committed(warning)
   }
   const remove = (request: CommandRequest): CommandResult => {
     const who = textArg(request, 'who') ?? ''

@@ -1,7 +1,7 @@
 // Read lease messages. One message covers all PGs that two OSDs share. The lease rules are in core/pg-state.ts.
 import type { MessageBody, MessageName } from '../../../../proto/mod.ts'
-import { type Options, pgIdString } from '../../../base/mod.ts'
-import type { Env } from '../../../env/mod.ts'
+import { everyByOption, type Options, pgIdString } from '../../../base/mod.ts'
+import type { Env, TimerHandle } from '../../../env/mod.ts'
 import type { Session } from '../../../msg/types.ts'
 import { addressed, memberOf, pgFromPb, shardOf, shardPg } from '../../core/mod.ts'
 import type { Pg } from '../../pg/pg.ts'
@@ -16,8 +16,17 @@ export interface LeaseHost {
   send<N extends MessageName>(osd: number, type: N, body: MessageBody<N> | object): void
 }
 
+/** Renews the leases three times in each lease period. */
+export const keepLeases = (host: LeaseHost & { guard(run: () => void): void }): TimerHandle =>
+  everyByOption(
+    host.env.timers,
+    host.options,
+    () => host.options.get('osd_read_lease_ms') / 3,
+    () => host.guard(() => renewLeases(host)),
+  )
+
 /** Asks the members of every PG for which this OSD is primary to confirm the current interval. */
-export function renewLeases(host: LeaseHost): void {
+function renewLeases(host: LeaseHost): void {
   if (!host.isActive || host.env.rare('osd.lease renewed later')) return
   const byPeer = new Map<number, object[]>()
   for (const pg of host.pgs.values()) {
