@@ -63,6 +63,7 @@ export const mdsCommandDescriptions: CommandDescriptions = {
 export const forceCommandDescriptions: CommandDescriptions = {
   'force-recovery': ['', 'Recovers the PG before other PGs.'],
   'force-backfill': ['', 'Backfills the PG before other PGs.'],
+  'force-create': ['', 'Creates the PG again after all of its replicas have been lost.'],
   'cancel-force-recovery': ['', 'Cancels force-recovery.'],
   'cancel-force-backfill': ['', 'Cancels force-backfill.'],
 }

@@ -177,6 +177,7 @@ const toDaemons: Readonly<Record<string, readonly [usage: string, does: string]>
     'show the running configuration of a daemon, including default values',
   ],
   'pg force-recovery': ['sepiola pg force-recovery PGID...', 'recover these placement groups first'],
+  'pg force-create': ['sepiola pg force-create PGID...', 'create placement groups again after all of their replicas have been lost'],
   'pg force-backfill': ['sepiola pg force-backfill PGID...', 'backfill these placement groups first'],
   'pg cancel-force-recovery': ['sepiola pg cancel-force-recovery PGID...', 'restore the normal recovery priority of placement groups'],
   'pg cancel-force-backfill': ['sepiola pg cancel-force-backfill PGID...', 'restore the normal backfill priority of placement groups'],

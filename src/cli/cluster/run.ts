@@ -169,6 +169,8 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
       await replaceOsd(dir, name, runner(), { ...options, onProgress: progress.show }).finally(progress.clear)
       io.out(globals.format === 'plain' ? `${name}\n` : `${JSON.stringify({ id: name })}\n`)
       io.err(`replaced the disk of ${name} and started it; 'sepiola status' shows the recovery`)
+      if (values.force)
+        io.err("note: a PG that only this disk had can stay in the state 'peering' until you run 'sepiola pg force-create PGID'")
       return 0
     }
     case 'add-mon': {

@@ -78,6 +78,7 @@ export const recoveryCommands: Readonly<Record<string, PgCommand<RecoveringPg>>>
       return { text: lost === 0 ? 'pg has no unfound objects' : `pg has ${lost} objects unfound and apparently lost marking` }
     },
   },
+  'force-create': { permission: 'rw', run: ({ cid }) => ({ text: `pg ${cid} exists, and has not been changed` }) },
   'force-recovery': force('recovery', true),
   'force-backfill': force('backfill', true),
   'cancel-force-recovery': force('recovery', false),

@@ -67,8 +67,7 @@ export const unsupportedCommandHints: Readonly<Record<string, string>> = {
   'osd crush swap-bucket': "use 'sepiola osd crush move' to move items from one bucket to the other",
   'osd crush set-all-straw-buckets-to-straw2': 'buckets are already created as straw2',
   'osd crush weight-set': weightSets,
-  'osd force-create-pg':
-    "use 'sepiola osd lost N' to declare an OSD lost, and 'sepiola pg PGID mark_unfound_lost' for objects that only it stored",
+  'osd force-create-pg': "use 'sepiola pg force-create PGID...'",
   'osd force_healthy_stretch_mode': stretch,
   'osd force_recovery_stretch_mode': stretch,
   'osd last-stat-seq': "use 'sepiola pg dump osds' to show the latest OSD reports",
