@@ -88,7 +88,11 @@ export class Reports {
   beacon(): void {
     if (!this.#host.isActive) return
     let minLastEpochClean = this.#host.epoch
-    for (const pg of this.#host.pgs.values()) minLastEpochClean = Math.min(minLastEpochClean, pg.core.info.history.lastEpochClean)
+    for (const pg of this.#host.pgs.values()) {
+      const { lastEpochClean, sameIntervalSince } = pg.core.info.history
+      // A PG that became clean in its current interval needs no older maps, however long ago that was.
+      if (lastEpochClean < sameIntervalSince) minLastEpochClean = Math.min(minLastEpochClean, lastEpochClean)
+    }
     this.#host.report('OsdBeacon', { osd: this.#host.whoami, epoch: this.#host.epoch, minLastEpochClean })
   }
 

@@ -10,8 +10,8 @@ import { isLong } from '../../support/length.ts'
 
 const uuidOf = (n: number): string => `00000000-0000-4000-8000-${String(n).padStart(12, '0')}`
 
-async function boot(seed: number, mons: number, osds: number) {
-  const cluster = new SimCluster({ seed, mons, osds, store: 'memory', commitMs: 1, options: {} })
+async function boot(seed: number, mons: number, osds: number, options = {}) {
+  const cluster = new SimCluster({ seed, mons, osds, store: 'memory', commitMs: 1, options })
   await cluster.mkfs()
   cluster.startAll()
   const { world } = cluster
@@ -111,6 +111,94 @@ test.each(seeds)('a replacement that the monitors allow loses no acknowledged wr
   await run(scenario())
   expect(cluster.violations).toEqual([])
   if (pool.name === 'three replicas') expect(uuids).not.toEqual(first.map(({ uuid }) => uuid))
+})
+
+test('maps are trimmed while all PGs stay clean, and an OSD that has missed the trimmed maps rejoins', async () => {
+  const { cluster, world, run, admin, until } = await boot(1, 1, 2, { paxos_max_versions: 10 })
+  const churn = async (): Promise<number> => {
+    for (let n = 0; n < 64; n++) await admin({ prefix: n % 2 ? 'osd unset' : 'osd set', key: 'noscrub' }).then(() => world.sleep(500))
+    return JSON.parse(await admin({ prefix: 'osd dump' })).epoch
+  }
+  const scenario = async (): Promise<void> => {
+    await admin({ prefix: 'osd pool create', pool: 'p', pg_num: 1, size: 1, yes_i_really_mean_it: true })
+    const io = await (await cluster.connect('client.writer')).openPool('p')
+    await io.writeFull('a', utf8('a'))
+    const epoch = await churn()
+    await expect(admin({ prefix: 'osd dump', epoch: epoch - 56 })).rejects.toThrow(/ENOENT/)
+    // The only replica could not learn of skipped maps from a peer.
+    const { acting_primary: only } = JSON.parse(await admin({ prefix: 'osd map', pool: 'p', object: 'a' }))
+    cluster.kill(`osd.${only}`, { powerLoss: true })
+    await churn()
+    cluster.startAll()
+    await until(() => cluster.unconverged === undefined)
+    expect(fromUtf8(await io.read('a'))).toBe('a')
+  }
+  await run(scenario())
+})
+
+test.each(seeds.slice(0, Math.ceil(seeds.length / 2)))(
+  'PGs that have lost all replicas can be created again, and other PGs keep their data (seed %i)',
+  async (seed) => {
+    const pool = POOLS[(seed + 1) % POOLS.length] as (typeof POOLS)[number]
+    const { cluster, world, run, admin, until, first } = await boot(seed, 1, pool.osds)
+    const scenario = async (): Promise<void> => {
+      for (const command of pool.create) await admin(command)
+      await admin({ prefix: 'osd pool set', pool: 'p', var: 'pg_num', val: '6' })
+      const rados = await cluster.connect('client.writer')
+      const io = await rados.openPool('p')
+      await world.sleep(20_000)
+      const places = new Map<string, { pgid: string; acting: number[] }>()
+      for (const name of 'abcdefghijkl') {
+        await io.writeFull(name, utf8(name))
+        places.set(name, JSON.parse(await admin({ prefix: 'osd map', pool: 'p', object: name })))
+      }
+      const failed = places.get('a')?.acting ?? []
+      // Too few shards are of no use either.
+      const victims = first.filter(({ id }) => pool.name === '2+1 shards' || failed.includes(id))
+      for (const { id } of victims) cluster.kill(`osd.${id}`)
+      await world.sleep(30_000)
+      for (const { id, uuid } of victims) {
+        const change: OsdChange = { kind: 'replace', id, uuid, successor: uuidOf(id), force: true }
+        const send = (): Promise<string> => admin({ prefix: 'machine update', name: 'one' }, { change })
+        await admin({ prefix: 'osd down', ids: [String(id)] })
+        const name = `osd.${id}` as EntityName
+        cluster.keyring.set(name, parseKeyring(await send()).get(name) as KeyringEntry)
+        cluster.emptyDisk(id)
+        await cluster.mkfsOsd(id, uuidOf(id))
+      }
+      cluster.startAll()
+      await world.sleep(new SimRandom(seed, 'delay').below(300))
+      for (let n = 0; n < 6; n++) await rados.tellPg(`${io.poolId}.${n}`, { prefix: 'force-create' })
+      await until(() => cluster.unconverged === undefined)
+      expect(cluster.unconverged, pool.name).toBeUndefined()
+      for (const [name, { acting }] of places) {
+        const isLost = acting.every((osd) => victims.some(({ id }) => id === osd))
+        expect(await io.read(name).then(fromUtf8, ({ code }) => code), pool.name).toBe(isLost ? 'ENOENT' : name)
+      }
+    }
+    await run(scenario())
+  },
+)
+
+test('a PG is not created again while an OSD that may have it is down', async () => {
+  const { cluster, world, run, admin } = await boot(1, 1, 2)
+  const scenario = async (): Promise<void> => {
+    await admin({ prefix: 'osd pool create', pool: 'p', pg_num: 1, size: 1, yes_i_really_mean_it: true })
+    await admin({ prefix: 'osd pool set', pool: 'p', var: 'pg_num', val: '2' })
+    const rados = await cluster.connect('client.writer')
+    const io = await rados.openPool('p')
+    await world.sleep(10_000)
+    await io.writeFull('a', utf8('a'))
+    const { pgid, acting_primary: only } = JSON.parse(await admin({ prefix: 'osd map', pool: 'p', object: 'a' }))
+    await cluster.stop(`osd.${only}`)
+    await admin({ prefix: 'osd out', ids: [String(only)] })
+    await expect(rados.tellPg(pgid, { prefix: 'force-create' })).rejects.toThrow(`osd.${only} is down and may have its data`)
+    await admin({ prefix: 'osd lost', id: only, yes_i_really_mean_it: true })
+    await world.sleep(2000)
+    await rados.tellPg(pgid, { prefix: 'force-create' })
+    await expect(io.read('a')).rejects.toMatchObject({ code: 'ENOENT' })
+  }
+  await run(scenario())
 })
 
 test("a machine's key replaces only its own OSDs, and takes over only an OSD that is down and whose key it has", async () => {

@@ -193,9 +193,10 @@ export class OsdMapService implements MonService {
    */
   #trimTo(newest: number, context: MonContext): number {
     const oldest = Math.max(1, this.#oldest)
-    const wanted = newest - context.options.get('paxos_max_versions')
+    const kept = context.options.get('paxos_max_versions')
+    const wanted = newest - kept
     if (wanted - oldest < FULL_EVERY) return oldest
-    const floor = Math.min(wanted, this.#pgmap.minLastEpochClean(this.#map), this.#reports.minLastEpochClean(this.#map))
+    const floor = Math.min(wanted, this.#pgmap.minLastEpochClean(this.#map, kept), this.#reports.minLastEpochClean(this.#map))
     const trimTo = Math.min(floor, oldest + TRIM_PER_COMMIT_MAX)
     return Math.max(oldest, trimTo - (trimTo % FULL_EVERY))
   }

@@ -266,15 +266,19 @@ export class PgMapService implements MonService {
     return { pg, id: pgIdString(pg), state: stateText(states), states, placed, report, sinceMs: report?.lastChangeMs ?? 0 }
   }
 
-  /** Returns the oldest epoch that any PG needs for its past intervals, or 0 if that is unknown for some PG. */
-  minLastEpochClean(map: OSDMap | undefined): number {
+  /**
+   * Returns the oldest epoch that any PG needs for its past intervals, or 0 if that is unknown for some PG.
+   * @param margin the number of epochs to keep before the last report of a clean PG, because its OSDs may not have stored the newest maps.
+   */
+  minLastEpochClean(map: OSDMap | undefined, margin: number): number {
     if (!map) return 0
     let floor = map.epoch as number
     for (const pool of map.pools.values()) {
       for (let seed = 0; seed < pool.pgNum; seed++) {
-        const lastEpochClean = this.#pgs.get(pgKey(pool.id, seed))?.lastEpochClean ?? 0
-        if (lastEpochClean === 0) return 0
-        floor = Math.min(floor, lastEpochClean)
+        const report = this.#pgs.get(pgKey(pool.id, seed))
+        if (!report?.lastEpochClean) return 0
+        const stillClean = report.state.includes('clean') ? report.reportedEpoch - margin : 0
+        floor = Math.min(floor, Math.max(report.lastEpochClean, stillClean))
       }
     }
     return floor
