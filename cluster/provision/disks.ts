@@ -1,13 +1,13 @@
 // Decides what to do with the disks that a command names: create an OSD, follow an OSD that has moved, or refuse. Nothing on a disk is
 // written here.
 import { accessSync, constants, existsSync, realpathSync, statSync } from 'node:fs'
-import { dirname, isAbsolute, relative, resolve, sep } from 'node:path'
+import { basename, dirname, isAbsolute, relative, resolve, sep } from 'node:path'
 import { SepiolaError } from '../../src/base/mod.ts'
 import { daemonContents, MARK } from '../../src/datadir/contents.ts'
-import { isSameFile, linkTarget } from '../../src/datadir/disk-links.ts'
+import { DISK_FOLDER, isSameFile, linkTarget } from '../../src/datadir/disk-links.ts'
 import { isUnmounted, mountPointOf, readDiskRecords } from '../../src/datadir/disk-records.ts'
 import { type DiskContents, diskOf, inspectDisk, isOsdPresent } from '../../src/datadir/disks.ts'
-import { listOf, whyNoFolder } from '../../src/datadir/folder-ownership.ts'
+import { listOf, osdIdentity, whyNoFolder } from '../../src/datadir/folder-ownership.ts'
 import { type ClusterLayout, paths } from '../../src/datadir/layout.ts'
 import { otherUserOf } from '../../src/datadir/linked-folders.ts'
 import { commandWord, surveyFolder } from '../../src/env/node/mod.ts'
@@ -47,6 +47,13 @@ export function assertBlockStore(store: string | undefined): void {
 const refusal = (code: 'EEXIST' | 'ENOENT' | 'ENOTDIR' | 'EACCES', path: string, why: string): SepiolaError =>
   new SepiolaError(code, `cannot use the disk ${path}: ${why}`)
 
+/** Returns the OSD folder in which a new OSD folder would be nested. The outer OSD could then no longer be replaced or restored. */
+function outerOsdFolder({ path, folder }: DiskContents): string | undefined {
+  for (let at = folder === path ? dirname(realpathSync(path)) : realpathSync(path); dirname(at) !== at; at = dirname(at))
+    if (basename(at) === DISK_FOLDER || osdIdentity(at)) return at
+  return undefined
+}
+
 /**
  * Checks that a path is a mounted, writable directory whose OSD folder holds nothing, this directory's data, or an OSD of this cluster.
  * @throws SepiolaError ENOENT, ENOTDIR, EACCES, EEXIST.
@@ -61,6 +68,8 @@ export function checkDisk(dir: string, path: string, fsid: string | undefined): 
   const inside = existsSync(dir) ? relative(realpathSync(dir), realpathSync(path)) : '..'
   if (inside.split(sep)[0] !== '..' && !isAbsolute(inside))
     throw refusal('EEXIST', path, `it is inside the data directory ${dir}. Mount it elsewhere.`)
+  const outer = outerOsdFolder(disk)
+  if (outer !== undefined) throw refusal('EEXIST', path, `it is inside the OSD folder ${outer}. Give the disk's mount point.`)
   const problem = whyNoFolder(folder)
   if (problem !== undefined) throw refusal('EEXIST', path, problem)
   try {

@@ -49,7 +49,7 @@ Store data
 Tools that need no running cluster
   lab                explore simulated clusters in the browser, with lessons
   crushtool          compile, decompile and test CRUSH maps
-  objectstore        check, list and export the store of a stopped OSD
+  objectstore        check, list, export or expand the store of a stopped OSD
   completion         print a shell completion script: source <(sepiola completion)
 
 Global options

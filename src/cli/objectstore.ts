@@ -1,32 +1,36 @@
-// `sepiola objectstore ...`: checks, lists and exports the store of a stopped OSD.
+// `sepiola objectstore ...`: checks, lists, exports and expands the store of a stopped OSD.
 import { SepiolaError } from '../base/mod.ts'
 import { osdFolderOn } from '../datadir/disks.ts'
 import { createNodeEnv } from '../env/node/mod.ts'
 import { checkMonitorStore, isMonitorFolder } from '../mon/mod.ts'
-import { type BlockStore, fsckBlockStore, type ObjectKey, openBlockStore } from '../store/mod.ts'
+import { type BlockStore, expandBlockStore, fsckBlockStore, type ObjectKey, openBlockStore } from '../store/mod.ts'
 import { type CliIo, UsageError } from './common/io.ts'
+import { parseSize } from './common/sizes.ts'
 
 const objectstoreUsage = `usage: sepiola objectstore fsck DATA-DIR [--repair]
        sepiola objectstore list DATA-DIR [COLLECTION]
-       sepiola objectstore export DATA-DIR [COLLECTION [NAME]] [-o FILE]`
+       sepiola objectstore export DATA-DIR [COLLECTION [NAME]] [-o FILE]
+       sepiola objectstore expand DATA-DIR [--size SIZE]`
 export const objectstoreHelp = `${objectstoreUsage}
 
-Inspects the store of a stopped OSD. DATA-DIR is the OSD's own directory, or its disk. fsck also accepts a monitor's directory.
+Inspects or expands the store of a stopped OSD. DATA-DIR is the OSD's own directory, or its disk. fsck also accepts a monitor's directory.
 
   fsck        check all metadata and data; the exit code is 1 if any error remains unrepaired
   list        list the objects, optionally of one collection (a PG ID, or meta)
   export      print objects as JSON lines, with values in base64
+  expand      raise the OSD's capacity to what its file system now offers
   --repair    let fsck repair the errors that it can
-  -o FILE     let export write the data of the object NAME to a file`
+  -o FILE     let export write the data of the object NAME to a file
+  --size SIZE let expand raise the capacity to this size instead, such as 500G`
 
 type Io = Pick<CliIo, 'out' | 'err' | 'writeFile' | 'format'>
 const pageObjects = 256
 
 /** @returns the exit code. @throws UsageError, SepiolaError. */
 export async function runObjectstore(argv: readonly string[], io: Io): Promise<number> {
-  const { words, repair, output } = parse(argv)
+  const { words, repair, output, size } = parse(argv)
   const [verb, given, collection, name, ...more] = words
-  const takes: Record<string, number> = { fsck: 2, list: 3, export: 4 }
+  const takes: Record<string, number> = { fsck: 2, list: 3, export: 4, expand: 2 }
   if (
     verb === undefined ||
     !Object.hasOwn(takes, verb) ||
@@ -34,11 +38,12 @@ export async function runObjectstore(argv: readonly string[], io: Io): Promise<n
     more.length > 0 ||
     words.length > (takes[verb] as number)
   ) {
-    throw new UsageError(`objectstore requires a subcommand (fsck, list or export) and a data directory\n${objectstoreUsage}`)
+    throw new UsageError(`objectstore requires a subcommand (fsck, list, export or expand) and a data directory\n${objectstoreUsage}`)
   }
   if (verb !== 'fsck' && repair) throw new UsageError('--repair can be used only with fsck')
   if (output !== undefined && (verb !== 'export' || name === undefined))
     throw new UsageError('-o can be used only when exporting a single object')
+  if (verb !== 'expand' && size !== undefined) throw new UsageError('--size can be used only with expand')
   const env = createNodeEnv()
   const path = osdFolderOn(given)
   if (await isMonitorFolder(env, path)) {
@@ -52,6 +57,12 @@ export async function runObjectstore(argv: readonly string[], io: Io): Promise<n
     const { collections, objects, bytes, omapKeys, blocks } = found
     return report(found, `${collections} collections, ${objects} objects, ${bytes} bytes, ${omapKeys} omap keys, ${blocks} blocks\n`, io)
   }
+  if (verb === 'expand') {
+    const { fromBytes, toBytes } = await expandBlockStore(env, path, size)
+    const text = toBytes > fromBytes ? `expanded from ${fromBytes} to ${toBytes} bytes` : `the capacity remains ${fromBytes} bytes`
+    io.out(io.format === 'plain' ? `${text}\n` : json({ from_bytes: fromBytes, to_bytes: toBytes }, io))
+    return 0
+  }
   const store = await openBlockStore(env, path)
   try {
     const collections = collection === undefined ? await store.listCollections() : [collection]
@@ -64,20 +75,22 @@ export async function runObjectstore(argv: readonly string[], io: Io): Promise<n
   return 0
 }
 
-function parse(argv: readonly string[]): { words: string[]; repair: boolean; output: string | undefined } {
+function parse(argv: readonly string[]): { words: string[]; repair: boolean; output: string | undefined; size: number | undefined } {
   const words: string[] = []
   let repair = false
   let output: string | undefined
+  let size: number | undefined
   for (let i = 0; i < argv.length; i++) {
     const word = argv[i] as string
     if (word === '--repair') repair = true
+    else if (word === '--size') size = parseSize(word, argv[++i] ?? '', 'B')
     else if (word === '-o' || word === '--file') {
       output = argv[++i]
       if (output === undefined) throw new UsageError(`${word} requires a file name`)
     } else if (word.startsWith('-') && word !== '-') throw new UsageError(`unknown option '${word}'\n${objectstoreUsage}`)
     else words.push(word)
   }
-  return { words, repair, output }
+  return { words, repair, output, size }
 }
 
 const json = (value: unknown, io: Io): string => `${JSON.stringify(value, undefined, io.format === 'json-pretty' ? 4 : undefined)}\n`

@@ -1,4 +1,6 @@
 // The object store: the ObjectStore interface (types.ts), MemoryStore for simulation and temporary clusters, and BlockStore for disks.
+/** @internal */
+export { expandBlockStore } from './block/expand.ts'
 export { type FsckError, type FsckKind, type FsckReport, fsckBlockStore } from './block/fsck.ts'
 export { logPlace, type StoreTunables } from './block/layout.ts'
 export { type MkfsOptions, mkfsBlockStore } from './block/mkfs.ts'

@@ -122,6 +122,8 @@ export interface StoreSpace {
     /** The part of `availBytes` that depends on the file system's free space. */
     readonly claimBytes: number
   }
+  /** The size up to which the store may grow, whatever its file system has free. */
+  readonly limitBytes?: number
 }
 export interface OmapRange {
   readonly after?: string // exclusive

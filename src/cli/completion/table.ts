@@ -12,7 +12,7 @@ import { radosgwAdminTool, rgwTool } from '../rgw/usage.ts'
 
 /** Subcommands that no Tool lists. */
 const more = [
-  ...['fsck', 'list', 'export'].map((word) => `objectstore ${word}`),
+  ...['fsck', 'list', 'export', 'expand'].map((word) => `objectstore ${word}`),
   ...['bash', 'zsh', 'fish', 'powershell'].map((word) => `completion ${word}`),
   ...['install', 'print', 'uninstall', 'run'].map((word) => `service ${word}`),
   'help',

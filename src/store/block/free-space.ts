@@ -88,7 +88,8 @@ export class FreeSpace {
     this.#isMeasured = true
     const holdsMuchOmap = availBytes < totalBytes / 8 && omapBytes > totalBytes / 50
     if (freeNow < largeFloorBytes || !hasMetadataSpace || holdsMuchOmap) this.#compactSoon()
-    return { totalBytes, usedBytes, availBytes, cleanupBytes, dataBytes, omapBytes, metaBytes: superblock.logBytes, ...shared }
+    const metaBytes = superblock.logBytes
+    return { totalBytes, usedBytes, availBytes, cleanupBytes, dataBytes, omapBytes, metaBytes, limitBytes: sizeBytes, ...shared }
   }
 
   /**

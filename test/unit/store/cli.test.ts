@@ -46,6 +46,14 @@ async function run(
 }
 
 describe('objectstore', () => {
+  it('expands a store, and never shrinks it', async () => {
+    expect((await run(['expand', dir, '--size', '65M'])).out).toBe(`expanded from ${64 << 20} to ${65 << 20} bytes\n`)
+    for (const size of ['64M', '9T']) await expect(run(['expand', dir, '--size', size])).rejects.toThrow(/expected from 68157440 to/)
+    await expect(run(['expand', dir, '--size'])).rejects.toThrow(/expected a size/)
+    await expect(run(['list', dir, '--size', '1G'])).rejects.toThrow(/only with expand/)
+    const { from_bytes: from, to_bytes: to } = JSON.parse((await run(['expand', dir], 'json')).out)
+    expect([from, to > from]).toEqual([65 << 20, true])
+  })
   it('lists and exports', async () => {
     expect((await run(['list', dir])).out).toBe(`${cid}\tns\tan object\t7\t10000\n${cid}\tns\tan object\thead\t10000\n`)
     const listed = JSON.parse((await run(['list', dir, cid], 'json')).out)

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import type { Env } from '../../../src/env/mod.ts'
 import { atEveryWritePoint, SimRandom, SimWorld } from '../../../src/env/sim/mod.ts'
-import { type BlockStore, fsckBlockStore, mkfsBlockStore, openBlockStore, type StoreOp } from '../../../src/store/mod.ts'
+import { type BlockStore, expandBlockStore, fsckBlockStore, mkfsBlockStore, openBlockStore, type StoreOp } from '../../../src/store/mod.ts'
 
 const KIB = 1 << 10
 const MIB = 1 << 20
@@ -170,4 +170,27 @@ test('a power cut at any point of a shrink loses nothing, and the shrink finishe
     },
   })
   expect(points).toBeGreaterThan(5)
+})
+
+test('a crash while a full store is expanded loses nothing, and the repeated command adds the capacity', async () => {
+  const points = await atEveryWritePoint<number>({
+    seed: 1,
+    tear: true,
+    async prepare(env) {
+      await mkfsBlockStore(env, path, { logBytes, sizeBytes: MIB })
+      const store = await openBlockStore(env, path, { tunables })
+      await store.queueTransaction([{ op: 'createCollection', cid }, write(1, 768 * KIB)])
+      await expect(store.queueTransaction([write(2, 768 * KIB)])).rejects.toMatchObject({ code: 'ENOSPC' })
+      await store.close()
+    },
+    workload: async (env) => void (await expandBlockStore(env, path)),
+    async check(env) {
+      await expandBlockStore(env, path)
+      expect((await fsckBlockStore(env, path)).errors).toEqual([])
+      const store = await openBlockStore(env, path, { tunables })
+      await store.queueTransaction([write(2, 768 * KIB)])
+      await Promise.all([expectData(store, 1, 768 * KIB), expectData(store, 2, 768 * KIB)])
+    },
+  })
+  expect(points).toBeGreaterThan(1)
 })

@@ -20,7 +20,7 @@ import { addrString, isAddr, isAddressed, type LooseAddr, sameAddr } from './add
 import { FailureReports, Laggards } from './failures.ts'
 import { hasOsdFlag } from './pending.ts'
 import type { OsdMapSource } from './source.ts'
-import { AUTOMATIC_WEIGHT, weighByCapacity } from './weights.ts'
+import { AUTOMATIC_WEIGHT, hasNewCapacity, weighByCapacity } from './weights.ts'
 
 type Boot = Extract<Message, { type: 'OsdBoot' }>
 type Failure = Extract<Message, { type: 'OsdFailure' }>
@@ -163,8 +163,8 @@ export class OsdReports {
     pending.editOsd(id, this.#bootFields(pending.osd(id) as OsdInfo, message, known === undefined))
     const noted = before?.[AUTOMATIC_WEIGHT]
     pending.metadata.set(id, { ...metadataOf(message), ...(noted !== undefined && { [AUTOMATIC_WEIGHT]: noted }) })
-    if (hasNewDisk && body.crushWeight === 0 && body.metadata['file_system'])
-      weighByCapacity(pending, id, (osd) => this.#service.metadata(osd))
+    if ((hasNewDisk || hasNewCapacity(before, body.metadata)) && body.crushWeight === 0 && body.metadata['file_system'])
+      weighByCapacity(pending, id, hasNewDisk, (osd) => this.#service.metadata(osd))
     this.#recordBeacon(id, context, 0)
     context.clog('info', `osd.${id} [${addrString(body.addr)}] boot`)
   }

@@ -1,8 +1,8 @@
 // CRUSH weights that follow capacity. An OSD's weight is its capacity in TiB, and OSDs that share a file system divide its capacity. An OSD
 // in a folder and an OSD on its own disk therefore fill at the same rate.
 //
-// Weights are computed only when an OSD or a replacement disk first boots, so changes in free space never move data. The monitors note
-// each weight that they set in the OSD's metadata. A weight that differs from the note was set by an administrator, and is kept.
+// Weights are computed only when an OSD first boots with a new disk or a new capacity, so changes in free space never move data. The monitors
+// note each weight that they set in the OSD's metadata. A weight that differs from the note was set by an administrator, and is kept.
 import { adjustWeight } from '../../../maps/mod.ts'
 import type { OsdMetadata, PendingMap } from './pending.ts'
 
@@ -55,11 +55,24 @@ function isAutomatic({ metadata, weight }: Member, capacity: number): boolean {
   return noted === undefined ? weight >= weightOf(capacity) / 2 && weight <= weightOf(capacity) * 2 : String(weight) === noted
 }
 
+/** Whether an OSD has been expanded since its last boot, or has moved from the data directory to a disk. Older releases report neither. */
+export function hasNewCapacity(before: OsdMetadata | undefined, now: OsdMetadata): boolean {
+  if (before?.['osd_limit_bytes'] === undefined) return false
+  return before['osd_limit_bytes'] !== now['osd_limit_bytes'] || (before['disk'] === undefined && now['disk'] !== undefined)
+}
+
 /**
- * Sets the weight of an OSD that has booted on a new disk, and corrects the automatic weights of the others.
+ * Sets the weight of an OSD that has booted with a new capacity, and corrects the automatic weights of the others.
+ * @param isNew whether the OSD has a new, empty disk, which also overrides a weight that an administrator has set.
  * @param stored returns an OSD's committed metadata.
  */
-export function weighByCapacity(pending: PendingMap, newcomer: number, stored: (id: number) => OsdMetadata | undefined): void {
+export function weighByCapacity(
+  pending: PendingMap,
+  booted: number,
+  isNew: boolean,
+  stored: (id: number) => OsdMetadata | undefined,
+): void {
+  const newcomer = isNew ? booted : undefined
   const fileSystems = new Map<string, Member[]>()
   for (const { id } of pending.osds) {
     const metadata = pending.metadata.has(id) ? pending.metadata.get(id) : stored(id)
@@ -74,7 +87,7 @@ export function weighByCapacity(pending: PendingMap, newcomer: number, stored: (
     const shares = shareCapacity(members.map(({ metadata }) => spaceOf(metadata)))
     const capacity = shares.reduce((sum, share) => sum + share, 0)
     const ratio = members.reduce((sum, { weight }) => sum + weight, 0) / weightOf(capacity)
-    if (!members.some(({ id }) => id === newcomer) && Math.abs(ratio - 1) <= TOLERANCE) continue
+    if (!members.some(({ id }) => id === booted) && Math.abs(ratio - 1) <= TOLERANCE) continue
     for (const [i, member] of members.entries()) {
       if (member.id === newcomer || isAutomatic(member, capacity)) changes.push({ ...member, weight: weightOf(shares[i] as number) })
     }

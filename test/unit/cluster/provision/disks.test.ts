@@ -7,7 +7,9 @@ import type { Runner } from '../../../../cluster/daemons/runner.ts'
 import { type ReplaceOptions, replaceOsd } from '../../../../cluster/machines/replace-osd.ts'
 import { diskPathsOf } from '../../../../src/datadir/disks.ts'
 import { Cluster, type ClusterOptions } from '../../../../src/entry/library.ts'
+import { createNodeEnv } from '../../../../src/env/node/mod.ts'
 import type { DiskRow } from '../../../../src/mon/types.ts'
+import { expandBlockStore } from '../../../../src/store/mod.ts'
 import { treeOf, writeDeep } from '../../../support/directory-fixtures.ts'
 
 const parent = realpathSync(mkdtempSync(join(tmpdir(), 'sepiola-disks-')))
@@ -60,6 +62,7 @@ const UNUSABLE: readonly (readonly [string, string, RegExp])[] = [
   ["a user's file with the name of a store file", planted((path) => writeDeep(join(path, 'sepiola-osd', 'block'))), /holds data of/],
   ['a file in place of the OSD folder', planted((path) => writeDeep(join(path, 'sepiola-osd'))), /not a directory/],
   ['a dangling link in place of it', planted((path) => symlinkSync(join(parent, 'absent'), join(path, 'sepiola-osd'))), /symbolic link/],
+  ["a folder of another cluster's OSD", join(foreign, 'sepiola-osd', 'db'), /inside the OSD folder/],
   ['an empty path', '', /invalid disk/],
   ['a line break', 'a\nb', /invalid disk/],
 ]
@@ -149,6 +152,20 @@ test('OSDs in one file system divide its capacity, except for a weight that was 
   const [byHand, third = 0, added] = await weights()
   expect([byHand, added]).toEqual([7, third])
   expect(third / half).toBeCloseTo(2 / 3, 1)
+})
+
+test('the weight of an expanded OSD follows its capacity, unless it was set by hand', async () => {
+  const disks = [newFolder(), newFolder()]
+  const cluster = await start({ disks, options: { bluestore_block_size_bytes: 2 ** 28 } })
+  await ask(cluster, { prefix: 'osd crush reweight', name: 'osd.1', weight: '7' })
+  for (const [id, disk] of disks.entries()) {
+    await cluster.stopDaemon(`osd.${id}`)
+    await expandBlockStore(createNodeEnv(), join(disk, 'sepiola-osd'), 2 ** 29)
+    await cluster.start(`osd.${id}`)
+  }
+  await cluster.waitForClean()
+  const [automatic, byHand] = await ask<DiskRow[]>(cluster, { prefix: 'disk ls' })
+  expect([(automatic?.crush_weight ?? 0) * 2 ** 20, byHand?.crush_weight]).toEqual([512 + 16, 7])
 })
 
 test('a topology, a snapshot and the removal of a temporary cluster use the disks and keep other files', async () => {
