@@ -81,14 +81,17 @@ export class S3Client {
 
   /** Resolves with the whole response. @throws RemoteS3Error, SepiolaError. */
   send(request: S3Request): Promise<S3Response<Buffer>> {
-    return this.retry(async () => {
-      const opened = await this.#exchange(request)
-      const response = { status: opened.status, headers: opened.headers, body: await collect(opened, RESPONSE_BYTES_MAX) }
-      // S3 reports a late failure of CompleteMultipartUpload and CopyObject with status 200.
-      const isLateError = request.method !== 'GET' && /^\s*(?:<\?xml[^>]*>\s*)?<Error>/.test(response.body.toString('latin1', 0, 4096))
-      if (isLateError) throw new RemoteS3Error(this.#describe(request), response)
-      return response
-    }, request.signal)
+    return this.retry(() => this.sendOnce(request), request.signal)
+  }
+
+  /** Like `send`, but does not repeat the request. */
+  async sendOnce(request: S3Request): Promise<S3Response<Buffer>> {
+    const opened = await this.#exchange(request)
+    const response = { status: opened.status, headers: opened.headers, body: await collect(opened, RESPONSE_BYTES_MAX) }
+    // S3 reports a late failure of CompleteMultipartUpload and CopyObject with status 200.
+    const isLateError = request.method !== 'GET' && /^\s*(?:<\?xml[^>]*>\s*)?<Error>/.test(response.body.toString('latin1', 0, 4096))
+    if (isLateError) throw new RemoteS3Error(this.#describe(request), response)
+    return response
   }
 
   /** Sends a request, and parses the response as an XML document with this root element. */
@@ -113,8 +116,11 @@ export class S3Client {
     } while (token)
   }
 
-  /** Repeats an action after retriable errors, with growing delays. */
-  async retry<T>(action: () => Promise<T>, signal?: AbortSignal): Promise<T> {
+  /**
+   * Repeats an action after retriable errors, with growing delays.
+   * @param findResult is called before each repetition. It returns a result if the failed action has taken effect after all.
+   */
+  async retry<T>(action: () => Promise<T>, signal?: AbortSignal, findResult?: () => Promise<T | undefined>): Promise<T> {
     for (let attempt = 1; ; attempt++) {
       signal?.throwIfAborted()
       try {
@@ -124,6 +130,8 @@ export class S3Client {
       }
       const delayMs = Math.min(RETRY_DELAY_MS.first * 2 ** (attempt - 1), RETRY_DELAY_MS.max)
       await this.#wait(delayMs * (0.75 + this.#env.random.float() / 2), signal)
+      const result = await findResult?.()
+      if (result !== undefined) return result
     }
   }
 
