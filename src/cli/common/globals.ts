@@ -6,6 +6,8 @@ import { UsageError } from './io.ts'
 
 export interface Globals {
   readonly dir: string
+  /** Whether `dir` comes from --dir. */
+  readonly isDirGiven?: boolean
   readonly mon: string | undefined
   readonly keyring: string | undefined
   /** A key from --conf, used instead of a keyring. */
@@ -148,6 +150,7 @@ function globalsOf(found: GlobalFlagValues, help: boolean, environment: NodeJS.P
   const watched = found['channel'] !== undefined || found['level'] !== undefined
   return {
     dir: dataDirectoryIn(found['dir'] ?? orImageServer(defaultDir(environment), environment)),
+    isDirGiven: found['dir'] !== undefined,
     mon: found['mon'],
     keyring: found['keyring'],
     tlsCa: found['tlsCa'],

@@ -20,6 +20,8 @@ export interface ServiceArguments {
   readonly verb: string
   /** The absolute path of the data directory. */
   readonly dir: string
+  /** Whether the command line names the data directory. */
+  readonly isDirGiven: boolean
   readonly user: string | undefined
   readonly name: string
   readonly manager: ServiceManager | undefined
@@ -43,7 +45,7 @@ function serverOf([verb, ...argv]: readonly string[]): ServiceArguments['server'
 }
 
 /** @throws UsageError. */
-export function parseServiceArguments(argv: readonly string[], globals: Pick<Globals, 'dir' | 'mon'>): ServiceArguments {
+export function parseServiceArguments(argv: readonly string[], globals: Pick<Globals, 'dir' | 'isDirGiven' | 'mon'>): ServiceArguments {
   const usage = `${serviceUsage}; 'sepiola help service' lists the options`
   const at = argv.indexOf('--')
   const { values, positionals } = parseFlags(at < 0 ? argv : argv.slice(0, at), flags, { min: 1, max: 1, usage })
@@ -61,9 +63,14 @@ export function parseServiceArguments(argv: readonly string[], globals: Pick<Glo
     throw new UsageError(`invalid value '${user}' for --user: expected a user name, such as sepiola`)
   const server = at < 0 ? undefined : serverOf(argv.slice(at + 1))
   if (variables !== undefined && !server) throw new UsageError("--variables applies only to a server: add '-- server DIR'")
+  const dir = resolve(server ? dataDirectoryIn(server.folder) : globals.dir)
+  if (globals.isDirGiven && resolve(globals.dir) !== dir)
+    throw new UsageError(`--dir ${globals.dir} is not the folder of the server, ${server?.folder}: omit --dir`)
+  if (values['unit-dir'] === '') throw new UsageError("invalid value '' for --unit-dir: expected a folder")
   return {
     verb,
-    dir: resolve(server ? dataDirectoryIn(server.folder) : globals.dir),
+    dir,
+    isDirGiven: globals.isDirGiven === true || server !== undefined,
     user,
     name,
     manager,

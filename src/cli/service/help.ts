@@ -9,7 +9,7 @@ Runs the cluster in a data directory as a systemd or launchd service, which star
 
   install                    write the unit, and print the commands that enable it; a file that this command did not write is never replaced
   print                      print the unit
-  uninstall                  remove the unit; the data stays
+  uninstall                  remove the unit; the data stays. With --dir, only if the unit runs that directory
   run                        the command in the unit: wait for the addresses and disks, start the daemons, and restart failed daemons
 
 Options of install and print:

@@ -91,6 +91,7 @@ function nextSteps({ name, user, dir }: ServiceDefinition, given: ServiceArgumen
         ? `chown ${user} ${commandWord(one)} && chown -R ${user} ${commandWord(join(one, DISK_FOLDER))}`
         : `chown -R ${user} ${commandWord(one)}`,
     ),
+    ...(variables !== undefined && (statSync(variables).mode & 0o077) !== 0 ? [`chmod 600 ${commandWord(variables)}`] : []),
     ...(manager === 'systemd'
       ? ['systemctl daemon-reload', `systemctl enable --now ${unit}`]
       : [`launchctl bootstrap system ${commandWord(path)}`]),
@@ -127,7 +128,7 @@ export function uninstallService(given: ServiceArguments, io: CliIo): void {
   const path = unitPathOf(given)
   const unit = `${given.name}.service`
   const isSystemd = given.manager === 'systemd'
-  removeUnit(path, () => {
+  removeUnit(path, given.isDirGiven ? given.dir : undefined, () => {
     if (isSystemd && lstatSync(join(dirname(path), 'multi-user.target.wants', unit), { throwIfNoEntry: false }))
       throw new SepiolaError('EBUSY', `${unit} is still enabled: run 'systemctl disable --now ${unit}' first`)
   })

@@ -54,11 +54,16 @@ export function writeUnit(path: string, text: string, dir: string): void {
   })
 }
 
-/** @throws SepiolaError ENOENT, EEXIST if the file is foreign, EACCES, and the errors of `assertUnused`. */
-export function removeUnit(path: string, assertUnused: () => void): void {
+/**
+ * @param dir the data directory that the unit must serve, if it matters.
+ * @throws SepiolaError ENOENT, EEXIST if the file is foreign or serves another data directory, EACCES, and the errors of `assertUnused`.
+ */
+export function removeUnit(path: string, dir: string | undefined, assertUnused: () => void): void {
   explaining(path, () => {
-    if (directoryHashIn(path, 'remove') === undefined)
-      throw new SepiolaError('ENOENT', `${path} does not exist: check --unit, --unit-dir and --manager`)
+    const served = directoryHashIn(path, 'remove')
+    if (served === undefined) throw new SepiolaError('ENOENT', `${path} does not exist: check --unit, --unit-dir and --manager`)
+    if (dir !== undefined && served !== hashOf(dir))
+      throw new SepiolaError('EEXIST', `${path} runs another data directory than ${dir}: name the unit of that directory with --unit`)
     assertUnused()
     removeFile(path)
   })

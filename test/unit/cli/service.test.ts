@@ -1,5 +1,5 @@
 // `sepiola service install`, `print` and `uninstall`, on a data directory that has only its cluster.json.
-import { appendFileSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
+import { appendFileSync, chmodSync, existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, expect, test } from 'vitest'
@@ -33,6 +33,8 @@ test.each([
   ['service print --variables f', /applies only to a server/],
   ['service print -- up --osds 3', /only 'server DIR' may follow/],
   ['service print -- server d --ftp', /--ftp is not supported/],
+  ['service print --dir a -- server b', /is not the folder of the server/],
+  ['service install --unit-dir=', /expected a folder/],
   ['service print --mon a', /cannot be used with --mon/],
 ])('`%s` is wrong usage', async (line, sentence) => {
   expect(await typed(line)).toEqual({ code: 2, said: expect.stringMatching(sentence) })
@@ -57,6 +59,8 @@ test("a server's unit has its command line with absolute paths, and only the pat
   writeFileSync(variables, 'MINIO_ROOT_PASSWORD=PASSWORD\n')
   const { stdout } = await service(
     'print',
+    '--dir',
+    served,
     '--variables',
     variables,
     '--',
@@ -80,6 +84,9 @@ test("a server's unit has its command line with absolute paths, and only the pat
   ]
   expect(stdout).toContain(`${words.map((word) => `"${word}"`).join(' ')}\n`)
   expect(stdout).not.toContain('PASSWORD')
+  chmodSync(variables, 0o644)
+  const installed = await service('install', '--dir', served, '--unit-dir', served, '--variables', variables, '--', 'server', served)
+  expect(installed.stdout).toContain(`chmod 600 ${variables}\n`)
 })
 
 test.each([
@@ -97,7 +104,7 @@ test.each([
   for (const wait of ['1', '2']) expect((await change('install', '--wait', wait)).code).toBe(0)
   const own = readFileSync(path, 'utf8')
   expect(own).toBe((await service('print', '--manager', manager, '--wait', '2')).stdout)
-  await refuses('another data directory', ['install', '--dir', dataDirectory('other')])
+  await refuses('another data directory', ['install', '--dir', dataDirectory('other')], ['uninstall', '--dir', dataDirectory('other')])
   writeFileSync(path, own.replace('run', 'nur'))
   await refuses('has been edited', ['install'], ['uninstall'])
   writeFileSync(path, own)
