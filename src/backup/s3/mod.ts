@@ -1,14 +1,14 @@
 // The S3 gateway's data in a backup: buckets, identities and the other records, master keys, and the settings of its pools. All of it is
 // read at one consistent cut (cut.ts).
 import { pb } from '../../../proto/mod.ts'
-import { compareUtf8, Options, SepiolaError, silentLogger, utf8 } from '../../base/mod.ts'
+import { compareUtf8, Options, requireLatestFormat, SepiolaError, silentLogger, utf8 } from '../../base/mod.ts'
 import { absent, type IoCtx, type Rados } from '../../librados/mod.ts'
 import { type OSDMap, type Pool, PoolFlag } from '../../maps/mod.ts'
 import { isBucketName } from '../../rgw/mod.ts'
 import { Store } from '../../rgw/store.ts'
 import { decodeRecord, defaultLimits, ensurePools, type Pools, splitBucketName } from '../../rgw/stored.ts'
 import { isGatewayPool } from '../pools/owners.ts'
-import { decodeValue } from '../pools/records.ts'
+import { decodeValue, RECORD_VERSION } from '../pools/records.ts'
 import { restorePool, restoreQuotas, settingsOf } from '../pools/settings.ts'
 import type { CaptureContext, DataKind, RestoreContext, RestoreStep, SectionReader } from '../section.ts'
 import { BucketCapture } from './capture-bucket.ts'
@@ -18,6 +18,7 @@ import { captureRecords, hasUserConflict, listRecords, restoreRecords } from './
 import { BucketRestore } from './restore-bucket.ts'
 
 const POOLS = 's3/pools'
+const FORMAT = 's3/format'
 const BUCKET = 's3/bucket/'
 const META_POOL = 'default.rgw.meta'
 
@@ -83,6 +84,8 @@ async function capture(context: CaptureContext): Promise<void> {
       for (const pool of [...map.pools.values()].filter(isGatewayPool).sort((a, b) => compareUtf8(a.name, b.name)))
         await writer.add({ key: utf8(pool.name), value: pb.BackupPool.encode(settingsOf(map, pool)), chunks: [] })
     })
+    const format = pb.BackupBucket.encode({ v: RECORD_VERSION, format: map.format })
+    await context.section(FORMAT, (writer) => writer.add({ key: utf8('format'), value: format, chunks: [] }))
     await captureMasterKeys(context)
     await captureRecords(context, store.context.pools, listed.keys)
     await captureBuckets(context, cut, store, listed.buckets)
@@ -157,6 +160,9 @@ async function plan(context: RestoreContext): Promise<RestoreStep[]> {
       throw new SepiolaError('EINVAL', `invalid bucket name '${as}': expected a valid S3 bucket name${tenant && ` after '${tenant}/'`}`)
     return buckets.filter((section) => section.name === BUCKET + name).map((section) => bucketStep(context, pools, section, as))
   }
+  // The previous release would ignore what restricts a user of a newer format, such as a permissions boundary.
+  const record = await context.sections(FORMAT)[0]?.get(utf8('format'))
+  if (record) await requireLatestFormat(rados, decodeValue(pb.BackupBucket, record.value).format, 'restoring the S3 data of this backup')
   const identities: RestoreStep = {
     name: 'S3 users and settings',
     async conflicts() {
