@@ -110,6 +110,8 @@ describe.skipIf(previous.whyNot)('a cluster of the previous release', () => {
       const through = (...words: string[]) => commandsInside([...words, '--mon', host, '--keyring', join(dirOf('a'), 'keyring')])
       await vi.waitFor(async () => expect(outputOf(await through('status'))).toMatch(mixed), { timeout: 60_000, interval: 500 })
       expect(await through('upgrade', 'finalize')).toMatchObject({ code: 16, stderr: expect.stringContaining('mon.a on a') })
+      const { stdout, stderr } = await through('disk', 'ls')
+      expect(stdout + stderr).toMatch(/osd\.0|a monitor still runs the previous release/)
     }
   })
 

@@ -42,5 +42,7 @@ export async function runMonCommand(argv: readonly string[], globals: Globals, i
     }
   }
   if (outs) io.err(rc < 0 ? `Error ${errorCodeOf(rc)}: ${outs}` : outs)
+  if (rc < 0 && outs.startsWith('command not known') && rados.osdMap.format < NEWEST_FORMAT)
+    io.err("note: a monitor still runs the previous release; 'sepiola upgrade status' shows the machines to upgrade")
   return rc < 0 ? errnoOf(errorCodeOf(rc)) : 0
 }
