@@ -40,10 +40,11 @@ export class S3Sender implements Sender {
 
   async copy(outgoing: Outgoing): Promise<string> {
     const { opened, version, state } = outgoing
+    if (this.#isMinio && outgoing.key.startsWith('/')) throw new Refusal('MinIO would store it under the key without the first slash')
     if (!opened) {
       const { headers } = await this.#client.send(this.#request(outgoing, 'DELETE', {}, this.#replicaHeaders()))
       // MinIO creates no marker for a key that has no version.
-      return headers['x-amz-version-id'] === undefined ? '' : idIn(headers)
+      return headers['x-amz-version-id'] === undefined ? '' : idIn(outgoing, headers)
     }
     const { mode, until, hold } = this.#lockValues(version.lock)
     const headers = {
@@ -56,7 +57,7 @@ export class S3Sender implements Sender {
     if (sizes.length > 0) return this.#upload(outgoing, headers, sizes)
     const payload = await payloadOf(opened.head.size, () => outgoing.read(0, opened.head.size))
     const response = await this.#client.send(this.#request(outgoing, 'PUT', {}, { ...headers, ...payload.headers }, payload.body))
-    const versionId = idIn(response.headers)
+    const versionId = idIn(outgoing, response.headers)
     if (isDowngraded(headers, response.headers)) {
       await this.#client.send(this.#request(outgoing, 'DELETE', { versionId })).catch(ignoring(403))
       throw downgrade()
@@ -87,16 +88,18 @@ export class S3Sender implements Sender {
     const created = await client.send(this.#request(outgoing, 'POST', { uploads: '' }, headers))
     const uploadId = textIn(parseTrustedXml(created.body, 'InitiateMultipartUploadResult'), 'UploadId')
     try {
-      if (isDowngraded(headers, created.headers)) throw downgrade()
       let offset = 0
       const parts = sizes.map((size, n) => ({ PartNumber: n + 1, ETag: '', to: (offset += size), size }))
       await forEachLimit(parts, 1, async (part) => {
         const payload = await payloadOf(part.size, () => outgoing.read(part.to - part.size, part.to))
         const query = { uploadId, partNumber: String(part.PartNumber) }
-        part.ETag = (await client.send(this.#request(outgoing, 'PUT', query, payload.headers, payload.body))).headers['etag'] ?? ''
+        const stored = await client.send(this.#request(outgoing, 'PUT', query, payload.headers, payload.body))
+        // MinIO confirms the encryption only for the parts.
+        if (isDowngraded(headers, created.headers) && isDowngraded(headers, stored.headers)) throw downgrade()
+        part.ETag = stored.headers['etag'] ?? ''
       })
       const body = xmlDocument('CompleteMultipartUpload', { Part: parts.map(({ PartNumber, ETag }) => ({ PartNumber, ETag })) })
-      return idIn((await client.send(this.#request(outgoing, 'POST', { uploadId }, this.#replicaHeaders(), body))).headers)
+      return idIn(outgoing, (await client.send(this.#request(outgoing, 'POST', { uploadId }, this.#replicaHeaders(), body))).headers)
     } catch (error) {
       await client.send(this.#request(outgoing, 'DELETE', { uploadId })).catch(() => {}) // the destination's lifecycle rules remove it
       throw error
@@ -138,8 +141,10 @@ export class S3Sender implements Sender {
 }
 
 /** Without versioning, each further version would overwrite the previous one, so the queue waits. */
-function idIn(headers: HeaderValues): string {
+function idIn({ key }: Outgoing, headers: HeaderValues): string {
   const id = headers['x-amz-version-id'] ?? 'null'
+  // MinIO keeps no versions of a folder, even in a bucket with versioning.
+  if (id === 'null' && key.endsWith('/')) return id
   if (id === 'null' || id.length > 1024) throw new Error('the destination returned no usable version ID; enable versioning on its bucket')
   return id
 }
