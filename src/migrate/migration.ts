@@ -130,7 +130,13 @@ class Run {
     const owners: Owners = { fallback, isKnown, isForced: owner !== undefined }
     const pull = (through: S3Client, bucket: string): Promise<void> =>
       this.#bucket(bucket, () =>
-        pullBucket(this.#job, this.#cluster, owners, { from: { client: through, bucket }, to: to.bucket ?? bucket, prefix: from.prefix }),
+        pullBucket(
+          this.#job,
+          this.#cluster,
+          owners,
+          { from: { client: through, bucket }, to: to.bucket ?? bucket, prefix: from.prefix },
+          identities?.bucketQuotas,
+        ),
       )
     for (const bucket of buckets) await pull(client, bucket)
     if (from.bucket !== undefined) return

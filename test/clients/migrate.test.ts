@@ -1,4 +1,5 @@
 // `sepiola migrate` against real MinIO and real radosgw: versions agree after a kill halfway, and old keys are allowed and refused as before.
+// Replication to MinIO is tested here too, because it needs the same servers.
 import { hash, randomBytes } from 'node:crypto'
 import { writeFileSync } from 'node:fs'
 import { join } from 'node:path'
@@ -201,7 +202,7 @@ describe.skipIf(!hasMinio)('MinIO', { timeout: 240_000 }, () => {
     await from.deleteObject({ Bucket: 'plain', Key: 'b' })
     await from.createMultipartUpload({ Bucket: 'plain', Key: 'unfinished' })
     const caughtUp = await migrate(minio, ...args)
-    expect(caughtUp).toMatchObject({ copied: 1, deleted: 3, settings: 0, identities: 0 })
+    expect(caughtUp).toMatchObject({ copied: 1, deleted: 3, settings: 0, identities: 0, left_behind: [{ name: 'plain/unfinished' }] })
     for (const bucket of ['photos', 'plain']) expect(await versionsOf(to, bucket)).toEqual(await versionsOf(from, bucket))
 
     const probe = (server: S3Keys) => decisions(server, ['alice', 'bob', 'carol', 'dave', 'app', 'limited', 'off'], ['photos', 'plain'])
@@ -211,6 +212,36 @@ describe.skipIf(!hasMinio)('MinIO', { timeout: 240_000 }, () => {
   })
 
   test('a push keeps the order, data, ETags, tags and locks of the versions after a kill halfway', () => expectPush(minio, 'photos'))
+
+  test('a push lists a key that MinIO would rename', async () => {
+    const here = rootOf(cluster.s3)
+    await here.createBucket({ Bucket: 'slash' })
+    await here.putObject({ Bucket: 'slash', Key: '/x', Body: '' })
+    expect(await migrate(minio, 's3://slash', minio.s3.endpoint)).toMatchObject({ copied: 0, left_behind: [{ name: 'slash//x' }] })
+  })
+
+  test('replication delivers folders and encrypted parts, and refuses a key that MinIO would rename', async () => {
+    const [here, there, Bucket] = [rootOf(cluster.s3), rootOf(minio.s3), 'replicated']
+    const { endpoint, accessKeyId, secretAccessKey } = minio.s3
+    const keys = ['--access-key', accessKeyId, '--secret-key', secretAccessKey]
+    await cluster.json('replication', 'target', 'add', '--target', 'minio', '--uid', 'admin', '--endpoint', endpoint, ...keys)
+    for (const s3 of [here, there]) {
+      await s3.createBucket({ Bucket })
+      await s3.putBucketVersioning({ Bucket, VersioningConfiguration: { Status: 'Enabled' } })
+    }
+    const Rules = [{ Status: 'Enabled', Destination: { Bucket: `arn:aws:s3:::minio/${Bucket}` } } as const]
+    await here.putBucketReplication({ Bucket, ReplicationConfiguration: { Role: '', Rules } })
+    for (const Key of ['dir/', '/x']) await here.putObject({ Bucket, Key, Body: '' })
+    const upload = { Bucket, Key: 'parts' }
+    const { UploadId } = await here.createMultipartUpload({ ...upload, ServerSideEncryption: 'AES256' })
+    const { ETag } = await here.uploadPart({ ...upload, UploadId, PartNumber: 1, Body: 'x' })
+    await here.completeMultipartUpload({ ...upload, UploadId, MultipartUpload: { Parts: [{ PartNumber: 1, ETag }] } })
+    const statuses = () =>
+      Promise.all(['dir/', '/x', 'parts'].map(async (Key) => (await here.headObject({ Bucket, Key })).ReplicationStatus))
+    await expect.poll(statuses, { timeout: 60_000 }).toEqual(['COMPLETED', 'FAILED', 'COMPLETED'])
+    expect((await versionsOf(there, Bucket)).map(({ key }) => key)).toEqual(['dir/', 'parts'])
+    expect(await there.headObject(upload)).toMatchObject({ ServerSideEncryption: 'AES256' })
+  })
 })
 
 describe.skipIf(await lacks(...CEPH_PROGRAMS))('radosgw', { timeout: 240_000 }, () => {
@@ -242,11 +273,14 @@ describe.skipIf(await lacks(...CEPH_PROGRAMS))('radosgw', { timeout: 240_000 }, 
     await from.putBucketPolicy({ Bucket: 'shared', Policy: JSON.stringify({ Version: '2012-10-17', Statement }) })
     const listing = { Version: '2012-10-17', Statement: [{ Effect: 'Deny', Action: 's3:ListBucket', Resource: 'arn:aws:s3:::reports' }] }
     await putUserPolicy(radosgw.s3, 'frank', listing)
-    writeFileSync(join(radosgw.dir, 'users.json'), (await admin(...users.map((name) => `metadata get user:${name}`))).join(''))
+    await admin('quota set --quota-scope=bucket --bucket=shared --max-objects=9')
+    const exports = [...users.map((name) => `metadata get user:${name}`), 'bucket stats', 'role list', 'topic list']
+    writeFileSync(join(radosgw.dir, 'users.json'), (await admin(...exports)).join(''))
     const args = [radosgw.s3.endpoint, 's3://', '--users', join(radosgw.dir, 'users.json')]
     await killHalfway(radosgw, args, to, 'reports')
     expect(await migrate(radosgw, ...args)).toMatchObject({ code: 0, left_behind: [], buckets: 3 })
     await expectSame(from, to, 'reports')
+    expect(await cluster.json('bucket', 'stats', '--bucket', 'shared')).toMatchObject({ bucket_quota: { max_objects: 9 } })
     await expectReadable(radosgw, 'reports', 'erin', 'erin-secret')
     await expect.poll(async () => (await to.getBucketCors({ Bucket: 'shared' })).CORSRules).toEqual(CORSRules)
     expect(await migrate(radosgw, ...args)).toMatchObject({ code: 0, copied: 0, deleted: 0, settings: 0, identities: 0 })

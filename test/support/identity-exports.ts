@@ -52,6 +52,12 @@ export const textsOf = (tables: object): Record<string, string> =>
 
 const denial = JSON.stringify(policy('Deny'))
 const encodedPolicies = Buffer.concat([words(4, 1, 1), Buffer.from('p'), words(4, denial.length), Buffer.from(denial)])
+/** The output of `role list`, `topic list` and `bucket stats`. A topic is listed once more for each notification. */
+export const radosgwListings = [
+  [{ RoleName: 'reader', Arn: 'arn:aws:iam:::role/app/reader' }],
+  { topics: ['n_events', 'events'].map((name) => ({ topic: { name, arn: 'arn:aws:sns:default::events' } })) },
+  [{ bucket: 'limited', owner: 'tester', bucket_quota: { enabled: true, max_size: -1024, max_objects: 1 } }],
+]
 export const radosgwUser = {
   key: 'user:acme$erin',
   data: {

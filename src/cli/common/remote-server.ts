@@ -11,6 +11,8 @@ export async function remoteServer(
 ): Promise<S3Endpoint> {
   const { AWS_ACCESS_KEY_ID: accessKey, AWS_SECRET_ACCESS_KEY: secretKey, AWS_SESSION_TOKEN: sessionToken } = process.env
   if (!accessKey || !secretKey) throw new UsageError(`missing credentials for ${url}: set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY`)
+  if (flags.region !== undefined && !/^[\w-]{1,64}$/.test(flags.region))
+    throw new UsageError(`invalid value '${flags.region}' for --region: expected a name such as eu-west-1`)
   const ca = flags.ca === undefined ? undefined : textOf(await io.readFile(flags.ca))
   if (ca !== undefined && !ca.includes('-----BEGIN CERTIFICATE-----'))
     throw new UsageError(`${flags.ca} contains no certificate in PEM format`)

@@ -13,11 +13,12 @@ One of FROM and TO is a server, and the other is this cluster. Only FROM can hav
 The server's key is read from AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_SESSION_TOKEN.
 
   --users FILE       first create the users, groups, keys and policies in FILE, which is the ZIP file of 'mc admin cluster iam export'
-                     or the output of 'radosgw-admin metadata get user:UID' for each user; - reads standard input
+                     or the output of 'radosgw-admin metadata get user:UID' for each user, and of 'bucket stats', 'role list'
+                     and 'topic list'; - reads standard input
   --owner UID        the owner of new buckets (default: the user with the same ID as at the source, or else the admin user)
   --dry-run          show what would be done, and change nothing
   --compare          only compare the two sides, and list the differences
-  --recheck          also bring the tags and locks of earlier copies up to date; this costs a request for each version
+  --recheck          also bring the tags, locks and ACLs of earlier copies up to date; this costs requests for each version
   --keep-deleted     keep the copies of versions that have been deleted at the source
   --rate SIZE        transfer at most SIZE per second, such as 50M
   --concurrency N    the number of objects in flight (default: 64)

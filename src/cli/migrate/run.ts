@@ -35,7 +35,7 @@ function summaryOf(totals: Totals, mode: Migration['mode']): string[] {
   return [
     mode !== 'compare' && `${copy} ${what}`,
     deleted > 0 && `${remove} ${counted(deleted, 'version')} that the source no longer has`,
-    updated > 0 && `${update} the tags or locks of ${counted(updated, 'version')}`,
+    updated > 0 && `${update} the tags, locks or ACLs of ${counted(updated, 'version')}`,
     `compared ${counted(buckets, 'bucket')}: ${counted(equal, 'version is', 'versions are')} equal`,
     leftBehind > 0 ? `left behind: ${counted(leftBehind, 'item')}` : 'left behind: nothing',
   ].filter((line) => line !== false)

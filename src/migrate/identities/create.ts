@@ -19,6 +19,7 @@ import type { ExportedGroup, ExportedUser, Identities } from './types.ts'
 
 /** The tag of a user that is being created. The next run completes such a user. */
 const INCOMPLETE = { name: 'sepiola:migration', value: 'incomplete' }
+const CREATE = { role: 'sepiola role create', topic: 'aws sns create-topic' }
 const DIFFERS = 'it exists here with other settings, and was not changed'
 
 /** JSON in which lists are sets, as in MinIO's policies, and empty values are absent. */
@@ -62,11 +63,16 @@ export class IdentityImport {
     this.#root = root
   }
 
-  async run({ policies, groups, users, serviceAccounts, unsupported }: Identities): Promise<void> {
+  async run({ policies, groups, users, serviceAccounts, listedOnly = [], unsupported }: Identities): Promise<void> {
     const { report } = this.#job
     report.progress = { step: 'creating users', versions: 0, bytes: 0 }
     if (policies.size + groups.length + serviceAccounts.length > 0) await this.#root.uid()
     for (const item of unsupported) report.leave({ kind: 'identity', ...item })
+    for (const { kind, name } of listedOnly)
+      await this.#attempt(`${kind} ${name}`, async () => {
+        const found = kind === 'role' ? await this.#store.roles.find(name) : await this.#store.events.topics.find(name)
+        if (!found) throw new Refusal(`${kind}s are not copied; create it with '${CREATE[kind]}'`)
+      })
     const used = new Set([...groups, ...users].flatMap(({ policyNames }) => policyNames))
     for (const [name, text] of policies)
       if (used.has(name) || !builtInPolicies.has(MINIO_POLICY + name)) await this.#attempt(`policy ${name}`, () => this.#policy(name, text))

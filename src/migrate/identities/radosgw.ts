@@ -1,5 +1,5 @@
 // Reads what `radosgw-admin metadata get user:UID` and `radosgw-admin user info` print, for any number of users. Only the first includes a
-// user's policies, in an attribute in Ceph's encoding.
+// user's policies, in an attribute in Ceph's encoding. The output of `role list`, `topic list` and `bucket stats` can follow.
 import { parseOpMask, type Quota, withCaps } from '../../rgw/migration/mod.ts'
 import { badExport, type ExportedUser, type Identities, type Json, listOf, objectOf, parseJson, stringOf } from './types.ts'
 
@@ -103,12 +103,19 @@ function userOf(uid: string, info: Json, leave: (reason: string) => void): Expor
   }
 }
 
+/** Returns NAME, or TENANT$NAME. */
+function nameIn(arn: unknown): string {
+  const [, , , , tenant, resource] = stringOf(arn, 'an ARN').split(':')
+  if (!resource) throw badExport('a role or a topic has no ARN')
+  return (tenant && `${tenant}$`) + resource.slice(resource.lastIndexOf('/') + 1)
+}
+
 /** @throws SepiolaError EINVAL. */
 export function readRadosgwExport(text: string): Identities {
   const users: ExportedUser[] = []
   const unsupported: Identities['unsupported'][number][] = []
-  for (const document of documentsIn(text)) {
-    const outer = objectOf(document, 'an entry of the file')
+  const [roles, topics, bucketQuotas] = [new Set<string>(), new Set<string>(), new Map<string, Quota | undefined>()]
+  const addUser = (outer: Json): void => {
     const info = objectOf(outer['data'] ?? outer, 'the field data')
     const [id, tenant] = [stringOf(info['user_id'], 'user_id'), stringOf(info['tenant'], 'tenant')]
     const uid = tenant && !id.includes('$') ? `${tenant}$${id}` : id
@@ -118,5 +125,22 @@ export function readRadosgwExport(text: string): Identities {
     if (info['account_id']) leave('it belongs to an account, and accounts are not migrated')
     else users.push(userOf(uid, info, leave))
   }
-  return { policies: new Map(), groups: [], users, serviceAccounts: [], unsupported }
+  for (const document of documentsIn(text)) {
+    const entry = objectOf(document, 'an entry of the file')
+    if ('RoleName' in entry) roles.add(nameIn(entry['Arn']))
+    else if ('topics' in entry)
+      for (const one of listOf(entry['topics'], 'the field topics').map((topic) => objectOf(topic, 'a topic')))
+        topics.add(nameIn(objectOf(one['topic'] ?? one, 'a topic')['arn']))
+    else if ('bucket' in entry)
+      bucketQuotas.set(
+        `${stringOf(entry['owner'], 'the field owner')}/${stringOf(entry['bucket'], 'the field bucket')}`,
+        quotaOf(entry['bucket_quota']),
+      )
+    else addUser(entry)
+  }
+  const listedOnly = [
+    ...[...roles].map((name) => ({ kind: 'role', name }) as const),
+    ...[...topics].map((name) => ({ kind: 'topic', name }) as const),
+  ]
+  return { policies: new Map(), groups: [], users, serviceAccounts: [], listedOnly, bucketQuotas, unsupported }
 }

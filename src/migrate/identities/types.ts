@@ -1,6 +1,6 @@
 // Users, groups and policies as an export describes them, before they are created in this cluster.
 import { SepiolaError } from '../../base/mod.ts'
-import type { AccessKey, User } from '../../rgw/migration/mod.ts'
+import type { AccessKey, Quota, User } from '../../rgw/migration/mod.ts'
 import type { LeftBehind } from '../report.ts'
 
 type Given = 'displayName' | 'email' | 'admin' | 'maxBuckets' | 'caps' | 'subusers' | 'swiftKeys' | 'deniedOps' | 'quota' | 'bucketQuota'
@@ -15,6 +15,8 @@ export interface ExportedGroup {
   readonly disabled: boolean
   readonly policyNames: readonly string[]
 }
+/** By OWNER/BUCKET. Undefined for a bucket that has no quota. */
+export type BucketQuotas = ReadonlyMap<string, Quota | undefined>
 export interface Identities {
   /** Documents in MinIO's dialect, by name. */
   readonly policies: ReadonlyMap<string, string>
@@ -22,6 +24,9 @@ export interface Identities {
   readonly users: readonly ExportedUser[]
   /** MinIO's service accounts, whose policies are in MinIO's dialect. The parent is a user's name, or the root user's access key. */
   readonly serviceAccounts: readonly { readonly parent: string; readonly key: AccessKey }[]
+  /** radosgw's roles and topics. They cannot be created, because their listings lack a role's permissions and a topic's owner. */
+  readonly listedOnly?: readonly { readonly kind: 'role' | 'topic'; readonly name: string }[]
+  readonly bucketQuotas?: BucketQuotas
   readonly unsupported: readonly Pick<LeftBehind, 'name' | 'reason'>[]
 }
 

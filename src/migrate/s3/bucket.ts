@@ -1,4 +1,6 @@
 // The migration of one bucket: settings that protect, passes over the versions, and then the remaining settings.
+import type { Quota } from '../../rgw/migration/mod.ts'
+import type { BucketQuotas } from '../identities/types.ts'
 import { Refusal } from '../report.ts'
 import { type Cluster, ClusterTarget, type Owners } from './cluster-target.ts'
 import { Ledger, originOf } from './ledger.ts'
@@ -61,7 +63,21 @@ async function copyBucket(
   return prefix === '' ? settings : undefined
 }
 
-export async function pullBucket(job: Job, cluster: Cluster, owners: Owners, plan: BucketPlan): Promise<Finish> {
+async function quotaOf(job: Job, source: BucketReader, owner: string, exported: BucketQuotas | undefined): Promise<Quota | undefined> {
+  const name = `${owner}/${source.bucket}`
+  if (exported && !exported.has(name)) job.report.note("bucket quotas are copied only if the export includes 'radosgw-admin bucket stats'")
+  if (exported || owner !== '') return exported?.get(name)
+  const maxSize = await minioQuota(job, source)
+  return maxSize === undefined ? undefined : { enabled: true, maxSize, maxObjects: -1 }
+}
+
+export async function pullBucket(
+  job: Job,
+  cluster: Cluster,
+  owners: Owners,
+  plan: BucketPlan,
+  quotas: BucketQuotas | undefined,
+): Promise<Finish> {
   const { store } = cluster
   const source = new BucketReader(job, plan.from)
   const shape = await source.inspect()
@@ -72,11 +88,13 @@ export async function pullBucket(job: Job, cluster: Cluster, owners: Owners, pla
   return async () => {
     await settings?.copy(LAST_SETTINGS)
     await settings?.attempt('quota', async () => {
-      const maxSize = shape.owner === '' ? await minioQuota(job, source) : undefined
+      const wanted = await quotaOf(job, source, shape.owner, quotas)
       const current = target.exists ? (await target.record()).quota : undefined
-      if (maxSize === undefined || current?.maxSize === maxSize) return
+      const fieldsOf = ({ enabled, maxSize, maxObjects }: NonNullable<typeof current>): string =>
+        `${enabled} ${maxSize ?? -1} ${maxObjects ?? -1}`
+      if (!wanted || (current && fieldsOf(current) === fieldsOf(wanted))) return
       if (current) throw new Refusal('the target has a different quota')
-      await settings.change(async () => void (await store.usage.setBucketQuota(target.bucket, { enabled: true, maxSize, maxObjects: -1 })))
+      await settings.change(async () => void (await store.usage.setBucketQuota(target.bucket, wanted)))
     })
   }
 }

@@ -26,7 +26,17 @@ import { Refusal } from '../report.ts'
 import { areSameTags, stricterLock } from './attributes.ts'
 import { PAGE_SIZE } from './listing.ts'
 import { type BucketReader, SSE } from './reader.ts'
-import { type Attributes, type Copy, type Description, type Job, NOT_OURS, type Shape, type Target, type Version } from './types.ts'
+import {
+  type Attributes,
+  type Copy,
+  type Description,
+  type Grant,
+  type Job,
+  NOT_OURS,
+  type Shape,
+  type Target,
+  type Version,
+} from './types.ts'
 
 export interface Cluster extends LocalS3 {
   readonly store: Store
@@ -67,6 +77,9 @@ function checksumIn(headers: HeaderValues): pb.RgwChecksum.$Properties | undefin
   const value = algorithm && headers[checksumHeader(algorithm)]
   return value ? { algorithm, value, type: value.includes('-') ? 'COMPOSITE' : 'FULL_OBJECT' } : undefined
 }
+
+const grantsText = (acl: pb.RgwAcl.$Properties | null | undefined): string =>
+  JSON.stringify((acl?.grants ?? []).map(({ id, group, permission }) => [id || '', group || '', permission]).sort())
 
 export class ClusterTarget implements Target {
   readonly client: Target['client']
@@ -161,15 +174,20 @@ export class ClusterTarget implements Target {
     }
   }
 
-  /** @param losses receives what the version loses. */
-  async #contentOf(bucket: Bucket, owner: string, { headers, tags, lock, grants, parts, isEtagOfData }: Description, losses: string[]) {
-    const { cluster, owners } = this.#given
-    const checksum = checksumIn(headers)
+  async #aclOf(bucket: Bucket, owner: string, grants: readonly Grant[], losses: string[]): Promise<pb.RgwAcl.$Properties | undefined> {
     const kept: pb.RgwGrant.$Properties[] = []
     for (const { id, uri = '', permission } of grants) {
-      if (id === undefined ? groupOf(uri) : await owners.isKnown(id)) kept.push({ id, group: groupOf(uri), permission })
+      if (id === undefined ? groupOf(uri) : await this.#given.owners.isKnown(id)) kept.push({ id, group: groupOf(uri), permission })
       else losses.push(`its ACL grants ${permission} to '${id ?? uri}', which does not exist here`)
     }
+    // Without an ACL, the bucket's owner could also read another user's object.
+    return kept.length > 0 || owner !== bucket.owner ? { grants: [{ id: owner, permission: 'FULL_CONTROL' }, ...kept] } : undefined
+  }
+
+  /** @param losses receives what the version loses. */
+  async #contentOf(bucket: Bucket, owner: string, { headers, tags, lock, grants, parts, isEtagOfData }: Description, losses: string[]) {
+    const { cluster } = this.#given
+    const checksum = checksumIn(headers)
     const storageClass = headers['x-amz-storage-class'] ?? 'STANDARD'
     const noClass = (error: unknown): undefined => {
       if (!(error instanceof S3Error)) throw error
@@ -182,8 +200,7 @@ export class ClusterTarget implements Target {
       verifyEtag: isEtagOfData,
       checksum,
       lock,
-      // Without an ACL, the bucket's owner could also read another user's object.
-      acl: kept.length > 0 || owner !== bucket.owner ? { grants: [{ id: owner, permission: 'FULL_CONTROL' }, ...kept] } : undefined,
+      acl: await this.#aclOf(bucket, owner, grants, losses),
       crypt: await newCrypt({ headers: new Map(encryption), keys: cluster.keys }, bucket),
       placement: storageClass === 'STANDARD' ? undefined : await this.#store.classes.placementOf(storageClass).catch(noClass),
     }
@@ -206,14 +223,19 @@ export class ClusterTarget implements Target {
     const bucket = await this.record()
     const opened = await objects.open(bucket, key, undefined, undefined, id)
     const [hasNewTags, hasNewLock] = [!areSameTags(tags, opened.head.metadata?.tags ?? []), stricterLock(lock, opened.lock) !== undefined]
-    const mayWrite = this.#given.job.mode === 'copy'
-    const retag = (head: pb.RgwHead): pb.RgwHead.$Properties => {
+    const { job, source } = this.#given
+    const losses: string[] = []
+    const acl = source.hasAcls ? await this.#aclOf(bucket, opened.head.owner, await source.grants(copy), losses) : opened.head.acl
+    for (const reason of losses) job.report.leave({ kind: 'attribute', name: `${source.bucket}/${key}`, versionId: id, reason })
+    const hasNewAcl = grantsText(acl) !== grantsText(opened.head.acl)
+    const mayWrite = job.mode === 'copy'
+    const rewrite = (head: pb.RgwHead): pb.RgwHead.$Properties => {
       this.#checkOwn(copy, head)
-      return { ...head, metadata: { ...head.metadata, tags: [...tags] } }
+      return { ...head, acl, metadata: { ...head.metadata, tags: [...tags] } }
     }
-    if (mayWrite && hasNewTags) await objects.updateHead(bucket, key, retag, id)
+    if (mayWrite && (hasNewTags || hasNewAcl)) await objects.updateHead(bucket, key, rewrite, id)
     if (mayWrite && hasNewLock)
       await versions.amend(bucket, key, id, (now) => ({ ...now, lock: { ...now.lock, ...stricterLock(lock, now.lock) } }))
-    return hasNewTags || hasNewLock
+    return hasNewTags || hasNewLock || hasNewAcl
   }
 }

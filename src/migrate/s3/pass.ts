@@ -7,6 +7,7 @@ import { compareUtf8, SepiolaError } from '../../base/mod.ts'
 import { ByteBudget } from '../../rgw/migration/mod.ts'
 import { Refusal, reasonOf } from '../report.ts'
 import { Cursor, PAGE_SIZE } from './listing.ts'
+import { KeyOrder } from './order.ts'
 import type { BucketReader } from './reader.ts'
 import { type Copy, isSameVersion, type Job, type Mode, NOT_OURS, type Target, type Version } from './types.ts'
 
@@ -23,6 +24,9 @@ interface Lane {
   /** The oldest version so far that both sides have. */
   newerId?: string | undefined
   isAtTarget: boolean
+  /** Whether the target's current version is one that this migration did not create. */
+  isCovered: boolean
+  readonly order: KeyOrder
   /** For a target that only appends: the latest run of missing versions, and the first version of each earlier run. */
   missing: Version[]
   readonly runs: Version[]
@@ -76,9 +80,10 @@ export class Pass {
       const { key } = (order > 0 ? copy : original) as Version
       if (lane?.key !== key) {
         await this.#end(lane)
-        lane = { key, tail: undefined, isAtTarget: false, missing: [], runs: [] }
+        lane = { key, tail: undefined, isAtTarget: false, isCovered: false, order: new KeyOrder(), missing: [], runs: [] }
       }
       lane.isAtTarget ||= copy?.key === key
+      lane.order.add(order > 0 ? undefined : original, order < 0 ? undefined : copy)
       if (order > 0) await this.#onlyAtTarget(lane, copy as Copy)
       else await this.#atSource(lane, original as Version, order === 0 ? copy : undefined)
       if (order <= 0) original = await originals.next()
@@ -104,17 +109,24 @@ export class Pass {
     try {
       await action()
     } catch (error) {
-      this.#job.signal.throwIfAborted()
-      const reason = reasonOf(error)
-      // A server that has stopped responding ends the migration.
-      if (error instanceof SepiolaError && error.retriable) {
-        await this.#sides.source.probe()
-        await this.#sides.target.client.send({ method: 'HEAD', bucket: this.#sides.target.bucket, signal: this.#job.signal })
-      }
+      const reason = await this.#reasonOf(error)
       this.differences++
       if (this.#mode !== 'copy') this.#leave('version', version, reason)
       else if (this.#sides.reasons.size < REASONS_MAX) this.#sides.reasons.set(nameOf(version), reason)
     }
+  }
+
+  /** @throws if a server has stopped responding, which ends the migration. */
+  async #reasonOf(error: unknown): Promise<string> {
+    const { source, target } = this.#sides
+    this.#job.signal.throwIfAborted()
+    const reason = reasonOf(error)
+    if (this.#failure) throw this.#failure.error
+    if (error instanceof SepiolaError && error.retriable) {
+      await source.probe()
+      await target.client.send({ method: 'HEAD', bucket: target.bucket, signal: this.#job.signal })
+    }
+    return reason
   }
 
   #leave(kind: 'version' | 'attribute', version: Version, reason: string): void {
@@ -138,11 +150,18 @@ export class Pass {
 
   #onBothSides(lane: Lane, version: Version, copy: Copy): void {
     this.#job.report.progress.versions++
-    const isMisplaced = copy.isLatest && lane.newerId !== undefined
     lane.newerId = version.id
-    if (!isMisplaced) return void this.equal++
+    // In a dry run, the newer versions have not been copied.
+    if (copy.isLatest && !version.isLatest && this.#mode !== 'plan')
+      this.#differs(version, 'it is the current version at the target, but not at the source')
+    else if (version.isLatest && copy.isOwn && lane.isCovered)
+      this.#differs(version, 'the target has a newer version or delete marker, which this migration did not create')
+    else this.equal++
+  }
+
+  #differs(version: Version, reason: string): void {
     this.differences++
-    if (this.#mode !== 'copy') this.#leave('version', version, 'it is the current version at the target, but not at the source')
+    if (this.#mode !== 'copy') this.#leave('version', version, reason)
   }
 
   async #recheck(version: Version, copy: Copy): Promise<void> {
@@ -150,11 +169,10 @@ export class Pass {
     try {
       const attributes = await source.attributes(version)
       if (!attributes || !(await target.update(copy, attributes))) return
-      if (this.#mode === 'compare') throw new Refusal('its tags or its lock differ')
+      if (this.#mode === 'compare') throw new Refusal('its tags, its lock or its ACL differ')
       this.#job.report.totals.updated++
     } catch (error) {
-      this.#job.signal.throwIfAborted()
-      this.#leave('attribute', version, reasonOf(error))
+      this.#leave('attribute', version, await this.#reasonOf(error))
     }
   }
 
@@ -185,6 +203,8 @@ export class Pass {
   }
 
   async #end(lane: Lane | undefined): Promise<void> {
+    const misplaced = this.#failure ? undefined : lane?.order.misplaced()
+    if (misplaced) this.#differs(misplaced, 'the target lists it below an older version')
     if (lane?.tail && this.#sides.target.appendsOnly) await this.#queue(lane, () => this.#append(lane))
   }
 
@@ -201,6 +221,7 @@ export class Pass {
   }
 
   async #onlyAtTarget(lane: Lane, copy: Copy): Promise<void> {
+    lane.isCovered ||= copy.isLatest && !copy.isOwn
     if (!copy.isOwn || this.#job.keepDeleted) return
     const settle = async (): Promise<void> => {
       const original = await this.#sides.source.head(copy)

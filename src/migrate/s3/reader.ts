@@ -40,8 +40,10 @@ export class BucketReader implements S3Bucket {
   readonly bucket: string
   /** Whether all versions are read, or only the current objects. `inspect` sets it. */
   withVersions = false
+  /** Whether the ACLs of objects are read. `inspect` sets it. */
+  hasAcls = false
   readonly #job: Job
-  #hasAcls = false
+  #isMinio: Promise<boolean> | undefined
 
   constructor(job: Job, { client, bucket }: S3Bucket) {
     this.#job = job
@@ -74,11 +76,22 @@ export class BucketReader implements S3Bucket {
     // MinIO has no ACLs, and names no owner.
     const owner = acl?.one('Owner')?.one('ID')?.text ?? ''
     const isEnforced = ownership?.one('Rule')?.one('ObjectOwnership')?.text === 'BucketOwnerEnforced'
-    this.#hasAcls = owner !== '' && !isEnforced && !this.#job.skipAcls
+    this.hasAcls = owner !== '' && !isEnforced && !this.#job.skipAcls
     this.withVersions = state !== ''
     const lost = (versioning?.children ?? []).filter(({ name, text }) => name !== 'Status' && !['Disabled', 'false'].includes(text))
     const hasLocks = locks !== undefined && textIn(locks, 'ObjectLockEnabled') === 'Enabled'
     return { versioning: state, hasLocks, owner, lost: [...new Set(lost.map(({ name }) => name))] }
+  }
+
+  isMinio(): Promise<boolean> {
+    this.#isMinio ??= this.client.send({ method: 'HEAD', bucket: this.bucket, signal: this.#job.signal }).then(
+      ({ headers }) => headers['server'] === 'MinIO',
+      (error: unknown) => {
+        if (error instanceof RemoteS3Error && !error.retriable) return error.headers['server'] === 'MinIO'
+        throw error
+      },
+    )
+    return this.#isMinio
   }
 
   versions(prefix: string, after?: Version): AsyncGenerator<Version[]> {
@@ -131,8 +144,8 @@ export class BucketReader implements S3Bucket {
     return (document.one('TagSet')?.all('Tag') ?? []).map((tag) => ({ name: textIn(tag, 'Key'), value: textIn(tag, 'Value') }))
   }
 
-  async #grants(version: Version): Promise<Grant[]> {
-    if (!this.#hasAcls) return []
+  async grants(version: Version): Promise<Grant[]> {
+    if (!this.hasAcls) return []
     const policy = await this.client.document('AccessControlPolicy', this.#request('GET', version, { acl: '' }))
     return grantsIn(policy, policy.one('Owner')?.one('ID')?.text ?? '')
   }
@@ -156,7 +169,7 @@ export class BucketReader implements S3Bucket {
 
   /** Completes what the response to a GET or HEAD says about a version. */
   async describe(version: Version, headers: HeaderValues): Promise<Description> {
-    const [tags, grants, parts] = await Promise.all([this.#tags(version, headers), this.#grants(version), this.#parts(version)])
+    const [tags, grants, parts] = await Promise.all([this.#tags(version, headers), this.grants(version), this.#parts(version)])
     const isMd5 = parts !== undefined || /^[0-9a-f]{32}$/.test(version.etag)
     // Only SSE-S3 keeps the MD5 as the ETag, and MinIO does so only for objects without parts.
     const isPlain = headers[SSE] === undefined || (headers[SSE] === 'AES256' && !parts)

@@ -1,16 +1,19 @@
 // A bucket of a remote S3 server as the target. The server assigns new version IDs and dates, so the ledger records which copy belongs to
-// which original. An intent precedes each write. After a crash, the key's current version is taken for the copy if it fits the intent.
+// which original. An intent precedes each write. After a crash or a lost response, the key's current version is taken for the
+// copy if it fits the intent.
 import { checksumAlgorithms, checksumHeader } from '../../rgw/migration/mod.ts'
-import { ignoring, type S3Request } from '../../rgw/s3-client/mod.ts'
+import { ignoring, RemoteS3Error, type S3Request } from '../../rgw/s3-client/mod.ts'
 import { xmlDocument } from '../../rgw/xml/mod.ts'
 import { Refusal } from '../report.ts'
 import { areSameTags, stricterLock } from './attributes.ts'
 import type { Ledger, Pushed } from './ledger.ts'
+import { Cursor } from './listing.ts'
 import { BucketReader, SSE } from './reader.ts'
 import {
   type Attributes,
   type Copy,
   type Description,
+  isSameVersion,
   type Job,
   NOT_OURS,
   type S3Bucket,
@@ -18,7 +21,7 @@ import {
   type Target,
   type Version,
 } from './types.ts'
-import { activeLock, uploadVersion, withDocument } from './upload.ts'
+import { type Assigned, activeLock, uploadVersion, withDocument } from './upload.ts'
 
 interface Given {
   readonly job: Job
@@ -28,6 +31,8 @@ interface Given {
   /** The region of new buckets. */
   readonly region: string | undefined
 }
+
+const NO_ACL = 'its ACL is not copied, so only its owner has access'
 
 const copyOf = (key: string, { id, mtimeMs, size, etag, isMarker, targetId }: Pushed, isLatest: boolean): Copy => ({
   ...{ key, id, mtimeMs, size, etag, isMarker, isLatest, targetId },
@@ -115,7 +120,12 @@ export class RemoteTarget implements Target {
 
   /** Returns the key's current object at the target, if this migration did not create it. */
   async #foreignObject(key: string): Promise<Copy | undefined> {
-    const found = await this.#reader.head({ key, id: '' })
+    if (key.startsWith('/') && (await this.#reader.isMinio()))
+      throw new Refusal('MinIO would store it under the key without the first slash')
+    const found = await this.#reader.head({ key, id: '' }).catch((error: unknown) => {
+      if (!(error instanceof RemoteS3Error && error.status === 400)) throw error
+      throw new Refusal('the target refuses this key with status 400; check its limits on the names of objects')
+    })
     if (!found || found.isMarker) return undefined
     const id = found.headers['x-amz-version-id'] || 'null'
     const current = { key, id, etag: found.etag, size: Number(found.headers['content-length']), isMarker: false, isLatest: true }
@@ -143,24 +153,38 @@ export class RemoteTarget implements Target {
     if (foreign) throw new Refusal(NOT_OURS)
     if (original?.etag !== version.etag || (await this.#pushed(version))) return false
     if (interrupted?.uploadId) await this.#send({ method: 'DELETE', key, query: { uploadId: interrupted.uploadId } }).catch(ignoring(404))
+    // Repeating a request whose response was lost would create a second version.
+    const create = (sendOnce: () => Promise<Assigned>) => this.client.retry(sendOnce, job.signal, () => this.#arrived(version))
     if (version.isMarker) {
       await ledger.intend(key, version)
-      const { headers } = await this.#send({ method: 'DELETE', key })
-      if (!headers['x-amz-version-id']) throw new Refusal('the target creates no delete marker for a key without a current object')
-      await ledger.commit(key, { ...version, targetId: headers['x-amz-version-id'], targetEtag: '' })
+      await ledger.commit(key, { ...version, ...(await create(() => this.#createMarker(key))) })
       return true
     }
     const description = await source.describe(version, original.headers)
     const intent = { ...version, targetEtag: description.isEtagOfData && !description.headers[SSE] ? version.etag : '' }
     await ledger.intend(key, intent)
     const onUploadId = (uploadId: string): Promise<void> => ledger.intend(key, { ...intent, uploadId })
-    const assigned = await uploadVersion({ job, source, target: this, version, description, onUploadId })
+    const assigned = await uploadVersion({ job, source, target: this, version, description, onUploadId, create })
     await ledger.commit(key, { ...version, ...assigned })
     await this.#reportLosses(version, description, assigned)
     return true
   }
 
-  async #reportLosses(version: Version, { headers, grants, tags, lock }: Description, assigned: { targetId: string; targetEtag: string }) {
+  async #createMarker(key: string): Promise<Assigned> {
+    const { headers } = await this.client.sendOnce({ method: 'DELETE', bucket: this.bucket, key, signal: this.#given.job.signal })
+    const targetId = headers['x-amz-version-id']
+    if (!targetId) throw new Refusal('the target creates no delete marker for a key without a current object')
+    return { targetId, targetEtag: '' }
+  }
+
+  /** Looks for the result of a write that has received no response. Unlike HEAD, a listing shows a delete marker on every server. */
+  async #arrived(version: Version): Promise<Assigned | undefined> {
+    const current = await new Cursor(this.#reader.versions(version.key)).next()
+    const [entry] = current?.key === version.key ? await this.#entriesOf([current]) : []
+    return entry?.id === version.id && isSameVersion(version, copyOf(version.key, entry, true)) ? entry : undefined
+  }
+
+  async #reportLosses(version: Version, { headers, grants, tags, lock }: Description, assigned: Assigned) {
     const { job, source } = this.#given
     const leave = (reason: string): void =>
       job.report.leave({ kind: 'attribute', name: `${source.bucket}/${version.key}`, versionId: version.id, reason })
@@ -168,7 +192,9 @@ export class RemoteTarget implements Target {
     if (headers['x-amz-storage-class']) job.report.note("the target's default storage class is used for all objects")
     if (headers[SSE] === 'aws:kms') job.report.note("objects that are encrypted with aws:kms are encrypted with the target's own key")
     if (checksumAlgorithms.some((one) => headers[checksumHeader(one)])) job.report.note('checksums other than the ETag are not copied')
-    if (grants.length > 0) leave('its ACL is not copied, so only its owner has access')
+    if (grants.length > 0) leave(NO_ACL)
+    const stored = headers[SSE] && (await this.#reader.head({ key: version.key, id: assigned.targetId }))
+    if (stored && !stored.headers[SSE]) leave('the target did not encrypt it')
     if (tags.length === 0 && !lock) return
     // Some servers accept these headers and ignore them.
     const kept = await this.#reader.attributes({ ...version, id: assigned.targetId, etag: assigned.targetEtag })
@@ -186,7 +212,9 @@ export class RemoteTarget implements Target {
   }
 
   async update(copy: Copy, { tags, lock }: Attributes): Promise<boolean> {
-    const { job, ledger } = this.#given
+    const { job, source, ledger } = this.#given
+    if ((await source.grants(copy)).length > 0)
+      job.report.leave({ kind: 'attribute', name: `${source.bucket}/${copy.key}`, versionId: copy.id, reason: NO_ACL })
     const now = await this.#reader.attributes({ ...copy, id: copy.targetId, etag: (await ledger.ofSource(copy))?.targetEtag ?? '' })
     if (!now) return false
     const { mode: Mode, retainUntilMs, legalHold } = stricterLock(activeLock(lock, job.env.clock.now()), now.lock) ?? {}

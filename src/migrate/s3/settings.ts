@@ -1,7 +1,8 @@
 // Copies the settings of a bucket. A setting is written only if the target lacks it or still has what this migration wrote, and only in a
 // bucket that held no other data: a lifecycle rule or a policy would otherwise delete or expose objects that the migration did not bring.
 import { hash } from 'node:crypto'
-import { ignoring, type S3Request, textIn } from '../../rgw/s3-client/mod.ts'
+import { SepiolaError } from '../../base/mod.ts'
+import { ignoring, RemoteS3Error, type S3Request, textIn } from '../../rgw/s3-client/mod.ts'
 import { contentOf, escapeXml, type XmlElement, xmlDocument } from '../../rgw/xml/mod.ts'
 import { Refusal, reasonOf } from '../report.ts'
 import type { Ledger, MigrationRecord } from './ledger.ts'
@@ -136,6 +137,8 @@ export class Settings {
       await action()
     } catch (error) {
       this.#job.signal.throwIfAborted()
+      // A server that has stopped responding ends the migration.
+      if (error instanceof SepiolaError && error.retriable && !(error instanceof RemoteS3Error && error.status === 500)) throw error
       this.#job.report.leave({ kind: 'setting', name: `${this.#source.bucket}?${name}`, reason: reasonOf(error) })
     }
   }
@@ -205,7 +208,14 @@ export async function minioQuota(job: Job, { client, bucket }: BucketReader): Pr
 export async function reportUploads(job: Job, source: BucketReader, prefix: string): Promise<void> {
   const page = documentIn(await source.setting('uploads').catch(ignoring(403)), 'ListMultipartUploadsResult')
   const leave = (name: string, reason: string): void => job.report.leave({ kind: 'upload', name, reason })
-  for (const key of page?.all('Upload').map((upload) => textIn(upload, 'Key')) ?? [])
-    if (key.startsWith(prefix)) leave(`${source.bucket}/${key}`, 'this multipart upload is not complete')
+  for (const upload of page?.all('Upload') ?? []) {
+    const [key, uploadId] = [textIn(upload, 'Key'), textIn(upload, 'UploadId')]
+    if (!key.startsWith(prefix)) continue
+    // MinIO also lists the uploads of other buckets.
+    const request = { method: 'GET', bucket: source.bucket, key, query: { uploadId, 'max-parts': '1' }, signal: job.signal } as const
+    const isGone = (error: unknown): boolean => error instanceof RemoteS3Error && error.s3Code === 'NoSuchUpload'
+    const isElsewhere = (await source.isMinio()) && (await source.client.send(request).then(() => false, isGone))
+    if (!isElsewhere) leave(`${source.bucket}/${key}`, 'this multipart upload is not complete')
+  }
   if (page && textIn(page, 'IsTruncated') === 'true') leave(source.bucket, 'it has further incomplete multipart uploads')
 }

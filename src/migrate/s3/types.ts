@@ -14,7 +14,7 @@ export interface Options {
   readonly bytesPerSecond?: number | undefined
   /** Keeps the copies of versions that the source no longer has. */
   readonly keepDeleted?: boolean | undefined
-  /** Reads the tags and locks of versions that were copied earlier, and applies their changes. */
+  /** Applies changes to the tags, locks and ACLs of earlier copies. */
   readonly recheck?: boolean | undefined
   readonly skipAcls?: boolean | undefined
   /** Does not check data against its ETag. */
@@ -32,7 +32,7 @@ export interface Job extends Options {
 
 /** A bucket on either side. */
 export interface S3Bucket {
-  readonly client: Pick<S3Client, 'open' | 'send' | 'document' | 'retry' | 'origin'>
+  readonly client: Pick<S3Client, 'open' | 'send' | 'sendOnce' | 'document' | 'retry' | 'origin'>
   readonly bucket: string
 }
 
@@ -105,7 +105,7 @@ export interface Target extends S3Bucket {
   copy(version: Version, newerId: string | undefined): Promise<boolean>
   /** Removes a copy, unless it has been replaced. */
   remove(copy: Copy): Promise<void>
-  /** Applies changed tags, and a stricter lock. @returns whether they differed. */
+  /** Applies changed tags, a changed ACL and a stricter lock. @returns whether they differed. */
   update(copy: Copy, attributes: Attributes): Promise<boolean>
 }
 

@@ -1,7 +1,7 @@
 // Writes one version to a remote S3 server, with the original's part sizes, so that it gets the same ETag.
 import { createHash, hash } from 'node:crypto'
 import { type Lock, REDIRECT, standardHeaders } from '../../rgw/migration/mod.ts'
-import { type HeaderValues, type S3Request, textIn } from '../../rgw/s3-client/mod.ts'
+import { type S3Request, textIn } from '../../rgw/s3-client/mod.ts'
 import { parseTrustedXml, xmlDocument } from '../../rgw/xml/mod.ts'
 import { unquoted } from './listing.ts'
 import { type BucketReader, SSE } from './reader.ts'
@@ -35,6 +35,12 @@ function headersOf({ headers, tags, lock }: Description, nowMs: number): Record<
   return kept
 }
 
+/** The ID and the ETag that the target has given a version. */
+export interface Assigned {
+  readonly targetId: string
+  readonly targetEtag: string
+}
+
 interface Upload {
   readonly job: Job
   readonly source: BucketReader
@@ -43,30 +49,32 @@ interface Upload {
   readonly description: Description
   /** Is awaited before a multipart upload receives data. */
   onUploadId(uploadId: string): Promise<void>
+  /** Runs the request that creates the version, and repeats it if that is safe. */
+  create(sendOnce: () => Promise<Assigned>): Promise<Assigned>
 }
 
-/** Sends bytes [from, to) with their MD5, so that the target refuses damaged data. Unless it is the ETag, the bytes are read twice. */
-async function sendRange(upload: Upload, from: number, to: number, request: Pick<S3Request, 'query' | 'headers'>): Promise<HeaderValues> {
+/** Returns a PUT of bytes [from, to) with their MD5, so that the target refuses damaged data. Unless it is the ETag, the bytes are read twice. */
+async function putOfRange(upload: Upload, from: number, to: number, request: Pick<S3Request, 'query' | 'headers'>): Promise<S3Request> {
   const { job, source, target, version, description } = upload
   const md5 = createHash('md5')
   const isKnown = description.isEtagOfData && !description.parts && to - from === version.size
   if (!isKnown) for await (const chunk of source.read(version, from, to, { isPaced: false })) md5.update(chunk)
   const headers = { ...request.headers, 'content-md5': (isKnown ? Buffer.from(version.etag, 'hex') : md5.digest()).toString('base64') }
   const body = { length: to - from, open: () => source.read(version, from, to) }
-  return (
-    await target.client.send({ ...request, method: 'PUT', bucket: target.bucket, key: version.key, headers, body, signal: job.signal })
-  ).headers
+  return { ...request, method: 'PUT', bucket: target.bucket, key: version.key, headers, body, signal: job.signal }
 }
 
-/** @returns the ID and the ETag that the target has assigned. */
-export async function uploadVersion(upload: Upload): Promise<{ targetId: string; targetEtag: string }> {
+export async function uploadVersion(upload: Upload): Promise<Assigned> {
   const { job, target, version, description } = upload
   const { client, bucket } = target
   const { key, size } = version
   const headers = headersOf(description, job.env.clock.now())
   if (!description.parts && size <= PUT_BYTES_MAX) {
-    const answer = await sendRange(upload, 0, size, { headers })
-    return { targetId: answer['x-amz-version-id'] || 'null', targetEtag: unquoted(answer['etag']) }
+    const request = await putOfRange(upload, 0, size, { headers })
+    return upload.create(async () => {
+      const { headers: answer } = await client.sendOnce(request)
+      return { targetId: answer['x-amz-version-id'] || 'null', targetEtag: unquoted(answer['etag']) }
+    })
   }
   const evenParts = Array.from({ length: Math.ceil(size / PART_BYTES) }, (_, n) => ({ size: Math.min(PART_BYTES, size - n * PART_BYTES) }))
   const common = { bucket, key, signal: job.signal }
@@ -78,18 +86,16 @@ export async function uploadVersion(upload: Upload): Promise<{ targetId: string;
     let at = 0
     for (const part of description.parts ?? evenParts) {
       const PartNumber = Part.length + 1
-      const answer = await sendRange(upload, at, at + part.size, { query: { uploadId, partNumber: String(PartNumber) } })
-      Part.push({ PartNumber, ETag: answer['etag'] ?? '' })
+      const request = await putOfRange(upload, at, at + part.size, { query: { uploadId, partNumber: String(PartNumber) } })
+      Part.push({ PartNumber, ETag: (await client.send(request)).headers['etag'] ?? '' })
       at += part.size
     }
-    const done = await client.send({
-      ...common,
-      method: 'POST',
-      query: { uploadId },
-      body: xmlDocument('CompleteMultipartUpload', { Part }),
+    const body = xmlDocument('CompleteMultipartUpload', { Part })
+    return await upload.create(async () => {
+      const done = await client.sendOnce({ ...common, method: 'POST', query: { uploadId }, body })
+      const result = parseTrustedXml(Buffer.from(done.body.toString().trimStart()), 'CompleteMultipartUploadResult')
+      return { targetId: done.headers['x-amz-version-id'] || 'null', targetEtag: unquoted(textIn(result, 'ETag')) }
     })
-    const result = parseTrustedXml(Buffer.from(done.body.toString().trimStart()), 'CompleteMultipartUploadResult')
-    return { targetId: done.headers['x-amz-version-id'] || 'null', targetEtag: unquoted(textIn(result, 'ETag')) }
   } catch (error) {
     // If this fails too, the next run finds the upload in the ledger.
     if (!job.signal.aborted) await client.send({ ...common, method: 'DELETE', query: { uploadId } }).catch(() => {})

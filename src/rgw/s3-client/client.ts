@@ -151,8 +151,9 @@ export class S3Client {
     })
   }
 
-  #describe({ method, bucket = '', key = '' }: S3Request): string {
-    return `${method} ${this.origin}/${bucket}${key && `/${key}`}`
+  #describe({ method, bucket = '', key = '', query = {} }: S3Request): string {
+    const subresource = Object.keys(query).find((name) => query[name] === '' && name !== 'prefix')
+    return `${method} ${this.origin}/${bucket}${key && `/${key}`}${subresource ? `?${subresource}` : ''}`
   }
 
   async #exchange(request: S3Request, mayChangeRegion = this.#endpoint.region === undefined): Promise<OpenResponse> {

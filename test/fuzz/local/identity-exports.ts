@@ -1,6 +1,6 @@
 // The exports of MinIO and radosgw that `sepiola migrate --users` reads. JSON is mutated before it is packed, so that the checksum holds.
 import { readIdentities } from '../../../src/migrate/mod.ts'
-import { minioExport, minioTables, radosgwUser, textsOf } from '../../support/identity-exports.ts'
+import { minioExport, minioTables, radosgwListings, radosgwUser, textsOf } from '../../support/identity-exports.ts'
 import { accepts } from '../engine/defects.ts'
 import type { Target } from '../engine/target.ts'
 import { mutateBytes } from '../mutate/bytes.ts'
@@ -14,7 +14,7 @@ export const target: Target<Uint8Array> = () => {
       const [name, table] = draw.pick(Object.entries(minioTables))
       return draw.oneOf(
         () => minioExport({ ...texts, [name]: mutateJson(draw, table) }),
-        () => Buffer.from(mutateJson(draw, radosgwUser)),
+        () => Buffer.from(mutateJson(draw, draw.pick([radosgwUser, radosgwUser, ...radosgwListings]))),
         () => mutateBytes(draw, draw.pick(valid)),
       )
     },

@@ -2,10 +2,10 @@
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../../src/base/mod.ts'
-import { parseLocations, readIdentities } from '../../../src/migrate/mod.ts'
+import { parseLocations, Report, readIdentities } from '../../../src/migrate/mod.ts'
 import { pacer } from '../../../src/migrate/pace.ts'
 import { encodeRecord } from '../../../src/rgw/bucket/layout.ts'
-import { minioExport, minioTables, radosgwUser, textsOf } from '../../support/identity-exports.ts'
+import { minioExport, minioTables, radosgwListings, radosgwUser, textsOf } from '../../support/identity-exports.ts'
 import { isLong } from '../../support/length.ts'
 import { type Intercept, run, SERVER, Site, type Sites } from './harness.ts'
 
@@ -58,6 +58,7 @@ describe.each(['pull', 'push'] as const)('%s', (direction) => {
       }
       await migrate({ intercept, signal: controller.signal }).catch((error) => expect(error).toBe(controller.signal.reason))
       const before = await source.versions(name)
+      expect((await migrate({ mode: 'plan' })).left).toEqual([])
       expect(await migrate()).toMatchObject({ left: [], equal: before.length })
       const kept = (versions: typeof before) => versions.map(({ key, etag, ...identity }) => ({ key, etag, ...(isPull && identity) }))
       expect(kept(await target.versions(name))).toEqual(kept(before))
@@ -86,6 +87,18 @@ describe.each(['pull', 'push'] as const)('%s', (direction) => {
     expect(await migrate()).toMatchObject({ deleted: 1 })
     const remaining = (await target.versions(name)).map(async ({ key }) => `${key} ${await target.s3(`GET ${name}/${key}`)}`)
     expect(await Promise.all(remaining)).toEqual(['both target', 'own target', 'rewritten target'])
+  })
+
+  test('a copy that a write at the target hides is a difference, and a new version at the source is only work', async () => {
+    const { name, source, target, migrate } = bucketOf('hidden')
+    await source.s3(`PUT ${name}`)
+    await source.setVersioning(name, 'Enabled')
+    for (const key of ['covered', 'grown']) await source.s3(`PUT ${name}/${key}`, 'old')
+    await migrate()
+    await target.s3(`DELETE ${name}/covered`)
+    await source.s3(`PUT ${name}/grown`, 'new')
+    const left = [expect.stringMatching(/covered: the target has a newer version or delete marker/)]
+    for (const mode of ['plan', 'copy'] as const) expect(await migrate({ mode })).toMatchObject({ copied: 1, left })
   })
 
   test('settings, tags and locks follow the source, unless they were changed at the target', async () => {
@@ -162,6 +175,61 @@ test('a listing that omits objects deletes nothing, and a source that is down en
   }
   await expect(run(sites, `${SERVER}/blind`, 's3://', { intercept: outage })).rejects.toThrow('down')
   expect(await sites.here.versions('blind')).toHaveLength(1)
+})
+
+test('the comparison finds noncurrent versions in another order', async () => {
+  await sites.there.s3('PUT order')
+  await sites.there.setVersioning('order', 'Enabled')
+  for (const body of ['1', '2', '3']) await sites.there.s3('PUT order/k', body)
+  expect(await run(sites, `${SERVER}/order`, 's3://')).toMatchObject({ left: [] })
+  const intercept: Intercept = async ({ target }, send) => {
+    const response = await send()
+    if (!target.includes('versions')) return response
+    const [start, newest, second, third = ''] = Buffer.concat(await Array.fromAsync(response.body))
+      .toString()
+      .split(/(?=<Version>)/)
+    const [oldest, end] = third.split(/(?<=<\/Version>)/)
+    return { ...response, body: ReadableStream.from([Buffer.from([start, newest, oldest, second, end].join(''))]) }
+  }
+  expect((await run(sites, `${SERVER}/order`, 's3://', { intercept })).left).toEqual([
+    'order/k: the target lists it below an older version',
+  ])
+})
+
+test('a recheck withdraws a grant that the source has withdrawn, and lists a lost grant again', async () => {
+  const { here, there } = sites
+  const migrate = (given = {}) => run(sites, `${SERVER}/grants`, 's3://', given)
+  await there.rgw.users.create({ uid: 'stranger', displayName: 'Stranger' })
+  await there.s3('PUT grants')
+  await there.s3('PUT grants/public', 'x', { 'x-amz-acl': 'public-read' })
+  await there.s3('PUT grants/shared', 'x', { 'x-amz-grant-read': 'id=stranger', 'x-amz-grant-full-control': 'id=tester' })
+  const left = [expect.stringMatching(/shared: its ACL grants READ to 'stranger'/)]
+  expect(await migrate()).toMatchObject({ left })
+  await there.s3('PUT grants/public?acl', '', { 'x-amz-acl': 'private' })
+  expect(await migrate({ recheck: true, skipAcls: true })).toMatchObject({ updated: 0 })
+  expect(await here.s3('GET grants/public?acl')).toContain('AllUsers')
+  expect(await migrate({ recheck: true })).toMatchObject({ updated: 1, left })
+  expect(await here.s3('GET grants/public?acl')).not.toContain('AllUsers')
+  for (const start of ['/grants/public', '/grants?lifecycle']) {
+    let isDown = false
+    const intercept: Intercept = ({ target }, send) =>
+      (isDown ||= target.startsWith(start)) ? Promise.reject(new SepiolaError('ECONNRESET', 'down', { retriable: true })) : send()
+    const report = new Report({ leftBehind: ({ reason }) => expect(reason).not.toBe('down'), note() {} })
+    await expect(migrate({ recheck: true, intercept, report })).rejects.toThrow(/^down$/)
+  }
+})
+
+test("radosgw's bucket quotas are copied, and its roles and topics are listed until they exist here", async () => {
+  const { buckets, events } = sites.here.rgw.store
+  await sites.there.s3('PUT limited')
+  for (const key of ['a', 'b']) await sites.there.s3(`PUT limited/${key}`, 'x')
+  const identities = readIdentities(Buffer.from(radosgwListings.map((one) => JSON.stringify(one)).join('')))
+  const migrate = () => run(sites, `${SERVER}/limited`, 's3://', { identities })
+  const [role, topic] = [expect.stringMatching(/^role reader: /), expect.stringMatching(/^topic events: /)]
+  expect(await migrate()).toMatchObject({ copied: 2, settings: 1, left: [role, topic], notes: [] })
+  expect((await buckets.get('limited')).quota).toMatchObject({ enabled: true, maxObjects: 1 })
+  await events.topics.put('events', 'tester', new Map())
+  expect(await migrate()).toMatchObject({ settings: 0, left: [role] })
 })
 
 test('a target without versioning receives the current objects, and the migration says so', async () => {
