@@ -1,7 +1,9 @@
 // A job (one seed of one workload) and its outcome: the types that the runs, the campaign and the command line share.
 import type { workloadNames } from '../../src/lab-contract/seeds.ts'
 
-export type WorkloadName = (typeof workloadNames)[number] | 'backup'
+/** These workloads need Node's own modules, so the laboratory cannot run them. */
+export const nodeWorkloads = ['backup', 'migration'] as const
+export type WorkloadName = (typeof workloadNames)[number] | (typeof nodeWorkloads)[number]
 
 export interface RunOptions {
   /** False prevents clients from taking snapshots. It applies only to the object workloads. */

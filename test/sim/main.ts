@@ -17,11 +17,11 @@
 import { writeFileSync } from 'node:fs'
 import { parseArgs } from 'node:util'
 import { runCampaign, type WorkerReply } from './campaign.ts'
-import type { Job, Outcome, WorkloadName } from './job.ts'
+import { type Job, nodeWorkloads, type Outcome, type WorkloadName } from './job.ts'
 import { regressions } from './regressions.ts'
 import { laboratoryLine, mixed, workloadNames as ofLaboratory, replayOf, runJob } from './workloads.ts'
 
-const workloadNames: readonly WorkloadName[] = [...ofLaboratory, 'backup']
+const workloadNames: readonly WorkloadName[] = [...ofLaboratory, ...nodeWorkloads]
 const USAGE = `usage: npm run sim -- --seed N | --seeds COUNT [--from FIRST] [--workers W] [--workload ${workloadNames.join('|')}|all] [--out FILE] [--twice-every N] [--seconds-max S] [--until-failure]\n`
 /** The interval between the seeds that run twice to check determinism. */
 const TWICE_EVERY = '50'
@@ -85,7 +85,10 @@ function campaignJobs(): Job[] {
 }
 function print(outcome: Outcome, job: Job): void {
   if (!values.quiet || !outcome.ok) process.stdout.write(`${outcome.line}\n`)
-  if (!outcome.ok) process.stdout.write(`${outcome.report}\n${job.workload === 'backup' ? '' : `${laboratoryLine(job, outcome)}\n`}`)
+  if (!outcome.ok)
+    process.stdout.write(
+      `${outcome.report}\n${nodeWorkloads.some((name) => name === job.workload) ? '' : `${laboratoryLine(job, outcome)}\n`}`,
+    )
 }
 
 if (values.worker) {

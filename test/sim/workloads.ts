@@ -22,8 +22,9 @@ import { runUpgradeSeed } from './runs/upgrade.ts'
 
 export { workloadNames }
 
-/** A backup needs Node's scrypt and zstd. The path is a variable, so that the laboratory's bundle leaves the workload out. */
+/** The paths are variables, so that the laboratory's bundle leaves these workloads out. */
 const BACKUP_RUN = './runs/backup/run.ts'
+const MIGRATION_RUN = './runs/migration.ts'
 
 /** The workload of each seed in a mixed campaign. Most seeds run `objects`, because everything else is built on objects. */
 const mixture: readonly (WorkloadName | undefined)[] = [undefined, 'erasure', undefined, 'rbd', undefined, 'poolsnaps', undefined, 'cephfs']
@@ -90,6 +91,7 @@ async function runOnce({ workload, seed, snapshots, plain, pgNum }: Job, log?: L
     grow: () => counted(runGrowSeed, seed, common),
     monrecovery: () => counted(runMonitorRecoverySeed, seed, common),
     backup: async () => counted((await import(BACKUP_RUN)).runBackupSeed, seed, common),
+    migration: async () => counted((await import(MIGRATION_RUN)).runMigrationSeed, seed, common),
     upgrade: () => counted(runUpgradeSeed, seed, common),
     'ceph-objects': () => objects(seed, { ...ofObjects, ceph: true }),
     'ceph-erasure': () => objects(seed, { ...ofObjects, erasure: true, ceph: true }),
