@@ -2,7 +2,6 @@
 // that the others can be reported.
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { isAbsolute, join } from 'node:path'
-import { parseEnv } from 'node:util'
 import { textOf } from '../../base/mod.ts'
 import { UsageError } from '../common/io.ts'
 
@@ -30,6 +29,22 @@ function readSmallFile({ name }: Variable, path: string): string {
   }
 }
 
+/**
+ * Parses NAME=VALUE lines. As in MinIO, a value is the rest of its line, so a password may contain '#'. Only enclosing quotes are removed.
+ * @throws UsageError, which never quotes the line, because it may hold a secret.
+ */
+export function parseVariableFile(text: string, path: string): Variable[] {
+  return text.split('\n').flatMap((whole, i) => {
+    const line = whole.trim()
+    if (line === '' || line.startsWith('#')) return []
+    const [start, name] = /^(?:export[ \t]+)?([\w.-]+)=/.exec(line) ?? []
+    if (!start || !name) throw new UsageError(`cannot read line ${i + 1} of ${path}: expected NAME=VALUE, without spaces around '='`)
+    const value = line.slice(start.length)
+    const isQuoted = value.length > 1 && ['"', "'"].some((quote) => value.startsWith(quote) && value.endsWith(quote))
+    return { name, value: isQuoted ? value.slice(1, -1) : value }
+  })
+}
+
 /** Names are given without their prefix. An empty variable counts as not set. Each method throws UsageError for an invalid value. */
 export class Variables {
   readonly #values: Map<string, string>
@@ -39,7 +54,7 @@ export class Variables {
     this.#values = new Map(Object.entries(environment).flatMap(([name, value]) => (value ? [[name, value]] : [])))
     const file = this.find('CONFIG_ENV_FILE')
     if (!file) return
-    for (const [name, value] of Object.entries(parseEnv(readSmallFile(file, file.value)))) {
+    for (const { name, value } of parseVariableFile(readSmallFile(file, file.value), file.value)) {
       if (value) this.#values.set(name, value)
       else this.#values.delete(name)
     }

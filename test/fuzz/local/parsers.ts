@@ -22,6 +22,7 @@ import { parseAuthorizedKeys } from '../../../src/cephfs/sftp/keys.ts'
 import { parseHostVariable } from '../../../src/cli/mc/aliases.ts'
 import { parseServerArguments } from '../../../src/cli/server/arguments.ts'
 import { serverSettings } from '../../../src/cli/server/settings.ts'
+import { parseVariableFile } from '../../../src/cli/server/variables.ts'
 import { parseServiceArguments } from '../../../src/cli/service/arguments.ts'
 import { mayRun, monCapsProblem, parseMonCaps } from '../../../src/mon/core/auth/caps.ts'
 import { formatToken, parseToken } from '../../../src/mon/core/machines/token-text.ts'
@@ -177,6 +178,7 @@ export const serverInput = textTarget({
     orUsage((text) => parseServiceArguments(text.split(' '), { dir: 'data', mon: undefined })),
     'install --user a --unit b.c --manager launchd --wait 5 --variables f -- server /data --option a=b -S certs',
   ],
+  variables: [orUsage((text) => parseVariableFile(text, 'file')), '# a comment\nexport A="b c"\nD=e#f\n'],
   address: [orUsage((MINIO_ADDRESS) => serverWith({ MINIO_ADDRESS })), ':9000', '[::1]:9000', 'localhost:0'],
   buckets: [orUsage((MINIO_DEFAULT_BUCKETS) => serverWith({ MINIO_DEFAULT_BUCKETS })), 'one,two:public;three:none'],
   webhook: [

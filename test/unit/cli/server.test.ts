@@ -14,6 +14,8 @@ const at = (name: string): string => join(folder, name)
 writeDeep(at('password'), 'from-a-file\n')
 writeDeep(at('empty'), '\n')
 writeDeep(at('config.env'), '# comment\nMINIO_ROOT_USER=env-file\nexport MINIO_ROOT_PASSWORD="quoted-secret"\n')
+writeDeep(at('hash.env'), 'MINIO_ROOT_PASSWORD=password#tail\\n="x"\r\n')
+writeDeep(at('broken.env'), '\nMINIO_ROOT_PASSWORD secret\n')
 for (const name of ['both/public.crt', 'both/private.key', 'half/public.crt']) writeDeep(at(name))
 
 const KEYS = { MINIO_ROOT_USER: 'root', MINIO_ROOT_PASSWORD: 'root-secret' }
@@ -40,6 +42,7 @@ test.each<[string, Environment, object]>([
   ['', { ...KEYS, MINIO_ACCESS_KEY: 'old', SEPIOLA_ROOT_PASSWORD: 'twin' }, { accessKey: 'root', secretKey: 'twin' }],
   ['', { ...KEYS, MINIO_ROOT_PASSWORD_FILE: at('password') }, { secretKey: 'from-a-file' }],
   ['', { ...KEYS, MINIO_CONFIG_ENV_FILE: at('config.env') }, { accessKey: 'env-file', secretKey: 'quoted-secret' }],
+  ['', { ...KEYS, MINIO_CONFIG_ENV_FILE: at('hash.env') }, { secretKey: 'password#tail\\n="x"' }],
   ['', { MINIO_DOMAIN: 'a.test,b.test', MINIO_REGION_NAME: 'eu-west-1' }, { s3Domains: ['a.test', 'b.test'], s3Region: 'eu-west-1' }],
   ['', { MINIO_DEFAULT_BUCKETS: 'one:none, two:public;three' }, { buckets: ['one', 'two', 'three'], publicBuckets: { two: 'public' } }],
   ['', { [`${HOOK}ENABLE`]: 'on', [`${HOOK}ENDPOINT`]: 'http://a' }, { s3Webhooks: [{ id: '_', endpoint: 'http://a' }] }],
@@ -66,6 +69,7 @@ test.each<[string, Environment, RegExp]>([
   ['', { MINIO_SECRET_KEY: 'root-secret' }, /set MINIO_ROOT_USER too/],
   ['', { ...KEYS, MINIO_ROOT_PASSWORD_FILE: at('absent') }, /cannot read .*MINIO_ROOT_PASSWORD_FILE/],
   ['', { ...KEYS, MINIO_ROOT_PASSWORD_FILE: at('empty') }, /is empty/],
+  ['', { ...KEYS, MINIO_CONFIG_ENV_FILE: at('broken.env') }, /cannot read line 2 of \S+: expected NAME=VALUE/],
   ['', { MINIO_BROWSER: 'perhaps' }, /expected on or off/],
   ['', { MINIO_DEFAULT_BUCKETS: 'one:open' }, /invalid entry 'one:open'/],
   ['', { [`${HOOK}ENABLE_X`]: 'on' }, /set MINIO_NOTIFY_WEBHOOK_ENDPOINT_X/],
