@@ -325,6 +325,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
   }
 
   onUp(): void {
+    this.#reports.sendStats(false)
     for (const pg of this.pgs.values()) this.publish(pg)
     this.#reports.beacon()
   }

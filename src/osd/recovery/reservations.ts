@@ -75,7 +75,7 @@ export class Reservations {
       this.#tooFull.timer.cancel()
       this.#tooFull = undefined
     }
-    if (kind === 'recovery' && host.disk.full) {
+    if (kind === 'recovery' && isTooFullFor(this.#pg, kind)) {
       this.#isTooFull(kind)
       return
     }
@@ -233,5 +233,9 @@ const onePerOsd = (members: readonly number[]): number[] =>
     .filter((member, i, all) => i === 0 || osdOf(all[i - 1] as number) !== osdOf(member))
 const sameMembers = (sorted: readonly number[], members: readonly number[]): boolean => onePerOsd(members).join() === sorted.join()
 
-/** Backfill stops at the map's backfillfull_ratio. Recovery repairs degraded objects, so it stops only when the OSD is full. */
-const isTooFullFor = ({ host }: RecoveryHost, work: WorkKind): boolean => (work === 'recovery' ? host.disk.full : host.disk.backfillFull)
+/**
+ * Backfill stops at the map's backfillfull_ratio. Recovery repairs degraded objects, so it stops only when an OSD that lacks objects is
+ * full. A full OSD must still supply objects, because its data could otherwise never move away.
+ */
+const isTooFullFor = ({ host, core }: RecoveryHost, work: WorkKind): boolean =>
+  work === 'recovery' ? host.disk.full && core.missing.size > 0 : host.disk.backfillFull

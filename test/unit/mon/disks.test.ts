@@ -113,6 +113,13 @@ test.each(seeds)('a replacement that the monitors allow loses no acknowledged wr
   if (pool.name === 'three replicas') expect(uuids).not.toEqual(first.map(({ uuid }) => uuid))
 })
 
+test('an OSD without PGs reports its space as soon as it is up', async () => {
+  const { run, world, admin } = await boot(1, 1, 2, { osd_stats_interval_ms: 60_000 })
+  await run(world.sleep(100))
+  const rows: DiskRow[] = JSON.parse(await run(admin({ prefix: 'disk ls' })))
+  expect(rows.map(({ used_bytes }) => typeof used_bytes)).toEqual(['number', 'number'])
+})
+
 test('maps are trimmed while all PGs stay clean, and an OSD that has missed the trimmed maps rejoins', async () => {
   const { cluster, world, run, admin, until } = await boot(1, 1, 2, { paxos_max_versions: 10 })
   const churn = async (): Promise<number> => {

@@ -238,6 +238,30 @@ test('a target that is too full refuses backfill, reports that, and accepts it o
   expect(await cluster.differences()).toEqual([])
 })
 
+test('full OSDs supply the objects that another OSD lacks, and a full OSD receives none', async () => {
+  const cluster = await cleanCluster({ options: { osd_backfill_retry_interval_ms: 1000 } })
+  const behind = actingOf(cluster)[2] as number
+  await fallBehind(cluster, behind, 4)
+  cluster.mon.edit((inc) => {
+    inc.fullRatioPpm = 950_000
+  })
+  await setFlags(cluster, MapFlag.norecover)
+  await cluster.start(behind)
+  const stores = new Map([0, 1, 2].map((id) => [id, (cluster.running.get(id) as { store: { space(): Promise<object> } }).store]))
+  const report = (id: number, usedBytes: number): void => {
+    const space = { totalBytes: 2 ** 30, usedBytes, availBytes: 2 ** 30 - usedBytes, dataBytes: 0, omapBytes: 0, metaBytes: 0 }
+    Object.assign(stores.get(id) ?? {}, { space: async () => space })
+  }
+  for (const id of stores.keys()) report(id, 2 ** 30 - 1000)
+  await cluster.world.run(2000)
+  await setFlags(cluster, 0)
+  await cluster.world.run(() => cluster.stateOf(PG).includes('recovery_toofull'), 60_000)
+  expect(sent(cluster, 'PgPush')).toBe(0)
+  report(behind, 0)
+  await cluster.waitClean()
+  expect(await cluster.differences()).toEqual([])
+})
+
 test('recovery that pauses after each object comes to its end', async () => {
   const cluster = await cleanCluster({ pgNum: 8, options: { osd_recovery_sleep_ms: 100 } })
   await fallBehind(cluster, 2, 30)
