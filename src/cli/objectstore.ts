@@ -5,6 +5,7 @@ import { createNodeEnv } from '../env/node/mod.ts'
 import { checkMonitorStore, isMonitorFolder } from '../mon/mod.ts'
 import { type BlockStore, expandBlockStore, fsckBlockStore, type ObjectKey, openBlockStore } from '../store/mod.ts'
 import { type CliIo, UsageError } from './common/io.ts'
+import { assertNotRootFor } from './common/owner.ts'
 import { parseSize } from './common/sizes.ts'
 
 const objectstoreUsage = `usage: sepiola objectstore fsck DATA-DIR [--repair]
@@ -46,6 +47,7 @@ export async function runObjectstore(argv: readonly string[], io: Io): Promise<n
   if (verb !== 'expand' && size !== undefined) throw new UsageError('--size can be used only with expand')
   const env = createNodeEnv()
   const path = osdFolderOn(given)
+  assertNotRootFor(`${path}/keyring`)
   if (await isMonitorFolder(env, path)) {
     if (verb !== 'fsck')
       throw new SepiolaError('EINVAL', `${path} is a monitor's directory and contains no objects; only fsck can be used on it`)

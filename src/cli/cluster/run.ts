@@ -28,10 +28,12 @@ import {
   withoutFault,
 } from '../../../cluster/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
+import { paths } from '../../datadir/layout.ts'
 import { Rados, RadosError } from '../../librados/mod.ts'
 import { connector } from '../common/connect.ts'
 import { type Globals, parseFlags, wholeNumber } from '../common/globals.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
+import { assertNotRootFor } from '../common/owner.ts'
 import { unknownCommand } from '../common/tool.ts'
 import { progressLine } from '../lifecycle/up.ts'
 import { runState } from './snapshot.ts'
@@ -92,6 +94,7 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
   if (!io.runner && hasCluster(dir)) {
     const onlyLists = verb === 'ls' || (verb === 'inject' && rest[0] === 'ls')
     await (onlyLists ? assertStatesKnown : assertNotInUseElsewhere)(dir, readLayout(dir))
+    if (!['ls', 'kill', 'pause', 'resume'].includes(verb) && !onlyLists) assertNotRootFor(paths.layout(dir))
   }
   switch (verb) {
     case 'ls': {

@@ -32,6 +32,11 @@ export function unprivilegedOwnerOf(path: string): string | undefined {
   return uid === 0 ? undefined : askId('-un', String(uid))
 }
 
+/** If this process runs as root, returns the id of the other user who owns a file. That user could not use the files that root creates. */
+export function ownerOtherThanRoot(path: string): number | undefined {
+  return (process.geteuid?.() === 0 && statSync(path, { throwIfNoEntry: false })?.uid) || undefined
+}
+
 const NOTIFY_TIMEOUT_MS = 10_000
 
 /**

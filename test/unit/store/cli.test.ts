@@ -1,5 +1,5 @@
 // `sepiola objectstore` on a real directory.
-import { mkdtemp, open, rm } from 'node:fs/promises'
+import { chown, mkdtemp, open, rm, writeFile } from 'node:fs/promises'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, it } from 'vitest'
@@ -46,6 +46,12 @@ async function run(
 }
 
 describe('objectstore', () => {
+  it.skipIf(process.geteuid?.() !== 0)("refuses to run as root on another user's store", async () => {
+    const keyring = join(dir, 'keyring')
+    await writeFile(keyring, '')
+    await chown(keyring, 65_534, 65_534)
+    await expect(run(['list', dir]).finally(() => rm(keyring))).rejects.toThrow(/as root.*sudo -u '#65534'/)
+  })
   it('expands a store, and never shrinks it', async () => {
     expect((await run(['expand', dir, '--size', '65M'])).out).toBe(`expanded from ${64 << 20} to ${65 << 20} bytes\n`)
     for (const size of ['64M', '9T']) await expect(run(['expand', dir, '--size', size])).rejects.toThrow(/expected from 68157440 to/)
