@@ -2,6 +2,7 @@
 import { existsSync, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { SepiolaError } from '../../src/base/mod.ts'
+import { whyDiskMissing } from '../../src/datadir/disks.ts'
 import { replaceFile, syncAll } from '../../src/datadir/files.ts'
 import { readKey } from '../../src/datadir/identity.ts'
 import { entityOf, makeKeys } from '../../src/datadir/keys.ts'
@@ -40,6 +41,8 @@ export async function readMonitorPairs(env: Env, dir: string, monitor: string): 
 export async function* readStoreRecords(env: Env, dir: string, layout: ClusterLayout): Records {
   for (const { name, kind } of daemonsOf(layout)) {
     try {
+      const missing = kind === 'osd' ? whyDiskMissing(dir, name, layout) : undefined
+      if (missing !== undefined) throw new SepiolaError('ENOENT', missing)
       if (kind === 'mon') yield* monitorRecords(name, await readMonitorPairs(env, dir, name))
       else if (kind === 'osd' && layout.store === 'block') {
         const store = await openBlockStore(env, paths.data(dir, name))
