@@ -7,7 +7,7 @@ import type { RepositoryLock } from './repository/lock.ts'
 import { type Manifest, newBackupId, type Repository } from './repository/repository.ts'
 import { sectionOpener, TreeWriter } from './repository/tree.ts'
 import { type CaptureContext, type ChunkId, type DataKind, type SectionWriter, SNAPSHOT_PREFIX } from './section.ts'
-import { updateStatus } from './status.ts'
+import { failureOf, updateStatus } from './status.ts'
 
 const CHECKPOINT_MS = 30_000
 
@@ -48,7 +48,7 @@ export const createBackup = (repository: Repository, rados: Rados, options: Crea
       await updateStatus(rados, { ...attempt, state: 'ok', latest })
       return manifest
     } catch (error) {
-      await updateStatus(rados, { ...attempt, state: 'failed', error: String((error as Error).message).slice(0, 1000) }).catch(() => {})
+      await updateStatus(rados, { ...attempt, ...failureOf(error) }).catch(() => {})
       throw error
     }
   })

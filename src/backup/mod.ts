@@ -1,5 +1,6 @@
 // Backup and restore of a running cluster. docs/internals/backup.md describes the design and the format.
 export { createBackup } from './create.ts'
+export { hasCode } from './errors.ts'
 export { allKinds } from './kinds.ts'
 export { pruneBackups, type Retention } from './prune.ts'
 export { type Manifest, Repository } from './repository/repository.ts'

@@ -1,10 +1,10 @@
 // `backup prune`: removes the backups that no retention rule keeps, and the chunks that no remaining backup needs.
 import { isoStamp, SepiolaError } from '../base/mod.ts'
-import type { Pack } from './repository/chunk-index.ts'
+import { hasCode } from './errors.ts'
 import type { RepositoryLock } from './repository/lock.ts'
 import { Mark, Reachable } from './repository/reachable.ts'
 import { repack, slotsOf } from './repository/repack.ts'
-import { findBackup, type Manifest, type Repository } from './repository/repository.ts'
+import { findBackup, type Manifest, type ManifestEntry, type Repository } from './repository/repository.ts'
 
 const DAY_MS = 86_400_000
 /** A pack is rewritten if less than this share of it is needed. */
@@ -63,28 +63,45 @@ async function prune(repository: Repository, { keep, remove, signal }: PruneOpti
   )
   const kept = others.filter(({ manifest }) => !manifest || !expired.has(manifest))
   const removed = entries.filter((entry) => !kept.includes(entry)).map(({ id }) => id)
-  const store = await repository.openChunks()
-  const reachable = new Reachable(store, signal)
-
-  const broken: string[] = []
-  for (const { id, manifest } of kept) if (!manifest || (await reachable.follow(manifest)).length > 0) broken.push(id)
+  const { broken, bytesFreed, free } = await sweep(repository, kept, signal)
   // The chunks of a damaged backup are not all known, and an older backup may be the only intact one.
   if (broken.length > 0 && (!named || expired.size > 0))
     throw new SepiolaError(
       'EBADMSG',
       `nothing was removed, because backup ${broken[0]} is damaged; run 'sepiola backup verify', or remove it with '--backup ${broken[0]}'`,
     )
-  for (const { manifest } of await repository.manifests('unfinished')) if (manifest) await reachable.follow(manifest)
-
-  const isUsed = (slot: number): boolean => reachable.marks[slot] !== Mark.unused
-  const bytesOf = (slots: number[]): number => slots.reduce((sum, slot) => sum + store.index.placeAt(slot).length, 0)
-  const usedBytes = (pack: Pack): number => bytesOf(slotsOf(pack).filter(isUsed))
-  const packs = broken.length > 0 ? [] : store.index.packs.filter((pack) => usedBytes(pack) < bytesOf(slotsOf(pack)) * USED_SHARE_MIN)
   if (lock) {
     await lock.check()
     for (const id of removed) await repository.target.remove(`backups/${id}`)
-    const classOf = (slot: number) => (!isUsed(slot) ? undefined : reachable.marks[slot] === Mark.data ? 'data' : 'pages')
-    if (packs.length > 0) await repack(repository, store, lock, { packs, classOf, signal })
+    await free(lock, false).catch(async (error: unknown) => {
+      if (!hasCode(error, 'ENOSPC', 'EDQUOT')) throw error
+      await (await sweep(repository, kept, signal)).free(lock, true)
+    })
   }
-  return { kept: kept.map(({ id }) => id), removed, bytesFreed: packs.reduce((sum, pack) => sum + pack.size - usedBytes(pack), 0) }
+  return { kept: kept.map(({ id }) => id), removed, bytesFreed }
+}
+
+/** Finds the packs that the kept backups and the checkpoints use little or not at all. `broken` has the IDs of the damaged backups. */
+async function sweep(repository: Repository, kept: readonly ManifestEntry[], signal: AbortSignal) {
+  const store = await repository.openChunks()
+  const reachable = new Reachable(store, signal)
+  const broken: string[] = []
+  for (const { id, manifest } of kept) if (!manifest || (await reachable.follow(manifest)).length > 0) broken.push(id)
+  for (const { manifest } of await repository.manifests('unfinished')) if (manifest) await reachable.follow(manifest)
+
+  const isUsed = (slot: number): boolean => reachable.marks[slot] !== Mark.unused
+  const classOf = (slot: number) => (!isUsed(slot) ? undefined : reachable.marks[slot] === Mark.data ? 'data' : 'pages')
+  const bytesOf = (slots: number[]): number => slots.reduce((sum, slot) => sum + store.index.placeAt(slot).length, 0)
+  const sparse = (broken.length > 0 ? [] : store.index.packs)
+    .map((pack) => ({ pack, used: bytesOf(slotsOf(pack).filter(isUsed)) }))
+    .filter(({ pack, used }) => used < bytesOf(slotsOf(pack)) * USED_SHARE_MIN)
+  return {
+    broken,
+    bytesFreed: sparse.reduce((sum, { pack, used }) => sum + pack.size - used, 0),
+    async free(lock: RepositoryLock, isTight: boolean): Promise<void> {
+      // The emptiest packs make room for the copies of the others.
+      const packs = (isTight ? sparse.toSorted((a, b) => a.used - b.used) : sparse).map(({ pack }) => pack)
+      if (packs.length > 0) await repack(repository, store, lock, { packs, classOf, isTight, signal })
+    },
+  }
 }

@@ -4,9 +4,11 @@ import { hash } from 'node:crypto'
 import { SepiolaError } from '../base/mod.ts'
 import type { Rados } from '../librados/mod.ts'
 import { absent, damaged } from './errors.ts'
+import type { RepositoryLock } from './repository/lock.ts'
 import { Reachable } from './repository/reachable.ts'
-import { findBackup, type Repository } from './repository/repository.ts'
+import { findBackup, type ManifestEntry, type Repository } from './repository/repository.ts'
 import { sectionOpener } from './repository/tree.ts'
+import { lockRestores } from './restore-lock.ts'
 import type { DataKind, RestoreContext, RestoreStep, Selection } from './section.ts'
 import { configKey } from './status.ts'
 
@@ -39,14 +41,35 @@ function progressRecord(rados: Rados, backupId: string, selection: Selection | u
   }
 }
 
-/** @returns the backup's ID and the names of the steps. @throws SepiolaError EBADMSG, EEXIST, ENOENT. */
-export async function restoreBackup(
-  repository: Repository,
-  rados: Rados,
-  options: RestoreOptions,
-): Promise<{ id: string; steps: string[] }> {
+/** Returns the backups of which the latest is the default. If clusters share the repository, the latest of all may be any cluster's. */
+function candidatesOf(backups: ManifestEntry[], fsid: string, selection: Selection | undefined): ManifestEntry[] {
+  const latest = new Map(backups.flatMap(({ manifest }) => (manifest ? [[manifest.fsid, manifest.id] as const] : [])))
+  if (latest.size <= 1) return backups
+  if (selection && latest.has(fsid)) return backups.filter(({ manifest }) => !manifest || manifest.fsid === fsid)
+  const choices = Array.from(latest, ([cluster, id]) => `${id} (cluster ${cluster})`).reverse()
+  throw new SepiolaError(
+    'EINVAL',
+    `the backups are of ${latest.size} clusters; choose one with --backup. The latest are ${someOf(choices)}`,
+  )
+}
+
+export interface RestoreReport {
+  readonly id: string
+  readonly steps: string[]
+}
+
+/** @throws SepiolaError EBADMSG, EBUSY, EEXIST, EINVAL, ENOENT. */
+export async function restoreBackup(repository: Repository, rados: Rados, options: RestoreOptions): Promise<RestoreReport> {
+  const lock = options.dryRun ? undefined : await lockRestores(repository.env, rados)
+  return restore(repository, rados, options, lock).finally(() => lock?.release())
+}
+
+/** Changes nothing without a lock. */
+async function restore(repository: Repository, rados: Rados, options: RestoreOptions, lock?: RepositoryLock): Promise<RestoreReport> {
   const { selection, signal } = options
-  const { id, manifest, damage } = findBackup(repository, await repository.manifests('backups'), options.id)
+  const backups = await repository.manifests('backups')
+  const candidates = options.id === undefined ? candidatesOf(backups, rados.fsid, selection) : backups
+  const { id, manifest, damage } = findBackup(repository, candidates, options.id)
   if (!manifest) throw new SepiolaError('EBADMSG', `${damage}; choose another backup with --backup`)
   const store = await repository.openChunks()
   // Damage in one part must not prevent restoring another. A selected part fails when it reaches a missing chunk.
@@ -95,8 +118,10 @@ export async function restoreBackup(
       `nothing was restored, because the cluster already has ${someOf(conflicts)}; restore into a new cluster, or restore one part under another name with --as`,
     )
   if (begun.size > 0) context.note(`continuing a restore that was interrupted at ${running}`)
-  if (!options.dryRun) {
+  for (const text of manifest.notes) context.note(`when the backup was created: ${text}`)
+  if (lock) {
     for (const step of remaining) {
+      await lock.check()
       progress.step = step.name
       options.onProgress?.(progress)
       await record.set(begun.has(step) ? (furthest as string) : step.name, step.name)
@@ -104,5 +129,5 @@ export async function restoreBackup(
     }
     await record.clear()
   }
-  return { id, steps: remaining.map(({ name }) => name) }
+  return { id, steps: (lock ? steps : remaining).map(({ name }) => name) }
 }

@@ -1,5 +1,5 @@
 // The result of the latest backup to each repository. The monitors store it, so the dashboard can show it without the passphrase.
-import { errorCodeOf, fromUtf8, SepiolaError } from '../base/mod.ts'
+import { errorCodeOf, fromUtf8, isoStamp, SepiolaError } from '../base/mod.ts'
 import type { Rados } from '../librados/mod.ts'
 import { absent } from './errors.ts'
 import type { BackupStatus } from './status-type.ts'
@@ -27,6 +27,16 @@ export async function updateStatus(rados: Rados, change: BackupStatus): Promise<
   const key = PREFIX + change.repository
   await configKey(rados, 'set', key, JSON.stringify({ ...parseStatus(await absent(configKey(rados, 'get', key))), ...change }))
 }
+
+export const forgetStatus = (rados: Rados, { repository }: BackupStatus): Promise<unknown> => configKey(rados, 'rm', PREFIX + repository)
+
+/** Records an attempt that failed before it had opened and locked its repository, if the cluster has used the target before. */
+export async function recordFailure(rados: Rados, target: string, error: Error): Promise<void> {
+  const known = (await backupStatuses(rados)).filter((status) => status.target === target)
+  const last = known.sort((a, b) => (a.attempted < b.attempted ? -1 : 1)).at(-1)
+  if (last) await updateStatus(rados, { ...last, ...failureOf(error), attempted: isoStamp(rados.env.clock.now()) })
+}
+export const failureOf = (error: unknown) => ({ state: 'failed', error: String((error as Error).message).slice(0, 1000) }) as const
 
 export async function backupStatuses(rados: Pick<Rados, 'monCommand'>): Promise<BackupStatus[]> {
   const keys = (JSON.parse(await configKey(rados, 'ls')) as string[]).filter((key) => key.startsWith(PREFIX))

@@ -1,6 +1,6 @@
 // `sepiola backup` with real processes: an S3 target, kill -9 halfway, a restore into another cluster, and wrong usage.
 import { randomBytes } from 'node:crypto'
-import { mkdtempSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
+import { existsSync, mkdtempSync, readdirSync, rmSync, truncateSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
@@ -90,4 +90,15 @@ test('wrong usage is refused with its cause', async () => {
   for (const [args, code, message] of cases)
     expect(await source.run('backup', ...args)).toMatchObject({ code, stderr: expect.stringContaining(message) })
   expect((await source.run('backup', 'list', join(folder, 'truncated'), '--passphrase-file', passphrase)).code).toBe(0)
+})
+
+test('a backup that cannot open its repository, or finds it gone, is a failed attempt', async () => {
+  const [target, wrong] = [join(folder, 'truncated'), join(folder, 'wrong')]
+  const statuses = async () => (await source.json<{ target: string }[]>('backup', 'status')).filter((row) => row.target === target)
+  writeFileSync(wrong, 'wrong')
+  expect((await source.run('backup', 'create', target, '--passphrase-file', wrong)).code).toBe(1)
+  expect(await statuses()).toMatchObject([{ state: 'failed', error: expect.stringContaining('wrong passphrase') }])
+  rmSync(target, { recursive: true })
+  expect(await source.run('backup', 'create', target)).toMatchObject({ code: 1, stderr: expect.stringContaining('mount their disk') })
+  expect(existsSync(target)).toBe(false)
 })

@@ -7,6 +7,7 @@ import { absent } from '../errors.ts'
 import { captureObject } from '../object-data.ts'
 import { jsonRecord, numberKey, objectIn, objectRecord } from '../records.ts'
 import { type BackupRecord, type CaptureContext, RESTORE_PREFIX, type SectionWriter, SNAPSHOT_PREFIX } from '../section.ts'
+import { captureDataPools } from './data-pools.ts'
 import { withFileSystem } from './mount.ts'
 import { type EntryRecord, FILES_PREFIX, keyOf, OBJECT_MARK } from './types.ts'
 
@@ -38,6 +39,7 @@ class TreeCapture {
         if (snapshots.some((name) => !name.includes(SNAPSHOT_PREFIX)))
           this.#context.note('the snapshots of directories are not in the backup')
         const wanted = all.filter(({ name }) => !name.startsWith(`.${RESTORE_PREFIX}`)).sort((a, b) => compareUtf8(a.name, b.name))
+        if (wanted.length < all.length) this.#context.note(`the unfinished restore in directory ${path || '/'} is not in the backup`)
         await this.add(`${path}/`, wanted, result.inherited)
       }
     }
@@ -88,6 +90,7 @@ export async function captureFiles(context: CaptureContext): Promise<void> {
   const { rados, signal } = context
   const root = `/.snap/${context.snapshotName}`
   for (const { name, dataPools } of (await currentFsMap(rados)).filesystems) {
+    await captureDataPools(context, name, dataPools.slice(1))
     await withFileSystem(rados, name, signal, async (fs) => {
       await absent(fs.rmdir(root))
       await fs.mkdir(root)

@@ -1,9 +1,11 @@
 // Restores file systems and directories. A tree is built in a hidden directory beside its destination, and is moved when complete.
+import { hash } from 'node:crypto'
 import { posix } from 'node:path'
 import { errorCodeOf, forEachLimit, SepiolaError } from '../../base/mod.ts'
 import { currentFsMap, type FileSystem } from '../../cephfs/mod.ts'
 import { absent } from '../errors.ts'
 import { RESTORE_PREFIX, type RestoreContext, type RestoreStep, type SectionReader } from '../section.ts'
+import { withDataPools } from './data-pools.ts'
 import { withFileSystem } from './mount.ts'
 import { entriesOf, TreeWriter } from './tree-writer.ts'
 import { FILES_PREFIX, keyOf } from './types.ts'
@@ -35,7 +37,9 @@ function stepFor(context: RestoreContext, section: SectionReader, from: string, 
   const name = `directory ${to.fs}:${to.path || '/'}`
   const parent = to.path.slice(0, to.path.lastIndexOf('/') + 1) || '/'
   const hidden = `.${RESTORE_PREFIX}${context.backupId}`
-  const complete = `${parent}${hidden}.complete`
+  /** It differs between the restores into one directory, so that none takes the tree of another. */
+  const scope = hash('sha256', JSON.stringify([section.name, from, to.path]), 'hex').slice(0, 16)
+  const complete = `${parent}${hidden}.${scope}.complete`
   /** Each attempt has its own directory, because the MDS may still run the queued requests of a killed attempt. */
   const building = `${parent}${hidden}-${rados.instanceId}`
   const removeAttempts = async (fs: FileSystem): Promise<void> => {
@@ -85,7 +89,8 @@ function stepFor(context: RestoreContext, section: SectionReader, from: string, 
         const { rc, outs } = await rados.monCommand({ prefix: 'fs volume create', name: to.fs })
         if (rc < 0) throw new SepiolaError(errorCodeOf(rc), `cannot create file system ${to.fs}: ${outs}`)
       }
-      await withFileSystem(rados, to.fs, signal, (fs) => restore(fs, isResumed))
+      const restoreFiles = () => withFileSystem(rados, to.fs, signal, (fs) => restore(fs, isResumed))
+      await (context.selection ? restoreFiles() : withDataPools(context, to.fs, restoreFiles))
     },
   }
 }

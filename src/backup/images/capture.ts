@@ -45,6 +45,9 @@ class ImageCapture {
         }),
       )
       if (!frozen) return undefined
+      if (frozen.header.group) this.#context.note(`the image groups of pool ${io.poolName} and their snapshots are not in the backup`)
+      if (Number.isSafeInteger(frozen.header.snapLimit))
+        this.#context.note(`the snapshot limits of the images in pool ${io.poolName} are not in the backup`)
       // An older snapshot usually differs little from the next newer state.
       const newer: Objects | undefined = frozen.snapshots.length > 1 ? new Map() : undefined
       const head = await this.#state(io, id, frozen.snapId, 'head', newer)
@@ -117,15 +120,18 @@ export async function captureImages(context: CaptureContext): Promise<void> {
       const io = root.withNamespace(namespace)
       if (namespace !== '') list.push({ pool, namespace })
       for (const { name, id } of await RBD.list(io, signal)) {
-        if (name.startsWith(RESTORE_PREFIX)) continue
+        const spec = imageSpecName({ pool, namespace, image: name, snapshot: undefined })
+        if (name.startsWith(RESTORE_PREFIX)) {
+          context.note(`image ${spec} belongs to an unfinished restore, and is not in the backup`)
+          continue
+        }
         const image = await capture.image(io, name, id).catch((cause: unknown) => {
           if (!(cause instanceof SepiolaError)) throw cause
-          const spec = imageSpecName({ pool, namespace, image: name, snapshot: undefined })
           throw new SepiolaError(cause.code, `cannot back up image ${spec}: ${cause.message}`, { cause })
         })
         if (image) list.push({ pool, namespace, image })
       }
-      if ((await RBD.trash.list(io)).length > 0) context.note(`the images in the trash of pool ${pool} are not backed up`)
+      if ((await RBD.trash.list(io)).length > 0) context.note(`the images in the trash of pool ${pool} are not in the backup`)
     }
   }
   await context.section(IMAGE_LIST, async (writer) => {

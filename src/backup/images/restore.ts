@@ -100,7 +100,8 @@ class ImageRestore {
       },
       run: async (isResumed) => {
         const io = await openNamespace(this.#context, to)
-        if (isResumed) await removeUnfinished(this.#context, io, temporary)
+        // The remains may be those of a restore under another name.
+        await removeUnfinished(this.#context, io, temporary)
         if (isResumed && (await idOf(io, to.image))) return this.#context.note(`${name} exists already, and was left as it is`)
         await this.#build(record, io, temporary)
         await RBD.rename(io, temporary, to.image)
@@ -155,7 +156,12 @@ class ImageRestore {
   }
 }
 
-async function openNamespace({ rados }: RestoreContext, { pool, namespace }: Omit<ListRecord, 'image'>): Promise<IoCtx> {
+async function openNamespace({ rados, note }: RestoreContext, { pool, namespace }: Omit<ListRecord, 'image'>): Promise<IoCtx> {
+  // The pool may have belonged to a file system that is not restored.
+  if (!(await absent(rados.openPool(pool)))) {
+    await rados.createPool(pool, { application: 'rbd' })
+    note(`pool '${pool}' was created with the default settings`)
+  }
   const io = await rados.openPool(pool)
   if (namespace !== '') await absent(RBD.namespace.create(io, namespace), 'EEXIST')
   return io.withNamespace(namespace)

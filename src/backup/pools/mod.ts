@@ -6,6 +6,7 @@ import { absent, type RadosIoCtx } from '../../librados/mod.ts'
 import { objectHash, type Pool } from '../../maps/mod.ts'
 import { reverseBits } from '../../store/mod.ts'
 import type { BackupRecord, CaptureContext, DataKind, RestoreContext, RestoreStep, SectionReader, SectionWriter } from '../section.ts'
+import { SNAPSHOT_PREFIX } from '../section.ts'
 import { inOrder } from './ahead.ts'
 import { captureClientKeys, planClientKeys } from './client-keys.ts'
 import { createObject } from './create-object.ts'
@@ -71,9 +72,10 @@ function poolStep(context: RestoreContext, section: SectionReader, name: string)
 export const poolsKind: DataKind = {
   async capture(context) {
     await context.rados.waitForLatestOsdMap()
-    for (const pool of [...context.rados.osdMap.pools.values()].filter(isPlainPool)) {
-      if (pool.poolSnaps.some(({ name }) => !name.includes('.hold-')))
+    for (const pool of [...context.rados.osdMap.pools.values()]) {
+      if (pool.poolSnaps.some(({ name }) => !name.startsWith(SNAPSHOT_PREFIX)))
         context.note(`the snapshots of pool '${pool.name}' are not in the backup`)
+      if (!isPlainPool(pool)) continue
       await context.section(SECTION + pool.name, async (writer) => {
         await capturePool(context, pool, writer)
         // The objects of a deleted pool read as absent.

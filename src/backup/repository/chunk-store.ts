@@ -11,6 +11,9 @@ import { encodeIndex, encodePack, ID_BYTES, indexPath, isRandomName, packPath, r
 import { RecentValues } from './recent.ts'
 
 const PACK_BYTES = 16 * 2 ** 20
+/** A chunk that waits for its pack takes some hundred bytes of memory, however short it is. */
+const PACK_CHUNKS_MAX = 32_768
+const SLAB_BYTES = 256 << 10
 const PACKS_IN_FLIGHT = 2
 const INDEX_CHUNKS = 500_000
 /** Small chunks are read through windows of this size, once a second chunk of the same window is needed. */
@@ -40,6 +43,8 @@ export class ChunkStore {
   readonly #writes = new Set<Promise<void>>()
   readonly #windows = new RecentValues<Uint8Array>(WINDOWS_CACHED)
   readonly #touched = new RecentValues<void>(1024)
+  /** The unused rest of the buffer into which short chunks are copied. */
+  #slab = new Uint8Array(0)
 
   private constructor(target: Target, keys: Keys, random: Random) {
     this.#target = target
@@ -66,12 +71,12 @@ export class ChunkStore {
   }
 
   /** Adds a sealed chunk to the open pack, even if another pack has it. */
-  async append(id: ChunkId, sealed: Uint8Array, kind: ChunkClass): Promise<void> {
-    const open = this.#open[kind]
+  async append(id: ChunkId, bytes: Uint8Array, kind: ChunkClass): Promise<void> {
+    const [open, sealed] = [this.#open[kind], this.#compact(bytes)]
     this.#unwritten.set(id, sealed)
     open.chunks.set(id, sealed)
     open.bytes += sealed.byteLength
-    if (open.bytes >= PACK_BYTES) this.#startWrite(kind)
+    if (open.bytes >= PACK_BYTES || open.chunks.size >= PACK_CHUNKS_MAX) this.#startWrite(kind)
     while (this.#writes.size >= PACKS_IN_FLIGHT) await Promise.race(this.#writes)
   }
 
@@ -112,6 +117,17 @@ export class ChunkStore {
       ;[from, chunks] = [to, 0]
     }
     for (const pack of packs) pack.isIndexed = true
+  }
+
+  /** A short Buffer is a part of Node's shared pool, and would keep all the garbage around it alive until its pack is written. */
+  #compact(bytes: Uint8Array): Uint8Array {
+    const { byteLength } = bytes
+    if (byteLength === bytes.buffer.byteLength || byteLength > SLAB_BYTES) return bytes
+    if (byteLength > this.#slab.byteLength) this.#slab = new Uint8Array(SLAB_BYTES)
+    const copy = this.#slab.subarray(0, byteLength)
+    this.#slab = this.#slab.subarray(byteLength)
+    copy.set(bytes)
+    return copy
   }
 
   async #write(path: string, bytes: Uint8Array): Promise<void> {

@@ -48,7 +48,10 @@ function decrypt(key: Uint8Array, name: string, sealed: Uint8Array): Buffer | un
 function compressed(bytes: Uint8Array): Uint8Array | undefined {
   const middle = bytes.byteLength >> 1
   if (middle > 4 * SAMPLE_BYTES && !compressed(bytes.subarray(middle, middle + SAMPLE_BYTES))) return undefined
-  const result = zstdCompressSync(bytes, { params: { [constants.ZSTD_c_compressionLevel]: 1 } })
+  const result = zstdCompressSync(bytes, {
+    chunkSize: Math.min(bytes.byteLength + 64, 1 << 20),
+    params: { [constants.ZSTD_c_compressionLevel]: 1 },
+  })
   return result.byteLength < bytes.byteLength * 0.95 ? result : undefined
 }
 

@@ -2,7 +2,7 @@
 // That needs no atomic operation from the target. The lock of a process that has exited, or that has not renewed it, is removed.
 import { fromUtf8, isoStamp, SepiolaError, utf8 } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
-import { absent } from '../errors.ts'
+import { absent, hasCode } from '../errors.ts'
 import type { Target } from '../targets/types.ts'
 import { hex } from './keys.ts'
 import { ID_BYTES, isRandomName } from './packs.ts'
@@ -18,13 +18,21 @@ interface LockFile {
   readonly renewedMs: number
 }
 
+/** Where the lock files are stored. */
+export interface LockPlace extends Pick<Target, 'location' | 'write' | 'remove'> {
+  list(folder: string): Promise<{ readonly name: string }[]>
+  read(path: string): Promise<Uint8Array>
+  /** Tells the user how to remove a lock file, if it is not an ordinary file. */
+  howToRemove?(path: string): string
+}
+
 export interface RepositoryLock {
   /** Call it before each step that relies on being alone. @throws SepiolaError EBUSY if another command may have taken the lock. */
   check(): Promise<void>
   release(): Promise<void>
 }
 
-async function readLock(target: Target, path: string): Promise<LockFile | undefined> {
+async function readLock(target: LockPlace, path: string): Promise<LockFile | undefined> {
   const bytes = await absent(target.read(path))
   try {
     const lock = bytes && JSON.parse(fromUtf8(bytes))
@@ -35,7 +43,7 @@ async function readLock(target: Target, path: string): Promise<LockFile | undefi
 }
 
 /** @throws SepiolaError EBUSY. */
-export async function lockRepository(env: Env, target: Target, command: string): Promise<RepositoryLock> {
+export async function lockRepository(env: Env, target: LockPlace, command: string): Promise<RepositoryLock> {
   const own = hex(env.random.bytes(ID_BYTES))
   const path = `locks/${own}`
   let renewedMs = env.clock.now()
@@ -47,7 +55,13 @@ export async function lockRepository(env: Env, target: Target, command: string):
   const isFresh = (): boolean => env.clock.now() - renewedMs < LOCK_EXPIRY_MS / 2
   const isPresent = async (): Promise<boolean> => (await absent(target.read(path))) !== undefined
 
-  await write()
+  await write().catch((cause: unknown) => {
+    if (!hasCode(cause, 'ENOSPC', 'EDQUOT')) throw cause
+    throw new SepiolaError(
+      'ENOSPC',
+      `${target.location} has no room for a lock file; free 1 MiB or raise its quota, and run 'sepiola backup prune': ${cause.message}`,
+    )
+  })
   try {
     for (const { name } of await target.list('locks')) {
       if (name === own || !isRandomName(name)) continue
@@ -56,7 +70,8 @@ export async function lockRepository(env: Env, target: Target, command: string):
         throw new SepiolaError(
           'EBUSY',
           `'backup ${other.command}' on ${other.host || 'another machine'} is using ${target.location}; wait until it ends. ` +
-            `If it was killed, try again after ${isoStamp(other.renewedMs + LOCK_EXPIRY_MS)}, or delete ${target.location}/locks/${name}`,
+            `If it was killed, try again after ${isoStamp(other.renewedMs + LOCK_EXPIRY_MS)}, or ` +
+            (target.howToRemove?.(`locks/${name}`) ?? `delete ${target.location}/locks/${name}`),
         )
       await target.remove(`locks/${name}`)
     }

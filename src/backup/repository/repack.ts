@@ -12,18 +12,15 @@ export interface Repacking {
   readonly packs: readonly Pack[]
   /** Returns the class of a chunk that is kept, or undefined. */
   classOf(slot: number): ChunkClass | undefined
+  /** Whether the target is nearly full. The packs are then replaced one at a time, in their order. */
+  readonly isTight?: boolean
   readonly signal: AbortSignal
 }
 
 export const slotsOf = ({ first, end }: Pack): number[] => Array.from({ length: end - first }, (_, i) => first + i)
 
-/** Also replaces all index files. @throws SepiolaError EBADMSG if a kept chunk is damaged. */
-export async function repack(
-  { target, keys }: Repository,
-  store: ChunkStore,
-  lock: RepositoryLock,
-  { packs, classOf, signal }: Repacking,
-): Promise<void> {
+/** @throws SepiolaError EBADMSG if a kept chunk is damaged. */
+async function copyKept({ target, keys }: Repository, store: ChunkStore, { packs, classOf, signal }: Repacking): Promise<void> {
   const sources = packs.filter((pack) => slotsOf(pack).some(classOf))
   try {
     for await (const [pack, bytes] of mapAhead(sources, 2, async (pack) => [pack, await target.read(packPath(pack.name))] as const)) {
@@ -42,11 +39,29 @@ export async function repack(
   } finally {
     await store.settle()
   }
-  const replaced = new Set(packs)
-  await store.writeIndex(store.index.packs.filter((pack) => !replaced.has(pack)))
-  for (const paths of [store.indexFiles.map(indexPath), packs.map(({ name }) => packPath(name))])
-    await forEachLimit(paths, 8, async (path) => {
+}
+
+/** Also replaces all index files. @throws SepiolaError EBADMSG if a kept chunk is damaged. */
+export async function repack(repository: Repository, store: ChunkStore, lock: RepositoryLock, repacking: Repacking): Promise<void> {
+  const { packs, isTight } = repacking
+  const remove = (paths: string[]): Promise<void> =>
+    forEachLimit(paths, 8, async (path) => {
       await lock.check()
-      await target.remove(path)
+      await repository.target.remove(path)
     })
+  const replaced = new Set(packs)
+  const writeIndex = (): Promise<void> => store.writeIndex(store.index.packs.filter((pack) => !replaced.has(pack)))
+  if (isTight) {
+    // Each pack has its own directory, so the repository can do without an index meanwhile.
+    await remove(store.indexFiles.map(indexPath))
+    for (const pack of packs) {
+      await copyKept(repository, store, { ...repacking, packs: [pack] })
+      await remove([packPath(pack.name)])
+    }
+    return writeIndex()
+  }
+  await copyKept(repository, store, repacking)
+  await writeIndex()
+  await remove(store.indexFiles.map(indexPath))
+  await remove(packs.map(({ name }) => packPath(name)))
 }

@@ -8,10 +8,12 @@ import type { Store } from '../../rgw/store.ts'
 import {
   type Bucket,
   decodeRecord,
+  HEAD_XATTR,
   headName,
   headOf,
   historyName,
   listAllKeys,
+  listUploads,
   olderVersions,
   openHead,
   type Piece,
@@ -78,6 +80,8 @@ export class BucketCapture {
     const stripes = flat(inOrder(heads, KEYS_AT_A_TIME, async (work) => ('done' in work ? [work] : this.#head(work))))
     for await (const done of inOrder(stripes, STRIPES_AT_A_TIME, async (work) => ('done' in work ? work.done : this.#stripe(work))))
       if (done) await this.#writer.add(done)
+    const { uploads } = await listUploads(this.#store.context, this.#bucket, { prefix: '', delimiter: '', after: '', max: 1 })
+    if (uploads.length > 0) this.#context.note(`the incomplete multipart uploads of bucket '${this.#bucket.name}' are not in the backup`)
   }
 
   async *#keys(): AsyncGenerator<string> {
@@ -134,8 +138,13 @@ export class BucketCapture {
       await this.#missing(key, oid)
       return []
     }
-    const hasNoStripes = head.object.attributes?.xattrs?.find(({ key: name }) => name === TAG_XATTR)?.value?.[0] === 's'.charCodeAt(0)
-    const pieces: readonly Piece[] = hasNoStripes ? [] : ((await openHead(context, oid, key))?.pieces ?? [])
+    const xattr = (name: string) => head.object.attributes?.xattrs?.find((entry) => entry.key === name)?.value
+    const inline = xattr(HEAD_XATTR)
+    const opened = inline && xattr(TAG_XATTR)?.[0] === 's'.charCodeAt(0) ? undefined : await openHead(context, oid, key)
+    const pieces: readonly Piece[] = opened?.pieces ?? []
+    const crypt = (inline ? decodeRecord(pb.RgwHead, inline, 'an object head') : opened?.head)?.crypt
+    if (crypt?.vault)
+      this.#context.note(`objects of bucket '${this.#bucket.name}' need Vault's key '${crypt.master}', which is not in the backup`)
     const { id } = this.#bucket
     return (function* () {
       yield { done: head.record }

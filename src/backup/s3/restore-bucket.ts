@@ -36,12 +36,16 @@ export interface BucketTarget {
   poolFor(name: string): Promise<IoCtx>
 }
 
-/** Drops the state of replication from a page of a history: the keys of the pending versions, and each version's status. */
+/** Drops the state of replication from a page of a history: the keys of the pending versions, and each version's destinations. */
 function withoutReplication(page: Attributes): Attributes {
   const omap = page.omap.flatMap(([name, value]): Entry[] => {
     if (name.startsWith('q')) return []
     const version = /^[vnf]/.test(name) ? pb.RgwVersion.decode(value) : undefined
-    return [[name, version?.replication ? pb.RgwVersion.encode({ ...version, replication: undefined }) : value]]
+    if (!version?.replication) return [[name, value]]
+    // A replica or an expiry marker must stay one, or new rules would replicate it.
+    const { replica, expiry } = version.replication
+    const replication = replica || expiry ? { ...version.replication, destinations: [] } : undefined
+    return [[name, pb.RgwVersion.encode({ ...version, replication })]]
   })
   return { ...page, omap }
 }

@@ -1,8 +1,10 @@
 // A repository under a prefix of an S3 bucket.
 import { hash } from 'node:crypto'
-import { EMPTY_BYTES } from '../../base/mod.ts'
+import { EMPTY_BYTES, SepiolaError } from '../../base/mod.ts'
 import { ignoring, type S3Client } from '../../rgw/s3-client/mod.ts'
 import type { Target, TargetFile } from './types.ts'
+
+const QUOTA_CODES = ['QuotaExceeded', 'XMinioAdminBucketQuotaExceeded']
 
 /** @param folder the prefix, without a slash at either end. */
 export function s3Target(client: S3Client, bucket: string, folder: string): Target {
@@ -27,7 +29,10 @@ export function s3Target(client: S3Client, bucket: string, folder: string): Targ
     },
     async write(path, body) {
       // A bucket with Object Lock requires Content-MD5.
-      await client.send({ method: 'PUT', bucket, key: keyOf(path), headers: { 'content-md5': hash('md5', body, 'base64') }, body })
+      const headers = { 'content-md5': hash('md5', body, 'base64') }
+      await client.send({ method: 'PUT', bucket, key: keyOf(path), headers, body }).catch((cause) => {
+        throw QUOTA_CODES.includes(cause?.s3Code) ? new SepiolaError('EDQUOT', cause.message, { cause }) : cause
+      })
     },
     async remove(path) {
       await client.send({ method: 'DELETE', bucket, key: keyOf(path) }).catch(ignoring('NoSuchKey'))

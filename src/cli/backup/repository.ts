@@ -3,10 +3,16 @@ import { dirname, resolve } from 'node:path'
 import { folderTarget, Repository, s3Target, type Target } from '../../backup/mod.ts'
 import { textOf } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
+import { countBuffers, limitYoungGeneration } from '../../env/node/heap.ts'
 import { createNodeEnv } from '../../env/node/mod.ts'
 import { S3Client } from '../../rgw/s3-client/mod.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
 import { remoteServer } from '../common/remote-server.ts'
+import { NEVER_HELD } from './usage.ts'
+
+/** With V8's defaults, garbage takes several times the memory of the data in flight. */
+const HEAP_GROWING_PERCENT = 50
+const YOUNG_GENERATION_BYTES = 24 << 20
 
 export const repositoryFlags = { 'passphrase-file': { type: 'string' }, region: { type: 'string' }, ca: { type: 'string' } } as const
 export type RepositoryFlags = { readonly [flag in keyof typeof repositoryFlags]?: string | undefined }
@@ -44,23 +50,34 @@ async function targetOf(env: Env, text: string, flags: RepositoryFlags, io: CliI
   return { target: s3Target(client, decodeURIComponent(bucket), decodeURIComponent(folders.join('/'))), client }
 }
 
-/** @param beforeCreating if given, a missing repository is created once this function has succeeded. */
+export interface Creation {
+  /** A missing repository is created once this function has succeeded. */
+  check(location: string): Promise<void>
+  onError(location: string, error: Error): Promise<void>
+}
+
 export async function withRepository<T>(
   text: string,
   flags: RepositoryFlags,
   io: CliIo,
   action: (repository: Repository) => Promise<T>,
-  beforeCreating?: () => Promise<unknown>,
+  creation?: Creation,
 ): Promise<T> {
+  countBuffers(HEAP_GROWING_PERCENT)
+  limitYoungGeneration(YOUNG_GENERATION_BYTES)
   const env = createNodeEnv()
-  const passphrase = await passphraseOf(flags['passphrase-file'], io)
   const { target, client } = await targetOf(env, text, flags, io)
   try {
-    if (!beforeCreating || (await Repository.exists(target))) return await action(await Repository.open(env, target, passphrase))
-    await beforeCreating()
+    const passphrase = await passphraseOf(flags['passphrase-file'], io)
+    if (!creation || (await Repository.exists(target))) return await action(await Repository.open(env, target, passphrase))
+    await creation.check(target.location)
     const repository = await Repository.create(env, target, passphrase)
     io.err(`created a new repository in ${target.location}; keep the passphrase safe, because nothing can be restored without it`)
+    io.err(`note: ${NEVER_HELD}`)
     return await action(repository)
+  } catch (error) {
+    await creation?.onError(target.location, error as Error)
+    throw error
   } finally {
     if (io.interactive) io.progress('')
     client?.close()

@@ -3,6 +3,7 @@ import { isAbsolute, relative, resolve } from 'node:path'
 import {
   allKinds,
   createBackup,
+  hasCode,
   type Manifest,
   pruneBackups,
   type Repository,
@@ -11,15 +12,15 @@ import {
   type Selection,
   verifyBackups,
 } from '../../backup/mod.ts'
-import { backupStatuses } from '../../backup/status.ts'
-import { isoStamp } from '../../base/mod.ts'
+import { backupStatuses, forgetStatus, recordFailure } from '../../backup/status.ts'
+import { isoStamp, SepiolaError } from '../../base/mod.ts'
 import { FAILED } from '../common/exit-code.ts'
 import { type Globals, parseFlags } from '../common/globals.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
 import { bytesText, json, table } from '../common/text.ts'
 import { findCommand, unknownCommand } from '../common/tool.ts'
 import { repositoryFlags, withRepository } from './repository.ts'
-import { type BackupCommand, backupTool } from './usage.ts'
+import { type BackupCommand, backupTool, NEVER_HELD } from './usage.ts'
 
 const TEXT = { type: 'string' } as const
 const SWITCH = { type: 'boolean' } as const
@@ -71,20 +72,34 @@ const summaryOf = ({ id, fsid, version, startedMs, finishedMs, bytesRead, bytesW
 
 async function create(call: Call): Promise<number> {
   const { io, globals, connect } = call
-  const { values, target } = parse(call, {})
+  const { values, target } = parse(call, { 'new-repository': SWITCH })
   const within = relative(resolve(globals.dir), resolve(target))
   if (!target.includes('://') && !/^\.\.(?:[/\\]|$)/.test(within) && !isAbsolute(within))
     throw new UsageError(`${target} is inside the data directory ${globals.dir}; store backups on another disk or machine`)
   const { onNote, show } = reporter(io)
-  const run = async (repository: Repository) =>
-    createBackup(repository, await connect(), {
+  const rados = await connect()
+  const run = (repository: Repository) =>
+    createBackup(repository, rados, {
       kinds: allKinds,
       signal: io.signal,
       onNote,
       onProgress: ({ section, bytesRead, bytesWritten }) =>
         show(() => `read ${bytesText(bytesRead)}, wrote ${bytesText(bytesWritten)}: ${section}`),
     })
-  const manifest = await withRepository(target, values, io, run, connect)
+  const manifest = await withRepository(target, values, io, run, {
+    async check(location) {
+      const earlier = (await backupStatuses(rados)).filter((status) => status.target === location)
+      // The empty mount point of a missing disk looks like a new folder.
+      if (earlier.some(({ latest }) => latest) && !values['new-repository'])
+        throw new SepiolaError(
+          'ENOENT',
+          `the earlier backups of this cluster are no longer in ${location}; mount their disk, or pass --new-repository to start again`,
+        )
+      for (const status of earlier) await forgetStatus(rados, status)
+    },
+    // The command that holds the lock reports its own result.
+    onError: async (location, error) => (hasCode(error, 'EBUSY') ? undefined : recordFailure(rados, location, error).catch(() => {})),
+  })
   print(
     io,
     summaryOf(manifest),
@@ -160,6 +175,7 @@ async function restore(call: Call): Promise<number> {
       onProgress: ({ step, bytes }) => show(() => `read ${bytesText(bytes)}: ${step}`),
     }),
   )
+  if (parts.length === 0) onNote(NEVER_HELD)
   print(
     io,
     { id, dry_run: dryRun, restored: steps },

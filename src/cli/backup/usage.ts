@@ -1,9 +1,13 @@
 // Usage of the `sepiola backup` commands and their arguments.
 import type { Tool } from '../common/tool.ts'
 
+/** What every backup leaves out. `create` reports the other omissions when it meets them. */
+export const NEVER_HELD =
+  'a backup does not hold machines, CRUSH rules, config options, undelivered events and access logs, the dates of image snapshots, ' +
+  "the access and change times of files, or RADOS objects that clients wrote into S3's or a file system's pools or named like an image's objects"
 const COMMON = '[--passphrase-file FILE] [--region REGION] [--ca FILE]'
 const commands = {
-  create: ['', 'Backs up the whole running cluster. Stores only what has changed, and continues an interrupted backup.'],
+  create: ['[--new-repository]', 'Backs up the whole running cluster. Stores only what has changed, and continues an interrupted backup.'],
   list: ['', 'Lists the backups, oldest first.'],
   verify: [
     '[--repair]',
@@ -36,8 +40,9 @@ export const backupTool: Tool = {
     '--passphrase-file': 'a file whose first line is the passphrase (default: the variable SEPIOLA_BACKUP_PASSPHRASE)',
     '--region': 'the region of an S3 target (default: the region that the server asks for)',
     '--ca': 'the CA certificate of an S3 target, in PEM format',
+    '--new-repository': 'create a repository even if the one that the cluster last used in TARGET is gone',
     '--repair': 'remove the damaged data, so that the next backup stores it again',
-    '--backup': 'the backup to restore (default: the latest)',
+    '--backup': 'the backup to restore (default: the latest; if clusters share TARGET, a part comes from the latest of this cluster)',
     'prune --backup': 'remove this backup',
     '--bucket': 'restore only this S3 bucket',
     '--image': 'restore only this block image, given as POOL/[NAMESPACE/]IMAGE',

@@ -2,9 +2,11 @@
 import { hash } from 'node:crypto'
 import { expect, test } from 'vitest'
 import { filesKind } from '../../../src/backup/files/mod.ts'
+import { allKinds } from '../../../src/backup/mod.ts'
 import { range } from '../../../src/base/mod.ts'
 import { FileSystem } from '../../../src/cephfs/mod.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
+import { RBD } from '../../../src/rbd/mod.ts'
 import { FsModelChecker } from '../../support/fs-model.ts'
 import { isLong } from '../../support/length.ts'
 import { type Files, simulated } from './clusters.ts'
@@ -83,6 +85,20 @@ test('after a change of 1 % to small and large files, a backup reads and writes 
   expect(Math.max(second.bytesRead / first.bytesRead, second.bytesWritten / first.bytesWritten)).toBeLessThan(0.05)
   await source.restore(files, { kinds, selection: { type: 'directory', name: '/large', as: '/copy' } })
   expect(await describeTree(source.fs, '/copy')).toEqual(await describeTree(source.fs, '/large'))
+})
+
+test("a file system's added pools are restored, with their files and images", async () => {
+  const [source, target, files] = [await mounted(), await mounted(), new Map() as Files]
+  await source.rados.createPool('extra', { pgNum: 1 })
+  await source.command({ prefix: 'fs add_data_pool', fs_name: 'cephfs', pool: 'extra' })
+  await source.fs.mkdir('/placed')
+  await source.fs.setxattr('/placed', 'ceph.dir.layout.pool', 'extra')
+  await source.fs.writeFile('/placed/file', 'text')
+  await RBD.create(await source.rados.openPool('extra'), 'disk', 4096)
+  await source.backUp(files, [...allKinds])
+  expect(await target.restore(files, { kinds: allKinds })).toEqual([])
+  expect(await describeTree(target.fs, '')).toEqual(await describeTree(source.fs, ''))
+  expect(await RBD.list(await target.rados.openPool('extra'))).toMatchObject([{ name: 'disk' }])
 })
 
 test('a missing file system is created, if a metadata server is free for it', async () => {

@@ -47,7 +47,7 @@ test.each([...range(1, 1 + Number(process.env.SEPIOLA_SEEDS ?? (isLong ? 4 : 1))
   },
 )
 
-test('a clone in a namespace is restored as a clone', async () => {
+test('a clone in a namespace is restored as a clone, also after an abandoned restore of its parent', async () => {
   const [source, target, files] = [await simulated({ rgw: 0 }), await simulated({ rgw: 0 }), new Map() as Files]
   const [io, restored] = [await poolIn(source), await poolIn(target)]
   await RBD.create(io, 'parent', 1 << 20)
@@ -57,7 +57,10 @@ test('a clone in a namespace is restored as a clone', async () => {
   await RBD.namespace.create(io, 'team')
   await RBD.clone(io, 'parent', 'base', io.withNamespace('team'), 'child')
   await source.backUp(files, kinds)
+  const abandoned = { type: 'image', name: 'rbd/parent', as: 'rbd/abandoned' } as const
+  await expect(target.restore(files, { kinds, selection: abandoned, chunksMax: 0 })).rejects.toThrow('interrupted')
   await target.restore(files, { kinds })
+  expect(await RBD.list(restored)).toMatchObject([{ name: 'parent' }])
   await using copy = await Image.open(restored, 'parent')
   expect(await copy.children('base')).toMatchObject([{ namespace: 'team', image: 'child' }])
   expect(await describeImage(restored.withNamespace('team'), 'child')).toEqual(await describeImage(io.withNamespace('team'), 'child'))

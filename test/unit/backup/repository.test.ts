@@ -11,8 +11,8 @@ import {
 } from '../../../src/backup/mod.ts'
 import { expiredBackups } from '../../../src/backup/prune.ts'
 import { LOCK_EXPIRY_MS } from '../../../src/backup/repository/lock.ts'
-import type { DataKind } from '../../../src/backup/section.ts'
-import { fromUtf8, range, utf8 } from '../../../src/base/mod.ts'
+import type { DataKind, Selection } from '../../../src/backup/section.ts'
+import { fromUtf8, range, SepiolaError, utf8 } from '../../../src/base/mod.ts'
 import type { Env } from '../../../src/env/mod.ts'
 import { createNodeEnv } from '../../../src/env/node/mod.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
@@ -29,11 +29,18 @@ const env: Env = {
   clock: { now: () => (nowMs += 1000), monotonic: () => 0 },
   processes: { self: 'killed', pid: 1, isGone: (name) => name === 'killed', onExit: () => () => {} },
 }
-/** The repository needs only the cluster's ID and its config-key store, which stays empty here. */
-const rados = {
-  fsid: 'one',
-  monCommand: async ({ prefix }: { prefix: string }) => ({ rc: prefix.endsWith('get') ? -2 : 0, outs: '', out: utf8('') }),
-} as unknown as Rados
+/** The repository needs only the cluster's ID and its config-key store. */
+function clusterOf(fsid: string): Rados {
+  const stored = new Map<string, string>()
+  async function monCommand({ prefix, key, val }: { prefix: string; key: string; val: string }) {
+    if (prefix.endsWith('set')) stored.set(key, val)
+    if (prefix.endsWith('rm')) stored.delete(key)
+    const out = prefix.endsWith('ls') ? JSON.stringify([...stored.keys()]) : prefix.endsWith('get') ? stored.get(key) : ''
+    return { rc: out === undefined ? -2 : 0, outs: '', out: utf8(out ?? '') }
+  }
+  return { fsid, env, monCommand } as unknown as Rados
+}
+const rados = clusterOf('one')
 
 /** A kind of data that reuses a record if its value, the length of the text, is unchanged. */
 function kindOf(content: Content, reads: string[] = [], restored = new Map<string, string>()): DataKind {
@@ -165,6 +172,48 @@ test('a prune that is killed at any change loses nothing, and frees the space wh
     expect((await pruneBackups(await open(memoryTarget(files)), { keep: { last: 1 }, signal })).kept).toHaveLength(1)
     expect([sizeOf(files) < sizeOf(before) / 2, files.has('packs/mine.txt'), await restore(files)]).toEqual([true, true, second])
   }
+})
+
+test('a prune frees a target that has no room for a copy of what it keeps', async () => {
+  const [files, kept] = [new Map() as Files, new Map<string, string>()]
+  for (const n of range(0, 6)) {
+    const all = texts(10, 2000)
+    kept.set(`kept-${n}`, all.get('key-0') as string)
+    await backUp(files, new Map([...kept, ...[...all].map(([key, text]) => [`${key}-${n}`, text] as const)]))
+  }
+  await backUp(files, kept)
+  const [target, size] = [memoryTarget(files), sizeOf(files)]
+  const withRoom = (room: number): Promise<Repository> =>
+    open({
+      ...target,
+      write: (path, data) =>
+        sizeOf(files) + data.length > size + room ? Promise.reject(new SepiolaError('ENOSPC', 'full')) : target.write(path, data),
+    })
+  await expect(pruneBackups(await withRoom(0), { keep: { last: 1 }, signal })).rejects.toThrow('no room for a lock file; free 1 MiB')
+  await pruneBackups(await withRoom(200), { keep: { last: 1 }, signal })
+  expect([sizeOf(files) < size / 4, (await verify(files)).problems, await restore(files)]).toEqual([true, [], kept])
+})
+
+test('a restore repeats the notes of its backup, excludes a second restore, and does not guess among clusters', async () => {
+  const files: Files = new Map()
+  const repository = await open(memoryTarget(files), { ...env, processes: undefined })
+  const notes: string[] = []
+  const run = (kind: DataKind, selection?: Selection, into = rados) =>
+    restoreBackup(repository, into, { kinds: [kind], selection, signal, onNote: (note) => notes.push(note) })
+  const kindWith = (step: () => Promise<void>): DataKind => ({
+    capture: async ({ note }) => note('something is not in the backup'),
+    plan: async () => [{ name: 'step', conflicts: async () => false, run: step }],
+  })
+  const idle = kindWith(async () => {})
+  const { id } = await createBackup(repository, rados, { kinds: [idle], signal })
+  await run(kindWith(() => expect(run(idle)).rejects.toThrow(/'backup restore' on .* is using the cluster.*config-key rm/)))
+  expect(notes).toEqual(['when the backup was created: something is not in the backup'])
+
+  await createBackup(repository, clusterOf('two'), { kinds: [], signal })
+  const part = { type: 'pool', name: 'any' } as const
+  expect((await run(idle, part)).id).toBe(id)
+  await expect(run(idle)).rejects.toThrow(`${id} (cluster one)`)
+  await expect(run(idle, part, clusterOf('three'))).rejects.toThrow('choose one with --backup')
 })
 
 test('a dry run changes nothing, and no intact backup is pruned while a kept backup is damaged', async () => {

@@ -5,6 +5,7 @@ import { expect, test, vi } from 'vitest'
 import { s3Kind } from '../../../src/backup/s3/mod.ts'
 import { forEachLimit, range } from '../../../src/base/mod.ts'
 import { RadosError } from '../../../src/librados/mod.ts'
+import { moveBucket } from '../../../src/rgw/admin/move-bucket.ts'
 import { openStore } from '../../../src/rgw/mod.ts'
 import { type Files, type Simulated, simulated } from './clusters.ts'
 
@@ -117,7 +118,13 @@ test('one bucket is restored under another name, and an abandoned restore leaves
   await fill(s3)
   const [files, expected] = [new Map() as Files, await contentsOf(s3, 'kept')]
   const stored = (await namesIn(cluster, 'default.rgw.buckets.data')).length
-  const { id } = await cluster.backUp(files)
+  await s3.createMultipartUpload({ Bucket: 'locked', Key: 'open' })
+  await (await cluster.rados.openPool('default.rgw.buckets.data')).snapCreate('mine')
+  const { id, notes } = await cluster.backUp(files)
+  expect(notes).toEqual([
+    "the snapshots of pool 'default.rgw.buckets.data' are not in the backup",
+    "the incomplete multipart uploads of bucket 'locked' are not in the backup",
+  ])
   await cluster.sim.sleep(2000)
   await cluster.backUp(files)
   const selection = { type: 'bucket', name: 'kept', as: 'copy' } as const
@@ -129,6 +136,26 @@ test('one bucket is restored under another name, and an abandoned restore leaves
   expect((await s3.getBucketPolicy({ Bucket: 'copy' })).Policy).toBe(policyOf('copy'))
   // The bucket 'locked' has one object.
   expect(await namesIn(cluster, 'default.rgw.buckets.data')).toHaveLength(2 * stored - 1)
+})
+
+test('a moved bucket keeps its pool, and a replica stays a replica, but no bucket keeps its replication rules', SLOW, async () => {
+  const [source, target, files] = [await simulated({ buckets: ['from', 'dest'] }), await simulated({ seed: 2 }), new Map() as Files]
+  const s3 = source.s3()
+  for (const Bucket of ['from', 'dest']) await s3.putBucketVersioning({ Bucket, VersioningConfiguration: { Status: 'Enabled' } })
+  const rule = { Status: 'Enabled', Prefix: '', Destination: { Bucket: 'arn:aws:s3:::dest' } } as const
+  await s3.putBucketReplication({ Bucket: 'from', ReplicationConfiguration: { Role: '', Rules: [rule] } })
+  await s3.putObject({ Bucket: 'from', Key: 'a', Body: 'text' })
+  while ((await s3.headObject({ Bucket: 'from', Key: 'a' })).ReplicationStatus !== 'COMPLETED') await source.sim.sleep(1000)
+  await source.rados.createPool('other', { pgNum: 1 })
+  await source.rados.awaited.during(moveBucket(await storeOf(source), 'dest', 'other'))
+  await source.backUp(files)
+  expect(await target.restore(files)).toContain("bucket 'from' does not replicate until you set its replication configuration again")
+  await target.sim.sleep(6000)
+  const restored = target.s3()
+  expect(await contentsOf(restored, 'dest')).toEqual(await contentsOf(s3, 'dest'))
+  expect(await namesIn(target, 'other')).toHaveLength(1)
+  expect((await restored.headObject({ Bucket: 'from', Key: 'a' })).ReplicationStatus).toBeUndefined()
+  await expect(restored.getBucketReplication({ Bucket: 'from' })).rejects.toMatchObject({ name: 'ReplicationConfigurationNotFoundError' })
 })
 
 test('a restore is refused if an unrelated user has the ID of a user in the backup', SLOW, async () => {
@@ -169,6 +196,14 @@ test('with OSDs that cannot hold writes, a cut counts only if nothing was writte
   })
   await expect(backUp(new Map())).rejects.toThrow('OSDs of an earlier release cannot delay writes')
   expect(data.snapList()).toEqual([])
+})
+
+test('the S3 users of a finalized cluster are not restored where the previous release may run', SLOW, async () => {
+  const files: Files = new Map()
+  await (await simulated({ mds: 0 })).backUp(files)
+  const older = await simulated({ mds: 0, rgw: 0, options: { mon_initial_format: 2 } })
+  await expect(older.restore(files)).rejects.toThrow('restoring the S3 data of this backup needs format 3')
+  expect(await older.command({ prefix: 'osd pool ls' })).toBe('')
 })
 
 test('after a change of 1 %, a backup reads and writes at most 5 %', SLOW, async () => {

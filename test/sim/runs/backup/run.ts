@@ -87,7 +87,9 @@ async function checkRestore(seed: number, files: Map<string, Uint8Array>, timeli
   })
   const restore = async (rados: Rados): Promise<void> => {
     const repository = await Repository.open(rados.env, memoryTarget(files, rados.env), PASSPHRASE)
-    await restoreBackup(repository, rados, { kinds, id, signal }).catch((error) => {
+    await restoreBackup(repository, rados, { kinds, id, signal }).catch(async (error) => {
+      const [, lock] = /config-key rm (\S+)'/.exec(error.message) ?? []
+      if (lock) return rados.monCommand({ prefix: 'config-key rm', key: lock }).then(() => restore(rados))
       // The previous process may have been killed just after it had finished.
       if (!/^nothing was restored, because the cluster already has/.test(error.message)) throw error
     })
@@ -172,7 +174,8 @@ export async function runBackupSeed(
     const damage = notes.find((note) => note.includes('damaged'))
     if (damage) throw new Error(damage)
     const left = [...rados.osdMap.pools.values()].flatMap(({ poolSnaps }) => poolSnaps)
-    if (left.length > 0 && notes.length === 0) throw new Error(`the backup left the snapshots ${JSON.stringify(left)}`)
+    if (left.length > 0 && !notes.some((note) => note.includes('remain')))
+      throw new Error(`the backup left the snapshots ${JSON.stringify(left)}`)
   }
   const operator = async (process: string): Promise<void> => {
     const rados = await cluster.connect(process)
