@@ -229,6 +229,11 @@ export class PgWatches {
   ): boolean {
     for (const running of object.notifies.values()) {
       if (!isSameRequest(op.reqid, running.op.reqid)) continue
+      // Reads finish in any order, and the client accepts only the reply to its latest attempt.
+      if (op.attempt < running.op.attempt) {
+        this.#host.abandon(op)
+        return true
+      }
       this.#host.abandon(running.op)
       running.op = op
       op.dialect?.notifying(running.id, step, context.info?.userVersion ?? 0, results)
