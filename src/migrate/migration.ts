@@ -1,7 +1,7 @@
 // A migration between this cluster and a remote S3 server: identities first, then each bucket, and at last the settings that act on objects.
 import { Options as ConfigOptions, type FormatSource, SepiolaError, silentLogger } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
-import { defaultLimits, ensurePools, localS3, type RgwRados, Store, type Webhook } from '../rgw/migration/mod.ts'
+import { defaultLimits, ensurePools, isCode, localS3, type RgwRados, Store, type Webhook } from '../rgw/migration/mod.ts'
 import { RemoteS3Error, S3Client, type S3Endpoint, type Transport, textIn } from '../rgw/s3-client/mod.ts'
 import { IdentityImport } from './identities/create.ts'
 import type { Identities } from './identities/types.ts'
@@ -167,6 +167,9 @@ export async function migrate(given: Migration): Promise<void> {
   const local = localS3(store, rados)
   try {
     await new Run(given, { ...local, store, rados }).run()
+  } catch (cause) {
+    if (!isCode(cause, 'ENOSPC') || cause instanceof RemoteS3Error) throw cause
+    throw new SepiolaError('ENOSPC', 'the cluster is full; add a disk or delete data, and run the command again', { cause })
   } finally {
     await local.stop()
     await store.stop()

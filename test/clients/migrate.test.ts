@@ -273,17 +273,21 @@ describe.skipIf(await lacks(...CEPH_PROGRAMS))('radosgw', { timeout: 240_000 }, 
     await from.putBucketPolicy({ Bucket: 'shared', Policy: JSON.stringify({ Version: '2012-10-17', Statement }) })
     const listing = { Version: '2012-10-17', Statement: [{ Effect: 'Deny', Action: 's3:ListBucket', Resource: 'arn:aws:s3:::reports' }] }
     await putUserPolicy(radosgw.s3, 'frank', listing)
-    await admin('quota set --quota-scope=bucket --bucket=shared --max-objects=9')
-    const exports = [...users.map((name) => `metadata get user:${name}`), 'bucket stats', 'role list', 'topic list']
+    const trust = { Version: '2012-10-17', Statement: [{ Effect: 'Allow', Principal: { AWS: '*' }, Action: 'sts:AssumeRole' }] }
+    await admin(
+      'quota set --quota-scope=bucket --bucket=shared --max-objects=9',
+      `role create --role-name=app --assume-role-policy-doc=${JSON.stringify(trust)}`,
+    )
+    const exports = [...users.map((name) => `metadata get user:${name}`), 'bucket stats', 'role list']
     writeFileSync(join(radosgw.dir, 'users.json'), (await admin(...exports)).join(''))
     const args = [radosgw.s3.endpoint, 's3://', '--users', join(radosgw.dir, 'users.json')]
     await killHalfway(radosgw, args, to, 'reports')
-    expect(await migrate(radosgw, ...args)).toMatchObject({ code: 0, left_behind: [], buckets: 3 })
+    expect(await migrate(radosgw, ...args)).toMatchObject({ code: 3, left_behind: [{ name: 'role app' }], buckets: 3 })
     await expectSame(from, to, 'reports')
     expect(await cluster.json('bucket', 'stats', '--bucket', 'shared')).toMatchObject({ bucket_quota: { max_objects: 9 } })
     await expectReadable(radosgw, 'reports', 'erin', 'erin-secret')
     await expect.poll(async () => (await to.getBucketCors({ Bucket: 'shared' })).CORSRules).toEqual(CORSRules)
-    expect(await migrate(radosgw, ...args)).toMatchObject({ code: 0, copied: 0, deleted: 0, settings: 0, identities: 0 })
+    expect(await migrate(radosgw, ...args)).toMatchObject({ copied: 0, deleted: 0, settings: 0, identities: 0 })
     const probe = (server: S3Keys) => decisions(server, [...users, 'reader'], ['reports', 'shared'])
     const before = await probe(radosgw.s3)
     expect(before).toEqual(

@@ -190,6 +190,7 @@ export class Pass {
     const bytes = Math.min(version.size, BYTES_PER_TRANSFER)
     await this.#memory.take(bytes)
     try {
+      if (this.#failure) return
       const isCopied = this.#mode === 'plan' || (await this.#sides.target.copy(version, lane.newerId))
       this.differences++
       progress.versions++

@@ -7,6 +7,7 @@ import { pacer } from '../../../src/migrate/pace.ts'
 import { encodeRecord } from '../../../src/rgw/bucket/layout.ts'
 import { minioExport, minioTables, radosgwListings, radosgwUser, textsOf } from '../../support/identity-exports.ts'
 import { isLong } from '../../support/length.ts'
+import { fail } from '../../support/memory-state.ts'
 import { type Intercept, run, SERVER, Site, type Sites } from './harness.ts'
 
 let sites: Sites
@@ -230,6 +231,18 @@ test("radosgw's bucket quotas are copied, and its roles and topics are listed un
   expect((await buckets.get('limited')).quota).toMatchObject({ enabled: true, maxObjects: 1 })
   await events.topics.put('events', 'tester', new Map())
   expect(await migrate()).toMatchObject({ settings: 0, left: [role] })
+})
+
+test('a full cluster ends the migration, which resumes when there is space', async () => {
+  await sites.there.s3('PUT full')
+  await sites.there.s3('PUT full/k', 'x')
+  const intercept: Intercept = ({ target }, send) => {
+    if (target === '/full/k') sites.here.rados.fault = () => fail('ENOSPC', 'no space')
+    return send()
+  }
+  await expect(run(sites, `${SERVER}/full`, 's3://', { intercept })).rejects.toThrow('the cluster is full')
+  sites.here.rados.fault = undefined
+  expect(await run(sites, `${SERVER}/full`, 's3://')).toMatchObject({ copied: 1, left: [] })
 })
 
 test('a target without versioning receives the current objects, and the migration says so', async () => {
