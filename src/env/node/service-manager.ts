@@ -1,6 +1,7 @@
 // The system's service manager and accounts: where units are stored, which user owns a path, and notifications to systemd.
 import { execFile, spawnSync } from 'node:child_process'
-import { statSync } from 'node:fs'
+import { mkdtempSync, rmdirSync, statSync } from 'node:fs'
+import { dirname, join } from 'node:path'
 import { runtimeWords } from './runtime.ts'
 import { thisSystem } from './system.ts'
 
@@ -34,7 +35,20 @@ export function unprivilegedOwnerOf(path: string): string | undefined {
 
 /** If this process runs as root, returns the id of the other user who owns a file. That user could not use the files that root creates. */
 export function ownerOtherThanRoot(path: string): number | undefined {
-  return (process.geteuid?.() === 0 && statSync(path, { throwIfNoEntry: false })?.uid) || undefined
+  const owner = process.geteuid?.() === 0 && statSync(path, { throwIfNoEntry: false })?.uid
+  return owner && ownerOfNewFiles(dirname(path)) === 0 ? owner : undefined
+}
+
+/** Some file systems, such as NFS with root_squash, give root's files to another user. Returns undefined if the folder is read-only. */
+function ownerOfNewFiles(folder: string): number | undefined {
+  try {
+    const probe = mkdtempSync(join(folder, '.owner-'))
+    const { uid } = statSync(probe)
+    rmdirSync(probe)
+    return uid
+  } catch {
+    return undefined
+  }
 }
 
 const NOTIFY_TIMEOUT_MS = 10_000
