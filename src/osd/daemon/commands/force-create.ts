@@ -15,7 +15,7 @@ export function forceCreate(host: CommandHost, pool: Pool, pg: PgId): CommandRep
   if (down)
     throw new SepiolaError(
       'EBUSY',
-      `cannot create pg ${name}: osd.${down.id} is down and may have its data. Start or replace that OSD, or give it up with 'sepiola osd lost ${down.id}'.`,
+      `cannot create pg ${name}: osd.${down.id} is down and may have its data. Start or replace that OSD, or give it up with 'sepiola osd lost N'.`,
     )
   const created = Math.max(1, pool.createdEpoch)
   // Before the last change of pg_num, the PG may have been part of another PG.
