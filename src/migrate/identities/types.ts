@@ -1,7 +1,8 @@
 // Users, groups and policies as an export describes them, before they are created in this cluster.
 import { SepiolaError } from '../../base/mod.ts'
-import type { AccessKey, Quota, User } from '../../rgw/migration/mod.ts'
+import type { AccessKey, User } from '../../rgw/migration/mod.ts'
 import type { LeftBehind } from '../report.ts'
+import type { BucketQuotas } from '../s3/types.ts'
 
 type Given = 'displayName' | 'email' | 'admin' | 'maxBuckets' | 'caps' | 'subusers' | 'swiftKeys' | 'deniedOps' | 'quota' | 'bucketQuota'
 export interface ExportedUser extends Partial<Pick<User, Given | 'policies'>>, Pick<User, 'uid' | 'keys' | 'suspended'> {
@@ -15,8 +16,6 @@ export interface ExportedGroup {
   readonly disabled: boolean
   readonly policyNames: readonly string[]
 }
-/** By OWNER/BUCKET. Undefined for a bucket that has no quota. */
-export type BucketQuotas = ReadonlyMap<string, Quota | undefined>
 export interface Identities {
   /** Documents in MinIO's dialect, by name. */
   readonly policies: ReadonlyMap<string, string>

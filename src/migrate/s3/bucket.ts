@@ -1,6 +1,5 @@
 // The migration of one bucket: settings that protect, passes over the versions, and then the remaining settings.
 import type { Quota } from '../../rgw/migration/mod.ts'
-import type { BucketQuotas } from '../identities/types.ts'
 import { Refusal } from '../report.ts'
 import { type Cluster, ClusterTarget, type Owners } from './cluster-target.ts'
 import { Ledger, originOf } from './ledger.ts'
@@ -8,7 +7,7 @@ import { Pass } from './pass.ts'
 import { BucketReader } from './reader.ts'
 import { RemoteTarget } from './remote-target.ts'
 import { FIRST_SETTINGS, LAST_SETTINGS, minioQuota, reportUploads, Settings } from './settings.ts'
-import type { Job, Mode, S3Bucket, Target } from './types.ts'
+import type { BucketQuotas, Job, Mode, S3Bucket, Target } from './types.ts'
 
 export interface BucketPlan {
   readonly from: S3Bucket

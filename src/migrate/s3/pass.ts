@@ -24,7 +24,7 @@ interface Lane {
   /** The oldest version so far that both sides have. */
   newerId?: string | undefined
   isAtTarget: boolean
-  /** Whether the target's current version is one that this migration did not create. */
+  /** Whether another writer created the target's current version. */
   isCovered: boolean
   readonly order: KeyOrder
   /** For a target that only appends: the latest run of missing versions, and the first version of each earlier run. */

@@ -1,6 +1,6 @@
 // The types that the parts of a bucket migration share.
 import type { Env } from '../../env/mod.ts'
-import type { Lock } from '../../rgw/migration/mod.ts'
+import type { Lock, Quota } from '../../rgw/migration/mod.ts'
 import type { HeaderValues, S3Client } from '../../rgw/s3-client/mod.ts'
 import type { Report } from '../report.ts'
 
@@ -91,6 +91,9 @@ export interface Shape {
   /** The owner's ID, or '' if the server has no ACLs. */
   readonly owner: string
 }
+
+/** By OWNER/BUCKET. Undefined for a bucket that has no quota. */
+export type BucketQuotas = ReadonlyMap<string, Quota | undefined>
 
 export interface Target extends S3Bucket {
   /** Whether the bucket exists. It is false only in a run that changes nothing. */
