@@ -99,7 +99,7 @@ async function sweep(repository: Repository, kept: readonly ManifestEntry[], sig
     broken,
     bytesFreed: sparse.reduce((sum, { pack, used }) => sum + pack.size - used, 0),
     async free(lock: RepositoryLock, isTight: boolean): Promise<void> {
-      // The emptiest packs make room for the copies of the others.
+      // The emptiest packs free the space for the copies of the others.
       const packs = (isTight ? sparse.toSorted((a, b) => a.used - b.used) : sparse).map(({ pack }) => pack)
       if (packs.length > 0) await repack(repository, store, lock, { packs, classOf, isTight, signal })
     },

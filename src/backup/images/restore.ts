@@ -3,6 +3,7 @@ import { forEachLimit, range, SepiolaError } from '../../base/mod.ts'
 import { objectBytes, objectToFile } from '../../librados/mod.ts'
 import type { IoCtx } from '../../librados/types.ts'
 import { type CreateOptions, Image, type ImageSpec, imageSpecName, parseImageSpec, RBD } from '../../rbd/mod.ts'
+import { finishRename } from '../../rbd/pool/rename.ts'
 import { absent, hasCode } from '../errors.ts'
 import { BLOCK_BYTES, isZero, runsOf } from '../object-data.ts'
 import { jsonIn } from '../records.ts'
@@ -100,6 +101,7 @@ class ImageRestore {
       },
       run: async (isResumed) => {
         const io = await openNamespace(this.#context, to)
+        await finishRename(io, temporary, to.image)
         // The remains may be those of a restore under another name.
         await removeUnfinished(this.#context, io, temporary)
         if (isResumed && (await idOf(io, to.image))) return this.#context.note(`${name} exists already, and was left as it is`)

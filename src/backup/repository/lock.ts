@@ -59,7 +59,7 @@ export async function lockRepository(env: Env, target: LockPlace, command: strin
     if (!hasCode(cause, 'ENOSPC', 'EDQUOT')) throw cause
     throw new SepiolaError(
       'ENOSPC',
-      `${target.location} has no room for a lock file; free 1 MiB or raise its quota, and run 'sepiola backup prune': ${cause.message}`,
+      `${target.location} has no free space for a lock file; free 1 MiB or raise its quota, and run 'sepiola backup prune': ${cause.message}`,
     )
   })
   try {

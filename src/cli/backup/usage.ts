@@ -40,7 +40,7 @@ export const backupTool: Tool = {
     '--passphrase-file': 'a file whose first line is the passphrase (default: the variable SEPIOLA_BACKUP_PASSPHRASE)',
     '--region': 'the region of an S3 target (default: the region that the server asks for)',
     '--ca': 'the CA certificate of an S3 target, in PEM format',
-    '--new-repository': 'create a repository even if the one that the cluster last used in TARGET is gone',
+    '--new-repository': 'create a repository even if the earlier backups of this cluster are missing from TARGET',
     '--repair': 'remove the damaged data, so that the next backup stores it again',
     '--backup': 'the backup to restore (default: the latest; if clusters share TARGET, a part comes from the latest of this cluster)',
     'prune --backup': 'remove this backup',

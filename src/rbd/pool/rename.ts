@@ -1,8 +1,9 @@
 // Image rename. It reserves the new name, updates the directory atomically, and releases the old name. The id and the data objects do not
 // change.
-import { isCode } from '../../librados/mod.ts'
+import { absent, isCode } from '../../librados/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/types.ts'
 import { checkImageName, lookUpId, lookUpName, releaseName, renameInDirectory, takeName } from '../records/directory.ts'
+import { lookUpTrashed } from '../records/trash.ts'
 
 /** Renames an image. @throws RadosError ENOENT, EEXIST. */
 export async function renameImage(io: IoCtx, from: string, to: string): Promise<void> {
@@ -18,4 +19,13 @@ export async function renameImage(io: IoCtx, from: string, to: string): Promise<
   }
   if ((await lookUpName(io, id)) !== to) await renameInDirectory(io, from, to, id)
   await releaseName(io, from)
+}
+
+/** Completes a rename that was interrupted. Afterwards `from` no longer opens an image that has another name or is in the trash. */
+export async function finishRename(io: IoCtx, from: string, to: string): Promise<void> {
+  const id = await lookUpId(io, from)
+  if (id === undefined) return
+  const listed = await lookUpName(io, id)
+  if (listed === from) return (await lookUpId(io, to)) === id ? renameImage(io, from, to) : undefined
+  if (listed !== undefined || (await absent(lookUpTrashed(io, id)))) await releaseName(io, from)
 }

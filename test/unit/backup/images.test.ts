@@ -1,10 +1,11 @@
 // Images in a backup: random histories with snapshots, clones and resizes, restored whole and singly, and the cost of a change.
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { imagesKind } from '../../../src/backup/images/mod.ts'
 import { range } from '../../../src/base/mod.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 import type { IoCtx } from '../../../src/librados/types.ts'
 import { Image, RBD } from '../../../src/rbd/mod.ts'
+import { lookUpId, renameInDirectory, takeName } from '../../../src/rbd/records/directory.ts'
 import { ImageModel } from '../../support/image-model.ts'
 import { isLong } from '../../support/length.ts'
 import { describeImage, type Files, type Simulated, simulated } from './clusters.ts'
@@ -64,6 +65,26 @@ test('a clone in a namespace is restored as a clone, also after an abandoned res
   await using copy = await Image.open(restored, 'parent')
   expect(await copy.children('base')).toMatchObject([{ namespace: 'team', image: 'child' }])
   expect(await describeImage(restored.withNamespace('team'), 'child')).toEqual(await describeImage(io.withNamespace('team'), 'child'))
+})
+
+test('a restore that is killed at either point of its rename loses no image', async () => {
+  const [cluster, files] = [await simulated({ rgw: 0 }), new Map() as Files]
+  const io = await poolIn(cluster)
+  await RBD.create(io, 'disk', 4096)
+  await cluster.backUp(files, kinds)
+  const restoreAs = (name: string) => cluster.restore(files, { kinds, selection: { type: 'image', name: 'rbd/disk', as: `rbd/${name}` } })
+  for (const name of ['reserved', 'listed']) {
+    vi.spyOn(RBD, 'rename').mockImplementationOnce(async (_io, from, to) => {
+      const id = (await lookUpId(io, from)) as string
+      await takeName(io, to, id)
+      if (name === 'listed') await renameInDirectory(io, from, to, id)
+      throw new Error('killed')
+    })
+    await expect(restoreAs(name)).rejects.toThrow('killed')
+    await restoreAs(name === 'listed' ? 'other' : name)
+  }
+  const original = await describeImage(io, 'disk')
+  expect(await describeAll(io)).toEqual(['disk', 'listed', 'other', 'reserved'].map((name) => [name, original]))
 })
 
 test('after scattered 4 KiB writes to 1 % of an image, a backup reads and writes at most 5 %, each time', async () => {

@@ -189,7 +189,7 @@ test('a prune frees a target that has no room for a copy of what it keeps', asyn
       write: (path, data) =>
         sizeOf(files) + data.length > size + room ? Promise.reject(new SepiolaError('ENOSPC', 'full')) : target.write(path, data),
     })
-  await expect(pruneBackups(await withRoom(0), { keep: { last: 1 }, signal })).rejects.toThrow('no room for a lock file; free 1 MiB')
+  await expect(pruneBackups(await withRoom(0), { keep: { last: 1 }, signal })).rejects.toThrow('no free space for a lock file; free 1 MiB')
   await pruneBackups(await withRoom(200), { keep: { last: 1 }, signal })
   expect([sizeOf(files) < size / 4, (await verify(files)).problems, await restore(files)]).toEqual([true, [], kept])
 })
