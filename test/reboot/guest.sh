@@ -8,6 +8,8 @@ export SEPIOLA_DIR='/srv/a b%n $HOME ${X} "q"/data' ADDRESS=192.0.2.7 HOME=/root
 pass() { echo "PASS $*"; }
 eventually() { for _ in $(seq 100); do "$@" && return; sleep 2; done; false; }
 journal() { journalctl --no-pager -o cat -u sepiola -u objects "$@"; }
+# grep's status for no match would run the trap, even in a command substitution.
+count() { grep -c "$@" || true; }
 logged() { journal -b | grep -q "$1"; }
 as_user() { setpriv --reuid sepiola --regid sepiola --init-groups "$@"; }
 follow_steps() { sed -n 's/^  //p' | bash -e; }
@@ -56,10 +58,10 @@ eventually systemctl -q is-active objects
 is_live
 grep -q SECRET-OF-SERVER /srv/objects/.sepiola/cluster.json
 pass a server starts with its variables
-[ "$(journal -b -1 | grep -c '^stopping$')" = 1 ]
-[ "$(journal | grep -c 'Failed with result')" = 0 ]
+[ "$(journal -b -1 | count '^stopping$')" = 1 ]
+[ "$(journal | count 'Failed with result')" = 0 ]
 pass it stopped cleanly at the reboot
-[ "$({ journal; cat /etc/systemd/system/{sepiola,objects}.service; } | grep -c -e SECRET-OF -e sepiola1-)" = 0 ]
+[ "$({ journal; cat /etc/systemd/system/{sepiola,objects}.service; } | count -e SECRET-OF -e sepiola1-)" = 0 ]
 pass the journal and the units hold no secret
 journal
 systemctl disable --now sepiola
