@@ -1,5 +1,6 @@
 import { defineConfig } from 'vitest/config'
 import { bypassPyenvShims } from './test/support/bypass-pyenv.ts'
+import { isLong } from './test/support/length.ts'
 import { longestFirst } from './test/support/longest-first.ts'
 
 const LONG = [
@@ -24,7 +25,7 @@ const LONG = [
 ]
 
 // The tests that use real processes, stock clients or the manual's samples. They run against the output of `npm run build`.
-// Three files run concurrently, because most of them spend more time waiting for daemons than computing.
+// Several files run concurrently, because most of them spend more time waiting for daemons than computing.
 export default defineConfig({
   test: {
     include: ['test/cluster/**/*.test.ts', 'test/clients/**/*.test.ts', 'test/samples/**/*.test.ts', 'test/browser/**/*.test.ts'],
@@ -32,7 +33,7 @@ export default defineConfig({
     env: { PATH: bypassPyenvShims(process.env['PATH'] ?? '') },
     testTimeout: 240_000,
     hookTimeout: 120_000,
-    maxWorkers: 3,
+    maxWorkers: isLong ? 4 : 3,
     // The default of one second is too short for a busy machine.
     expect: { poll: { timeout: 45_000 } },
     pool: 'forks',

@@ -62,7 +62,14 @@ const LONG_IN_PROCESS_TESTS: readonly string[] = [
 ]
 
 /** The costliest files, which do not fit into the budget of `.ci/run`. They run before each release. */
-const RELEASE_TESTS: readonly string[] = ['test/clients/ceph-test.test.ts', 'test/cluster/image.test.ts', 'test/sim/regressions.test.ts']
+const RELEASE_TESTS: readonly string[] = [
+  'test/browser/lab.test.ts',
+  'test/clients/ceph-test.test.ts',
+  'test/clients/image-mc.test.ts',
+  'test/clients/nbd-guest.test.ts',
+  'test/cluster/image.test.ts',
+  'test/sim/regressions.test.ts',
+]
 
 /** A file that imports this module does more in the long run, so it is in both runs. */
 const hasLongForm = (file: string): boolean => readFileSync(join(root, file), 'utf8').includes("support/length.ts'")
@@ -103,7 +110,7 @@ export function longRun(): Step[] {
     },
     {
       script: 'test:cluster',
-      description: "real processes under faults, power cuts, stock clients, a Linux guest, the manual's samples and the dashboard",
+      description: "real processes under faults, power cuts, stock clients, the manual's samples and the dashboard",
       files: files.filter(usesProcesses),
     },
   ]
@@ -112,5 +119,9 @@ export function longRun(): Step[] {
 export const releaseRun = (): Step[] => [
   build,
   { script: 'test:inside', description: 'simulated seeds that have failed', files: RELEASE_TESTS.filter((file) => !usesProcesses(file)) },
-  { script: 'test:cluster', description: "the container image, and Ceph's test programs", files: RELEASE_TESTS.filter(usesProcesses) },
+  {
+    script: 'test:cluster',
+    description: "the container image, Ceph's test programs, a Linux guest and the laboratory",
+    files: RELEASE_TESTS.filter(usesProcesses),
+  },
 ]
