@@ -1,7 +1,8 @@
 // The system's service manager and accounts: where units are stored, which user owns a path, and notifications to systemd.
 import { execFile, spawnSync } from 'node:child_process'
-import { mkdtempSync, rmdirSync, statSync } from 'node:fs'
+import { mkdtempSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { removeEmptyFolder } from './removal.ts'
 import { runtimeWords } from './runtime.ts'
 import { thisSystem } from './system.ts'
 
@@ -44,7 +45,7 @@ function ownerOfNewFiles(folder: string): number | undefined {
   try {
     const probe = mkdtempSync(join(folder, '.owner-'))
     const { uid } = statSync(probe)
-    rmdirSync(probe)
+    removeEmptyFolder(probe)
     return uid
   } catch {
     return undefined
