@@ -174,7 +174,7 @@ class BucketMove {
 
 /**
  * Moves a bucket's data to an existing pool, and resolves when a pass has found nothing more to move.
- * @throws SepiolaError ENOENT, EINVAL, EOPNOTSUPP, EAGAIN, EIO, and ECANCELED if another move has begun.
+ * @throws SepiolaError ENOENT, EINVAL, EOPNOTSUPP, EAGAIN, EIO, ENOSPC, EDQUOT, and ECANCELED if another move has begun.
  */
 export function moveBucket(store: Store, name: string, pool: string, options: MoveOptions = {}): Promise<MoveResult> {
   return inBucket(name, async () => {
@@ -184,6 +184,11 @@ export function moveBucket(store: Store, name: string, pool: string, options: Mo
     if (pool !== current) await prepareTarget(store.context, pool, options.signal)
     const document = pool === pools.data.poolName ? undefined : Buffer.from(pool)
     const bucket = await store.buckets.update(name, (now) => withSetting(now, DATA_POOL_SETTING, document))
-    return new BucketMove(store, bucket, options).run()
+    return new BucketMove(store, bucket, options).run().catch((cause: unknown) => {
+      const code = (['ENOSPC', 'EDQUOT'] as const).find((one) => isCode(cause, one))
+      if (!code) throw cause
+      const why = code === 'ENOSPC' ? 'a disk is full; add a disk or delete data' : 'a pool has reached its quota; raise the quota'
+      throw new SepiolaError(code, `the move of bucket '${name}' has stopped, because ${why}, and run the command again`, { cause })
+    })
   })
 }

@@ -5,6 +5,7 @@ import { type MoveResult, moveBucket } from '../../../../src/rgw/admin/move-buck
 import { withSetting } from '../../../../src/rgw/bucket/settings.ts'
 import { whereIsS3Object } from '../../../../src/rgw/mod.ts'
 import { MemoryRados } from '../../../support/memory-ioctx.ts'
+import { fail } from '../../../support/memory-state.ts'
 import { HOUR, options, put, readWhole, type Scene, STRIPE, scene, stripes, uploadOf } from '../crashes.ts'
 import { refusal, startFixture } from '../harness.ts'
 
@@ -19,6 +20,17 @@ async function sceneWith(...keys: string[]): Promise<Scene> {
   for (const key of keys) await at.store.objects.put(at.bucket, key, uploadOf(data), put)
   return at
 }
+
+test.each([
+  ['ENOSPC', 'a disk is full'],
+  ['EDQUOT', 'a pool has reached its quota'],
+] as const)('%s stops a move with its cause, and the move resumes', async (code, cause) => {
+  const at = await sceneWith('a')
+  at.rados.fault = ({ pool, kind }) => (pool === 'ec' && kind === 'write' ? fail(code, 'an internal name') : undefined)
+  await expect(move(at)).rejects.toMatchObject({ code, message: expect.stringContaining(`has stopped, because ${cause}`) })
+  at.rados.fault = undefined
+  expect(await move(at)).toMatchObject({ movedObjects: 1 })
+})
 
 test('every version moves and stays what it was, and new data follows', async () => {
   const { s3, rados, rgw, stop } = await startFixture({ options })
