@@ -75,7 +75,12 @@ export const regressions: readonly Regression[] = [
   { workload: 'ceph-erasure', seed: 591, found: 'a primary_temp blocked a merge forever' },
   { workload: 'ceph-objects', seed: 734, found: 'a quota that a fault had set outlasted the healing' },
   { workload: 'membership', seed: 217, found: 'a leader did not wait for the lease of a monitor that it still considered dead' },
-  { workload: 'backup', seed: 15, found: 'the MDS ran the queued requests of a killed restore after the next restore had begun' },
+  {
+    workload: 'backup',
+    seed: 15,
+    heldBy: 'test/unit/mds/core/size-recovery.test.ts',
+    found: 'the requests of a killed restore ran after the next had begun, and a snapshot preceded the recovery of a file size',
+  },
   { workload: 'backup', seed: 6, heldBy: 'test/unit/backup/images.test.ts', found: 'a restore was killed while it renamed an image' },
   { workload: 'migration', seed: 2, found: 'a write whose response was lost was repeated, which left a duplicate version' },
 ]

@@ -21,6 +21,8 @@ export interface FileSizesHost extends PartHost {
 
 export class FileSizes {
   readonly #core: FileSizesHost
+  /** The files whose size is being recovered. */
+  readonly recovering = new Set<Inode>()
 
   constructor(core: FileSizesHost) {
     this.#core = core
@@ -76,9 +78,11 @@ export class FileSizes {
   recover(inode: Inode): void {
     if (inode.recovering || inode.data.maxSize === 0 || !inode.dentry) return
     inode.recovering = true
+    this.recovering.add(inode)
     const { ino, layout, size, maxSize } = inode.data
     this.#core.jobs.start({ kind: 'probe', ino, layout, from: size, to: maxSize }, 0, (found, error, mtimeMs) => {
       inode.recovering = false
+      this.recovering.delete(inode)
       if (error !== undefined) this.#core.log('warn', `cannot recover the size of inode ${ino.toString(16)}: ${error}`)
       if (!inode.dentry) return
       this.#core.change('recover size', (txn) => {

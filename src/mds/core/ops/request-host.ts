@@ -48,7 +48,7 @@ export interface RequestHost extends PartHost {
   complete(txn: Txn, request: PendingRequest, what: { ino?: number; created?: boolean; snapid?: number; result?: number }): void
   readonly fragments: Pick<Fragments, 'consider' | 'waitUnlessStable'>
   readonly purge: Pick<Purge, 'consider' | 'directory' | 'file' | 'isGone' | 'isUnused' | 'released'>
-  readonly sizes: Pick<FileSizes, 'prepareWriter'>
+  readonly sizes: Pick<FileSizes, 'prepareWriter' | 'recovering'>
 
   // clients
   readonly options: Pick<CoreOptions, 'capsPerClientMax' | 'maxFileSize'>

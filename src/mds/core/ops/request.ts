@@ -4,6 +4,7 @@ import { Buffer } from 'node:buffer'
 import { MdsOp, type pb } from '../../../../proto/mod.ts'
 import { MdsMay, type MdsNewOwner, negativeErrno } from '../../../base/mod.ts'
 import { isAllowed } from '../clients/access.ts'
+import { WRITE } from '../clients/caps.ts'
 import type { PendingRequest, Session } from '../clients/session.ts'
 import { minimalStat } from '../clients/stat.ts'
 import { type InodeData, S_IFDIR, S_IFMT, timeFrom } from '../format/records.ts'
@@ -278,7 +279,7 @@ export class Request implements Task, PendingRequest {
       if (!free) {
         this.#demanded.add(inode)
         waiting.push(inode)
-      }
+      } else if (deny & WRITE && inode.recovering) waiting.push(inode) // the recovery takes the place of the lost writer's flush
     }
     if (waiting.length > 0) throw new WaitNeeded(waiting)
   }

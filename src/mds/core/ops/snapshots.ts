@@ -144,9 +144,9 @@ function snapDirectory(request: Request): Inode {
   return inode
 }
 
-/** Returns the files in a subtree on which a client holds write caps. */
+/** Returns the files in a subtree on which a client holds write caps, or held them until it disappeared. */
 function writtenBelow(request: Request, dir: Inode): Inode[] {
-  const found = new Set<Inode>()
+  const found = new Set([...request.core.sizes.recovering].filter((inode) => dir.contains(inode)))
   for (const session of request.core.sessions.all) {
     for (const { issued, inode } of session.caps.values()) if (issued & WRITE && dir.contains(inode)) found.add(inode)
   }

@@ -18,7 +18,6 @@ export function truncateFile(request: Request, inode: Inode, size: number): bool
   if (inode.truncating || inode.recovering) throw new WaitNeeded([inode])
   if (inode.data.size === size && inode.data.maxSize === 0) return true
   request.demand([[inode, FILE, true]])
-  if (inode.recovering) throw new WaitNeeded([inode])
   request.stage = 1
   const { data } = inode
   const from = Math.max(data.size, data.maxSize)
