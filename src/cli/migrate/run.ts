@@ -2,7 +2,7 @@
 import { setMaxListeners } from 'node:events'
 import { SepiolaError } from '../../base/mod.ts'
 import { hasCluster, readLayout } from '../../datadir/layout.ts'
-import { countBuffers, limitYoungGeneration } from '../../env/node/heap.ts'
+import { countBuffers, limitBufferGarbage, limitYoungGeneration } from '../../env/node/heap.ts'
 import { createNodeEnv } from '../../env/node/mod.ts'
 import { type LeftBehind, type Migration, migrate, parseLocations, Report, readIdentities, type Totals } from '../../migrate/mod.ts'
 import { type Globals, parseFlags, wholeNumber } from '../common/globals.ts'
@@ -17,6 +17,7 @@ const PROGRESS_MS = 500
 /** With these, the process stays under 300 MiB. At 30 percent, large objects cost almost half as much CPU again. */
 const HEAP_GROWING_PERCENT = 100
 const YOUNG_GENERATION_BYTES = 24 << 20
+const BUFFER_BYTES = 96 << 20
 
 const [text, flag] = [{ type: 'string' }, { type: 'boolean' }] as const
 const flags = {
@@ -106,6 +107,7 @@ export async function runMigrate(argv: readonly string[], { dir, mon }: Globals,
   setMaxListeners(0, io.signal)
   countBuffers(HEAP_GROWING_PERCENT)
   limitYoungGeneration(YOUNG_GENERATION_BYTES)
+  limitBufferGarbage(BUFFER_BYTES)
   try {
     using _progress = showProgress(io, report)
     await migrate({
