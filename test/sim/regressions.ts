@@ -81,6 +81,8 @@ export const regressions: readonly Regression[] = [
     heldBy: 'test/unit/mds/core/size-recovery.test.ts',
     found: 'the requests of a killed restore ran after the next had begun, and a snapshot preceded the recovery of a file size',
   },
+  { workload: 'backup', seed: 48, found: 'a queued request of a killed restore removed a directory before the next restore did' },
+  { workload: 'backup', seed: 63, found: 'the model treated an unsynced unlink as durable' },
   { workload: 'backup', seed: 6, heldBy: 'test/unit/backup/images.test.ts', found: 'a restore was killed while it renamed an image' },
   { workload: 'migration', seed: 2, found: 'a write whose response was lost was repeated, which left a duplicate version' },
 ]

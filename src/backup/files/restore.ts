@@ -43,8 +43,12 @@ function stepFor(context: RestoreContext, section: SectionReader, from: string, 
   /** Each attempt has its own directory, because the MDS may still run the queued requests of a killed attempt. */
   const building = `${parent}${hidden}-${rados.instanceId}`
   const removeAttempts = async (fs: FileSystem): Promise<void> => {
-    for (const entry of (await absent(fs.readdir(parent))) ?? [])
-      if (entry.startsWith(`${hidden}-`)) await fs.rm(parent + entry, { recursive: true, force: true, maxRetries: 3 })
+    const attempts = ((await absent(fs.readdir(parent))) ?? []).filter((entry) => entry.startsWith(`${hidden}-`))
+    for (const [n, entry] of attempts.entries()) {
+      // The rename comes first, or a queued request could mark a half-removed tree as complete.
+      await absent(fs.rename(parent + entry, `${building}-${n}`))
+      await fs.rm(`${building}-${n}`, { recursive: true, force: true, maxRetries: 3 })
+    }
   }
   const hasFileSystem = async (): Promise<boolean> => (await currentFsMap(rados)).fsByName(to.fs) !== undefined
   /** The root always exists, so its entries are restored one by one. */
@@ -54,15 +58,16 @@ function stepFor(context: RestoreContext, section: SectionReader, from: string, 
     return present.size > 0 && (await namesIn(section, from)).some((entry) => present.has(entry))
   }
   const move = async (fs: FileSystem, source: string, destination: string): Promise<void> => {
-    if (await exists(fs, destination))
+    // A queued request of a killed attempt can make the same move at any time.
+    if (!(await exists(fs, destination))) await absent(fs.rename(source, destination))
+    if (await exists(fs, source))
       throw new SepiolaError('EEXIST', `${destination} was created during the restore; move it away, and run the restore again`)
-    await fs.rename(source, destination)
   }
 
   async function restore(fs: FileSystem, isResumed: boolean): Promise<void> {
     const writer = new TreeWriter(context, fs)
+    await removeAttempts(fs)
     if (!(await exists(fs, complete))) {
-      await removeAttempts(fs)
       if (isResumed && (await isTaken(fs))) return context.note(`${name} exists already, and was left as it is`)
       await fs.mkdir(parent, { recursive: true, mode: 0o755 })
       await fs.mkdir(building, { mode: 0o700 })
@@ -75,7 +80,9 @@ function stepFor(context: RestoreContext, section: SectionReader, from: string, 
       await absent(fs.rmdir(tree))
     } else if (await exists(fs, tree)) await move(fs, tree, to.path)
     await removeAttempts(fs)
-    await fs.rmdir(complete)
+    // The first call survives a kill after the removal. The second corrects the time that the removal has changed.
+    if (to.path === '') await writer.setRoot(section, from)
+    await absent(fs.rmdir(complete))
     if (to.path === '') await writer.setRoot(section, from)
     const directory = await fs.open(parent)
     await directory.sync().finally(directory.close)

@@ -1,4 +1,5 @@
 // The clients of the `backup` workload that write to an image and to a file system, and the readers of what was restored.
+import { dirname } from 'node:path/posix'
 import { FileSystem } from '../../../../src/cephfs/mod.ts'
 import type { SimRandom } from '../../../../src/env/sim/mod.ts'
 import type { Rados } from '../../../../src/librados/mod.ts'
@@ -35,14 +36,20 @@ export async function fileWriter(rados: Rados, timeline: Timeline, random: SimRa
   const fs = await FileSystem.mount(rados)
   for (const folder of FOLDERS) await fs.mkdir(folder, { recursive: true })
   const pathOf = ({ serial }: Item): string => `${FOLDERS[serial % FOLDERS.length]}/${serial}`
+  /** A crash of both the client and the MDS can undo a change to a directory until the directory is synced. */
+  const durably = async (item: Item, change: Promise<void>): Promise<void> => {
+    await change
+    const folder = await fs.open(dirname(pathOf(item)))
+    await folder.sync().finally(folder.close)
+  }
   const publish = async (item: Item): Promise<void> => {
     await fs.writeFile(`/draft${item.serial}`, dataOf(item), { flush: true })
-    await fs.rename(`/draft${item.serial}`, pathOf(item))
+    await durably(item, fs.rename(`/draft${item.serial}`, pathOf(item)))
   }
   const live: Item[] = []
   return async () => {
     const old = live.length > random.below(8) ? live.shift() : undefined
-    if (old) await timeline.remove(old, () => fs.unlink(pathOf(old)))
+    if (old) await timeline.remove(old, () => durably(old, fs.unlink(pathOf(old))))
     else live.push(await timeline.create(FILES, random.pick([20, 70_000]), publish))
   }
 }
