@@ -4,8 +4,8 @@ import type { Version } from './types.ts'
 /** The versions of each side that are held, counted from the first position at which the listings differ. */
 const HELD_MAX = 100_000
 
-/** A remote target can hold several copies of the null version. */
-const identityOf = ({ id, mtimeMs }: Version): string => `${id} ${mtimeMs}`
+/** The null version can be replaced, also within the second that a listing gives as its date. */
+const identityOf = ({ id, mtimeMs, etag }: Version): string => `${id} ${mtimeMs} ${etag}`
 
 export class KeyOrder {
   readonly #originals = new Map<string, Version>()
