@@ -124,6 +124,8 @@ export interface StoreSpace {
   }
   /** The size up to which the store may grow, whatever its file system has free. */
   readonly limitBytes?: number
+  /** The random ID that the store got when it was created. */
+  readonly storeId?: string
 }
 export interface OmapRange {
   readonly after?: string // exclusive

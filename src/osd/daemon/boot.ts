@@ -133,7 +133,7 @@ function bootMessage(host: BootHost, addr: Addr): Partial<MessageBody<'OsdBoot'>
 function metadataOf(host: BootHost): Record<string, string> {
   const { machine } = host.env
   const { dataDir, disk } = host.identity
-  const { usedBytes, shared, limitBytes } = host.disk.space ?? {}
+  const { usedBytes, shared, limitBytes, storeId } = host.disk.space ?? {}
   return {
     ...machine,
     ...versionMetadata(host.options),
@@ -141,7 +141,7 @@ function metadataOf(host: BootHost): Record<string, string> {
     bluestore_bdev_size: String(host.disk.space?.totalBytes ?? 0),
     // The monitors divide the capacity of a file system among the OSDs that share it.
     ...(shared && { file_system: shared.fileSystem, file_system_free_bytes: String(shared.freeBytes), osd_used_bytes: String(usedBytes) }),
-    ...(shared && { osd_limit_bytes: String(limitBytes) }),
+    ...(shared && { osd_limit_bytes: String(limitBytes), osd_store_id: String(storeId) }),
     ...(shared && dataDir !== undefined && { osd_data: dataDir }),
     ...(disk !== undefined && { disk }),
   }

@@ -89,7 +89,8 @@ export class FreeSpace {
     const holdsMuchOmap = availBytes < totalBytes / 8 && omapBytes > totalBytes / 50
     if (freeNow < largeFloorBytes || !hasMetadataSpace || holdsMuchOmap) this.#compactSoon()
     const metaBytes = superblock.logBytes
-    return { totalBytes, usedBytes, availBytes, cleanupBytes, dataBytes, omapBytes, metaBytes, limitBytes: sizeBytes, ...shared }
+    const fixed = { limitBytes: sizeBytes, storeId: Buffer.from(superblock.uuid).toString('hex') }
+    return { totalBytes, usedBytes, availBytes, cleanupBytes, dataBytes, omapBytes, metaBytes, ...fixed, ...shared }
   }
 
   /**

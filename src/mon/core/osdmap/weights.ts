@@ -11,7 +11,7 @@ export const AUTOMATIC_WEIGHT = 'crush_weight_automatic'
 /** The capacity that the smallest step of a 16.16 fixed-point weight stands for. */
 const BYTES_PER_STEP = 2 ** 40 / 0x10000
 const WEIGHT_MAX = 100 * 0x10000
-/** The weights on other file systems are left alone if their sum is this close to the capacity. */
+/** The weights of restored OSDs, and the weights on other file systems, are left alone if they are this close to the capacity. */
 const TOLERANCE = 0.2
 
 /** The space of an OSD when it last booted. */
@@ -58,7 +58,10 @@ function isAutomatic({ metadata, weight }: Member, capacity: number): boolean {
 /** Whether an OSD has been expanded since its last boot, or has moved from the data directory to a disk. Older releases report neither. */
 export function hasNewCapacity(before: OsdMetadata | undefined, now: OsdMetadata): boolean {
   if (before?.['osd_limit_bytes'] === undefined) return false
-  return before['osd_limit_bytes'] !== now['osd_limit_bytes'] || (before['disk'] === undefined && now['disk'] !== undefined)
+  if (before['disk'] === undefined && now['disk'] !== undefined) return true
+  // Restoring a snapshot creates the store again, with the free space of that moment as its limit.
+  const tolerance = before['osd_store_id'] === now['osd_store_id'] ? 0 : TOLERANCE
+  return Math.abs(Number(now['osd_limit_bytes']) / Number(before['osd_limit_bytes']) - 1) > tolerance
 }
 
 /**

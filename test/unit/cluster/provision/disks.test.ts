@@ -168,6 +168,25 @@ test('the weight of an expanded OSD follows its capacity, unless it was set by h
   expect([(automatic?.crush_weight ?? 0) * 2 ** 20, byHand?.crush_weight]).toEqual([512 + 16, 7])
 })
 
+test.for([
+  { expandedMib: 288, restoredMib: 288 },
+  { expandedMib: 512, restoredMib: 256 },
+])('after a restore onto 256 MiB, an OSD that had $expandedMib MiB has the weight of $restoredMib MiB', async (sizes) => {
+  const disk = newFolder()
+  const cluster = await start({ disks: [disk], options: { bluestore_block_size_bytes: 2 ** 28 } })
+  const weightInMib = async (): Promise<number> => {
+    await cluster.waitForClean()
+    const [row] = await ask<DiskRow[]>(cluster, { prefix: 'disk ls' })
+    return Math.round((row?.crush_weight ?? 0) * 2 ** 20) - 16
+  }
+  await cluster.stopDaemon('osd.0')
+  await expandBlockStore(createNodeEnv(), join(disk, 'sepiola-osd'), sizes.expandedMib * 2 ** 20)
+  await cluster.start('osd.0')
+  expect(await weightInMib()).toBe(sizes.expandedMib)
+  await cluster.restore(await cluster.snapshot())
+  expect(await weightInMib()).toBe(sizes.restoredMib)
+})
+
 test('a topology, a snapshot and the removal of a temporary cluster use the disks and keep other files', async () => {
   const [a, b, c, d] = [newFolder(), newFolder(), newFolder(), newFolder()]
   writeDeep(join(a, 'photos', '2019.jpg'))
