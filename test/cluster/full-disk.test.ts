@@ -190,13 +190,16 @@ describe.for<DiskKind>(['tmpfs', 'ext4'])('another program fills %s', (kind) => 
       expect(await status(restarted, 'DELETE', 'film')).toBe(204)
       await RBD.remove(io, 'disk')
       await fs.unlink('/file')
-      // More than any two of the three deletions have freed.
+      const dataPools = await Promise.all(['default.rgw.buckets.data', 'cephfs.cephfs.data'].map((name) => rados.openPool(name)))
       let written = 0
-      const refill = async (): Promise<number> => {
-        while (written < 36 && (await fits(io.writeFull(`again${written}`, data.subarray(0, MIB))))) written++
-        return written
+      // The deletions free 48 MiB. If the OSD shrinks its file meanwhile, its headroom and the reserve files take up to 29 MiB of that.
+      const refill = async (): Promise<{ isUsable: boolean; left: string[] }> => {
+        while (written < 48 && (await fits(io.writeFull(`again${written}`, data.subarray(0, MIB))))) written++
+        const left: string[] = []
+        for (const pool of dataPools) for await (const { oid } of pool.list()) left.push(oid)
+        return { isUsable: written >= 12, left }
       }
-      await expect.poll(refill).toBe(36)
+      await expect.poll(refill).toEqual({ isUsable: true, left: [] })
       disk.removeFiller()
       await expect.poll(() => status(restarted, 'PUT', 'film', data)).toBe(200)
       await untilFull(rados, false)
