@@ -3,13 +3,19 @@ import { spawn } from 'node:child_process'
 import { chmodSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
-import type { Sample } from '../support/pages.ts'
+import { patternOf, type Sample } from '../support/pages.ts'
 import { unusedPort } from '../support/ports.ts'
 import { root, run, sepiola } from '../support/program.ts'
 
 /** Ports that a new cluster and the servers listen on unless they are told otherwise: on a page they stand as they are. */
 const PORTS = { s3: '9000', nbd: '10809', sftp: '2022', receiver: '8080' } as const
 const TIMEOUT_MS = 300_000
+/**
+ * A sample that only reads the status is repeated until it prints what the page shows. When a busy machine stalls, leases expire, and the
+ * status shows laggy PGs or an election for a moment.
+ */
+const READS_STATUS = /^(npx sepiola (status|health|health detail|pg stat|osd stat|mon stat)\n)+$/
+const MATCHER = join(import.meta.dirname, 'output-matches.ts')
 
 const nextPort = async (): Promise<string> => String(await unusedPort())
 
@@ -63,7 +69,12 @@ export async function runPage(samples: readonly Sample[], upFlags: string, portR
       const file = sample.notes.file ?? `sample-${sample.line}.mts`
       if (sample.language === 'ts') writeFileSync(join(home, file), withPorts(sample.text))
       const command = sample.language === 'sh' ? withPorts(sample.text) : sample.notes.file ? ':\n' : `node ${file}\n`
-      script.push(`{\n${withPorts(sample.notes.given ?? ':')}\n} > ../given.${i} 2>&1`, `{\n${command}} > ../out.${i} 2>&1`)
+      const once = `{\n${command}} > ../out.${i} 2>&1`
+      script.push(`{\n${withPorts(sample.notes.given ?? ':')}\n} > ../given.${i} 2>&1`)
+      if (sample.prints !== undefined && READS_STATUS.test(sample.text)) {
+        writeFileSync(join(dir, `pattern.${i}`), patternOf(withPorts(sample.prints), sample.notes))
+        script.push(`for attempt in $(seq 30); do\n${once}\nnode '${MATCHER}' ../out.${i} ../pattern.${i} && break\nsleep 1\ndone`)
+      } else script.push(once)
     }
     writeFileSync(join(dir, 'page.sh'), `${script.join('\n')}\n`)
     const ok = await runScript(dir, home)

@@ -159,18 +159,22 @@ export function brokenLinks(page: string): string[] {
 const squeeze = (line: string): string => line.trim().replace(/\s+/g, ' ')
 const literally = (text: string): string => text.replace(/[$()*+.?[\\\]^{|}]/g, '\\$&')
 
-/**
- * Whether the output matches the shown text. `...` matches any text, or any lines if it stands alone on a line. Column widths are ignored.
- */
-export function isAsShown(output: string, shown: string, { numbers }: SampleNotes = {}): boolean {
-  const pattern = shown
+/** Returns the regular expression for the output that a page shows. `...` matches anything. */
+export const patternOf = (shown: string, { numbers }: SampleNotes = {}): string =>
+  shown
     .trimEnd()
     .split('\n')
     .map((line) => (line.trim() === '...' ? '(?:.*\\n)*' : `${squeeze(line).split('...').map(literally).join('.*')}\\n`))
     .join('')
     .replace(/\d+/g, (number) => (numbers === undefined ? number : '\\d+'))
-  return new RegExp(`^${pattern}$`).test(`${output.trimEnd().split('\n').map(squeeze).join('\n')}\n`)
-}
+
+export const matchesPattern = (output: string, pattern: string): boolean =>
+  new RegExp(`^${pattern}$`).test(`${output.trimEnd().split('\n').map(squeeze).join('\n')}\n`)
+
+/**
+ * Whether the output matches the shown text. `...` matches any text, or any lines if it stands alone on a line. Column widths are ignored.
+ */
+export const isAsShown = (output: string, shown: string, notes?: SampleNotes): boolean => matchesPattern(output, patternOf(shown, notes))
 
 /** Returns the expected output from comments of the form `console.log(...) // hello`. */
 export function promisedLines(text: string): string[] {
