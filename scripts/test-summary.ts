@@ -1,12 +1,17 @@
-// The summary that ends a test run: a line for each step, the names of the failures, and the totals.
+// The summary that ends a test run: a line for each step, the failures with their reasons, and the totals.
 import { relative } from 'node:path'
+import { stripVTControlCharacters } from 'node:util'
 
 /** The part of Vitest's JSON report that the summary uses. */
 export interface VitestReport {
   readonly testResults: readonly {
     readonly name: string
     readonly status: string
-    readonly assertionResults: readonly { readonly fullName: string; readonly status: string }[]
+    readonly assertionResults: readonly {
+      readonly fullName: string
+      readonly status: string
+      readonly failureMessages?: readonly string[]
+    }[]
   }[]
 }
 
@@ -20,13 +25,25 @@ export interface StepResult {
   readonly failures: readonly string[]
 }
 
+const REASON_LENGTH_MAX = 600
+
+/** Returns a failure's message and the first frame in a test file as one indented line, so that the end of a log explains the failure. */
+function reasonOf(failure: string | undefined): string {
+  if (!failure) return ''
+  const [message = '', ...frames] = stripVTControlCharacters(failure).split(/\n\s+at /)
+  const place = /[\w-]+\.test\.ts:\d+/.exec(frames.join('\n'))
+  return `\n  ${place ? `${place[0]}: ` : ''}${message.replace(/\s+/g, ' ').slice(0, REASON_LENGTH_MAX)}`
+}
+
 export function stepResult(script: string, exitedCleanly: boolean, seconds: number, report: VitestReport | undefined): StepResult {
   const files = report?.testResults ?? []
   const tests = files.flatMap(({ assertionResults }) => assertionResults)
   const count = (status: string): number => tests.filter((test) => test.status === status).length
   const failures = files.flatMap(({ name, status, assertionResults }) => {
     const file = relative(process.cwd(), name)
-    const failed = assertionResults.filter((test) => test.status === 'failed').map(({ fullName }) => `${file}: ${fullName}`)
+    const failed = assertionResults
+      .filter((test) => test.status === 'failed')
+      .map(({ fullName, failureMessages }) => `${file}: ${fullName}${reasonOf(failureMessages?.[0])}`)
     return failed.length === 0 && status === 'failed' ? [file] : failed
   })
   if (!exitedCleanly && failures.length === 0) failures.push(`npm run ${script}`)

@@ -33,3 +33,10 @@ test('the summary counts failed tests, files that fail to load, and steps that f
     '1 passed, 3 failed, 1 skipped',
   ])
 })
+
+test('the summary gives the place and the message of a failure', () => {
+  const failureMessages = ['Error: expected\n  \u001b[31m29\u001b[39m to be 36\n    at poll (/lib/poll.js:1:2)\n    at /test/a.test.ts:7:3']
+  const assertionResults = [{ fullName: 'refills', status: 'failed', failureMessages }]
+  const result = stepResult('test:inside', false, 1, { testResults: [{ name: resolve('a.test.ts'), status: 'failed', assertionResults }] })
+  expect(summaryOf([result])).toContain('failed: a.test.ts: refills\n  a.test.ts:7: Error: expected 29 to be 36\n')
+})
