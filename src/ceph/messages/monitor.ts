@@ -13,6 +13,7 @@ import {
   str,
   struct,
   time,
+  trailing,
   u8,
   u16,
   u32,
@@ -29,7 +30,8 @@ const ofCluster = { ...service, fsid: uuid }
 
 export const MON_GET_MAP = kind(5, 1, 1, struct({}))
 export const SUBSCRIBE_ONCE = 1
-export const MON_SUBSCRIBE = kind(15, 3, 1, struct({ topics: map(str, struct({ start: u64, flags: u8 })), hostname: str }))
+/** Linux sends version 2, which has no host name. */
+export const MON_SUBSCRIBE = kind(15, 3, 1, struct({ topics: map(str, struct({ start: u64, flags: u8 })), hostname: trailing(str) }))
 export const CONFIG = kind(62, 1, 1, map(str, str))
 export const MON_GET_VERSION = kind(19, 1, 1, struct({ handle: u64, topic: str }))
 export const MON_GET_VERSION_REPLY = kind(20, 2, 2, struct({ handle: u64, newest: u64, oldest: u64 }))

@@ -15,10 +15,10 @@ export interface Locator {
 export const locator: Codec<Locator> = {
   absent: { pool: -1, key: '', namespace: '', hash: -1 },
   read: (r) =>
-    r.section(6, () => {
+    r.section(6, (version) => {
       const pool = r.s64()
       r.skip(4)
-      return { pool, key: r.str(), namespace: r.str(), hash: r.s64() }
+      return { pool, key: r.str(), namespace: version < 5 ? '' : r.str(), hash: version < 6 ? -1 : r.s64() }
     }),
   write: (w, { pool, key, namespace, hash }) => w.section(6, hash < 0 ? 3 : 6, () => w.u64(pool).u32(-1).str(key).str(namespace).u64(hash)),
 }
