@@ -55,7 +55,7 @@ const packages: Readonly<Record<string, readonly string[]>> = {
   ssh2: ['src/cephfs/sftp/'],
   preact: ['dashboard/page/'],
   '@preact/signals': ['dashboard/page/'],
-  re2js: ['src/mon/core/auth/', 'src/rgw/events/filter.ts'],
+  re2js: ['src/base/caps/argument-rules.ts', 'src/rgw/events/filter.ts'],
   chardet: ['dashboard/page/browse/'],
   uplot: ['dashboard/page/'],
   '@noble/hashes': ['dashboard/lab/runtime/', 'src/rgw/minio/derived-keys.ts'],

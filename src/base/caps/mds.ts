@@ -4,7 +4,7 @@
 // The rights are r (read), w (write), f (write to a full pool), p (quotas and layouts) and s (snapshots). A bare "allow", as in older
 // daemon keys, means rwps.
 import { isInNetwork, type NetworkRange, parseNetwork } from './network.ts'
-import { type CapParse, type CapReader, capProblem, parseGrants } from './words.ts'
+import { type CapParse, type CapReader, type CapReview, parseGrants, reviewCaps } from './words.ts'
 
 /** The rights, as bits. */
 export const MdsMay = { read: 1, write: 2, full: 4, vxattr: 8, snapshot: 16 } as const
@@ -47,8 +47,11 @@ function parseGrant(reader: CapReader): MdsGrant {
   let rootSquash = false
   let uid: number | undefined
   let gids: number[] = []
+  const seen = new Set<string>()
   while (!reader.isGrantDone) {
-    switch (reader.key('path', 'fsname', 'network', 'root_squash', 'uid', 'gids')) {
+    const clause = reader.key('path', 'fsname', 'network', 'root_squash', 'uid', 'gids') ?? reader.fail()
+    reader.once(clause, seen)
+    switch (clause) {
       case 'path':
         path = reader
           .value()
@@ -66,18 +69,16 @@ function parseGrant(reader: CapReader): MdsGrant {
         break
       case 'uid':
         if (!reader.equals()) reader.fail()
-        // As in Ceph, uid 0 is the same as a grant without a uid.
         uid = id(reader) || undefined
+        if (uid === undefined) reader.warn('uid=0 allows every user, as in Ceph')
         break
       case 'gids':
         if (!reader.equals()) reader.fail()
         gids = [id(reader)]
         while (reader.continuesWith(/^\d+$/)) gids.push(id(reader))
-        break
-      default:
-        reader.fail()
     }
   }
+  if (gids.length > 0 && uid === undefined) reader.refuse("'gids' applies only together with a 'uid' other than 0")
   const rights = isAll ? ALL : [...bits].reduce((sum, letter) => sum | (RIGHTS[letter] as number), 0)
   return { rights, isAll, path, fsName, rootSquash, uid, gids, network }
 }
@@ -87,7 +88,7 @@ const grantsOf = (text: string): readonly MdsGrant[] => {
   const parsed = parse(text)
   return 'grants' in parsed ? parsed.grants : []
 }
-export const mdsCapsProblem = (text: string): string | undefined => capProblem('mds', text, parse(text))
+export const reviewMdsCaps = (text: string): CapReview => reviewCaps('mds', text, parse(text))
 /** Whether the capabilities allow commands to an MDS, which requires "allow *" without conditions. */
 export const mayCommandMds = (text: string): boolean =>
   grantsOf(text).some(

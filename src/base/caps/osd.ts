@@ -2,11 +2,11 @@
 // an operation reads and writes. Its class methods may be allowed by several such grants.
 //   allow SPEC [pool=NAME] [namespace=NAME] [object_prefix PREFIX] [tag APPLICATION KEY=VALUE] [network CIDR]
 //   [allow] profile read-only|read-write|rbd|rbd-read-only [pool=NAME] [namespace=NAME] [network CIDR]
-// The profiles of other services (osd, mds, mon, admin) are accepted and grant nothing here.
+// Any other profile is accepted with a warning, and grants nothing.
 // SPEC: "*" or "all"; any of r, w, x, class-read, class-write; or class NAME [METHOD]. A namespace may end in "*". KEY and VALUE may be
-// "*".
+// "*" or "all".
 import { isInNetwork, type NetworkRange, parseNetwork } from './network.ts'
-import { type CapParse, type CapReader, capProblem, parseGrants } from './words.ts'
+import { type CapParse, type CapReader, type CapReview, parseGrants, reviewCaps } from './words.ts'
 
 export interface ClassCall {
   readonly name: string
@@ -51,7 +51,6 @@ const NONE: Rights = { read: false, write: false, classRead: false, classWrite: 
 const RWX: Rights = { read: true, write: true, classRead: true, classWrite: true, all: false }
 const ALL: Rights = { ...RWX, all: true }
 
-const NOTHING: readonly OsdGrant[] = []
 /** The grants of each profile, before pool, namespace and network restrictions. */
 const profiles: Readonly<Record<string, readonly OsdGrant[]>> = {
   'read-only': [{ ...NONE, read: true }],
@@ -63,10 +62,6 @@ const profiles: Readonly<Record<string, readonly OsdGrant[]>> = {
     { ...NONE, objectPrefix: 'rbd_header.', cls: { name: 'rbd', method: 'child_attach' } },
     { ...NONE, objectPrefix: 'rbd_header.', cls: { name: 'rbd', method: 'child_detach' } },
   ],
-  osd: NOTHING,
-  mds: NOTHING,
-  mon: NOTHING,
-  admin: NOTHING,
 }
 /** Grants that apply to all pools even if the profile is restricted to one, because a clone's parent may be in another pool. */
 const profileExtras: Readonly<Record<string, readonly OsdGrant[]>> = {
@@ -86,9 +81,10 @@ function parseGrant(reader: CapReader): readonly OsdGrant[] {
   const rights = { ...NONE }
   let cls: OsdGrant['cls']
   const where: { -readonly [K in keyof OsdGrant]?: OsdGrant[K] } = {}
+  const seen = new Set<string>()
   let isSpecified = false
   while (!reader.isGrantDone) {
-    if (parsePlace(reader, where)) continue
+    if (parsePlace(reader, where, seen)) continue
     isSpecified = true
     if (reader.key('class')) {
       if (cls) reader.fail()
@@ -102,10 +98,17 @@ function parseGrant(reader: CapReader): readonly OsdGrant[] {
 }
 
 function parseProfile(reader: CapReader): readonly OsdGrant[] {
-  const name = reader.key(...Object.keys(profiles)) ?? reader.fail()
+  const name = reader.value()
   const where: { pool?: string; namespace?: string; network?: NetworkRange } = {}
+  const seen = new Set<string>()
   while (!reader.isGrantDone) {
-    if (!parsePlace(reader, where)) reader.fail()
+    if (!parsePlace(reader, where, seen)) reader.fail()
+  }
+  if (seen.has('object_prefix') || seen.has('tag')) reader.refuse("a profile can be restricted only by 'pool', 'namespace' and 'network'")
+  if (!Object.hasOwn(profiles, name)) {
+    if (!['osd', 'mds', 'mon', 'admin'].includes(name)) reader.format = 3
+    reader.warn(`profile '${name}' is unknown and grants nothing`)
+    return []
   }
   return [
     ...(profiles[name] as readonly OsdGrant[]).map((grant) => ({ ...grant, ...where })),
@@ -117,12 +120,14 @@ function parseProfile(reader: CapReader): readonly OsdGrant[] {
 const PLACES = ['pool', 'namespace', 'object_prefix', 'tag', 'network'] as const
 const isPlace = (reader: CapReader): boolean => reader.sees(...PLACES)
 
-function parsePlace(reader: CapReader, where: { -readonly [K in keyof OsdGrant]?: OsdGrant[K] }): boolean {
+function parsePlace(reader: CapReader, where: { -readonly [K in keyof OsdGrant]?: OsdGrant[K] }, seen: Set<string>): boolean {
   const place = reader.key(...PLACES)
   if (!place) return false
+  reader.once(place, seen)
   switch (place) {
     case 'pool':
       where.pool = reader.value()
+      if (where.pool === '') reader.refuse("the pool's name is empty")
       break
     case 'namespace':
       where.namespace = reader.value()
@@ -135,9 +140,10 @@ function parsePlace(reader: CapReader, where: { -readonly [K in keyof OsdGrant]?
       break
     case 'tag': {
       const application = reader.name()
-      const key = reader.name()
+      const pattern = (): string => (reader.key('all') ? '*' : reader.name())
+      const key = pattern()
       if (!reader.equals()) reader.fail()
-      where.tag = { application, key, value: reader.name() }
+      where.tag = { application, key, value: pattern() }
     }
   }
   return true
@@ -178,8 +184,7 @@ export function applicationMetadata(text: string): Record<string, string> {
 }
 
 const parse = (text: string): CapParse<readonly OsdGrant[]> => parseGrants(text, parseGrant)
-/** Returns an error message if the text is not a valid OSD capability. */
-export const osdCapsProblem = (text: string): string | undefined => capProblem('osd', text, parse(text))
+export const reviewOsdCaps = (text: string): CapReview => reviewCaps('osd', text, parse(text))
 
 /** Parsed OSD capabilities. An invalid string grants nothing. */
 export class OsdCaps {

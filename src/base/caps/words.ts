@@ -1,4 +1,6 @@
 // The tokeniser for Ceph's capability grammars: bare words, quoted words, "=", and "," or ";" between grants.
+import { UNNAMED_FORMAT } from '../format.ts'
+
 export interface CapWord {
   readonly text: string
   /** The offset in the string. */
@@ -50,6 +52,11 @@ export class CapReader {
   readonly #words: readonly CapWord[]
   readonly #length: number
   #next = 0
+  /** Why the text may not be stored, although it can be read. A key that an earlier release stored with such a text keeps working. */
+  refusal: string | undefined
+  readonly warnings: string[] = []
+  /** The cluster format from which on every daemon can read the text. */
+  format = UNNAMED_FORMAT
 
   /** @throws CapSyntax. */
   constructor(text: string) {
@@ -70,6 +77,17 @@ export class CapReader {
   fail(): never {
     throw new CapSyntax(this.#word?.at ?? this.#length)
   }
+  refuse(reason: string): void {
+    this.refusal ??= reason
+  }
+  warn(text: string): void {
+    this.warnings.push(text)
+  }
+  /** Refuses a clause that is already in `seen`, because only its last value would apply. Adds the clause to `seen`. */
+  once(clause: string, seen: Set<string>): void {
+    if (seen.has(clause)) this.refuse(`a grant can have only one '${clause}'; separate grants with commas`)
+    seen.add(clause)
+  }
   /** Consumes and returns the next word if it is one of these keywords. */
   key<K extends string>(...keys: readonly K[]): K | undefined {
     const word = this.#word
@@ -81,6 +99,11 @@ export class CapReader {
   sees(...keys: readonly string[]): boolean {
     const word = this.#word
     return word?.kind === 'word' && !word.quoted && keys.includes(word.text)
+  }
+  /** Whether the word after the next is one of these keywords or signs. */
+  seesAfterNext(...keys: readonly string[]): boolean {
+    const word = this.#words[this.#next + 1]
+    return word !== undefined && !word.quoted && keys.includes(word.text)
   }
   /** Consumes and returns the next word if it is bare and matches. */
   match(pattern: RegExp): string | undefined {
@@ -122,7 +145,18 @@ export class CapReader {
   }
 }
 
-export type CapParse<T> = { readonly grants: readonly T[] } | { readonly stoppedAt: number }
+export type CapParse<T> =
+  | { readonly grants: readonly T[]; readonly refusal: string | undefined; readonly warnings: readonly string[]; readonly format: number }
+  | { readonly stoppedAt: number }
+/** The result of checking a capability before it is stored. */
+export interface CapReview {
+  /** The error message, if the capability is invalid. */
+  readonly problem: string | undefined
+  /** The clauses that are valid but probably do not have the intended effect. */
+  readonly warnings: readonly string[]
+  /** The cluster format that the capability needs. */
+  readonly format: number
+}
 
 /** An empty string grants nothing. */
 export function parseGrants<T>(text: string, grant: (reader: CapReader) => T): CapParse<T> {
@@ -133,13 +167,17 @@ export function parseGrants<T>(text: string, grant: (reader: CapReader) => T): C
       grants.push(grant(reader))
       reader.endGrant()
     }
-    return { grants }
+    return { grants, refusal: reader.refusal, warnings: reader.warnings, format: reader.format }
   } catch (error) {
     if (error instanceof CapSyntax) return { stoppedAt: error.at }
     throw error
   }
 }
-/** Returns Ceph's error message if parsing failed. */
-export function capProblem(service: string, text: string, parsed: CapParse<unknown>): string | undefined {
-  return 'stoppedAt' in parsed ? `${service} capability parse failed, stopped at '${text.slice(parsed.stoppedAt)}' of '${text}'` : undefined
+/** The message for a syntax error has Ceph's wording. */
+export function reviewCaps(service: string, text: string, parsed: CapParse<unknown>): CapReview {
+  const failed = `${service} capability parse failed`
+  if ('stoppedAt' in parsed)
+    return { problem: `${failed}, stopped at '${text.slice(parsed.stoppedAt)}' of '${text}'`, warnings: [], format: UNNAMED_FORMAT }
+  const problem = parsed.refusal === undefined ? undefined : `${failed} in '${text}': ${parsed.refusal}`
+  return { problem, format: parsed.format, warnings: parsed.warnings.map((warning) => `${service} capability: ${warning}`) }
 }

@@ -1,7 +1,8 @@
 // The service registry. Services are refreshed, ticked and polled for pending changes in this order.
 
 import { UNNAMED_FORMAT } from '../../base/mod.ts'
-import { type AuthService, createAuthService, type Entity, type KeyringCodec } from './auth/service.ts'
+import type { Entity, KeyringCodec } from './auth/entities.ts'
+import { type AuthService, createAuthService } from './auth/service.ts'
 import { BalancerService } from './balancer/service.ts'
 import { CommandResultService } from './cluster/command-results.ts'
 import { type ConfigService, createConfigService } from './cluster/config.ts'
@@ -43,7 +44,7 @@ export interface Services extends MapServices {
 export function createServices(seeds: ServiceSeeds): Services {
   const format = (): number => maps.osdmap.map?.format ?? UNNAMED_FORMAT
   const monmap = createMonMapService(seeds.monmap, seeds.places)
-  const auth = createAuthService(seeds.keyring, seeds.codec)
+  const auth = createAuthService(seeds.keyring, seeds.codec, format)
   const config = createConfigService(seeds.config, format)
   const configKey = createConfigKeyService()
   const answers = new CommandResultService(format)
@@ -77,7 +78,7 @@ export function createServices(seeds: ServiceSeeds): Services {
   const recovery = new RecoveryService(monmap, maps.osdmap, maps.fsmap)
   const webhook = new WebhookService(maps.health)
   // The log service comes last, so that entries that other services write are committed with their changes.
-  maps.monmeta.commands = [...maps.monmeta.commands, reportCommand(() => all), fsAuthorizeCommand(auth, maps.fsmap)]
+  maps.monmeta.commands = [...maps.monmeta.commands, reportCommand(() => all), fsAuthorizeCommand(auth, maps.fsmap, format)]
   const all: MonService[] = [
     monmap,
     auth,

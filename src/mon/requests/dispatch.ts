@@ -17,7 +17,7 @@ import {
   utf8,
 } from '../../base/mod.ts'
 import type { Message } from '../../msg/mod.ts'
-import { mayAll, mayRead, mayReport, mayRun, parseMonCaps, topicService } from '../core/auth/caps.ts'
+import { capsForFileSystem, mayAll, mayRead, mayReport, mayRun, maySeeFileSystem, parseMonCaps, topicService } from '../core/auth/caps.ts'
 import { auditedCommand } from '../core/cluster/audit.ts'
 import type { CommandId, CommandResultService } from '../core/cluster/command-results.ts'
 import { checkArguments } from '../core/common/command-line.ts'
@@ -357,9 +357,14 @@ export class Dispatch {
     if (needsLeader && !this.#host.isLeader) return void this.#forward(request)
     if (command.permission === 'rw' ? !this.#host.isWriteable : !this.#host.isReadable) return void this.#wait(request)
     const context = this.#host.context()
-    const may = (prefix: string): boolean => mayRun(caps, { prefix, permission: 'rw' }, { args, host: requester.host, who: requester.name })
+    const access = { args, host: requester.host, who: requester.name }
+    const rights: Pick<CommandRequest, 'may' | 'maySeeFs' | 'mayRunOnFs'> = {
+      may: (prefix) => mayRun(caps, { prefix, permission: 'rw' }, access),
+      maySeeFs: (fsName) => maySeeFileSystem(caps, fsName, access),
+      mayRunOnFs: (fsName) => !caps.grants.some((grant) => grant.fsName) || mayRun(capsForFileSystem(caps, fsName), command, access),
+    }
     const run = (): CommandResult => {
-      const commandRequest = { args, data: message.data, who: requester.name, speaksCeph: body.cephRequest !== '', may }
+      const commandRequest = { args, data: message.data, who: requester.name, speaksCeph: body.cephRequest !== '', ...rights }
       const result = runCommand(command, commandRequest, context)
       if (command.permission === 'rw' && result.rc === 0)
         context.clog('info', `from='${requester.name}' cmd=${auditedCommand(args)}: dispatch`, 'audit')

@@ -4,7 +4,7 @@ import { EMPTY_BYTES, type EntityName, SepiolaError } from '../../base/mod.ts'
 import type { Timers } from '../../env/mod.ts'
 import { ANY_HOST, instanceString } from '../../maps/mod.ts'
 import type { AuthServer, Message } from '../../msg/mod.ts'
-import { mayRead, parseMonCaps, topicService } from '../core/auth/caps.ts'
+import { mayRead, maySeeFileSystem, parseMonCaps, topicService } from '../core/auth/caps.ts'
 import type { MonContext } from '../core/common/service.ts'
 import type { Request, Requester } from '../requests/dispatch.ts'
 import { decodeMessage } from '../requests/nested-messages.ts'
@@ -64,12 +64,18 @@ export class ClientSessions {
     return caps !== undefined && mayRead(caps, requester, service)
   }
 
+  #maySeeFs(session: ClientSession, fsName: string): boolean {
+    const requester = this.#requesters.get(session)
+    const caps = requester && parseMonCaps(requester.caps['mon'])
+    return caps !== undefined && maySeeFileSystem(caps, fsName, requester)
+  }
+
   #onSubscribe(session: ClientSession, body: pb.MonSubscribe): void {
     for (const { what, start, onetime } of body.what.slice(0, 16)) {
       // As in Ceph, a denied subscription is silently ignored (a version query reports the error). Any authenticated client may subscribe
       // to the monmap and the configuration.
       if (what !== 'monmap' && what !== 'config' && !this.mayRead(session, topicService(what ?? ''))) continue
-      this.#host.subscriptions.subscribe(session, what ?? '', start ?? 0, onetime ?? false)
+      this.#host.subscriptions.subscribe(session, what ?? '', start ?? 0, onetime ?? false, (fsName) => this.#maySeeFs(session, fsName))
     }
     const context = this.#host.readable()
     if (context) this.#host.subscriptions.pushTo(session, context)

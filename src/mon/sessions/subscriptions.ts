@@ -8,6 +8,7 @@ import type { ClientSession } from './client-session.ts'
 interface Subscription {
   start: number
   readonly onetime: boolean
+  readonly maySeeFs: ((fsName: string) => boolean) | undefined
 }
 
 const TOPICS_PER_SESSION_MAX = 16
@@ -28,11 +29,11 @@ export class Subscriptions {
     return this.#services.get(topic)
   }
 
-  subscribe(session: ClientSession, topic: string, start: number, onetime: boolean): void {
+  subscribe(session: ClientSession, topic: string, start: number, onetime: boolean, maySeeFs?: (fsName: string) => boolean): void {
     if (!this.#services.has(topic)) return
     let topics = this.#sessions.get(session)
     if (!topics) this.#sessions.set(session, (topics = new Map()))
-    if (topics.size < TOPICS_PER_SESSION_MAX || topics.has(topic)) topics.set(topic, { start, onetime })
+    if (topics.size < TOPICS_PER_SESSION_MAX || topics.has(topic)) topics.set(topic, { start, onetime, maySeeFs })
     this.#waiting.add(session)
   }
   /** Gives a session priority, because it has reported something that will change a map. */
@@ -70,7 +71,7 @@ export class Subscriptions {
     const service = this.#services.get(topic)
     for (let sent = 0; sent < MESSAGES_PER_PUSH_MAX && session.pendingBytes < UNSENT_BYTES_MAX && !session.closed; sent++) {
       if (subscription.start > (service?.versions?.(topic).newest ?? 0) && subscription.start > 0) return
-      const next = service?.publish?.(topic, subscription.start, session.peer, context)
+      const next = service?.publish?.(topic, subscription.start, session.peer, context, subscription.maySeeFs)
       if (!next || next.next <= subscription.start) return
       session.send(next.type, next.body)
       this.#waiting.delete(session)

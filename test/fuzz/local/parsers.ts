@@ -3,19 +3,20 @@
 import assert from 'node:assert/strict'
 import { hash } from 'node:crypto'
 import { join } from 'node:path'
+import { MgrCaps, reviewMgrCaps } from '../../../src/base/caps/mgr.ts'
 import { UsageError } from '../../../src/base/errors.ts'
 import {
   mdsAccess,
-  mdsCapsProblem,
   Options,
   OsdCaps,
-  osdCapsProblem,
   parseConf,
   parseEntity,
   parseJsonFile,
   parseMonHosts,
   parseNetwork,
   parsePgId,
+  reviewMdsCaps,
+  reviewOsdCaps,
   textOf,
 } from '../../../src/base/mod.ts'
 import { parseAuthorizedKeys } from '../../../src/cephfs/sftp/keys.ts'
@@ -24,7 +25,7 @@ import { parseServerArguments } from '../../../src/cli/server/arguments.ts'
 import { serverSettings } from '../../../src/cli/server/settings.ts'
 import { parseVariableFile } from '../../../src/cli/server/variables.ts'
 import { parseServiceArguments } from '../../../src/cli/service/arguments.ts'
-import { mayRun, monCapsProblem, parseMonCaps } from '../../../src/mon/core/auth/caps.ts'
+import { mayRun, parseMonCaps, reviewMonCaps } from '../../../src/mon/core/auth/caps.ts'
 import { formatToken, parseToken } from '../../../src/mon/core/machines/token-text.ts'
 import { cephKeyOf, formatKey, formatKeyring, parseKeyring } from '../../../src/msg/mod.ts'
 import { parseImageSpec, parsePskFile } from '../../../src/rbd/mod.ts'
@@ -62,9 +63,9 @@ export const capabilities = textTarget({
     (text) => {
       const caps = parseMonCaps(text)
       if (caps) mayRun(caps, { prefix: 'osd pool create', permission: 'rw' }, { host, args: { pool: `${'t'.repeat(2000)}!`, size: 3 } })
-      return monCapsProblem(text) === undefined
+      return reviewMonCaps(text).problem === undefined
     },
-    'allow rwx network 10.0.0.0/8, profile rbd; allow service osd r',
+    'allow rwx network 10.0.0.0/8, profile rbd; allow service osd r, allow r fsname=a',
     'allow command "osd pool create" with pool regex "(t+|u{1,9})[0-9]*" size=3 name prefix a',
   ],
   osd: [
@@ -78,15 +79,23 @@ export const capabilities = textTarget({
         host,
         applications: { cephfs: '{"data":"a"}' },
       })
-      return osdCapsProblem(text) === undefined
+      return reviewOsdCaps(text).problem === undefined
     },
     'allow rwx pool=a namespace=b* object_prefix c network ::1/128, profile rbd pool=a',
     "allow class-read object_prefix 'a', allow rw tag cephfs data=a; allow class lock get_info",
   ],
+  mgr: [
+    (text) => {
+      new MgrCaps(text).allows({ prefix: 'rbd task list', permission: 'r', module: 'rbd_support', host, args: { pool: 'a' } })
+      return reviewMgrCaps(text).problem === undefined
+    },
+    'profile rbd pool=a namespace regex "b+" network 10.0.0.0/8, allow module volumes with vol_name prefix a rw; allow service pg r',
+    'allow command "rbd task list" with pool=a, allow rwx',
+  ],
   mds: [
     (text) => {
       mdsAccess(text, 'a', host)?.mayEver(1, ['a', 'b'] as never)
-      return mdsCapsProblem(text) === undefined
+      return reviewMdsCaps(text).problem === undefined
     },
     'allow rwps fsname=a path=/a/b uid=1 gids=1,2 network 10.0.0.0/8, allow r path="/c" root_squash',
   ],

@@ -5,13 +5,13 @@ import {
   isInNetwork,
   mayCommandMds,
   mdsAccess,
-  mdsCapsProblem,
   type NetworkRange,
   OsdCaps,
-  osdCapsProblem,
   parseNetwork,
+  reviewMdsCaps,
+  reviewOsdCaps,
 } from '../../../src/base/mod.ts'
-import { mayAll, mayRead, mayReport, mayRun, monCapsProblem, parseMonCaps } from '../../../src/mon/core/auth/caps.ts'
+import { mayAll, mayRead, mayReport, mayRun, parseMonCaps, reviewMonCaps } from '../../../src/mon/core/auth/caps.ts'
 
 /** POOL[/NAMESPACE][:OBJECT] RIGHTS, a class method as NAME.METHOD (writing: NAME.METHOD!). */
 function osd(caps: string, asked: string, host = '10.1.2.3'): boolean {
@@ -87,10 +87,13 @@ describe('osd caps', () => {
     ['allow profile osd', '', 'p r, p w, p c.m'],
     ['profile mds, profile mon, profile admin', '', 'p r, p w, p c.m'],
     ['profile osd, allow r', 'p r', 'p w'],
+    ['profile nobody pool=p, profile constructor', '', 'p r, p w, p c.m'],
+    ['profile=rbd pool=a', 'a rw', 'b r'],
+    ['allow rw tag cephfs data=all', 'tagged rw', 'p r'],
     ['profile rbd network 10.0.0.0/8', 'p rw', ''],
     ['profile rbd network 11.0.0.0/8', '', 'p r, p:rbd_children c.m'],
   ])('%s', (caps, allowed, denied) => {
-    expect(osdCapsProblem(caps)).toBeUndefined()
+    expect(reviewOsdCaps(caps).problem).toBeUndefined()
     for (const asked of allowed.split(', ').filter(Boolean)) expect(`${asked}: ${osd(caps, asked)}`).toBe(`${asked}: true`)
     for (const asked of denied.split(', ').filter(Boolean)) expect(`${asked}: ${osd(caps, asked)}`).toBe(`${asked}: false`)
   })
@@ -113,12 +116,11 @@ describe('osd caps', () => {
     ['allow class a class b', 'b'],
     ['deny *', 'deny *'],
     ['allow * = 3', '= 3'],
-    ['profile nobody', 'nobody'],
     ['profile', ''],
     ['profile rbd rw', 'rw'],
     ['allow auid 12 r', 'auid 12 r'],
   ])('refuses %s', (caps, stop) => {
-    expect(osdCapsProblem(caps)).toBe(`osd capability parse failed, stopped at '${stop}' of '${caps}'`)
+    expect(reviewOsdCaps(caps).problem).toBe(`osd capability parse failed, stopped at '${stop}' of '${caps}'`)
     for (const asked of ['p r', 'p w', 'p c.m', 'p c.m!']) expect(osd(caps, asked)).toBe(false)
   })
   it('wants one grant for what is read and written, and any for the methods that are called', () => {
@@ -164,7 +166,17 @@ describe('mon caps', () => {
     ['profile simple-rados-client', 'osd tree:r', 'osd pool selfmanaged-snap rm:rw, osd pool create:rw'],
     ['allow profile osd', 'osd crush create-or-move:rw, config get:r', 'osd out:rw, auth get:r'],
     ['profile role-definer', 'auth get-or-create:rw, auth ls:r, status:r', 'osd tree:r, osd out:rw'],
-    ['profile crash', '', 'status:r'],
+    ['profile crash', 'status:r', 'osd tree:r'],
+    ['profile read-only', 'status:r, osd tree:r', 'osd out:rw, auth get:r, config-key get:r'],
+    ['profile read-write', 'osd out:rw', 'auth get:r, config-key get:r'],
+    ['profile nobody, profile constructor, allow service nowhere *', '', 'status:r, osd tree:r'],
+    ['allow service fs rw', 'fs ls:r, fs fail:rw', 'fs dump:r, mds stat:r, fs authorize:rw'],
+    ['allow * fsname=a', 'osd out:rw, fs ls:r', 'config-key get:r'],
+    [
+      'allow command "osd blocklist"',
+      'osd blocklist rm:rw, osd blocklist range add:rw, osd blocklist range rm:rw',
+      'osd blocklist clear:rw',
+    ],
     ['profile bootstrap-osd', 'osd tree:r', 'auth get-or-create:rw'],
     ['allow r network 10.0.0.0/8', '', 'osd tree:r'],
     ['allow rwx', '', 'config-key get:r, config-key set:rw, config-key dump:r'],
@@ -173,7 +185,7 @@ describe('mon caps', () => {
     ['allow rw, allow service config-key rw', 'config-key set:rw', ''],
     ['profile osd', '', 'config-key get:r, config-key ls:r, config-key dump:r'],
   ])('%s', (caps, allowed, denied) => {
-    expect(monCapsProblem(caps)).toBeUndefined()
+    expect(reviewMonCaps(caps).problem).toBeUndefined()
     for (const command of allowed.split(', ').filter(Boolean)) expect(`${command} ${may(caps, command)}`).toBe(`${command} true`)
     for (const command of denied.split(', ').filter(Boolean)) expect(`${command} ${may(caps, command)}`).toBe(`${command} false`)
   })
@@ -252,7 +264,6 @@ describe('mon caps', () => {
     'nonsense',
     'allow',
     'allow rq',
-    'allow service nowhere r',
     'allow service osd',
     'allow command',
     'allow command "a" with',
@@ -261,11 +272,13 @@ describe('mon caps', () => {
     'allow command "a" with b regex "(?=a)a"',
     'allow command "a" with b=1 b=2',
     'allow r network x',
-    'profile nobody',
+    'allow service osd r fsname=a',
+    'profile rbd fsname=a',
+    'allow r fsname=a fsname=b',
     'allow r pool=x',
     'allow r allow w',
   ])('refuses %s', (text) => {
-    expect(monCapsProblem(text)).toMatch(/^mon capability parse failed/)
+    expect(reviewMonCaps(text).problem).toMatch(/^mon capability parse failed/)
     expect(parseMonCaps(text)).toBeUndefined()
   })
 })
@@ -313,7 +326,7 @@ describe('mds caps', () => {
     ['allow * uid=0', '9 w /', ''],
     ['', '', '0 r /'],
   ])('%s', (caps, allowed, refused) => {
-    expect(mdsCapsProblem(caps)).toBeUndefined()
+    expect(reviewMdsCaps(caps).problem).toBeUndefined()
     const questions = (list: string): string[] => list.split(', ').filter((question) => question !== '')
     expect(questions(allowed).filter((question) => !may(caps, question))).toEqual([])
     expect(questions(refused).filter((question) => may(caps, question))).toEqual([])
@@ -331,7 +344,7 @@ describe('mds caps', () => {
     'allow r path',
     'allow r,',
   ])('refuses %s', (caps) => {
-    expect(mdsCapsProblem(caps)).toMatch(/^mds capability parse failed/)
+    expect(reviewMdsCaps(caps).problem).toMatch(/^mds capability parse failed/)
     expect(mdsAccess(caps, 'fs')).toBeUndefined()
   })
   it('allows MDS commands only with full permissions on every path', () => {

@@ -70,7 +70,7 @@ describe('auth', () => {
     expect((await authorize('/', 'r', '/bar', 'rw')).text).toMatch(/^\[client\.fs\]\n\tkey = /)
     expect((await json('auth get', { entity: 'client.fs' }))[0].caps).toEqual({
       mds: 'allow r fsname=a, allow rw fsname=a path=/bar',
-      mon: 'allow r',
+      mon: 'allow r fsname=a',
       osd: 'allow rw tag cephfs data=a',
     })
     expect(await authorize('/', 'r')).toMatchObject({ rc: 0, outs: 'no update for caps of client.fs' })

@@ -7,6 +7,7 @@ import type { Command, CommandRequest, CommandResult, MonContext } from '../comm
 import { ageText, bytesText, countText, percent, textTable } from '../common/text.ts'
 import { fsSummaryJson, fsSummaryText } from '../fsmap/dump.ts'
 import type { FsMapService } from '../fsmap/service.ts'
+import { visiblePart } from '../fsmap/visible.ts'
 import { type Health, type HealthService, healthJson } from '../health/service.ts'
 import type { OsdMapService } from '../osdmap/service.ts'
 import { progressJson, progressLines } from '../pgmap/progress.ts'
@@ -18,7 +19,7 @@ import { statusSection } from '../upgrade/survey.ts'
 export interface StatusSources {
   readonly osdmap: OsdMapService
   readonly pgmap: PgMapService
-  readonly fsmap: FsMapService
+  readonly fsmap: Pick<FsMapService, 'map'>
   readonly health: HealthService
   readonly servicemap: ServiceMapService
   readonly upgrades: Upgrades
@@ -382,7 +383,11 @@ export function statusCommands(sources: StatusSources): Command[] {
       description: 'show cluster status',
       args: [],
       permission: 'r',
-      run: (request, context) => answer(request, statusJson(sources, context), () => statusText(sources, context)),
+      run: (request, context) => {
+        const { map } = sources.fsmap
+        const shown = { ...sources, fsmap: { map: map && visiblePart(map, request.maySeeFs) } }
+        return answer(request, statusJson(shown, context), () => statusText(shown, context))
+      },
     },
     {
       prefix: 'df',

@@ -113,6 +113,7 @@ export interface MonService {
     start: number,
     subscriber: EntityName,
     context: MonContext,
+    maySeeFs?: (fsName: string) => boolean,
   ): { type: MessageName; body: object; next: number } | undefined
 
   /** Exports in-memory state for a monitor that has just joined the quorum. `importMemory` merges it, and newer reports take precedence. */
@@ -129,6 +130,10 @@ export interface CommandRequest {
   readonly speaksCeph?: boolean
   /** Whether the caller's capabilities allow another command, with the same arguments. Absent for the monitor's own calls. */
   readonly may?: (prefix: string) => boolean
+  /** Whether the caller may see a file system. Absent for the monitor's own calls. */
+  readonly maySeeFs?: (fsName: string) => boolean
+  /** Whether the caller may run this command on a file system, or on all of them if the name is undefined. */
+  readonly mayRunOnFs?: (fsName: string | undefined) => boolean
 }
 export interface CommandResult {
   readonly rc: number // 0 or negative errno

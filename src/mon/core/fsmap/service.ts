@@ -9,6 +9,7 @@ import type { Command, DaemonMessage, DaemonReply, MonContext, MonService, Store
 import type { OsdMapService } from '../osdmap/service.ts'
 import { MdsBeacons } from './beacons.ts'
 import { type MdsMetadata, PendingFsMap } from './pending.ts'
+import { visiblePart } from './visible.ts'
 
 export class FsMapService implements MonService {
   readonly name = 'fsmap'
@@ -153,10 +154,16 @@ export class FsMapService implements MonService {
     const epoch = this.#map?.epoch ?? 0
     return { newest: epoch, oldest: epoch }
   }
-  publish(_topic: string, start: number): { type: 'FsMaps'; body: pb.FsMaps.$Properties; next: number } | undefined {
+  publish(
+    _topic: string,
+    start: number,
+    _subscriber: string,
+    _context: MonContext,
+    maySeeFs?: (fsName: string) => boolean,
+  ): { type: 'FsMaps'; body: pb.FsMaps.$Properties; next: number } | undefined {
     const map = this.#map
     if (!map || start > map.epoch) return undefined
-    return { type: 'FsMaps', body: { map: map.toPb() }, next: map.epoch + 1 }
+    return { type: 'FsMaps', body: { map: visiblePart(map, maySeeFs).toPb() }, next: map.epoch + 1 }
   }
 }
 

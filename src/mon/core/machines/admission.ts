@@ -4,7 +4,7 @@
 // - A machine receives only the keys of its own daemons. The monitors' key is sent only by `join`, to a machine that runs a monitor.
 // - A machine that is admitted but never confirms that it has saved the reply (`update`) is removed again.
 import { DAEMON_CAPS, equalBytes, fromUtf8, machineEntity, requireFormat, SepiolaError, utf8 } from '../../../base/mod.ts'
-import type { Entity } from '../auth/service.ts'
+import type { Entity } from '../auth/entities.ts'
 import { invalid, mapOf, missing, text } from '../commands/args.ts'
 import { committed } from '../common/command-output.ts'
 import type { CommandRequest, CommandResult, MonContext } from '../common/service.ts'

@@ -1,6 +1,7 @@
 // The services that the machine service depends on. Its changes to several services are committed atomically, in one Paxos value.
 import { EMPTY_BYTES, errorCodeOf, fromUtf8, hostPort, SepiolaError } from '../../../base/mod.ts'
-import type { AuthService, Entity, KeyringCodec } from '../auth/service.ts'
+import type { Entity, KeyringCodec } from '../auth/entities.ts'
+import type { AuthService } from '../auth/service.ts'
 import type { MonMapService } from '../cluster/monmap.ts'
 import type { Command, CommandRequest, MonContext } from '../common/service.ts'
 import type { OsdMapService } from '../osdmap/service.ts'

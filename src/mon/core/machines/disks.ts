@@ -5,7 +5,7 @@
 // - Either change is one commit and gives the OSD a new key, so that the old disk, or a copy of it, can no longer join.
 // - Repeating a change has no further effect.
 import { DAEMON_CAPS, equalBytes, SepiolaError } from '../../../base/mod.ts'
-import type { Entity } from '../auth/service.ts'
+import type { Entity } from '../auth/entities.ts'
 import { invalid, mapOf, missing, text } from '../commands/args.ts'
 import { answer, committed, table } from '../common/command-output.ts'
 import type { CommandRequest, CommandResult, MonContext } from '../common/service.ts'

@@ -49,7 +49,7 @@ function merge(grants: readonly string[], fs: string, parts: readonly PathGrant[
 /** Splits only before a keyword, because gid lists also contain commas. */
 const split = (caps = ''): string[] => (caps === '' ? [] : caps.split(/[,;]\s*(?=allow\b|profile\b)/).map((grant) => grant.trim()))
 
-export function fsAuthorizeCommand(auth: AuthService, fsmap: FsMapService): Command {
+export function fsAuthorizeCommand(auth: AuthService, fsmap: FsMapService, format: () => number): Command {
   const run = (request: CommandRequest, context: MonContext): CommandResult => {
     const given = textArg(request, 'filesystem') ?? ''
     const fs = given === 'all' ? '*' : given
@@ -63,19 +63,26 @@ export function fsAuthorizeCommand(auth: AuthService, fsmap: FsMapService): Comm
     const at = osd.findIndex((grant) => grant === `allow r${tag}` || grant === `allow rw${tag}`)
     if (at < 0) osd.push(`allow ${writes ? 'rw' : 'r'}${tag}`)
     else if (writes) osd[at] = `allow rw${tag}`
+    // The previous release cannot read `fsname` in a monitor capability.
+    const maps = format() >= 3 ? where(fs, '/') : ''
+    const mon = split(known?.caps['mon'])
+    if (!mon.some((grant) => grant.replace(/^allow (rw?x?|\*|all)/, '') === maps)) mon.push(`allow r${maps}`)
     const caps = {
       ...known?.caps,
       mds: merge(split(known?.caps['mds']), fs, parts).join(', '),
-      mon: known?.caps['mon'] || 'allow r',
+      mon: mon.join(', '),
       osd: osd.join(', '),
     }
     if (known && Object.entries(caps).every(([service, text]) => known.caps[service] === text)) {
       return { rc: 0, outs: `no update for caps of ${entity}`, out: '' }
     }
     const args = { ...request.args, entity, caps: Object.entries(caps).flat() }
-    const prefix = known ? 'auth caps' : 'auth get-or-create'
-    const command = auth.commands?.find((one) => one.prefix === prefix) as Command
-    return command.run({ ...request, args }, context)
+    const runAuth = (prefix: string): CommandResult => {
+      const command = auth.commands?.find((one) => one.prefix === prefix) as Command
+      return command.run({ ...request, args }, context)
+    }
+    const result = runAuth(known ? 'auth caps' : 'auth get-or-create')
+    return result.rc === 0 ? { ...result, out: runAuth('auth get').out } : result
   }
   return {
     prefix: 'fs authorize',

@@ -6,6 +6,7 @@ import type { Command, CommandRequest, CommandResult, MonContext } from '../../c
 import { bytesText, textTable } from '../../common/text.ts'
 import { fsJson, fsMapJson, fsMapText, fsText } from '../../fsmap/dump.ts'
 import type { FsMapService } from '../../fsmap/service.ts'
+import { visiblePart } from '../../fsmap/visible.ts'
 import type { PendingMap } from '../../osdmap/pending.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
 import type { PgMapService } from '../../pgmap/service.ts'
@@ -21,9 +22,16 @@ const DATA_PG_NUM = 16
 
 type PoolFields = NonNullable<ReturnType<PendingMap['pool']>>
 
-export function fsMapOf(fsmap: FsMapService): FSMap {
+/** Returns the committed map. If a request is given, the map has only the file systems that its sender may see. */
+export function fsMapOf(fsmap: FsMapService, request?: CommandRequest): FSMap {
   if (!fsmap.map) throw new SepiolaError('EAGAIN', 'the cluster has no FSMap yet')
-  return fsmap.map
+  return visiblePart(fsmap.map, request?.maySeeFs)
+}
+/** @throws SepiolaError EPERM if the caller's capabilities name other file systems. An undefined name stands for all file systems. */
+export function requireFsAccess(request: CommandRequest, fsName: string | undefined): void {
+  if (request.mayRunOnFs?.(fsName) !== false) return
+  const what = fsName === undefined ? 'all file systems' : `'${fsName}'`
+  throw new SepiolaError('EPERM', `Permission denied: ${what}; the monitor capabilities of ${request.who} name other file systems`)
 }
 
 export function fsCommands(fsmap: FsMapService, osdmap: OsdMapService, pgmap: PgMapService): Command[] {
@@ -39,6 +47,11 @@ export function fsCommands(fsmap: FsMapService, osdmap: OsdMapService, pgmap: Pg
   const change = (prefix: string, description: string, args: string[], run: Command['run']): Command => ({
     ...read(prefix, description, args, run),
     permission: 'rw',
+    run: (request, context) => {
+      const nameArg = args.find((name) => ['fs_name', 'vol_name', 'name'].includes(name))
+      requireFsAccess(request, nameArg && text(request, nameArg))
+      return bind(run)(request, context)
+    },
   })
   return [
     change('fs new', 'make new filesystem using named pools <metadata> and <data>', ['fs_name', 'metadata', 'data', 'force?'], fs.create),
@@ -169,14 +182,14 @@ class FsCommands {
     )
   }
   listVolumes(request: CommandRequest): CommandResult {
-    const names = fsMapOf(this.#fsmap).filesystems.map(({ name }) => ({ name }))
+    const names = fsMapOf(this.#fsmap, request).filesystems.map(({ name }) => ({ name }))
     return answer(request, names, JSON.stringify(names, undefined, 4))
   }
 
   // ---- show
 
   list(request: CommandRequest): CommandResult {
-    const rows = fsMapOf(this.#fsmap).filesystems.map((fs) => ({
+    const rows = fsMapOf(this.#fsmap, request).filesystems.map((fs) => ({
       name: fs.name,
       metadata_pool: this.#poolName(fs.metadataPool),
       metadata_pool_id: fs.metadataPool,
@@ -190,18 +203,18 @@ class FsCommands {
     )
   }
   get(request: CommandRequest): CommandResult {
-    const map = fsMapOf(this.#fsmap)
+    const map = fsMapOf(this.#fsmap, request)
     const name = text(request, 'fs_name')
     const fs = map.fsByName(name)
     if (!fs) throw missing(`filesystem '${name}' not found`)
     return answer(request, fsJson(map, fs), () => fsText(map, fs))
   }
   dump(request: CommandRequest): CommandResult {
-    const map = fsMapOf(this.#fsmap)
+    const map = fsMapOf(this.#fsmap, request)
     return answer(request, fsMapJson(map), () => fsMapText(map), `dumped fsmap epoch ${map.epoch}`)
   }
   status(request: CommandRequest): CommandResult {
-    const map = fsMapOf(this.#fsmap)
+    const map = fsMapOf(this.#fsmap, request)
     const wanted = textArg(request, 'fs')
     const shown = map.filesystems.filter((fs) => wanted === undefined || fs.name === wanted)
     if (wanted !== undefined && shown.length === 0) throw missing(`Filesystem not found: ${wanted}`)

@@ -5,7 +5,7 @@ import type { Command, CommandRequest, CommandResult, MonContext } from '../../c
 import { fsMapJson, fsMapText, fsSummaryText } from '../../fsmap/dump.ts'
 import type { FsMapService } from '../../fsmap/service.ts'
 import { invalid, missing, text } from '../args.ts'
-import { fsMapOf } from './file-systems.ts'
+import { fsMapOf, requireFsAccess } from './file-systems.ts'
 
 export function mdsCommands(fsmap: FsMapService): Command[] {
   return [
@@ -15,7 +15,7 @@ export function mdsCommands(fsmap: FsMapService): Command[] {
       args: [],
       permission: 'r',
       run: (request) => {
-        const map = fsMapOf(fsmap)
+        const map = fsMapOf(fsmap, request)
         return answer(request, { fsmap: fsMapJson(map), mdsmap_first_committed: 1, mdsmap_last_committed: map.epoch }, () =>
           fsSummaryText(map),
         )
@@ -27,7 +27,7 @@ export function mdsCommands(fsmap: FsMapService): Command[] {
       args: [],
       permission: 'r',
       run: (request) => {
-        const map = fsMapOf(fsmap)
+        const map = fsMapOf(fsmap, request)
         return answer(request, fsMapJson(map), () => fsMapText(map), `dumped fsmap epoch ${map.epoch}`)
       },
     },
@@ -74,7 +74,7 @@ function daemonOf(map: RankLookup & { daemons: readonly MdsInfo[] }, word: strin
 }
 
 function metadata(fsmap: FsMapService, request: CommandRequest): CommandResult {
-  const map = fsMapOf(fsmap)
+  const map = fsMapOf(fsmap, request)
   const who = textArg(request, 'who')
   const show = (mds: MdsInfo): object => ({ name: mds.name, ...fsmap.metadata(mds.name) })
   if (who === undefined) {
@@ -96,6 +96,7 @@ function fail(fsmap: FsMapService, request: CommandRequest, context: MonContext)
     if (role?.fs.failed.includes(role.rank)) return committed(`failed mds rank ${role.rank}`)
     throw missing(`MDS '${who}' does not exist, or is not up`)
   }
+  requireFsAccess(request, fsmap.pending.filesystems.find(({ fscid }) => fscid === mds.fscid)?.name)
   context.clog('info', `mds.${mds.name} marked failed by ${request.who}`)
   fsmap.removeDaemon(mds, context)
   fsmap.fillRanks(context)
@@ -108,6 +109,7 @@ function repaired(fsmap: FsMapService, request: CommandRequest, context: MonCont
   const role = roleOf(fsmap.pending, word)
   if (!role) throw invalid(`invalid MDS role '${word}': expected RANK or FILESYSTEM:RANK of an existing file system, such as cephfs:0`)
   const { fs, rank } = role
+  requireFsAccess(request, fs.name)
   if (!fs.damaged.includes(rank)) return committed(`nothing to do: rank is not damaged`)
   const failed = [...new Set([...fs.failed, rank])].sort((a, b) => a - b)
   fsmap.pending.editFs(fs.fscid, { damaged: fs.damaged.filter((r) => r !== rank), failed })
