@@ -23,5 +23,11 @@ export const control = {
   clientIdent: struct({ addrs, dialled: addr, ...ident }),
   serverIdent: struct({ addrs, ...ident }),
   identMissingFeatures: bits64,
+  /** `attempt` counts the reconnections of a session, and `received` is the number of the last message that the client has. */
+  sessionReconnect: struct({ addrs, clientCookie: bits64, serverCookie: bits64, sequence: u64, attempt: u64, received: u64 }),
   sessionReset: bool,
+  /** The attempt that the client must exceed. */
+  sessionRetry: u64,
+  /** The number of the last message that the server has. */
+  sessionReconnectOk: u64,
 }

@@ -33,13 +33,13 @@ function readSegments(preamble: Preamble, reader: Reader, large?: LargeFrame): F
   if (head.length > 0) check(head, reader.u32())
   if (preamble.segments === 1) return { tag, head, front: EMPTY_BYTES, data: EMPTY_BYTES }
   const front = reader.raw(preamble.front)
-  reader.skip(preamble.middle)
+  const middle = preamble.middle === 0 ? undefined : reader.raw(preamble.middle)
   const data = large?.whole ?? (preamble.data === 0 ? EMPTY_BYTES : reader.raw(preamble.data))
   if (!isComplete(reader.u8())) return undefined
   check(front, reader.u32())
-  reader.skip(4)
+  check(middle ?? EMPTY_BYTES, reader.u32())
   check(data, reader.u32(), large?.crc)
-  return { tag, head, front, data, sums: large?.coming.sums }
+  return { tag, head, front, middle, data, sums: large?.coming.sums }
 }
 
 /** The state of a frame with a large data segment, after the preceding segments have arrived. */
@@ -95,6 +95,7 @@ export class CrcMode implements Framing {
       if (frame.head.length > 0) buffer.raw(frame.head).u32(segmentSum(frame.head))
       if (segments === 1) continue
       buffer.raw(frame.front)
+      if (frame.middle) buffer.raw(frame.middle)
       let dataSum = 0
       for (const piece of frame.data) {
         dataSum = crc32c(piece, dataSum)
@@ -106,8 +107,7 @@ export class CrcMode implements Framing {
         }
       }
       buffer.u8(COMPLETE).u32(segmentSum(frame.front))
-      if (segments === 4) buffer.u32(segmentSum(EMPTY_BYTES)).u32(~dataSum)
-      else buffer.zeros(8)
+      buffer.u32(segments > 2 ? segmentSum(frame.middle ?? EMPTY_BYTES) : 0).u32(segments > 3 ? ~dataSum : 0)
     }
     chunks.push(buffer.finish(start))
     return chunks

@@ -16,17 +16,21 @@ export const Tag = {
   identMissingFeatures: 10,
   sessionReconnect: 11,
   sessionReset: 12,
+  sessionRetry: 13,
+  sessionReconnectOk: 15,
   message: 17,
   keepalive: 18,
   keepaliveAck: 19,
   ack: 20,
 } as const
 
-/** Only message frames have more than a head. No client message uses the third segment, so it is skipped on input and never sent. */
+/** Only message frames have more than a head. */
 export interface Frame<Data = Uint8Array> {
   readonly tag: number
   readonly head: Uint8Array
   readonly front: Uint8Array
+  /** The third segment, which few messages have. */
+  readonly middle?: Uint8Array | undefined
   readonly data: Data
   /** The XXH32 of each 4 KiB of data, if the data was received into its own buffer. */
   readonly sums?: Uint32Array | undefined
@@ -86,13 +90,15 @@ export function readPreamble(bytes: Uint8Array, bytesMax: number): Preamble {
 }
 
 /** @returns the number of segments. Trailing empty segments are omitted. */
-export function writePreamble(writer: Writer, { tag, head, front }: Frame<Chunks>, dataBytes: number): number {
-  const segments = dataBytes > 0 ? 4 : front.length > 0 ? 2 : 1
+export function writePreamble(writer: Writer, { tag, head, front, middle }: Frame<Chunks>, dataBytes: number): number {
+  const middleBytes = middle?.length ?? 0
+  const segments = dataBytes > 0 ? 4 : middleBytes > 0 ? 3 : front.length > 0 ? 2 : 1
   const start = writer.length
   writer.u8(tag).u8(segments).u32(head.length).u16(8)
   writer.u32(front.length).u16(segments > 1 ? 8 : 0)
-  if (segments === 4) writer.u32(0).u16(8).u32(dataBytes).u16(4096).u16(0)
-  else writer.zeros(14)
+  writer.u32(middleBytes).u16(segments > 2 ? 8 : 0)
+  writer.u32(dataBytes).u16(segments > 3 ? 4096 : 0)
+  writer.u16(0)
   writer.u32(sumFromZero(writer.finish(start)))
   return segments
 }

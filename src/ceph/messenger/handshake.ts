@@ -2,16 +2,20 @@
 //
 //   banner, HELLO <->    AUTH_REQUEST ->    (<- AUTH_REPLY_MORE, AUTH_REQUEST_MORE ->)    <- AUTH_DONE or AUTH_BAD_METHOD
 //   AUTH_SIGNATURE <->   CLIENT_IDENT ->    <- SERVER_IDENT                               (this line uses the negotiated mode)
+//
+// A client that continues a lossless session sends SESSION_RECONNECT instead of CLIENT_IDENT. The answer is SESSION_RECONNECT_OK, or
+// SESSION_RESET if the session has ended.
 import { createHmac, timingSafeEqual } from 'node:crypto'
 import { type Chunks, EMPTY_BYTES, equalBytes, errno, SepiolaError, utf8 } from '../../base/mod.ts'
 import type { Connection, Random } from '../../env/mod.ts'
 import type { ByteQueue } from '../../msg/mod.ts'
 import { type Authenticator, AuthMethod, type AuthResult, type AuthStep } from '../auth/types.ts'
-import { AddrKind, BadEncoding, type Codec, decode, encode, type Input, u16, type Value, Writer } from '../encoding/mod.ts'
+import { AddrKind, BadEncoding, bits64, type Codec, decode, encode, type Input, u16, type Value, Writer } from '../encoding/mod.ts'
 import type { CephPeer } from '../types.ts'
 import { bannerFeatures, control, FEATURES, LOSSY } from './control.ts'
 import { CrcMode } from './crc-mode.ts'
 import { type Frame, type FrameInput, type Framing, Tag } from './frames.ts'
+import type { Reconnection, SessionDirectory, SessionStart } from './resumption.ts'
 import { CONNECTION_SECRET_BYTES, SecureMode } from './secure-mode.ts'
 
 export const Mode = { crc: 1, secure: 2 } as const
@@ -23,6 +27,7 @@ const FEATURES_REQUIRED = [2n, 21n, 28n, 57n, 59n].reduce((all, bit) => all | (1
 /** The maximum number of bytes that a peer may send before it has a session. */
 export const HANDSHAKE_BYTES_MAX = 128 << 10
 const AUTH_ATTEMPTS_MAX = 4
+const RECONNECT_ATTEMPTS_MAX = 4
 const AUTH_RETRY_MS = 50
 /** The time that a v1 client is given to follow the redirect and disconnect. */
 const REDIRECT_WAIT_MS = 2000
@@ -39,6 +44,8 @@ export interface HandshakeTerms {
   readonly also?: Pick<HandshakeTerms, 'self' | 'auth'> | undefined
   /** Builds the reply to a messenger v1 client. */
   readonly v1Redirect?: ((client: Connection['remote']) => Uint8Array) | undefined
+  /** Present if the daemon's sessions are lossless. */
+  readonly lossless?: SessionDirectory | undefined
   readonly random: Random
   onRefused(why: string): void
 }
@@ -47,10 +54,14 @@ export interface HandshakeResult {
   readonly peer: CephPeer
   readonly authResult: AuthResult
   readonly framing: Framing
+  /** How a lossless session begins or continues. */
+  readonly lossless: SessionStart | Reconnection | undefined
 }
 /** Yields 'bytes' to wait for more input, or a number of milliseconds to wait. */
 export type HandshakeSteps<T> = Generator<'bytes' | number, T, void>
 type Control = typeof control
+type Identified = Pick<HandshakeResult, 'peer' | 'lossless'>
+type ProvedPeer = Omit<CephPeer, 'nonce' | 'features'>
 
 export class Handshake {
   readonly #connection: Pick<Connection, 'write' | 'remote'>
@@ -82,10 +93,9 @@ export class Handshake {
     this.#send('hello', { kind: this.#terms.self.kind, peer: { kind: AddrKind.v2, nonce: 0, ...remote } })
     const proved = yield* this.#authenticate()
     yield* this.#exchangeSignatures(proved.sessionKey)
-    const { addrs, supported } = yield* this.#exchangeIdentities()
     const { name, globalId, caps, secret } = proved
-    const peer = { name, globalId, caps, secret, nonce: addrs[0]?.nonce ?? 0, remote, features: supported }
-    return { dialled: this.#terms.self, peer, authResult: proved, framing: this.#framing }
+    const identified = yield* this.#exchangeIdentities({ name, globalId, caps, secret, remote }, hello.peer.nonce)
+    return { dialled: this.#terms.self, authResult: proved, framing: this.#framing, ...identified }
   }
 
   *#exchangeBanners(): HandshakeSteps<void> {
@@ -155,23 +165,50 @@ export class Handshake {
     }
   }
 
-  *#exchangeIdentities(): HandshakeSteps<Value<Control['clientIdent']>> {
+  *#exchangeIdentities(proved: ProvedPeer, dialledNonce: number): HandshakeSteps<Identified> {
     let frame = yield* this.#frame()
-    if (frame.tag === Tag.sessionReconnect) {
-      this.#send('sessionReset', true)
+    for (let attempt = 0; frame.tag === Tag.sessionReconnect && attempt < RECONNECT_ATTEMPTS_MAX; attempt++) {
+      const continued = this.#reconnect(proved, dialledNonce, frame)
+      if (continued) return continued
       frame = yield* this.#frame()
     }
-    const ident = payloadOf('clientIdent', frame)
+    return this.#identify(proved, payloadOf('clientIdent', frame))
+  }
+
+  #reconnect(proved: ProvedPeer, dialledNonce: number, frame: Frame): Identified | undefined {
+    const { lossless, self } = this.#terms
+    if (!lossless) return void this.#send('sessionReset', true)
+    // A reset would tell the client that it was dropped. It must instead wait for the map that names this instance.
+    if (dialledNonce !== self.nonce) throw earlierInstance()
+    const { addrs, clientCookie, serverCookie, attempt, received } = payloadOf('sessionReconnect', frame)
+    const nonce = addrs[0]?.nonce ?? 0
+    const session = lossless.find({ ...proved, nonce })
+    if (session?.start.serverCookie !== serverCookie || session.start.clientCookie !== clientCookie)
+      return void this.#send('sessionReset', true)
+    if (attempt < session.attempt) return void this.#send('sessionRetry', session.attempt)
+    if (!session.canResendAfter(received))
+      throw new SepiolaError('EINVAL', `${proved.name} cannot continue its session after message ${received}, which is out of range`)
+    this.#send('sessionReconnectOk', session.inSeq)
+    return { peer: { ...proved, nonce, features: session.peer.features }, lossless: { attempt, received } }
+  }
+
+  #identify(proved: ProvedPeer, ident: Value<Control['clientIdent']>): Identified {
+    const { lossless, random } = this.#terms
     const { id, nonce } = this.#terms.self
     const missing = FEATURES_REQUIRED & ~ident.supported
     if (missing !== 0n) {
       this.#send('identMissingFeatures', missing)
       throw new SepiolaError('EOPNOTSUPP', 'the client is too old to decode the cluster maps; upgrade it to Ceph 14 or later')
     }
-    if (ident.dialled.nonce !== nonce) throw new SepiolaError('ESTALE', 'the client used the address of an earlier instance of this daemon')
+    if (ident.dialled.nonce !== nonce) throw earlierInstance()
+    const peer = { ...proved, nonce: ident.addrs[0]?.nonce ?? 0, features: ident.supported }
+    if (ident.sequence < (lossless?.find(peer)?.start.sequence ?? 0))
+      throw new SepiolaError('ESTALE', `${peer.name} has begun a session on a later connection`)
+    const start = lossless && { clientCookie: ident.cookie, serverCookie: decode(bits64, random.bytes(8)) | 1n, sequence: ident.sequence }
+    const policy = start ? { cookie: start.serverCookie } : { flags: LOSSY }
     // The client requires the address that it connected to, which differs from this daemon's if there is a proxy.
-    this.#send('serverIdent', { addrs: [ident.dialled], id, sequence: 1, supported: FEATURES, required: FEATURES_REQUIRED, flags: LOSSY })
-    return ident
+    this.#send('serverIdent', { addrs: [ident.dialled], id, sequence: 1, supported: FEATURES, required: FEATURES_REQUIRED, ...policy })
+    return { peer, lossless: start }
   }
 
   *#wait<T>(attempt: () => T | undefined): HandshakeSteps<T> {
@@ -196,6 +233,8 @@ export class Handshake {
     this.#connection.write(chunks)
   }
 }
+
+const earlierInstance = (): SepiolaError => new SepiolaError('ESTALE', 'the client used the address of an earlier instance of this daemon')
 
 function payloadOf<N extends keyof Control>(name: N, { tag, head }: Frame): Value<Control[N]> {
   if (tag !== Tag[name]) throw new BadEncoding(`expected the frame ${name}, but received tag ${tag}`)

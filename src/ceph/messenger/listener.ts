@@ -3,8 +3,9 @@ import { AssertionFailed, type Logger, type Options, optionWords, SepiolaError, 
 import type { Connection, Env, TimerHandle } from '../../env/mod.ts'
 import { ByteQueue, type OtherProtocol } from '../../msg/mod.ts'
 import { type Authenticator, AuthMethod } from '../auth/types.ts'
-import type { ServeCeph } from '../types.ts'
+import type { ServeCeph, ServeLosslessCeph } from '../types.ts'
 import { HANDSHAKE_BYTES_MAX, Handshake, type HandshakeResult, type HandshakeTerms, Mode, REJECT_DELAY_MS } from './handshake.ts'
+import { LosslessSessions } from './lossless-sessions.ts'
 import { OpenSession, type SessionHost } from './session.ts'
 
 const HANDSHAKE_TIMEOUT_MS = 10_000
@@ -18,12 +19,12 @@ export interface CephListenerOptions {
   readonly log: Logger
   readonly self: HandshakeTerms['self']
   readonly auth: Authenticator
-  readonly serve: ServeCeph
+  readonly serve: ServeCeph | { readonly lossless: ServeLosslessCeph }
   readonly v1Redirect?: HandshakeTerms['v1Redirect']
   /** Whether large data segments will be stored, as in the messenger option of the same name. */
   readonly dataStays?: boolean
   /** A second daemon on the same port, with its own nonce. */
-  readonly also?: Pick<CephListenerOptions, 'self' | 'auth' | 'serve'>
+  readonly also?: Pick<CephListenerOptions, 'self' | 'auth'> & { readonly serve: ServeCeph }
 }
 
 export class CephListener implements OtherProtocol {
@@ -31,6 +32,7 @@ export class CephListener implements OtherProtocol {
   readonly banner = utf8('ceph v')
   readonly #parts: CephListenerOptions
   readonly #host: SessionHost
+  readonly #serve: ServeCeph | LosslessSessions
   /** Oldest first. */
   readonly #handshakes = new Set<Connection>()
   /** Each session, with the function that checks its ticket. */
@@ -50,6 +52,16 @@ export class CephListener implements OtherProtocol {
           this.#warn(session.peer, (error instanceof SepiolaError ? error.message : error?.stack) ?? reason)
       },
     }
+    const { serve } = parts
+    this.#serve =
+      typeof serve === 'function'
+        ? serve
+        : new LosslessSessions({
+            timers: parts.env.timers,
+            log: parts.log,
+            retainedBytesMax: this.#host.queueBytesMax,
+            serve: serve.lossless,
+          })
   }
 
   accept(connection: Connection, first: Uint8Array): void {
@@ -99,6 +111,7 @@ export class CephListener implements OtherProtocol {
     this.#ticketCheck?.cancel()
     for (const connection of this.#handshakes) this.#cut(connection)
     for (const session of this.#sessions.keys()) session.close()
+    if (this.#serve instanceof LosslessSessions) this.#serve.close()
   }
 
   #cut(connection: Connection): void {
@@ -114,6 +127,7 @@ export class CephListener implements OtherProtocol {
       auth,
       also,
       v1Redirect,
+      lossless: this.#serve instanceof LosslessSessions ? this.#serve : undefined,
       random: env.random,
       methods: optionWords(options.get('auth_service_required')).map((word) => AuthMethod[word as keyof typeof AuthMethod]),
       modes: connection.mustEncrypt ? [Mode.secure] : modes,
@@ -123,15 +137,16 @@ export class CephListener implements OtherProtocol {
 
   #open(connection: Connection, input: ByteQueue, established: HandshakeResult): void {
     const { env, also } = this.#parts
-    const { serve } = established.dialled === also?.self ? also : this.#parts
+    const serve = established.dialled === also?.self ? also.serve : this.#serve
     const { isGood, wrapHandler: around } = established.authResult
     const session = new OpenSession(this.#host, connection, input, established)
     this.#sessions.set(session, isGood)
     if (isGood) this.#ticketCheck ??= env.timers.every(TICKET_CHECK_MS, () => this.#endExpired())
-    session.start(around?.(serve) ?? serve)
+    if (typeof serve === 'function') session.start(around?.(serve) ?? serve)
+    else session.start(() => serve.attach(session, established.lossless))
   }
 
-  /** Closes sessions whose ticket has expired. The client reconnects with its current ticket. */
+  /** Closes connections whose ticket has expired. The client reconnects with its current ticket. */
   #endExpired(): void {
     for (const [session, isGood] of this.#sessions) {
       if (isGood?.() === false) session.end('expired', new SepiolaError('ESTALE', `the ticket of ${session.peer.name} has expired`))

@@ -51,23 +51,24 @@ export class SecureMode implements Framing {
       if (third === 0) return { tag, head, front: EMPTY_BYTES, data: EMPTY_BYTES }
       const reader = new Reader(this.#open(body.subarray(second)))
       const front = reader.raw(padded(preamble.front)).subarray(0, preamble.front)
-      reader.skip(padded(preamble.middle))
+      const middle = preamble.middle === 0 ? undefined : reader.raw(padded(preamble.middle)).subarray(0, preamble.middle)
       const data = reader.raw(padded(preamble.data)).subarray(0, preamble.data)
-      if (isComplete(reader.u8())) return { tag, head, front, data }
+      if (isComplete(reader.u8())) return { tag, head, front, middle, data }
     }
   }
 
   write(frames: readonly Frame<Chunks>[]): Chunks {
     const out: Uint8Array[] = []
     for (const frame of frames) {
-      const { head, front, data } = frame
+      const { head, front, middle = EMPTY_BYTES, data } = frame
       const dataBytes = chunksLength(data)
       const first = new Writer(PREAMBLE_BYTES + INLINE_BYTES)
       const segments = writePreamble(first, frame, dataBytes)
       first.raw(head.subarray(0, INLINE_BYTES)).zeros(Math.max(0, INLINE_BYTES - head.length))
       this.#seal([first.finish()], out)
       if (head.length > INLINE_BYTES) this.#seal([head.subarray(INLINE_BYTES), paddingOf(head.length)], out)
-      if (segments > 1) this.#seal([front, paddingOf(front.length), ...data, paddingOf(dataBytes), EPILOGUE], out)
+      if (segments > 1)
+        this.#seal([front, paddingOf(front.length), middle, paddingOf(middle.length), ...data, paddingOf(dataBytes), EPILOGUE], out)
     }
     return out
   }

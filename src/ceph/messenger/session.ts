@@ -1,5 +1,5 @@
-// The session of a Ceph client after the handshake. Messages are delivered in order. All messages sent in one event-loop turn share one
-// write.
+// The connection of a Ceph client after the handshake, which is a lossy session or one stage of a lossless one. Messages are delivered in
+// order. All messages sent in one event-loop turn share one write.
 
 import {
   AssertionFailed,
@@ -13,7 +13,7 @@ import {
 } from '../../base/mod.ts'
 import type { Connection, Timers } from '../../env/mod.ts'
 import { type ByteQueue, ownData } from '../../msg/mod.ts'
-import { BadEncoding, Reader, Writer } from '../encoding/mod.ts'
+import { BadEncoding, decode, encode, Reader, u64, Writer } from '../encoding/mod.ts'
 import type { CephPeer, CephSession, CephSessionHandler, MessageKind, ServeCeph } from '../types.ts'
 import { PRIORITY } from './control.ts'
 import { type Frame, type Framing, LARGE_BYTES, PREAMBLE_BYTES, Tag } from './frames.ts'
@@ -23,6 +23,8 @@ const HEADER_BYTES = 41
 /** The message is complete and has no checksums of its own. */
 const HEADER_FLAGS = 3
 const FINISH_MS = 1000
+/** The number of messages after which a lossless session acknowledges them even if it has nothing to send. */
+const ACK_EVERY = 32
 const NO_DATA: Chunks = []
 /**
  * The size of the send buffer that all sessions share. A connection that cannot send its frames immediately keeps the buffer, and a new one
@@ -39,6 +41,15 @@ export interface SessionHost {
   ended(session: OpenSession, reason: EndReason | 'closed', error: Error | undefined): void
 }
 
+/** The state with which a connection continues a lossless session. */
+export interface Numbering {
+  /** The numbers of the last message received and of the last message that the client has. */
+  readonly inSeq: number
+  readonly outSeq: number
+  /** The client has every message up to `seq`. */
+  onAck(seq: number): void
+}
+
 export class OpenSession implements CephSession {
   readonly peer: CephPeer
   readonly #host: SessionHost
@@ -52,6 +63,9 @@ export class OpenSession implements CephSession {
   #isDrained = true
   #inSeq = 0
   #outSeq = 0
+  #numbering: Numbering | undefined
+  /** The last acknowledgement sent. */
+  #ackedSeq = 0
   #closed = false
   #paused = false
   #draining = false
@@ -72,6 +86,12 @@ export class OpenSession implements CephSession {
     connection.onClose = (error) => this.end('lost', error)
   }
 
+  /** Makes this connection part of a lossless session. Must precede the first message. */
+  continueFrom(numbering: Numbering): void {
+    this.#numbering = numbering
+    this.#inSeq = this.#ackedSeq = numbering.inSeq
+    this.#outSeq = numbering.outSeq
+  }
   start(serve: ServeCeph): void {
     try {
       this.#handler = serve(this)
@@ -84,17 +104,21 @@ export class OpenSession implements CephSession {
   get closed(): boolean {
     return this.#closed
   }
+  get inSeq(): number {
+    return this.#inSeq
+  }
   get pendingBytes(): number {
     return this.#queuedBytes + this.#connection.bufferedBytes
   }
 
-  send(kind: MessageKind, tid: number, front: Uint8Array, data: Chunks = NO_DATA, sent?: () => void): void {
+  send(kind: MessageKind, tid: number, front: Uint8Array, data: Chunks = NO_DATA, sent?: () => void, middle?: Uint8Array): void {
     if (this.#closed) return
     const header = new Writer(HEADER_BYTES)
     header.u64(++this.#outSeq).u64(tid)
     header.u16(kind.type).u16(PRIORITY).u16(kind.version).zeros(6).u64(this.#inSeq).u8(HEADER_FLAGS).u16(kind.compat).u16(0)
+    this.#ackedSeq = this.#inSeq
     if (sent) (this.#whenSent ??= []).push(sent)
-    this.#enqueue({ tag: Tag.message, head: header.finish(), front, data })
+    this.#enqueue({ tag: Tag.message, head: header.finish(), front, middle, data })
   }
 
   pause(): void {
@@ -139,7 +163,7 @@ export class OpenSession implements CephSession {
   }
 
   #enqueue(frame: Frame<Chunks>): void {
-    this.#queuedBytes += PREAMBLE_BYTES + frame.head.length + frame.front.length + chunksLength(frame.data)
+    this.#queuedBytes += PREAMBLE_BYTES + frame.head.length + frame.front.length + (frame.middle?.length ?? 0) + chunksLength(frame.data)
     if (this.#queue.push(frame) === 1) this.#host.timers.soon(this.#flush)
   }
   readonly #flush = (): void => {
@@ -169,8 +193,12 @@ export class OpenSession implements CephSession {
         if (frame.tag === Tag.message) this.#deliver(frame, this.#handler)
         else if (frame.tag === Tag.keepalive)
           this.#enqueue({ tag: Tag.keepaliveAck, head: frame.head.slice(0, 8), front: EMPTY_BYTES, data: NO_DATA })
-        else if (frame.tag !== Tag.ack && frame.tag !== Tag.keepaliveAck)
-          throw new BadEncoding(`unexpected frame with tag ${frame.tag} in an established session`)
+        else if (frame.tag === Tag.ack) this.#numbering?.onAck(decode(u64, frame.head))
+        else if (frame.tag !== Tag.keepaliveAck) throw new BadEncoding(`unexpected frame with tag ${frame.tag} in an established session`)
+      }
+      if (this.#numbering && !this.#closed && this.#inSeq - this.#ackedSeq >= ACK_EVERY) {
+        this.#ackedSeq = this.#inSeq
+        this.#enqueue({ tag: Tag.ack, head: encode(u64, this.#inSeq), front: EMPTY_BYTES, data: NO_DATA })
       }
     } catch (error) {
       this.#fail(error)
@@ -179,16 +207,23 @@ export class OpenSession implements CephSession {
     }
   }
 
-  #deliver({ head, front, data, sums }: Frame, handler: CephSessionHandler): void {
+  #deliver({ head, front, middle = EMPTY_BYTES, data, sums }: Frame, handler: CephSessionHandler): void {
     const header = new Reader(head)
-    this.#inSeq = header.u64()
+    const seq = header.u64()
     const tid = header.u64()
     const type = header.u16()
     header.skip(2)
     const version = header.u16()
+    if (this.#numbering) {
+      header.skip(6)
+      this.#numbering.onAck(header.u64())
+      // A repeated message is dropped. A gap is allowed, because Linux withdraws messages that it has already numbered.
+      if (seq <= this.#inSeq) return
+    }
+    this.#inSeq = seq
     const own = data.length === 0 ? EMPTY_BYTES : ownData(data)
     if (own.length > LARGE_BYTES) noteSums(own, sums ?? hashPieces(own))
     if (sums) markReceived(own)
-    handler.onMessage({ type, version, tid, front, data: own })
+    handler.onMessage({ type, version, tid, front, middle, data: own })
   }
 }

@@ -54,7 +54,7 @@ function readSteps(r: Reader, data: Uint8Array): OsdStep[] {
 const readSnap = (r: Reader): number => r.u64()
 
 /** @throws BadEncoding. */
-export function readOsdOp({ version, tid, front, data }: CephMessage): OsdOp {
+export function readOsdOp({ version, tid, front, data }: Omit<CephMessage, 'middle'>): OsdOp {
   if (version !== OSD_OP.version) throw new BadEncoding(`unsupported MOSDOp version ${version}: expected version ${OSD_OP.version}`)
   const r = new Reader(front)
   r.skip(7) // the section header and the PG's version byte

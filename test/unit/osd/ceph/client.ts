@@ -60,14 +60,14 @@ export class HandClient {
 
   say(osd: number, kind: MessageKind, tid: number, front: Uint8Array, data: Uint8Array = EMPTY_BYTES): void {
     if (!this.#sessions.has(osd)) this.#sessions.set(osd, this.#cluster.osd(osd).cephClients.serve(this.#wire()))
-    this.#sessions.get(osd)!.onMessage({ ...kind, tid, front, data })
+    this.#sessions.get(osd)!.onMessage({ ...kind, tid, front, middle: EMPTY_BYTES, data })
   }
   #wire(): CephSession {
     const wire: CephSession = {
       peer: this.peer,
       closed: false,
       pendingBytes: 0,
-      send: (kind, tid, front, data = []) => this.heard.push({ ...kind, tid, front, data: Buffer.concat(data) }),
+      send: (kind, tid, front, data = []) => this.heard.push({ ...kind, tid, front, middle: EMPTY_BYTES, data: Buffer.concat(data) }),
       close: () => Object.assign(wire, { closed: true }),
       pause() {},
       resume() {},

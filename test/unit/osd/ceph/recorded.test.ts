@@ -20,7 +20,7 @@ import { readReply, writeOp } from './wire.ts'
 const header = struct({ seq: u64, tid: u64, type: u16, priority: u16, version: u16 })
 function messageOf(frame: { hex?: string }): CephMessage {
   const { head, front, data } = readFrames(fromHex(frame.hex))[0]!
-  return { ...decode(header, head), front, data }
+  return { ...decode(header, head), front, middle: new Uint8Array(0), data }
 }
 const messagesOf = (session: string): CephMessage[] =>
   recording(session)
