@@ -32,6 +32,7 @@ export interface KeyHost extends Pick<AuthServer, 'lookupKey'> {
   isCurrent(): boolean
   ticketLifeMs(): number
   sealForOsds(contents: TicketContents): Uint8Array
+  sealForMdss?(contents: TicketContents): Uint8Array
   sealForManagers?(contents: TicketContents): Uint8Array
 }
 type TicketHolder = Pick<AuthResult, 'name' | 'globalId' | 'caps'> & { readonly secret: Uint8Array; readonly sessionKey: Uint8Array }
@@ -67,7 +68,7 @@ const checkProof =
       (key) => key && cephx.proofOf(cephx.aesKeyOf(key), asked, challenge) === proof,
     )
     // A monitor that is out of quorum may lack a new key or issue a stale ticket. A client keeps its ticket even if OSDs reject it.
-    if (!host.isCurrent() && (!secret || (services & EntityKind.osd) !== 0)) return 'later'
+    if (!host.isCurrent() && (!secret || (services & (EntityKind.osd | EntityKind.mds)) !== 0)) return 'later'
     if (!known || !secret) return { refused: `${name} does not exist, or its key is wrong` }
     const { random } = host.env
     const globalId = claimed.globalId || drawGlobalId(random)
@@ -94,7 +95,7 @@ const grantTicket = (service: number, boxKey: Uint8Array, sessionKey: Uint8Array
   ticket: encode(cephx.ticket, { secretId: 1, blob }),
 })
 
-/** A client requires a ticket for every service that it requests. Only OSDs and managers check tickets, so the other tickets are empty. */
+/** A client requires a ticket for every service that it requests. Monitors do not check tickets, so their ticket is empty. */
 function serviceTickets(host: KeyHost, holder: TicketHolder, wanted: number): Input<typeof cephx.tickets> {
   const { name, globalId, caps } = holder
   const lifeMs = host.ticketLifeMs()
@@ -102,7 +103,9 @@ function serviceTickets(host: KeyHost, holder: TicketHolder, wanted: number): In
   const services = [EntityKind.mon, EntityKind.mds, EntityKind.osd, EntityKind.mgr].filter((service) => (wanted & service) !== 0)
   const all = services.map((service) => {
     const sessionKey = host.env.random.bytes(cephx.SESSION_KEY_BYTES)
-    const seal = { [EntityKind.osd]: host.sealForOsds, [EntityKind.mgr]: host.sealForManagers }[service as number]
+    const seal = { [EntityKind.osd]: host.sealForOsds, [EntityKind.mds]: host.sealForMdss, [EntityKind.mgr]: host.sealForManagers }[
+      service as number
+    ]
     const blob = seal?.({ name, globalId, caps, sessionKey, expiresMs }) ?? EMPTY_BYTES
     return grantTicket(service, holder.sessionKey, sessionKey, lifeMs, blob)
   })

@@ -1,4 +1,4 @@
-// cephx authentication at an OSD. The client presents a Sepiola ticket and answers a challenge to prove that it has the session key.
+// cephx authentication at an OSD or an MDS. The client presents a Sepiola ticket and answers a challenge to prove that it has the session key.
 import { isDrawnGlobalId, SepiolaError } from '../../base/mod.ts'
 import type { Random } from '../../env/mod.ts'
 import type { AuthServer, OpenedTicket } from '../../msg/mod.ts'

@@ -1,12 +1,22 @@
 // Messages that carry maps.
 import type { OSDMap } from '../../maps/mod.ts'
-import { bytes, encode, map, struct, u32, uuid } from '../encoding/mod.ts'
+import { bytes, encode, map, str, struct, trailing, u32, uuid } from '../encoding/mod.ts'
+import { fsMapTable, fsMapUserTable } from '../maps/fsmap-table.ts'
 import { mgrMapTable } from '../maps/mgrmap.ts'
 import { cephOsdMap } from '../maps/osdmap.ts'
 import { snapsOfPools } from '../maps/osdmap-table.ts'
 
 export const MON_MAP = { type: 4, version: 1, compat: 1, front: bytes } as const
 export const MGR_MAP = { type: 0x704, version: 1, compat: 1, front: mgrMapTable } as const
+/** `map` is an encoded `mdsMapTable`, and `name` is that of its file system. */
+export const MDS_MAP = {
+  type: 21,
+  version: 2,
+  compat: 1,
+  front: struct({ fsid: uuid, epoch: u32, map: bytes, name: trailing(str) }),
+} as const
+export const FS_MAP = { type: 45, version: 1, compat: 1, front: struct({ epoch: u32, map: fsMapTable }) } as const
+export const FS_MAP_USER = { type: 103, version: 1, compat: 1, front: struct({ epoch: u32, map: fsMapUserTable }) } as const
 export const OSD_MAP = {
   type: 41,
   version: 4,

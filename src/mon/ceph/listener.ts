@@ -13,7 +13,7 @@ import {
 } from '../../ceph/mod.ts'
 import type { Endpoint } from '../../env/mod.ts'
 import { MonMap } from '../../maps/mod.ts'
-import { openTicket, sealTicket } from '../../msg/mod.ts'
+import { openTicket, sealTicket, type TicketContents } from '../../msg/mod.ts'
 import type { Services } from '../core/services.ts'
 import type { ClientSessions } from '../sessions/client-sessions.ts'
 import { CephClients } from './clients.ts'
@@ -30,20 +30,22 @@ export function createCephListener(
   monitor: Monitor,
   sessions: ClientSessions,
 ): CephListener {
-  const sealing = () => services.auth.secrets('osd').at(-2)
+  const sealing = (service: 'osd' | 'mds') => services.auth.secrets(service).at(-2)
+  const sealFor = (service: 'osd' | 'mds') => (contents: TicketContents) => {
+    const secret = sealing(service)
+    assert(secret !== undefined, 'tickets are sealed only once there are service secrets')
+    return sealTicket(secret, contents, env.random)
+  }
   const auth = authenticateByKey({
     env,
     monSecret,
     lookupKey: (name) => monitor.lookupKey(name),
-    isCurrent: () => monitor.isReadable && sealing() !== undefined,
+    isCurrent: () => monitor.isReadable && sealing('osd') !== undefined && sealing('mds') !== undefined,
     ticketLifeMs: () => options.get('auth_service_ticket_ttl_ms'),
     // OSDs do not have this secret, so they cannot forge a manager ticket.
     sealForManagers: (contents) => sealTicket({ id: 0, secret: monSecret }, contents, env.random),
-    sealForOsds(contents) {
-      const secret = sealing()
-      assert(secret !== undefined, 'tickets are sealed only once there are service secrets')
-      return sealTicket(secret, contents, env.random)
-    },
+    sealForOsds: sealFor('osd'),
+    sealForMdss: sealFor('mds'),
   })
   // The rank drops when an earlier monitor is removed. A monitor without a rank serves no clients.
   const rank = (): number => Math.max(0, monitor.rank)

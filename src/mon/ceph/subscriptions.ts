@@ -3,9 +3,10 @@
 import { type MessageName, pb } from '../../../proto/mod.ts'
 import type { Value } from '../../ceph/encoding/mod.ts'
 import { CONFIG, cephMonMap, LOG, LOG_ACK, MON_MAP, type MON_SUBSCRIBE, OSD_MAP, osdMapMessage, SUBSCRIBE_ONCE } from '../../ceph/mod.ts'
-import { MonMap } from '../../maps/mod.ts'
+import { FSMap, MonMap } from '../../maps/mod.ts'
 import type { Services } from '../core/services.ts'
 import { levelNumber, logForClient } from './cluster-log.ts'
+import { FsSubscriptions, isFsTopic } from './fs-subscriptions.ts'
 import type { Link } from './link.ts'
 import type { RecentMaps } from './recent-maps.ts'
 
@@ -15,6 +16,7 @@ export class CephSubscriptions {
   readonly #link: Link
   readonly #services: Services
   readonly #maps: RecentMaps
+  readonly #fileSystems: FsSubscriptions
   #minLevel = 0
   /** The newest OSDMap epoch sent since the client last subscribed. */
   #sentEpoch = 0
@@ -23,6 +25,7 @@ export class CephSubscriptions {
     this.#link = link
     this.#services = services
     this.#maps = maps
+    this.#fileSystems = new FsSubscriptions(link)
     link.onUpdate = (type, body) => this.#onUpdate(type, body)
   }
 
@@ -30,14 +33,21 @@ export class CephSubscriptions {
   subscribe({ topics }: Value<typeof MON_SUBSCRIBE.front>): void {
     const wanted = new Map<string, pb.Subscription.$Properties>()
     for (const [topic, { start, flags }] of topics) {
+      const onetime = (flags & SUBSCRIBE_ONCE) !== 0
+      if (isFsTopic(topic)) {
+        this.#fileSystems.add(topic, { start, onetime })
+        wanted.set('fsmap', { what: 'fsmap', start: 0, onetime: false })
+        continue
+      }
       const level = topic.startsWith(LOG_TOPIC) ? levelNumber(topic.slice(LOG_TOPIC.length)) : -1
       if (level >= 0) this.#minLevel = level
       else if (topic === 'osdmap') this.#sentEpoch = 0
       else if (topic !== 'monmap' && topic !== 'config') continue
       const what = level >= 0 ? 'log' : topic
-      wanted.set(what, { what, start, onetime: (flags & SUBSCRIBE_ONCE) !== 0 })
+      wanted.set(what, { what, start, onetime })
     }
     this.#link.toMonitor('MonSubscribe', { what: [...wanted.values()] })
+    if (wanted.has('fsmap') && !this.#link.mayRead('mds')) this.#link.whenReadable(() => this.#sendFsMaps(this.#services.fsmap.map))
     // A client does not start until it receives its configuration, but the configuration has no version until an option is set.
     if (wanted.has('config') && this.#services.config.version === 0) this.#link.whenReadable(() => this.#sendConfig())
   }
@@ -50,10 +60,14 @@ export class CephSubscriptions {
     if (type === 'MonMaps') this.sendMonMap()
     else if (type === 'ConfigUpdate') this.#sendConfig()
     else if (type === 'OsdMaps') this.#sendOsdMaps(new pb.OsdMaps(body))
+    else if (type === 'FsMaps') this.#sendFsMaps(FSMap.fromPb(new pb.FsMaps(body).map ?? {}))
     else if (type === 'ClusterLog') this.#sendLog(new pb.ClusterLog(body))
     else if (type === 'ClusterLogAck') {
       this.#link.toClient(LOG_ACK, 0, { fsid: this.#services.monmap.map.fsid, lastSeq: new pb.ClusterLogAck(body).lastSeq })
     }
+  }
+  #sendFsMaps(map: FSMap | undefined): void {
+    if (map) this.#fileSystems.publish(map)
   }
   #sendConfig(): void {
     this.#link.toClient(CONFIG, 0, Object.entries(this.#services.config.cephValuesFor(this.#link.peer)))
