@@ -6,6 +6,7 @@ import type { Env, TimerHandle } from '../env/mod.ts'
 import type { Rados } from '../librados/mod.ts'
 import { FSMap } from '../maps/mod.ts'
 import type { Addr, Dispatcher, Message, Session } from '../msg/mod.ts'
+import type { ClientGate, ClientLink } from './client-link.ts'
 import type { MdsCore } from './core/core.ts'
 import type { ClientMessage, Connection, OutMessage } from './core/runtime/effects.ts'
 import { type DaemonState, daemonCommandReply } from './daemon-commands.ts'
@@ -42,7 +43,7 @@ const HELD_MAX = 10_000
 const STOP_WAIT_MS = 5000
 const STOP_KNOWN_WAIT_MS = 1000
 
-export class MdsDaemon implements Dispatcher, RankHost {
+export class MdsDaemon implements ClientGate, Dispatcher, RankHost {
   readonly env: Env
   readonly options: Options
   readonly log: Logger
@@ -70,9 +71,10 @@ export class MdsDaemon implements Dispatcher, RankHost {
   #ended = false
   #onStopKnown: (() => void) | undefined
   #timers: TimerHandle[] = []
-  readonly #connections = new Map<number, Session>()
+  readonly #connections = new Map<number, ClientLink>()
   #nextConnection = 1
   #held: (() => void)[] = []
+  #awaitingState: (() => void)[] = []
 
   constructor(options: MdsDaemonOptions) {
     this.env = options.env
@@ -186,6 +188,14 @@ export class MdsDaemon implements Dispatcher, RankHost {
       if (fs) this.#rank?.onSettings(fs)
       this.#rank?.onState(me.state)
     }
+    if (!this.isAwaitingState) for (const run of this.#awaitingState.splice(0)) run()
+  }
+  /** Whether clients may already have seen a state that invites them to send, which this daemon has requested and not yet seen itself. */
+  get isAwaitingState(): boolean {
+    return this.#wanted !== this.#state && (this.#wanted === 'up:reconnect' || this.#wanted === 'up:active')
+  }
+  whenStateKnown(run: () => void): void {
+    this.#awaitingState.push(run)
   }
 
   // --- callbacks from the rank ---
@@ -211,34 +221,50 @@ export class MdsDaemon implements Dispatcher, RankHost {
     this.#end()
     this.#onFatal(error)
   }
-  send(connection: number, { type, body, data }: OutMessage): void {
-    this.#connections.get(connection)?.send(type, body, data ? [data] : [])
+  send(connection: number, message: OutMessage): void {
+    this.#connections.get(connection)?.send(message)
   }
   close(connection: number): void {
-    const session = this.#connections.get(connection)
+    const link = this.#connections.get(connection)
     this.#connections.delete(connection)
     // Close later, so that the last messages are still sent.
-    if (session) this.env.timers.soon(() => session.close())
+    if (link) this.env.timers.soon(() => link.close())
   }
 
   // --- clients ---
-  onMessage(session: Session, message: Message): void {
+  connect(peer: Omit<Connection, 'id'>, link: ClientLink): Connection {
+    const connection = { ...peer, id: this.#nextConnection++ }
+    this.#connections.set(connection.id, link)
+    return connection
+  }
+  receive(connection: Connection, message: ClientMessage): void {
     if (this.#ended) return
-    if (!FROM_CLIENTS.has(message.type)) {
-      session.close()
-      return
-    }
-    const connection = this.#connectionOf(session)
     if (message.type === 'ClientRequest') this.#requests++
     const own = message.type === 'MdsCommand' ? daemonCommandReply(this.#own, connection, message.body) : undefined
     if (own) {
-      session.send('MdsCommandReply', own.body, [own.data])
+      this.send(connection.id, { type: 'MdsCommandReply', ...own })
       return
     }
-    this.#whenInContact(() => this.#rank?.event({ type: 'message', connection, message: message as unknown as ClientMessage }))
+    this.#whenInContact(() => this.#rank?.event({ type: 'message', connection, message }))
     if (!this.core && message.type === 'ClientSession')
-      session.send('ClientSession', { op: SessionOp.reject, error: `EAGAIN: mds.${this.name} is ${this.#state}` })
-    if (!this.core && message.type === 'ClientReconnect') session.close()
+      this.send(connection.id, {
+        type: 'ClientSession',
+        body: { op: SessionOp.reject, error: `EAGAIN: mds.${this.name} is ${this.#state}` },
+      })
+    if (!this.core && message.type === 'ClientReconnect') this.close(connection.id)
+  }
+  interrupted({ id }: Connection): void {
+    this.#whenInContact(() => this.#rank?.event({ type: 'interrupted', connection: id }))
+  }
+  gone({ id }: Connection, isLast = false): void {
+    if (this.#connections.delete(id)) this.#whenInContact(() => this.#rank?.event({ type: 'gone', connection: id, isLast }))
+  }
+
+  // --- clients of the native protocol ---
+  onMessage(session: Session, message: Message): void {
+    if (this.#ended) return
+    if (FROM_CLIENTS.has(message.type)) this.receive(this.#connectionOf(session), message as unknown as ClientMessage)
+    else session.close()
   }
   get isHeard(): boolean {
     return this.env.clock.monotonic() < this.#inContactUntil
@@ -267,27 +293,27 @@ export class MdsDaemon implements Dispatcher, RankHost {
     if (known?.caps === (session.peerCaps['mds'] ?? '')) return known
     // The client reconnected with a ticket that has different caps. End the session that it opened under the old caps.
     if (known) throw new SepiolaError('EACCES', `the mds caps of ${session.peer} have changed`)
-    const connection: Connection = {
-      id: this.#nextConnection++,
+    const peer = {
       peer: session.peer,
       nonce: session.peerNonce,
       host: session.peerAddr?.host ?? '',
       process: session.peerProcess ?? '',
       caps: session.peerCaps['mds'] ?? '',
     }
+    const connection = this.connect(peer, {
+      send: ({ type, body, data }) => session.send(type, body, data ? [data] : []),
+      close: () => session.close(),
+    })
     session.context = connection
-    this.#connections.set(connection.id, session)
     return connection
   }
   onReset(session: Session): void {
     const connection = session.context as Connection | undefined
-    if (!connection || !this.#connections.delete(connection.id)) return
-    const isLast = session.peerEnded ?? false
-    this.#whenInContact(() => this.#rank?.event({ type: 'gone', connection: connection.id, isLast }))
+    if (connection) this.gone(connection, session.peerEnded)
   }
   onDisconnect(session: Session): void {
     const connection = session.context as Connection | undefined
-    if (connection) this.#whenInContact(() => this.#rank?.event({ type: 'interrupted', connection: connection.id }))
+    if (connection) this.interrupted(connection)
   }
   /**
    * Holds an event while the monitors have been silent for longer than the grace period, because another MDS may have taken over the rank.

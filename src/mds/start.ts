@@ -4,6 +4,7 @@ import { checkOptions, type EntityName, entity, hostPort, type Logger, type Opti
 import type { Endpoint, Env } from '../env/mod.ts'
 import { Rados } from '../librados/mod.ts'
 import { type Addr, createMessenger, type Messenger, MonClient, randomNonce } from '../msg/mod.ts'
+import { createCephListener } from './ceph/listener.ts'
 import { MdsDaemon } from './daemon.ts'
 
 export interface StartMdsOptions {
@@ -134,6 +135,10 @@ class Runner implements Mds {
       self: this.#self,
       nonce,
       auth: { client: mon, server: mon },
+      other: createCephListener({ env, options, log }, nonce, mon, () => {
+        this.hasHadClients = true
+        return this.#instance?.daemon
+      }),
       dispatcher: {
         // Refuse clients until the daemon has connected to the cluster.
         onMessage: (session, message) => {

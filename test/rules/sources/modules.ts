@@ -63,7 +63,7 @@ export const modules: Readonly<Record<string, Module>> = {
   },
   'src/osd': { imports: [...COMMON, ...MAPS, 'src/msg', 'src/ceph', 'src/store'], publicFiles: ['pg/pg.ts'] },
   'src/librados': { imports: [...COMMON, ...MAPS, 'src/msg', 'src/datadir'], publicFiles: ['types.ts', 'pool/stream-reader.ts'] },
-  'src/mds': { imports: [...COMMON, 'src/librados', 'src/maps', 'src/msg'] },
+  'src/mds': { imports: [...COMMON, 'src/ceph', 'src/librados', 'src/maps', 'src/msg'] },
   'src/rbd': { imports: [...COMMON, 'src/ceph', 'src/librados'], publicFiles: ['pool/rename.ts', 'pool/snapshot-objects.ts'] },
   'src/rgw': {
     imports: [...COMMON, 'src/librados'],
