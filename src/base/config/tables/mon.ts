@@ -111,6 +111,29 @@ export const monOptions = {
     description: 'The maximum average number of PGs per OSD. Creating a pool or raising pg_num fails if it would exceed this.',
     takesEffect: 'immediately',
   },
+  mon_allow_pool_size_one: {
+    type: 'boolean',
+    default: true,
+    description:
+      'Whether a pool may be given size 1 while the default size is larger. Unlike in Ceph it is on by default. A confirmation flag is still required.',
+    takesEffect: 'immediately',
+    format: 3,
+  },
+  mon_warn_on_pool_no_redundancy: {
+    type: 'boolean',
+    default: true,
+    description: 'Whether a pool of size 1 raises the health warning POOL_NO_REDUNDANCY while the default size is larger.',
+    takesEffect: 'immediately',
+    format: 3,
+  },
+  osd_pool_default_pg_autoscale_mode: {
+    type: 'string',
+    default: 'on',
+    words: ['on', 'warn', 'off'],
+    description: 'The pg_autoscale_mode of new pools.',
+    takesEffect: 'immediately',
+    format: 3,
+  },
   mon_allow_pool_delete: {
     type: 'boolean',
     default: true,

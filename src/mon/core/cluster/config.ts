@@ -10,6 +10,7 @@ import {
   parseConf,
   parseEntity,
   parseOption,
+  requireFormat,
   requireOptionFormat,
   stamp,
   textOf,
@@ -17,10 +18,11 @@ import {
 } from '../../../base/mod.ts'
 import { answer, committed, countArg, failure, table, textArg } from '../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext, MonService, StoreReader, StoreWrite } from '../common/service.ts'
+import { cephDefault, checkCephOption, describeCephOption, isOwnOption } from './ceph-options/rules.ts'
 
 const LOG_KEPT_MAX = 100
 const VALUE_BYTES_MAX = 4096
-const types = ['mon', 'osd', 'mds', 'client']
+const types = ['mon', 'mgr', 'osd', 'mds', 'client']
 
 interface Change {
   readonly section: string
@@ -38,15 +40,10 @@ interface LogRecord {
 export interface ConfigService extends MonService {
   /** Returns the options that apply to an entity. More specific sections override global. */
   valuesFor(who: string): Record<string, string>
-  /** Like `valuesFor`, but returns the options that only Ceph clients use. */
+  /** Like `valuesFor`, but returns the options that only Ceph has. */
   cephValuesFor(who: string): Record<string, string>
   readonly version: number
 }
-
-/** Matches options of Ceph's librados and librbd. They are stored unvalidated, because the clients validate them. */
-const isCephClientOption = (name: string): boolean =>
-  /^(?:(?:rbd|objecter|mon_client|debug)_\w{1,100}|rados_(?:osd|mon)_op_timeout|client_(?:mount|notify)_timeout)$/.test(name) &&
-  !Object.hasOwn(optionSpecs, name)
 
 /** Returns an entity's sections, most specific last. For 'client.rgw.a' they are global, client, client.rgw and client.rgw.a. */
 function sectionsOf(who: string): string[] {
@@ -54,7 +51,18 @@ function sectionsOf(who: string): string[] {
   return ['global', ...parts.map((_, i) => parts.slice(0, i + 1).join('.'))]
 }
 
-const isSection = (text: string): boolean => text === 'global' || types.includes(text) || parseEntity(text) !== undefined
+const isSection = (text: string): boolean =>
+  text === 'global' || types.includes(text) || parseEntity(text.replace(/^mgr\./, 'mon.')) !== undefined
+
+/** @returns a warning, or '' if the value takes effect. @throws OptionError. */
+function checkOwnOption(section: string, name: OptionName, value: string): string {
+  parseOption(name, value)
+  const { isReadAtStart }: OptionSpec = optionSpecs[name]
+  if (section.startsWith('mgr'))
+    return `warning: ${name} is stored, but the monitors act as the manager and read only the sections mon and global`
+  if (!isReadAtStart) return ''
+  return `warning: this value does not take effect, because daemons read ${name} before they reach the monitors; restart each machine with 'sepiola up --option ${name}=VALUE'`
+}
 
 /** @param format returns the cluster's format. */
 export function createConfigService(
@@ -68,7 +76,7 @@ export function createConfigService(
 
   const key = (section: string, name: string): string => `${section}/${name}`
   const splitKey = (text: string): { section: string; name: string } => {
-    const slash = text.lastIndexOf('/')
+    const slash = text.indexOf('/')
     return { section: text.slice(0, slash), name: text.slice(slash + 1) }
   }
   const valuesFor = (who: string): Record<string, string> => {
@@ -83,7 +91,7 @@ export function createConfigService(
     return merged
   }
   const valuesOfKind = (who: string, ofCeph: boolean): Record<string, string> =>
-    Object.fromEntries(Object.entries(valuesFor(who)).filter(([name]) => isCephClientOption(name) === ofCeph))
+    Object.fromEntries(Object.entries(valuesFor(who)).filter(([name]) => isOwnOption(name) !== ofCeph))
 
   const set = (request: CommandRequest): CommandResult => {
     const who = textArg(request, 'who') ?? ''
@@ -93,20 +101,20 @@ export function createConfigService(
     if (value === undefined) return failure('EINVAL', 'config set requires a target, an option name and a value')
     if (value.length > VALUE_BYTES_MAX)
       return failure('EINVAL', `the value for ${name} is too long: the limit is ${VALUE_BYTES_MAX} characters`)
+    let warning: string
     try {
-      // From Sepiola's own programs, such a name (other than rbd_*) is probably a typo, so it gets the usual error and suggestion.
-      const isForCeph = isCephClientOption(name) && /^(global|client)/.test(who) && (request.speaksCeph || name.startsWith('rbd_'))
-      if (!isForCeph) parseOption(name, value)
+      const isForced = request.args['force'] === true
+      warning = isOwnOption(name)
+        ? checkOwnOption(who, name, value)
+        : checkCephOption({ section: who, name, value, isFromCeph: request.speaksCeph === true, isForced })
     } catch (error) {
       if (!(error instanceof OptionError)) throw error
       return failure('EINVAL', error.message)
     }
-    const { isReadAtStart }: Partial<OptionSpec> = optionSpecs[name as OptionName] ?? {}
-    const warning = isReadAtStart
-      ? `warning: this value does not take effect, because daemons read ${name} before they reach the monitors; restart each machine with 'sepiola up --option ${name}=VALUE'`
-      : ''
     if (values.get(key(who, name)) === value) return committed(warning)
     requireOptionFormat({ format: format() }, name)
+    // A monitor of the previous release would send the option to its daemons.
+    if (!isOwnOption(name) && !name.startsWith('rbd_') && warning !== '') requireFormat({ format: format() }, 3, `the option ${name}`)
     pending.push({ section: who, name, value, previous: values.get(key(who, name)) })
     return committed(warning)
   }
@@ -184,9 +192,11 @@ export function createConfigService(
     const merged = valuesFor(who)
     const name = textArg(request, 'key')?.replaceAll(/[- ]/g, '_')
     if (name !== undefined) {
-      if (!Object.hasOwn(optionSpecs, name) && !Object.hasOwn(merged, name)) return failure('ENOENT', `unrecognized key '${name}'`)
-      const value = merged[name] ?? String(optionSpecs[name as OptionName].default)
-      return answer(request, value, value)
+      const own = (option: OptionName): string => merged[option] ?? String(optionSpecs[option].default)
+      const value = isOwnOption(name) ? own(name) : Object.hasOwn(merged, name) ? merged[name] : cephDefault(name, own)
+      if (value === undefined) return failure('ENOENT', `unrecognized key '${name}'`)
+      // Ceph prints the bare value in every format.
+      return request.speaksCeph ? { rc: 0, outs: '', out: `${value}\n` } : answer(request, value, value)
     }
     const sectionOf = (option: string): string => sectionsOf(who).findLast((s) => values.has(key(s, option))) ?? 'global'
     const rows = Object.entries(merged).map(([option, value]) => row(sectionOf(option), option, value))
@@ -218,7 +228,12 @@ export function createConfigService(
   }
   const help = (request: CommandRequest): CommandResult => {
     const name = (textArg(request, 'key') ?? '').replaceAll(/[- ]/g, '_')
-    if (!Object.hasOwn(optionSpecs, name)) return failure('ENOENT', `unrecognized config option '${name}'`)
+    const ofCeph = isOwnOption(name) ? undefined : describeCephOption(name)
+    if (ofCeph) {
+      const desc = "An option of Ceph. It is stored and passed to Ceph's clients, but Sepiola's daemons do not act on it."
+      return answer(request, { name, desc, ...ofCeph }, `${name} - ${desc}\n  (${ofCeph.type}, default ${ofCeph.default})`)
+    }
+    if (!isOwnOption(name)) return failure('ENOENT', `unrecognized config option '${name}'`)
     const spec = optionSpecs[name as OptionName] as {
       type: string
       default: unknown

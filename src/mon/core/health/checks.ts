@@ -188,7 +188,8 @@ function* checkPools({ map, pgmap, context }: HealthInputs): Generator<Check | u
     )
   }
   // Do not warn about pools of size 1 if that is the cluster's default size.
-  const single = context.options.get('osd_pool_default_size') > 1 ? pools.filter(({ size, type }) => size === 1 && type === 1) : []
+  const warns = context.options.get('osd_pool_default_size') > 1 && context.options.get('mon_warn_on_pool_no_redundancy')
+  const single = warns ? pools.filter(({ size, type }) => size === 1 && type === 1) : []
   yield check(
     'POOL_NO_REDUNDANCY',
     'HEALTH_WARN',

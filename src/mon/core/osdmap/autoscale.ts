@@ -16,6 +16,8 @@ export const autoscaleMode = ({ options }: Pick<Pool, 'options'>): AutoscaleMode
 export const isBulk = ({ options }: Pick<Pool, 'options'>): boolean => options['bulk'] === '1'
 /** Returns a numeric pool option, or 0 if it is not set. */
 export const optionOf = ({ options }: Pick<Pool, 'options'>, name: string): number => Number(options[name] ?? 0)
+/** Returns the factor by which a pool gets more PGs than its share of the data calls for. */
+export const biasOf = (pool: Pick<Pool, 'options'>): number => optionOf(pool, 'pg_autoscale_bias') || 1
 
 export const PG_NUM_MAX = 65_536
 /** Ceph's mon_target_pg_per_osd. */
@@ -93,7 +95,7 @@ function targetOf(usage: Usage, peers: readonly Usage[], { options }: MonContext
     ? (1 - sum((peer) => (isBulk(peer.pool) ? 0 : peer.sizeRatio))) / sum((peer) => Number(isBulk(peer.pool)))
     : 0
   const ratio = Math.max(usage.sizeRatio, targetRatio, bulkRatio)
-  const ideal = (ratio * root.osds * PGS_PER_OSD) / pool.size
+  const ideal = (ratio * root.osds * PGS_PER_OSD * biasOf(pool)) / pool.size
   const now = pool.pgNumTarget
 
   const amount = used / options.get('mon_balancer_min_bytes')

@@ -71,6 +71,7 @@ export const requiredClient = (map: OSDMap): string => RELEASES[map.minCompatCli
 /** Excludes pg_autoscale_mode, which is printed as a separate field, and bulk, which is printed as a flag. */
 const ownOptions = ({ options }: Pool): [string, string][] =>
   Object.entries(options).filter(([key]) => key !== 'pg_autoscale_mode' && key !== 'bulk')
+export const optionValue = (stored: string): string | number => (Number.isNaN(Number(stored)) ? stored : Number(stored))
 
 export function poolJson(pool: Pool): object {
   return {
@@ -117,8 +118,8 @@ export function poolJson(pool: Pool): object {
     ...NO_HIT_SETS,
     stripe_width: pool.stripeWidth,
     expected_num_objects: 0,
-    fast_read: false,
-    options: Object.fromEntries(ownOptions(pool).map(([key, value]) => [key, Number.isNaN(Number(value)) ? value : Number(value)])),
+    fast_read: pool.options['fast_read'] === '1',
+    options: Object.fromEntries(ownOptions(pool).map(([key, value]) => [key, optionValue(value)])),
     application_metadata: applicationsJson(pool),
   }
 }

@@ -82,7 +82,8 @@ describe('subscriptions', () => {
     expect(await client.next(wire.CONFIG)).toEqual([])
     await client.command({ prefix: 'config set', who: 'global', name: 'rbd_cache', value: false })
     expect(await client.next(wire.CONFIG)).toEqual([['rbd_cache', 'false']])
-    expect((await client.command({ prefix: 'config set', who: 'osd', name: 'rbd_cache', value: '1' })).result).toBe(-errno.EINVAL)
+    await client.command({ prefix: 'config set', who: 'osd', name: 'log_to_file', value: 'false' })
+    expect(await client.next(wire.CONFIG)).toEqual([['rbd_cache', 'false']])
   })
 
   test('bring the lines of the log from their level on', async () => {

@@ -12,10 +12,10 @@ function parseMode(value: string): string {
   return value
 }
 /** Parses a size such as 1000000, 500G or 2Ti. */
-function parseBytes(value: string): number {
+export function parseBytes(name: string, value: string): number {
   const [, digits, unit = ''] = /^(\d{1,16})(?:([KMGTP])i?)?B?$/.exec(value) ?? []
   const bytes = Number(digits) * 1024 ** (unit === '' ? 0 : 1 + 'KMGTP'.indexOf(unit))
-  if (!Number.isSafeInteger(bytes)) throw invalid(`invalid target_size_bytes '${value}': expected a size below 8P, such as 500G`)
+  if (!Number.isSafeInteger(bytes)) throw invalid(`invalid ${name} '${value}': expected a size below 8P, such as 500G`)
   return bytes
 }
 
@@ -25,7 +25,8 @@ const PARSERS = new Map<string, (value: string) => string | number>([
   ['bulk', (value) => Number(parseBooleanArg(value))],
   ['pg_num_min', (value) => parseIntegerArg('pg_num_min', value, { max: PG_NUM_MAX })],
   ['pg_num_max', (value) => parseIntegerArg('pg_num_max', value, { max: PG_NUM_MAX })],
-  ['target_size_bytes', parseBytes],
+  ['pg_autoscale_bias', (value) => parseFloatArg('pg_autoscale_bias', value, { min: 0, max: 1000 })],
+  ['target_size_bytes', (value) => parseBytes('target_size_bytes', value)],
   ['target_size_ratio', (value) => parseFloatArg('target_size_ratio', value, { min: 0, max: 1e6 })],
 ])
 export const AUTOSCALE_OPTIONS = [...PARSERS.keys()]
@@ -42,11 +43,14 @@ export function withAutoscaleOption(before: Options, name: string, value: string
 }
 
 /** Returns the options that the arguments of `osd pool create` set. @throws SepiolaError EINVAL. */
-export const autoscaleOptionsOf = (request: CommandRequest): Options =>
-  AUTOSCALE_OPTIONS.reduce((options: Options, name) => {
-    const value = textArg(request, name === 'pg_autoscale_mode' ? 'autoscale_mode' : name)
-    return value === undefined ? options : withAutoscaleOption(options, name, value)
-  }, {})
+export const autoscaleOptionsOf = (request: CommandRequest, defaultMode: string): Options =>
+  AUTOSCALE_OPTIONS.reduce(
+    (options: Options, name) => {
+      const value = textArg(request, name === 'pg_autoscale_mode' ? 'autoscale_mode' : name)
+      return value === undefined ? options : withAutoscaleOption(options, name, value)
+    },
+    defaultMode === 'on' ? {} : { pg_autoscale_mode: parseMode(defaultMode) },
+  )
 
 /** Returns the nearest number of PGs that pg_num_min and pg_num_max allow. */
 export const withinBounds = (options: Options, pgNum: number): number =>

@@ -2,7 +2,7 @@
 import { answer } from '../../common/command-output.ts'
 import type { Command } from '../../common/service.ts'
 import { bytesText, textTable } from '../../common/text.ts'
-import { autoscaleMode, isBulk, optionOf, poolTargets } from '../../osdmap/autoscale.ts'
+import { autoscaleMode, biasOf, isBulk, optionOf, poolTargets } from '../../osdmap/autoscale.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
 import type { PgMapService } from '../../pgmap/service.ts'
 import { mapOf } from '../args.ts'
@@ -34,7 +34,7 @@ export function autoscaleCommand(osdmap: OsdMapService, pgmap: PgMapService): Co
         pg_num_ideal: Math.floor(ideal),
         pg_num_final: final,
         would_adjust: adjust,
-        bias: 1,
+        bias: biasOf(pool),
         bulk: isBulk(pool),
       }))
       return answer(request, json, () =>
@@ -64,7 +64,7 @@ export function autoscaleCommand(osdmap: OsdMapService, pgmap: PgMapService): Co
             bytesText(root.capacity),
             sizeRatio.toFixed(4),
             ...[optionOf(pool, 'target_size_ratio'), targetRatio].map((ratio) => (ratio > 0 ? ratio.toFixed(4) : '')),
-            '1.0',
+            biasOf(pool).toFixed(1),
             String(now),
             adjust ? String(final) : '',
             autoscaleMode(pool),

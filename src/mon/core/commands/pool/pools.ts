@@ -5,7 +5,7 @@ import { answer, committed, failure, textArg } from '../../common/command-output
 import type { Command, CommandRequest, CommandResult, MonContext } from '../../common/service.ts'
 import { percent } from '../../common/text.ts'
 import { autoscaleMode, isBulk, PG_NUM_MAX } from '../../osdmap/autoscale.ts'
-import { poolDetailText, poolJson } from '../../osdmap/dump.ts'
+import { optionValue, poolDetailText, poolJson } from '../../osdmap/dump.ts'
 import type { PendingMap } from '../../osdmap/pending.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
 import type { PgMapService } from '../../pgmap/service.ts'
@@ -29,12 +29,20 @@ import { poolApplicationCommands } from './applications.ts'
 import { AUTOSCALE_OPTIONS, autoscaleOptionsOf, checkBounds, withAutoscaleOption, withinBounds } from './autoscale-options.ts'
 import { DEFAULT_PROFILE, erasureRule, erasureShape } from './erasure.ts'
 import { poolQuotaCommands } from './quotas.ts'
+import { STORED_OPTIONS, storedOptionWarning, withStoredOption } from './stored-options.ts'
 
 /** Variables that a pool has only after they have been set. */
-const POOL_OPTIONS = ['recovery_priority', 'scrub_min_interval', 'scrub_max_interval', 'deep_scrub_interval', ...AUTOSCALE_OPTIONS]
+const POOL_OPTIONS = [
+  'recovery_priority',
+  'scrub_min_interval',
+  'scrub_max_interval',
+  'deep_scrub_interval',
+  ...AUTOSCALE_OPTIONS,
+  ...STORED_OPTIONS,
+]
 const SIZING_ARGS = ['autoscale_mode?', 'pg_num_min?', 'pg_num_max?', 'target_size_bytes?', 'target_size_ratio?']
 
-const NAME_CHARS_MAX = 256
+const NAME_CHARS_MAX = 512
 const SIZE_MAX = 10
 
 type Fields = ReturnType<typeof pendingPoolNamed>
@@ -139,15 +147,14 @@ class PoolCommands {
     mapOf(this.#osdmap)
     const { pending } = this.#osdmap
     const name = text(request, 'pool')
-    if (name.length > NAME_CHARS_MAX || /\p{Cc}/u.test(name))
-      throw invalid(`invalid pool name '${name.slice(0, 40)}': use at most ${NAME_CHARS_MAX} characters, and no control characters`)
+    checkName(name)
     const words = ['pg_num', 'pgp_num', 'pool_type', 'erasure_code_profile', 'rule'].map((key) => textArg(request, key))
     // Parsed as in Ceph: the non-numeric words are the pool type (and profile), followed by the rule.
     const numbers = words.filter((word) => word !== undefined && /^-?\d+$/.test(word)) as string[]
     const named = words.filter((word) => word !== undefined && !/^-?\d+$/.test(word)) as string[]
     const erasure = named[0] === 'erasure'
     const ruleName = named.find((word) => word !== 'replicated')
-    const options = autoscaleOptionsOf(request)
+    const options = autoscaleOptionsOf(request, context.options.get('osd_pool_default_pg_autoscale_mode'))
     const first = numbers[0] ?? String(withinBounds(options, defaultPgNum(pending, request, context)))
     const pgNum = parseIntegerArg('pg_num', first, { min: 1, max: PG_NUM_MAX })
     const pgpNum = numbers[1] === undefined ? pgNum : parseIntegerArg('pgp_num', numbers[1], { min: 1 })
@@ -163,6 +170,7 @@ class PoolCommands {
       return this.#createErasure(pending, pool, { profile: profile ?? DEFAULT_PROFILE, rule: named[2] }, context)
     }
     const size = optionalIntegerArg(request, 'size', { min: 1, max: SIZE_MAX }) ?? context.options.get('osd_pool_default_size')
+    if (size === 1) checkSizeOne(context)
     if (size === 1 && context.options.get('osd_pool_default_size') > 1 && !isConfirmed(request)) {
       throw new SepiolaError(
         'EPERM',
@@ -243,6 +251,8 @@ class PoolCommands {
         all.map(([key, value]) => `${key}: ${value}`).join('\n'),
       )
     }
+    if (!Object.hasOwn(values, variable) && POOL_OPTIONS.includes(variable))
+      throw missing(`option '${variable}' is not set on pool '${pool.name}'`)
     if (!Object.hasOwn(values, variable)) throw invalid(`invalid variable '${variable}': use one of ${Object.keys(values).join(', ')}, all`)
     const value = values[variable]
     return answer(request, { pool: pool.name, pool_id: pool.id, [variable]: value }, `${variable}: ${value}`)
@@ -265,7 +275,10 @@ class PoolCommands {
       ...(pool.type === PoolType.erasure
         ? { erasure_code_profile: pool.erasureProfile, allow_ec_overwrites: flag(PoolFlag.ecOverwrites) }
         : {}),
-      ...Object.fromEntries(Object.entries(pool.options).map(([key, value]) => [key, Number(value)])),
+      use_gmt_hitset: true,
+      fast_read: 0,
+      ...Object.fromEntries(Object.entries(pool.options).map(([key, value]) => [key, optionValue(value)])),
+      ...(pool.type === PoolType.erasure && { allow_ec_optimizations: pool.options['allow_ec_optimizations'] === '1' }),
       pg_autoscale_mode: autoscaleMode(pool),
       bulk: isBulk(pool),
     }
@@ -278,16 +291,19 @@ class PoolCommands {
     const changes = this.#change(pool, variable, value, request, context)
     this.#osdmap.pending.editPool(pool.id, changes)
     if (changes.pgNumTarget !== undefined) this.#osdmap.poolPgs.adjust(pool.id, context)
-    return committed(`set pool ${pool.id} ${variable} to ${value}`)
+    const warning = storedOptionWarning(changes.options, variable)
+    return committed(`set pool ${pool.id} ${variable} to ${value}${warning && `\n${warning}`}`)
   }
   #change(pool: Fields, variable: string, value: string, request: CommandRequest, context: MonContext): Partial<Fields> {
     if (AUTOSCALE_OPTIONS.includes(variable)) return { options: withAutoscaleOption(pool.options, variable, value) }
+    if (STORED_OPTIONS.includes(variable)) return { options: withStoredOption(pool, variable, value) }
     switch (variable) {
       case 'size': {
         if (pool.type === PoolType.erasure) throw new SepiolaError('EPERM', 'can not change the size of an erasure-coded pool')
         if ((pool.flags & PoolFlag.nosizechange) !== 0)
           throw new SepiolaError('EPERM', 'pool size change is disabled; you must unset nosizechange flag for the pool first')
         const size = parseIntegerArg('pool size', value, { min: 1, max: SIZE_MAX })
+        if (size === 1 && pool.size > 1) checkSizeOne(context)
         if (size === 1 && pool.size > 1 && !isConfirmed(request)) {
           throw new SepiolaError(
             'EPERM',
@@ -408,6 +424,7 @@ class PoolCommands {
       throw missing(`unrecognized pool '${from}'`)
     }
     if (pending.poolByName(to)) throw new SepiolaError('EEXIST', `pool '${to}' already exists`)
+    checkName(to)
     pending.editPool(pool.id, { name: to })
     return committed(`pool '${from}' renamed to '${to}'`)
   }
@@ -448,6 +465,14 @@ class PoolCommands {
   }
 }
 
+function checkName(name: string): void {
+  if (name.length <= NAME_CHARS_MAX && !/\p{Cc}/u.test(name)) return
+  throw invalid(`invalid pool name '${name.slice(0, 40)}': use at most ${NAME_CHARS_MAX} characters, and no control characters`)
+}
+function checkSizeOne({ options }: MonContext): void {
+  if (options.get('mon_allow_pool_size_one') || options.get('osd_pool_default_size') === 1) return
+  throw new SepiolaError('EPERM', 'configuring pool size as 1 is disabled; set the option mon_allow_pool_size_one to true first')
+}
 function mayChangePgs(pool: Fields, what: string): void {
   if ((pool.flags & PoolFlag.nopgchange) === 0) return
   throw new SepiolaError('EPERM', `pool ${what} change is disabled; you must unset nopgchange flag for the pool first`)

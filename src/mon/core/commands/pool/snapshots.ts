@@ -4,12 +4,12 @@
 // snapshot sets the mode permanently.
 import { sizeOfIntervals, unionOf } from '../../../../base/mod.ts'
 import { type Pool, PoolFlag } from '../../../../maps/mod.ts'
-import { answer } from '../../common/command-output.ts'
+import { answer, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest } from '../../common/service.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
 import { checkPoolId, integerArg, invalid, missing, pendingPoolNamed, text } from '../args.ts'
 
-const NAME_CHARS_MAX = 256
+const NAME_CHARS_MAX = 512
 const POOL_SNAPS_MAX = 1024
 type Mode = Pick<Pool, 'name' | 'flags' | 'snapSeq'>
 /** @throws SepiolaError EINVAL with Ceph's message. */
@@ -72,7 +72,8 @@ export function snapCommands(osdmap: OsdMapService): Command[] {
       permission: 'rw',
       run(request, { nowMs }) {
         const pool = poolOf(request)
-        const name = text(request, 'snap')
+        // Ceph accepts the empty name.
+        const name = request.speaksCeph ? (textArg(request, 'snap') ?? '') : text(request, 'snap')
         mustBePoolManaged(pool)
         if (name.length > NAME_CHARS_MAX || /\p{Cc}/u.test(name))
           throw invalid(`invalid snapshot name '${name.slice(0, 40)}': use at most ${NAME_CHARS_MAX} characters, and no control characters`)
@@ -95,7 +96,7 @@ export function snapCommands(osdmap: OsdMapService): Command[] {
       permission: 'rw',
       run(request) {
         const pool = poolOf(request)
-        const name = text(request, 'snap')
+        const name = textArg(request, 'snap')
         mustBePoolManaged(pool)
         const snap = pool.poolSnaps.find((other) => other.name === name)
         if (!snap) return { ...answer(request, { removed: false }, ''), outs: `pool ${pool.name} snap ${name} does not exist` }

@@ -1,0 +1,124 @@
+// The options and pool settings that scripts written for Ceph set.
+import { describe, expect, it } from 'vitest'
+import { EMPTY_BYTES, errno } from '../../../../../src/base/mod.ts'
+import { isOwnOption } from '../../../../../src/mon/core/cluster/ceph-options/rules.ts'
+import { cephOptionRows } from '../../../../../src/mon/core/cluster/ceph-options/table.ts'
+import { createConfigService } from '../../../../../src/mon/core/cluster/config.ts'
+import { STORED_OPTIONS } from '../../../../../src/mon/core/commands/pool/stored-options.ts'
+import { threeOsds } from '../map-driver.ts'
+
+function configured(format = 3) {
+  const driver = threeOsds()
+  const config = createConfigService({}, () => format)
+  driver.more.push(config)
+  return { config, own: (line: string) => driver.run(line), ceph: (line: string | object) => driver.run(line, EMPTY_BYTES, true) }
+}
+
+describe("Ceph's options", () => {
+  it('all accept their own default, and warn unless a client acts on them', () => {
+    const { config } = configured()
+    const set = config.commands!.find(({ prefix }) => prefix === 'config set')!
+    const rows = Object.entries(cephOptionRows()).filter(([name, [, value]]) => !isOwnOption(name) && value !== '')
+    const unexpected = rows.filter(([name, [, value]]) => {
+      const request = { args: { prefix: 'config set', who: 'osd', name, value }, data: EMPTY_BYTES, who: 'client.admin', speaksCeph: true }
+      const { rc, outs } = set.run(request, undefined as never)
+      return rc !== 0 || !outs.includes('does not act on it')
+    })
+    expect(rows.length).toBeGreaterThan(1500)
+    expect(unexpected).toEqual([])
+  })
+  it("reach Ceph's clients and not Sepiola's daemons", () => {
+    const { config, ceph } = configured()
+    expect(ceph('config set global log_to_file false').outs).toContain("passed to Ceph's clients, but Sepiola does not act on it")
+    expect(ceph('config set client ms_client_mode secure')).toMatchObject({ rc: 0, outs: '' })
+    expect(config.cephValuesFor('client.x')).toEqual({ log_to_file: 'false', ms_client_mode: 'secure' })
+    expect(config.valuesFor('osd.0')).toEqual({})
+  })
+  it('are read back, or have a default', () => {
+    const { ceph, own } = configured()
+    expect(ceph('config get client.x rbd_default_features --format=json').text).toBe(
+      'layering,exclusive-lock,object-map,fast-diff,deep-flatten\n',
+    )
+    expect(own('config set mgr mgr/prometheus/a/server_port 9000').rc).toBe(0)
+    expect(own('config get mgr.a mgr/prometheus/a/server_port --format=json').text).toBe('"9000"')
+    own('config set osd osd_heartbeat_grace_ms 7000')
+    expect(ceph('config get osd osd_heartbeat_grace').text).toBe('7\n')
+  })
+  it("name Sepiola's option for the same setting", () => {
+    const { ceph, own } = configured()
+    expect(ceph('config set osd osd_heartbeat_grace 5')).toMatchObject({
+      rc: 0,
+      outs: expect.stringContaining('set osd_heartbeat_grace_ms'),
+    })
+    expect(own('config set osd osd_heartbeat_grace 5')).toMatchObject({ rc: -errno.EINVAL, outs: expect.stringContaining('_grace_ms') })
+  })
+  it.each([
+    'osd osd_memory_targt 4G',
+    'osd osd_memory_target much',
+    'global log_to_file perhaps',
+    'osd osd_op_queue fastest',
+    'mgr mgr/nothing/port 1',
+    'osd constructor 1',
+  ])('refuse %s', (line) => {
+    const { config, ceph } = configured()
+    expect(ceph(`config set ${line}`).rc).toBe(-errno.EINVAL)
+    expect(config.version).toBe(0)
+  })
+  it('take an unknown name with --force, and wait for the upgrade to be finalized', () => {
+    expect(configured().ceph('config set mgr mgr/dashboard/ssl false --force')).toMatchObject({
+      rc: 0,
+      outs: expect.stringContaining('warning'),
+    })
+    expect(configured(2).ceph('config set osd osd_memory_target 4G').rc).toBe(-errno.EOPNOTSUPP)
+  })
+})
+
+describe('pool settings', () => {
+  const VALUES: Record<string, string> = { compression_mode: 'force', compression_algorithm: 'lz4', csum_type: 'xxhash64' }
+  it.each(STORED_OPTIONS)('%s is checked, stored with a warning, and removed', (name) => {
+    const driver = threeOsds()
+    driver.run('osd erasure-code-profile set small k=2 m=1 crush-failure-domain=osd')
+    driver.run('osd pool create a 4 4 erasure small')
+    const [before, value] = [driver.run(`osd pool get a ${name}`), VALUES[name] ?? '1']
+    expect(driver.run(`osd pool set a ${name} bogus`).rc).toBe(-errno.EINVAL)
+    expect(driver.run(`osd pool set a ${name} ${value}`)).toMatchObject({ rc: 0, outs: expect.stringContaining('does not act on it') })
+    expect(driver.run(`osd pool get a ${name}`).text.replace('true', '1')).toBe(`${name}: ${value}`)
+    expect(driver.run(`osd pool set a ${name} ${VALUES[name] ? 'unset' : '0'}`).outs).not.toContain('warning')
+    expect(driver.run(`osd pool get a ${name}`)).toEqual(before)
+  })
+  it('pg_autoscale_bias multiplies the recommended number of PGs', () => {
+    const driver = threeOsds()
+    driver.run('osd pool create a 4 --bulk')
+    const ideal = (): number => driver.json<{ pg_num_ideal: number }[]>('osd pool autoscale-status')[0]!.pg_num_ideal
+    const before = ideal()
+    expect(driver.run('osd pool set a pg_autoscale_bias 4').outs).not.toContain('warning')
+    expect([before, ideal()]).toEqual([100, 400])
+  })
+  it('follow the options for new pools and for pools of size 1', () => {
+    const driver = threeOsds({
+      osd_pool_default_pg_autoscale_mode: 'off',
+      mon_allow_pool_size_one: false,
+      mon_warn_on_pool_no_redundancy: false,
+    })
+    driver.run('osd pool create a 4')
+    expect(driver.run('osd pool get a pg_autoscale_mode').text).toBe('pg_autoscale_mode: off')
+    expect(driver.run('osd pool set a size 1 --yes-i-really-mean-it').rc).toBe(-errno.EPERM)
+    expect(driver.run('osd pool create b 4 --size 1 --yes-i-really-mean-it').rc).toBe(-errno.EPERM)
+    driver.options.set('mon_allow_pool_size_one', true)
+    expect(driver.run('osd pool set a size 1 --yes-i-really-mean-it').rc).toBe(0)
+    expect(driver.run('health detail').text).not.toContain('POOL_NO_REDUNDANCY')
+  })
+})
+
+it("a pool's name has up to 512 characters, and Ceph's clients may give its snapshot the empty name", () => {
+  const driver = threeOsds()
+  const pool = 'p'.repeat(512)
+  expect(driver.run(`osd pool create ${pool} 1`).rc).toBe(0)
+  expect(driver.run(`osd pool create ${pool}x 1`).rc).toBe(-errno.EINVAL)
+  expect(driver.run(`osd pool rename ${pool} ${pool}x`).rc).toBe(-errno.EINVAL)
+  expect(driver.run({ prefix: 'osd pool mksnap', pool, snap: '' }).rc).toBe(-errno.EINVAL)
+  expect(driver.run({ prefix: 'osd pool mksnap', pool, snap: '' }, EMPTY_BYTES, true).rc).toBe(0)
+  expect(driver.map.poolByName(pool)?.poolSnaps).toMatchObject([{ name: '' }])
+  driver.run({ prefix: 'osd pool rmsnap', pool, snap: '' })
+  expect(driver.map.poolByName(pool)?.poolSnaps).toEqual([])
+})
