@@ -54,13 +54,15 @@ export function writeU32(bytes: Uint8Array, at: number, value: number): number {
 }
 export function writeU64(bytes: Uint8Array, at: number, value: number): number {
   if (value >= 0 && value < 2 ** 32) return writeU32(bytes, at, value)
-  if (!(value >= 0 && value <= Number.MAX_SAFE_INTEGER)) return writeAny64(bytes, at, value)
+  if (!(value >= 0 && value <= Number.MAX_SAFE_INTEGER))
+    return writeAny64(bytes, at, BigInt(Number.isFinite(value) ? Math.trunc(value) : 0))
   let rest = Math.floor(value)
   for (; rest >= 2 ** 31; rest = Math.floor(rest / 128)) bytes[at++] = (rest % 128) | 128
   return writeU32(bytes, at, rest)
 }
-function writeAny64(bytes: Uint8Array, at: number, value: number): number {
-  let rest = BigInt.asUintN(64, BigInt(Number.isFinite(value) ? Math.trunc(value) : 0))
+export const writeDecimal = (bytes: Uint8Array, at: number, value: string): number => writeAny64(bytes, at, BigInt(value))
+function writeAny64(bytes: Uint8Array, at: number, value: bigint): number {
+  let rest = BigInt.asUintN(64, value)
   for (; rest > 127n; rest >>= 7n) bytes[at++] = Number(rest & 127n) | 128
   bytes[at++] = Number(rest)
   return at
@@ -152,6 +154,19 @@ export function readU64(bytes: Uint8Array, at: number, first: number): number {
     if (byte < 128) {
       readTo = at
       return value
+    }
+  }
+  throw new RangeError('a number is too long')
+}
+/** Reads the varint that starts at `at` without rounding, as a decimal string. */
+export function readDecimal(bytes: Uint8Array, at: number): string {
+  let value = 0n
+  for (let shift = 0n; shift < 70n; shift += 7n) {
+    const byte = bytes[at++] ?? short()
+    value |= BigInt(byte & 127) << shift
+    if (byte < 128) {
+      readTo = at
+      return String(BigInt.asUintN(64, value))
     }
   }
   throw new RangeError('a number is too long')

@@ -73,9 +73,20 @@ const scalars: Readonly<Record<string, Scalar>> = {
   },
 }
 
+/** A uint64 with the option `jstype = JS_STRING`. It is a decimal string, because a number cannot hold all 64 bits. */
+const decimal: Scalar = {
+  ts: 'string',
+  wire: 0,
+  empty: "'0'",
+  isSet: "v !== '0'",
+  write: 'w.writeDecimal(b, p, v)',
+  read: ['v = w.readDecimal(b, p)', 'p = w.readTo'],
+}
+
 const nameOf = (field: Field): string => field.resolvedType?.name ?? field.type
 const scalarOf = (field: Field): Scalar | undefined => {
   if (field.resolvedType) return undefined
+  if (field.type === 'uint64' && field.options?.['jstype'] === 'JS_STRING') return decimal
   const found = scalars[field.type]
   if (!found) throw new Error(`${field.fullName}: fields of type ${field.type} are not supported`)
   return found

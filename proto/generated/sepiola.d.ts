@@ -104,7 +104,7 @@ export namespace sepiola {
     cmp: number
     value: Uint8Array
     failOk: boolean
-    cookie: number
+    cookie: string
     watchOp: number
     timeoutMs: number
     notifyId: number
@@ -137,7 +137,7 @@ export namespace sepiola {
       cmp?: number | null
       value?: Uint8Array | null
       failOk?: boolean | null
-      cookie?: number | null
+      cookie?: string | null
       watchOp?: number | null
       timeoutMs?: number | null
       notifyId?: number | null
@@ -327,7 +327,7 @@ export namespace sepiola {
   class WatchNotify {
     oid?: ObjectId.$Properties | null
     pool: number
-    cookie: number
+    cookie: string
     notifyId: number
     notifier: string
     disconnected: boolean
@@ -342,7 +342,7 @@ export namespace sepiola {
     interface $Properties {
       oid?: ObjectId.$Properties | null
       pool?: number | null
-      cookie?: number | null
+      cookie?: string | null
       notifyId?: number | null
       notifier?: string | null
       disconnected?: boolean | null
@@ -353,7 +353,7 @@ export namespace sepiola {
   class WatcherInfo {
     client: string
     nonce: number
-    cookie: number
+    cookie: string
     addr: string
     timeoutMs: number
     constructor(properties?: WatcherInfo.$Properties)
@@ -365,7 +365,7 @@ export namespace sepiola {
     interface $Properties {
       client?: string | null
       nonce?: number | null
-      cookie?: number | null
+      cookie?: string | null
       addr?: string | null
       timeoutMs?: number | null
     }
@@ -385,7 +385,7 @@ export namespace sepiola {
   class NotifyAck {
     client: string
     nonce: number
-    cookie: number
+    cookie: string
     payload: Uint8Array
     addr: string
     constructor(properties?: NotifyAck.$Properties)
@@ -397,7 +397,7 @@ export namespace sepiola {
     interface $Properties {
       client?: string | null
       nonce?: number | null
-      cookie?: number | null
+      cookie?: string | null
       payload?: Uint8Array | null
       addr?: string | null
     }

@@ -213,7 +213,7 @@ class Op {
     this.cmp = 0
     this.value = w.NO_BYTES
     this.failOk = false
-    this.cookie = 0
+    this.cookie = '0'
     this.watchOp = 0
     this.timeoutMs = 0
     this.notifyId = 0
@@ -262,7 +262,7 @@ function writeOp(m, b, p) {
   v = m.failOk
   if (v != null && v !== false) { b[p++] = 136; b[p++] = 1; p = w.writeU32(b, p, v ? 1 : 0) }
   v = m.cookie
-  if (v != null && v !== 0) { b[p++] = 144; b[p++] = 1; p = w.writeU64(b, p, v) }
+  if (v != null && v !== '0') { b[p++] = 144; b[p++] = 1; p = w.writeDecimal(b, p, v) }
   v = m.watchOp
   if (v != null && v !== 0) { b[p++] = 152; b[p++] = 1; p = w.writeU32(b, p, v) }
   v = m.timeoutMs
@@ -305,7 +305,7 @@ function readOp(b, p, to) {
       case 120: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.cmp = v; continue
       case 130: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.value = v; continue
       case 136: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.failOk = v; continue
-      case 144: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.cookie = v; continue
+      case 144: v = w.readDecimal(b, p); p = w.readTo; m.cookie = v; continue
       case 152: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.watchOp = v; continue
       case 160: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.timeoutMs = v; continue
       case 168: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.notifyId = v; continue
@@ -704,7 +704,7 @@ class WatchNotify {
   constructor(m) {
     this.oid = null
     this.pool = 0
-    this.cookie = 0
+    this.cookie = '0'
     this.notifyId = 0
     this.notifier = ''
     this.disconnected = false
@@ -722,7 +722,7 @@ function writeWatchNotify(m, b, p) {
   v = m.pool
   if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
   v = m.cookie
-  if (v != null && v !== 0) { b[p++] = 24; p = w.writeU64(b, p, v) }
+  if (v != null && v !== '0') { b[p++] = 24; p = w.writeDecimal(b, p, v) }
   v = m.notifyId
   if (v != null && v !== 0) { b[p++] = 32; p = w.writeU64(b, p, v) }
   v = m.notifier
@@ -744,7 +744,7 @@ function readWatchNotify(b, p, to) {
     switch (t) {
       case 10: e = w.readEnd(b, p, to); v = readObjectId(b, w.readTo, e); p = e; m.oid = v; continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.pool = v; continue
-      case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.cookie = v; continue
+      case 24: v = w.readDecimal(b, p); p = w.readTo; m.cookie = v; continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.notifyId = v; continue
       case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.notifier = v; continue
       case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.disconnected = v; continue
@@ -760,7 +760,7 @@ class WatcherInfo {
   constructor(m) {
     this.client = ''
     this.nonce = 0
-    this.cookie = 0
+    this.cookie = '0'
     this.addr = ''
     this.timeoutMs = 0
     if (m !== undefined) w.assign(this, m)
@@ -775,7 +775,7 @@ function writeWatcherInfo(m, b, p) {
   v = m.nonce
   if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
   v = m.cookie
-  if (v != null && v !== 0) { b[p++] = 24; p = w.writeU64(b, p, v) }
+  if (v != null && v !== '0') { b[p++] = 24; p = w.writeDecimal(b, p, v) }
   v = m.addr
   if (v != null && v !== '') { b[p++] = 34; p = w.writeText(b, p, v) }
   v = m.timeoutMs
@@ -791,7 +791,7 @@ function readWatcherInfo(b, p, to) {
     switch (t) {
       case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.client = v; continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.nonce = v; continue
-      case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.cookie = v; continue
+      case 24: v = w.readDecimal(b, p); p = w.readTo; m.cookie = v; continue
       case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.addr = v; continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.timeoutMs = v; continue
     }
@@ -831,7 +831,7 @@ class NotifyAck {
   constructor(m) {
     this.client = ''
     this.nonce = 0
-    this.cookie = 0
+    this.cookie = '0'
     this.payload = w.NO_BYTES
     this.addr = ''
     if (m !== undefined) w.assign(this, m)
@@ -846,7 +846,7 @@ function writeNotifyAck(m, b, p) {
   v = m.nonce
   if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
   v = m.cookie
-  if (v != null && v !== 0) { b[p++] = 24; p = w.writeU64(b, p, v) }
+  if (v != null && v !== '0') { b[p++] = 24; p = w.writeDecimal(b, p, v) }
   v = m.payload
   if (v != null && v.length > 0) { b[p++] = 34; p = w.writeBytes(b, p, v) }
   v = m.addr
@@ -862,7 +862,7 @@ function readNotifyAck(b, p, to) {
     switch (t) {
       case 10: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.client = v; continue
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.nonce = v; continue
-      case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.cookie = v; continue
+      case 24: v = w.readDecimal(b, p); p = w.readTo; m.cookie = v; continue
       case 34: e = w.readEnd(b, p, to); v = b.subarray(w.readTo, e); p = e; m.payload = v; continue
       case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.addr = v; continue
     }

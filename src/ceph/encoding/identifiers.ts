@@ -1,5 +1,5 @@
 // Identifiers and times that many Ceph structures contain.
-import { type Codec, converted, raw, s32, s64, struct, u8, u32, u64, type Value, withDefault } from './codecs.ts'
+import { bits64, type Codec, converted, raw, s32, s64, struct, u8, u32, u64, type Value, withDefault } from './codecs.ts'
 
 export const time = struct({ seconds: u32, nanoseconds: u32 })
 export type Time = Value<typeof time>
@@ -20,6 +20,9 @@ export const uuid: Codec<string> = converted(
 export const EntityKind = { mon: 1, mds: 2, osd: 4, client: 8, mgr: 16, auth: 32 } as const
 /** entity_name_t. A client's number is its global id. */
 export const entity = struct({ kind: u8, number: s64 })
+
+/** A watch or notify cookie, exposed in decimal. Linux uses values above 2^63, which a number would round. */
+export const cookie: Codec<string> = converted(bits64, String, BigInt)
 
 export const eversion = struct({ version: u64, epoch: u32 })
 

@@ -37,6 +37,9 @@ export function table(headers: readonly string[], rows: readonly (readonly strin
 export const json = (io: CliIo, value: unknown): void =>
   io.out(`${JSON.stringify(value, undefined, io.format === 'json-pretty' ? 4 : 0)}\n`)
 
+/** Returns a value that `json` prints as a number with exactly these digits, even if a JavaScript number would round them. */
+export const jsonInteger = (digits: string): unknown => (JSON as JSON & { rawJSON(text: string): unknown }).rawJSON(digits)
+
 /** Shows "WHAT: N% complete..." on a terminal while the call runs. */
 export async function withProgress<T>(
   io: CliIo,

@@ -1,30 +1,31 @@
 // `rados listwatchers|watch|notify|lock ...`: the commands for watch/notify and advisory locks.
 import { pb } from '../../../proto/mod.ts'
 import { nameBytes, stamp } from '../../base/mod.ts'
-import { type IoCtx, type LockOptions, RadosError } from '../../librados/mod.ts'
+import { type IoCtx, type LockOptions, type NotifyAnswer, RadosError } from '../../librados/mod.ts'
+import { cookieText } from '../../librados/objecter/cookies.ts'
 import { wholeNumber } from '../common/globals.ts'
 import { payloadText } from '../common/hex.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
-import { json } from '../common/text.ts'
+import { json, jsonInteger } from '../common/text.ts'
 import { watchObject } from '../common/watch-object.ts'
 import { type Flags, textFlag, type Verb } from './verb.ts'
 
 async function listWatchers(io: IoCtx, oid: string, cli: CliIo): Promise<void> {
   const watchers = await io.listWatchers(oid)
   if (cli.format === 'plain') {
-    for (const { addr, client, cookie } of watchers) cli.out(`watcher=${addr} ${client} cookie=${cookie}\n`)
+    for (const one of watchers) cli.out(`watcher=${one.addr} ${one.client} cookie=${cookieText(one)}\n`)
   } else
     json(
       cli,
-      watchers.map(({ addr, client, cookie }) => ({ addr, client, cookie })),
+      watchers.map((one) => ({ addr: one.addr, client: one.client, cookie: jsonInteger(cookieText(one)) })),
     )
 }
 
 async function notify(io: IoCtx, oid: string, message: string, cli: CliIo): Promise<void> {
   const { acks, timeouts } = await io.notify(oid, nameBytes(message), { signal: cli.signal })
-  for (const { client, addr, cookie, payload } of acks)
-    cli.out(`reply ${client} ${addr} cookie ${cookie} : ${payload.length} bytes\n${payloadText(payload)}`)
-  for (const { client, addr, cookie } of timeouts) cli.out(`timeout ${client} ${addr} cookie ${cookie}\n`)
+  const watcher = (one: NotifyAnswer): string => `${one.client} ${one.addr} cookie ${cookieText(one)}`
+  for (const ack of acks) cli.out(`reply ${watcher(ack)} : ${ack.payload.length} bytes\n${payloadText(ack.payload)}`)
+  for (const late of timeouts) cli.out(`timeout ${watcher(late)}\n`)
   if (timeouts.length > 0) throw new RadosError('ETIMEDOUT', `${timeouts.length} of the watchers did not reply before the timeout`)
 }
 

@@ -1,9 +1,10 @@
 // The `rbd` commands for an image's settings and clients: image-meta, feature, lock, status, watch and object-map.
 import { commandWord } from '../../env/node/mod.ts'
 import { type IoCtx, isCode, RadosError } from '../../librados/mod.ts'
+import { cookieText } from '../../librados/objecter/cookies.ts'
 import { Image } from '../../rbd/mod.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
-import { json, table, withProgress } from '../common/text.ts'
+import { json, jsonInteger, table, withProgress } from '../common/text.ts'
 import { watchObject } from '../common/watch-object.ts'
 import { withImage } from './images.ts'
 import { featureList, imageSpec, openIo, parse, specText } from './spec.ts'
@@ -160,9 +161,10 @@ export async function status(argv: readonly string[], io: CliIo, connect: Connec
   const pool = await openIo(await connect(), spec)
   const oid = await headerOf(pool, spec.image)
   const watchers = await pool.listWatchers(oid)
-  if (io.format !== 'plain') json(io, { watchers: watchers.map(({ addr, client, cookie }) => ({ address: addr, client, cookie })) })
+  if (io.format !== 'plain')
+    json(io, { watchers: watchers.map((one) => ({ address: one.addr, client: one.client, cookie: jsonInteger(cookieText(one)) })) })
   else if (watchers.length === 0) io.out('Watchers: none\n')
-  else io.out(`Watchers:\n${watchers.map(({ addr, client, cookie }) => `\twatcher=${addr} ${client} cookie=${cookie}\n`).join('')}`)
+  else io.out(`Watchers:\n${watchers.map((one) => `\twatcher=${one.addr} ${one.client} cookie=${cookieText(one)}\n`).join('')}`)
   return 0
 }
 

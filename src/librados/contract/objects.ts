@@ -111,13 +111,19 @@ export interface Watcher {
   /** The watcher's instance address, in the form that the blocklist accepts. */
   readonly addr: string
   readonly client: string
+  /** Rounded if it is 2^53 or more. */
   readonly cookie: number
+  /** The cookie in decimal. Present only if the cookie is 2^53 or more, as the cookies of the Linux kernel are. */
+  readonly exactCookie?: string
   readonly timeoutMs: number
 }
 export interface NotifyAnswer {
   readonly addr: string
   readonly client: string
+  /** Rounded if it is 2^53 or more. */
   readonly cookie: number
+  /** The cookie in decimal. Present only if the cookie is 2^53 or more, as the cookies of the Linux kernel are. */
+  readonly exactCookie?: string
   readonly payload: Uint8Array
 }
 export interface NotifyResult {

@@ -23,6 +23,7 @@ import type {
   WriteOp,
 } from '../types.ts'
 import { STAT_FIELDS } from '../types.ts'
+import { cookieFields } from './cookies.ts'
 
 export type WireOp = Partial<pb.Op> & { code: number }
 export type WireResult = pb.OpResult
@@ -232,7 +233,7 @@ const decodeWatchers = ({ value }: WireResult): Watcher[] =>
   pb.WatcherList.decode(value ?? EMPTY_BYTES).watchers.map(({ addr, client, cookie, timeoutMs }) => ({
     addr: addr ?? '',
     client: client ?? '',
-    cookie: Number(cookie ?? 0),
+    ...cookieFields(cookie),
     timeoutMs: timeoutMs ?? 0,
   }))
 

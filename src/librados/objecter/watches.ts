@@ -7,6 +7,7 @@ import { assert, type Chunks, EMPTY_BYTES, errno, errorText, isBytes, misspelled
 import type { Env, TimerHandle } from '../../env/mod.ts'
 import type { Message, Session } from '../../msg/mod.ts'
 import { type CallOptions, type NotifyAnswer, type NotifyResult, RadosError, type Watch, type WatchHandlers } from '../types.ts'
+import { cookieFields } from './cookies.ts'
 import type { KeepAlive } from './keep-alive.ts'
 import type { ObjectTarget, OpReply, OpRequest } from './requests.ts'
 
@@ -106,7 +107,7 @@ export class Watches {
     this.#host.awaited?.begin()
     try {
       const sentMs = this.now
-      const op = { code: OpCode.watch, watchOp: WatchOp.watch, cookie: watch.cookie, timeoutMs: watch.timeoutMs }
+      const op = { code: OpCode.watch, watchOp: WatchOp.watch, cookie: String(watch.cookie), timeoutMs: watch.timeoutMs }
       const reply = await this.#submit(target, op, { flags: OpFlag.write, signal })
       if (reply.result < 0) throw RadosError.of(reply.result, `cannot watch object ${target.name}: ${errorText(reply.result)}`)
       if (watch.error) throw watch.error
@@ -119,7 +120,7 @@ export class Watches {
     } catch (error) {
       if (watch.state === 'registering' || watch.state === 'live') this.#forget(watch, 'closed')
       // The watch may have been registered despite the error, so try to remove it.
-      const op = { code: OpCode.watch, watchOp: WatchOp.unwatch, cookie: watch.cookie }
+      const op = { code: OpCode.watch, watchOp: WatchOp.unwatch, cookie: String(watch.cookie) }
       if (!(error instanceof RadosError) || error.code === 'ETIMEDOUT') this.#submit(target, op, { flags: OpFlag.write }).catch(() => {})
       throw error
     }
@@ -128,7 +129,7 @@ export class Watches {
   async unwatch(watch: LingeringWatch): Promise<void> {
     if (watch.state === 'lost' || watch.state === 'closed') return
     this.#forget(watch, 'closed')
-    const op = { code: OpCode.watch, watchOp: WatchOp.unwatch, cookie: watch.cookie }
+    const op = { code: OpCode.watch, watchOp: WatchOp.unwatch, cookie: String(watch.cookie) }
     const { result } = await this.#submit(watch.target, op, { flags: OpFlag.write, awaited: true })
     if (result < 0 && result !== -errno.ENOENT)
       throw RadosError.of(result, `cannot remove the watch on object ${watch.oid}: ${errorText(result)}`)
@@ -149,7 +150,7 @@ export class Watches {
     const read = ({ addr, client, cookie, payload: answer }: pb.NotifyAck.$Properties): NotifyAnswer => ({
       addr: addr ?? '',
       client: client ?? '',
-      cookie: cookie ?? 0,
+      ...cookieFields(cookie),
       payload: answer ?? EMPTY_BYTES,
     })
     return { acks: acks.map(read), timeouts: timeouts.map(read) }
@@ -162,7 +163,7 @@ export class Watches {
 
   // --- events ---
   onMessage({ body, data }: Message & { type: 'WatchNotify' }): void {
-    const watch = this.#byCookie.get(body.cookie)
+    const watch = this.#byCookie.get(Number(body.cookie))
     if (!watch) return
     if (body.disconnected) {
       // The message may come from an earlier primary or concern an earlier attempt. Confirm with the current primary.
@@ -216,7 +217,7 @@ export class Watches {
     answer
       .then((bytes) => {
         if (watch.state === 'lost' || watch.state === 'closed') return undefined
-        const op = { code: OpCode.notifyAck, cookie: watch.cookie, notifyId: id }
+        const op = { code: OpCode.notifyAck, cookie: String(watch.cookie), notifyId: id }
         return this.#submit(watch.target, op, { data: [bytes], signal: watch.abort.signal, urgent: true })
       })
       .catch(() => {}) // the notify then times out
@@ -242,7 +243,7 @@ export class Watches {
       while (watch.again && watch.state === 'live') {
         watch.again = false
         const sentMs = this.now
-        const op = { code: OpCode.watch, watchOp, cookie: watch.cookie }
+        const op = { code: OpCode.watch, watchOp, cookie: String(watch.cookie) }
         const reply = await this.#submit(watch.target, op, { signal: watch.abort.signal, timeoutMs: 0, urgent: true })
         if (watch.state !== 'live') return
         if (reply.result < 0) {

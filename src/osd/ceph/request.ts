@@ -11,6 +11,7 @@ import type { ObjectContext, SnapContext } from '../core/mod.ts'
 import type { CopiedObject } from '../ops/copy-source.ts'
 import type { OpContext, OpOutcome } from '../ops/op-context.ts'
 import type { OpResultData } from '../ops/result.ts'
+import { byCookie } from '../ops/watch.ts'
 import { fullError, isHeldWhileFull, NO_SPACE_RETRY_MS } from './full-pools.ts'
 import { reply } from './reply.ts'
 import type { CephClient } from './session.ts'
@@ -23,14 +24,14 @@ const loggedOutputs = map(s32, bytes)
 const hasOutput = ({ data }: OpResultData): boolean => data.length > 0
 const isTooLongToLog = ({ data }: OpResultData): boolean => chunksLength(data) > WRITE_OUTPUT_BYTES_MAX
 
-const watchersOf = (list: readonly pb.NotifyAck.$Properties[]): { globalId: number; cookie: number; payload: Uint8Array }[] =>
+const watchersOf = (list: readonly pb.NotifyAck.$Properties[]): { globalId: number; cookie: string; payload: Uint8Array }[] =>
   list
     .map((one) => ({
       globalId: globalIdOf(one.client ?? '', one.nonce ?? 0),
-      cookie: one.cookie ?? 0,
+      cookie: one.cookie ?? '0',
       payload: one.payload ?? EMPTY_BYTES,
     }))
-    .sort((a, b) => a.globalId - b.globalId || a.cookie - b.cookie)
+    .sort((a, b) => a.globalId - b.globalId || byCookie(a, b))
 
 export class CephRequest implements Dialect {
   readonly #client: CephClient
@@ -114,7 +115,7 @@ export class CephRequest implements Dialect {
     const { wire } = this.#client
     const front = encode(watchEvent, {
       kind: WatchEventKind.complete,
-      cookie: cookie ?? 0,
+      cookie: cookie ?? '0',
       userVersion,
       notifyId: id,
       payload: value ?? EMPTY_BYTES,

@@ -8,7 +8,8 @@ import { type ReqId, reqIdFromPb, versionFromPb } from './types.ts'
 export interface WatchRecord {
   readonly client: string
   readonly nonce: number
-  readonly cookie: number
+  /** A 64-bit value in decimal. */
+  readonly cookie: string
   /** HOST:0/NONCE. */
   readonly addr: string
   /** The watch is removed after this time without contact from the client. */
@@ -17,7 +18,7 @@ export interface WatchRecord {
 const recordFromPb = ({ client, nonce, cookie, addr, timeoutMs }: pb.WatcherInfo.$Properties): WatchRecord => ({
   client: client ?? '',
   nonce: nonce ?? 0,
-  cookie: cookie ?? 0,
+  cookie: cookie ?? '0',
   addr: addr ?? '',
   timeoutMs: timeoutMs ?? 0,
 })

@@ -7,6 +7,9 @@ import { fail, type OpResultData, type StepResult } from './result.ts'
 
 export const watchKey = ({ client, nonce, cookie }: Pick<WatchRecord, 'client' | 'nonce' | 'cookie'>): string =>
   `${client}/${nonce}/${cookie}`
+/** Orders watchers by the numeric value of their cookies. */
+export const byCookie = (a: Pick<WatchRecord, 'cookie'>, b: Pick<WatchRecord, 'cookie'>): number =>
+  Number(BigInt(a.cookie) - BigInt(b.cookie))
 /** An action on watchers, executed in the event-loop turn in which the operation succeeds. */
 export type WatchEffect =
   /** The watcher is connected through the operation's session. */
@@ -60,7 +63,7 @@ export class WatchSteps {
   step(op: pb.Op.$Properties, data: Uint8Array, index: number): StepResult {
     switch (op.code) {
       case OpCode.watch:
-        this.#watch(op.watchOp ?? 0, Number(op.cookie ?? 0), op.timeoutMs ?? 0)
+        this.#watch(op.watchOp ?? 0, op.cookie ?? '0', op.timeoutMs ?? 0)
         return undefined
       case OpCode.notify: {
         if (data.length > NOTIFY_PAYLOAD_BYTES_MAX) fail('E2BIG')
@@ -70,7 +73,7 @@ export class WatchSteps {
       }
       case OpCode.notifyAck: {
         if (data.length > ACK_PAYLOAD_BYTES_MAX) fail('E2BIG')
-        this.effects.push({ kind: 'ack', key: this.#key(Number(op.cookie ?? 0)), notifyId: Number(op.notifyId ?? 0), payload: data })
+        this.effects.push({ kind: 'ack', key: this.#key(op.cookie ?? '0'), notifyId: Number(op.notifyId ?? 0), payload: data })
         return undefined
       }
       default:
@@ -78,10 +81,10 @@ export class WatchSteps {
     }
   }
 
-  #key(cookie: number): string {
+  #key(cookie: string): string {
     return watchKey({ client: this.#caller.client, nonce: this.#caller.instance.nonce, cookie })
   }
-  #watch(watchOp: number, cookie: number, timeoutMs: number): void {
+  #watch(watchOp: number, cookie: string, timeoutMs: number): void {
     const key = this.#key(cookie)
     const at = this.#watchers.findIndex((record) => watchKey(record) === key)
     switch (watchOp) {

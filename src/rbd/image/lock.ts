@@ -4,6 +4,7 @@
 
 import { negativeErrno } from '../../base/mod.ts'
 import { absent, isCode } from '../../librados/mod.ts'
+import { cookieText } from '../../librados/objecter/cookies.ts'
 import { type IoCtx, type Locker, RadosError } from '../../librados/types.ts'
 import { LOCK_NAME, LOCK_TAG } from '../records/names.ts'
 import { decodeAnswers, nonceOf } from '../records/notify.ts'
@@ -223,7 +224,7 @@ export class ExclusiveLock {
     const watchers = await io.listWatchers(headerOid)
     // If the OSD is on another host, the owner's watch outlives its process for a while.
     const hasEnded = io.client.env.processes?.isGone(owner.description) ?? false
-    const watches = watchers.some(({ addr, cookie }) => nonceOf(addr) === nonce && cookie === Number(handle))
+    const watches = watchers.some((watcher) => nonceOf(watcher.addr) === nonce && cookieText(watcher) === handle)
     if (watches && !hasEnded) return `${owner.client} at ${owner.addr}`
     // Between the two reads, the owner may have released the lock and closed the image. It must not be blocklisted then.
     if (!(await this.#isHeldBy(owner))) return undefined

@@ -62,7 +62,10 @@ export const modules: Readonly<Record<string, Module>> = {
     publicFiles: ['types.ts', 'upgrade.ts', 'core/machines/disk-row.ts', 'requests/nested-messages.ts', 'store/recover.ts'],
   },
   'src/osd': { imports: [...COMMON, ...MAPS, 'src/msg', 'src/ceph', 'src/store'], publicFiles: ['pg/pg.ts'] },
-  'src/librados': { imports: [...COMMON, ...MAPS, 'src/msg', 'src/datadir'], publicFiles: ['types.ts', 'pool/stream-reader.ts'] },
+  'src/librados': {
+    imports: [...COMMON, ...MAPS, 'src/msg', 'src/datadir'],
+    publicFiles: ['types.ts', 'objecter/cookies.ts', 'pool/stream-reader.ts'],
+  },
   'src/mds': { imports: [...COMMON, 'src/ceph', 'src/librados', 'src/maps', 'src/msg'] },
   'src/rbd': { imports: [...COMMON, 'src/ceph', 'src/librados'], publicFiles: ['pool/rename.ts', 'pool/snapshot-objects.ts'] },
   'src/rgw': {

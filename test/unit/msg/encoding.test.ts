@@ -46,9 +46,13 @@ const texts = [
   'y'.repeat(300),
 ]
 
+const isDecimal = (field: protobuf.Field): boolean => field.options?.['jstype'] === 'JS_STRING'
+const decimals = [...large.slice(1), 2n ** 53n + 1n, 0xffff_0000_0000_0001n, 2n ** 64n - 1n].map(String)
+
 function anyOf(field: protobuf.Field, pick: (below: number) => number, depth: number): unknown {
   const one = <T>(list: readonly T[]): T => list[pick(list.length)] as T
   if (field.resolvedType) return messageOf(field.resolvedType as protobuf.Type, pick, depth + 1)
+  if (isDecimal(field)) return one(decimals)
   if (field.type === 'string') return one(texts)
   if (field.type === 'bytes') return Buffer.alloc(one([0, 1, 31, 32, 33, 127, 128, 20_000]), pick(256))
   if (field.type === 'bool') return pick(2) === 1
@@ -85,7 +89,8 @@ describe('the generated codecs', () => {
         expect(hex(codec.encode(read)), `${type.name} ${seed}, read`).toBe(hex(expected))
         const plain = type.toObject(type.decode(expected), { longs: Number })
         for (const [name, value] of Object.entries(plain)) {
-          if (typeof value !== 'object') expect(read[name], `${type.name} ${seed} ${name}`).toBe(value)
+          const exact = isDecimal(type.fields[name]!) ? message[name] : value
+          if (typeof value !== 'object') expect(read[name], `${type.name} ${seed} ${name}`).toBe(exact)
         }
       }
     }

@@ -1,5 +1,5 @@
 // Unsolicited messages from an OSD to a client: watch and notify events, and backoffs.
-import { bytes, list, s32, struct, u8, u32, u64, withDefault } from '../../encoding/mod.ts'
+import { bytes, cookie, list, s32, struct, u8, u32, u64, withDefault } from '../../encoding/mod.ts'
 import type { MessageKind } from '../../types.ts'
 import { objectPosition, shardedPg } from './object-ids.ts'
 
@@ -9,7 +9,7 @@ export const WatchEventKind = { notify: 1, complete: 2, disconnect: 3 } as const
 export const watchEvent = struct({
   form: withDefault(u8, 1),
   kind: u8,
-  cookie: u64,
+  cookie,
   userVersion: u64,
   notifyId: u64,
   payload: bytes,
@@ -18,8 +18,8 @@ export const watchEvent = struct({
 })
 /** The data segment of the event that completes a notify. */
 export const notifyReplies = struct({
-  acks: list(struct({ globalId: u64, cookie: u64, payload: bytes })),
-  timeouts: list(struct({ globalId: u64, cookie: u64 })),
+  acks: list(struct({ globalId: u64, cookie, payload: bytes })),
+  timeouts: list(struct({ globalId: u64, cookie })),
 })
 
 export const OSD_BACKOFF: MessageKind = { type: 61, version: 1, compat: 1 }

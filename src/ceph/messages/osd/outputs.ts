@@ -1,5 +1,5 @@
 // Structured outputs of steps.
-import { addr, entity, list, map, s64, section, str, struct, u32, u64 } from '../../encoding/mod.ts'
+import { addr, cookie, entity, list, map, s64, section, str, struct, u32, u64 } from '../../encoding/mod.ts'
 import { objectPosition } from './object-ids.ts'
 
 /** obj_list_snap_response_t: clones and their snapshots oldest first, then the head. */
@@ -9,7 +9,7 @@ export const snapList = section(2, 1, {
 })
 
 /** obj_list_watch_response_t. */
-export const watcherList = section(1, 1, { watchers: list(section(2, 1, { entity, cookie: u64, timeoutSeconds: u32, addr })) })
+export const watcherList = section(1, 1, { watchers: list(section(2, 1, { entity, cookie, timeoutSeconds: u32, addr })) })
 
 /** pg_nls_response_t. */
 export const objectList = section(1, 1, { next: objectPosition, objects: list(struct({ namespace: str, name: str, key: str })) })

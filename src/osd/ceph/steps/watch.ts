@@ -1,11 +1,12 @@
 // Ceph steps for watch and notify.
 import { OpCode, WatchOp } from '../../../../proto/mod.ts'
 import { EMPTY_BYTES } from '../../../base/mod.ts'
-import { AddrKind, BadEncoding, encode, Reader } from '../../../ceph/encoding/mod.ts'
+import { AddrKind, cookie, encode, Reader } from '../../../ceph/encoding/mod.ts'
 import { type OsdStep, StepCode, WatchStep, watcherList } from '../../../ceph/mod.ts'
 import { cephInstanceOf } from '../../ops/classes/encodings.ts'
 import type { OpContext } from '../../ops/op-context.ts'
 import type { StepResult } from '../../ops/result.ts'
+import { byCookie } from '../../ops/watch.ts'
 import { type Op, output, type StepKind, type StepKinds } from './types.ts'
 
 const WATCH_OPS: Readonly<Record<number, number>> = {
@@ -17,29 +18,23 @@ const WATCH_OPS: Readonly<Record<number, number>> = {
 /** The longest delay that a timer supports. */
 const TIMEOUT_MS_MAX = 2 ** 31 - 1
 
-/** librados uses memory addresses as cookies. */
-function cookieOf(r: Reader): number {
-  const cookie = r.u64()
-  if (!Number.isSafeInteger(cookie)) throw new BadEncoding('a watch cookie must be less than 2^53')
-  return cookie
-}
 const timeoutOf = (r: Reader): number => Math.min(r.u32() * 1000, TIMEOUT_MS_MAX)
 
 function watch(args: Reader): Op {
-  const cookie = cookieOf(args)
+  const handle = cookie.read(args)
   args.skip(8)
   const watchOp = WATCH_OPS[args.u8()] ?? 0
   args.skip(4)
-  return { code: OpCode.watch, cookie, watchOp, timeoutMs: timeoutOf(args) }
+  return { code: OpCode.watch, cookie: handle, watchOp, timeoutMs: timeoutOf(args) }
 }
 function notify(args: Reader, { input }: OsdStep): Op {
   const r = new Reader(input)
   r.skip(4)
-  return { code: OpCode.notify, cookie: cookieOf(args), timeoutMs: timeoutOf(r), value: r.bytes() }
+  return { code: OpCode.notify, cookie: cookie.read(args), timeoutMs: timeoutOf(r), value: r.bytes() }
 }
 function notifyAck(_args: Reader, { input }: OsdStep): Op {
   const r = new Reader(input)
-  return { code: OpCode.notifyAck, notifyId: r.u64(), cookie: cookieOf(r), value: r.left > 0 ? r.bytes() : EMPTY_BYTES }
+  return { code: OpCode.notifyAck, notifyId: r.u64(), cookie: cookie.read(r), value: r.left > 0 ? r.bytes() : EMPTY_BYTES }
 }
 
 const run: NonNullable<StepKind['run']> = (running, op, _input, _pool, index) => {
@@ -53,7 +48,7 @@ function listWatchers({ watched }: OpContext): StepResult {
     cookie: record.cookie,
     timeoutSeconds: Math.ceil(record.timeoutMs / 1000),
   }))
-  return output(encode(watcherList, { watchers: watchers.sort((a, b) => a.cookie - b.cookie) }))
+  return output(encode(watcherList, { watchers: watchers.sort(byCookie) }))
 }
 
 export const watchKinds: StepKinds = {

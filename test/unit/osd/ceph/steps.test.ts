@@ -146,7 +146,7 @@ test("Ceph's clients and Sepiola's hear and answer one another's notifies", asyn
     ),
   ])
   await world.run(200)
-  expect(events()).toMatchObject([{ kind: WatchEventKind.complete, cookie: 8, notifyId: decode(u64, id), result: 0 }])
+  expect(events()).toMatchObject([{ kind: WatchEventKind.complete, cookie: '8', notifyId: decode(u64, id), result: 0 }])
   expect(decode(notifyReplies, events()[0]!.data).acks.map(({ globalId, payload }) => [globalId, text(payload)])).toEqual([
     [ownId, 'heard hi'],
   ])
@@ -157,8 +157,8 @@ test("Ceph's clients and Sepiola's hear and answer one another's notifies", asyn
   const notified = io.notify('watched', utf8('back'))
   await world.run(200)
   const { notifier, notifyId, cookie } = events()[1]!
-  expect([notifier, cookie]).toEqual([ownId, 2 ** 47])
-  await client.run('watched', [step(StepCode.notifyAck, undefined, (w) => w.u64(notifyId).u64(cookie).str('yes'))])
+  expect([notifier, cookie]).toEqual([ownId, String(2 ** 47)])
+  await client.run('watched', [step(StepCode.notifyAck, undefined, (w) => w.u64(notifyId).bits64(BigInt(cookie)).str('yes'))])
   expect((await world.run(notified)).acks.map(({ payload }) => text(payload)).sort()).toEqual(['heard back', 'yes'])
 })
 
