@@ -21,6 +21,8 @@ import { type Op, output, runStep, type StepReturn } from './steps/mod.ts'
 const WRITE_OUTPUT_BYTES_MAX = 64
 const loggedOutputs = map(s32, bytes)
 
+const OVERFLOWED: OpResultData = { result: { rval: -errno.EOVERFLOW }, data: [] }
+
 const hasOutput = ({ data }: OpResultData): boolean => data.length > 0
 const isTooLongToLog = ({ data }: OpResultData): boolean => chunksLength(data) > WRITE_OUTPUT_BYTES_MAX
 
@@ -73,7 +75,8 @@ export class CephRequest implements Dialect {
     const { changes, results } = outcome
     if (changes.length === 0 || !results.some(hasOutput)) return outcome
     if (!this.#has(OsdOpFlag.returnOutputs)) return { ...outcome, results: results.map(({ result }) => ({ result, data: [] })) }
-    return results.some(isTooLongToLog) ? { ...outcome, rval: -errno.EOVERFLOW, results: [] } : outcome
+    if (!results.some(isTooLongToLog)) return outcome
+    return { ...outcome, rval: -errno.EOVERFLOW, results: results.map((one) => (isTooLongToLog(one) ? OVERFLOWED : one)) }
   }
   stamped(
     { reqid, userVersion, mtimeMs: nowMs }: WriteStamp,
@@ -133,7 +136,9 @@ export class CephRequest implements Dialect {
     // The operation returns the result of its last step. For a write, that result is discarded unless the client requested it.
     const returnsLastResult = rval === 0 && (!this.#isWrite || this.#has(OsdOpFlag.returnOutputs))
     const result = returnsLastResult ? Math.max(0, results.at(-1)?.result.rval ?? 0) : rval
-    const replyVersion = rval === 0 || rval === -errno.ENOENT ? userVersion : 0
+    // A read of a nonexistent object runs no step and has no version. Any other ENOENT carries a lower bound for the object's next version.
+    const hasLowerBound = rval === -errno.ENOENT && (this.#isWrite || results.length > 0)
+    const replyVersion = rval === 0 || hasLowerBound ? userVersion : 0
     reply(this.#client, this.#op, result, results, replyVersion, this.#isWrite ? version : ZERO_VERSION, sent)
   }
   putOffForRoom(): boolean {

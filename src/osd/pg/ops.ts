@@ -449,7 +449,7 @@ export class PgOps {
     }
     const sent = readBytes >= POOLED_BYTES_MIN ? () => data.forEach(releaseBuffer) : undefined
     if (op.dialect) {
-      // For a nonexistent object, Ceph returns the PG's last user version. Any future version of the object will be higher.
+      // With ENOENT, Ceph returns the PG's last user version. Any future version of the object will be higher.
       op.dialect.answer(rval, version, rval === -errno.ENOENT ? core.info.lastUserVersion : userVersion, results, sent)
       return
     }

@@ -78,7 +78,10 @@ test("a write's outputs are given only where asked for, and then again after it 
   await lose(cluster, cluster.acting()[0]!)
   expect(cluster.primaryOf(PG)!.core.log.tail.version).toBeGreaterThan(first.version.version)
   expect(await client.ask(client.again(op))).toMatchObject({ data: first.data, userVersion: first.userVersion })
-  expect(await client.result('a', [write('x'.repeat(65)), read], { flags: OsdOpFlag.returnOutputs })).toBe(-errno.EOVERFLOW)
+  const tooLong = client.op('a', [write('x'.repeat(65)), read], { flags: OsdOpFlag.returnOutputs })
+  for (const { result, answers } of [await client.ask(tooLong), await client.ask(client.again(tooLong))])
+    expect([result, ...answers.map((one) => one.result.rval)]).toEqual([-errno.EOVERFLOW, 0, -errno.EOVERFLOW])
+  expect(text((await client.run('a', [read])).data)).toBe('x')
 })
 
 test('a full pool leaves writes and reads in their order to the client, except for FULL_TRY and FULL_FORCE', async () => {
