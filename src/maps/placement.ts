@@ -49,6 +49,8 @@ export const PoolFlag = {
   backfillfull: 1 << 12,
   selfmanagedSnaps: 1 << 13,
   poolSnaps: 1 << 14,
+  /** Every client operation on the pool fails with EIO. */
+  eio: 1 << 16,
   ecOverwrites: 1 << 17,
 } as const
 

@@ -1,6 +1,6 @@
 // Access control for client messages. Each message is checked against the capabilities in the client's ticket before any lookup.
 import { errno, type OsdAccess } from '../../base/mod.ts'
-import type { OSDMap } from '../../maps/mod.ts'
+import { type OSDMap, PoolFlag } from '../../maps/mod.ts'
 import type { Session } from '../../msg/types.ts'
 import type { ClientGate } from './gate.ts'
 
@@ -22,9 +22,9 @@ export function checkAccess(
   if (host.map.isBlocklisted(caller.instance)) return -errno.ESHUTDOWN
   // Another OSD is not a client, even though the monitors trust its session.
   if (isOsd) return -errno.EPERM
-  if (mayAll) return undefined
-  const access = { pool: found.name, applications: found.application, ...wanted, host: caller.instance.host }
-  return caps.allows(access) ? undefined : -errno.EPERM
+  if (!mayAll && !caps.allows({ pool: found.name, applications: found.application, ...wanted, host: caller.instance.host }))
+    return -errno.EPERM
+  return (found.flags & PoolFlag.eio) === 0 ? undefined : -errno.EIO
 }
 
 /** Returns the error if the client may not send a command to this OSD. `rw` requires full access to all pools. */

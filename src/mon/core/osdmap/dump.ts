@@ -33,6 +33,7 @@ const POOL_FLAG_NAMES: readonly [bit: number, name: string][] = [
   [PoolFlag.backfillfull, 'backfillfull'],
   [PoolFlag.selfmanagedSnaps, 'selfmanaged_snaps'],
   [PoolFlag.poolSnaps, 'pool_snaps'],
+  [PoolFlag.eio, 'eio'],
   [PoolFlag.ecOverwrites, 'ec_overwrites'],
 ]
 // Fields that Ceph prints for every pool, for features that Sepiola does not have.

@@ -94,6 +94,36 @@ test('a clone is named by its context, and an older context is refused on reques
   expect(text((await client.run('cloned', [read], { snap: 2 })).data)).toBe('abcd')
 })
 
+test('ENOENT has no version for a read of an absent object, and a lower bound for a failed step', async () => {
+  const { userVersion } = await client.run('gone', [write('x')])
+  expect(await client.run('gone', [call('rbd', 'get_object_prefix')])).toMatchObject({ result: -errno.ENOENT, userVersion })
+  await client.run('gone', [remove])
+  expect(await client.run('gone', [read])).toMatchObject({ result: -errno.ENOENT, userVersion: 0 })
+  const again = await client.run('gone', [remove])
+  expect(again.result).toBe(-errno.ENOENT)
+  expect(again.userVersion).toBeGreaterThan(userVersion)
+})
+
+test('a pool with the flag eio fails the operations of all clients until the flag is cleared', async () => {
+  const failing = await cleanCluster()
+  const [stock, own] = [new HandClient(failing), failing.client()]
+  const setFlags = async (flags: number): Promise<void> => {
+    failing.mon.edit((inc) => Object.assign(inc, { newPools: [{ ...failing.mon.map.pools.get(POOL)!, flags }] }))
+    await failing.world.run(500)
+  }
+  const list = step(
+    StepCode.list,
+    (w) => w.u64(2),
+    (w) => objectPosition.write(w, FIRST_POSITION) as Writer,
+  )
+  await stock.run('a', [write('kept')])
+  await setFlags(PoolFlag.hashpspool | PoolFlag.eio)
+  for (const one of [read, write('lost'), remove, watch(1), list]) expect(await stock.result('a', [one])).toBe(-errno.EIO)
+  expect([await failing.world.run(own.write('a', 'lost')), await failing.world.run(own.read('a'))]).toEqual([-errno.EIO, -errno.EIO])
+  await setFlags(PoolFlag.hashpspool)
+  expect(await failing.world.run(own.read('a'))).toBe('kept')
+})
+
 test('a trivial map keeps its pairs in order', async () => {
   const update = (fill: (w: Writer) => Writer): Promise<number> => client.result('tmap', [step(StepCode.tmapUpdate, undefined, fill)])
   for (const key of 'cab') await update((w) => w.raw(utf8('s')).str(key).str('v'))

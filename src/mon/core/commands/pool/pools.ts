@@ -1,5 +1,5 @@
 // `ceph osd pool ...`: commands that create, list, modify and remove pools.
-import { misspelledKey, SepiolaError } from '../../../../base/mod.ts'
+import { misspelledKey, requireFormat, SepiolaError } from '../../../../base/mod.ts'
 import { PoolFlag, PoolType } from '../../../../maps/mod.ts'
 import { answer, committed, failure, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../../common/service.ts'
@@ -272,6 +272,7 @@ class PoolCommands {
       write_fadvise_dontneed: flag(PoolFlag.writeFadviseDontneed),
       noscrub: flag(PoolFlag.noscrub),
       'nodeep-scrub': flag(PoolFlag.nodeepScrub),
+      eio: flag(PoolFlag.eio),
       ...(pool.type === PoolType.erasure
         ? { erasure_code_profile: pool.erasureProfile, allow_ec_overwrites: flag(PoolFlag.ecOverwrites) }
         : {}),
@@ -345,6 +346,10 @@ class PoolCommands {
         return { flags: withFlag(pool.flags, PoolFlag.noscrub, parseBooleanArg(value)) }
       case 'nodeep-scrub':
         return { flags: withFlag(pool.flags, PoolFlag.nodeepScrub, parseBooleanArg(value)) }
+      case 'eio':
+        // An OSD of the previous release would ignore the flag.
+        if (parseBooleanArg(value)) requireFormat(mapOf(this.#osdmap), 3, "the pool flag 'eio'")
+        return { flags: withFlag(pool.flags, PoolFlag.eio, parseBooleanArg(value)) }
       case 'hashpspool':
         if (!isConfirmed(request))
           throw new SepiolaError(

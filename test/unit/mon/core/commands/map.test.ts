@@ -82,6 +82,16 @@ describe('pools', () => {
     driver.options.set('mon_allow_pool_delete', false)
     expect(driver.run('osd pool rm data data --yes-i-really-really-mean-it').rc).toBe(EPERM)
   })
+  it('take the flag eio only when every OSD honours it', () => {
+    const [driver, upgrading] = [threeOsds(), threeOsds({ mon_initial_format: 2 })]
+    for (const one of [driver, upgrading]) one.run('osd pool create data 8')
+    expect(upgrading.run('osd pool set data eio true').outs).toContain('upgrade finalize')
+    for (const eio of [true, false]) {
+      expect(driver.run(`osd pool set data eio ${eio}`).rc).toBe(0)
+      expect(driver.json('osd pool get data eio')).toMatchObject({ eio })
+      expect(driver.run('osd pool ls detail').text.includes(',eio')).toBe(eio)
+    }
+  })
   it('belong to applications', () => {
     const driver = threeOsds()
     driver.run('osd pool create data 8')
