@@ -6,7 +6,7 @@ import type { ClientOp } from '../../../../src/osd/common/client-op.ts'
 import type { ObjectContext } from '../../../../src/osd/core/mod.ts'
 import { PgWatches, type WatchHost } from '../../../../src/osd/pg/watches.ts'
 
-const silentWatcher = { client: 'client.w', nonce: 1, cookie: 1, addr: '10.0.0.1:0/1', timeoutMs: 30_000 }
+const silentWatcher = { client: 'client.w', nonce: 1, cookie: '1', addr: '10.0.0.1:0/1', timeoutMs: 30_000 }
 const context = { exists: true, info: { watchers: [silentWatcher] } } as unknown as ObjectContext
 const request = { oid: { name: 'x', namespace: '', hash: 0, snap: 0 }, reqid: { client: 'client.n', incarnation: 1, tid: 1 }, done() {} }
 

@@ -134,7 +134,7 @@ describe('a notify', () => {
     ]
     expect((await bed.run(client.op('x', mixed))).result).toBe(-errno.EINVAL)
     expect((await bed.run(client.op('x', [{ code: OpCode.watch, watchOp: 5 }]))).result).toBe(-errno.EINVAL)
-    expect((await bed.run(client.op('x', [{ code: OpCode.watch, watchOp: 4, cookie: 12345 }]))).result).toBe(-errno.ENOTCONN)
+    expect((await bed.run(client.op('x', [{ code: OpCode.watch, watchOp: 4, cookie: '12345' }]))).result).toBe(-errno.ENOTCONN)
   })
 })
 
