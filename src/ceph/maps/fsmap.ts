@@ -1,9 +1,9 @@
 // The conversion of Sepiola's FSMap to the three maps that Ceph's clients subscribe to. Every map carries the FSMap's epoch.
 import type { FSMap, MdsInfo, MdsMap, MdsState } from '../../maps/mod.ts'
 import { AddrKind, addr, type Input, timeOf } from '../encoding/mod.ts'
-import { FEATURES } from '../messenger/control.ts'
 import { canonical, encodeChecked } from './checked-encoding.ts'
 import { type fsMapTable, type fsMapUserTable, type mdsInfoTable, mdsMapTable, NONE } from './fsmap-table.ts'
+import { FEATURES } from './release.ts'
 
 const STATES: Readonly<Record<MdsState, number>> = {
   'down:dne': 0,

@@ -1,8 +1,6 @@
 // The constants that the server announces, and the payload tables of the handshake frames.
 import { addr, addrs, bits64, bool, bytes, list, raw, s32, s64, struct, u8, u32, u64 } from '../encoding/mod.ts'
 
-/** The feature bits of Ceph 16. */
-export const FEATURES = 0x3f01_cfbd_fffd_ffffn
 export const LOSSY = 1
 /** All messages have the same priority, so that clients process them in order. */
 export const PRIORITY = 127

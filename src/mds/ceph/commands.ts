@@ -21,7 +21,7 @@ import { type ListedSession, type NativeSession, nonceOf, parseFilters, sessionJ
 const RUNNING_MAX = 256
 const EVICTION_POLL_MS = 50
 const EVICTION_POLLS_MAX = 600
-/** The number of mounts from which those that have ended are forgotten. */
+/** The number of remembered mounts at which closed sessions are first removed. */
 const SWEEP_FROM = 64
 
 /** The arguments that Ceph's commands take in place of the native ones. */
