@@ -37,6 +37,7 @@ const table: Record<string, [name: string, inputs: number, file: string, exporte
     ['osd-messages', 300, 'messages', 'osd'],
     ['mds-messages', 150, 'messages', 'mds'],
     ['ceph-handshake', 200, 'handshakes', 'ceph'],
+    ['ceph-mds-sessions', 100, 'ceph-sessions', 'mds'],
     ['ceph-mon-messages', 200, 'ceph-messages', 'monitor'],
     ['ceph-osd-messages', 200, 'ceph-messages', 'osd'],
     ['object-classes', 150, 'ceph-messages', 'classes'],

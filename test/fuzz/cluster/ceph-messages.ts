@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { gunzipSync } from 'node:zlib'
 import { decode, encode, struct, u16, u64 } from '../../../src/ceph/encoding/mod.ts'
-import { COMMAND, GET_POOL_STATS, LOG, MON_COMMAND, OSD_OP, readOsdOp, STATFS } from '../../../src/ceph/mod.ts'
+import { COMMAND, GET_POOL_STATS, LOG, MON_COMMAND, MON_SUBSCRIBE, OSD_OP, readOsdOp, STATFS } from '../../../src/ceph/mod.ts'
 import { Target as Placement } from '../../sim/ceph-client/objecter/target.ts'
 import { call } from '../../sim/ceph-client/operations.ts'
 import { NOTHING } from '../../sim/ceph-client/wire/encoding.ts'
@@ -91,6 +91,9 @@ export const monitor: Target<Input> = async (harness) => {
   })
   const built = [
     message(STATFS, encode(STATFS.front, { fsid, pool })),
+    ...['mdsmap', 'mdsmap.1', 'fsmap', 'fsmap.user'].map((topic) =>
+      message(MON_SUBSCRIBE, encode(MON_SUBSCRIBE.front, { topics: [[topic, {}]] })),
+    ),
     message(GET_POOL_STATS, encode(GET_POOL_STATS.front, { fsid, pools: ['data'] })),
     message(LOG, encode(LOG.front, { fsid, entries: [{ id: 'fuzz', seq: 1, level: 1, text: 'a', channel: 'cluster' }] })),
     ...[PoolOp.createSnap, PoolOp.deleteSnap, PoolOp.createOwnSnap, PoolOp.deleteOwnSnap].map((op) =>

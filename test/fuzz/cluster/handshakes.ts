@@ -23,7 +23,11 @@ interface Input {
 
 const HANDSHAKE_MS = 30
 
-function tampering(env: Env, { write, seed }: Input, mutateFrame: (draw: Draw, bytes: Buffer) => Uint8Array): Env {
+export function tampering(
+  env: Env,
+  { write, seed }: Pick<Input, 'write' | 'seed'>,
+  mutateFrame: (draw: Draw, bytes: Buffer) => Uint8Array,
+): Env {
   const connect: Env['network']['connect'] = async (...args) => {
     const draw = await Draw.of(seed)
     const connection = await env.network.connect(...args)
@@ -87,7 +91,7 @@ export const own: Target<Input> = async (harness) => {
 const PREAMBLE_BYTES = 32
 
 /** Frames of a handshake have one segment. The banner and encrypted frames are mutated as they are. */
-function mutateCephFrame(draw: Draw, bytes: Buffer): Uint8Array {
+export function mutateCephFrame(draw: Draw, bytes: Buffer): Uint8Array {
   if (bytes.length < PREAMBLE_BYTES || bytes.readUInt32LE(2) !== bytes.length - PREAMBLE_BYTES - 4) return mutateBytes(draw, bytes)
   const segments = [mutateBytes(draw, bytes.subarray(PREAMBLE_BYTES, -4)), ...draw.list(0, draw.pick([0, 0, 0, 3]), () => draw.bytes(20))]
   return checksummed.write({ tag: draw.chance(0.85) ? bytes[0]! : draw.below(24), segments })

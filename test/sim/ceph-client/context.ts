@@ -9,6 +9,8 @@ export interface Settings {
   readonly key: Uint8Array
   /** True for secure mode only, false for CRC mode only. */
   readonly secure: boolean
+  /** Whether the client requests tickets for the MDS. */
+  readonly usesFiles?: boolean
   /** The factor by which every interval is shorter than Ceph's default, as a ceph.conf could set it. */
   readonly speedup: number
   /** Counts an event, so that a run can report which paths it has covered. */

@@ -1,10 +1,10 @@
-// The client side of cephx. It authenticates to a monitor, stores and renews tickets, and presents a ticket to an OSD.
+// The client side of cephx. It authenticates to a monitor, stores and renews tickets, and presents a ticket to an OSD or an MDS.
 import { createCipheriv, createDecipheriv } from 'node:crypto'
 import type { Context } from '../context.ts'
 import { In, insist, NOTHING, type Out, out } from './encoding.ts'
 
 export const CEPHX = 2
-export const Entity = { mon: 1, osd: 4, client: 8, mgr: 16, auth: 32 } as const
+export const Entity = { mon: 1, mds: 2, osd: 4, client: 8, mgr: 16, auth: 32 } as const
 const WANTED = [Entity.mon, Entity.osd, Entity.mgr, Entity.auth]
 const [GET_AUTH_TICKET, GET_SERVICE_TICKETS] = [0x100, 0x200]
 const IV = Buffer.from('cephsageyudagreg')
@@ -66,16 +66,19 @@ export class Credentials {
   }
   /** The ticket is presented even if it has expired. */
   withOsd(): Exchange {
-    const ticket = this.#ticket(Entity.osd)
+    return this.withService(Entity.osd)
+  }
+  withService(service: number): Exchange {
+    const ticket = this.#ticket(service)
     const { sessionKey } = ticket
     const nonce = this.#draw()
     return {
-      request: this.#authorizer(Entity.osd, ticket, nonce),
-      more: (challenge) => this.#authorizer(Entity.osd, ticket, nonce, unbox(sessionKey, challenge).skip(1).big()),
+      request: this.#authorizer(service, ticket, nonce),
+      more: (challenge) => this.#authorizer(service, ticket, nonce, unbox(sessionKey, challenge).skip(1).big()),
       done: (_, payload) => {
         const reply = unbox(sessionKey, payload.bytes())
         const version = reply.u8()
-        insist(reply.big() === BigInt.asUintN(64, nonce + 1n), 'an OSD did not prove that it can read the ticket')
+        insist(reply.big() === BigInt.asUintN(64, nonce + 1n), 'a daemon did not prove that it can read the ticket')
         return { sessionKey, secret: version >= 2 ? reply.bytes() : NOTHING }
       },
     }
@@ -102,7 +105,8 @@ export class Credentials {
 
   get #due(): number {
     const nowMs = this.#context.env.clock.monotonic()
-    return WANTED.reduce((due, service) => (nowMs >= (this.#tickets.get(service)?.renewAtMs ?? 0) ? due | service : due), 0)
+    const wanted = this.#context.usesFiles ? [...WANTED, Entity.mds] : WANTED
+    return wanted.reduce((due, service) => (nowMs >= (this.#tickets.get(service)?.renewAtMs ?? 0) ? due | service : due), 0)
   }
   #ticket(service: number): Ticket {
     const ticket = this.#tickets.get(service)

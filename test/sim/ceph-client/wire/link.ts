@@ -1,11 +1,12 @@
-// A lossy connection to one daemon. Until the handshake completes, it keeps reconnecting and queues messages. After that, any connection
-// failure closes it.
+// A connection to one daemon. Until the handshake completes, it keeps reconnecting and queues messages. After that, any connection failure
+// closes it, unless the daemon is an MDS: that session is lossless, and continues on a new connection until the MDS resets it.
 import { createHmac } from 'node:crypto'
 import type { Connection, TimerHandle } from '../../../../src/env/mod.ts'
 import type { Context } from '../context.ts'
 import { CEPHX, Entity, type Exchange } from './cephx.ts'
 import { type Address, addressText, In, insist, NOTHING, type Out, out } from './encoding.ts'
 import { checksummed, type Frame, type StreamParser, sealed, Tag } from './frames.ts'
+import { LosslessState } from './lossless.ts'
 
 /** The feature bits of Ceph 16. */
 export const FEATURES = 0x3f01cfbdfffdffffn
@@ -19,12 +20,14 @@ export interface Message {
   readonly compat?: number
   readonly tid?: number
   readonly front?: Buffer
+  readonly middle?: Buffer
   readonly data?: Buffer
 }
 export interface ReceivedMessage {
   readonly type: number
   readonly tid: number
   readonly front: In
+  readonly middle: Buffer
   readonly data: Buffer
 }
 export interface LinkOwner {
@@ -44,6 +47,7 @@ export class Link {
   readonly #peer: number
   readonly #owner: LinkOwner
   readonly #waiting: Message[] = []
+  readonly #lossless: LosslessState<Message> | undefined
   #state: 'dialling' | 'ready' | 'closed' = 'dialling'
   #connection: Connection | undefined
   #timer: TimerHandle | undefined
@@ -51,6 +55,8 @@ export class Link {
   /** All bytes sent and received, until the handshake is signed. */
   #transcript: { readonly said: Out; readonly heard: Out } | undefined
   #dials = 0
+  /** The value of `#dials` when the last handshake completed. */
+  #dialsWhenReady = 0
   #sent = 0
   #received = 0
 
@@ -59,13 +65,15 @@ export class Link {
     this.#peer = peer
     this.address = address
     this.#owner = owner
+    this.#lossless = peer === Entity.mds ? new LosslessState() : undefined
     this.#dial()
   }
 
   send(message: Message): void {
     if (this.#state === 'dialling') this.#waiting.push(message)
     if (this.#state !== 'ready') return
-    const { type, version = 1, compat = 1, tid = 0, front = NOTHING, data = NOTHING } = message
+    const { type, version = 1, compat = 1, tid = 0, front = NOTHING, middle = NOTHING, data = NOTHING } = message
+    this.#lossless?.unacked.push(message)
     const header = out()
       .u64(++this.#sent)
       .u64(tid)
@@ -77,7 +85,7 @@ export class Link {
       .u8(3)
       .u16(compat)
       .u16(0)
-    const segments = [header.done, front, NOTHING, data]
+    const segments = [header.done, front, middle, data]
     while (segments.at(-1)?.length === 0) segments.pop()
     this.sendFrame({ tag: Tag.message, segments })
   }
@@ -87,6 +95,14 @@ export class Link {
   sendBytes(bytes: Uint8Array): void {
     this.#transcript?.said.raw(bytes)
     this.#connection?.write([bytes])
+  }
+  /** The number of messages that an MDS has not acknowledged. */
+  get unacked(): number {
+    return this.#lossless?.unacked.length ?? 0
+  }
+  /** Drops the connection as a network failure would. */
+  interrupt(): void {
+    if (this.#connection) this.#fault()
   }
   keepAlive(): void {
     this.#say(Tag.keepalive, out().time(this.#context.env.clock.now()))
@@ -127,11 +143,15 @@ export class Link {
   }
   #fault(): void {
     this.#hangUp()
-    if (this.#state === 'ready') {
+    if (this.#state === 'ready' && this.#lossless) {
+      this.#state = 'dialling'
+      this.#dialsWhenReady = this.#dials
+      this.#dial()
+    } else if (this.#state === 'ready') {
       this.#state = 'closed'
       this.#owner.onReset()
     } else if (this.#state === 'dialling') {
-      const delayMs = Math.min(REDIAL_MS_MIN * 2 ** (this.#dials - 1), REDIAL_MS_MAX) / this.#context.speedup
+      const delayMs = Math.min(REDIAL_MS_MIN * 2 ** (this.#dials - this.#dialsWhenReady - 1), REDIAL_MS_MAX) / this.#context.speedup
       this.#timer = this.#context.env.timers.after(delayMs, () => this.#dial())
     }
   }
@@ -153,12 +173,21 @@ export class Link {
     for (const message of this.#waiting.splice(0)) this.send(message)
     this.#owner.onReady?.()
     for (;;) {
-      const [fields, tag, [front = NOTHING, , data = NOTHING]] = yield* this.#hear(Tag.message, Tag.keepalive, Tag.keepaliveAck, Tag.ack)
+      const [fields, tag, [front = NOTHING, middle = NOTHING, data = NOTHING]] = yield* this.#hear(
+        Tag.message,
+        Tag.keepalive,
+        Tag.keepaliveAck,
+        Tag.ack,
+      )
       if (tag === Tag.keepalive) this.#say(Tag.keepaliveAck, out().raw(fields.raw(8)))
       if (tag === Tag.keepaliveAck) this.aliveAtMs = clock.monotonic()
+      if (tag === Tag.ack) this.#lossless?.acknowledge(fields.s64())
       if (tag !== Tag.message) continue
       insist(fields.s64() === ++this.#received, 'message sequence numbers are out of order')
-      this.#owner.onMessage({ tid: fields.s64(), type: fields.u16(), front: new In(front), data })
+      const [tid, type] = [fields.s64(), fields.u16()]
+      this.#lossless?.acknowledge(fields.skip(10).s64())
+      if (this.#lossless) this.#say(Tag.ack, out().u64(this.#received))
+      this.#owner.onMessage({ tid, type, front: new In(front), middle, data })
     }
   }
   /** Returns false if the daemon refused the connection. */
@@ -188,11 +217,49 @@ export class Link {
     const [signature] = yield* this.#hear(Tag.authSignature)
     insist(signature.raw(32).equals(signed(said)), 'the handshake has the wrong signature')
 
-    const ident = out().u8(2).u32(1).address({ kind: 3, host: context.host, port: 0, nonce: context.nonce }).address(this.address)
-    this.#say(Tag.clientIdent, ident.u64(globalId).u64(this.#dials).u64(FEATURES).u64(0).u64(1).u64(0))
+    const own = (): Out =>
+      out()
+        .u8(2)
+        .u32(1)
+        .address({ kind: 3, host: context.host ?? '', port: 0, nonce: context.nonce })
+    const lossless = this.#lossless
+    if (lossless?.serverCookie) return yield* this.#reconnect(lossless, own)
+    if (lossless) lossless.clientCookie ||= Buffer.from(context.env.random.bytes(8)).readBigUInt64LE() | 1n
+    const ident = own().address(this.address).u64(globalId).u64(this.#dials).u64(FEATURES).u64(0)
+    this.#say(Tag.clientIdent, ident.u64(lossless ? 0 : 1).u64(lossless?.clientCookie ?? 0))
     const [theirs] = yield* this.#hear(Tag.serverIdent)
+    const addresses = theirs.addresses()
+    insist(theirs.skip(32).s64() === (lossless ? 0 : 1), 'the daemon has the wrong policy for lost messages')
+    if (lossless) lossless.serverCookie = theirs.big()
     // A restarted OSD has the same port but a different nonce.
-    return theirs.addresses().some((one) => one.kind === this.address.kind && addressText(one) === addressText(this.address))
+    return addresses.some((one) => one.kind === this.address.kind && addressText(one) === addressText(this.address))
+  }
+  *#reconnect(lossless: LosslessState<Message>, own: () => Out): StreamParser<boolean> {
+    const { clientCookie, serverCookie } = lossless
+    this.#say(
+      Tag.sessionReconnect,
+      own()
+        .u64(clientCookie)
+        .u64(serverCookie)
+        .u64(this.#dials)
+        .u64(++lossless.attempt)
+        .u64(this.#received),
+    )
+    const [fields, tag] = yield* this.#hear(Tag.sessionReconnectOk, Tag.sessionReset, Tag.sessionRetry)
+    if (tag === Tag.sessionRetry) {
+      lossless.attempt = fields.s64()
+      return yield* this.#reconnect(lossless, own)
+    }
+    if (tag === Tag.sessionReset) {
+      this.close()
+      this.#owner.onReset()
+      return false
+    }
+    this.#sent = fields.s64()
+    insist(this.#sent >= lossless.acked, 'the daemon has lost messages that it acknowledged')
+    lossless.acknowledge(this.#sent)
+    this.#waiting.unshift(...lossless.unacked.splice(0))
+    return true
   }
   get #mode(): number {
     return this.#context.secure ? 2 : 1

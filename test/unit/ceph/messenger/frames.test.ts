@@ -15,7 +15,8 @@ const tables = new Map<number, Codec<unknown>>(Object.entries(control).map(([nam
 /** The client's view of a connection's secret: the nonces change places. */
 const mirrored = (secret: Uint8Array): Uint8Array =>
   Buffer.concat([secret.subarray(0, 16), secret.subarray(28, 40), secret.subarray(16, 28)])
-const shown = (frames: readonly Frame[]): string[] => frames.map(({ tag, head, front, data }) => `${tag} ${[head, front, data].map(hex)}`)
+const shown = (frames: readonly Frame[]): string[] =>
+  frames.map(({ tag, head, front, middle = new Uint8Array(0), data }) => `${tag} ${[head, front, middle, data].map(hex)}`)
 
 test.each(sessions)('every frame of %s is read and written again byte for byte', (name) => {
   const whole = recording(name).frames.filter((each) => each.hex && each.frame !== 'banner' && !each.leftOut)
@@ -46,10 +47,11 @@ test("a recorded connection in secure mode is opened by the client's key, and se
 
 const random = seededRandom(1)
 const secret = random.bytes(64)
-const frameOf = (head: number, front: number, data: number): Frame => ({
+const frameOf = (head: number, front: number, data: number, middle = 0): Frame => ({
   tag: Tag.message,
   head: random.bytes(head),
   front: random.bytes(front),
+  middle: random.bytes(middle),
   data: random.bytes(data),
 })
 
@@ -60,13 +62,13 @@ describe.each([
   test('frames of any sizes arrive whole, wherever the stream is cut', () => {
     const sizes = [0, 1, 16, 41, 48, 49, 4096, 40_000]
     const size = (): number => sizes[random.below(sizes.length)]!
-    const frames = Array.from({ length: 100 }, () => frameOf(size(), size(), size()))
+    const frames = Array.from({ length: 100 }, () => frameOf(size(), size(), size(), size()))
     const cut = (): number => 1 + random.below(size() + 1)
     expect(shown(readFrames(writeFrames(frames, sender()), receiver(), cut))).toEqual(shown(frames))
   })
 
   test('no flipped bit changes a frame or loses it in silence', () => {
-    const frames = [frameOf(60, 20, 20)]
+    const frames = [frameOf(60, 20, 20, 20)]
     const stream = writeFrames(frames, sender())
     for (let bit = 0; bit < 8 * stream.length; bit++) {
       let outcome: string
