@@ -4,8 +4,9 @@
 import { utf8 } from '../../base/mod.ts'
 import type { Endpoint } from '../../env/mod.ts'
 import { EntityKind, encode, entity, Writer, writeLegacyAddr } from '../encoding/mod.ts'
+import { FEATURES } from '../maps/release.ts'
 import { MON_MAP } from '../messages/maps.ts'
-import { FEATURES, LOSSY, PRIORITY } from './control.ts'
+import { LOSSY, PRIORITY } from './control.ts'
 import { sumFromZero } from './frames.ts'
 
 const BANNER = utf8('ceph v027')
