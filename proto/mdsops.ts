@@ -51,6 +51,9 @@ export const SessionOp = {
   safe: 14,
   waits: 15,
   gone: 16,
+  // exchanged only with Ceph's clients
+  reclaim: 17,
+  reclaimed: 18,
 } as const
 
 /** ClientCaps.op. */
@@ -86,6 +89,10 @@ export const Cap = {
   fileRd: 1 << 7,
   fileWr: 1 << 8,
   fileBuffer: 1 << 9, // may buffer writes
+  // issued only to Ceph's clients
+  authExcl: 1 << 10, // may change the owner and mode
+  xattrExcl: 1 << 11, // may change the xattrs
+  fileLazy: 1 << 12, // may cache and buffer although other clients write, because the application asked for that
 } as const
 export type Cap = (typeof Cap)[keyof typeof Cap]
 

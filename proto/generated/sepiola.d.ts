@@ -3359,6 +3359,11 @@ export namespace sepiola {
     snaps: SnapInfo.$Properties[]
     pastSnaps: number[]
     born: number
+    snapChanges: number
+    snapsChanged?: TimeSpec.$Properties | null
+    changeAttr: number
+    isIndexed: boolean
+    settings: KeyValue.$Properties[]
     constructor(properties?: MdsInode.$Properties)
     static encode(message: MdsInode.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -3398,6 +3403,11 @@ export namespace sepiola {
       snaps?: SnapInfo.$Properties[] | null
       pastSnaps?: number[] | null
       born?: number | null
+      snapChanges?: number | null
+      snapsChanged?: TimeSpec.$Properties | null
+      changeAttr?: number | null
+      isIndexed?: boolean | null
+      settings?: KeyValue.$Properties[] | null
     }
   }
   class MdsDentry {
@@ -3503,6 +3513,8 @@ export namespace sepiola {
     radosAddr: string
     metadata: { [k: string]: string }
     process: string
+    globalId: number
+    features: number
     constructor(properties?: MdsSessionRecord.$Properties)
     static encode(message: MdsSessionRecord.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -3516,6 +3528,8 @@ export namespace sepiola {
       radosAddr?: string | null
       metadata?: { [k: string]: string } | null
       process?: string | null
+      globalId?: number | null
+      features?: number | null
     }
   }
   class MdsCompleted {
@@ -3619,6 +3633,7 @@ export namespace sepiola {
     stamp?: TimeSpec.$Properties | null
     inode?: MdsInode.$Properties | null
     removing: boolean
+    metadata: { [k: string]: string }
     constructor(properties?: MdsSnapRecord.$Properties)
     static encode(message: MdsSnapRecord.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -3632,6 +3647,7 @@ export namespace sepiola {
       stamp?: TimeSpec.$Properties | null
       inode?: MdsInode.$Properties | null
       removing?: boolean | null
+      metadata?: { [k: string]: string } | null
     }
   }
   class StoreEntry {

@@ -7259,6 +7259,11 @@ class MdsInode {
     this.snaps = w.NONE
     this.pastSnaps = w.NONE
     this.born = 0
+    this.snapChanges = 0
+    this.snapsChanged = null
+    this.changeAttr = 0
+    this.isIndexed = false
+    this.settings = w.NONE
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeMdsInode, m) }
@@ -7326,6 +7331,15 @@ function writeMdsInode(m, b, p) {
   { const list = m.pastSnaps; if (list != null && list.length > 0) { b[p++] = 250; b[p++] = 1; s = p++; for (let i = 0; i < list.length; i++) { v = list[i]; p = w.writeU64(b, p, v) } p = w.writeLength(b, s, p) } }
   v = m.born
   if (v != null && v !== 0) { b[p++] = 128; b[p++] = 2; p = w.writeU64(b, p, v) }
+  v = m.snapChanges
+  if (v != null && v !== 0) { b[p++] = 136; b[p++] = 2; p = w.writeU64(b, p, v) }
+  v = m.snapsChanged
+  if (v != null) { b[p++] = 146; b[p++] = 2; s = p++; p = writeTimeSpec(v, b, p); p = w.writeLength(b, s, p) }
+  v = m.changeAttr
+  if (v != null && v !== 0) { b[p++] = 152; b[p++] = 2; p = w.writeU64(b, p, v) }
+  v = m.isIndexed
+  if (v != null && v !== false) { b[p++] = 160; b[p++] = 2; p = w.writeU32(b, p, v ? 1 : 0) }
+  { const list = m.settings; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 170; b[p++] = 2; s = p++; p = writeKeyValue(v, b, p); p = w.writeLength(b, s, p) } }
   return p
 }
 function readMdsInode(b, p, to) {
@@ -7369,6 +7383,11 @@ function readMdsInode(b, p, to) {
       case 248: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.pastSnaps === w.NONE) m.pastSnaps = [v]; else m.pastSnaps.push(v); continue
       case 250: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.pastSnaps === w.NONE) m.pastSnaps = [v]; else m.pastSnaps.push(v) } w.checkEnd(p, end); continue }
       case 256: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.born = v; continue
+      case 264: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.snapChanges = v; continue
+      case 274: e = w.readEnd(b, p, to); v = readTimeSpec(b, w.readTo, e); p = e; m.snapsChanged = v; continue
+      case 280: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.changeAttr = v; continue
+      case 288: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.isIndexed = v; continue
+      case 298: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; w.countItem(); if (m.settings === w.NONE) m.settings = [v]; else m.settings.push(v); continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -7592,6 +7611,8 @@ class MdsSessionRecord {
     this.radosAddr = ''
     this.metadata = w.NO_ENTRIES
     this.process = ''
+    this.globalId = 0
+    this.features = 0
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeMdsSessionRecord, m) }
@@ -7611,6 +7632,10 @@ function writeMdsSessionRecord(m, b, p) {
   if (v != null) for (const k of Object.keys(v)) { b[p++] = 42; s = p++; b[p++] = 10; p = w.writeText(b, p, k); b[p++] = 18; p = w.writeText(b, p, v[k]); p = w.writeLength(b, s, p) }
   v = m.process
   if (v != null && v !== '') { b[p++] = 50; p = w.writeText(b, p, v) }
+  v = m.globalId
+  if (v != null && v !== 0) { b[p++] = 56; p = w.writeU64(b, p, v) }
+  v = m.features
+  if (v != null && v !== 0) { b[p++] = 64; p = w.writeU32(b, p, v) }
   return p
 }
 function readMdsSessionRecord(b, p, to) {
@@ -7630,6 +7655,8 @@ function readMdsSessionRecord(b, p, to) {
       if (k !== '__proto__') m.metadata[k] = v
       continue }
       case 50: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.process = v; continue
+      case 56: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.globalId = v; continue
+      case 64: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.features = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -7855,6 +7882,7 @@ class MdsSnapRecord {
     this.stamp = null
     this.inode = null
     this.removing = false
+    this.metadata = w.NO_ENTRIES
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeMdsSnapRecord, m) }
@@ -7874,6 +7902,8 @@ function writeMdsSnapRecord(m, b, p) {
   if (v != null) { b[p++] = 42; s = p++; p = writeMdsInode(v, b, p); p = w.writeLength(b, s, p) }
   v = m.removing
   if (v != null && v !== false) { b[p++] = 48; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.metadata
+  if (v != null) for (const k of Object.keys(v)) { b[p++] = 58; s = p++; b[p++] = 10; p = w.writeText(b, p, k); b[p++] = 18; p = w.writeText(b, p, v[k]); p = w.writeLength(b, s, p) }
   return p
 }
 function readMdsSnapRecord(b, p, to) {
@@ -7889,6 +7919,11 @@ function readMdsSnapRecord(b, p, to) {
       case 34: e = w.readEnd(b, p, to); v = readTimeSpec(b, w.readTo, e); p = e; m.stamp = v; continue
       case 42: e = w.readEnd(b, p, to); v = readMdsInode(b, w.readTo, e); p = e; m.inode = v; continue
       case 48: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.removing = v; continue
+      case 58: {
+      e = w.readEnd(b, p, to); p = w.readTo; let k = ''; v = ''; while (p < e) { const t = b[p++], to = e, f = w.readEnd(b, p, to); if (t === 10) k = w.readText(b, w.readTo, f); else if (t === 18) v = w.readText(b, w.readTo, f); p = f }
+      w.countItem(); if (m.metadata === w.NO_ENTRIES) m.metadata = {}
+      if (k !== '__proto__') m.metadata[k] = v
+      continue }
     }
     p = w.skip(b, p, to, t)
   }

@@ -110,6 +110,8 @@ export interface Processes {
   readonly pid: number
   /** Whether the named process has certainly exited. False if it is running, is on another machine, or its state is unknown. */
   isGone(name: string): boolean
+  /** Returns the name of the process with this pid on this machine, or '' unless it has certainly loaded the named shared library. */
+  find?(pid: number, library: string): string
   /**
    * Registers a callback for when this process exits by `exit`, by an error, or with nothing left to do. It is not called if the process is
    * killed. Callbacks run in reverse order of registration. Nothing runs after them, but data that they write to a connection is still

@@ -51,6 +51,8 @@ export class Rank {
   readonly #creating: boolean
   #isReady = false
   #journalFull = false
+  /** The epoch of the OSDMap that the core was last given. */
+  #osdEpoch = 0
 
   constructor(host: RankHost, fs: MdsMap, incarnation: number, creating: boolean) {
     this.#host = host
@@ -180,6 +182,7 @@ export class Rank {
     if (this.#core) this.#step({ type: 'settings', settings: { maxFileSize, dataPools: pools.map(({ id, name }) => ({ id, name })) } })
   }
   event(event: Event): void {
+    this.#considerOsdMap()
     this.#step(event)
   }
 
@@ -188,8 +191,15 @@ export class Rank {
     const full = this.#journalFull || ((pool?.flags ?? 0) & PoolFlag.full) !== 0
     if (this.#core && full !== this.#core.full) this.#step({ type: 'full', full })
   }
+  #considerOsdMap(): void {
+    const map = this.#host.rados.osdMap
+    if (map.epoch === this.#osdEpoch || !this.#isReady) return
+    this.#osdEpoch = map.epoch
+    this.#step({ type: 'osdMap', epoch: map.epoch, format: map.format, isBlocklisted: (addr) => map.isBlocklisted(addr) })
+  }
   #tick(): void {
     this.#considerFull()
+    this.#considerOsdMap()
     // Skip ticks while the monitors are out of contact. Client messages are held then, so sessions must not time out.
     if (this.#host.isHeard) this.#step({ type: 'tick' })
     if (this.#core?.state === 'active' && this.#ticks++ % CAPACITY_EVERY_TICKS === 0) void this.#readCapacity()

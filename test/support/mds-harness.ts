@@ -1,7 +1,7 @@
 // An in-process harness with the real MDS core, journal and storage on in-memory pools, and real file system clients on fake messengers.
 // The harness plays the monitors. An MDS can be killed at any moment, and its pools survive.
 import { type MessageName, messageTypes } from '../../proto/mod.ts'
-import { type EntityName, type Logger, Options, silentLogger } from '../../src/base/mod.ts'
+import { type EntityName, type Logger, NEWEST_FORMAT, Options, silentLogger } from '../../src/base/mod.ts'
 import type { ClusterPort } from '../../src/cephfs/client/cluster-port.ts'
 import type { Env } from '../../src/env/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
@@ -57,7 +57,16 @@ class MdsInstance implements RankHost {
     this.rados = {
       waitForOsdMap: async () => 1,
       waitForLatestOsdMap: async () => 1,
-      osdMap: { pools: new Map([...memory.pools.values()].map((pool) => [pool.id, pool])) },
+      osdMap: {
+        pools: new Map([...memory.pools.values()].map((pool) => [pool.id, pool])),
+        get epoch() {
+          return harness.format + memory.blocklist.size
+        },
+        get format() {
+          return harness.format
+        },
+        isBlocklisted: (addr: string) => harness.isBlocklisted(addr),
+      },
       openPool: (name: string, options?: { namespace?: string }) => memory.openPool(name, options),
       blocklistAdd: async (addr: string) => {
         await memory.blocklistAdd(addr)
@@ -120,6 +129,7 @@ export class MdsHarness {
   caps = 'allow *'
   /** The clients whose processes have exited, and whether their machine can see that. */
   readonly #ended = new Map<string, 'seen' | 'unseen'>()
+  format = NEWEST_FORMAT
   sessionTimeoutMs = 60_000
   elapsedMs = 0
   sessionAutocloseMs = 300_000

@@ -139,9 +139,20 @@ export class MdsAccess {
   allows(want: number, subject: MdsSubject, caller: MdsCaller, newOwner: MdsNewOwner = {}): boolean {
     return this.isFree(want) || this.#grants.some((grant) => allows(grant, want, subject, caller, newOwner))
   }
-  /** Whether any user with this key could have these rights on the path. */
-  mayEver(want: number, path: MdsSubject['path']): boolean {
-    return this.isFree(want) || this.#grants.some((grant) => has(grant.rights, want) && isBelow(path, grant.path))
+  /** Whether any user with this key could have these rights. An owner always could, by changing the mode. */
+  mayEver(want: number, subject: MdsSubject): boolean {
+    const isEver = (grant: MdsGrant): boolean => {
+      const { uid = 1, gids } = grant
+      if (uid === subject.uid) return has(grant.rights, want) && isBelow(subject.path, grant.path)
+      return allows({ ...grant, rootSquash: false }, want, subject, { uid, gid: gids[0] ?? 1, gids }, {})
+    }
+    return this.isFree(want) || this.#grants.some(isEver)
+  }
+  /** Whether a single grant gives every user these rights on the path. */
+  allowsAnyone(want: number, path: MdsSubject['path']): boolean {
+    return this.#grants.some(
+      (grant) => has(grant.rights, want) && isBelow(path, grant.path) && !grant.rootSquash && grant.uid === undefined,
+    )
   }
 }
 export const FULL_MDS_ACCESS = new MdsAccess(grantsOf('allow *'))

@@ -28,9 +28,9 @@ const place = placeOfPids()
 /** One word that two processes share if a pid means the same to both. Only Linux has pid namespaces. */
 export const pidNamespace = place ?? thisSystem
 
-function nameOfThis(): string {
+function nameOf(pid: number): string {
   try {
-    return place === undefined ? '' : `${place}:${process.pid}:${processStat(process.pid).startTime}`
+    return place === undefined ? '' : `${place}:${pid}:${processStat(pid).startTime}`
   } catch {
     return ''
   }
@@ -60,11 +60,18 @@ function atExit(): void {
 }
 
 export const nodeProcesses: Processes = {
-  self: nameOfThis(),
+  self: nameOf(process.pid),
   pid: process.pid,
   isGone(name) {
     const [, at, pid, startTime] = /^([\w-]+:\d+):(\d{1,10}):(\d+)$/.exec(name) ?? []
     return place !== undefined && at === place && startTime !== undefined && hasEnded(Number(pid), startTime)
+  },
+  find(pid, library) {
+    try {
+      return Number.isSafeInteger(pid) && readFileSync(`/proc/${pid}/maps`, 'latin1').includes(`/${library}.`) ? nameOf(pid) : ''
+    } catch {
+      return ''
+    }
   },
   onExit(callback) {
     if (callbacks.size === 0) process.on('exit', atExit)

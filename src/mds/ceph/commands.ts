@@ -16,13 +16,11 @@ import {
 } from '../../ceph/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { ClientGate } from '../client-link.ts'
-import { type ListedSession, type NativeSession, nonceOf, parseFilters, sessionJson } from './session-list.ts'
+import { type NativeSession, parseFilters, sessionJson } from './session-list.ts'
 
 const RUNNING_MAX = 256
 const EVICTION_POLL_MS = 50
 const EVICTION_POLLS_MAX = 600
-/** The number of remembered mounts at which closed sessions are first removed. */
-const SWEEP_FROM = 64
 
 /** The arguments that Ceph's commands take in place of the native ones. */
 const CEPH_ARGUMENTS: Readonly<Record<string, string>> = {
@@ -57,23 +55,10 @@ function checkArguments(args: CommandArguments): void {
 
 export class CephCommands {
   readonly #daemon: ClientGate & { readonly env: Env }
-  /** The sessions of mounted clients, by entity name and nonce. */
-  readonly #mounts = new Map<string, LosslessCephSession>()
-  #sweepAt = SWEEP_FROM
   #running = 0
 
   constructor(daemon: ClientGate & { readonly env: Env }) {
     this.#daemon = daemon
-  }
-
-  /** Remembers the global id of a client that mounts the file system, because Ceph's tools name a client by it. */
-  track(session: LosslessCephSession): LosslessCephSession {
-    if (this.#mounts.size >= this.#sweepAt) {
-      for (const [key, { closed }] of this.#mounts) if (closed) this.#mounts.delete(key)
-      this.#sweepAt = SWEEP_FROM + 2 * this.#mounts.size
-    }
-    this.#mounts.set(`${session.peer.name}/${session.peer.nonce}`, session)
-    return session
   }
 
   /** @throws BadEncoding. */
@@ -111,15 +96,12 @@ export class CephCommands {
       throw new SepiolaError('EINVAL', `'${args.prefix}' needs a filter, such as id=N or auth_name=NAME; id=* evicts every client`)
     const { json, ...listed } = await this.#native(peer, { prefix: 'session ls' })
     if (listed.result !== 0) return listed
-    const sessions = (json as NativeSession[]).map((session) => this.#withClientId(session)).filter(matches)
+    const sessions = (json as NativeSession[]).filter(matches)
     return verb === 'ls' ? { ...listed, json: sessions.map(sessionJson) } : this.#evict(peer, sessions)
-  }
-  #withClientId(session: NativeSession): ListedSession {
-    return { ...session, clientId: this.#mounts.get(`${session.entity}/${nonceOf(session)}`)?.peer.globalId ?? session.id }
   }
 
   /** Answers once the clients are blocklisted and their sessions have ended, because the caller relies on them being fenced. */
-  async #evict(peer: CephPeer, victims: readonly ListedSession[]): Promise<Outcome> {
+  async #evict(peer: CephPeer, victims: readonly NativeSession[]): Promise<Outcome> {
     const ids = new Set(victims.map(({ id }) => id))
     for (const id of ids) await this.#native(peer, { prefix: 'session evict', id })
     for (let polls = 0; polls < EVICTION_POLLS_MAX; polls++) {

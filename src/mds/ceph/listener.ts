@@ -8,7 +8,6 @@ import {
   type CephListenerOptions,
   COMMAND,
   type LosslessCephHandler,
-  type LosslessCephSession,
   PING,
   type ServeLosslessCeph,
 } from '../../ceph/mod.ts'
@@ -16,19 +15,10 @@ import type { TimerHandle } from '../../env/mod.ts'
 import type { AuthServer } from '../../msg/mod.ts'
 import type { MdsDaemon } from '../daemon.ts'
 import { CephCommands } from './commands.ts'
+import { Mount } from './mount/mount.ts'
 
 /** How long a client that has sent only commands may stay disconnected. `ceph tell` exits without closing its session. */
 const COMMANDS_DETACHED_MS = 30_000
-
-/** Serves every message of a session other than commands and pings. It is called with the first such message. */
-function serveMount(session: LosslessCephSession, daemon: MdsDaemon): LosslessCephHandler {
-  return {
-    onMessage: ({ type }) => daemon.log.debug({ client: session.peer.name, type }, 'ignoring a message of an unsupported type'),
-    onDisconnect() {},
-    onReconnect() {},
-    onEnd() {},
-  }
-}
 
 function serveClients(daemon: MdsDaemon): ServeLosslessCeph {
   const commands = new CephCommands(daemon)
@@ -41,7 +31,7 @@ function serveClients(daemon: MdsDaemon): ServeLosslessCeph {
         if (message.type === COMMAND.type) commands.serve(session, message)
         // A client can learn the daemon's next state before the daemon does. Its messages wait until both know the state.
         else if (daemon.isAwaitingState) daemon.whenStateKnown(session.defer(message))
-        else (mount ??= serveMount(commands.track(session), daemon)).onMessage(message)
+        else (mount ??= new Mount(session, daemon)).onMessage(message)
       },
       onDisconnect() {
         if (mount) mount.onDisconnect()

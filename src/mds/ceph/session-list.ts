@@ -4,6 +4,8 @@ import { SepiolaError } from '../../base/mod.ts'
 /** An entry of the native command `session ls`. */
 export interface NativeSession {
   readonly id: number
+  /** The id by which one of Ceph's clients knows itself. */
+  readonly global_id?: number
   readonly entity: string
   /** HOST:0/NONCE. */
   readonly inst: string
@@ -13,20 +15,16 @@ export interface NativeSession {
   readonly completed_requests: number
   readonly client_metadata: Readonly<Record<string, string>>
 }
-export interface ListedSession extends NativeSession {
-  /** The id by which the client knows itself: the global id of a Ceph client, or else the session's id. */
-  readonly clientId: number
-}
 
 const METADATA = 'client_metadata.'
 const BOOLEANS: Readonly<Record<string, boolean>> = { true: true, 1: true, false: false, 0: false }
 
 const stateOf = ({ state }: NativeSession): string => (state === 'evicting' ? 'killing' : state === 'reconnecting' ? 'open' : state)
 const authNameOf = ({ entity }: NativeSession): string => entity.slice(entity.indexOf('.') + 1)
-export const nonceOf = ({ inst }: NativeSession): number => Number(inst.slice(inst.lastIndexOf('/') + 1))
+const nonceOf = ({ inst }: NativeSession): number => Number(inst.slice(inst.lastIndexOf('/') + 1))
 
-export function sessionJson(session: ListedSession): object {
-  const { clientId: id, inst } = session
+export function sessionJson(session: NativeSession): object {
+  const { global_id: id = session.id, inst } = session
   return {
     id,
     entity: {
@@ -46,7 +44,7 @@ export function sessionJson(session: ListedSession): object {
 }
 
 /** Parses NAME=VALUE, or an id alone. @throws SepiolaError EINVAL. */
-function parseFilter(text: string): (session: ListedSession) => boolean {
+function parseFilter(text: string): (session: NativeSession) => boolean {
   const at = text.indexOf('=')
   const [name, value] = at < 0 ? ['id', text] : [text.slice(0, at), text.slice(at + 1)]
   const invalid = (expected: string): SepiolaError => new SepiolaError('EINVAL', `Invalid filter '${text}': expected ${expected}`)
@@ -55,7 +53,7 @@ function parseFilter(text: string): (session: ListedSession) => boolean {
     case 'id':
       if (value === '*') return () => true
       if (!/^[1-9]\d{0,15}$/.test(value)) throw invalid("a client id from 'client ls'")
-      return ({ id, clientId }) => clientId === Number(value) || id === Number(value)
+      return ({ id, global_id }) => global_id === Number(value) || id === Number(value)
     case 'auth_name':
       return (session) => authNameOf(session) === value
     case 'state':
@@ -69,7 +67,7 @@ function parseFilter(text: string): (session: ListedSession) => boolean {
 }
 
 /** A session must match every filter. @throws SepiolaError EINVAL. */
-export function parseFilters(texts: readonly string[]): (session: ListedSession) => boolean {
+export function parseFilters(texts: readonly string[]): (session: NativeSession) => boolean {
   const filters = texts.map(parseFilter)
   return (session) => filters.every((matches) => matches(session))
 }

@@ -23,7 +23,7 @@ export interface CommandsHost extends PartHost {
   readonly overlay: Pick<Overlay, 'size'>
   readonly purge: Pick<Purge, 'size'>
   readonly scrub: Pick<Scrub, 'abort' | 'pause' | 'report' | 'resume' | 'start'>
-  readonly sessions: Pick<Sessions, 'all' | 'byId' | 'count' | 'evict'>
+  readonly sessions: Pick<Sessions, 'all' | 'byId' | 'count' | 'evict' | 'evictions'>
   readonly stray: Inode
   readonly writeBack: Pick<WriteBack, 'flush'>
 }
@@ -35,8 +35,10 @@ const LOCKS_LISTED_MAX = 10_000
 
 const ofSessions: Readonly<Record<'ls' | 'evict', Command>> = {
   ls: (core, _args, reply) => {
-    const sessions = [...core.sessions.all].map((s) => ({
+    const listed = [...core.sessions.all].filter((s) => !core.sessions.evictions.isFenced(s))
+    const sessions = listed.map((s) => ({
       id: s.id,
+      ...(s.ceph && { global_id: s.ceph.globalId }),
       entity: s.peer,
       inst: s.radosAddr,
       state: s.state,

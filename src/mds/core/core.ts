@@ -1,8 +1,8 @@
 // The MDS core, a synchronous state machine: step(event) -> effects. Each request runs on the cache in a single transition. Its changes go
 // to the overlay and the journal together, and its reply is held until the state that it depends on is durable.
 
-import { CapOp, pb, ROOT_INO } from '../../../proto/mod.ts'
-import { assert } from '../../base/mod.ts'
+import { Cap, CapOp, pb, ROOT_INO } from '../../../proto/mod.ts'
+import { assert, UNNAMED_FORMAT } from '../../base/mod.ts'
 import { Fragments } from './background/fragments.ts'
 import { Purge } from './background/purge.ts'
 import { Scrub } from './background/scrub.ts'
@@ -13,21 +13,25 @@ import { FileSizes } from './clients/file-sizes.ts'
 import { Liveness } from './clients/liveness.ts'
 import { Locks } from './clients/locks.ts'
 import { OutgoingMessages, UNSAFE_EVENTS_MAX } from './clients/outgoing.ts'
+import { QuotaReports } from './clients/quota-reports.ts'
+import { Realms } from './clients/realms.ts'
+import { Reclaims } from './clients/reclaims.ts'
 import { completedKey, NO_SESSION_ID, type PendingRequest, type Session } from './clients/session.ts'
 import { Sessions } from './clients/sessions.ts'
-import { inodeStat } from './clients/stat.ts'
+import { inodeStat, inodeView } from './clients/stat.ts'
 import { Vouchers } from './clients/vouchers.ts'
 import { WaitReports } from './clients/wait-reports.ts'
 import { runCommand } from './commands.ts'
 import { type CorruptRecord, STRAY_INO, seal, TABLES, type Time, timeOfMs } from './format/records.ts'
 import { Cache } from './metadata/cache.ts'
 import { MdsError } from './metadata/errors.ts'
-import type { Cap as HeldCap, Inode } from './metadata/inode.ts'
+import { awaitedBy, type Cap as HeldCap, type Inode } from './metadata/inode.ts'
 import type { Overlay } from './metadata/overlay.ts'
 import { RecursiveStats } from './metadata/recursive-stats.ts'
 import { Txn } from './metadata/txn.ts'
 import { perform } from './ops/dispatch.ts'
 import { Request } from './ops/request.ts'
+import type { CephCaps } from './runtime/ceph-messages.ts'
 import type { CoreOptions } from './runtime/core-options.ts'
 import type { Connection, Effect, Event, ServingState } from './runtime/effects.ts'
 import { Jobs } from './runtime/jobs.ts'
@@ -58,6 +62,9 @@ export class MdsCore {
   readonly sessions: Sessions
   readonly liveness = new Liveness(this)
   readonly waits = new WaitReports(this)
+  readonly realms = new Realms(this)
+  readonly quotas = new QuotaReports(this)
+  readonly reclaims = new Reclaims(this)
   readonly locks: Locks
   readonly purge: Purge
   readonly fragments: Fragments
@@ -78,6 +85,8 @@ export class MdsCore {
   nextIno = 0
   /** Whether the metadata pool is full. */
   full = false
+  /** The cluster's format. */
+  format = UNNAMED_FORMAT
   monoMs = 0
   wallMs = 0
   durable = 0
@@ -116,6 +125,7 @@ export class MdsCore {
         session: (id) => this.sessions.byId(id),
         sendCap: (cap, op) => this.#sendCap(cap, op),
         prepareWriter: (inode) => this.sizes.prepareWriter(inode, 0),
+        ticket: () => this.tasks.ticket(),
         wake: (inode) => this.tasks.wake(inode),
         changed: (inode) => this.capsChanged(inode),
       },
@@ -136,6 +146,8 @@ export class MdsCore {
     this.wallMs = now.wallMs
     this.#take(event)
     this.tasks.drain()
+    // Before the MDS is active, it does not know all the caps that clients hold.
+    if (this.state === 'active') this.caps.askForCephClients()
     this.cache.trim(this.options.cacheMax, event.type === 'tick' ? TRIM_SCAN_TICK : TRIM_SCAN_STEP)
     const isAwaited = this.outgoing.flush(event.type === 'tick')
     this.journaling.consider(isAwaited || this.jobs.isWaiting || this.writeBack.isWaiting)
@@ -162,6 +174,7 @@ export class MdsCore {
         return
       case 'journaled':
         this.durable = Math.max(this.durable, event.seq)
+        this.outgoing.journaled()
         this.jobs.startDue()
         this.writeBack.journaled()
         this.jobs.runDurable()
@@ -182,6 +195,10 @@ export class MdsCore {
         return
       case 'settings':
         this.options = { ...this.options, ...event.settings }
+        return
+      case 'osdMap':
+        this.format = event.format
+        this.sessions.blocklistChanged(event)
         return
       case 'full':
         this.full = event.full
@@ -215,7 +232,8 @@ export class MdsCore {
       return
     }
     this.rstats.propagate()
-    this.purge.pump()
+    this.quotas.tick()
+    this.purge.tick()
     this.fragments.tick()
     this.snaps.tick()
     this.writeBack.tick()
@@ -328,6 +346,10 @@ export class MdsCore {
   #sendCap(cap: HeldCap, op: 'grant' | 'revoke'): void {
     const session = this.sessions.byId(cap.client)
     if (!session) return
+    if (cap.isCeph) {
+      this.#sendCephCap(session, cap, op)
+      return
+    }
     const { inode } = cap
     const stat = inodeStat(this, inode, cap)
     const body = {
@@ -348,6 +370,14 @@ export class MdsCore {
       snapContext: stat.snapContext,
     }
     this.outgoing.send(session, { type: 'ClientCaps', body }, op === 'grant' ? Math.max(inode.seq, inode.dentry?.seq ?? 0) : 0)
+  }
+  #sendCephCap(session: Session, cap: HeldCap, op: 'grant' | 'revoke'): void {
+    const { inode } = cap
+    if (op === 'grant' && cap.pending & Cap.fileWr) this.realms.refresh(session, cap)
+    const body: CephCaps = { op: CapOp[op], view: inodeView(inode, cap, this.pools.defaultLayout) }
+    // A file's write limit must be durable even if the client's own flush raised it.
+    const gate = inode.isDir ? awaitedBy(inode, session.id) : Math.max(inode.seq, inode.dentry?.seq ?? 0)
+    this.outgoing.send(session, { type: 'ClientCaps', body }, op === 'grant' ? gate : 0)
   }
 
   /** Called when a client holds or wants fewer caps on the inode. */

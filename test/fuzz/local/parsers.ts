@@ -94,7 +94,7 @@ export const capabilities = textTarget({
   ],
   mds: [
     (text) => {
-      mdsAccess(text, 'a', host)?.mayEver(1, ['a', 'b'] as never)
+      mdsAccess(text, 'a', host)?.mayEver(1, { path: ['a', 'b'], uid: 1, gid: 1, mode: 0o644 })
       return reviewMdsCaps(text).problem === undefined
     },
     'allow rwps fsname=a path=/a/b uid=1 gids=1,2 network 10.0.0.0/8, allow r path="/c" root_squash',

@@ -17,6 +17,9 @@ export const gated: Readonly<Record<string, string>> = {
   'src/rgw/events/topics.ts': 'RgwTopic.tags',
   'src/rgw/swift/expiry.ts': 'RgwMetadata.delete_at_ms',
   'src/rgw/bucket/imports.ts': 'RgwBucket.foreign_ids RgwVersion.foreign_id RgwReplica',
+  'src/mds/ceph/mount/mount.ts': `Cap.authExcl Cap.fileLazy Cap.xattrExcl SessionOp.reclaim SessionOp.reclaimed MdsInode.is_indexed
+    MdsSessionRecord.features MdsSessionRecord.global_id MdsSnapRecord.metadata`,
+  'src/mds/core/ops/virtual-xattrs.ts': 'MdsInode.settings',
   'src/mon/core/balancer/service.ts': 'monitorServices.balancer',
 }
 
@@ -31,6 +34,8 @@ export const ignorable: Readonly<Record<string, string>> = {
   'Sent only to a monitor that has asked for it.': 'OsdMapOffer messageTypes.OsdMapOffer',
   'Stored under a prefix that an older monitor replicates but never reads. Only a newer leader calls the webhook.':
     'HealthWebhookState monitorServices.webhook',
+  "Only Ceph's clients read these counters, and they cannot mount before format 3.":
+    'MdsInode.change_attr MdsInode.snap_changes MdsInode.snaps_changed',
   'Hints about free space, which a peer may lack.': 'OsdPing.cleanup_bytes OsdPing.file_system',
   'A record without it has a default, as the records of the previous release do.': `RgwAccessKey.created_ms RgwUser.unique_id
     RgwLock.hold_off RgwUpload.initiator RgwUpload.policy_headers RgwTopic.owner_id RgwEvent.recipient`,

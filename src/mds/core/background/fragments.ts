@@ -49,7 +49,7 @@ export class Fragments {
     this.#candidates.clear()
     for (const dir of candidates) {
       if (this.#moving.size >= PARALLEL) this.#candidates.add(dir)
-      else if (dir.dentry && !this.#moving.has(dir)) this.#look(dir)
+      else if (dir.dentry && dir.data.nlink > 0 && !this.#moving.has(dir)) this.#look(dir)
     }
   }
   #look(dir: Inode): void {

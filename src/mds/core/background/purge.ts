@@ -1,7 +1,8 @@
 // The purge queue. Unlinked files that are still open wait in the stray directory. Their data is removed asynchronously, from a queue that
-// survives crashes.
+// survives crashes. Ceph's clients can open an inode without a request, so files and directories also wait while these hold a cap.
 import { PurgeKind, pb } from '../../../../proto/mod.ts'
-import { type Caps, WRITE } from '../clients/caps.ts'
+import { hasCephHolder, WRITE } from '../clients/cap-rules.ts'
+import type { Caps } from '../clients/caps.ts'
 import { WRITE_SIZE_MIN } from '../clients/file-sizes.ts'
 import type { Locks } from '../clients/locks.ts'
 import type { Sessions } from '../clients/sessions.ts'
@@ -23,6 +24,8 @@ import { finishTruncate } from './truncate.ts'
 /** The number of items purged concurrently. */
 const PARALLEL = 8
 const RETRY_TICKS = 5
+/** The time after which Ceph's clients are told that a stray has no links. The client that removed it has usually released it by then. */
+const ANNOUNCE_AFTER_MS = 2000
 
 interface Item {
   readonly key: string
@@ -33,14 +36,18 @@ interface Item {
 
 export interface PurgeHost extends PartHost {
   readonly cache: Pick<Cache, 'byIno' | 'forget'>
-  readonly caps: Pick<Caps, 'demand' | 'evaluate'>
+  readonly caps: Pick<Caps, 'announceRemoval' | 'demand' | 'evaluate'>
   readonly jobs: Pick<Jobs, 'start'>
   readonly locks: Pick<Locks, 'forget'>
   readonly pools: Pick<DataPools, 'defaultLayout'>
   readonly purge: Pick<Purge, 'consider'>
   readonly rstats: Pick<RecursiveStats, 'unpropagated'>
   readonly sessions: Pick<Sessions, 'dropHolders'>
-  readonly snaps: { contextOf(inode: Inode): SnapSet; keepDirectory(txn: Txn, dir: Inode, last: number): void }
+  readonly snaps: {
+    contextOf(inode: Inode): SnapSet
+    keepDirectory(txn: Txn, dir: Inode, last: number): void
+    newestOf(inode: Inode): number
+  }
   /** The stray directory, which holds unlinked files that are still open. */
   readonly stray: Inode
   readonly tasks: Pick<Tasks, 'once' | 'wake'>
@@ -51,6 +58,8 @@ export class Purge {
   readonly #core: PurgeHost
   readonly #queue = new Map<string, Item>()
   readonly #running = new Set<string>()
+  /** The strays that Ceph's clients hold, each with the time at which these clients are to be told. */
+  readonly #held = new Map<Inode, number>()
   #nextKey = 1
   #pauseTicks = 0
 
@@ -66,7 +75,7 @@ export class Purge {
   /** Returns whether the inode can be purged as soon as its last link is removed. */
   isUnused(inode: Inode): boolean {
     if (inode.wanted !== 0 || inode.pins > 0 || inode.truncating || inode.recovering) return false
-    for (const cap of inode.caps.values()) if (cap.issued & WRITE) return false
+    for (const cap of inode.caps.values()) if (cap.issued & WRITE || cap.isCeph) return false
     return true
   }
   isGone(inode: Inode): boolean {
@@ -74,13 +83,15 @@ export class Purge {
   }
   /** Queues the data of a fully unlinked inode for removal, and drops the inode from the cache. */
   file(txn: Txn, inode: Inode): void {
-    const { ino, layout, size, maxSize, truncateFrom } = inode.data
-    const bytes = Math.max(size, maxSize, truncateFrom)
+    const { ino, layout, size, maxSize, truncateFrom, isIndexed } = inode.data
+    // Ceph's clients test their access to a pool by creating the first object of a file, even of an empty file.
+    const bytes = Math.max(size, maxSize, truncateFrom, isIndexed ? 1 : 0)
     if (inode.isFile && bytes > 0) {
       const snaps = this.#core.snaps.contextOf(inode)
       this.#add(txn, { kind: PurgeKind.file, ino, layout, bytes, snapContext: { seq: snaps.seq, snaps: [...snaps.snaps] } })
     }
     forgetOpenFile(txn, inode)
+    txn.reindex(inode)
     this.#core.cache.forget(inode)
   }
   /** Queues the data of a file whose creation was lost from the journal. Its writer cannot have passed the initial max_size. */
@@ -132,8 +143,9 @@ export class Purge {
 
   /** Drops all caps and locks on an inode after the transaction that purged it. */
   released(inode: Inode): void {
+    // For native clients, a removed directory is gone even while it is a stray.
+    if (inode.data.nlink === 0 && (inode.isDir || !inode.dentry)) this.#core.sessions.dropHolders(inode)
     if (!this.isGone(inode)) return
-    this.#core.sessions.dropHolders(inode)
     this.#core.locks.forget(inode)
     this.#core.tasks.wake(inode)
   }
@@ -142,13 +154,31 @@ export class Purge {
     const core = this.#core
     const { dentry } = inode
     if (!dentry || dentry.frag.dir !== core.stray || inode.data.nlink > 0 || core.state !== 'active') return
-    if (this.isUnused(inode)) {
+    if (hasCephHolder(inode)) {
+      if (!this.#held.has(inode)) this.#held.set(inode, core.monoMs + ANNOUNCE_AFTER_MS)
+      return
+    }
+    this.#held.delete(inode)
+    if (this.isUnused(inode) || inode.isDir) {
       core.change('purge', (txn) => {
+        const keep = inode.isDir ? core.snaps.newestOf(inode) : 0
         txn.unlink(dentry)
-        this.file(txn, inode)
+        // No request looks the name up again, so it need not stay cached as absent.
+        if (dentry.frag.state === 'complete') dentry.frag.dentries.delete(dentry.name)
+        if (inode.isDir) this.directory(txn, inode, keep)
+        else this.file(txn, inode)
       })
       this.released(inode)
     } else if (inode.wanted === 0) core.caps.demand(inode, WRITE, 0, Number.MAX_SAFE_INTEGER)
+  }
+  tick(): void {
+    const { caps, monoMs } = this.#core
+    for (const [inode, dueMs] of this.#held) {
+      if (dueMs > monoMs) continue
+      this.#held.set(inode, Number.POSITIVE_INFINITY)
+      caps.announceRemoval(inode)
+    }
+    this.pump()
   }
 
   // --- the queue ---

@@ -39,6 +39,7 @@ export interface SnapRecord extends Snap {
   /** The directory's inode at the time of the snapshot. */
   readonly inode: InodeData
   readonly removing: boolean
+  readonly metadata: Readonly<Record<string, string>>
 }
 
 export interface SnapsHost extends PartHost {
@@ -54,6 +55,8 @@ export class Snaps {
   readonly #records = new Map<number, SnapRecord>()
   /** The highest snapshot id so far. */
   last = 0
+  /** The event of the newest change to a snapshot. */
+  changedAt = 0
   #trimming = false
 
   constructor(core: SnapsHost) {
@@ -65,7 +68,15 @@ export class Snaps {
       else {
         const r = unseal(pb.MdsSnapRecord, value, TABLES.snaps, key)
         const { snapid, name, ino, removing } = r
-        this.#records.set(snapid, { snapid, name, ino, stamp: timeFrom(r.stamp), inode: inodeFrom(r.inode ?? {}), removing })
+        this.#records.set(snapid, {
+          snapid,
+          name,
+          ino,
+          stamp: timeFrom(r.stamp),
+          inode: inodeFrom(r.inode ?? {}),
+          removing,
+          metadata: { ...r.metadata },
+        })
       }
     }
   }
@@ -161,21 +172,27 @@ export class Snaps {
   }
 
   // --- creating and removing ---
-  add(txn: Txn, dir: Inode, snapid: number, name: string): void {
+  add(txn: Txn, dir: Inode, snapid: number, name: string, metadata: SnapRecord['metadata']): void {
     const snap: Snap = { snapid, name, ino: dir.ino, stamp: this.#core.now() }
-    const record: SnapRecord = { ...snap, inode: { ...dir.data }, removing: false }
-    txn.touch(dir)
+    const record: SnapRecord = { ...snap, inode: { ...dir.data }, removing: false, metadata }
+    this.#changeSnapsOf(txn, dir)
     dir.data.snaps = [...dir.data.snaps, snap]
     this.#records.set(snapid, record)
     this.last = Math.max(this.last, snapid)
     this.#put(txn, record)
     txn.put(TABLES.snaps, 'last', seal(pb.MdsCounter, { value: this.last }))
   }
+  #changeSnapsOf(txn: Txn, dir: Inode): void {
+    txn.touch(dir)
+    dir.data.snapChanges++
+    dir.data.snapsChanged = this.#core.now()
+    this.changedAt = txn.seq
+  }
   #put(txn: Txn, record: SnapRecord): void {
     txn.put(TABLES.snaps, recordKey(record.snapid), seal(pb.MdsSnapRecord, { ...record, inode: inodeToPb(record.inode) }))
   }
   rename(txn: Txn, dir: Inode, snapid: number, name: string): void {
-    txn.touch(dir)
+    this.#changeSnapsOf(txn, dir)
     dir.data.snaps = dir.data.snaps.map((snap) => (snap.snapid === snapid ? { ...snap, name } : snap))
     const record = this.#records.get(snapid)
     if (!record) return
@@ -184,7 +201,7 @@ export class Snaps {
     this.#put(txn, renamed)
   }
   remove(txn: Txn, dir: Inode, snapid: number): void {
-    txn.touch(dir)
+    this.#changeSnapsOf(txn, dir)
     dir.data.snaps = dir.data.snaps.filter((snap) => snap.snapid !== snapid)
     const record = this.#records.get(snapid)
     if (!record) return

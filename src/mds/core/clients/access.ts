@@ -1,8 +1,8 @@
 // Path-based access checks against the `mds` caps of a client's key.
 import { type MdsCaller, MdsMay, type MdsNewOwner } from '../../../base/mod.ts'
 import { STRAY_INO } from '../format/records.ts'
-import type { Inode } from '../metadata/inode.ts'
-import { WRITE } from './caps.ts'
+import type { Cap, Inode } from '../metadata/inode.ts'
+import { CHANGING, EXCLUSIVE, WRITE } from './cap-rules.ts'
 import type { Session } from './session.ts'
 
 /**
@@ -28,8 +28,23 @@ export function isAllowed(session: Session, inode: Inode, want: number, caller: 
   return access.allows(want, { path, uid, gid, mode }, caller, newOwner)
 }
 
-/** Filters the caps that a client requests or reclaims. Removes the write caps if the key allows no user to write at this path. */
-export function allowedCaps(session: Session, inode: Inode, caps: number): number {
-  if ((caps & WRITE) === 0 || session.access.isFree(MdsMay.write)) return caps
-  return session.access.mayEver(MdsMay.write, pathOf(inode)) ? caps : caps & ~WRITE
+/** Returns whether some user of the client's key may have this right on the inode. */
+export function isEverAllowed({ access }: Session, inode: Inode, want: number): boolean {
+  if (access.isFree(want)) return true
+  const { uid, gid, mode } = inode.data
+  return access.mayEver(want, { path: pathOf(inode), uid, gid, mode })
 }
+
+/** Returns whether the client may change the inode by itself, which requires that its key allows every user to change it. */
+export const mayChangeAlone = ({ access }: Session, inode: Inode): boolean =>
+  access.isFree(MdsMay.write) || access.allowsAnyone(MdsMay.write, pathOf(inode))
+
+/** Filters the caps that a client requests or reclaims. Removes the bits for changes that its key does not allow. */
+export function allowedCaps(session: Session, inode: Inode, caps: number): number {
+  if ((caps & CHANGING) === 0 || mayChangeAlone(session, inode)) return caps
+  return caps & ~(inode.isFile && isEverAllowed(session, inode, MdsMay.write) ? EXCLUSIVE : WRITE | EXCLUSIVE)
+}
+
+/** Returns whether the client's key allows everything that it holds of a cap. */
+export const isStillAllowed = (session: Session, { inode, issued }: Cap): boolean =>
+  isEverAllowed(session, inode, MdsMay.read) && allowedCaps(session, inode, issued) === issued

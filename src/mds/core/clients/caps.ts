@@ -1,15 +1,23 @@
-// Capabilities (caps): what a client may cache and do without contacting the MDS. File data has either many readers or one client that
-// reads and writes. Any number of clients may hold shared caps.
+// Capabilities (caps): what a client may cache and do without contacting the MDS. This file issues and revokes them by `cap-rules.ts`.
 // An operation that changes an inode, or needs a writer's size, first demands that other clients release the conflicting caps.
+// A native client asks for the caps that it lacks. One of Ceph's clients only says what it has open, so the MDS asks in its name.
 import { Cap } from '../../../../proto/mod.ts'
 import type { Demand, Cap as HeldCap, Inode } from '../metadata/inode.ts'
+import {
+  deniedBy,
+  dueBits,
+  EXCLUSIVE,
+  excludedBy,
+  FILE,
+  hasCephHolder,
+  isContested,
+  possibleBits,
+  READ,
+  SHARED,
+  WRITE,
+  withStrongerBits,
+} from './cap-rules.ts'
 import type { Session } from './session.ts'
-
-export const READ = Cap.fileRd | Cap.fileCache | Cap.fileShared
-export const WRITE = Cap.fileWr | Cap.fileExcl | Cap.fileBuffer
-export const FILE = READ | WRITE
-const SHARED = Cap.authShared | Cap.linkShared | Cap.xattrShared
-const ALL = Cap.pin | SHARED | FILE
 
 /** A cap message that was sent while a revoke was unacknowledged. */
 interface SentCaps {
@@ -24,15 +32,21 @@ export interface CapsHost {
   sendCap(cap: HeldCap, op: 'grant' | 'revoke'): void
   /** Raises and journals max_size when a client receives write caps. */
   prepareWriter(inode: Inode): void
+  ticket(): number
   wake(inode: Inode): void
   changed(inode: Inode): void
 }
+
+/** Returns the bits that a demand denies to another client of this kind. */
+const deniedTo = (demand: Demand, isCeph: boolean): number => (demand.grant === 0 ? demand.deny : deniedBy(demand.grant, isCeph))
 
 export class Caps {
   readonly #host: CapsHost
   readonly #sent = new Map<HeldCap, SentCaps[]>()
   /** The caps with an unacknowledged revoke. */
   readonly revoking = new Set<HeldCap>()
+  /** The files on which one of Ceph's clients may lack bits that it is due. */
+  readonly #unserved = new Set<Inode>()
   #nextId: number
 
   constructor(host: CapsHost, firstId: number) {
@@ -54,6 +68,12 @@ export class Caps {
         wantedSeq: 0,
         seq: 0,
         revokedAt: 0,
+        isCeph: session.ceph !== undefined,
+        issueSeq: 0,
+        askedSize: 0,
+        sentMaxSize: 0,
+        realm: 0,
+        realmSeq: 0,
       }
       inode.caps.set(session.id, cap)
       session.caps.set(inode.ino, cap)
@@ -63,39 +83,56 @@ export class Caps {
   /** Restores a cap from a client's reconnect, with the bits that the client claims. */
   adopt(inode: Inode, session: Session, id: number, issued: number, wanted: number): HeldCap {
     const cap = this.of(inode, session, id)
-    cap.issued = (issued & ALL) | Cap.pin
+    cap.issued = (issued & possibleBits(inode, cap.isCeph)) | Cap.pin
     cap.pending = cap.issued
-    cap.wanted = wanted & FILE
+    this.want(cap, wanted)
     return cap
   }
+  /** Replaces the bits that a client wants. */
+  want(cap: HeldCap, wanted: number): void {
+    cap.wanted = wanted & (!cap.isCeph ? FILE : cap.inode.isFile ? FILE | Cap.fileLazy : 0)
+    this.#review(cap.inode)
+  }
 
-  /** Returns the bits that `client` may be granted now. Ignores the demand with ticket `own` and all demands from `ticket` on. */
-  #grantable(inode: Inode, client: number, ticket: number, own = 0): number {
-    let bits = inode.isDir || !inode.isFile ? Cap.pin | SHARED | Cap.fileShared : ALL
-    if (inode.truncating || inode.recovering) bits &= ~FILE
+  /** Returns the bits that a cap's client may be granted now. Ignores the demand with ticket `own` and all demands from `ticket` on. */
+  #grantable({ inode, client, isCeph }: HeldCap, ticket: number, own = 0): number {
+    let bits = possibleBits(inode, isCeph)
+    if (inode.truncating || inode.recovering) bits &= ~(FILE | Cap.fileLazy)
     for (const demand of inode.demands) {
-      if (demand.ticket < ticket && demand.ticket !== own && (demand.client === 0 || demand.client !== client)) bits &= ~demand.deny
+      if (demand.ticket < ticket && demand.ticket !== own && (demand.client === 0 || demand.client !== client))
+        bits &= ~deniedTo(demand, isCeph)
     }
-    for (const other of inode.caps.values()) {
-      if (other.client === client) continue
-      if (other.issued & WRITE) bits &= ~FILE
-      if (other.issued & READ && inode.isFile) bits &= ~WRITE
-    }
+    for (const other of inode.caps.values()) if (other.client !== client) bits &= ~excludedBy(other, isCeph)
     return bits
   }
 
   /**
    * Issues the caps that can accompany a reply without waiting: the shared caps and, if possible, the wanted caps. `own` is the ticket of
-   * the request being answered.
+   * the request being answered. With `mayExclude`, one of Ceph's clients also receives the exclusive bits if no other client needs them.
    */
-  issue(inode: Inode, session: Session, wanted = 0, own = 0): HeldCap {
+  issue(inode: Inode, session: Session, wanted = 0, own = 0, mayExclude = false): HeldCap {
     const cap = this.of(inode, session)
-    cap.wanted |= wanted & FILE
-    const grantable = this.#grantable(inode, session.id, Number.POSITIVE_INFINITY, own)
-    const desired = SHARED | Cap.fileShared | this.#fileBits(inode, cap.wanted, grantable)
-    this.#give(cap, desired & grantable)
+    if (wanted !== 0) this.want(cap, cap.wanted | wanted)
+    const grantable = this.#grantable(cap, Number.POSITIVE_INFINITY, own)
+    const desired = cap.isCeph ? this.#cephBits(cap, grantable, mayExclude) : Cap.fileShared | this.#fileBits(inode, cap.wanted, grantable)
+    this.#give(cap, (SHARED | desired) & grantable)
+    cap.issueSeq = cap.seq
     if (wanted !== 0) cap.wantedSeq = cap.seq
+    if (inode.caps.size > 1) this.#endExclusion(cap)
     return cap
+  }
+  #cephBits(cap: HeldCap, grantable: number, mayExclude: boolean): number {
+    if (!cap.inode.isFile) return Cap.fileShared | (mayExclude ? Cap.fileExcl : 0)
+    const due = dueBits(cap)
+    // With the read bits, the client can open the file without another request.
+    if (due === 0) return isContested(cap) || READ & ~grantable ? 0 : READ
+    if (due & ~grantable) return 0
+    return due === FILE && mayExclude ? FILE | EXCLUSIVE : due
+  }
+  /** Revokes the exclusive bits that keep this cap's client from caching an inode's attributes or names. Nothing waits for that. */
+  #endExclusion(cap: HeldCap): void {
+    const bits = cap.inode.isFile ? EXCLUSIVE : Cap.fileExcl
+    for (const other of cap.inode.caps.values()) if (other !== cap && other.pending & bits) this.#revoke(other, other.pending & bits)
   }
   /** Returns the file caps to issue. A writer receives either all write caps or none. */
   #fileBits(inode: Inode, wanted: number, grantable: number): number {
@@ -110,22 +147,30 @@ export class Caps {
     cap.pending |= bits & ~taken
     cap.issued |= cap.pending
     this.#nextSeq(cap)
-    if (cap.pending & WRITE && !(before & WRITE)) this.#host.prepareWriter(cap.inode)
+    if (cap.pending & Cap.fileWr && !(before & Cap.fileWr)) this.#host.prepareWriter(cap.inode)
   }
   /** Sends a grant with unchanged caps, to deliver other changes to the inode. */
   resend(cap: HeldCap): void {
     this.#nextSeq(cap)
     this.#host.sendCap(cap, 'grant')
   }
+  /** Tells Ceph's clients that an inode has no links any more. They then release it, unless they have it open. */
+  announceRemoval(inode: Inode): void {
+    for (const cap of inode.caps.values()) {
+      if (!cap.isCeph) continue
+      this.#give(cap, Cap.linkShared)
+      this.#host.sendCap(cap, 'grant')
+    }
+  }
   #nextSeq(cap: HeldCap): void {
     cap.seq++
     if (this.revoking.has(cap)) this.#sent.get(cap)?.push({ seq: cap.seq, caps: cap.pending })
   }
 
-  /** Queues a client's request for caps that it needs and does not hold. */
+  /** Queues a native client's request for caps that it needs and does not hold. */
   ask(cap: HeldCap, wanted: number, ticket: number): void {
     const { inode } = cap
-    if (!inode.isFile) return
+    if (!inode.isFile || cap.isCeph) return
     const grant = wanted & WRITE ? FILE : wanted & READ ? READ : 0
     if (grant === 0 || (grant & ~cap.pending) === 0) return
     const earlier = inode.demands.findIndex((d) => d.client === cap.client && d.grant !== 0)
@@ -133,16 +178,37 @@ export class Caps {
       if (((inode.demands[earlier] as Demand).grant & grant) === grant) return
       inode.demands.splice(earlier, 1)
     }
-    inode.demands.push({ ticket, client: cap.client, deny: grant & WRITE ? FILE : WRITE, grant })
+    inode.demands.push({ ticket, client: cap.client, deny: 0, grant })
     this.#evaluate(inode)
+  }
+
+  #review(inode: Inode): void {
+    if (inode.isFile && hasCephHolder(inode)) this.#unserved.add(inode)
+  }
+  /** Asks in the name of Ceph's clients for the bits that they are due and lack, and withdraws the requests that are outdated. */
+  askForCephClients(): void {
+    for (const inode of this.#unserved) {
+      this.#unserved.delete(inode)
+      for (const cap of inode.caps.values()) {
+        if (!cap.isCeph) continue
+        const grant = dueBits(cap)
+        const asked = inode.demands.find((d) => d.client === cap.client && d.grant !== 0)
+        if ((grant & ~cap.pending) === 0) {
+          if (asked) inode.demands.splice(inode.demands.indexOf(asked), 1)
+        } else if (asked) asked.grant = grant
+        else inode.demands.push({ ticket: this.#host.ticket(), client: cap.client, deny: 0, grant })
+      }
+      this.#evaluate(inode)
+    }
   }
 
   /**
    * Returns true if no other client holds any of the `deny` bits. Otherwise records a demand under `ticket`, revokes the bits and returns
    * false.
    */
-  demand(inode: Inode, deny: number, client: number, ticket: number): boolean {
-    const mine = inode.demands.find((d) => d.ticket === ticket && d.grant === 0)
+  demand(inode: Inode, bits: number, client: number, ticket: number): boolean {
+    const deny = withStrongerBits(bits)
+    const mine = inode.demands.find((d) => d.ticket === ticket && d.client === client && d.grant === 0)
     if (mine) mine.deny |= deny
     const held = this.#held(inode, deny, client)
     if (held && !mine) inode.demands.push({ ticket, client, deny, grant: 0 })
@@ -153,17 +219,18 @@ export class Caps {
     for (const cap of inode.caps.values()) if ((client === 0 || cap.client !== client) && cap.issued & deny) return true
     return false
   }
-  /** Removes the demand of a finished task. */
+  /** Removes the demands of a finished task. */
   release(inode: Inode, ticket: number): void {
-    const at = inode.demands.findIndex((d) => d.ticket === ticket)
-    if (at < 0) return
-    inode.demands.splice(at, 1)
+    const finished = inode.demands.filter((d) => d.ticket === ticket)
+    if (finished.length === 0) return
+    for (const demand of finished) inode.demands.splice(inode.demands.indexOf(demand), 1)
     this.evaluate(inode)
   }
 
   /** Re-evaluates an inode's demands after a change, and wakes the tasks that wait for it. */
   evaluate(inode: Inode): void {
     this.#evaluate(inode)
+    this.#review(inode)
     this.#host.wake(inode)
   }
   /** Revokes the caps that demands deny, and grants the requests that can now be satisfied. */
@@ -174,7 +241,8 @@ export class Caps {
         if (demand.client !== 0 && cap.client === demand.client) continue
         // Grant this client's older request first, so that it can use the caps that it waited for.
         if (inode.demands.some((d) => d.client === cap.client && d.grant !== 0 && d.ticket < demand.ticket)) continue
-        if (cap.pending & demand.deny) this.#revoke(cap, cap.pending & demand.deny)
+        const denied = cap.pending & deniedTo(demand, cap.isCeph)
+        if (denied) this.#revoke(cap, denied)
       }
       if (demand.grant === 0) continue
       const asker = inode.caps.get(demand.client)
@@ -182,16 +250,17 @@ export class Caps {
         inode.demands.splice(inode.demands.indexOf(demand), 1)
         continue
       }
-      const grantable = this.#grantable(inode, demand.client, demand.ticket)
+      const grantable = this.#grantable(asker, demand.ticket)
       if ((demand.grant & ~grantable) !== 0 || asker.issued & ~asker.pending & demand.grant) continue
       inode.demands.splice(inode.demands.indexOf(demand), 1)
-      this.#give(asker, demand.grant | (asker.wanted & READ ? READ : 0))
+      this.#give(asker, demand.grant | (asker.wanted & READ && !asker.isCeph ? READ : 0))
+      this.#review(inode)
       this.#host.sendCap(asker, 'grant')
     }
   }
   #revoke(cap: HeldCap, bits: number): void {
-    // A writer that loses one write cap loses all of them, so that other clients can read.
-    const file = bits & FILE && cap.pending & WRITE && bits & WRITE ? WRITE : 0
+    // A native writer that loses one write cap loses all of them, so that other clients can read.
+    const file = !cap.isCeph && bits & WRITE ? WRITE : 0
     if (!this.revoking.has(cap)) {
       this.revoking.add(cap)
       this.#sent.set(cap, [])
@@ -208,9 +277,9 @@ export class Caps {
     if (seq >= cap.seq) {
       cap.issued &= caps | Cap.pin
       cap.pending &= cap.issued
-      // The client has seen every message, so it holds exactly the pending caps.
-      cap.issued = cap.pending
-      this.#settled(cap)
+      // A native client that has seen every message holds exactly the pending caps. Ceph's clients also answer while they still flush.
+      if (!cap.isCeph) cap.issued = cap.pending
+      if (cap.issued === cap.pending) this.#settled(cap)
     } else {
       const sent = this.#sent.get(cap)
       if (!sent) return
@@ -242,10 +311,4 @@ export class Caps {
     this.evaluate(inode)
     this.#host.changed(inode)
   }
-}
-
-/** Returns whether any client may be writing to the inode. */
-export function hasWriter(inode: Inode): boolean {
-  for (const cap of inode.caps.values()) if (cap.issued & WRITE) return true
-  return false
 }

@@ -7,7 +7,8 @@ import { forgetOpenFile, noteOpenFile } from '../metadata/open-files.ts'
 import type { CoreOptions } from '../runtime/core-options.ts'
 import type { Jobs } from '../runtime/jobs.ts'
 import type { PartHost } from '../runtime/part-host.ts'
-import { type Caps, hasWriter } from './caps.ts'
+import { hasWriter, WRITE } from './cap-rules.ts'
+import type { Caps } from './caps.ts'
 
 /** The minimum distance by which max_size is set beyond the end of the file. */
 export const WRITE_SIZE_MIN = 64 << 20
@@ -23,6 +24,8 @@ export class FileSizes {
   readonly #core: FileSizesHost
   /** The files whose size is being recovered. */
   readonly recovering = new Set<Inode>()
+  /** The files that lost a further writer during their recovery. */
+  readonly #outdated = new Set<Inode>()
 
   constructor(core: FileSizesHost) {
     this.#core = core
@@ -33,13 +36,15 @@ export class FileSizes {
    */
   prepareWriter(inode: Inode, asked: number): void {
     const { data } = inode
-    const reach = Math.max(asked, data.size)
+    const cephWriters = [...inode.caps.values()].filter(({ isCeph, pending }) => isCeph && pending & WRITE)
+    const reach = Math.max(asked, data.size, ...cephWriters.map(({ askedSize }) => askedSize))
     if (data.maxSize > 0 && reach < data.maxSize - (WRITE_SIZE_MIN >> 1)) return
     const unit = Math.max(1, data.layout.objectSize)
     const margin = Math.max(WRITE_SIZE_MIN, reach)
     let max = Math.min(this.#core.options.maxFileSize, Math.ceil((reach + margin) / unit) * unit)
     const left = this.quotaBytesLeft(inode)
-    if (left !== undefined) max = Math.min(max, data.size + left)
+    // Ceph's clients would wait for ever at the limit. They enforce quotas themselves.
+    if (left !== undefined && cephWriters.length === 0) max = Math.min(max, data.size + left)
     max = Math.max(max, data.size, data.maxSize)
     if (max === data.maxSize && max > 0) return
     this.#core.change('max_size', (txn) => {
@@ -76,6 +81,7 @@ export class FileSizes {
   }
   /** Recovers a file's size from its objects after a writer disappeared without a flush. */
   recover(inode: Inode): void {
+    if (inode.recovering) this.#outdated.add(inode)
     if (inode.recovering || inode.data.maxSize === 0 || !inode.dentry) return
     inode.recovering = true
     this.recovering.add(inode)
@@ -83,6 +89,10 @@ export class FileSizes {
     this.#core.jobs.start({ kind: 'probe', ino, layout, from: size, to: maxSize }, 0, (found, error, mtimeMs) => {
       inode.recovering = false
       this.recovering.delete(inode)
+      if (this.#outdated.delete(inode) && inode.dentry) {
+        this.recover(inode)
+        return
+      }
       if (error !== undefined) this.#core.log('warn', `cannot recover the size of inode ${ino.toString(16)}: ${error}`)
       if (!inode.dentry) return
       this.#core.change('recover size', (txn) => {
@@ -95,7 +105,7 @@ export class FileSizes {
           txn.resize(inode, Math.max(found, size))
           txn.changed(inode, this.#core.now())
         }
-        inode.data.maxSize = 0
+        if (!hasWriter(inode)) inode.data.maxSize = 0
       })
       this.#core.caps.evaluate(inode)
       this.#core.capsChanged(inode)

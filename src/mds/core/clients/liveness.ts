@@ -11,7 +11,7 @@ const ENDED = 'its process has exited'
 
 export interface LivenessHost extends PartHost {
   readonly jobs: Pick<Jobs, 'start'>
-  readonly sessions: { readonly all: Iterable<Session>; evict(session: Session, why: string): void }
+  readonly sessions: { readonly all: Iterable<Session>; evictDead(session: Session, why: string): void }
 }
 
 export class Liveness {
@@ -24,7 +24,7 @@ export class Liveness {
   }
   /** Evicts a session whose process is known to have exited. */
   ended(session: Session): void {
-    this.#core.sessions.evict(session, ENDED)
+    this.#core.sessions.evictDead(session, ENDED)
   }
   /** Checks once whether a disconnected session's process still exists. */
   check(session: Session): void {
@@ -40,4 +40,5 @@ export class Liveness {
   }
 }
 
-const mayEnd = ({ state }: Session): boolean => state === 'open' || state === 'reconnecting'
+/** The eviction of one of Ceph's clients ends earlier if its process has exited. */
+const mayEnd = ({ state, ceph }: Session): boolean => state === 'open' || state === 'reconnecting' || (state === 'evicting' && !!ceph)

@@ -4,6 +4,7 @@ import { LockRule, LockType, pb } from '../../../../proto/mod.ts'
 import { withoutRange, withRange } from '../../../base/mod.ts'
 import { MdsError } from '../metadata/errors.ts'
 import type { Inode } from '../metadata/inode.ts'
+import type { LockMessage } from '../runtime/ceph-messages.ts'
 import type { PartHost } from '../runtime/part-host.ts'
 import type { PendingRequest, Session } from './session.ts'
 
@@ -13,7 +14,7 @@ const WHOLE = Number.MAX_SAFE_INTEGER
 
 export interface Lock {
   readonly client: number
-  readonly owner: number
+  readonly owner: number | bigint
   readonly pid: number
   readonly rule: number
   readonly type: number
@@ -30,9 +31,11 @@ interface State {
   waiting: LockWaiter[]
 }
 
+const ownerOf = (lock: LockMessage | null | undefined): number | bigint => lock?.wideOwner ?? lock?.owner ?? 0
 /** @throws MdsError EINVAL. */
-export function lockOf(session: Session, lock: pb.FileLock.$Properties | null | undefined): Lock {
-  const { rule, type, start, length, owner, pid } = new pb.FileLock(lock ?? {})
+export function lockOf(session: Session, lock: LockMessage | null | undefined): Lock {
+  const { rule, type, start, length, pid } = new pb.FileLock(lock ?? {})
+  const owner = ownerOf(lock)
   if ((rule !== LockRule.fcntl && rule !== LockRule.flock) || type < LockType.shared || type > LockType.unlock)
     throw new MdsError('EINVAL', 'invalid lock rule or type')
   const end = rule === LockRule.flock || length === 0 ? WHOLE : start + length
@@ -49,7 +52,7 @@ const toFileLock = (inode: Inode, lock: Lock): pb.FileLock.$Properties => ({
   type: lock.type,
   start: lock.start,
   length: lock.end === WHOLE ? 0 : lock.end - lock.start,
-  owner: lock.owner,
+  owner: typeof lock.owner === 'number' ? lock.owner : 0,
   pid: lock.pid,
   clientId: lock.client,
 })
@@ -125,7 +128,7 @@ export class Locks {
   }
   /** Cancels a waiting request. The locks that its owner holds do not change. */
   cancel(session: Session, inode: Inode, { owner }: Lock, waitId: number): void {
-    const isMeant = ({ msg: { lock } }: PendingRequest): boolean => lock?.wait === true && lock.waitId === waitId && lock.owner === owner
+    const isMeant = ({ msg: { lock } }: PendingRequest): boolean => lock?.wait === true && lock.waitId === waitId && ownerOf(lock) === owner
     const state = this.#states.get(inode)
     if (state) this.#interrupt(state, ({ request }) => request.session === session && isMeant(request))
     // After a failover, the request may still be waiting for its inode to load.

@@ -1,5 +1,5 @@
 // Outgoing messages to clients. They are sent at the end of a step, in order, once the event that each depends on is durable.
-import type { pb } from '../../../../proto/mod.ts'
+import { type pb, SessionOp } from '../../../../proto/mod.ts'
 import type { Effect, OutMessage } from '../runtime/effects.ts'
 import type { Session } from './session.ts'
 
@@ -20,6 +20,8 @@ export class OutgoingMessages {
   readonly #host: OutgoingHost
   /** The sessions with queued messages. */
   readonly #sessions = new Set<Session>()
+  /** The sessions of Ceph's clients that have unsafe requests, each with its newest such event. */
+  readonly #unsafe = new Map<Session, number>()
   /** The newest event whose acknowledgement a client is waiting for. */
   #awaited = 0
 
@@ -36,6 +38,18 @@ export class OutgoingMessages {
     session.queue(message, gate, true)
     this.#sessions.add(session)
     if (isAwaited) this.#awaited = Math.max(this.#awaited, gate)
+  }
+  /** Records an early reply to one of Ceph's clients, which expects to hear without asking when the request is safe. */
+  noteUnsafe(session: Session, event: number): void {
+    this.#unsafe.set(session, event)
+  }
+  /** Called when further events are durable. */
+  journaled(): void {
+    const { durable } = this.#host
+    for (const [session, event] of this.#unsafe) {
+      this.acknowledge(session, { type: 'ClientSession', body: { op: SessionOp.safe, seq: durable } }, 0, false)
+      if (event <= durable) this.#unsafe.delete(session)
+    }
   }
   /** Sends the messages that are due. @returns whether a client is waiting for the journal. */
   flush(isTick: boolean): boolean {

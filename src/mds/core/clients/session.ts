@@ -3,6 +3,7 @@ import type { pb } from '../../../../proto/mod.ts'
 import { FULL_MDS_ACCESS } from '../../../base/mod.ts'
 import type { MdsError } from '../metadata/errors.ts'
 import type { Cap, Inode } from '../metadata/inode.ts'
+import type { CephClient, RequestMessage } from '../runtime/ceph-messages.ts'
 import type { OutMessage } from '../runtime/effects.ts'
 
 export interface CompletedRequest {
@@ -14,7 +15,7 @@ export interface CompletedRequest {
 /** An unanswered request, as sessions and locks see it. */
 export interface PendingRequest {
   readonly session: Session
-  readonly msg: pb.ClientRequest
+  readonly msg: RequestMessage
   readonly ticket: number
   /** The monotonic time of its arrival. */
   readonly sinceMs: number
@@ -51,6 +52,8 @@ export class Session {
   readonly metadata: Readonly<Record<string, string>>
   /** The client's process identity for `Env.processes`, or '' if unknown. */
   readonly process: string
+  /** Present if the client is one of Ceph's. */
+  readonly ceph: CephClient | undefined
   /** Whether the client's connection is believed to be up. */
   isConnected = false
   /** The daemon's id for the connection, or 0 if there is none. */
@@ -66,18 +69,25 @@ export class Session {
   readonly locked = new Set<Inode>()
   /** The monotonic time of the last renewal, in milliseconds. */
   renewedAt = 0
+  /** The monotonic time until which one of Ceph's clients may use its caches without hearing from the MDS. */
+  cachesValidUntil = Number.NEGATIVE_INFINITY
+  /** The tid of the last flush that a previous MDS journaled for one of Ceph's clients. */
+  flushedBefore = 0
   /** The access that the client's key allows. */
   access = FULL_MDS_ACCESS
+  /** The `mds` caps from which `access` was derived. */
+  keyCaps = ''
   recalledAt = 0
   #outbox: QueuedMessage[] = []
 
-  constructor(who: Pick<Session, 'id' | 'peer' | 'nonce' | 'radosAddr' | 'metadata' | 'process'>) {
+  constructor(who: Pick<Session, 'id' | 'peer' | 'nonce' | 'radosAddr' | 'metadata' | 'process'> & Partial<Pick<Session, 'ceph'>>) {
     this.id = who.id
     this.peer = who.peer
     this.nonce = who.nonce
     this.radosAddr = who.radosAddr
     this.metadata = who.metadata
     this.process = who.process
+    this.ceph = who.ceph
   }
   get key(): string {
     return sessionKey(this.peer, this.nonce)
@@ -118,5 +128,6 @@ export class Session {
 
 export const sessionKey = (peer: string, nonce: number): string => `${peer}/${nonce}`
 export const sessionRecordKey = (id: number): string => `s${id.toString(16).padStart(13, '0')}`
+export const flushedKey = (id: number): string => `f${id.toString(16).padStart(13, '0')}`
 export const completedKey = (id: number, tid: number): string =>
   `c${id.toString(16).padStart(13, '0')}.${tid.toString(16).padStart(14, '0')}`

@@ -3,22 +3,26 @@
 // A client is identified by its authenticated messenger name and nonce. Its messages are validated before they are used.
 import { CapOp, pb, SessionOp } from '../../../../proto/mod.ts'
 import { mdsAccess } from '../../../base/mod.ts'
-import { seal, TABLES, unseal } from '../format/records.ts'
+import { TABLES } from '../format/records.ts'
 import type { Cache } from '../metadata/cache.ts'
 import { MalformedMessage } from '../metadata/errors.ts'
 import type { Inode } from '../metadata/inode.ts'
 import type { Txn } from '../metadata/txn.ts'
 import type { CoreOptions } from '../runtime/core-options.ts'
-import type { ClientMessage, Connection } from '../runtime/effects.ts'
+import type { ClientMessage, Connection, Event } from '../runtime/effects.ts'
 import type { Jobs } from '../runtime/jobs.ts'
 import type { PartHost } from '../runtime/part-host.ts'
+import { isStillAllowed } from './access.ts'
 import type { CapMessages } from './cap-messages.ts'
-import { type Caps, WRITE } from './caps.ts'
+import { WRITE } from './cap-rules.ts'
+import type { Caps } from './caps.ts'
+import { Evictions } from './evictions.ts'
 import type { FileSizes } from './file-sizes.ts'
 import type { Liveness } from './liveness.ts'
 import type { Locks } from './locks.ts'
 import type { OutgoingMessages } from './outgoing.ts'
-import { COMPLETED_MAX, completedKey, REQUESTS_MAX, Session, sessionKey, sessionRecordKey } from './session.ts'
+import { COMPLETED_MAX, completedKey, REQUESTS_MAX, Session, sessionKey } from './session.ts'
+import { putSession, readSessions, removeSession } from './session-table.ts'
 import type { WaitReports } from './wait-reports.ts'
 
 const METADATA_MAX = 64
@@ -27,6 +31,9 @@ const SESSIONS_MAX = 4096
 const RECALL_EVERY_MS = 5000
 /** `HOST:PORT/NONCE` */
 const ADDRESS = /^[0-9A-Za-z_.:[\]-]{1,255}:\d{1,5}\/\d{1,10}$/
+
+/** Returns the session timeout that one of Ceph's clients has asked for, or 0. NFS servers ask for a time that covers their restart. */
+const askedTimeoutMs = ({ ceph, metadata }: Session): number => (ceph && Number(metadata['timeout']) * 1000) || 0
 
 export interface SessionsHost extends PartHost {
   readonly cache: Pick<Cache, 'size'>
@@ -40,6 +47,7 @@ export interface SessionsHost extends PartHost {
   >
   readonly outgoing: Pick<OutgoingMessages, 'acknowledge' | 'send'>
   readonly liveness: Pick<Liveness, 'ended' | 'check'>
+  readonly reclaims: { start(session: Session, uuid: string): void; ended(session: Session): void }
   readonly replay: { hasLostClient: boolean }
   request(session: Session, msg: pb.ClientRequest, replayed?: () => void): void
   readonly sizes: Pick<FileSizes, 'recover'>
@@ -57,7 +65,9 @@ export class Sessions {
   readonly #byId = new Map<number, Session>()
   readonly #byKey = new Map<string, Session>()
   readonly #byConnection = new Map<number, Session>()
+  readonly evictions: Evictions
   #nextId = 1
+  #isBlocklisted: (addr: string) => boolean = () => false
 
   /** The OSD epoch barrier: an OSDMap epoch in which every client evicted so far is blocklisted. */
   #barrier: number
@@ -65,6 +75,14 @@ export class Sessions {
   constructor(core: SessionsHost) {
     this.#core = core
     this.#barrier = core.options.osdEpoch
+    this.evictions = new Evictions(core, {
+      send: (session, body) => this.send(session, body),
+      fenced: (session, epoch) => this.#raiseBarrier(session, epoch),
+      end: (session, why) => {
+        this.#end(session, why)
+        core.startup.considerReconnected()
+      },
+    })
   }
   byId(id: number): Session | undefined {
     return this.#byId.get(id)
@@ -76,25 +94,15 @@ export class Sessions {
     return this.#byId.size
   }
 
-  // --- loading ---
   /** Loads the sessions of the previous MDS. */
   load(records: Iterable<readonly [string, Uint8Array]>): void {
-    for (const [key, value] of records) {
-      if (key === 'next') this.#nextId = unseal(pb.MdsCounter, value, TABLES.sessions, key).value
-      if (!key.startsWith('s')) continue
-      const r = unseal(pb.MdsSessionRecord, value, TABLES.sessions, key)
-      const { clientId: id, peer, nonce, radosAddr, process } = r
-      const session = new Session({ id, peer, nonce, radosAddr, metadata: { ...r.metadata }, process })
-      session.state = 'reconnecting'
+    const { sessions, nextId } = readSessions(records)
+    this.#nextId = nextId
+    for (const session of sessions) {
+      // The previous MDS may have renewed the session just before it failed.
+      this.#renew(session)
       this.#byId.set(session.id, session)
       this.#byKey.set(session.key, session)
-    }
-    for (const [key, value] of records) {
-      const m = /^c([0-9a-f]{13})\.([0-9a-f]{14})$/.exec(key)
-      const session = m && this.#byId.get(Number.parseInt(m[1] as string, 16))
-      if (!session) continue
-      const { result, ino, created, snapid } = unseal(pb.MdsCompleted, value, TABLES.sessions, key)
-      session.completed.set(Number.parseInt(m?.[2] as string, 16), { result, ino, created, snapid })
     }
   }
 
@@ -126,7 +134,11 @@ export class Sessions {
       return
     }
     session.isConnected = true
-    if (session.state === 'evicting') return
+    if (connection.caps !== session.keyCaps) this.#rekey(session, connection)
+    if (session.state === 'evicting') {
+      if (message.type === 'ClientSession' && message.body.op === SessionOp.flushMsgAck) this.evictions.cachesDropped(session)
+      return
+    }
     switch (message.type) {
       case 'ClientSession':
         this.#sessionOp(session, message.body)
@@ -145,6 +157,13 @@ export class Sessions {
     }
   }
 
+  /** Applies the caps of a new ticket. The session continues unless it holds something that the key no longer allows. */
+  #rekey(session: Session, { caps, host }: Connection): void {
+    const access = mdsAccess(caps, this.#core.options.fsName, host)
+    session.keyCaps = caps
+    if (access) session.access = access
+    if (!access || ![...session.caps.values()].every((cap) => isStillAllowed(session, cap))) this.evict(session, 'its key has lost access')
+  }
   #refuse(connection: Connection, error: string): void {
     this.#core.emit({ type: 'send', connection: connection.id, message: { type: 'ClientSession', body: { op: SessionOp.reject, error } } })
   }
@@ -166,6 +185,10 @@ export class Sessions {
       return
     }
     if (!ADDRESS.test(body.radosAddr)) throw new MalformedMessage('rados_addr is missing or invalid')
+    if (connection.ceph && this.#isBlocklisted(body.radosAddr)) {
+      this.#refuse(connection, `ESHUTDOWN: this client (${body.radosAddr}) is blocklisted`)
+      return
+    }
     if (Object.keys(body.metadata).length > METADATA_MAX || JSON.stringify(body.metadata).length > 16_384)
       throw new MalformedMessage('too much metadata')
     const earlier = this.#byKey.get(sessionKey(connection.peer, connection.nonce))
@@ -174,28 +197,18 @@ export class Sessions {
       this.#refuse(connection, 'ENOMEM: too many sessions')
       return
     }
-    const { peer, nonce, process } = connection
+    const { peer, nonce, process, ceph } = connection
     const { restoredMs } = core.options
     const metadata = { ...body.metadata, ...(restoredMs ? { restored_ms: String(restoredMs) } : {}) }
-    const session = new Session({ id: this.#nextId++, peer, nonce, radosAddr: body.radosAddr, metadata, process })
+    const session = new Session({ id: this.#nextId++, peer, nonce, radosAddr: body.radosAddr, metadata, process, ceph })
     session.access = access
     this.#byId.set(session.id, session)
     this.#byKey.set(session.key, session)
     this.#attach(session, connection)
-    const seq = this.#persist(session)
-    this.#sendSession(session, { op: SessionOp.open, seq: body.seq }, seq)
+    core.change('session', (txn) => putSession(txn, session, this.#nextId))
+    this.send(session, { op: SessionOp.open, seq: body.seq }, core.seq)
   }
-  #persist(session: Session): number {
-    let seq = 0
-    this.#core.change('session', (txn) => {
-      seq = txn.seq
-      const { id, peer, nonce, radosAddr, metadata, process } = session
-      txn.put(TABLES.sessions, sessionRecordKey(id), seal(pb.MdsSessionRecord, { clientId: id, peer, nonce, radosAddr, metadata, process }))
-      txn.put(TABLES.sessions, 'next', seal(pb.MdsCounter, { value: this.#nextId }))
-    })
-    return seq
-  }
-  #sendSession(session: Session, body: pb.ClientSession.$Properties, gate = 0): void {
+  send(session: Session, body: pb.ClientSession.$Properties, gate = 0): void {
     const { sessionTimeoutMs, sessionAutocloseMs, capsPerClientMax } = this.#core.options
     const full = {
       clientId: session.id,
@@ -203,6 +216,7 @@ export class Sessions {
       autocloseMs: sessionAutocloseMs,
       maxCaps: capsPerClientMax,
       osdEpoch: this.#barrier,
+      ...(session.ceph && { features: session.ceph.features }),
       ...body,
     }
     this.#core.outgoing.send(session, { type: 'ClientSession', body: full }, gate)
@@ -213,16 +227,22 @@ export class Sessions {
       this.#core.emit({ type: 'close', connection: session.connection })
     }
     session.connection = connection.id
+    session.keyCaps = connection.caps
     session.isConnected = true
-    session.renewedAt = this.#core.monoMs
+    this.#renew(session)
     this.#byConnection.set(connection.id, session)
+  }
+  #renew(session: Session): void {
+    const { monoMs, options } = this.#core
+    session.renewedAt = monoMs
+    if (session.ceph) session.cachesValidUntil = monoMs + options.sessionTimeoutMs
   }
 
   #sessionOp(session: Session, body: pb.ClientSession): void {
     switch (body.op) {
       case SessionOp.renewCaps:
-        session.renewedAt = this.#core.monoMs
-        this.#sendSession(session, { op: SessionOp.renewed, seq: body.seq })
+        this.#renew(session)
+        this.send(session, { op: SessionOp.renewed, seq: body.seq })
         return
       case SessionOp.requestClose:
         this.#end(session, CLOSED, body.seq)
@@ -231,6 +251,10 @@ export class Sessions {
         this.sendSafe(session, body.seq)
         return
       case SessionOp.flushMsgAck:
+        return
+      case SessionOp.reclaim:
+        if (!session.ceph) throw new MalformedMessage('a native client cannot reclaim a session')
+        this.#core.reclaims.start(session, body.metadata['uuid'] ?? '')
         return
       case SessionOp.gone:
         this.#core.waits.isGone(session, body.process)
@@ -241,7 +265,7 @@ export class Sessions {
   }
 
   sendWait(session: Session, wait: pb.ClientSession.$Properties): void {
-    this.#sendSession(session, { op: SessionOp.waits, ...wait })
+    this.send(session, { op: SessionOp.waits, ...wait })
   }
   /** Notifies the client as soon as an event is durable. */
   sendSafe(session: Session, event: number): void {
@@ -281,7 +305,8 @@ export class Sessions {
       core.outgoing.send(session, { type: 'ClientReply', body: { tid: msg.tid, result: done.result } }, core.seq)
       return
     }
-    if (msg.tid < session.settled) throw new MalformedMessage("the request's tid is below the client's oldest tid")
+    // The oldest tid of Ceph's clients leaves out requests for locks.
+    if (msg.tid < session.settled && !session.ceph) throw new MalformedMessage("the request's tid is below the client's oldest tid")
     if (session.requests.size >= REQUESTS_MAX) throw new MalformedMessage('too many requests in flight')
     if (session.state === 'reconnecting') throw new MalformedMessage('the request was sent before the reconnect')
     if (core.state !== 'active') {
@@ -305,7 +330,7 @@ export class Sessions {
     const core = this.#core
     const session = this.#byKey.get(sessionKey(connection.peer, connection.nonce))
     const mayReturn = session && (session.state === 'reconnecting' || session.connection === connection.id) && core.startup.isReconnecting
-    if (!session || !mayReturn) {
+    if (!session || !mayReturn || session.ceph?.globalId !== connection.ceph?.globalId) {
       core.emit({
         type: 'send',
         connection: connection.id,
@@ -337,7 +362,7 @@ export class Sessions {
   reopen(session: Session): void {
     session.state = 'open'
     session.renewedAt = this.#core.monoMs
-    this.#sendSession(session, { op: SessionOp.open })
+    this.send(session, { op: SessionOp.open })
   }
 
   // --- closing and eviction ---
@@ -356,53 +381,48 @@ export class Sessions {
       if ((cap.issued & WRITE) !== 0 && why !== CLOSED) core.sizes.recover(inode)
       core.caps.drop(cap)
     }
-    let gate = 0
-    core.change('session ends', (txn) => {
-      gate = txn.seq
-      txn.put(TABLES.sessions, sessionRecordKey(session.id), undefined)
-      for (const tid of session.completed.keys()) txn.put(TABLES.sessions, completedKey(session.id, tid), undefined)
-    })
+    core.change('session ends', (txn) => removeSession(txn, session))
     this.#byId.delete(session.id)
     if (this.#byKey.get(session.key) === session) this.#byKey.delete(session.key)
     if (session.connection !== 0) {
       this.#byConnection.delete(session.connection)
       session.discard()
-      this.#sendSession(session, { op: SessionOp.close, seq }, gate)
+      this.send(session, { op: SessionOp.close, seq }, core.seq)
     }
+    core.reclaims.ended(session)
   }
   /** Evicts a session. The client is blocklisted before any other client receives its caps. */
   evict(session: Session, why: string): void {
-    const core = this.#core
-    if (session.state === 'evicting' || session.state === 'closed') return
-    core.log('warn', `evicting session ${session.id} of ${session.peer} (${session.radosAddr}): ${why}`)
-    session.state = 'evicting'
-    core.jobs.start({ kind: 'blocklist', addr: session.radosAddr }, 0, (epoch, error) => {
-      if (session.state !== 'evicting') return
-      if (error !== undefined) {
-        core.log('warn', `cannot blocklist ${session.radosAddr}: ${error}`)
-        session.state = 'open'
-        session.renewedAt = Math.min(session.renewedAt, core.monoMs - core.options.sessionAutocloseMs - 1)
-        return
-      }
-      // Other clients use this map for their I/O, so an OSD must have it before it serves them the evicted client's files.
-      this.#barrier = Math.max(this.#barrier, epoch)
-      for (const other of this.#byId.values())
-        if (other !== session && other.state === 'open') this.#sendSession(other, { op: SessionOp.barrier })
-      this.#end(session, why)
-      core.startup.considerReconnected()
-    })
+    this.evictions.start(session, why)
+  }
+  /** Evicts a session whose client no longer runs. */
+  evictDead(session: Session, why: string): void {
+    this.evictions.cachesDropped(session)
+    this.evict(session, why)
+  }
+  /** Other clients use this map for their I/O, so an OSD must have it before it serves them the evicted client's files. */
+  #raiseBarrier(evicted: Session, epoch: number): void {
+    this.#barrier = Math.max(this.#barrier, epoch)
+    for (const other of this.#byId.values()) if (other !== evicted && other.state === 'open') this.send(other, { op: SessionOp.barrier })
+  }
+  /** Evicts those of Ceph's clients that an administrator has blocklisted. */
+  blocklistChanged({ epoch, isBlocklisted }: Extract<Event, { type: 'osdMap' }>): void {
+    this.#isBlocklisted = isBlocklisted
+    for (const session of [...this.#byId.values()])
+      if (session.ceph && isBlocklisted(session.radosAddr)) this.evictions.start(session, 'the client is blocklisted', epoch)
   }
 
   tick(): void {
     const core = this.#core
     const { sessionTimeoutMs, sessionAutocloseMs, capsPerClientMax } = core.options
+    this.evictions.tick()
     // Timeouts also apply during client replay, because a replayed request may wait for a client's caps.
     if (core.state !== 'active' && core.state !== 'clientreplay') return
     for (const session of [...this.#byId.values()]) {
       if (session.state !== 'open') continue
       const silentMs = core.monoMs - session.renewedAt
       if (silentMs > sessionAutocloseMs) this.evict(session, `no cap renewal for ${Math.round(silentMs / 1000)} s`)
-      else if (silentMs > sessionTimeoutMs && this.#isBlockingOthers(session))
+      else if (silentMs > Math.max(sessionTimeoutMs, askedTimeoutMs(session)) && this.#isBlockingOthers(session))
         this.evict(session, 'the client is unresponsive and other clients are waiting for its caps')
     }
     for (const cap of core.caps.revoking) {
@@ -415,16 +435,17 @@ export class Sessions {
       const max = crowded ? Math.min(capsPerClientMax, Math.floor(session.caps.size * 0.7)) : capsPerClientMax
       if (session.caps.size <= max || session.caps.size < 100 || core.monoMs - session.recalledAt < RECALL_EVERY_MS) continue
       session.recalledAt = core.monoMs
-      this.#sendSession(session, { op: SessionOp.recallState, maxCaps: Math.floor(max * 0.9) })
+      this.send(session, { op: SessionOp.recallState, maxCaps: Math.floor(max * 0.9) })
     }
   }
   #isBlockingOthers(session: Session): boolean {
     for (const cap of this.#core.caps.revoking) if (cap.client === session.id) return true
     return false
   }
-  /** Drops all caps on a removed inode and notifies their clients. */
+  /** Drops the native clients' caps on a removed inode and notifies these clients. */
   dropHolders(inode: Inode): void {
     for (const cap of [...inode.caps.values()]) {
+      if (cap.isCeph) continue
       const session = this.#byId.get(cap.client)
       const body = { op: CapOp.drop, ino: inode.ino, capId: cap.id, seq: cap.seq }
       if (session) this.#core.outgoing.send(session, { type: 'ClientCaps', body }, 0, true)

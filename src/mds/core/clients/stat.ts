@@ -1,9 +1,10 @@
-// The encoding of inodes for clients (InodeStat).
+// The encoding of inodes for clients: InodeStat for native clients, and InodeView for Ceph's.
 
-import { Buffer } from 'node:buffer'
-import type { pb } from '../../../../proto/mod.ts'
-import { type InodeData, S_IFDIR, S_IFLNK, S_IFMT } from '../format/records.ts'
+import { type pb, ROOT_INO } from '../../../../proto/mod.ts'
+import { nameBytes } from '../../../base/mod.ts'
+import { type InodeData, type Layout, S_IFDIR, S_IFLNK, S_IFMT } from '../format/records.ts'
 import type { Cap, Inode } from '../metadata/inode.ts'
+import type { InodeView } from '../runtime/ceph-messages.ts'
 import type { SnapSet } from '../runtime/effects.ts'
 
 export function inodeStat(
@@ -37,7 +38,7 @@ export function dataStat(data: InodeData, snapid: number): pb.InodeStat.$Propert
     uid: data.uid,
     gid: data.gid,
     nlink: type === S_IFDIR ? 2 + data.subdirs : data.nlink,
-    size: type === S_IFLNK ? Buffer.byteLength(data.symlink) : data.size,
+    size: type === S_IFLNK ? nameBytes(data.symlink).length : data.size,
     mtime: data.mtime,
     ctime: data.ctime,
     atime: data.atime,
@@ -66,4 +67,14 @@ export function quotaIno(inode: Inode): number {
     if (at.isDir && (at.data.quotaMaxBytes > 0 || at.data.quotaMaxFiles > 0)) return at.ino
   }
   return 0
+}
+
+/** Copies an inode for one of Ceph's clients, and records the write limit that the client is told. */
+export function inodeView(inode: Inode, cap: Cap | undefined, defaultLayout: Layout): InodeView {
+  const data = { ...inode.data }
+  // These clients require a layout at the root.
+  if (data.ino === ROOT_INO && !data.layoutSet) data.layout = defaultLayout
+  if (!cap) return { data }
+  cap.sentMaxSize = data.maxSize
+  return { data, cap: { id: cap.id, caps: cap.pending, wanted: cap.wanted, seq: cap.seq, realm: cap.realm } }
 }

@@ -1,6 +1,6 @@
 // Dirfrag identifiers (Ceph's frag_t). A directory's entries are distributed by name hash over the leaves of a binary tree. A dirfrag's
 // code has its depth in bits 24-31, and the hash prefix of its names, left-aligned, in bits 0-23.
-import { utf8, xxh32 } from '../../../base/mod.ts'
+import { nameBytes, xxh32 } from '../../../base/mod.ts'
 
 export const ROOT_FRAG = 0
 const HASH_BITS = 24
@@ -12,7 +12,7 @@ const prefixOf = (code: number): number => code & 0xff_ffff
 const codeOf = (bits: number, value: number): number => ((bits << HASH_BITS) | value) >>> 0
 
 /** Returns the 24-bit hash of a name. */
-export const nameHash = (name: string): number => xxh32(utf8(name)) >>> 8
+export const nameHash = (name: string): number => xxh32(nameBytes(name)) >>> 8
 
 export function fragContains(code: number, hash: number): boolean {
   const bits = bitsOf(code)

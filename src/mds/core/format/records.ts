@@ -1,5 +1,6 @@
 // The records of the metadata pool: their framing, and the MDS's representation of an inode.
 // record := v u8, compat u8, sum u32 (XXH32 of the protobuf message), message
+import { Buffer } from 'node:buffer'
 import { pb } from '../../../../proto/mod.ts'
 import { xxh32 } from '../../../base/mod.ts'
 
@@ -93,6 +94,16 @@ export interface Snap {
   readonly stamp: Time
 }
 
+export interface Pair {
+  readonly key: string
+  readonly value: Uint8Array
+}
+export const pairsBytes = (pairs: readonly Pair[]): number =>
+  pairs.reduce((bytes, { key, value }) => bytes + Buffer.byteLength(key) + value.byteLength, 0)
+/** Copies the values, because they are views of a receive buffer. */
+const pairsFrom = (pairs: readonly pb.KeyValue.$Properties[]): Pair[] =>
+  pairs.map(({ key, value }) => ({ key: key ?? '', value: Uint8Array.from(value ?? []) }))
+
 /** The stored fields of an inode. */
 export interface InodeData {
   ino: number
@@ -114,7 +125,7 @@ export interface InodeData {
   truncateFrom: number
   layout: Layout
   symlink: string
-  xattrs: readonly { readonly key: string; readonly value: Uint8Array }[]
+  xattrs: readonly Pair[]
   files: number
   subdirs: number
   rstat: RStat
@@ -127,6 +138,11 @@ export interface InodeData {
   snaps: readonly Snap[]
   pastSnaps: readonly number[]
   born: number
+  snapChanges: number
+  snapsChanged: Time | undefined
+  changeAttr: number
+  isIndexed: boolean
+  settings: readonly Pair[]
 }
 
 export const layoutFrom = (l: pb.FileLayout.$Properties | null | undefined): Layout => ({
@@ -172,8 +188,7 @@ export function inodeFrom(from: pb.MdsInode.$Properties): InodeData {
     truncateFrom: m.truncateFrom,
     layout: layoutFrom(m.layout),
     symlink: m.symlink,
-    // Copy the values, because they are views of a receive buffer.
-    xattrs: m.xattrs.map((x) => ({ key: x.key ?? '', value: Uint8Array.from(x.value ?? []) })),
+    xattrs: pairsFrom(m.xattrs),
     files: m.files,
     subdirs: m.subdirs,
     rstat: rstatFrom(m.rstat),
@@ -186,14 +201,23 @@ export function inodeFrom(from: pb.MdsInode.$Properties): InodeData {
     snaps: m.snaps.map((s) => ({ snapid: s.snapid ?? 0, name: s.name ?? '', ino: s.ino ?? 0, stamp: timeFrom(s.stamp) })),
     pastSnaps: [...m.pastSnaps],
     born: m.born,
+    snapChanges: m.snapChanges,
+    snapsChanged: m.snapsChanged ? timeFrom(m.snapsChanged) : undefined,
+    changeAttr: m.changeAttr,
+    isIndexed: m.isIndexed,
+    settings: pairsFrom(m.settings),
   }
 }
+/** An inode whose fields are all zero or empty. */
+export const BLANK_INODE: Readonly<InodeData> = inodeFrom({})
 export const inodeToPb = (data: InodeData): pb.MdsInode.$Properties => ({
   ...data,
   xattrs: [...data.xattrs],
   frags: [...data.frags],
   snaps: [...data.snaps],
   pastSnaps: [...data.pastSnaps],
+  snapsChanged: data.snapsChanged ?? null,
+  settings: [...data.settings],
 })
 
 export type DentryRecord =

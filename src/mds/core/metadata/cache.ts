@@ -4,20 +4,19 @@ import { pb, ROOT_INO } from '../../../../proto/mod.ts'
 import { assert, compareUtf8 } from '../../../base/mod.ts'
 import { fragOid, headKey, parseKey, ROOT_FRAG } from '../format/frag.ts'
 import {
+  BLANK_INODE,
   CorruptRecord,
   type DentryRecord,
-  type InodeData,
   S_IFDIR,
   STRAY_INO,
   SYSTEM_INO,
   TABLES,
   unseal,
   unsealDentry,
-  ZERO_RSTAT,
-  ZERO_TIME,
 } from '../format/records.ts'
 import { LoadNeeded, MdsError, WaitNeeded } from './errors.ts'
 import { type Dentry, type Frag, Inode, isNull, type Link, newDentry } from './inode.ts'
+import { indexPlace } from './inode-index.ts'
 import type { OmapRead } from './overlay.ts'
 
 /** The maximum number of entries per read. A dirfrag up to this size is read completely on first access. */
@@ -33,48 +32,13 @@ export interface CacheHost {
   readonly durable: number
 }
 
-const systemData = (ino: number): InodeData => ({
-  ino,
-  mode: S_IFDIR | 0o700,
-  uid: 0,
-  gid: 0,
-  nlink: 1,
-  rdev: 0,
-  size: 0,
-  maxSize: 0,
-  mtime: ZERO_TIME,
-  ctime: ZERO_TIME,
-  atime: ZERO_TIME,
-  btime: ZERO_TIME,
-  version: 0,
-  xattrVersion: 0,
-  timeWarpSeq: 0,
-  truncateSeq: 0,
-  truncateFrom: 0,
-  layout: { stripeUnit: 0, stripeCount: 0, objectSize: 0, pool: 0, poolNamespace: '' },
-  symlink: '',
-  xattrs: [],
-  files: 0,
-  subdirs: 0,
-  rstat: ZERO_RSTAT,
-  accounted: ZERO_RSTAT,
-  frags: [],
-  quotaMaxBytes: 0,
-  quotaMaxFiles: 0,
-  layoutSet: false,
-  first: 0,
-  snaps: [],
-  pastSnaps: [],
-  born: 0,
-})
-
 export class Cache {
   readonly #host: CacheHost
   /** Ordered from least to most recently used. */
   readonly #inodes = new Map<number, Inode>()
-  readonly system = new Inode(systemData(SYSTEM_INO))
+  readonly system = new Inode({ ...BLANK_INODE, ino: SYSTEM_INO, mode: S_IFDIR | 0o700, nlink: 1 })
   /** The locations of uncached inodes, from lookups in progress. */
-  readonly #where = new Map<number, { dir: number; name: string } | 'not linked twice'>()
+  readonly #where = new Map<number, { dir: number; name: string } | 'not linked twice' | 'not a directory'>()
 
   constructor(host: CacheHost) {
     this.#host = host
@@ -191,11 +155,12 @@ export class Cache {
   byIno(ino: number, depth = 0): Inode {
     const cached = this.get(ino)
     if (cached) return cached
+    if (!Number.isSafeInteger(ino) || ino <= 0) throw new MdsError('ESTALE', 'invalid inode number')
     const oid = fragOid(ino, ROOT_FRAG)
     if (depth > DEPTH_MAX) throw new CorruptRecord(oid, '', 'the chain of parent directories does not end')
     const where = this.#where.get(ino)
     const hex = ino.toString(16)
-    // Search the hard link table first, then the directory's own backtrace, then the stray directory.
+    // Search the hard link table first, then the directory's own backtrace, then the inode index, then the stray directory.
     if (where === undefined) {
       throw new LoadNeeded(TABLES.links, { keys: [hex] }, (read) => {
         const found = read.entries[0]
@@ -206,7 +171,13 @@ export class Cache {
     if (where === 'not linked twice') {
       throw new LoadNeeded(oid, { keys: [] }, (read) => {
         const fnode = read.header && read.header.byteLength > 0 ? unseal(pb.MdsFnode, read.header, oid, '') : undefined
-        this.#where.set(ino, fnode && fnode.parent !== 0 ? { dir: fnode.parent, name: fnode.name } : { dir: STRAY_INO, name: hex })
+        this.#where.set(ino, fnode && fnode.parent !== 0 ? { dir: fnode.parent, name: fnode.name } : 'not a directory')
+      })
+    }
+    if (where === 'not a directory') {
+      const index = indexPlace(ino)
+      throw new LoadNeeded(index.oid, { keys: [index.key] }, ({ entries: [entry] }) => {
+        this.#where.set(ino, entry ? unseal(pb.MdsLink, entry[1], index.oid, index.key) : { dir: STRAY_INO, name: hex })
       })
     }
     const found = ino === STRAY_INO || ino === ROOT_INO ? undefined : this.lookup(this.byIno(where.dir, depth + 1), where.name)

@@ -25,6 +25,16 @@ export interface Cap {
   seq: number
   /** The monotonic time of the oldest unacknowledged revoke, or 0 if there is none. */
   revokedAt: number
+  /** Whether the holder is one of Ceph's clients. The remaining fields concern only those. */
+  readonly isCeph: boolean
+  /** The `seq` of the last reply that carried the cap. A release of the whole cap names this number. */
+  issueSeq: number
+  /** The size up to which the client has asked to write, and the limit that it was last sent. It asks only once. */
+  askedSize: number
+  sentMaxSize: number
+  /** The snapshot realm that the client was last told, and its seq at that time. */
+  realm: number
+  realmSeq: number
 }
 
 /** A demand that other clients release certain caps. The demands on an inode are served in ticket order. */
@@ -32,10 +42,10 @@ export interface Demand {
   readonly ticket: number
   /** The client whose caps are exempt, or 0 for none. */
   readonly client: number
-  /** The bits that other clients must not hold. */
+  /** For an operation, the bits that other clients must not hold. */
   deny: number
-  /** The bits that the client is granted when the demand is satisfied. */
-  readonly grant: number
+  /** For a client that waits for caps, the bits that it is granted when the demand is satisfied. Otherwise 0. */
+  grant: number
 }
 
 /**

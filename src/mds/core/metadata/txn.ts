@@ -6,6 +6,7 @@ import { laterTime, type RStat, S_IFDIR, S_IFMT, SYSTEM_INO, sealDentry, type Ti
 import type { Changes, LazyValue, Put } from './batch.ts'
 import type { Cache } from './cache.ts'
 import { type Dentry, type Frag, type Inode, isNull, mark } from './inode.ts'
+import { indexEntry, indexPlace } from './inode-index.ts'
 
 export interface TxnHost {
   readonly cache: Cache
@@ -91,6 +92,7 @@ export class Txn {
     this.#added(dentry, inode.data.mode)
     this.#nest(frag.dir, contribution(inode), 1)
     this.touch(inode)
+    this.reindex(inode)
     if (inode.isDir) this.touchFrag(inode.frag(ROOT_FRAG))
   }
   linkRemote(dentry: Dentry, ino: number, mode: number): void {
@@ -153,6 +155,21 @@ export class Txn {
     this.#host.cache.attach(dentry, inode)
     this.#nest(dentry.frag.dir, contribution(inode), 1)
     this.touch(inode)
+    this.reindex(inode)
+  }
+
+  /** Adds a linked file to the inode index. */
+  index(inode: Inode): void {
+    this.note(inode)
+    inode.data.isIndexed = true
+    const { oid, key } = indexPlace(inode.ino)
+    this.put(oid, key, indexEntry(inode), true)
+  }
+  /** Updates the index entry of a file that has been moved or removed, if it has an entry. */
+  reindex(inode: Inode): void {
+    if (!inode.data.isIndexed) return
+    const { oid, key } = indexPlace(inode.ino)
+    this.put(oid, key, indexEntry(inode))
   }
 
   /** Sets a file's size and updates its directory's recursive statistics. */
@@ -163,10 +180,11 @@ export class Txn {
     if (inode.parent && delta !== 0)
       this.#nest(inode.parent, { rbytes: delta, rfiles: 0, rsubdirs: 0, rctime: inode.data.ctime, rsnaps: 0 }, 1)
   }
-  /** Updates the inode's ctime and the directory's rctime. */
+  /** Updates the inode's ctime and change attribute, and the directory's rctime. */
   changed(inode: Inode, now: Time): void {
     this.touch(inode)
     inode.data.ctime = laterTime(now, inode.data.ctime)
+    inode.data.changeAttr++
     const { rstat } = inode.data
     if (inode.isDir) {
       inode.data.rstat = { ...rstat, rctime: laterTime(rstat.rctime, inode.data.ctime) }

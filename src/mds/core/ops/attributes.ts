@@ -1,7 +1,7 @@
 // The setattr operation: mode, owner, times and size.
 import { Cap, SetattrMask } from '../../../../proto/mod.ts'
 import { MdsMay } from '../../../base/mod.ts'
-import { READ, WRITE } from '../clients/caps.ts'
+import { READ, WRITE } from '../clients/cap-rules.ts'
 import { S_IFMT, S_ISGID, S_ISUID, timeFrom } from '../format/records.ts'
 import { MdsError, WaitNeeded } from '../metadata/errors.ts'
 import type { Inode } from '../metadata/inode.ts'
@@ -35,28 +35,38 @@ export function setattr(request: Request): void {
     if (data.nlink > 0 && msg.size > data.size) checkQuota(request, inode.parent as Inode, 0, msg.size - data.size)
     if (!truncateFile(request, inode, msg.size)) return
   }
-  const demands: [Inode, number][] = []
-  if (mask & (MODE | UID | GID)) demands.push([inode, Cap.authShared])
-  if (mask & (MTIME | ATIME | MTIME_NOW | ATIME_NOW | BTIME)) demands.push([inode, inode.isFile ? WRITE | Cap.fileShared : Cap.fileShared])
+  // A client ignores the part of a reply that it holds exclusively, so it releases that bit too.
+  const demands: [Inode, number, boolean?][] = []
+  const clears = msg.ceph?.clearsMode || msg.ceph?.clearsExecutableMode
+  if (mask & (MODE | UID | GID | BTIME) || clears) demands.push([inode, Cap.authShared], [inode, Cap.authExcl, true])
+  if (mask & (MTIME | ATIME | MTIME_NOW | ATIME_NOW | BTIME)) {
+    demands.push([inode, inode.isFile ? WRITE | Cap.fileShared : Cap.fileShared])
+    if (request.isCeph) demands.push([inode, Cap.fileExcl, true])
+  }
   request.demand(demands)
   if (inode.truncating) throw new WaitNeeded([inode])
   const txn = core.begin('setattr')
   txn.touch(inode)
   if (mask & MODE) {
     data.mode = (data.mode & S_IFMT) | (msg.mode & MODE_BITS)
-    if (msg.uid !== 0 && !inode.isDir && !request.inGroup(data.gid)) data.mode &= ~S_ISGID
+    if (!request.isPrivileged && !inode.isDir && !request.inGroup(data.gid)) data.mode &= ~S_ISGID
   }
   if (mask & (UID | GID)) {
     if (mask & UID) data.uid = msg.setUid
     if (mask & GID) data.gid = msg.setGid
-    if (!inode.isDir && msg.uid !== 0) data.mode &= data.mode & 0o010 ? ~(S_ISUID | S_ISGID) : ~S_ISUID
+    if (!inode.isDir && !request.isPrivileged) data.mode &= data.mode & 0o010 ? ~(S_ISUID | S_ISGID) : ~S_ISUID
   }
+  if (msg.ceph && inode.isFile && !(mask & MODE))
+    data.mode &= ~((msg.ceph.clearsMode ?? 0) | (data.mode & 0o111 ? (msg.ceph.clearsExecutableMode ?? 0) : 0))
   if (mask & (MTIME | MTIME_NOW)) {
     data.mtime = mask & MTIME_NOW ? core.now() : timeFrom(msg.mtime)
     data.timeWarpSeq++
   }
-  if (mask & (ATIME | ATIME_NOW)) data.atime = mask & ATIME_NOW ? core.now() : timeFrom(msg.atime)
-  if (mask & BTIME) data.btime = timeFrom(msg.stamp)
+  if (mask & (ATIME | ATIME_NOW)) {
+    data.atime = mask & ATIME_NOW ? core.now() : timeFrom(msg.atime)
+    if (!(mask & (MTIME | MTIME_NOW))) data.timeWarpSeq++
+  }
+  if (mask & BTIME) data.btime = msg.ceph?.btime ?? timeFrom(msg.stamp)
   txn.changed(inode, core.now())
   core.complete(txn, request, { ino: inode.ino })
   const target = request.stat(inode)
@@ -71,8 +81,8 @@ function check(request: Request, inode: Inode): void {
   const { data } = inode
   const { mask, uid } = msg
   if (mask & MODE && !request.isOwner(inode)) throw new MdsError('EPERM')
-  if (mask & UID && uid !== 0 && !(uid === data.uid && msg.setUid === uid)) throw new MdsError('EPERM')
-  if (mask & GID && uid !== 0 && !(uid === data.uid && (msg.setGid === data.gid || request.inGroup(msg.setGid))))
+  if (mask & UID && !request.isPrivileged && !(uid === data.uid && msg.setUid === uid)) throw new MdsError('EPERM')
+  if (mask & GID && !request.isPrivileged && !(uid === data.uid && (msg.setGid === data.gid || request.inGroup(msg.setGid))))
     throw new MdsError('EPERM')
   if (mask & (MTIME | ATIME | BTIME) && !request.isOwner(inode)) throw new MdsError('EPERM')
   if (mask & (MTIME_NOW | ATIME_NOW) && !request.isOwner(inode)) request.access(inode, W_OK)

@@ -1,7 +1,8 @@
 // Replies to retries of completed requests. The change is not applied again, and the reply shows the current state.
-import { MdsOp, type pb } from '../../../../proto/mod.ts'
+import { MdsOp } from '../../../../proto/mod.ts'
 import type { CompletedRequest } from '../clients/session.ts'
 import { MdsError } from '../metadata/errors.ts'
+import { changesNames, type Reply } from './ceph-reply.ts'
 import type { Request } from './request.ts'
 
 export function replyToCompleted(request: Request, done: CompletedRequest): void {
@@ -10,10 +11,14 @@ export function replyToCompleted(request: Request, done: CompletedRequest): void
     request.reply({ result: done.result })
     return
   }
+  if (request.isCeph) {
+    replyToCephRetry(request, done)
+    return
+  }
   const target = done.ino === 0 ? undefined : ifExists(() => core.cache.byIno(done.ino))
-  const dir = isNameOp(msg.op) ? ifExists(() => request.walk(msg.ino, msg.path).parent) : undefined
+  const dir = changesNames(msg.op) ? ifExists(() => request.walk(msg.ino, msg.path).parent) : undefined
   const dir2 = msg.op === MdsOp.rename ? ifExists(() => request.walk(msg.ino2, msg.path2).parent) : undefined
-  const reply: pb.ClientReply.$Properties = { result: done.result, created: done.created }
+  const reply: Reply = { result: done.result, created: done.created }
   if (target) reply.target = request.stat(target, msg.wanted)
   if (dir) reply.dir = request.stat(dir)
   if (dir2) reply.dir2 = request.stat(dir2)
@@ -23,17 +28,15 @@ export function replyToCompleted(request: Request, done: CompletedRequest): void
   request.reply(reply)
   if (target) request.askRest(target)
 }
-const nameOps: ReadonlySet<number> = new Set([
-  MdsOp.create,
-  MdsOp.mkdir,
-  MdsOp.rmdir,
-  MdsOp.unlink,
-  MdsOp.link,
-  MdsOp.symlink,
-  MdsOp.rename,
-  MdsOp.mknod,
-])
-const isNameOp = (op: number): boolean => nameOps.has(op)
+
+/** Ceph's clients look the result up if a reply describes nothing. Only a create needs its inode, because it also opens the file. */
+function replyToCephRetry(request: Request, done: CompletedRequest): void {
+  const { core, msg } = request
+  const walk = msg.op === MdsOp.create ? ifExists(() => request.walk(msg.ino, msg.path)) : undefined
+  request.gate = core.seq
+  if (walk?.inode?.ino !== done.ino) request.reply({})
+  else request.reply({ ...request.named(walk), target: request.stat(walk.inode, msg.wanted), created: done.created })
+}
 
 /** Returns undefined if the entry has been removed or moved in the meantime. @throws LoadNeeded, WaitNeeded. */
 function ifExists<T>(find: () => T): T | undefined {

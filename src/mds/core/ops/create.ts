@@ -1,15 +1,28 @@
 // The operations that create or open entries: create, open, mkdir, symlink and mknod.
-import { Buffer } from 'node:buffer'
 import { Cap, type pb } from '../../../../proto/mod.ts'
-import { MdsMay } from '../../../base/mod.ts'
-import { FILE, WRITE } from '../clients/caps.ts'
+import { isNameLonger, MdsMay } from '../../../base/mod.ts'
+import { FILE, TIME_WARP_MAX, WRITE } from '../clients/cap-rules.ts'
 import { ROOT_FRAG } from '../format/frag.ts'
-import { type InodeData, type Layout, S_IFDIR, S_IFLNK, S_IFMT, S_IFREG, S_ISGID, S_ISUID, ZERO_RSTAT } from '../format/records.ts'
+import {
+  BLANK_INODE,
+  type InodeData,
+  type Layout,
+  S_IFDIR,
+  S_IFLNK,
+  S_IFMT,
+  S_IFREG,
+  S_ISGID,
+  S_ISUID,
+  ZERO_RSTAT,
+} from '../format/records.ts'
 import { MdsError } from '../metadata/errors.ts'
 import { type Dentry, Inode } from '../metadata/inode.ts'
 import type { Txn } from '../metadata/txn.ts'
+import type { Reply } from './ceph-reply.ts'
+import { layoutOfNewFile } from './layouts.ts'
 import { R_OK, type Request, W_OK } from './request.ts'
 import { truncateFile } from './truncate.ts'
+import { checkNewXattrs } from './xattrs.ts'
 
 /** The Linux values of the open flags. */
 const O_ACCMODE = 3
@@ -20,6 +33,8 @@ const O_TRUNC = 0o1000
 const O_DIRECTORY = 0o200000
 const SYMLINK_MAX = 4095
 const MODE_BITS = 0o7777
+/** A client adds one to the time warp seq for each time that it sets. */
+const TIME_WARP_STEP = 16
 
 /** Checks that an entry may be created in this directory. @throws MdsError EACCES, EROFS, ENOSPC, ENOENT, EDQUOT. */
 export function mayAdd(request: Request, dir: Inode): void {
@@ -43,13 +58,7 @@ export function checkQuota(request: Request, dir: Inode, more: number, bytes = 0
   }
 }
 
-/** Returns the layout that new files in a directory inherit. */
-function layoutFor(request: Request, dir: Inode): Layout {
-  for (let at: Inode | undefined = dir; at; at = at.parent) if (at.data.layoutSet) return at.data.layout
-  return request.core.pools.defaultLayout
-}
-
-function newInode(request: Request, txn: Txn, dir: Inode, mode: number): Inode {
+function newInode(request: Request, txn: Txn, dir: Inode, mode: number, layout: Layout): Inode {
   const { core, msg } = request
   const now = core.now()
   const inherits = (dir.data.mode & S_ISGID) !== 0
@@ -58,37 +67,24 @@ function newInode(request: Request, txn: Txn, dir: Inode, mode: number): Inode {
   if (isDir && inherits) bits |= S_ISGID
   const rstat = { ...ZERO_RSTAT, rsubdirs: isDir ? 1 : 0, rctime: now }
   const data: InodeData = {
+    ...BLANK_INODE,
     ino: request.isReplay ? msg.made : core.allocateIno(txn),
     mode: bits,
     uid: msg.uid,
     gid: inherits ? dir.data.gid : msg.gid,
     nlink: 1,
-    rdev: 0,
-    size: 0,
-    maxSize: 0,
     mtime: now,
     ctime: now,
     atime: now,
     btime: now,
     version: txn.seq,
     xattrVersion: 1,
-    timeWarpSeq: 0,
     truncateSeq: 1,
-    truncateFrom: 0,
-    layout: isDir ? { stripeUnit: 0, stripeCount: 0, objectSize: 0, pool: 0, poolNamespace: '' } : layoutFor(request, dir),
-    symlink: '',
-    xattrs: [],
-    files: 0,
-    subdirs: 0,
+    layout,
+    xattrs: msg.ceph?.xattrs ?? [],
     rstat,
     accounted: rstat,
-    frags: [],
-    quotaMaxBytes: 0,
-    quotaMaxFiles: 0,
-    layoutSet: false,
     first: core.snaps.firstFor(dir),
-    snaps: [],
-    pastSnaps: [],
     born: core.snaps.firstFor(dir),
   }
   if (msg.uid !== 0 && (bits & S_ISGID) !== 0 && !isDir && !request.inGroup(data.gid)) data.mode &= ~S_ISGID
@@ -100,6 +96,8 @@ function newInode(request: Request, txn: Txn, dir: Inode, mode: number): Inode {
 export function dirChanged(request: Request, txn: Txn, dir: Inode): void {
   txn.touch(dir)
   dir.data.mtime = request.core.now()
+  // The client may have set the times by itself before this change. The higher number makes it take the new mtime.
+  if (request.isCeph && dir.data.timeWarpSeq < TIME_WARP_MAX) dir.data.timeWarpSeq += TIME_WARP_STEP
   txn.changed(dir, request.core.now())
   request.core.fragments.consider(dir)
 }
@@ -107,11 +105,14 @@ export function dirChanged(request: Request, txn: Txn, dir: Inode): void {
 function make(request: Request, dir: Inode, dentry: Dentry, mode: number, fill: (inode: Inode) => void, wanted = 0): void {
   const { core, msg } = request
   if (request.isReplay && !core.replay.isLost(msg.made)) throw new MdsError('EINVAL')
+  const layout = (mode & S_IFMT) === S_IFDIR ? BLANK_INODE.layout : layoutOfNewFile(request, dir)
+  checkNewXattrs(msg.ceph?.xattrs ?? [])
   request.demand([[dir, Cap.fileShared]])
   const txn = core.begin('create', request.by)
-  const inode = newInode(request, txn, dir, mode)
+  const inode = newInode(request, txn, dir, mode, layout)
   fill(inode)
   txn.link(dentry, inode)
+  if (request.isCeph && !inode.isDir) txn.index(inode)
   dirChanged(request, txn, dir)
   core.complete(txn, request, { ino: inode.ino, created: true })
   // The client may already have written data, and may never report the size.
@@ -120,7 +121,7 @@ function make(request: Request, dir: Inode, dentry: Dentry, mode: number, fill: 
   const dirStat = request.stat(dir)
   const voucher = core.vouchers.make(msg, inode, txn.seq)
   request.changed(txn.commit())
-  request.reply({ target, dir: dirStat, created: true, ...(voucher && { voucher }) })
+  request.reply({ target, dir: dirStat, name: dentry.name, created: true, ...(voucher && { voucher }) })
 }
 
 /** Handles open with O_CREAT: creates a regular file or opens the existing file. */
@@ -129,7 +130,7 @@ export function create(request: Request): void {
   const { last, parent, inode } = request.entry(msg.ino, msg.path)
   if (inode) {
     if (msg.flags & O_EXCL) throw new MdsError('EEXIST')
-    openInode(request, inode)
+    openInode(request, inode, request.named({ last, parent }))
     return
   }
   mayAdd(request, parent)
@@ -137,18 +138,25 @@ export function create(request: Request): void {
 }
 export function open(request: Request): void {
   const { msg } = request
-  openInode(request, request.target(msg.ino, msg.path).inode)
+  const walk = request.target(msg.ino, msg.path)
+  openInode(request, walk.inode, request.named(walk))
 }
 function wantedBy(msg: pb.ClientRequest): number {
   const mode = msg.flags & O_ACCMODE
   const least = mode === O_WRONLY ? Cap.fileWr : mode === O_RDWR ? Cap.fileWr | Cap.fileRd : Cap.fileRd
-  return (msg.wanted & FILE) | least
+  return (msg.wanted & (FILE | Cap.fileLazy)) | least
 }
 
-function openInode(request: Request, inode: Inode): void {
+function openInode(request: Request, inode: Inode, named: Reply): void {
   const { msg } = request
   const mode = msg.flags & O_ACCMODE
-  const writes = mode === O_WRONLY || mode === O_RDWR
+  const writes = mode !== 0 || (msg.wanted & WRITE) !== 0
+  if (request.isCeph && !inode.isFile && !inode.isDir) {
+    // The client follows a symlink, or opens a device or FIFO, by itself.
+    request.may(inode, MdsMay.read)
+    request.reply({ ...named, target: request.stat(inode) })
+    return
+  }
   if (inode.isSymlink) {
     request.extra = { target: request.stat(inode) }
     throw new MdsError('ELOOP')
@@ -164,7 +172,7 @@ function openInode(request: Request, inode: Inode): void {
   }
   if (msg.flags & O_TRUNC && inode.isFile && !truncateFile(request, inode, 0)) return
   const target = request.stat(inode, inode.isFile ? wantedBy(msg) : 0)
-  request.reply({ target })
+  request.reply({ ...named, target })
   request.askRest(inode)
 }
 
@@ -180,7 +188,7 @@ export function symlink(request: Request): void {
   const { last, parent, inode } = request.entry(msg.ino, msg.path)
   if (inode) throw new MdsError('EEXIST')
   if (msg.name === '' || msg.name.includes('\u0000')) throw new MdsError(msg.name === '' ? 'ENOENT' : 'EINVAL')
-  if (Buffer.byteLength(msg.name) > SYMLINK_MAX) throw new MdsError('ENAMETOOLONG')
+  if (isNameLonger(msg.name, SYMLINK_MAX)) throw new MdsError('ENAMETOOLONG')
   mayAdd(request, parent)
   make(request, parent, last.dentry, S_IFLNK | 0o777, (made) => {
     made.data.symlink = msg.name
@@ -194,7 +202,7 @@ export function mknod(request: Request): void {
   const type = msg.mode & S_IFMT || S_IFREG
   if (type === S_IFDIR || type === S_IFLNK) throw new MdsError('EPERM')
   const isDevice = type === 0o020000 || type === 0o060000
-  if (![S_IFREG, 0o010000, 0o140000].includes(type) && !(isDevice && msg.uid === 0)) throw new MdsError('EPERM')
+  if (![S_IFREG, 0o010000, 0o140000].includes(type) && !(isDevice && request.isPrivileged)) throw new MdsError('EPERM')
   mayAdd(request, parent)
   make(request, parent, last.dentry, type | (msg.mode & MODE_BITS), (made) => {
     made.data.rdev = isDevice ? msg.size : 0

@@ -8,7 +8,8 @@ import { getFileLock, setFileLock } from './locks.ts'
 import { link, rename, rmdir, unlink } from './names.ts'
 import { getattr, lookup, lookupIno, lookupParent, readdir, statfs } from './read.ts'
 import type { Request } from './request.ts'
-import { lsSnap, mkSnap, renameSnap, rmSnap, snapRequest } from './snapshots.ts'
+import { lsSnap, snapRequest } from './snap-reads.ts'
+import { mkSnap, renameSnap, rmSnap } from './snapshots.ts'
 import { getxattr, listxattr, rmxattr, setxattr } from './xattrs.ts'
 
 const operations: Readonly<Record<number, (request: Request) => void>> = {

@@ -2,6 +2,7 @@
 import { Cap, pb } from '../../../../proto/mod.ts'
 import { MdsMay } from '../../../base/mod.ts'
 import { pathOf } from '../clients/access.ts'
+import { hasCephHolder } from '../clients/cap-rules.ts'
 import { ROOT_FRAG } from '../format/frag.ts'
 import { S_ISVTX, seal, TABLES } from '../format/records.ts'
 import { MdsError } from '../metadata/errors.ts'
@@ -10,6 +11,7 @@ import { noteOpenFile } from '../metadata/open-files.ts'
 import type { Txn } from '../metadata/txn.ts'
 import { checkQuota, dirChanged, mayAdd } from './create.ts'
 import type { Request, Step } from './request.ts'
+import { checkSameSubvolume } from './settings.ts'
 
 /** The maximum number of hard links to one inode. */
 const LINKS_MAX = 1000
@@ -37,6 +39,11 @@ function noteMove({ session }: Request, txn: Txn, inode: Inode): void {
   inode.isMoved = true
 }
 
+/** Loads the header of a directory's first object, which holds its backtrace and entry count and is rewritten when it moves. */
+function loadHeader({ core }: Request, dir: Inode): void {
+  if (dir.data.frags.length === 0) core.cache.open(dir, dir.frag(ROOT_FRAG))
+}
+
 /** Prepares the removal of a link. The returned function performs it and cannot fail. @throws LoadNeeded, WaitNeeded. */
 function dropName(request: Request, step: Step): (txn: Txn) => void {
   const { core } = request
@@ -62,7 +69,7 @@ function dropName(request: Request, step: Step): (txn: Txn) => void {
       putLinks(txn, inode)
     }
   }
-  if (inode.isDir) {
+  if (inode.isDir && !hasCephHolder(inode)) {
     return (txn) => {
       const keep = core.snaps.newestOf(inode)
       txn.unlink(dentry)
@@ -71,6 +78,7 @@ function dropName(request: Request, step: Step): (txn: Txn) => void {
     }
   }
   const isUnused = core.purge.isUnused(inode)
+  if (inode.isDir) loadHeader(request, inode)
   const stray = isUnused ? undefined : core.cache.lookup(core.stray, inode.ino.toString(16))
   return (txn) => {
     txn.touch(inode)
@@ -85,14 +93,13 @@ function dropName(request: Request, step: Step): (txn: Txn) => void {
 }
 
 export function unlink(request: Request): void {
-  const { core, msg } = request
+  const { msg } = request
   const { last, parent, inode } = request.entry(msg.ino, msg.path)
   if (!inode) throw notFound(request, parent)
   if (inode.isDir) throw new MdsError('EISDIR')
   request.mayChange(parent)
   checkSticky(request, parent, inode)
   remove(request, parent, last)
-  core.purge.consider(inode)
 }
 /** Returns ENOENT with the parent's caps, so that the client may cache a negative dentry. */
 function notFound(request: Request, parent: Inode): MdsError {
@@ -120,17 +127,19 @@ function remove(request: Request, parent: Inode, step: Step): void {
   const inode = step.inode as Inode
   request.demand([
     [parent, Cap.fileShared],
-    [inode, Cap.linkShared],
+    // The reply to one of Ceph's clients does not describe the inode.
+    [inode, Cap.linkShared, request.isCeph],
   ])
   const drop = dropName(request, step)
   const txn = core.begin('unlink', request.by)
   drop(txn)
   dirChanged(request, txn, parent)
-  const gone = core.purge.isGone(inode)
+  const gone = inode.isDir || core.purge.isGone(inode)
   core.complete(txn, request, gone ? {} : { ino: inode.ino })
   request.changed(txn.commit())
-  request.reply({ dir: request.stat(parent), ...(gone ? {} : { target: request.stat(inode) }) })
+  request.reply({ dir: request.stat(parent), name: step.name, ...(gone ? {} : { target: request.stat(inode) }) })
   core.purge.released(inode)
+  core.purge.consider(inode)
 }
 
 /** `path` is the new link, and `path2` is the existing file. */
@@ -145,6 +154,7 @@ export function link(request: Request): void {
   request.may(inode, MdsMay.write)
   if (inode.data.nlink >= LINKS_MAX) throw new MdsError('EMLINK')
   mayAdd(request, parent)
+  checkSameSubvolume(inode.parent, parent)
   const at = inode.dentry as Dentry
   const links = inode.data.nlink > 1 ? core.cache.links(inode) : [{ dir: at.frag.dir.ino, name: at.name }]
   request.demand([
@@ -163,7 +173,7 @@ export function link(request: Request): void {
   const target = request.stat(inode)
   const dir = request.stat(parent)
   request.changed(txn.commit())
-  request.reply({ target, dir })
+  request.reply({ target, dir, name: last.name })
 }
 
 /** `path` is the new name, and `path2` is the old name. */
@@ -189,11 +199,13 @@ export function rename(request: Request): void {
   if (exchange && to.inode?.isDir && to.inode.contains(from.parent)) throw new MdsError('EINVAL')
   if (to.inode === moved) {
     // Both names are links to one inode. POSIX requires that both remain.
-    request.reply({ target: request.stat(moved), dir: request.stat(to.parent), dir2: request.stat(from.parent) })
+    // Ceph's clients would apply a reply with a name to their caches.
+    request.reply(request.isCeph ? {} : { target: request.stat(moved), dir: request.stat(to.parent), dir2: request.stat(from.parent) })
     return
   }
   if (to.parent.data.nlink === 0 || to.parent.parent === core.stray) throw new MdsError('ENOENT')
   request.mayChange(to.parent)
+  checkSameSubvolume(from.parent, to.parent)
   if (to.inode) {
     checkSticky(request, to.parent, to.inode)
     if (!exchange) {
@@ -211,7 +223,7 @@ export function rename(request: Request): void {
     [to.parent, Cap.fileShared],
     // The reply describes only the moved inode. If the replaced inode is open, revoke linkShared from this client too, so that it refreshes
     // the link count.
-    ...(to.inode && !exchange ? ([[to.inode, Cap.linkShared, isOpen(to.inode)]] as const) : []),
+    ...(to.inode && !exchange ? ([[to.inode, Cap.linkShared, isOpen(to.inode) || request.isCeph]] as const) : []),
   ])
   const lift = prepareMove(request, from.last)
   const other = exchange ? prepareMove(request, to.last) : undefined
@@ -229,11 +241,22 @@ export function rename(request: Request): void {
   const dir = request.stat(to.parent)
   const dir2 = request.stat(from.parent)
   request.changed(txn.commit())
-  request.reply({ target, dir, dir2 })
+  if (request.isCeph) prepareCephReply(request, from.parent, to)
+  if (!shareQuota(from.parent, to.parent))
+    for (const inode of [moved, ...(exchange && to.inode ? [to.inode] : [])]) core.realms.refreshBelow(inode)
+  request.reply({ target, dir, dir2, name: to.last.name })
   if (to.inode) {
     core.purge.released(to.inode)
     core.purge.consider(to.inode)
   }
+}
+function prepareCephReply(request: Request, from: Inode, to: { parent: Inode; inode: Inode | undefined }): void {
+  const { core, session } = request
+  // The reply describes only the new directory, so a grant brings the times and counts of the old directory.
+  const cap = from === to.parent ? undefined : from.caps.get(session.id)
+  if (cap) core.caps.resend(cap)
+  // If the replaced file has other names, libcephfs takes them for absent when a safe reply follows an unsafe reply.
+  if (to.inode?.data.nlink) request.gate = core.seq
 }
 /** Returns whether both directories have the same nearest ancestor with a quota. */
 function shareQuota(a: Inode, b: Inode): boolean {
@@ -255,8 +278,7 @@ function prepareMove(request: Request, step: Step): (txn: Txn) => (to: Dentry) =
   const dir = dentry.frag.dir
   const isPrimary = dentry.inode === inode
   const links = inode.data.nlink > 1 && !inode.isDir ? core.cache.links(inode) : undefined
-  // The header of a directory's first object holds its backtrace and entry count. Load it, because it will be rewritten.
-  if (inode.isDir && inode.data.frags.length === 0) core.cache.open(inode, inode.frag(ROOT_FRAG))
+  if (inode.isDir) loadHeader(request, inode)
   if (inode.isDir) core.fragments.waitUnlessStable(inode)
   return (txn) => {
     core.snaps.leavesRealm(txn, inode)

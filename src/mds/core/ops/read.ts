@@ -1,20 +1,24 @@
 // The read-only operations: lookup, getattr, readdir and statfs.
 import { Cap, type pb } from '../../../../proto/mod.ts'
 import { compareUtf8, MdsMay } from '../../../base/mod.ts'
-import { WRITE } from '../clients/caps.ts'
+import { WRITE } from '../clients/cap-rules.ts'
 import { fragContains, headKey, leavesWithin, nameHash, nextFrag } from '../format/frag.ts'
 import type { RStat } from '../format/records.ts'
 import { PAGE_MAX } from '../metadata/cache.ts'
 import { MdsError } from '../metadata/errors.ts'
 import type { Dentry, Inode } from '../metadata/inode.ts'
+import { firstFrag, fittingCount } from './listing-pages.ts'
 import { R_OK, type Request } from './request.ts'
 
 /** The maximum number of entries per readdir reply. It keeps a reply far below the messenger's frame limit. */
 const ENTRIES_MAX = PAGE_MAX
 
-/** Revokes other clients' write caps if the request needs the file's size, so that the size is exact. */
-export function settleSize(request: Request, inode: Inode): void {
-  if (inode.isFile && (request.msg.mask & (Cap.fileShared | Cap.fileExcl)) !== 0) request.demand([[inode, WRITE]])
+/** Revokes other clients' write caps if the request needs the size or times, so that these are exact. */
+function settleSize(request: Request, inode: Inode): void {
+  const { core, msg } = request
+  const isAsked = (msg.mask & (Cap.fileShared | Cap.fileExcl)) !== 0
+  if (isAsked || (inode.isDir && !request.isCeph)) request.demand([[inode, WRITE]])
+  if (msg.ceph?.wantsRecursiveStats) core.rstats.propagate()
 }
 
 export function lookup(request: Request): void {
@@ -22,7 +26,7 @@ export function lookup(request: Request): void {
   const walk = request.target(msg.ino, msg.path)
   settleSize(request, walk.inode)
   const resolved = request.trace(walk)
-  request.reply({ ...resolved, target: request.stat(walk.inode, 0), ...parentStat(request, walk.parent) })
+  request.reply({ ...resolved, target: request.stat(walk.inode, 0), ...parentStat(request, walk.parent), ...request.named(walk) })
 }
 const parentStat = (request: Request, dir: Inode | undefined): { dir?: pb.InodeStat.$Properties } => (dir ? { dir: request.stat(dir) } : {})
 
@@ -34,17 +38,23 @@ export function getattr(request: Request): void {
 }
 
 export function lookupIno(request: Request): void {
-  const inode = request.see(request.core.cache.byIno(request.msg.ino))
-  request.core.checkNotInternal(inode)
+  const { core, msg } = request
+  const inode = request.use(core.cache.byIno(msg.ino))
+  core.checkNotInternal(inode)
   request.may(inode, MdsMay.read)
-  if (inode.data.nlink === 0) throw new MdsError('ESTALE')
+  if (inode.data.nlink === 0 && !(request.isCeph && inode.wanted !== 0)) throw new MdsError('ESTALE')
   settleSize(request, inode)
-  request.reply({ target: request.stat(inode) })
+  const { dentry, parent } = inode
+  if (!msg.ceph?.wantsDentry) request.reply({ target: request.stat(inode) })
+  // The client asks for the inode's name in the directory `ino2`.
+  else if (!dentry || parent?.ino !== msg.ino2 || parent === core.stray || parent === core.cache.system) throw new MdsError('ESTALE')
+  else request.reply({ target: request.stat(inode), dir: request.stat(parent), name: dentry.name })
 }
 /** Returns an inode's parent directory. The root is its own parent. */
 export function lookupParent(request: Request): void {
   const { core, msg } = request
   const inode = request.see(core.cache.byIno(msg.ino))
+  if (inode === core.root && request.isCeph) throw new MdsError('ESTALE', 'the root has no parent')
   const parent = inode === core.root || !inode.parent || inode.parent === core.cache.system ? inode : inode.parent
   core.checkNotInternal(parent)
   request.may(parent, MdsMay.read)
@@ -64,10 +74,19 @@ export function readdir(request: Request): void {
   if (!dir.isDir) throw new MdsError('ENOTDIR')
   request.access(dir, R_OK)
   const max = Math.min(msg.max || ENTRIES_MAX, ENTRIES_MAX)
-  const page = readNames(request, dir, msg.frag, msg.after, max)
-  const resolved = page.dentries.map((dentry) => ({ dentry, inode: dentry.inode ?? core.cache.byIno(dentry.remoteIno) }))
+  let page = readNames(request, dir, firstFrag(msg, dir.data.frags), msg.after, max)
+  // Ceph's clients continue after the last name of a page, so only the last page may be empty.
+  while (request.isCeph && page.dentries.length === 0 && page.nextFrag !== undefined)
+    page = readNames(request, dir, page.nextFrag, page.more ? page.last : '', max)
+  const found = page.dentries.map((dentry) => ({ dentry, inode: dentry.inode ?? core.cache.byIno(dentry.remoteIno) }))
+  const resolved = found.slice(
+    0,
+    fittingCount(msg, found, ({ inode }) => inode.data),
+  )
+  const last = resolved.at(-1)?.dentry.name
+  if (last !== undefined && resolved.length < found.length) page = { ...page, more: true, last, nextFrag: page.frag }
   // A client with many caps receives only attributes, without further caps.
-  const mayIssueCaps = request.session.caps.size < core.options.capsPerClientMax / 2
+  const mayIssueCaps = request.isCeph || request.session.caps.size < core.options.capsPerClientMax / 2
   const entries = resolved.map(({ dentry, inode }) => {
     request.saw(dentry)
     return { name: dentry.name, inode: mayIssueCaps ? request.stat(inode) : core.bareStat(request.see(inode)) }
@@ -88,6 +107,8 @@ export function readdir(request: Request): void {
 
 interface Names {
   readonly dentries: readonly Dentry[]
+  /** The dirfrag that was listed. */
+  readonly frag: number
   readonly more: boolean
   /** The listing continues after this name in `nextFrag`, or at the start of that dirfrag. */
   readonly last: string
@@ -121,6 +142,7 @@ function readNames(request: Request, dir: Inode, code: number, after: string, ma
   }
   return {
     dentries: dentries.filter((d) => fragContains(start, nameHash(d.name))),
+    frag: start,
     more,
     last,
     nextFrag: more ? start : nextFrag(leaves, start),

@@ -8,6 +8,8 @@ import type { Caps } from '../clients/caps.ts'
 import type { FileSizes } from '../clients/file-sizes.ts'
 import type { Locks } from '../clients/locks.ts'
 import type { OutgoingMessages } from '../clients/outgoing.ts'
+import type { QuotaReports } from '../clients/quota-reports.ts'
+import type { Realms } from '../clients/realms.ts'
 import type { PendingRequest, Session } from '../clients/session.ts'
 import type { Sessions } from '../clients/sessions.ts'
 import type { Vouchers } from '../clients/vouchers.ts'
@@ -34,7 +36,18 @@ export interface RequestHost extends PartHost {
   readonly rstats: Pick<RecursiveStats, 'propagate'>
   readonly snaps: Pick<
     Snaps,
-    'add' | 'contextOf' | 'directoryAt' | 'firstFor' | 'leavesRealm' | 'newestOf' | 'record' | 'remove' | 'rename' | 'versionsFrom'
+    | 'add'
+    | 'contextOf'
+    | 'covering'
+    | 'directoryAt'
+    | 'firstFor'
+    | 'last'
+    | 'leavesRealm'
+    | 'newestOf'
+    | 'record'
+    | 'remove'
+    | 'rename'
+    | 'versionsFrom'
   >
 
   // new inodes
@@ -47,13 +60,15 @@ export interface RequestHost extends PartHost {
   /** Records in the transaction that this request is completed. */
   complete(txn: Txn, request: PendingRequest, what: { ino?: number; created?: boolean; snapid?: number; result?: number }): void
   readonly fragments: Pick<Fragments, 'consider' | 'waitUnlessStable'>
-  readonly purge: Pick<Purge, 'consider' | 'directory' | 'file' | 'isGone' | 'isUnused' | 'released'>
+  readonly purge: Pick<Purge, 'consider' | 'directory' | 'file' | 'isGone' | 'isUnused' | 'released' | 'snapshot'>
   readonly sizes: Pick<FileSizes, 'prepareWriter' | 'recovering'>
 
   // clients
   readonly options: Pick<CoreOptions, 'capsPerClientMax' | 'maxFileSize'>
   readonly sessions: Pick<Sessions, 'all'>
-  readonly caps: Pick<Caps, 'evaluate'>
+  readonly caps: Pick<Caps, 'evaluate' | 'resend'>
+  readonly quotas: Pick<QuotaReports, 'report'>
+  readonly realms: Pick<Realms, 'refreshBelow'>
   readonly locks: Pick<Locks, 'cancel' | 'set' | 'test'>
   /** Returns the inode's current attributes without issuing caps. */
   bareStat(inode: Inode): pb.InodeStat.$Properties
@@ -67,11 +82,11 @@ export interface ReplyHost extends PartHost {
   /** Runs a function with `now()` fixed at `stamp`. */
   at(stamp: Time, run: () => void): void
   readonly cache: Pick<Cache, 'byIno' | 'lookup'>
-  readonly caps: Pick<Caps, 'ask' | 'demand' | 'release'>
+  readonly caps: Pick<Caps, 'ask' | 'demand' | 'issue' | 'release'>
   readonly full: boolean
   /** Rejects the MDS's internal directories, which clients must not access. @throws MdsError ESTALE. */
   checkNotInternal(inode: Inode): void
-  readonly outgoing: Pick<OutgoingMessages, 'acknowledge' | 'send'>
+  readonly outgoing: Pick<OutgoingMessages, 'acknowledge' | 'noteUnsafe' | 'send'>
   readonly sessions: Pick<Sessions, 'sendSafe'>
   /** Returns the inode's attributes for a client, and issues caps with them. */
   stat(inode: Inode, session: Session, wanted?: number, own?: number): pb.InodeStat.$Properties

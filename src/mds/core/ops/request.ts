@@ -1,17 +1,18 @@
 // A client request. It may run several times, but is answered once.
 
-import { Buffer } from 'node:buffer'
 import { MdsOp, type pb } from '../../../../proto/mod.ts'
-import { MdsMay, type MdsNewOwner, negativeErrno } from '../../../base/mod.ts'
+import { isName, isNameLonger, MdsMay, type MdsNewOwner, negativeErrno } from '../../../base/mod.ts'
 import { isAllowed } from '../clients/access.ts'
-import { WRITE } from '../clients/caps.ts'
+import { EXCLUSIVE, WRITE } from '../clients/cap-rules.ts'
 import type { PendingRequest, Session } from '../clients/session.ts'
-import { minimalStat } from '../clients/stat.ts'
+import { dataStat, minimalStat } from '../clients/stat.ts'
 import { type InodeData, S_IFDIR, S_IFMT, timeFrom } from '../format/records.ts'
 import { MdsError, WaitNeeded } from '../metadata/errors.ts'
 import { awaitedBy, type ChangeStamp, type Dentry, type Inode, isNull } from '../metadata/inode.ts'
 import type { OmapRead } from '../metadata/overlay.ts'
+import type { RequestMessage } from '../runtime/ceph-messages.ts'
 import type { Task } from '../runtime/tasks.ts'
+import { CephReplyBuilder, type CephReplyHost, type Reply, type Stat } from './ceph-reply.ts'
 import type { ReplyHost, RequestHost } from './request-host.ts'
 
 const NAME_BYTES_MAX = 255
@@ -51,10 +52,10 @@ export interface Walk {
 export class Request implements Task, PendingRequest {
   /** The core as operations see it. */
   readonly core: RequestHost
-  readonly #core: ReplyHost
+  readonly #core: ReplyHost & CephReplyHost
   readonly #perform: (request: Request) => void
   readonly session: Session
-  readonly msg: pb.ClientRequest
+  readonly msg: RequestMessage
   readonly ticket: number
   readonly sinceMs: number
   settled = false
@@ -76,12 +77,12 @@ export class Request implements Task, PendingRequest {
   /** Set if a previous MDS acknowledged the request and its journal may have lost it. Called when the replay has finished. */
   readonly #replayed: (() => void) | undefined
   /** Additional fields for an error reply, such as where the path walk stopped. */
-  extra: Partial<pb.ClientReply.$Properties> = {}
+  extra: Reply = {}
 
   constructor(
-    core: RequestHost & ReplyHost,
+    core: RequestHost & ReplyHost & CephReplyHost,
     session: Session,
-    msg: pb.ClientRequest,
+    msg: RequestMessage,
     perform: (request: Request) => void,
     replayed?: () => void,
   ) {
@@ -98,8 +99,12 @@ export class Request implements Task, PendingRequest {
   run(): void {
     this.gate = 0
     this.extra = {}
-    if (this.isReplay) this.#core.at(timeFrom(this.msg.stamp), () => this.#perform(this))
+    // Ceph's clients set the times of their writes, so their clocks also date their requests.
+    if (this.isReplay || (this.isCeph && this.msg.stamp?.sec)) this.#core.at(timeFrom(this.msg.stamp), () => this.#perform(this))
     else this.#perform(this)
+  }
+  get isCeph(): boolean {
+    return this.session.ceph !== undefined
   }
   get isReplay(): boolean {
     return this.#replayed !== undefined
@@ -117,11 +122,13 @@ export class Request implements Task, PendingRequest {
     this.reply({ ...this.extra, result: negativeErrno(error.code) })
   }
   /** Sends the reply, unless the request has already finished. */
-  reply(body: pb.ClientReply.$Properties): void {
+  reply(reply: Reply): void {
     if (this.settled) return
-    this.settle()
     const { session, msg } = this
     const core = this.#core
+    const builder = this.isCeph && !this.isReplay ? new CephReplyBuilder(core, this) : undefined
+    const body = builder?.build(reply) ?? reply
+    this.settle()
     const { tid } = msg
     if (this.isReplay) {
       const result = body.result ?? 0
@@ -132,7 +139,9 @@ export class Request implements Task, PendingRequest {
     }
     const event = this.#event
     core.outgoing.send(session, { type: 'ClientReply', body: event === 0 ? { ...body, tid } : { ...body, tid, event } }, this.gate)
-    if (event > 0 && (msg.sync || (msg.vouch && !body.voucher))) core.sessions.sendSafe(session, event)
+    builder?.finish()
+    if (event > 0 && builder) core.outgoing.noteUnsafe(session, event)
+    if (event > 0 && (msg.sync || (msg.vouch && !reply.voucher))) core.sessions.sendSafe(session, event)
   }
   /** Requests the wanted caps that the reply did not include. They are granted once other clients have released theirs. */
   askRest(inode: Inode): void {
@@ -149,8 +158,12 @@ export class Request implements Task, PendingRequest {
   }
 
   // --- permissions ---
+  /** Whether file modes do not restrict the request. Ceph's clients check modes themselves, with ACLs and privileges unknown to the MDS. */
+  get isPrivileged(): boolean {
+    return this.msg.uid === 0 || this.isCeph
+  }
   isOwner(inode: Inode): boolean {
-    return this.msg.uid === 0 || this.msg.uid === inode.data.uid
+    return this.isPrivileged || this.msg.uid === inode.data.uid
   }
   inGroup(gid: number): boolean {
     return this.msg.gid === gid || this.msg.gids.includes(gid)
@@ -161,7 +174,7 @@ export class Request implements Task, PendingRequest {
   }
   accessData({ mode, uid: owner, gid }: InodeData, mask: number): void {
     const { uid } = this.msg
-    if (uid === 0) {
+    if (this.isPrivileged) {
       if (mask & X_OK && (mode & S_IFMT) !== S_IFDIR && (mode & 0o111) === 0) throw new MdsError('EACCES')
       return
     }
@@ -178,28 +191,39 @@ export class Request implements Task, PendingRequest {
   saw(what: ChangeStamp): void {
     this.gate = Math.max(this.gate, awaitedBy(what, this.session.id))
   }
+  /** Like `see`, for an inode whose attributes the operation reads. Another client may have changed them by itself. @throws WaitNeeded. */
+  use(inode: Inode): Inode {
+    if (inode.isFile && inode.caps.size > 0) this.demand([[inode, EXCLUSIVE]])
+    return this.see(inode)
+  }
+  /** Names that are not UTF-8 need format 3, because the previous release cannot find them. @throws MdsError EILSEQ. */
+  checkEncoding(name: string): void {
+    if (!name.isWellFormed() && (this.#core.format < 3 || !isName(name))) throw new MdsError('EILSEQ')
+  }
   lookup(dir: Inode, name: string): Step {
+    this.checkEncoding(name)
     const dentry = this.#core.cache.lookup(dir, name)
     this.saw(dentry)
     if (isNull(dentry)) {
       this.saw(dir)
       return { name, dentry, inode: undefined }
     }
-    return { name, dentry, inode: this.see(dentry.inode ?? this.#core.cache.byIno(dentry.remoteIno)) }
+    return { name, dentry, inode: this.use(dentry.inode ?? this.#core.cache.byIno(dentry.remoteIno)) }
   }
   /**
    * Resolves a path. Only the last component may be missing. @throws LoadNeeded, WaitNeeded; MdsError ESTALE, ENOENT, ENOTDIR, EACCES,
    * ELOOP, ENAMETOOLONG, EINVAL.
    */
   walk(ino: number, path: string): Walk {
-    const base = this.see(this.#core.cache.byIno(ino))
+    const base = this.use(this.#core.cache.byIno(ino))
     this.#core.checkNotInternal(base)
+    if (base.isDir && base.data.nlink === 0 && !this.isCeph) throw new MdsError('ESTALE', 'the directory has been removed')
     const names = splitPath(path)
     const trace: Step[] = []
     let at = base
     let parent: Inode | undefined
     for (const [i, name] of names.entries()) {
-      if (at.isSymlink) {
+      if (at.isSymlink && !this.isCeph) {
         this.extra = { target: this.stat(at), stoppedAt: names.slice(i).join('/') }
         throw new MdsError('ELOOP')
       }
@@ -209,6 +233,7 @@ export class Request implements Task, PendingRequest {
       trace.push(step)
       parent = at
       if (!step.inode) {
+        if (this.isCeph) this.may(at, MdsMay.read)
         if (i < names.length - 1) {
           this.extra = this.trace({ base, trace, last: step, parent, inode: undefined })
           throw new MdsError('ENOENT')
@@ -223,7 +248,7 @@ export class Request implements Task, PendingRequest {
   target(ino: number, path: string): Walk & { inode: Inode } {
     const walk = this.walk(ino, path)
     if (!walk.inode) {
-      this.extra = this.trace(walk)
+      this.extra = this.isCeph && this.msg.op === MdsOp.lookup ? this.named(walk) : this.trace(walk)
       throw new MdsError('ENOENT')
     }
     this.may(walk.inode, MdsMay.read)
@@ -234,6 +259,7 @@ export class Request implements Task, PendingRequest {
     const walk = this.walk(ino, path)
     const { last, parent } = walk
     if (!last || !parent) throw new MdsError('EINVAL', 'the path has no name')
+    if (this.isCeph) this.may(parent, MdsMay.read)
     return { ...walk, last, parent }
   }
   mayChange(dir: Inode): void {
@@ -252,13 +278,25 @@ export class Request implements Task, PendingRequest {
   }
 
   // --- reply contents ---
-  stat(inode: Inode, wanted = 0): pb.InodeStat.$Properties {
+  stat(inode: Inode, wanted = 0): Stat {
     // In a replay, the client has already reported its caps in the reconnect.
     if (this.isReplay) return {}
+    if (this.isCeph) {
+      // The write limit of a new file belongs to the transaction that creates it, so that the reply need not wait for the journal.
+      if (wanted !== 0) this.#core.caps.issue(inode, this.session, wanted, this.ticket)
+      return { subject: inode }
+    }
     if (!isAllowed(this.session, inode, MdsMay.read, this.msg)) return minimalStat(inode)
     const stat = this.#core.stat(inode, this.session, wanted, this.ticket)
     this.see(inode)
     return stat
+  }
+  snapshotStat(data: InodeData, snapid: number): Stat {
+    return this.isCeph ? { subject: { data, snapid } } : dataStat(data, snapid)
+  }
+  /** For Ceph's clients, returns the last name of a path and its directory. */
+  named({ last, parent }: Pick<Walk, 'last' | 'parent'>): Reply {
+    return this.isCeph && last && parent ? { dir: this.stat(parent), name: last.name } : {}
   }
   trace(walk: Walk): { base: pb.InodeStat.$Properties; trace: pb.DentryStat.$Properties[] } {
     return {
@@ -294,8 +332,8 @@ export function splitPath(path: string): string[] {
   return names
 }
 export function checkName(name: string): void {
-  if (!name.isWellFormed()) throw new MdsError('EILSEQ')
-  if (name.length > NAME_BYTES_MAX || Buffer.byteLength(name) > NAME_BYTES_MAX) throw new MdsError('ENAMETOOLONG')
+  if (!isName(name)) throw new MdsError('EILSEQ')
+  if (isNameLonger(name, NAME_BYTES_MAX)) throw new MdsError('ENAMETOOLONG')
   if (name === '' || name === '.' || name === '..' || name === '.snap' || name.includes('/') || name.includes('\u0000'))
     throw new MdsError('EINVAL', 'invalid name')
 }

@@ -1,140 +1,14 @@
-// Operations on snapshots, and reads below `.snap`.
-import { MdsOp, type pb } from '../../../../proto/mod.ts'
+// The operations that create, remove and rename snapshots.
 import { MdsMay } from '../../../base/mod.ts'
-import { hasWriter, WRITE } from '../clients/caps.ts'
-import { dataStat } from '../clients/stat.ts'
-import { type InodeData, S_IFDIR, S_IFLNK, S_IFMT } from '../format/records.ts'
+import { CHANGING, hasWriter } from '../clients/cap-rules.ts'
 import { MdsError } from '../metadata/errors.ts'
 import type { Inode } from '../metadata/inode.ts'
-import { checkName, R_OK, type Request, splitPath, W_OK, X_OK } from './request.ts'
-import { listAt, lookupAt } from './snap-view.ts'
+import type { Stat } from './ceph-reply.ts'
+import { checkName, type Request, W_OK, X_OK } from './request.ts'
+import { subvolumeOf } from './settings.ts'
 
-const SNAP_DIR = '.snap'
 const SNAPS_PER_DIRECTORY_MAX = 100
-
-// --- reading ---
-
-interface SnapshotWalk {
-  readonly data: InodeData
-  readonly trace: readonly { readonly name: string; readonly data: InodeData }[]
-  readonly rest: readonly string[]
-}
-
-/** Handles a request that addresses a snapshot. Returns false if it addresses the head. @throws LoadNeeded, WaitNeeded, MdsError. */
-export function snapRequest(request: Request): boolean {
-  const { msg } = request
-  const names = splitPath(msg.path)
-  const at = names.indexOf(SNAP_DIR)
-  if (msg.snapid === 0 && at < 0) {
-    if (splitPath(msg.path2).includes(SNAP_DIR)) throw new MdsError('EXDEV')
-    return false
-  }
-  if (msg.snapid === 0) {
-    const { inode: dir } = request.target(msg.ino, names.slice(0, at).join('/'))
-    if (!dir.isDir) throw new MdsError('ENOTDIR')
-    const name = names[at + 1]
-    if (name === undefined) {
-      if (msg.op === MdsOp.readdir) lsSnapOf(request, dir)
-      else throw new MdsError('EOPNOTSUPP')
-      return true
-    }
-    const snap = dir.data.snaps.find((s) => s.name === name)
-    const record = snap && request.core.snaps.record(snap.snapid)
-    if (!record) throw new MdsError('ENOENT')
-    // Old versions are stored in the directory's current dirfrags.
-    answer(request, record.snapid, { ...record.inode, frags: dir.data.frags }, false, names.slice(at + 2))
-    return true
-  }
-  if (!request.core.snaps.record(msg.snapid)) throw new MdsError('ESTALE')
-  if (!request.session.access.isFree(MdsMay.read)) request.may(request.core.cache.byIno(msg.ino), MdsMay.read)
-  answer(request, msg.snapid, request.core.snaps.directoryAt(msg.ino), true, names)
-  return true
-}
-
-function walkAt(request: Request, data: InodeData, names: readonly string[], snapid: number): SnapshotWalk {
-  const trace: { name: string; data: InodeData }[] = []
-  let at = data
-  for (const [i, name] of names.entries()) {
-    if ((at.mode & S_IFMT) === S_IFLNK) return { data: at, trace, rest: names.slice(i) }
-    if ((at.mode & S_IFMT) !== S_IFDIR) throw new MdsError('ENOTDIR')
-    request.accessData(at, X_OK)
-    const next = lookupAt(request, at, name, snapid)
-    if (!next) throw new MdsError('ENOENT')
-    // Old versions are stored in the directory's current dirfrags.
-    at = (next.mode & S_IFMT) === S_IFDIR ? { ...next, frags: fragsNow(request, next) } : next
-    trace.push({ name, data: at })
-  }
-  return { data: at, trace, rest: [] }
-}
-function fragsNow(request: Request, data: InodeData): readonly number[] {
-  return request.core.snaps.directoryAt(data.ino).frags
-}
-
-function answer(request: Request, snapid: number, base: InodeData, isBase: boolean, names: readonly string[]): void {
-  const { msg, core } = request
-  const { data, trace, rest } = walkAt(request, base, names, snapid)
-  request.gate = core.seq
-  const stat = (of: InodeData): pb.InodeStat.$Properties => dataStat(of, snapid)
-  if (rest.length > 0) {
-    request.extra = { target: stat(data), stoppedAt: rest.join('/') }
-    throw new MdsError('ELOOP')
-  }
-  // The components of a path through .snap are not entries of the base directory, so the client must not cache them there.
-  const steps = isBase ? trace.map((t) => ({ name: t.name, inode: stat(t.data) })) : []
-  const resolved = { trace: steps, target: stat(data) }
-  const isDir = (data.mode & S_IFMT) === S_IFDIR
-  switch (msg.op) {
-    case MdsOp.lookup:
-    case MdsOp.getattr:
-    case MdsOp.lookupIno:
-      request.reply(resolved)
-      return
-    case MdsOp.open:
-      if ((msg.flags & 3) !== 0) throw new MdsError('EROFS')
-      request.accessData(data, R_OK)
-      request.reply(resolved)
-      return
-    case MdsOp.readdir: {
-      if (!isDir) throw new MdsError('ENOTDIR')
-      request.accessData(data, R_OK)
-      const page = listAt(request, data, snapid, msg.frag, msg.after)
-      const entries = page.entries.map(({ name, inode }) => ({ name, inode: stat(inode) }))
-      const dirEnd = page.nextFrag === undefined
-      request.reply({
-        ...resolved,
-        entries,
-        dirEnd,
-        dirComplete: dirEnd && msg.after === '' && msg.frag === 0,
-        nextAfter: page.nextAfter,
-        nextFrag: page.nextFrag ?? 0,
-      })
-      return
-    }
-    case MdsOp.listxattr:
-      request.reply({ ...resolved, pairs: [...data.xattrs] })
-      return
-    case MdsOp.getxattr: {
-      const found = data.xattrs.find(({ key }) => key === msg.name)
-      if (!found) throw new MdsError('ENODATA')
-      request.reply({ ...resolved, value: found.value })
-      return
-    }
-    default:
-      throw new MdsError('EROFS')
-  }
-}
-
-function lsSnapOf(request: Request, dir: Inode): void {
-  request.access(dir, R_OK)
-  request.reply({ target: request.stat(dir), snaps: dir.data.snaps.map((snap) => ({ ...snap })), dirEnd: true })
-}
-export function lsSnap(request: Request): void {
-  const { inode } = request.target(request.msg.ino, request.msg.path)
-  if (!inode.isDir) throw new MdsError('ENOTDIR')
-  lsSnapOf(request, inode)
-}
-
-// --- creating, removing and renaming ---
+const METADATA_BYTES_MAX = 16 << 10
 
 function snapDirectory(request: Request): Inode {
   const { inode } = request.target(request.msg.ino, request.msg.path)
@@ -144,11 +18,11 @@ function snapDirectory(request: Request): Inode {
   return inode
 }
 
-/** Returns the files in a subtree on which a client holds write caps, or held them until it disappeared. */
+/** Returns the inodes in a subtree on which a client holds caps for changes, or held them until it disappeared. */
 function writtenBelow(request: Request, dir: Inode): Inode[] {
   const found = new Set([...request.core.sizes.recovering].filter((inode) => dir.contains(inode)))
   for (const session of request.core.sessions.all) {
-    for (const { issued, inode } of session.caps.values()) if (issued & WRITE && dir.contains(inode)) found.add(inode)
+    for (const { issued, inode } of session.caps.values()) if (issued & CHANGING && dir.contains(inode)) found.add(inode)
   }
   return [...found]
 }
@@ -157,13 +31,24 @@ export function mkSnap(request: Request): void {
   const { core, msg } = request
   const dir = snapDirectory(request)
   request.mayGrow()
+  if (dir.data.nlink === 0) throw new MdsError('ENOENT')
+  if (subvolumeOf(dir.parent)) throw new MdsError('EPERM', 'a subvolume has snapshots only at its top')
+  const metadata = msg.ceph?.snapMetadata ?? {}
+  if (JSON.stringify(metadata).length > METADATA_BYTES_MAX) throw new MdsError('E2BIG')
   checkName(msg.name)
+  request.checkEncoding(msg.name)
   if (msg.name.startsWith('_'))
     throw new MdsError('EINVAL', 'snapshot names that start with _ are reserved for snapshots of parent directories')
   if (dir.data.snaps.some(({ name }) => name === msg.name)) throw new MdsError('EEXIST')
   if (dir.data.snaps.length >= SNAPS_PER_DIRECTORY_MAX) throw new MdsError('EMLINK')
   // Revoke all write caps. Later writes come after the snapshot, and the next grant carries the new snapshot context.
-  request.demand(writtenBelow(request, dir).map((inode) => [inode, WRITE, true] as const))
+  request.demand(writtenBelow(request, dir).map((inode) => [inode, CHANGING, true] as const))
+  if (request.snapid !== 0 && request.snapid < core.snaps.last) {
+    // Writes already carry a newer snapshot's id, so the OSDs would not preserve their objects for this id.
+    core.change('unused snapshot', (txn) => core.purge.snapshot(txn, request.snapid))
+    request.snapid = 0
+    request.stage = 0
+  }
   if (request.stage === 0) {
     request.stage = 1
     core.jobs.start({ kind: 'createSnap' }, 0, (snapid, error) => {
@@ -182,10 +67,10 @@ export function mkSnap(request: Request): void {
   core.rstats.propagate()
   const { snapid } = request
   const txn = core.begin('mksnap')
-  core.snaps.add(txn, dir, snapid, msg.name)
+  core.snaps.add(txn, dir, snapid, msg.name, metadata)
   txn.changed(dir, core.now())
   core.complete(txn, request, { snapid })
-  const target = request.stat(dir)
+  const target = replyTarget(request, dir, snapid)
   request.changed(txn.commit())
   request.reply({ target, snaps: dir.data.snaps.filter((snap) => snap.snapid === snapid).map((snap) => ({ ...snap })) })
 }
@@ -201,7 +86,7 @@ export function rmSnap(request: Request): void {
   core.complete(txn, request, {})
   const target = request.stat(dir)
   request.changed(txn.commit())
-  request.reply({ target })
+  request.reply(request.isCeph ? {} : { target })
 }
 
 /** `name` is the old name, and `path2` is the new name. */
@@ -211,12 +96,19 @@ export function renameSnap(request: Request): void {
   const snap = dir.data.snaps.find(({ name }) => name === msg.name)
   if (!snap) throw new MdsError('ENOENT')
   checkName(msg.path2)
+  request.checkEncoding(msg.path2)
   if (msg.path2.startsWith('_')) throw new MdsError('EINVAL')
   if (dir.data.snaps.some(({ name }) => name === msg.path2)) throw new MdsError('EEXIST')
   const txn = core.begin('renamesnap')
   core.snaps.rename(txn, dir, snap.snapid, msg.path2)
   core.complete(txn, request, { snapid: snap.snapid })
-  const target = request.stat(dir)
+  const target = replyTarget(request, dir, snap.snapid)
   request.changed(txn.commit())
   request.reply({ target })
+}
+
+/** Ceph's clients expect the directory as of the snapshot, and native clients its current state. */
+function replyTarget(request: Request, dir: Inode, snapid: number): Stat {
+  const record = request.isCeph ? request.core.snaps.record(snapid) : undefined
+  return record ? request.snapshotStat(record.inode, snapid) : request.stat(dir)
 }

@@ -1,7 +1,7 @@
 // The first stage of a truncation: revokes the file's caps, and journals the new size with the range to remove.
 import { PurgeKind, pb } from '../../../../proto/mod.ts'
 import { finishTruncate, truncateKey } from '../background/truncate.ts'
-import { FILE } from '../clients/caps.ts'
+import { FILE } from '../clients/cap-rules.ts'
 import { seal, TABLES } from '../format/records.ts'
 import { WaitNeeded } from '../metadata/errors.ts'
 import type { Inode } from '../metadata/inode.ts'

@@ -2,6 +2,7 @@
 import type { MessageBody } from '../../../../proto/mod.ts'
 import type { Layout } from '../format/records.ts'
 import type { OmapRead, Writeback } from '../metadata/overlay.ts'
+import type { CephClient } from './ceph-messages.ts'
 import type { CoreOptions } from './core-options.ts'
 
 /** Messages from clients. */
@@ -23,6 +24,8 @@ export interface Connection {
   readonly process: string
   /** The `mds` caps of the peer's key. */
   readonly caps: string
+  /** Present if the peer is one of Ceph's clients. */
+  readonly ceph?: CephClient
 }
 
 export type Event =
@@ -55,6 +58,8 @@ export type Event =
   | { readonly type: 'capacity'; readonly availBytes: number }
   /** `fs set` or `fs add_data_pool` has changed the settings. */
   | { readonly type: 'settings'; readonly settings: Pick<CoreOptions, 'dataPools' | 'maxFileSize'> }
+  /** There is a new OSDMap, with the cluster's format and its blocklist. */
+  | { readonly type: 'osdMap'; readonly epoch: number; readonly format: number; readonly isBlocklisted: (addr: string) => boolean }
   /** The metadata pool has become full, or is no longer full. */
   | { readonly type: 'full'; readonly full: boolean }
   | { readonly type: 'tick' }

@@ -7,6 +7,8 @@ import type { Effect, ServingState } from './effects.ts'
 
 export interface PartHost {
   readonly state: ServingState
+  /** The cluster's format. */
+  readonly format: number
   readonly monoMs: number
   /** `seq` is the newest event, and `durable` is the newest event in the journal. */
   readonly seq: number

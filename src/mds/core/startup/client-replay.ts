@@ -7,7 +7,7 @@
 import { CapOp, pb } from '../../../../proto/mod.ts'
 import type { Purge } from '../background/purge.ts'
 import type { CapMessages } from '../clients/cap-messages.ts'
-import { hasWriter } from '../clients/caps.ts'
+import { hasWriter } from '../clients/cap-rules.ts'
 import type { FileSizes } from '../clients/file-sizes.ts'
 import { type OutgoingMessages, UNSAFE_EVENTS_MAX } from '../clients/outgoing.ts'
 import { NO_SESSION_ID, Session } from '../clients/session.ts'

@@ -5,12 +5,14 @@
 //   rejoin        recovers file sizes, resumes truncations and finds unpropagated statistics
 //   clientreplay  replays the changes that the journal lost (client-replay.ts)
 //   active        runs the requests that arrived in the meantime
-import { CapOp, pb, ROOT_INO } from '../../../../proto/mod.ts'
+import { Cap, CapOp, pb, ROOT_INO } from '../../../../proto/mod.ts'
+import { MdsMay } from '../../../base/mod.ts'
 import type { Purge } from '../background/purge.ts'
 import type { Snaps } from '../background/snaps.ts'
-import { allowedCaps } from '../clients/access.ts'
+import { allowedCaps, isEverAllowed } from '../clients/access.ts'
 import type { CapMessages } from '../clients/cap-messages.ts'
-import { type Caps, hasWriter, WRITE } from '../clients/caps.ts'
+import { hasWriter, WRITE } from '../clients/cap-rules.ts'
+import type { Caps } from '../clients/caps.ts'
 import type { FileSizes } from '../clients/file-sizes.ts'
 import { type Locks, lockOf } from '../clients/locks.ts'
 import type { OutgoingMessages } from '../clients/outgoing.ts'
@@ -34,6 +36,7 @@ import { LoadNeeded, MdsError } from '../metadata/errors.ts'
 import type { Inode } from '../metadata/inode.ts'
 import type { Overlay } from '../metadata/overlay.ts'
 import type { RecursiveStats } from '../metadata/recursive-stats.ts'
+import type { ReconnectCapMessage } from '../runtime/ceph-messages.ts'
 import type { CoreOptions } from '../runtime/core-options.ts'
 import type { ServingState } from '../runtime/effects.ts'
 import type { Jobs } from '../runtime/jobs.ts'
@@ -55,6 +58,9 @@ interface ReconnectProgress {
   readonly lost: { ino: number; capId: number }[]
 }
 
+/** Several of Ceph's clients can write to a file together, so one writer's return does not prove that no writer is lost. */
+const hasSoleWriter = ({ caps }: Inode): boolean => [...caps.values()].some(({ issued }) => issued & Cap.fileExcl)
+
 export interface StartupHost extends PartHost {
   readonly capMessages: Pick<CapMessages, 'flushedBefore'>
   readonly cache: Pick<Cache, 'byIno' | 'get' | 'inodes' | 'lookup' | 'page' | 'peek' | 'system'>
@@ -66,7 +72,8 @@ export interface StartupHost extends PartHost {
   readonly outgoing: Pick<OutgoingMessages, 'send'>
   readonly overlay: Pick<Overlay, 'keys' | 'objects'>
   readonly purge: Pick<Purge, 'consider' | 'load' | 'pump' | 'resumeTruncates'>
-  readonly replay: Pick<ClientReplay, 'countFrom' | 'miss' | 'run' | 'settle' | 'take' | 'whenFound'>
+  readonly replay: Pick<ClientReplay, 'countFrom' | 'miss' | 'run' | 'settle' | 'take' | 'whenFound' | 'hasLostClient'>
+  readonly quotas: { watch(inode: Inode): void }
   readonly root: Inode
   readonly rstats: Pick<RecursiveStats, 'unpropagated'>
   readonly sessions: Pick<Sessions, 'all' | 'endRestored' | 'evict' | 'reopen' | 'load' | 'request'>
@@ -220,7 +227,8 @@ export class Startup {
       const cap = new pb.ReconnectCap(c)
       // Drop surplus caps on files that are cached but not open, so that a failover does not load everything that clients once saw. The
       // client looks them up again when needed.
-      const isNeeded = cap.wanted !== 0 || cap.dirty !== 0 || cap.opens !== 0
+      // Ceph's clients have trimmed their caches before they reconnect, and do not say which caps are dirty.
+      const isNeeded = session.ceph || cap.wanted !== 0 || cap.dirty !== 0 || cap.opens !== 0
       if (!isNeeded && session.caps.size + known.pending > RESTORED_UNUSED_MAX) {
         known.lost.push({ ino: cap.ino, capId: cap.capId })
         if (cap.issued & WRITE) this.#closed.add(cap.ino)
@@ -232,7 +240,7 @@ export class Startup {
     if (body.last) known.last = true
     this.#considerReturned(session, known)
   }
-  #restore(session: Session, cap: pb.ReconnectCap, returning: ReconnectProgress): void {
+  #restore(session: Session, cap: ReconnectCapMessage, returning: ReconnectProgress): void {
     const core = this.#core
     const finish = (): void => {
       this.#running--
@@ -241,6 +249,11 @@ export class Startup {
       this.#pump()
     }
     const adopt = (inode: Inode): void => {
+      if (inode === core.cache.system || inode === core.stray || !isEverAllowed(session, inode, MdsMay.read)) {
+        returning.lost.push({ ino: cap.ino, capId: cap.capId })
+        return
+      }
+      if (session.ceph) core.quotas.watch(inode)
       const held = core.caps.adopt(
         inode,
         session,
@@ -249,8 +262,8 @@ export class Startup {
         allowedCaps(session, inode, cap.wanted),
       )
       if (cap.capId !== held.id) returning.lost.push({ ino: cap.ino, capId: cap.capId })
-      else if (held.issued & WRITE && inode.data.maxSize === 0) core.sizes.prepareWriter(inode, cap.size)
-      if (cap.dirty !== 0) core.capMessages.flushedBefore(inode, cap)
+      else if (held.issued & WRITE && inode.isFile && inode.data.maxSize === 0) core.sizes.prepareWriter(inode, cap.size)
+      core.capMessages.flushedBefore(session, inode, cap)
     }
     this.#queue.push(() => {
       this.findInode(cap, (inode) => {
@@ -317,6 +330,7 @@ export class Startup {
     this.#returning.delete(session)
     for (const lock of returning.locks) {
       const restore = (inode: Inode): void => {
+        if (!isEverAllowed(session, inode, MdsMay.read)) return
         try {
           core.locks.restore(session, inode, lockOf(session, lock))
         } catch (thrown) {
@@ -345,6 +359,8 @@ export class Startup {
     if (core.state !== 'reconnect') return
     if (core.monoMs < this.#reconnectUntil) return
     for (const session of [...core.sessions.all]) {
+      // The new MDS does not know what a missing client has cached, so it serves no client until that client's lease has expired.
+      if (core.monoMs < session.cachesValidUntil) continue
       // Do not evict a client that has sent its whole reconnect and is waiting for the MDS.
       if (session.state === 'reconnecting' && !this.#returning.get(session)?.last)
         core.sessions.evict(session, 'the client did not reconnect before the timeout')
@@ -375,6 +391,7 @@ export class Startup {
             inode.isNoted = true
             inode.isMoved = inode.caps.size > 0
             if (!hasWriter(inode)) this.#withoutWriter(inode)
+            else if (core.replay.hasLostClient && !hasSoleWriter(inode)) core.sizes.recover(inode)
             core.sizes.considerClosed(inode)
             done()
           }

@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { Cap, MdsOp, type MessageBody, type pb, ROOT_INO, SetattrMask } from '../../../../proto/mod.ts'
 import { errno, fromUtf8, utf8 } from '../../../../src/base/mod.ts'
-import { hasWriter } from '../../../../src/mds/core/clients/caps.ts'
+import { hasWriter } from '../../../../src/mds/core/clients/cap-rules.ts'
 import type { Message, Session } from '../../../../src/msg/mod.ts'
 import { MdsHarness } from '../../../support/mds-harness.ts'
 
@@ -202,7 +202,6 @@ describe('attributes', () => {
     })
     expect((await c.ask({ op: MdsOp.setxattr, ...at, name: 'ceph.dir.layout.stripe_unit', value: utf8('100') })).result).toBe(-errno.EINVAL)
     expect((await c.ask({ op: MdsOp.setxattr, ...at, name: 'ceph.dir.layout.pool', value: utf8('nowhere') })).result).toBe(-errno.EINVAL)
-    expect((await c.ask({ op: MdsOp.setxattr, ...at, name: 'user.\udcff', value: utf8('x') })).result).toBe(-errno.EILSEQ)
     const made = await create(c, 'd/f')
     expect(made.target?.layout).toMatchObject({ stripeUnit: 65_536, stripeCount: 2, objectSize: 131_072 })
     expect(await value('d/f', 'ceph.file.layout')).toBe('stripe_unit=65536 stripe_count=2 object_size=131072 pool=data')
