@@ -3359,7 +3359,7 @@ export namespace sepiola {
     snaps: SnapInfo.$Properties[]
     pastSnaps: number[]
     born: number
-    snapChanges: number
+    snapsVersion: number
     snapsChanged?: TimeSpec.$Properties | null
     changeAttr: number
     isIndexed: boolean
@@ -3403,7 +3403,7 @@ export namespace sepiola {
       snaps?: SnapInfo.$Properties[] | null
       pastSnaps?: number[] | null
       born?: number | null
-      snapChanges?: number | null
+      snapsVersion?: number | null
       snapsChanged?: TimeSpec.$Properties | null
       changeAttr?: number | null
       isIndexed?: boolean | null

@@ -7259,7 +7259,7 @@ class MdsInode {
     this.snaps = w.NONE
     this.pastSnaps = w.NONE
     this.born = 0
-    this.snapChanges = 0
+    this.snapsVersion = 0
     this.snapsChanged = null
     this.changeAttr = 0
     this.isIndexed = false
@@ -7331,7 +7331,7 @@ function writeMdsInode(m, b, p) {
   { const list = m.pastSnaps; if (list != null && list.length > 0) { b[p++] = 250; b[p++] = 1; s = p++; for (let i = 0; i < list.length; i++) { v = list[i]; p = w.writeU64(b, p, v) } p = w.writeLength(b, s, p) } }
   v = m.born
   if (v != null && v !== 0) { b[p++] = 128; b[p++] = 2; p = w.writeU64(b, p, v) }
-  v = m.snapChanges
+  v = m.snapsVersion
   if (v != null && v !== 0) { b[p++] = 136; b[p++] = 2; p = w.writeU64(b, p, v) }
   v = m.snapsChanged
   if (v != null) { b[p++] = 146; b[p++] = 2; s = p++; p = writeTimeSpec(v, b, p); p = w.writeLength(b, s, p) }
@@ -7383,7 +7383,7 @@ function readMdsInode(b, p, to) {
       case 248: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.pastSnaps === w.NONE) m.pastSnaps = [v]; else m.pastSnaps.push(v); continue
       case 250: { const end = w.readEnd(b, p, to); p = w.readTo; while (p < end) { v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; w.countItem(); if (m.pastSnaps === w.NONE) m.pastSnaps = [v]; else m.pastSnaps.push(v) } w.checkEnd(p, end); continue }
       case 256: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.born = v; continue
-      case 264: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.snapChanges = v; continue
+      case 264: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.snapsVersion = v; continue
       case 274: e = w.readEnd(b, p, to); v = readTimeSpec(b, w.readTo, e); p = e; m.snapsChanged = v; continue
       case 280: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.changeAttr = v; continue
       case 288: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.isIndexed = v; continue

@@ -10,7 +10,7 @@ export interface SnapRealm {
   readonly seq: number
   readonly snaps: readonly number[]
   readonly priorSnaps: readonly number[]
-  /** The time and the count of changes to the realm's snapshots. Only `timedRealms` has them. */
+  /** The time and the version of the last change to the realm's snapshots. Only `timedRealms` has them. */
   readonly modified?: Time
   readonly changes?: number
 }

@@ -1,8 +1,19 @@
 // Conversions of caps, times, inodes, locks and realms between the core's forms and Ceph's.
 import { Cap, LockType } from '../../../../proto/mod.ts'
 import { fromUtf8, nameBytes } from '../../../base/mod.ts'
-import { decode, encode, type Input, SNAP_HEAD, type Value, type Time as WireTime } from '../../../ceph/encoding/mod.ts'
-import { CapBit, type CLIENT_CAPS, FileLockCode, type fileLock, type inodeStat, type SnapRealm, xattrPairs } from '../../../ceph/mod.ts'
+import { type Codec, decode, encode, type Input, SNAP_HEAD, type Value, type Time as WireTime } from '../../../ceph/encoding/mod.ts'
+import {
+  CapBit,
+  type CLIENT_CAPS,
+  FileLockCode,
+  type fileLock,
+  type inodeStat,
+  plainRealms,
+  SessionFeature,
+  type SnapRealm,
+  timedRealms,
+  xattrPairs,
+} from '../../../ceph/mod.ts'
 import { READ, SHARED, WRITE } from '../../core/clients/cap-rules.ts'
 import { type InodeData, type Pair, S_IFDIR, S_IFLNK, S_IFMT, type Time } from '../../core/format/records.ts'
 import type { InodeView, LockMessage, Realm } from '../../core/runtime/ceph-messages.ts'
@@ -72,7 +83,19 @@ function sharedAttributes(data: InodeData) {
   }
 }
 
-export function wireInode({ data, cap, snapshot }: InodeView): Input<typeof inodeStat> {
+/** What depends on the features of a session. */
+export interface SessionForm {
+  readonly realms: Codec<readonly SnapRealm[]>
+  /** The caps of a directory in a snapshot. */
+  readonly snapshotDirCaps: number
+}
+export function sessionForm(features: number): SessionForm {
+  if ((features & (1 << SessionFeature.realmTimes)) === 0) return { realms: plainRealms, snapshotDirCaps: SNAPSHOT_CAPS }
+  // These versions of libcephfs can compare snapshots. That renumbers the entries of a cached listing, which then skips some of them.
+  return { realms: timedRealms, snapshotDirCaps: SNAPSHOT_CAPS & ~CapBit.fileShared }
+}
+
+export function wireInode({ data, cap, snapshot }: InodeView, form: SessionForm): Input<typeof inodeStat> {
   const isDir = (data.mode & S_IFMT) === S_IFDIR
   const { rbytes, rfiles, rsubdirs, rsnaps, rctime } = isDir
     ? data.rstat
@@ -85,7 +108,7 @@ export function wireInode({ data, cap, snapshot }: InodeView): Input<typeof inod
     // A client takes the values of an odd version even if it has seen that version before.
     version: 2 * data.version + 1,
     xattrVersion: data.xattrVersion,
-    cap: snapshot ? { caps: SNAPSHOT_CAPS } : held,
+    cap: snapshot ? { caps: isDir ? form.snapshotDirCaps : SNAPSHOT_CAPS } : held,
     rbytes,
     rfiles,
     rsubdirs,

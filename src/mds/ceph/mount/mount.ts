@@ -16,13 +16,11 @@ import {
   CLIENT_SNAP,
   type LosslessCephHandler,
   type LosslessCephSession,
-  plainRealms,
   ReclaimFlag,
   RequestFlag,
   SessionCode,
   SessionFeature,
   SNAP_SPLIT,
-  timedRealms,
 } from '../../../ceph/mod.ts'
 import type { Env } from '../../../env/mod.ts'
 import { instanceString, parseInstance } from '../../../maps/mod.ts'
@@ -30,7 +28,7 @@ import type { ClientGate, ClientLink } from '../../client-link.ts'
 import type { CephCaps, CephQuota, CephReply, CephSessionMessage, CephSplit } from '../../core/runtime/ceph-messages.ts'
 import type { ClientMessage, Connection, OutMessage } from '../../core/runtime/effects.ts'
 import { coreRelease, coreUpdate, encodeCaps, encodeSnapFlushAck } from './cap-messages.ts'
-import { wireRealms, wireTime } from './conversions.ts'
+import { sessionForm, wireRealms, wireTime } from './conversions.ts'
 import { Reconnect } from './reconnect.ts'
 import { RequestTable } from './request-table.ts'
 
@@ -64,7 +62,7 @@ export class Mount implements LosslessCephHandler, ClientLink {
   #early: ClientMessage[] = []
   #earlyBytes = 0
   #earlyCount = 0
-  #realmCodec = plainRealms
+  #form = sessionForm(0)
   #osdBarrier = 0
   /** The client has been told that its session has ended. It then hangs up, which proves that it has heard. */
   #isOver = false
@@ -193,7 +191,7 @@ export class Mount implements LosslessCephHandler, ClientLink {
 
   // --- to the client ---
   send({ type, body }: OutMessage): void {
-    if (type === 'ClientReply') this.#requests.answer(body as CephReply, this.#realmCodec)
+    if (type === 'ClientReply') this.#requests.answer(body as CephReply, this.#form)
     else if (type === 'ClientCaps')
       this.#wire.send(CLIENT_CAPS, (body as CephCaps).flushTid ?? 0, encodeCaps(body as CephCaps, this.#osdBarrier))
     else if (type === 'ClientSession') this.#fromSession(body as CephSessionMessage)
@@ -229,7 +227,7 @@ export class Mount implements LosslessCephHandler, ClientLink {
   }
   #opened(features: number): void {
     this.#opening = undefined
-    this.#realmCodec = features & (1 << SessionFeature.realmTimes) ? timedRealms : plainRealms
+    this.#form = sessionForm(features)
     this.#sendSession({ op: SessionCode.open, features: FEATURES })
     // The core is in the middle of a step.
     this.#host.env.timers.soon(() => {
@@ -246,7 +244,7 @@ export class Mount implements LosslessCephHandler, ClientLink {
     this.#wire.send(CLIENT_RECLAIM_REPLY, 0, encode(CLIENT_RECLAIM_REPLY.front, fields))
   }
   #sendSplit({ inos, realms }: CephSplit): void {
-    const chain = encode(this.#realmCodec, wireRealms(realms))
+    const chain = encode(this.#form.realms, wireRealms(realms))
     const tail = new Writer()
     for (const ino of inos) tail.u64(ino)
     const head = { op: SNAP_SPLIT, split: realms[0]?.ino, inodeCount: inos.length, realmBytes: chain.length }

@@ -1,6 +1,6 @@
 // The encoding of the core's replies for one of Ceph's clients.
 import { EMPTY_BYTES } from '../../../base/mod.ts'
-import { type Codec, encode, u64, Writer } from '../../../ceph/encoding/mod.ts'
+import { encode, u64, Writer } from '../../../ceph/encoding/mod.ts'
 import {
   CLIENT_REPLY,
   dentryStat,
@@ -9,19 +9,18 @@ import {
   LISTING_END,
   listingPage,
   RequestCode as Op,
-  type SnapRealm,
   virtualXattrValue,
 } from '../../../ceph/mod.ts'
 import type { CephReply } from '../../core/runtime/ceph-messages.ts'
-import { wireInode, wireLock, wireRealms } from './conversions.ts'
+import { type SessionForm, wireInode, wireLock, wireRealms } from './conversions.ts'
 
 /** The size of a typical trace: a directory, a name and an inode. */
 const TRACE_BYTES = 1024
 
-function extraOf(op: number, { result, listing, dirEnd, created, inode, value, lock }: CephReply): Uint8Array {
+function extraOf(op: number, { result, listing, dirEnd, created, inode, value, lock }: CephReply, form: SessionForm): Uint8Array {
   if (result) return EMPTY_BYTES
   if (listing) {
-    const entries = listing.map(({ name, inode }) => ({ name, inode: wireInode(inode) }))
+    const entries = listing.map(({ name, inode }) => ({ name, inode: wireInode(inode, form) }))
     return encode(listingPage, { head: { flags: dirEnd ? LISTING_END : 0 }, entries })
   }
   if (op === Op.create && created && inode) return encode(u64, inode.data.ino)
@@ -29,12 +28,11 @@ function extraOf(op: number, { result, listing, dirEnd, created, inode, value, l
   return op === Op.getFileLock && lock ? encode(fileLock, wireLock(lock)) : EMPTY_BYTES
 }
 
-/** `realmCodec` is the form of realms that the session uses. */
-export function encodeReply(op: number, reply: CephReply, isSafe: boolean, realmCodec: Codec<readonly SnapRealm[]>): Uint8Array {
+export function encodeReply(op: number, reply: CephReply, isSafe: boolean, form: SessionForm): Uint8Array {
   const { dentry, inode, realms } = reply
   const trace = new Writer(TRACE_BYTES)
-  if (dentry) dentryStat.write(trace, { dir: wireInode(dentry.dir), name: dentry.name })
-  if (inode) inodeStat.write(trace, wireInode(inode))
+  if (dentry) dentryStat.write(trace, { dir: wireInode(dentry.dir, form), name: dentry.name })
+  if (inode) inodeStat.write(trace, wireInode(inode, form))
   return encode(CLIENT_REPLY.front, {
     op,
     result: reply.result ?? 0,
@@ -42,8 +40,8 @@ export function encodeReply(op: number, reply: CephReply, isSafe: boolean, realm
     hasDentry: dentry !== undefined,
     hasTarget: inode !== undefined,
     trace: trace.finish(),
-    extra: extraOf(op, reply),
-    realms: realms && encode(realmCodec, wireRealms(realms)),
+    extra: extraOf(op, reply, form),
+    realms: realms && encode(form.realms, wireRealms(realms)),
   })
 }
 

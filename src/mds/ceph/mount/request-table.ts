@@ -1,8 +1,8 @@
 // The requests of one of Ceph's clients, from their arrival until their safe replies, and the cursors of its listings.
 import { type ErrorCode, negativeErrno } from '../../../base/mod.ts'
-import type { Codec } from '../../../ceph/encoding/mod.ts'
-import { CLIENT_REPLY, type LosslessCephSession, RequestCode, type SnapRealm } from '../../../ceph/mod.ts'
+import { CLIENT_REPLY, type LosslessCephSession, RequestCode } from '../../../ceph/mod.ts'
 import type { CephReply, RequestMessage } from '../../core/runtime/ceph-messages.ts'
+import type { SessionForm } from './conversions.ts'
 import { encodeBareReply, encodeReply } from './replies.ts'
 import { coreRequest, type WireRequest } from './requests.ts'
 
@@ -46,7 +46,7 @@ export class RequestTable {
     this.#wire.send(CLIENT_REPLY, tid, encodeBareReply(op, negativeErrno(code)))
   }
 
-  answer(reply: CephReply, realmCodec: Codec<readonly SnapRealm[]>): void {
+  answer(reply: CephReply, form: SessionForm): void {
     const tid = reply.tid ?? 0
     const [event, safe] = [reply.event ?? 0, reply.safe ?? 0]
     const request = this.#waiting.get(tid)
@@ -55,7 +55,7 @@ export class RequestTable {
     this.confirm(safe)
     if (event > safe) this.#unsafe.set(tid, { op: request.op, event })
     if (request.listing !== '' && !reply.dirEnd) this.#remember(request.listing, reply)
-    this.#wire.send(CLIENT_REPLY, tid, encodeReply(request.op, reply, event <= safe, realmCodec))
+    this.#wire.send(CLIENT_REPLY, tid, encodeReply(request.op, reply, event <= safe, form))
   }
   /** Sends the safe replies for the events up to `durable`. */
   confirm(durable: number): void {

@@ -184,7 +184,7 @@ export class Snaps {
   }
   #changeSnapsOf(txn: Txn, dir: Inode): void {
     txn.touch(dir)
-    dir.data.snapChanges++
+    dir.data.snapsVersion = txn.seq
     dir.data.snapsChanged = this.#core.now()
     this.changedAt = txn.seq
   }

@@ -18,7 +18,7 @@ export interface RealmsHost {
 
 /** A directory whose last snapshot was removed stays a realm, because the realm has the times of its `.snap`. */
 const isRealm = ({ data }: Inode): boolean =>
-  data.ino === ROOT_INO || data.snaps.length + data.pastSnaps.length + data.snapChanges + data.quotaMaxBytes + data.quotaMaxFiles > 0
+  data.ino === ROOT_INO || data.snaps.length + data.pastSnaps.length + data.snapsVersion + data.quotaMaxBytes + data.quotaMaxFiles > 0
 
 export class Realms {
   readonly #core: RealmsHost
@@ -36,12 +36,18 @@ export class Realms {
     const { snaps, root } = this.#core
     const chain: Realm[] = []
     for (let at = first; ; at = this.of(at.parent)) {
-      const { ino, btime, snapsChanged = btime, snapChanges } = at.data
+      const { ino, btime, snapsChanged = btime, snapsVersion } = at.data
       const covering = snaps.covering(at)
       for (const { snapid } of at.data.snaps) covering.add(snapid)
-      chain.push({ ino, seq: snaps.last, snaps: [...covering].sort((a, b) => b - a), modified: snapsChanged, changes: snapChanges })
-      if (at === root) return chain
+      chain.push({ ino, seq: snaps.last, snaps: [...covering].sort((a, b) => b - a), modified: snapsChanged, changes: snapsVersion })
+      if (at === root) break
     }
+    // A change to an ancestor's snapshots also changes the `.snap` of the realms below it.
+    for (let i = chain.length - 1; i > 0; i--) {
+      const [{ modified, changes }, child] = [chain[i], chain[i - 1]] as [Realm, Realm]
+      if (changes > child.changes) chain[i - 1] = { ...child, modified, changes }
+    }
+    return chain
   }
 
   /** Records that a message tells the cap's client its current realm. */

@@ -138,7 +138,7 @@ export interface InodeData {
   snaps: readonly Snap[]
   pastSnaps: readonly number[]
   born: number
-  snapChanges: number
+  snapsVersion: number
   snapsChanged: Time | undefined
   changeAttr: number
   isIndexed: boolean
@@ -201,7 +201,7 @@ export function inodeFrom(from: pb.MdsInode.$Properties): InodeData {
     snaps: m.snaps.map((s) => ({ snapid: s.snapid ?? 0, name: s.name ?? '', ino: s.ino ?? 0, stamp: timeFrom(s.stamp) })),
     pastSnaps: [...m.pastSnaps],
     born: m.born,
-    snapChanges: m.snapChanges,
+    snapsVersion: m.snapsVersion,
     snapsChanged: m.snapsChanged ? timeFrom(m.snapsChanged) : undefined,
     changeAttr: m.changeAttr,
     isIndexed: m.isIndexed,

@@ -81,7 +81,10 @@ export function parseLayout(request: Request, now: Layout, field: string | undef
     else if (key === 'pool' || key === 'pool_name' || key === 'pool_id') next = { ...next, pool: dataPool(request, text) }
     else if (key === 'pool_namespace') next = { ...next, poolNamespace: text }
     else
-      throw new MdsError('EINVAL', `unknown layout field '${key}': expected stripe_unit, stripe_count, object_size, pool or pool_namespace`)
+      throw new MdsError(
+        request.isCeph && key === field ? 'ENODATA' : 'EINVAL',
+        `unknown layout field '${key}': expected stripe_unit, stripe_count, object_size, pool or pool_namespace`,
+      )
   }
   return checked(next)
 }

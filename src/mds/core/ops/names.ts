@@ -221,6 +221,8 @@ export function rename(request: Request): void {
   request.demand([
     [from.parent, Cap.fileShared],
     [to.parent, Cap.fileShared],
+    // Ceph's clients expect a rename to change the ctime, and to break their delegations.
+    ...(request.isCeph || hasCephHolder(moved) ? ([[moved, Cap.linkShared]] as const) : []),
     // The reply describes only the moved inode. If the replaced inode is open, revoke linkShared from this client too, so that it refreshes
     // the link count.
     ...(to.inode && !exchange ? ([[to.inode, Cap.linkShared, isOpen(to.inode) || request.isCeph]] as const) : []),
@@ -234,6 +236,7 @@ export function rename(request: Request): void {
   const back = other?.(txn)
   put(to.last.dentry)
   back?.(from.last.dentry)
+  if (request.isCeph) txn.changed(moved, core.now())
   dirChanged(request, txn, from.parent)
   if (to.parent !== from.parent) dirChanged(request, txn, to.parent)
   core.complete(txn, request, { ino: moved.ino })
