@@ -2,9 +2,9 @@
 // renews on the same session. The auth ticket lets the client keep its global id, and therefore its locks and watches, when it moves to
 // another monitor.
 import { createHmac, timingSafeEqual } from 'node:crypto'
-import { drawGlobalId, EMPTY_BYTES, type EntityName, parseEntity, SepiolaError } from '../../base/mod.ts'
-import type { Env } from '../../env/mod.ts'
-import { type AuthServer, isFormOf, type TicketContents } from '../../msg/mod.ts'
+import { cephKeySecret, cephKeyType, drawGlobalId, EMPTY_BYTES, type EntityName, parseEntity, SepiolaError } from '../../base/mod.ts'
+import type { Env, Random } from '../../env/mod.ts'
+import { type AuthServer, formsOf, isFormOf, type TicketContents } from '../../msg/mod.ts'
 import { bits64, bytes, decode, EntityKind, encode, type Input, raw, s32, str, struct, timeOf, u16, u32, u64 } from '../encoding/mod.ts'
 import type { MessageKind, ServeCeph } from '../types.ts'
 import * as cephx from './cephx.ts'
@@ -64,9 +64,9 @@ const checkProof =
     const { name } = claimed
     const { challenge, proof, oldTicket, services } = decode(cephx.keyProof, payload)
     const known = host.lookupKey(name)
-    const secret = [known?.secret, known?.pendingSecret].find(
-      (key) => key && cephx.proofOf(cephx.aesKeyOf(key), asked, challenge) === proof,
-    )
+    const proves = (form: Uint8Array): boolean =>
+      cephKeyType(form) !== undefined && cephx.proofOf(cephKeySecret(form), asked, challenge) === proof
+    const secret = [known?.secret, known?.pendingSecret].find((key) => formsOf(key).some(proves))
     // A monitor that is out of quorum may lack a new key or issue a stale ticket. A client keeps its ticket even if OSDs reject it.
     if (!host.isCurrent() && (!secret || (services & (EntityKind.osd | EntityKind.mds)) !== 0)) return 'later'
     if (!known || !secret) return { refused: `${name} does not exist, or its key is wrong` }
@@ -76,11 +76,12 @@ const checkProof =
     if (claimed.globalId !== 0 && !(oldTicket.blob.length === own.length && timingSafeEqual(oldTicket.blob, own))) {
       return { refused: `${name} tried to reuse a global id without the matching ticket` }
     }
-    const holder = { name, globalId, caps: known.caps, secret, sessionKey: random.bytes(cephx.SESSION_KEY_BYTES) }
-    const all = [grantTicket(EntityKind.auth, cephx.aesKeyOf(secret), holder.sessionKey, OWN_TICKET_MS, own)]
+    const entityKey = cephKeySecret(formsOf(secret).find(proves) as Uint8Array)
+    const holder = { name, globalId, caps: known.caps, secret, sessionKey: random.bytes(entityKey.length) }
+    const all = [grantTicket(EntityKind.auth, entityKey, { sessionKey: holder.sessionKey, lifeMs: OWN_TICKET_MS, blob: own }, random)]
     const reply = encode(cephx.keyProofReply, {
       first: { request: cephx.Request.sessionKey, tickets: { all } },
-      connectionSecret: encode(bytes, cephx.box(holder.sessionKey, bytes, connectionSecret)),
+      connectionSecret: encode(bytes, cephx.box(holder.sessionKey, cephx.Box.connectionSecret, connectionSecret, random)),
       otherTickets: encode(cephx.tickets, serviceTickets(host, holder, services)),
     })
     return { ...holder, reply, wrapHandler: (serve) => withTicketRenewal(host, holder, serve) }
@@ -89,9 +90,14 @@ const checkProof =
 const ownTicket = ({ monSecret }: KeyHost, name: EntityName, globalId: number): Uint8Array =>
   createHmac('sha256', monSecret).update(`sepiola global id ${globalId} ${name}`).digest()
 
-const grantTicket = (service: number, boxKey: Uint8Array, sessionKey: Uint8Array, lifeMs: number, blob: Uint8Array) => ({
+interface IssuedTicket {
+  readonly sessionKey: Uint8Array
+  readonly lifeMs: number
+  readonly blob: Uint8Array
+}
+const grantTicket = (service: number, boxKey: Uint8Array, { sessionKey, lifeMs, blob }: IssuedTicket, random: Random) => ({
   service,
-  grant: cephx.box(boxKey, cephx.grant, { key: { secret: sessionKey }, validity: timeOf(lifeMs) }),
+  grant: cephx.box(boxKey, cephx.Box.grant, { key: cephx.grantedKey(sessionKey), validity: timeOf(lifeMs) }, random),
   ticket: encode(cephx.ticket, { secretId: 1, blob }),
 })
 
@@ -102,12 +108,12 @@ function serviceTickets(host: KeyHost, holder: TicketHolder, wanted: number): In
   const expiresMs = host.env.clock.now() + lifeMs
   const services = [EntityKind.mon, EntityKind.mds, EntityKind.osd, EntityKind.mgr].filter((service) => (wanted & service) !== 0)
   const all = services.map((service) => {
-    const sessionKey = host.env.random.bytes(cephx.SESSION_KEY_BYTES)
+    const sessionKey = host.env.random.bytes(holder.sessionKey.length)
     const seal = { [EntityKind.osd]: host.sealForOsds, [EntityKind.mds]: host.sealForMdss, [EntityKind.mgr]: host.sealForManagers }[
       service as number
     ]
     const blob = seal?.({ name, globalId, caps, sessionKey, expiresMs }) ?? EMPTY_BYTES
-    return grantTicket(service, holder.sessionKey, sessionKey, lifeMs, blob)
+    return grantTicket(service, holder.sessionKey, { sessionKey, lifeMs, blob }, host.env.random)
   })
   return { all }
 }

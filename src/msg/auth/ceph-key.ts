@@ -1,19 +1,19 @@
-// Keys in Ceph's form: u16 1 (AES), a timestamp, u16 16, and 16 bytes. Ceph clients accept no other form, so every secret has an equivalent
-// key in this form.
+// The forms of an entity's secret. Ceph's clients accept only keys in Ceph's form, so every secret has an equivalent key in that form.
 import { createHmac } from 'node:crypto'
-import { equalBytes } from '../../base/mod.ts'
+import { cephKey, cephKeyType, equalBytes } from '../../base/mod.ts'
 
-const HEAD = Uint8Array.of(1, 0, 0, 0, 0, 0, 0, 0, 0, 0, 16, 0)
-const KEY_BYTES = 28
+/** Any secret other than an `aes` key is converted by a one-way derivation. */
+const aesFormOf = (secret: Uint8Array): Uint8Array =>
+  cephKeyType(secret) === 'aes' ? secret : cephKey('aes', createHmac('sha256', secret).update('sepiola cephx').digest())
 
 /** Returns a secret in Ceph's form. A secret in another form is converted by a one-way derivation. */
-export function cephKeyOf(secret: Uint8Array): Uint8Array {
-  if (secret.length === KEY_BYTES && [0, 1, 10, 11].every((at) => secret[at] === HEAD[at])) return secret
-  return new Uint8Array(Buffer.concat([HEAD, createHmac('sha256', secret).update('sepiola cephx').digest()], KEY_BYTES))
-}
+export const cephKeyOf = (secret: Uint8Array): Uint8Array => (cephKeyType(secret) ? secret : aesFormOf(secret))
 
-/** Returns the keys that authenticate the holder of a secret: the secret itself and its Ceph form. */
-export const formsOf = (secret: Uint8Array | undefined): Uint8Array[] => (secret ? [secret, cephKeyOf(secret)] : [])
-/** Returns true if `shown` is the secret or its Ceph form. */
+/**
+ * Returns the keys that authenticate the holder of a secret: the secret itself and its `aes` form. That form of an `aes256k` key is never
+ * shown, but stays valid because earlier releases gave it to Ceph's clients.
+ */
+export const formsOf = (secret: Uint8Array | undefined): Uint8Array[] => (secret ? [secret, aesFormOf(secret)] : [])
+/** Returns true if `shown` is one of the secret's forms. */
 export const isFormOf = (secret: Uint8Array | undefined, shown: Uint8Array): boolean =>
-  secret !== undefined && (equalBytes(secret, shown) || equalBytes(cephKeyOf(secret), shown))
+  secret !== undefined && (equalBytes(secret, shown) || equalBytes(aesFormOf(secret), shown))

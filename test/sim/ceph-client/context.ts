@@ -5,7 +5,7 @@ export interface Settings {
   readonly monitors: readonly Endpoint[]
   /** "admin" for client.admin. */
   readonly id: string
-  /** The 28-byte key as a keyring stores it. */
+  /** The key, of either type, as a keyring stores it. */
   readonly key: Uint8Array
   /** True for secure mode only, false for CRC mode only. */
   readonly secure: boolean

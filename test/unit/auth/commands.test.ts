@@ -1,7 +1,8 @@
 // `sepiola auth ...` on real monitors: output and errors.
-import { afterAll, beforeAll, describe, expect, it } from 'vitest'
-import { entity } from '../../../src/base/mod.ts'
-import { MonCluster, until } from '../mon/support.ts'
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from 'vitest'
+import { entity, utf8 } from '../../../src/base/mod.ts'
+import { parseKey } from '../../../src/msg/mod.ts'
+import { FAST, MonCluster, until } from '../mon/support.ts'
 
 let cluster: MonCluster
 beforeAll(async () => {
@@ -16,6 +17,64 @@ const run = (prefix: string, args: object = {}, data?: string) =>
   cluster.run({ prefix, ...args }, undefined, data === undefined ? undefined : new TextEncoder().encode(data))
 const json = async (prefix: string, args: object = {}) => JSON.parse((await run(prefix, { ...args, format: 'json' })).text)
 const key64 = /^AQ[A-Za-z0-9+/]{36}==$/
+
+const aes256k = /^Ag[A-Za-z0-9+/]{57}=$/
+
+describe('keys of the type aes256k', () => {
+  const keyOf = async (name: string): Promise<string> => (await run('auth get-key', { entity: name })).text
+  const KEYRING = '[client.from20]\n\tkey = AgB05jFrfWTELiAAGZmmqvxfMMDulaCLzovzAL9ImipzrckDAkkfpRPCv4U=\n\tcaps mon = "allow r"\n'
+
+  it.each(['auth add', 'auth get-or-create', 'auth get-or-create-key'])('are created by %s on request', async (prefix) => {
+    const name = `client.${prefix.slice(5)}`
+    expect(await run(prefix, { entity: name, key_type: 'des' })).toMatchObject({
+      rc: -22,
+      outs: expect.stringContaining('invalid key type'),
+    })
+    expect((await run(prefix, { entity: name, key_type: 'aes256k' })).rc).toBe(0)
+    expect(await keyOf(name)).toMatch(aes256k)
+    expect((await run(prefix, { entity: name, key_type: 'aes' })).outs).toContain('has the type aes256k, not aes')
+  })
+  it('keep their type when they are replaced, unless another type is requested', async () => {
+    await run('auth add', { entity: 'client.typed' })
+    for (const [keyType, form] of [
+      [undefined, key64],
+      ['aes256k', aes256k],
+      [undefined, aes256k],
+      ['preferred', aes256k],
+      ['aes', key64],
+    ] as const) {
+      await run('auth rotate', { entity: 'client.typed', key_type: keyType })
+      expect(await keyOf('client.typed')).toMatch(form)
+    }
+  })
+  it("are imported unchanged, and authenticate Sepiola's clients", async () => {
+    expect((await run('auth import', {}, KEYRING)).rc).toBe(0)
+    expect((await run('auth get', { entity: 'client.from20' })).text).toBe(KEYRING)
+    const client = cluster.client(entity('client.from20'), parseKey(await keyOf('client.from20')))
+    onTestFinished(() => client.messenger.close())
+    client.connect('a')
+    expect((await client.command({ prefix: 'status' })).rc).toBe(0)
+  })
+  it('wait for the upgrade to be finalized, as do capabilities that the previous release cannot read', async () => {
+    const older = new MonCluster(1, { ...FAST, mon_initial_format: 2 })
+    onTestFinished(() => older.close())
+    await older.mkfs()
+    await older.startAll()
+    await until('the first OSD map', async () => (await older.run({ prefix: 'osd dump' })).rc === 0)
+    const add = { prefix: 'auth add', entity: 'client.from20' }
+    const refusals = [
+      await older.run({ ...add, key_type: 'aes256k' }),
+      await older.run(add, undefined, utf8(KEYRING)),
+      await older.run({ prefix: 'auth import' }, undefined, utf8(KEYRING)),
+      await older.run({ ...add, caps: ['mon', 'allow r fsname=a'] }),
+      await older.run({ ...add, caps: ['mon', 'profile read-only'] }),
+    ]
+    for (const { outs } of refusals) expect(outs).toContain('upgrade finalize')
+    await older.run({ prefix: 'fs volume create', name: 'a' })
+    const { text } = await older.run({ prefix: 'fs authorize', filesystem: 'a', entity: 'client.fs', caps: ['/', 'rw'] })
+    expect(text).toContain('caps mon = "allow r"')
+  })
+})
 
 describe('auth', () => {
   it('makes, shows, changes and removes entities', async () => {

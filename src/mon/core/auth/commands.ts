@@ -2,6 +2,10 @@
 import { reviewMgrCaps } from '../../../base/caps/mgr.ts'
 import {
   type CapReview,
+  CEPH_KEY_TYPES,
+  type CephKeyType,
+  cephKey,
+  cephKeyType,
   type EntityName,
   equalBytes,
   parseEntity,
@@ -53,6 +57,14 @@ function withWarnings(message: string, ...all: Entity['caps'][]): string {
   return [message, ...new Set(warnings.map((warning) => `warning: ${warning}`))].filter((line) => line !== '').join('\n')
 }
 
+/** Returns undefined if the request leaves the choice to the monitor. @throws SepiolaError EINVAL. */
+function keyTypeArg(request: CommandRequest): CephKeyType | undefined {
+  const name = textArg(request, 'key_type')?.toLowerCase() ?? 'preferred'
+  if (name === 'preferred') return undefined
+  if (!Object.hasOwn(CEPH_KEY_TYPES, name)) throw new SepiolaError('EINVAL', `invalid key type: ${name}; use aes or aes256k`)
+  return name as CephKeyType
+}
+
 export function authCommands(table: EntityTable, codec: KeyringCodec): Command[] {
   const { current, put } = table
   const capsArg = (request: CommandRequest): Record<string, string> => parseCaps(listArg(request, 'caps'), table.format())
@@ -66,9 +78,26 @@ export function authCommands(table: EntityTable, codec: KeyringCodec): Command[]
     const keys = Object.keys(a)
     return keys.length === Object.keys(b).length && keys.every((k) => a[k] === b[k])
   }
-  /** New client keys are generated in Ceph's form, so that both Ceph and Sepiola programs can use them unchanged. */
-  const newKey = (name: string, { randomBytes }: MonContext): Uint8Array =>
-    name.startsWith('client.') ? codec.cephKeyOf(randomBytes(KEY_BYTES)) : randomBytes(KEY_BYTES)
+  const checkedKey = (key: Uint8Array): Uint8Array => {
+    if (cephKeyType(key) === 'aes256k') requireFormat({ format: table.format() }, 3, 'a key of the type aes256k')
+    return key
+  }
+  /**
+   * Unless the request names a type, a key that replaces an aes256k key has that type too. Other client keys have the type aes, which all
+   * of Ceph's and Sepiola's programs can use unchanged.
+   */
+  const newKey = (name: string, request: CommandRequest, { randomBytes }: MonContext): Uint8Array => {
+    const replaced = current(name)?.key
+    const type = keyTypeArg(request) ?? (replaced && cephKeyType(replaced) === 'aes256k' ? 'aes256k' : undefined)
+    if (type) return checkedKey(cephKey(type, randomBytes(KEY_BYTES)))
+    return name.startsWith('client.') ? codec.cephKeyOf(randomBytes(KEY_BYTES)) : randomBytes(KEY_BYTES)
+  }
+  /** Returns a sentence if the request names a key type and the key has another. */
+  const typeMismatch = (name: string, key: Uint8Array, request: CommandRequest): string | undefined => {
+    const [wanted, actual] = [keyTypeArg(request), cephKeyType(codec.cephKeyOf(key))]
+    if (wanted === undefined || wanted === actual) return undefined
+    return `the key of ${name} has the type ${actual}, not ${wanted}; 'auth rotate ${name} --key-type ${wanted}' replaces a stored key`
+  }
   /** Returns the entity with its keys in the form that the requesting client can use. */
   const shownTo = ({ speaksCeph }: CommandRequest, entity: Entity): Entity =>
     speaksCeph
@@ -79,7 +108,7 @@ export function authCommands(table: EntityTable, codec: KeyringCodec): Command[]
   /** An imported key in Ceph's form must not replace the key from which it was derived. */
   const importedKey = (name: string, key: Uint8Array): Uint8Array => {
     const known = current(name)?.key
-    return known && equalBytes(codec.cephKeyOf(known), key) ? known : key
+    return known && equalBytes(codec.cephKeyOf(known), key) ? known : checkedKey(key)
   }
   const json = (name: string, { key, pendingKey, caps }: Entity) => ({
     entity: name,
@@ -117,7 +146,8 @@ export function authCommands(table: EntityTable, codec: KeyringCodec): Command[]
       if (differing !== undefined && Object.keys(caps).length > 0) {
         return failure('EINVAL', `key for ${name} exists but cap ${differing} does not match`)
       }
-      const kept = known ?? { key: newKey(name, context), caps }
+      const kept = known ?? { key: newKey(name, request, context), caps }
+      const mismatch = typeMismatch(name, kept.key, request)
       if (!known) put(name, kept)
       const entity = shownTo(request, kept)
       const key = codec.formatKey(entity.key)
@@ -126,7 +156,7 @@ export function authCommands(table: EntityTable, codec: KeyringCodec): Command[]
         : show === 'key'
           ? key
           : keyring(name, entity, false)
-      return committed(withWarnings('', caps), out)
+      return committed(withWarnings(mismatch ? `warning: ${mismatch}` : '', caps), out)
     }
   const add = (request: CommandRequest, context: MonContext): CommandResult => {
     const name = entityArg(request)
@@ -135,9 +165,11 @@ export function authCommands(table: EntityTable, codec: KeyringCodec): Command[]
     if (request.data.length > 0 && !imported) return failure('EINVAL', `key for ${name} not found in provided keyring`)
     const known = current(name)
     const wanted = {
-      key: imported ? importedKey(name, imported.key) : (known?.key ?? newKey(name, context)),
+      key: imported ? importedKey(name, imported.key) : (known?.key ?? newKey(name, request, context)),
       caps: Object.keys(caps).length > 0 ? caps : parseCaps(Object.entries(imported?.caps ?? {}).flat(), table.format()),
     }
+    const mismatch = typeMismatch(name, wanted.key, request)
+    if (mismatch) return failure('EINVAL', mismatch)
     if (known) {
       if (!equalBytes(known.key, wanted.key)) return failure('EINVAL', `entity ${name} exists but key does not match`)
       if (!sameCaps(known.caps, wanted.caps)) return failure('EINVAL', `entity ${name} exists but caps do not match`)
@@ -166,7 +198,7 @@ export function authCommands(table: EntityTable, codec: KeyringCodec): Command[]
     const name = entityArg(request)
     const known = current(name)
     if (!known) return missing(name)
-    const kept = { key: newKey(name, context), caps: known.caps }
+    const kept = { key: newKey(name, request, context), caps: known.caps }
     put(name, kept)
     const entity = shownTo(request, kept)
     return committed(`rotated key for ${name}`, answer(request, [json(name, entity)], keyring(name, entity)).out)
@@ -175,7 +207,9 @@ export function authCommands(table: EntityTable, codec: KeyringCodec): Command[]
     const name = entityArg(request)
     const known = current(name)
     if (!known) return failure('ENOENT', `entity ${name} does not exist`)
-    const pendingKey = known.pendingKey ?? newKey(name, context)
+    const pendingKey = known.pendingKey ?? newKey(name, request, context)
+    if (typeMismatch(name, pendingKey, request))
+      return failure('EINVAL', `${name} has a pending key of another type; discard it with 'auth clear-pending ${name}'`)
     if (!known.pendingKey) put(name, { ...known, pendingKey })
     const shown = shownTo(request, { key: pendingKey, caps: known.caps })
     return committed('', answer(request, [json(name, shownTo(request, { ...known, pendingKey }))], keyring(name, shown)).out)
@@ -207,7 +241,11 @@ export function authCommands(table: EntityTable, codec: KeyringCodec): Command[]
   const exportKeyring = (request: CommandRequest): CommandResult => {
     const wanted = textArg(request, 'entity')
     if (wanted !== undefined) return get(request)
-    return { rc: 0, outs: 'exported master keyring', out: codec.format(new Map(allShownTo(request))) }
+    const all = allShownTo(request)
+    // The `sepiola` program prints a keyring whatever the format.
+    const isJson = request.speaksCeph && wantsJson(request)
+    const out = isJson ? JSON.stringify(all.map(([name, entity]) => json(name, entity))) : codec.format(new Map(all))
+    return { rc: 0, outs: 'exported master keyring', out }
   }
   const list = (request: CommandRequest): CommandResult => {
     const all = allShownTo(request).sort(([a], [b]) => (a < b ? -1 : a > b ? 1 : 0))
@@ -243,21 +281,21 @@ export function authCommands(table: EntityTable, codec: KeyringCodec): Command[]
     {
       prefix: 'auth get-or-create',
       description: 'create an entity with these capabilities if it does not exist, and show its keyring',
-      args: ['entity', 'caps*'],
+      args: ['entity', 'caps*', 'key_type?'],
       permission: 'rw',
       run: getOrCreate('keyring'),
     },
     {
       prefix: 'auth get-or-create-key',
       description: 'create an entity with these capabilities if it does not exist, and show its key',
-      args: ['entity', 'caps*'],
+      args: ['entity', 'caps*', 'key_type?'],
       permission: 'rw',
       run: getOrCreate('key'),
     },
     {
       prefix: 'auth add',
       description: 'add an entity, with a new key or with the key from a keyring file (-i FILE)',
-      args: ['entity', 'caps*'],
+      args: ['entity', 'caps*', 'key_type?'],
       permission: 'rw',
       run: add,
     },
@@ -267,14 +305,14 @@ export function authCommands(table: EntityTable, codec: KeyringCodec): Command[]
     {
       prefix: 'auth rotate',
       description: "replace an entity's key with a new key immediately",
-      args: ['entity'],
+      args: ['entity', 'key_type?'],
       permission: 'rw',
       run: rotateKey,
     },
     {
       prefix: 'auth get-or-create-pending',
       description: "create a pending key, which replaces the entity's key when it is first used",
-      args: ['entity'],
+      args: ['entity', 'key_type?'],
       permission: 'rw',
       run: createPending,
     },

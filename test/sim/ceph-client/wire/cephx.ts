@@ -1,5 +1,6 @@
 // The client side of cephx. It authenticates to a monitor, stores and renews tickets, and presents a ticket to an OSD or an MDS.
-import { createCipheriv, createDecipheriv } from 'node:crypto'
+import { createCipheriv, createDecipheriv, createHmac } from 'node:crypto'
+import { CONFOUNDER_BYTES, decryptAes256k, encryptAes256k } from '../../../../src/ceph/auth/aes256k.ts'
 import type { Context } from '../context.ts'
 import { In, insist, NOTHING, type Out, out } from './encoding.ts'
 
@@ -11,13 +12,21 @@ const IV = Buffer.from('cephsageyudagreg')
 const MAGIC = 0xff009cad8826aa55n
 const NO_TICKET = out().u8(1).u64(0).bytes('').done
 
-function box(key: Uint8Array, fields: Out): Buffer {
+const Usage = { secret: 3, terms: 4, ticket: 5, authorizer: 16, challenge: 17, reply: 18 } as const
+const isAes256k = (key: Uint8Array): boolean => key.length === 32
+
+const withMagic = (fields: Out): Buffer => out().u8(1).u64(MAGIC).raw(fields.done).done
+function boxAes(key: Uint8Array, fields: Out): Buffer {
   const cipher = createCipheriv('aes-128-cbc', key, IV)
-  return Buffer.concat([cipher.update(out().u8(1).u64(MAGIC).raw(fields.done).done), cipher.final()])
+  return Buffer.concat([cipher.update(withMagic(fields)), cipher.final()])
 }
-function unbox(key: Uint8Array, bytes: Buffer): In {
+function decrypt(key: Uint8Array, usage: number, bytes: Buffer): Buffer {
+  if (isAes256k(key)) return Buffer.from(decryptAes256k(key, usage, bytes) ?? new Uint8Array(9))
   const cipher = createDecipheriv('aes-128-cbc', key, IV)
-  const fields = new In(Buffer.concat([cipher.update(bytes), cipher.final()]))
+  return Buffer.concat([cipher.update(bytes), cipher.final()])
+}
+function unbox(key: Uint8Array, usage: number, bytes: Buffer): In {
+  const fields = new In(decrypt(key, usage, bytes))
   insist(fields.skip(1).big() === MAGIC, 'an encrypted payload has the wrong key')
   return fields
 }
@@ -74,9 +83,9 @@ export class Credentials {
     const nonce = this.#draw()
     return {
       request: this.#authorizer(service, ticket, nonce),
-      more: (challenge) => this.#authorizer(service, ticket, nonce, unbox(sessionKey, challenge).skip(1).big()),
+      more: (challenge) => this.#authorizer(service, ticket, nonce, unbox(sessionKey, Usage.challenge, challenge).skip(1).big()),
       done: (_, payload) => {
-        const reply = unbox(sessionKey, payload.bytes())
+        const reply = unbox(sessionKey, Usage.reply, payload.bytes())
         const version = reply.u8()
         insist(reply.big() === BigInt.asUintN(64, nonce + 1n), 'a daemon did not prove that it can read the ticket')
         return { sessionKey, secret: version >= 2 ? reply.bytes() : NOTHING }
@@ -100,7 +109,7 @@ export class Credentials {
     const { sessionKey } = this.#ticket(Entity.auth)
     const [secret, others] = [answer.nested(), answer.nested()]
     if (others.left > 0) this.#keep(sessionKey, others)
-    return secret.left > 0 ? unbox(sessionKey, secret.bytes()).bytes() : NOTHING
+    return secret.left > 0 ? unbox(sessionKey, Usage.secret, secret.bytes()).bytes() : NOTHING
   }
 
   get #due(): number {
@@ -118,7 +127,9 @@ export class Credentials {
   }
   #proof(): Buffer {
     const own = this.#draw()
-    const words = new In(out().bytes(box(this.#key, out().u64(this.#challenge).u64(own))).done)
+    const both = out().u64(this.#challenge).u64(own)
+    const key = this.#key
+    const words = new In(isAes256k(key) ? createHmac('sha256', key).update(both.done).digest() : out().bytes(boxAes(key, both)).done)
     let proof = 0n
     while (words.left >= 8) proof ^= words.big()
     const old = this.#tickets.get(Entity.auth)?.blob ?? NO_TICKET
@@ -129,15 +140,19 @@ export class Credentials {
     const fields = out().u8(2).u64(nonce)
     if (challenge === undefined) fields.zeros(9)
     else fields.u8(1).u64(challenge + 1n)
-    return out().u8(1).u64(this.globalId).u32(service).raw(blob).bytes(box(sessionKey, fields)).done
+    const boxed = isAes256k(sessionKey)
+      ? encryptAes256k(sessionKey, Usage.authorizer, withMagic(fields), this.#context.env.random.bytes(CONFOUNDER_BYTES))
+      : boxAes(sessionKey, fields)
+    return out().u8(1).u64(this.globalId).u32(service).raw(blob).bytes(boxed).done
   }
   #keep(key: Uint8Array, tickets: In): void {
     tickets.skip(1).list(() => {
       const service = tickets.u32()
-      const terms = unbox(key, tickets.skip(1).bytes())
-      const sessionKey = terms.skip(13).raw(16)
+      const terms = unbox(key, Usage.terms, tickets.skip(1).bytes())
+      const sessionKey = terms.skip(11).raw(terms.u16())
+      insist(sessionKey.length === this.#key.length, "a session key does not have the type of the entity's key")
       const [seconds, nanoseconds] = [terms.u32(), terms.u32()]
-      const blob = tickets.u8() ? unbox(this.#ticket(service).sessionKey, tickets.bytes()).bytes() : tickets.bytes()
+      const blob = tickets.u8() ? unbox(this.#ticket(service).sessionKey, Usage.ticket, tickets.bytes()).bytes() : tickets.bytes()
       this.#tickets.set(service, { sessionKey, blob, renewAtMs: this.#context.env.clock.monotonic() + 750 * seconds + nanoseconds / 1e6 })
     })
   }

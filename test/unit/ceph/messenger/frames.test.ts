@@ -1,6 +1,6 @@
 // Frames of messenger v2 in both modes: Ceph's recorded bytes, streams split anywhere, and corruption.
 import { describe, expect, test } from 'vitest'
-import { hashPieces } from '../../../../src/base/mod.ts'
+import { cephKeySecret, hashPieces } from '../../../../src/base/mod.ts'
 import * as cephx from '../../../../src/ceph/auth/cephx.ts'
 import { bytes, type Codec, decode, encode } from '../../../../src/ceph/encoding/mod.ts'
 import { control } from '../../../../src/ceph/messenger/control.ts'
@@ -33,8 +33,8 @@ test("a recorded connection in secure mode is opened by the client's key, and se
   const { payload } = decode(control.authDone, headOf(said(secure, 'mon', 'AUTH_DONE')))
   const reply = decode(cephx.keyProofReply, payload)
   expect(hex(encode(cephx.keyProofReply, reply))).toBe(hex(payload))
-  const { key } = cephx.unbox(cephx.aesKeyOf(parseKey(secure['key of client.admin'])), cephx.grant, reply.first.tickets.all[0]!.grant)!
-  const secret = cephx.unbox(key.secret, bytes, decode(bytes, reply.connectionSecret))!
+  const { key } = cephx.unbox(cephKeySecret(parseKey(secure['key of client.admin'])), cephx.Box.grant, reply.first.tickets.all[0]!.grant)!
+  const secret = cephx.unbox(key.secret, cephx.Box.connectionSecret, decode(bytes, reply.connectionSecret))!
   for (const [stream, sender, ident] of [
     [secure.then.mon, secret, Tag.serverIdent],
     [secure.then.client, mirrored(secret), Tag.clientIdent],

@@ -87,7 +87,7 @@ export function fsAuthorizeCommand(auth: AuthService, fsmap: FsMapService, forma
   return {
     prefix: 'fs authorize',
     description: 'give a client access to directories of a file system',
-    args: ['filesystem', 'entity', 'caps*'],
+    args: ['filesystem', 'entity', 'caps*', 'key_type?'],
     permission: 'rw',
     run,
   }
