@@ -67,6 +67,8 @@ function confText(dir: string, layout: ClusterLayout, key: Uint8Array): string {
     `fsid = ${layout.fsid}`,
     `mon host = ${monHostOf(layout)}`,
     ...['cluster', 'service', 'client'].map((side) => `auth ${side} required = ${authMethodsOf(layout)}`),
+    // Without this option, `rbd map` looks for addresses of messenger v1.
+    'rbd default map options = "ms_mode=prefer-crc"',
     ...(cephTakesPath(dir)
       ? [`keyring = ${paths.cephKeyring(dir, '$name')}`]
       : ['[client.admin]', 'keyring = /dev/null', `key = ${formatKey(key)}`, '[global]']),

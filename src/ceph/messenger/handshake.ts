@@ -106,7 +106,8 @@ export class Handshake {
       yield REDIRECT_WAIT_MS
       throw new SepiolaError(
         'EOPNOTSUPP',
-        'the client uses messenger v1, which is not supported; configure it with the v2 addresses of the monitors',
+        'the client uses messenger v1, which is not supported; for the Linux kernel, add the option ms_mode=prefer-crc to rbd map or mount, ' +
+          'and configure other clients with the v2 addresses of the monitors',
       )
     }
     const length = decode(u16, yield* this.#wait(() => this.#input.take(2)))

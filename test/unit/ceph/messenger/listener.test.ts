@@ -106,6 +106,16 @@ test.each([
   expect([state.log, state.sessions, client.isCut]).toEqual([[expect.stringContaining(reason)], [], true])
 })
 
+test('clients of messenger v1 are told which option they need, at most once per second', async () => {
+  const { state, dial, pass } = monitor()
+  for (let second = 0; second < 3; second++) {
+    for (let i = 0; i < 20; i++) dial([utf8('ceph v027')])
+    await pass(1001)
+  }
+  await pass(11_000)
+  expect(state.log).toEqual(Array(3).fill(expect.stringContaining('add the option ms_mode=prefer-crc')))
+})
+
 test('a monitor gives tickets for OSDs only once it is in quorum', async () => {
   const { state, dial, pass } = monitor()
   state.inQuorum = false
