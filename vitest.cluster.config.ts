@@ -16,6 +16,7 @@ const LONG = [
   'embedded',
   'sync-under-kills',
   'nbd-guest',
+  'kernel-rbd',
   'ceph-shared-images',
   'mds',
   'large-omap',

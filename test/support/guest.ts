@@ -1,8 +1,8 @@
 // A Linux guest under qemu's software emulation: this machine's kernel with an initramfs of busybox and the few modules that a
-// virtio disk with ext4 needs. Its console is its output; its disks are whatever qemu opens.
+// virtio disk with ext4 needs. Its console is its input and output; its disks are whatever qemu opens.
 import { execFileSync, spawn } from 'node:child_process'
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { hasProgram, run } from './program.ts'
 
 const MODULES = ['virtio_pci', 'virtio_blk', 'crc32c_generic', 'ext4']
@@ -26,11 +26,34 @@ export async function findGuestParts(): Promise<GuestParts | string> {
   return { kernel: `/boot/vmlinuz-${release}`, modules: `/lib/modules/${release}`, busybox }
 }
 
-/** Builds DIR/initrd, whose init runs `script` (busybox sh) once /dev/vda exists. Kernel arguments NAME=VALUE become its variables. */
-export function buildInitrd({ modules, busybox }: GuestParts, dir: string, script: string): string {
+export interface InitrdOptions {
+  /** Whether init waits for /dev/vda. */
+  readonly hasDisk?: boolean
+  /** More kernel modules to load. */
+  readonly modules?: readonly string[]
+  /** The paths of programs to copy into /bin. Their libraries are copied too. */
+  readonly programs?: readonly string[]
+  /** The contents of files, by their paths in the guest. */
+  readonly files?: Readonly<Record<string, Uint8Array>>
+}
+
+function addFiles(tree: string, { programs = [], files = {} }: InitrdOptions): void {
+  const add = (path: string, content: Uint8Array): void => {
+    mkdirSync(dirname(join(tree, path)), { recursive: true })
+    writeFileSync(join(tree, path), content, { mode: 0o755 })
+  }
+  for (const [path, content] of Object.entries(files)) add(path, content)
+  for (const program of programs) add(join('bin', basename(program)), readFileSync(program))
+  const words = programs.flatMap((program) => execFileSync('ldd', [program], { encoding: 'utf8' }).split(/\s/))
+  for (const library of new Set(words.filter((word) => word.startsWith('/')))) add(library, readFileSync(library))
+}
+
+/** Builds DIR/initrd, whose init runs `script` (busybox sh). Kernel arguments NAME=VALUE become its variables. */
+export function buildInitrd({ modules, busybox }: GuestParts, dir: string, script: string, options: InitrdOptions = {}): string {
   const tree = join(dir, 'initramfs')
-  for (const folder of ['bin', 'dev', 'proc', 'mnt', 'lib']) mkdirSync(join(tree, folder), { recursive: true })
+  for (const folder of ['bin', 'dev', 'proc', 'sys', 'tmp', 'mnt', 'lib']) mkdirSync(join(tree, folder), { recursive: true })
   cpSync(busybox, join(tree, 'bin', 'busybox'), { dereference: true })
+  addFiles(tree, options)
   const needs = new Map(
     readFileSync(join(modules, 'modules.dep'), 'utf8')
       .split('\n')
@@ -42,7 +65,7 @@ export function buildInitrd({ modules, busybox }: GuestParts, dir: string, scrip
     for (const needed of [...(needs.get(file) ?? [])].reverse()) add(needed)
     if (!ordered.includes(file)) ordered.push(file)
   }
-  for (const name of MODULES) {
+  for (const name of [...MODULES, ...(options.modules ?? [])]) {
     // A module without a file is built into the kernel.
     const file = [...needs.keys()].find((path) => basename(path).split('.')[0] === name)
     if (file) add(file)
@@ -58,9 +81,10 @@ export function buildInitrd({ modules, busybox }: GuestParts, dir: string, scrip
     '#!/bin/busybox sh',
     '/bin/busybox --install -s /bin',
     'mount -t proc proc /proc',
+    'mount -t sysfs sys /sys',
     'mount -t devtmpfs dev /dev',
     ...loads,
-    'while [ ! -b /dev/vda ]; do sleep 0.1; done',
+    options.hasDisk === false ? '' : 'while [ ! -b /dev/vda ]; do sleep 0.1; done',
     // The firmware can leave its last line unfinished, which would hide the script's first line.
     'echo',
     script,
@@ -78,7 +102,7 @@ export class Guest {
   readonly #exited: Promise<void>
   #console = ''
   #over = false
-  #wake: (() => void) | undefined
+  readonly #waiting: (() => void)[] = []
 
   constructor(
     parts: GuestParts,
@@ -102,23 +126,31 @@ export class Guest {
     ]
     const drives = disks.flatMap((disk) => ['-drive', `file=${disk},format=raw,if=virtio,cache=writeback,discard=unmap`])
     this.child = spawn('qemu-system-x86_64', [...machine, '-kernel', parts.kernel, '-initrd', initrd, '-append', append, ...drives], {
-      stdio: ['ignore', 'pipe', 'pipe'],
+      stdio: ['pipe', 'pipe', 'pipe'],
     })
     const heard = (chunk: Buffer): void => {
       this.#console += chunk.toString('latin1')
-      this.#wake?.()
+      this.#wake()
     }
     this.child.stdout?.on('data', heard)
     this.child.stderr?.on('data', heard)
     this.#exited = new Promise((resolve) =>
       this.child.once('close', () => {
         this.#over = true
-        this.#wake?.()
+        this.#wake()
         resolve()
       }),
     )
   }
 
+  #wake(): void {
+    for (const resolve of this.#waiting.splice(0)) resolve()
+  }
+
+  /** Types a line on the console. */
+  type(line: string): void {
+    if (!this.#over) this.child.stdin?.write(`${line}\n`)
+  }
   get console(): string {
     return this.#console
   }
@@ -133,9 +165,7 @@ export class Guest {
       const lines = this.lines(word)
       if (lines.length >= count) return lines
       if (this.#over) throw new Error(`the guest exited before printing ${count} lines of ${word}:\n${this.#console}`)
-      await new Promise<void>((resolve) => {
-        this.#wake = resolve
-      })
+      await new Promise<void>((resolve) => this.#waiting.push(resolve))
     }
   }
   /** Cuts the guest's power. */
