@@ -38,22 +38,35 @@ const LONG_IN_PROCESS_TESTS: readonly string[] = [
   'test/unit/cephfs/client/large.test.ts',
   'test/unit/cephfs/node/differential-',
   'test/unit/cephfs/node/glob.test.ts',
+  'test/unit/cephfs/sftp/server.test.ts',
   'test/unit/cluster/provision/disks.test.ts',
   'test/unit/cluster/provision/recreate-file-systems.test.ts',
   'test/unit/cluster/snapshots/exact.test.ts',
   'test/unit/cluster/thrash/run.test.ts',
   'test/unit/datadir/foreign-files.test.ts',
   'test/unit/mds/stress.test.ts',
+  'test/unit/migrate/migrate.test.ts',
+  'test/unit/mon/disks.test.ts',
+  'test/unit/mon/requests/resent-commands.test.ts',
   'test/unit/osd/copy/copy-from.test.ts',
   'test/unit/osd/daemon/pg-num.test.ts',
   'test/unit/osd/daemon/replies.test.ts',
+  'test/unit/osd/ops/large-omap.test.ts',
+  'test/unit/osd/pg/random.test.ts',
   'test/unit/rbd/cluster.test.ts',
   'test/unit/rbd/model.test.ts',
   'test/unit/rgw/bucket/gc-early.test.ts',
   'test/unit/rgw/bucket/versions-cost.test.ts',
   'test/unit/rgw/bucket/versions-crash.test.ts',
+  'test/unit/rgw/common/memory.test.ts',
+  'test/unit/rgw/http/interrupted.test.ts',
+  'test/unit/rgw/iam/condition-keys.test.ts',
   'test/unit/rgw/iam/parameters.test.ts',
+  'test/unit/rgw/minio/admin.test.ts',
   'test/unit/rgw/replication/',
+  'test/unit/rgw/s3/operations/parameters.test.ts',
+  'test/unit/rgw/s3/operations/permissions.test.ts',
+  'test/unit/rgw/s3/operations/signatures.test.ts',
   'test/unit/store/contract.test.ts',
   'test/unit/store/crash-cycles.test.ts',
   'test/unit/store/fsck.test.ts',
@@ -66,13 +79,20 @@ const RELEASE_TESTS: readonly string[] = [
   'test/browser/lab.test.ts',
   'test/clients/ceph-test.test.ts',
   'test/clients/image-mc.test.ts',
+  'test/clients/mc.test.ts',
+  'test/clients/migrate.test.ts',
   'test/clients/nbd-guest.test.ts',
+  'test/cluster/grow.test.ts',
   'test/cluster/image.test.ts',
+  'test/cluster/sync-under-kills.test.ts',
   'test/sim/regressions.test.ts',
 ]
 
-/** A file that imports this module does more in the long run, so it is in both runs. */
-const hasLongForm = (file: string): boolean => readFileSync(join(root, file), 'utf8').includes("support/length.ts'")
+/** Returns the names that a file imports from test/support/length.ts. They make it do more in a later run, so it is in that run too. */
+const lengthImports = (file: string): string =>
+  /\{([^{}]*)\} from '[./]*support\/length\.ts'/.exec(readFileSync(join(root, file), 'utf8'))?.[1] ?? ''
+const hasLongForm = (file: string): boolean => lengthImports(file).includes('isLong')
+const hasReleaseForm = (file: string): boolean => /isRelease|SOUND_OSDS/.test(lengthImports(file))
 
 export const testFiles = (): string[] =>
   readdirSync(join(root, 'test'), { recursive: true, encoding: 'utf8' })
@@ -116,12 +136,20 @@ export function longRun(): Step[] {
   ]
 }
 
-export const releaseRun = (): Step[] => [
-  build,
-  { script: 'test:inside', description: 'simulated seeds that have failed', files: RELEASE_TESTS.filter((file) => !usesProcesses(file)) },
-  {
-    script: 'test:cluster',
-    description: "the container image, Ceph's test programs, a Linux guest and the laboratory",
-    files: RELEASE_TESTS.filter(usesProcesses),
-  },
-]
+export function releaseRun(): Step[] {
+  const files = testFiles().filter((file) => RELEASE_TESTS.includes(file) || hasReleaseForm(file))
+  return [
+    { script: 'check:rules', description: 'analyses every regular expression again', files: [] },
+    build,
+    {
+      script: 'test:inside',
+      description: 'simulated seeds that have failed, and fuzzing and property tests at their full size',
+      files: files.filter((file) => !usesProcesses(file)),
+    },
+    {
+      script: 'test:cluster',
+      description: "the container image, Ceph's test programs, a Linux guest, the laboratory, and faults at their full size",
+      files: files.filter(usesProcesses),
+    },
+  ]
+}

@@ -13,7 +13,7 @@ const print = (text: string): void => void process.stdout.write(`${text}\n`)
 function runStep({ script, description, files }: Step, reportFile: string): StepResult {
   print(`\n== npm run ${script}: ${description}`)
   const args = files ? [...files, '--reporter=dot', '--reporter=json', `--outputFile.json=${reportFile}`] : []
-  const env = { ...process.env, SEPIOLA_TEST_LONG: isLong ? '1' : '' }
+  const env = { ...process.env, SEPIOLA_TEST_LONG: isLong ? '1' : '', SEPIOLA_TEST_RELEASE: isRelease ? '1' : '' }
   const startedMs = performance.now()
   const { status } = spawnSync('npm', ['run', '--silent', script, '--', ...args], { stdio: 'inherit', env })
   const report = existsSync(reportFile) ? (JSON.parse(readFileSync(reportFile, 'utf8')) as VitestReport) : undefined

@@ -1,10 +1,12 @@
-// Stock clients that set ACLs and policies, and act in roles, against a running cluster.
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
+// Stock clients that set ACLs and policies, act in roles and use TLS, against a running cluster.
+import { randomBytes } from 'node:crypto'
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { isLong } from '../support/length.ts'
 import { hasProgram, run, UpCluster } from '../support/program.ts'
+import { startTlsProxy } from '../support/tls-proxy.ts'
 
 let cluster: UpCluster
 let dir: string
@@ -101,4 +103,20 @@ describe.skipIf(!haveAws || !isLong)('aws (npm run test:long)', () => {
     await aws(['s3', 'ls', 's3://aws-role'], env)
     await expect(aws(['s3', 'cp', 'a.txt', 's3://aws-role/a'], env)).rejects.toThrow('AccessDenied')
   })
+})
+
+// Over HTTPS the SDKs for Python and C++ send everything as a stream without Content-Length. s3-programs.test.ts has boto3 do so, too.
+test.skipIf(!haveAws)('aws uploads through a TLS proxy', async ({ onTestFinished }) => {
+  const proxy = await startTlsProxy(cluster.s3.endpoint, dir)
+  onTestFinished(() => proxy.stop())
+  const aws = (...args: string[]): Promise<string> =>
+    tool('aws', ['--endpoint-url', proxy.endpoint, ...args], { AWS_CA_BUNDLE: proxy.caFile })
+  writeFileSync(join(dir, 'big.bin'), randomBytes(20 << 20))
+  await aws('s3', 'mb', 's3://tls-bucket')
+  for (const name of ['a.txt', 'big.bin']) {
+    await aws('s3', 'cp', name, `s3://tls-bucket/${name}`)
+    await aws('s3', 'cp', `s3://tls-bucket/${name}`, 'tls-back')
+    expect(readFileSync(join(dir, 'tls-back')).equals(readFileSync(join(dir, name)))).toBe(true)
+  }
+  await aws('s3', 'rb', '--force', 's3://tls-bucket')
 })

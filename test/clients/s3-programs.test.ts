@@ -5,6 +5,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { S3 } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, describe, expect, type TestContext, test } from 'vitest'
+import { isRelease } from '../support/length.ts'
 import { exited, hasProgram, root, run, spawn, UpCluster } from '../support/program.ts'
 import { startTlsProxy, type TlsProxy } from '../support/tls-proxy.ts'
 
@@ -121,34 +122,37 @@ test('OpenTofu keeps its state in a bucket, and is refused the lock while anothe
   expect(await outputOf(tofu, ['output', '-raw', 'greeting'])).toBe('hello')
 })
 
-test("OpenTofu with AWS's provider creates and destroys buckets, users, groups, roles, policies and topics", async (context) => {
-  const tofu = installed('opentofu', 'tofu')
-  const [provider] = globSync(join(root, '.tmp/clients/terraform-provider-aws/plugins/*/hashicorp/aws/*/*'))
-  if (!provider || !(await hasProgram(tofu))) skip(context, 'tofu and terraform-provider-aws')
-  const folder = join(dir, 'resources')
-  mkdirSync(folder)
-  writeFileSync(join(folder, 'main.tf'), readFileSync(script('resources.tf')))
-  // With an override, OpenTofu needs no registry, and does not compute the checksum of the provider's 1.3 GB on every run.
-  const settings = `provider_installation {\n dev_overrides {\n "hashicorp/aws" = ${JSON.stringify(provider)}\n }\n}\n`
-  writeFileSync(join(folder, 'tofurc'), settings)
-  const env = { TF_CLI_CONFIG_FILE: join(folder, 'tofurc'), TF_INPUT: '0', TF_CLI_ARGS: '-no-color', AWS_EC2_METADATA_DISABLED: 'true' }
-  const inFolder = (...args: string[]): Promise<string> => outputOf(tofu, [`-chdir=${folder}`, ...args], env)
+test.runIf(isRelease)(
+  "OpenTofu with AWS's provider creates and destroys buckets, users, groups, roles, policies and topics (npm run test:release)",
+  async (context) => {
+    const tofu = installed('opentofu', 'tofu')
+    const [provider] = globSync(join(root, '.tmp/clients/terraform-provider-aws/plugins/*/hashicorp/aws/*/*'))
+    if (!provider || !(await hasProgram(tofu))) skip(context, 'tofu and terraform-provider-aws')
+    const folder = join(dir, 'resources')
+    mkdirSync(folder)
+    writeFileSync(join(folder, 'main.tf'), readFileSync(script('resources.tf')))
+    // With an override, OpenTofu needs no registry, and does not compute the checksum of the provider's 1.3 GB on every run.
+    const settings = `provider_installation {\n dev_overrides {\n "hashicorp/aws" = ${JSON.stringify(provider)}\n }\n}\n`
+    writeFileSync(join(folder, 'tofurc'), settings)
+    const env = { TF_CLI_CONFIG_FILE: join(folder, 'tofurc'), TF_INPUT: '0', TF_CLI_ARGS: '-no-color', AWS_EC2_METADATA_DISABLED: 'true' }
+    const inFolder = (...args: string[]): Promise<string> => outputOf(tofu, [`-chdir=${folder}`, ...args], env)
 
-  await inFolder('apply', '-auto-approve')
-  expect(await inFolder('plan', '-detailed-exitcode')).toContain('No changes')
-  const credentials = JSON.parse(await inFolder('output', '-json', 'key'))
-  const app = new S3({ endpoint: cluster.s3.endpoint, region: cluster.s3.region, forcePathStyle: true, credentials })
-  const put = (Key: string): Promise<string> =>
-    app.putObject({ Bucket: 'photos', Key, Body: 'x' }).then(
-      () => 'ok',
-      ({ name }: Error) => name,
-    )
-  const results = [await put('in/a'), await put('out/a'), await put('locked/a')]
-  app.destroy()
-  expect(results).toEqual(['ok', 'AccessDenied', 'AccessDenied'])
-  await inFolder('destroy', '-auto-approve')
-  await expect(s3.headBucket({ Bucket: 'photos' })).rejects.toMatchObject({ name: 'NotFound' })
-})
+    await inFolder('apply', '-auto-approve')
+    expect(await inFolder('plan', '-detailed-exitcode')).toContain('No changes')
+    const credentials = JSON.parse(await inFolder('output', '-json', 'key'))
+    const app = new S3({ endpoint: cluster.s3.endpoint, region: cluster.s3.region, forcePathStyle: true, credentials })
+    const put = (Key: string): Promise<string> =>
+      app.putObject({ Bucket: 'photos', Key, Body: 'x' }).then(
+        () => 'ok',
+        ({ name }: Error) => name,
+      )
+    const results = [await put('in/a'), await put('out/a'), await put('locked/a')]
+    app.destroy()
+    expect(results).toEqual(['ok', 'AccessDenied', 'AccessDenied'])
+    await inFolder('destroy', '-auto-approve')
+    await expect(s3.headBucket({ Bucket: 'photos' })).rejects.toMatchObject({ name: 'NotFound' })
+  },
+)
 
 test('restic backs up, prunes and restores in a bucket that keeps versions', async (context) => {
   if (!(await hasProgram('restic'))) skip(context, 'restic')

@@ -18,9 +18,7 @@ import { Upload } from '@aws-sdk/lib-storage'
 import { getSignedUrl } from '@aws-sdk/s3-request-presigner'
 import { Client as MinioClient } from 'minio'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { isLong } from '../support/length.ts'
 import { hasProgram, run, UpCluster } from '../support/program.ts'
-import { startTlsProxy } from '../support/tls-proxy.ts'
 
 let cluster: UpCluster
 let dir: string
@@ -129,26 +127,6 @@ describe.skipIf(!haveAws)('aws', () => {
     expect((await fetch(url)).status).toBe(200)
     await aws('s3', 'rm', '--recursive', 's3://aws-bucket')
     await aws('s3', 'rb', 's3://aws-bucket')
-  })
-})
-
-describe.skipIf(!haveAws || !isLong)('aws behind a TLS proxy (npm run test:long)', () => {
-  // Over HTTPS the SDKs for Python and C++ send everything as a stream without Content-Length. s3-programs.test.ts has boto3 do so, too.
-  test('uploads', async () => {
-    const proxy = await startTlsProxy(cluster.s3.endpoint, dir)
-    try {
-      const aws = (...args: string[]): Promise<string> =>
-        tool('aws', ['--endpoint-url', proxy.endpoint, ...args], { AWS_CA_BUNDLE: proxy.caFile })
-      await aws('s3', 'mb', 's3://tls-bucket')
-      for (const name of ['small.txt', 'big.bin']) {
-        await aws('s3', 'cp', name, `s3://tls-bucket/${name}`)
-        await aws('s3', 'cp', `s3://tls-bucket/${name}`, 'tls-back')
-        expect(md5(readFileSync(join(dir, 'tls-back')))).toBe(md5(readFileSync(join(dir, name))))
-      }
-      await aws('s3', 'rb', '--force', 's3://tls-bucket')
-    } finally {
-      await proxy.stop()
-    }
   })
 })
 

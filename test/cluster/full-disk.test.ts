@@ -5,7 +5,7 @@ import { readFileSync, statSync } from 'node:fs'
 import { describe, expect, test } from 'vitest'
 import { SimRandom } from '../../src/env/sim/mod.ts'
 import type { IoCtx } from '../../src/librados/mod.ts'
-import { isLong } from '../support/length.ts'
+import { isLong, isRelease } from '../support/length.ts'
 import { FileSystem, Image, Rados, RBD } from '../support/shipped.ts'
 import { type DiskKind, SmallDisk, whyNoDisk } from '../support/small-disk.ts'
 
@@ -89,15 +89,16 @@ class Objects {
   }
 }
 
-const CYCLES = Number(process.env['SEPIOLA_FILL_CYCLES'] ?? (isLong ? 6 : 2))
+const CYCLES = Number(process.env['SEPIOLA_FILL_CYCLES'] ?? (isRelease ? 6 : 3))
 
-describe.for<{ kind: DiskKind; osds: number; diskMib: number; usableMib: number; isShort?: true }>([
-  { kind: 'tmpfs', osds: 1, diskMib: 100, usableMib: 42 },
-  { kind: 'tmpfs', osds: 3, diskMib: 260, usableMib: 32, isShort: true },
+describe.for<{ kind: DiskKind; osds: number; diskMib: number; usableMib: number; isReleaseOnly?: true }>([
+  { kind: 'tmpfs', osds: 1, diskMib: 100, usableMib: 42, isReleaseOnly: true },
+  { kind: 'tmpfs', osds: 3, diskMib: 260, usableMib: 32 },
   { kind: 'ext4', osds: 1, diskMib: 120, usableMib: 42 },
-  { kind: 'ext4', osds: 3, diskMib: 300, usableMib: 32 },
-])('$osds OSDs on $kind', ({ kind, osds, diskMib, usableMib, isShort }) => {
-  test.runIf(isLong || isShort)(`fill, delete and refill get the same space in each cycle${isShort ? '' : LONG_ONLY}`, async ({ skip }) => {
+  { kind: 'ext4', osds: 3, diskMib: 300, usableMib: 32, isReleaseOnly: true },
+])('$osds OSDs on $kind', ({ kind, osds, diskMib, usableMib, isReleaseOnly }) => {
+  const note = isReleaseOnly ? ' (npm run test:release)' : ''
+  test.runIf(isRelease || !isReleaseOnly)(`fill, delete and refill get the same space in each cycle${note}`, async ({ skip }) => {
     skip(whyNot[kind] !== undefined, whyNot[kind])
     await using disk = await SmallDisk.mount(kind, diskMib)
     const cluster = new DiskCluster(disk)

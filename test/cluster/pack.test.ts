@@ -54,7 +54,11 @@ test('every bundled library has its licence text in the notices', () => {
 
 test('npx sepiola up reaches HEALTH_OK, serves its page and SFTP, and down ends it', async () => {
   const common = ['--dir', join(dir, 'data')]
-  const out = await must('npx', ['sepiola', 'up', ...common, '--mons', '1', '--detach', '--port-base', '0', '--s3-port', '0'], app)
+  const out = await must(
+    'npx',
+    ['sepiola', 'up', ...common, '--mons', '1', '--osds', '1', '--detach', '--port-base', '0', '--s3-port', '0'],
+    app,
+  )
   const program = join(app, 'node_modules', '.bin', 'sepiola')
   const sftp = spawn(node, [program, 'fs', 'serve', '--sftp', '--port', '0', ...common], { stdio: ['ignore', 'pipe', 'ignore'] })
   try {

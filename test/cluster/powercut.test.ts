@@ -5,6 +5,7 @@ import { openDirect } from '../../src/env/node/disk/direct-file.ts'
 import { cutAll } from '../powercut/campaign.ts'
 import { type ApiName, largeApis, smallApis } from '../powercut/content.ts'
 import { canRecord, directBytesOf, makeWorkFolder, type Recording, record } from '../powercut/recording.ts'
+import { isRelease } from '../support/length.ts'
 
 const isRecordable = await canRecord()
 
@@ -18,8 +19,10 @@ async function expectNoLoss(
   try {
     const recording = await record(folder, { mons: 1, apis, seconds, syncMs: 0.5 })
     await check?.(recording)
-    const cuts = await cutAll(recording, { aimed, random: 1, seed: 1, names: 'ordered', numbers: undefined, keep: false, onCut: () => {} })
-    expect(cuts).toHaveLength(aimed + 1)
+    // Each cut starts and verifies a whole cluster. Two cuts include at least one that is aimed.
+    const numbers = isRelease ? undefined : new Set([2, aimed + 1])
+    const cuts = await cutAll(recording, { aimed, random: 1, seed: 1, names: 'ordered', numbers, keep: false, onCut: () => {} })
+    expect(cuts).toHaveLength(numbers?.size ?? aimed + 1)
     const lost = cuts.filter(({ result }) => result.problems.length > 0)
     expect(lost.map(({ seconds, why, result }) => ({ seconds, why, problems: result.problems }))).toEqual([])
     // Every interface had acknowledged a write before the last cut.

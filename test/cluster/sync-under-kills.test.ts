@@ -1,5 +1,5 @@
 // Hundreds of real files go in and out through S3 while an OSD and the leading monitor are killed; nothing acknowledged is lost.
-// Only in the long run: thrash.test.ts has clients of S3 under faults, too.
+// Only in the release run: thrash.test.ts has clients of S3 under faults, too.
 import { createHash } from 'node:crypto'
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs'
 import { Agent } from 'node:http'
@@ -8,7 +8,6 @@ import { join, relative } from 'node:path'
 import { createInterface } from 'node:readline'
 import { GetObjectCommand, S3Client } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
-import { isLong } from '../support/length.ts'
 import { exited, hasProgram, root, run, spawn, UpCluster } from '../support/program.ts'
 
 const haveAws = await hasProgram('aws')
@@ -24,7 +23,7 @@ const filesIn = (dir: string): string[] =>
 const hashTree = (dir: string): Map<string, string> =>
   new Map(filesIn(dir).map((path) => [relative(dir, path), createHash('sha256').update(readFileSync(path)).digest('hex')]))
 
-describe.skipIf(!haveAws || !isLong)('aws s3 sync under kills (npm run test:long)', () => {
+describe.skipIf(!haveAws)('aws s3 sync under kills', () => {
   let cluster: UpCluster
   let dir: string
   beforeAll(async () => {

@@ -1,13 +1,13 @@
-// `sepiola thrash` on a cluster with TLS. The long run covers all kinds of faults, which takes about a minute. The short run covers a
+// `sepiola thrash` on a cluster with TLS. The release run covers all kinds of faults, which takes about a minute. The long run covers a
 // random subset. SEPIOLA_THRASH_SECONDS overrides the duration, and SEPIOLA_THRASH_SEED replays the choices of a run.
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Rados } from '../../src/librados/mod.ts'
-import { isLong } from '../support/length.ts'
+import { isRelease } from '../support/length.ts'
 import { sepiola, UpCluster } from '../support/program.ts'
 
-const seconds = Number(process.env['SEPIOLA_THRASH_SECONDS'] ?? (isLong ? 60 : 20))
+const seconds = Number(process.env['SEPIOLA_THRASH_SECONDS'] ?? (isRelease ? 60 : 20))
 const seed = process.env['SEPIOLA_THRASH_SEED'] ?? String(1 + Math.floor(Math.random() * 1e9))
 
 let cluster: UpCluster

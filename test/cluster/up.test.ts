@@ -205,7 +205,7 @@ describe('up in the foreground', () => {
     try {
       const child = spawn(
         process.execPath,
-        [program, 'up', '--dir', dir, '--mons', '1', '--osds', '3', '--port-base', '0', '--s3-port', '0'],
+        [program, 'up', '--dir', dir, '--mons', '1', '--osds', '1', '--port-base', '0', '--s3-port', '0'],
         { stdio: ['ignore', 'pipe', 'pipe'] },
       )
       let out = ''
@@ -308,7 +308,7 @@ describe('bad input', () => {
 describe('damage and wrong keys', () => {
   let cluster: UpCluster
   beforeAll(async () => {
-    cluster = await UpCluster.start(['--mons', '1', '--osds', '3', '--rgw', '0'])
+    cluster = await UpCluster.start(['--mons', '1', '--osds', '3', '--mds', '0', '--rgw', '0'], commandsInside)
   })
   afterAll(() => cluster?.stop())
 

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { Rados } from '../../src/librados/mod.ts'
 import type { UpgradeSurvey } from '../../src/mon/upgrade.ts'
 import { commandsInside } from '../support/commands-inside.ts'
+import { isRelease } from '../support/length.ts'
 import { divideReservedPorts } from '../support/ports.ts'
 import { previousRelease } from '../support/previous-release.ts'
 import { program, type RunResult, root, run, type S3Keys } from '../support/program.ts'
@@ -89,7 +90,7 @@ describe.skipIf(previous.whyNot)('a cluster of the previous release', () => {
     const others = [await start('b', 'join', '--token', first.join.token), await start('c', 'join', '--token', first.join.token)]
     rados = await Rados.connect({ dir: dirOf('a') })
     gateways = [first, ...others].map(({ s3 }) => s3)
-    load = new UpgradeLoad(gateways)
+    load = new UpgradeLoad(gateways, isRelease ? 150 : 500)
     await load.addS3()
     await Promise.all([load.addLibraries('old', previous.folder, dirOf('a')), load.addLibraries('new', root, dirOf('a'))])
     await vi.waitFor(() => expect([...rados.osdMap.pools.values()].filter(({ size }) => size < 3)).toEqual([]), { timeout: 60_000 })

@@ -5,7 +5,7 @@ export interface TargetEntry {
   readonly name: string
   /** The folder of its file. Each group is one file of the test suite. */
   readonly group: string
-  /** How many inputs the test suite gives it. */
+  /** How many inputs the release run gives it. */
   readonly inputs: number
   readonly file: string
   readonly exported: string

@@ -1,12 +1,12 @@
 // The rule that no text can stall a daemon in a regular expression: each takes linear time. There are no exceptions.
 import { readFileSync } from 'node:fs'
 import { expect, test } from 'vitest'
-import { isLong } from '../support/length.ts'
+import { isRelease } from '../support/length.ts'
 import { literalOf, patternsOfProduct, problemOf, repeats, VERDICTS_FILE } from './regex/analyse.ts'
 import { findPatterns } from './regex/find.ts'
 
 test('every regular expression is constant and takes linear time', { timeout: 900_000 }, async () => {
-  const linear = new Set(isLong ? [] : readFileSync(VERDICTS_FILE, 'utf8').split('\n'))
+  const linear = new Set(isRelease ? [] : readFileSync(VERDICTS_FILE, 'utf8').split('\n'))
   const occurrences = patternsOfProduct()
   const problems: string[] = []
   for (const { file, line, pattern } of occurrences) {

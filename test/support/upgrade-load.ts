@@ -17,7 +17,6 @@ interface Stream {
 }
 
 const SLOTS = 8
-const PAUSE_MS = 150
 const BLOCK_BYTES = 4096
 const text = (bytes: Uint8Array): string => Buffer.from(bytes).toString()
 
@@ -29,10 +28,13 @@ export class UpgradeLoad {
   readonly #written = new Map<Stream, { count: number; readonly slots: Map<string, string> }>()
   readonly #running: Promise<void>[] = []
   readonly #closing: AsyncDisposable[] = []
+  readonly #pauseMs: number
   #turn = 0
   #isStopped = false
 
-  constructor(gateways: readonly S3Keys[]) {
+  /** @param pauseMs the pause between the writes of each kind of data. */
+  constructor(gateways: readonly S3Keys[], pauseMs: number) {
+    this.#pauseMs = pauseMs
     this.gateways = gateways.map(
       ({ endpoint, region, accessKeyId, secretAccessKey }) =>
         new S3({
@@ -120,7 +122,7 @@ export class UpgradeLoad {
     const written = { count: 0, slots: new Map<string, string>() }
     this.#written.set(stream, written)
     const work = async (): Promise<void> => {
-      for (; !this.#isStopped; await sleep(PAUSE_MS)) {
+      for (; !this.#isStopped; await sleep(this.#pauseMs)) {
         const slot = String(written.count % SLOTS)
         await this.#check(stream, slot, written.slots.get(slot))
         const body = ''.padEnd(BLOCK_BYTES, `${stream.name} ${written.count};`)

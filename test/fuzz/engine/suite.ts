@@ -10,7 +10,8 @@ const SEED = 1
 /** The supervisor's watchdog detects hangs. */
 const TIMEOUT = { timeout: 900_000 }
 
-export function testGroup(group: string): void {
+/** @param isFull whether each target gets all of its inputs. Otherwise it gets the first third, unless they all have the same outcome. */
+export function testGroup(group: string, isFull: boolean): void {
   const supervisor = new Supervisor()
   afterAll(() => supervisor.stop())
   async function expectNoFindings(round: Round): Promise<RoundResult> {
@@ -19,8 +20,10 @@ export function testGroup(group: string): void {
     return result
   }
   for (const { name, inputs } of targets.filter((target) => target.group === group)) {
-    test(`${name} survives ${inputs} generated inputs, and accepts some of them`, TIMEOUT, async () => {
-      const { accepted, refused } = await expectNoFindings({ target: name, seed: SEED, inputs })
+    test(`${name} survives generated inputs, and accepts some of them`, TIMEOUT, async () => {
+      const round = { target: name, seed: SEED, inputs }
+      const part = isFull ? undefined : await expectNoFindings({ ...round, inputs: Math.ceil(inputs / 3) })
+      const { accepted, refused } = part?.accepted && part.refused ? part : await expectNoFindings(round)
       expect(accepted).toBeGreaterThan(0)
       expect(refused).toBeGreaterThan(0)
     })

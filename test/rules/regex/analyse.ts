@@ -5,7 +5,7 @@ import { check, type Parameters } from 'recheck'
 import { findPatterns, type Occurrence, type Pattern } from './find.ts'
 
 const root = join(import.meta.dirname, '..', '..', '..')
-/** Expressions that were found linear before. Analysing all of them takes a minute, so only the long run does. */
+/** Expressions that were found linear before. Analysing all of them takes a minute, so only the release run does. */
 export const VERDICTS_FILE = join(import.meta.dirname, 'linear.txt')
 
 /** Without time limits, the verdict does not depend on the machine's load. */

@@ -20,7 +20,7 @@ import { Cluster, type ClusterOptions } from '../../../src/entry/library.ts'
 import { createNodeEnv } from '../../../src/env/node/mod.ts'
 import { mkfsBlockStore } from '../../../src/store/mod.ts'
 import { disks, obstacles, type Site, treeOf, writeDeep } from '../../support/directory-fixtures.ts'
-import { isLong } from '../../support/length.ts'
+import { isLong, isRelease } from '../../support/length.ts'
 import { runCommandInside } from '../../support/run-command.ts'
 
 const parent = mkdtempSync(join(tmpdir(), 'sepiola-foreign-'))
@@ -141,7 +141,7 @@ describe.each(rows.filter(({ name }) => isLong || IN_EVERY_RUN.includes(name)))(
     await expectUsed(first, dir, command)
   })
 
-  test.runIf(isLong).each(names.filter((name) => name !== first))('uses %s as it is', async (disk) => {
+  test.runIf(isRelease).each(names.filter((name) => name !== first))('uses %s as it is (npm run test:release)', async (disk) => {
     const dir = join(newFolder(), 'cluster')
     await expectUsed(disk, dir, await prepare(dir))
   })

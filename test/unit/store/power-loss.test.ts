@@ -6,6 +6,7 @@ import type { Env } from '../../../src/env/mod.ts'
 import { atEveryWritePoint } from '../../../src/env/sim/mod.ts'
 import { fsckBlockStore, mkfsBlockStore, type ObjectKey, openBlockStore, type StoreOp, type StoreTunables } from '../../../src/store/mod.ts'
 import { applyToModel, dice, dumpModel, dumpStore, type Model, randomOp, staged } from '../../contract/store-model.ts'
+import { isRelease } from '../../support/length.ts'
 
 const path = '/osd'
 const sizes = { sizeBytes: 64 << 20, logBytes: 256 << 10 }
@@ -151,7 +152,7 @@ describe('power loss', () => {
     })
   })
 
-  for (const tear of [true, false]) {
+  for (const tear of isRelease ? [true, false] : [true]) {
     it(`at every write point of a workload whose data is staged, ${tear ? 'tearing' : 'dropping'}`, async () => {
       const work = script(12, 26)
       await atEveryWritePoint<number>({
@@ -174,7 +175,7 @@ describe('power loss', () => {
     })
   })
 
-  for (const inFlight of [1, 6]) {
+  for (const inFlight of isRelease ? [1, 6] : [6]) {
     it(`at every write point while a collection splits and merges, ${inFlight} in flight`, async () => {
       const work = splitting(3)
       await atEveryWritePoint<number>({
@@ -186,7 +187,7 @@ describe('power loss', () => {
     })
   }
 
-  for (const inFlight of [1, 5]) {
+  for (const inFlight of isRelease ? [1, 5] : [5]) {
     it(`at every write point of transactions larger than half the log, ${inFlight} in flight`, async () => {
       const work = large(5)
       await atEveryWritePoint<number>({

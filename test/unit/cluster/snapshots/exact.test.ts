@@ -5,7 +5,7 @@ import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { Cluster, type ClusterState } from '../../../../cluster/mod.ts'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
-import { isLong } from '../../../support/length.ts'
+import { isLong, isRelease } from '../../../support/length.ts'
 import { type Action, changesOfData, changesOfSettings, disturbances, outages } from './actions.ts'
 import { World } from './world.ts'
 
@@ -111,7 +111,7 @@ test.runIf(isLong)('after a reset of stores on disk, an IoCtx does not reach ano
 })
 
 const seeds = givenSeeds ?? (isLong ? [1, 3] : [1])
-const ROUNDS = givenSeeds ? 8 : isLong ? 4 : 2
+const ROUNDS = givenSeeds ? 8 : isRelease ? 4 : 2
 
 test.each(seeds)('random actions and faults leave no trace after a reset or a restore, seed %i', async (seed) => {
   const random = new SimRandom(seed)

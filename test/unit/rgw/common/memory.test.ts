@@ -7,7 +7,7 @@ import { createNodeEnv } from '../../../../src/env/node/mod.ts'
 import { ChunkList } from '../../../../src/rgw/common/chunk-list.ts'
 import { MemoryBudget, MINIMUM_BYTES } from '../../../../src/rgw/common/memory-budget.ts'
 import { makeCertificates } from '../../../support/certificates.ts'
-import { isLong } from '../../../support/length.ts'
+import { isRelease } from '../../../support/length.ts'
 import { startFixture } from '../harness.ts'
 import { BUCKET, csvOf, pathsToRun, perform, prepareTransfers, RawClient, type Transfer, until, untilIdle } from '../transfers.ts'
 import { sendSigned } from '../wire.ts'
@@ -104,7 +104,7 @@ test('a chunk list keeps its bytes in order, in few chunks however small the pie
 
 const STRIPE = 512 << 10
 const BUDGET = 2 * MIB
-const CLIENTS = isLong ? 6 : 3
+const CLIENTS = isRelease ? 6 : 3
 const options = { rgw_obj_stripe_size_bytes: STRIPE }
 /** More than the kernel buffers for a client that reads nothing. */
 const data = csvOf(6 * MIB)

@@ -15,17 +15,18 @@ import {
   UploadPartCommand,
   UploadPartCopyCommand,
 } from '@aws-sdk/client-s3'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { type Fixture, refusal, startFixture } from '../harness.ts'
 
 const Bucket = 'secrets'
 const STRIPE = 64 << 10
 let fixture: Fixture
-beforeAll(async () => {
+// Each test has its own pools, because searching them reads everything that they hold.
+beforeEach(async () => {
   fixture = await startFixture({ options: { rgw_obj_stripe_size_bytes: STRIPE } })
   await fixture.s3.send(new CreateBucketCommand({ Bucket }))
 })
-afterAll(() => fixture.stop())
+afterEach(() => fixture.stop())
 
 const customer = (letter: string) => {
   const key = Buffer.alloc(32, letter)
@@ -70,7 +71,6 @@ const modes: [string, About, About, object][] = [
 ]
 
 describe.each(modes)('%s', (name, write, read, shown) => {
-  // What another mode has left in the pool is none of this one's.
   const secret = `very secret: ${name}`
   test.each([0, 5, STRIPE, STRIPE + 1, 3 * STRIPE + 77])('hides %i bytes, and returns every range of them', async (size) => {
     const data = Buffer.concat([Buffer.from(secret), randomBytes(size)]).subarray(0, size)
