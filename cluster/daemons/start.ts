@@ -17,6 +17,7 @@ import type { Rewinder } from '../../src/osd/mod.ts'
 import type { Rgw, RgwOptions } from '../../src/rgw/mod.ts'
 import type { DiskImage, MemoryDisk } from '../../src/store/mod.ts'
 import { isLoopback } from '../config/addresses.ts'
+import { dashboardServices } from './dashboard-services.ts'
 import { mkfsIfNew } from './mkfs.ts'
 import { postJson } from './post-json.ts'
 import { trackMonitorsAsClient, trackMonitorsAsMonitor } from './track-monitors.ts'
@@ -111,7 +112,7 @@ async function startOne(
   recordHome(dir, daemon.name)
   switch (daemon.kind) {
     case 'mon': {
-      const { startMonitor } = await import('../../src/mon/mod.ts')
+      const [{ startMonitor }, { managerProgram }] = await Promise.all([import('../../src/mon/mod.ts'), import('../../src/mgr/mod.ts')])
       const places = layout.mons.map(({ id, host, port, grpcPort }) => ({ name: id, host, port, grpcPort }))
       const tls = daemonTls(dir, layout)
       const certify = tls && (await import('../../src/datadir/certificates.ts')).certify
@@ -125,6 +126,7 @@ async function startOne(
         grpc: true,
         tls,
         certify,
+        manager: { ...managerProgram, services: () => dashboardServices(dir, places.find(({ name }) => name === daemon.id)?.host) },
         postJson,
         onFatal,
       })

@@ -3,6 +3,7 @@ import { existsSync, readFileSync } from 'node:fs'
 import { writeFileDurably } from '../../src/datadir/files.ts'
 import { DASHBOARD, paths } from '../../src/datadir/layout.ts'
 import { removeFile } from '../../src/env/node/mod.ts'
+import { inlineDashboards } from '../daemons/dashboard-services.ts'
 import { spawnDaemon, stopDaemon } from '../daemons/processes.ts'
 import { accessBy, type DashboardAccess, type DashboardSettings } from './settings.ts'
 import { type ServedCluster, startDashboardServer } from './starter.ts'
@@ -43,6 +44,11 @@ export const spawnDashboard = (dir: string, settings: DashboardSettings): Promis
 export function launchDashboard(cluster: ServedCluster, settings: DashboardSettings): Promise<RunningDashboard> {
   if (!cluster.runner.isInline) return spawnDashboard(cluster.dir, settings)
   return startWith(cluster.dir, settings, async () => {
-    return (await startDashboardServer({ ...settings, cluster: { ...cluster, password: settings.password } })).stop
+    const server = await startDashboardServer({ ...settings, cluster: { ...cluster, password: settings.password } })
+    inlineDashboards.add(cluster.dir)
+    return () => {
+      inlineDashboards.delete(cluster.dir)
+      return server.stop()
+    }
   })
 }

@@ -4,6 +4,7 @@ import type { Endpoint, Env } from '../../src/env/mod.ts'
 import { type KillOptions, type LogSink, type ProcessOptions, SimRandom, SimStorage, SimWorld } from '../../src/env/sim/mod.ts'
 import { type Anchor, Rados } from '../../src/librados/mod.ts'
 import { type Mds, startMds } from '../../src/mds/mod.ts'
+import { managerProgram } from '../../src/mgr/mod.ts'
 import { type Monitor, mkfsMonitor, type StartMonitorOptions, startMonitor } from '../../src/mon/mod.ts'
 import { formatKeyring, generateKey, type KeyringEntry } from '../../src/msg/mod.ts'
 import { mkfsOsd, type Osd, startOsd } from '../../src/osd/mod.ts'
@@ -265,7 +266,7 @@ export class SimCluster {
     const shape = this.osdShapes.get(Number(id))
     const starting =
       kind === 'mon'
-        ? startMonitor({ ...common, dataDir: DATA, name: id, postJson: this.postJson }).then(
+        ? startMonitor({ ...common, dataDir: DATA, name: id, manager: managerProgram, postJson: this.postJson }).then(
             (monitor) => void this.monitors.set(id, monitor),
           )
         : kind === 'mds'

@@ -1,6 +1,7 @@
 // The monitor state that a test may have changed, excluding values that change on their own. An in-place restore compares it with the
 // snapshot's.
 import { type AdminCommand, askMonitors } from '../../src/datadir/keys.ts'
+import { CONNECTION_KEY } from '../../src/mgr/mod.ts'
 
 export interface MonitorSettings {
   /** By pool id. */
@@ -9,6 +10,8 @@ export interface MonitorSettings {
   /** By file system. The monitors raise it from 0 to 1 automatically if `hasStandby`. */
   readonly standbysWanted: readonly number[]
   readonly hasStandby: boolean
+  /** The manager's connection has caches and background work, which only a restart discards. */
+  readonly isManagerConnected: boolean
   /** Everything except the pools, serialised. */
   readonly text: string
 }
@@ -43,12 +46,13 @@ const textOf = (value: unknown): string => JSON.stringify(value, settingIn)
 
 /** @param ownServers addresses of metadata servers of this cluster. The monitors blocklist each after it has been replaced, which affects no other client. */
 export async function settingsOf(command: AdminCommand, ownServers: ReadonlySet<string>): Promise<MonitorSettings> {
-  const [{ pools, ...map }, files, { mutes }, { mons }, ...others] = await Promise.all([
+  const [{ pools, ...map }, files, { mutes }, { mons }, keys, ...others] = await Promise.all([
     askMonitors<OsdDump>(command, { prefix: 'osd dump' }),
     askMonitors<FsDump>(command, { prefix: 'fs dump' }),
     askMonitors<{ mutes: unknown }>(command, { prefix: 'health' }),
     askMonitors<{ mons: unknown }>(command, { prefix: 'mon dump' }),
-    ...['osd crush dump', 'auth ls', 'config dump', 'config-key dump'].map((prefix) => askMonitors(command, { prefix })),
+    askMonitors<object>(command, { prefix: 'config-key dump' }),
+    ...['osd crush dump', 'auth ls', 'config dump'].map((prefix) => askMonitors(command, { prefix })),
   ])
   const blocked = Object.entries(map.blocklist).filter(([addr]) => !ownServers.has(addr))
   return {
@@ -56,12 +60,14 @@ export async function settingsOf(command: AdminCommand, ownServers: ReadonlySet<
     metadataPools: files.filesystems.map(({ mdsmap }) => mdsmap.metadata_pool),
     standbysWanted: files.filesystems.map(({ mdsmap }) => mdsmap.standby_count_wanted),
     hasStandby: files.standbys.length > 0,
-    text: JSON.stringify([textOf([map, files]), blocked, mutes, mons, others]),
+    isManagerConnected: CONNECTION_KEY in keys,
+    text: JSON.stringify([textOf([map, files]), blocked, mutes, mons, keys, others]),
   }
 }
 
 /** Returns the pools created since `then`, or undefined if anything else has changed. */
 export function poolsAdded(then: MonitorSettings, now: MonitorSettings): string[] | undefined {
+  if (now.isManagerConnected) return undefined
   if (then.text !== now.text || [...then.pools].some(([id, { text }]) => now.pools.get(id)?.text !== text)) return undefined
   const isAsWanted = (wanted: number, n: number): boolean =>
     wanted === then.standbysWanted[n] || (now.hasStandby && wanted === 1 && then.standbysWanted[n] === 0)

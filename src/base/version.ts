@@ -11,3 +11,6 @@ export function versionMetadata(options: { get(name: 'debug_announced_format'): 
   const format = options.get('debug_announced_format')
   return { ceph_version: `sepiola version ${version} (format ${format})`, ceph_version_short: version, sepiola_format: String(format) }
 }
+
+/** The release that Sepiola names to Ceph's clients. Rook's operator refuses a cluster that is older than 19.2. */
+export const CEPH_RELEASE = { number: '19.2.3', name: 'squid' } as const

@@ -155,8 +155,8 @@ async function watch(rados: Rados, words: readonly string[], { dir, mon }: Globa
 async function run(words: readonly string[], globals: Globals, io: CliIo, connect: Connect): Promise<number> {
   const [verb = '', ...args] = words
   if (globals.watch) return (await import('./ceph/watch.ts')).runWatch(globals, io, connect)
-  // Ceph's `service dump` and `service perf` go to the monitors.
-  const isOfMonitors = verb === 'service' && ['dump', 'perf'].includes(args[0] ?? '')
+  // Ceph's commands that begin like those of another tool go to the monitors.
+  const isOfMonitors = /^(service (dump|perf|status)|rbd task)$/.test(`${verb} ${args[0]}`)
   const load = Object.hasOwn(handlers, verb) && !isOfMonitors ? handlers[verb] : undefined
   const toDaemon = daemonCommand(verb, args)
   if (toDaemon)

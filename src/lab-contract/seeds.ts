@@ -20,6 +20,7 @@ export const workloadNames = [
   'monrecovery',
   'grow',
   'upgrade',
+  'manager',
   'ceph-objects',
   'ceph-erasure',
   'ceph-poolsnaps',

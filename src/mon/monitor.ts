@@ -3,7 +3,7 @@
 // round.
 
 import type { MessageName } from '../../proto/mod.ts'
-import { EMPTY_BYTES, type EntityName, entity, type Logger, type Options, parseEntity, SepiolaError } from '../base/mod.ts'
+import { EMPTY_BYTES, type EntityName, entity, type Logger, MANAGER_ENTITY, type Options, parseEntity, SepiolaError } from '../base/mod.ts'
 import type { Endpoint, Env, TimerHandle } from '../env/mod.ts'
 import { createMessenger, type Dispatcher, type Message, type Messenger, type Session } from '../msg/mod.ts'
 import type { PaxosNode } from '../paxos/mod.ts'
@@ -12,12 +12,14 @@ import type { Entity } from './core/auth/entities.ts'
 import type { MonContext, MonPeer } from './core/common/service.ts'
 import type { Services } from './core/services.ts'
 import { DISK_REPORT, LowDisks } from './low-disks.ts'
+import { ManagerRunner, managerIdentity } from './manager/runner.ts'
+import type { ManagerProgram } from './manager/types.ts'
 import { MdsProbe } from './mds-probe.ts'
 import { Leadership } from './quorum/leadership.ts'
 import { Members } from './quorum/members.ts'
 import { type Changes, PaxosDriver } from './quorum/paxos-driver.ts'
 import { Dispatch } from './requests/dispatch.ts'
-import { LocalCommands, type Reply, reportRequest } from './requests/local-requests.ts'
+import { forwardedLog, LocalCommands, type Reply, reportRequest } from './requests/local-requests.ts'
 import { encodeMessage } from './requests/nested-messages.ts'
 import { Proposals } from './requests/proposals.ts'
 import { ClientSessions } from './sessions/client-sessions.ts'
@@ -34,6 +36,7 @@ const CLOSE_SESSIONS_AFTER_MS = 2000
 export interface MonitorParts extends OpenedStore {
   readonly env: Env
   readonly name: string
+  readonly manager?: ManagerProgram | undefined
   readonly options: Options
   readonly log: Logger
   readonly onFatal: (error: Error) => void
@@ -57,6 +60,7 @@ export class MonitorDaemon {
   readonly #subscriptions: Subscriptions
   #isPushScheduled = false
   readonly #mdsProbe: MdsProbe
+  readonly #manager: ManagerRunner
   readonly #clients: ClientSessions
   readonly #proposals: Proposals
   #ticker: TimerHandle | undefined
@@ -146,7 +150,9 @@ export class MonitorDaemon {
     )
     this.#dispatch = new Dispatch(this.#dispatchHost(), services.all, log)
     this.#localCommands = new LocalCommands(`${self}/${this.#messenger.nonce}/${Math.floor(env.clock.now())}`)
+    this.#manager = new ManagerRunner({ ...parts, localCommands: this.#localCommands, addr: () => this.addr, dispatch: this.#dispatch })
     this.#leadership = new Leadership({
+      manager: this.#manager,
       name: parts.name,
       clock: env.clock,
       node: this.#node,
@@ -199,7 +205,7 @@ export class MonitorDaemon {
   lookupKey(name: EntityName): (Entity & { secret: Uint8Array; pendingSecret?: Uint8Array | undefined }) | undefined {
     const parsed = parseEntity(name)
     if (parsed?.type === 'mon') return { key: this.#monSecret, secret: this.#monSecret, caps: { mon: 'allow *' } }
-    const found = this.#services.auth.entity(name)
+    const found = name === MANAGER_ENTITY ? managerIdentity(this.#monSecret) : this.#services.auth.entity(name)
     return found && { ...found, secret: found.key, pendingSecret: found.pendingKey }
   }
 
@@ -240,11 +246,12 @@ export class MonitorDaemon {
   async stop(): Promise<void> {
     if (this.#stopped) return
     this.#stopped = true
+    const managerStopped = this.#manager.deposed()
     this.#paxos.stop()
     this.#ticker?.cancel()
     this.#mdsProbe.close()
     this.#members.links.close()
-    await this.#messenger.close()
+    await Promise.all([this.#messenger.close(), managerStopped])
     await this.#store.close()
   }
 
@@ -350,13 +357,8 @@ export class MonitorDaemon {
 
   /** Sends a peon's cluster log entries to the leader. */
   #sendLog(): void {
-    const lines = this.#services.log.takeOutgoing()
-    if (lines.length === 0) return
-    const entries = lines.map(({ name, ...line }) => ({ who: name, ...line }))
-    const message = encodeMessage('ClusterLog', { entries, lastSeq: lines.at(-1)?.seq ?? 0 })
-    const leader = this.#node.leader
-    if (leader !== undefined)
-      this.#members.links.send(leader, 'MonForward', { tid: 0, from: `mon.${this.name}`, caps: { mon: 'allow *' }, ...message })
+    const forward = forwardedLog(this.name, this.#services.log.takeOutgoing())
+    if (forward && this.#node.leader !== undefined) this.#members.links.send(this.#node.leader, 'MonForward', forward)
   }
 
   #context(): MonContext {
@@ -466,6 +468,8 @@ export class MonitorDaemon {
       },
       context: () => this.#context(),
       answers: this.#services.answers,
+      managerCommands: this.#services.manager?.commands ?? [],
+      toManager: (...given) => this.#manager.run(...given),
       changed: (waiter) => {
         if (waiter) this.#proposals.wait(waiter)
         this.#proposals.soon()
@@ -485,7 +489,8 @@ export class MonitorDaemon {
           if (rank !== this.#node.config.rank) this.#toPeer(rank, 'MonRoute', { to, ...encoded }, data)
         }
       },
-      tickets: (requester, tid, services) => issueTickets(this.#env, this.#services, requester, { tid, services }, this.#options),
+      tickets: (who, tid, services) =>
+        issueTickets(this.#env, this.#services, who, this.lookupKey(who.name), { tid, services }, this.#options),
       versions: (topic) => this.#subscriptions.service(topic)?.versions?.(topic),
     }
   }

@@ -5,6 +5,7 @@ import type { Endpoint, Env } from '../env/mod.ts'
 import type { MonPlace } from './core/cluster/mon-addresses.ts'
 import type { Certify } from './core/machines/types.ts'
 import { createGrpcServer, type GrpcServer } from './grpc/mod.ts'
+import type { ManagerProgram } from './manager/types.ts'
 import { MonitorDaemon } from './monitor.ts'
 import type { Reply } from './requests/local-requests.ts'
 import { openMonitorStore } from './store/mkfs.ts'
@@ -28,6 +29,8 @@ export interface StartMonitorOptions {
   readonly tls?: { readonly cert: string | Uint8Array; readonly key: string | Uint8Array } | undefined
   /** Signs the certificates of machines that join. */
   readonly certify?: Certify | undefined
+  /** @internal The manager, which runs while this monitor leads. Without it, the commands for subvolumes and RBD tasks are unknown. */
+  readonly manager?: ManagerProgram | undefined
   /** Calls the health webhook. Without it, this monitor delivers no events. */
   readonly postJson?: PostJson | undefined
   /** Called after the monitor has stopped because of a disk failure, a broken invariant or its removal. The process must then exit. */
@@ -71,6 +74,7 @@ export async function startMonitor(options: StartMonitorOptions): Promise<Monito
     grpc: 'boolean',
     tls: 'object',
     certify: 'function',
+    manager: 'object',
     postJson: 'function',
     onFatal: 'function',
   })
@@ -90,7 +94,7 @@ export async function startMonitor(options: StartMonitorOptions): Promise<Monito
   }
   const opened = await openMonitorStore(options, onFatal)
   try {
-    daemon = new MonitorDaemon({ env, name, ...opened, options: options.options, log, onFatal })
+    daemon = new MonitorDaemon({ env, name, ...opened, manager: options.manager, options: options.options, log, onFatal })
     await daemon.start()
     const at = daemon.grpcAddr
     if (options.grpc && at) grpc = await createGrpcServer({ env, at, handlers: daemon, log, tls: options.tls })

@@ -1,6 +1,8 @@
-// The types of the machine protocol and of other commands' output, for programs that do not load the monitor itself.
+// The types of the machine protocol, of the manager's interface and of other commands' output, for programs that do not load the monitor itself.
 
 export type { WebhookStatus } from './core/health/webhook.ts'
 export type { DiskRow } from './core/machines/disk-row.ts'
 export * from './core/machines/types.ts'
+export * from './core/manager/types.ts'
 export type { RecoveryStatus } from './core/recovery/service.ts'
+export * from './manager/types.ts'

@@ -37,13 +37,13 @@ describe.skipIf(await lacks('ceph', 'rados', 'osdmaptool', 'monmaptool', 'crusht
   test('are held to their capabilities and keys', () => python('capabilities'))
   test('get their options, and register services', () => python('services'))
 
-  test('tell and ping one monitor, and hear that there is no manager', async () => {
+  test('tell and ping one monitor, and hear what the manager does not support', async () => {
     expect(JSON.parse(await ceph('tell mon.b mon_status'))).toMatchObject({ name: 'b', rank: 1 })
     expect(JSON.parse(await ceph('ping mon.c'))).toMatchObject({ mon_status: { name: 'c' } })
     expect(JSON.parse(await ceph('balancer status'))).toMatchObject({ active: true, mode: 'upmap' })
-    expect(await programs.run('ceph', ['crash', 'ls'])).toMatchObject({
+    expect(await programs.run('ceph', ['orch', 'ls'])).toMatchObject({
       code: 95,
-      stderr: expect.stringContaining('no manager daemon'),
+      stderr: expect.stringContaining('the manager does not support this'),
     })
   })
 

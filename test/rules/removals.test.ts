@@ -37,6 +37,7 @@ const exceptions: Readonly<Record<string, string>> = {
   'src/cli/fs/transfer.ts: has all of node:fs': '`fs get` writes the paths that the user names, as cp does',
   'src/env/node/vfs.ts: has all of node:fs': "it redirects a program's own calls to CephFS",
   'dashboard/server/commands/allowed.ts: removes a tree': 'it lists `fs rm -r`, a command for CephFS',
+  'src/mgr/volumes/purge.ts: removes a tree': 'it purges removed subvolumes inside CephFS, and touches no local path',
   ...Object.fromEntries(
     ['src/env/types.ts', 'src/env/node/disk/disk.ts', 'src/env/sim/disk.ts', 'src/env/sim/storage.ts']
       .concat('cluster/faults/injected.ts', 'cluster/faults/killable.ts')

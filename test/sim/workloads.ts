@@ -9,6 +9,7 @@ import { runFullDiskSeed } from './runs/full-disk.ts'
 import { runGrowSeed } from './runs/grow/run.ts'
 import { runLostPgsSeed } from './runs/lost-pgs.ts'
 import { runLostRecordsSeed } from './runs/lost-records.ts'
+import { runManagerSeed } from './runs/manager/run.ts'
 import { runMembershipSeed } from './runs/membership/run.ts'
 import { runMonitorRecoverySeed } from './runs/monitor-recovery.ts'
 import { runSeed } from './runs/objects.ts'
@@ -93,6 +94,7 @@ async function runOnce({ workload, seed, snapshots, plain, pgNum }: Job, log?: L
     backup: async () => counted((await import(BACKUP_RUN)).runBackupSeed, seed, common),
     migration: async () => counted((await import(MIGRATION_RUN)).runMigrationSeed, seed, common),
     upgrade: () => counted(runUpgradeSeed, seed, common),
+    manager: () => counted(runManagerSeed, seed, common),
     'ceph-objects': () => objects(seed, { ...ofObjects, ceph: true }),
     'ceph-erasure': () => objects(seed, { ...ofObjects, erasure: true, ceph: true }),
     'ceph-poolsnaps': () => poolSnaps(seed, { ...common, ceph: true }),

@@ -8,5 +8,8 @@ export const DAEMON_CAPS: Readonly<Record<'mon' | 'osd' | 'mds' | 'rgw', Readonl
   rgw: { mon: 'allow rw', osd: 'allow rwx' },
 }
 
+/** The manager's client name. Its key is derived from the monitors' secret, so it is not stored and no user can change it. */
+export const MANAGER_ENTITY = 'client.sepiola-manager'
+
 /** Returns the user name with which a machine that has joined the cluster authenticates to the monitors. */
 export const machineEntity = (name: string): string => `client.machine.${name}`

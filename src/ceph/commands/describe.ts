@@ -8,9 +8,12 @@ export interface Signature {
   readonly args: readonly string[]
   /** Whether `ceph --help` omits the command. */
   readonly isHidden?: boolean
+  /** Whether `ceph` sends the command to the manager. */
+  readonly isOfManager?: boolean
 }
 
 export const DESCRIBE = 'get_command_descriptions'
+const OF_MANAGER = 8
 const HIDDEN = 32
 
 function describeArgument(argument: string): object {
@@ -25,12 +28,12 @@ function describeArgument(argument: string): object {
 }
 
 export function describeCommands(signatures: readonly Signature[]): string {
-  const described = signatures.map(({ prefix, description, permission, args, isHidden }, i) => {
+  const described = signatures.map(({ prefix, description, permission, args, isHidden, isOfManager }, i) => {
     const words = prefix.split(' ')
     const sig = [...words, ...args.map(describeArgument)]
     return [
       `cmd${String(i).padStart(3, '0')}`,
-      { sig, help: description, module: words[0], perm: permission, flags: isHidden ? HIDDEN : 0 },
+      { sig, help: description, module: words[0], perm: permission, flags: (isHidden ? HIDDEN : 0) | (isOfManager ? OF_MANAGER : 0) },
     ]
   })
   return JSON.stringify(Object.fromEntries(described))

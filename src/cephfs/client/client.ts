@@ -82,7 +82,7 @@ export class FsClient {
 
   /** Opens the session and finds the root. */
   async start(root: string, signal?: AbortSignal): Promise<void> {
-    this.session.start()
+    this.session.start(root)
     await this.session.opened(signal)
     const { top, isReadable } = await this.#findTop(signal)
     this.inodes.root = top

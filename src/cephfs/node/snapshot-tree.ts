@@ -1,4 +1,4 @@
-// Reads the tree of a snapshot with all stored attributes, for backups. A directory takes one request for each page of entries.
+// Reads the tree of a snapshot with all stored attributes, for backups and clones. A directory takes one request for each page of entries.
 import { MdsOp } from '../../../proto/mod.ts'
 import type { Inode } from '../client/inode.ts'
 import { publicError } from './errors.ts'
@@ -25,6 +25,11 @@ export function snapshotTree(fs: FileSystem) {
     /** @param path names the directory in errors. */
     entriesOf: (directory: Inode, path: string) =>
       call(path, async () => (await Array.fromAsync(mount.client.names.list(directory))).flat()),
+    /** Returns the directory's snapshots, with the time at which each was taken. */
+    stampsOf: ({ ino }: Inode, path: string) =>
+      call(path, async () =>
+        (await mount.client.requests.send({ op: MdsOp.lsSnap, ino })).snaps.map(({ name, stamp }) => ({ name, stamp })),
+      ),
     /** Returns the names of the directory's current snapshots. A directory that has been removed has none. */
     snapshotsOf: ({ ino }: Inode): Promise<string[]> =>
       call('', () => mount.client.requests.send({ op: MdsOp.lsSnap, ino })).then(

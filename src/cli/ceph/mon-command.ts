@@ -7,10 +7,11 @@ import type { Globals } from '../common/globals.ts'
 import { takeFiles } from '../common/in-out-files.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
 import { findCommand, unsupportedCommand } from '../common/tool.ts'
+import { managerShapes } from './manager-commands.ts'
 import { cephTool } from './tool.ts'
 
 const SHOWS_UPGRADE = ['status', 'upgrade status', 'upgrade finalize']
-const PRINTS_SECRETS = /^(auth|config-key|fs authorize|machine token)\b/
+const PRINTS_SECRETS = /^(auth|config-key|fs (subvolume )?authorize|machine token)\b/
 
 export async function runMonCommand(argv: readonly string[], globals: Globals, io: CliIo, connect: Connect): Promise<number> {
   const { words, input, output } = takeFiles(argv)
@@ -22,7 +23,7 @@ export async function runMonCommand(argv: readonly string[], globals: Globals, i
     if (rgwWords.has(words[0] ?? '')) return (await import('../rgw/run.ts')).runRgw(argv, io, connect)
     throw (await import('./unknown-command.ts')).unknownTopLevelCommand(words)
   }
-  const parsed = parseCommandLine([...found.name.split(' '), ...found.args], monCommands)
+  const parsed = parseCommandLine([...found.name.split(' '), ...found.args], [...monCommands, ...managerShapes])
   if ('error' in parsed) throw new UsageError(parsed.error)
   if (parsed.args['block'] === true) throw new UsageError("--block is not supported; run 'sepiola -w' to see when the scrub finishes")
   const data = input === undefined ? undefined : await io.readFile(input)

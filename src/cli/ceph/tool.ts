@@ -2,6 +2,7 @@
 // commands.
 import { monCommands, unsupportedCommandHints } from '../../mon/mod.ts'
 import type { Tool } from '../common/tool.ts'
+import { managerHelp } from './manager-commands.ts'
 
 const shown = (argument: string): string => {
   const name = argument.replace(/[?*]$/, '').toUpperCase()
@@ -124,6 +125,8 @@ const words: Readonly<Record<string, string>> = {
   ),
   ...forCommands(commandsOf('osd erasure-code-profile', 'set get rm'), 'NAME', 'the name of the profile'),
   ...forCommands(commandsOf('osd blocklist range', 'add rm'), 'ADDR', 'a network in CIDR notation, such as 10.0.0.0/24'),
+  'mgr metadata WHO': 'the name of a manager, which is that of its monitor',
+  MODULE: "a module, as shown by 'mgr module ls'",
   'osd crush add-bucket NAME': 'the name of the new CRUSH bucket',
   ...forCommands(commandsOf('balancer', 'eval eval-verbose'), 'OPTION', 'a pool name, to consider only the disks that it can use'),
   'balancer mode MODE': 'upmap to move single placement groups, or none',
@@ -188,13 +191,14 @@ export const cephTool: Tool = {
   name: '',
   usages: Object.fromEntries([
     ...monCommands.map(({ prefix, args }) => [prefix, ['sepiola', prefix, ...args.map(shown)].join(' ')]),
+    ...managerHelp.commands.map(({ prefix, usage }) => [prefix, usage]),
     ...Object.entries(toDaemons).map(([name, [usage]]) => [name, usage]),
   ]),
   does: Object.fromEntries([
-    ...monCommands.map(({ prefix, description }) => [prefix, description]),
+    ...[...monCommands, ...managerHelp.commands].map(({ prefix, description }) => [prefix, description]),
     ...Object.entries(toDaemons).map(([name, [, does]]) => [name, does]),
   ]),
   aliases: { 'osd blacklist': 'osd blocklist' },
-  words,
+  words: { ...managerHelp.words, ...words },
   instead: unsupportedCommandHints,
 }

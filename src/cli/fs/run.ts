@@ -130,8 +130,8 @@ export async function runFs(argv: string[], globals: Globals, io: CliIo, connect
   if (argv[0] === 'scrub') return (await import('../ceph/tell/run.ts')).tellRank(argv, io, connect)
   if (argv[0] === 'serve') return (await import('./serve.ts')).runServe(argv.slice(1), globals, io, connect)
   if (!isFileCommand(argv)) {
-    const { monCommands } = await import('../../mon/mod.ts')
-    if (!monCommands.some(({ prefix }) => prefix.startsWith('fs ') && prefix.split(' ')[1] === argv[0]))
+    const { cephTool } = await import('../ceph/tool.ts')
+    if (!Object.keys(cephTool.usages).some((prefix) => prefix.startsWith('fs ') && prefix.split(' ')[1] === argv[0]))
       throw (await import('../ceph/unknown-command.ts')).unknownTopLevelCommand(
         ['fs', ...argv],
         Object.keys(fsTool.usages).map((name) => `fs ${name}`),

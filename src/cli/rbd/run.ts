@@ -10,6 +10,7 @@ const images = () => import('./images.ts')
 const snapshots = () => import('./snapshots.ts')
 const streams = () => import('./streams.ts')
 const trash = () => import('./trash.ts')
+const schedules = () => import('./purge-schedules.ts')
 const pools = () => import('./pools.ts')
 const settings = () => import('./settings.ts')
 
@@ -46,6 +47,10 @@ const handlers: Readonly<Record<Verb, () => Promise<Handler>>> = {
   'trash restore': async () => (await trash()).trashRestore,
   'trash rm': async () => (await trash()).trashRemove,
   'trash purge': async () => (await trash()).trashPurge,
+  'trash purge schedule add': async () => (await schedules()).scheduleAdd,
+  'trash purge schedule rm': async () => (await schedules()).scheduleRemove,
+  'trash purge schedule ls': async () => (await schedules()).scheduleList,
+  'trash purge schedule status': async () => (await schedules()).scheduleStatus,
   'image-meta ls': async () => (await settings()).metaList,
   'image-meta get': async () => (await settings()).metaGet,
   'image-meta set': async () => (await settings()).metaSet,

@@ -14,10 +14,10 @@ import {
 import type { Endpoint } from '../../env/mod.ts'
 import { MonMap } from '../../maps/mod.ts'
 import { openTicket, sealTicket, type TicketContents } from '../../msg/mod.ts'
+import { MANAGER_NONCE } from '../core/manager/mgrmap.ts'
 import type { Services } from '../core/services.ts'
 import type { ClientSessions } from '../sessions/client-sessions.ts'
 import { CephClients } from './clients.ts'
-import { MANAGER_NONCE } from './manager.ts'
 
 type ListenerDependencies = Pick<CephListenerOptions, 'env' | 'options' | 'log'> & {
   readonly services: Services

@@ -1,15 +1,14 @@
-// A stand-in for Ceph's manager, without which librados would wait indefinitely. Each monitor advertises itself as the manager to its own
-// clients. It runs their manager commands as monitor commands, and adds the services that they register to the ServiceMap.
+// A Ceph client's session with the manager. Each monitor advertises itself as the manager to its own clients, so a change of leader does not
+// interrupt them. It dispatches their commands like monitor commands, and adds the services that they register to the ServiceMap.
 import type { pb } from '../../../proto/mod.ts'
 import { decode } from '../../ceph/encoding/mod.ts'
 import { type CephMessage, COMMAND, COMMAND_REPLY, MGR_CLOSE, MGR_CONFIGURE, MGR_OPEN, MGR_REPORT } from '../../ceph/mod.ts'
 import type { Clock } from '../../env/mod.ts'
 import { instanceString } from '../../maps/mod.ts'
+import { MANAGER_REQUEST } from '../core/manager/access.ts'
 import type { CephCommands } from './commands/run.ts'
 import type { Link } from './link.ts'
 
-/** The manager's address is the monitor's address with this nonce. The listener uses the nonce to determine which one a client dialled. */
-export const MANAGER_NONCE = 1
 const REPORT_SECONDS = 5
 /** A priority threshold above that of every counter, because the monitor does not use client counters. */
 const NO_COUNTERS = 11
@@ -40,7 +39,7 @@ export class ManagerSession {
   }
 
   #command({ tid, front, data }: CephMessage): void {
-    this.#commands.run(this.#link, decode(COMMAND.front, front).parts, { id: `mgr.${tid}`, data }, ({ rc, outs, out }) =>
+    this.#commands.run(this.#link, decode(COMMAND.front, front).parts, { id: `${MANAGER_REQUEST}${tid}`, data }, ({ rc, outs, out }) =>
       this.#link.toClient(COMMAND_REPLY, tid, { result: rc, text: outs }, out),
     )
   }

@@ -23,6 +23,8 @@ import { statusCommands } from './commands/status.ts'
 import { versionCommands } from './commands/versions.ts'
 import { FsMapService } from './fsmap/service.ts'
 import { HealthService } from './health/service.ts'
+import { MgrMap } from './manager/mgrmap.ts'
+import type { ManagerDescription } from './manager/types.ts'
 import { OsdMapService } from './osdmap/service.ts'
 import { PgMapService } from './pgmap/service.ts'
 import { Upgrades } from './upgrade/commands.ts'
@@ -35,9 +37,11 @@ export interface MapServices {
   readonly servicemap: ServiceMapService
   readonly monmeta: MonMetaService
   readonly upgrades: Upgrades
+  readonly mgrmap: MgrMap
 }
 
-export function createMapServices(): MapServices {
+export function createMapServices(manager?: ManagerDescription): MapServices {
+  const mgrmap = new MgrMap(manager)
   const pgmap = new PgMapService()
   const osdmap = new OsdMapService(pgmap)
   const fsmap = new FsMapService(osdmap)
@@ -60,12 +64,17 @@ export function createMapServices(): MapServices {
     repeerCommand(osdmap),
   ]
   pgmap.commands = [
-    ...statusCommands({ osdmap, pgmap, fsmap, health, servicemap, upgrades }),
+    ...statusCommands({ osdmap, pgmap, fsmap, health, servicemap, upgrades, mgrmap }),
     ...pgCommands(osdmap, pgmap),
     ...scrubCommands(osdmap),
   ]
   fsmap.commands = [...fsCommands(fsmap, osdmap, pgmap), ...mdsCommands(fsmap)]
-  monmeta.commands = [...versionCommands({ monmeta, osdmap, fsmap, servicemap }), ...daemonSafetyCommands(fsmap), ...upgrades.commands]
+  monmeta.commands = [
+    ...versionCommands({ monmeta, osdmap, fsmap, servicemap }),
+    ...daemonSafetyCommands(fsmap),
+    ...upgrades.commands,
+    ...mgrmap.commands,
+  ]
   osdmap.poolUser = (id) => fsmap.userOf(id)?.name
-  return { osdmap, pgmap, fsmap, health, servicemap, monmeta, upgrades }
+  return { osdmap, pgmap, fsmap, health, servicemap, monmeta, upgrades, mgrmap }
 }

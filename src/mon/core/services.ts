@@ -6,7 +6,7 @@ import { type AuthService, createAuthService } from './auth/service.ts'
 import { BalancerService } from './balancer/service.ts'
 import { CommandResultService } from './cluster/command-results.ts'
 import { type ConfigService, createConfigService } from './cluster/config.ts'
-import { createConfigKeyService } from './cluster/config-key.ts'
+import { type ConfigKeyService, createConfigKeyService } from './cluster/config-key.ts'
 import { createLogService, type LogService } from './cluster/log.ts'
 import type { MonMapRecord, SeatedPlace } from './cluster/mon-addresses.ts'
 import { createMonMapService, type MonMapService } from './cluster/monmap.ts'
@@ -17,6 +17,7 @@ import type { Command, MonService } from './common/service.ts'
 import { WebhookService } from './health/webhook.ts'
 import { createMachineService, type MachineService } from './machines/service.ts'
 import type { Certify } from './machines/types.ts'
+import type { ManagerDescription } from './manager/types.ts'
 import { createMapServices, type MapServices } from './map-services.ts'
 import { RecoveryService } from './recovery/service.ts'
 
@@ -27,6 +28,7 @@ export interface ServiceSeeds {
   readonly config: Readonly<Record<string, string | number | boolean>>
   readonly codec: KeyringCodec
   readonly certify?: Certify | undefined
+  readonly manager?: ManagerDescription | undefined
 }
 export interface Services extends MapServices {
   readonly all: readonly MonService[]
@@ -34,6 +36,8 @@ export interface Services extends MapServices {
   readonly monmap: MonMapService
   readonly auth: AuthService
   readonly config: ConfigService
+  readonly configKey: ConfigKeyService
+  readonly manager: ManagerDescription | undefined
   readonly answers: CommandResultService
   readonly log: LogService
   readonly machines: MachineService
@@ -49,7 +53,7 @@ export function createServices(seeds: ServiceSeeds): Services {
   const configKey = createConfigKeyService()
   const answers = new CommandResultService(format)
   const log = createLogService()
-  const maps = createMapServices()
+  const maps = createMapServices(seeds.manager)
   const removeKey = auth.commands?.find(({ prefix }) => prefix === 'auth rm')
   maps.osdmap.forgetKey = (entity, context) => {
     removeKey?.run({ args: { prefix: 'auth rm', entity }, data: new Uint8Array(0), who: 'mon.' }, context)
@@ -97,5 +101,19 @@ export function createServices(seeds: ServiceSeeds): Services {
     answers,
     log,
   ]
-  return { all, commands: commands(), ...maps, monmap, auth, config, answers, log, machines, recovery, webhook }
+  return {
+    all,
+    commands: commands(),
+    ...maps,
+    monmap,
+    auth,
+    config,
+    configKey,
+    manager: seeds.manager,
+    answers,
+    log,
+    machines,
+    recovery,
+    webhook,
+  }
 }

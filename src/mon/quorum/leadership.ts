@@ -21,6 +21,7 @@ export interface LeadershipHost {
   sendMemory(rank: number, service: string, state: Uint8Array): void
   /** Called when the leader changes, to requeue forwarded requests. */
   requestsLostLeader(): void
+  readonly manager: { elected(): void; deposed(): unknown }
 }
 
 export class Leadership {
@@ -101,12 +102,14 @@ export class Leadership {
     }
     context.clog('info', `mon.${name} is new leader, mons ${this.#host.quorum().join(',')} in quorum (ranks ${node.quorum.join(',')})`)
     proposals.soon()
+    this.#host.manager.elected()
   }
 
   #end(): void {
     this.#epoch = undefined
     const context = this.#host.context()
     const failed = this.#host.proposals.end()
+    this.#host.manager.deposed()
     for (const service of this.#host.services) service.onDeposed?.(context)
     for (const waiter of failed) waiter.failed()
   }

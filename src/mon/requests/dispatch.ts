@@ -22,6 +22,8 @@ import { auditedCommand } from '../core/cluster/audit.ts'
 import type { CommandId, CommandResultService } from '../core/cluster/command-results.ts'
 import { checkArguments } from '../core/common/command-line.ts'
 import type { Command, CommandRequest, CommandResult, DaemonMessage, DaemonReply, MonContext, MonService } from '../core/common/service.ts'
+import { isToManager, mgrVerdict, permittedRequest } from '../core/manager/access.ts'
+import type { ManagerCommand, ManagerReply, ManagerRequest } from '../core/manager/types.ts'
 import { decodeMessage, encodeMessage } from './nested-messages.ts'
 import type { Waiter } from './proposals.ts'
 import { tellCommands } from './tell-commands.ts'
@@ -54,6 +56,9 @@ export interface DispatchHost {
   /** True on the leader if its lease is valid and no round is in progress. */
   readonly isWriteable: boolean
   readonly answers: Pick<CommandResultService, 'once'>
+  readonly managerCommands: readonly ManagerCommand[]
+  /** Leader only. Calls `done` with the manager's reply, or `interrupted` if the term ends first. */
+  toManager(request: ManagerRequest, id: string | undefined, done: (reply: ManagerReply) => void, interrupted: () => void): void
   context(): MonContext
   /** Schedules a proposal of any pending changes. `waiter` is notified when they are committed, or when the term ends first. */
   changed(waiter?: Waiter): void
@@ -331,13 +336,16 @@ export class Dispatch {
       return
     }
     const command = (tell ? this.#own : this.#commands).get(args.prefix)
+    const ofManager = command || tell ? undefined : this.#host.managerCommands.find(({ prefix }) => prefix === args.prefix)
+    if (ofManager) return void this.#managerCommand(request, body, ofManager, args)
     if (!command) {
       refuse('EINVAL', `command not known: '${args.prefix}'`)
       return
     }
     const caps = parseMonCaps(requester.caps['mon'])
     const isOpen = (): boolean => command.isOpenTo?.(new OsdCaps(requester.caps['osd'] ?? ''), args, requester.host) === true
-    if (!caps || !(mayRun(caps, command, { args, host: requester.host, who: requester.name }) || isOpen())) {
+    const verdict = tell ? undefined : mgrVerdict(requester, args, command.permission, isToManager(body.cephRequest))
+    if (!caps || !(verdict ?? (mayRun(caps, command, { args, host: requester.host, who: requester.name }) || isOpen()))) {
       refuse('EACCES', `access denied: ${requester.name} does not have permission to run '${command.prefix}'`)
       return
     }
@@ -380,6 +388,25 @@ export class Dispatch {
       answer()
       if (this.#host.isLeader) this.#host.changed()
     }
+  }
+
+  /** The manager runs with the leader. A command that a change of leader interrupts is run again by the next manager. */
+  #managerCommand(request: Request, body: pb.MonCommand, command: ManagerCommand, args: CommandRequest['args']): void {
+    const { requester } = request
+    const permitted = permittedRequest(requester, command, args, isToManager(body.cephRequest))
+    if (!permitted) {
+      const outs = `access denied: does your client key have mgr caps? ${requester.name} does not have permission to run '${command.prefix}'`
+      return void this.#reply(requester, body.tid, { rc: negativeErrno('EACCES'), outs, out: '' })
+    }
+    if (this.#host.isInQuorum && !this.#host.isLeader) return void this.#forward(request)
+    if (!this.#host.isWriteable) return void this.#wait(request)
+    const id = command.permission === 'rw' ? commandId(requester.name, body, command.prefix)?.request : undefined
+    const done = (reply: ManagerReply): void => {
+      if (command.permission === 'rw' && reply.rc === 0)
+        this.#host.context().clog('info', `from='${requester.name}' cmd=${auditedCommand(args)}: finished`, 'audit')
+      this.#reply(requester, body.tid, reply)
+    }
+    this.#host.toManager(permitted, id, done, () => this.#retry(request))
   }
 }
 

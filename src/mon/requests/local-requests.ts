@@ -1,6 +1,7 @@
 // Requests without a session: commands issued in this process, and reports that the monitor itself generates.
 import { pb } from '../../../proto/mod.ts'
 import { EMPTY_BYTES, entity } from '../../base/mod.ts'
+import type { LogService } from '../core/cluster/log.ts'
 import type { Request, Requester } from './dispatch.ts'
 import { decodeMessage, encodeMessage } from './nested-messages.ts'
 
@@ -21,7 +22,14 @@ export class LocalCommands {
     this.#session = session
   }
 
-  request(from: Pick<Requester, 'name' | 'caps' | 'host'>, args: object, data: Uint8Array, settle: (reply: Reply) => void): Request {
+  /** @param isWithdrawn once it returns true, the command is dropped unless it has already run. */
+  request(
+    from: Pick<Requester, 'name' | 'caps' | 'host'>,
+    args: object,
+    data: Uint8Array,
+    settle: (reply: Reply) => void,
+    isWithdrawn = (): boolean => false,
+  ): Request {
     const cmd = JSON.stringify(args)
     const tid = ++this.#lastTid
     const [oldestTid = tid] = this.#unanswered.add(tid)
@@ -30,7 +38,9 @@ export class LocalCommands {
       nonce: 0,
       secret: undefined,
       isLocal: true,
-      closed: false,
+      get closed() {
+        return isWithdrawn()
+      },
       send: (type, body, bytes = EMPTY_BYTES) => {
         if (type !== 'MonCommandReply') return
         const { rc = 0, outs = '' } = body as { rc?: number; outs?: string }
@@ -64,4 +74,12 @@ export function reportRequest(
     done: () => {},
   }
   return message && { requester, message }
+}
+
+/** Returns the body of the MonForward that takes a peon's cluster log entries to the leader, or undefined if there are none. */
+export function forwardedLog(mon: string, lines: ReturnType<LogService['takeOutgoing']>): object | undefined {
+  if (lines.length === 0) return undefined
+  const entries = lines.map(({ name, ...line }) => ({ who: name, ...line }))
+  const message = encodeMessage('ClusterLog', { entries, lastSeq: lines.at(-1)?.seq ?? 0 })
+  return { tid: 0, from: `mon.${mon}`, caps: { mon: 'allow *' }, ...message }
 }

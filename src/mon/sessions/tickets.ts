@@ -5,6 +5,7 @@ import { type EntityName, globalIdOf, type Options, parseEntity } from '../../ba
 import type { Env } from '../../env/mod.ts'
 import { generateKey, sealFor, sealTicket } from '../../msg/mod.ts'
 import { mayReport, parseMonCaps } from '../core/auth/caps.ts'
+import type { Entity } from '../core/auth/entities.ts'
 import { TICKET_SERVICES } from '../core/auth/service.ts'
 import type { Services } from '../core/services.ts'
 
@@ -13,12 +14,12 @@ export function issueTickets(
   env: Env,
   { auth, monmap }: Pick<Services, 'auth' | 'monmap'>,
   who: { name: EntityName; nonce: number; host: string | undefined; secret: Uint8Array | undefined },
+  entity: Entity | undefined,
   request: { tid: number; services: readonly string[] },
   options: Options,
 ): object | undefined {
   const ttlMs = options.get('auth_service_ticket_ttl_ms')
-  const entity = auth.entity(who.name)
-  if (!entity) return { tid: request.tid, rc: -13, tickets: [], globalId: 0 }
+  if (!entity || who.name.startsWith('mon.')) return { tid: request.tid, rc: -13, tickets: [], globalId: 0 }
   const globalId = globalIdOf(who.name, who.nonce)
   const expiresMs = env.clock.now() + ttlMs
   const key = who.secret ?? entity.key // the key it authenticated with, because it may not have its new key yet

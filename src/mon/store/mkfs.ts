@@ -18,6 +18,7 @@ import { openWithReserve } from '../../store/mod.ts'
 import { newSeat } from '../core/cluster/membership.ts'
 import { applicablePlaces, type MonPlace } from '../core/cluster/mon-addresses.ts'
 import type { Certify } from '../core/machines/types.ts'
+import type { ManagerDescription } from '../core/manager/types.ts'
 import { createServices, type Services } from '../core/services.ts'
 import { lostPromisesEntry, MON_PREFIX, MonStore, seatEntry, storePath } from './store.ts'
 import { MonVolume } from './volume.ts'
@@ -144,6 +145,7 @@ export async function openMonitorStore(
     options: Options
     places?: readonly MonPlace[] | undefined
     certify?: Certify | undefined
+    manager?: ManagerDescription | undefined
   },
   onFatal: (error: Error) => void,
 ): Promise<OpenedStore> {
@@ -187,6 +189,7 @@ export async function openMonitorStore(
       monmap,
       places: applicablePlaces(newest, options.places ?? [], { name, seat }),
       certify: options.certify,
+      manager: options.manager,
       keyring,
       config,
       codec: { parse: parseKeyring, format: formatKeyring, formatKey, cephKeyOf },

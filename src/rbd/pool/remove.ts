@@ -33,8 +33,13 @@ export async function removeImage(io: IoCtx, name: string, options: LongCallOpti
     await releaseName(io, name)
     return
   }
+  await removeImageWithId(io, name, id, options)
+}
+
+/** Removes the image with this id. If another image has taken the name after an interrupted removal, that image keeps it. */
+export async function removeImageWithId(io: IoCtx, name: string, id: string, options: LongCallOptions): Promise<void> {
   await removeById(io, name, id, options)
-  await releaseName(io, name)
+  if ((await lookUpId(io, name)) === id) await releaseName(io, name)
   await removeFromDirectory(io, name, id)
 }
 

@@ -25,6 +25,7 @@ const SERVICES = [
   'src/rbd',
   'src/rgw',
   'src/cephfs',
+  'src/mgr',
 ]
 const FRONT_END = [...SERVICES, 'src/locate', 'src/backup', 'src/migrate', 'src/lab-contract', 'cluster']
 
@@ -59,7 +60,14 @@ export const modules: Readonly<Record<string, Module>> = {
   'src/datadir': { imports: ['src/base', 'src/env', 'src/msg', 'src/store'], publicFiles: 'all' },
   'src/mon': {
     imports: [...COMMON, 'src/paxos', 'src/maps', 'src/msg', 'src/ceph', 'src/store'],
-    publicFiles: ['types.ts', 'upgrade.ts', 'core/machines/disk-row.ts', 'requests/nested-messages.ts', 'store/recover.ts'],
+    publicFiles: [
+      'types.ts',
+      'upgrade.ts',
+      'core/common/text.ts',
+      'core/machines/disk-row.ts',
+      'requests/nested-messages.ts',
+      'store/recover.ts',
+    ],
   },
   'src/osd': { imports: [...COMMON, ...MAPS, 'src/msg', 'src/ceph', 'src/store'], publicFiles: ['pg/pg.ts'] },
   'src/librados': {
@@ -67,7 +75,10 @@ export const modules: Readonly<Record<string, Module>> = {
     publicFiles: ['types.ts', 'objecter/cookies.ts', 'pool/stream-reader.ts'],
   },
   'src/mds': { imports: [...COMMON, 'src/ceph', 'src/librados', 'src/maps', 'src/msg'] },
-  'src/rbd': { imports: [...COMMON, 'src/ceph', 'src/librados'], publicFiles: ['pool/rename.ts', 'pool/snapshot-objects.ts'] },
+  'src/rbd': {
+    imports: [...COMMON, 'src/ceph', 'src/librados'],
+    publicFiles: ['pool/remove.ts', 'pool/rename.ts', 'pool/snapshot-objects.ts', 'records/directory.ts', 'records/trash.ts'],
+  },
   'src/rgw': {
     imports: [...COMMON, 'src/librados'],
     publicFiles: [
@@ -93,6 +104,7 @@ export const modules: Readonly<Record<string, Module>> = {
     imports: [...COMMON, 'src/librados', 'src/maps', 'src/msg'],
     publicFiles: ['node/snapshot-tree.ts', 'sftp/mod.ts', 'sftp/files.ts', 'sftp/text.ts', 'unmount-on-abort.ts'],
   },
+  'src/mgr': { imports: [...COMMON, 'src/librados', 'src/maps', 'src/mon', 'src/rbd', 'src/cephfs'] },
   'src/locate': { imports: SERVICES },
   'src/backup': { imports: SERVICES, publicFiles: ['status.ts', 'status-type.ts'] },
   'src/migrate': { imports: [...COMMON, 'src/librados', 'src/rgw'] },

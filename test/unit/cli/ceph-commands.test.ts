@@ -48,19 +48,16 @@ test('no hint hides a command, and every hint names a next step', () => {
 
 describe('typed as they are', () => {
   test.each<[line: string, code: number, said: RegExp]>([
-    ['orch ls', 95, /this cluster has no manager daemon; use 'sepiola cluster' to list/],
-    ['mgr module enable dashboard', 95, /this cluster has no manager daemon/],
+    ['orch ls', 95, /the manager does not support this; use 'sepiola cluster' to list/],
+    ['mgr fail', 95, /moves with the leading monitor/],
+    ['crash info x', 95, /its log/],
+    ['device info x', 95, /osd metadata/],
     ['balancer optimize plan', 95, /sepiola balancer on/],
-    ['crash ls', 95, /its log/],
-    ['device ls', 95, /osd metadata/],
-    ['features', 95, /sepiola versions/],
     ['mon add disallowed_leader a', 95, /election strategy cannot be changed/],
-    ['osd status', 95, /sepiola osd df/],
     ['osd tier add a b', 95, /cache tiers are not supported/],
     ['progress clear', 95, /cleared automatically/],
     ['pg dump_json', 95, /sepiola pg dump --format json/],
-    ['fs subvolume ls cephfs', 95, /fs mkdir/],
-    ['fs volume info cephfs', 95, /fs status/],
+    ['fs subvolume charmap get cephfs a', 95, /case-sensitive/],
     ['tell osd.0 heap stats', 95, /memory/],
     ['tell osd.0 perf dmp', 2, /did you mean 'tell osd.N perf dump'/],
     ['daemon osd.0 cache drop', 95, /caches are small/],
@@ -72,6 +69,8 @@ describe('typed as they are', () => {
     // As far as a stopped cluster lets them.
     ['osd blacklist ls', 1, /no cluster in/],
     ['tell osd.0 injectargs --osd-max-backfills 3', 1, /no cluster in/],
+    ['fs subvolume rm cephfs a --force --group-name g', 1, /no cluster in/],
+    ['rbd task list', 2, /no cluster in/],
     ['-s', 1, /no cluster in/],
     ['--connect-timeout 5 -f json-pretty osd tree', 1, /no cluster in/],
   ])('%s', async (line, code, said) => {

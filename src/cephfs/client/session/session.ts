@@ -41,6 +41,7 @@ export class MdsSession {
   #state: State = 'waiting'
   #everOpen = false
   /** An MDS may have opened a session for this client. Its successor then expects a reconnect, and evicts the client without one. */
+  #root = '/'
   #mayHaveSession = false
   #dead: Errno | undefined
   #clientId = 0
@@ -77,7 +78,9 @@ export class MdsSession {
     this.#forgetExit = port.env.processes?.onExit(() => this.#closeOnExit())
   }
 
-  start(): void {
+  /** @param root the mounted directory, which `session ls` shows. */
+  start(root = '/'): void {
+    this.#root = root
     this.#waits = new WaitReporter(this.#port, () => this.#blockedBy())
     this.#unsubscribe = this.#port.subscribeFsMap((map) => this.#takeMap(map))
     if (this.#dead) this.#unsubscribe()
@@ -304,7 +307,7 @@ export class MdsSession {
         op: SessionOp.requestOpen,
         radosAddr,
         fs: this.#map?.fs(this.#fscid)?.name ?? '',
-        metadata: { entity_id: name, client: 'sepiola', ...processMetadata(this.#port.env) },
+        metadata: { entity_id: name, client: 'sepiola', root: this.#root, ...processMetadata(this.#port.env) },
       })
     }
   }

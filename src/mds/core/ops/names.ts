@@ -1,6 +1,6 @@
 // The operations that add, remove or move links: unlink, rmdir, link and rename.
 import { Cap, pb } from '../../../../proto/mod.ts'
-import { MdsMay } from '../../../base/mod.ts'
+import { MANAGER_ENTITY, MdsMay } from '../../../base/mod.ts'
 import { pathOf } from '../clients/access.ts'
 import { hasCephHolder } from '../clients/cap-rules.ts'
 import { ROOT_FRAG } from '../format/frag.ts'
@@ -205,7 +205,9 @@ export function rename(request: Request): void {
   }
   if (to.parent.data.nlink === 0 || to.parent.parent === core.stray) throw new MdsError('ENOENT')
   request.mayChange(to.parent)
-  checkSameSubvolume(from.parent, to.parent)
+  // The manager must be able to record the state of a subvolume, and to remove it, when a quota is used up.
+  const isManager = request.session.peer === MANAGER_ENTITY
+  if (!isManager) checkSameSubvolume(from.parent, to.parent)
   if (to.inode) {
     checkSticky(request, to.parent, to.inode)
     if (!exchange) {
@@ -216,7 +218,7 @@ export function rename(request: Request): void {
   }
   if (from.parent !== to.parent && !exchange) {
     const { rfiles, rsubdirs, rbytes } = moved.isDir ? moved.data.rstat : { rfiles: 1, rsubdirs: 0, rbytes: moved.data.size }
-    if (!shareQuota(from.parent, to.parent)) checkQuota(request, to.parent, rfiles + rsubdirs, rbytes)
+    if (!shareQuota(from.parent, to.parent) && !isManager) checkQuota(request, to.parent, rfiles + rsubdirs, rbytes)
   }
   request.demand([
     [from.parent, Cap.fileShared],

@@ -18,6 +18,7 @@ import { tellCommands } from '../../requests/tell-commands.ts'
 import type { Link, LinkCommand } from '../link.ts'
 import { ALIASES, ownArguments } from './arguments.ts'
 import { signatureOf } from './signatures.ts'
+import { withCephVersions } from './versions.ts'
 
 /** In Ceph the manager queries the daemons for these commands. Here only the `sepiola` program implements them. */
 const CLI_ONLY_COMMANDS = [
@@ -28,13 +29,14 @@ const CLI_ONLY_COMMANDS = [
 /** Hints for unsupported commands, longest prefix first. */
 const ADVICE = [
   ...Object.entries(unsupportedCommandHints),
-  // The Kubernetes CSI driver matches "No handler found" and then does the work itself.
-  [
-    'rbd',
-    'No handler found: this cluster has no manager daemon for RBD tasks, schedules and performance statistics; run the rbd command directly or from cron',
-  ] as const,
+  // The Kubernetes CSI driver matches "No handler found".
+  ...Object.entries({
+    'rbd mirror': 'images cannot be mirrored, so there are no schedules of mirror snapshots',
+    'rbd perf': "there are no statistics for each image; use 'osd pool stats' for those of each pool",
+    'rbd task add migration': "migrations cannot run as tasks; run 'rbd migration' directly",
+  }).map(([words, why]) => [words, `No handler found: ${why}`] as const),
   ...CLI_ONLY_COMMANDS.map(
-    (words) => [words, `this cluster has no manager daemon; run 'sepiola ${words}' instead, which queries the daemons directly`] as const,
+    (words) => [words, `the manager does not query daemons; run 'sepiola ${words}' instead, which queries the daemons directly`] as const,
   ),
 ].sort(([a], [b]) => b.length - a.length)
 
@@ -42,24 +44,29 @@ const NEWLINE = utf8('\n')
 
 export class CephCommands {
   readonly #services: Services
+  readonly #ofManager: readonly Signature[]
   #descriptions: Uint8Array | undefined
 
   constructor(services: Services) {
     this.#services = services
+    this.#ofManager = (services.manager?.commands ?? []).map((command) => ({ ...command, isOfManager: true }))
   }
 
   run(link: Link, parts: readonly string[], request: Omit<LinkCommand, 'args'>, then: (reply: Reply) => void): void {
     const { tell = false } = request
     let args: CommandArguments
     try {
-      args = tell ? parseCommand(parts) : this.#checked(ownArguments(parseCommand(parts)))
+      args = parseCommand(parts)
+      // The manager takes Ceph's arguments as they are, and checks them itself.
+      if (!tell && !this.#ofManager.some(({ prefix }) => prefix === args.prefix)) args = this.#checked(ownArguments(args))
     } catch (error) {
       if (!(error instanceof SepiolaError)) throw error
       then({ rc: negativeErrno(error.code), outs: error.message, out: EMPTY_BYTES })
       return
     }
     if (args.prefix === DESCRIBE) then({ rc: 0, outs: '', out: this.#describe(tell) })
-    else link.command({ ...request, args }, (reply) => then({ ...reply, out: outputOf(args, tell, reply.out) }))
+    else
+      link.command({ ...request, args }, (reply) => then({ ...reply, out: outputOf(args, tell, withCephVersions(args.prefix, reply.out)) }))
   }
 
   /** @throws SepiolaError EOPNOTSUPP for a command or argument that only Ceph supports. */
@@ -76,7 +83,7 @@ export class CephCommands {
 
   #describe(tell: boolean): Uint8Array {
     if (tell) return utf8(describeCommands(tellCommands(this.#services.all, () => [])))
-    this.#descriptions ??= utf8(describeCommands(allSignatures(this.#services.commands)))
+    this.#descriptions ??= utf8(describeCommands([...allSignatures(this.#services.commands), ...this.#ofManager]))
     return this.#descriptions
   }
 }

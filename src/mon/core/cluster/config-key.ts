@@ -10,7 +10,12 @@ const VALUE_BYTES_MAX = 64 << 10
 const KEYS_MAX = 10_000
 const PREFIX = 'config-key'
 
-export function createConfigKeyService(): MonService {
+export interface ConfigKeyService extends MonService {
+  /** Whether a committed key begins with `prefix`. */
+  hasKeysUnder(prefix: string): boolean
+}
+
+export function createConfigKeyService(): ConfigKeyService {
   const values = new Map<string, Uint8Array>()
   let version = 0
   /** An undefined value marks a removal. */
@@ -65,6 +70,7 @@ export function createConfigKeyService(): MonService {
   })
   return {
     name: PREFIX,
+    hasKeysUnder: (prefix) => values.keys().some((key) => key.startsWith(prefix)),
     commands: [
       command('set', ['key', 'val?'], 'rw', 'set <key> to <val>, or to the contents of a file (-i FILE)', set),
       command('put', ['key', 'val?'], 'rw', "alias of 'config-key set'", set),

@@ -149,6 +149,15 @@ export class ServiceMapService implements MonService {
       })
     return { epoch: this.#epoch, modified: stamp(this.#modifiedMs), services: Object.fromEntries(services) }
   }
+  /** @param offsetMs the wall clock minus the monotonic clock. */
+  statuses(offsetMs: number): object {
+    const statusOf = ({ beacon, heardMs }: Daemon): object => {
+      const heard = stamp(heardMs + offsetMs)
+      return { status_stamp: heard, last_beacon: heard, status: beacon.status }
+    }
+    const byDaemon = (daemons: Map<string, Daemon>): object => Object.fromEntries([...daemons].map(([name, one]) => [name, statusOf(one)]))
+    return Object.fromEntries([...this.#services].map(([service, daemons]) => [service, byDaemon(daemons)]))
+  }
   /** Returns the summary lines for `ceph status`. */
   lines(): ServiceLine[] {
     return [...this.#services]

@@ -9,6 +9,7 @@ import { fsSummaryJson, fsSummaryText } from '../fsmap/dump.ts'
 import type { FsMapService } from '../fsmap/service.ts'
 import { visiblePart } from '../fsmap/visible.ts'
 import { type Health, type HealthService, healthJson } from '../health/service.ts'
+import type { MgrMap } from '../manager/mgrmap.ts'
 import type { OsdMapService } from '../osdmap/service.ts'
 import { progressJson, progressLines } from '../pgmap/progress.ts'
 import type { Io, PgMapService, PgView, Sums } from '../pgmap/service.ts'
@@ -23,6 +24,7 @@ export interface StatusSources {
   readonly health: HealthService
   readonly servicemap: ServiceMapService
   readonly upgrades: Upgrades
+  readonly mgrmap: MgrMap
 }
 
 export interface Space {
@@ -137,7 +139,7 @@ function osdSummaryText(map: OSDMap | undefined, osdmap: OsdMapService, nowMs: n
   return `${osds.length} osds: ${up} up${since(osdmap.stamps.upMs)}, ${inside} in${since(osdmap.stamps.inMs)}${tail}`
 }
 
-function statusJson({ osdmap, pgmap, fsmap, health, servicemap, upgrades }: StatusSources, context: MonContext): object {
+function statusJson({ osdmap, pgmap, fsmap, health, servicemap, upgrades, mgrmap }: StatusSources, context: MonContext): object {
   const { map, stamps } = osdmap
   const osds = map?.osds ?? []
   const ranks = context.quorum.map((name) => context.mons.find((mon) => mon.name === name)?.rank ?? -1)
@@ -161,7 +163,7 @@ function statusJson({ osdmap, pgmap, fsmap, health, servicemap, upgrades }: Stat
     },
     pgmap: pgSummaryJson(map, pgmap),
     fsmap: fsSummaryJson(fsmap.map),
-    mgrmap: { available: false, num_standbys: 0, modules: [], services: {} },
+    mgrmap: mgrmap.summary(context),
     servicemap: servicemap.json(),
     progress_events: progressJson(pgmap.progress.events),
     upgrade: map && statusSection(upgrades.survey(context))?.json,
@@ -192,7 +194,9 @@ function pgLines(views: readonly PgView[], sums: Sums): string[] {
   return lines.map((line, i) => `${i === 0 ? '    pgs:     ' : '             '}${line}`)
 }
 
-function statusText({ osdmap, pgmap, fsmap, health, servicemap, upgrades }: StatusSources, context: MonContext): string {
+/** @param namesManager true for Ceph's clients, whose users expect the manager as a daemon. */
+function statusText(sources: StatusSources, context: MonContext, namesManager = false): string {
+  const { osdmap, pgmap, fsmap, health, servicemap, upgrades, mgrmap } = sources
   const { map } = osdmap
   const views = pgmap.views()
   const sums = pgmap.sum()
@@ -210,6 +214,7 @@ function statusText({ osdmap, pgmap, fsmap, health, servicemap, upgrades }: Stat
     ' ',
     '  services:',
     `    mon: ${context.mons.length} daemons, quorum ${context.quorum.join(',')}${age}${out}`,
+    ...(namesManager ? [`    mgr: ${mgrmap.summaryText(context)}`] : []),
     ...(fsmap.map && (fsmap.map.filesystems.length > 0 || fsmap.map.daemons.length > 0) ? [`    mds: ${fsSummaryText(fsmap.map)}`] : []),
     `    osd: ${osdSummaryText(map, osdmap, context.nowMs)}`,
     ...servicemap.lines().map(({ service, summary }) => `    ${service}: ${summary}`),
@@ -386,7 +391,7 @@ export function statusCommands(sources: StatusSources): Command[] {
       run: (request, context) => {
         const { map } = sources.fsmap
         const shown = { ...sources, fsmap: { map: map && visiblePart(map, request.maySeeFs) } }
-        return answer(request, statusJson(shown, context), () => statusText(shown, context))
+        return answer(request, statusJson(shown, context), () => statusText(shown, context, request.speaksCeph))
       },
     },
     {

@@ -1,7 +1,7 @@
 // Hints for `ceph` commands that Sepiola does not implement, keyed by command prefix.
-const manager = (what: string): string => `this cluster has no manager daemon; ${what}`
+const manager = (what: string): string => `the manager does not support this; ${what}`
 const elections = 'the election strategy cannot be changed; the reachable monitor with the lowest rank is always the leader'
-const subvolumes = "subvolumes are not supported; use directories with 'sepiola fs mkdir', 'fs quota set' and 'fs snap create'"
+const noCharmaps = 'names are always case-sensitive and are never normalised'
 const noMirrors = 'mirroring to other clusters is not supported'
 const noModule = (what: string): string => manager(`use '${what} --format json' for machine-readable output`)
 const stretch = "stretch mode is not supported; spread replicas across racks or sites with 'sepiola osd crush rule create-replicated'"
@@ -15,7 +15,10 @@ const recovery = (verb: string): string => `list the pool's PGs with 'sepiola pg
 /** Maps the prefix of each unsupported `ceph` command to a hint about what to use instead. */
 export const unsupportedCommandHints: Readonly<Record<string, string>> = {
   // Commands of ceph-mgr and its modules.
-  mgr: manager('the monitors perform its functions'),
+  'mgr fail': "the manager moves with the leading monitor; restart that with 'sepiola cluster kill mon.ID' and 'cluster start'",
+  'mgr set': 'the manager runs with the leading monitor and cannot be marked down',
+  'mgr self-test': manager("use 'sepiola mgr stat' to check that the manager is available"),
+  'mgr module force': "modules cannot be disabled; use 'sepiola balancer off' to stop the balancer",
   orch: manager("use 'sepiola cluster' to list, start, stop and add daemons"),
   ...Object.fromEntries(['dump', 'execute', 'ls', 'optimize', 'reset', 'rm', 'show'].map((verb) => [`balancer ${verb}`, noPlans])),
   'balancer pool': "the balancer treats all pools together; use 'sepiola osd pg-upmap' to keep a PG on OSDs of your choice",
@@ -35,13 +38,10 @@ export const unsupportedCommandHints: Readonly<Record<string, string>> = {
   test_orchestrator: manager("use 'sepiola cluster' to list, start, stop and add daemons"),
   zabbix: noModule('sepiola status'),
   'progress clear': "progress events are cleared automatically; use 'sepiola progress' to show them",
-  'progress json': "use 'sepiola progress --format json'",
   'progress on': "progress tracking is always on; use 'sepiola progress' to show it",
   'progress off': "progress tracking is always on; use 'sepiola progress' to show it",
 
-  features: "all daemons have the same features; use 'sepiola versions' to show the running versions",
   daemonperf: "use 'sepiola tell osd.N perf dump' to show performance counters",
-  'service status': "use 'sepiola service dump' to list the registered services",
   heap: "the heap is managed by V8; use 'ps' to show a daemon's memory usage",
   injectargs: "use 'sepiola tell DAEMON injectargs ...', or 'sepiola config set' for all daemons",
 
@@ -58,7 +58,6 @@ export const unsupportedCommandHints: Readonly<Record<string, string>> = {
   'mon set_location': stretch,
   'mon set_new_tiebreaker': stretch,
 
-  'osd status': "use 'sepiola osd df' and 'sepiola osd tree'",
   'osd stop': "use 'sepiola cluster kill osd.N --signal TERM' to stop an OSD cleanly",
   'osd drain': "use 'sepiola osd out N' to move an OSD's data to other OSDs",
   'osd tier': tiers,
@@ -94,9 +93,9 @@ export const unsupportedCommandHints: Readonly<Record<string, string>> = {
   'fs compat': released,
   'fs feature': released,
   'fs required_client_features': released,
-  'fs clone': subvolumes,
-  'fs subvolume': subvolumes,
-  'fs subvolumegroup': subvolumes,
+  'fs subvolume charmap': noCharmaps,
+  'fs subvolumegroup charmap': noCharmaps,
+  'fs quiesce': "writes cannot be paused; 'sepiola fs subvolume snapshot create' takes a crash-consistent snapshot of one subvolume",
   'fs snap-schedule': "run 'sepiola fs snap create PATH NAME' from cron",
   'fs mirror': noMirrors,
   'fs snapshot': noMirrors,
@@ -105,5 +104,4 @@ export const unsupportedCommandHints: Readonly<Record<string, string>> = {
   'fs set-default': 'the first file system is always the default; select another with --fs NAME',
   'fs set_default': 'the first file system is always the default; select another with --fs NAME',
   'fs lsflags': "use 'sepiola fs get FS'",
-  'fs volume info': "use 'sepiola fs status FS'",
 }

@@ -1,5 +1,6 @@
 // `ceph versions`, `node ls`, `count-metadata`, `mon metadata`: all daemons with their hosts and versions.
 
+import { FEATURES } from '../../../ceph/mod.ts'
 import type { Metadata, MonMetaService } from '../cluster/mon-metadata.ts'
 import type { ServiceMapService } from '../cluster/servicemap.ts'
 import { answer, textArg } from '../common/command-output.ts'
@@ -18,8 +19,10 @@ interface Daemon {
   readonly id: string | number
   readonly metadata: Metadata
 }
-type Kind = 'mon' | 'osd' | 'mds'
-const kinds: readonly Kind[] = ['mon', 'osd', 'mds']
+type Kind = 'mon' | 'mgr' | 'osd' | 'mds'
+const kinds: readonly Kind[] = ['mon', 'mgr', 'osd', 'mds']
+/** The feature bits that the daemons announce to Ceph's clients. Ceph names every set that includes those of Luminous after that release. */
+const FEATURE_SET = { features: `0x${FEATURES.toString(16)}`, release: 'luminous' }
 const VERSION = 'ceph_version'
 
 /** Counts daemons by the value of a property. Daemons that do not report it are counted as `unknown`, as in Ceph. */
@@ -36,14 +39,19 @@ const pretty = (request: CommandRequest, json: unknown): CommandResult => answer
 export function versionCommands({ monmeta, osdmap, fsmap, servicemap }: Sources): Command[] {
   const daemons: Readonly<Record<Kind, (context: MonContext) => Daemon[]>> = {
     mon: ({ mons }) => mons.map(({ name }) => ({ id: name, metadata: monmeta.metadata(name) ?? {} })),
+    mgr: (context) => daemons.mon(context).filter(({ id }) => context.quorum.includes(String(id))),
     // Omit OSDs that have been created but have never run.
     osd: () => (osdmap.map?.osds ?? []).flatMap(({ id }) => (osdmap.metadata(id) ? [{ id, metadata: osdmap.metadata(id) ?? {} }] : [])),
     mds: () => (fsmap.map?.daemons ?? []).map(({ name }) => ({ id: name, metadata: fsmap.metadata(name) ?? {} })),
   }
 
+  /** The managers are part of the monitors, so only Ceph's clients, which expect them, see them in lists of all daemons. */
+  const listed = (kind: Kind, { speaksCeph }: CommandRequest, context: MonContext): Daemon[] =>
+    kind === 'mgr' && !speaksCeph ? [] : daemons[kind](context)
+
   const versions = (request: CommandRequest, context: MonContext): CommandResult => {
-    const parts: Record<string, Record<string, number>> = { mon: {}, mgr: {}, osd: {}, mds: {} }
-    for (const kind of kinds) parts[kind] = count(daemons[kind](context), VERSION)
+    const parts: Record<string, Record<string, number>> = {}
+    for (const kind of kinds) parts[kind] = count(listed(kind, request, context), VERSION)
     for (const [service, metadata] of servicemap.metadata()) {
       parts[service] = count(
         metadata.map((one) => ({ id: '', metadata: one })),
@@ -57,15 +65,15 @@ export function versionCommands({ monmeta, osdmap, fsmap, servicemap }: Sources)
 
   const nodes = (request: CommandRequest, context: MonContext): CommandResult => {
     const type = textArg(request, 'type') ?? 'all'
-    if (type !== 'all' && type !== 'mgr' && !kinds.some((kind) => kind === type))
+    if (type !== 'all' && !kinds.some((kind) => kind === type))
       throw missing(`invalid daemon type '${type}': expected all, mon, osd, mds or mgr`)
     const byHost = (kind: Kind): Record<string, (string | number)[]> => {
       const hosts: Record<string, (string | number)[]> = {}
-      for (const { id, metadata } of daemons[kind](context)) (hosts[metadata['hostname'] ?? 'unknown'] ??= []).push(id)
+      for (const { id, metadata } of listed(kind, request, context)) (hosts[metadata['hostname'] ?? 'unknown'] ??= []).push(id)
       return hosts
     }
-    const all = { mon: byHost('mon'), osd: byHost('osd'), mds: byHost('mds'), mgr: {} }
-    return pretty(request, type === 'all' ? all : all[type as Kind | 'mgr'])
+    const all = { mon: byHost('mon'), osd: byHost('osd'), mds: byHost('mds'), mgr: byHost('mgr') }
+    return pretty(request, type === 'all' ? all : all[type as Kind])
   }
 
   const monMetadata = (request: CommandRequest, context: MonContext): CommandResult => {
@@ -75,6 +83,19 @@ export function versionCommands({ monmeta, osdmap, fsmap, servicemap }: Sources)
     const mon = context.mons.find(({ name }) => name === id.replace(/^mon\./, ''))
     if (!mon) throw missing(`monitor '${id}' does not exist`)
     return pretty(request, show(mon))
+  }
+
+  const mgrMetadata = (request: CommandRequest, context: MonContext): CommandResult => {
+    const all = daemons.mgr(context).map(({ id, metadata }) => ({ name: id, ...metadata }))
+    const who = textArg(request, 'who')
+    const one = all.find(({ name }) => name === who?.replace(/^mgr\./, ''))
+    if (who !== undefined && !one) throw missing(`manager '${who}' does not exist; each monitor in quorum has a manager of the same name`)
+    return pretty(request, one ?? all)
+  }
+
+  const features = (request: CommandRequest, context: MonContext): CommandResult => {
+    const counts = kinds.map((kind) => [kind, daemons[kind](context).length] as const).filter(([, num]) => num > 0)
+    return pretty(request, Object.fromEntries(counts.map(([kind, num]) => [kind, [{ ...FEATURE_SET, num }]])))
   }
 
   const ofKind = (kind: Kind): Command[] => [
@@ -103,6 +124,14 @@ export function versionCommands({ monmeta, osdmap, fsmap, servicemap }: Sources)
       run: nodes,
     },
     { prefix: 'mon metadata', description: 'fetch metadata for mon <id>', args: ['id?'], permission: 'r', run: monMetadata },
+    { prefix: 'mgr metadata', description: 'fetch metadata for manager <who>', args: ['who?'], permission: 'r', run: mgrMetadata },
+    {
+      prefix: 'features',
+      description: "show the features that the daemons offer to Ceph's clients",
+      args: [],
+      permission: 'r',
+      run: features,
+    },
     ...kinds.flatMap(ofKind),
   ]
 }

@@ -106,7 +106,8 @@ export class PgMapService implements MonService {
   /** Increases with every report. */
   #version = 0
   readonly #io = new Map<number, Io>() // by pool
-  #samples: { atMs: number; io: Map<number, Io> }[] = []
+  readonly #osdIo = new Map<number, Io>() // by primary
+  #samples: { atMs: number; io: Map<number, Io>; osdIo: Map<number, Io> }[] = []
   #views: { map: OSDMap; version: number; views: readonly PgView[] } | undefined
 
   /** The progress of data movement. */
@@ -162,9 +163,13 @@ export class PgMapService implements MonService {
     if (before && !isNewer(stat, before)) return
     this.#pgs.set(key, stat)
     if (before?.actingPrimary !== stat.actingPrimary) return
-    let io = this.#io.get(pool)
-    if (!io) this.#io.set(pool, (io = noIo()))
-    for (const counter of counters) io[counter] += Math.max(0, stat[counter] - before[counter])
+    const add = (sums: Map<number, Io>, id: number): void => {
+      let io = sums.get(id)
+      if (!io) sums.set(id, (io = noIo()))
+      for (const counter of counters) io[counter] += Math.max(0, stat[counter] - before[counter])
+    }
+    add(this.#io, pool)
+    if (this.#map?.exists(stat.actingPrimary)) add(this.#osdIo, stat.actingPrimary)
   }
 
   exportMemory(): Uint8Array {
@@ -189,8 +194,8 @@ export class PgMapService implements MonService {
 
   tick(context: MonContext): void {
     this.progress.tick(this.views(), context.monotonicMs)
-    const io = new Map([...this.#io].map(([pool, sums]) => [pool, { ...sums }]))
-    this.#samples.push({ atMs: context.monotonicMs, io })
+    const copy = (all: Map<number, Io>) => new Map([...all].map(([id, sums]) => [id, { ...sums }]))
+    this.#samples.push({ atMs: context.monotonicMs, io: copy(this.#io), osdIo: copy(this.#osdIo) })
     if (this.#samples.length > RATE_SAMPLES_MAX) this.#samples.shift()
   }
 
@@ -231,13 +236,20 @@ export class PgMapService implements MonService {
 
   /** Returns the I/O rates per second over the recent samples, for one pool or all pools. */
   rates(pool?: number): Io {
+    return this.#rates('io', pool)
+  }
+  /** Returns the I/O rates per second in the PGs whose primary is this OSD. */
+  osdRates(osd: number): Io {
+    return this.#rates('osdIo', osd)
+  }
+  #rates(by: 'io' | 'osdIo', wanted: number | undefined): Io {
     const [first, last] = [this.#samples[0], this.#samples.at(-1)]
     const rates = noIo()
     const seconds = first && last ? (last.atMs - first.atMs) / 1000 : 0
     if (!first || !last || seconds <= 0) return rates
-    for (const [id, io] of last.io) {
-      if (pool !== undefined && id !== pool) continue
-      const before = first.io.get(id)
+    for (const [id, io] of last[by]) {
+      if (wanted !== undefined && id !== wanted) continue
+      const before = first[by].get(id)
       for (const counter of counters) rates[counter] += Math.max(0, io[counter] - (before?.[counter] ?? 0)) / seconds
     }
     return rates

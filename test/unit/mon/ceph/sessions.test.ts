@@ -3,9 +3,9 @@ import { errno } from '../../../../src/base/mod.ts'
 import { decode, type Input, u8, u64 } from '../../../../src/ceph/encoding/mod.ts'
 import { osdMapTable } from '../../../../src/ceph/maps/osdmap-table.ts'
 import * as wire from '../../../../src/ceph/mod.ts'
-import { MANAGER_NONCE } from '../../../../src/mon/ceph/manager.ts'
 import { EPOCHS_BEHIND_MAX } from '../../../../src/mon/ceph/recent-maps.ts'
 import { resultLimits } from '../../../../src/mon/core/cluster/command-results.ts'
+import { MANAGER_NONCE } from '../../../../src/mon/core/manager/mgrmap.ts'
 import { unusedPort } from '../../../support/ports.ts'
 import { FAST, MonCluster, until } from '../support.ts'
 import { WireClient } from './wire-client.ts'
@@ -143,9 +143,9 @@ describe('commands', () => {
     [{ prefix: 'osd pool create', pool: 'shards', pg_num: 0, pool_type: 'erasure', rule: 'none' }, -errno.ENOENT, 'rule none'],
     [{ prefix: 'pg ls-by-osd', osd: 7, states: ['active'] }, -errno.ENOENT, 'osd 7'],
     [{ prefix: 'health mute', code: 'OSD_DOWN', sticky: false }, -errno.ENOENT, 'not currently raised'],
-    [{ prefix: 'rbd task add remove' }, -errno.EOPNOTSUPP, 'No handler found'],
-    ['{"prefix": "rbd perf image stats"}"', -errno.EOPNOTSUPP, 'this cluster has no manager daemon'],
-    [{ prefix: 'orch ps' }, -errno.EOPNOTSUPP, 'this cluster has no manager daemon'],
+    [{ prefix: 'rbd task add migration execute' }, -errno.EOPNOTSUPP, 'No handler found'],
+    ['{"prefix": "rbd perf image stats"}"', -errno.EOPNOTSUPP, 'No handler found'],
+    [{ prefix: 'orch ps' }, -errno.EOPNOTSUPP, 'the manager does not support this'],
     [{ prefix: 'osd tree', epoch: 1 }, -errno.EOPNOTSUPP, 'newest epoch'],
     ['{"prefix": "config-key get", "key": "a\\",}", }', -errno.ENOENT, 'a",}'],
     ['null', -errno.EINVAL, 'JSON object'],

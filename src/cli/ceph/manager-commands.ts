@@ -1,0 +1,70 @@
+// The manager's commands on the command line: their usage, the descriptions of their arguments, and their shapes for the parser.
+import { type Argument, argumentsOf, managerCommands } from '../../mgr/mod.ts'
+
+/** `sepiola rbd` has the schedule commands, with the arguments of Ceph's `rbd` program. */
+const offered = managerCommands.filter(({ prefix }) => !prefix.startsWith('rbd trash'))
+const isFlag = ({ type }: Argument): boolean => type === 'Bool'
+
+/** A flag takes no value, so the parser must not know it as an argument. The manager refuses unknown flags. */
+export const managerShapes = offered.map((command) => ({
+  prefix: command.prefix,
+  args: argumentsOf(command).flatMap((one) => (isFlag(one) ? [] : `${one.name}${one.isOptional ? '?' : ''}`)),
+}))
+
+/** These exist only so that Ceph's clients get a clear refusal. */
+const UNSUPPORTED = ['normalization', 'casesensitive']
+const POSITIONAL = ['bucket', 'task_id']
+
+function shown(argument: Argument): string[] {
+  const { name, isOptional } = argument
+  const [flag, placeholder] = [`--${name.replaceAll('_', '-')}`, name.toUpperCase()]
+  if (UNSUPPORTED.includes(name)) return []
+  if (isFlag(argument)) return [`[${flag}]`]
+  if (name === 'earmark' && !isOptional) return [`${flag} ${placeholder}`]
+  return [!isOptional ? placeholder : POSITIONAL.includes(name) ? `[${placeholder}]` : `[${flag} ${placeholder}]`]
+}
+
+const words: Readonly<Record<string, string>> = {
+  ACCESS_LEVEL: 'r or rw (default: rw)',
+  AUTH_ID: "the client's name, without 'client.'",
+  CLONE_NAME: 'the name of the clone',
+  EARMARK: 'nfs, smb, or smb.cluster.ID',
+  GID: 'the group that owns the directory',
+  GROUP_NAME: 'the subvolume group',
+  IMAGE_ID_SPEC: "[POOL/[NAMESPACE/]]ID, with the ID that 'rbd trash ls' shows",
+  IMAGE_SPEC: '[POOL/[NAMESPACE/]]IMAGE',
+  KEY_NAME: 'the metadata key; it is stored in lower case',
+  NEW_SIZE: 'the quota in bytes, or inf for none',
+  PIN_SETTING: 'a rank for export, 0 or 1 for distributed, or a probability for random',
+  PIN_TYPE: 'export, distributed or random',
+  POOL_LAYOUT: 'the data pool for the files',
+  SNAP_NAME: 'the snapshot name',
+  SUB_NAME: 'the subvolume name',
+  TARGET_GROUP_NAME: 'the subvolume group of the clone',
+  TARGET_SUB_NAME: 'the name of the clone',
+  TASK_ID: "the task's ID, as shown by 'rbd task list'",
+  TENANT_ID: 'the tenant that owns the client; with it, the command prints the key',
+  UID: 'the user that owns the directory',
+  '--allow-existing-id': 'allow a client whose key was not created by this command',
+  '--human-readable': 'show sizes with units',
+  '--namespace-isolated': 'store the data in a RADOS namespace of its own',
+  '--no-shrink': 'fail if more than the new size is in use',
+  '--retain-snapshots': 'remove the files, but keep the snapshots',
+  ...Object.fromEntries(
+    ['fs subvolume', 'fs subvolumegroup'].flatMap((kind) => [
+      [`${kind} create SIZE`, 'the quota in bytes'],
+      [`${kind} create MODE`, 'the permissions of the directory, in octal (default: 755)'],
+    ]),
+  ),
+  ...Object.fromEntries(offered.map(({ prefix }) => [`${prefix} --force`, 'succeed if there is nothing to remove'])),
+  'fs clone cancel --force': 'succeed if the clone has already finished',
+  'fs subvolume rm --force': 'succeed if there is nothing to remove, and also remove a failed or cancelled clone',
+}
+
+export const managerHelp = {
+  commands: offered.map((command) => ({
+    ...command,
+    usage: ['sepiola', command.prefix, ...argumentsOf(command).flatMap(shown)].join(' '),
+  })),
+  words,
+}

@@ -1,0 +1,202 @@
+// What subvolumes do with files, keys and bad input. like-ceph.test.ts covers the answers of the commands.
+import { Buffer } from 'node:buffer'
+import { expect, test } from 'vitest'
+import { errno } from '../../../src/base/mod.ts'
+import { FileSystem } from '../../../src/cephfs/mod.ts'
+import { argumentsOf, managerCommands } from '../../../src/mgr/mod.ts'
+import { ManagedCluster } from './harness.ts'
+
+async function describeTree(fs: FileSystem, top: string): Promise<object[]> {
+  const rows: object[] = []
+  for (const name of ['', ...(await fs.readdir(top, { recursive: true })).sort()]) {
+    const path = `${top}/${name}`
+    const stats = await fs.lstat(path)
+    const { mode, uid, gid, nlink, mtimeMs } = stats
+    const content = stats.isSymbolicLink() ? await fs.readlink(path) : stats.isFile() ? await fs.readFile(path, 'base64') : ''
+    rows.push({
+      name,
+      mode,
+      uid,
+      gid,
+      nlink,
+      mtime: Math.round(mtimeMs),
+      content,
+      xattrs: stats.isSymbolicLink() ? [] : await fs.listxattr(path),
+    })
+  }
+  return rows
+}
+const snapshot = (sub_name: string) => ({ sub_name, snap_name: 's' })
+
+test("a clone has the snapshot's files, attributes, links, holes, namespace and quota", () =>
+  ManagedCluster.run(async (c) => {
+    const { fs } = c
+    const top = await c.subvolume('a', { size: 100 << 20, namespace_isolated: true, uid: 7 })
+    await fs.mkdir(`${top}/d/e`, { recursive: true })
+    await fs.writeFile(`${top}/d/program`, 'text')
+    await fs.chown(`${top}/d/program`, 1, 2)
+    await fs.chmod(`${top}/d/program`, 0o4755)
+    await fs.setxattr(`${top}/d/program`, 'user.note', 'kept')
+    await fs.link(`${top}/d/program`, `${top}/same`)
+    await fs.symlink('/nowhere', `${top}/link`)
+    await fs.writeFile(`${top}/sparse`, 'start')
+    await fs.truncate(`${top}/sparse`, 5 << 20)
+    await fs.utimes(`${top}/d`, 1000, 2000.5)
+    const before = await describeTree(fs, top)
+    await c.ok('fs subvolume snapshot create', snapshot('a'))
+    await fs.writeFile(`${top}/same`, 'later')
+    await c.ok('fs subvolume snapshot clone', { ...snapshot('a'), target_sub_name: 'b' })
+    expect(await c.finished('b')).toEqual({ state: 'complete' })
+    const info = await c.json('fs subvolume info', { sub_name: 'b' })
+    expect(info).toMatchObject({ bytes_quota: 100 << 20, pool_namespace: 'fsvolumens___nogroup_a', uid: 7 })
+    expect(await describeTree(fs, info.path)).toEqual(before)
+    const data = await c.rados.openPool('cephfs.cephfs.data', { namespace: info.pool_namespace })
+    const prefix = `${(await fs.stat(`${info.path}/sparse`)).ino.toString(16)}.`
+    expect((await Array.fromAsync(data.list())).filter(({ oid }) => oid.startsWith(prefix))).toHaveLength(1)
+    expect(await fs.readFile('/volumes/_nogroup/a/.meta', 'utf8')).toBe(
+      `[GLOBAL]\nversion = 2\ntype = subvolume\npath = ${top}\nstate = complete\n\n`,
+    )
+  }))
+
+test('an unfinished clone protects its snapshot, and can be cancelled and then removed', () =>
+  ManagedCluster.run(async (c) => {
+    const top = await c.subvolume('a')
+    for (let n = 0; n < 300; n++) await c.fs.mkdir(`${top}/${n}`)
+    await c.ok('fs subvolume snapshot create', snapshot('a'))
+    await c.ok('fs subvolume snapshot clone', { ...snapshot('a'), target_sub_name: 'b' })
+    expect(await c.json('fs subvolume snapshot info', snapshot('a'))).toMatchObject({
+      has_pending_clones: 'yes',
+      pending_clones: [{ name: 'b' }],
+    })
+    expect(await c.json('fs clone status', { clone_name: 'b' })).toMatchObject({
+      status: {
+        state: 'in-progress',
+        source: { volume: 'cephfs', subvolume: 'a', snapshot: 's' },
+        progress_report: { 'files cloned': '0/0' },
+      },
+    })
+    const refusals = [
+      await c.send('fs subvolume snapshot rm', snapshot('a')),
+      await c.send('fs subvolume info', { sub_name: 'b' }),
+      await c.send('fs subvolume rm', { sub_name: 'b', force: true }),
+    ]
+    expect(refusals.map(({ rc }) => rc)).toEqual(Array(3).fill(-errno.EAGAIN))
+    await c.ok('fs clone cancel', { clone_name: 'b' })
+    expect(await c.finished('b')).toMatchObject({
+      state: 'canceled',
+      failure: { errno: '4', error_msg: 'user interrupted clone operation' },
+    })
+    await c.ok('fs subvolume snapshot rm', snapshot('a'))
+    await expect(c.ok('fs subvolume rm', { sub_name: 'b' })).rejects.toThrow('use --force')
+    await c.ok('fs subvolume rm', { sub_name: 'b', force: true })
+    await c.purged()
+    expect(await c.fs.readdir('/volumes/_nogroup')).toEqual(['a'])
+  }))
+
+test('in a group that has used up its quota, a clone fails and subvolumes can be removed', () =>
+  ManagedCluster.run(async (c) => {
+    const group = { group_name: 'g' }
+    await c.ok('fs subvolumegroup create', group)
+    await c.fs.writeFile(`${await c.subvolume('a', group)}/file`, Buffer.alloc(100_000, 1))
+    await c.ok('fs subvolume snapshot create', { ...snapshot('a'), ...group })
+    await expect(c.ok('fs subvolumegroup resize', { ...group, new_size: 1000, no_shrink: true })).rejects.toThrow('would be lesser than')
+    await c.ok('fs subvolumegroup resize', { ...group, new_size: 1000 })
+    await c.ok('fs subvolume snapshot clone', { ...snapshot('a'), ...group, target_sub_name: 'b', target_group_name: 'g' })
+    expect(await c.finished('b', 'g')).toMatchObject({ state: 'failed', failure: { errno: String(errno.EDQUOT) } })
+    await c.ok('fs subvolume rm', { sub_name: 'a', ...group, retain_snapshots: true })
+    await c.ok('fs subvolume rm', { sub_name: 'b', ...group, force: true })
+    await c.ok('fs subvolume snapshot rm', { ...snapshot('a'), ...group })
+    await c.purged()
+    await c.ok('fs subvolumegroup rm', group)
+  }))
+
+test('the purge removes a tree of any depth, and nothing that a link or a foreign name leads to', () =>
+  ManagedCluster.run(async (c) => {
+    const { fs } = c
+    const [top, other] = [await c.subvolume('a'), await c.subvolume('b')]
+    await fs.writeFile(`${other}/kept`, 'kept')
+    await fs.symlink(other, `${top}/link`)
+    const long = 'x'.repeat(250)
+    await fs.mkdir(`${top}/${long}`)
+    for (let depth = 0; depth < 20; depth++) {
+      await fs.mkdir(`${top}/next`)
+      await fs.rename(`${top}/${long}`, `${top}/next/${long}`)
+      await fs.rename(`${top}/next`, `${top}/${long}`)
+    }
+    await fs.symlink(other, '/volumes/_deleting/00000000-0000-4000-8000-000000000000')
+    const incarnation = other.split('/').at(-1)
+    await fs.symlink(`/volumes/_nogroup/b/.trash/${incarnation}`, `/volumes/_deleting/${incarnation}`)
+    await fs.mkdir('/volumes/_deleting/foreign')
+    await fs.mkdir('/volumes/_nogroup/plain')
+    await expect(c.ok('fs subvolume rm', { sub_name: 'plain', force: true })).rejects.toThrow('the directory is not a subvolume')
+    await c.ok('fs subvolume rm', { sub_name: 'a' })
+    await c.until(async () => (await fs.readdir('/volumes/_deleting')).length === 1)
+    expect(await fs.readdir('/volumes/_deleting')).toEqual(['foreign'])
+    expect(await fs.readFile(`${other}/kept`, 'utf8')).toBe('kept')
+  }))
+
+test('an authorized client reaches only its subvolume, until it is evicted', () =>
+  ManagedCluster.run(async (c) => {
+    const [own, other] = [await c.subvolume('own share', { namespace_isolated: true }), await c.subvolume('other')]
+    const access = { sub_name: 'own share', auth_id: 'tenant' }
+    await c.ok('fs subvolume authorize', access)
+    const rados = await c.connectAs('tenant')
+    const fs = await FileSystem.mount(rados, { root: own })
+    await fs.writeFile('/file', 'data', { flush: true })
+    await expect(FileSystem.mount(rados, { root: other })).rejects.toMatchObject({ code: 'EACCES' })
+    await c.ok('fs subvolume evict', { ...access, sub_name: 'other' })
+    await fs.mkdir('/before')
+    await c.ok('fs subvolume evict', access)
+    await expect(fs.mkdir('/after')).rejects.toMatchObject({ code: 'ESHUTDOWN' })
+    await c.subvolume('a",allow *')
+    await expect(c.ok('fs subvolume authorize', { ...access, sub_name: 'a",allow *' })).rejects.toThrow('a capability cannot name')
+  }))
+
+test('a key that the manager did not create is neither revealed nor removed', () =>
+  ManagedCluster.run(async (c) => {
+    await c.subvolume('a')
+    const manila = await c.connectAs('manila', { mon: 'allow r', mgr: 'allow rw' })
+    await c.ok('auth add', { entity: 'client.reader', caps: ['mon', 'allow r'] })
+    const before = await c.json('auth get', { entity: 'client.reader' })
+    const access = { sub_name: 'a', auth_id: 'reader' }
+    expect(await c.ok('fs subvolume authorize', { ...access, tenant_id: 't', allow_existing_id: true }, manila)).toBe('')
+    expect(await c.ok('fs subvolume authorize', { ...access, tenant_id: 't' }, manila)).toBe('')
+    expect(await c.ok('fs subvolume authorize', { ...access, tenant_id: 't' })).toBe(before[0].key)
+    await c.ok('fs subvolume deauthorize', access, manila)
+    expect(await c.json('auth get', { entity: 'client.reader' })).toEqual(before)
+  }))
+
+test('the manager continues after its own session has been evicted or its address blocklisted', () =>
+  ManagedCluster.run(async (c) => {
+    await c.subvolume('a')
+    await c.rados.blocklistAdd(JSON.parse(await c.ok('config-key get', { key: 'mgr/sepiola/connection' })))
+    await c.subvolume('b')
+    expect(await c.json('fs subvolume ls')).toEqual([{ name: 'a' }, { name: 'b' }])
+  }))
+
+test('every argument of every command refuses a wrong type, and no name leads out of its directory', () =>
+  ManagedCluster.run(async (c) => {
+    await c.ok('fs subvolumegroup create', { group_name: 'x' })
+    await c.subvolume('x', { group_name: 'x' })
+    await c.ok('fs subvolume snapshot create', { sub_name: 'x', group_name: 'x', snap_name: 'x' })
+    const before = await c.fs.readdir('/', { recursive: true })
+    for (const command of managerCommands) {
+      const signature = argumentsOf(command)
+      const required = signature.filter(({ name, isOptional }) => !isOptional || name === 'group_name')
+      const valid = Object.fromEntries(
+        required.map(({ name, type }) => [name, name === 'vol_name' ? 'cephfs' : (type.split('|')[1] ?? 'x')]),
+      )
+      const wrong: object[] = [{ unknown: 'x' }, ...signature.map(({ name }) => ({ [name]: ['x'] }))]
+      for (const { name, type } of signature) {
+        if (type !== 'String') wrong.push({ [name]: 'x' })
+        if (/^(target_)?(sub|group|snap|clone)_name$|^auth_id$/.test(name) && !/protect|group snapshot create/.test(command.prefix))
+          wrong.push(...['../x', 'a/b', 'a\nb', ...(name === 'auth_id' ? [] : ['..', '.snap'])].map((value) => ({ [name]: value })))
+      }
+      for (const change of wrong) {
+        const { rc, outs } = await c.send(command.prefix, { ...valid, ...change })
+        expect.soft(rc, `${command.prefix} ${JSON.stringify(change)}: ${outs}`).toBe(-errno.EINVAL)
+      }
+    }
+    expect(await c.fs.readdir('/', { recursive: true })).toEqual(before)
+    await expect(c.subvolume('y', { casesensitive: false })).rejects.toMatchObject({ code: 'EOPNOTSUPP' })
+  }))
