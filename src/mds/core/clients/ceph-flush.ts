@@ -28,7 +28,9 @@ export function applyCephFlush(txn: Txn, inode: Inode, body: CapsMessage, held: 
   if (dirty & WRITE) {
     const isExclusive = (held & Cap.fileExcl) !== 0
     const size = Math.min(body.size, maxFileSize, isExclusive ? body.size : data.maxSize)
-    if (inode.isFile && size > data.size && body.truncateSeq >= data.truncateSeq) txn.resize(inode, size)
+    // Linux leaves the truncate seq at 0. Its size is current, because a truncation waits until every writer has flushed.
+    const isCurrent = body.truncateSeq === 0 || body.truncateSeq >= data.truncateSeq
+    if (inode.isFile && size > data.size && isCurrent) txn.resize(inode, size)
     applyTimes(inode, body, isExclusive)
   }
   if (dirty & Cap.authExcl) Object.assign(data, ceph.auth, { mode: (data.mode & S_IFMT) | (ceph.auth.mode & 0o7777) })
