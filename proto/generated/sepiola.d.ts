@@ -2621,6 +2621,8 @@ export namespace sepiola {
     health: string[]
     stopping: boolean
     damage: string
+    sessions: number
+    inodes: number
     constructor(properties?: MdsBeacon.$Properties)
     static encode(message: MdsBeacon.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -2640,6 +2642,8 @@ export namespace sepiola {
       health?: string[] | null
       stopping?: boolean | null
       damage?: string | null
+      sessions?: number | null
+      inodes?: number | null
     }
   }
   class MdsFailure {

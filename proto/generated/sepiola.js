@@ -5695,6 +5695,8 @@ class MdsBeacon {
     this.health = w.NONE
     this.stopping = false
     this.damage = ''
+    this.sessions = 0
+    this.inodes = 0
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeMdsBeacon, m) }
@@ -5725,6 +5727,10 @@ function writeMdsBeacon(m, b, p) {
   if (v != null && v !== false) { b[p++] = 88; p = w.writeU32(b, p, v ? 1 : 0) }
   v = m.damage
   if (v != null && v !== '') { b[p++] = 98; p = w.writeText(b, p, v) }
+  v = m.sessions
+  if (v != null && v !== 0) { b[p++] = 104; p = w.writeU32(b, p, v) }
+  v = m.inodes
+  if (v != null && v !== 0) { b[p++] = 112; p = w.writeU64(b, p, v) }
   return p
 }
 function readMdsBeacon(b, p, to) {
@@ -5750,6 +5756,8 @@ function readMdsBeacon(b, p, to) {
       case 82: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; w.countItem(); if (m.health === w.NONE) m.health = [v]; else m.health.push(v); continue
       case 88: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.stopping = v; continue
       case 98: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.damage = v; continue
+      case 104: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.sessions = v; continue
+      case 112: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.inodes = v; continue
     }
     p = w.skip(b, p, to, t)
   }

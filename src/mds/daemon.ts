@@ -130,6 +130,8 @@ export class MdsDaemon implements ClientGate, Dispatcher, RankHost {
       health: this.#health(),
       stopping,
       damage: this.#damage,
+      sessions: this.core?.sessions.count ?? 0,
+      inodes: this.core?.cache.size ?? 0,
     })
     this.#release()
   }

@@ -36,6 +36,7 @@ export const ignorable: Readonly<Record<string, string>> = {
     'HealthWebhookState monitorServices.webhook',
   "Only Ceph's clients read these counters, and they cannot mount before format 3.":
     'MdsInode.change_attr MdsInode.snaps_version MdsInode.snaps_changed',
+  'Shown by `fs status`, which reports 0 without them.': 'MdsBeacon.sessions MdsBeacon.inodes',
   'Hints about free space, which a peer may lack.': 'OsdPing.cleanup_bytes OsdPing.file_system',
   'A record without it has a default, as the records of the previous release do.': `RgwAccessKey.created_ms RgwUser.unique_id
     RgwLock.hold_off RgwUpload.initiator RgwUpload.policy_headers RgwTopic.owner_id RgwEvent.recipient`,

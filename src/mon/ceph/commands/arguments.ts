@@ -16,6 +16,12 @@ const pgsOfOsd: Rewrite = ({ osd, pool, states, ...rest }) => ({ id: osd, args: 
 /** librbd prefixes an address with its type. */
 const plainAddress: Rewrite = (args) =>
   typeof args['addr'] === 'string' ? { ...args, addr: args['addr'].replace(/^(v1|v2|any):/, '') } : args
+const inPlain: Rewrite = (args) => ({ ...args, format: 'plain' })
+/** Ceph takes each weight as a string that holds a multiple of 1/65536. */
+const fractionalWeights: Rewrite = (args) => ({
+  ...args,
+  weights: String(args['weights']).replaceAll(/: {0,9}"(\d{1,9})"/g, (_, units: string) => `:${Number(units) / 0x10000}`),
+})
 
 const REWRITES = new Map<string, Rewrite>([
   [
@@ -41,6 +47,11 @@ const REWRITES = new Map<string, Rewrite>([
     }),
   ],
   ['osd pool set', (args) => (typeof args['var'] === 'string' ? { ...args, var: args['var'].replace(/^(pgp?_num)_actual$/, '$1') } : args)],
+  ['osd reweightn', fractionalWeights],
+  // Ceph prints these in the plain format, whatever format is asked for.
+  ['balancer eval', inPlain],
+  ['balancer eval-verbose', inPlain],
+  ['osd pool application get', (args) => (args['key'] === undefined ? args : inPlain(args))],
   ['pg ls-by-osd', pgsOfOsd],
   ['pg ls-by-primary', pgsOfOsd],
 ])

@@ -231,7 +231,11 @@ export function createConfigService(
     const ofCeph = isOwnOption(name) ? undefined : describeCephOption(name)
     if (ofCeph) {
       const desc = "An option of Ceph. It is stored and passed to Ceph's clients, but Sepiola's daemons do not act on it."
-      return answer(request, { name, desc, ...ofCeph }, `${name} - ${desc}\n  (${ofCeph.type}, default ${ofCeph.default})`)
+      return answer(
+        request,
+        { name, desc, ...ofCeph, can_update_at_runtime: false },
+        `${name} - ${desc}\n  (${ofCeph.type}, default ${ofCeph.default})`,
+      )
     }
     if (!isOwnOption(name)) return failure('ENOENT', `unrecognized config option '${name}'`)
     const spec = optionSpecs[name as OptionName] as {

@@ -35,9 +35,14 @@ const NEXT: Readonly<Partial<Record<MdsState, readonly MdsState[]>>> = {
   'up:clientreplay': ['up:active'],
 }
 
+export interface MdsLoad {
+  readonly sessions: number
+  readonly inodes: number
+}
 interface LastBeacon {
   readonly atMs: number // monotonic
   readonly seq: number
+  readonly load?: MdsLoad
 }
 
 export class MdsBeacons {
@@ -65,6 +70,9 @@ export class MdsBeacons {
     if (heard) return context.monotonicMs - heard.atMs
     this.#lastBeacons.set(mds.gid, { atMs: context.monotonicMs, seq: 0 })
     return 0
+  }
+  loadOf({ gid }: MdsInfo): MdsLoad {
+    return this.#lastBeacons.get(gid)?.load ?? { sessions: 0, inodes: 0 }
   }
   isResponsive(mds: MdsInfo, context: MonContext): boolean {
     return this.#silentMs(mds, context) < context.options.get('mds_beacon_grace_ms')
@@ -134,7 +142,8 @@ export class MdsBeacons {
     } else if (known.name === body.name) {
       const heard = this.#lastBeacons.get(known.gid)
       if (heard && body.seq < heard.seq) return []
-      this.#lastBeacons.set(known.gid, { atMs: context.monotonicMs, seq: body.seq })
+      const load = { sessions: body.sessions, inodes: body.inodes }
+      this.#lastBeacons.set(known.gid, { atMs: context.monotonicMs, seq: body.seq, load })
       this.#follow(known, body, context)
     } else return []
     const { base, isEmpty, epoch } = pending

@@ -45,7 +45,7 @@ export function fsJson(map: FSMap, fs: MdsMap): object {
         joinable: fs.isJoinable,
         allow_snaps: true,
         allow_multimds_snaps: true,
-        allow_standby_replay: false,
+        allow_standby_replay: fs.options['allow_standby_replay'] === 'true',
         refuse_client_session: false,
       },
       ever_allowed_features: 0,
@@ -80,6 +80,7 @@ export function fsJson(map: FSMap, fs: MdsMap): object {
 }
 export const fsMapJson = (map: FSMap): object => ({
   epoch: map.epoch,
+  btime: stamp(map.modifiedMs),
   next_fscid: map.nextFscid,
   default_fscid: map.filesystems[0]?.fscid ?? -1,
   compat: COMPAT,
@@ -165,5 +166,5 @@ export function fsSummaryJson(map: FSMap | undefined): object {
     map.filesystems.length === 1 && only
       ? { id: only.fscid, up: map.holders(only.fscid).length, in: ranksIn(map, only).length, max: only.maxMds }
       : {}
-  return { epoch: map.epoch, ...counts, by_rank, 'up:standby': map.standbys.length }
+  return { epoch: map.epoch, btime: stamp(map.modifiedMs), ...counts, by_rank, 'up:standby': map.standbys.length }
 }

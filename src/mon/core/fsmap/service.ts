@@ -7,7 +7,7 @@ import { assert, fromUtf8, utf8 } from '../../../base/mod.ts'
 import { FSMap, type MdsInfo, type MdsMap } from '../../../maps/mod.ts'
 import type { Command, DaemonMessage, DaemonReply, MonContext, MonService, StoreReader, StoreWrite } from '../common/service.ts'
 import type { OsdMapService } from '../osdmap/service.ts'
-import { MdsBeacons } from './beacons.ts'
+import { MdsBeacons, type MdsLoad } from './beacons.ts'
 import { type MdsMetadata, PendingFsMap } from './pending.ts'
 import { visiblePart } from './visible.ts'
 
@@ -43,6 +43,10 @@ export class FsMapService implements MonService {
   metadata(name: string): MdsMetadata | undefined {
     const bytes = this.#store?.get('fsmap', `metadata_${name}`)
     return bytes && (JSON.parse(fromUtf8(bytes)) as MdsMetadata)
+  }
+  /** Leader only. Returns the counts in a daemon's latest beacon. They are 0 until its first beacon to this leader. */
+  loadOf(mds: MdsInfo): MdsLoad {
+    return this.#beacons.loadOf(mds)
   }
   /** Leader only. Returns the daemons that have missed enough beacons for their ports to be probed. */
   suspects(context: MonContext): MdsInfo[] {

@@ -13,7 +13,7 @@ export type OsdReport = ReturnType<typeof pb.OsdStat.decode>
  * Returns an OSD's latency with Ceph's field names. Queued writes are readable immediately, so apply latency equals commit latency, as in
  * BlueStore.
  */
-export function perfJson({ commitLatencyUs: us }: OsdReport) {
+export function perfJson({ commitLatencyUs: us }: Pick<OsdReport, 'commitLatencyUs'>) {
   const [ms, ns] = [Math.round(us / 1000), us * 1000]
   return { commit_latency_ms: ms, apply_latency_ms: ms, commit_latency_ns: ns, apply_latency_ns: ns }
 }

@@ -37,12 +37,12 @@ export class WireClient {
     this.#frame(Tag.authSignature, new Uint8Array(32))
     this.#frame(Tag.clientIdent, encode(control.clientIdent, { dialled, supported: 2n ** 62n - 1n }))
   }
-  #frame(tag: number, head: Uint8Array, front: Uint8Array = EMPTY_BYTES): void {
-    this.#socket.write(writeFrames([{ tag, head, front, data: EMPTY_BYTES }]))
+  #frame(tag: number, head: Uint8Array, front: Uint8Array = EMPTY_BYTES, data: Uint8Array = EMPTY_BYTES): void {
+    this.#socket.write(writeFrames([{ tag, head, front, data }]))
   }
 
-  send<In>(kind: MessageKind & { front: Codec<unknown, In> }, front: NoInfer<In>, tid = this.#seq + 1): void {
-    this.#frame(Tag.message, encode(header, { ...kind, seq: ++this.#seq, tid }), encode(kind.front, front))
+  send<In>(kind: MessageKind & { front: Codec<unknown, In> }, front: NoInfer<In>, tid = this.#seq + 1, data?: Uint8Array): void {
+    this.#frame(Tag.message, encode(header, { ...kind, seq: ++this.#seq, tid }), encode(kind.front, front), data)
   }
   #take({ type }: MessageKind): Promise<Frame> {
     return until(`a message of type ${type}`, () => {
@@ -54,10 +54,18 @@ export class WireClient {
     return decode(kind.front, (await this.#take(kind)).front)
   }
   async command(args: object | string, tid?: number): Promise<{ result: number; text: string; out: string }> {
-    this.send(MON_COMMAND, { parts: [typeof args === 'string' ? args : JSON.stringify(args)] }, tid)
+    const { result, text, data } = await this.commandWithData(args, EMPTY_BYTES, tid)
+    return { result, text, out: fromUtf8(data) }
+  }
+  async commandWithData(
+    args: object | string,
+    input: Uint8Array,
+    tid?: number,
+  ): Promise<{ result: number; text: string; data: Uint8Array }> {
+    this.send(MON_COMMAND, { parts: [typeof args === 'string' ? args : JSON.stringify(args)] }, tid, input)
     const { front, data } = await this.#take(MON_COMMAND_ACK)
     const { result, text } = decode(MON_COMMAND_ACK.front, front)
-    return { result, text, out: fromUtf8(data) }
+    return { result, text, data }
   }
   ended(): Promise<boolean> {
     return until('the end of the connection', () => this.#socket.closed)

@@ -1,6 +1,6 @@
 // `ceph osd crush tunables` and related commands. Tunables control how CRUSH retries after a failed draw. They are set individually or by a
 // profile named after a Ceph release.
-import { type CrushMap, legacyTunables, optimalTunables, type Tunables, tunableNames } from '../../../../maps/mod.ts'
+import { bucketAlgName, type CrushMap, legacyTunables, optimalTunables, RuleOp, type Tunables, tunableNames } from '../../../../maps/mod.ts'
 import { answer, committed } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
@@ -18,11 +18,39 @@ const PROFILES: Readonly<Record<string, Readonly<Tunables>>> = {
   default: optimalTunables,
 }
 
-export function tunablesJson({ tunables }: CrushMap): Record<string, number | string> {
+/** Returns the features that a client needs for a map, with Ceph's names, and the oldest release of Ceph that has them. */
+function requirements(crush: CrushMap): Record<string, number | string> {
+  const { tunables, rules } = crush
+  const hasStep = (...ops: number[]): boolean => rules.some((rule) => rule?.steps.some(({ op }) => ops.includes(op)))
+  const isChanged = (key: keyof Tunables): boolean => tunables[key] !== legacyTunables[key]
+  const needs = {
+    require_feature_tunables: isChanged('chooseLocalTries') || isChanged('chooseLocalFallbackTries') || isChanged('chooseTotalTries'),
+    require_feature_tunables2: isChanged('chooseleafDescendOnce'),
+    has_v2_rules: hasStep(RuleOp.chooseIndep, RuleOp.chooseleafIndep, RuleOp.setChooseTries, RuleOp.setChooseleafTries),
+    require_feature_tunables3: isChanged('chooseleafVaryR'),
+    has_v3_rules: hasStep(RuleOp.setChooseleafVaryR),
+    has_v4_buckets: [...crush.buckets()].some(({ alg }) => bucketAlgName[alg] === 'straw2'),
+    require_feature_tunables5: isChanged('chooseleafStable'),
+    has_v5_rules: hasStep(RuleOp.setChooseleafStable),
+  }
+  const releases = {
+    jewel: needs.has_v5_rules || needs.require_feature_tunables5,
+    hammer: needs.has_v4_buckets,
+    firefly: needs.require_feature_tunables3,
+    bobtail: needs.require_feature_tunables2 || needs.require_feature_tunables,
+  }
+  return {
+    minimum_required_version: Object.entries(releases).find(([, isNeeded]) => isNeeded)?.[0] ?? 'argonaut',
+    ...Object.fromEntries(Object.entries(needs).map(([name, isNeeded]) => [name, Number(isNeeded)])),
+  }
+}
+
+export function tunablesJson(crush: CrushMap): Record<string, number | string> {
+  const { tunables } = crush
   const values = Object.fromEntries(tunableNames.map(([key, name]) => [name, tunables[key]]))
   const same = (name: string): boolean => tunableNames.every(([key]) => PROFILES[name]?.[key] === tunables[key])
   const profile = ['jewel', 'hammer', 'firefly', 'bobtail', 'argonaut'].find(same) ?? 'unknown'
-  return { ...values, profile }
+  return { ...values, profile, optimal_tunables: Number(same('optimal')), legacy_tunables: Number(same('legacy')), ...requirements(crush) }
 }
 
 export function crushTunableCommands(osdmap: OsdMapService): Command[] {

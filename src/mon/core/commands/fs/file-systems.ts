@@ -61,7 +61,7 @@ export function fsCommands(fsmap: FsMapService, osdmap: OsdMapService, pgmap: Pg
     read('fs ls', 'list filesystems', [], fs.list),
     read('fs get', 'get info about one filesystem', ['fs_name'], fs.get),
     read('fs dump', 'dump all CephFS status', [], fs.dump),
-    read('fs status', 'show the status of a CephFS filesystem', ['fs?'], fs.status),
+    { ...read('fs status', 'show the status of a CephFS filesystem', ['fs?'], fs.status), leader: true },
     change('fs set', 'set fs parameter <var> to <val>', ['fs_name', 'var', 'val'], fs.set),
     change('fs flag set', 'set a global CephFS flag', ['flag_name', 'val'], fs.setFlag),
     change('fs fail', 'take a file system offline; no MDS serves it until it is set joinable again', ['fs_name'], fs.fail),
@@ -220,7 +220,9 @@ class FsCommands {
     if (wanted !== undefined && shown.length === 0) throw missing(`Filesystem not found: ${wanted}`)
     const state = (word: string): string => word.replace(/^up:/, '')
     const ranks = (fs: MdsMap) => [
-      ...map.holders(fs.fscid).map((mds) => ({ rank: mds.rank, state: state(mds.state), name: mds.name })),
+      ...map
+        .holders(fs.fscid)
+        .map((mds) => ({ rank: mds.rank, state: state(mds.state), name: mds.name, inos: this.#fsmap.loadOf(mds).inodes })),
       ...fs.failed.map((rank) => ({ rank, state: 'failed', name: '' })),
       ...fs.damaged.map((rank) => ({ rank, state: 'damaged', name: '' })),
     ]
@@ -236,7 +238,11 @@ class FsCommands {
           avail: this.#osdmap.map ? maxAvail(this.#osdmap.map, this.#pgmap, id) : 0,
         }
       })
+    const sessions = (fs: MdsMap): number => map.holders(fs.fscid).reduce((sum, mds) => sum + this.#fsmap.loadOf(mds).sessions, 0)
+    const byVersion = Map.groupBy(map.daemons, ({ name }) => this.#fsmap.metadata(name)?.['ceph_version'] ?? 'unknown')
     const json = {
+      clients: shown.map((fs) => ({ fs: fs.name, clients: sessions(fs) })),
+      mds_version: [...byVersion].map(([version, daemons]) => ({ version, daemon: daemons.map(({ name }) => name) })),
       mdsmap: [...shown.flatMap(ranks), ...map.standbys.map(({ name }) => ({ name, state: 'standby' }))],
       pools: shown.flatMap(pools),
     }
@@ -277,7 +283,11 @@ class FsCommands {
     this.#fsmap.fillRanks(context)
     // Clients keep the timeouts that they received when they connected.
     const later = variable.startsWith('session_') ? '; takes effect after the next MDS restart or failover' : ''
-    return committed(`${fs.name} ${variable} = ${value}${later}`)
+    const isIdle = variable === 'allow_standby_replay' && parseBooleanArg(value)
+    const warning = isIdle
+      ? `\nwarning: ${variable} is stored, but Sepiola does not act on it: a standby reads the journal when it takes over`
+      : ''
+    return committed(`${fs.name} ${variable} = ${value}${later}${warning}`)
   }
   setFlag(request: CommandRequest): CommandResult {
     const flag = text(request, 'flag_name')
@@ -364,13 +374,18 @@ function settingOf(fs: MdsMap, variable: string, value: string): Partial<MdsMap>
       return { sessionAutocloseMs: 1000 * parseIntegerArg(variable, value, { min: 1, max: 604_800 }) }
     case 'standby_count_wanted':
       return { options: { ...fs.options, standby_count_wanted: String(parseIntegerArg(variable, value, { max: 256 })) } }
+    case 'allow_new_snaps':
+      if (!parseBooleanArg(value)) throw new SepiolaError('EOPNOTSUPP', 'allow_new_snaps must be true: snapshots cannot be disabled')
+      return {}
+    case 'allow_standby_replay':
+      return { options: { ...fs.options, allow_standby_replay: String(parseBooleanArg(value)) } }
     case 'joinable':
       return { isJoinable: parseBooleanArg(value) }
     case 'cluster_down':
       return { isJoinable: !parseBooleanArg(value) }
     default:
       throw invalid(
-        `unknown file system setting '${variable}': expected max_mds, max_file_size, session_timeout, session_autoclose, standby_count_wanted or joinable`,
+        `unknown file system setting '${variable}': expected max_mds, max_file_size, session_timeout, session_autoclose, standby_count_wanted, allow_new_snaps, allow_standby_replay or joinable`,
       )
   }
 }

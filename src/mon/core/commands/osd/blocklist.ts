@@ -1,6 +1,6 @@
 // `ceph osd blocklist ...`: fences clients, hosts and networks, so that OSDs no longer serve them.
 import { isAddress, parseNetwork, SepiolaError, stamp } from '../../../../base/mod.ts'
-import { instanceString, isFenceable, parseInstance, rangeString } from '../../../../maps/mod.ts'
+import { instanceString, isFenceable, isRange, parseInstance, rangeString } from '../../../../maps/mod.ts'
 import { answer, committed, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../../common/service.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
@@ -25,7 +25,11 @@ function rangeArg(request: CommandRequest): string {
 
 export function blocklistCommands(osdmap: OsdMapService): Command[] {
   const ls = (request: CommandRequest): CommandResult => {
-    const entries = [...mapOf(osdmap).blocklist].map(([addr, untilMs]) => ({ addr, until: stamp(untilMs) }))
+    const entries = [...mapOf(osdmap).blocklist].map(([addr, untilMs]) => ({
+      addr,
+      ...(isRange(addr) && { range: addr }),
+      until: stamp(untilMs),
+    }))
     const result = answer(request, entries, () => entries.map(({ addr, until }) => `${addr} ${until}`).join('\n'))
     return { ...result, outs: `listed ${entries.length} entries` }
   }

@@ -10,6 +10,7 @@ import type { OsdMapService } from '../../osdmap/service.ts'
 import { pgDistribution } from '../../pgmap/distribution.ts'
 import { type PgMapService, perfJson } from '../../pgmap/service.ts'
 import { floatArg, integerArg, invalid, isConfirmed, mapOf, missing, optionalIntegerArg, osdIdOf, osdIds, pgArg, text } from '../args.ts'
+import { profilesJson } from '../pool/erasure.ts'
 import { remappedCount } from '../status.ts'
 
 const LISTED_MAX = 1 << 20
@@ -149,9 +150,10 @@ class OsdCommands {
     const tail = remapped > 0 ? `; ${remapped} remapped pgs` : ''
     return answer(request, json, `${map.osds.length} osds: ${up} up${since(upMs)}, ${inside} in${since(inMs)}; epoch: e${map.epoch}${tail}`)
   }
-  dump(request: CommandRequest): CommandResult {
+  dump(request: CommandRequest, context: MonContext): CommandResult {
     const map = this.#mapAt(request)
-    return answer(request, mapJson(map, this.#osdmap.stamps), () => mapText(map))
+    const json = { ...mapJson(map, this.#osdmap.stamps), erasure_code_profiles: profilesJson(map, context) }
+    return answer(request, json, () => mapText(map))
   }
   list(request: CommandRequest): CommandResult {
     const ids = this.#mapAt(request).osds.map(({ id }) => id)
@@ -372,6 +374,7 @@ class OsdCommands {
         back_addr: addrString(osd?.addr),
         front_addr: addrString(osd?.addr),
         hb_back_addr: addrString(osd?.hbAddr),
+        hb_front_addr: addrString(osd?.hbAddr),
       }
     }
     const json = textArg(request, 'id') === undefined ? this.#map.osds.map(({ id }) => one(id)) : one(this.#osdArg(request))
@@ -465,7 +468,7 @@ class OsdCommands {
   }
   perf(request: CommandRequest): CommandResult {
     const rows = this.#pgmap.osdStatsUp(this.#map).map((stat) => ({ id: stat.osd, perf_stats: perfJson(stat) }))
-    return answer(request, { osdstats: { osd_perf_infos: rows } }, () =>
+    return answer(request, { pg_ready: true, osdstats: { osd_perf_infos: rows } }, () =>
       textTable(
         ['osd', 'commit_latency(ms)', 'apply_latency(ms)'].map((head) => ({ head, align: 'right', headAlign: 'right' })),
         rows.map(({ id, perf_stats: { commit_latency_ms: commit, apply_latency_ms: apply } }) => [id, commit, apply].map(String)),

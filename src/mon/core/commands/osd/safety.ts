@@ -1,6 +1,6 @@
 // `ceph osd ok-to-stop` and `safe-to-destroy`: check that data stays available without some OSDs, and that none would be lost with them.
 import { SepiolaError } from '../../../../base/mod.ts'
-import { answer } from '../../common/command-output.ts'
+import { answer, wantsJson } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
 import type { PgMapService } from '../../pgmap/service.ts'
@@ -39,7 +39,9 @@ export function osdSafetyCommands(osdmap: OsdMapService, pgmap: PgMapService): C
           ]
         : []),
     ]
-    if (problems.length > 0) throw new SepiolaError(active.length === 0 && silent.length > 0 ? 'EAGAIN' : 'EBUSY', problems.join(' '))
+    // In JSON, Ceph reports the OSDs that are not safe in its output, and succeeds.
+    if (problems.length > 0 && !(request.speaksCeph && wantsJson(request)))
+      throw new SepiolaError(active.length === 0 && silent.length > 0 ? 'EAGAIN' : 'EBUSY', problems.join(' '))
     const text = `OSD(s) ${named(safe)} are safe to destroy without reducing data durability.`
     return answer(request, json, text)
   }

@@ -1,14 +1,14 @@
 // `ceph pg ...`: commands that show the last reported state and the current mapping of PGs.
-import { eversionString, pgIdString, stamp } from '../../../../base/mod.ts'
+import { pgIdString, stamp } from '../../../../base/mod.ts'
 import type { OSDMap } from '../../../../maps/mod.ts'
 import { answer, listArg, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../../common/service.ts'
 import { bytesText, percent, setText, textTable } from '../../common/text.ts'
-import { intervalsJson } from '../../osdmap/dump.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
-import { type PgMapService, type PgView, perfJson, type Sums } from '../../pgmap/service.ts'
+import type { PgMapService, PgView, Sums } from '../../pgmap/service.ts'
 import { invalid, mapOf, missing, optionalIntegerArg, osdIdOf, parseIntegerArg, pgArg, text } from '../args.ts'
 import { clientIoText, countStates, pgSummaryJson, recoveryIoText, spaceOf } from '../status.ts'
+import { briefJson, osdStatJson, osdSumJson, pgJson, pgSumJson, scrubTimes, versionOf } from './json.ts'
 
 const STUCK_SECONDS = 60
 const STUCK: Readonly<Record<string, (view: PgView) => boolean>> = {
@@ -63,10 +63,17 @@ class PgCommands {
     const states = countStates(views)
     const summary = pgSummaryJson(map, this.#pgmap) as Record<string, unknown>
     const { pgs_by_state: _, ...rest } = summary
-    const json = { pg_ready: true, pg_summary: { num_pg_by_state: states.map(([name, num]) => ({ name, num })), ...rest } }
+    const sums = this.#pgmap.sum()
+    const space = spaceOf(map, this.#pgmap)
+    const bytes = {
+      num_bytes: sums.bytes,
+      total_bytes: space.totalBytes,
+      total_avail_bytes: space.availBytes,
+      total_used_bytes: space.usedBytes,
+      total_used_raw_bytes: space.usedBytes,
+    }
+    const json = { pg_ready: true, pg_summary: { num_pg_by_state: states.map(([name, num]) => ({ name, num })), ...rest, ...bytes } }
     return answer(request, json, () => {
-      const sums = this.#pgmap.sum()
-      const space = spaceOf(map, this.#pgmap)
       const io = this.#pgmap.rates()
       const parts = [
         `${views.length} pgs: ${states.map(([state, count]) => `${count} ${state}`).join(', ')}`,
@@ -88,22 +95,16 @@ class PgCommands {
     const has = (...words: string[]): boolean => what.length === 0 || what.includes('all') || words.some((word) => what.includes(word))
     const views = this.#pgmap.views()
     const map = this.#map
+    const osds = this.#pgmap.osdStatsIn(map)
     const head = { version: this.#pgmap.version, stamp: stamp(context.nowMs), last_osdmap_epoch: map.epoch, last_pg_scan: map.epoch }
     const part = {
-      ...(has('summary', 'sum')
-        ? {
-            pg_stats_sum: {
-              stat_sum: sumJson(this.#pgmap.sum()),
-              up: total(views, 'up'),
-              acting: total(views, 'acting'),
-              num_store_stats: map.osds.length,
-            },
-          }
-        : {}),
-      ...(has('summary', 'sum') ? { osd_stats_sum: this.#osdSum() } : {}),
+      ...(has('summary', 'sum') && {
+        pg_stats_sum: { ...pgSumJson(views), num_store_stats: map.osds.length },
+        osd_stats_sum: osdSumJson(osds, spaceOf(map, this.#pgmap)),
+      }),
       ...(has('pgs') ? { pg_stats: views.map(pgJson) } : what.includes('pgs_brief') ? { pg_stats: views.map(briefJson) } : {}),
       ...(has('pools') ? { pool_stats: this.#poolStats() } : {}),
-      ...(has('osds') ? { osd_stats: this.#osdStats() } : {}),
+      ...(has('osds') ? { osd_stats: osds.map((stat) => osdStatJson(stat, map.osd(stat.osd)?.upFrom ?? 0)) } : {}),
     }
     const json = { pg_ready: true, pg_map: { ...head, ...part } }
     return answer(request, json, () => {
@@ -122,26 +123,6 @@ class PgCommands {
       const note = has('pgs', 'pools', 'summary', 'sum') ? OMAP_NOTE : ''
       return [what.includes('pgs_brief') ? '' : version.join('\n'), ...tables, note].filter((lines) => lines !== '').join('\n\n')
     })
-  }
-  #osdSum(): object {
-    const space = spaceOf(this.#map, this.#pgmap)
-    const sum = { dataBytes: 0, omapBytes: 0, metaBytes: 0 }
-    for (const stat of this.#pgmap.osdStatsIn(this.#map))
-      for (const part of Object.keys(sum) as (keyof typeof sum)[]) sum[part] += stat[part]
-    return kilobytes({ ...space, ...sum })
-  }
-  #osdStats(): object[] {
-    return this.#pgmap.osdStatsIn(this.#map).map((stat) => ({
-      osd: stat.osd,
-      up_from: this.#map.osd(stat.osd)?.upFrom ?? 0,
-      seq: stat.seq,
-      num_pgs: stat.numPgs,
-      ...kilobytes(stat),
-      hb_peers: stat.hbPeers,
-      op_queue_age_hist: { histogram: [], upper_bound: 1 },
-      perf_stat: perfJson(stat),
-      alerts: [],
-    }))
   }
   #osdTable(): string {
     const rows = this.#pgmap
@@ -166,13 +147,8 @@ class PgCommands {
     return this.#pgmap.views().filter(({ placed }) => placed.actingPrimary === osd).length
   }
   #poolStats(): object[] {
-    return [...this.#map.pools.keys()]
-      .sort((a, b) => a - b)
-      .map((poolid) => ({
-        poolid,
-        num_pg: this.#map.pools.get(poolid)?.pgNum ?? 0,
-        stat_sum: sumJson(this.#pgmap.poolSum(poolid)),
-      }))
+    const byPool = Map.groupBy(this.#pgmap.views(), ({ pg }) => pg.pool)
+    return [...byPool].map(([poolid, views]) => ({ poolid, num_pg: views.length, ...pgSumJson(views) }))
   }
   #poolTable(): string {
     const rows = [...this.#map.pools.keys()].sort((a, b) => a - b).map((id) => [String(id), ...sumCells(this.#pgmap.poolSum(id))])
@@ -192,7 +168,7 @@ class PgCommands {
     const views = this.#pgmap
       .views()
       .filter((view) => wanted.some((kind) => STUCK[kind]?.(view)) && context.nowMs - view.sinceMs >= threshold * 1000)
-    const result = answer(request, { stuck_pg_stats: views.map(pgJson) }, () => (views.length > 0 ? briefTable(views) : ''))
+    const result = answer(request, { pg_ready: true, stuck_pg_stats: views.map(pgJson) }, () => (views.length > 0 ? briefTable(views) : ''))
     return { ...result, outs: 'ok' }
   }
 
@@ -263,106 +239,8 @@ const NOTHING: Sums = {
 const SUM_HEADS = ['OBJECTS', 'MISSING_ON_PRIMARY', 'DEGRADED', 'MISPLACED', 'UNFOUND', 'BYTES', 'OMAP_BYTES*', 'OMAP_KEYS*'] as const
 const sumCells = (s: Sums): string[] =>
   [s.objects, s.missingOnPrimary, s.degraded, s.misplaced, s.unfound, s.bytes, s.omapBytes, s.omapKeys].map(String)
-function sumJson(s: Sums): object {
-  return {
-    num_bytes: s.bytes,
-    num_objects: s.objects,
-    num_object_copies: s.copies,
-    num_objects_missing_on_primary: s.missingOnPrimary,
-    num_objects_degraded: s.degraded,
-    num_objects_misplaced: s.misplaced,
-    num_objects_unfound: s.unfound,
-    num_omap_bytes: s.omapBytes,
-    num_omap_keys: s.omapKeys,
-  }
-}
-const total = (views: readonly PgView[], which: 'up' | 'acting'): number => views.reduce((sum, { placed }) => sum + placed[which].length, 0)
-const kib = (bytes: number): number => Math.floor(bytes / 1024)
-function kilobytes(stat: {
-  totalBytes: number
-  usedBytes: number
-  availBytes: number
-  dataBytes: number
-  omapBytes: number
-  metaBytes: number
-}): object {
-  return {
-    kb: kib(stat.totalBytes),
-    kb_used: kib(stat.usedBytes),
-    kb_used_data: kib(stat.dataBytes),
-    kb_used_omap: kib(stat.omapBytes),
-    kb_used_meta: kib(stat.metaBytes),
-    kb_avail: kib(stat.availBytes),
-    statfs: {
-      total: stat.totalBytes,
-      available: stat.availBytes,
-      internally_reserved: 0,
-      allocated: stat.usedBytes,
-      data_stored: stat.dataBytes,
-    },
-  }
-}
 
-const versionOf = (view: PgView): string =>
-  eversionString({ epoch: view.report?.version?.epoch ?? 0, version: view.report?.version?.version ?? 0 })
 const reportedOf = ({ report }: PgView): string => `${report?.reportedEpoch ?? 0}:${report?.reportedSeq ?? 0}`
-
-function briefJson({ id, state, placed }: PgView): object {
-  return { pgid: id, state, up: placed.up, acting: placed.acting, up_primary: placed.upPrimary, acting_primary: placed.actingPrimary }
-}
-function scrubTimes(report: PgView['report']): [lastScrub: string, atMs: string, lastDeepScrub: string, deepAtMs: string] {
-  const { lastScrub, lastScrubMs, lastDeepScrub, lastDeepScrubMs } = report?.scrub ?? {}
-  const version = (v: typeof lastScrub): string => eversionString({ epoch: v?.epoch ?? 0, version: v?.version ?? 0 })
-  return [version(lastScrub), stamp(lastScrubMs ?? 0), version(lastDeepScrub), stamp(lastDeepScrubMs ?? 0)]
-}
-function scrubJson(report: PgView['report']): object {
-  const [last_scrub, last_scrub_stamp, last_deep_scrub, last_deep_scrub_stamp] = scrubTimes(report)
-  const last_clean_scrub_stamp = stamp(report?.scrub?.lastCleanScrubMs ?? 0)
-  return { last_scrub, last_scrub_stamp, last_deep_scrub, last_deep_scrub_stamp, last_clean_scrub_stamp }
-}
-function pgJson(view: PgView): object {
-  const { id, state, placed, report } = view
-  const at = (ms: number | undefined): string => stamp(ms ?? 0)
-  return {
-    pgid: id,
-    version: versionOf(view),
-    reported_seq: report?.reportedSeq ?? 0,
-    reported_epoch: report?.reportedEpoch ?? 0,
-    state,
-    last_change: at(report?.lastChangeMs),
-    last_active: at(report?.lastActiveMs),
-    last_clean: at(report?.lastCleanMs),
-    ...scrubJson(report),
-    mapping_epoch: report?.sameIntervalSince ?? 0,
-    log_start: eversionString({ epoch: report?.logStart?.epoch ?? 0, version: report?.logStart?.version ?? 0 }),
-    created: report?.created ?? 0,
-    last_epoch_clean: report?.lastEpochClean ?? 0,
-    log_size: report?.logSize ?? 0,
-    ondisk_log_size: report?.logSize ?? 0,
-    stat_sum: {
-      ...sumJson(report ?? NOTHING),
-      num_read: report?.reads ?? 0,
-      num_read_kb: kib(report?.readBytes ?? 0),
-      num_write: report?.writes ?? 0,
-      num_write_kb: kib(report?.writeBytes ?? 0),
-      num_objects_recovered: report?.recovered ?? 0,
-      num_bytes_recovered: report?.recoveredBytes ?? 0,
-      num_scrub_errors: (report?.scrub?.shallowErrors ?? 0) + (report?.scrub?.deepErrors ?? 0),
-      num_shallow_scrub_errors: report?.scrub?.shallowErrors ?? 0,
-      num_deep_scrub_errors: report?.scrub?.deepErrors ?? 0,
-      num_objects_repaired: report?.scrub?.repaired ?? 0,
-    },
-    up: placed.up,
-    acting: placed.acting,
-    avail_no_missing: [],
-    object_location_counts: [],
-    blocked_by: (report?.blockedBy ?? []).map(Number).filter((osd) => !Number.isNaN(osd)),
-    up_primary: placed.upPrimary,
-    acting_primary: placed.actingPrimary,
-    snaptrimq_len: report?.snaptrimqLen ?? 0,
-    purged_snaps: intervalsJson(report?.purgedSnaps ?? []),
-  }
-}
 
 const left = (head: string) => ({ head })
 const right = (head: string) => ({ head, align: 'right' as const })

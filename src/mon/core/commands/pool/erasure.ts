@@ -1,7 +1,7 @@
 // `ceph osd erasure-code-profile ...` and `osd crush rule create-erasure`. A profile defines how a pool splits objects into shards, and a
 // rule places the shards.
 import { SepiolaError } from '../../../../base/mod.ts'
-import { addSimpleRule, CrushError, type Pool, PoolType } from '../../../../maps/mod.ts'
+import { addSimpleRule, CrushError, type OSDMap, type Pool, PoolType } from '../../../../maps/mod.ts'
 import { answer, committed, listArg, textArg } from '../../common/command-output.ts'
 import type { Command, MonContext } from '../../common/service.ts'
 import type { PendingMap } from '../../osdmap/pending.ts'
@@ -26,6 +26,11 @@ const defaultsOf = (context: MonContext): Profile => ({
   'crush-root': 'default',
   'crush-failure-domain': FAILURE_DOMAINS[context.options.get('osd_crush_chooseleaf_type')] ?? 'host',
   'crush-device-class': '',
+})
+/** Returns all profiles by name. The default profile exists without being stored. */
+export const profilesJson = (map: OSDMap, context: MonContext): Record<string, Profile> => ({
+  [DEFAULT_PROFILE]: defaultsOf(context),
+  ...Object.fromEntries(map.erasureProfiles),
 })
 const KEYS: ReadonlySet<string> = new Set([
   ...['k', 'm', 'plugin', 'technique', 'crush-root', 'crush-failure-domain', 'crush-device-class', 'stripe_unit', 'w', 'directory'],

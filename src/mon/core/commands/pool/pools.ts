@@ -29,7 +29,7 @@ import { poolApplicationCommands } from './applications.ts'
 import { AUTOSCALE_OPTIONS, autoscaleOptionsOf, checkBounds, withAutoscaleOption, withinBounds } from './autoscale-options.ts'
 import { DEFAULT_PROFILE, erasureRule, erasureShape } from './erasure.ts'
 import { poolQuotaCommands } from './quotas.ts'
-import { STORED_OPTIONS, storedOptionWarning, withStoredOption } from './stored-options.ts'
+import { checkApplicable, STORED_OPTIONS, storedOptionWarning, withStoredOption } from './stored-options.ts'
 
 /** Variables that a pool has only after they have been set. */
 const POOL_OPTIONS = [
@@ -230,7 +230,8 @@ class PoolCommands {
       const names = pools.map(({ name }) => name)
       return answer(request, names, names.join('\n'))
     }
-    return answer(request, pools.map(poolJson), () => pools.map(poolDetailText).join('\n'))
+    const json = pools.map((pool) => ({ pool_id: pool.id, ...poolJson(pool) }))
+    return answer(request, json, () => pools.map(poolDetailText).join('\n'))
   }
   lspools(request: CommandRequest): CommandResult {
     const pools = [...mapOf(this.#osdmap).pools.values()].sort((a, b) => a.id - b.id)
@@ -251,8 +252,9 @@ class PoolCommands {
         all.map(([key, value]) => `${key}: ${value}`).join('\n'),
       )
     }
+    if (!Object.hasOwn(values, variable)) checkApplicable(pool, variable)
     if (!Object.hasOwn(values, variable) && POOL_OPTIONS.includes(variable))
-      throw missing(`option '${variable}' is not set on pool '${pool.name}'`)
+      throw invalid(`option '${variable}' is not set on pool '${pool.name}'`)
     if (!Object.hasOwn(values, variable)) throw invalid(`invalid variable '${variable}': use one of ${Object.keys(values).join(', ')}, all`)
     const value = values[variable]
     return answer(request, { pool: pool.name, pool_id: pool.id, [variable]: value }, `${variable}: ${value}`)
@@ -367,6 +369,7 @@ class PoolCommands {
         return { options: seconds === 0 ? others : { ...others, [variable]: String(seconds) } }
       }
       default: {
+        checkApplicable(pool, variable)
         const intended = misspelledKey(variable, [...Object.keys(this.#values(pool)), ...POOL_OPTIONS])
         throw invalid(`unrecognized variable '${variable}'${intended ? `; did you mean '${intended}'?` : ''}`)
       }

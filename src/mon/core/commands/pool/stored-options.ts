@@ -61,3 +61,13 @@ export function storedOptionWarning(options: Pool['options'] | undefined, name: 
   if (!option || value === undefined || value === option.actual) return ''
   return `warning: ${name} is stored, but Sepiola does not act on it: ${option.instead}`
 }
+
+const OF_CACHE_TIERS = /^(?:hit_set_|cache_|target_max_|min_(?:read|write)_recency_for_promote$|use_gmt_hitset$)/
+const OF_ERASURE_CODES = ['erasure_code_profile', 'allow_ec_overwrites', 'allow_ec_optimizations']
+
+/** @throws SepiolaError EINVAL for a variable that only another kind of pool has. */
+export function checkApplicable(pool: Pick<Pool, 'name' | 'erasureProfile'>, name: string): void {
+  if (OF_CACHE_TIERS.test(name)) throw invalid(`variable '${name}' is not applicable: cache tiers are not supported`)
+  if (OF_ERASURE_CODES.includes(name) && pool.erasureProfile === '')
+    throw invalid(`variable '${name}' is not applicable: pool '${pool.name}' is not erasure-coded`)
+}

@@ -1,0 +1,137 @@
+// The statistics of PGs, pools and OSDs as JSON with Ceph's field names.
+import { eversionString, stamp } from '../../../../base/mod.ts'
+import { intervalsJson } from '../../osdmap/dump.ts'
+import { type OsdReport, type PgReport, type PgView, perfJson } from '../../pgmap/service.ts'
+
+const kib = (bytes: number): number => Math.floor(bytes / 1024)
+const total = <T>(items: readonly T[], of: (item: T) => number | null | undefined): number =>
+  items.reduce((sum, item) => sum + (of(item) ?? 0), 0)
+
+function statSumJson(views: readonly PgView[]): object {
+  const sum = (of: (report: PgReport) => number | null | undefined): number => total(views, ({ report }) => report && of(report))
+  const [shallow, deep] = [sum(({ scrub }) => scrub?.shallowErrors), sum(({ scrub }) => scrub?.deepErrors)]
+  return {
+    num_bytes: sum((pg) => pg.bytes),
+    num_objects: sum((pg) => pg.objects),
+    num_object_copies: sum((pg) => pg.copies),
+    num_objects_missing_on_primary: sum((pg) => pg.missingOnPrimary),
+    num_objects_degraded: sum((pg) => pg.degraded),
+    num_objects_misplaced: sum((pg) => pg.misplaced),
+    num_objects_unfound: sum((pg) => pg.unfound),
+    num_omap_bytes: sum((pg) => pg.omapBytes),
+    num_omap_keys: sum((pg) => pg.omapKeys),
+    num_read: sum((pg) => pg.reads),
+    num_read_kb: kib(sum((pg) => pg.readBytes)),
+    num_write: sum((pg) => pg.writes),
+    num_write_kb: kib(sum((pg) => pg.writeBytes)),
+    num_objects_recovered: sum((pg) => pg.recovered),
+    num_bytes_recovered: sum((pg) => pg.recoveredBytes),
+    num_keys_recovered: sum((pg) => pg.recoveredKeys),
+    num_scrub_errors: shallow + deep,
+    num_shallow_scrub_errors: shallow,
+    num_deep_scrub_errors: deep,
+    num_objects_repaired: sum(({ scrub }) => scrub?.repaired),
+    num_large_omap_objects: sum(({ scrub }) => scrub?.largeOmapObjects),
+  }
+}
+
+/** The sums over the PGs of a pool, or of the cluster. */
+export function pgSumJson(views: readonly PgView[]): object {
+  const logSize = total(views, ({ report }) => report?.logSize)
+  return {
+    stat_sum: statSumJson(views),
+    log_size: logSize,
+    ondisk_log_size: logSize,
+    up: total(views, ({ placed }) => placed.up.length),
+    acting: total(views, ({ placed }) => placed.acting.length),
+  }
+}
+
+/** The sums over OSDs. @param space their space, in which a shared disk counts once. */
+export function osdSumJson(stats: readonly OsdReport[], space: Pick<OsdReport, 'totalBytes' | 'usedBytes' | 'availBytes'>): object {
+  const sum = (of: (stat: OsdReport) => number): number => total(stats, of)
+  const [data, omap, meta] = [sum((osd) => osd.dataBytes), sum((osd) => osd.omapBytes), sum((osd) => osd.metaBytes)]
+  return {
+    up_from: 0,
+    seq: 0,
+    num_pgs: sum((osd) => osd.numPgs),
+    num_osds: stats.length,
+    kb: kib(space.totalBytes),
+    kb_used: kib(space.usedBytes),
+    kb_used_data: kib(data),
+    kb_used_omap: kib(omap),
+    kb_used_meta: kib(meta),
+    kb_avail: kib(space.availBytes),
+    statfs: {
+      total: space.totalBytes,
+      available: space.availBytes,
+      internally_reserved: 0,
+      allocated: space.usedBytes,
+      data_stored: data,
+      omap_allocated: omap,
+      internal_metadata: meta,
+    },
+    hb_peers: [],
+    num_shards_repaired: sum((osd) => osd.shardsRepaired),
+    op_queue_age_hist: { histogram: [], upper_bound: 1 },
+    perf_stat: perfJson({ commitLatencyUs: sum((osd) => osd.commitLatencyUs) }),
+    alerts: [],
+  }
+}
+export const osdStatJson = (stat: OsdReport, upFrom: number): object => ({
+  osd: stat.osd,
+  ...osdSumJson([stat], stat),
+  up_from: upFrom,
+  seq: stat.seq,
+  hb_peers: stat.hbPeers,
+})
+
+export const versionOf = (view: PgView): string =>
+  eversionString({ epoch: view.report?.version?.epoch ?? 0, version: view.report?.version?.version ?? 0 })
+
+export function briefJson({ id, state, placed }: PgView): object {
+  return { pgid: id, state, up: placed.up, acting: placed.acting, up_primary: placed.upPrimary, acting_primary: placed.actingPrimary }
+}
+export function scrubTimes(report: PgView['report']): [lastScrub: string, atMs: string, lastDeepScrub: string, deepAtMs: string] {
+  const { lastScrub, lastScrubMs, lastDeepScrub, lastDeepScrubMs } = report?.scrub ?? {}
+  const version = (v: typeof lastScrub): string => eversionString({ epoch: v?.epoch ?? 0, version: v?.version ?? 0 })
+  return [version(lastScrub), stamp(lastScrubMs ?? 0), version(lastDeepScrub), stamp(lastDeepScrubMs ?? 0)]
+}
+function scrubJson(report: PgView['report']): object {
+  const [last_scrub, last_scrub_stamp, last_deep_scrub, last_deep_scrub_stamp] = scrubTimes(report)
+  const last_clean_scrub_stamp = stamp(report?.scrub?.lastCleanScrubMs ?? 0)
+  return { last_scrub, last_scrub_stamp, last_deep_scrub, last_deep_scrub_stamp, last_clean_scrub_stamp }
+}
+export function pgJson(view: PgView): object {
+  const { id, state, placed, report } = view
+  const logStart = eversionString({ epoch: report?.logStart?.epoch ?? 0, version: report?.logStart?.version ?? 0 })
+  const at = (ms: number | undefined): string => stamp(ms ?? 0)
+  return {
+    pgid: id,
+    version: versionOf(view),
+    reported_seq: report?.reportedSeq ?? 0,
+    reported_epoch: report?.reportedEpoch ?? 0,
+    state,
+    last_change: at(report?.lastChangeMs),
+    last_active: at(report?.lastActiveMs),
+    last_clean: at(report?.lastCleanMs),
+    ...scrubJson(report),
+    mapping_epoch: report?.sameIntervalSince ?? 0,
+    log_start: logStart,
+    ondisk_log_start: logStart,
+    created: report?.created ?? 0,
+    last_epoch_clean: report?.lastEpochClean ?? 0,
+    log_size: report?.logSize ?? 0,
+    ondisk_log_size: report?.logSize ?? 0,
+    stat_sum: statSumJson([view]),
+    up: placed.up,
+    acting: placed.acting,
+    avail_no_missing: [],
+    object_location_counts: [],
+    blocked_by: (report?.blockedBy ?? []).map(Number).filter((osd) => !Number.isNaN(osd)),
+    up_primary: placed.upPrimary,
+    acting_primary: placed.actingPrimary,
+    snaptrimq_len: report?.snaptrimqLen ?? 0,
+    purged_snaps: intervalsJson(report?.purgedSnaps ?? []),
+  }
+}
