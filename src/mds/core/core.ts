@@ -122,6 +122,9 @@ export class MdsCore {
         get monoMs() {
           return core.monoMs
         },
+        get isActive() {
+          return core.state === 'active'
+        },
         session: (id) => this.sessions.byId(id),
         sendCap: (cap, op) => this.#sendCap(cap, op),
         prepareWriter: (inode) => this.sizes.prepareWriter(inode, 0),
@@ -146,8 +149,7 @@ export class MdsCore {
     this.wallMs = now.wallMs
     this.#take(event)
     this.tasks.drain()
-    // Before the MDS is active, it does not know all the caps that clients hold.
-    if (this.state === 'active') this.caps.askForCephClients()
+    this.caps.askForCephClients()
     this.cache.trim(this.options.cacheMax, event.type === 'tick' ? TRIM_SCAN_TICK : TRIM_SCAN_STEP)
     const isAwaited = this.outgoing.flush(event.type === 'tick')
     this.journaling.consider(isAwaited || this.jobs.isWaiting || this.writeBack.isWaiting)

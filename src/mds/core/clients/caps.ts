@@ -27,6 +27,8 @@ interface SentCaps {
 
 export interface CapsHost {
   readonly monoMs: number
+  /** Before the MDS is active, it does not know all the caps that clients hold, so it grants none. */
+  readonly isActive: boolean
   session(client: number): Session | undefined
   /** Sends the client a grant or revoke with its current caps. */
   sendCap(cap: HeldCap, op: 'grant' | 'revoke'): void
@@ -235,12 +237,13 @@ export class Caps {
   }
   /** Revokes the caps that demands deny, and grants the requests that can now be satisfied. */
   #evaluate(inode: Inode): void {
+    const { isActive } = this.#host
     for (const demand of [...inode.demands]) {
-      if (!inode.demands.includes(demand)) continue
+      if (!inode.demands.includes(demand) || (demand.grant !== 0 && !isActive)) continue
       for (const cap of inode.caps.values()) {
         if (demand.client !== 0 && cap.client === demand.client) continue
         // Grant this client's older request first, so that it can use the caps that it waited for.
-        if (inode.demands.some((d) => d.client === cap.client && d.grant !== 0 && d.ticket < demand.ticket)) continue
+        if (isActive && inode.demands.some((d) => d.client === cap.client && d.grant !== 0 && d.ticket < demand.ticket)) continue
         const denied = cap.pending & deniedTo(demand, cap.isCeph)
         if (denied) this.#revoke(cap, denied)
       }

@@ -126,22 +126,32 @@ export class Request implements Task, PendingRequest {
     if (this.settled) return
     const { session, msg } = this
     const core = this.#core
-    const builder = this.isCeph && !this.isReplay ? new CephReplyBuilder(core, this) : undefined
-    const body = builder?.build(reply) ?? reply
+    if (this.isCeph && !this.isReplay) {
+      this.#replyToCephClient(reply)
+      return
+    }
     this.settle()
     const { tid } = msg
     if (this.isReplay) {
-      const result = body.result ?? 0
+      const result = reply.result ?? 0
       if (result < 0)
         core.log('warn', `cannot replay a request that was acknowledged to ${session.peer}: operation ${msg.op} failed with ${result}`)
       core.outgoing.acknowledge(session, { type: 'ClientReply', body: { tid, result } }, core.seq, true)
       return
     }
     const event = this.#event
-    core.outgoing.send(session, { type: 'ClientReply', body: event === 0 ? { ...body, tid } : { ...body, tid, event } }, this.gate)
-    builder?.finish()
-    if (event > 0 && builder) core.outgoing.noteUnsafe(session, event)
+    core.outgoing.send(session, { type: 'ClientReply', body: event === 0 ? { ...reply, tid } : { ...reply, tid, event } }, this.gate)
     if (event > 0 && (msg.sync || (msg.vouch && !reply.voucher))) core.sessions.sendSafe(session, event)
+  }
+  #replyToCephClient(reply: Reply): void {
+    const { outgoing } = this.#core
+    const builder = new CephReplyBuilder(this.#core, this)
+    const body = Object.assign(builder.build(reply), { tid: this.msg.tid, event: this.#event })
+    outgoing.send(this.session, { type: 'ClientReply', body }, this.gate)
+    builder.finish()
+    if (this.#event > 0) outgoing.noteUnsafe(this.session, this.#event)
+    // This can send grants and revokes, which must follow the reply because they have higher seqs.
+    this.settle()
   }
   /** Requests the wanted caps that the reply did not include. They are granted once other clients have released theirs. */
   askRest(inode: Inode): void {
@@ -313,7 +323,8 @@ export class Request implements Task, PendingRequest {
   demand(wants: readonly (readonly [inode: Inode, deny: number, own?: boolean])[]): void {
     const waiting: Inode[] = []
     for (const [inode, deny, own] of wants) {
-      const free = this.#core.caps.demand(inode, deny, own ? 0 : this.session.id, this.ticket)
+      // In a replay, what this client holds already reflects the change.
+      const free = this.#core.caps.demand(inode, deny, own && !this.isReplay ? 0 : this.session.id, this.ticket)
       if (!free) {
         this.#demanded.add(inode)
         waiting.push(inode)
