@@ -166,8 +166,8 @@ export class Rank {
   onSettings(fs: MdsMap): void {
     const before = this.#fs
     this.#fs = fs
-    if (this.#core && (fs.maxFileSize !== before.maxFileSize || String(fs.dataPools) !== String(before.dataPools)))
-      void this.#applySettings()
+    const settings = (of: MdsMap): string => String([of.maxFileSize, of.sessionTimeoutMs, of.sessionAutocloseMs, ...of.dataPools])
+    if (this.#core && settings(fs) !== settings(before)) void this.#applySettings()
   }
   /** Passes new settings to the core. A new data pool may be missing from the current OSDMap. */
   async #applySettings(): Promise<void> {
@@ -177,9 +177,10 @@ export class Rank {
     } catch (error) {
       this.#host.log.warn({ err: (error as Error).message }, 'cannot fetch the OSDMap for new data pools')
     }
-    const { maxFileSize, dataPools } = this.#fs
+    const { maxFileSize, sessionTimeoutMs, sessionAutocloseMs, dataPools } = this.#fs
     const pools = dataPools.flatMap((id) => rados.osdMap.pools.get(id) ?? [])
-    if (this.#core) this.#step({ type: 'settings', settings: { maxFileSize, dataPools: pools.map(({ id, name }) => ({ id, name })) } })
+    const settings = { maxFileSize, sessionTimeoutMs, sessionAutocloseMs, dataPools: pools.map(({ id, name }) => ({ id, name })) }
+    this.#step({ type: 'settings', settings })
   }
   event(event: Event): void {
     this.#considerOsdMap()

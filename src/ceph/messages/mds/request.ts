@@ -105,26 +105,30 @@ const head = struct({
   made: u64,
   args: raw(56),
 })
+/** By version of the head: version 2 adds wider counters, and version 3 an owner. A client uses them only if the MDS offers them. */
+const HEAD_EXTENSION_BYTES = [0, 0, 8, 20]
 /** Names separated by slashes, below a base inode. An empty name is the snapshot directory. */
 const path = struct({ version: withDefault(u8, 1), ino: u64, text: str })
 /** `caps` are the caps that the client keeps. */
 const release = struct({ ino: u64, capId: u64, caps: u32, wanted: u32, seq: u32, issueSeq: u32, migrateSeq: u32, leaseSeq: u32, name: str })
 const tail = struct({ stamp: trailing(time), gids: trailing(list(u64)), alternateName: trailing(bytes), newer: rest })
-const request = struct({ head, path, path2: path, releases: list(release), tail })
+const request = struct({ head, headExtension: rest, path, path2: path, releases: list(release), tail })
 
 /** The releases have no count of their own, because the head has it. */
 const requestCodec: Codec<Value<typeof request>, Input<typeof request>> = {
   absent: request.absent,
   read(reader) {
     const fixed = head.read(reader)
-    // A client sends a longer head only to an MDS that offers it.
-    if (fixed.version > 1) throw new BadEncoding(`the request's head has version ${fixed.version}, but the session uses version 1`)
+    const extensionBytes = HEAD_EXTENSION_BYTES[fixed.version]
+    if (extensionBytes === undefined) throw new BadEncoding(`the request's head has the unknown version ${fixed.version}`)
+    const headExtension = reader.raw(extensionBytes)
     const [first, second] = [path.read(reader), path.read(reader)]
     const releases = Array.from({ length: fixed.releaseCount }, () => release.read(reader))
-    return { head: fixed, path: first, path2: second, releases, tail: tail.read(reader) }
+    return { head: fixed, headExtension, path: first, path2: second, releases, tail: tail.read(reader) }
   },
   write(writer, { releases = [], ...value }) {
     head.write(writer, { ...value.head, releaseCount: releases.length })
+    rest.write(writer, value.headExtension ?? rest.absent)
     path.write(writer, value.path ?? {})
     path.write(writer, value.path2 ?? {})
     for (const item of releases) release.write(writer, item)

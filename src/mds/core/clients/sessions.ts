@@ -32,9 +32,6 @@ const RECALL_EVERY_MS = 5000
 /** `HOST:PORT/NONCE` */
 const ADDRESS = /^[0-9A-Za-z_.:[\]-]{1,255}:\d{1,5}\/\d{1,10}$/
 
-/** Returns the session timeout that one of Ceph's clients has asked for, or 0. NFS servers ask for a time that covers their restart. */
-const askedTimeoutMs = ({ ceph, metadata }: Session): number => (ceph && Number(metadata['timeout']) * 1000) || 0
-
 export interface SessionsHost extends PartHost {
   readonly cache: Pick<Cache, 'size'>
   readonly capMessages: Pick<CapMessages, 'release' | 'update'>
@@ -228,6 +225,8 @@ export class Sessions {
     }
     session.connection = connection.id
     session.keyCaps = connection.caps
+    // Ceph's clients take the timeout from the map. An NFS server asks for a time that covers its restart.
+    session.timeoutMs = session.ceph ? Number(session.metadata['timeout']) * 1000 || 0 : this.#core.options.sessionTimeoutMs
     session.isConnected = true
     this.#renew(session)
     this.#byConnection.set(connection.id, session)
@@ -235,7 +234,7 @@ export class Sessions {
   #renew(session: Session): void {
     const { monoMs, options } = this.#core
     session.renewedAt = monoMs
-    if (session.ceph) session.cachesValidUntil = monoMs + options.sessionTimeoutMs
+    if (session.ceph) session.cachesValidUntil = Math.max(session.cachesValidUntil, monoMs + options.sessionTimeoutMs)
   }
 
   #sessionOp(session: Session, body: pb.ClientSession): void {
@@ -422,7 +421,7 @@ export class Sessions {
       if (session.state !== 'open') continue
       const silentMs = core.monoMs - session.renewedAt
       if (silentMs > sessionAutocloseMs) this.evict(session, `no cap renewal for ${Math.round(silentMs / 1000)} s`)
-      else if (silentMs > Math.max(sessionTimeoutMs, askedTimeoutMs(session)) && this.#isBlockingOthers(session))
+      else if (silentMs > Math.max(sessionTimeoutMs, session.timeoutMs) && this.#isBlockingOthers(session))
         this.evict(session, 'the client is unresponsive and other clients are waiting for its caps')
     }
     for (const cap of core.caps.revoking) {

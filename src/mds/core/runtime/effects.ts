@@ -57,7 +57,10 @@ export type Event =
   /** The free space in the data pools. */
   | { readonly type: 'capacity'; readonly availBytes: number }
   /** `fs set` or `fs add_data_pool` has changed the settings. */
-  | { readonly type: 'settings'; readonly settings: Pick<CoreOptions, 'dataPools' | 'maxFileSize'> }
+  | {
+      readonly type: 'settings'
+      readonly settings: Pick<CoreOptions, 'dataPools' | 'maxFileSize' | 'sessionTimeoutMs' | 'sessionAutocloseMs'>
+    }
   /** There is a new OSDMap, with the cluster's format and its blocklist. */
   | { readonly type: 'osdMap'; readonly epoch: number; readonly format: number; readonly isBlocklisted: (addr: string) => boolean }
   /** The metadata pool has become full, or is no longer full. */
