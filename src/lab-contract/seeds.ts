@@ -26,6 +26,7 @@ export const workloadNames = [
   'ceph-poolsnaps',
   'ceph-space',
   'ceph-garbage',
+  'ceph-cephfs',
 ] as const
 
 /** The default listen address of `sepiola lab`. */

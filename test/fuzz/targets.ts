@@ -38,6 +38,7 @@ const table: Record<string, [name: string, inputs: number, file: string, exporte
     ['mds-messages', 150, 'messages', 'mds'],
     ['ceph-handshake', 200, 'handshakes', 'ceph'],
     ['ceph-mds-sessions', 100, 'ceph-sessions', 'mds'],
+    ['ceph-mds-messages', 40, 'ceph-files', 'mds'],
     ['ceph-mon-messages', 200, 'ceph-messages', 'monitor'],
     ['ceph-osd-messages', 200, 'ceph-messages', 'osd'],
     ['object-classes', 150, 'ceph-messages', 'classes'],

@@ -3,6 +3,7 @@
 import type { LogSink } from '../../src/env/sim/mod.ts'
 import { labLink, workloadNames } from '../../src/lab-contract/seeds.ts'
 import type { Counts, Job, Outcome, RunOptions, WorkloadName } from './job.ts'
+import { runCephFilesSeed } from './runs/ceph-files/run.ts'
 import { runGarbageSeed } from './runs/ceph-garbage.ts'
 import { runFileSystemSeed } from './runs/cephfs.ts'
 import { runFullDiskSeed } from './runs/full-disk.ts'
@@ -99,6 +100,7 @@ async function runOnce({ workload, seed, snapshots, plain, pgNum }: Job, log?: L
     'ceph-erasure': () => objects(seed, { ...ofObjects, erasure: true, ceph: true }),
     'ceph-poolsnaps': () => poolSnaps(seed, { ...common, ceph: true }),
     'ceph-space': () => smallDisks(seed, { ...common, ceph: true }),
+    'ceph-cephfs': () => counted(runCephFilesSeed, seed, common),
     'ceph-garbage': () => counted(runGarbageSeed, seed, common),
   }
   const result = await runs[workload]()

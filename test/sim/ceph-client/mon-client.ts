@@ -27,6 +27,7 @@ export class MonClient {
   credentials: Credentials
   fsid: Buffer = NOTHING
   onOsdMaps: ((front: In) => void) | undefined
+  onMdsMap: ((front: Buffer) => void) | undefined
   readonly #context: Context
   readonly #subscriptions = new Map<string, Subscription>()
   readonly #commands = new Requests()
@@ -150,6 +151,7 @@ export class MonClient {
   #take(message: ReceivedMessage): void {
     const { type, tid, front } = message
     if (type === FromMon.osdMap) this.onOsdMaps?.(front)
+    else if (type === FromMon.mdsMap) this.onMdsMap?.(front.raw(front.left))
     else if (type === FromMon.commandAck) this.#commands.answer(tid, message)
     else if (type === FromMon.poolOpReply) this.#poolOps.answer(tid, message)
     else if (type === FromMon.version) this.#versions.answer(front.s64(), message)

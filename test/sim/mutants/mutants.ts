@@ -11,6 +11,7 @@
 
 import { backupMutants } from './backup.ts'
 import { cephMutants } from './ceph.ts'
+import { cephFilesMutants } from './ceph-files.ts'
 import { membershipMutants } from './membership.ts'
 import { type Edit, type Mutant, where } from './plant.ts'
 import { statesMutants } from './states.ts'
@@ -470,6 +471,7 @@ export const mutants: readonly Mutant[] = [
     'refused = true\n          continue',
   ),
   ...cephMutants,
+  ...cephFilesMutants,
   ...membershipMutants,
   ...backupMutants,
   ...statesMutants,

@@ -3,7 +3,16 @@ import { CEPHX } from './cephx.ts'
 import { type Out, out } from './encoding.ts'
 import type { Message } from './link.ts'
 
-export const FromMon = { monMap: 4, authReply: 18, version: 20, osdMap: 41, poolOpReply: 48, commandAck: 51, config: 62 } as const
+export const FromMon = {
+  monMap: 4,
+  authReply: 18,
+  version: 20,
+  mdsMap: 21,
+  osdMap: 41,
+  poolOpReply: 48,
+  commandAck: 51,
+  config: 62,
+} as const
 export const PoolOp = { create: 1, delete: 2, createSnap: 0x11, deleteSnap: 0x12, createOwnSnap: 0x21, deleteOwnSnap: 0x22 } as const
 /** The size of the header that messages to and from the monitors' services begin with. */
 export const SERVICE_BYTES = 18

@@ -1,0 +1,214 @@
+// A random history of one directory. Clients take turns while they keep files open, and every result must match a model. After each step,
+// everything that one of Ceph's clients would answer from its cache must match the model too.
+import assert from 'node:assert/strict'
+import { CapBit } from '../../../../src/ceph/mod.ts'
+import type { FileSystem } from '../../../../src/cephfs/mod.ts'
+import type { SimRandom } from '../../../../src/env/sim/mod.ts'
+import { type CephFiles, written } from '../../ceph-client/files/client.ts'
+import type { CachedInode } from '../../ceph-client/files/inode.ts'
+import type { Actor, OpenFile } from './actors.ts'
+
+const NAMES = ['a', 'b', 'c']
+const SUBDIRECTORY = 'd'
+const [HANDLES_MAX, SNAPSHOTS_MAX, BYTES_MAX] = [7, 3, 300]
+
+interface ModelFile {
+  readonly ino: number
+  content: Buffer
+  mode: number
+  nlink: number
+  /** Whether one of Ceph's clients has seen the file, and so may remember its number. */
+  isKnown: boolean
+}
+interface Handle {
+  readonly actor: Actor
+  readonly file: ModelFile
+  readonly open: OpenFile
+}
+
+export class History {
+  /** The last steps, for the report of a failure. */
+  readonly steps: string[] = []
+  /** Further clients whose caches are checked, but which make no steps. */
+  readonly observers = new Set<CephFiles>()
+  readonly #actors: readonly Actor[]
+  readonly #random: SimRandom
+  readonly #dir: number
+  readonly #names = new Map<string, ModelFile>()
+  readonly #files = new Map<number, ModelFile>()
+  readonly #snapshots = new Map<string, Map<string, Buffer>>()
+  #handles: Handle[] = []
+
+  constructor(actors: readonly Actor[], dir: number, random: SimRandom) {
+    this.#actors = actors
+    this.#dir = dir
+    this.#random = random
+  }
+
+  async step(): Promise<void> {
+    const random = this.#random
+    const actor = random.pick(this.#actors)
+    const name = random.pick(NAMES)
+    const handle = this.#handles.length > 0 && random.chance(0.6) ? random.pick(this.#handles) : undefined
+    if (handle) await this.#useHandle(handle)
+    else if (this.#names.has(name)) await this.#useName(actor, name, this.#names.get(name) as ModelFile)
+    else if (random.chance(0.8)) await this.#create(actor, name)
+    else await this.#removeHeldDirectory(actor)
+    this.#checkCaches()
+  }
+  #say(actor: Actor, what: string): void {
+    this.steps.push(`${actor.name}: ${what}`)
+    if (this.steps.length > 25) this.steps.shift()
+  }
+
+  async #create(actor: Actor, name: string): Promise<void> {
+    this.#say(actor, `create ${name}`)
+    assert.equal(await actor.find(name), 0)
+    const open = await actor.create(name)
+    const file = { ino: open.ino, content: Buffer.alloc(0), mode: 0o644, nlink: 1, isKnown: false }
+    this.#names.set(name, file)
+    this.#files.set(file.ino, file)
+    this.#handles.push({ actor, file, open })
+  }
+  async #useName(actor: Actor, name: string, file: ModelFile): Promise<void> {
+    const random = this.#random
+    const choice = random.below(20)
+    if (choice < 11 && this.#handles.length < HANDLES_MAX) {
+      const writes = random.chance(0.6)
+      this.#say(actor, `open ${name} (${file.ino.toString(16)}) to ${writes ? 'write' : 'read'}`)
+      this.#handles.push({ actor, file, open: await actor.open(name, writes) })
+    } else if (choice < 13) {
+      this.#say(actor, `find ${name}`)
+      assert.equal(await actor.find(name), file.ino)
+    } else if (choice < 15) await this.#removeHeldFile(actor, name, file)
+    else if (choice < 17) {
+      const to = random.pick(NAMES.filter((other) => other !== name))
+      this.#say(actor, `rename ${name} to ${to}`)
+      await actor.rename(name, to)
+      this.#unlink(to)
+      this.#names.delete(name)
+      this.#names.set(to, file)
+    } else if (choice < 19) await this.#findByNumber(actor, file)
+    else if (this.#snapshots.size < SNAPSHOTS_MAX) {
+      const snapshot = `s${this.#snapshots.size}`
+      this.#say(actor, `snapshot ${snapshot}`)
+      await actor.snapshot(snapshot)
+      this.#snapshots.set(snapshot, new Map([...this.#names].map(([entry, { content }]) => [entry, content])))
+    }
+  }
+  #unlink(name: string): void {
+    const file = this.#names.get(name)
+    if (file) file.nlink = 0
+    this.#names.delete(name)
+  }
+  /** Looks a name up with one of Ceph's clients, which then keeps the inode without opening it, as for a working directory. */
+  async #hold(name: string): Promise<[CephFiles, CachedInode]> {
+    const ceph = this.#random.pick(this.#actors.flatMap((actor) => actor.ceph ?? []))
+    const inode = await ceph.lookup(this.#dir, name)
+    assert(inode, `${name} is not found`)
+    return [ceph, inode]
+  }
+  async #removeHeldFile(actor: Actor, name: string, file: ModelFile): Promise<void> {
+    this.#say(actor, `unlink ${name}`)
+    const [ceph, inode] = await this.#hold(name)
+    await actor.remove(name, false)
+    this.#unlink(name)
+    assert.deepEqual(await ceph.stat(inode), stateOf(file))
+    ceph.put(inode)
+  }
+  async #removeHeldDirectory(actor: Actor): Promise<void> {
+    this.#say(actor, 'make and remove a directory')
+    await actor.mkdir(SUBDIRECTORY)
+    const [ceph, inode] = await this.#hold(SUBDIRECTORY)
+    await this.#random.pick(this.#actors).remove(SUBDIRECTORY, true)
+    assert.equal((await ceph.stat(inode)).nlink, 0)
+    ceph.put(inode)
+  }
+  /** Uses a file's number as an NFS handle is used: possibly long after every client has released the file. */
+  async #findByNumber(actor: Actor, file: ModelFile): Promise<void> {
+    const { ceph } = actor
+    if (!ceph) return
+    this.#say(actor, `find ${file.ino.toString(16)} by number`)
+    const name = [...this.#names].find(([, other]) => other === file)?.[0] ?? ''
+    const inode = file.isKnown ? await ceph.byNumber(file.ino) : await ceph.lookup(this.#dir, name)
+    assert(inode)
+    assert.deepEqual(await ceph.stat(inode), stateOf(file))
+    ceph.put(inode)
+    file.isKnown = true
+    for (const other of this.#actors) await other.ceph?.sync()
+  }
+  async #useHandle(handle: Handle): Promise<void> {
+    const random = this.#random
+    const { actor, file, open } = handle
+    const say = (what: string): void => this.#say(actor, `${what} ${file.ino.toString(16)}`)
+    const choice = random.below(open.writes ? 20 : 10)
+    if (choice < 5) {
+      say('read')
+      assert.deepEqual(Buffer.from(await open.read()), file.content)
+    } else if (choice < 7) {
+      say('stat')
+      assert.deepEqual(await open.stat(), stateOf(file))
+    } else if (choice < 10) {
+      say('close')
+      this.#handles = this.#handles.filter((other) => other !== handle)
+      await open.close()
+    } else if (choice < 16) {
+      const [offset, data] = [random.below(BYTES_MAX), Buffer.from(random.bytes(1 + random.below(BYTES_MAX)))]
+      say(`write ${data.length} bytes at ${offset} to`)
+      await open.write(offset, data)
+      file.content = written(file.content, offset, data)
+    } else if (choice < 18) {
+      const size = random.below(2 * BYTES_MAX)
+      say(`set the size ${size} of`)
+      await open.truncate(size)
+      file.content = Buffer.concat([file.content], size)
+    } else if (choice < 19) {
+      const mode = 0o600 | random.below(0o100)
+      say(`set the mode ${mode.toString(8)} of`)
+      await open.chmod(mode)
+      file.mode = mode
+    } else {
+      say('reserve space in')
+      await open.reserve?.(random.pick([100 << 20, 300 << 20]))
+    }
+  }
+
+  #checkCaches(): void {
+    for (const ceph of [...this.#actors.flatMap((actor) => actor.ceph ?? []), ...this.observers]) {
+      for (const name of NAMES) {
+        const ino = this.#names.get(name)?.ino ?? 0
+        assert.equal(ceph.cachedName(this.#dir, name) ?? ino, ino, `a client has a stale entry for ${name}`)
+      }
+      for (const file of this.#files.values()) {
+        const inode = ceph.caps.inodes.get(file.ino)
+        const holds = (bits: number): boolean => inode !== undefined && ceph.caps.holds(inode, bits)
+        const stale = (what: string): string => `a client has cached a stale ${what} of ${file.ino.toString(16)}`
+        if (holds(CapBit.fileShared)) assert.equal(inode?.size, file.content.length, stale('size'))
+        if (holds(CapBit.authShared)) assert.equal((inode?.mode ?? 0) & 0o777, file.mode, stale('mode'))
+        if (holds(CapBit.linkShared)) assert.equal(inode?.nlink, file.nlink, stale('link count'))
+        if (holds(CapBit.fileCache) && inode?.data) assert(Buffer.concat([inode.data], inode.size).equals(file.content), stale('content'))
+      }
+    }
+  }
+
+  /** Makes a client read every file and keep it open. */
+  async readAll(reader: Actor): Promise<void> {
+    for (const [name, { content }] of this.#names) assert.deepEqual(await (await reader.open(name, false)).read(), content)
+  }
+  /** Closes all files, compares the directory and its snapshots with the model, and removes everything. */
+  async finish(fs: FileSystem, path: string): Promise<void> {
+    for (const { open } of this.#handles.splice(0)) await open.close()
+    const contents = new Map([...this.#names].map(([name, { content }]) => [name, content]))
+    for (const [dir, expected] of [
+      [path, contents] as const,
+      ...[...this.#snapshots].map(([name, then]) => [`${path}/.snap/${name}`, then] as const),
+    ]) {
+      assert.deepEqual((await fs.readdir(dir)).sort(), [...expected.keys()].sort(), `the names in ${dir} differ`)
+      for (const [name, content] of expected) assert((await fs.readFile(`${dir}/${name}`)).equals(content), `${dir}/${name} differs`)
+    }
+    for (const name of this.#snapshots.keys()) await fs.rmdir(`${path}/.snap/${name}`)
+    await fs.rm(path, { recursive: true })
+  }
+}
+
+const stateOf = ({ content, mode, nlink }: ModelFile) => ({ size: content.length, mode, nlink })
