@@ -179,7 +179,8 @@ export class Inode {
 
   /** Applies attributes from the MDS. The local size and times are kept while this client has unflushed changes to them. */
   take(stat: pb.InodeStat.$Properties): void {
-    if ((stat.version ?? 0) < this.version) return
+    // An inode in a snapshot never changes. A request that names a snapshot's directory by number returns the current attributes.
+    if ((stat.version ?? 0) < this.version || (this.snapid > 0 && this.version > 0)) return
     this.version = stat.version ?? 0
     this.mode = stat.mode ?? 0
     this.uid = stat.uid ?? 0

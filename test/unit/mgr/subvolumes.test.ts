@@ -45,6 +45,8 @@ test("a clone has the snapshot's files, attributes, links, holes, namespace and 
     const before = await describeTree(fs, top)
     await c.ok('fs subvolume snapshot create', snapshot('a'))
     await fs.writeFile(`${top}/same`, 'later')
+    await fs.chmod(`${top}/d`, 0o700)
+    await c.ok('fs subvolume resize', { sub_name: 'a', new_size: 'inf' })
     await c.ok('fs subvolume snapshot clone', { ...snapshot('a'), target_sub_name: 'b' })
     expect(await c.finished('b')).toEqual({ state: 'complete' })
     const info = await c.json('fs subvolume info', { sub_name: 'b' })
