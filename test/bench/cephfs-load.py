@@ -1,5 +1,5 @@
-"""What cephfs-load.ts does, on real Ceph through its libcephfs (Debian's python3-cephfs), with the same arguments, steps and answers.
-CEPH_CONF names the cluster."""
+"""What cephfs-load.ts does, through Ceph's libcephfs (Debian's python3-cephfs), with the same arguments, steps and answers. The part
+`untar` exists only here. CEPH_CONF names the cluster."""
 import json
 import os
 import sys
@@ -9,6 +9,10 @@ import cephfs
 
 PIECE = b"y" * (4 << 20)
 PIECES = 128
+SOURCE_FILES = 1000
+FILES_PER_DIRECTORY = 20
+SOURCE_SIZES = (300, 1200, 2500, 4000, 7000, 12_000, 20_000, 60_000)
+TIMES = (1_600_000_000, 1_600_000_000)
 
 
 def mount():
@@ -63,13 +67,40 @@ def large(fs, other, at, step):
     other.close(read)
 
 
-def names(fs, at):
+def untar(fs, _other, at, step):
+    """Makes the calls with which tar extracts a source tree, and syncs at the end."""
+
+    def extract(i):
+        directory = "%s/d%d" % (at, i // FILES_PER_DIRECTORY)
+        if i % FILES_PER_DIRECTORY == 0:
+            fs.mkdir(directory, 0o700)
+        fd = fs.open("%s/f%d" % (directory, i), os.O_WRONLY | os.O_CREAT | os.O_EXCL, 0o600)
+        fs.write(fd, PIECE[: SOURCE_SIZES[i % len(SOURCE_SIZES)]], 0)
+        fs.futimes(fd, TIMES)
+        fs.fchown(fd, os.getuid(), os.getgid())
+        fs.fchmod(fd, 0o644)
+        fs.close(fd)
+        if i % FILES_PER_DIRECTORY == FILES_PER_DIRECTORY - 1:
+            fs.utimes(directory, TIMES)
+            fs.chmod(directory, 0o755)
+        if i == SOURCE_FILES - 1:
+            fs.sync_fs()
+
+    step("cephfs-untar", SOURCE_FILES, extract)
+
+
+def remove_tree(fs, at):
+    entries = []
     with fs.opendir(at) as directory:
-        entry = fs.readdir(directory)
-        while entry:
+        while entry := fs.readdir(directory):
             if entry.d_name not in (b".", b".."):
-                yield at + "/" + entry.d_name.decode()
-            entry = fs.readdir(directory)
+                entries.append((at + "/" + entry.d_name.decode(), entry.is_dir()))
+    for path, is_directory in entries:
+        if is_directory:
+            remove_tree(fs, path)
+        else:
+            fs.unlink(path)
+    fs.rmdir(at)
 
 
 fs = mount()
@@ -79,10 +110,8 @@ fs.mkdir(top, 0o755)
 for name, step in (("warm", warm_up), ("measured", measured)):
     at = "%s/%s" % (top, name)
     fs.mkdir(at, 0o755)
-    {"files": files, "large": large}[part](fs, other, at, step)
-    for path in list(names(fs, at)):
-        fs.unlink(path)
-    fs.rmdir(at)
+    {"files": files, "large": large, "untar": untar}[part](fs, other, at, step)
+    remove_tree(fs, at)
 fs.rmdir(top)
 fs.unmount()
 other.unmount()

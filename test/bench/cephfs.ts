@@ -1,4 +1,5 @@
 // Measures one client on Sepiola's file system and on Ceph's. A program for each runs the same steps and reports when each begins and ends.
+// The rows that begin with `stock-` run the same libcephfs program on both.
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
@@ -8,27 +9,33 @@ import type { Side } from './side.ts'
 import { type Figure, figure, type Work } from './work.ts'
 
 const PIECE_MIB = 4
+const ROWS = {
+  files: ['cephfs-create', 'cephfs-write', 'cephfs-stat', 'cephfs-rename', 'cephfs-unlink'],
+  untar: ['cephfs-untar'],
+  large: ['cephfs-512m-write', 'cephfs-512m-read'],
+}
 
 /** The Python that has libcephfs may not be the first one there is. */
 async function python(): Promise<string | undefined> {
   for (const command of ['python3', '/usr/bin/python3']) if ((await run(command, ['-c', 'import cephfs'])).code === 0) return command
-  process.stderr.write("Ceph's file system is not measured: there is no python3 with the module cephfs\n")
+  process.stderr.write('libcephfs is not measured: there is no python3 with the module cephfs\n')
   return undefined
 }
 
-async function client(side: Side): Promise<{ command: string; script: string; env: NodeJS.ProcessEnv } | undefined> {
-  if (side.name === 'sepiola') return { command: process.execPath, script: 'cephfs-load.ts', env: { SEPIOLA_DIR: side.at } }
+async function client(side: Side, isStock: boolean): Promise<{ command: string; script: string; env: NodeJS.ProcessEnv } | undefined> {
+  if (side.name === 'sepiola' && !isStock) return { command: process.execPath, script: 'cephfs-load.ts', env: { SEPIOLA_DIR: side.at } }
   const command = await python()
-  return command === undefined ? undefined : { command, script: 'cephfs-load.py', env: { CEPH_CONF: side.at } }
+  return command === undefined ? undefined : { command, script: 'cephfs-load.py', env: { CEPH_CONF: side.cephConf } }
 }
 
-function fileWork(part: 'files' | 'large', rows: readonly string[]): Work {
-  let turn = 0
+let turn = 0
+
+function fileWork(part: keyof typeof ROWS, prefix: '' | 'stock-'): Work {
   return {
-    rows,
+    rows: ROWS[part].map((row) => prefix + row),
     isHeavy: part === 'large',
     async run(side) {
-      const program = await client(side)
+      const program = await client(side, prefix !== '')
       if (!program) return {}
       await quietMachine()
       const args = [join(import.meta.dirname, program.script), part, `/bench-${process.pid}-${turn++}`]
@@ -40,7 +47,7 @@ function fileWork(part: 'files' | 'large', rows: readonly string[]): Work {
         if (line === 'begin') costs = counting(side.pids, child.pid)
         else if (costs) {
           const { row, ops, seconds } = JSON.parse(line) as { row: string; ops: number; seconds: number }
-          figures[row] = figure(((part === 'large' ? PIECE_MIB : 1) * ops) / seconds, ops, costs(), side)
+          figures[prefix + row] = figure(((part === 'large' ? PIECE_MIB : 1) * ops) / seconds, ops, costs(), side)
         }
       }
       const [code] = (await ended) as [number | null]
@@ -51,6 +58,9 @@ function fileWork(part: 'files' | 'large', rows: readonly string[]): Work {
 }
 
 export const cephfsWorks: readonly Work[] = [
-  fileWork('files', ['cephfs-create', 'cephfs-write', 'cephfs-stat', 'cephfs-rename', 'cephfs-unlink']),
-  fileWork('large', ['cephfs-512m-write', 'cephfs-512m-read']),
+  fileWork('files', ''),
+  fileWork('files', 'stock-'),
+  fileWork('untar', 'stock-'),
+  fileWork('large', ''),
+  fileWork('large', 'stock-'),
 ]

@@ -17,6 +17,8 @@ const higher = (name: string, what: string, unit: Row['unit'], given: number, ra
 const lower = (name: string, what: string, unit: Row['unit'], given: number, target: Row['target'] & object): Row => {
   return { name, what, unit, better: 'lower', target, given }
 }
+/** A row that is judged only against a peer in the same run. */
+const asFast = (name: string, what: string, unit: Row['unit']): Row => ({ name, what, unit, better: 'higher', target: { ratio: 1 } })
 
 export const rows: readonly Row[] = [
   higher('rados-4k-write', 'rados bench: 4 KiB write, 16 in flight', 'op/s', 1290, 2.2),
@@ -52,6 +54,14 @@ export const rows: readonly Row[] = [
   higher('cephfs-unlink', 'unlink', 'op/s', 1227, 1),
   higher('cephfs-512m-write', 'write and fsync a 512 MiB file', 'MiB/s', 181, 1.5),
   higher('cephfs-512m-read', 'read that file from a second client', 'MiB/s', 512, 1.2),
+  asFast('stock-cephfs-create', "Ceph's own libcephfs on both, 1 in flight: create a file", 'op/s'),
+  asFast('stock-cephfs-write', 'create a file, write 4 KiB, fsync', 'op/s'),
+  asFast('stock-cephfs-stat', 'stat by a second client', 'op/s'),
+  asFast('stock-cephfs-rename', 'rename', 'op/s'),
+  asFast('stock-cephfs-unlink', 'unlink', 'op/s'),
+  asFast('stock-cephfs-untar', 'extract a file of a source tree with the calls of tar', 'op/s'),
+  asFast('stock-cephfs-512m-write', 'write and fsync a 512 MiB file', 'MiB/s'),
+  asFast('stock-cephfs-512m-read', 'read that file from a second client', 'MiB/s'),
   lower('start-processes', 'new cluster to HEALTH_OK, one process per daemon', 's', 31, { value: 1 }),
   lower('start-inline', 'new cluster to HEALTH_OK, all daemons in one process', 's', 31, { value: 0.3 }),
   lower('memory-idle', 'resident memory of all daemons, idle', 'MiB', 635, { value: 400 }),
