@@ -1,24 +1,16 @@
 // Stock programs on Ceph's librbd, each while an OSD and the leading monitor are killed and return.
 import { randomBytes } from 'node:crypto'
-import { accessSync, constants, mkdirSync, readFileSync, writeFileSync } from 'node:fs'
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs'
 import { open, readdir } from 'node:fs/promises'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { mayUseFuse } from '../support/ceph-files.ts'
 import { CephPrograms, lacks, qemuHasRbd } from '../support/ceph-programs.ts'
 import { MIB } from '../support/nbd-serve.ts'
 import { exited, run, spawn, UpCluster } from '../support/program.ts'
 import { underFaults } from '../support/under-faults.ts'
 
-function mayMount(): boolean {
-  try {
-    accessSync('/dev/fuse', constants.W_OK)
-    return true
-  } catch {
-    process.stderr.write('rbd-fuse is skipped: /dev/fuse is missing\n')
-    return false
-  }
-}
-const has = { qemu: await qemuHasRbd(), fio: !(await lacks('fio')), fuse: !(await lacks('rbd-fuse', 'fusermount')) && mayMount() }
+const has = { qemu: await qemuHasRbd(), fio: !(await lacks('fio')), fuse: !(await lacks('rbd-fuse', 'fusermount')) && mayUseFuse() }
 
 describe.skipIf(await lacks('rbd'))('under faults', () => {
   let cluster: UpCluster

@@ -1,0 +1,66 @@
+// Ceph's libcephfs on Sepiola's file system: fixed scenarios, and random steps beside Sepiola's own client against a model.
+// SEPIOLA_TEST_STEPS and SEPIOLA_TEST_SEED choose the random run. The release run has 10,000 steps.
+import { join } from 'node:path'
+import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { FILES_CLUSTER_ARGS, lacksPythonCephfs, takeOver } from '../support/ceph-files.ts'
+import { CephPrograms, PYTHON } from '../support/ceph-programs.ts'
+import { commandsInside } from '../support/commands-inside.ts'
+import { libcephfsActor, sepiolaActor } from '../support/file-actors.ts'
+import { isRelease } from '../support/length.ts'
+import { run, UpCluster } from '../support/program.ts'
+import { SharedTree } from '../support/shared-tree.ts'
+
+const STEPS = Number(process.env['SEPIOLA_TEST_STEPS'] ?? (isRelease ? 10_000 : 600))
+const SEED = Number(process.env['SEPIOLA_TEST_SEED'] ?? 1)
+const TAKEOVER_EVERY = Math.min(500, Math.ceil(STEPS / 3))
+/** libcephfs breaks a connection on one of this many socket operations. */
+const FAILURE_EVERY = 400
+const STEP_MS_MAX = 120_000
+
+const TOUR = join(import.meta.dirname, 'programs/cephfs-tour.py')
+const isMissing = await lacksPythonCephfs()
+const scenarios = isMissing ? ['a scenario'] : (await run(PYTHON, [TOUR])).stdout.trim().split('\n')
+
+/** A client that waits for a lost message waits forever, so a step has a limit. */
+async function limited(work: Promise<void>): Promise<void> {
+  const { promise, reject } = Promise.withResolvers<void>()
+  const timer = setTimeout(() => reject(new Error('the step received no answer')), STEP_MS_MAX)
+  await Promise.race([work, promise]).finally(() => clearTimeout(timer))
+}
+
+describe.skipIf(isMissing)('libcephfs', () => {
+  let cluster: UpCluster
+  beforeAll(async () => {
+    cluster = await UpCluster.start(FILES_CLUSTER_ARGS, commandsInside)
+  })
+  afterAll(() => cluster?.stop())
+
+  test.each(scenarios)('%s', async (name) => {
+    const { code, stderr } = await new CephPrograms(cluster.dir).run(PYTHON, [TOUR, name])
+    expect(code, stderr).toBe(0)
+  })
+
+  const title = `two clients and Sepiola's own agree with a model for ${STEPS} steps, through takeovers and broken connections`
+  test(title, { timeout: 240_000 + 200 * STEPS }, async () => {
+    const [first, second] = [libcephfsActor(cluster, 'libcephfs 1'), libcephfsActor(cluster, 'libcephfs 2')]
+    const own = await sepiolaActor(cluster.dir)
+    const tree = new SharedTree('/model', SEED, [first, second, own])
+    await tree.create()
+    for (const { configure } of [first, second]) await configure('ms_inject_socket_failures', FAILURE_EVERY)
+    try {
+      for (let step = 1; step <= STEPS; step++) {
+        if (step % TAKEOVER_EVERY !== 0) await limited(tree.step())
+        else {
+          await takeOver(cluster, () => limited(tree.step()))
+          tree.note('the active MDS is killed')
+        }
+      }
+      await limited(tree.finish())
+    } catch (cause) {
+      throw new Error(`seed ${SEED} failed after these steps:\n${tree.trail}`, { cause })
+    }
+    for (const { configure } of [first, second]) await configure('ms_inject_socket_failures', 0)
+    for (const actor of [first, second, own]) await actor[Symbol.asyncDispose]()
+    expect(Math.min(tree.counts['read'] ?? 0, tree.counts['write'] ?? 0)).toBeGreaterThan(STEPS / 20)
+  })
+})
