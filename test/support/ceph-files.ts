@@ -50,12 +50,19 @@ export async function takeOver(cluster: UpCluster, justBefore?: () => Promise<un
 }
 
 /** Mounts the file system on a new folder in the cluster's directory. Disposing of the result unmounts it. */
-export async function mountFuse(cluster: Pick<UpCluster, 'dir' | 'endWith'>, name: string): Promise<{ path: string } & AsyncDisposable> {
+export async function mountFuse(
+  cluster: Pick<UpCluster, 'dir' | 'endWith'>,
+  name: string,
+  ...options: string[]
+): Promise<{ path: string } & AsyncDisposable> {
   const path = join(cluster.dir, name)
   mkdirSync(path)
   const { dev } = statSync(path)
   const env = { ...process.env, ...new CephPrograms(cluster.dir).env }
-  const daemon = spawn('ceph-fuse', ['-f', path, '--log-file=', '--admin-socket='], { env, stdio: ['ignore', 'ignore', 'pipe'] })
+  const daemon = spawn('ceph-fuse', ['-f', path, '--log-file=', '--admin-socket=', ...options], {
+    env,
+    stdio: ['ignore', 'ignore', 'pipe'],
+  })
   cluster.endWith(daemon)
   let said = ''
   daemon.stderr.on('data', (chunk) => {
