@@ -1,5 +1,6 @@
 // Extended attributes, and Ceph's virtual ones: ceph.file.layout, ceph.dir.layout, ceph.quota.max_bytes, ceph.dir.rbytes, ...
 import { Cap, MdsOp } from '../../../proto/mod.ts'
+import { isName } from '../../base/mod.ts'
 import type { CapTable } from './caps/table.ts'
 import { Errno } from './errors.ts'
 import type { Inode } from './inode.ts'
@@ -15,9 +16,9 @@ export interface XattrsHost {
   readonly requests: Pick<Requests, 'send'>
 }
 
-/** @throws Errno EILSEQ if the name is not valid Unicode and would be stored as a different name. */
+/** @throws Errno EILSEQ if the name has no encoding as bytes and would be stored as a different name. */
 function checkXattrName(name: string): void {
-  if (!name.isWellFormed()) throw new Errno('EILSEQ')
+  if (!isName(name)) throw new Errno('EILSEQ')
 }
 
 /** An inode in a snapshot never changes. The MDS could not answer either, because it finds only directories by number there. */

@@ -2,6 +2,7 @@
 
 import { Buffer } from 'node:buffer'
 import { LockType } from '../../../proto/mod.ts'
+import { nameBytes } from '../../base/mod.ts'
 import { constants } from '../client/constants.ts'
 import type { LockRange } from '../client/locks.ts'
 import { type Time, timeOfMs } from '../client/time.ts'
@@ -169,7 +170,7 @@ export function pieceOf(piece: unknown, encoding: BufferEncoding): Uint8Array {
 
 export function encodeName(name: string, encoding: BufferEncodingOption | null | undefined): string | Buffer {
   if (!encoding || encoding === 'utf8' || encoding === 'utf-8') return name
-  const bytes = Buffer.from(name, 'utf8')
+  const bytes = Buffer.from(nameBytes(name))
   return encoding === 'buffer' ? bytes : bytes.toString(encoding)
 }
 

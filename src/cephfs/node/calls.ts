@@ -3,7 +3,7 @@
 
 import { Buffer } from 'node:buffer'
 import { Cap, MdsOp } from '../../../proto/mod.ts'
-import { checkOptions, trimTrailing } from '../../base/mod.ts'
+import { checkOptions, isName, trimTrailing } from '../../base/mod.ts'
 import type { FsClient, SetattrChange } from '../client/client.ts'
 import { constants } from '../client/constants.ts'
 import { Errno, throwIfAborted } from '../client/errors.ts'
@@ -331,7 +331,7 @@ export class FsCalls {
     const [content, text] = [pathText(target, 'target'), pathText(path)]
     await this.#call({ syscall: 'symlink', path: content, dest: text }, async () => {
       if (content === '') throw new Errno('ENOENT')
-      if (!content.isWellFormed()) throw new Errno('EILSEQ')
+      if (!isName(content)) throw new Errno('EILSEQ')
       if (Buffer.byteLength(content) > 4095) throw new Errno('ENAMETOOLONG')
       await this.#client.names.symlink(content, await this.#newName(text))
     })

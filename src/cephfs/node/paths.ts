@@ -1,6 +1,6 @@
 // Path arguments (strings, bytes and file URLs), and string operations equivalent to node:path. Relative paths start at the mount's root.
 import { fileURLToPath } from 'node:url'
-import { isBytes, nameOfBytes, trimTrailing } from '../../base/mod.ts'
+import { decodeName, isBytes, trimTrailing } from '../../base/mod.ts'
 import { invalidArgType, invalidArgValue } from './errors.ts'
 
 /** A path as a string, bytes or a file URL. A relative path starts at the mount's root. */
@@ -9,8 +9,7 @@ export type PathLike = string | Buffer | URL
 const isUrl = (value: unknown): value is URL => typeof value === 'object' && value !== null && 'href' in value && 'protocol' in value
 
 /**
- * Converts a path argument to a string. Bytes that are not valid UTF-8 become an ill-formed string. `parsePath` rejects that later, so that
- * the error names the call.
+ * Converts a path argument to a string. Bytes that are not valid UTF-8 are escaped (`byte-names.ts`).
  * @throws TypeError as Node does.
  */
 export function pathText(path: unknown, name = 'path'): string {
@@ -21,7 +20,7 @@ export function pathText(path: unknown, name = 'path'): string {
   if (typeof given === 'string' ? given.includes('\0') : given.includes(0)) {
     throw invalidArgValue(name, given, 'must be a string, Uint8Array, or URL without null bytes')
   }
-  return typeof given === 'string' ? given : (nameOfBytes(given) ?? new TextDecoder().decode(given).replace('\ufffd', '\udcff'))
+  return typeof given === 'string' ? given : decodeName(given)
 }
 
 /** Joins and normalises like path.posix.join. */

@@ -188,6 +188,7 @@ export function symlink(request: Request): void {
   const { last, parent, inode } = request.entry(msg.ino, msg.path)
   if (inode) throw new MdsError('EEXIST')
   if (msg.name === '' || msg.name.includes('\u0000')) throw new MdsError(msg.name === '' ? 'ENOENT' : 'EINVAL')
+  request.checkEncoding(msg.name)
   if (isNameLonger(msg.name, SYMLINK_MAX)) throw new MdsError('ENAMETOOLONG')
   mayAdd(request, parent)
   make(request, parent, last.dentry, S_IFLNK | 0o777, (made) => {

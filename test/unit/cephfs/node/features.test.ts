@@ -80,10 +80,16 @@ test('locks keep others out until they are unlocked or the handle is closed', as
   await two.close()
 })
 
-test('names that are not UTF-8 are refused wherever one is given: they would become another', async () => {
+test('a name with any bytes is kept, and a string that has no bytes is refused wherever it is given', async () => {
   await a.writeFile('/r\ufffd', 'a name like any other')
   const latin1 = (name: string): Buffer => Buffer.from(name, 'latin1')
-  for (const path of [latin1('/r\xe9'), '/r\ud83d'] as const) {
+  await a.writeFile(latin1('/r\xe9'), 'bytes')
+  await a.symlink(latin1('r\xe9'), '/to')
+  expect(await b.readFile('/to', 'utf8')).toBe('bytes')
+  expect(await b.readlink('/to', 'buffer')).toEqual(latin1('r\xe9'))
+  expect(await b.readdir('/', 'buffer')).toContainEqual(latin1('r\xe9'))
+  for (const name of ['/r\udce9', '/to']) await b.rm(name)
+  for (const path of ['/r\ud83d', '/r\udc00']) {
     const refused = { code: 'EILSEQ', errno: -84, path: '/r\ufffd' }
     await expect(a.writeFile(path, 'x')).rejects.toMatchObject({ ...refused, syscall: 'open' })
     await expect(a.mkdir(path, { recursive: true })).rejects.toMatchObject({ ...refused, syscall: 'mkdir' })
