@@ -51,7 +51,7 @@ export class Realms {
   }
 
   /** Records that a message tells the cap's client its current realm. */
-  told(cap: HeldCap, realm: Inode): void {
+  noteSent(cap: HeldCap, realm: Inode): void {
     cap.realm = realm.ino
     cap.realmSeq = this.#core.snaps.last
   }
@@ -70,7 +70,7 @@ export class Realms {
   }
   #split(session: Session, realm: Inode, caps: readonly HeldCap[]): void {
     const realms = this.chain(realm)
-    for (const cap of caps) this.told(cap, realm)
+    for (const cap of caps) this.noteSent(cap, realm)
     for (let at = 0; at < caps.length; at += SPLIT_INODES_MAX) {
       const body: CephSplit = { inos: caps.slice(at, at + SPLIT_INODES_MAX).map(({ inode }) => inode.ino), realms }
       // The realm's snapshots must be durable before a client writes under them.

@@ -38,7 +38,7 @@ export interface CephReplyHost extends PartHost {
   readonly options: Pick<CoreOptions, 'capsPerClientMax'>
   readonly pools: Pick<DataPools, 'defaultLayout'>
   readonly quotas: Pick<QuotaReports, 'watch'>
-  readonly realms: Pick<Realms, 'chain' | 'of' | 'refresh' | 'told'>
+  readonly realms: Pick<Realms, 'chain' | 'of' | 'refresh' | 'noteSent'>
   readonly snaps: Pick<Snaps, 'record'>
 }
 type RepliedRequest = Pick<PendingRequest, 'session' | 'msg' | 'ticket'> & { see(inode: Inode): Inode }
@@ -124,7 +124,7 @@ export class CephReplyBuilder {
     if (!inode.isDir && (!wantsCap || realm !== this.#realm)) return undefined
     const cap = core.caps.issue(inode, session, 0, ticket, wantsExclusive && mayChangeAlone(session, inode))
     const isKnown = this.#isDescribed(realm)
-    core.realms.told(cap, isKnown ? realm : this.#realm)
+    core.realms.noteSent(cap, isKnown ? realm : this.#realm)
     if (!isKnown) this.#misplaced.push(cap)
     if (inode.isDir) core.quotas.watch(inode)
     return cap

@@ -26,7 +26,7 @@ function entriesAt(request: Request, { rows }: VersionPage, snapid: number): Ent
 }
 
 /**
- * Returns the entries that were removed, as of the older snapshot, and those that were added or modified, as of the newer. A directory that
+ * Returns the entries that were removed, as of the older snapshot, and the entries that were added or modified, as of the newer. A directory that
  * is in both snapshots is always listed, because something below it may have changed.
  */
 function differences(request: Request, dir: InodeData, page: VersionPage, after: string, ids: readonly number[]): Entry[] {

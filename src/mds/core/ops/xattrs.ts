@@ -1,4 +1,4 @@
-// Extended attributes. Those that start with `ceph.` are virtual (`virtual-xattrs.ts`).
+// Extended attributes. Names that start with `ceph.` are virtual (`virtual-xattrs.ts`).
 import { Cap } from '../../../../proto/mod.ts'
 import { EMPTY_BYTES, isNameLonger, MdsMay, utf8 } from '../../../base/mod.ts'
 import { type Pair, pairsBytes } from '../format/records.ts'

@@ -1,4 +1,4 @@
-// What the core exchanges with Ceph's clients beyond the native messages. `src/mds/ceph` converts these forms to and from Ceph's encoding.
+// The forms that the core exchanges with Ceph's clients, beyond the native messages. `src/mds/ceph` converts them to and from the wire.
 import type { pb } from '../../../../proto/mod.ts'
 import type { InodeData, Pair, RStat, Time } from '../format/records.ts'
 
