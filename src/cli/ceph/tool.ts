@@ -46,6 +46,7 @@ const words: Readonly<Record<string, string>> = {
   ID: 'an OSD, such as 3 or osd.3',
   IDS: 'one or more OSDs, such as 3 or osd.3, or all',
   KEY: 'the name of the key',
+  KEY_TYPE: 'the type of a new key: aes or aes256k',
   KINDS: 'the daemon types that a joining machine may run, as a comma-separated list of mon, osd, mds and rgw (default: all)',
   LEVEL: 'the minimum severity: debug, info, warn or error',
   LOGTEXT: 'the text of the log entry',

@@ -117,6 +117,8 @@ export const rbdTool: Tool = {
     'NEW-SNAP': 'the new snapshot name',
     FIRST: 'the file that contains the earlier diff',
     SECOND: 'the file that contains the later diff',
+    '-p': 'the pool (default: all RBD pools)',
+    '--namespace': 'a namespace of the pool (default: all of its namespaces)',
     INTERVAL: 'a number of days, hours or minutes, such as 1d, 6h or 30m',
     START: 'the time of day from which the interval counts, such as 02:30 (UTC) or 02:30+01:00',
     '-R': 'also list the schedules of the pools and namespaces below',
