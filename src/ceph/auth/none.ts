@@ -12,7 +12,7 @@ export const acceptAnyClient =
     return {
       name: entity('client.admin'),
       globalId: isDrawnGlobalId(globalId) ? globalId : drawGlobalId(random),
-      caps: { mon: 'allow *', osd: 'allow *', mds: 'allow *' },
+      caps: { mon: 'allow *', mgr: 'allow *', osd: 'allow *', mds: 'allow *' },
       secret: undefined,
       reply: EMPTY_BYTES,
     }
