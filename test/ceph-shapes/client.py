@@ -26,16 +26,20 @@ def signatures():
     return ceph_argparse.parse_json_funcsigs(json.dumps(described), 'cli')
 
 
+def prefix_of(command):
+    return ' '.join(word.instance.prefix for word in command['sig'] if word.t is ceph_argparse.CephPrefix)
+
+
 def parse(words):
+    # The parser copies every signature that it tries, so it gets only those that can match.
+    line = ' '.join(words)
+    near = {name: command for name, command in known.items() if line.startswith(prefix_of(command))}
     with contextlib.redirect_stderr(io.StringIO()):
-        return ceph_argparse.validate_command(known, words) or None
+        return ceph_argparse.validate_command(near, words) or None
 
 
 known = signatures()
-of_manager = {
-    ' '.join(word.instance.prefix for word in command['sig'] if word.t is ceph_argparse.CephPrefix)
-    for command in known.values() if command['flags'] & ceph_argparse.Flag.MGR
-}
+of_manager = {prefix_of(command) for command in known.values() if command['flags'] & ceph_argparse.Flag.MGR}
 for line in sys.stdin:
     request = json.loads(line)
     args = request.get('args') or parse(request['words'])

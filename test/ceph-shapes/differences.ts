@@ -105,6 +105,11 @@ export const DIFFERENCES: readonly Difference[] = [
     findings: ['type of the output'],
     reason: 'Ceph prints one list of addresses and another of networks, which together are not JSON. Sepiola prints one list with both',
   },
+  {
+    commands: ['fs volume rm'],
+    findings: ['code of fs volume rm fourth --yes-i-really-mean-it'],
+    reason: 'Ceph refuses until `config set` enables `mon_allow_pool_delete`. In Sepiola that option is on by default',
+  },
   { commands: ['fs set'], findings: ['code of fs set second max_mds 2'], reason: 'A file system has one active metadata server' },
   {
     commands: ['mds repaired'],

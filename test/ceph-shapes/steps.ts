@@ -199,12 +199,13 @@ const OSDS = list(`
   osd blocklist rm 127.0.0.2:0/1; osd blocklist rm 127.0.0.2:0/1; osd blocklist range rm 127.1.0.0/24
   osd blacklist add 127.0.0.2:0/2; osd blacklist rm 127.0.0.2:0/2; osd blacklist range add 127.1.0.0/24; osd blacklist range rm 127.1.0.0/24
   osd blocklist clear; osd blacklist clear
+  ${SETTLE}; osd safe-to-destroy 3
   osd reweight 0 1; osd reweight 9 1; osd reweightn '{"0":"65536"}'; osd primary-affinity 0 1; osd primary-affinity 9 1
   osd reweight-by-utilization; osd reweight-by-pg 1000
   osd pg-upmap 1.0 0 1; osd pg-upmap 1.0 0 9; osd pg-upmap 99.0 0 1; osd rm-pg-upmap 1.0
   osd pg-upmap-items 1.0 0 1; osd pg-upmap-items 1.0 0; osd rm-pg-upmap-items 1.0
   pg repeer 1.0; pg repeer 99.0; osd pg-temp 1.1 0 1; osd pg-temp 99.0 0 1; osd primary-temp 1.1 0
-  osd out 3; osd in 3; osd down 3; osd out 9; osd in 9; osd down 9; osd safe-to-destroy 3
+  osd out 3; osd in 3; osd down 3; osd out 9; osd in 9; osd down 9
   osd lost 3; osd lost 3 ${SURE}; osd lost 0 ${SURE}; osd destroy 3 ${SURE}; osd destroy 0 ${SURE}; osd destroy 9 ${SURE}
   osd purge 3 ${SURE}; osd purge 0 ${SURE}; osd purge 9 ${SURE}; osd rm 4; osd rm 0; osd rm 9
 `)

@@ -47,6 +47,7 @@ const REWRITES = new Map<string, Rewrite>([
     }),
   ],
   ['osd pool set', (args) => (typeof args['var'] === 'string' ? { ...args, var: args['var'].replace(/^(pgp?_num)_actual$/, '$1') } : args)],
+  ['fs volume rm', ({ 'yes-i-really-mean-it': sure, ...rest }) => ({ sure, ...rest })],
   ['osd reweightn', fractionalWeights],
   // Ceph prints these in the plain format, whatever format is asked for.
   ['balancer eval', inPlain],
