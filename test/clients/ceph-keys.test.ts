@@ -22,7 +22,7 @@ describe.skipIf(await lacksAes256k())("Ceph 20's programs", () => {
   let ceph: CephPrograms
   beforeAll(async () => {
     scratch = mkdtempSync(join(tmpdir(), 'sepiola-keys-'))
-    cluster = await Cluster.start({ osds: 1, rgw: 0 })
+    cluster = await Cluster.start({ osds: 1, mds: 1, rgw: 0 })
     ceph = new CephPrograms(cluster.dir)
     await ceph.ok('ceph', 'osd', 'pool', 'create', 'data', '1')
   })
@@ -49,6 +49,19 @@ describe.skipIf(await lacksAes256k())("Ceph 20's programs", () => {
     await ceph.ok('ceph', 'auth', 'get-or-create', `client.${type}`, ...CAPS, '--key-type', type, '-o', keyring(type))
     expect(readFileSync(keyring(type), 'utf8')).toContain(`key = ${start}`)
     await expectAccess(type)
+  })
+
+  test('mount a file system with an aes256k key from fs authorize', async ({ skip }) => {
+    skip((await run('python3', ['-c', 'import cephfs'])).code !== 0, "it needs that Ceph's python3 with the module cephfs")
+    await ceph.ok('ceph', 'fs', 'authorize', 'cephfs', 'client.files', '/', 'rw', '--key-type', 'aes256k', '-o', keyring('files'))
+    expect(readFileSync(keyring('files'), 'utf8')).toContain('key = Ag')
+    const script = `import cephfs, sys
+with cephfs.LibCephFS(conffile='', auth_id='files', conf={'keyring': sys.argv[1], 'ms_client_mode': 'secure'}) as fs:
+    file = fs.open('/note', 'w', 0o644)
+    fs.write(file, b'hello', 0)
+    fs.close(file)`
+    await ceph.ok('python3', '-c', script, keyring('files'))
+    expect(await sepiolaOk(['--dir', cluster.dir, ...as('files'), 'fs', 'cat', '/note'])).toBe('hello')
   })
 
   test('work with an imported key of their own, until a pending key replaces it', async () => {

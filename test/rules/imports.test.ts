@@ -217,7 +217,7 @@ describe('Node and packages', () => {
           .slice(0, i.specifier.startsWith('@') ? 2 : 1)
           .join('/')
         const isBundled =
-          /^(dashboard\/(page|lab)\/|src\/(env\/node\/(otlp|pino)\.ts|rgw\/|cephfs\/sftp\/|mon\/core\/auth\/))/.test(i.from) &&
+          /^(dashboard\/(page|lab)\/|src\/(env\/node\/(otlp|pino)\.ts|rgw\/|cephfs\/sftp\/|base\/caps\/argument-rules\.ts))/.test(i.from) &&
           name in manifest.devDependencies
         if (!declared.includes(name) && !isBundled) return [`${i.from}: ${name} is not a dependency of package.json`]
         return packages[name]?.some((prefix) => i.from.startsWith(prefix)) ? [] : [`${i.from} may not import the package ${name}`]

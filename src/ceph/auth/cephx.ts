@@ -1,6 +1,6 @@
 // The structures, encryption and key proofs of cephx. A "box" is an encrypted value. The length of a secret selects the cipher:
 // 16 bytes for AES-128-CBC (the key type aes), and 32 bytes for aes256k. A session key has the type of the entity's key.
-import { type Cipheriv, createCipheriv, createDecipheriv, createHmac, type Decipheriv } from 'node:crypto'
+import { createCipheriv, createDecipheriv, createHmac } from 'node:crypto'
 import { CEPH_KEY_TYPES, EMPTY_BYTES } from '../../base/mod.ts'
 import type { Random } from '../../env/mod.ts'
 import {
@@ -85,7 +85,8 @@ export const grantedKey = (secret: Uint8Array): Input<typeof key> => ({
 
 const boxContents = <In>(codec: Codec<unknown, In>, value: In): Uint8Array =>
   Buffer.concat([encode(boxStart, { magic: MAGIC }), encode(codec, value)])
-const transform = (cipher: Cipheriv | Decipheriv, data: Uint8Array): Uint8Array => Buffer.concat([cipher.update(data), cipher.final()])
+const transform = (cipher: { update(data: Uint8Array): Uint8Array; final(): Uint8Array }, data: Uint8Array): Uint8Array =>
+  Buffer.concat([cipher.update(data), cipher.final()])
 const encryptAes = (secret: Uint8Array, plain: Uint8Array): Uint8Array => transform(createCipheriv('aes-128-cbc', secret, IV), plain)
 
 export function box<In>(

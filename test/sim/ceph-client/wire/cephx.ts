@@ -1,7 +1,7 @@
 // The client side of cephx. It authenticates to a monitor, stores and renews tickets, and presents a ticket to an OSD or an MDS.
 import { createCipheriv, createDecipheriv, createHmac } from 'node:crypto'
-import { CONFOUNDER_BYTES, decryptAes256k, encryptAes256k } from '../../../../src/ceph/auth/aes256k.ts'
 import type { Context } from '../context.ts'
+import { open, seal } from './aes256k.ts'
 import { In, insist, NOTHING, type Out, out } from './encoding.ts'
 
 export const CEPHX = 2
@@ -21,7 +21,7 @@ function boxAes(key: Uint8Array, fields: Out): Buffer {
   return Buffer.concat([cipher.update(withMagic(fields)), cipher.final()])
 }
 function decrypt(key: Uint8Array, usage: number, bytes: Buffer): Buffer {
-  if (isAes256k(key)) return Buffer.from(decryptAes256k(key, usage, bytes) ?? new Uint8Array(9))
+  if (isAes256k(key)) return open(key, usage, bytes)
   const cipher = createDecipheriv('aes-128-cbc', key, IV)
   return Buffer.concat([cipher.update(bytes), cipher.final()])
 }
@@ -141,7 +141,7 @@ export class Credentials {
     if (challenge === undefined) fields.zeros(9)
     else fields.u8(1).u64(challenge + 1n)
     const boxed = isAes256k(sessionKey)
-      ? encryptAes256k(sessionKey, Usage.authorizer, withMagic(fields), this.#context.env.random.bytes(CONFOUNDER_BYTES))
+      ? seal(sessionKey, Usage.authorizer, Buffer.concat([this.#context.env.random.bytes(16), withMagic(fields)]))
       : boxAes(sessionKey, fields)
     return out().u8(1).u64(this.globalId).u32(service).raw(blob).bytes(boxed).done
   }
