@@ -17,6 +17,7 @@ const LONG = [
   'sync-under-kills',
   'nbd-guest',
   'kernel-rbd',
+  'kernel-cephfs',
   'ceph-shared-images',
   'mds',
   'large-omap',

@@ -2,7 +2,7 @@
 //
 //   fsx SEED STOP MODEL PATH...
 //
-// It prints the number of operations after every 50, and runs until the file STOP exists. It then saves the model as MODEL, so that the
+// It prints the number of operations after every 25, and runs until the file STOP exists. It then saves the model as MODEL, so that the
 // file can be compared again after a remount. Several PATHs name one file through different mounts, and each operation picks one of them.
 // Mappings are used only with a single path, because CephFS does not keep the mappings of two clients coherent.
 #define _GNU_SOURCE
@@ -16,7 +16,7 @@
 #include <sys/stat.h>
 #include <unistd.h>
 
-enum { FILE_BYTES_MAX = 1 << 20, OP_BYTES_MAX = 48 << 10, PAGE = 4096, PATHS_MAX = 4, REPORT_EVERY = 50, HISTORY = 16 };
+enum { FILE_BYTES_MAX = 1 << 20, OP_BYTES_MAX = 48 << 10, PAGE = 4096, PATHS_MAX = 4, REPORT_EVERY = 25, HISTORY = 16 };
 
 static unsigned char model[FILE_BYTES_MAX], buffer[FILE_BYTES_MAX];
 static size_t size;
@@ -127,10 +127,11 @@ int main(int argc, char **argv) {
       snprintf(history[count % HISTORY], sizeof *history, "%s %s at %zu, %zu bytes", operations[kind].name, path[which], offset, length);
       errno = 0;
       if (below(20) == 0) check(close(fds[which]) == 0 && (fds[which] = open(path[which], O_RDWR)) >= 0);
-      operations[kind].run(fds[which], offset, length);
+      // This also refreshes the size. Linux 6.1 mishandles a read beyond the size that it last saw, if another client has extended the file.
       struct stat status;
-      check(fstat(fds[below(paths)], &status) == 0);
+      check(fstat(fds[which], &status) == 0);
       if ((size_t)status.st_size != size) fail("the file has the wrong size");
+      operations[kind].run(fds[which], offset, length);
     }
     printf("%lu\n", count);
   } while (access(argv[2], F_OK) != 0);
