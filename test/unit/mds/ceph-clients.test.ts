@@ -7,10 +7,10 @@ import { type FileSystem, tellMds } from '../../../src/cephfs/mod.ts'
 import { cephKeyOf, formatKeyring } from '../../../src/msg/mod.ts'
 import { KEY, type SimulatedCluster, startSimulated } from '../../fuzz/cluster/simulated.ts'
 import type { Harness } from '../../fuzz/engine/target.ts'
-import { CephFiles } from '../../sim/ceph-client/files/client.ts'
-import { CachedInode } from '../../sim/ceph-client/files/inode.ts'
-import type { Reply, WireRequest } from '../../sim/ceph-client/files/session.ts'
 import { CephRados } from '../../sim/ceph-client/rados.ts'
+import { CephFiles } from '../../sim/cephfs-client/client.ts'
+import { CachedInode } from '../../sim/cephfs-client/inode.ts'
+import type { Reply, WireRequest } from '../../sim/cephfs-client/session.ts'
 
 const EVERY_BIT = 0xffff
 const ROOT = 1

@@ -1,7 +1,7 @@
 // One interface to a directory for both kinds of client, so that any of them can make the next step of a history.
 import type { FileSystem } from '../../../../src/cephfs/mod.ts'
-import type { CephFiles } from '../../ceph-client/files/client.ts'
-import type { CachedInode } from '../../ceph-client/files/inode.ts'
+import type { CephFiles } from '../../cephfs-client/client.ts'
+import type { CachedInode } from '../../cephfs-client/inode.ts'
 
 export interface FileState {
   readonly size: number

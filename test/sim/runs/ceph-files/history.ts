@@ -4,8 +4,8 @@ import assert from 'node:assert/strict'
 import { CapBit } from '../../../../src/ceph/mod.ts'
 import type { FileSystem } from '../../../../src/cephfs/mod.ts'
 import type { SimRandom } from '../../../../src/env/sim/mod.ts'
-import { type CephFiles, written } from '../../ceph-client/files/client.ts'
-import type { CachedInode } from '../../ceph-client/files/inode.ts'
+import { type CephFiles, written } from '../../cephfs-client/client.ts'
+import type { CachedInode } from '../../cephfs-client/inode.ts'
 import type { Actor, OpenFile } from './actors.ts'
 
 const NAMES = ['a', 'b', 'c']

@@ -2,7 +2,7 @@
 // connections break. Further clients cache the files and are then cut off or evicted, and must never have stale data within their leases.
 import { FileSystem } from '../../../../src/cephfs/mod.ts'
 import { type LogSink, SimRandom } from '../../../../src/env/sim/mod.ts'
-import { CephFiles } from '../../ceph-client/files/client.ts'
+import { CephFiles } from '../../cephfs-client/client.ts'
 import { admitCephClients, type CephClients, cephClientsOf } from '../../clients/ceph-clients.ts'
 import type { Counts } from '../../job.ts'
 import {

@@ -1,8 +1,8 @@
 // The session of a CephFS client with the MDS, as libcephfs keeps it: it follows the MDS map, renews its lease, and after a failover resends
 // its unsafe requests and reports its caps. It never resends anything to the same MDS. The encoding uses the daemon's tables, which are
 // checked against recorded messages.
-import { type Codec, decode, encode, type Input, Reader, u64, type Value } from '../../../../src/ceph/encoding/mod.ts'
-import { mdsMapTable } from '../../../../src/ceph/maps/fsmap-table.ts'
+import { type Codec, decode, encode, type Input, Reader, u64, type Value } from '../../../src/ceph/encoding/mod.ts'
+import { mdsMapTable } from '../../../src/ceph/maps/fsmap-table.ts'
 import {
   CLIENT_REPLY,
   CLIENT_REQUEST,
@@ -15,11 +15,11 @@ import {
   RequestFlag,
   SessionCode,
   type SnapRealm,
-} from '../../../../src/ceph/mod.ts'
-import type { CephRados } from '../rados.ts'
-import { Entity } from '../wire/cephx.ts'
-import { insist } from '../wire/encoding.ts'
-import { Link, type ReceivedMessage } from '../wire/link.ts'
+} from '../../../src/ceph/mod.ts'
+import type { CephRados } from '../ceph-client/rados.ts'
+import { Entity } from '../ceph-client/wire/cephx.ts'
+import { insist } from '../ceph-client/wire/encoding.ts'
+import { Link, type ReceivedMessage } from '../ceph-client/wire/link.ts'
 
 const [RECONNECT, ACTIVE] = [10, 13]
 /** The session features of Ceph 16. */

@@ -1,8 +1,8 @@
 // An inode in the cache of a CephFS client, with its cap. It behaves as in libcephfs and Linux: the client says once what it wants, answers
 // a revoke even while it still flushes, and changes attributes by itself under exclusive bits.
-import type { Input, Value } from '../../../../src/ceph/encoding/mod.ts'
-import { CapBit, CapCode, type CLIENT_CAPS, type inodeStat } from '../../../../src/ceph/mod.ts'
-import { insist } from '../wire/encoding.ts'
+import type { Input, Value } from '../../../src/ceph/encoding/mod.ts'
+import { CapBit, CapCode, type CLIENT_CAPS, type inodeStat } from '../../../src/ceph/mod.ts'
+import { insist } from '../ceph-client/wire/encoding.ts'
 
 const { pin, authShared, authExcl, linkShared, xattrShared, fileShared, fileExcl, fileCache, fileRd, fileWr, fileBuffer } = CapBit
 export const FOR_READING = fileShared | fileCache | fileRd

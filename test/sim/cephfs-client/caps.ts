@@ -1,5 +1,5 @@
 // The cap table of a CephFS client: its inodes and realms, the messages about them, and the write-back of buffered data.
-import { decode, encode, Reader, type Value } from '../../../../src/ceph/encoding/mod.ts'
+import { decode, encode, Reader, type Value } from '../../../src/ceph/encoding/mod.ts'
 import {
   CapBit,
   CapCode,
@@ -10,10 +10,10 @@ import {
   type inodeStat,
   plainRealms,
   type SnapRealm,
-} from '../../../../src/ceph/mod.ts'
-import { CephIoCtx } from '../ioctx.ts'
-import type { CephRados } from '../rados.ts'
-import { insist } from '../wire/encoding.ts'
+} from '../../../src/ceph/mod.ts'
+import { CephIoCtx } from '../ceph-client/ioctx.ts'
+import type { CephRados } from '../ceph-client/rados.ts'
+import { insist } from '../ceph-client/wire/encoding.ts'
 import { CachedInode, type SnapContext } from './inode.ts'
 import { MdsSession, type SessionOwner } from './session.ts'
 
