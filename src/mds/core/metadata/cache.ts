@@ -36,6 +36,7 @@ export class Cache {
   readonly #host: CacheHost
   /** Ordered from least to most recently used. */
   readonly #inodes = new Map<number, Inode>()
+  #moves = 0
   readonly system = new Inode({ ...BLANK_INODE, ino: SYSTEM_INO, mode: S_IFDIR | 0o700, nlink: 1 })
   /** The locations of uncached inodes, from lookups in progress. */
   readonly #where = new Map<number, { dir: number; name: string } | 'not linked twice' | 'not a directory'>()
@@ -56,9 +57,15 @@ export class Cache {
   get(ino: number): Inode | undefined {
     const inode = this.#inodes.get(ino)
     if (!inode) return ino === SYSTEM_INO ? this.system : undefined
-    this.#inodes.delete(ino)
-    this.#inodes.set(ino, inode)
+    // A map keeps a deleted entry in its hash chain until it is rebuilt, so moving one key repeatedly takes time proportional to the map's
+    // size. An inode in the newest quarter therefore keeps its position.
+    if (this.#moves - inode.movedAt >= this.#inodes.size >> 2) this.#moveLast(inode)
     return inode
+  }
+  #moveLast(inode: Inode): void {
+    inode.movedAt = ++this.#moves
+    this.#inodes.delete(inode.ino)
+    this.#inodes.set(inode.ino, inode)
   }
 
   // --- lookups ---
@@ -231,7 +238,7 @@ export class Cache {
     dentry.inode = inode
     inode.dentry = dentry
     dentry.frag.dir.children++
-    this.#inodes.set(inode.ino, inode)
+    this.#moveLast(inode)
   }
   detach(inode: Inode): void {
     const { dentry } = inode
@@ -266,11 +273,11 @@ export class Cache {
     let looks = Math.min(looksMax, this.#inodes.size)
     while (this.#inodes.size > max && looks-- > 0) {
       const [ino, inode] = this.#inodes.entries().next().value as [number, Inode]
-      this.#inodes.delete(ino)
       if (!this.#isIdle(inode)) {
-        this.#inodes.set(ino, inode)
+        this.#moveLast(inode)
         continue
       }
+      this.#inodes.delete(ino)
       const { dentry } = inode
       if (!dentry) continue
       this.detach(inode)

@@ -136,6 +136,8 @@ export class Inode implements ChangeStamp {
   children = 0
   /** The number of references that prevent eviction. */
   pins = 0
+  /** The cache's count of moves when the inode last became the most recently used. */
+  movedAt = 0
   /** All links of a hard-linked inode, once they have been read. */
   links: readonly Link[] | undefined
   /** Whether the open file table has the inode's location. */
