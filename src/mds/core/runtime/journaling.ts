@@ -52,7 +52,8 @@ export class Journaling {
   /** Called when the batching delay has passed. With `all`, seals the batch even if an append is in flight. */
   gathered(all: boolean): void {
     this.#isGathering = false
-    this.#isGathered = true
+    // The batch that began the delay may already have been sealed for a waiting client.
+    this.#isGathered = !this.#batch.isEmpty
     if (all) this.seal()
   }
   /**
