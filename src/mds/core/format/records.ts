@@ -13,10 +13,10 @@ interface Codec<T> {
 
 export function seal<T>(codec: Codec<T>, message: T): Uint8Array {
   const body = codec.encode(message)
-  const record = new Uint8Array(FRAME_BYTES + body.byteLength)
+  const record = Buffer.allocUnsafe(FRAME_BYTES + body.byteLength)
   record[0] = VERSION
   record[1] = VERSION
-  new DataView(record.buffer).setUint32(2, xxh32(body), true)
+  record.writeUInt32LE(xxh32(body) >>> 0, 2)
   record.set(body, FRAME_BYTES)
   return record
 }
