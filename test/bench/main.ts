@@ -19,7 +19,7 @@ import { startSepiola, stopClusters } from './sepiola-side.ts'
 import { byCephPrograms, type Server, type Side } from './side.ts'
 import { stallWork } from './stall.ts'
 import { startWork } from './start.ts'
-import { warmGateway, warmOsds } from './warm-up.ts'
+import { warmGateway, warmMetadataServer, warmOsds } from './warm-up.ts'
 import type { Work, WorkOptions } from './work.ts'
 
 const osdWorks = [...radosWorks, rbdWork, ...cephfsWorks]
@@ -47,6 +47,7 @@ async function besideCeph(peer: CephOptions | undefined): Promise<Figures> {
     await rounds.onEach('warms up', async (side) => {
       const [own, stock] = [osdWorks.some(isWanted), stockWorks.some(isWanted)]
       await warmGateway(side, warmUp)
+      await warmMetadataServer(side, warmUp)
       if (own) await warmOsds(side, warmUp)
       // Ceph's programs reach our OSDs through code of their own, which is all that is still cold after ours.
       if (stock && !(own && side === ceph)) await warmOsds(byCephPrograms(side), { ...warmUp, seconds: warmUp.seconds / (own ? 2 : 1) })

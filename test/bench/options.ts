@@ -14,7 +14,7 @@ Sepiola and the peer alternately, after a warm-up. Progress is written to standa
   --only SCENARIO    run the scenarios with this name or prefix, such as rados-4k; repeatable (default: all that have a target)
   --rounds N         the number of measurements per scenario; the table shows their median and range (default: 3)
   --seconds N        the duration of each load (default: 5)
-  --warm-up N        the seconds of small writes and reads before measuring, and of PUT and GET for S3 scenarios; 0 skips them (default: 30)
+  --warm-up N        the seconds of small writes and reads before measuring, and of S3 and file operations for those scenarios; 0 skips them (default: 30)
   --keep-small       do not delete 4 KiB objects, which takes as long as writing them; use it only with a disposable peer
   --json FILE        also write the figures to FILE as JSON; with -, print JSON instead of the table
   --record           append the figures to test/bench/history.jsonl

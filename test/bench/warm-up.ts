@@ -1,5 +1,6 @@
 // Warm-up loads, which are not measured. Uncompiled code and cold caches affect only a server's first few thousand operations, so they are
 // not representative.
+import { cephfsWorks } from './cephfs.ts'
 import { cleanUp, radosBench } from './rados.ts'
 import { s3Works } from './s3.ts'
 import type { Server, Side } from './side.ts'
@@ -10,6 +11,13 @@ export async function warmOsds(side: Side, { seconds, keepSmall }: WorkOptions):
   await radosBench(side, Math.ceil((seconds * 2) / 3), 'write', ['-t', '16', '-b', '4096', '--no-cleanup'])
   await radosBench(side, Math.ceil(seconds / 3), 'rand', ['-t', '16'])
   if (!keepSmall) await cleanUp(side)
+}
+
+/** Repeats the wanted operations on small files. */
+export async function warmMetadataServer(side: Side, options: WorkOptions): Promise<void> {
+  const works = cephfsWorks.filter(({ rows, isHeavy }) => !isHeavy && rows.some(options.wanted))
+  const endMs = performance.now() + options.seconds * 1000
+  while (works.length > 0 && performance.now() < endMs) for (const work of works) await work.run(side, options)
 }
 
 /** PUTs and GETs of the sizes that are wanted. Small objects come last and get most of the time, for their cost is code. */
