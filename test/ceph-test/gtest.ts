@@ -7,6 +7,8 @@ export interface Launch {
   readonly path: string
   readonly env: NodeJS.ProcessEnv
   readonly cwd: string
+  /** The user to run as, if not the current one. */
+  readonly user?: { readonly uid: number; readonly gid: number } | undefined
   /** A test that takes longer hangs. */
   readonly patienceMs: number
 }
@@ -36,9 +38,9 @@ export async function listTests({ path, env, cwd }: Launch): Promise<string[]> {
 }
 
 /** One life of the program, which takes at least one test out of `left`. */
-async function runSome({ path, env, cwd, patienceMs }: Launch, left: Set<string>, tell: (result: TestResult) => void): Promise<void> {
+async function runSome({ path, env, cwd, user, patienceMs }: Launch, left: Set<string>, tell: (result: TestResult) => void): Promise<void> {
   const args = [`--gtest_filter=${[...left].join(':')}`, '--gtest_color=no']
-  const child = spawn(path, args, { env: { ...process.env, ...env }, cwd, stdio: ['ignore', 'pipe', 'pipe'] })
+  const child = spawn(path, args, { env: { ...process.env, ...env }, cwd, ...user, stdio: ['ignore', 'pipe', 'pipe'] })
   const kill = (): boolean => child.kill('SIGKILL')
   const watchdog = setTimeout(kill, patienceMs)
   process.once('exit', kill)

@@ -1,11 +1,13 @@
 // Runs one of Ceph's test programs on a cluster, and compares the results with its table.
 import { matchesGlob } from 'node:path'
 import { CephPrograms, unpacked } from '../support/ceph-programs.ts'
+import { fileUserOf } from './file-user.ts'
 import { listTests, runTests, type TestResult } from './gtest.ts'
+import { withOwnLoader } from './own-loader.ts'
 import type { Table } from './tables/types.ts'
 
 /** Three OSDs are the fewest for the programs' erasure-coded pools. */
-export const CLUSTER_ARGS = ['--mons', '1', '--osds', '3', '--rgw', '0', '--mds', '0']
+export const CLUSTER_ARGS = ['--mons', '1', '--osds', '3', '--rgw', '0', '--mds', '1']
 
 export interface Choice {
   /** Patterns of the tests to run; absent: all that apply. */
@@ -27,7 +29,12 @@ const isAmong = (name: string, patterns: readonly string[]): boolean => patterns
 
 /** `dir`: the cluster's directory. */
 export async function judge(dir: string, table: Table, { only = ['*'], patienceMs = 300_000, tell }: Choice = {}): Promise<Verdict> {
-  const launch = { path: unpacked(`ceph_test_${table.name}`), env: { ...new CephPrograms(dir).env, ...table.env }, cwd: dir, patienceMs }
+  using fileUser = table.usesFiles ? await fileUserOf(dir) : undefined
+  const cwd = fileUser?.dir ?? dir
+  const wrapper = unpacked(`ceph_test_${table.name}`)
+  const program = table.restartsItself ? withOwnLoader(wrapper, cwd) : { path: wrapper, env: {} }
+  const env = { ...new CephPrograms(cwd).env, ...program.env, ...table.env }
+  const launch = { path: program.path, env, cwd, user: fileUser?.ids, patienceMs }
   const chosen = (await listTests(launch)).filter((name) => isAmong(name, only))
   const applying = chosen.filter((name) => !isAmong(name, Object.values(table.inapplicable ?? {}).flat()))
   const verdict = { passed: 0, failed: 0, inapplicable: chosen.length - applying.length, surprises: [] as TestResult[] }
