@@ -163,6 +163,9 @@ export class Locks {
     this.#tidy(inode, state)
   }
 
+  holdsAny({ id, locked }: Session): boolean {
+    return locked.values().some((inode) => this.#states.get(inode)?.held.some(({ client }) => client === id))
+  }
   get isAwaited(): boolean {
     for (const { waiting } of this.#states.values()) if (waiting.length > 0) return true
     return false

@@ -421,7 +421,7 @@ export class Sessions {
       if (session.state !== 'open') continue
       const silentMs = core.monoMs - session.renewedAt
       if (silentMs > sessionAutocloseMs) this.evict(session, `no cap renewal for ${Math.round(silentMs / 1000)} s`)
-      else if (silentMs > Math.max(sessionTimeoutMs, session.timeoutMs) && this.#isBlockingOthers(session))
+      else if (silentMs > Math.max(sessionTimeoutMs, session.timeoutMs) && this.isBlockingOthers(session))
         this.evict(session, 'the client is unresponsive and other clients are waiting for its caps')
     }
     for (const cap of core.caps.revoking) {
@@ -437,7 +437,7 @@ export class Sessions {
       this.send(session, { op: SessionOp.recallState, maxCaps: Math.floor(max * 0.9) })
     }
   }
-  #isBlockingOthers(session: Session): boolean {
+  isBlockingOthers(session: Session): boolean {
     for (const cap of this.#core.caps.revoking) if (cap.client === session.id) return true
     return false
   }
