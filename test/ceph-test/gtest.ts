@@ -66,6 +66,7 @@ async function runSome({ path, env, cwd, user, patienceMs }: Launch, left: Set<s
   for (const input of [child.stdout, child.stderr]) createInterface({ input }).on('line', onLine)
   await new Promise((resolve) => child.once('close', resolve))
   const blamed = running ?? (left.size === before ? [...left][0] : undefined)
+  lines.push(`the program ended with ${child.signalCode ?? `exit code ${child.exitCode}`}`)
   if (blamed !== undefined) finish(blamed, child.killed ? 'hung' : 'crashed')
   clearTimeout(watchdog)
   process.off('exit', kill)
