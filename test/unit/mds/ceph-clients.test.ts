@@ -2,7 +2,7 @@
 import { beforeAll, describe, expect, test } from 'vitest'
 import { errno, silentLogger, utf8 } from '../../../src/base/mod.ts'
 import { decode, encode, type Input } from '../../../src/ceph/encoding/mod.ts'
-import { CapBit, CLIENT_CAPS, listingPage, RequestCode as Op, requestArguments, SetattrBit } from '../../../src/ceph/mod.ts'
+import { CapBit, CLIENT_CAPS, fscryptFields, listingPage, RequestCode as Op, requestArguments, SetattrBit } from '../../../src/ceph/mod.ts'
 import { type FileSystem, tellMds } from '../../../src/cephfs/mod.ts'
 import { cephKeyOf, formatKeyring } from '../../../src/msg/mod.ts'
 import { KEY, type SimulatedCluster, startSimulated } from '../../fuzz/cluster/simulated.ts'
@@ -47,14 +47,19 @@ async function mount(mds = 'allow *') {
   const { session } = files.caps
   await simulated.runUntil(() => session.hasLease || session.ended !== undefined, 10_000)
   /** Sends a request as it is given, whatever the client's cache says. */
-  function ask(op: number, ino: number, text = '', more: Arguments & Pick<WireRequest, 'path2'> & { uid?: number } = {}): Promise<Reply> {
-    const { path2 = {}, uid = 0, ...given } = more
+  function ask(
+    op: number,
+    ino: number,
+    text = '',
+    more: Arguments & Pick<WireRequest, 'path2' | 'tail'> & { uid?: number } = {},
+  ): Promise<Reply> {
+    const { path2 = {}, tail = {}, uid = 0, ...given } = more
     const encoded = Object.entries(given).map(([kind, value]) => encode<object>(requestArguments[kind as keyof Arguments], value as object))
     const head = { op, uid, gid: uid, args: Buffer.concat([...encoded, Buffer.alloc(0)], 56) }
     return run(
       new Promise((resolve) =>
         session.request(
-          () => ({ head, path: { ino, text }, path2 }),
+          () => ({ head, path: { ino, text }, path2, tail }),
           (reply) => {
             files.caps.takeRealms(reply.realms)
             for (const stat of [reply.inode, reply.dentry?.dir]) if (stat?.cap.capId) files.caps.take(stat)
@@ -277,4 +282,57 @@ test('an evicted client that answers holds no other client up', async () => {
   await run(fs.writeFile('/cached', 'new'))
   expect(session.hasLease).toBe(false)
   expect(simulated.cluster.world.nowMs - startedMs).toBeLessThan(10_000)
+})
+
+describe('the fields of fscrypt', () => {
+  const newer = (auth: string, file: string) => encode(fscryptFields, { auth: utf8(auth), file: utf8(file) })
+  const setting = (mask: number, auth: string, file: string) => ({ setattr: { mask }, tail: { newer: newer(auth, file) } })
+  const fieldsOf = ({ inode }: Reply) => [inode?.fscryptAuth, inode?.fscryptFile].map((value) => Buffer.from(value ?? []).toString())
+
+  test('are set and removed one by one, and survive a failover', async () => {
+    await run(fs.writeFile('/opaque', ''))
+    const ino = await inoOf('/opaque')
+    const { ask } = await mount()
+    expect(fieldsOf(await ask(Op.setattr, ino, '', setting(SetattrBit.fscryptAuth, 'key', 'unused')))).toEqual(['key', ''])
+    await ask(Op.setattr, ino, '', setting(SetattrBit.fscryptFile, '', 'size'))
+    await failOver()
+    expect(fieldsOf(await (await mount()).ask(Op.lookup, ROOT, 'opaque'))).toEqual(['key', 'size'])
+    expect(fieldsOf(await ask(Op.setattr, ino, '', setting(SetattrBit.fscryptAuth, '', '')))).toEqual(['', 'size'])
+  })
+
+  test('are taken from a flush only under the exclusive caps, and not erased by a client that lacks them', async () => {
+    const [writer, other] = [await mount(), await mount()]
+    const { ino } = await run(writer.files.create(ROOT, 'flushed'))
+    let tid = 1e6
+    async function flush({ files, session }: typeof writer, fields: Uint8Array): Promise<void> {
+      const { capId = 0, seq = 0 } = files.caps.inodes.get(ino) ?? {}
+      const dirty = CapBit.authExcl | CapBit.fileExcl
+      session.send(CLIENT_CAPS, tid++, { op: 5, ino, capId, seq, caps: EVERY_BIT, dirty, mode: 0o644, newer: fields })
+      await pass(200)
+    }
+    await flush(writer, newer('key', 'size'))
+    await flush(writer, newer('', ''))
+    await other.ask(Op.lookup, ROOT, 'flushed')
+    await flush(other, newer('forged', 'forged'))
+    expect(fieldsOf(await other.ask(Op.getattr, ino))).toEqual(['key', 'size'])
+  })
+
+  test('are flushed, with all changes under Fx, before the getattr with which libcephfs reads them', async () => {
+    const { files, ask } = await mount()
+    const file = await run(files.create(ROOT, 'reread'))
+    await run(files.write(file, 0, Buffer.from('new')))
+    const sizeAt = async (mask: number) => (await ask(Op.getattr, file.ino, '', { getattr: { mask } })).inode?.size
+    expect([await sizeAt(CapBit.authShared), await sizeAt(CapBit.xattrShared)]).toEqual([0, 3])
+  })
+
+  test('are refused for a directory, for a new inode, and beyond their limit', async () => {
+    await run(fs.writeFile('/limited', ''))
+    const { ask } = await mount()
+    const replies = [
+      await ask(Op.setattr, ROOT, '', setting(SetattrBit.fscryptAuth, 'policy', '')),
+      await ask(Op.mkdir, ROOT, 'encrypted', { tail: { newer: newer('policy', '') } }),
+      await ask(Op.setattr, await inoOf('/limited'), '', setting(SetattrBit.fscryptFile, '', 'x'.repeat(65_537))),
+    ]
+    expect(replies.map(({ result }) => -result)).toEqual([errno.EOPNOTSUPP, errno.EOPNOTSUPP, errno.E2BIG])
+  })
 })

@@ -1,5 +1,26 @@
 // An inode as an MDS describes it to a CephFS client, and the bits of a capability.
-import { bool, bytes, map, raw, s32, s64, section, str, struct, time, u8, u32, u64, withDefault } from '../../encoding/mod.ts'
+import {
+  bool,
+  bytes,
+  type Codec,
+  type Input,
+  map,
+  raw,
+  rest,
+  s32,
+  s64,
+  section,
+  since,
+  str,
+  struct,
+  time,
+  trailing,
+  u8,
+  u32,
+  u64,
+  type Value,
+  withDefault,
+} from '../../encoding/mod.ts'
 
 export const CapBit = {
   pin: 1,
@@ -25,7 +46,10 @@ export const quotaLimits = section(1, 1, { maxBytes: u64, maxFiles: u64 })
 /** The version that means that a file has no data in its inode. */
 export const noInlineData = withDefault(s64, -1)
 
-export const inodeStat = section(6, 1, {
+/** What a request or a cap message has in `newer`. */
+export const fscryptFields = struct({ auth: trailing(bytes), file: trailing(bytes), newer: rest })
+
+const statFields = {
   ino: u64,
   snapid: s64,
   rdev: u32,
@@ -69,4 +93,11 @@ export const inodeStat = section(6, 1, {
   rsnaps: u64,
   snapMetadata: map(str, str),
   isEncrypted: bool,
-})
+}
+const plainStat = section(6, 1, statFields)
+const fscryptStat = section(7, 1, { ...statFields, fscryptAuth: since(7, bytes), fscryptFile: since(7, bytes) })
+/** Version 7 is written only for the rare inode that has its fields. */
+export const inodeStat: Codec<Value<typeof fscryptStat>, Input<typeof fscryptStat>> = {
+  ...fscryptStat,
+  write: (writer, value) => (value.fscryptAuth?.length || value.fscryptFile?.length ? fscryptStat : plainStat).write(writer, value),
+}

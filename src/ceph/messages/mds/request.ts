@@ -69,6 +69,8 @@ export const SetattrBit = {
   atimeNow: 0x100,
   btime: 0x200,
   clearSetIds: 0x400,
+  fscryptAuth: 0x800,
+  fscryptFile: 0x1000,
   clearSetUid: 0x2000,
   clearSetGid: 0x4000,
 } as const

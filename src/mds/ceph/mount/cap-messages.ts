@@ -3,7 +3,7 @@ import { CapOp, pb } from '../../../../proto/mod.ts'
 import { encode, type Value } from '../../../ceph/encoding/mod.ts'
 import { CAP_FLUSH_SYNC, CapCode, CLIENT_CAPS } from '../../../ceph/mod.ts'
 import type { CapsMessage, CephCaps } from '../../core/runtime/ceph-messages.ts'
-import { coreCaps, coreTime, coreWanted, coreXattrs, wireCaps, wireGrant } from './conversions.ts'
+import { coreCaps, coreFscrypt, coreTime, coreWanted, coreXattrs, wireCaps, wireGrant } from './conversions.ts'
 import type { WireRequest } from './requests.ts'
 
 export type WireCaps = Value<typeof CLIENT_CAPS.front>
@@ -18,6 +18,7 @@ export function coreUpdate(tid: number, wire: WireCaps, xattrs: Uint8Array): Cap
     changeAttr,
     auth: { mode, uid, gid, btime: coreTime(wire.btime) },
     xattrs: xattrs.length > 0 ? { version: wire.xattrVersion, pairs: coreXattrs(xattrs) } : undefined,
+    fscrypt: coreFscrypt(wire.newer),
   }
   const bits = { caps: coreCaps(wire.caps), wanted: coreWanted(wire.wanted), dirty: coreCaps(wire.dirty) }
   const times = { mtime: coreTime(wire.mtime), atime: coreTime(wire.atime), ctime: coreTime(wire.ctime) }

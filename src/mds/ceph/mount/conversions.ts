@@ -7,6 +7,7 @@ import {
   type CLIENT_CAPS,
   FileLockCode,
   type fileLock,
+  fscryptFields,
   type inodeStat,
   plainRealms,
   SessionFeature,
@@ -15,8 +16,9 @@ import {
   xattrPairs,
 } from '../../../ceph/mod.ts'
 import { READ, SHARED, WRITE } from '../../core/clients/cap-rules.ts'
+import { FSCRYPT_KEYS } from '../../core/clients/fscrypt.ts'
 import { type InodeData, type Pair, S_IFDIR, S_IFLNK, S_IFMT, type Time } from '../../core/format/records.ts'
-import type { InodeView, LockMessage, Realm } from '../../core/runtime/ceph-messages.ts'
+import type { FscryptFields, InodeView, LockMessage, Realm } from '../../core/runtime/ceph-messages.ts'
 
 const BITS = Object.entries(CapBit).map(([name, wire]) => [Cap[name as keyof typeof CapBit], wire] as const)
 export function wireCaps(caps: number): number {
@@ -48,6 +50,13 @@ const wireXattrs = (pairs: readonly Pair[]): Uint8Array =>
         xattrPairs,
         pairs.map(({ key, value }) => [key, value] as const),
       )
+
+/** Returns the fscrypt fields at the end of a message. An empty field is absent, because clients without fscrypt send that. @throws BadEncoding. */
+export function coreFscrypt(newer: Uint8Array): FscryptFields {
+  const { auth, file } = decode(fscryptFields, newer)
+  return { auth: auth.length > 0 ? auth : undefined, file: file.length > 0 ? file : undefined }
+}
+const settingOf = ({ settings }: InodeData, name: string): Uint8Array | undefined => settings.find(({ key }) => key === name)?.value
 
 /** The value that Ceph's clients accept for a directory's hash of names. They never need the real hash, because they see one dirfrag. */
 const NAME_HASH = 2
@@ -100,7 +109,7 @@ export function wireInode({ data, cap, snapshot }: InodeView, form: SessionForm)
   const { rbytes, rfiles, rsubdirs, rsnaps, rctime } = isDir
     ? data.rstat
     : { ...data.rstat, rbytes: data.size, rfiles: 1, rctime: data.ctime }
-  const pin = data.settings.find(({ key }) => key === 'ceph.dir.pin')
+  const pin = settingOf(data, 'ceph.dir.pin')
   const held = cap && { caps: wireCaps(cap.caps), wanted: wireCaps(cap.wanted), capId: cap.id, seq: cap.seq, realm: cap.realm }
   return Object.assign(sharedAttributes(data), {
     snapid: snapshot?.snapid ?? SNAP_HEAD,
@@ -118,9 +127,11 @@ export function wireInode({ data, cap, snapshot }: InodeView, form: SessionForm)
     nameHash: isDir ? NAME_HASH : 0,
     xattrs: wireXattrs(data.xattrs),
     quota: { maxBytes: data.quotaMaxBytes, maxFiles: data.quotaMaxFiles },
-    pin: pin && Number(fromUtf8(pin.value)),
+    pin: pin && Number(fromUtf8(pin)),
     snapBtime: snapshot && wireTime(snapshot.stamp),
     snapMetadata: snapshot && Object.entries(snapshot.metadata),
+    fscryptAuth: settingOf(data, FSCRYPT_KEYS.auth),
+    fscryptFile: settingOf(data, FSCRYPT_KEYS.file),
   })
 }
 

@@ -1,6 +1,6 @@
 // The translation of a request from one of Ceph's clients into a request of the core.
 import { Cap, LockRule, MdsOp, pb, SetattrMask } from '../../../../proto/mod.ts'
-import type { ErrorCode } from '../../../base/mod.ts'
+import { EMPTY_BYTES, type ErrorCode } from '../../../base/mod.ts'
 import { decode, type Value } from '../../../ceph/encoding/mod.ts'
 import {
   type CLIENT_REQUEST,
@@ -13,8 +13,8 @@ import {
 } from '../../../ceph/mod.ts'
 import { READ, WRITE } from '../../core/clients/cap-rules.ts'
 import { S_ISGID, S_ISUID } from '../../core/format/records.ts'
-import type { CephRequestFields, RequestMessage } from '../../core/runtime/ceph-messages.ts'
-import { coreCaps, coreLock, coreTime, coreXattrs } from './conversions.ts'
+import type { CephRequestFields, FscryptFields, RequestMessage } from '../../core/runtime/ceph-messages.ts'
+import { coreCaps, coreFscrypt, coreLock, coreTime, coreXattrs } from './conversions.ts'
 
 export type WireRequest = Value<typeof CLIENT_REQUEST.front>
 /** The fields that an operation sets, or the error with which the request is refused. */
@@ -56,13 +56,20 @@ function open({ head, path }: WireRequest, data: Uint8Array): Translation {
   return { op: MdsOp.create, flags, mode, wanted, layout, ceph: firstXattrs(data) }
 }
 
-function setattr({ head }: WireRequest): Translation {
+/** Returns the fscrypt fields that a setattr changes. */
+function changedFscrypt(mask: number, newer: Uint8Array): FscryptFields | undefined {
+  if ((mask & (SetattrBit.fscryptAuth | SetattrBit.fscryptFile)) === 0) return undefined
+  const { auth = EMPTY_BYTES, file = EMPTY_BYTES } = coreFscrypt(newer)
+  return { auth: mask & SetattrBit.fscryptAuth ? auth : undefined, file: mask & SetattrBit.fscryptFile ? file : undefined }
+}
+
+function setattr({ head, tail }: WireRequest): Translation {
   const { mask, mode, uid, gid, size, mtime, atime, btime } = decode(requestArguments.setattr, head.args)
-  // The other bits belong to fscrypt.
   if (mask & ~KNOWN_ATTRIBUTES) return 'EOPNOTSUPP'
   const bits = Object.entries(SetattrMask).map(([name, bit]) => (mask & SetattrBit[name as keyof typeof SetattrMask] ? bit : 0))
   const ceph = {
     btime: coreTime(btime),
+    fscrypt: changedFscrypt(mask, tail.newer),
     clearsMode: (mask & SetattrBit.clearSetUid ? S_ISUID : 0) | (mask & SetattrBit.clearSetGid ? S_ISGID : 0),
     clearsExecutableMode: mask & (SetattrBit.uid | SetattrBit.gid | SetattrBit.clearSetIds) ? SET_IDS : 0,
   }
@@ -163,8 +170,9 @@ function checkNames({ head: { op }, path, path2 }: WireRequest): ErrorCode | und
 /** Returns the core's request, or the error with which the request is refused. @throws BadEncoding. */
 export function coreRequest(tid: number, request: WireRequest, data: Uint8Array): RequestMessage | ErrorCode {
   const { head, path, tail } = request
-  // Alternate names belong to fscrypt.
-  const translator = tail.alternateName.length === 0 ? TRANSLATORS[head.op] : undefined
+  // A request for an encrypted name or a new encrypted inode is refused.
+  const isEncrypted = tail.alternateName.length > 0 || (head.op !== Op.setattr && coreFscrypt(tail.newer).auth !== undefined)
+  const translator = isEncrypted ? undefined : TRANSLATORS[head.op]
   const fields = checkNames(request) ?? translator?.(request, data) ?? 'EOPNOTSUPP'
   if (typeof fields === 'string') return fields
   const { uid, gid, oldestTid, retries: retry, made } = head

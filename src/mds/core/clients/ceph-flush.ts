@@ -7,6 +7,7 @@ import type { Inode } from '../metadata/inode.ts'
 import type { Txn } from '../metadata/txn.ts'
 import type { CapsMessage } from '../runtime/ceph-messages.ts'
 import { WRITE } from './cap-rules.ts'
+import { isFscryptTooLarge, storeFscrypt } from './fscrypt.ts'
 
 /** The maximum size of flushed xattrs. It exceeds the limit of a request, because Linux has already reported success for these. */
 const FLUSHED_XATTR_BYTES_MAX = 1 << 20
@@ -16,6 +17,7 @@ const COUNTER_MAX = 2 ** 52
 /** @throws MalformedMessage if the flush exceeds a limit. */
 export function checkCephFlush({ ceph }: CapsMessage): void {
   if (pairsBytes(ceph?.xattrs?.pairs ?? []) > FLUSHED_XATTR_BYTES_MAX) throw new MalformedMessage('the xattrs of an inode exceed 1 MiB')
+  if (ceph && isFscryptTooLarge(ceph.fscrypt)) throw new MalformedMessage('an fscrypt field exceeds 64 KiB')
 }
 
 /** `held` has the bits that the client may have changed the inode under. */
@@ -32,8 +34,12 @@ export function applyCephFlush(txn: Txn, inode: Inode, body: CapsMessage, held: 
     const isCurrent = body.truncateSeq === 0 || body.truncateSeq >= data.truncateSeq
     if (inode.isFile && size > data.size && isCurrent) txn.resize(inode, size)
     applyTimes(inode, body, isExclusive)
+    if (inode.isFile && dirty & Cap.fileExcl) storeFscrypt(data, { file: ceph.fscrypt.file })
   }
-  if (dirty & Cap.authExcl) Object.assign(data, ceph.auth, { mode: (data.mode & S_IFMT) | (ceph.auth.mode & 0o7777) })
+  if (dirty & Cap.authExcl) {
+    Object.assign(data, ceph.auth, { mode: (data.mode & S_IFMT) | (ceph.auth.mode & 0o7777) })
+    storeFscrypt(data, { auth: ceph.fscrypt.auth })
+  }
   if (dirty & Cap.xattrExcl && ceph.xattrs && ceph.xattrs.version > data.xattrVersion && ceph.xattrs.version < COUNTER_MAX) {
     data.xattrs = ceph.xattrs.pairs
     data.xattrVersion = ceph.xattrs.version

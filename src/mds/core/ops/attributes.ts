@@ -2,6 +2,7 @@
 import { Cap, SetattrMask } from '../../../../proto/mod.ts'
 import { MdsMay } from '../../../base/mod.ts'
 import { READ, WRITE } from '../clients/cap-rules.ts'
+import { isFscryptTooLarge, storeFscrypt } from '../clients/fscrypt.ts'
 import { S_IFMT, S_ISGID, S_ISUID, timeFrom } from '../format/records.ts'
 import { MdsError, WaitNeeded } from '../metadata/errors.ts'
 import type { Inode } from '../metadata/inode.ts'
@@ -38,7 +39,9 @@ export function setattr(request: Request): void {
   // A client ignores the part of a reply that it holds exclusively, so it releases that bit too.
   const demands: [Inode, number, boolean?][] = []
   const clears = msg.ceph?.clearsMode || msg.ceph?.clearsExecutableMode
-  if (mask & (MODE | UID | GID | BTIME) || clears) demands.push([inode, Cap.authShared], [inode, Cap.authExcl, true])
+  const fscrypt = msg.ceph?.fscrypt
+  if (fscrypt?.file) demands.push([inode, WRITE | Cap.fileShared], [inode, Cap.fileExcl, true])
+  if (mask & (MODE | UID | GID | BTIME) || clears || fscrypt?.auth) demands.push([inode, Cap.authShared], [inode, Cap.authExcl, true])
   if (mask & (MTIME | ATIME | MTIME_NOW | ATIME_NOW | BTIME)) {
     demands.push([inode, inode.isFile ? WRITE | Cap.fileShared : Cap.fileShared])
     if (request.isCeph) demands.push([inode, Cap.fileExcl, true])
@@ -67,6 +70,7 @@ export function setattr(request: Request): void {
     if (!(mask & (MTIME | MTIME_NOW))) data.timeWarpSeq++
   }
   if (mask & BTIME) data.btime = msg.ceph?.btime ?? timeFrom(msg.stamp)
+  if (fscrypt) storeFscrypt(data, fscrypt)
   txn.changed(inode, core.now())
   core.complete(txn, request, { ino: inode.ino })
   const target = request.stat(inode)
@@ -75,7 +79,7 @@ export function setattr(request: Request): void {
   request.reply({ ...resolved, target })
 }
 
-/** @throws MdsError EPERM, EACCES, EISDIR, EINVAL, EFBIG. */
+/** @throws MdsError EPERM, EACCES, EISDIR, EINVAL, EFBIG, EOPNOTSUPP, E2BIG. */
 function check(request: Request, inode: Inode): void {
   const { core, msg, session } = request
   const { data } = inode
@@ -87,6 +91,10 @@ function check(request: Request, inode: Inode): void {
   if (mask & (MTIME | ATIME | BTIME) && !request.isOwner(inode)) throw new MdsError('EPERM')
   if (mask & (MTIME_NOW | ATIME_NOW) && !request.isOwner(inode)) request.access(inode, W_OK)
   for (const time of [msg.mtime, msg.atime]) if (time && (time.nsec ?? 0) >= 1e9) throw new MdsError('EINVAL')
+  if (msg.ceph?.fscrypt) {
+    if (!inode.isFile) throw new MdsError('EOPNOTSUPP', 'only a regular file can have fscrypt fields')
+    if (isFscryptTooLarge(msg.ceph.fscrypt)) throw new MdsError('E2BIG')
+  }
   if (mask & SIZE) {
     if (inode.isDir) throw new MdsError('EISDIR')
     if (!inode.isFile) throw new MdsError('EINVAL')

@@ -34,7 +34,16 @@ export function getattr(request: Request): void {
   const { msg } = request
   const walk = request.target(msg.ino, msg.path)
   settleSize(request, walk.inode)
+  if (request.isCeph && msg.mask === Cap.xattrShared) settleOwnChanges(request, walk.inode)
   request.reply({ ...request.trace(walk), target: request.stat(walk.inode) })
+}
+/**
+ * libcephfs asks for xattrs that it already holds before it reads a virtual xattr. The reply overwrites an fscrypt field that it has
+ * changed under `Fx`, so it must flush first.
+ */
+function settleOwnChanges(request: Request, inode: Inode): void {
+  const issued = inode.caps.get(request.session.id)?.issued ?? 0
+  if (inode.isFile && issued & Cap.xattrShared && issued & Cap.fileExcl) request.demand([[inode, Cap.fileExcl, true]])
 }
 
 export function lookupIno(request: Request): void {

@@ -10,6 +10,12 @@ export interface CephClient {
 
 // --- from the client ---
 
+/** New values for the fields that fscrypt keeps in an inode. An absent field is unchanged. */
+export interface FscryptFields {
+  readonly auth?: Uint8Array | undefined
+  readonly file?: Uint8Array | undefined
+}
+
 export interface CephRequestFields {
   /** The reply must describe the last name of the path and its directory. */
   readonly wantsDentry?: boolean
@@ -20,6 +26,7 @@ export interface CephRequestFields {
   readonly clearsMode?: number
   readonly clearsExecutableMode?: number
   readonly btime?: Time
+  readonly fscrypt?: FscryptFields | undefined
   readonly snapMetadata?: Readonly<Record<string, string>>
   /** For readdir: the size of a page, and whether `after` is only a name because the dirfrag's cursor is unknown. */
   readonly bytesMax?: number
@@ -37,6 +44,7 @@ export interface CephFlushFields {
   readonly changeAttr: number
   readonly auth: Pick<InodeData, 'mode' | 'uid' | 'gid' | 'btime'>
   readonly xattrs: { readonly version: number; readonly pairs: readonly Pair[] } | undefined
+  readonly fscrypt: FscryptFields
 }
 export type CapsMessage = pb.ClientCaps & { readonly ceph?: CephFlushFields }
 /** `flushes` are the unacknowledged flushes under bits that the client no longer holds. */
