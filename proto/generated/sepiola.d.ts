@@ -3368,6 +3368,7 @@ export namespace sepiola {
     changeAttr: number
     isIndexed: boolean
     settings: KeyValue.$Properties[]
+    hasCephHash: boolean
     constructor(properties?: MdsInode.$Properties)
     static encode(message: MdsInode.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -3412,6 +3413,7 @@ export namespace sepiola {
       changeAttr?: number | null
       isIndexed?: boolean | null
       settings?: KeyValue.$Properties[] | null
+      hasCephHash?: boolean | null
     }
   }
   class MdsDentry {

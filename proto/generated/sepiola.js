@@ -7272,6 +7272,7 @@ class MdsInode {
     this.changeAttr = 0
     this.isIndexed = false
     this.settings = w.NONE
+    this.hasCephHash = false
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeMdsInode, m) }
@@ -7348,6 +7349,8 @@ function writeMdsInode(m, b, p) {
   v = m.isIndexed
   if (v != null && v !== false) { b[p++] = 160; b[p++] = 2; p = w.writeU32(b, p, v ? 1 : 0) }
   { const list = m.settings; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 170; b[p++] = 2; s = p++; p = writeKeyValue(v, b, p); p = w.writeLength(b, s, p) } }
+  v = m.hasCephHash
+  if (v != null && v !== false) { b[p++] = 176; b[p++] = 2; p = w.writeU32(b, p, v ? 1 : 0) }
   return p
 }
 function readMdsInode(b, p, to) {
@@ -7396,6 +7399,7 @@ function readMdsInode(b, p, to) {
       case 280: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.changeAttr = v; continue
       case 288: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.isIndexed = v; continue
       case 298: e = w.readEnd(b, p, to); v = readKeyValue(b, w.readTo, e); p = e; w.countItem(); if (m.settings === w.NONE) m.settings = [v]; else m.settings.push(v); continue
+      case 304: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.hasCephHash = v; continue
     }
     p = w.skip(b, p, to, t)
   }

@@ -233,9 +233,9 @@ async function resolveCephfs(
     const chosen = fs === undefined ? map.filesystems[0] : map.filesystems.find(({ name }) => name === fs)
     const poolName = (id: number): string => rados.osdMap.pools.get(id)?.name ?? String(id)
     const metadata = await rados.openPool(poolName(chosen?.metadataPool ?? 0))
-    const leavesOf = async (ino: number): Promise<number[]> => {
+    const shapeOf = async (ino: number): Promise<{ frags: number[]; hasCephHash: boolean }> => {
       const { code, data } = await tellMds(rados, fs === undefined ? '0' : `${fs}:0`, { prefix: 'dump inode', number: String(ino) }, signal)
-      return code < 0 ? [] : ((JSON.parse(new TextDecoder().decode(data)) as { frags?: number[] }).frags ?? [])
+      return { frags: [], hasCephHash: false, ...(code < 0 ? {} : JSON.parse(new TextDecoder().decode(data))) }
     }
     const steps: Step[] = []
     for (const { name, parent, ino, kind } of found.dentries) {
@@ -243,7 +243,7 @@ async function resolveCephfs(
         steps.push(step('dentry', `${quoted(name)} in a snapshot: ${kind} with inode 0x${ino.toString(16)}`, { name, parent, ino, kind }))
         continue
       }
-      const { oid, key } = dentryPlace(parent, await leavesOf(parent), name)
+      const { oid, key } = dentryPlace(parent, await shapeOf(parent), name)
       const stored = (await absent(metadata.omapGetByKeys(oid, [key]))) ?? new Map<string, Uint8Array>()
       const where = `directory object ${oid} in ${metadata.poolName}, omap key ${quoted(key)}`
       const journaled = stored.has(key) ? '' : ' (only in the MDS journal so far)'

@@ -150,6 +150,7 @@ export class Rank {
   }
   #create(): void {
     this.#guard((core) => {
+      core.format = this.#host.rados.osdMap.format
       createFileSystem(core)
       return []
     })

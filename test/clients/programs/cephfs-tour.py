@@ -162,6 +162,16 @@ def a_large_directory_is_listed_completely(a, b):
     for name in expected:
         a.close(create(a, name))
     same(names(b, "."), expected)
+    # An NFS server opens the directory for each part, and continues at a position, while its client removes the entries.
+    position = 0
+    while position is not None:
+        with b.opendir(".") as directory:
+            b.seekdir(directory, position)
+            part = [entry.d_name for entry in (b.readdir(directory) for _ in range(400)) if entry]
+            position = b.telldir(directory) if len(part) == 400 else None
+        for name in set(part) - {b".", b".."}:
+            b.unlink(name)
+    same(names(a, "."), [])
 
 
 @scenario

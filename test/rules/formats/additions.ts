@@ -19,6 +19,7 @@ export const gated: Readonly<Record<string, string>> = {
   'src/rgw/bucket/imports.ts': 'RgwBucket.foreign_ids RgwVersion.foreign_id RgwReplica',
   'src/mds/ceph/mount/mount.ts': `Cap.authExcl Cap.fileLazy Cap.xattrExcl SessionOp.reclaim SessionOp.reclaimed MdsInode.is_indexed
     MdsSessionRecord.features MdsSessionRecord.global_id MdsSnapRecord.metadata`,
+  'src/mds/core/ops/create.ts': 'MdsInode.has_ceph_hash',
   'src/mds/core/ops/virtual-xattrs.ts': 'MdsInode.settings',
   'src/mon/core/balancer/service.ts': 'monitorServices.balancer',
 }

@@ -2,8 +2,19 @@
 import { beforeAll, describe, expect, test } from 'vitest'
 import { errno, silentLogger, utf8 } from '../../../src/base/mod.ts'
 import { decode, encode, type Input } from '../../../src/ceph/encoding/mod.ts'
-import { CapBit, CLIENT_CAPS, fscryptFields, listingPage, RequestCode as Op, requestArguments, SetattrBit } from '../../../src/ceph/mod.ts'
+import {
+  CapBit,
+  CLIENT_CAPS,
+  fscryptFields,
+  LISTING_BY_HASH,
+  LISTING_END,
+  listingPage,
+  RequestCode as Op,
+  requestArguments,
+  SetattrBit,
+} from '../../../src/ceph/mod.ts'
 import { type FileSystem, tellMds } from '../../../src/cephfs/mod.ts'
+import { cephNameHash } from '../../../src/mds/core/format/frag.ts'
 import { cephKeyOf, formatKeyring } from '../../../src/msg/mod.ts'
 import { KEY, type SimulatedCluster, startSimulated } from '../../fuzz/cluster/simulated.ts'
 import type { Harness } from '../../fuzz/engine/target.ts'
@@ -202,13 +213,33 @@ test('a listing has every name once, in pages of any size, while the directory i
       )
       expect(page.entries.length).toBeLessThanOrEqual(7)
       listed.push(...page.entries.map(({ name }) => name))
-      isEnd = page.head.flags !== 0
+      isEnd = (page.head.flags & LISTING_END) !== 0
       if (listed.length !== 21) continue
       await run(Promise.all(Array.from({ length: 120 }, (_, i) => fs.writeFile(`/many/added${round}.${i}`, ''))))
       await pass(3000)
     }
     expect(listed.filter((name) => name.startsWith('name')).sort()).toEqual(names.toSorted())
     expect(new Set(listed).size).toBe(listed.length)
+  }
+})
+
+test('a position in a listing stays valid while entries are removed, dirfrags are merged and the MDS fails', async () => {
+  await run(fs.mkdir('/positions'))
+  const names = Array.from({ length: 300 }, (_, i) => `name${i}`).sort((a, b) => cephNameHash(a) - cephNameHash(b))
+  await run(Promise.all(names.map((name) => fs.writeFile(`/positions/${name}`, ''))))
+  await pass(3000)
+  const { ask } = await mount()
+  const dir = await inoOf('/positions')
+  for (let at = 0; at < names.length; ) {
+    const readdir = { entriesMax: 40, offsetHash: cephNameHash(names[at] ?? '') }
+    const { head, entries } = decode(listingPage, (await ask(Op.readdir, dir, '', { readdir })).extra)
+    expect(entries.length).toBeGreaterThan(0)
+    expect(entries.map(({ name }) => name)).toEqual(names.slice(at, at + entries.length))
+    const removed = names.slice(at, at + entries.length - 1)
+    at += entries.length
+    expect(head.flags).toBe(LISTING_BY_HASH | (at === names.length ? LISTING_END : 0))
+    await run(Promise.all(removed.map((name) => fs.unlink(`/positions/${name}`))))
+    await (at % 3 === 0 ? failOver() : pass(3000))
   }
 })
 

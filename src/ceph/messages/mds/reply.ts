@@ -27,6 +27,8 @@ export const dentryStat = struct({ dir: inodeStat, dirfrag, name: str, lease })
 
 /** The flag of a listing's last page. */
 export const LISTING_END = 1
+/** The entries are sorted by the hashes of their names, and the MDS has honoured the request's `offsetHash`. */
+export const LISTING_BY_HASH = (1 << 9) | (1 << 10)
 const listingHead = struct({ dirfrag, count: u32, flags: u16 })
 const entry = struct({ name: str, lease, inode: inodeStat })
 const listing = struct({ head: listingHead, entries: list(entry) })

@@ -58,7 +58,7 @@ export function coreFscrypt(newer: Uint8Array): FscryptFields {
 }
 const settingOf = ({ settings }: InodeData, name: string): Uint8Array | undefined => settings.find(({ key }) => key === name)?.value
 
-/** The value that Ceph's clients accept for a directory's hash of names. They never need the real hash, because they see one dirfrag. */
+/** The number of the rjenkins hash. Clients use it only for the positions in a listing, because they see one dirfrag. */
 const NAME_HASH = 2
 const SNAPSHOT_CAPS = wireCaps(Cap.pin | SHARED | READ)
 

@@ -6,6 +6,7 @@ import {
   dentryStat,
   fileLock,
   inodeStat,
+  LISTING_BY_HASH,
   LISTING_END,
   listingPage,
   RequestCode as Op,
@@ -17,11 +18,12 @@ import { type SessionForm, wireInode, wireLock, wireRealms } from './conversions
 /** The size of a typical trace: a directory, a name and an inode. */
 const TRACE_BYTES = 1024
 
-function extraOf(op: number, { result, listing, dirEnd, created, inode, value, lock }: CephReply, form: SessionForm): Uint8Array {
+function extraOf(op: number, reply: CephReply, form: SessionForm): Uint8Array {
+  const { result, listing, dirEnd, isHashOrder, created, inode, value, lock } = reply
   if (result) return EMPTY_BYTES
   if (listing) {
     const entries = listing.map(({ name, inode }) => ({ name, inode: wireInode(inode, form) }))
-    return encode(listingPage, { head: { flags: dirEnd ? LISTING_END : 0 }, entries })
+    return encode(listingPage, { head: { flags: (dirEnd ? LISTING_END : 0) | (isHashOrder ? LISTING_BY_HASH : 0) }, entries })
   }
   if (op === Op.create && created && inode) return encode(u64, inode.data.ino)
   if (op === Op.getVirtualXattr) return encode(virtualXattrValue, { value: value ?? EMPTY_BYTES })

@@ -20,7 +20,7 @@ export class RequestTable {
   readonly #waiting = new Map<number, { readonly op: number; readonly listing: string }>()
   /** The requests that were answered before their events were durable, oldest first. */
   readonly #unsafe = new Map<number, { readonly op: number; readonly event: number }>()
-  /** The cursors by listing and last name. The client sees a directory as one dirfrag, and knows only that name. */
+  /** The cursors by listing and last name. The client knows only that name, which suffices only in the order of hashes. */
   readonly #cursors = new Map<string, Cursor>()
 
   constructor(wire: Pick<LosslessCephSession, 'send'>) {
@@ -54,7 +54,7 @@ export class RequestTable {
     this.#waiting.delete(tid)
     this.confirm(safe)
     if (event > safe) this.#unsafe.set(tid, { op: request.op, event })
-    if (request.listing !== '' && !reply.dirEnd) this.#remember(request.listing, reply)
+    if (request.listing !== '' && !reply.dirEnd && !reply.isHashOrder) this.#remember(request.listing, reply)
     this.#wire.send(CLIENT_REPLY, tid, encodeReply(request.op, reply, event <= safe, form))
   }
   /** Sends the safe replies for the events up to `durable`. */

@@ -97,8 +97,8 @@ function fileLock({ head }: WireRequest): Translation {
 }
 
 function listing({ head, path2 }: WireRequest): Translation {
-  const { entriesMax, bytesMax, otherSnapid } = decode(requestArguments.snapDiff, head.args)
-  const ceph = { bytesMax, resumesByName: path2.text !== '', ...(head.op === Op.readdirSnapDiff && { otherSnapid }) }
+  const { entriesMax, bytesMax, offsetHash, otherSnapid } = decode(requestArguments.snapDiff, head.args)
+  const ceph = { bytesMax, firstHash: offsetHash, resumesByName: path2.text !== '', ...(head.op === Op.readdirSnapDiff && { otherSnapid }) }
   return { op: head.op === Op.lsSnap ? MdsOp.lsSnap : MdsOp.readdir, max: entriesMax, after: path2.text, ceph }
 }
 

@@ -101,15 +101,14 @@ export class Fragments {
     const shares = new Map<Frag, [string, Uint8Array][]>(to.map((frag) => [frag, []]))
     const counts = new Map<Frag, number>(to.map((frag) => [frag, 0]))
     for (const [key, value] of entries) {
-      const frag = fragOfKey(to, key)
+      const frag = fragOfKey(dir, to, key)
       shares.get(frag)?.push([key, value])
       if (parseKey(key)?.last === 0) counts.set(frag, (counts.get(frag) ?? 0) + 1)
     }
     for (const frag of to) {
       frag.entries = counts.get(frag) ?? 0
       frag.isCounted = true
-      frag.dentries.clear()
-      frag.sorted = undefined
+      frag.clear()
     }
     const objects: NewObject[] = to.map((frag) => ({ oid: frag.oid, header: fnode(frag), entries: shares.get(frag) ?? [] }))
     core.jobs.start({ kind: 'writeObjects', objects }, 0, (_value, error) => {
@@ -127,7 +126,7 @@ export class Fragments {
     // The names were frozen, but the inodes embedded in their dentries may have changed.
     const changed = from.flatMap((frag) => [...core.overlay.changedSince(frag.oid, since)])
     core.change('fragment', (txn) => {
-      for (const [key, value] of changed) txn.put(fragOfKey(to, key).oid, key, value)
+      for (const [key, value] of changed) txn.put(fragOfKey(dir, to, key).oid, key, value)
       const leaves = dir.data.frags.filter((code) => !from.some((f) => f.code === code)).concat(to.map((f) => f.code))
       txn.touch(dir)
       dir.data.frags = leaves.length === 1 && leaves[0] === ROOT_FRAG ? [] : sortFrags(leaves)
@@ -136,12 +135,11 @@ export class Fragments {
       for (const old of from) {
         for (const dentry of old.dentries.values()) {
           if (isNull(dentry) && whole) continue
-          const frag = to.find((f) => fragContains(f.code, nameHash(dentry.name))) as Frag
+          const frag = to.find((f) => fragContains(f.code, nameHash(dir.data, dentry.name))) as Frag
           dentry.frag = frag
           frag.dentries.set(dentry.name, dentry)
         }
-        old.dentries.clear()
-        old.sorted = undefined
+        old.clear()
         if (old.code === ROOT_FRAG) {
           old.entries = 0
           core.purge.names(txn, dir.ino, old.oid)
@@ -202,7 +200,7 @@ export class Fragments {
   }
 }
 
-const fragOfKey = (frags: readonly Frag[], key: string): Frag => {
-  const hash = nameHash(parseKey(key)?.name ?? key)
+const fragOfKey = (dir: Inode, frags: readonly Frag[], key: string): Frag => {
+  const hash = nameHash(dir.data, parseKey(key)?.name ?? key)
   return frags.find((frag) => fragContains(frag.code, hash)) as Frag
 }

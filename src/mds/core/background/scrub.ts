@@ -228,7 +228,7 @@ export class Scrub {
       const at = `${path}/${dentry.name}`
       if (inode.isDir) subdirs++
       else files++
-      if (!fragContains(dentry.frag.code, nameHash(dentry.name)))
+      if (!fragContains(dentry.frag.code, nameHash(dentry.frag.dir.data, dentry.name)))
         this.#error(at, `the entry is stored in the wrong dirfrag (${dentry.frag.oid})`)
       if (inode.ino >= core.nextIno) this.#error(at, `inode number ${inode.ino.toString(16)} has not been allocated`)
       if (dentry.inode) {

@@ -3,7 +3,7 @@
 // Metadata is copied on write. When a dentry first changes after a snapshot, its old version is stored as NAME_SNAPHEX in the same dirfrag.
 // That version is valid from snapshot `first` up to SNAPHEX.
 import { pb } from '../../../../proto/mod.ts'
-import { fragOid, leafOf, nameHash, parseKey, ROOT_FRAG, snapKey } from '../format/frag.ts'
+import { fragOid, leafOfName, parseKey, ROOT_FRAG, snapKey } from '../format/frag.ts'
 import {
   type InodeData,
   inodeFrom,
@@ -269,7 +269,7 @@ export class Snaps {
       this.#task(
         (ticket) => {
           const data = this.directoryAt(ino)
-          oid = fragOid(ino, data.frags.length === 0 ? ROOT_FRAG : leafOf(data.frags, nameHash(name)))
+          oid = fragOid(ino, leafOfName(data, name))
           const dir = core.cache.peek(ino)
           if (dir) core.fragments.waitUnlessStable(dir)
           const waiting = core.overlay.get(oid, key)

@@ -1,6 +1,8 @@
 // Dirfrag identifiers (Ceph's frag_t). A directory's entries are distributed by name hash over the leaves of a binary tree. A dirfrag's
 // code has its depth in bits 24-31, and the hash prefix of its names, left-aligned, in bits 0-23.
 import { nameBytes, xxh32 } from '../../../base/mod.ts'
+import { objectHash } from '../../../maps/mod.ts'
+import type { InodeData } from './records.ts'
 
 export const ROOT_FRAG = 0
 const HASH_BITS = 24
@@ -11,8 +13,12 @@ const bitsOf = (code: number): number => code >>> HASH_BITS
 const prefixOf = (code: number): number => code & 0xff_ffff
 const codeOf = (bits: number, value: number): number => ((bits << HASH_BITS) | value) >>> 0
 
-/** Returns the 24-bit hash of a name. */
-export const nameHash = (name: string): number => xxh32(nameBytes(name)) >>> 8
+/** What determines the dirfrag of a name. */
+export type DirectoryShape = Pick<InodeData, 'frags' | 'hasCephHash'>
+
+export const cephNameHash = (name: string): number => prefixOf(objectHash(name))
+/** Returns the 24-bit hash of a name in a directory. */
+export const nameHash = (dir: DirectoryShape, name: string): number => (dir.hasCephHash ? cephNameHash(name) : xxh32(nameBytes(name)) >>> 8)
 
 export function fragContains(code: number, hash: number): boolean {
   const bits = bitsOf(code)
@@ -46,6 +52,8 @@ export function leafOf(leaves: readonly number[], hash: number): number {
   }
   return leaves[low] ?? ROOT_FRAG
 }
+export const leafOfName = (dir: DirectoryShape, name: string): number =>
+  dir.frags.length === 0 ? ROOT_FRAG : leafOf(dir.frags, nameHash(dir, name))
 const endOf = (code: number): number => prefixOf(code) + 2 ** (HASH_BITS - bitsOf(code))
 /** Returns the current leaves that cover a dirfrag: its descendants if it has been split, or its ancestor if it has been merged. */
 export function leavesWithin(leaves: readonly number[], code: number): number[] {
@@ -86,11 +94,8 @@ export function parseKey(key: string): { name: string; last: number } | undefine
   return /^[0-9a-f]{13}$/.test(tail) ? { name: key.slice(0, at), last: Number.parseInt(tail, 16) } : undefined
 }
 
-/**
- * Returns the object and omap key of a directory entry. @param leaves the leaves of the directory's dirfrag tree, or none if it is
- * unfragmented.
- */
-export const dentryPlace = (ino: number, leaves: readonly number[], name: string): { oid: string; key: string } => ({
-  oid: fragOid(ino, leaves.length === 0 ? ROOT_FRAG : leafOf(sortFrags(leaves), nameHash(name))),
+/** Returns the object and omap key of a directory entry. */
+export const dentryPlace = (ino: number, dir: DirectoryShape, name: string): { oid: string; key: string } => ({
+  oid: fragOid(ino, leafOfName(dir, name)),
   key: headKey(name),
 })

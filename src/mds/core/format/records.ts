@@ -142,6 +142,7 @@ export interface InodeData {
   snapsChanged: Time | undefined
   changeAttr: number
   isIndexed: boolean
+  hasCephHash: boolean
   settings: readonly Pair[]
 }
 
@@ -205,6 +206,7 @@ export function inodeFrom(from: pb.MdsInode.$Properties): InodeData {
     snapsChanged: m.snapsChanged ? timeFrom(m.snapsChanged) : undefined,
     changeAttr: m.changeAttr,
     isIndexed: m.isIndexed,
+    hasCephHash: m.hasCephHash,
     settings: pairsFrom(m.settings),
   }
 }

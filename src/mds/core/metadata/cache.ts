@@ -15,6 +15,7 @@ import {
   unsealDentry,
 } from '../format/records.ts'
 import { LoadNeeded, MdsError, WaitNeeded } from './errors.ts'
+import { type HashedName, HashOrder } from './hash-order.ts'
 import { type Dentry, type Frag, Inode, isNull, type Link, newDentry } from './inode.ts'
 import { indexPlace } from './inode-index.ts'
 import type { OmapRead } from './overlay.ts'
@@ -23,6 +24,8 @@ import type { OmapRead } from './overlay.ts'
 export const PAGE_MAX = 1000
 /** The maximum number of negative dentries in an incomplete dirfrag. */
 const ABSENT_MAX = 2000
+/** The number of large dirfrags whose order of hashes is kept. */
+const HASH_ORDERS_MAX = 32
 const DEPTH_MAX = 4000
 
 export interface CacheHost {
@@ -40,6 +43,8 @@ export class Cache {
   readonly system = new Inode({ ...BLANK_INODE, ino: SYSTEM_INO, mode: S_IFDIR | 0o700, nlink: 1 })
   /** The locations of uncached inodes, from lookups in progress. */
   readonly #where = new Map<number, { dir: number; name: string } | 'not linked twice' | 'not a directory'>()
+  /** The dirfrags that have a `hashOrder`, oldest first. */
+  readonly #ordered = new Set<Frag>()
 
   constructor(host: CacheHost) {
     this.#host = host
@@ -157,6 +162,52 @@ export class Cache {
     })
     const end = read.entries.at(-1)?.[0]
     return { dentries, more: read.more, last: (end !== undefined ? parseKey(end)?.name : undefined) ?? after }
+  }
+  /** Returns up to `max` dentries of a dirfrag that follow `position` in the order of their hashes. @throws LoadNeeded, WaitNeeded. */
+  pageByHash(frag: Frag, position: HashedName, max: number): Dentry[] {
+    const order = this.#hashOrder(frag)
+    for (;;) {
+      const names = order.after(position, max)
+      const missing = names.filter((name) => !frag.dentries.has(name))
+      if (missing.length > 0) {
+        throw new LoadNeeded(frag.oid, { keys: missing.map(headKey) }, (read) => {
+          this.#addPage(frag, read)
+          for (const name of missing) if (!frag.dentries.has(name)) frag.hashOrder?.remove(name)
+        })
+      }
+      const dentries = names.map((name) => frag.dentries.get(name) as Dentry)
+      if (!dentries.some(isNull)) return dentries
+      for (const { name } of dentries.filter(isNull)) order.remove(name)
+    }
+  }
+  /** The omap is sorted by name, so all of it must be read first. @throws LoadNeeded, WaitNeeded. */
+  #hashOrder(frag: Frag): HashOrder {
+    if (frag.frozen) throw new WaitNeeded([frag.dir])
+    const order = frag.hashOrder ?? this.#newHashOrder(this.open(frag.dir, frag))
+    const after = order.unreadAfter
+    if (after === undefined) return order
+    const take = (read: OmapRead): void => {
+      this.#addPage(frag, read)
+      if (order.unreadAfter !== after) return
+      order.addAll(read.entries.flatMap(([key]) => (key.endsWith('_head') ? key.slice(0, -5) : [])))
+      order.unreadAfter = read.more ? (read.entries.at(-1)?.[0] ?? after) : undefined
+    }
+    throw new LoadNeeded(frag.oid, { after, max: PAGE_MAX }, take, 'hash order')
+  }
+  #newHashOrder(frag: Frag): HashOrder {
+    const cached = [...frag.dentries.values()].flatMap((dentry) => (isNull(dentry) ? [] : dentry.name))
+    const order = new HashOrder(cached, frag.state === 'complete')
+    if (frag.state === 'complete' && cached.length <= PAGE_MAX) return order
+    for (const oldest of this.#ordered) {
+      if (this.#ordered.size < HASH_ORDERS_MAX) break
+      // A listing that is still reading its dirfrag would have to start again.
+      if (oldest.hashOrder?.unreadAfter !== undefined) continue
+      oldest.hashOrder = undefined
+      this.#ordered.delete(oldest)
+    }
+    this.#ordered.add(frag)
+    frag.hashOrder = order
+    return order
   }
   /** Returns an inode by number. @throws LoadNeeded, WaitNeeded; MdsError ESTALE if it cannot be found. */
   byIno(ino: number, depth = 0): Inode {

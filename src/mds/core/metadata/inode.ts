@@ -1,6 +1,7 @@
 // The cached objects: inodes, dirfrags and dentries. The ancestors of a cached object are always cached.
-import { fragOid, leafOf, nameHash, ROOT_FRAG } from '../format/frag.ts'
+import { fragOid, leafOfName } from '../format/frag.ts'
 import { type InodeData, S_IFDIR, S_IFLNK, S_IFMT, S_IFREG } from '../format/records.ts'
+import type { HashOrder } from './hash-order.ts'
 
 /** A hard link: one name of an inode. */
 export interface Link {
@@ -105,6 +106,8 @@ export class Frag {
   readonly dentries = new Map<string, Dentry>()
   /** The keys in listing order, cached while the dirfrag is complete and unchanged. */
   sorted: string[] | undefined
+  /** The order for Ceph's clients, if one of them has listed the dirfrag recently. */
+  hashOrder: HashOrder | undefined
   /** The dirfrag is being split or merged, and must not be used. */
   frozen = false
 
@@ -112,6 +115,13 @@ export class Frag {
   makeEmpty(): void {
     this.state = 'complete'
     this.isCounted = true
+  }
+
+  /** Forgets the entries, because they now belong to other dirfrags. */
+  clear(): void {
+    this.dentries.clear()
+    this.sorted = undefined
+    this.hashOrder = undefined
   }
 
   constructor(dir: Inode, code: number) {
@@ -178,8 +188,7 @@ export class Inode implements ChangeStamp {
     return wanted
   }
   fragOf(name: string): Frag {
-    const { frags } = this.data
-    return this.frag(frags.length === 0 ? ROOT_FRAG : leafOf(frags, nameHash(name)))
+    return this.frag(leafOfName(this.data, name))
   }
   frag(code: number): Frag {
     let frag = this.frags.get(code)

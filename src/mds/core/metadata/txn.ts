@@ -109,6 +109,7 @@ export class Txn {
     frag.dentries.set(dentry.name, dentry)
     mark(dentry, this.seq, this.by)
     frag.entries++
+    frag.hashOrder?.add(dentry.name)
     frag.sorted = undefined
     this.touchFrag(frag)
     const { data } = frag.dir
@@ -137,6 +138,7 @@ export class Txn {
     mark(dentry, this.seq, this.by)
     frag.dentries.set(dentry.name, dentry)
     frag.entries--
+    frag.hashOrder?.remove(dentry.name)
     frag.sorted = undefined
     assert(frag.entries >= 0, `${frag.oid} cannot have ${frag.entries} entries`)
     this.touchFrag(frag)

@@ -30,6 +30,7 @@ export interface Reply extends pb.ClientReply.$Properties {
   entries?: { readonly name: string; readonly inode: Stat }[]
   /** For Ceph's clients: the last name of the path, which is an entry of `dir`. */
   name?: string
+  isHashOrder?: boolean
 }
 
 export interface CephReplyHost extends PartHost {
@@ -68,9 +69,9 @@ export class CephReplyBuilder {
     this.#request = request
   }
 
-  build({ target, dir, name, entries, result, created, value, lock, dirEnd, nextAfter, nextFrag }: Reply): CephReply {
+  build({ target, dir, name, entries, result, created, value, lock, dirEnd, nextAfter, nextFrag, isHashOrder }: Reply): CephReply {
     const { session, msg } = this.#request
-    const fields = { result, created, value, lock, dirEnd, nextAfter, nextFrag } as CephReply
+    const fields = { result, created, value, lock, dirEnd, nextAfter, nextFrag, isHashOrder } as CephReply
     const subject = msg.op === MdsOp.unlink || msg.op === MdsOp.rmdir ? undefined : target?.subject
     // A client with many caps receives a listing's attributes without further caps.
     const listsCaps = session.caps.size < this.#core.options.capsPerClientMax / 2

@@ -82,6 +82,7 @@ function newInode(request: Request, txn: Txn, dir: Inode, mode: number, layout: 
     truncateSeq: 1,
     layout,
     xattrs: msg.ceph?.xattrs ?? [],
+    hasCephHash: isDir && core.format >= 3,
     rstat,
     accounted: rstat,
     first: core.snaps.firstFor(dir),

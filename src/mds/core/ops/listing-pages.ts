@@ -1,5 +1,5 @@
 // The pages of a listing for Ceph's clients, which limit a page's size and name the entry after which the listing continues.
-import { leafOf, nameHash } from '../format/frag.ts'
+import { leafOfName } from '../format/frag.ts'
 import { type InodeData, pairsBytes } from '../format/records.ts'
 import type { RequestMessage } from '../runtime/ceph-messages.ts'
 
@@ -8,8 +8,8 @@ const PAGE_BYTES_MAX = 512 << 10
 const ENTRY_BYTES = 800
 
 /** Returns the dirfrag in which a listing continues. */
-export const firstFrag = ({ ceph, frag, after }: RequestMessage, leaves: readonly number[]): number =>
-  ceph?.resumesByName ? leafOf(leaves, nameHash(after)) : frag
+export const firstFrag = ({ ceph, frag, after }: RequestMessage, dir: InodeData): number =>
+  ceph?.resumesByName ? leafOfName(dir, after) : frag
 
 /** Returns how many of the entries fit into the reply. The first entry always fits. */
 export function fittingCount<T>({ ceph, max }: RequestMessage, entries: readonly T[], dataOf: (entry: T) => InodeData): number {

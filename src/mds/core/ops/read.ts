@@ -2,10 +2,11 @@
 import { Cap, type pb } from '../../../../proto/mod.ts'
 import { compareUtf8, MdsMay } from '../../../base/mod.ts'
 import { WRITE } from '../clients/cap-rules.ts'
-import { fragContains, headKey, leavesWithin, nameHash, nextFrag } from '../format/frag.ts'
+import { fragContains, headKey, leafOf, leavesWithin, nameHash, nextFrag } from '../format/frag.ts'
 import type { RStat } from '../format/records.ts'
 import { PAGE_MAX } from '../metadata/cache.ts'
 import { MdsError } from '../metadata/errors.ts'
+import { hashedName } from '../metadata/hash-order.ts'
 import type { Dentry, Inode } from '../metadata/inode.ts'
 import { firstFrag, fittingCount } from './listing-pages.ts'
 import { R_OK, type Request } from './request.ts'
@@ -83,7 +84,8 @@ export function readdir(request: Request): void {
   if (!dir.isDir) throw new MdsError('ENOTDIR')
   request.access(dir, R_OK)
   const max = Math.min(msg.max || ENTRIES_MAX, ENTRIES_MAX)
-  let page = readNames(request, dir, firstFrag(msg, dir.data.frags), msg.after, max)
+  const isHashOrder = request.isCeph && dir.data.hasCephHash
+  let page = isHashOrder ? readByHash(request, dir, max) : readNames(request, dir, firstFrag(msg, dir.data), msg.after, max)
   // Ceph's clients continue after the last name of a page, so only the last page may be empty.
   while (request.isCeph && page.dentries.length === 0 && page.nextFrag !== undefined)
     page = readNames(request, dir, page.nextFrag, page.more ? page.last : '', max)
@@ -111,6 +113,7 @@ export function readdir(request: Request): void {
     dirComplete: dirEnd && msg.after === '' && page.isWhole,
     nextAfter: page.more ? page.last : '',
     nextFrag: page.nextFrag ?? 0,
+    ...(isHashOrder && { isHashOrder }),
   })
 }
 
@@ -124,6 +127,20 @@ interface Names {
   readonly nextFrag: number | undefined
   readonly isWhole: boolean
 }
+/** Returns the entries that follow a name, or that have at least the hash at which the client has positioned its listing. */
+function readByHash({ core, msg }: Request, dir: Inode, max: number): Names {
+  const leaves = dir.data.frags
+  const position = msg.after === '' ? { hash: msg.ceph?.firstHash ?? 0, name: '' } : hashedName(msg.after)
+  for (let frag = leafOf(leaves, position.hash); ; ) {
+    const dentries = core.cache.pageByHash(dir.frag(frag), position, max + 1)
+    const more = dentries.length > max
+    const next = more ? frag : nextFrag(leaves, frag)
+    if (dentries.length > 0 || next === undefined)
+      return { dentries: dentries.slice(0, max), frag, more, last: '', nextFrag: next, isWhole: false }
+    frag = next
+  }
+}
+
 /**
  * Returns the entries of dirfrag `code` that sort strictly after `after`, in key order. The directory may have been split or merged since
  * the listing reached that dirfrag, so the current leaves are combined into the same order.
@@ -150,7 +167,7 @@ function readNames(request: Request, dir: Inode, code: number, after: string, ma
     } else last = end === undefined ? after : end.slice(0, -5)
   }
   return {
-    dentries: dentries.filter((d) => fragContains(start, nameHash(d.name))),
+    dentries: dentries.filter((d) => fragContains(start, nameHash(dir.data, d.name))),
     frag: start,
     more,
     last,

@@ -30,7 +30,7 @@ export interface RequestHost extends PartHost {
   readonly root: Inode
   /** The stray directory, which holds unlinked files that are still open. */
   readonly stray: Inode
-  readonly cache: Pick<Cache, 'byIno' | 'links' | 'lookup' | 'open' | 'page' | 'peek' | 'system'>
+  readonly cache: Pick<Cache, 'byIno' | 'links' | 'lookup' | 'open' | 'page' | 'pageByHash' | 'peek' | 'system'>
   /** Rejects the MDS's internal directories, which clients must not access. @throws MdsError ESTALE. */
   checkNotInternal(inode: Inode): void
   readonly rstats: Pick<RecursiveStats, 'propagate'>

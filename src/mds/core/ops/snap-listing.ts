@@ -54,7 +54,7 @@ export function listSnapshot(request: Request, dir: InodeData, snapid: number): 
   const { core, msg } = request
   const other = msg.ceph?.otherSnapid
   if (other !== undefined && (other === snapid || !core.snaps.record(other))) throw new MdsError('EINVAL')
-  let frag = firstFrag(msg, dir.frags)
+  let frag = firstFrag(msg, dir)
   let { after } = msg
   if (msg.ceph?.resumesByName) after = findVersion(request, dir, after, Math.max(snapid, other ?? 0))?.key ?? headKey(after)
   for (;;) {

@@ -1,7 +1,18 @@
 // Snapshot views: reads a directory as of a snapshot by selecting the version of each entry that was current then.
 import { compareUtf8 } from '../../../base/mod.ts'
 import type { SnapRecord } from '../background/snaps.ts'
-import { fragContains, fragOid, headKey, leafOf, leavesWithin, nameHash, nextFrag, parseKey, ROOT_FRAG, snapKey } from '../format/frag.ts'
+import {
+  fragContains,
+  fragOid,
+  headKey,
+  leafOfName,
+  leavesWithin,
+  nameHash,
+  nextFrag,
+  parseKey,
+  ROOT_FRAG,
+  snapKey,
+} from '../format/frag.ts'
 import { type DentryRecord, type InodeData, unsealDentry } from '../format/records.ts'
 import { PAGE_MAX } from '../metadata/cache.ts'
 import { LoadNeeded, MdsError, WaitNeeded } from '../metadata/errors.ts'
@@ -46,7 +57,7 @@ export function findVersion(
   snapid: number,
 ): Pick<VersionRow, 'key' | 'record'> | undefined {
   waitUnlessStable(request, dir.ino)
-  const oid = fragOid(dir.ino, dir.frags.length === 0 ? ROOT_FRAG : leafOf(dir.frags, nameHash(name)))
+  const oid = fragOid(dir.ino, leafOfName(dir, name))
   const end = headKey(name)
   let after = snapKey(name, snapid - 1)
   for (;;) {
@@ -132,7 +143,7 @@ export function readVersions(request: Request, dir: InodeData, code: number, aft
     .sort((a, b) => compareUtf8(a.key, b.key))
   const versions = rows.flatMap(({ oid, key, value }) => {
     const parsed = parseKey(key)
-    if (!parsed || !fragContains(start, nameHash(parsed.name))) return []
+    if (!parsed || !fragContains(start, nameHash(dir, parsed.name))) return []
     return [{ key, name: parsed.name, last: parsed.last || Number.POSITIVE_INFINITY, record: unsealDentry(value, oid, key) }]
   })
   return { frag: start, rows: versions, nextAfter: end ?? '', nextFrag: end === undefined ? nextFrag(leaves, start) : start }

@@ -31,6 +31,8 @@ export interface CephRequestFields {
   /** For readdir: the size of a page, and whether `after` is only a name because the dirfrag's cursor is unknown. */
   readonly bytesMax?: number
   readonly resumesByName?: boolean
+  /** For readdir without `after`: the hash at which a listing in the order of hashes starts. */
+  readonly firstHash?: number
   /** For readdir in a snapshot: lists only the differences from this snapshot. */
   readonly otherSnapid?: number
 }
@@ -75,6 +77,8 @@ export type CephReply = Pick<
   readonly dentry?: { readonly dir: InodeView; readonly name: string }
   readonly inode?: InodeView
   readonly listing?: readonly { readonly name: string; readonly inode: InodeView }[]
+  /** The listing is sorted by the hashes of its names. */
+  readonly isHashOrder?: boolean
   /** The realm of `inode`, or else of the directory, followed by its ancestors. */
   readonly realms?: readonly Realm[]
 }

@@ -46,5 +46,6 @@ function newDirectory(core: NewFileSystemHost, ino: number, mode: number): Inode
     rstat,
     accounted: rstat,
     xattrVersion: 1,
+    hasCephHash: core.format >= 3,
   }
 }

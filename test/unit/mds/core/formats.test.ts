@@ -78,7 +78,7 @@ describe('fragments', () => {
   test('names, keys and hashes', () => {
     expect(fragOid(0x100_0000_0001, 0)).toBe('10000000001.00000000')
     expect(fragOid(1, splitFrag(0)[1])).toBe('1.01800000')
-    expect(nameHash('file')).toBe(0x5f3827)
+    expect([false, true].map((hasCephHash) => nameHash({ frags: [], hasCephHash }, 'file'))).toEqual([0x5f3827, 0x6fb49a])
     expect([headKey('a_b'), snapKey('a_b', 0x1f)]).toEqual(['a_b_head', 'a_b_000000000001f'])
     expect([parseKey('a_b_head'), parseKey('a_b_000000000001f'), parseKey('nothing'), parseKey('a_zz')]).toEqual([
       { name: 'a_b', last: 0 },
