@@ -70,6 +70,8 @@ const checkProof =
     // A monitor that is out of quorum may lack a new key or issue a stale ticket. A client keeps its ticket even if OSDs reject it.
     if (!host.isCurrent() && (!secret || (services & (EntityKind.osd | EntityKind.mds)) !== 0)) return 'later'
     if (!known || !secret) return { refused: `${name} does not exist, or its key is wrong` }
+    // Without the maps, such a client would wait in silence.
+    if (!known.caps['mon']) return host.isCurrent() ? { refused: `${name} has no mon caps; give it at least mon 'allow r'` } : 'later'
     const { random } = host.env
     const globalId = claimed.globalId || drawGlobalId(random)
     const own = ownTicket(host, name, globalId)

@@ -41,7 +41,7 @@ function monitor(options: Record<string, unknown> = {}) {
     auth: authenticateByKey({
       env,
       monSecret: utf8('monitors'),
-      lookupKey: () => ({ secret: parseKey(keyed['key of client.admin']), caps: {} }),
+      lookupKey: () => ({ secret: parseKey(keyed['key of client.admin']), caps: { mon: 'allow r' } }),
       isCurrent: () => state.inQuorum,
       ticketLifeMs: () => 60_000,
       sealForOsds: () => utf8('ticket'),
