@@ -228,6 +228,10 @@ describe('file systems', () => {
     expect(driver.run('fs add_data_pool files other').rc).toBe(0)
     expect(driver.run('fs rm_data_pool files data').rc).toBe(-22)
     expect(driver.run('fs rm_data_pool files other').rc).toBe(0)
+    expect(driver.run('osd erasure-code-profile set small k=2 m=1 crush-failure-domain=osd').rc).toBe(0)
+    expect(driver.run('osd pool create coded 1 1 erasure small').rc).toBe(0)
+    expect(driver.run('fs new second other coded').rc).toBe(-22)
+    expect(driver.run('fs add_data_pool files coded').rc).toBe(0)
   })
 
   it('do not take a metadata pool with objects in it, or a pool of another application', () => {

@@ -1,6 +1,6 @@
 // `ceph fs ...`: commands that create, show, modify and remove file systems.
 import { SepiolaError } from '../../../../base/mod.ts'
-import { type FSMap, type MdsMap, PoolType } from '../../../../maps/mod.ts'
+import { type FSMap, type MdsMap, PoolFlag, PoolType } from '../../../../maps/mod.ts'
 import { answer, committed, failure, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../../common/service.ts'
 import { bytesText, textTable } from '../../common/text.ts'
@@ -115,7 +115,13 @@ class FsCommands {
     }
     if (metadata.id === data.id) throw invalid(`cannot use pool '${data.name}' for both metadata and data; specify two different pools`)
     const force = isSet(request, 'force') || textArg(request, 'force') === '--force'
-    for (const pool of [metadata, data]) this.#checkPool(pool, force)
+    for (const pool of [metadata, data]) {
+      if (pool.type !== PoolType.replicated)
+        throw invalid(
+          `cannot create a file system on erasure-coded pool '${pool.name}'; use a replicated pool, and then 'fs add_data_pool'`,
+        )
+      this.#checkPool(pool, force)
+    }
     const objects = this.#pgmap.poolSum(metadata.id).objects
     if (objects > 0 && !force) {
       throw invalid(`pool '${metadata.name}' already contains some objects. Use an empty pool instead, or pass --force.`)
@@ -135,8 +141,8 @@ class FsCommands {
   #checkPool(pool: PoolFields, force: boolean): void {
     const user = this.#fsmap.userOf(pool.id)
     if (user) throw invalid(`pool '${pool.name}' (id '${pool.id}') is already in use by filesystem '${user.name}'`)
-    if (pool.type !== PoolType.replicated)
-      throw invalid(`cannot use erasure-coded pool '${pool.name}' for a file system; use a replicated pool`)
+    if (pool.type !== PoolType.replicated && (pool.flags & PoolFlag.ecOverwrites) === 0)
+      throw invalid(`erasure-coded pool '${pool.name}' does not allow overwrites; run 'osd pool set ${pool.name} allow_ec_overwrites true'`)
     const others = Object.keys(pool.application).filter((app) => app !== 'cephfs')
     if (others.length > 0 && !force) {
       throw invalid(`pool '${pool.name}' has a non-CephFS application enabled (${others.join(', ')}); pass --force to use it anyway`)
