@@ -1,6 +1,7 @@
 // TreeWriter: creates the directories, files and links of a backed-up tree.
 import { forEachLimit, SepiolaError, utimeOf } from '../../base/mod.ts'
 import { constants, type FileSystem } from '../../cephfs/mod.ts'
+import { snapshotTree } from '../../cephfs/node/snapshot-tree.ts'
 import { objectToFile } from '../../librados/mod.ts'
 import { hasCode } from '../errors.ts'
 import { readObject } from '../object-data.ts'
@@ -114,7 +115,7 @@ export class TreeWriter {
 
   async #setAttributes(path: string, { uid, gid, mode, mtimeMs, xattrs = [], quota, target }: Entry): Promise<void> {
     const fs = this.#fs
-    for (const [name, value] of xattrs) await fs.setxattr(path, name, Buffer.from(value, 'base64'))
+    for (const [name, value] of xattrs) await snapshotTree(fs).lsetxattr(path, name, Buffer.from(value, 'base64'))
     if (quota !== undefined) await fs.setxattr(path, 'ceph.quota', quota)
     // A change of owner clears the set-user-ID bit, so it comes first.
     await fs.lchown(path, uid, gid)

@@ -41,9 +41,10 @@ export async function changeXattr(
   client: XattrsHost,
   path: string,
   request: { op: typeof MdsOp.setxattr | typeof MdsOp.rmxattr; name: string; value?: Uint8Array; flags?: number },
+  follow = true,
 ): Promise<void> {
   checkXattrName(request.name)
-  const { inode } = await client.paths.walk(path)
+  const { inode } = await client.paths.walk(path, { follow })
   if (inode.snapid !== 0) throw new Errno('EROFS')
   await client.requests.send({ ...request, ino: inode.ino })
 }

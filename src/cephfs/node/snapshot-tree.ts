@@ -1,6 +1,8 @@
-// Reads the tree of a snapshot with all stored attributes, for backups and clones. A directory takes one request for each page of entries.
+// Reads the tree of a snapshot with all stored attributes, and gives a copy its xattrs, for backups and clones. A directory takes one
+// request for each page of entries.
 import { MdsOp } from '../../../proto/mod.ts'
 import type { Inode } from '../client/inode.ts'
+import { changeXattr } from '../client/xattrs.ts'
 import { publicError } from './errors.ts'
 import { FileSystem } from './file-system.ts'
 
@@ -9,13 +11,13 @@ export type { Inode }
 
 export function snapshotTree(fs: FileSystem) {
   const mount = FileSystem.mountOf(fs)
-  async function call<T>(path: string, run: () => Promise<T>): Promise<T> {
+  async function call<T>(path: string, run: () => Promise<T>, syscall = 'scandir'): Promise<T> {
     const { port, paths } = mount.client
     port.awaited?.begin()
     try {
       return await paths.retryStale(run)
     } catch (error) {
-      throw publicError(error, { syscall: 'scandir', path })
+      throw publicError(error, { syscall, path })
     } finally {
       port.awaited?.end()
     }
@@ -25,6 +27,9 @@ export function snapshotTree(fs: FileSystem) {
     /** @param path names the directory in errors. */
     entriesOf: (directory: Inode, path: string) =>
       call(path, async () => (await Array.fromAsync(mount.client.names.list(directory))).flat()),
+    /** Sets an xattr without following a symlink. */
+    lsetxattr: (path: string, name: string, value: Uint8Array): Promise<void> =>
+      call(path, () => changeXattr(mount.client, path, { op: MdsOp.setxattr, name, value }, false), 'lsetxattr'),
     /** Returns the directory's snapshots, with the time at which each was taken. */
     stampsOf: ({ ino }: Inode, path: string) =>
       call(path, async () =>

@@ -87,13 +87,11 @@ class TreeCopy {
   }
 
   async #attributes({ inode, to }: Entry): Promise<void> {
-    const { fs } = this.#volume
+    const { fs, tree } = this.#volume
     // A change of owner clears the set-user-ID bit, so it comes first.
     await fs.lchown(to, inode.uid, inode.gid)
-    if (typeOf(inode) !== constants.S_IFLNK) {
-      for (const [name, value] of inode.xattrs) await unless(fs.setxattr(to, name, value), 'EOPNOTSUPP')
-      await fs.chmod(to, inode.mode & 0o7777)
-    }
+    for (const [name, value] of inode.xattrs) await tree.lsetxattr(to, name, value)
+    if (typeOf(inode) !== constants.S_IFLNK) await fs.chmod(to, inode.mode & 0o7777)
     await fs.lutimes(to, utimeOf(msOf(inode.atime)), utimeOf(msOf(inode.mtime)))
   }
 }

@@ -5,6 +5,7 @@ import { filesKind } from '../../../src/backup/files/mod.ts'
 import { allKinds } from '../../../src/backup/mod.ts'
 import { range } from '../../../src/base/mod.ts'
 import { FileSystem } from '../../../src/cephfs/mod.ts'
+import { snapshotTree } from '../../../src/cephfs/node/snapshot-tree.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 import { RBD } from '../../../src/rbd/mod.ts'
 import { FsModelChecker } from '../../support/fs-model.ts'
@@ -85,6 +86,26 @@ test('after a change of 1 % to small and large files, a backup reads and writes 
   expect(Math.max(second.bytesRead / first.bytesRead, second.bytesWritten / first.bytesWritten)).toBeLessThan(0.05)
   await source.restore(files, { kinds, selection: { type: 'directory', name: '/large', as: '/copy' } })
   expect(await describeTree(source.fs, '/copy')).toEqual(await describeTree(source.fs, '/large'))
+})
+
+test("the xattrs that only Ceph's clients set are restored: ACLs, and those of symlinks", async () => {
+  const [source, target, files] = [await mounted(), await mounted(), new Map() as Files]
+  await source.fs.mkdir('/shared')
+  await source.fs.symlink('shared', '/link')
+  await source.fs.symlink('nowhere', '/dangling')
+  const xattrs = {
+    '/shared': ['system.posix_acl_access', 'system.posix_acl_default', 'user.'],
+    '/link': ['security.selinux', 'user.note'],
+    '/dangling': ['trusted.note'],
+  }
+  for (const [path, names] of Object.entries(xattrs))
+    for (const name of names) await snapshotTree(source.fs).lsetxattr(path, name, Buffer.from(name))
+  await source.backUp(files, kinds)
+  await target.restore(files, { kinds })
+  await target.fs.mkdir('/.snap/restored')
+  const tree = snapshotTree(target.fs)
+  const entries = await tree.entriesOf(await tree.inodeAt('/.snap/restored'), '/')
+  expect(Object.fromEntries(entries.map(({ name, inode }) => [`/${name}`, [...inode.xattrs.keys()]]))).toEqual(xattrs)
 })
 
 test("a file system's added pools are restored, with their files and images", async () => {

@@ -9,6 +9,8 @@ import { isVirtual, setVirtual, virtualValue } from './virtual-xattrs.ts'
 
 const NAME_BYTES_MAX = 255
 const PAIRS_BYTES_MAX = 64 << 10
+/** Only Ceph's clients apply these. Native clients may store them, so that copies keep them. */
+const ACLS = ['system.posix_acl_access', 'system.posix_acl_default']
 const CREATE = 1
 const REPLACE = 2
 
@@ -39,12 +41,14 @@ export function listxattr(request: Request): void {
 function checkName(request: Request, inode: Inode, name: string): void {
   request.checkEncoding(name)
   if (isNameLonger(name, NAME_BYTES_MAX)) throw new MdsError('ERANGE')
-  // Ceph's clients check the namespace themselves, and keep ACLs in `system.`.
+  // Ceph's clients check the namespace themselves.
   if (request.isCeph) return
+  // libcephfs also sets such attributes on symlinks, and with an empty suffix, so root must be able to copy them.
+  if (request.isPrivileged && /^(?:user|security|trusted)\./.test(name) && (inode.isSymlink || name.endsWith('.'))) return
   if (/^user\../.test(name)) {
     if (!inode.isFile && !inode.isDir) throw new MdsError('EPERM')
     request.access(inode, W_OK)
-  } else if (/^security\../.test(name)) {
+  } else if (/^security\../.test(name) || ACLS.includes(name)) {
     if (!request.isOwner(inode)) throw new MdsError('EPERM')
   } else if (/^trusted\../.test(name)) {
     if (!request.isPrivileged) throw new MdsError('EPERM')
