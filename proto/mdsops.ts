@@ -118,3 +118,6 @@ export const FIRST_FREE_INO = 0x100_0000_0000
 
 /** The xattr on a new file's first object that holds its MdsVoucher. */
 export const VOUCHER_XATTR = 'voucher'
+
+/** The longest time for which a native client uses its caps after it sent a renewal that the MDS acknowledged. */
+export const CAP_LEASE_MS_MAX = 10_000

@@ -81,7 +81,7 @@ function anyMessage(draw: Draw, cap: HeldCap, flags: number): Message {
 }
 
 function reconnect(draw: Draw, cap: HeldCap): Message {
-  const locks = encode(inodeLocks, { fcntl: [{ type: draw.below(5), start: draw.below(9), owner: 1n }] })
+  const locks = encode(inodeLocks, { fcntl: [{ type: draw.below(5), start: BigInt(draw.below(9)), owner: 1n }] })
   const claim = { capId: cap.capId, issued: draw.below(1 << 16), wanted: draw.below(1 << 16), locks, pathBase: 1, path: draw.pick(NAMES) }
   const data = Buffer.from(
     encode(CLIENT_RECONNECT.data, { caps: [cap.ino, ...FIXED_INOS].map((ino) => [ino, claim] as const), realms: Buffer.alloc(5) }),

@@ -5,6 +5,7 @@ import { decode, encode, type Input } from '../../../src/ceph/encoding/mod.ts'
 import {
   CapBit,
   CLIENT_CAPS,
+  fileLock,
   fscryptFields,
   LISTING_BY_HASH,
   LISTING_END,
@@ -13,7 +14,7 @@ import {
   requestArguments,
   SetattrBit,
 } from '../../../src/ceph/mod.ts'
-import { type FileSystem, tellMds } from '../../../src/cephfs/mod.ts'
+import { FileSystem, tellMds } from '../../../src/cephfs/mod.ts'
 import { cephNameHash } from '../../../src/mds/core/format/frag.ts'
 import { cephKeyOf, formatKeyring } from '../../../src/msg/mod.ts'
 import { KEY, type SimulatedCluster, startSimulated } from '../../fuzz/cluster/simulated.ts'
@@ -278,16 +279,68 @@ test('cancelling a wait for a lock keeps the locks of its owner, whose id has 64
   const { ask, session } = await mount()
   const [one, two] = [2n ** 63n + 1n, 2n ** 63n + 2n]
   const lock = async (owner: bigint, start: number, more = {}) =>
-    (await ask(Op.setFileLock, ino, '', { lock: { rule: 1, type: 2, owner, start, length: 1, ...more } })).result
+    (await ask(Op.setFileLock, ino, '', { lock: { rule: 1, type: 2, owner, start: BigInt(start), length: 1n, ...more } })).result
   expect([await lock(one, 0), await lock(two, 1), await lock(two, 0)]).toEqual([0, 0, -errno.EAGAIN])
   let waited: number | undefined
-  const args = Buffer.concat([encode(requestArguments.lock, { rule: 1, type: 2, owner: two, start: 0, length: 2, wait: 1 })], 56)
+  const args = Buffer.concat([encode(requestArguments.lock, { rule: 1, type: 2, owner: two, start: 0n, length: 2n, wait: 1 })], 56)
   session.request(
     () => ({ head: { op: Op.setFileLock, args }, path: { ino } }),
     ({ result }) => void (waited = result),
   )
-  expect(await lock(two, 0, { rule: 3, type: 4, length: 2 })).toBe(0)
+  expect(await lock(two, 0, { rule: 3, type: 4, length: 2n })).toBe(0)
   expect([waited, await lock(one, 1)]).toEqual([-errno.EINTR, -errno.EAGAIN])
+})
+
+test.each([0n, 2n ** 53n - 2n, 2n ** 53n, 2n ** 63n - 3n])('a lock at the offset %d covers exactly its bytes', async (start) => {
+  await run(fs.writeFile(`/far${start}`, ''))
+  const ino = await inoOf(`/far${start}`)
+  const { ask } = await mount()
+  const lock = (op: number, owner: bigint, at: bigint, length = 1n) =>
+    ask(op, ino, '', { lock: { rule: 1, type: 2, owner, start: start + at, length } })
+  for (const at of [1n, 2n]) expect((await lock(Op.setFileLock, 1n, at)).result).toBe(0)
+  expect(decode(fileLock, (await lock(Op.getFileLock, 2n, 0n, 0n)).extra)).toMatchObject({ start: start + 1n, length: 2n })
+  const results = []
+  for (const at of [0n, 1n, 2n, 3n]) results.push((await lock(Op.setFileLock, 2n, at)).result)
+  expect(results).toEqual([0, -errno.EAGAIN, -errno.EAGAIN, 0])
+})
+
+test('the wait for a lock that would complete a cycle fails with EDEADLK', async () => {
+  const { ask, session } = await mount()
+  const inos: number[] = []
+  const lock = (owner: number, wait: number) => ({ rule: 1, type: 2, owner: BigInt(owner), wait })
+  for (const owner of [0, 1, 2]) {
+    await run(fs.writeFile(`/cycle${owner}`, ''))
+    inos.push(await inoOf(`/cycle${owner}`))
+    expect((await ask(Op.setFileLock, inos[owner] ?? 0, '', { lock: lock(owner, 0) })).result).toBe(0)
+  }
+  const results: number[] = []
+  for (const owner of [0, 1]) {
+    const args = Buffer.concat([encode(requestArguments.lock, lock(owner, 1))], 56)
+    session.request(
+      () => ({ head: { op: Op.setFileLock, args }, path: { ino: inos[owner + 1] } }),
+      ({ result }) => void results.push(result),
+    )
+  }
+  expect((await ask(Op.setFileLock, inos[0] ?? 0, '', { lock: lock(2, 1) })).result).toBe(-errno.EDEADLK)
+  await ask(Op.setFileLock, inos[2] ?? 0, '', { lock: { ...lock(2, 0), type: 4 } })
+  await pass(200)
+  expect(results).toEqual([0])
+})
+
+test('a truncation sets the mtime even if the size stays the same', async () => {
+  await run(fs.writeFile('/stamp', ''))
+  const ino = await inoOf('/stamp')
+  const { ask } = await mount()
+  for (const truncate of [
+    () => ask(Op.setattr, ino, '', { setattr: { mask: SetattrBit.size, size: 0 } }),
+    () => run(fs.truncate('/stamp', 0)),
+    () => run(fs.open('/stamp', 'w').then((file) => file.close())),
+    () => ask(Op.open, ino, '', { open: { flags: 0o1001 } }),
+  ]) {
+    await run(fs.utimes('/stamp', 1, 1))
+    await truncate()
+    expect((await stateOf('/stamp')).mtimeMs).toBeGreaterThan(1000)
+  }
 })
 
 test('the size that a lost writer reached is recovered while another writer keeps the file open', async () => {
@@ -366,4 +419,65 @@ describe('the fields of fscrypt', () => {
     ]
     expect(replies.map(({ result }) => -result)).toEqual([errno.EOPNOTSUPP, errno.EOPNOTSUPP, errno.E2BIG])
   })
+})
+
+describe("Sepiola's own client", () => {
+  async function cachingClient(path: string) {
+    const name = `client.own${++clients}` as const
+    const rados = await run(simulated.cluster.connect(name))
+    const files = await run(FileSystem.mount(rados))
+    await run(fs.writeFile(path, 'old'))
+    await run(files.stat(path))
+    return { name, rados, files }
+  }
+
+  test('reads nothing stale after it was evicted while it was cut off', async () => {
+    const { name, files } = await cachingClient('/held')
+    const { world } = simulated.cluster
+    const { data } = await run(tellMds(simulated.admin, '0', { prefix: 'session ls' }))
+    const { id } = JSON.parse(Buffer.from(data).toString()).at(-1)
+    world.partition([[name], ['mds.a', 'mon.a']])
+    await run(tellMds(simulated.admin, '0', { prefix: 'session evict', id }))
+    await run(fs.writeFile('/held', 'longer'))
+    const seen = files.stat('/held').catch(({ code }) => code)
+    await pass(100)
+    world.heal()
+    expect(await run(seen)).toBe('ESHUTDOWN')
+  })
+
+  test('can change nothing once it is blocklisted, and holds no other client up', async () => {
+    const { rados, files } = await cachingClient('/fenced')
+    await run(simulated.admin.blocklistAdd(rados.addr))
+    await pass(2000)
+    await expect(run(files.unlink('/fenced'))).rejects.toMatchObject({ code: 'ESHUTDOWN' })
+    await expect(run(FileSystem.mount(rados))).rejects.toMatchObject({ code: 'ESHUTDOWN' })
+    await simulated.run(fs.unlink('/fenced'), 2000)
+  })
+})
+
+test('a listing that waits for hard-linked inodes is complete although the cache is too small for it', async () => {
+  const names = Array.from({ length: 240 }, (_, i) => `name${i}`)
+  for (const dir of ['/mixed', '/store0', '/store1', '/store2']) await run(fs.mkdir(dir))
+  const create = (name: string, i: number) =>
+    i % 20 > 0
+      ? fs.writeFile(`/mixed/${name}`, '')
+      : fs.writeFile(`/store${i % 3}/${name}`, '').then(() => fs.link(`/store${i % 3}/${name}`, `/mixed/${name}`))
+  await run(fs.unmount())
+  for (const [name, value] of Object.entries({ mds_cache_inodes_max: '100', mds_bal_split_size: '10000' }))
+    await run(simulated.admin.monCommand({ prefix: 'config set', who: 'mds', name, value }))
+  async function remount(): Promise<void> {
+    simulated.cluster.kill('mds.a')
+    simulated.cluster.start('mds.a')
+    fs = await run(FileSystem.mount(simulated.admin))
+  }
+  await remount()
+  await run(Promise.all(names.map(create)))
+  await run(fs.unmount())
+  await remount()
+  expect((await run(fs.readdir('/mixed'))).sort()).toEqual(names.toSorted())
+  await run(fs.unmount())
+  await remount()
+  const { ask } = await mount()
+  const { entries } = decode(listingPage, (await ask(Op.readdir, ROOT, 'mixed')).extra)
+  expect(entries.map(({ name }) => name).sort()).toEqual(names.toSorted())
 })

@@ -87,7 +87,7 @@ export const requestArguments = {
   open: struct({ flags: u32, mode: u32, stripeUnit: u32, stripeCount: u32, objectSize: u32, pool: s32, mask: u32, oldSize: u64 }),
   setxattr: struct({ flags: u32, osdEpoch: u32 }),
   setLayout: struct({ stripeUnit: u32, stripeCount: u32, objectSize: u32, unused: raw(12), pool: s32 }),
-  lock: struct({ rule: u8, type: u8, owner: bits64, pid: u64, start: u64, length: u64, wait: u8 }),
+  lock: struct({ rule: u8, type: u8, owner: bits64, pid: u64, start: bits64, length: bits64, wait: u8 }),
 }
 /** The data segment of a request that creates a snapshot. */
 export const snapshotMetadata = section(1, 1, { pairs: map(str, str) })

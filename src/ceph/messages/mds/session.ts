@@ -61,7 +61,7 @@ export const CLIENT_SESSION = {
 }
 
 export const FileLockCode = { shared: 1, exclusive: 2, unlock: 4 } as const
-export const fileLock = struct({ start: u64, length: u64, client: u64, owner: bits64, pid: u64, type: u8 })
+export const fileLock = struct({ start: bits64, length: bits64, client: u64, owner: bits64, pid: u64, type: u8 })
 /** The locks that a client holds on one inode. */
 export const inodeLocks = struct({ fcntl: list(fileLock), flock: list(fileLock) })
 

@@ -1,9 +1,7 @@
 // The cap lease: the period after an acknowledged renewal during which the client may rely on its caps. The lease expires no later than the
 // MDS may issue those caps to other clients.
+import { CAP_LEASE_MS_MAX } from '../../../../proto/mod.ts'
 import type { Clock } from '../../../env/mod.ts'
-
-/** The maximum lease. It must not exceed the time that a new MDS waits for clients to reconnect. */
-const LEASE_MS_MAX = 10_000
 
 /** A time on both clocks. The monotonic clock may stop while the machine is suspended, and the wall clock may be changed. */
 interface Moment {
@@ -34,7 +32,7 @@ export class CapLease {
     const sentAt = this.#sentAt.get(seq)
     for (const earlier of this.#sentAt.keys()) if (earlier <= seq) this.#sentAt.delete(earlier)
     if (!sentAt) return
-    const lastsMs = Math.min(timeoutMs, LEASE_MS_MAX)
+    const lastsMs = Math.min(timeoutMs, CAP_LEASE_MS_MAX)
     this.#until = { monotonic: sentAt.monotonic + lastsMs, date: sentAt.date + lastsMs }
   }
   end(): void {

@@ -22,6 +22,7 @@ const REQUESTS_QUEUED_MAX = 100_000
 const RETRY_MS = 100
 const RENEW_MS_MAX = 3000
 const DEFAULT_TIMEOUT_MS = 60_000
+const REJECTIONS = ['ENOENT', 'ENOMEM', 'ESHUTDOWN'] as const
 
 type State = 'waiting' | 'opening' | 'open' | 'reconnecting' | 'closing' | 'dead'
 
@@ -392,7 +393,7 @@ export class MdsSession {
         const code = /^([A-Z0-9]+):/.exec(body.error)?.[1]
         if (code === 'EAGAIN') this.#retryConnect()
         else if (this.#everOpen) this.#die(new Errno('ESHUTDOWN', `the MDS rejected the session: ${body.error}`))
-        else this.#die(new Errno(code === 'ENOENT' || code === 'ENOMEM' ? code : 'EACCES', `the MDS rejected the session: ${body.error}`))
+        else this.#die(new Errno(REJECTIONS.find((known) => known === code) ?? 'EACCES', `the MDS rejected the session: ${body.error}`))
         return
       }
       default:

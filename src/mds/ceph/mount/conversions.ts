@@ -156,13 +156,11 @@ export const wireRealms = (chain: readonly Realm[]): SnapRealm[] =>
 type WireLock = Omit<Value<typeof fileLock>, 'client'>
 const LOCK_TYPES = Object.entries(FileLockCode).map(([name, wire]) => [LockType[name as keyof typeof LockType], wire] as const)
 export function coreLock({ start, length, owner, pid, type }: WireLock, rule: number): LockMessage {
-  // A range that ends beyond every possible file covers the rest of the file.
-  const range = { start, length: Number.isSafeInteger(start + length) ? length : 0 }
-  return { ...range, rule, pid, wideOwner: owner, type: LOCK_TYPES.find(([, wire]) => wire === type)?.[0] ?? 0 }
+  return { rule, pid, wideOwner: owner, wideRange: { start, length }, type: LOCK_TYPES.find(([, wire]) => wire === type)?.[0] ?? 0 }
 }
-export const wireLock = ({ start, length, clientId, pid, type }: LockMessage): Input<typeof fileLock> => ({
-  start: start ?? 0,
-  length: length ?? 0,
+export const wireLock = ({ start, length, wideRange, clientId, pid, type }: LockMessage): Input<typeof fileLock> => ({
+  start: wideRange?.start ?? BigInt(start ?? 0),
+  length: wideRange?.length ?? BigInt(length ?? 0),
   client: clientId ?? 0,
   pid: pid ?? 0,
   type: LOCK_TYPES.find(([own]) => own === type)?.[1],

@@ -86,13 +86,14 @@ function setLayout({ head }: WireRequest): Translation {
   return { op: MdsOp.setxattr, name: head.op === Op.setLayout ? 'ceph.file.layout' : 'ceph.dir.layout', value: Buffer.from(text) }
 }
 
+const lowBits = (value: bigint): number => Number(BigInt.asUintN(25, value))
 function fileLock({ head }: WireRequest): Translation {
   const wire = decode(requestArguments.lock, head.args)
   const isCancel = wire.rule > LockRule.flock
   const lock = coreLock(wire, isCancel ? wire.rule - CANCELS : wire.rule)
   const wait = wire.wait !== 0 && !isCancel && head.op === Op.setFileLock
   // A cancellation names the wait by its owner and range.
-  const waitId = wait || isCancel ? 1 + (((lock.rule ?? 0) + 3 * (wire.start % 2 ** 25) + 2 ** 27 * (wire.length % 2 ** 25)) % 2 ** 53) : 0
+  const waitId = wait || isCancel ? 1 + (lock.rule ?? 0) + 3 * lowBits(wire.start) + 2 ** 27 * lowBits(wire.length) : 0
   return { op: head.op === Op.getFileLock ? MdsOp.getFileLock : MdsOp.setFileLock, lock: { ...lock, wait, waitId } }
 }
 

@@ -1,4 +1,4 @@
-// Evictions. A client is blocklisted before its caps go to other clients, so that it cannot write. One of Ceph's clients must also have
+// Evictions. A client is blocklisted before its caps go to other clients, so that it cannot write. It must also have
 // stopped using its caches, so that it cannot read stale data: it confirms that, or its process has exited, or its lease has expired.
 import { type pb, SessionOp } from '../../../../proto/mod.ts'
 import type { CoreOptions } from '../runtime/core-options.ts'
@@ -33,11 +33,9 @@ export class Evictions {
     if (session.state === 'evicting' || session.state === 'closed') return
     core.log('warn', `evicting session ${session.id} of ${session.peer} (${session.radosAddr}): ${why}`)
     session.state = 'evicting'
-    if (session.ceph) {
-      // The first message makes the client drop its caches, and the answer to the second proves that the first has arrived.
-      this.#sessions.send(session, { op: SessionOp.stale })
-      this.#sessions.send(session, { op: SessionOp.flushMsg })
-    }
+    // The first message makes the client drop its caches, and the answer to the second proves that the first has arrived.
+    this.#sessions.send(session, { op: SessionOp.stale })
+    this.#sessions.send(session, { op: SessionOp.flushMsg })
     if (fencedIn !== undefined) this.#blocklisted(session, why, fencedIn)
     else {
       core.jobs.start({ kind: 'blocklist', addr: session.radosAddr }, 0, (epoch, error) => {

@@ -52,5 +52,5 @@ export class Liveness {
   }
 }
 
-/** The eviction of one of Ceph's clients ends earlier if its process has exited. */
-const mayEnd = ({ state, ceph }: Session): boolean => state === 'open' || state === 'reconnecting' || (state === 'evicting' && !!ceph)
+/** An eviction that has started ends earlier if the process has exited. */
+const mayEnd = ({ state }: Session): boolean => state !== 'closed'

@@ -10,7 +10,13 @@ import type { PendingRequest, Session } from './session.ts'
 
 /** The maximum number of held and waiting locks on one inode. A waiting request may exceed it by the one range that it splits off. */
 const LOCKS_MAX = 4096
-const WHOLE = Number.MAX_SAFE_INTEGER
+const WHOLE = Number.POSITIVE_INFINITY
+/** The number of owners whose waits are followed in the search for a deadlock. */
+const DEADLOCK_OWNERS_MAX = 16
+
+/** A bigint only beyond the safe integers. Programs lock such bytes because no file has data there. */
+type Offset = number | bigint
+const offsetOf = (value: bigint): Offset => (value > Number.MAX_SAFE_INTEGER ? value : Number(value))
 
 export interface Lock {
   readonly client: number
@@ -18,9 +24,9 @@ export interface Lock {
   readonly pid: number
   readonly rule: number
   readonly type: number
-  readonly start: number
+  readonly start: Offset
   /** The end of the range, exclusive. */
-  readonly end: number
+  readonly end: Offset
 }
 interface LockWaiter {
   readonly lock: Lock
@@ -38,20 +44,34 @@ export function lockOf(session: Session, lock: LockMessage | null | undefined): 
   const owner = ownerOf(lock)
   if ((rule !== LockRule.fcntl && rule !== LockRule.flock) || type < LockType.shared || type > LockType.unlock)
     throw new MdsError('EINVAL', 'invalid lock rule or type')
-  const end = rule === LockRule.flock || length === 0 ? WHOLE : start + length
-  if (!Number.isSafeInteger(end) || (rule === LockRule.fcntl && start >= end)) throw new MdsError('EINVAL', 'the range is too large')
-  return { client: session.id, owner, pid, rule, type, start: rule === LockRule.flock ? 0 : start, end }
+  const range =
+    rule === LockRule.flock ? { start: 0, end: WHOLE } : lock?.wideRange ? wideRange(lock.wideRange) : nativeRange(start, length)
+  return { client: session.id, owner, pid, rule, type, ...range }
+}
+const wideRange = ({ start, length }: NonNullable<LockMessage['wideRange']>): Pick<Lock, 'start' | 'end'> => ({
+  start: offsetOf(start),
+  end: length === 0n ? WHOLE : offsetOf(start + length),
+})
+/** For native clients, the largest safe integer is the end of every file. @throws MdsError EINVAL. */
+function nativeRange(start: number, length: number): Pick<Lock, 'start' | 'end'> {
+  const end = length === 0 ? Number.MAX_SAFE_INTEGER : start + length
+  if (!Number.isSafeInteger(end) || start >= end) throw new MdsError('EINVAL', 'the range is too large')
+  return { start, end: end === Number.MAX_SAFE_INTEGER ? WHOLE : end }
+}
+function rangeFields({ start, end }: Lock): LockMessage {
+  if (typeof start === 'number' && typeof end === 'number') return { start, length: end === WHOLE ? 0 : end - start }
+  const wideRange = { start: BigInt(start), length: end === WHOLE ? 0n : BigInt(end) - BigInt(start) }
+  return { start: Math.min(Number(start), Number.MAX_SAFE_INTEGER), length: 0, wideRange }
 }
 const isSameOwner = (a: Lock, b: Lock): boolean => a.client === b.client && a.owner === b.owner && a.rule === b.rule
 const overlap = (a: Lock, b: Lock): boolean => a.rule === b.rule && a.start < b.end && b.start < a.end
 const conflict = (a: Lock, b: Lock): boolean =>
   overlap(a, b) && !isSameOwner(a, b) && (a.type === LockType.exclusive || b.type === LockType.exclusive)
-const toFileLock = (inode: Inode, lock: Lock): pb.FileLock.$Properties => ({
+const toFileLock = (inode: Inode, lock: Lock): LockMessage => ({
   ino: inode.ino,
   rule: lock.rule,
   type: lock.type,
-  start: lock.start,
-  length: lock.end === WHOLE ? 0 : lock.end - lock.start,
+  ...rangeFields(lock),
   owner: typeof lock.owner === 'number' ? lock.owner : 0,
   pid: lock.pid,
   clientId: lock.client,
@@ -105,11 +125,13 @@ export class Locks {
     return toFileLock(inode, blocking ?? { ...lock, type: LockType.unlock })
   }
 
-  /** Replies to the request now, or when the lock is granted. @throws MdsError EAGAIN, ENOMEM. */
+  /** Replies to the request now, or when the lock is granted. @throws MdsError EAGAIN, EDEADLK, ENOMEM. */
   set(request: PendingRequest, inode: Inode, lock: Lock, wait: boolean): void {
     const state = this.#state(inode)
     const mustWait = isBlocked(state, lock)
     if (mustWait && !wait) throw new MdsError('EAGAIN')
+    // A native lock belongs to a handle, which several tasks may share, so a cycle among these does not prove a deadlock.
+    if (mustWait && request.session.ceph && lock.rule === LockRule.fcntl && this.#closesCycle(state, lock)) throw new MdsError('EDEADLK')
     const held = mustWait ? state.held : heldAfter(state.held, lock)
     // An unlock can add a lock too, by splitting a range.
     const added = mustWait ? 1 : held.length - state.held.length
@@ -125,6 +147,22 @@ export class Locks {
       this.#interrupt(state, (w) => !w.request.msg.lock?.waitId && isSameOwner(w.lock, lock) && overlap(w.lock, lock))
     request.reply({ lock: toFileLock(inode, lock) })
     this.#serve(inode, state)
+  }
+  /** Returns whether an owner that blocks this lock waits, directly or through others, for the lock's own owner. */
+  #closesCycle(state: State, lock: Lock): boolean {
+    const owners: Lock[] = []
+    const addBlockers = ({ held }: State, wanted: Lock): void => {
+      for (const other of held)
+        if (owners.length < DEADLOCK_OWNERS_MAX && conflict(other, wanted) && !owners.some((one) => isSameOwner(one, other)))
+          owners.push(other)
+    }
+    addBlockers(state, lock)
+    for (const owner of owners) {
+      if (isSameOwner(owner, lock)) return true
+      for (const other of this.#states.values())
+        for (const waiting of other.waiting) if (isSameOwner(waiting.lock, owner)) addBlockers(other, waiting.lock)
+    }
+    return false
   }
   /** Cancels a waiting request. The locks that its owner holds do not change. */
   cancel(session: Session, inode: Inode, { owner }: Lock, waitId: number): void {

@@ -71,7 +71,7 @@ export class Session {
   renewedAt = 0
   /** The session timeout that the client was told or has asked for. The file system's timeout applies if it is longer. */
   timeoutMs = 0
-  /** The monotonic time until which one of Ceph's clients may use its caches without hearing from the MDS. */
+  /** The monotonic time until which the client may use its caches without hearing from the MDS. */
   cachesValidUntil = Number.NEGATIVE_INFINITY
   /** The tid of the last flush that a previous MDS journaled for one of Ceph's clients. */
   flushedBefore = 0

@@ -1,7 +1,7 @@
 // The session table. It opens, renews, reconnects and closes client sessions. An unresponsive client is blocklisted before its caps are
 // issued to other clients.
 // A client is identified by its authenticated messenger name and nonce. Its messages are validated before they are used.
-import { CapOp, pb, SessionOp } from '../../../../proto/mod.ts'
+import { CAP_LEASE_MS_MAX, CapOp, pb, SessionOp } from '../../../../proto/mod.ts'
 import { mdsAccess } from '../../../base/mod.ts'
 import { TABLES } from '../format/records.ts'
 import type { Cache } from '../metadata/cache.ts'
@@ -182,7 +182,7 @@ export class Sessions {
       return
     }
     if (!ADDRESS.test(body.radosAddr)) throw new MalformedMessage('rados_addr is missing or invalid')
-    if (connection.ceph && this.#isBlocklisted(body.radosAddr)) {
+    if (this.#isBlocklisted(body.radosAddr)) {
       this.#refuse(connection, `ESHUTDOWN: this client (${body.radosAddr}) is blocklisted`)
       return
     }
@@ -234,7 +234,8 @@ export class Sessions {
   #renew(session: Session): void {
     const { monoMs, options } = this.#core
     session.renewedAt = monoMs
-    if (session.ceph) session.cachesValidUntil = Math.max(session.cachesValidUntil, monoMs + options.sessionTimeoutMs)
+    const leaseMs = session.ceph ? options.sessionTimeoutMs : Math.min(session.timeoutMs || options.sessionTimeoutMs, CAP_LEASE_MS_MAX)
+    session.cachesValidUntil = Math.max(session.cachesValidUntil, monoMs + leaseMs)
   }
 
   #sessionOp(session: Session, body: pb.ClientSession): void {
@@ -404,11 +405,11 @@ export class Sessions {
     this.#barrier = Math.max(this.#barrier, epoch)
     for (const other of this.#byId.values()) if (other !== evicted && other.state === 'open') this.send(other, { op: SessionOp.barrier })
   }
-  /** Evicts those of Ceph's clients that an administrator has blocklisted. */
+  /** Evicts the clients that an administrator has blocklisted. */
   blocklistChanged({ epoch, isBlocklisted }: Extract<Event, { type: 'osdMap' }>): void {
     this.#isBlocklisted = isBlocklisted
     for (const session of [...this.#byId.values()])
-      if (session.ceph && isBlocklisted(session.radosAddr)) this.evictions.start(session, 'the client is blocklisted', epoch)
+      if (isBlocklisted(session.radosAddr)) this.evictions.start(session, 'the client is blocklisted', epoch)
   }
 
   tick(): void {

@@ -89,7 +89,9 @@ export function readdir(request: Request): void {
   // Ceph's clients continue after the last name of a page, so only the last page may be empty.
   while (request.isCeph && page.dentries.length === 0 && page.nextFrag !== undefined)
     page = readNames(request, dir, page.nextFrag, page.more ? page.last : '', max)
-  const found = page.dentries.map((dentry) => ({ dentry, inode: dentry.inode ?? core.cache.byIno(dentry.remoteIno) }))
+  // The page must stay cached while the inodes of its hard links are loaded one by one.
+  if (page.dentries.some(({ inode }) => !inode)) for (const { inode = dir } of page.dentries) request.pin(inode)
+  const found = page.dentries.map((dentry) => ({ dentry, inode: dentry.inode ?? request.pin(core.cache.byIno(dentry.remoteIno)) }))
   const resolved = found.slice(
     0,
     fittingCount(msg, found, ({ inode }) => inode.data),

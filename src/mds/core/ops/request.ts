@@ -15,7 +15,7 @@ import type { Task } from '../runtime/tasks.ts'
 import { CephReplyBuilder, type CephReplyHost, type Reply, type Stat } from './ceph-reply.ts'
 import type { ReplyHost, RequestHost } from './request-host.ts'
 
-const NAME_BYTES_MAX = 255
+export const NAME_BYTES_MAX = 255
 const PATH_DEPTH_MAX = 1024
 
 export const R_OK = 4
@@ -67,6 +67,8 @@ export class Request implements Task, PendingRequest {
   snapid = 0
   /** The inodes on which this request has demanded caps. */
   readonly #demanded = new Set<Inode>()
+  /** The inodes that stay in the cache until the request has finished. */
+  readonly #pinned = new Set<Inode>()
   /**
    * The newest event that must be durable before the reply is sent. It covers everything that the reply reveals, except the client's own
    * replayable changes.
@@ -164,6 +166,8 @@ export class Request implements Task, PendingRequest {
     this.session.requests.delete(this.msg.tid)
     for (const inode of this.#demanded) this.#core.caps.release(inode, this.ticket)
     this.#demanded.clear()
+    for (const inode of this.#pinned) inode.pins--
+    this.#pinned.clear()
     this.#replayed?.()
   }
 
@@ -196,6 +200,12 @@ export class Request implements Task, PendingRequest {
   see(inode: Inode): Inode {
     this.saw(inode)
     if (inode.dentry) this.saw(inode.dentry)
+    return inode
+  }
+  /** Keeps an inode cached while the request waits for others. */
+  pin(inode: Inode): Inode {
+    if (!this.#pinned.has(inode)) inode.pins++
+    this.#pinned.add(inode)
     return inode
   }
   saw(what: ChangeStamp): void {

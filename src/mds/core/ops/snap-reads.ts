@@ -1,13 +1,13 @@
 // Requests below `.snap`. It has a directory's own snapshots by name, and those of the directories above it as _NAME_INO.
 import { MdsOp } from '../../../../proto/mod.ts'
-import { MdsMay } from '../../../base/mod.ts'
+import { isNameLonger, MdsMay } from '../../../base/mod.ts'
 import type { SnapRecord } from '../background/snaps.ts'
 import { type InodeData, S_IFDIR, S_IFLNK, S_IFMT } from '../format/records.ts'
 import { MdsError } from '../metadata/errors.ts'
 import type { Inode } from '../metadata/inode.ts'
 import type { Reply } from './ceph-reply.ts'
 import { fittingCount } from './listing-pages.ts'
-import { R_OK, type Request, splitPath, X_OK } from './request.ts'
+import { NAME_BYTES_MAX, R_OK, type Request, splitPath, X_OK } from './request.ts'
 import { listSnapshot } from './snap-listing.ts'
 import { lookupAt, versionAt } from './snap-view.ts'
 
@@ -23,7 +23,9 @@ interface SnapshotWalk {
 function snapshotsOf({ core }: Request, dir: Inode): { name: string; record: SnapRecord }[] {
   const ids = new Set([...core.snaps.covering(dir), ...dir.data.snaps.map(({ snapid }) => snapid)])
   const records = [...ids].sort((a, b) => a - b).flatMap((id) => core.snaps.record(id) ?? [])
-  return records.map((record) => ({ name: record.ino === dir.ino ? record.name : `_${record.name}_${record.ino}`, record }))
+  const named = records.map((record) => ({ name: record.ino === dir.ino ? record.name : `_${record.name}_${record.ino}`, record }))
+  // No client could look up a longer name.
+  return named.filter(({ name }) => !isNameLonger(name, NAME_BYTES_MAX))
 }
 
 /** Handles a request that addresses a snapshot. Returns false if it addresses the head. @throws LoadNeeded, WaitNeeded, MdsError. */

@@ -1,5 +1,5 @@
 // The operations that create, remove and rename snapshots.
-import { MdsMay } from '../../../base/mod.ts'
+import { isNameLonger, MdsMay } from '../../../base/mod.ts'
 import { CHANGING, hasWriter } from '../clients/cap-rules.ts'
 import { MdsError } from '../metadata/errors.ts'
 import type { Inode } from '../metadata/inode.ts'
@@ -8,6 +8,8 @@ import { checkName, type Request, W_OK, X_OK } from './request.ts'
 import { subvolumeOf } from './settings.ts'
 
 const SNAPS_PER_DIRECTORY_MAX = 100
+/** Ceph's limit, which leaves space for the form _NAME_INO. */
+const CEPH_NAME_BYTES_MAX = 240
 const METADATA_BYTES_MAX = 16 << 10
 
 function snapDirectory(request: Request): Inode {
@@ -16,6 +18,14 @@ function snapDirectory(request: Request): Inode {
   request.may(inode, MdsMay.write | MdsMay.snapshot)
   request.access(inode, W_OK | X_OK)
   return inode
+}
+
+function checkSnapshotName(request: Request, name: string): void {
+  checkName(name)
+  request.checkEncoding(name)
+  if (name.startsWith('_'))
+    throw new MdsError('EINVAL', 'snapshot names that start with _ are reserved for snapshots of parent directories')
+  if (request.isCeph && isNameLonger(name, CEPH_NAME_BYTES_MAX)) throw new MdsError('EINVAL')
 }
 
 /** Returns the inodes in a subtree on which a client holds caps for changes, or held them until it disappeared. */
@@ -35,10 +45,7 @@ export function mkSnap(request: Request): void {
   if (subvolumeOf(dir.parent)) throw new MdsError('EPERM', 'a subvolume has snapshots only at its top')
   const metadata = msg.ceph?.snapMetadata ?? {}
   if (JSON.stringify(metadata).length > METADATA_BYTES_MAX) throw new MdsError('E2BIG')
-  checkName(msg.name)
-  request.checkEncoding(msg.name)
-  if (msg.name.startsWith('_'))
-    throw new MdsError('EINVAL', 'snapshot names that start with _ are reserved for snapshots of parent directories')
+  checkSnapshotName(request, msg.name)
   if (dir.data.snaps.some(({ name }) => name === msg.name)) throw new MdsError('EEXIST')
   if (dir.data.snaps.length >= SNAPS_PER_DIRECTORY_MAX) throw new MdsError('EMLINK')
   // Revoke all write caps. Later writes come after the snapshot, and the next grant carries the new snapshot context.
@@ -95,9 +102,7 @@ export function renameSnap(request: Request): void {
   const dir = snapDirectory(request)
   const snap = dir.data.snaps.find(({ name }) => name === msg.name)
   if (!snap) throw new MdsError('ENOENT')
-  checkName(msg.path2)
-  request.checkEncoding(msg.path2)
-  if (msg.path2.startsWith('_')) throw new MdsError('EINVAL')
+  checkSnapshotName(request, msg.path2)
   if (dir.data.snaps.some(({ name }) => name === msg.path2)) throw new MdsError('EEXIST')
   const txn = core.begin('renamesnap')
   core.snaps.rename(txn, dir, snap.snapid, msg.path2)

@@ -16,7 +16,6 @@ export function truncateFile(request: Request, inode: Inode, size: number): bool
   const { core } = request
   if (request.stage === 1) return true
   if (inode.truncating || inode.recovering) throw new WaitNeeded([inode])
-  if (inode.data.size === size && inode.data.maxSize === 0) return true
   request.demand([[inode, FILE, true]])
   request.stage = 1
   const { data } = inode

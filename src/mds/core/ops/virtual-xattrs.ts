@@ -117,9 +117,9 @@ function parseQuota({ data }: Inode, field: string | undefined, value: string): 
   }
   return next
 }
-/** Parses a number with an optional binary unit, such as 10G or 10Gi. */
+/** Parses a number with an optional binary unit, such as 10G, 10Gi or 10GiB. */
 function byteCount(text: string): number {
-  const [, digits = text, unit = ''] = /^(\d{1,15})([KMGTP])i?$/.exec(text) ?? []
+  const [, digits = text, unit = ''] = /^(\d{1,15})(?:([KMGTP])i?)?B?$/.exec(text) ?? []
   const bytes = wholeNumber(digits) * 1024 ** (unit === '' ? 0 : 1 + 'KMGTP'.indexOf(unit))
   if (!Number.isSafeInteger(bytes)) throw new MdsError('EINVAL', `the quota ${text} is too large`)
   return bytes

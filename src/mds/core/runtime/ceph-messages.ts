@@ -38,8 +38,11 @@ export interface CephRequestFields {
 }
 export type RequestMessage = pb.ClientRequest & { readonly ceph?: CephRequestFields }
 
-/** Ceph's clients identify a lock's owner by 64 bits, which replace `owner`. */
-export type LockMessage = pb.FileLock.$Properties & { readonly wideOwner?: bigint }
+/** Ceph's clients use all 64 bits of a lock's owner and range. The wide fields replace the native ones. */
+export type LockMessage = pb.FileLock.$Properties & {
+  readonly wideOwner?: bigint
+  readonly wideRange?: { readonly start: bigint; readonly length: bigint }
+}
 
 /** The attributes that a client changed under its caps, in addition to the size and times. */
 export interface CephFlushFields {
