@@ -1,5 +1,6 @@
 // The records of a file system, which form one section. An entry's key is its path, with a zero byte before each name, so that a
 // directory is followed by everything below it. A file's entry is followed by a record for each of its objects.
+import { decodeName, nameBytes } from '../../base/mod.ts'
 import type { Striping } from '../../librados/mod.ts'
 
 export const FILES_PREFIX = 'files/'
@@ -26,6 +27,6 @@ export interface EntryRecord {
   readonly target?: string
 }
 
-export const keyOf = (path: string): Buffer => Buffer.from(path.replaceAll('/', '\0'))
-export const pathOf = (key: Uint8Array): string => Buffer.from(key).toString().replaceAll('\0', '/')
+export const keyOf = (path: string): Buffer => Buffer.from(nameBytes(path.replaceAll('/', '\0')))
+export const pathOf = (key: Uint8Array): string => decodeName(key).replaceAll('\0', '/')
 export const isObjectKey = (key: Uint8Array): boolean => Buffer.from(key).includes(Buffer.from(OBJECT_MARK))

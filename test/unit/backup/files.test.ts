@@ -88,6 +88,18 @@ test('after a change of 1 % to small and large files, a backup reads and writes 
   expect(await describeTree(source.fs, '/copy')).toEqual(await describeTree(source.fs, '/large'))
 })
 
+test('names, targets and xattr names that are not UTF-8 are restored byte for byte', async () => {
+  const [source, target, files] = [await mounted(), await mounted(), new Map() as Files]
+  await source.fs.mkdir('/caf\udce9')
+  for (const name of ['\udcfe', '\udcff', '\ufffd', '\udcc3', 'é', '\ufeff'])
+    await source.fs.writeFile(`/caf\udce9/${name}`, JSON.stringify(name))
+  await source.fs.symlink('\udcfe', '/link')
+  await source.fs.setxattr('/caf\udce9', 'user.\udcff', 'value')
+  await source.backUp(files, kinds)
+  await target.restore(files, { kinds })
+  expect(await describeTree(target.fs, '')).toEqual(await describeTree(source.fs, ''))
+})
+
 test("the xattrs that only Ceph's clients set are restored: ACLs, and those of symlinks", async () => {
   const [source, target, files] = [await mounted(), await mounted(), new Map() as Files]
   await source.fs.mkdir('/shared')
