@@ -287,13 +287,11 @@ class FsCommands {
     const value = text(request, 'val')
     this.#fsmap.pending.editFs(fs.fscid, settingOf(fs, variable, value))
     this.#fsmap.fillRanks(context)
-    // Clients keep the timeouts that they received when they connected.
-    const later = variable.startsWith('session_') ? '; takes effect after the next MDS restart or failover' : ''
     const isIdle = variable === 'allow_standby_replay' && parseBooleanArg(value)
     const warning = isIdle
       ? `\nwarning: ${variable} is stored, but Sepiola does not act on it: a standby reads the journal when it takes over`
       : ''
-    return committed(`${fs.name} ${variable} = ${value}${later}${warning}`)
+    return committed(`${fs.name} ${variable} = ${value}${warning}`)
   }
   setFlag(request: CommandRequest): CommandResult {
     const flag = text(request, 'flag_name')
