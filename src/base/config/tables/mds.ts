@@ -56,7 +56,8 @@ export const mdsOptions = {
     default: 10_000,
     min: 100,
     max: 600_000,
-    description: 'How long an MDS that takes over waits for the clients of the previous MDS to reconnect.',
+    description:
+      'How long an MDS that takes over waits for the clients of the previous MDS to reconnect. Below 10 s, a client that is cut off can read stale data.',
     takesEffect: 'on restart',
   },
   mds_restored_ms: {

@@ -234,7 +234,8 @@ export class Sessions {
   #renew(session: Session): void {
     const { monoMs, options } = this.#core
     session.renewedAt = monoMs
-    const leaseMs = session.ceph ? options.sessionTimeoutMs : Math.min(session.timeoutMs || options.sessionTimeoutMs, CAP_LEASE_MS_MAX)
+    // A native session from the table has no timeout yet. The reconnect timeout covers its lease.
+    const leaseMs = session.ceph ? options.sessionTimeoutMs : Math.min(session.timeoutMs, CAP_LEASE_MS_MAX)
     session.cachesValidUntil = Math.max(session.cachesValidUntil, monoMs + leaseMs)
   }
 
