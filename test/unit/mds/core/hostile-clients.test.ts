@@ -1,6 +1,6 @@
 // A malicious authenticated client gets errors or loses its session. The MDS, other sessions and their data are unaffected.
 import { afterEach, expect, test } from 'vitest'
-import { Cap, MdsOp, type MessageBody, type MessageName } from '../../../../proto/mod.ts'
+import { Cap, MdsOp, type MessageBody, type MessageName, SessionOp } from '../../../../proto/mod.ts'
 import { FileSystem } from '../../../../src/cephfs/mod.ts'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
 import type { Message, Messenger, Session } from '../../../../src/msg/mod.ts'
@@ -23,7 +23,14 @@ class Raw {
   constructor(harness: MdsHarness, gid = 1) {
     const port = harness.port()
     this.radosAddr = port.radosAddr
-    this.messenger = port.createMessenger({ onMessage: (_session, message) => void this.heard.push(message) })
+    this.messenger = port.createMessenger({
+      onMessage: (session, message) => {
+        this.heard.push(message)
+        // Without this answer, an eviction waits for the lease.
+        if (message.type === 'ClientSession' && message.body.op === SessionOp.flushMsg)
+          session.send('ClientSession', { op: SessionOp.flushMsgAck })
+      },
+    })
     this.session = this.messenger.connect({ addr: { host: '127.0.0.1', port: 1, nonce: gid }, peerType: 'mds', policy: 'lossless' })
     raws.push(this)
   }
