@@ -6,10 +6,10 @@ const CLIENTS = 'src/mds/core/clients'
 
 export const cephFilesMutants: readonly Mutant[] = [
   mutant(
-    "CephFS: the MDS does not ask again in a waiting client's name",
+    "CephFS: the MDS does not ask in a waiting client's name",
     `${CLIENTS}/caps.ts`,
-    'this.#review(inode)\n    this.#host.wake(inode)',
-    'this.#host.wake(inode)',
+    'if (inode.isFile && hasCephHolder(inode)) this.#unserved.add(inode)',
+    '',
   ),
   mutant(
     'CephFS: a reader keeps its cache beside a writer',
@@ -62,7 +62,7 @@ export const cephFilesMutants: readonly Mutant[] = [
     'this.#core.monoMs < session.cachesValidUntil',
     'false',
   ),
-  mutant(
+  where({ tests: 'test/unit/mds/ceph-clients.test.ts' })(
     "CephFS: another client's own change of a mode is not waited for",
     'src/mds/core/ops/request.ts',
     'this.demand([[inode, EXCLUSIVE]])',

@@ -163,6 +163,14 @@ describe('a client that lies', () => {
     expect(await stateOf('/home/own')).toMatchObject({ uid: 1000, mode: 0o100444 })
   })
 
+  test('with a key for one user is bound by a mode that another client has not flushed yet', async () => {
+    const [{ files }, { ask }] = [await mount(), await mount('allow rw uid=1000 gids=1000')]
+    const file = await run(files.create(inside, 'private'))
+    await run(files.chmod(file, 0o600))
+    expect(file.dirty & CapBit.authExcl).toBe(CapBit.authExcl)
+    expect((await ask(Op.open, inside, 'private', { uid: 1000, open: { flags: 0 } })).result).toBe(-errno.EACCES)
+  })
+
   test('gains nothing from caps and flushes that it invents in a reconnect', async () => {
     const { files } = await mount('allow r path=/inside')
     const paths = ['/inside/file', '/outside/secret']

@@ -25,6 +25,8 @@ export interface Actor {
   readonly ceph?: CephFiles
   /** Returns the inode number of a name, or 0. */
   find(name: string): Promise<number>
+  /** Returns the permission bits of an existing name. */
+  modeOf(name: string): Promise<number>
   create(name: string): Promise<OpenFile>
   open(name: string, writes: boolean): Promise<OpenFile>
   mkdir(name: string): Promise<unknown>
@@ -61,6 +63,7 @@ export function nativeActor(fs: FileSystem, dir: string): Actor {
         ({ ino }) => ino,
         (error: NodeJS.ErrnoException) => (error.code === 'ENOENT' ? 0 : Promise.reject(error)),
       ),
+    modeOf: async (name) => (await fs.stat(`${dir}/${name}`)).mode & 0o777,
     create: (name) => open(name, 'wx+'),
     open: (name, writes) => open(name, writes ? 'r+' : 'r'),
     mkdir: (name) => fs.mkdir(`${dir}/${name}`),
@@ -92,6 +95,13 @@ export function cephActor(name: string, ceph: CephFiles, dir: number): Actor {
       const inode = await ceph.lookup(dir, entry)
       if (inode) ceph.put(inode)
       return inode?.ino ?? 0
+    },
+    async modeOf(entry) {
+      const inode = await ceph.lookup(dir, entry)
+      if (!inode) throw new Error(`${name} does not find ${entry}`)
+      const { mode } = await ceph.stat(inode)
+      ceph.put(inode)
+      return mode
     },
     create: async (entry) => opened(await ceph.create(dir, entry), true),
     async open(entry, writes) {

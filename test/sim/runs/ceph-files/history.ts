@@ -68,7 +68,20 @@ export class History {
     const file = { ino: open.ino, content: Buffer.alloc(0), mode: 0o644, nlink: 1, isKnown: false }
     this.#names.set(name, file)
     this.#files.set(file.ino, file)
-    this.#handles.push({ actor, file, open })
+    const handle = { actor, file, open }
+    this.#handles.push(handle)
+    if (this.#random.chance(0.7)) return
+    // The creator is still alone on the file, so it may change the mode without telling the MDS.
+    await this.#chmod(handle)
+    const other = this.#random.pick(this.#actors)
+    this.#say(other, `get the mode of ${name}`)
+    assert.equal(await other.modeOf(name), file.mode, `a client sees a stale mode of ${name}`)
+  }
+  async #chmod({ actor, file, open }: Handle): Promise<void> {
+    const mode = 0o600 | this.#random.below(0o100)
+    this.#say(actor, `set the mode ${mode.toString(8)} of ${file.ino.toString(16)}`)
+    await open.chmod(mode)
+    file.mode = mode
   }
   async #useName(actor: Actor, name: string, file: ModelFile): Promise<void> {
     const random = this.#random
@@ -162,12 +175,8 @@ export class History {
       say(`set the size ${size} of`)
       await open.truncate(size)
       file.content = Buffer.concat([file.content], size)
-    } else if (choice < 19) {
-      const mode = 0o600 | random.below(0o100)
-      say(`set the mode ${mode.toString(8)} of`)
-      await open.chmod(mode)
-      file.mode = mode
-    } else {
+    } else if (choice < 19) await this.#chmod(handle)
+    else {
       say('reserve space in')
       await open.reserve?.(random.pick([100 << 20, 300 << 20]))
     }
