@@ -6,7 +6,7 @@ import type { Env } from '../../env/mod.ts'
 import { generateKey, sealFor, sealTicket } from '../../msg/mod.ts'
 import { mayReport, parseMonCaps } from '../core/auth/caps.ts'
 import type { Entity } from '../core/auth/entities.ts'
-import { TICKET_SERVICES } from '../core/auth/service.ts'
+import { TICKET_SERVICES } from '../core/auth/service-secrets.ts'
 import type { Services } from '../core/services.ts'
 
 /** Returns the reply to AuthGetTickets, or undefined if no service secrets exist yet. */
@@ -49,7 +49,7 @@ export function issueTickets(
     // A secret's validity depends only on its position in the list, not on this clock. A daemon that gets no new list stops using the
     // secret after that time.
     const secrets = own.map((s, i) => {
-      const validForMs = (i + 4 - own.length) * ttlMs
+      const validForMs = Math.max(1, i + 4 - own.length) * ttlMs
       return { service: s.service, secretId: s.id, secret: s.secret, expiresMs: s.expiresMs, validForMs }
     })
     serviceSecretsSealed = new Uint8Array(sealFor(key, pb.ServiceSecrets.encode({ secrets }), env.random))

@@ -4,18 +4,7 @@ import { fromUtf8, NEWEST_FORMAT, parseEntity, utf8 } from '../../../base/mod.ts
 import type { MonContext, MonService, StoreReader, StoreWrite } from '../common/service.ts'
 import { authCommands } from './commands.ts'
 import { type Entity, type KeyringCodec, sortedCaps } from './entities.ts'
-
-export interface ServiceSecretRecord {
-  readonly service: string
-  readonly id: number
-  readonly secret: Uint8Array
-  readonly createdMs: number
-  readonly expiresMs: number
-}
-
-export const TICKET_SERVICES = ['osd', 'mds'] as const
-const SECRETS_KEPT = 3
-const KEY_BYTES = 32
+import { lifetimeOf, rotated, type ServiceSecretRecord } from './service-secrets.ts'
 
 /** This store key marks that all MDS capabilities list their rights explicitly. */
 const RIGHTS_NAMED = 'mds_rights_named'
@@ -48,8 +37,8 @@ export function createAuthService(
   /** True once the stored MDS capabilities list the rights to quotas, layouts and snapshots explicitly. See `withAllRights`. */
   let namesRights = false
   let pendingRights = false
-  /** The earliest monotonic time of the next rotation. */
-  let notBeforeMs = Number.NEGATIVE_INFINITY
+  /** The monotonic time of this monitor's last rotation. */
+  let rotatedMs = Number.NEGATIVE_INFINITY
 
   const current = (name: string): Entity | undefined => {
     const change = pending.get(name)
@@ -60,31 +49,15 @@ export function createAuthService(
   const put = (name: string, entity: Entity): void => void pending.set(name, { kind: 'put', entity })
   const remove = (name: string): void => void pending.set(name, { kind: 'rm' })
 
-  /** A secret seals tickets for one ticket lifetime, and also opens them for one lifetime before and after that period. */
-  const rotate = ({ nowMs, randomBytes, options }: MonContext): ServiceSecretRecord[] | undefined => {
-    const ttlMs = options.get('auth_service_ticket_ttl_ms')
-    let next = secrets
-    let id = nextSecretId
-    for (const service of TICKET_SERVICES) {
-      const own = next.filter((s) => s.service === service)
-      const current = own.at(-2)
-      if (current && nowMs < current.expiresMs && current.expiresMs <= nowMs + 2 * ttlMs) continue
-      const fresh: ServiceSecretRecord[] = []
-      // The first rotation creates two secrets: the current one and the next.
-      for (let n = own.length; n < 2 || fresh.length === 0; n++) {
-        const expiresMs = nowMs + ttlMs * (Math.min(n, 1) + 1)
-        fresh.push({ service, id: id++, secret: randomBytes(KEY_BYTES), createdMs: nowMs, expiresMs })
-      }
-      next = [...next.filter((s) => s.service !== service), ...[...own, ...fresh].slice(-SECRETS_KEPT)]
-    }
-    return next === secrets ? undefined : next
-  }
+  // The previous release cannot distribute more than three secrets of a service.
+  const rotate = (context: MonContext) => rotated(secrets, nextSecretId, format() >= 3, context)
   const rotateIfDue = (context: MonContext): void => {
     const { isLeader, monotonicMs, options } = context
+    if (!isLeader || pendingSecrets || version === 0) return
     // A clock jump must not rotate secrets faster than the daemons fetch them.
-    if (!isLeader || pendingSecrets || version === 0 || monotonicMs < notBeforeMs) return
+    if (monotonicMs < rotatedMs + Math.min(options.get('auth_service_ticket_ttl_ms'), lifetimeOf(secrets)) / 2) return
     pendingSecrets = rotate(context)
-    if (pendingSecrets) notBeforeMs = monotonicMs + options.get('auth_service_ticket_ttl_ms') / 2
+    if (pendingSecrets) rotatedMs = monotonicMs
   }
 
   const nameRightsOnce = ({ isLeader }: MonContext): void => {

@@ -1,5 +1,6 @@
 import { describe, expect, it } from 'vitest'
 import { EMPTY_BYTES, Options, SepiolaError, silentLogger, utf8 } from '../../../../src/base/mod.ts'
+import { SimRandom } from '../../../../src/env/sim/mod.ts'
 import { type MonCaps, mayRead, mayReport, mayRun, parseMonCaps } from '../../../../src/mon/core/auth/caps.ts'
 import { createAuthService } from '../../../../src/mon/core/auth/service.ts'
 import { createConfigService } from '../../../../src/mon/core/cluster/config.ts'
@@ -30,6 +31,7 @@ class FakeStore implements StoreReader {
 class Harness<S extends MonService> {
   readonly store = new FakeStore()
   readonly service: S
+  readonly options = new Options()
   nowMs = 1_000_000
   constructor(service: S) {
     this.service = service
@@ -50,7 +52,7 @@ class Harness<S extends MonService> {
       monmapEpoch: 1,
       electionEpoch: 2,
       quorumSinceMs: 1,
-      options: new Options(),
+      options: this.options,
       log: silentLogger,
       randomBytes: (length) => new Uint8Array(length).fill(this.nowMs % 251),
       clog() {},
@@ -289,6 +291,22 @@ describe('auth', () => {
     }
     expect(new Set(tickets.map((t) => t.id)).size).toBeGreaterThan(5)
     expect(new Set(h.service.secrets('mds').map((s) => s.id)).size).toBe(h.service.secrets('mds').length)
+  })
+
+  it.each([1, 2, 3])('knows every ticket until it expires while the lifetime changes (seed %i)', (n) => {
+    const h = new Harness(createAuthService(seed, codec))
+    const random = new SimRandom(n, 'lifetimes')
+    let tickets: { id: number; atMs: number; ttlMs: number }[] = []
+    for (let tick = 0; tick < 3000; tick++, h.nowMs += 1000) {
+      if (random.chance(0.01)) h.options.set('auth_service_ticket_ttl_ms', random.pick([4000, 30_000, 300_000]))
+      const ttlMs = h.options.get('auth_service_ticket_ttl_ms')
+      h.service.tick?.(h.context)
+      h.commit()
+      const secrets = h.service.secrets('osd')
+      tickets = tickets.filter(({ atMs, ttlMs }) => h.nowMs < atMs + ttlMs)
+      expect(tickets.filter(({ id }) => !secrets.some((secret) => secret.id === id))).toEqual([])
+      tickets.push({ id: secrets.at(-2)?.id ?? 0, atMs: h.nowMs, ttlMs })
+    }
   })
 
   it('names the rights that MDS keys of earlier stores had, once', () => {
