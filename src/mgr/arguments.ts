@@ -27,16 +27,20 @@ export const argumentsOf = ({ args }: Pick<ManagerCommand, 'args'>): Argument[] 
     return { name: head.replace('?', ''), isOptional: head.endsWith('?'), type }
   })
 
+/** Returns undefined unless the text is an integer that a number holds exactly. */
+export const integerIn = (text: string): number | undefined =>
+  /^-?\d{1,16}$/.test(text) && Number.isSafeInteger(Number(text)) ? Number(text) : undefined
+
 /** Returns undefined if the value does not have the type. Drivers send numbers as text, and text as numbers. */
 function converted(type: string, value: unknown): Value | undefined {
   if (type === 'Bool') return BOOLEANS.get(value)
   if (typeof value !== 'string' && typeof value !== 'number') return undefined
   const text = String(value)
-  if (type === 'Int') return /^-?\d{1,15}$/.test(text) ? Number(text) : undefined
+  if (type === 'Int') return integerIn(text)
   return type === 'String' || type.split('|').includes(text) ? text : undefined
 }
 
-const EXPECTED: Readonly<Record<string, string>> = { Bool: 'true or false', Int: 'an integer of at most 15 digits', String: 'a string' }
+const EXPECTED: Readonly<Record<string, string>> = { Bool: 'true or false', Int: 'an integer below 2^53', String: 'a string' }
 
 export class Arguments {
   readonly format: 'plain' | 'json' | 'json-pretty'

@@ -15,6 +15,9 @@ export function codeOf(error: unknown): ErrorCode | undefined {
   return typeof code === 'string' && Object.hasOwn(errno, code) ? (code as ErrorCode) : undefined
 }
 
+/** The errors of a full pool or an exhausted quota. */
+export const NO_SPACE = ['ENOSPC', 'EDQUOT'] as const
+
 export const hasCode = (error: unknown, ...codes: ErrorCode[]): boolean => codes.some((code) => code === codeOf(error))
 
 /** Resolves to undefined if the call fails with one of the codes. */

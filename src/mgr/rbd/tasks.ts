@@ -1,6 +1,6 @@
 // The queue of RBD tasks. A task is recorded before it is acknowledged, and is retried until it succeeds, its image is gone, or it is
 // cancelled.
-import { forEachLimit, isoStamp, SepiolaError } from '../../base/mod.ts'
+import { isoStamp, SepiolaError } from '../../base/mod.ts'
 import { imageSpecName, parseImageSpec } from '../../rbd/mod.ts'
 import type { Call, Context } from '../context.ts'
 import { hasCode, json } from '../results.ts'
@@ -54,6 +54,9 @@ export class Tasks {
   readonly #context: Context
   /** By id, in the order of their sequence numbers. */
   readonly #tasks = new Map<string, Task>()
+  /** The tasks that wait for their turn, oldest first. */
+  readonly #due = new Set<Task>()
+  readonly #running = new Set<Task>()
   #completed: Task[] = []
   readonly #adding = new Lock()
   readonly #worker: Worker
@@ -126,6 +129,7 @@ export class Tasks {
   }
 
   async cancel(call: Call): Promise<undefined> {
+    if (call.isRepeated && !this.#tasks.has(call.args.text('task_id'))) return
     const task = this.#named(call)
     await this.#forget(task)
     task.cancelled.abort()
@@ -156,13 +160,33 @@ export class Tasks {
   async #round(): Promise<number | undefined> {
     const { clock } = this.#context.env
     const waitMs = ({ retry }: Task): number => Math.max(0, (retry?.atMs ?? 0) - clock.monotonic())
-    const due = [...this.#tasks.values()].filter((task) => waitMs(task) === 0)
-    await forEachLimit(due, TASKS_AT_A_TIME, (task) => this.#attempt(task))
-    return this.#tasks.size === 0 ? undefined : Math.min(...this.#tasks.values().map(waitMs))
+    const waiting = [...this.#tasks.values()].filter((task) => !this.#running.has(task))
+    for (const task of waiting) if (waitMs(task) === 0) this.#due.add(task)
+    for (let free = Math.min(TASKS_AT_A_TIME - this.#running.size, this.#due.size); free > 0; free--) void this.#runDueTasks()
+    const later = waiting.filter((task) => !this.#due.has(task) && !this.#running.has(task))
+    return later.length === 0 ? undefined : Math.min(...later.map(waitMs))
+  }
+
+  /** Several of these loops share the queue, so a slow task delays no others. */
+  async #runDueTasks(): Promise<void> {
+    for (const task of this.#due) {
+      if (this.#context.stopped.aborted) return
+      this.#due.delete(task)
+      this.#running.add(task)
+      await this.#attempt(task).catch((error: Error) => this.#postpone(task, error))
+      this.#running.delete(task)
+    }
+    this.#worker.wake()
+  }
+
+  #postpone(task: Task, { message }: Error): void {
+    const attempts = (task.retry?.attempts ?? 0) + 1
+    const delayMs = Math.min(RETRY_MS.first * 2 ** (attempts - 1), RETRY_MS.longest)
+    task.retry = { attempts, message, atMs: this.#context.env.clock.monotonic() + delayMs }
   }
 
   async #attempt(task: Task): Promise<void> {
-    const { env, log, connection, stopped } = this.#context
+    const { log, connection } = this.#context
     const { refs, pool_id, message } = task.record
     const { signal } = task.cancelled
     if (signal.aborted) return
@@ -177,13 +201,7 @@ export class Tasks {
       })
       this.#completed = [...this.#completed, task].slice(-COMPLETED_MAX)
     } catch (error) {
-      stopped.throwIfAborted()
-      if (!hasCode(error, 'ENOENT')) {
-        const attempts = (task.retry?.attempts ?? 0) + 1
-        const delayMs = Math.min(RETRY_MS.first * 2 ** (attempts - 1), RETRY_MS.longest)
-        task.retry = { attempts, message: (error as Error).message, atMs: env.clock.monotonic() + delayMs }
-        return
-      }
+      if (!hasCode(error, 'ENOENT')) throw error
       log.info({ task: message, reason: (error as Error).message }, 'dropping a task whose image or pool is gone')
     } finally {
       task.progress = undefined

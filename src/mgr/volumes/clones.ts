@@ -1,16 +1,17 @@
 // The life of a clone: pending, in progress, and then complete, failed or cancelled.
 //
 // The link in the clone index is created before the clone and removed after its last change of state. The index therefore lists every
-// unfinished clone, and a link that leads to no such clone can be dropped.
-import { errno, SepiolaError } from '../../base/mod.ts'
+// unfinished clone, and a link that leads to no such clone can be dropped. The link has the name of the clone's directory of files.
+// Removing it cancels the clone, which therefore needs no free space.
+import { SepiolaError } from '../../base/mod.ts'
 import { bytesText } from '../../mon/core/common/text.ts'
-import { codeOf, hasCode, unless } from '../results.ts'
+import { hasCode, NO_SPACE, unless } from '../results.ts'
 import { isUuid } from '../uuid.ts'
 import { copyTree } from './copy-tree.ts'
 import { createSubvolume } from './lifecycle.ts'
 import { basePath, CLONE_INDEX, NO_GROUP, type SubvolumeName, subvolumeAt } from './paths.ts'
 import { CLONED_SNAPSHOTS, snapshotFiles } from './snapshots.ts'
-import { CLONE_FAILURE, GLOBAL, openGroup, SOURCE, type State, Subvolume } from './subvolume.ts'
+import { CLONE_FAILURE, incarnationOf, openGroup, SOURCE, type State, Subvolume } from './subvolume.ts'
 import type { Volume } from './volume.ts'
 
 const UNFINISHED_MAX = 1024
@@ -49,7 +50,7 @@ export async function beginClone(source: Subvolume, snapshot: string, target: Su
   const settings = { mode: mode & 0o7777, uid, gid, ...(pool === undefined ? inherited : { pool }) }
   const origin = { volume: volume.name, ...(source.group !== NO_GROUP && { group: source.group }), subvolume: source.name, snapshot }
   try {
-    await createSubvolume(volume, target, settings, origin)
+    await createSubvolume(volume, target, settings, { id, source: origin })
   } catch (error) {
     await dropLink(volume, id, source)
     throw error
@@ -58,7 +59,8 @@ export async function beginClone(source: Subvolume, snapshot: string, target: Su
 
 async function dropLink(volume: Volume, id: string, sourceName: SubvolumeName | undefined): Promise<void> {
   const source = await findAt(volume, sourceName && basePath(sourceName))
-  if (source?.meta.delete(CLONED_SNAPSHOTS, id)) await source.save()
+  // An entry without its link does not count, so it may remain.
+  if (source?.meta.delete(CLONED_SNAPSHOTS, id)) await unless(source.save(), ...NO_SPACE)
   await unless(volume.fs.unlink(`${CLONE_INDEX}/${id}`), 'ENOENT')
 }
 
@@ -68,20 +70,17 @@ async function findAt(volume: Volume, base: string | undefined): Promise<Subvolu
   return name && unless(Subvolume.find(volume, name), 'EINVAL')
 }
 
-async function setState(clone: Subvolume, state: State, error?: unknown): Promise<void> {
-  clone.meta.set(GLOBAL, 'state', state)
-  if (error !== undefined) {
-    clone.meta.set(CLONE_FAILURE, 'errno', String(errno[codeOf(error) ?? 'EIO']))
-    clone.meta.set(CLONE_FAILURE, 'error_msg', (error as Error).message.replace(/\s+/g, ' ').trim())
-  }
-  await clone.save()
+function setState(clone: Subvolume, state: State, error?: unknown): Promise<void> {
+  clone.noteState(state, error)
+  return clone.save()
 }
 
 /** The caller stops the copy, if there is one. */
 export async function cancelClone(clone: Subvolume): Promise<void> {
   if (!clone.isCloning) throw new SepiolaError('EINVAL', 'cannot cancel -- clone finished (check clone status)')
-  await setState(clone, 'canceled', new SepiolaError('EINTR', 'user interrupted clone operation'))
-  for (const { id, target } of await cloneLinks(clone.volume)) if (target === clone.base) await dropLink(clone.volume, id, clone.source)
+  clone.noteCancellation()
+  await unless(clone.save(), ...NO_SPACE)
+  await dropLink(clone.volume, incarnationOf(clone.meta), clone.source)
 }
 
 async function sourceFiles({ volume, source }: Subvolume): Promise<string> {
@@ -97,7 +96,7 @@ async function sourceFiles({ volume, source }: Subvolume): Promise<string> {
 export async function runClone(volume: Volume, { id, target }: CloneLink, cancelled: AbortSignal): Promise<void> {
   const started = await volume.locked(async () => {
     const clone = await findAt(volume, target)
-    if (!clone?.isCloning) return void (await dropLink(volume, id, clone?.source))
+    if (!clone?.isCloning || incarnationOf(clone.meta) !== id) return void (await dropLink(volume, id, clone?.source))
     if (clone.state === 'pending') await setState(clone, 'in-progress')
     return clone
   })

@@ -8,7 +8,17 @@ import { authorize, authorizedList, deauthorize, evict } from './access.ts'
 import { beginClone, cancelClone, cloneStatus } from './clones.ts'
 import type { Jobs } from './jobs.ts'
 import { createSubvolume, removeSubvolume } from './lifecycle.ts'
-import { checkedName, groupNamed, groupPath, INTERNAL_DIRECTORIES, NO_GROUP, type SubvolumeName, TRASH, VOLUMES } from './paths.ts'
+import {
+  checkedName,
+  groupNamed,
+  groupPath,
+  INTERNAL_DIRECTORIES,
+  NO_GROUP,
+  SNAPSHOT_NAME_BYTES_MAX,
+  type SubvolumeName,
+  TRASH,
+  VOLUMES,
+} from './paths.ts'
 import {
   applySettings,
   checkedEarmark,
@@ -36,7 +46,7 @@ const FEATURES = ['snapshot-clone', 'snapshot-autoprotect', 'snapshot-retention'
 
 const nameList = (names: readonly string[]): string => json(names.toSorted().map((name) => ({ name })))
 const groupIn = ({ args }: Call): string => groupNamed(args.optional('group_name'))
-const snapshotIn = ({ args }: Call): string => checkedName('snapshot', args.text('snap_name'))
+const snapshotIn = ({ args }: Call): string => checkedName('snapshot', args.text('snap_name'), SNAPSHOT_NAME_BYTES_MAX)
 const nameIn = (call: Call, argument = 'sub_name'): SubvolumeName => ({
   group: groupIn(call),
   name: checkedName('subvolume', call.args.text(argument)),
@@ -44,11 +54,11 @@ const nameIn = (call: Call, argument = 'sub_name'): SubvolumeName => ({
 const groupsOf = async (volume: Volume): Promise<string[]> =>
   (await volume.subdirectories(VOLUMES)).filter((name) => !INTERNAL_DIRECTORIES.includes(name))
 
-/** With `--force`, it is no error that the thing to remove does not exist. */
+/** It is no error that the thing to remove does not exist, with `--force` or if the command's first run may have removed it. */
 const forceable =
   (handler: Handler): Handler =>
   (call) =>
-    call.args.flag('force') ? unless(handler(call), 'ENOENT') : handler(call)
+    call.args.flag('force') || call.isRepeated ? unless(handler(call), 'ENOENT') : handler(call)
 
 const onGroup =
   (action: (path: string, call: VolumeCall) => ReturnType<Handler>): Handler =>
@@ -168,6 +178,7 @@ const deprecated = (verb: string): Handler =>
 async function clone(source: Subvolume, call: VolumeCall): Promise<void> {
   const { args, jobs } = call
   const target = { group: groupNamed(args.optional('target_group_name')), name: checkedName('subvolume', args.text('target_sub_name')) }
+  if (call.isRepeated && (await Subvolume.find(call.volume, target))?.isCloneOf(source, snapshotIn(call))) return jobs.wakeCloner()
   await beginClone(source, snapshotIn(call), target, args.optional('pool_layout')).catch((error) => {
     jobs.wakePurger()
     throw error
@@ -225,7 +236,7 @@ export const volumeCommands: Readonly<Record<keyof typeof volumeRows, Handler>> 
   'fs subvolume metadata ls': userMetadata.ls,
   'fs subvolume metadata rm': userMetadata.rm,
   'fs subvolume authorize': on('allow-access', (subvolume, call) => authorize(call.monitor, subvolume, call)),
-  'fs subvolume deauthorize': on('deny-access', (subvolume, call) => deauthorize(call.monitor, subvolume, call)),
+  'fs subvolume deauthorize': forceable(on('deny-access', (subvolume, call) => deauthorize(call.monitor, subvolume, call))),
   'fs subvolume authorized_list': on('auth-list', async (subvolume) => json(await authorizedList(subvolume))),
   'fs subvolume evict': on('evict', evict),
 
@@ -246,8 +257,9 @@ export const volumeCommands: Readonly<Record<keyof typeof volumeRows, Handler>> 
   'fs clone status': on('clone-status', async (subvolume) => json({ status: await cloneStatus(subvolume) }), 'clone_name'),
   'fs clone cancel': on(
     'clone-cancel',
-    async (subvolume, { args, jobs }) => {
-      if (subvolume.isCloning || !args.flag('force')) await cancelClone(subvolume)
+    async (subvolume, { args, jobs, isRepeated }) => {
+      const isDone = args.flag('force') ? !subvolume.isCloning : isRepeated && subvolume.state === 'canceled'
+      if (!isDone) await cancelClone(subvolume)
       jobs.cancelCopy(subvolume.base)
     },
     'clone_name',

@@ -13,15 +13,16 @@ const FILE_NAME_BYTES_MAX = 255
 
 /**
  * Creates a subvolume that does not exist, or has only its snapshots left.
- * @param source the section of `.meta` that makes it a pending clone.
+ * @param clone makes it a pending clone. It has the name of the link in the clone index, and the section `source` of `.meta`.
  */
 export async function createSubvolume(
   volume: Volume,
   name: SubvolumeName,
   settings: Settings,
-  source?: Readonly<Record<string, string>>,
+  clone?: { readonly id: string; readonly source: Readonly<Record<string, string>> },
 ): Promise<void> {
   const { fs } = volume
+  const { id: incarnation = volume.uuid(), source } = clone ?? {}
   if (Buffer.byteLength(lastName(accessListPath(name))) > FILE_NAME_BYTES_MAX)
     throw new SepiolaError('ENAMETOOLONG', 'use shorter group or subvol name, combination of both should be less than 249 characters')
   const group = await openGroup(volume, name.group)
@@ -29,7 +30,6 @@ export async function createSubvolume(
   if (await retained?.hasPendingPurges()) throw new SepiolaError('EAGAIN', 'asynchronous purge of subvolume in progress')
   await volume.ensureDirectory(groupPath(name.group), 0o755)
 
-  const incarnation = volume.uuid()
   const meta = retained?.meta ?? new MetaFile()
   const global = { version: VERSION, type: source ? 'clone' : 'subvolume', path: `${basePath(name)}/${incarnation}` }
   for (const [key, value] of Object.entries({ ...global, state: source ? 'pending' : 'complete' })) meta.set(GLOBAL, key, value)

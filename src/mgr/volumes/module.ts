@@ -7,7 +7,7 @@ import type { Call, Context, Module } from '../context.ts'
 import type { Output } from '../results.ts'
 import { volumeCommands } from './commands.ts'
 import { Jobs } from './jobs.ts'
-import { mountVolume } from './mount.ts'
+import { isActive, mountVolume, untilActive } from './mount.ts'
 import type { Volume } from './volume.ts'
 
 const RECORDS = 'volumes/'
@@ -29,7 +29,9 @@ export class VolumesModule implements Module {
   }
 
   get isBusy(): boolean {
-    return this.#jobs.values().some(({ isBusy }) => isBusy)
+    // Unmounting would wait for the metadata server, and the other modules could not use the connection in the meantime.
+    const isUnavailable = (fscid: number): boolean => this.#context.fsMap()?.fs(fscid) !== undefined && !isActive(this.#context, fscid)
+    return this.#jobs.values().some(({ isBusy }) => isBusy) || this.#mounts.keys().some(isUnavailable)
   }
 
   async run(call: Call): Promise<Output> {
@@ -37,6 +39,7 @@ export class VolumesModule implements Module {
     const name = call.args.text('vol_name')
     const map = fsMap()?.fsByName(name)
     if (!map) throw new SepiolaError('ENOENT', `FS '${name}' not found`)
+    await untilActive(this.#context, map, this.#context.stopped)
     const handler = volumeCommands[call.prefix as keyof typeof volumeRows]
     const output = await this.#withVolume(map, (volume) =>
       volume.locked(() => handler({ ...call, monitor, fsMap, volume, jobs: this.#jobsOf(map.fscid) })),

@@ -13,26 +13,34 @@ const POLL_MS = 100
 /** Bounds the memory that a large clone or purge takes in the monitor's process. */
 const INODES_MAX = 2048
 
+export const isActive = ({ fsMap }: Context, fscid: number): boolean => fsMap()?.holder(fscid)?.state === 'up:active'
+
 /**
- * @param closed aborts when the connection closes. The mount then ends too.
- * @throws SepiolaError ETIMEDOUT if no metadata server becomes active.
+ * Waits until the file system has an active metadata server, and then until `isReady` succeeds.
+ * @throws SepiolaError ETIMEDOUT, or ENOENT if the file system is removed.
  */
-export async function mountVolume({ env, fsMap }: Context, map: MdsMap, rados: Rados, closed: AbortSignal): Promise<Volume> {
+export async function untilActive(context: Context, map: MdsMap, signal: AbortSignal, isReady = async () => true): Promise<void> {
+  const { env, fsMap } = context
   const deadlineMs = env.clock.monotonic() + WAIT_MS
-  // The caps of an earlier manager would block this one, and other clients, until they expire.
-  const isEarlier = ({ entity, inst }: MdsSession): boolean => entity === rados.monClient.name && inst !== rados.addr
-  const isReady = async (): Promise<boolean> =>
-    fsMap()?.holder(map.fscid)?.state === 'up:active' &&
-    evictSessions(rados, map.name, isEarlier, closed).then(
-      () => true,
-      () => false,
-    )
-  while (!(await isReady())) {
-    closed.throwIfAborted()
+  while (!(isActive(context, map.fscid) && (await isReady()))) {
+    signal.throwIfAborted()
+    if (!fsMap()?.fs(map.fscid)) throw new SepiolaError('ENOENT', `FS '${map.name}' not found`)
     if (env.clock.monotonic() > deadlineMs)
       throw new SepiolaError('ETIMEDOUT', `file system '${map.name}' has no active metadata server; check it with 'fs status'`)
     await new Promise<void>((resolve) => env.timers.after(POLL_MS, resolve))
   }
+}
+
+/** @param closed aborts when the connection closes. The mount then ends too. */
+export async function mountVolume(context: Context, map: MdsMap, rados: Rados, closed: AbortSignal): Promise<Volume> {
+  // The caps of an earlier manager would block this one, and other clients, until they expire.
+  const isEarlier = ({ entity, inst }: MdsSession): boolean => entity === rados.monClient.name && inst !== rados.addr
+  await untilActive(context, map, closed, () =>
+    evictSessions(rados, map.name, isEarlier, closed).then(
+      () => true,
+      () => false,
+    ),
+  )
   await rados.waitForLatestOsdMap()
   const fs = await FileSystem.mount(rados, { fs: map.name, umask: 0, maxInodes: INODES_MAX, signal: closed }).catch((error) => {
     closed.throwIfAborted()

@@ -13,7 +13,11 @@ export const NO_GROUP = '_nogroup'
 export const TRASH = `${VOLUMES}/_deleting`
 export const CLONE_INDEX = `${VOLUMES}/_index/clone`
 export const INTERNAL_DIRECTORIES: readonly string[] = [NO_GROUP, '_index', '_deleting', '_legacy']
+/** A record is written under this name, and then renamed. */
+export const TEMPORARY_FILE = '.meta.tmp'
 const NAME_BYTES_MAX = 255
+/** Clients see the snapshot of a subvolume as _NAME_INODE, which must also be a valid file name. */
+export const SNAPSHOT_NAME_BYTES_MAX = 240
 
 export interface SubvolumeName {
   readonly group: string
@@ -31,9 +35,9 @@ const isName = (name: string): boolean =>
   !['', '.', '..', '.snap'].includes(name) && name === name.trim() && !/[/\p{Cc}\p{Zl}\p{Zp}]/u.test(name)
 
 /** @throws SepiolaError EINVAL, ENAMETOOLONG. */
-export function checkedName(what: string, name: string): string {
-  if (Buffer.byteLength(name) > NAME_BYTES_MAX)
-    throw new SepiolaError('ENAMETOOLONG', `the ${what} name is too long: the limit is ${NAME_BYTES_MAX} bytes`)
+export function checkedName(what: string, name: string, bytesMax = NAME_BYTES_MAX): string {
+  if (Buffer.byteLength(name) > bytesMax)
+    throw new SepiolaError('ENAMETOOLONG', `the ${what} name is too long: the limit is ${bytesMax} bytes`)
   if (isName(name)) return name
   const rule = "it must not be empty, '.', '..' or '.snap', contain a slash or a control character, or begin or end with a space"
   throw new SepiolaError('EINVAL', `invalid ${what} name ${JSON.stringify(name)}: ${rule}`)
@@ -45,6 +49,8 @@ export function groupNamed(given: string | undefined): string {
   if (given === NO_GROUP) throw new SepiolaError('EPERM', `Operation not permitted for group '${given}' as it is an internal group.`)
   if (INTERNAL_DIRECTORIES.includes(given))
     throw new SepiolaError('EINVAL', `'${given}' is an internal directory and not a valid group name.`)
+  if (given === TEMPORARY_FILE || (/^[_$]/.test(given) && given.endsWith('.meta')))
+    throw new SepiolaError('EINVAL', `the group name '${given}' is reserved for a file of the manager; choose another name`)
   return checkedName('group', given)
 }
 

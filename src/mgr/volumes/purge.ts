@@ -63,7 +63,8 @@ async function purgeLinked(volume: Volume, incarnation: string): Promise<void> {
  */
 export async function purgeTrash(volume: Volume): Promise<void> {
   // New subvolumes are assembled in the trash, under the lock.
-  const list = (): Promise<string[]> => volume.locked(async () => (await volume.names(TRASH)).filter(isUuid))
+  const list = (): Promise<string[]> =>
+    volume.locked(async () => ((await volume.directory(TRASH)) ? (await volume.names(TRASH)).filter(isUuid) : []))
   for (let names = await list(); names.length > 0; names = await list()) {
     const errors: unknown[] = []
     for (const name of names) await purgeEntry(volume, name).catch((error) => errors.push(error))

@@ -1,6 +1,6 @@
 // The settings of a group's or subvolume's directory: its owner, mode, layout, quota, earmark and pins.
 import { isoStamp, SepiolaError } from '../../base/mod.ts'
-import type { Arguments } from '../arguments.ts'
+import { type Arguments, integerIn } from '../arguments.ts'
 import { hasCode, json } from '../results.ts'
 import type { Volume } from './volume.ts'
 
@@ -107,8 +107,8 @@ export async function describeDirectory(volume: Volume, path: string): Promise<o
 export async function resize(volume: Volume, path: string, what: 'subvolume' | 'subvolume group', args: Arguments): Promise<string> {
   const text = args.text('new_size')
   const isInfinite = /^inf(inite)?$/i.test(text)
-  if (!isInfinite && !/^-?\d{1,15}$/.test(text)) throw invalid(`invalid size option '${text}': expected a number of bytes, or inf`)
-  const quota = isInfinite ? 0 : Number(text)
+  const quota = isInfinite ? 0 : integerIn(text)
+  if (quota === undefined) throw invalid(`invalid size option '${text}': expected a number of bytes below 2^53, or inf`)
   if (!isInfinite && quota <= 0) throw invalid(`Invalid ${what} size`)
   const used = await usedBytes(volume, path)
   if (args.flag('no_shrink') && !isInfinite && quota < used)

@@ -1,9 +1,9 @@
 // The snapshots of a subvolume. They are taken of its base directory, so they include `.meta` and outlive the files.
 import { SepiolaError } from '../../base/mod.ts'
-import { reworded, unless } from '../results.ts'
+import { NO_SPACE, reworded, unless } from '../results.ts'
 import { isUuid } from '../uuid.ts'
 import { removeIfEmpty } from './lifecycle.ts'
-import { basePath, CLONE_INDEX, groupPath, NO_GROUP, subvolumeAt } from './paths.ts'
+import { CLONE_INDEX, groupPath, NO_GROUP, subvolumeAt } from './paths.ts'
 import { timeText } from './settings.ts'
 import { incarnationOf, ownSnapshots, readMeta, Subvolume } from './subvolume.ts'
 
@@ -29,13 +29,13 @@ export async function snapshotFiles(subvolume: Subvolume, snapshot: string): Pro
 
 /** Returns the unfinished clones of a snapshot. An entry whose clone has finished or was never created does not count. */
 async function pendingClones(subvolume: Subvolume, snapshot: string): Promise<Subvolume[]> {
-  const { volume, meta, base } = subvolume
+  const { volume, meta } = subvolume
   const clones = new Map<string, Subvolume>()
   for (const [link, cloned] of meta.entries(CLONED_SNAPSHOTS)) {
     if (cloned !== snapshot || !isUuid(link)) continue
     const name = subvolumeAt((await unless(volume.fs.readlink(`${CLONE_INDEX}/${link}`), 'ENOENT')) ?? '')
     const clone = name && (await Subvolume.find(volume, name))
-    if (clone?.isCloning && clone.source?.snapshot === snapshot && basePath(clone.source) === base) clones.set(clone.base, clone)
+    if (clone?.isCloning && clone.isCloneOf(subvolume, snapshot)) clones.set(clone.base, clone)
   }
   return [...clones.values()]
 }
@@ -63,7 +63,8 @@ export async function removeSnapshot(subvolume: Subvolume, snapshot: string): Pr
     const before = meta.toString()
     meta.deleteSection(metadataSection(snapshot))
     for (const [link, cloned] of meta.entries(CLONED_SNAPSHOTS)) if (cloned === snapshot) meta.delete(CLONED_SNAPSHOTS, link)
-    if (meta.toString() !== before) await subvolume.save()
+    // Entries for a snapshot that does not exist are never used, so they may remain.
+    if (meta.toString() !== before) await unless(subvolume.save(), ...NO_SPACE)
   }
   // This also completes a removal of the last snapshot that was interrupted.
   await removeIfEmpty(subvolume)

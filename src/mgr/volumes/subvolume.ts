@@ -1,9 +1,10 @@
 // A subvolume's state, as its `.meta` file records it, and the operations that each state allows. Use it only under the volume's lock.
-import { SepiolaError } from '../../base/mod.ts'
+import { errno, SepiolaError } from '../../base/mod.ts'
 import type { Stats } from '../../cephfs/mod.ts'
+import { codeOf, unless } from '../results.ts'
 import { isUuid } from '../uuid.ts'
 import { MetaFile } from './meta-file.ts'
-import { basePath, groupPath, lastName, NO_GROUP, type SubvolumeName } from './paths.ts'
+import { basePath, CLONE_INDEX, groupPath, lastName, NO_GROUP, type SubvolumeName } from './paths.ts'
 import type { Volume } from './volume.ts'
 
 export const GLOBAL = 'GLOBAL'
@@ -66,7 +67,11 @@ export class Subvolume implements SubvolumeName {
   /** Returns undefined if the subvolume or its group does not exist. */
   static async find(volume: Volume, name: SubvolumeName): Promise<Subvolume | undefined> {
     const exists = (await volume.directory(groupPath(name.group))) && (await volume.directory(basePath(name)))
-    return exists && new Subvolume(volume, name, await readMeta(volume, basePath(name)))
+    if (!exists) return undefined
+    const found = new Subvolume(volume, name, await readMeta(volume, basePath(name)))
+    if (found.isCloning && !(await unless(volume.fs.lstat(`${CLONE_INDEX}/${incarnationOf(found.meta)}`), 'ENOENT')))
+      found.noteCancellation()
+    return found
   }
 
   /** @param operation Ceph's name of the operation. @throws SepiolaError ENOENT, EAGAIN or EOPNOTSUPP if it is not allowed. */
@@ -120,6 +125,22 @@ export class Subvolume implements SubvolumeName {
   get source(): (SubvolumeName & { readonly snapshot: string }) | undefined {
     const [group = NO_GROUP, name, snapshot] = ['group', 'subvolume', 'snapshot'].map((key) => this.meta.get(SOURCE, key))
     return name === undefined || snapshot === undefined ? undefined : { group, name, snapshot }
+  }
+
+  isCloneOf(origin: SubvolumeName, snapshot: string): boolean {
+    const { source } = this
+    return !this.isRetained && source?.snapshot === snapshot && basePath(source) === basePath(origin)
+  }
+
+  /** Changes the state in memory only. @param error the reason why a clone has ended. */
+  noteState(state: State, error?: unknown): void {
+    this.meta.set(GLOBAL, 'state', state)
+    if (error === undefined) return
+    this.meta.set(CLONE_FAILURE, 'errno', String(errno[codeOf(error) ?? 'EIO']))
+    this.meta.set(CLONE_FAILURE, 'error_msg', (error as Error).message.replace(/\s+/g, ' ').trim())
+  }
+  noteCancellation(): void {
+    this.noteState('canceled', new SepiolaError('EINTR', 'user interrupted clone operation'))
   }
 
   snapshots(): Promise<string[]> {

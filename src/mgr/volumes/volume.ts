@@ -4,10 +4,10 @@ import { FileSystem } from '../../cephfs/mod.ts'
 import { type SnapshotTree, snapshotTree } from '../../cephfs/node/snapshot-tree.ts'
 import type { Rados } from '../../librados/mod.ts'
 import type { MdsMap } from '../../maps/mod.ts'
-import { hasCode, unless } from '../results.ts'
+import { hasCode, NO_SPACE, unless } from '../results.ts'
 import { Lock } from '../scheduling.ts'
 import { randomUuid } from '../uuid.ts'
-import { TRASH } from './paths.ts'
+import { TEMPORARY_FILE, TRASH } from './paths.ts'
 
 /** The limit for a `.meta` file, which is read and written whole. */
 export const SMALL_FILE_BYTES_MAX = 1 << 20
@@ -90,15 +90,19 @@ export class Volume {
     if (Buffer.byteLength(text) > SMALL_FILE_BYTES_MAX)
       throw new SepiolaError('ENOSPC', `${path} would exceed its limit of ${SMALL_FILE_BYTES_MAX} bytes; remove some of its entries`)
     const replaceWith = async (temporary: string): Promise<void> => {
-      await this.fs.writeFile(temporary, text, { mode: 0o640, flush: true })
-      await this.fs.rename(temporary, path)
+      try {
+        await this.fs.writeFile(temporary, text, { mode: 0o640, flush: true })
+        await this.fs.rename(temporary, path)
+      } catch (error) {
+        if (hasCode(error, ...NO_SPACE)) await unless(this.fs.unlink(temporary), 'ENOENT')
+        throw error
+      }
     }
-    const beside = `${path.slice(0, path.lastIndexOf('/'))}/.meta.tmp`
+    const beside = `${path.slice(0, path.lastIndexOf('/'))}/${TEMPORARY_FILE}`
     try {
       await replaceWith(beside)
     } catch (error) {
       if (!hasCode(error, 'EDQUOT')) throw error
-      await unless(this.fs.unlink(beside), 'ENOENT')
       await replaceWith(await this.trashPath())
     }
   }

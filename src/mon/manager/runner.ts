@@ -11,7 +11,7 @@ import { type ActiveManager, MANAGER_KEYS, type ManagerHost, type ManagerProgram
 
 const ALL_RIGHTS = { mon: 'allow *', osd: 'allow *', mds: 'allow *' }
 const RUNNING_MAX = 1024
-/** The number of finished write commands whose results are kept for clients that send them again. */
+/** The number of finished commands whose results are kept for clients that send them again. */
 const RESULTS_MAX = 256
 
 export const managerIdentity = (monSecret: Uint8Array): Entity => ({
@@ -86,7 +86,7 @@ export class ManagerRunner {
 
   /**
    * Runs a command, and calls one of `done` and `interrupted`. Leader only.
-   * @param id identifies a write command that its client may send again. Within a term, it then runs only once.
+   * @param id identifies a command that its client may send again, as it does with a slow one. Within a term, it then runs only once.
    */
   run(request: ManagerRequest, id: string | undefined, done: (reply: ManagerReply) => void, interrupted: () => void): void {
     const term = this.#current()

@@ -55,7 +55,7 @@ export interface DispatchHost {
   readonly isReadable: boolean
   /** True on the leader if its lease is valid and no round is in progress. */
   readonly isWriteable: boolean
-  readonly answers: Pick<CommandResultService, 'once'>
+  readonly answers: Pick<CommandResultService, 'find' | 'once'>
   readonly managerCommands: readonly ManagerCommand[]
   /** Leader only. Calls `done` with the manager's reply, or `interrupted` if the term ends first. */
   toManager(request: ManagerRequest, id: string | undefined, done: (reply: ManagerReply) => void, interrupted: () => void): void
@@ -390,7 +390,10 @@ export class Dispatch {
     }
   }
 
-  /** The manager runs with the leader. A command that a change of leader interrupts is run again by the next manager. */
+  /**
+   * The manager runs with the leader. Its changes are not committed together with its result, so the start of a write command is committed
+   * first. If a change of leader interrupts the command, the next manager runs it again and knows that it may find its own work.
+   */
   #managerCommand(request: Request, body: pb.MonCommand, command: ManagerCommand, args: CommandRequest['args']): void {
     const { requester } = request
     const permitted = permittedRequest(requester, command, args, isToManager(body.cephRequest))
@@ -400,13 +403,27 @@ export class Dispatch {
     }
     if (this.#host.isInQuorum && !this.#host.isLeader) return void this.#forward(request)
     if (!this.#host.isWriteable) return void this.#wait(request)
-    const id = command.permission === 'rw' ? commandId(requester.name, body, command.prefix)?.request : undefined
+    const { answers } = this.#host
+    const anyId = commandId(requester.name, body, command.prefix)
+    const id = command.permission === 'rw' ? anyId : undefined
+    const answer = (result: CommandResult): void => this.#reply(requester, body.tid, result)
+    const retry = (): void => this.#retry(request)
     const done = (reply: ManagerReply): void => {
+      if (id) answers.once(id, () => reply)
       if (command.permission === 'rw' && reply.rc === 0)
         this.#host.context().clog('info', `from='${requester.name}' cmd=${auditedCommand(args)}: finished`, 'audit')
-      this.#reply(requester, body.tid, reply)
+      if (id) this.#host.changed()
+      answer(reply)
     }
-    this.#host.toManager(permitted, id, done, () => this.#retry(request))
+    const run = (isRepeated: boolean): void => this.#host.toManager({ ...permitted, isRepeated }, anyId?.request, done, retry)
+    if (!id) return void run(false)
+    const stored = answers.find(id)
+    if (stored) return void answer(stored)
+    const startId = { ...id, request: `${id.request} started` }
+    const isRepeated = answers.find(startId) !== undefined
+    const start = answers.once(startId, () => ({ rc: 0, outs: '', out: '' }))
+    if (start.rc < 0) answer(start)
+    else this.#host.changed({ committed: () => (this.#host.isLeader ? run(isRepeated) : retry()), failed: retry })
   }
 }
 

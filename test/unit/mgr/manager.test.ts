@@ -2,16 +2,21 @@
 import { expect, test } from 'vitest'
 import { fromUtf8, utf8 } from '../../../src/base/mod.ts'
 import { tellMds } from '../../../src/cephfs/mod.ts'
+import { reportRows } from '../../../src/mgr/commands.ts'
 import { managerCommands } from '../../../src/mgr/mod.ts'
 import { withCephVersions } from '../../../src/mon/ceph/commands/versions.ts'
 import { mgrVerdict, permittedRequest } from '../../../src/mon/core/manager/access.ts'
+import type { ManagerCommand } from '../../../src/mon/types.ts'
+import { RBD } from '../../../src/rbd/mod.ts'
 import { ManagedCluster } from './harness.ts'
 
 const callerWith = (caps: Record<string, string>) => ({ name: 'client.x', host: '10.0.0.1', caps })
 
 test.each<[caps: Record<string, string>, atManager: string, atMonitor: string]>([
   [{ mon: 'allow *' }, 'none', 'all'],
-  [{ mon: 'allow r' }, 'none', 'r'],
+  [{ mon: 'profile role-definer' }, 'none', 'volumes rbd_support'],
+  [{ mon: 'allow r' }, 'none', 'reports'],
+  [{ mon: 'allow rw', osd: 'allow *', mds: 'allow *' }, 'none', 'reports'],
   [{ mon: 'profile rbd' }, 'none', 'none'],
   [{ mon: 'allow r', mgr: 'allow rw' }, 'all', 'all'],
   [{ mon: 'allow *', mgr: 'allow r' }, 'r', 'all'],
@@ -21,7 +26,8 @@ test.each<[caps: Record<string, string>, atManager: string, atMonitor: string]>(
 ])('%j may run %s of the commands at the manager, and %s at a monitor', (caps, ...expected) => {
   for (const [index, wanted] of expected.entries()) {
     const allowed = managerCommands.filter((one) => permittedRequest(callerWith(caps), one, { prefix: one.prefix }, index === 0))
-    expect(allowed).toEqual(managerCommands.filter(({ permission, module }) => ['all', permission, module].includes(wanted)))
+    const kindsOf = ({ prefix, permission, module }: ManagerCommand) => ['all', permission, prefix in reportRows ? 'reports' : module]
+    expect(allowed).toEqual(managerCommands.filter((one) => wanted.split(' ').some((kind) => kindsOf(one).includes(kind))))
   }
 })
 
@@ -67,6 +73,60 @@ test('the manager follows the leader, fences its predecessor, and leaves nothing
     await c.until(async () => (await records()).length === 0)
     expect(await sessions()).toEqual(['client.admin'])
     expect(await c.json('fs subvolume ls')).toHaveLength(2)
+  }, 3))
+
+test.each(['failed', 'removed'])('a mounted file system in the state %s blocks no command and no task', (fate) =>
+  ManagedCluster.run(async (c) => {
+    const top = await c.subvolume('a')
+    for (let n = 0; n < 100; n++) await c.fs.mkdir(`${top}/${n}`)
+    await c.ok('fs subvolume snapshot create', { sub_name: 'a', snap_name: 's' })
+    if (fate === 'failed') await c.ok('fs fail', { fs_name: 'cephfs' })
+    else {
+      await c.ok('fs subvolume snapshot clone', { sub_name: 'a', snap_name: 's', target_sub_name: 'b' })
+      await c.ok('fs volume rm', { vol_name: 'cephfs', yes_i_really_mean_it: true })
+    }
+    await expect(c.ok('fs subvolume ls')).rejects.toMatchObject({ code: fate === 'failed' ? 'ETIMEDOUT' : 'ENOENT' })
+    await c.sleep(60_000)
+    await RBD.create(c.io, 'image', 1 << 20)
+    await c.ok('rbd task add remove', { image_spec: 'image' })
+    await c.until(async () => (await RBD.list(c.io)).length === 0)
+    if (fate === 'failed') await c.ok('fs set', { fs_name: 'cephfs', var: 'joinable', val: 'true' })
+    else await c.ok('fs volume create', { name: 'cephfs' })
+    await c.subvolume('c')
+    await c.until(async () => (await c.json('config-key ls')).length === 0)
+  }),
+)
+
+test('a command that is interrupted by the loss of the leader does not fail because of its first run', () =>
+  ManagedCluster.run(async (c) => {
+    const [source, clone] = [{ sub_name: 'a' }, { sub_name: 'b' }]
+    const snapshot = { ...source, snap_name: 's' }
+    const meta = (): Promise<string> => c.fs.readFile('/volumes/_nogroup/a/.meta', 'utf8')
+    const has = async (path: string, name: string): Promise<boolean> => (await c.fs.readdir(`/volumes/${path}`)).includes(name)
+    const steps: [words: string, args: object, hasEffect: () => Promise<boolean>][] = [
+      ['subvolume metadata rm', { ...source, key_name: 'note' }, async () => !(await meta()).includes('note')],
+      ['subvolume deauthorize', { ...source, auth_id: 'alice' }, async () => !(await has('', '$alice.meta'))],
+      ['subvolume snapshot clone', { ...snapshot, target_sub_name: 'b' }, () => has('_nogroup', 'b')],
+      ['subvolume rm', clone, async () => !(await has('_nogroup', 'b'))],
+      ['subvolume snapshot rm', snapshot, async () => !(await has('_nogroup/a/.snap', 's'))],
+      ['subvolumegroup rm', { group_name: 'g' }, async () => !(await has('', 'g'))],
+    ]
+    await c.subvolume('a')
+    await c.ok('fs subvolumegroup create', { group_name: 'g' })
+    await c.ok('fs subvolume metadata set', { ...source, key_name: 'note', value: '1' })
+    await c.ok('fs subvolume authorize', { ...source, auth_id: 'alice' })
+    await c.ok('fs subvolume snapshot create', snapshot)
+    for (const [words, args, hasEffect] of steps) {
+      if (args === clone) await c.finished('b')
+      await c.until(async () => (await c.json('mgr stat')).num_standby === 2)
+      const leader = `mon.${(await c.json('mgr stat')).active_name}`
+      const reply = c.send(`fs ${words}`, args)
+      while (!(await hasEffect())) await c.sleep(0.1)
+      c.cluster.kill(leader)
+      expect([words, await reply]).toMatchObject([words, { rc: 0 }])
+      expect((await c.send(`fs ${words}`, args)).rc).toBeLessThan(0)
+      c.cluster.start(leader)
+    }
   }, 3))
 
 test('the module commands report what is running and change nothing', () =>

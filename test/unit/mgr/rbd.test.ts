@@ -43,6 +43,27 @@ test('the removal of a parent is retried until its clone has been flattened', ()
     expect([...(await child.read(0, 3))]).toEqual([1, 2, 3])
   }))
 
+test('a task that waits for an unavailable pool does not delay later tasks', () =>
+  ManagedCluster.run(async (c) => {
+    await c.rados.createPool('lost', { application: 'rbd' })
+    const lost = await c.rados.openPool('lost')
+    await RBD.create(c.io, 'stuck', 1 << 20, { dataPool: lost.poolName })
+    await RBD.create(c.io, 'other', 1 << 20)
+    {
+      await using image = await Image.open(c.io, 'stuck')
+      await image.write(0, Uint8Array.of(1))
+    }
+    const id = await RBD.trash.move(c.io, 'stuck')
+    await c.ok('osd crush add-bucket', { name: 'empty', type: 'root' })
+    await c.ok('osd crush rule create-replicated', { name: 'nowhere', root: 'empty', type: 'osd' })
+    await c.ok('osd pool set', { pool: 'lost', var: 'crush_rule', val: 'nowhere' })
+    await c.sleep(5000)
+    const task = await c.json('rbd task add trash remove', { image_id_spec: id })
+    await c.ok('rbd task add remove', { image_spec: 'other' })
+    await c.until(async () => (await c.json('rbd task list')).length < 2)
+    expect(await c.json('rbd task list')).toMatchObject([{ id: task.id, in_progress: true }])
+  }))
+
 test('a task removes only the image that it was added for, and not after it has been cancelled', () =>
   ManagedCluster.run(async (c) => {
     for (const name of ['a', 'b']) await RBD.create(c.io, name, 1 << 20)

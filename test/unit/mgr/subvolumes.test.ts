@@ -112,6 +112,54 @@ test('in a group that has used up its quota, a clone fails and subvolumes can be
     await c.ok('fs subvolumegroup rm', group)
   }))
 
+test.each(['data', 'meta'])('a clone that the full %s pool has stopped can be cancelled and removed, and leaves no trash', (kind) =>
+  ManagedCluster.run(async (c) => {
+    const top = await c.subvolume('a')
+    for (let n = 0; n < 200; n++) await c.fs.mkdir(`${top}/${n}`)
+    await c.fs.writeFile(`${top}/99/file`, 'data')
+    await c.ok('fs subvolume snapshot create', snapshot('a'))
+    const pool = `cephfs.cephfs.${kind}`
+    await c.until(async () => (await c.json('df')).pools.find(({ name }: { name: string }) => name === pool).stats.stored > 0)
+    await c.ok('fs subvolume snapshot clone', { ...snapshot('a'), target_sub_name: 'b' })
+    await c.ok('osd pool set-quota', { pool, field: 'max_bytes', val: '1' })
+    await c.until(async () => (await c.ok('health')).includes('full'))
+    await c.sleep(1000)
+    await expect(c.ok('fs subvolume create', { sub_name: 'new' })).rejects.toThrow(/ENOSPC|EDQUOT/)
+    await c.ok('fs clone cancel', { clone_name: 'b' })
+    expect(await c.finished('b')).toMatchObject({ state: 'canceled', failure: { errno: String(errno.EINTR) } })
+    await c.ok('fs subvolume rm', { sub_name: 'b', force: true })
+    await c.ok('fs subvolume snapshot rm', snapshot('a'))
+    await c.ok('fs subvolume rm', { sub_name: 'a' })
+    await c.purged()
+    expect(await c.fs.readdir('/volumes/_nogroup')).toEqual([])
+  }),
+)
+
+test("a group cannot take the name of one of the manager's files, and a link in the place of its trash is not followed", () =>
+  ManagedCluster.run(async (c) => {
+    for (const group_name of ['.meta.tmp', '_:a.meta', '$alice.meta'])
+      await expect(c.ok('fs subvolumegroup create', { group_name })).rejects.toThrow('is reserved')
+    const foreign = '/foreign/00000000-0000-4000-8000-000000000000'
+    await c.fs.mkdir(foreign, { recursive: true })
+    await c.fs.mkdir('/volumes')
+    await c.fs.symlink('/foreign', '/volumes/_deleting')
+    await expect(c.subvolume('a')).rejects.toThrow('/volumes/_deleting')
+    await c.sleep(1000)
+    expect((await c.fs.stat(foreign)).isDirectory()).toBe(true)
+  }))
+
+test('a quota can be a pebibyte, and the name of a snapshot leaves space for the inode number that clients see in it', () =>
+  ManagedCluster.run(async (c) => {
+    const top = await c.subvolume('a', { size: 2 ** 50 })
+    expect((await c.json('fs subvolume resize', { sub_name: 'a', new_size: String(2 ** 52) }))[1]).toEqual({ bytes_quota: 2 ** 52 })
+    await expect(c.ok('fs subvolume resize', { sub_name: 'a', new_size: String(2 ** 53) })).rejects.toMatchObject({ code: 'EINVAL' })
+    const create = (length: number) => c.ok('fs subvolume snapshot create', { sub_name: 'a', snap_name: 'x'.repeat(length) })
+    await expect(create(241)).rejects.toMatchObject({ code: 'ENAMETOOLONG' })
+    await create(240)
+    const name = `_${'x'.repeat(240)}_${(await c.fs.stat('/volumes/_nogroup/a')).ino}`
+    expect((await c.fs.stat(`${top}/.snap/${name}`)).isDirectory()).toBe(true)
+  }))
+
 test('the purge removes a tree of any depth, and nothing that a link or a foreign name leads to', () =>
   ManagedCluster.run(async (c) => {
     const { fs } = c

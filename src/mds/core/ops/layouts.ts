@@ -58,7 +58,8 @@ export function layoutText(request: Request, inode: Inode, field: string | undef
 
 /** @throws MdsError EINVAL. */
 export function wholeNumber(text: string): number {
-  if (!/^\d{1,15}$/.test(text.trim())) throw new MdsError('EINVAL', `invalid value '${text}': expected a non-negative integer`)
+  if (!/^\d{1,16}$/.test(text.trim()) || !Number.isSafeInteger(Number(text)))
+    throw new MdsError('EINVAL', `invalid value '${text}': expected a non-negative integer`)
   return Number(text)
 }
 

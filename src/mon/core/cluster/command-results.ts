@@ -53,10 +53,15 @@ export class CommandResultService implements MonService {
     this.#format = format
   }
 
+  /** Returns the result of a command that has run. Leader only, between two rounds. */
+  find({ request }: CommandId): CommandResult | undefined {
+    return (this.#kept.get(request) ?? this.#pending.get(request))?.result
+  }
+
   /** Runs a command unless it has run before. Leader only, between two rounds. */
   once(id: CommandId, run: () => CommandResult): CommandResult {
-    const known = this.#kept.get(id.request) ?? this.#pending.get(id.request)
-    if (known) return known.result
+    const known = this.find(id)
+    if (known) return known
     if (id.oldestTid > 0 && id.tid < (this.#clients.get(id.client)?.oldestTid ?? 0))
       return failure('ECANCELED', 'the client no longer waits for this command')
     const { rc, outs, out } = run()

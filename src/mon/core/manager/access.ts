@@ -1,17 +1,18 @@
 // The permission checks for the commands that belong to the manager in Ceph.
 //
 // On a session with the manager, the `mgr` capabilities alone decide. On a session with a monitor, which is the only kind that Sepiola's
-// clients have, either the `mgr` or the `mon` capabilities may allow a command.
+// clients have, the `mon` capabilities may also allow a report. The manager works on files, images and keys with its own rights, so those
+// commands need an `mgr` capability there too, unless the caller could give itself one.
 import { MgrCaps } from '../../../base/caps/mgr.ts'
 import { mayRun, parseMonCaps } from '../auth/caps.ts'
-import type { ManagerCommand, ManagerRequest } from './types.ts'
+import type { ManagerCommand, PermittedRequest } from './types.ts'
 
 export interface Caller {
   readonly name: string
   readonly caps: Readonly<Record<string, string>>
   readonly host: string | undefined
 }
-type Arguments = ManagerRequest['args']
+type Arguments = PermittedRequest['args']
 
 /** The commands of Ceph's manager that the monitors answer themselves, by their first words, with their modules. */
 const ANSWERED_BY_MONITORS: readonly (readonly [module: string | undefined, words: string])[] = [
@@ -25,6 +26,9 @@ const ANSWERED_BY_MONITORS: readonly (readonly [module: string | undefined, word
   ['status', 'fs status'],
   ['volumes', 'fs volume'],
 ]
+
+/** The modules that work on users' data. */
+const ON_DATA: readonly string[] = ['volumes', 'rbd_support']
 
 /** The id of a request from a Ceph client has this prefix if it arrived on the client's session with the manager. */
 export const MANAGER_REQUEST = 'mgr.'
@@ -45,13 +49,19 @@ export function mgrVerdict(caller: Caller, args: Arguments, permission: 'r' | 'r
 }
 
 /** Returns the request to pass to the manager, or undefined if the caller may not run the command. */
-export function permittedRequest(caller: Caller, command: ManagerCommand, args: Arguments, toManager: boolean): ManagerRequest | undefined {
+export function permittedRequest(
+  caller: Caller,
+  command: ManagerCommand,
+  args: Arguments,
+  toManager: boolean,
+): PermittedRequest | undefined {
   const { prefix, permission, module } = command
   const { host, name: who } = caller
   const monCaps = parseMonCaps(caller.caps['mon'])
   const monAllows = (kind: { prefix: string; permission: 'r' | 'rw' }): boolean =>
     monCaps !== undefined && mayRun(monCaps, kind, { args: {}, host, who })
-  const isOpen = !toManager && monAllows({ prefix: 'mgr', permission })
+  const isReport = module === undefined || !ON_DATA.includes(module)
+  const isOpen = !toManager && monAllows(isReport ? { prefix: 'mgr', permission } : { prefix: 'auth caps', permission: 'rw' })
   const mgrCaps = new MgrCaps(caller.caps['mgr'])
   const allows = (scope: Readonly<Record<string, unknown>> | 'any'): boolean =>
     isOpen || mgrCaps.allows({ prefix, permission, module, args, host, scope })

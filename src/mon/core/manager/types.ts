@@ -12,12 +12,17 @@ export interface ManagerCommand {
 }
 
 /** A command from a client whose capabilities allow it. */
-export interface ManagerRequest {
+export interface PermittedRequest {
   readonly args: Readonly<Record<string, unknown>> & { readonly prefix: string }
   /** Whether the client may run the command on this pool and namespace. An empty string stands for none. */
   mayUse(pool: string, namespace: string): boolean
   /** Whether the client may read the keys of other clients from the monitors. */
   readonly mayReadKeys: boolean
+}
+
+export interface ManagerRequest extends PermittedRequest {
+  /** True if an earlier manager began this very request, and may have completed it. */
+  readonly isRepeated: boolean
 }
 
 /** The result of a command: 0 or a negative errno, the status message, and the output. */

@@ -21,11 +21,11 @@ export class Driver {
     this.#onAccepted = onAccepted
   }
 
-  /** @param repeated the errors that a command may return if its first run was completed, but its reply was lost. */
-  async run(prefix: string, args: object, ...repeated: ErrorCode[]): Promise<string> {
+  /** @param expected the errors that also count as an answer. */
+  async run(prefix: string, args: object, ...expected: ErrorCode[]): Promise<string> {
     for (;;) {
       const { rc, outs, out } = await this.rados.monCommand({ prefix, ...args }, undefined, { timeoutMs: 0 })
-      if (rc === 0 || repeated.includes(errorCodeOf(rc))) {
+      if (rc === 0 || expected.includes(errorCodeOf(rc))) {
         this.counts[prefix] = (this.counts[prefix] ?? 0) + 1
         this.#onAccepted()
         return fromUtf8(out)

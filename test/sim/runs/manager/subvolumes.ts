@@ -25,7 +25,7 @@ async function checkFiles(fs: FileSystem, top: string, files: ReadonlyMap<string
 
 export async function liveSubvolume(driver: Driver, fs: FileSystem, name: string): Promise<void> {
   const { random } = driver
-  const run: Driver['run'] = (words, args, ...repeated) => driver.run(`fs ${words}`, { vol_name: VOLUME, ...args }, ...repeated)
+  const run: Driver['run'] = (words, args, ...expected) => driver.run(`fs ${words}`, { vol_name: VOLUME, ...args }, ...expected)
   const source = { sub_name: name }
   const snapshot = { ...source, snap_name: 's' }
   await run('subvolume create', { ...source, size: 1e9 })
@@ -34,13 +34,14 @@ export async function liveSubvolume(driver: Driver, fs: FileSystem, name: string
   const files = await fill(driver, fs, path)
   await run('subvolume snapshot create', snapshot)
   await fs.writeFile(`${path}/later`, 'not in the snapshot')
-  await run('subvolume deauthorize', { ...source, auth_id: name }, 'ENOENT')
+  await run('subvolume deauthorize', { ...source, auth_id: name })
 
   const isRemovedFirst = random.chance(0.5)
   if (isRemovedFirst) await run('subvolume rm', { ...source, retain_snapshots: true })
   const clone = isRemovedFirst && random.chance(0.5) ? name : `${name}.clone`
-  await run('subvolume snapshot clone', { ...snapshot, target_sub_name: clone }, 'EEXIST')
+  await run('subvolume snapshot clone', { ...snapshot, target_sub_name: clone })
   const isCancelled = random.chance(0.25)
+  // The copy may already be complete.
   if (isCancelled) await run('clone cancel', { clone_name: clone }, 'EINVAL')
   // The state is read from the file system, because a command would wake a manager that had not resumed the clone by itself.
   const stateNow = async (): Promise<string | undefined> =>
@@ -51,7 +52,7 @@ export async function liveSubvolume(driver: Driver, fs: FileSystem, name: string
   else if (!isCancelled || status.state !== 'canceled') throw new Error(`the clone ${clone} ended as ${JSON.stringify(status)}`)
 
   await run('subvolume rm', { sub_name: clone, force: true, retain_snapshots: true })
-  await run('subvolume snapshot rm', { ...snapshot, force: true })
+  await run('subvolume snapshot rm', snapshot)
   await run('subvolume rm', { ...source, force: true })
 }
 
