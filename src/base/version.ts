@@ -14,3 +14,11 @@ export function versionMetadata(options: { get(name: 'debug_announced_format'): 
 
 /** The release that Sepiola names to Ceph's clients. Rook's operator refuses a cluster that is older than 19.2. */
 export const CEPH_RELEASE = { number: '19.2.3', name: 'squid' } as const
+
+/** The reply to `ceph tell DAEMON version`. */
+export const cephDaemonVersion = {
+  version: CEPH_RELEASE.number,
+  release: CEPH_RELEASE.name,
+  release_type: 'stable',
+  sepiola_version: version,
+}

@@ -103,7 +103,8 @@ export const DIFFERENCES: readonly Difference[] = [
   {
     commands: ['osd blocklist ls', 'osd blacklist ls'],
     findings: ['type of the output'],
-    reason: 'Ceph prints one list of addresses and another of networks, which together are not JSON. Sepiola prints one list with both',
+    reason:
+      'Ceph prints one list of addresses and another of networks, which together are not JSON. Sepiola prints one list with both kinds of entry',
   },
   {
     commands: ['fs volume rm'],
@@ -130,6 +131,26 @@ export const DIFFERENCES: readonly Difference[] = [
     commands: ['config help'],
     findings: ['type of min', 'type of max'],
     reason: "Sepiola's options have bounds where Ceph prints an empty string",
+  },
+  {
+    commands: ['auth get-or-create', 'auth get', 'auth rm'],
+    findings: ["code of auth get-or-create mgr.z mon 'allow r'", 'code of auth rm mgr.z', 'code of auth get mon.'],
+    reason: 'The manager and the monitors have no entities. The type of an entity is `client`, `osd`, `mds` or `mon`, and it needs an ID',
+  },
+  {
+    commands: ['auth add', 'auth rm'],
+    findings: ['code of auth add client.a@b', 'code of auth rm client.a@b'],
+    reason: 'In every command, an ID has at most 128 letters, digits and the characters `_ . : -`',
+  },
+  {
+    commands: ['auth add'],
+    findings: ["code of auth add client.h mon 'allow r' mon 'allow rw'"],
+    reason: 'Two capabilities for one service are refused, whereas Ceph drops one of them',
+  },
+  {
+    commands: ['auth caps'],
+    findings: ["code of auth caps client.a mon ''"],
+    reason: 'An empty capability is accepted and grants nothing',
   },
   { commands: ['auth caps'], release: 20, findings: ['no output'], reason: 'Sepiola does not print the key, as Ceph 16 does not' },
 ]

@@ -52,6 +52,8 @@ const KEYS = list(`
   auth export client.a; auth export; auth ls; auth list; auth import
   auth rotate client.b; auth get-or-create-pending client.b; auth clear-pending client.b; auth get-or-create-pending client.b
   auth commit-pending client.b; auth rm client.b; auth del client.c; auth rm client.z
+  auth get-or-create mgr.z mon 'allow r'; auth rm mgr.z; auth get mon.; auth add client.a@b; auth rm client.a@b
+  auth add client.h mon 'allow r' mon 'allow rw'; auth rm client.h; auth caps client.a mon ''
   fs authorize cephfs client.f / rw; fs authorize nofs client.g / rw
 `)
 

@@ -1,6 +1,15 @@
 // Commands from Ceph's clients to an MDS: `ceph tell mds.X`. Each runs as one or more native commands under the client's capabilities.
 import { pb } from '../../../proto/mod.ts'
-import { EMPTY_BYTES, fromUtf8, mayCommandMds, mdsCommandDescriptions, negativeErrno, SepiolaError, utf8 } from '../../base/mod.ts'
+import {
+  cephDaemonVersion,
+  EMPTY_BYTES,
+  fromUtf8,
+  mayCommandMds,
+  mdsCommandDescriptions,
+  negativeErrno,
+  SepiolaError,
+  utf8,
+} from '../../base/mod.ts'
 import { decode, encode } from '../../ceph/encoding/mod.ts'
 import {
   type CephMessage,
@@ -77,7 +86,8 @@ export class CephCommands {
       const args = parseCommand(parts)
       if (args.prefix === DESCRIBE) return reply(0, '', describeCommands(SIGNATURES))
       checkArguments(args)
-      const { result, text, json } = await this.#run(peer, args)
+      const { result, text, json: own } = await this.#run(peer, args)
+      const json = args.prefix === 'version' && result === 0 ? cephDaemonVersion : own
       reply(result, text, json === undefined ? '' : `${JSON.stringify(json, undefined, args['format'] === 'json' ? undefined : 4)}\n`)
     } catch (error) {
       // The other possible error is a RangeError for JSON that is nested too deeply to serialise.

@@ -2,6 +2,7 @@
 import type { MessageBody } from '../../../proto/mod.ts'
 import {
   type CommandDescriptions,
+  cephDaemonVersion,
   errno,
   osdCommandDescriptions,
   type PgId,
@@ -56,7 +57,8 @@ async function execute(client: CephClient, parts: readonly string[]): Promise<Co
     if (args.prefix === DESCRIBE) return { output: describe('pgid' in args) }
     const outcome = await client.host.command(client, toNativeCommand(args))
     const indent = args['format'] === 'json' ? undefined : 4
-    return outcome.json === undefined ? outcome : { ...outcome, output: `${JSON.stringify(outcome.json, undefined, indent)}\n` }
+    if (outcome.json === undefined) return outcome
+    return { ...outcome, output: `${JSON.stringify(args.prefix === 'version' ? cephDaemonVersion : outcome.json, undefined, indent)}\n` }
   } catch (error) {
     // The other possible error is a RangeError for JSON that is nested too deeply to serialise.
     return { result: -errno[error instanceof SepiolaError ? error.code : 'EINVAL'], text: (error as Error).message }

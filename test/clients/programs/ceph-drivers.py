@@ -123,6 +123,7 @@ def rook():
         mon='allow r, allow command quorum_status, allow command version',
         mgr='allow command config',
         osd='profile rbd-read-only, allow rwx pool=default.rgw.meta, allow r pool=.rgw.root, allow x pool=default.rgw.buckets.index',
+        mds='allow *',
     )
     new_user('csi-rbd-node', mon=f'profile rbd, {FENCE}', osd='profile rbd')
     new_user('csi-cephfs-node', mon=f'allow r, {FENCE}', mgr='allow rw', osd='allow rw tag cephfs *=*', mds='allow rw')
@@ -133,10 +134,13 @@ def rook():
 
     version = re.compile(r'ceph version (\d+)\.(\d+)\.(\d+) \(\S+\) \w+ \(')
     assert tuple(map(int, version.match(checker.run('ceph', 'version')).groups())) >= (19, 2, 0)
+    for daemon in ('mon.a', 'osd.0', 'mds.0'):
+        assert json.loads(admin.run('ceph', 'tell', daemon, 'version'))['version'].startswith('19.2.')
     versions = checker.mon('versions')
     assert versions['mgr'] and all(version.match(text) for part in versions.values() for text in part)
     assert checker.mon('mgr dump')['available']
     refused(errno.EACCES, checker.fs, 'subvolume ls')
+    refused(errno.EACCES, checker.mon, 'fs subvolume ls', vol_name=VOLUME)
     refused(errno.EACCES, checker.mgr, 'osd df')
 
 
@@ -187,7 +191,12 @@ def csi_rbd():
     fencer.run('ceph', 'osd', 'blocklist', 'add', host.get_addrs(), FIVE_YEARS)
     host.wait_for_latest_osdmap()
     refused(errno.ESHUTDOWN, node.write, b'fenced', 0)
+    # The driver finds its range in the JSON, and the addresses of single clients in the text.
+    ranges = [entry for entry in fencer.mon('osd blocklist ls') if 'addr' not in entry]
+    assert [entry['range'] for entry in ranges] == [EMPTY_RANGE.replace('/', ':0/')]
+    time.strptime(ranges[0]['until'], '%Y-%m-%dT%H:%M:%S.%f%z')
     fencer.run('ceph', 'osd', 'blocklist', 'range', 'rm', EMPTY_RANGE)
+    assert host.get_addrs() in fencer.run('ceph', 'osd', 'blocklist', 'ls').split()
     node.close()
     delete('csi-vol-2')
     until(lambda: list(images.trash_list(io)) == [])
@@ -214,6 +223,11 @@ def csi_cephfs():
     refused(errno.ENOENT, driver.fs, 'subvolume info', **volume)
     driver.fs('subvolume create', **volume, size=GIB)
     driver.fs('subvolume metadata set', **volume, key_name='csi.storage.k8s.io/pvc/name', value='data')
+    address = {**volume, 'key_name': '.cephfs.csi.ceph.com/clientaddress/node-1'}
+    driver.fs('subvolume metadata set', **address, value=driver.rados.get_addrs())
+    assert driver.fs('subvolume metadata ls', **volume)[address['key_name']] == driver.rados.get_addrs()
+    driver.fs('subvolume metadata rm', **address)
+    refused(errno.ENOENT, driver.fs, 'subvolume metadata rm', **address)
     info = driver.fs('subvolume info', **volume)
     assert info['bytes_quota'] == GIB and 'snapshot-retention' in info['features']
     node = User(driver.name, driver.key).mount(driver.fs('subvolume getpath', **volume))
@@ -229,9 +243,11 @@ def csi_cephfs():
     assert read(node, b'/.snap/' + names[0] + b'/file') == b'before'
     assert driver.fs('subvolume resize', **volume, new_size=str(2 * GIB), no_shrink=True)[1] == {'bytes_quota': 2 * GIB}
 
-    fenced = [one for one in json.loads(admin.run('ceph', 'tell', 'mds.0', 'client', 'ls')) if one['client_metadata'].get('root') == info['path']]
+    fencer = new_user('csi-cephfs-provisioner', mon=f'allow r, {FENCE}', mgr='allow rw', osd='allow rw tag cephfs metadata=*', mds='allow *')
+    fenced = [one for one in json.loads(fencer.run('ceph', 'tell', 'mds.0', 'client', 'ls')) if one['client_metadata'].get('root') == info['path']]
     assert len(fenced) == 1, fenced
-    admin.run('ceph', 'tell', 'mds.0', 'client', 'evict', f'id={fenced[0]["id"]}')
+    client_id = re.fullmatch(r'client\.(\d+) 127\.0\.0\.1:0/\d+', fenced[0]['inst']).group(1)
+    fencer.run('ceph', 'tell', 'mds.0', 'client', 'evict', f'id={client_id}')
     refused(EVICTED, node.mkdir, '/fenced', 0o755)
 
     refused(errno.ENOTEMPTY, driver.fs, 'subvolume rm', **volume)
@@ -282,7 +298,9 @@ def manila():
     refused(EVICTED, writer.mkdir, '/evicted', 0o755)
     assert "doesn't exist" in refused(errno.ENOENT, driver.fs, 'subvolume deauthorize', **share, auth_id='alice').text
     assert 'not allowed on subvolume' in refused(errno.EOPNOTSUPP, driver.fs, 'clone status', clone_name='share-1').text
-    driver.fs('subvolume snapshot rm', **snapshot, force=True)
+    assert 'does not exist' in refused(errno.ENOENT, driver.fs, 'clone status', clone_name='share-3').text
+    for name in ('name-of-an-older-release', snapshot['snap_name']):
+        driver.fs('subvolume snapshot rm', **share, snap_name=name, force=True)
     for name in ('share-1', 'share-2'):
         driver.fs('subvolume rm', sub_name=name, force=True)
     driver.fs('subvolumegroup rm', group_name='group-1', force=True)

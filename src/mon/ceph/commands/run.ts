@@ -17,7 +17,7 @@ import type { Reply } from '../../requests/local-requests.ts'
 import { tellCommands } from '../../requests/tell-commands.ts'
 import type { Link, LinkCommand } from '../link.ts'
 import { ALIASES, ownArguments } from './arguments.ts'
-import { cephReply } from './shapes/reply.ts'
+import { cephReply, tellReply } from './shapes/reply.ts'
 import { signatureOf } from './signatures.ts'
 import { withCephVersions } from './versions.ts'
 
@@ -68,7 +68,7 @@ export class CephCommands {
     if (args.prefix === DESCRIBE) then({ rc: 0, outs: '', out: this.#describe(tell) })
     else
       link.command({ ...request, args }, (own) => {
-        const reply = tell ? own : cephReply(args, own)
+        const reply = tell ? tellReply(args, own) : cephReply(args, own)
         then({ ...reply, out: outputOf(args, tell, withCephVersions(args.prefix, reply.out)) })
       })
   }

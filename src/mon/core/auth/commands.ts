@@ -8,6 +8,7 @@ import {
   cephKeyType,
   type EntityName,
   equalBytes,
+  MANAGER_ENTITY,
   parseEntity,
   requireFormat,
   reviewMdsCaps,
@@ -22,6 +23,7 @@ import { type Entity, type EntityTable, type KeyringCodec, sortedCaps } from './
 
 const KEY_BYTES = 32
 const CAP_CHARS_MAX = 4096
+const NAME_RULE = 'expected client, osd, mds or mon, a dot, and 1 to 128 letters, digits and the characters _ . : -'
 const REVIEWERS: ReadonlyMap<string, (text: string) => CapReview> = new Map([
   ['mon', reviewMonCaps],
   ['osd', reviewOsdCaps],
@@ -71,7 +73,9 @@ export function authCommands(table: EntityTable, codec: KeyringCodec): Command[]
   const entityArg = (request: CommandRequest): EntityName => {
     const text = textArg(request, 'entity') ?? ''
     const parsed = parseEntity(text)
-    if (!parsed) throw new SepiolaError('EINVAL', `bad entity name '${text}'`)
+    if (!parsed) throw new SepiolaError('EINVAL', `bad entity name '${text}': ${NAME_RULE}`)
+    if (parsed.name === MANAGER_ENTITY && !current(parsed.name))
+      throw new SepiolaError('EINVAL', `the name ${text} is reserved for the manager; choose another name`)
     return parsed.name
   }
   const sameCaps = (a: Readonly<Record<string, string>>, b: Readonly<Record<string, string>>): boolean => {

@@ -1,5 +1,5 @@
 // Gives the reply to a monitor command the return code and the JSON shape that Ceph's clients expect.
-import { crc32c, fromUtf8, utf8 } from '../../../../base/mod.ts'
+import { cephDaemonVersion, crc32c, fromUtf8, utf8 } from '../../../../base/mod.ts'
 import type { CommandArguments } from '../../../../ceph/mod.ts'
 import type { Reply } from '../../../requests/local-requests.ts'
 import { cephCode } from './codes.ts'
@@ -13,6 +13,9 @@ function hasJson({ prefix, format, key }: CommandArguments): boolean {
   if (prefix === 'config get' && key !== undefined) return false
   return format === 'json' || format === 'json-pretty' || ALWAYS_JSON.test(prefix)
 }
+
+export const tellReply = ({ prefix }: CommandArguments, reply: Reply): Reply =>
+  prefix === 'version' && reply.rc === 0 ? { ...reply, out: utf8(JSON.stringify(cephDaemonVersion)) } : reply
 
 export function cephReply(args: CommandArguments, reply: Reply): Reply {
   const { prefix, format } = args

@@ -52,6 +52,13 @@ function report(json: Json): void {
 export const STRUCTURES: ReadonlyMap<string, Restructure> = new Map<string, Restructure>([
   ['osd dump', osdMap],
   ['osd pool ls', (json) => pools(json, '[]')],
+  [
+    'osd blocklist ls',
+    (json) =>
+      objectsAt(json, '[]').map(({ addr, range, until }) =>
+        range ? { range: String(range).replace('cidr:', ''), until } : { addr, until },
+      ),
+  ],
   ['osd utilization', (json) => json['utilization']],
   [
     'osd blocked-by',
