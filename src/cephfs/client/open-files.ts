@@ -82,7 +82,7 @@ export class OpenFiles {
       const inode = known?.isSymlink ? known : await this.#openCreate(place, flags, mode)
       if (!inode.isSymlink) return inode
       if ((flags & O_EXCL) !== 0) throw new Errno('EEXIST')
-      if (!follow || ++links > SYMLINKS_MAX) throw new Errno('ELOOP')
+      if (!follow || !this.#paths.followsSymlinks || ++links > SYMLINKS_MAX) throw new Errno('ELOOP')
       place = await this.#placeOfLink(place, inode)
     }
   }

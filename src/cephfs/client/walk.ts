@@ -38,6 +38,8 @@ export interface NameLocation {
 const LOOKUPS_MAX = 100
 
 export class PathWalker {
+  /** If false, a symlink that would be followed causes ELOOP, as with the mount option `nosymfollow` of Linux. */
+  followsSymlinks = true
   readonly #requests: Requests
   readonly #inodes: InodeCache
   readonly #caps: CapTable
@@ -99,7 +101,7 @@ export class PathWalker {
     const rest = [...start]
     let links = 0
     const expand = (link: Inode, after: readonly string[]): void => {
-      if (++links > SYMLINKS_MAX) throw new Errno('ELOOP')
+      if (!this.followsSymlinks || ++links > SYMLINKS_MAX) throw new Errno('ELOOP')
       const target = parsePath(link.symlink)
       if (target.absolute) stack.length = 1
       rest.splice(0, rest.length, ...target.names, ...(target.directory && after.length === 0 ? ['.'] : []), ...after)

@@ -46,6 +46,8 @@ export async function mountVolume(context: Context, map: MdsMap, rados: Rados, c
     closed.throwIfAborted()
     throw error
   })
+  // The manager has all rights, and a client can replace a directory with a link at any time.
+  FileSystem.mountOf(fs).client.paths.followsSymlinks = false
   unmountOnAbort(fs, closed)
   return new Volume(map, rados, fs)
 }

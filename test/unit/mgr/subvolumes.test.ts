@@ -185,6 +185,23 @@ test('the purge removes a tree of any depth, and nothing that a link or a foreig
     expect(await fs.readFile(`${other}/kept`, 'utf8')).toBe('kept')
   }))
 
+test('the purge does not follow a link that replaces a directory which it has already listed', () =>
+  ManagedCluster.run(async (c) => {
+    const { fs } = c
+    const top = await c.subvolume('a')
+    await fs.mkdir('/foreign/kept', { recursive: true })
+    for (const name of ['x', 'y']) for (let n = 0; n < 20; n++) await fs.mkdir(`${top}/${name}/${n}`, { recursive: true })
+    await c.ok('fs subvolume rm', { sub_name: 'a' })
+    const moved = `/volumes/_deleting/${(await fs.readdir('/volumes/_deleting'))[0]}/${top.split('/').at(-1)}`
+    const isIntact = async (name: string): Promise<boolean> => (await fs.readdir(`${moved}/${name}`)).length === 20
+    while ((await isIntact('x')) && (await isIntact('y'))) await c.sleep(0.1)
+    const waiting = `${moved}/${(await isIntact('x')) ? 'x' : 'y'}`
+    await fs.rename(waiting, `${moved}/aside`)
+    await fs.symlink('/foreign', waiting)
+    await c.purged()
+    expect(await fs.readdir('/foreign')).toEqual(['kept'])
+  }))
+
 test('an authorized client reaches only its subvolume, until it is evicted', () =>
   ManagedCluster.run(async (c) => {
     const [own, other] = [await c.subvolume('own share', { namespace_isolated: true }), await c.subvolume('other')]
