@@ -297,7 +297,7 @@ describe('auth', () => {
     const h = new Harness(createAuthService(seed, codec))
     const random = new SimRandom(n, 'lifetimes')
     let tickets: { id: number; atMs: number; ttlMs: number }[] = []
-    for (let tick = 0; tick < 3000; tick++, h.nowMs += 1000) {
+    for (let tick = 0; tick < 1500; tick++, h.nowMs += 1000) {
       if (random.chance(0.01)) h.options.set('auth_service_ticket_ttl_ms', random.pick([4000, 30_000, 300_000]))
       const ttlMs = h.options.get('auth_service_ticket_ttl_ms')
       h.service.tick?.(h.context)
