@@ -30,9 +30,9 @@ export async function liveImages(driver: Driver, io: IoCtx, prefix: string): Pro
   await driver.pause()
 
   const image_spec = `${io.poolName}/${child}`
-  if (driver.random.chance(0.5)) await driver.run('rbd task add flatten', { image_spec })
+  if (driver.random.chance(0.5)) await driver.run('rbd task add flatten', { image_spec }, 'ENOENT')
   else {
-    await driver.run('rbd task add remove', { image_spec })
+    await driver.run('rbd task add remove', { image_spec }, 'ENOENT')
     // The name is used again as soon as it is free. A task that runs a second time must not remove the new image.
     await driver.until(async () => !(await RBD.list(io)).some(({ name }) => name === child))
     await RBD.create(io, child, data.length, { order: ORDER })
