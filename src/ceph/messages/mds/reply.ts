@@ -20,16 +20,16 @@ export const CLIENT_REPLY = {
   }),
 }
 
-const dirfrag = section(1, 1, { frag: u32, rank: s32, replicas: list(s32) })
+export const dirfrag = section(1, 1, { frag: u32, rank: s32, replicas: list(s32) })
 /** All zeros mean that the name has no lease. */
-const lease = section(2, 1, { mask: u16, durationMs: u32, seq: u32, alternateName: str })
+export const lease = section(2, 1, { mask: u16, durationMs: u32, seq: u32, alternateName: str })
 export const dentryStat = struct({ dir: inodeStat, dirfrag, name: str, lease })
 
 /** The flag of a listing's last page. */
 export const LISTING_END = 1
 /** The entries are sorted by the hashes of their names, and the MDS has honoured the request's `offsetHash`. */
 export const LISTING_BY_HASH = (1 << 9) | (1 << 10)
-const listingHead = struct({ dirfrag, count: u32, flags: u16 })
+export const listingHead = struct({ dirfrag, count: u32, flags: u16 })
 const entry = struct({ name: str, lease, inode: inodeStat })
 const listing = struct({ head: listingHead, entries: list(entry) })
 /** The `extra` of a listing. The entries have no count of their own, because the head has it. */

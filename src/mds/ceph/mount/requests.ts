@@ -176,7 +176,17 @@ export function coreRequest(tid: number, request: WireRequest, data: Uint8Array)
   const translator = isEncrypted ? undefined : TRANSLATORS[head.op]
   const fields = checkNames(request) ?? translator?.(request, data) ?? 'EOPNOTSUPP'
   if (typeof fields === 'string') return fields
-  const { uid, gid, oldestTid, retries: retry, made } = head
-  const common = { tid, oldestTid, retry, uid, gid, gids: tail.gids, stamp: coreTime(tail.stamp), made, ceph: {} }
-  return Object.assign(new pb.ClientRequest(), common, { ino: path.ino, path: corePath(namesOf(path.text)) }, fields)
+  const message: pb.ClientRequest & { ceph?: CephRequestFields } = new pb.ClientRequest()
+  message.tid = tid
+  message.oldestTid = head.oldestTid
+  message.retry = head.retries
+  message.uid = head.uid
+  message.gid = head.gid
+  message.gids = [...tail.gids]
+  message.stamp = coreTime(tail.stamp)
+  message.made = head.made
+  message.ino = path.ino
+  message.path = corePath(namesOf(path.text))
+  message.ceph = {}
+  return Object.assign(message, fields)
 }

@@ -69,9 +69,12 @@ export class CephReplyBuilder {
     this.#request = request
   }
 
-  build({ target, dir, name, entries, result, created, value, lock, dirEnd, nextAfter, nextFrag, isHashOrder }: Reply): CephReply {
+  /** @param event the request's change, if the client keeps the request until it is safe. */
+  build(
+    { target, dir, name, entries, result, created, value, lock, dirEnd, nextAfter, nextFrag, isHashOrder }: Reply,
+    event: number,
+  ): CephReply {
     const { session, msg } = this.#request
-    const fields = { result, created, value, lock, dirEnd, nextAfter, nextFrag, isHashOrder } as CephReply
     const subject = msg.op === MdsOp.unlink || msg.op === MdsOp.rmdir ? undefined : target?.subject
     // A client with many caps receives a listing's attributes without further caps.
     const listsCaps = session.caps.size < this.#core.options.capsPerClientMax / 2
@@ -79,10 +82,26 @@ export class CephReplyBuilder {
     const opensToWrite = (msg.wanted & WRITE) !== 0 || msg.op === MdsOp.mkdir
     const inode = subject && this.#view(subject, true, opensToWrite)
     const isNamed = msg.ceph?.wantsDentry && name !== undefined && dir?.subject && this.#isReadable(dir.subject)
-    const dentry = isNamed && dir.subject && { dir: this.#view(dir.subject, true, changesNames(msg.op)), name }
+    const dentry = isNamed && dir.subject ? { dir: this.#view(dir.subject, true, changesNames(msg.op)), name } : undefined
     const listing = entries?.flatMap(({ name, inode: { subject } }) => (subject ? [{ name, inode: this.#view(subject, listsCaps) }] : []))
     const realms = this.#realm && this.#core.realms.chain(this.#realm)
-    return { ...fields, ...(inode && { inode }), ...(dentry && { dentry }), ...(listing && { listing }), ...(realms && { realms }) }
+    const { tid } = msg
+    return {
+      tid,
+      event,
+      result,
+      created,
+      value,
+      lock,
+      dirEnd,
+      nextAfter,
+      nextFrag,
+      isHashOrder,
+      inode,
+      dentry,
+      listing,
+      realms,
+    } as CephReply
   }
   /** Sends the messages that must follow the reply. */
   finish(): void {

@@ -148,7 +148,7 @@ export class Request implements Task, PendingRequest {
   #replyToCephClient(reply: Reply): void {
     const { outgoing } = this.#core
     const builder = new CephReplyBuilder(this.#core, this)
-    const body = Object.assign(builder.build(reply), { tid: this.msg.tid, event: this.#event })
+    const body = builder.build(reply, this.#event)
     outgoing.send(this.session, { type: 'ClientReply', body }, this.gate)
     builder.finish()
     if (this.#event > 0) outgoing.noteUnsafe(this.session, this.#event)
