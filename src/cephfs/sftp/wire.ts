@@ -6,6 +6,7 @@
 //
 // A request's payload starts with a uint32 id. SYMLINK carries the target first and the link second, because OpenSSH's server reads it that
 // way and clients follow it.
+import { decodeName, nameBytes } from '../../base/mod.ts'
 import type { FileStats, FileSystemStats } from './files.ts'
 
 /** The maximum packet size, as in OpenSSH: 255 KiB of data plus the header. */
@@ -157,8 +158,6 @@ export class PacketReader {
   }
 }
 
-const utf8 = new TextDecoder('utf-8', { fatal: true, ignoreBOM: true })
-
 class Cursor {
   private readonly view: DataView
   private readonly bytes: Uint8Array
@@ -189,12 +188,7 @@ class Cursor {
     return this.bytes.subarray(at, at + length)
   }
   text(): string {
-    const data = this.data()
-    try {
-      return utf8.decode(data)
-    } catch {
-      throw new NotUtf8Error()
-    }
+    return decodeName(this.data())
   }
   handle(): number {
     const bytes = this.data()
@@ -211,7 +205,6 @@ class Cursor {
     return attrs
   }
 }
-class NotUtf8Error extends Error {}
 
 /** @returns the version of INIT, the first packet. @throws MalformedError. */
 export function parseInit(packet: Uint8Array): number {
@@ -224,12 +217,7 @@ export function parseRequest(packet: Uint8Array): Request {
   const type = packet[0] as number
   const c = new Cursor(packet, 1)
   const id = c.u32()
-  try {
-    return { id, ...parseBody(type, c) } as Request
-  } catch (error) {
-    if (error instanceof NotUtf8Error) return { id, op: 'unsupported', what: 'a name that is not UTF-8' }
-    throw error
-  }
+  return { id, ...parseBody(type, c) } as Request
 }
 
 type Body = Request extends infer R ? (R extends unknown ? Omit<R, 'id'> : never) : never
@@ -337,10 +325,10 @@ class Writer {
     return this
   }
   text(text: string): this {
-    const length = Buffer.byteLength(text)
-    this.u32(length)
-    const at = this.reserve(length)
-    this.bytes.write(text, at)
+    const bytes = nameBytes(text)
+    this.u32(bytes.length)
+    const at = this.reserve(bytes.length)
+    this.bytes.set(bytes, at)
     return this
   }
   attrs(stats: FileStats | undefined): this {

@@ -201,7 +201,12 @@ export async function put({ files, io, paths, flags }: CommandContext, remotePat
   }
 }
 
-const intoLocal = (folder: string, name: string): string => localJoin(folder, localName(name))
+/** @throws SepiolaError EILSEQ for a name with other bytes, which Node would store as a different name. */
+function checkedUtf8(name: string): string {
+  if (name.isWellFormed()) return name
+  throw new SepiolaError('EILSEQ', `cannot copy ${JSON.stringify(name)}: the name is not valid UTF-8; copy it with SFTP or through a mount`)
+}
+const intoLocal = (folder: string, name: string): string => localJoin(folder, localName(checkedUtf8(name)))
 
 /**
  * `get PATH... [LOCAL]`: copies into LOCAL (default: the working directory) if it is a directory, otherwise to LOCAL itself. `-` means
@@ -273,7 +278,7 @@ async function catPaths(files: ShellFiles, io: CliIo, paths: readonly string[]):
 }
 export const cat = ({ files, io, paths }: CommandContext): Promise<void> => catPaths(files, io, paths)
 
-/** @throws SepiolaError EILSEQ for a name that is not valid UTF-8, which the file system could not store unchanged. */
+/** @throws SepiolaError EILSEQ for a name that is not valid UTF-8, which Node reads as a different name. */
 async function localEntries(path: string): Promise<Entry[]> {
   const entries = await local.readdir(path, { withFileTypes: true })
   // U+FFFD may replace bytes that are not valid UTF-8. Bun cannot return raw names and file types in one call.
@@ -291,7 +296,7 @@ const localSide: Side = {
   stat: (path) => local.stat(path),
   mkdir: (path, options) => local.mkdir(path, options),
   readlink: (path) => local.readlink(path),
-  symlink: (target, path) => local.symlink(target, path),
+  symlink: (target, path) => local.symlink(checkedUtf8(target), path),
   unlink: (path) => unlinkFile(path),
   chmod: (path, mode) => local.chmod(path, mode),
   utimes: (path, atime, mtime) => local.utimes(path, atime, mtime),

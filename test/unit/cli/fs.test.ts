@@ -312,3 +312,18 @@ describe('words', () => {
     expect([0, 1023, 1024, 1536, 10 << 20, 3 * 2 ** 40].map(humanSize)).toEqual(['0', '1023', '1.0K', '1.5K', '10M', '3.0T'])
   })
 })
+
+test('get refuses a name or symlink target that is not UTF-8, instead of changing it', async () => {
+  const harness = await MdsHarness.create()
+  const files = await FileSystem.mountOn(harness.port())
+  try {
+    await files.mkdir('/odd')
+    await files.writeFile('/odd/caf\udce9', '')
+    await files.mkdir('/links')
+    await files.symlink('caf\udce9', '/links/link')
+    for (const path of ['/odd', '/links']) await expect(fs(['get', '-r', path, here], { files })).rejects.toMatchObject({ code: 'EILSEQ' })
+  } finally {
+    await files.unmount()
+    await harness.stop()
+  }
+})

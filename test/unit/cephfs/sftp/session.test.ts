@@ -6,7 +6,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest'
 import { silentLogger } from '../../../../src/base/mod.ts'
 import type { Files, OpenFile } from '../../../../src/cephfs/sftp/files.ts'
 import { type SessionOptions, SftpSession } from '../../../../src/cephfs/sftp/session.ts'
-import { DATA_BYTES_MAX, OpenFlag, PACKET_BYTES_MAX, parseRequest, Status } from '../../../../src/cephfs/sftp/wire.ts'
+import { DATA_BYTES_MAX, namePacket, OpenFlag, PACKET_BYTES_MAX, parseRequest, Status } from '../../../../src/cephfs/sftp/wire.ts'
 import { rootedFiles } from '../../../support/rooted-files.ts'
 
 type Part = number | bigint | string | Uint8Array
@@ -251,7 +251,6 @@ describe('requests', () => {
     expect(statSync(at('big')).size).toBe(6 << 20)
     expect(await client.status(200, 'unknown@example.com')).toBe(Status.unsupported)
     expect(await client.status(99)).toBe(Status.unsupported)
-    expect(await client.status(3, Buffer.from([0xff, 0xfe]), read, 0)).toBe(Status.unsupported)
     expect(client.malformed).toBeUndefined()
   })
 
@@ -474,7 +473,10 @@ describe('bytes that are no SFTP', () => {
   })
 })
 
-test('a name that is not UTF-8 is refused: it would become another one', () => {
+test('a name that is not UTF-8 keeps its bytes in both directions', () => {
   const stat = Uint8Array.of(17, 0, 0, 0, 1, 0, 0, 0, 2, 0x72, 0xe9)
-  expect(parseRequest(stat)).toEqual({ id: 1, op: 'unsupported', what: 'a name that is not UTF-8' })
+  expect(parseRequest(stat)).toMatchObject({ id: 1, path: 'r\udce9' })
+  expect(Buffer.from(namePacket(1, [{ name: 'r\udce9', longName: '', stats: undefined }])).includes(Buffer.from(stat.subarray(5)))).toBe(
+    true,
+  )
 })
