@@ -5,6 +5,7 @@ import { decode, encode, type Input } from '../../../src/ceph/encoding/mod.ts'
 import {
   CapBit,
   CLIENT_CAPS,
+  CLIENT_SESSION,
   fileLock,
   fscryptFields,
   LISTING_BY_HASH,
@@ -12,6 +13,7 @@ import {
   listingPage,
   RequestCode as Op,
   requestArguments,
+  SessionCode,
   SetattrBit,
 } from '../../../src/ceph/mod.ts'
 import { FileSystem, tellMds } from '../../../src/cephfs/mod.ts'
@@ -485,7 +487,11 @@ test('a listing that waits for hard-linked inodes is complete although the cache
   expect((await run(fs.readdir('/mixed'))).sort()).toEqual(names.toSorted())
   await run(fs.unmount())
   await remount()
-  const { ask } = await mount()
-  const { entries } = decode(listingPage, (await ask(Op.readdir, ROOT, 'mixed')).extra)
-  expect(entries.map(({ name }) => name).sort()).toEqual(names.toSorted())
+  // Each client leaves, so that the next one lists the directory while it is being evicted.
+  for (const { ask, session } of [await mount(), await mount(), await mount()]) {
+    const { entries } = decode(listingPage, (await ask(Op.readdir, ROOT, 'mixed')).extra)
+    expect(entries.map(({ name }) => name).sort()).toEqual(names.toSorted())
+    session.send(CLIENT_SESSION, 0, { op: SessionCode.requestClose })
+    await pass(5)
+  }
 })

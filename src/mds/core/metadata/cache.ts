@@ -168,11 +168,11 @@ export class Cache {
     const order = this.#hashOrder(frag)
     for (;;) {
       const names = order.after(position, max)
-      const missing = names.filter((name) => !frag.dentries.has(name))
-      if (missing.length > 0) {
-        throw new LoadNeeded(frag.oid, { keys: missing.map(headKey) }, (read) => {
+      if (!names.every((name) => frag.dentries.has(name))) {
+        // Read the cached names too, because they may be evicted before the read returns.
+        throw new LoadNeeded(frag.oid, { keys: names.map(headKey) }, (read) => {
           this.#addPage(frag, read)
-          for (const name of missing) if (!frag.dentries.has(name)) frag.hashOrder?.remove(name)
+          for (const name of names) if (!frag.dentries.has(name)) frag.hashOrder?.remove(name)
         })
       }
       const dentries = names.map((name) => frag.dentries.get(name) as Dentry)

@@ -89,8 +89,7 @@ export function readdir(request: Request): void {
   // Ceph's clients continue after the last name of a page, so only the last page may be empty.
   while (request.isCeph && page.dentries.length === 0 && page.nextFrag !== undefined)
     page = readNames(request, dir, page.nextFrag, page.more ? page.last : '', max)
-  // The page must stay cached while the inodes of its hard links are loaded one by one.
-  if (page.dentries.some(({ inode }) => !inode)) for (const { inode = dir } of page.dentries) request.pin(inode)
+  if (page.dentries.some(({ inode }) => !inode)) pinEntries(request, page.dentries)
   const found = page.dentries.map((dentry) => ({ dentry, inode: dentry.inode ?? request.pin(core.cache.byIno(dentry.remoteIno)) }))
   const resolved = found.slice(
     0,
@@ -117,6 +116,11 @@ export function readdir(request: Request): void {
     nextFrag: page.nextFrag ?? 0,
     ...(isHashOrder && { isHashOrder }),
   })
+}
+
+/** Keeps a page cached while the request loads other pages, or the inodes of hard links. */
+function pinEntries(request: Request, dentries: readonly Dentry[]): void {
+  for (const { inode, frag } of dentries) request.pin(inode ?? frag.dir)
 }
 
 interface Names {
@@ -152,7 +156,11 @@ function readNames(request: Request, dir: Inode, code: number, after: string, ma
   const leaves = dir.data.frags
   const start = code === 0 && after === '' ? (leaves[0] ?? 0) : code
   const within = leavesWithin(leaves, start)
-  const pages = within.map((leaf) => core.cache.page(dir.frag(leaf), after, max, ticket, stash))
+  const pages = within.map((leaf) => {
+    const page = core.cache.page(dir.frag(leaf), after, max, ticket, stash)
+    if (within.length > 1) pinEntries(request, page.dentries)
+    return page
+  })
   let dentries = pages.flatMap((page) => page.dentries)
   let more = pages.some((page) => page.more)
   let last = pages[0]?.last ?? after
