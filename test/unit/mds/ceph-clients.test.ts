@@ -283,6 +283,24 @@ test('a subvolume has snapshots only at its top, and no link or rename crosses i
   await run(fs.mkdir('/volume/.snap/s'))
 })
 
+test('a client keeps a directory to itself until another client looks a name up twice', async () => {
+  const [{ files }, { ask }] = [await mount(), await mount()]
+  await run(fs.mkdir('/busy'))
+  const dir = await inoOf('/busy')
+  await run(files.create(dir, 'first').then(() => files.create(dir, 'second')))
+  const lookUp = async (name: string) => {
+    const { dentry } = await ask(Op.lookup, dir, name)
+    await pass(100)
+    return {
+      excludes: !!((files.caps.inodes.get(dir)?.issued ?? 0) & CapBit.fileExcl),
+      caches: !!((dentry?.dir.cap.caps ?? 0) & CapBit.fileShared),
+    }
+  }
+  for (const name of ['first', 'second']) expect(await lookUp(name)).toEqual({ excludes: true, caches: false })
+  expect(await lookUp('first')).toEqual({ excludes: false, caches: false })
+  expect(await lookUp('first')).toEqual({ excludes: false, caches: true })
+})
+
 test('cancelling a wait for a lock keeps the locks of its owner, whose id has 64 bits', async () => {
   await run(fs.writeFile('/locked', ''))
   const ino = await inoOf('/locked')

@@ -25,6 +25,12 @@ interface SentCaps {
   readonly caps: number
 }
 
+/**
+ * How a reply treats the exclusive bits of an inode. With 'exclude', one of Ceph's clients receives them if no other client needs them. With
+ * 'defer', another client keeps them. Otherwise that client loses them.
+ */
+export type Claim = 'exclude' | 'share' | 'defer'
+
 export interface CapsHost {
   readonly monoMs: number
   /** Before the MDS is active, it does not know all the caps that clients hold, so it grants none. */
@@ -110,9 +116,10 @@ export class Caps {
 
   /**
    * Issues the caps that can accompany a reply without waiting: the shared caps and, if possible, the wanted caps. `own` is the ticket of
-   * the request being answered. With `mayExclude`, one of Ceph's clients also receives the exclusive bits if no other client needs them.
+   * the request being answered.
    */
-  issue(inode: Inode, session: Session, wanted = 0, own = 0, mayExclude = false): HeldCap {
+  issue(inode: Inode, session: Session, wanted = 0, own = 0, claim: Claim = 'share'): HeldCap {
+    const mayExclude = claim === 'exclude'
     const cap = this.of(inode, session)
     if (wanted !== 0) this.want(cap, cap.wanted | wanted)
     const grantable = this.#grantable(cap, Number.POSITIVE_INFINITY, own)
@@ -120,7 +127,7 @@ export class Caps {
     this.#give(cap, (SHARED | desired) & grantable)
     cap.issueSeq = cap.seq
     if (wanted !== 0) cap.wantedSeq = cap.seq
-    if (inode.caps.size > 1) this.#endExclusion(cap)
+    if (inode.caps.size > 1 && claim !== 'defer') this.#endExclusion(cap)
     return cap
   }
   #cephBits(cap: HeldCap, grantable: number, mayExclude: boolean): number {

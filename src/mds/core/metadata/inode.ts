@@ -80,6 +80,8 @@ export interface Dentry extends ChangeStamp {
   remoteIno: number
   remoteType: number
   first: number
+  /** Whether one of Ceph's clients has looked the name up since the dentry was cached. */
+  wasLookedUp: boolean
 }
 export const newDentry = (frag: Frag, name: string, first = 0): Dentry => ({
   frag,
@@ -88,6 +90,7 @@ export const newDentry = (frag: Frag, name: string, first = 0): Dentry => ({
   remoteIno: 0,
   remoteType: 0,
   first,
+  wasLookedUp: false,
   seq: 0,
   by: 0,
   seqOfOthers: 0,

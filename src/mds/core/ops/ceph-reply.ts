@@ -5,7 +5,7 @@ import { MdsMay } from '../../../base/mod.ts'
 import type { Snaps } from '../background/snaps.ts'
 import { isAllowed, mayChangeAlone } from '../clients/access.ts'
 import { WRITE } from '../clients/cap-rules.ts'
-import type { Caps } from '../clients/caps.ts'
+import type { Caps, Claim } from '../clients/caps.ts'
 import type { QuotaReports } from '../clients/quota-reports.ts'
 import type { Realms } from '../clients/realms.ts'
 import type { PendingRequest } from '../clients/session.ts'
@@ -31,6 +31,8 @@ export interface Reply extends pb.ClientReply.$Properties {
   /** For Ceph's clients: the last name of the path, which is an entry of `dir`. */
   name?: string
   isHashOrder?: boolean
+  /** A name that is looked up only once gains nothing from caching, so the client that is changing `dir` may keep it to itself. */
+  isFirstLookup?: boolean
 }
 
 export interface CephReplyHost extends PartHost {
@@ -70,19 +72,18 @@ export class CephReplyBuilder {
   }
 
   /** @param event the request's change, if the client keeps the request until it is safe. */
-  build(
-    { target, dir, name, entries, result, created, value, lock, dirEnd, nextAfter, nextFrag, isHashOrder }: Reply,
-    event: number,
-  ): CephReply {
+  build(reply: Reply, event: number): CephReply {
+    const { target, dir, name, entries, result, created, value, lock, dirEnd, nextAfter, nextFrag, isHashOrder } = reply
     const { session, msg } = this.#request
     const subject = msg.op === MdsOp.unlink || msg.op === MdsOp.rmdir ? undefined : target?.subject
     // A client with many caps receives a listing's attributes without further caps.
     const listsCaps = session.caps.size < this.#core.options.capsPerClientMax / 2
     this.#index([subject, ...(entries ?? []).map(({ inode }) => inode.subject)])
     const opensToWrite = (msg.wanted & WRITE) !== 0 || msg.op === MdsOp.mkdir
-    const inode = subject && this.#view(subject, true, opensToWrite)
+    const inode = subject && this.#view(subject, true, opensToWrite ? 'exclude' : 'share')
+    const dirClaim = changesNames(msg.op) ? 'exclude' : reply.isFirstLookup ? 'defer' : 'share'
     const isNamed = msg.ceph?.wantsDentry && name !== undefined && dir?.subject && this.#isReadable(dir.subject)
-    const dentry = isNamed && dir.subject ? { dir: this.#view(dir.subject, true, changesNames(msg.op)), name } : undefined
+    const dentry = isNamed && dir.subject ? { dir: this.#view(dir.subject, true, dirClaim), name } : undefined
     const listing = entries?.flatMap(({ name, inode: { subject } }) => (subject ? [{ name, inode: this.#view(subject, listsCaps) }] : []))
     const realms = this.#realm && this.#core.realms.chain(this.#realm)
     const { tid } = msg
@@ -119,7 +120,7 @@ export class CephReplyBuilder {
     return !(subject instanceof Inode) || isAllowed(this.#request.session, subject, MdsMay.read, this.#request.msg)
   }
 
-  #view(subject: Inode | SnapshotVersion, wantsCap: boolean, wantsExclusive = false): InodeView {
+  #view(subject: Inode | SnapshotVersion, wantsCap: boolean, claim: Claim = 'share'): InodeView {
     const core = this.#core
     if (!(subject instanceof Inode)) {
       const { data, snapid } = subject
@@ -130,11 +131,11 @@ export class CephReplyBuilder {
       const { ino, mode, uid, gid, layout } = subject.data
       return { data: { ...BLANK_INODE, ino, mode, uid, gid, layout, nlink: 1 } }
     }
-    const cap = this.#issue(subject, wantsCap, wantsExclusive)
+    const cap = this.#issue(subject, wantsCap, claim)
     this.#request.see(subject)
     return inodeView(subject, cap, core.pools.defaultLayout)
   }
-  #issue(inode: Inode, wantsCap: boolean, wantsExclusive: boolean): HeldCap | undefined {
+  #issue(inode: Inode, wantsCap: boolean, claim: Claim): HeldCap | undefined {
     const core = this.#core
     const { session, ticket } = this.#request
     const realm = core.realms.of(inode)
@@ -142,7 +143,7 @@ export class CephReplyBuilder {
     // A file in an unknown realm could be written with the wrong snapshots. A directory always gets a cap, because libcephfs requires the
     // realm of a directory whose `.snap` is opened.
     if (!inode.isDir && (!wantsCap || realm !== this.#realm)) return undefined
-    const cap = core.caps.issue(inode, session, 0, ticket, wantsExclusive && mayChangeAlone(session, inode))
+    const cap = core.caps.issue(inode, session, 0, ticket, claim === 'exclude' && !mayChangeAlone(session, inode) ? 'share' : claim)
     const isKnown = this.#isDescribed(realm)
     core.realms.noteSent(cap, isKnown ? realm : this.#realm)
     if (!isKnown) this.#misplaced.push(cap)

@@ -27,7 +27,14 @@ export function lookup(request: Request): void {
   const walk = request.target(msg.ino, msg.path)
   settleSize(request, walk.inode)
   const resolved = request.trace(walk)
-  request.reply({ ...resolved, target: request.stat(walk.inode, 0), ...parentStat(request, walk.parent), ...request.named(walk) })
+  const reply = { ...resolved, target: request.stat(walk.inode, 0), ...parentStat(request, walk.parent) }
+  const dentry = walk.last?.dentry
+  if (!request.isCeph || !dentry) request.reply(reply)
+  else {
+    const isFirstLookup = !dentry.wasLookedUp
+    dentry.wasLookedUp = true
+    request.reply({ ...reply, ...request.named(walk), isFirstLookup })
+  }
 }
 const parentStat = (request: Request, dir: Inode | undefined): { dir?: pb.InodeStat.$Properties } => (dir ? { dir: request.stat(dir) } : {})
 
