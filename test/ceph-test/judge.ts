@@ -12,7 +12,7 @@ export const CLUSTER_ARGS = ['--mons', '1', '--osds', '3', '--rgw', '0', '--mds'
 export interface Choice {
   /** Patterns of the tests to run; absent: all that apply. */
   readonly only?: readonly string[] | undefined
-  readonly patienceMs?: number
+  readonly patienceMs?: number | undefined
   readonly tell?: (result: TestResult, isSurprise: boolean) => void
 }
 export interface Verdict {
@@ -28,7 +28,11 @@ const flat = (name: string): string => name.replaceAll('/', '_')
 const isAmong = (name: string, patterns: readonly string[]): boolean => patterns.some((pattern) => matchesGlob(flat(name), flat(pattern)))
 
 /** `dir`: the cluster's directory. */
-export async function judge(dir: string, table: Table, { only = ['*'], patienceMs = 300_000, tell }: Choice = {}): Promise<Verdict> {
+export async function judge(
+  dir: string,
+  table: Table,
+  { only = ['*'], patienceMs = table.patienceMs ?? 300_000, tell }: Choice = {},
+): Promise<Verdict> {
   using fileUser = table.usesFiles ? await fileUserOf(dir) : undefined
   const cwd = fileUser?.dir ?? dir
   const wrapper = unpacked(`ceph_test_${table.name}`)

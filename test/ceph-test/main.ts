@@ -33,8 +33,8 @@ const named = positionals.map(
   (word) =>
     tables.find(({ name }) => [word, `rados_api_${word}`].includes(name) || word === `ceph_test_${name}`) ?? refuse(`no program '${word}'`),
 )
-const patienceMs = Number(values.patience ?? 300) * 1000
-if (!(patienceMs > 0)) refuse('--patience is a number of seconds')
+const patienceMs = values.patience === undefined ? undefined : Number(values.patience) * 1000
+if (patienceMs !== undefined && !(patienceMs > 0)) refuse('--patience is a number of seconds')
 const thrashSeconds = Number(values.thrash ?? 0)
 if (!Number.isInteger(thrashSeconds) || thrashSeconds < 0) refuse('--thrash is a whole number of seconds')
 if (!(await hasProgram(unpacked('ceph_test_rados')))) refuse("Ceph's test programs are missing: .ci/install-ceph-test")

@@ -16,8 +16,8 @@ describe.skipIf(isMissing)("Ceph's tests end as their tables say", () => {
   })
   afterAll(() => cluster?.stop())
 
-  test.each(tables.filter(({ inSuite }) => inSuite))('$name', async (table) => {
-    const only = [table.inSuite ?? [], (isLong && table.inLongRun) || []].flat()
+  test.each(tables.filter(({ inSuite, usesFiles }) => inSuite && !usesFiles))('$name', async (table) => {
+    const only = [table.inSuite ?? [], (isLong && table.inReleaseRun) || []].flat()
     const { passed, surprises } = await judge(cluster.dir, table, { only, patienceMs: 100_000 })
     expect(surprises).toEqual([])
     expect(passed).toBeGreaterThan(0)

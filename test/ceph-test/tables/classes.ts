@@ -7,5 +7,5 @@ export const WHOLE_BLOCKS = 'a sparse read on disk gives whole blocks of 4 KiB'
 export const classTables: readonly Table[] = [
   // Its other tests sleep until locks expire.
   { name: 'cls_lock', inSuite: ['ClsLock.Test{MultiLocking,Meta,Cookie,MultipleLocks,AssertLocked,SetCookie}'] },
-  { name: 'cls_rbd', failing: { [WHOLE_BLOCKS]: ['TestClsRbd.sparsify'] }, inSuite: ['*.!(mirror_image_status)'], inLongRun: ['*'] },
+  { name: 'cls_rbd', failing: { [WHOLE_BLOCKS]: ['TestClsRbd.sparsify'] }, inSuite: ['*.!(mirror_image_status)'], inReleaseRun: ['*'] },
 ]

@@ -16,6 +16,6 @@ export const rbdTables: readonly Table[] = [
       'TestGroup.!(*PP)',
       'TestMirroring.{Bootstrap,EnableImageMirror_In_MirrorModeImage}',
     ],
-    inLongRun: ['DiffIterateTest/*.DiffIterateDiscard', 'TestGroup.*', 'Test{DeepCopy,Migration}.Snaps', 'TestMirroring.Snapshot'],
+    inReleaseRun: ['DiffIterateTest/*.DiffIterateDiscard', 'TestGroup.*', 'Test{DeepCopy,Migration}.Snaps', 'TestMirroring.Snapshot'],
   },
 ]

@@ -7,12 +7,14 @@ export interface Table {
   readonly usesFiles?: boolean
   /** Whether the program executes itself again. Requires `usesFiles`, which gives it a directory of its own. */
   readonly restartsItself?: boolean
+  /** The time after which a test counts as hung, if five minutes are too short. */
+  readonly patienceMs?: number
   /** By reason: tests of what Sepiola does not set out to have. They are not run. */
   readonly inapplicable?: Readonly<Record<string, readonly string[]>>
   /** By reason: tests that apply and do not pass. */
   readonly failing?: Readonly<Record<string, readonly string[]>>
-  /** The tests that `npm test` runs. */
+  /** The tests that the suite runs: the long run for a program that uses the file system, and otherwise the release run. */
   readonly inSuite?: readonly string[]
-  /** The additional tests that `npm run test:long` runs. */
-  readonly inLongRun?: readonly string[]
+  /** The additional tests that `npm run test:release` runs. */
+  readonly inReleaseRun?: readonly string[]
 }
