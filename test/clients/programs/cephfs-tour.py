@@ -120,6 +120,15 @@ def two_writers_share_an_open_file(a, b):
 
 
 @scenario
+def a_writer_continues_after_another_client_changes_the_mode(a, b):
+    fd = create(a, "f")
+    for n, mode in enumerate([0o600, 0o640]):
+        b.chmod("f", mode)
+        a.write(fd, b"%d" % n, n)
+    same(get(b, "f"), b"01")
+
+
+@scenario
 def a_removed_file_stays_readable_while_it_is_open(a, b):
     put(a, "f", b"kept")
     fd = b.open("f", os.O_RDWR, 0)

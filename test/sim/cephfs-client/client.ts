@@ -188,7 +188,9 @@ export class CephFiles {
   }
   /** Runs I/O under a cap bit. The client waits in silence until the MDS grants it. */
   async #using<T>(inode: CachedInode, bit: number, work: (held: number) => Promise<T>): Promise<T> {
-    const isReady = (): boolean => this.caps.holds(inode, bit) && inode.implemented === inode.issued
+    // libcephfs checks the set-id bits before each write.
+    const needed = bit === fileWr ? bit | authShared : bit
+    const isReady = (): boolean => this.caps.holds(inode, needed) && inode.implemented === inode.issued
     while (!isReady()) await this.caps.until(isReady)
     inode.inUse = inode.issued & (bit | fileCache | fileBuffer)
     const result = await work(inode.issued)

@@ -513,3 +513,11 @@ test('a listing that waits for hard-linked inodes is complete although the cache
     await pass(5)
   }
 })
+
+test('a writer continues after another client has changed the mode', async () => {
+  const { files } = await mount()
+  const file = await run(files.create(ROOT, 'busy'))
+  await run(fs.chmod('/busy', 0o600))
+  await run(files.write(file, 0, Buffer.from('on')))
+  expect([file.mode & 0o777, await run(fs.readFile('/busy', 'utf8'))]).toEqual([0o600, 'on'])
+})

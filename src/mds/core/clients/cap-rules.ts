@@ -63,10 +63,17 @@ export function dueBits(cap: HeldCap): number {
   return cap.wanted & Cap.fileWr ? FILE : READ
 }
 
+/** Returns the bits that one of Ceph's clients waits for without asking. libcephfs also needs `As` for each write, to check the set-id bits. */
+export function awaitedBits(cap: HeldCap): number {
+  const due = dueBits(cap)
+  return due & Cap.fileWr ? due | Cap.authShared : due
+}
+
 /** Returns the bits that a client of this kind must release before `grant` is granted to another client. */
 export function deniedBy(grant: number, isCeph: boolean): number {
-  if ((grant & CACHING) === 0) return isCeph ? CACHING : FILE
-  return grant & WRITE ? ANY_FILE : WRITE | Cap.fileLazy
+  const auth = grant & Cap.authShared ? Cap.authExcl : 0
+  if ((grant & CACHING) === 0) return auth | (isCeph ? CACHING : FILE)
+  return auth | (grant & WRITE ? ANY_FILE : WRITE | Cap.fileLazy)
 }
 
 /** Returns whether any client may be writing to the inode. */

@@ -4,6 +4,7 @@
 import { Cap } from '../../../../proto/mod.ts'
 import type { Demand, Cap as HeldCap, Inode } from '../metadata/inode.ts'
 import {
+  awaitedBits,
   deniedBy,
   dueBits,
   EXCLUSIVE,
@@ -200,7 +201,7 @@ export class Caps {
       this.#unserved.delete(inode)
       for (const cap of inode.caps.values()) {
         if (!cap.isCeph) continue
-        const grant = dueBits(cap)
+        const grant = awaitedBits(cap)
         const asked = inode.demands.find((d) => d.client === cap.client && d.grant !== 0)
         if ((grant & ~cap.pending) === 0) {
           if (asked) inode.demands.splice(inode.demands.indexOf(asked), 1)
