@@ -483,7 +483,7 @@ describe("Sepiola's own client", () => {
   })
 })
 
-test('a listing that waits for hard-linked inodes is complete although the cache is too small for it', async () => {
+test('listings and a scrub are complete although the cache is too small for the directory and its hard links', async () => {
   const names = Array.from({ length: 240 }, (_, i) => `name${i}`)
   for (const dir of ['/mixed', '/store0', '/store1', '/store2']) await run(fs.mkdir(dir))
   const create = (name: string, i: number) =>
@@ -512,6 +512,10 @@ test('a listing that waits for hard-linked inodes is complete although the cache
     session.send(CLIENT_SESSION, 0, { op: SessionCode.requestClose })
     await pass(5)
   }
+  await run(tellMds(simulated.admin, '0', { prefix: 'scrub start', path: '/mixed' }))
+  await pass(2000)
+  const { data } = await run(tellMds(simulated.admin, '0', { prefix: 'scrub status' }))
+  expect(JSON.parse(Buffer.from(data).toString())).toMatchObject({ running: false, inodes: names.length, errors: [] })
 })
 
 test('a writer continues after another client has changed the mode', async () => {

@@ -149,11 +149,22 @@ export class Scrub {
       header: undefined as OmapRead | undefined,
     }
     const stash = new Map<string, OmapRead>()
+    // The comparison needs the whole directory in memory, even if it is larger than the cache.
+    const pinned = new Set<Inode>()
+    const pin = (inode: Inode): Inode => {
+      if (!pinned.has(inode)) inode.pins++
+      pinned.add(inode)
+      return inode
+    }
+    const settle = (): void => {
+      task.settled = true
+      for (const inode of pinned) inode.pins--
+    }
     const task: Task = {
       ticket: core.tasks.ticket(),
       settled: false,
       run: () => {
-        const dir = core.cache.byIno(ino)
+        const dir = pin(core.cache.byIno(ino))
         if (!dir.isDir) throw new MdsError('ENOTDIR')
         core.rstats.propagate()
         if (walk.version < 0) walk.version = dir.data.version
@@ -162,6 +173,7 @@ export class Scrub {
           const code = leaves[walk.leaf] as number
           const page = core.cache.page(dir.frag(code), walk.after, PAGE_MAX, task.ticket, stash)
           walk.entries.push(...page.dentries)
+          for (const { inode } of page.dentries) if (inode) pin(inode)
           walk.counts.set(code, (walk.counts.get(code) ?? 0) + page.dentries.length)
           stash.clear()
           walk.after = page.last
@@ -177,7 +189,7 @@ export class Scrub {
           throw new LoadNeeded(fragOid(ino, ROOT_FRAG), { keys: [] }, take, `scrub ${task.ticket}`)
         }
         if (dir.data.version !== walk.version) {
-          task.settled = true
+          settle()
           if (attempt < ATTEMPTS_MAX) this.#directory(ino, path, attempt + 1)
           else {
             if (this.report) this.report.busy++
@@ -185,14 +197,14 @@ export class Scrub {
           }
           return
         }
-        const inodes = walk.entries.map((dentry) => dentry.inode ?? core.cache.byIno(dentry.remoteIno))
+        const inodes = walk.entries.map((dentry) => dentry.inode ?? pin(core.cache.byIno(dentry.remoteIno)))
         const links = inodes.map((inode) => (inode.data.nlink > 1 && !inode.isDir ? core.cache.links(inode) : undefined))
-        task.settled = true
+        settle()
         this.#compare(dir, path, walk.entries, inodes, links, walk.counts, walk.header)
         this.#next()
       },
       fail: (error: MdsError) => {
-        task.settled = true
+        settle()
         // It may have been removed since it was queued.
         if (error.code !== 'ESTALE') this.#error(path, `${error.code} ${error.text}`)
         this.#next()
