@@ -520,8 +520,8 @@ test('listings and a scrub are complete although the cache is too small for the 
 
 test('a writer continues after another client has changed the mode', async () => {
   const { files } = await mount()
-  const file = await run(files.create(ROOT, 'busy'))
-  await run(fs.chmod('/busy', 0o600))
+  const file = await run(files.create(ROOT, 'chmodded'))
+  await run(fs.chmod('/chmodded', 0o600))
   await run(files.write(file, 0, Buffer.from('on')))
-  expect([file.mode & 0o777, await run(fs.readFile('/busy', 'utf8'))]).toEqual([0o600, 'on'])
+  expect([file.mode & 0o777, await run(fs.readFile('/chmodded', 'utf8'))]).toEqual([0o600, 'on'])
 })
