@@ -2,8 +2,8 @@
 import { join } from 'node:path'
 import { hasProgram, type RunResult, root, run } from './program.ts'
 
-/** Debian's Python, which has python3-rados and python3-rbd, or the Python of another release of Ceph. */
-export const PYTHON = process.env['SEPIOLA_TEST_PYTHON'] ?? '/usr/bin/python3'
+/** Debian's Python, which has python3-rados and python3-rbd. */
+export const PYTHON = '/usr/bin/python3'
 /** The path of a program of Debian 13's ceph-test, or of its `rados` or `rbd`. */
 export const unpacked = (name: string): string => join(root, '.tmp/clients/ceph-test/bin', name)
 

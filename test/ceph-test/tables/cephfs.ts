@@ -3,8 +3,11 @@ import type { Table } from './types.ts'
 
 /** These tests take half a minute or more. They mount a thousand times, run for a fixed minute, or sync tens of thousands of files. */
 const SLOWEST = 'ShutdownRace|MulticlientRevokeCaps|Huge*'
-/** These tests take seconds, most of which the client spends waiting. */
-const SLOW = 'DirLs|Mount|MountRemount|LookupVino|Deleg*|SnapDiffCases*|SnapDiffLib2|SnapdirAttrs?*'
+/** These tests take a second or more, which the client mostly spends waiting. */
+const SLOW = [
+  'DirLs|Mount*|ReleaseMounted|UnmountRelease|LstatSlashdot|SlashDotDot|GetPool*|LookupVino|ReadZero',
+  'Deleg*|SnapDiffCases*|SnapDiffLib2|SnapdirAttrs?*|EmptySnapInfo',
+].join('|')
 const WHOLE = { usesFiles: true, inSuite: ['*'] }
 
 export const cephfsTables: readonly Table[] = [
