@@ -70,6 +70,7 @@ export const regressions: readonly Regression[] = [
     heldBy: 'test/unit/osd/clients/gate.test.ts',
     found: 'a write that had waited at the gate overtook writes that were waiting in its PG',
   },
+  { workload: 'ceph-cephfs', seed: 25, found: 'the reply to a retried chmod left the old mode in the cache of its client' },
   { workload: 'ceph-cephfs', seed: 26, found: 'a new MDS granted caps before every client had reconnected' },
   { workload: 'ceph-cephfs', seed: 43, found: 'a revoke during a replay told a client the link count from before its own unlink' },
   { workload: 'ceph-garbage', seed: 1, found: 'a request for a map epoch far in the future held its budget at the gate forever' },

@@ -29,9 +29,18 @@ export function replyToCompleted(request: Request, done: CompletedRequest): void
   if (target) request.askRest(target)
 }
 
-/** Ceph's clients look the result up if a reply describes nothing. Only a create needs its inode, because it also opens the file. */
+/**
+ * Ceph's clients look a name up if a reply describes nothing. A create needs its inode, because it also opens the file. So does a change
+ * of attributes, because the client may still hold the cap that covers their old values.
+ */
 function replyToCephRetry(request: Request, done: CompletedRequest): void {
   const { core, msg } = request
+  if (msg.op === MdsOp.setattr || msg.op === MdsOp.setxattr || msg.op === MdsOp.rmxattr) {
+    const inode = ifExists(() => request.use(core.cache.byIno(done.ino)))
+    request.gate = core.seq
+    request.reply(inode ? { target: request.stat(inode) } : {})
+    return
+  }
   const walk = msg.op === MdsOp.create ? ifExists(() => request.walk(msg.ino, msg.path)) : undefined
   request.gate = core.seq
   if (walk?.inode?.ino !== done.ino) request.reply({})
