@@ -85,6 +85,10 @@ function heldAfter(held: readonly Lock[], lock: Lock): Lock[] {
 }
 const isBlocked = ({ held }: State, lock: Lock): boolean => lock.type !== LockType.unlock && held.some((other) => conflict(other, lock))
 
+function forgetUnlessLocked({ id, locked }: Session, inode: Inode, { held, waiting }: State): void {
+  if (!held.some(({ client }) => client === id) && !waiting.some(({ lock }) => lock.client === id)) locked.delete(inode)
+}
+
 export interface LocksHost extends PartHost {
   readonly purge: { consider(inode: Inode): void }
 }
@@ -147,6 +151,7 @@ export class Locks {
       this.#interrupt(state, (w) => !w.request.msg.lock?.waitId && isSameOwner(w.lock, lock) && overlap(w.lock, lock))
     request.reply({ lock: toFileLock(inode, lock) })
     this.#serve(inode, state)
+    if (lock.type === LockType.unlock) forgetUnlessLocked(request.session, inode, state)
   }
   /** Returns whether an owner that blocks this lock waits, directly or through others, for the lock's own owner. */
   #closesCycle(state: State, lock: Lock): boolean {
