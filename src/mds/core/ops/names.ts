@@ -228,6 +228,7 @@ export function rename(request: Request): void {
     // The reply describes only the moved inode. If the replaced inode is open, revoke linkShared from this client too, so that it refreshes
     // the link count.
     ...(to.inode && !exchange ? ([[to.inode, Cap.linkShared, isOpen(to.inode) || request.isCeph]] as const) : []),
+    ...(request.isCeph && to.inode ? directoriesOfLinks(request, to.inode).map((dir) => [dir, Cap.fileShared, true] as const) : []),
   ])
   const lift = prepareMove(request, from.last)
   const other = exchange ? prepareMove(request, to.last) : undefined
@@ -255,12 +256,19 @@ export function rename(request: Request): void {
     core.purge.consider(to.inode)
   }
 }
+/**
+ * Returns the cached directories in which a file with several names has them. When a rename replaces one name, libcephfs marks all of them
+ * as absent, so it must stop trusting its entries of these directories. @throws LoadNeeded.
+ */
+function directoriesOfLinks({ core }: Request, inode: Inode): Inode[] {
+  return inode.isDir || inode.data.nlink < 2 ? [] : core.cache.links(inode).flatMap(({ dir }) => core.cache.peek(dir) ?? [])
+}
 function prepareCephReply(request: Request, from: Inode, to: { parent: Inode; inode: Inode | undefined }): void {
   const { core, session } = request
   // The reply describes only the new directory, so a grant brings the times and counts of the old directory.
   const cap = from === to.parent ? undefined : from.caps.get(session.id)
   if (cap) core.caps.resend(cap)
-  // If the replaced file has other names, libcephfs takes them for absent when a safe reply follows an unsafe reply.
+  // libcephfs marks the other names of the replaced file as absent only with the safe reply, so it must not look them up before that.
   if (to.inode?.data.nlink) request.gate = core.seq
 }
 /** Returns whether both directories have the same nearest ancestor with a quota. */
