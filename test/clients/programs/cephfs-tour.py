@@ -129,6 +129,31 @@ def a_writer_continues_after_another_client_changes_the_mode(a, b):
 
 
 @scenario
+def a_writer_beside_a_reader_sees_its_own_writes(a, b):
+    put(a, "f", b"old")
+    a.sync_fs()
+    reader = b.open("f", os.O_RDONLY, 0)
+    a.open("f", os.O_RDONLY, 0)
+    same(b.read(reader, 0, 10), b"old")
+    writer = b.open("f", os.O_RDWR, 0)
+    for text in [b"new", b"end"]:
+        b.write(writer, text, 0)
+        same(b.read(writer, 0, 10), text)
+
+
+@scenario
+def a_file_keeps_its_other_names_when_one_is_replaced(a, _b):
+    a.mkdir("d", 0o755)
+    for n in range(6):
+        other = ("%d" if n % 2 else "d/%d") % n
+        put(a, "f", b"linked")
+        a.link("f", other)
+        put(a, "new", b"other")
+        a.rename("new", "f")
+        same(get(a, other), b"linked")
+
+
+@scenario
 def a_removed_file_stays_readable_while_it_is_open(a, b):
     put(a, "f", b"kept")
     fd = b.open("f", os.O_RDWR, 0)

@@ -221,7 +221,7 @@ export class CephFiles {
         else void this.caps.writeBack(inode)
       } else {
         this.rados.context.count('uncachedWrites')
-        inode.data = undefined
+        // As in libcephfs, such a write does not update the cache.
         await (await this.caps.dataOf(inode)).withSnapContext(context).operate(firstObject(inode.ino), (op) => op.write(data, offset))
       }
       inode.size = Math.max(inode.size, offset + data.length)

@@ -18,6 +18,12 @@ export const cephFilesMutants: readonly Mutant[] = [
     '',
     { file: `${CLIENTS}/cap-rules.ts`, find: 'isCeph ? CACHING : FILE', put: 'isCeph ? Cap.fileExcl | Cap.fileBuffer : FILE' },
   ),
+  mutant(
+    'CephFS: a writer without a buffer keeps its own cache',
+    `${CLIENTS}/cap-rules.ts`,
+    '!isCeph || (grant | pending) & Cap.fileBuffer',
+    'true',
+  ),
   mutant('CephFS: caps are granted before all clients have reconnected', `${CLIENTS}/caps.ts`, ' || (demand.grant !== 0 && !isActive)', ''),
   mutant('CephFS: any answer ends a revoke', `${CLIENTS}/caps.ts`, 'if (!cap.isCeph) cap.issued = cap.pending', 'cap.issued = cap.pending'),
   mutant(

@@ -283,6 +283,19 @@ test('a subvolume has snapshots only at its top, and no link or rename crosses i
   await run(fs.mkdir('/volume/.snap/s'))
 })
 
+test('a client that has cached a file loses its cache before it writes beside a reader', async () => {
+  await run(fs.writeFile('/cached', 'old'))
+  const [writer, reader] = [(await mount()).files, (await mount()).files]
+  const [own, other] = [
+    (await run(writer.lookup(ROOT, 'cached'))) as CachedInode,
+    (await run(reader.lookup(ROOT, 'cached'))) as CachedInode,
+  ]
+  await run(writer.open(own, false).then(() => reader.open(other, false)))
+  expect(String(await run(writer.read(own)))).toBe('old')
+  await run(writer.open(own, true).then(() => writer.write(own, 0, Buffer.from('new'))))
+  expect(String(await run(writer.read(own)))).toBe('new')
+})
+
 test('a client keeps a directory to itself until another client looks a name up twice', async () => {
   const [{ files }, { ask }] = [await mount(), await mount()]
   await run(fs.mkdir('/busy'))

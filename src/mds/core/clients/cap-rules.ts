@@ -76,6 +76,15 @@ export function deniedBy(grant: number, isCeph: boolean): number {
   return auth | (grant & WRITE ? ANY_FILE : WRITE | Cap.fileLazy)
 }
 
+/**
+ * Returns the bits that one of Ceph's clients must itself release before it receives `grant`. Without `Fb`, libcephfs writes past its own
+ * cache, so it must not hold `Fw` and `Fc` together.
+ */
+export function replacedBy(grant: number, { isCeph, pending }: HeldCap): number {
+  if (!isCeph || (grant | pending) & Cap.fileBuffer) return 0
+  return grant & Cap.fileWr ? CACHING : grant & Cap.fileCache ? WRITE : 0
+}
+
 /** Returns whether any client may be writing to the inode. */
 export function hasWriter(inode: Inode): boolean {
   for (const cap of inode.caps.values()) if (cap.issued & (WRITE | Cap.fileLazy)) return true

@@ -14,6 +14,7 @@ import {
   isContested,
   possibleBits,
   READ,
+  replacedBy,
   SHARED,
   WRITE,
   withStrongerBits,
@@ -135,9 +136,9 @@ export class Caps {
     if (!cap.inode.isFile) return Cap.fileShared | (mayExclude ? Cap.fileExcl : 0)
     const due = dueBits(cap)
     // With the read bits, the client can open the file without another request.
-    if (due === 0) return isContested(cap) || READ & ~grantable ? 0 : READ
-    if (due & ~grantable) return 0
-    return due === FILE && mayExclude ? FILE | EXCLUSIVE : due
+    const bits = due === 0 && !isContested(cap) ? READ : due
+    if (bits & ~grantable || cap.issued & replacedBy(bits, cap)) return 0
+    return bits === FILE && mayExclude ? FILE | EXCLUSIVE : bits
   }
   /** Revokes the exclusive bits that keep this cap's client from caching an inode's attributes or names. Nothing waits for that. */
   #endExclusion(cap: HeldCap): void {
@@ -261,8 +262,10 @@ export class Caps {
         inode.demands.splice(inode.demands.indexOf(demand), 1)
         continue
       }
+      const replaced = replacedBy(demand.grant, asker)
+      if (asker.pending & replaced) this.#revoke(asker, asker.pending & replaced)
       const grantable = this.#grantable(asker, demand.ticket)
-      if ((demand.grant & ~grantable) !== 0 || asker.issued & ~asker.pending & demand.grant) continue
+      if ((demand.grant & ~grantable) !== 0 || asker.issued & ~asker.pending & (demand.grant | replaced)) continue
       inode.demands.splice(inode.demands.indexOf(demand), 1)
       this.#give(asker, demand.grant | (asker.wanted & READ && !asker.isCeph ? READ : 0))
       this.#review(inode)
