@@ -295,11 +295,12 @@ export class Caps {
       if (!cap.isCeph) cap.issued = cap.pending
       if (cap.issued === cap.pending) this.#settled(cap)
     } else {
-      const sent = this.#sent.get(cap)
-      if (!sent) return
-      const later = sent.filter((t) => t.seq > seq)
-      if (later.length === sent.length) return
-      this.#sent.set(cap, later)
+      const sent = this.#sent.get(cap) ?? []
+      const answered = sent.findLastIndex((t) => t.seq <= seq)
+      if (answered < 0) return
+      // The answered message stays in the list, because one of Ceph's clients answers it again when it has flushed.
+      sent.splice(0, answered)
+      const later = sent.slice(1)
       cap.issued &= later.reduce((bits, t) => bits | t.caps, caps | Cap.pin | cap.pending)
       if (cap.issued === cap.pending) this.#settled(cap)
     }
