@@ -27,7 +27,7 @@ export interface Settings extends SimWorldOptions {
 export async function losslessWorld({ ticketMs = Number.POSITIVE_INFINITY, options = {}, ...settings }: Settings) {
   const world = new SimWorld(settings)
   const env = world.process('mds')
-  const caps = { mds: 'allow rw' }
+  const caps = { mon: 'allow r', mds: 'allow rw' }
   const byKey = authenticateByKey({
     env,
     monSecret: utf8('monitors'),

@@ -82,7 +82,7 @@ test('a reconnection brings the current capabilities of the key', async () => {
   caps.mds = 'allow r'
   a.link.interrupt()
   await pass(100)
-  expect([mount.events, mount.session.peer.caps]).toEqual([['disconnect', 'reconnect'], { mds: 'allow r' }])
+  expect([mount.events, mount.session.peer.caps]).toEqual([['disconnect', 'reconnect'], { mon: 'allow r', mds: 'allow r' }])
 })
 
 test.each(['entity', 'global id'])('the cookies of a session are of no use under another %s', async (what) => {
