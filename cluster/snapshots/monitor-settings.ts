@@ -29,7 +29,7 @@ interface FsDump {
  * Epochs, timestamps and daemon addresses. Any key that is not listed counts as a setting, which at worst causes an unnecessary restart.
  */
 const VOLATILE_KEYS = new Set([
-  ...['epoch', 'modified', 'last_up_change', 'last_in_change', 'pool_max', 'crush_version', 'osd_xinfo', 'blocklist'],
+  ...['epoch', 'modified', 'btime', 'last_up_change', 'last_in_change', 'pool_max', 'crush_version', 'osd_xinfo', 'blocklist'],
   ...['up_from', 'up_thru', 'down_at', 'last_clean_begin', 'last_clean_end', 'nonce'],
   ...['public_addr', 'cluster_addr', 'heartbeat_back_addr', 'heartbeat_front_addr'],
   ...['standbys', 'info', 'last_failure', 'last_failure_osd_epoch', 'standby_count_wanted'],
