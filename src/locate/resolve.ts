@@ -243,7 +243,8 @@ async function resolveCephfs(
         steps.push(step('dentry', `${quoted(name)} in a snapshot: ${kind} with inode 0x${ino.toString(16)}`, { name, parent, ino, kind }))
         continue
       }
-      const { oid, key } = dentryPlace(parent, await shapeOf(parent), name)
+      const { frags, hasCephHash } = await shapeOf(parent)
+      const { oid, key } = dentryPlace(parent, frags, name, hasCephHash)
       const stored = (await absent(metadata.omapGetByKeys(oid, [key]))) ?? new Map<string, Uint8Array>()
       const where = `directory object ${oid} in ${metadata.poolName}, omap key ${quoted(key)}`
       const journaled = stored.has(key) ? '' : ' (only in the MDS journal so far)'

@@ -94,8 +94,12 @@ export function parseKey(key: string): { name: string; last: number } | undefine
   return /^[0-9a-f]{13}$/.test(tail) ? { name: key.slice(0, at), last: Number.parseInt(tail, 16) } : undefined
 }
 
-/** Returns the object and omap key of a directory entry. */
-export const dentryPlace = (ino: number, dir: DirectoryShape, name: string): { oid: string; key: string } => ({
-  oid: fragOid(ino, leafOfName(dir, name)),
+/**
+ * Returns the object and omap key of a directory entry.
+ * @param leaves the directory's `frags`, as `dump inode` prints them.
+ * @param hasCephHash the directory's `hasCephHash`, which `dump inode` also prints.
+ */
+export const dentryPlace = (ino: number, leaves: readonly number[], name: string, hasCephHash = false): { oid: string; key: string } => ({
+  oid: fragOid(ino, leafOfName({ frags: sortFrags(leaves), hasCephHash }, name)),
   key: headKey(name),
 })

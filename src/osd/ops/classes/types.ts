@@ -41,6 +41,14 @@ export interface ClassOpContext {
 }
 export type Perform = (op: pb.Op.$Properties, data: Uint8Array) => StepResult | Promise<StepResult>
 
+/** A watcher of the object on which a class method runs. */
+export interface ClassWatcher extends Omit<WatchRecord, 'cookie'> {
+  /** The cookie, which is rounded above 2^53. */
+  readonly cookie: number
+  /** All 64 bits of the cookie, in decimal. */
+  readonly exactCookie: string
+}
+
 /** The object on which a class method runs (Ceph's cls_cxx_* functions). Reads see the operation's earlier changes. */
 export class ClassObject {
   readonly #run: ClassOpContext
@@ -85,8 +93,8 @@ export class ClassObject {
   get size(): number {
     return this.#run.size
   }
-  get watchers(): readonly WatchRecord[] {
-    return this.#run.watched?.watchers ?? []
+  get watchers(): readonly ClassWatcher[] {
+    return (this.#run.watched?.watchers ?? []).map((record) => ({ ...record, cookie: Number(record.cookie), exactCookie: record.cookie }))
   }
   /** The highest snapshot sequence number of any write to the object. Undefined if neither the object nor a clone of it exists. */
   get snapSeq(): number | undefined {
