@@ -54,7 +54,13 @@ def typed():
 
     samples = {'CephPgid': '1.0', 'CephIPAddr': '127.0.0.1:3300', 'CephUUID': admin.get_fsid()}
     for tag, sig in sigs.items():
-        needed = [samples.get(arg['type'], '1') for arg in sig[len(prefixes[tag]):] if 'req' not in arg]
+        needed, by_name = [], False
+        for arg in sig[len(prefixes[tag]):]:
+            # A required argument that follows an optional argument is given by name.
+            by_name = by_name or 'req' in arg
+            if 'req' not in arg:
+                value = samples.get(arg['type'], arg.get('strings', '1').split('|')[0])
+                needed += ['--' + arg['name'], value] if by_name else [value]
         assert parse(prefixes[tag] + needed)['prefix'] == ' '.join(prefixes[tag]), sig
     for line, expected in [
         ('osd erasure-code-profile set two k=2 m=1 crush-failure-domain=osd --force', ''),
