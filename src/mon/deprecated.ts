@@ -9,6 +9,6 @@ const SUPPORTED_NOW = [
 
 /** @deprecated Use `unsupportedCommandHints`. */
 export const instead: Readonly<Record<string, string>> = {
-  ...Object.fromEntries(SUPPORTED_NOW.map((prefix) => [prefix, `see 'sepiola ${prefix} --help'`])),
+  ...Object.fromEntries(SUPPORTED_NOW.map((prefix) => [prefix, 'this command is now supported'])),
   ...unsupportedCommandHints,
 }

@@ -42,7 +42,11 @@ export interface ClassOpContext {
 export type Perform = (op: pb.Op.$Properties, data: Uint8Array) => StepResult | Promise<StepResult>
 
 /** A watcher of the object on which a class method runs. */
-export interface ClassWatcher extends Omit<WatchRecord, 'cookie'> {
+export interface ClassWatcher {
+  readonly client: string
+  readonly nonce: number
+  readonly addr: string
+  readonly timeoutMs: number
   /** The cookie, which is rounded above 2^53. */
   readonly cookie: number
   /** All 64 bits of the cookie, in decimal. */
