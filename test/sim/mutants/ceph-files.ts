@@ -68,7 +68,7 @@ export const cephFilesMutants: readonly Mutant[] = [
     'this.#core.monoMs < session.cachesValidUntil',
     'false',
   ),
-  where({ tests: 'test/unit/mds/ceph-clients.test.ts' })(
+  where({ tests: 'test/unit/mds/ceph-clients/access.test.ts' })(
     "CephFS: another client's own change of a mode is not waited for",
     'src/mds/core/ops/request.ts',
     'this.demand([[inode, EXCLUSIVE]])',
