@@ -4,6 +4,7 @@ import { errno, utf8 } from '../../../../src/base/mod.ts'
 import { decode } from '../../../../src/ceph/encoding/mod.ts'
 import { notifyReplies, StepCode, WATCH_EVENT, WatchEventKind, WatchStep, watchEvent, watcherList } from '../../../../src/ceph/mod.ts'
 import { cookieText } from '../../../../src/librados/objecter/cookies.ts'
+import { ClassObject, type ClassOpContext } from '../../../../src/osd/ops/classes/types.ts'
 import { cleanCluster } from '../harness.ts'
 import { HandClient, remove, step, write } from './client.ts'
 
@@ -64,6 +65,12 @@ test('librados reports a cookie as a number, and in decimal too if the number is
   expect(watchers.map(({ exactCookie }) => exactCookie)).toEqual([undefined, undefined, undefined, ...DECIMALS.slice(3)])
   const { timeouts } = await cluster.world.run(io.notify('a', utf8('hi'), { timeoutMs: 500 }))
   expect(timeouts.map(cookieText).reverse()).toEqual(DECIMALS)
+})
+
+test('an object class receives a cookie as a number and in decimal', () => {
+  const watchers = DECIMALS.map((cookie) => ({ client: 'client.a', nonce: 1, addr: '', timeoutMs: 30_000, cookie }))
+  const object = new ClassObject({ watched: { watchers } } as unknown as ClassOpContext, () => undefined, false)
+  expect(object.watchers.map(({ cookie, exactCookie }) => [cookie, exactCookie])).toEqual(COOKIES.map((n) => [Number(n), String(n)]))
 })
 
 test('the stored cookies are exact after a restart of every OSD', async () => {
