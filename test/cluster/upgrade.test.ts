@@ -137,7 +137,10 @@ describe.skipIf(previous.whyNot)('a cluster of the previous release', () => {
     outputOf(await on('c', 'new', 'cluster', 'start', 'mon.c-a'))
     await expect.poll(() => readiness('c')).toBe(200)
     await down('b')
-    expect((await admin('upgrade', 'finalize')).stderr).toMatch(/older release: osd\.1 on b\..*not running.*mon\.b/)
+    // Until the other monitors notice that the machine's daemons have stopped, the refusal names them as daemons of the older release.
+    const refusal = async (): Promise<string> => (await admin('upgrade', 'finalize')).stderr
+    expect(await refusal()).toMatch(/EBUSY.*older release: .*osd\.1 on b/)
+    await expect.poll(refusal, { interval: 500 }).toMatch(/older release: osd\.1 on b\..*not running.*mon\.b/)
     await up('b', 'new')
     await expect.poll(survey).toMatchObject({ format: 2, mixed: false, blocked_by: [] })
   })
