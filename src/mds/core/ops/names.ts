@@ -29,6 +29,7 @@ const putLinks = (txn: Txn, inode: Inode): void => {
   txn.put(TABLES.links, key, links && links.length > 1 ? seal(pb.MdsLinks, { links: [...links] }) : undefined)
 }
 
+const hasSeveralNames = (inode: Inode): boolean => !inode.isDir && inode.data.nlink > 1
 const isOpen = (inode: Inode): boolean => inode.data.maxSize > 0 || inode.wanted !== 0
 
 /** Records a moved inode in the open file table, because clients that hold it would reclaim it by its old name. */
@@ -261,7 +262,7 @@ export function rename(request: Request): void {
  * as absent, so it must stop trusting its entries of these directories. @throws LoadNeeded.
  */
 function directoriesOfLinks({ core }: Request, inode: Inode): Inode[] {
-  return inode.isDir || inode.data.nlink < 2 ? [] : core.cache.links(inode).flatMap(({ dir }) => core.cache.peek(dir) ?? [])
+  return hasSeveralNames(inode) ? core.cache.links(inode).flatMap(({ dir }) => core.cache.peek(dir) ?? []) : []
 }
 function prepareCephReply(request: Request, from: Inode, to: { parent: Inode; inode: Inode | undefined }): void {
   const { core, session } = request
@@ -290,7 +291,7 @@ function prepareMove(request: Request, step: Step): (txn: Txn) => (to: Dentry) =
   const inode = step.inode as Inode
   const dir = dentry.frag.dir
   const isPrimary = dentry.inode === inode
-  const links = inode.data.nlink > 1 && !inode.isDir ? core.cache.links(inode) : undefined
+  const links = hasSeveralNames(inode) ? core.cache.links(inode) : undefined
   if (inode.isDir) loadHeader(request, inode)
   if (inode.isDir) core.fragments.waitUnlessStable(inode)
   return (txn) => {
