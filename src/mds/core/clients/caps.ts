@@ -129,7 +129,7 @@ export class Caps {
     this.#give(cap, (SHARED | desired) & grantable)
     cap.issueSeq = cap.seq
     if (wanted !== 0) cap.wantedSeq = cap.seq
-    if (inode.caps.size > 1 && claim !== 'defer') this.#endExclusion(cap)
+    if (inode.caps.size > 1 && claim !== 'defer') this.endExclusion(inode, session.id)
     return cap
   }
   #cephBits(cap: HeldCap, grantable: number, mayExclude: boolean): number {
@@ -140,10 +140,10 @@ export class Caps {
     if (bits & ~grantable || cap.issued & replacedBy(bits, cap)) return 0
     return bits === FILE && mayExclude ? FILE | EXCLUSIVE : bits
   }
-  /** Revokes the exclusive bits that keep this cap's client from caching an inode's attributes or names. Nothing waits for that. */
-  #endExclusion(cap: HeldCap): void {
-    const bits = cap.inode.isFile ? EXCLUSIVE : Cap.fileExcl
-    for (const other of cap.inode.caps.values()) if (other !== cap && other.pending & bits) this.#revoke(other, other.pending & bits)
+  /** Revokes the exclusive bits that keep a client from caching an inode's attributes or names. Nothing waits for that. */
+  endExclusion(inode: Inode, client: number): void {
+    const bits = inode.isFile ? EXCLUSIVE : Cap.fileExcl
+    for (const other of inode.caps.values()) if (other.client !== client && other.pending & bits) this.#revoke(other, other.pending & bits)
   }
   /** Returns the file caps to issue. A writer receives either all write caps or none. */
   #fileBits(inode: Inode, wanted: number, grantable: number): number {

@@ -113,6 +113,8 @@ export class Frag {
   hashOrder: HashOrder | undefined
   /** The dirfrag is being split or merged, and must not be used. */
   frozen = false
+  /** The number of requests that have waited for another client's exclusive bits on a file in this dirfrag. */
+  exclusiveWaits = 0
 
   /** Initialises a new, empty dirfrag. */
   makeEmpty(): void {

@@ -58,6 +58,12 @@ const CHANGES_NAMES: ReadonlySet<number> = new Set([
 ])
 export const changesNames = (op: number): boolean => CHANGES_NAMES.has(op)
 
+function targetClaim({ op, wanted }: RepliedRequest['msg'], subject: Inode | SnapshotVersion): Claim {
+  if (wanted & WRITE || op === MdsOp.mkdir) return 'exclude'
+  // The client may only be passing through the directory. If it needs the directory's times, its lookup has already revoked `Fx`.
+  return op === MdsOp.lookup && subject instanceof Inode && subject.isDir ? 'defer' : 'share'
+}
+
 export class CephReplyBuilder {
   readonly #core: CephReplyHost
   readonly #request: RepliedRequest
@@ -79,8 +85,7 @@ export class CephReplyBuilder {
     // A client with many caps receives a listing's attributes without further caps.
     const listsCaps = session.caps.size < this.#core.options.capsPerClientMax / 2
     this.#index([subject, ...(entries ?? []).map(({ inode }) => inode.subject)])
-    const opensToWrite = (msg.wanted & WRITE) !== 0 || msg.op === MdsOp.mkdir
-    const inode = subject && this.#view(subject, true, opensToWrite ? 'exclude' : 'share')
+    const inode = subject && this.#view(subject, true, targetClaim(msg, subject))
     const dirClaim = changesNames(msg.op) ? 'exclude' : reply.isFirstLookup ? 'defer' : 'share'
     const isNamed = msg.ceph?.wantsDentry && name !== undefined && dir?.subject && this.#isReadable(dir.subject)
     const dentry = isNamed && dir.subject ? { dir: this.#view(dir.subject, true, dirClaim), name } : undefined

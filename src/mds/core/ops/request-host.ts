@@ -82,7 +82,7 @@ export interface ReplyHost extends PartHost {
   /** Runs a function with `now()` fixed at `stamp`. */
   at(stamp: Time, run: () => void): void
   readonly cache: Pick<Cache, 'byIno' | 'lookup'>
-  readonly caps: Pick<Caps, 'ask' | 'demand' | 'issue' | 'release'>
+  readonly caps: Pick<Caps, 'ask' | 'demand' | 'endExclusion' | 'issue' | 'release'>
   readonly full: boolean
   /** Rejects the MDS's internal directories, which clients must not access. @throws MdsError ESTALE. */
   checkNotInternal(inode: Inode): void

@@ -4,6 +4,7 @@ import { MdsOp, type pb } from '../../../../proto/mod.ts'
 import { isName, isNameLonger, MdsMay, type MdsNewOwner, negativeErrno } from '../../../base/mod.ts'
 import { isAllowed } from '../clients/access.ts'
 import { EXCLUSIVE, WRITE } from '../clients/cap-rules.ts'
+import { revokeAhead } from '../clients/revoke-ahead.ts'
 import type { PendingRequest, Session } from '../clients/session.ts'
 import { dataStat, minimalStat } from '../clients/stat.ts'
 import { type InodeData, S_IFDIR, S_IFMT, timeFrom } from '../format/records.ts'
@@ -213,7 +214,10 @@ export class Request implements Task, PendingRequest {
   }
   /** Like `see`, for an inode whose attributes the operation reads. Another client may have changed them by itself. @throws WaitNeeded. */
   use(inode: Inode): Inode {
-    if (inode.isFile && inode.caps.size > 0) this.demand([[inode, EXCLUSIVE]])
+    if (inode.isFile && inode.caps.size > 0) {
+      if (!this.isReplay) revokeAhead(this.#core.caps, inode, this.session.id)
+      this.demand([[inode, EXCLUSIVE]])
+    }
     return this.see(inode)
   }
   /** Names that are not UTF-8 need format 3, because the previous release cannot find them. @throws MdsError EILSEQ. */

@@ -2,6 +2,7 @@
 import { beforeAll, describe, expect, test } from 'vitest'
 import { CapBit, RequestCode as Op, SetattrBit } from '../../../../src/ceph/mod.ts'
 import { FileSystem, tellMds } from '../../../../src/cephfs/mod.ts'
+import { BATCH_FILES_MAX, WAITS_PER_BATCH } from '../../../../src/mds/core/clients/revoke-ahead.ts'
 import type { CachedInode } from '../../../sim/cephfs-client/inode.ts'
 import { fs, inoOf, mount, pass, ROOT, run, simulated, startCluster, stateOf } from './fixture.ts'
 
@@ -33,9 +34,40 @@ test('a client keeps a directory to itself until another client looks a name up 
       caches: !!((dentry?.dir.cap.caps ?? 0) & CapBit.fileShared),
     }
   }
+  await ask(Op.lookup, ROOT, 'busy', { getattr: { mask: CapBit.authShared } })
   for (const name of ['first', 'second']) expect(await lookUp(name)).toEqual({ excludes: true, caches: false })
   expect(await lookUp('first')).toEqual({ excludes: false, caches: false })
   expect(await lookUp('first')).toEqual({ excludes: false, caches: true })
+})
+
+test('a lookup that asks for the times of a directory ends its exclusion', async () => {
+  const [{ files }, { ask }] = [await mount(), await mount()]
+  await run(fs.mkdir('/timed'))
+  const dir = await inoOf('/timed')
+  await run(files.create(dir, 'first').then(() => files.create(dir, 'second')))
+  const lookUp = async (mask: number) =>
+    ((await ask(Op.lookup, ROOT, 'timed', { getattr: { mask } })).inode?.cap.caps ?? 0) & CapBit.fileShared
+  expect([await lookUp(CapBit.authShared), await lookUp(CapBit.fileShared)]).toEqual([0, CapBit.fileShared])
+})
+
+test("a client that examines another client's new files has them revoked in batches, and sees their unflushed modes", async () => {
+  const [{ files }, { ask }] = [await mount(), await mount()]
+  await run(fs.mkdir('/built'))
+  const dir = await inoOf('/built')
+  const created: CachedInode[] = []
+  for (let i = 0; i < WAITS_PER_BATCH + BATCH_FILES_MAX + 10; i++) {
+    const file = await run(files.create(dir, `f${i}`))
+    await run(files.chmod(file, i))
+    created.push(file)
+  }
+  const holding = (bit: number): number => created.filter(({ issued }) => issued & bit).length
+  const modeOf = async (i: number): Promise<number> => ((await ask(Op.lookup, dir, `f${i}`)).inode?.mode ?? 0) & 0o777
+  for (let i = 0; i < WAITS_PER_BATCH - 1; i++) expect(await modeOf(i)).toBe(i)
+  expect(holding(CapBit.authExcl)).toBe(BATCH_FILES_MAX + 11)
+  await modeOf(WAITS_PER_BATCH - 1)
+  await pass(200)
+  expect([holding(CapBit.authExcl), holding(CapBit.fileBuffer)]).toEqual([11, created.length])
+  for (const i of created.keys()) expect(await modeOf(i)).toBe(i)
 })
 
 test('a truncation sets the mtime even if the size stays the same', async () => {
