@@ -38,6 +38,8 @@ export default defineConfig({
     maxWorkers: isLong ? 4 : 3,
     // The default of one second is too short for a busy machine.
     expect: { poll: { timeout: 45_000 } },
+    // The summary prints only a failure's message, in which Chai would cut every value after 40 characters.
+    chaiConfig: { truncateThreshold: 400 },
     pool: 'forks',
     experimental: { viteModuleRunner: false, nodeLoader: false },
     sequence: {

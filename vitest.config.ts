@@ -14,6 +14,8 @@ export default defineConfig({
     maxWorkers: 3,
     // The default of one second is too short for a busy machine.
     expect: { poll: { timeout: 45_000 } },
+    // The summary prints only a failure's message, in which Chai would cut every value after 40 characters.
+    chaiConfig: { truncateThreshold: 400 },
     pool: 'forks',
     isolate: false,
     // Node loads the sources directly. Under Vite's module runner, every use of an import would call a getter.

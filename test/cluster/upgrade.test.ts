@@ -136,6 +136,8 @@ describe.skipIf(previous.whyNot)('a cluster of the previous release', () => {
     await expect.poll(() => readiness('c')).toBe(503)
     outputOf(await on('c', 'new', 'cluster', 'start', 'mon.c-a'))
     await expect.poll(() => readiness('c')).toBe(200)
+    load.restarting = MACHINES.indexOf('b')
+    outputOf(await on('b', 'old', 'cluster', 'kill', 'mon.b-a'))
     await down('b')
     // Until the other monitors notice that the machine's daemons have stopped, the refusal names them as daemons of the older release.
     const refusal = async (): Promise<string> => (await admin('upgrade', 'finalize')).stderr

@@ -57,7 +57,8 @@ export class Upgrades {
     if (!map) throw new SepiolaError('EAGAIN', 'the monitors have not created the first OSD map yet; try again')
     const sightings = [...this.#monitors(context), ...this.#osds(map, context), ...this.#servers()]
     const current = sightings.map((sighting) => {
-      const format = this.sessionFormat(sighting.name)
+      // The session of a killed monitor stays open for a reconnection, so a session alone does not show that a daemon is running.
+      const format = sighting.metadata && this.sessionFormat(sighting.name)
       return format === undefined ? sighting : { ...sighting, metadata: { ...sighting.metadata, sepiola_format: format } }
     })
     return surveyOf(map.format, current)
