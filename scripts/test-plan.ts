@@ -78,12 +78,17 @@ const LONG_IN_PROCESS_TESTS: readonly string[] = [
 const RELEASE_TESTS: readonly string[] = [
   'test/browser/lab.test.ts',
   'test/clients/ceph-test.test.ts',
+  'test/clients/examples-other-languages.test.ts',
   'test/clients/image-mc.test.ts',
   'test/clients/mc.test.ts',
   'test/clients/migrate.test.ts',
   'test/clients/nbd-guest.test.ts',
+  'test/clients/s3-access.test.ts',
+  'test/cluster/environments.test.ts',
   'test/cluster/grow.test.ts',
   'test/cluster/image.test.ts',
+  'test/cluster/large-omap.test.ts',
+  'test/cluster/streams.test.ts',
   'test/cluster/sync-under-kills.test.ts',
   'test/sim/regressions.test.ts',
 ]

@@ -32,7 +32,7 @@ function passes({ code, stdout, stderr }: RunResult): void {
 function client(name: string, { skip }: TestContext): string {
   const folder = join(root, '.tmp', 'clients', name, 'node_modules', name)
   if (existsSync(folder)) return folder
-  process.stderr.write(`a test is skipped: .ci/install-clients fetches ${name}\n`)
+  process.stderr.write(`a test is skipped: .ci/install-clients --release fetches ${name}\n`)
   return skip(`it needs ${name}`)
 }
 

@@ -7,7 +7,7 @@ import { createNodeEnv } from '../../src/env/node/mod.ts'
 import { SimRandom } from '../../src/env/sim/mod.ts'
 import { Rados } from '../../src/librados/mod.ts'
 import { openBlockStore } from '../../src/store/mod.ts'
-import { isLong, isRelease } from '../support/length.ts'
+import { isLong } from '../support/length.ts'
 import { UpCluster } from '../support/program.ts'
 
 const MIB = 1 << 20
@@ -15,7 +15,7 @@ const SIZES = [4 * MIB, 4 * MIB, 4 * MIB + 1, MIB - 1, MIB / 2, 9 * MIB, 70_000,
 const LANES = 12
 const NAMES_EACH = 5
 const WRITES_BETWEEN_KILLS = 120
-const KILLS = [['osd.1'], ['osd.0', 'osd.1', 'osd.2'], ...(isRelease ? [['osd.2']] : [])]
+const KILLS = [['osd.1'], ['osd.0', 'osd.1', 'osd.2'], ['osd.2']]
 
 const noise = randomBytes(16 * MIB)
 const digest = (bytes: Uint8Array): string => createHash('sha256').update(bytes).digest('hex')
