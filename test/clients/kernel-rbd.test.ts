@@ -145,6 +145,26 @@ describe.skipIf(!parts || (await lacksLibrbd()))("the kernel's RBD driver", () =
     expect(objects.map((name) => name.at(-1)).sort()).toEqual(['0', '2', '3'])
   })
 
+  test('keeps writing and watching while the PGs of its pool merge', async () => {
+    await cluster.ok('osd', 'pool', 'create', 'shrinks', '16')
+    await cluster.ok('rbd', 'create', 'shrinks/disk', '--size', '16M', '--object-size', '1M')
+    // With a single primary, no change of OSD makes the kernel recompute its targets.
+    const setAffinity = (value: string) => Promise.all(['1', '2'].map((osd) => cluster.ok('osd', 'primary-affinity', osd, value)))
+    await setAffinity('0')
+    const device = await rbdMap('shrinks/disk')
+    const writing = guest.ok(`until [ -e /tmp/merged ]; do
+      for n in $(seq 15); do dd if=/dev/urandom of=${device} bs=4k seek=$((n * 256)) count=1 oflag=direct status=none & done; wait; done`)
+    await cluster.ok('osd', 'pool', 'set', 'shrinks', 'pg_num', '1')
+    await expect.poll(() => cluster.ok('osd', 'pool', 'get', 'shrinks', 'pg_num'), { timeout: 120_000 }).toBe('pg_num: 1\n')
+    await guest.ok('touch /tmp/merged')
+    await writing
+    const written = await writeTo(device)
+    // The snapshot needs the lock, which the kernel releases only if its watch works.
+    await cluster.ok('rbd', 'snap', 'create', 'shrinks/disk@merged')
+    expect([await readFrom(device), await blocklist()]).toEqual([written, []])
+    await setAffinity('1')
+  })
+
   test('breaks the lock of a dead client, and cannot write once it is blocklisted itself', async () => {
     await create('fenced')
     // A lock whose owner does not watch the header is what a dead client leaves after its watch has expired.

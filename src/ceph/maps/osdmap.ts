@@ -31,7 +31,7 @@ const byName = <V>(entries: Iterable<[string, V]>): [string, V][] => [...entries
 const poolsOf = (map: OSDMap): Pool[] => [...map.pools.values()].sort((a, b) => a.id - b.id)
 const addrsOf = (at: MapAddr | undefined): EntityAddr[] => (at ? [canonical(addr, { ...at, kind: AddrKind.v2 })] : [])
 
-function cephPool(pool: Pool): Input<typeof poolTable> {
+function cephPool(pool: Pool, epoch: number): Input<typeof poolTable> {
   return {
     type: pool.type,
     size: pool.size,
@@ -46,6 +46,9 @@ function cephPool(pool: Pool): Input<typeof poolTable> {
     created: timeOf(pool.createdMs),
     lastChange: pool.lastChange,
     resendEpoch: pool.pgNumEpoch,
+    // Linux leaves a merged PG only at a map in which this field is the map's own epoch. It can skip the map of the merge, so every later
+    // map says so too.
+    resendEpochBeforeNautilus: pool.merges.length > 0 ? epoch : pool.pgNumEpoch,
     snapSeq: pool.snapSeq,
     snaps: pool.poolSnaps.map(({ id, name, stampMs }) => [id, { id, name, stamp: timeOf(stampMs) }]),
     quotaMaxBytes: pool.quotaMaxBytes,
@@ -75,7 +78,7 @@ function forClients(map: OSDMap, osds: Osds): Input<typeof clientPart> {
     epoch: map.epoch,
     created: timeOf(map.createdMs),
     modified: timeOf(map.modifiedMs),
-    pools: pools.map((pool) => [pool.id, cephPool(pool)]),
+    pools: pools.map((pool) => [pool.id, cephPool(pool, map.epoch)]),
     poolNames: pools.map(({ id, name }) => [id, name]),
     poolMax: map.poolMax,
     flags: map.flags | ALWAYS,

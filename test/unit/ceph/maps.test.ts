@@ -99,6 +99,15 @@ describe("an OSDMap in Ceph's form", () => {
     }
   })
 
+  test('makes Linux recompute its targets in every epoch after a merge, because it can skip the epoch of the merge', () => {
+    const fields = { ...maps[0]!.toPb(), epoch: 70 }
+    const forcedAt = (merges: { source: number; target: number }[]): number | undefined => {
+      const map = OSDMap.fromPb({ ...fields, pools: [{ ...fields.pools![0], pgNumEpoch: 60, merges }] })
+      return decode(osdMapTable, cephOsdMap(map)).forClients.pools[0]?.[1].resendEpochBeforeNautilus
+    }
+    expect([forcedAt([]), forcedAt([{ source: 1, target: 0 }])]).toEqual([60, 70])
+  })
+
   test('is not handed out where it would be read as another, nor read where it is damaged', () => {
     const fields = maps[0]!.toPb()
     const pools = [{ ...fields.pools![0], minSize: 300 }]
