@@ -131,8 +131,9 @@ async function diffSet(comparison: Comparison, set: number): Promise<DiffExtent[
     objects.map(async (objectNo) => {
       const used = objectBytes(layout, objectNo, size)
       const extents = await diffObject(comparison, objectNo, used)
-      const zero = extents.length > 0 && extents.every((e) => !e.exists) && extents.reduce((sum, e) => sum + e.to - e.from, 0) >= used
-      const whole = comparison.wholeObject && extents.length > 0 ? [{ from: 0, to: used, exists: !zero }] : extents
+      // Only the end of an object can be reported as zeros, so an object whose first byte is reported so holds no data.
+      const exists = !extents.some((extent) => extent.from === 0 && !extent.exists)
+      const whole = comparison.wholeObject && extents.length > 0 ? [{ from: 0, to: used, exists }] : extents
       return whole.flatMap(({ from, to, exists }) =>
         objectToFile(layout, objectNo, from, Math.min(to, used) - from).map(({ offset, length }) => ({ offset, length, exists })),
       )

@@ -148,3 +148,18 @@ test('flattening a clone changes nothing that a diff would tell', async () => {
   await clone.close()
   await parent.close()
 })
+
+test('a diff of whole objects reports a removed object as zeros, even if it was only partly filled', async () => {
+  const { io } = await pool()
+  await RBD.create(io, 'disk', 2 * 65_536, { order: 16, features: ['layering', 'exclusive-lock', 'object-map', 'fast-diff'] })
+  await using image = await Image.open(io, 'disk')
+  await image.write(0, bytes(100, 1))
+  await image.write(65_536, bytes(65_536, 2))
+  await image.createSnapshot('before')
+  await image.discard(0, 65_536)
+  await image.discard(65_536 + 32_768, 32_768)
+  expect(await Array.fromAsync(image.diffIterate({ fromSnapshot: 'before', wholeObject: true }))).toEqual([
+    { offset: 0, length: 65_536, exists: false },
+    { offset: 65_536, length: 65_536, exists: true },
+  ])
+})
