@@ -8,6 +8,9 @@ import type { CommandReply } from './api.ts'
 const REQUEST_STALL_MS = 10_000
 /** The delay before resending a request that a monitor cannot handle yet. */
 const EAGAIN_RETRY_MS = 200
+const NO_REPLY = 'timed out waiting for a reply from the monitors'
+/** A monitor has the command, which may be waiting for another daemon, as a subvolume command waits for the MDS. */
+const STILL_RUNNING = "the command may still complete, and 'sepiola health detail' may show what delays it"
 
 interface MonRequest {
   readonly type: 'MonCommand' | 'MonGetVersion'
@@ -98,7 +101,8 @@ export class MonRequests {
         reject(error)
       }
       const timeoutMs = options.timeoutMs ?? this.#timeoutMs()
-      const release = watchDeadline(this.#env, options.signal, timeoutMs, () => 'timed out waiting for a reply from the monitors', fail)
+      const lateness = (): string => (type === 'MonCommand' && this.#session() ? `${NO_REPLY}; ${STILL_RUNNING}` : NO_REPLY)
+      const release = watchDeadline(this.#env, options.signal, timeoutMs, lateness, fail)
       const request: MonRequest = {
         type,
         body,

@@ -162,6 +162,15 @@ describe('MonClient', () => {
     await expect(left).rejects.toMatchObject({ code: 'ESHUTDOWN' })
   })
 
+  it('says that a command may still complete if a monitor has it', async () => {
+    const { env } = wiredEnv()
+    const { mons, hosts } = await monitors(env, ['a'])
+    for (const mon of mons) mon.reply = () => undefined
+    const c = client(env, hosts)
+    await c.start()
+    await expect(c.command({ prefix: 'status' }, undefined, { timeoutMs: 10 })).rejects.toThrow('the command may still complete')
+  })
+
   it('waits for a quorum, and for monitors that are not up yet', async () => {
     const { env } = wiredEnv()
     const { mons, hosts } = await monitors(env, ['a', 'b'])
