@@ -21,6 +21,8 @@ const MORTAL_MS_MAX = 3000
 const MORTAL_PAUSE_MS_MAX = 60
 /** A write at the first offset makes the writer request a larger maximum size. The second offset is within that size. */
 const FAR_OFFSETS = [40 << 20, 100 << 20]
+/** The end of the name of the object at the first offset. */
+const FIRST_FAR_OBJECT = '.0000000a'
 const SUCCESSION_MS_MAX = 400
 /** In some runs the first metadata server survives until it has written back its journal. */
 const FIRST_LIFE_MS = 12_000
@@ -91,10 +93,12 @@ export async function runFileSystemSeed(
     for (const name of await first.readdir('/')) await first.rm(`/${name}`, { recursive: true })
     verified = true
     const io = await (connections.get('client.fs0') as Rados).openPool(DATA_POOL)
-    for (let left = 1; left > 0; ) {
-      left = 0
-      for await (const _ of io.list()) left++
-      if (left > 0) await world.sleep(500)
+    for (;;) {
+      const left: string[] = []
+      for await (const { oid } of io.list()) left.push(oid)
+      // A documented limit: the MDS cannot find the data of a lost file whose first object was never written.
+      if (left.length <= unsyncedFar.size && left.every((oid) => oid.endsWith(FIRST_FAR_OBJECT))) break
+      await world.sleep(500)
     }
     purged = true
   }
@@ -102,11 +106,14 @@ export async function runFileSystemSeed(
   /** The files synced by clients that die in the middle of their work, sometimes together with the metadata server. They must survive. */
   const synced = new Map<string, Buffer>()
   const syncedSizes = new Map<string, number>()
+  const unsyncedFar = new Set<string>()
   const writeFar = async (fs: FileSystem, path: string): Promise<void> => {
     const handle = await fs.open(path, 'w')
+    unsyncedFar.add(path)
     for (const offset of FAR_OFFSETS) {
       await handle.write('x', offset)
       await handle.sync()
+      unsyncedFar.delete(path)
       syncedSizes.set(path, offset + 1)
     }
     // The file stays open, so that the client dies without reporting its size.
