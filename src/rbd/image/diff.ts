@@ -131,7 +131,7 @@ async function diffSet(comparison: Comparison, set: number): Promise<DiffExtent[
     objects.map(async (objectNo) => {
       const used = objectBytes(layout, objectNo, size)
       const extents = await diffObject(comparison, objectNo, used)
-      // Only the end of an object can be reported as zeros, so an object whose first byte is reported so holds no data.
+      // A range of zeros always starts after the end of the object's data, so such a range at offset 0 means that the object has no data.
       const exists = !extents.some((extent) => extent.from === 0 && !extent.exists)
       const whole = comparison.wholeObject && extents.length > 0 ? [{ from: 0, to: used, exists }] : extents
       return whole.flatMap(({ from, to, exists }) =>
