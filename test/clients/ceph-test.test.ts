@@ -24,7 +24,7 @@ describe.skipIf(isMissing)("Ceph's tests end as their tables say", () => {
   })
 })
 
-describe.skipIf(isMissing || !isLong)('ceph_test_rados (npm run test:long)', () => {
+describe.skipIf(isMissing || !isLong)('ceph_test_rados (npm run test:release)', () => {
   test('finds no fault beside sepiola thrash', { timeout: 400_000 }, async ({ onTestFinished }) => {
     const cluster = await UpCluster.start(MODEL_CLUSTER_ARGS)
     onTestFinished(() => cluster.stop())

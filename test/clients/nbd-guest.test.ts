@@ -38,7 +38,7 @@ else
   umount $disks && echo "DONE ok"
 fi`
 
-describe.skipIf(!isLong || missing !== undefined)('a Linux guest (npm run test:long)', () => {
+describe.skipIf(!isLong || missing !== undefined)('a Linux guest (npm run test:release)', () => {
   let cluster: UpCluster
   let dir: string
   beforeAll(async () => {

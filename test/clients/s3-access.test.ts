@@ -56,7 +56,7 @@ describe.skipIf(!haveS3cmd)('s3cmd', () => {
 })
 
 // Each call takes a second. The samples of docs/s3/access-control.md and docs/s3/iam.md have it set a policy and act in a role, too.
-describe.skipIf(!haveAws || !isLong)('aws (npm run test:long)', () => {
+describe.skipIf(!haveAws || !isLong)('aws (npm run test:release)', () => {
   const aws = (args: string[], env?: NodeJS.ProcessEnv): Promise<string> =>
     tool('aws', ['--endpoint-url', cluster.s3.endpoint, ...args], env)
   const json = (value: object): string => JSON.stringify({ Version: '2012-10-17', Statement: value })

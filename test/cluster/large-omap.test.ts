@@ -10,7 +10,7 @@ const KEYS = 200_000
 const keyOf = (i: number): string => `key ${String(i).padStart(9, '0')}`
 
 test.runIf(isLong)(
-  'other objects are written while a large omap is copied, restored and removed (npm run test:long)',
+  'other objects are written while a large omap is copied, restored and removed (npm run test:release)',
   { timeout: 240_000 },
   async () => {
     await using cluster = await Cluster.start({ mons: 1, osds: 3, rgw: 0, mds: 0, mode: 'processes', store: 'block' })
