@@ -27,12 +27,16 @@ export interface StepResult {
 
 const REASON_LENGTH_MAX = 600
 
+/** Keeps both ends of a long text, because a message that quotes a program's output has the error at its end. */
+const shortened = (text: string): string =>
+  text.length > REASON_LENGTH_MAX ? `${text.slice(0, REASON_LENGTH_MAX / 2)} [...] ${text.slice(-REASON_LENGTH_MAX / 2)}` : text
+
 /** Returns a failure's message and the first frame in a test file as one indented line, so that the end of a log explains the failure. */
 function reasonOf(failure: string | undefined): string {
   if (!failure) return ''
   const [message = '', ...frames] = stripVTControlCharacters(failure).split(/\n\s+at /)
   const place = /[\w-]+\.test\.ts:\d+/.exec(frames.join('\n'))
-  return `\n  ${place ? `${place[0]}: ` : ''}${message.replace(/\s+/g, ' ').slice(0, REASON_LENGTH_MAX)}`
+  return `\n  ${place ? `${place[0]}: ` : ''}${shortened(message.replace(/\s+/g, ' '))}`
 }
 
 export function stepResult(script: string, exitedCleanly: boolean, seconds: number, report: VitestReport | undefined): StepResult {

@@ -40,3 +40,10 @@ test('the summary gives the place and the message of a failure', () => {
   const result = stepResult('test:inside', false, 1, { testResults: [{ name: resolve('a.test.ts'), status: 'failed', assertionResults }] })
   expect(summaryOf([result])).toContain('failed: a.test.ts: refills\n  a.test.ts:7: Error: expected 29 to be 36\n')
 })
+
+test('the summary keeps the end of a long message', () => {
+  const failureMessages = [`It printed: ${'progress '.repeat(500)}Error EBUSY`]
+  const assertionResults = [{ fullName: 'runs', status: 'failed', failureMessages }]
+  const { failures } = stepResult('test:inside', false, 1, { testResults: [{ name: 'a.test.ts', status: 'failed', assertionResults }] })
+  expect(failures[0]).toMatch(/It printed: .{500,600}Error EBUSY$/)
+})
