@@ -331,6 +331,7 @@ export class MonitorDaemon {
       return
     }
     if (!this.isReadable) return
+    this.#dispatch.wake()
     this.#guarded('subscriptions', () => this.#subscriptions.push(this.#context()))
     if (!this.#leadership.isLeading || this.#isWriteable()) this.#tickServices()
     else this.#tickMissed = true
@@ -467,6 +468,7 @@ export class MonitorDaemon {
         return daemon.#isWriteable()
       },
       context: () => this.#context(),
+      deadRanks: () => this.#members.links.dead,
       answers: this.#services.answers,
       managerCommands: this.#services.manager?.commands ?? [],
       toManager: (...given) => this.#manager.run(...given),

@@ -26,6 +26,7 @@ import { isToManager, mgrVerdict, permittedRequest } from '../core/manager/acces
 import type { ManagerCommand, ManagerReply, ManagerRequest } from '../core/manager/types.ts'
 import { decodeMessage, encodeMessage } from './nested-messages.ts'
 import type { Waiter } from './proposals.ts'
+import { QuorumWait } from './quorum-wait.ts'
 import { tellCommands } from './tell-commands.ts'
 
 /** The source of a request: a local session, a peon acting for one of its sessions, or the gRPC service. */
@@ -55,6 +56,8 @@ export interface DispatchHost {
   readonly isReadable: boolean
   /** True on the leader if its lease is valid and no round is in progress. */
   readonly isWriteable: boolean
+  /** The ranks of the monitors that are known not to be running. */
+  deadRanks(): readonly number[]
   readonly answers: Pick<CommandResultService, 'find' | 'once'>
   readonly managerCommands: readonly ManagerCommand[]
   /** Leader only. Calls `done` with the manager's reply, or `interrupted` if the term ends first. */
@@ -96,6 +99,7 @@ export class Dispatch {
   readonly #own: ReadonlyMap<string, Command>
   readonly #handlers = new Map<MessageName, { service: MonService; everywhere: boolean }>()
   readonly #blocks: (work: string) => string | undefined
+  readonly #quorumWait = new QuorumWait(() => this.#host.deadRanks())
   #waiting: Request[] = []
   readonly #forwarded = new Map<number, Request>()
   #tid = 0
@@ -140,7 +144,7 @@ export class Dispatch {
     }
   }
 
-  /** Retries the waiting requests after a change of lease, leader or round. */
+  /** Retries the waiting requests after a change of lease, leader or round, and every second. */
   wake(): void {
     const waiting = this.#waiting
     this.#waiting = []
@@ -371,9 +375,10 @@ export class Dispatch {
       maySeeFs: (fsName) => maySeeFileSystem(caps, fsName, access),
       mayRunOnFs: (fsName) => !caps.grants.some((grant) => grant.fsName) || mayRun(capsForFileSystem(caps, fsName), command, access),
     }
-    const run = (): CommandResult => {
+    const run = (): CommandResult | undefined => {
       const commandRequest = { args, data: message.data, who: requester.name, speaksCeph: body.cephRequest !== '', ...rights }
       const result = runCommand(command, commandRequest, context)
+      if (this.#quorumWait.postpones(request, command, result, context)) return undefined
       if (command.permission === 'rw' && result.rc === 0)
         context.clog('info', `from='${requester.name}' cmd=${auditedCommand(args)}: dispatch`, 'audit')
       this.#send(requester, result.send ?? [])
@@ -381,6 +386,7 @@ export class Dispatch {
     }
     const id = command.permission === 'rw' ? commandId(requester.name, body, command.prefix) : undefined
     const result = id ? this.#host.answers.once(id, run) : run()
+    if (!result) return void this.#wait(request)
     const answer = (): void => this.#reply(requester, tid, result)
     if (command.permission === 'rw' && result.afterCommit && this.#host.hasPending()) {
       this.#host.changed({ committed: answer, failed: () => this.#retry(request) })

@@ -58,13 +58,18 @@ export class CommandResultService implements MonService {
     return (this.#kept.get(request) ?? this.#pending.get(request))?.result
   }
 
-  /** Runs a command unless it has run before. Leader only, between two rounds. */
-  once(id: CommandId, run: () => CommandResult): CommandResult {
+  /**
+   * Runs a command unless it has run before. Leader only, between two rounds.
+   * @param run returns undefined if the command has changed nothing and will run again.
+   */
+  once<Result extends CommandResult | undefined>(id: CommandId, run: () => Result): CommandResult | Result {
     const known = this.find(id)
     if (known) return known
     if (id.oldestTid > 0 && id.tid < (this.#clients.get(id.client)?.oldestTid ?? 0))
       return failure('ECANCELED', 'the client no longer waits for this command')
-    const { rc, outs, out } = run()
+    const first = run()
+    if (!first) return first
+    const { rc, outs, out } = first
     // This result tells the client to send the same request again.
     if (rc === -errno.EAGAIN && outs === '') return { rc, outs, out }
     // Even a failure may depend on a change that is still pending.

@@ -139,7 +139,7 @@ export function membershipCommands(changes: MonMapChanges): Command[] {
     assertMayAdd(context, false)
     return { rc: 0, outs: 'adding a mon that is not yet online is safe', out: '' }
   }
-  return [
+  const commands: Command[] = [
     { prefix: 'mon add', description: 'add a monitor to the monmap', args: ['name', 'addr'], permission: 'rw', run: addByHand },
     {
       prefix: 'mon rm',
@@ -164,6 +164,7 @@ export function membershipCommands(changes: MonMapChanges): Command[] {
       run: okToAdd,
     },
   ]
+  return commands.map((command) => ({ ...command, countsQuorum: true }))
 }
 
 /** Handles a monitor's request for a seat. The monitor repeats the request until its own monmap has the seat at the right address. */

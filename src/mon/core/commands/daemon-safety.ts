@@ -47,6 +47,7 @@ export function daemonSafetyCommands(fsmap: FsMapService): Command[] {
       description: 'check whether mon(s) can be safely stopped without reducing immediate availability',
       args: ['ids*'],
       permission: 'r',
+      countsQuorum: true,
       run: mons,
     },
     {

@@ -155,6 +155,11 @@ export interface Command {
    * commands always run on the leader.
    */
   readonly leader?: boolean
+  /**
+   * Set if the command can fail with EBUSY because a monitor is outside the quorum. It must then have changed nothing, because it runs
+   * again while that monitor may still return.
+   */
+  readonly countsQuorum?: boolean
   /** Returns true if the caller's OSD capabilities permit this command, regardless of its monitor capabilities. */
   isOpenTo?(caps: OsdCaps, args: Readonly<Record<string, unknown>>, host: string | undefined): boolean
   /** A thrown SepiolaError is returned to the client with its code and message. */

@@ -37,7 +37,10 @@ export function createMachineService(others: Omit<MachineDependencies, 'records'
     commands: [
       command('ls', 'r', [], 'list the machines, their daemons, and the impact of losing each machine', listMachines),
       command('drain', 'rw', ['name'], 'move all data off a machine', drain),
-      command('rm', 'rw', ['name', 'sure?'], 'permanently remove a machine with its OSDs, monitors and keys', remove),
+      {
+        ...command('rm', 'rw', ['name', 'sure?'], 'permanently remove a machine with its OSDs, monitors and keys', remove),
+        countsQuorum: true,
+      },
       command(
         'token create',
         'rw',

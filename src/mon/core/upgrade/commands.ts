@@ -43,6 +43,7 @@ export class Upgrades {
       description: 'start using the newest disk and wire format; afterwards the previous release cannot run the cluster',
       args: [],
       permission: 'rw',
+      countsQuorum: true,
       run: (request, context) => this.#finalize(request, context),
     },
   ]
