@@ -9,14 +9,15 @@ const REQUEST_STALL_MS = 10_000
 /** The delay before resending a request that a monitor cannot handle yet. */
 const EAGAIN_RETRY_MS = 200
 const NO_REPLY = 'timed out waiting for a reply from the monitors'
-/** A monitor has the command, which may be waiting for another daemon, as a subvolume command waits for the MDS. */
-const STILL_RUNNING = "the command may still complete, and 'sepiola health detail' may show what delays it"
+/** A monitor may have the command. It can be waiting for a quorum or for another daemon, as a subvolume command waits for the MDS. */
+const STILL_RUNNING = "the command may still complete; if the monitors have a quorum, 'sepiola health detail' may show what delays it"
 
 interface MonRequest {
   readonly type: 'MonCommand' | 'MonGetVersion'
   readonly body: object
   readonly data: Uint8Array
-  sentAt: number
+  /** When the request was last sent, or undefined if it has never been sent. */
+  sentAt: number | undefined
   answered(message: Message): 'done' | 'again'
   fail(error: Error): void
 }
@@ -101,13 +102,13 @@ export class MonRequests {
         reject(error)
       }
       const timeoutMs = options.timeoutMs ?? this.#timeoutMs()
-      const lateness = (): string => (type === 'MonCommand' && this.#session() ? `${NO_REPLY}; ${STILL_RUNNING}` : NO_REPLY)
+      const lateness = (): string => (type === 'MonCommand' && request.sentAt !== undefined ? `${NO_REPLY}; ${STILL_RUNNING}` : NO_REPLY)
       const release = watchDeadline(this.#env, options.signal, timeoutMs, lateness, fail)
       const request: MonRequest = {
         type,
         body,
         data,
-        sentAt: 0,
+        sentAt: undefined,
         fail,
         answered: (message) =>
           answered(
@@ -141,7 +142,7 @@ export class MonRequests {
 
   hasStalledRequest(): boolean {
     const now = this.#env.clock.monotonic()
-    return [...this.#pending.values()].some(({ sentAt }) => now - sentAt > REQUEST_STALL_MS)
+    return [...this.#pending.values()].some(({ sentAt = 0 }) => now - sentAt > REQUEST_STALL_MS)
   }
   /** Resends all pending requests after connecting to a monitor. */
   sendAll(): void {

@@ -171,6 +171,16 @@ describe('MonClient', () => {
     await expect(c.command({ prefix: 'status' }, undefined, { timeoutMs: 10 })).rejects.toThrow('the command may still complete')
   })
 
+  it('says so too if the connection was lost after the command had been sent', async () => {
+    const { env } = wiredEnv()
+    const { mons, hosts } = await monitors(env, ['a'])
+    for (const mon of mons) mon.reply = () => void mon.messenger.close()
+    const c = client(env, hosts)
+    await c.start()
+    await expect(c.command({ prefix: 'status' }, undefined, { timeoutMs: 500 })).rejects.toThrow('the command may still complete')
+    await expect(c.command({ prefix: 'status' }, undefined, { timeoutMs: 10 })).rejects.toThrow(/from the monitors$/)
+  })
+
   it('waits for a quorum, and for monitors that are not up yet', async () => {
     const { env } = wiredEnv()
     const { mons, hosts } = await monitors(env, ['a', 'b'])
