@@ -5,7 +5,7 @@ import { setTimeout as sleep } from 'node:timers/promises'
 import { pb } from '../../proto/mod.ts'
 import { checkOptions, hostPort, SepiolaError, textOf } from '../../src/base/mod.ts'
 import { writeCephFiles } from '../../src/datadir/ceph-files.ts'
-import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
+import { daemonState, isAlive, REMOVED } from '../../src/datadir/daemon-state.ts'
 import { writeFileDurably } from '../../src/datadir/files.ts'
 import { assertReplaceable, isOwned, writeDaemonKeyring } from '../../src/datadir/folder-ownership.ts'
 import { type AdminCommand, askMonitors } from '../../src/datadir/keys.ts'
@@ -19,8 +19,6 @@ import { requestMkfs } from '../daemons/mkfs.ts'
 type Place = ClusterLayout['mons'][number]
 
 const POLL_MS = 50
-/** Part of the error with which a removed monitor exits (see src/mon). */
-export const REMOVED = 'has been removed from the cluster'
 
 /** Fetches the complete current monmap. `mon dump` omits fields that a new monitor needs. */
 export async function fetchMonMap(command: AdminCommand): Promise<MonMapSeed> {

@@ -1,7 +1,6 @@
 // The restart policy of a service. A daemon that has crashed, or has not started yet, is started again and again, with a delay that doubles
 // while it keeps failing. A daemon that was stopped on purpose stays stopped.
-import { type DaemonState, isAlive } from '../../src/datadir/daemon-state.ts'
-import { REMOVED } from '../provision/monitors.ts'
+import { type DaemonState, isAlive, REMOVED } from '../../src/datadir/daemon-state.ts'
 
 const DELAY_FIRST_MS = 1000
 const DELAY_MAX_MS = 60_000

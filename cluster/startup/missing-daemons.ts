@@ -1,10 +1,10 @@
 // Error messages and repair advice for daemons that could not start with their cluster.
 import { existsSync } from 'node:fs'
 import { type ErrorCode, INJECTED, SepiolaError } from '../../src/base/mod.ts'
+import { REMOVED } from '../../src/datadir/daemon-state.ts'
 import { isOsdPresent, whyDiskMissing } from '../../src/datadir/disks.ts'
 import { hasCluster, parseDaemonId, paths, readLayout } from '../../src/datadir/layout.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
-import { REMOVED } from '../provision/monitors.ts'
 
 export interface MissingDaemon {
   readonly name: string

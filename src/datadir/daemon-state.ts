@@ -99,3 +99,6 @@ export function mayRunUnseen(dir: string, daemon: string): boolean {
 
 /** Whether any program holds the directory lock. */
 export const isStarting = (dir: string): boolean => lockHolder(paths.lock(dir)) !== undefined
+
+/** Part of the error with which a removed monitor exits (see src/mon). */
+export const REMOVED = 'has been removed from the cluster'

@@ -2,7 +2,7 @@
 import { connect } from 'node:net'
 import { parseMonHosts, SepiolaError } from '../base/mod.ts'
 import { commandWord } from '../env/node/mod.ts'
-import { daemonState, isAlive, isStarting } from './daemon-state.ts'
+import { daemonState, isAlive, isStarting, REMOVED } from './daemon-state.ts'
 import { assertStatesKnown } from './in-use.ts'
 import { type ClusterLayout, daemonsOf } from './layout.ts'
 
@@ -18,11 +18,11 @@ function mayAnswer(host: string, port: number): Promise<boolean> {
     socket.once('error', (error: NodeJS.ErrnoException) => done(error.code !== 'ECONNREFUSED')())
   })
 }
-/** Describes each monitor of the directory that is not running, with its exit cause. */
+/** Describes each monitor of the directory that is not running, with its exit cause. Omits removed monitors, which cannot start. */
 export const downMonitors = (dir: string, { mons }: ClusterLayout): string[] =>
   mons
     .map(({ id }) => daemonState(dir, `mon.${id}`))
-    .filter((state) => !isAlive(state))
+    .filter((state) => !isAlive(state) && !state.ended?.includes(REMOVED))
     .map(({ name, ended }) => `${name} ${ended ?? 'is stopped'}`)
 
 /**

@@ -61,3 +61,16 @@ test('a monitor that does not answer because its file system is full is named', 
     syncBuiltinESMExports()
   }
 })
+
+test('a timeout suggests starting a monitor that has exited, unless it has been removed', async () => {
+  const own = join(parent, 'exited')
+  await (await Cluster.start({ ...options, dir: own })).stop()
+  const messageAfter = (error: string): string => {
+    // No process has this pid, which is above the limit of every system.
+    fs.writeFileSync(paths.pid(own, 'mon.a'), JSON.stringify({ pid: 2 ** 30, ready: true }))
+    fs.writeFileSync(paths.log(own, 'mon.a'), `${JSON.stringify({ level: 50, error })}\n`)
+    return withDownMonitors(own, new SepiolaError('ETIMEDOUT', 'no answer')).message
+  }
+  expect(messageAfter('its store is damaged')).toContain('sepiola cluster start mon.a')
+  expect(messageAfter('mon.a has been removed from the cluster; its store can no longer be used')).toBe('no answer')
+})
