@@ -149,8 +149,8 @@ async function diffObject(comparison: Comparison, objectNo: number, used: number
   const { newer, older, session, signal } = comparison
   const newParent = newer.parentBytes(objectNo)
   const oldParent = older?.parentBytes(objectNo) ?? 0
-  const fromParent = (): ChangedRange[] =>
-    older ? changed(newParent, oldParent, false) : comparison.includeParent ? changed(0, newParent, true) : []
+  const fromParent = async (): Promise<ChangedRange[]> =>
+    older ? changed(newParent, oldParent, false) : comparison.includeParent ? inheritedData(newer, objectNo, signal) : []
   const known = comparison.known(objectNo)
   // An existing object hides the parent, whether or not the image has been flattened since.
   if (known === 'same') return []
@@ -181,6 +181,18 @@ async function diffObject(comparison: Comparison, objectNo: number, used: number
     ...changed(gap.from, Math.min(gap.to, toSize), true),
     ...changed(Math.max(gap.from, toSize), gap.to, false),
   ])
+}
+
+/** Returns the ranges of an absent object in which the parent has data. */
+async function inheritedData(view: View, objectNo: number, signal: AbortSignal | undefined): Promise<ChangedRange[]> {
+  const found: ChangedRange[] = []
+  for (const { parent, offset, length, at } of view.inParent(objectNo, [{ offset: 0, length: view.parentBytes(objectNo), at: 0 }])) {
+    for (const extent of await parent.blockStatus(offset, length, { signal })) {
+      const from = at + extent.offset - offset
+      if (extent.allocated) found.push({ from, to: from + extent.length, exists: true })
+    }
+  }
+  return found
 }
 
 /**

@@ -163,3 +163,17 @@ test('a diff of whole objects reports a removed object as zeros, even if it was 
     { offset: 65_536, length: 65_536, exists: true },
   ])
 })
+
+test.each([{}, { stripeUnit: 4096, stripeCount: 2 }])('the diff of a clone omits the holes of its parent (%o)', async (striping) => {
+  const { io } = await pool()
+  await RBD.create(io, 'parent', 4 * 65_536, { order: 16 })
+  await using parent = await Image.open(io, 'parent')
+  await parent.write(2 * 65_536, bytes(100, 1))
+  await parent.createSnapshot('base')
+  await parent.protectSnapshot('base')
+  await RBD.clone(io, 'parent', 'base', io, 'clone', { order: 16, ...striping })
+  await using clone = await Image.open(io, 'clone')
+  expect(await Array.fromAsync(clone.diffIterate())).toEqual([{ offset: 2 * 65_536, length: 100, exists: true }])
+  const whole = await Array.fromAsync(clone.diffIterate({ wholeObject: true }))
+  expect(whole.reduce((sum, { length }) => sum + length, 0)).toBe(65_536)
+})
