@@ -53,6 +53,8 @@ export class Evictions {
     session.renewedAt = Math.min(session.renewedAt, core.monoMs - core.options.sessionAutocloseMs - 1)
   }
   #blocklisted(session: Session, why: string, epoch: number): void {
+    // The eviction now counts as complete, so a request that still waits for other clients must never take effect.
+    session.dropRequests()
     this.#sessions.fenced(session, epoch)
     this.#fenced.set(session, why)
     this.#finish(session)

@@ -123,6 +123,10 @@ export class Session {
   isDue = false
   /** Whether a message that the client needs is waiting for the journal. */
   isBlocked = false
+  /** Finishes the unanswered requests without running or answering them. */
+  dropRequests(): void {
+    for (const request of this.requests.values()) request.settle()
+  }
   discard(): void {
     this.#outbox = []
   }

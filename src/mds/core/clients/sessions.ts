@@ -374,7 +374,7 @@ export class Sessions {
     session.state = 'closed'
     if (core.state !== 'active') core.replay.hasLostClient = true
     core.log('info', `closing session ${session.id} of ${session.peer}: ${why}`)
-    for (const request of [...session.requests.values()]) request.settle()
+    session.dropRequests()
     core.locks.dropSession(session)
     for (const cap of [...session.caps.values()]) {
       const { inode } = cap

@@ -295,6 +295,30 @@ describe('clients that do not answer', () => {
     await expect((await mds.memory.openPool('data')).stat(`${ino.toString(16)}.00000000`)).resolves.toMatchObject({ size: 12_345 })
     expect(mds.isBlocklisted(a.radosAddr)).toBe(true)
   })
+  test.each<[string, (ino: number) => pb.ClientRequest.$Properties]>([
+    ['mkdir', () => ({ op: MdsOp.mkdir, ino: ROOT_INO, path: 'new', mode: 0o755 })],
+    ['unlink', () => ({ op: MdsOp.unlink, ino: ROOT_INO, path: 'f' })],
+    ['rename', () => ({ op: MdsOp.rename, ino: ROOT_INO, path: 'new', ino2: ROOT_INO, path2: 'f' })],
+    ['truncate', (ino) => ({ op: MdsOp.setattr, ino, mask: SetattrMask.size, size: 5 })],
+  ])('a waiting %s does not take effect after its client has been evicted', async (_name, request) => {
+    const [holder, victim, other] = [await client('client.a'), await client('client.b'), await client('client.c')]
+    const ino = (await create(holder, 'f', { wanted: Cap.fileWr | Cap.fileBuffer })).target?.ino ?? 0
+    await holder.do({ op: MdsOp.readdir, ino: ROOT_INO })
+    holder.deaf = victim.deaf = true
+    const { sessions } = mds.core
+    const session = sessions.byId(victim.answer?.clientId ?? 0)
+    if (!session) throw new Error('the client has no session')
+    void victim.ask(request(ino))
+    await mds.until(() => session.requests.size > 0)
+    other.send('MdsCommand', { tid: 1, cmd: JSON.stringify({ prefix: 'session evict', id: session.id }) })
+    // From now on, `session ls` omits the client. Its session remains until its caches have expired.
+    await mds.until(() => sessions.evictions.isFenced(session))
+    holder.send('ClientSession', { op: 3 })
+    await mds.until(() => sessions.count === 2)
+    const lookup = (path: string) => other.ask({ op: MdsOp.getattr, ino: ROOT_INO, path, mask: Cap.fileShared })
+    expect((await lookup('new')).result).toBe(-errno.ENOENT)
+    expect((await lookup('f')).target).toMatchObject({ ino, size: 0 })
+  })
   test('and clients that do not reconnect after a failover are evicted', async () => {
     const a = await client('client.a')
     const ino = (await create(a, 'f', { wanted: Cap.fileWr })).target?.ino ?? 0
