@@ -1,87 +1,10 @@
-// Requests of clients that speak to the core directly: locks, permissions, attributes, quotas, layouts, eviction, bad input and damage.
+// Requests of clients that speak to the core directly: locks, permissions, attributes, quotas, layouts, bad input and damage.
 import { afterEach, beforeEach, describe, expect, test } from 'vitest'
-import { Cap, MdsOp, type MessageBody, type pb, ROOT_INO, SetattrMask } from '../../../../proto/mod.ts'
+import { Cap, MdsOp, type pb, ROOT_INO, SetattrMask } from '../../../../proto/mod.ts'
 import { errno, fromUtf8, utf8 } from '../../../../src/base/mod.ts'
 import { hasWriter } from '../../../../src/mds/core/clients/cap-rules.ts'
-import type { Message, Session } from '../../../../src/msg/mod.ts'
 import { MdsHarness } from '../../../support/mds-harness.ts'
-
-type Reply = MessageBody<'ClientReply'>
-
-/** An obedient client, which releases immediately what the MDS revokes, unless it is set to be deaf. */
-class Client {
-  readonly #mds: MdsHarness
-  readonly #session: Session
-  readonly #waiting = new Map<number, (reply: Reply) => void>()
-  #tid = 0
-  deaf = false
-  lost = false
-  readonly caps = new Map<number, { id: number; caps: number }>()
-  readonly heard: Message[] = []
-  readonly radosAddr: string
-
-  constructor(mds: MdsHarness, name: string, caps?: string) {
-    this.#mds = mds
-    const port = mds.port(name)
-    this.radosAddr = port.radosAddr
-    const messenger = mds.messenger(
-      name,
-      {
-        onMessage: (_session, message) => this.#receive(message),
-        onReset: () => {
-          this.lost = true
-        },
-      },
-      caps,
-    )
-    const holder = mds.map.holder(1)
-    this.#session = messenger.connect({
-      addr: holder?.addr as { host: string; port: number; nonce: number },
-      peerType: 'mds',
-      policy: 'lossless',
-    })
-  }
-  async open(body: object = {}): Promise<Client> {
-    this.send('ClientSession', { op: 1, radosAddr: this.radosAddr, ...body })
-    await this.#mds.until(() => this.heard.some((m) => m.type === 'ClientSession') || this.lost)
-    return this
-  }
-  get answer(): MessageBody<'ClientSession'> | undefined {
-    return this.heard.find((m) => m.type === 'ClientSession')?.body as MessageBody<'ClientSession'> | undefined
-  }
-  send(type: Parameters<Session['send']>[0], body: object): void {
-    this.#session.send(type, body)
-  }
-  ask(request: pb.ClientRequest.$Properties): Promise<Reply> {
-    const tid = ++this.#tid
-    return new Promise((resolve) => {
-      this.#waiting.set(tid, resolve)
-      this.send('ClientRequest', { uid: 0, gid: 0, ...request, tid, oldestTid: Math.min(...this.#waiting.keys()) })
-    })
-  }
-  async do(request: pb.ClientRequest.$Properties): Promise<Reply> {
-    const reply = await this.ask(request)
-    expect(reply.result).toBe(0)
-    return reply
-  }
-  #learn(inode: pb.InodeStat.$Properties | null | undefined): void {
-    if (inode?.cap) this.caps.set(inode.ino ?? 0, { id: inode.cap.capId ?? 0, caps: inode.cap.caps ?? 0 })
-  }
-  #receive(message: Message): void {
-    this.heard.push(message)
-    if (message.type === 'ClientReply') {
-      const reply = message.body
-      for (const inode of [reply.base, reply.target, reply.dir, reply.dir2, ...reply.trace.map((t) => t.inode)]) this.#learn(inode)
-      this.#waiting.get(reply.tid)?.(reply)
-      this.#waiting.delete(reply.tid)
-    }
-    if (message.type === 'ClientCaps' && message.body.op <= 1) {
-      const { op, ino, capId, seq, caps } = message.body
-      this.caps.set(ino, { id: capId, caps })
-      if (op === 1 && !this.deaf) this.send('ClientCaps', { op: 3, ino, capId, seq, caps })
-    }
-  }
-}
+import { Client, create } from './direct-client.ts'
 
 let mds: MdsHarness
 beforeEach(async () => {
@@ -92,8 +15,6 @@ afterEach(async () => {
   await mds.stop()
 })
 const client = (name = 'client.a'): Promise<Client> => new Client(mds, name).open()
-const create = (c: Client, path: string, more: object = {}): Promise<Reply> =>
-  c.do({ op: MdsOp.create, ino: ROOT_INO, path, mode: 0o644, flags: 2, ...more })
 
 describe('locks', () => {
   test('wait their turn, are cancelled, and end with their session', async () => {
@@ -262,76 +183,6 @@ describe('attributes', () => {
     await c.do({ op: MdsOp.symlink, ino: ROOT_INO, path: 'link', name: 'one' })
     const stopped = await c.ask({ op: MdsOp.lookup, ino: ROOT_INO, path: 'link/on/and/on' })
     expect([stopped.result, stopped.stoppedAt, stopped.target?.symlink]).toEqual([-errno.ELOOP, 'on/and/on', 'one'])
-  })
-})
-
-describe('clients that do not answer', () => {
-  test('are shut out before others get what they held; their file’s size is found in the objects', async () => {
-    await mds.stop()
-    mds = await MdsHarness.create()
-    mds.sessionTimeoutMs = 100
-    mds.sessionAutocloseMs = 200
-    await mds.restart()
-    const [a, b] = [await client('client.a'), await client('client.b')]
-    const ino = (await create(a, 'f', { wanted: Cap.fileWr | Cap.fileBuffer })).target?.ino ?? 0
-    // It has written, and died before it could say so.
-    await (await mds.memory.openPool('data')).write(`${ino.toString(16)}.00000000`, new Uint8Array(12_345))
-    a.deaf = true
-    const asked = b.ask({ op: MdsOp.getattr, ino: ROOT_INO, path: 'f', mask: Cap.fileShared })
-    let settled: Reply | undefined
-    void asked.then((reply) => {
-      settled = reply
-    })
-    await mds.until(() => {
-      mds.tick()
-      b.send('ClientSession', { op: 5, seq: 1 })
-      return settled !== undefined
-    })
-    expect(settled?.result).toBe(0)
-    const again = await b.do({ op: MdsOp.getattr, ino: ROOT_INO, path: 'f', mask: Cap.fileShared })
-    await mds.until(() => mds.core.cache.peek(ino)?.data.size === 12_345)
-    expect(again.target?.ino).toBe(ino)
-    expect(mds.core.sessions.count).toBe(1)
-    await expect((await mds.memory.openPool('data')).stat(`${ino.toString(16)}.00000000`)).resolves.toMatchObject({ size: 12_345 })
-    expect(mds.isBlocklisted(a.radosAddr)).toBe(true)
-  })
-  test.each<[string, (ino: number) => pb.ClientRequest.$Properties]>([
-    ['mkdir', () => ({ op: MdsOp.mkdir, ino: ROOT_INO, path: 'new', mode: 0o755 })],
-    ['unlink', () => ({ op: MdsOp.unlink, ino: ROOT_INO, path: 'f' })],
-    ['rename', () => ({ op: MdsOp.rename, ino: ROOT_INO, path: 'new', ino2: ROOT_INO, path2: 'f' })],
-    ['truncate', (ino) => ({ op: MdsOp.setattr, ino, mask: SetattrMask.size, size: 5 })],
-  ])('a waiting %s does not take effect after its client has been evicted', async (_name, request) => {
-    const [holder, victim, other] = [await client('client.a'), await client('client.b'), await client('client.c')]
-    const ino = (await create(holder, 'f', { wanted: Cap.fileWr | Cap.fileBuffer })).target?.ino ?? 0
-    await holder.do({ op: MdsOp.readdir, ino: ROOT_INO })
-    holder.deaf = victim.deaf = true
-    const { sessions } = mds.core
-    const session = sessions.byId(victim.answer?.clientId ?? 0)
-    if (!session) throw new Error('the client has no session')
-    void victim.ask(request(ino))
-    await mds.until(() => session.requests.size > 0)
-    other.send('MdsCommand', { tid: 1, cmd: JSON.stringify({ prefix: 'session evict', id: session.id }) })
-    // From now on, `session ls` omits the client. Its session remains until its caches have expired.
-    await mds.until(() => sessions.evictions.isFenced(session))
-    holder.send('ClientSession', { op: 3 })
-    await mds.until(() => sessions.count === 2)
-    const lookup = (path: string) => other.ask({ op: MdsOp.getattr, ino: ROOT_INO, path, mask: Cap.fileShared })
-    expect((await lookup('new')).result).toBe(-errno.ENOENT)
-    expect((await lookup('f')).target).toMatchObject({ ino, size: 0 })
-  })
-  test('and clients that do not reconnect after a failover are evicted', async () => {
-    const a = await client('client.a')
-    const ino = (await create(a, 'f', { wanted: Cap.fileWr })).target?.ino ?? 0
-    await (await mds.memory.openPool('data')).write(`${ino.toString(16)}.00000000`, new Uint8Array(777))
-    await mds.safe()
-    mds.kill()
-    const ticking = setInterval(() => mds.tick(), 20)
-    await mds.start()
-    clearInterval(ticking)
-    expect(mds.isBlocklisted(a.radosAddr)).toBe(true)
-    const b = await client('client.b')
-    await mds.until(() => mds.core.cache.peek(ino)?.data.size === 777)
-    expect((await b.do({ op: MdsOp.getattr, ino: ROOT_INO, path: 'f', mask: Cap.fileShared })).target?.size).toBe(777)
   })
 })
 
