@@ -83,3 +83,11 @@ export class SimMonitors {
     }
   }
 }
+
+/** Creates the monitors' stores and starts all three. */
+export async function started(seed: number): Promise<SimMonitors> {
+  const cluster = new SimMonitors(seed)
+  await cluster.mkfs()
+  await cluster.world.run(Promise.all(names.map((name) => cluster.start(name))))
+  return cluster
+}

@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest'
 import { errno } from '../../../../src/base/mod.ts'
 import { isLong } from '../../../support/length.ts'
-import { hosts, names, SimMonitors } from '../sim-monitors.ts'
+import { hosts, started } from '../sim-monitors.ts'
 
 const commands = [
   { prefix: 'mon add', name: 'd', addr: '10.0.0.4:6789' },
@@ -16,10 +16,8 @@ const seeds = Array.from({ length: isLong ? 5 : 1 }, (_, n) => n + 1)
 
 /** Starts three monitors and a client of mon.a or mon.b, injects the fault, and waits for a quorum without mon.c. */
 async function withoutThirdMonitor(seed: number, fault: 'pause' | 'kill') {
-  const cluster = new SimMonitors(seed)
+  const cluster = await started(seed)
   const { world } = cluster
-  await cluster.mkfs()
-  await world.run(Promise.all(names.map((name) => cluster.start(name))))
   const client = cluster.client('client', hosts.slice(0, 2))
   await world.run(client.start(), 60_000)
   world[fault]('mon.c')

@@ -7,17 +7,10 @@ import type { CommandResult, StoreReader } from '../../../../src/mon/core/common
 import { createMessenger } from '../../../../src/msg/mod.ts'
 import { isLong } from '../../../support/length.ts'
 import { allCommands } from '../all-commands.ts'
-import { hosts, names, SimMonitors } from '../sim-monitors.ts'
+import { hosts, names, type SimMonitors, started } from '../sim-monitors.ts'
 
 const ADMIN = 'client.admin' as EntityName
 type Run = (args: { prefix: string } & Record<string, unknown>) => Promise<{ rc: number; outs: string; out: Uint8Array }>
-
-async function started(seed: number): Promise<SimMonitors> {
-  const cluster = new SimMonitors(seed)
-  await cluster.mkfs()
-  await cluster.world.run(Promise.all(names.map((name) => cluster.start(name))))
-  return cluster
-}
 
 /** Runs commands whose second run gives another result than the first. Each pool has one user, so every result is predictable. */
 async function useOwnPools(cluster: SimMonitors, name: string, run: Run, state: { isOn: boolean; rounds: number }): Promise<void> {
