@@ -9,6 +9,8 @@ const HOST = '127.0.0.1'
 const RANGES = { first: 10_000, size: 2840, count: 8 }
 /** The part of a range from which clusters choose. The 400 ports after it are for tests that count up from a chosen port. */
 const CLUSTER_PORTS = 2200
+/** The last of those 400 ports, which `peerPorts` returns. */
+const PEER_PORTS = 200
 /** The end of a range, which `unusedPort` hands out. */
 const SINGLE_PORTS = 239
 
@@ -42,6 +44,12 @@ export function divideReservedPorts(parts: number): string[] {
   const [first, last] = freeRange()
   const size = Math.floor((last + 1 - first) / parts)
   return Array.from({ length: parts }, (_, part) => `${first + part * size}-${first + (part + 1) * size - 1}`)
+}
+
+/** The first and last port from which the daemons of a real Ceph choose. They skip ports that are in use. */
+export function peerPorts(): [first: number, last: number] {
+  const end = freeRange()[0] - 1 + RANGES.size - SINGLE_PORTS
+  return [end - PEER_PORTS, end - 1]
 }
 
 let handedOut = 0

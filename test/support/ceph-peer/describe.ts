@@ -1,0 +1,22 @@
+// Defines a suite once for each release of Ceph. It is separate from mod.ts, because benchmarks run without Vitest.
+import { afterAll, afterEach, beforeAll, describe } from 'vitest'
+import { CEPH_RELEASES, type CephOptions, CephPeer, type CephRelease } from './mod.ts'
+
+/** Defines the suite "`name` on Ceph 16" and its like. The suite of a missing release is reported as skipped. */
+export function describeEachCeph(name: string, define: (release: CephRelease) => void): void {
+  for (const release of CEPH_RELEASES) describe.skipIf(release.isMissing)(`${name} on Ceph ${release.major}`, () => define(release))
+}
+
+/** Runs a cluster for the tests of the current suite, and fails a test after which a daemon has crashed. */
+export function useCeph(release: CephRelease, options?: CephOptions): () => CephPeer {
+  let ceph: CephPeer | undefined
+  beforeAll(async () => {
+    ceph = await CephPeer.start(release, options)
+  }, 240_000)
+  afterEach(() => ceph?.assertNoCrash())
+  afterAll(() => ceph?.stop())
+  return () => {
+    if (!ceph) throw new Error('the cluster runs only during the hooks and tests of its suite')
+    return ceph
+  }
+}

@@ -1,0 +1,5 @@
+// Private clusters of real Ceph for tests. docs/internals/real-ceph.md shows how to use them.
+export type { CephCommand } from './admin.ts'
+export { CephPeer } from './cluster.ts'
+export type { CephOptions, CephSettings } from './configuration.ts'
+export { CEPH_RELEASES, type CephRelease, cephOnPath, cephRelease } from './releases.ts'
