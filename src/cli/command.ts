@@ -98,7 +98,7 @@ export async function main(
     }
     if (verb?.startsWith('-')) throw await unknownOption(verb)
     if (startDaemons.has(verb ?? '')) (await import('../env/node/runtime.ts')).assertRunsDaemons()
-    const globals = given.conf === undefined ? given : (await import('./common/conf.ts')).withConf(given)
+    const globals = given.conf === undefined ? given : await (await import('./common/conf.ts')).withConf(given)
     // Report waits only on a terminal.
     const onWait = io.interactive ? (what: string) => io.err(`waiting for ${what}`) : undefined
     const { connect, close, isAsMachine } = connector(globals, io.signal, onWait)

@@ -52,7 +52,9 @@ export function noteAuthority(dir: string, layout: ClusterLayout): void {
   if (text !== before) writeFileDurably(path, text)
 }
 /** Returns the PEM of the CA embedded in a keyring, if there is one. */
-export function authorityInKeyring(path: string): string | undefined {
-  const [, base64] = AUTHORITY_LINE.exec(textOf(readFileSync(path))) ?? []
+export const authorityInKeyring = (path: string): string | undefined => authorityIn(textOf(readFileSync(path)))
+/** Like `authorityInKeyring`, for the text of a keyring. */
+export function authorityIn(keyring: string): string | undefined {
+  const [, base64] = AUTHORITY_LINE.exec(keyring) ?? []
   return base64 && Buffer.from(base64, 'base64').toString()
 }

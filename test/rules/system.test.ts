@@ -56,6 +56,8 @@ const uses: Readonly<Record<string, Use>> = {
 /** "file: use" -> why it is right there. */
 const exceptions: Readonly<Record<string, string>> = {
   'src/rbd/nbd/server.ts: Unix sockets': 'its caller names the socket, or the pipe on Windows',
+  'src/datadir/ceph-conf/monitors.ts: paths of the system': 'Ceph searches the domains in resolv.conf, and a missing file is skipped',
+  'src/datadir/ceph-conf/settings.ts: paths of the system': "they are Ceph's defaults, and a missing file is skipped",
 }
 
 const withoutComments = (source: string): string => source.replace(/^\s*(\/\/|\/?\*).*$/gm, '')

@@ -1,36 +1,36 @@
-// `--conf FILE`: reads the cluster's address and credentials from a ceph.conf. It uses `mon host` and `keyring` or `key` from [global],
-// [client] or the client's own section.
-import { readFileSync } from 'node:fs'
-import { dirname, resolve } from 'node:path'
-import { parseConf, textOf } from '../../base/mod.ts'
+// `--conf FILE`: reads the cluster's address and credentials from a ceph.conf. The command line takes precedence over the file.
+import { SepiolaError } from '../../base/mod.ts'
+import { type CephClientConf, readCephConf } from '../../datadir/ceph-conf/mod.ts'
+import { hasCluster, paths, readLayout } from '../../datadir/layout.ts'
 import type { Globals } from './globals.ts'
 import { UsageError } from './io.ts'
 
-/** Merges the file into the global flags. The command line takes precedence. @throws UsageError. */
-export function withConf(globals: Globals): Globals {
-  const { conf, name } = globals
+/** Adds the file's monitors to the global flags. @throws UsageError. */
+export async function withConf(globals: Globals): Promise<Globals> {
+  const { conf, name, mon } = globals
   if (conf === undefined) return globals
-  let sections: Map<string, Map<string, string>>
   try {
-    sections = parseConf(textOf(readFileSync(conf)))
-  } catch (cause) {
-    throw new UsageError(`cannot read --conf ${conf}: ${(cause as Error).message}`)
+    const { monHosts } = await readCephConf(conf, name, { hasKey: true, hasMonitors: mon !== undefined })
+    return { ...globals, mon: mon ?? monHosts.join(',') }
+  } catch (error) {
+    throw error instanceof SepiolaError ? new UsageError(`--conf: ${error.message}`) : error
   }
-  const option = (key: string): string | undefined =>
-    [name, 'client', 'global'].map((section) => sections.get(section)?.get(key)).find((value) => value !== undefined && value !== '')
-  // Ceph's address vector form is accepted too: [v2:10.0.0.1:3300/0,v1:10.0.0.1:6789/0].
-  const hosts = option('mon_host')
-    ?.replaceAll(/\bv[12]:|\/\d+/g, '')
-    .match(/\[[0-9a-fA-F]*:[0-9a-fA-F:.]+\](?::\d+)?|[^\s,;[\]]+/g)
-  const mon = globals.mon ?? hosts?.join(',')
-  if (mon === undefined) throw new UsageError(`--conf: ${conf} does not list any monitors; add 'mon host = HOST:PORT, ...'`)
-  const keyring = option('keyring')
-    ?.replaceAll('$cluster', 'ceph')
-    .replaceAll('$name', () => name)
-  return {
-    ...globals,
-    mon,
-    key: globals.keyring === undefined ? option('key') : undefined,
-    keyring: globals.keyring ?? (keyring === undefined ? undefined : resolve(dirname(conf), keyring)),
+}
+
+/**
+ * Finds the client's key. If the file names none, the keyring of the data directory applies. Ceph's default keyrings come before it only if
+ * the file is that of another cluster. @throws SepiolaError.
+ */
+export function credentialsOf(conf: string, { dir, name, keyring }: Globals): Promise<CephClientConf> {
+  const defaultKeyrings = (ofCeph: string[], fsid: string | undefined): string[] => {
+    if (!hasCluster(dir)) return ofCeph
+    return fsid === undefined || fsid === readLayout(dir).fsid ? [paths.keyring(dir), ...ofCeph] : [...ofCeph, paths.keyring(dir)]
   }
+  return readCephConf(conf, name, { keyring, defaultKeyrings, hasMonitors: true })
+}
+
+/** Returns the path of a readable keyring that the file itself names. */
+export async function keyringNamedIn(conf: string, name: string): Promise<string | undefined> {
+  const found = await readCephConf(conf, name, { defaultKeyrings: () => [], hasMonitors: true }).catch(() => undefined)
+  return found?.keyring
 }

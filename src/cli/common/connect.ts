@@ -46,9 +46,10 @@ export function connector(
       return rados
     }
     const path = keyring ?? (hasCluster(globals.dir) ? `${globals.dir}/keyring` : undefined)
-    const key = globals.key ?? (path === undefined ? undefined : readKey(path, name))
-    if (key === undefined) throw new UsageError('--mon requires --keyring FILE')
-    const ca = tlsCa === undefined ? (globals.key === undefined && path ? authorityInKeyring(path) : undefined) : textOf(readCa(tlsCa))
+    const inConf = globals.conf === undefined ? undefined : await (await import('./conf.ts')).credentialsOf(globals.conf, globals)
+    const key = inConf ? inConf.key : path === undefined ? undefined : readKey(path, name)
+    if (key === undefined) throw new UsageError(inConf?.missingKey ?? '--mon requires --keyring FILE')
+    const ca = tlsCa === undefined ? (inConf ? inConf.ca : authorityInKeyring(path as string)) : textOf(readCa(tlsCa))
     return Rados.connect({
       monHosts: mon.split(','),
       name,

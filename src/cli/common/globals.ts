@@ -10,8 +10,6 @@ export interface Globals {
   readonly isDirGiven?: boolean
   readonly mon: string | undefined
   readonly keyring: string | undefined
-  /** A key from --conf, used instead of a keyring. */
-  readonly key?: string | undefined
   /** The CA certificate file of a cluster that uses TLS. It is used with --mon. */
   readonly tlsCa: string | undefined
   readonly name: string

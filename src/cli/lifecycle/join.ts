@@ -2,6 +2,7 @@
 import { resolve } from 'node:path'
 import { hasCluster, type Invitation, joinCluster, leave, readToken } from '../../../cluster/mod.ts'
 import { parseMonHosts, SepiolaError, textOf } from '../../base/mod.ts'
+import { keyringNamedIn } from '../common/conf.ts'
 import { type Globals, parseFlags } from '../common/globals.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
 import { asUsage, checkUsage, machineFlags, machineOptions, progressLine, serve, toggleFlag } from './up.ts'
@@ -72,7 +73,9 @@ function invitationBy(token: string | Error | undefined, { mon, keyring, name, t
   return { keyring, name, monHosts, caFile: tlsCa }
 }
 
-export async function runJoin(argv: readonly string[], globals: Globals, io: CliIo): Promise<number> {
+export async function runJoin(argv: readonly string[], flagged: Globals, io: CliIo): Promise<number> {
+  const { conf, name } = flagged
+  const globals = { ...flagged, keyring: flagged.keyring ?? (conf === undefined ? undefined : await keyringNamedIn(conf, name)) }
   const { values } = parseFlags(argv, flags, { min: 0, max: 0, usage: `${joinUsage}; 'sepiola help join' lists the options` })
   const given = machineOptions(values, 0)
   const { 'tls-cert': cert, 'tls-key': key } = values

@@ -25,6 +25,8 @@ import { parseServerArguments } from '../../../src/cli/server/arguments.ts'
 import { serverSettings } from '../../../src/cli/server/settings.ts'
 import { parseVariableFile } from '../../../src/cli/server/variables.ts'
 import { parseServiceArguments } from '../../../src/cli/service/arguments.ts'
+import { parseMonList } from '../../../src/datadir/ceph-conf/addresses.ts'
+import { parseConfFile } from '../../../src/datadir/ceph-conf/syntax.ts'
 import { mayRun, parseMonCaps, reviewMonCaps } from '../../../src/mon/core/auth/caps.ts'
 import { formatToken, parseToken } from '../../../src/mon/core/machines/token-text.ts'
 import { cephKeyOf, formatKey, formatKeyring, parseKeyring } from '../../../src/msg/mod.ts'
@@ -118,6 +120,8 @@ export const settings = textTarget({
     `# keys\n[client.a]\n\tkey = ${formatKey(KEY)}\n\tcaps mon = "allow r"\n[osd.0]\r\nkey=${formatKey(cephKeyOf(KEY))}\nauid = 0\n`,
   ],
   conf: [(text) => parseConf(text).size, '\ufeff[global]\n mon host = [v2:10.0.0.1:3300] ; a\r\n[ client.a ]\nosd-max-backfills="2" # b\n'],
+  cephConf: [(text) => parseConfFile(text).sections.size, '[global]\nmon host = a,\\\n b ; c\n[client.a]\nkey = "x\\#" # d\n'],
+  monList: [(text) => parseMonList(text), '[v2:10.0.0.1:3300/0,v1:[::1]:6789/0] mon-b;::1,v2:c:1'],
   option: [
     (text) => unlessRefused(() => new Options(Object.fromEntries([text.split('=')]))),
     'osd_max_backfills=2',

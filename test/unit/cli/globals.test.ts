@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { main } from '../../../src/cli/command.ts'
-import { withConf } from '../../../src/cli/common/conf.ts'
+import { credentialsOf, withConf } from '../../../src/cli/common/conf.ts'
 import { failedCode } from '../../../src/cli/common/exit-code.ts'
 import { takeGlobals } from '../../../src/cli/common/globals.ts'
 import { type CliIo, UsageError } from '../../../src/cli/common/io.ts'
@@ -71,20 +71,24 @@ describe("Ceph's options", () => {
     })
   })
 
-  test('a file in the form of a ceph.conf says where the cluster is', () => {
+  test('a file in the form of a ceph.conf says where the cluster is', async () => {
     const conf = join(dir, 'ceph.conf')
     writeFileSync(
       conf,
       '\uFEFF# ours\r\n[global]\r\nmon host = [v2:10.0.0.1:3300/0,v1:10.0.0.1:6789/0] 10.0.0.2:6789 ; two\r\n[client.b]\r\nkeyring = b.keyring\r\n',
     )
     const globals = (line: string) => withConf(take(`-c ${conf} ${line}`).globals)
-    expect(globals('--id b status')).toMatchObject({ mon: '10.0.0.1:3300,10.0.0.1:6789,10.0.0.2:6789', keyring: join(dir, 'b.keyring') })
-    expect(globals('-m other:1 -k mine status')).toMatchObject({ mon: 'other:1', keyring: 'mine' })
-    writeFileSync(conf, '[global]\nmon host = [v2:[::1]:3300/0,v1:[::1]:6789/0],here\n')
-    expect(globals('status')).toMatchObject({ mon: '[::1]:3300,[::1]:6789,here' })
-    writeFileSync(conf, '[global]\nfsid = x\n')
-    expect(() => globals('status')).toThrow("add 'mon host")
-    expect(() => withConf(take('-c /nowhere/ceph.conf status').globals)).toThrow(UsageError)
+    const keyringOf = async (line: string) => (await credentialsOf(conf, await globals(line))).keyring
+    for (const name of ['b.keyring', 'mine']) writeFileSync(join(dir, name), `[client.b]\nkey = ${'A'.repeat(24)}\n`)
+    expect(await globals('--id b status')).toMatchObject({ mon: '10.0.0.1:3300,10.0.0.1:6789,10.0.0.2:6789' })
+    expect(await keyringOf('--id b status')).toBe(join(dir, 'b.keyring'))
+    expect(await globals('-m other:1 status')).toMatchObject({ mon: 'other:1' })
+    expect(await keyringOf(`--id b -k ${join(dir, 'mine')} status`)).toBe(join(dir, 'mine'))
+    writeFileSync(conf, '[global]\nmon host = [v2:[::1]:3300/0,v1:[::1]:6789/0],localhost\n')
+    expect(await globals('status')).toMatchObject({ mon: '[::1]:3300,[::1]:6789,localhost:6789' })
+    writeFileSync(conf, '[global]\nfsid = x\nmon dns srv name =\n')
+    await expect(globals('status')).rejects.toThrow("add 'mon host")
+    await expect(withConf(take('-c /nowhere/ceph.conf status').globals)).rejects.toThrow(UsageError)
   })
 })
 
