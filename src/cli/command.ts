@@ -35,6 +35,11 @@ const handlers: Record<string, () => Promise<Handler>> = {
     const [{ runRgw }, { radosgwAdminTool }] = await Promise.all([import('./rgw/run.ts'), import('./rgw/usage.ts')])
     return (argv, _globals, io, connect) => runRgw(argv, io, connect, radosgwAdminTool)
   },
+  rgw: async () => async (argv, globals, io, connect) => {
+    if (argv[0] === 'serve') return (await import('./rgw/serve.ts')).runServe(argv.slice(1), io, connect)
+    if (argv.length === 0) throw new UsageError("missing command; 'sepiola help rgw' lists the commands")
+    return run(['radosgw-admin', ...argv], globals, io, connect)
+  },
   completion: async () => (await import('./completion/run.ts')).runCompletion,
   lab: async () => (await import('./lab.ts')).runLab,
   test: async () => (await import('./lifecycle/test.ts')).runTest,

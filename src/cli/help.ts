@@ -43,6 +43,7 @@ Store data
   fs                 files (like cephfs-shell): ls, put, get, cat, mkdir, rm, mv, stat, du, tree; serve --sftp exports them over SFTP
   user, bucket, object, gc, ...
                      S3 users, buckets and objects (like radosgw-admin; 'sepiola help radosgw-admin' lists all commands)
+  rgw serve          run an S3 gateway in the foreground, also on Ceph
   migrate FROM TO    copy buckets, versions and users from MinIO, radosgw or any S3 server, or buckets to one
   locate             trace an S3 object, image, file or RADOS object to the OSDs that store it
 
@@ -102,6 +103,7 @@ const own: Readonly<Record<OwnCommand, () => Promise<string>>> = {
   thrash: async () => (await import('./thrash.ts')).thrashHelp,
   locate: async () => (await import('./locate.ts')).locateHelp,
   migrate: async () => (await import('./migrate/help.ts')).migrateHelp,
+  rgw: async () => (await import('./rgw/serve-help.ts')).rgwHelp,
   objectstore: async () => (await import('./objectstore.ts')).objectstoreHelp,
   crushtool: async () => (await import('./crushtool.ts')).crushtoolHelp,
 }
@@ -116,6 +118,7 @@ export async function helpFor(typed: readonly string[]): Promise<string> {
   const ofMonitors = rest.length > 0 && Object.keys(cephTool.usages).some((name) => `${name} `.startsWith(`${words.join(' ')} `))
   if (tool && !(ofMonitors && !findCommand(tool, rest))) return toolHelp(tool, rest)
   const { rgwTool, rgwWords } = await import('./rgw/usage.ts')
+  if (verb === 'rgw' && rest.length > 0 && rest[0] !== 'serve') return toolHelp(rgwTool, rest)
   if (rgwWords.has(verb)) return toolHelp(rgwTool, words)
   const { tellTools } = await import('./ceph/tell/usage.ts')
   const daemon = verb === 'tell' || verb === 'daemon' ? /^(osd|mon|mds)(\.|$)/.exec(rest[0] ?? '')?.[1] : undefined

@@ -1,6 +1,6 @@
 // S3 gateway startup: the HTTP server, the pools, the zone record and the initial users.
 
-import { checkOptions, checkOverrides, type Logger, Options, SepiolaError } from '../base/mod.ts'
+import { checkOptions, checkOverrides, type Logger, Options, SepiolaError, silentLogger } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
 import type { Tracer } from '../trace/mod.ts'
 import { defaultLimits, type StoreContext, type StoreLimits, sleep } from './bucket/context.ts'
@@ -39,7 +39,8 @@ export interface RgwOptions extends InitialRecords {
   /** The domains for virtual-hosted-style requests (BUCKET.DOMAIN), in addition to localhost. */
   readonly domains?: readonly string[] | undefined
   readonly options?: Options | undefined
-  readonly log: Logger
+  /** Default: no logging. */
+  readonly log?: Logger | undefined
   /** Aborting this signal releases the port of a gateway that is still waiting for the cluster. */
   readonly givenUp?: AbortSignal | undefined
   /** Traces requests. If `rados` uses the same tracer, the traces include the RADOS operations. */
@@ -93,7 +94,7 @@ const STOP_GRACE_MS = 5000
 /**
  * Starts an S3 gateway, and resolves once it is listening and its pools exist. The gateway checks its records and creates the initial users
  * as soon as the OSDs respond. Requests wait until then. @throws SepiolaError EBUSY if the port is in use, EIO if a newer version wrote the
- * pools.
+ * pools, EINVAL if one of its pools on Ceph belongs to radosgw or another application.
  */
 export async function startRgw(given: RgwOptions): Promise<Rgw> {
   checkOptions(given, {
@@ -125,7 +126,7 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
   for (const user of [given.initialUser, ...(given.users ?? [])])
     checkOptions(user, { uid: 'string', displayName: 'string', accessKey: 'string', secretKey: 'string' }, 'user option')
   checkWebhooks(given.webhooks ?? [])
-  const { env, rados, host, region = 'us-east-1', log, tls, tracer } = given
+  const { env, rados, host, region = 'us-east-1', log = silentLogger, tls, tracer } = given
   const options = given.options ?? new Options()
   const limits = { ...defaultLimits, ...defaultHttpLimits, ...given.limits }
   const counters = new RgwCounters()

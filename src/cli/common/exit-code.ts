@@ -25,6 +25,7 @@ const plain: ReadonlySet<string> = new Set([
   'crushtool',
   'rbd serve',
   'fs serve',
+  'rgw serve',
 ])
 
 /** Returns the errno of an error code, or 1 if the code is not an errno name. */

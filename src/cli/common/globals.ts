@@ -117,7 +117,7 @@ export function takeGlobals(argv: readonly string[], environment: NodeJS.Process
       (isMode ? undefined : valueFlags.get(flag)) ??
       // In these programs -i is the client ID. In `ceph` it is an input file.
       (isOfProgram && flag === '-i' ? 'id' : undefined) ??
-      (early ? earlyValueFlags.get(flag) : undefined) ??
+      (early || (rest[0] === 'rgw' && ['-c', '--conf', '--id'].includes(flag)) ? earlyValueFlags.get(flag) : undefined) ??
       (flag === '-f' && /^(plain|json|json-pretty)$/.test(argv[i + 1] ?? '') ? 'format' : undefined)
     const turn = early && inline === undefined ? earlySwitches.get(flag) : undefined
     if (known !== undefined) {

@@ -18,6 +18,7 @@ export const ownCommands = [
   'lab',
   'locate',
   'migrate',
+  'rgw',
   'objectstore',
   'crushtool',
 ] as const

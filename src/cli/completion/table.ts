@@ -15,6 +15,7 @@ const more = [
   ...['fsck', 'list', 'export', 'expand'].map((word) => `objectstore ${word}`),
   ...['bash', 'zsh', 'fish', 'powershell'].map((word) => `completion ${word}`),
   ...['install', 'print', 'uninstall', 'run'].map((word) => `service ${word}`),
+  'rgw serve',
   'help',
 ]
 

@@ -310,7 +310,7 @@ export const rgwTool: Tool = {
     '--object-version': 'a version ID, or null for the null version (default: the latest version)',
     '--storage-class': 'an AWS storage class such as GLACIER, or a custom name',
     '--data-pool': 'the pool name; the pool is created if it does not exist',
-    'bucket move --data-pool': 'an existing pool; default.rgw.buckets.data moves the bucket back',
+    'bucket move --data-pool': 'an existing pool; default.rgw.buckets.data (on Ceph: sepiola.rgw.buckets.data) moves the bucket back',
     'bucket move --max-concurrent-ios': 'the number of objects to move concurrently (default: 8)',
     '--topic': "the topic name; ID:NAME also names an account's topic",
     '--target': 'the name of the target; a rule names its buckets as arn:aws:s3:::NAME/BUCKET',

@@ -13,7 +13,7 @@ export async function garbageList(store: Store, all: boolean): Promise<object[]>
     const pieces = entry.pieces ?? []
     const size = pieces.reduce((sum, piece) => sum + (piece.size ?? 0), 0)
     const objs = Array.from(extentsOf(entry.bucketId, pieces, 0, 0, size), ({ pool, oid }) => ({
-      pool: pool || data,
+      pool: store.context.pools.currentName(pool || data),
       oid,
       key: '',
       instance: '',

@@ -40,7 +40,7 @@ export async function whereIsS3Object(store: Store, bucketName: string, key: str
     const extents: S3ObjectExtent[] = head.headSize > 0 ? [{ pool: data, oid: headOid, offset: 0, length: head.headSize, at: 0 }] : []
     let at = head.headSize
     for (const { pool, oid, offset, length } of extentsOf(bucket.id, pieces, head.headSize, head.headSize, head.size)) {
-      extents.push({ pool: pool || data, oid, offset, length, at })
+      extents.push({ pool: pools.currentName(pool || data), oid, offset, length, at })
       at += length
     }
     return {

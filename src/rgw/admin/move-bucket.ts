@@ -112,7 +112,7 @@ class BucketMove {
   }
 
   #isElsewhere({ size, pool }: Pick<Piece, 'size' | 'pool'>): boolean {
-    return (size ?? 0) > 0 && (pool || undefined) !== this.#pool
+    return (size ?? 0) > 0 && (pool ? this.#store.context.pools.currentName(pool) : undefined) !== this.#pool
   }
 
   async #pass(pass: number): Promise<PassResult> {
@@ -179,7 +179,7 @@ class BucketMove {
 export function moveBucket(store: Store, name: string, pool: string, options: MoveOptions = {}): Promise<MoveResult> {
   return inBucket(name, async () => {
     const { pools } = store.context
-    const current = dataPoolOf(await store.buckets.get(name)) ?? pools.data.poolName
+    const current = pools.currentName(dataPoolOf(await store.buckets.get(name)) ?? pools.data.poolName)
     await pools.format.require('moving a bucket')
     if (pool !== current) await prepareTarget(store.context, pool, options.signal)
     const document = pool === pools.data.poolName ? undefined : Buffer.from(pool)

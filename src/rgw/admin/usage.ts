@@ -107,7 +107,7 @@ export function bucketStats(store: Store, name: string): Promise<object> {
       tenant: splitBucketName(name).tenant,
       zonegroup: 'default',
       placement_rule: ['default-placement', defaultClassOf(bucket) ?? []].flat().join('/'),
-      explicit_placement: { ...noPlacement, data_pool: dataPoolOf(bucket) ?? '' },
+      explicit_placement: { ...noPlacement, data_pool: store.context.pools.currentName(dataPoolOf(bucket) ?? '') },
       id: bucket.id,
       marker: bucket.id,
       index_type: 'Normal',

@@ -59,7 +59,7 @@ export class StorageClasses {
     } catch (error) {
       if (!isCode(error, 'ENOENT')) throw error
     }
-    return found
+    return new Map([...found].map(([name, pool]) => [name, this.#pools.currentName(pool)]))
   }
 
   /** Returns the placement of a class, creating its pool if necessary. Cached for 5 seconds. @throws S3Error InvalidStorageClass. */

@@ -1,28 +1,17 @@
-// The gateway's interface to librados, and its pools, which are those of RGW's default zone.
+// The gateway's pools, and the options of its writes.
 import { SepiolaError } from '../../base/mod.ts'
-import type { CommandResult, CreatePoolOptions, IoCtx, WriteOp } from '../../librados/mod.ts'
+import type { IoCtx, WriteOp } from '../../librados/mod.ts'
+import { type ClusterKind, clusterKindOf, formatSourceOf, type RgwRados } from './cluster.ts'
 import { FormatGate } from './format-gate.ts'
+import { gatewayApplication, gatewayPoolName, gatewayPoolNames, type PoolRole } from './pool-names.ts'
 
-export type { IoCtx, WriteOp }
-
-/** The methods of a RADOS connection that the gateway uses. */
-export interface RgwRados {
-  /** The ID of the cluster. */
-  readonly fsid?: string
-  createPool(name: string, options?: CreatePoolOptions): Promise<unknown>
-  openPool(name: string): Promise<IoCtx>
-  /** Required for server-side encryption, which stores its master keys on the monitors. */
-  monCommand?(args: Readonly<Record<string, unknown>>): Promise<CommandResult>
-  /** With these two, the gateway refuses the features that the cluster's format does not allow yet. */
-  readonly osdMap?: { readonly format: number }
-  waitForLatestOsdMap?(): Promise<unknown>
-}
+export type { IoCtx, RgwRados, WriteOp }
 
 /**
  * Options for the small records that a deletion writes, or that finish a change which the cluster has accepted. Without it nothing could be
- * deleted from a full cluster.
+ * deleted from a full cluster. On Ceph, `full_try` would admit only a write that adds no bytes and no object.
  */
-export const EVEN_IF_FULL = { flags: ['full_try'] } as const
+export const EVEN_IF_FULL = { flags: ['full_force'] } as const
 
 const SMALL_RECORD_BYTES = 64 << 10
 /**
@@ -32,18 +21,11 @@ const SMALL_RECORD_BYTES = 64 << 10
 export const optionsToReplace = (record: Uint8Array, old: Uint8Array): typeof EVEN_IF_FULL | undefined =>
   record.length <= Math.max(SMALL_RECORD_BYTES, old.length) ? EVEN_IF_FULL : undefined
 
-const pools = {
-  root: ['.rgw.root', 4],
-  meta: ['default.rgw.meta', 8],
-  log: ['default.rgw.log', 4],
-  index: ['default.rgw.buckets.index', 8],
-  data: ['default.rgw.buckets.data', 16],
-  nonEc: ['default.rgw.buckets.non-ec', 4],
-} as const satisfies Record<string, readonly [name: string, pgNum: number]>
-
+const PG_NUMS: Readonly<Record<PoolRole, number>> = { root: 4, meta: 8, log: 4, index: 8, data: 16, nonEc: 4 }
 const CLASS_PG_NUM = 8
 
 export interface Pools {
+  readonly kind: ClusterKind
   /** What may be written to these pools. */
   readonly format: FormatGate
   /** Zone record. */
@@ -68,9 +50,13 @@ export interface Pools {
   readonly index: IoCtx
   readonly data: IoCtx
   readonly nonEc: IoCtx
-  /** Opens the pool of a piece's stripes. Without a name, returns `data`. @throws SepiolaError ENOENT. */
+  /** Returns the name on this cluster of a pool that a record names. The record may have been copied from the other kind of cluster. */
+  currentName(recorded: string): string
+  /** Opens the pool of a piece's stripes. Without a name, returns `data`. @throws SepiolaError ENOENT, and like `check`. */
   ofStripes(name: string | null | undefined): Promise<IoCtx>
-  /** Creates the pool of a storage class if it does not exist. */
+  /** Refuses a pool on Ceph that is not for this gateway, as far as its name and the OSD map show. @throws SepiolaError EINVAL. */
+  check(name: string): void
+  /** Prepares a pool for object data, and creates it if it does not exist. @throws like `check`. */
   ensure(name: string): Promise<unknown>
   /** For commands about pools. */
   readonly monitors: Pick<RgwRados, 'monCommand'>
@@ -93,7 +79,7 @@ async function openOrCreate(rados: RgwRados, name: string, pgNum: number): Promi
     if (!(error instanceof SepiolaError) || error.code !== 'ENOENT') throw error
   }
   try {
-    await rados.createPool(name, { pgNum, application: 'rgw' })
+    await rados.createPool(name, { pgNum, application: gatewayApplication('sepiola') })
   } catch (error) {
     // Another gateway created the pool first.
     if (!(error instanceof SepiolaError) || error.code !== 'EEXIST') throw error
@@ -101,13 +87,32 @@ async function openOrCreate(rados: RgwRados, name: string, pgNum: number): Promi
   return rados.openPool(name)
 }
 
-/** Opens the gateway's pools, creating any that are missing. */
+/** Opens the gateway's pools, creating any that are missing. @throws SepiolaError EINVAL if one of them is not for this gateway. */
 export async function ensurePools(rados: RgwRados): Promise<Pools> {
-  const opened = await Promise.all(Object.values(pools).map(([name, pgNum]) => openOrCreate(rados, name, pgNum)))
-  const of = (name: keyof typeof pools): IoCtx => opened[Object.keys(pools).indexOf(name)] as IoCtx
+  const kind = await clusterKindOf(rados)
+  const onCeph = kind === 'ceph' ? new (await import('./ceph-pools.ts')).CephPools(rados) : undefined
+  const ensure = (name: string, role?: PoolRole): Promise<IoCtx> =>
+    onCeph?.ensure(name, role) ?? openOrCreate(rados, name, role ? PG_NUMS[role] : CLASS_PG_NUM)
+  const exists = (name: string): boolean => rados.osdMap?.poolByName?.(name) !== undefined
+  const currentName = (recorded: string): string => {
+    const name = gatewayPoolName(kind, recorded)
+    // On Sepiola, a user may have given a pool one of the names for Ceph.
+    return onCeph || name === recorded || (exists(name) && !exists(recorded)) ? name : recorded
+  }
+  const openRecorded = async (recorded: string): Promise<IoCtx> => {
+    const pool = await rados.openPool(currentName(recorded))
+    onCeph?.check(pool.poolName)
+    return pool
+  }
+  const names = Object.entries(gatewayPoolNames(kind)) as [PoolRole, string][]
+  // Nothing is created if one of the pools is refused.
+  for (const [role, name] of names) onCeph?.check(name, role)
+  const opened = await Promise.all(names.map(([role, name]) => ensure(name, role)))
+  const of = (wanted: PoolRole): IoCtx => opened[names.findIndex(([role]) => role === wanted)] as IoCtx
   const data = Promise.resolve(of('data'))
   return {
-    format: new FormatGate(rados),
+    kind,
+    format: new FormatGate(await formatSourceOf(rados, kind)),
     root: of('root'),
     buckets: of('meta').withNamespace('root'),
     users: of('meta').withNamespace('users.uid'),
@@ -121,8 +126,10 @@ export async function ensurePools(rados: RgwRados): Promise<Pools> {
     index: of('index'),
     data: of('data'),
     nonEc: of('nonEc'),
-    ofStripes: (name) => (name ? rados.openPool(name) : data),
-    ensure: (name) => openOrCreate(rados, name, CLASS_PG_NUM),
+    currentName,
+    ofStripes: (name) => (name ? openRecorded(name) : data),
+    check: (name) => onCeph?.check(name),
+    ensure: (name) => ensure(name),
     monitors: rados,
   }
 }

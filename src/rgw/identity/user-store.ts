@@ -1,4 +1,4 @@
-// The gateway's users. The pool default.rgw.meta stores a record for each user ID, and a mapping from each access key to its user ID.
+// The gateway's users. The meta pool stores a record for each user ID, and a mapping from each access key to its user ID.
 import { checkOptions, forEachLimit, fromUtf8, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { scopeOf, tenantOf, userName } from '../access/accounts.ts'

@@ -80,7 +80,7 @@ export const modules: Readonly<Record<string, Module>> = {
     publicFiles: ['pool/remove.ts', 'pool/rename.ts', 'pool/snapshot-objects.ts', 'records/directory.ts', 'records/trash.ts'],
   },
   'src/rgw': {
-    imports: [...COMMON, 'src/librados'],
+    imports: [...COMMON, 'src/maps', 'src/librados'],
     publicFiles: [
       'access/accounts.ts',
       'access/duplicate-keys.ts',

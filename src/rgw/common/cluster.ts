@@ -1,0 +1,61 @@
+// The gateway's view of a RADOS connection, and of the kind of cluster that it reaches.
+import { type FormatSource, fromUtf8, negativeErrno, SepiolaError, UNNAMED_FORMAT } from '../../base/mod.ts'
+import type { CommandResult, CreatePoolOptions, IoCtx } from '../../librados/mod.ts'
+
+/** A pool in the OSD map. */
+export interface PoolFacts {
+  readonly type: number
+  readonly flags: number
+  readonly application: Readonly<Record<string, unknown>>
+}
+
+/** The methods of a RADOS connection that the gateway uses. */
+export interface RgwRados {
+  /** The ID of the cluster. */
+  readonly fsid?: string
+  /** The protocol of the connection. Default: sepiola. */
+  readonly protocol?: 'sepiola' | 'ceph'
+  createPool(name: string, options?: CreatePoolOptions): Promise<unknown>
+  openPool(name: string): Promise<IoCtx>
+  /** Required for Ceph's protocol, and for server-side encryption, which stores its master keys on the monitors. */
+  monCommand?(args: Readonly<Record<string, unknown>>): Promise<CommandResult>
+  /** With these two, the gateway refuses the features that the cluster's format does not allow yet. */
+  readonly osdMap?: { readonly format: number; poolByName?(name: string): PoolFacts | undefined }
+  waitForLatestOsdMap?(): Promise<unknown>
+}
+
+export type ClusterKind = 'sepiola' | 'ceph'
+
+/** Sends a monitor command that must succeed. @param purpose completes "cannot ...". @throws SepiolaError EACCES, EIO. */
+export async function mustCommand(
+  rados: Pick<RgwRados, 'monCommand'>,
+  args: Readonly<Record<string, unknown>>,
+  purpose: string,
+): Promise<string> {
+  if (!rados.monCommand) throw new SepiolaError('EOPNOTSUPP', `cannot ${purpose}: the connection has no monCommand method`)
+  const { rc, outs, out } = await rados.monCommand(args)
+  if (rc === negativeErrno('EACCES'))
+    throw new SepiolaError('EACCES', `cannot ${purpose}: the client's mon capabilities do not allow '${args['prefix']}'`)
+  if (rc < 0) throw new SepiolaError('EIO', `cannot ${purpose}: ${outs || `'${args['prefix']}' failed with error code ${rc}`}`)
+  return fromUtf8(out)
+}
+
+/** Returns whether the daemons are Sepiola's or Ceph's. Both speak Ceph's protocol, but Sepiola's monitors name it in their version. */
+export async function clusterKindOf(rados: Pick<RgwRados, 'protocol' | 'monCommand'>): Promise<ClusterKind> {
+  if (rados.protocol !== 'ceph') return 'sepiola'
+  return (await mustCommand(rados, { prefix: 'version', format: 'json' }, 'identify the cluster')).includes('sepiola') ? 'sepiola' : 'ceph'
+}
+
+/** Returns the source of the cluster's format, or undefined if there is no limit: no release with an older format can reach Ceph. */
+export async function formatSourceOf(rados: RgwRados, kind: ClusterKind): Promise<Partial<FormatSource> | undefined> {
+  if (kind === 'ceph') return undefined
+  if (rados.protocol !== 'ceph') return rados
+  // Ceph's encoding of the OSD map has no field for the format.
+  const osdMap = { format: UNNAMED_FORMAT }
+  const waitForLatestOsdMap = async (): Promise<void> => {
+    const reply = await rados.monCommand?.({ prefix: 'upgrade status', format: 'json' })
+    if (reply?.rc === 0) osdMap.format = (JSON.parse(fromUtf8(reply.out)) as { format: number }).format
+  }
+  await waitForLatestOsdMap()
+  return { osdMap, waitForLatestOsdMap }
+}
