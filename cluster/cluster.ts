@@ -15,7 +15,7 @@ import { disown, own } from '../src/datadir/owner-process.ts'
 import { freeSpaceToStart } from '../src/datadir/reserves.ts'
 import { daemonTls } from '../src/datadir/tls.ts'
 import { anchor, createNodeEnv, keepCompiledCode } from '../src/env/node/mod.ts'
-import { KeepAlive, type Rados } from '../src/librados/mod.ts'
+import { type ConnectOptions, KeepAlive, type Rados } from '../src/librados/mod.ts'
 import { type ClusterClock, MovableClock } from './clock/clock.ts'
 import { dueWork, LANES } from './clock/due-work.ts'
 import { type ClusterOptions, checkClusterOptions, registerClasses, withoutNulls } from './config/options.ts'
@@ -298,11 +298,13 @@ export class Cluster implements AsyncDisposable {
     return this.#clock
   }
 
-  /** Opens a new librados connection as client.admin, using the cluster's clock. The caller must close it. */
-  connect(): Promise<Rados>
-  async connect(...given: unknown[]): Promise<Rados> {
-    refuseOptions('connect()', given[0])
-    return this.#connections.connect()
+  /**
+   * Opens a new librados connection as client.admin, using the cluster's clock. The caller must close it. With `protocol: 'ceph'`, the
+   * cluster behaves as Ceph does for this connection.
+   */
+  async connect(options: Pick<ConnectOptions, 'protocol'> = {}): Promise<Rados> {
+    checkOptions(options, { protocol: 'string' })
+    return this.#connections.connect(options.protocol)
   }
 
   /** Returns the cluster status, as `ceph status --format json` does. */

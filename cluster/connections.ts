@@ -2,13 +2,14 @@
 // `Cluster.connect`.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../src/base/mod.ts'
+import { cephAccess } from '../src/datadir/ceph-files.ts'
 import { clientCredentials } from '../src/datadir/identity.ts'
 import { type AdminCommand, askMonitors } from '../src/datadir/keys.ts'
 import type { ClusterLayout } from '../src/datadir/layout.ts'
 import { clientTls } from '../src/datadir/tls.ts'
 import type { Env } from '../src/env/mod.ts'
 import { anchor, createNodeEnv } from '../src/env/node/mod.ts'
-import { Rados, RadosError } from '../src/librados/mod.ts'
+import { type Protocol, Rados, RadosError } from '../src/librados/mod.ts'
 import type { MovableClock } from './clock/clock.ts'
 import type { ClusterKeepAlive } from './keep-alive.ts'
 import type { ClusterStatus } from './startup/status.ts'
@@ -37,17 +38,20 @@ export class Connections {
   #key(): Uint8Array {
     return clientCredentials(this.#host.dir, this.#host.layout()).key
   }
-  async #connect(onClock: (env: Env) => Env, signal?: AbortSignal): Promise<Rados> {
+  async #connect(onClock: (env: Env) => Env, signal?: AbortSignal, protocol?: Protocol): Promise<Rados> {
     const { dir, layout, keepAlive } = this.#host
-    const env = onClock(createNodeEnv({ tls: clientTls(dir, layout()), isBackground: keepAlive?.isPermanent === false }))
-    const connect = { monHosts: [...layout().monHosts], ...clientCredentials(dir, layout()), signal }
+    // Ceph's protocol has its own encryption, which a cluster with TLS insists on.
+    const tls = protocol === 'ceph' ? undefined : clientTls(dir, layout())
+    const env = onClock(createNodeEnv({ tls, isBackground: keepAlive?.isPermanent === false }))
+    const connect = { monHosts: [...layout().monHosts], ...clientCredentials(dir, layout()), signal, protocol }
     return Rados.connect(connect, { env, anchor: keepAlive ?? anchor })
   }
 
-  async connect(): Promise<Rados> {
+  async connect(protocol?: Protocol): Promise<Rados> {
+    if (protocol === 'ceph') cephAccess(this.#host.dir, this.#host.layout())
     // Keep the program alive while waiting for the monitors. The sockets of a temporary cluster's connection do not.
     anchor.hold()
-    const rados = await this.#connect((env) => this.#host.clock?.lane(env, 'client') ?? env).finally(anchor.release)
+    const rados = await this.#connect((env) => this.#host.clock?.lane(env, 'client') ?? env, undefined, protocol).finally(anchor.release)
     this.#host.keepAlive?.touch()
     this.#open()
     this.#userConnections.set(rados, this.#key())
@@ -108,7 +112,7 @@ export class Connections {
     for (const rados of this.#open()) {
       if (Buffer.compare(key, this.#userConnections.get(rados) as Uint8Array) === 0) continue
       this.#userConnections.set(rados, key)
-      rados.monClient.useSecret(key)
+      rados.useKey(key)
     }
   }
 }

@@ -1,4 +1,4 @@
-// The Ceph wire protocol, which serves unmodified Ceph clients.
+// The Ceph wire protocol, with which the daemons serve unmodified Ceph clients, and librados reaches Ceph.
 
 export { authenticateByKey, type KeyHost } from './auth/by-key.ts'
 export { authenticateByTicket } from './auth/by-ticket.ts'

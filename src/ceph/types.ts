@@ -1,4 +1,4 @@
-// The interface between messenger v2 and a daemon that serves Ceph clients. The sessions of monitors and OSDs are lossy: they end with
+// The interface between messenger v2 and its users: the daemons and the client. The sessions of monitors and OSDs are lossy: they end with
 // their connection. Those of an MDS are lossless: they continue on the client's next connection.
 import type { Chunks, EntityName } from '../base/mod.ts'
 import type { Endpoint } from '../env/mod.ts'
@@ -35,8 +35,8 @@ export interface CephPeer {
   readonly secret: Uint8Array | undefined
 }
 
-export interface CephSession {
-  readonly peer: CephPeer
+export interface CephSession<Peer = CephPeer> {
+  readonly peer: Peer
   readonly closed: boolean
   /** The number of bytes waiting to be sent. */
   readonly pendingBytes: number

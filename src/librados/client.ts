@@ -1,35 +1,23 @@
 // Rados: a connection to a cluster. It follows the cluster maps, opens pools, and sends administrative commands to the monitors.
 
-import type { MessageBody } from '../../proto/mod.ts'
-import {
-  checkOptions,
-  entity,
-  fromUtf8,
-  type Logger,
-  Options,
-  type PgId,
-  parseMonHosts,
-  parsePgId,
-  SepiolaError,
-  silentLogger,
-} from '../base/mod.ts'
-import type { Endpoint, Env } from '../env/mod.ts'
-import { ANY_HOST, FSMap, instanceString, OSDMap, parseInstance } from '../maps/mod.ts'
-import { createMessenger, type Messenger, MonClient, type MonClientApi, parseKey } from '../msg/mod.ts'
+import { checkOptions, entity, fromUtf8, type Logger, type Options, type PgId, parsePgId, SepiolaError, silentLogger } from '../base/mod.ts'
+import type { Env } from '../env/mod.ts'
+import { type FSMap, instanceString, type OSDMap, parseInstance } from '../maps/mod.ts'
+import type { MonClientApi } from '../msg/mod.ts'
 import { Tracer } from '../trace/mod.ts'
-import { CONNECT_OPTIONS, type ConnectContext, type ConnectOptions, prepareConnect } from './connect.ts'
+import { type ConnectContext, type ConnectOptions, connectWith } from './connect.ts'
 import { type DescribeOptions, describeObject } from './describe-object.ts'
-import { ClusterLog, type LogLine } from './monitors/cluster-log.ts'
-import { FsMapSubscription } from './monitors/fs-map.ts'
-import { Registration } from './monitors/registration.ts'
+import { ClusterLog } from './monitors/cluster-log.ts'
 import { clusterStats } from './monitors/stats.ts'
-import { tellMon } from './monitors/tell-mon.ts'
+import { NativeMonitors } from './native/monitors.ts'
 import { type Anchor, KeepAlive } from './objecter/keep-alive.ts'
 import { Objecter } from './objecter/objecter.ts'
-import type { ObjectTarget } from './objecter/requests.ts'
-import { tellResultOf } from './objecter/tell-result.ts'
 import { OpenedPools } from './pool/opened-pools.ts'
 import { RadosPoolIoCtx } from './pool/rados-ioctx.ts'
+import type { LogLine, MonitorPort } from './ports/monitors.ts'
+import type { OsdPort } from './ports/osds.ts'
+import type { ObjectTarget } from './ports/requests.ts'
+import { tellResultOf } from './ports/tell-result.ts'
 import {
   CALL_OPTIONS,
   type CallOptions,
@@ -37,9 +25,11 @@ import {
   type ClusterStats,
   type CommandResult,
   type CreatePoolOptions,
+  type LockEncoding,
   type ObjectLocation,
   type ObjectPlacement,
   type PoolSummary,
+  type Protocol,
   type RadosClient,
   type RadosCounters,
   RadosError,
@@ -58,18 +48,20 @@ function rethrow(error: unknown): never {
   throw error
 }
 
-const FIRST_MAP_WAIT_MS = 500
-
 /** A connection to a cluster. Create it with `Rados.connect` and end it with `close`. */
 export class Rados implements RadosClient, AsyncDisposable {
+  /** The wire protocol of this connection. */
+  readonly protocol: Protocol
+  /** @internal The entity name, such as client.admin. */
+  readonly name: string
+  /** @internal */
+  readonly lockEncoding: LockEncoding | undefined
   readonly #env: Env
   readonly #options: Options
-  readonly #monitors: MonClientApi
-  readonly #messenger: Messenger
+  readonly #monitors: MonitorPort
+  readonly #osds: OsdPort
   readonly #objecter: Objecter
-  readonly #registration: Registration
   readonly #tracer: Tracer
-  readonly #fsMaps: FsMapSubscription
   readonly #clusterLog: ClusterLog
   readonly #log: Logger
   readonly #onWait: ConnectOptions['onWait']
@@ -83,143 +75,77 @@ export class Rados implements RadosClient, AsyncDisposable {
   readonly awaited: KeepAlive
 
   private constructor(
-    { env, anchor }: Pick<ConnectContext, 'env' | 'anchor'>,
-    monHosts: readonly Endpoint[],
-    name: string,
-    key: Uint8Array,
-    options: Options,
+    { env, anchor, name, options, openPorts }: ConnectContext,
     { log = silentLogger, onWait }: ConnectOptions,
     serversTracer: Tracer | undefined,
   ) {
+    this.name = name
     this.#log = log
     this.#onWait = onWait
     this.#env = env
     this.awaited = new KeepAlive(anchor, () => this.fsid)
     this.#options = options
     this.#tracer = serversTracer ?? new Tracer({ env, options, log }, name)
-    const self = entity(name)
     const nonce = env.random.below(0xffff_fffe) + 1
-    this.#monitors = new MonClient({
-      env,
-      monHosts,
-      name: self,
-      secret: key,
-      options,
-      log,
-      nonce,
-      services: ['osd', 'mds'],
-      onOsdMaps: (maps) => this.#takeMaps(maps),
-      onFsMap: (map) => this.#fsMaps.take(FSMap.fromPb(map)),
-      onRestored: () => this.#startOver(),
-      onMessage: (message) => {
-        if (message.type === 'ClusterLog') this.#clusterLog.take(message.body)
+    const ports = openPorts(
+      { env, name: entity(name), nonce, options, log },
+      {
+        onMap: (map, hasGap) => this.#useMap(map, hasGap),
+        onRestored: () => this.#startOver(),
+        onLog: (lines) => this.#clusterLog.take(lines),
       },
-    })
-    this.#fsMaps = new FsMapSubscription(this.#monitors)
+    )
+    this.protocol = ports.protocol
+    this.lockEncoding = ports.lockEncoding
+    this.#monitors = ports.monitors
+    this.#osds = ports.osds
     this.#clusterLog = new ClusterLog(this.#monitors)
-    this.#messenger = createMessenger({
-      env,
-      self,
-      nonce,
-      auth: { client: this.#monitors },
-      options,
-      log,
-      dispatcher: {
-        onMessage: (_session, message) => this.#objecter.onMessage(message),
-        onReset: (session) => this.#objecter.onReset(session),
-      },
-    })
     this.#objecter = new Objecter({
       env,
-      messenger: this.#messenger,
+      osds: this.#osds,
       options,
-      log,
-      client: self,
       incarnation: nonce,
       awaited: this.awaited,
       tracing: { tracer: this.#tracer, isOfServer: serversTracer !== undefined },
-      wantMap: (epoch) => {
-        this.#monitors.subscribe('osdmap', epoch === 0 ? 0 : epoch + 1)
-        this.#monitors.doubt()
-      },
+      wantMap: (epoch) => this.#monitors.wantMap(epoch),
     })
-    this.#registration = new Registration(env, this.#monitors, this.addr)
   }
 
   /**
-   * Connects to a cluster. Resolves when the first OSD map has arrived.
-   * @throws RadosError EACCES (authentication failed), ETIMEDOUT (no monitor in quorum replied), ENOENT (no cluster in `dir`) or ESHUTDOWN
-   * (the cluster is not running); TypeError for invalid arguments.
+   * Connects to a Sepiola or a Ceph cluster. Resolves when the first OSD map has arrived.
+   * @throws RadosError EACCES (authentication failed), ETIMEDOUT (no monitor in quorum replied), ENOENT (no cluster in `dir`, or no such
+   * `conf`) or ESHUTDOWN (the cluster is not running); TypeError for invalid arguments.
    */
   static async connect(connect: ConnectOptions, inject: { env?: Env; tracer?: Tracer; anchor?: Anchor } = {}): Promise<Rados> {
-    checkOptions(connect, CONNECT_OPTIONS)
     checkOptions(inject, { env: 'object', tracer: 'object', anchor: 'object' })
-    const requestedName = connect.name ?? 'client.admin'
-    const context = await prepareConnect(connect, requestedName, inject)
-    const { found, explain, over } = context
-    const { name = requestedName } = found
-    try {
-      const hosts = connect.monHosts ?? found.monHosts
-      const key = connect.key ?? found.key
-      if (!hosts || hosts.length === 0 || key === undefined)
-        throw new TypeError('cannot connect: monHosts or key is missing; pass both to Rados.connect(), or pass dir')
-      const secret = typeof key === 'string' ? parseKey(key) : key
-      const rados = new Rados(context, parseMonHosts(hosts), name, secret, new Options(connect.options), connect, inject.tracer)
-      return await rados.#open({ ...connect, name }, explain)
-    } finally {
-      over()
-    }
+    return connectWith(connect, inject, (context) => new Rados(context, connect, inject.tracer).#open(context))
   }
-  async #open({ name = 'client.admin', signal, timeoutMs }: ConnectOptions, explain: ConnectContext['explain']): Promise<this> {
+  async #open({ signal, timeoutMs, explain }: ConnectContext): Promise<this> {
     try {
-      this.#monitors.subscribe('osdmap', 0)
-      await this.#monitors.start({ signal, timeoutMs: timeoutMs ?? this.#options.get('rados_mon_op_timeout_ms') })
-      await this.#firstMap()
+      await this.awaited.during(this.#monitors.start({ signal, timeoutMs }))
       return this
     } catch (error) {
       await this.close()
       if (error instanceof SepiolaError && !(error instanceof RadosError)) {
-        throw new RadosError(error.code, `cannot connect as ${name}: ${explain(error).message}`, { cause: error })
+        throw new RadosError(error.code, `cannot connect as ${this.name}: ${explain(error).message}`, { cause: error })
       }
       throw error
     }
   }
 
-  /**
-   * Waits for the first map. Monitors silently ignore a subscription that lacks permission, so a query after a delay retrieves the error.
-   */
-  async #firstMap(): Promise<void> {
-    const refused = new Promise<never>((_resolve, reject) => {
-      const ask = (): void => {
-        if (!this.#objecter.map && !this.#closed) this.#monitors.getVersion('osdmap').then(undefined, reject)
-      }
-      this.#env.timers.after(FIRST_MAP_WAIT_MS, ask)
-    })
-    await Promise.race([this.#objecter.mapAtLeast(1), refused])
-  }
-
   #startOver(): void {
     this.#isMapStale = true
-    this.#fsMaps.reset()
     for (const cache of [...this.caches]) cache.drop()
   }
-
-  #takeMaps(maps: MessageBody<'OsdMaps'>): void {
-    let map = this.#isMapStale ? undefined : this.#objecter.map
-    for (const full of maps.full) {
-      if ((full.epoch ?? 0) > (map?.epoch ?? 0)) map = OSDMap.fromPb(full)
-    }
-    for (const inc of maps.incremental) {
-      if (map && inc.epoch === map.epoch + 1) map = map.apply(inc as Parameters<OSDMap['apply']>[0])
-    }
-    if (map) {
-      this.#openedPools.follow(map, this.#isMapStale)
-      this.#isMapStale = false
-    }
-    if (map && map !== this.#objecter.map) this.#objecter.useMap(map)
-    const last = maps.incremental.at(-1)?.epoch ?? 0
-    // An incremental map is missing. Subscribe again from the current epoch.
-    if (map && last > map.epoch) this.#monitors.subscribe('osdmap', map.epoch + 1)
+  #useMap(map: OSDMap, hasGap: boolean): void {
+    this.#openedPools.follow(map, this.#isMapStale)
+    this.#isMapStale = false
+    this.#objecter.useMap(map, hasGap)
+  }
+  /** @throws RadosError EOPNOTSUPP. */
+  #native(what: string): NativeMonitors {
+    if (this.#monitors instanceof NativeMonitors) return this.#monitors
+    throw new RadosError('EOPNOTSUPP', `${what} needs Sepiola's own protocol, but this connection uses Ceph's`)
   }
 
   /** @internal */
@@ -238,11 +164,11 @@ export class Rados implements RadosClient, AsyncDisposable {
   }
 
   /**
-   * This connection's instance address, as used in the blocklist and for watchers and lockers. Its form is 0.0.0.0:0/NONCE, where 0.0.0.0
-   * stands for the host that peers see.
+   * This connection's instance address, as used in the blocklist and for watchers and lockers. Its form is HOST:0/NONCE. In
+   * Sepiola's protocol, HOST is 0.0.0.0, which stands for the host that peers see.
    */
   get addr(): string {
-    return instanceString({ host: ANY_HOST, port: 0, nonce: this.#objecter.incarnation })
+    return instanceString({ host: this.#monitors.host, port: 0, nonce: this.#objecter.incarnation })
   }
 
   /** @internal Reports what a call is waiting for to the logger and to `onWait`. */
@@ -295,8 +221,7 @@ export class Rados implements RadosClient, AsyncDisposable {
 
   /** Fetches the monitors' latest map. */
   async #newestMap(): Promise<OSDMap> {
-    const { version } = await this.awaited.during(this.#monitors.getVersion('osdmap').catch(rethrow))
-    return this.#objecter.mapAtLeast(version)
+    return this.#objecter.mapAtLeast(await this.awaited.during(this.#monitors.newestEpoch().catch(rethrow)))
   }
 
   /** Resolves when the watch handlers have finished processing all notifications received so far (rados_watch_flush). */
@@ -367,29 +292,29 @@ export class Rados implements RadosClient, AsyncDisposable {
    */
   async inconsistentPgs(pool: string, call: CallOptions = {}): Promise<string[]> {
     const args = { prefix: 'pg ls-by-pool', poolstr: pool, states: ['inconsistent'], format: 'json' }
-    const { pg_stats: stats } = JSON.parse(fromUtf8((await this.#mustCommand(args, call)).out)) as { pg_stats: { pgid: string }[] }
+    const { pg_stats: stats = [] } = JSON.parse(fromUtf8((await this.#mustCommand(args, call)).out)) as { pg_stats?: { pgid: string }[] }
     return stats.map(({ pgid }) => pgid)
   }
   /**
    * Registers this client as a service daemon, which `status` lists while the client is connected (rados_service_register). Example:
    * `serviceRegister('rgw', 'a', { hostname })`.
-   * @throws RadosError EEXIST if the client is already registered, EINVAL for an empty or reserved name.
+   * @throws RadosError EEXIST if the client is already registered, EINVAL for an empty or reserved name, EOPNOTSUPP in Ceph's protocol.
    */
   serviceRegister(service: string, daemon: string, metadata: Readonly<Record<string, string>> = {}): void {
-    this.#registration.register(service, daemon, metadata)
+    this.#native('a service registration').registration.register(service, daemon, metadata)
   }
   /**
    * Updates the status of the registered service (rados_service_update_status). @throws RadosError ENOENT if the client is not registered.
    */
   serviceUpdateStatus(status: Readonly<Record<string, string>>): void {
-    this.#registration.update(status)
+    this.#native('a service registration').registration.update(status)
   }
   /**
    * @internal Signals that the registered service's counters have changed. The result of `dump` is sent to the monitors after a short
    * delay.
    */
   serviceCounted(dump: () => object): void {
-    this.#registration.counted(dump)
+    this.#native('a service registration').registration.counted(dump)
   }
   /** Returns the status of the monitor that this connection uses, in the format of Ceph's mon_status (rados_ping_monitor). */
   async pingMonitor(call: CallOptions = {}): Promise<Readonly<Record<string, unknown>>> {
@@ -413,8 +338,7 @@ export class Rados implements RadosClient, AsyncDisposable {
    */
   async tellMon(name: string, command: TellCommand, options: CallOptions = {}): Promise<TellResult> {
     checkOptions(options, CALL_OPTIONS)
-    const connection = { env: this.#env, monitors: this.#monitors, options: this.#options, timeoutMs: TELL_TIMEOUT_MS }
-    return tellMon(connection, name, command, options)
+    return this.awaited.during(this.#monitors.tell(name, command, { ...options, timeoutMs: options.timeoutMs ?? TELL_TIMEOUT_MS }))
   }
   /**
    * Sends a command to the current primary of a PG (`ceph pg PGID COMMAND`). The default timeout is 30 seconds.
@@ -440,7 +364,7 @@ export class Rados implements RadosClient, AsyncDisposable {
   /**
    * Returns the location of an object and the state of each replica. An OSD that does not reply within `timeoutMs` (default: 2 seconds) has
    * the state 'no answer'.
-   * @throws RadosError ENOENT if the pool does not exist.
+   * @throws RadosError ENOENT if the pool does not exist, EOPNOTSUPP in Ceph's protocol.
    */
   async describeObject(pool: string, oid: string, options: DescribeOptions = {}): Promise<ObjectPlacement> {
     checkOptions(options, { namespace: 'string', snap: 'number', byte: 'number', timeoutMs: 'number', signal: 'signal' })
@@ -462,7 +386,7 @@ export class Rados implements RadosClient, AsyncDisposable {
    * @returns a function that removes the listener.
    */
   subscribeFsMap(listener: (map: FSMap) => void): () => void {
-    return this.#fsMaps.subscribe(listener)
+    return this.#native('the file system').fsMaps.subscribe(listener)
   }
 
   /** Closes the connection. Operations in flight reject with ESHUTDOWN. */
@@ -471,9 +395,9 @@ export class Rados implements RadosClient, AsyncDisposable {
     this.#closed = true
     this.awaited.begin()
     this.#clusterLog.close()
-    this.#registration.end()
+    if (this.#monitors instanceof NativeMonitors) this.#monitors.registration.end()
     await this.#objecter.leave()
-    await Promise.all([this.#messenger.close(), this.#monitors.stop(), this.#tracer.close()])
+    await Promise.all([this.#osds.close(), this.#monitors.stop(), this.#tracer.close()])
     this.awaited.letGo()
   }
   [Symbol.asyncDispose](): Promise<void> {
@@ -482,7 +406,11 @@ export class Rados implements RadosClient, AsyncDisposable {
 
   /** @internal The monitor client. It also authenticates the messenger that a file system client uses for MDSs. */
   get monClient(): MonClientApi {
-    return this.#monitors
+    return this.#native('the file system').client
+  }
+  /** @internal Authenticates with another key from now on. */
+  useKey(key: Uint8Array): void {
+    this.#monitors.useKey(key)
   }
   /** @internal Returns the targets of the operations that are still waiting for a reply, oldest first. */
   unanswered(): ObjectTarget[] {

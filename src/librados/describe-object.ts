@@ -1,9 +1,9 @@
 // Rados.describeObject: queries every OSD that should store an object for the state of its replica.
-import type { MessageBody } from '../../proto/mod.ts'
 import { errno, errorText, eversionString } from '../base/mod.ts'
 import { ITEM_NONE } from '../crush/mod.ts'
 import type { OSDMap } from '../maps/mod.ts'
 import type { Objecter } from './objecter/objecter.ts'
+import type { CopyReply } from './ports/osds.ts'
 import { type ObjectCopy, type ObjectLocation, type ObjectPlacement, RadosError } from './types.ts'
 
 export interface DescribeOptions {
@@ -18,7 +18,7 @@ const versionText = (v: { epoch?: number | null; version?: number | null } | nul
   eversionString({ epoch: v?.epoch ?? 0, version: Number(v?.version ?? 0) })
 
 /** @throws RadosError if the OSD returned an error. */
-function copyFrom(reply: MessageBody<'CopyReply'>): Omit<ObjectCopy, 'osd' | 'role'> {
+function copyFrom(reply: CopyReply): Omit<ObjectCopy, 'osd' | 'role'> {
   if (reply.result === -errno.ENOENT) return { state: 'no pg' }
   if (reply.result < 0) throw RadosError.of(reply.result, `cannot query an OSD for its replica: ${errorText(reply.result)}`)
   const seen = reply.exists

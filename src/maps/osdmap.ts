@@ -47,6 +47,7 @@ interface OsdMapFields {
   readonly primaryTemp: ReadonlyMap<number, number>
   readonly pgUpmap: ReadonlyMap<number, readonly number[]>
   readonly pgUpmapItems: ReadonlyMap<number, readonly (readonly [from: number, to: number])[]>
+  readonly pgUpmapPrimaries: ReadonlyMap<number, number>
   readonly blocklist: ReadonlyMap<string, number>
   readonly fullRatio: number
   readonly backfillfullRatio: number
@@ -120,6 +121,14 @@ export class OSDMap {
   }
   get pgUpmapItems(): ReadonlyMap<number, readonly (readonly [number, number])[]> {
     return this.#parts.pgUpmapItems
+  }
+  /** @internal The OSDs that pg_upmap_primary moves to the front. Only a map from Ceph has any, and they are not encoded. */
+  get pgUpmapPrimaries(): ReadonlyMap<number, number> {
+    return this.#parts.pgUpmapPrimaries
+  }
+  /** @internal */
+  withUpmapPrimaries(pgUpmapPrimaries: ReadonlyMap<number, number>): OSDMap {
+    return new OSDMap({ ...this.#parts, pgUpmapPrimaries }, this.#raw)
   }
   /** Maps each blocklisted address to its expiry time, in milliseconds since 1970. */
   get blocklist(): ReadonlyMap<string, number> {
@@ -263,7 +272,7 @@ export class OSDMap {
 
   /** pg_upmap replaces the whole set, and pg_upmap_items replaces single OSDs. Neither places a PG on an OSD that is out. */
   #upmapped(raw: readonly number[], key: number): number[] {
-    const { pgUpmap, pgUpmapItems } = this.#parts
+    const { pgUpmap, pgUpmapItems, pgUpmapPrimaries } = this.#parts
     const whole = pgUpmap.get(key)
     if (whole?.some((id) => this.#isMarkedOut(id))) return [...raw]
     const osds = whole ? [...whole] : [...raw]
@@ -271,6 +280,9 @@ export class OSDMap {
       const at = osds.indexOf(from)
       if (at >= 0 && !osds.includes(to) && !this.#isMarkedOut(to)) osds[at] = to
     }
+    const primary = pgUpmapPrimaries.get(key)
+    const at = primary !== undefined && this.isIn(primary) ? osds.indexOf(primary) : -1
+    if (at > 0) [osds[0], osds[at]] = [osds[at] as number, osds[0] as number]
     return osds
   }
   #isMarkedOut(id: number): boolean {
@@ -351,6 +363,7 @@ export class OSDMap {
         pools,
         old.pools,
       ),
+      pgUpmapPrimaries: old.pgUpmapPrimaries,
       blocklist: nextBlocklist(old.blocklist, inc),
       fullRatio: ratio(inc.fullRatioPpm, old.fullRatio),
       backfillfullRatio: ratio(inc.backfillfullRatioPpm, old.backfillfullRatio),
@@ -393,6 +406,7 @@ export class OSDMap {
       primaryTemp: keyed(m.primaryTemp, (e) => e.osd ?? 0),
       pgUpmap: keyed(m.pgUpmap, (e): readonly number[] => [...(e.osds ?? [])]),
       pgUpmapItems: keyed(m.pgUpmapItems, pairs),
+      pgUpmapPrimaries: new Map(),
       blocklist: new Map(m.blocklist.map((e) => [e.addr ?? '', e.untilMs ?? 0])),
       fullRatio: ratio(m.fullRatioPpm, 0),
       backfillfullRatio: ratio(m.backfillfullRatioPpm, 0),

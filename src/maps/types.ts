@@ -182,7 +182,8 @@ export type PbAddr = pb.Addr.$Properties
 export function poolFromPb(from: PbPool): Pool {
   const p = new pb.PoolInfo(from)
   const { id, pgNum, pgpNum, size } = p
-  if (id < 1 || id > MAX_POOL_ID) throw badMap(`pool id ${id} is not between 1 and ${MAX_POOL_ID}`)
+  // A Ceph cluster that was created before release 12 has a pool 0.
+  if (id < 0 || id > MAX_POOL_ID) throw badMap(`pool id ${id} is not between 0 and ${MAX_POOL_ID}`)
   if (pgNum < 1 || pgNum > MAX_PG_NUM || pgpNum < 1 || pgpNum > pgNum)
     throw badMap(`pg_num ${pgNum} or pgp_num ${pgpNum} of pool ${id} is out of range`)
   if (!isIntervals(p.removedSnaps)) throw badMap(`the removed snapshots of pool ${id} are out of order`)

@@ -39,11 +39,15 @@ export class BadFrame extends SepiolaError {
   }
 }
 
+const isCephBanner = (first: Uint8Array): boolean => first[0] === 0x63 && first[1] === 0x65 && first[2] === 0x70 && first[3] === 0x68
+
 /** Detects a TLS alert or handshake record, so that a client that connects to a TLS port without TLS gets a clear error. */
 const bannerError = (first: Uint8Array): SepiolaError =>
   (first[0] === 0x15 || first[0] === 0x16) && first[1] === 0x03
     ? new SepiolaError('EACCES', "the server requires TLS; connect with the cluster's CA certificate (--tls-ca, or the option tls: { ca })")
-    : new BadFrame('the peer is not using the Sepiola messenger protocol')
+    : isCephBanner(first)
+      ? new BadFrame("the peer is a daemon of Ceph; connect with its ceph.conf (--conf, or the option conf), or choose the protocol 'ceph'")
+      : new BadFrame('the peer is not using the Sepiola messenger protocol')
 
 export const encoded = (type: number, header: Uint8Array, data: Chunks = []): EncodedMessage => ({
   type,

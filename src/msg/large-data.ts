@@ -6,11 +6,14 @@ import type { ByteQueue } from './byte-queue.ts'
 export class LargeData {
   /** XXH32 of each 4 KiB. */
   readonly sums: Uint32Array
+  /** False if the sums are not wanted, and stay zero. */
+  readonly isSummed: boolean
   readonly #length: number
   #summed = 0
   #whole: Uint8Array | undefined
 
-  constructor(length: number) {
+  constructor(length: number, isSummed = true) {
+    this.isSummed = isSummed
     this.#length = length
     this.sums = new Uint32Array(Math.ceil(length / PIECE_BYTES))
   }
@@ -22,7 +25,7 @@ export class LargeData {
     const data = this.#whole ?? input.begun
     // Four pieces are hashed at a time.
     const end = this.#whole ? this.sums.length : Math.floor(data.length / PIECE_BYTES) & ~3
-    hashPiecesInto(this.sums, data, this.#summed, end)
+    if (this.isSummed) hashPiecesInto(this.sums, data, this.#summed, end)
     onPart?.(data.subarray(this.#summed * PIECE_BYTES, end * PIECE_BYTES))
     this.#summed = end
     return this.#whole

@@ -5,16 +5,12 @@ import { createHmac, timingSafeEqual } from 'node:crypto'
 import { cephKeySecret, cephKeyType, drawGlobalId, EMPTY_BYTES, type EntityName, parseEntity, SepiolaError } from '../../base/mod.ts'
 import type { Env, Random } from '../../env/mod.ts'
 import { type AuthServer, formsOf, isFormOf, type TicketContents } from '../../msg/mod.ts'
-import { bits64, bytes, decode, EntityKind, encode, type Input, raw, s32, str, struct, timeOf, u16, u32, u64 } from '../encoding/mod.ts'
-import type { MessageKind, ServeCeph } from '../types.ts'
+import { bits64, bytes, decode, EntityKind, encode, type Input, timeOf, u16 } from '../encoding/mod.ts'
+import { AUTH, AUTH_REPLY } from '../messages/monitor.ts'
+import type { ServeCeph } from '../types.ts'
 import * as cephx from './cephx.ts'
 import { acceptAnyClient } from './none.ts'
 import { type Authenticator, AuthMethod, type AuthResult, type AuthStep } from './types.ts'
-
-const AUTH_TYPE = 17
-const AUTH_REPLY: MessageKind = { type: 18, version: 1, compat: 1 }
-const authMessage = struct({ paxos: raw(18), method: u32, payload: bytes })
-const authReply = struct({ method: u32, result: s32, globalId: u64, payload: bytes, text: str })
 
 /** The lifetime of the auth ticket. The ticket is useless without the entity's key, so it can be long-lived. */
 const OWN_TICKET_MS = 365 * 86_400_000
@@ -127,10 +123,10 @@ const withTicketRenewal =
     return {
       onEnd: (reason, error) => handler.onEnd(reason, error),
       onMessage(message) {
-        if (message.type !== AUTH_TYPE) handler.onMessage(message)
+        if (message.type !== AUTH.type) handler.onMessage(message)
         // The client repeats the request until it receives a reply.
         else if (host.isCurrent())
-          session.send(AUTH_REPLY, message.tid, renewTickets(host, holder, decode(authMessage, message.front).payload))
+          session.send(AUTH_REPLY, message.tid, renewTickets(host, holder, decode(AUTH.front, message.front).payload))
       },
     }
   }
@@ -143,5 +139,5 @@ function renewTickets(host: KeyHost, holder: TicketHolder, request: Uint8Array):
     throw new SepiolaError('EACCES', `${holder.name} must authenticate again with its key`)
   const tickets = serviceTickets(host, { ...holder, caps: known.caps }, decode(cephx.ticketsRequest, request).services)
   const payload = encode(cephx.ticketsReply, { request: cephx.Request.tickets, tickets })
-  return encode(authReply, { method: AuthMethod.cephx, globalId: holder.globalId, payload })
+  return encode(AUTH_REPLY.front, { method: AuthMethod.cephx, globalId: holder.globalId, payload })
 }

@@ -16,6 +16,7 @@ import {
   str,
   struct,
   time,
+  trailing,
   u8,
   u16,
   u32,
@@ -57,7 +58,8 @@ export const keyProofReply = struct({ first: ticketsReply, connectionSecret: byt
 /** `claim` is encrypted with the ticket's session key. */
 export const authorizer = struct({ version, globalId: u64, service: u32, ticket, claim: bytes })
 export const claim = struct({ version, nonce: bits64, hasChallenge: bool, challengePlusOne: bits64 })
-export const claimReply = struct({ version: withDefault(u8, 2), noncePlusOne: bits64, connectionSecret: bytes })
+/** In crc mode, Ceph's OSDs send version 1, which has no secret. */
+export const claimReply = struct({ version: withDefault(u8, 2), noncePlusOne: bits64, connectionSecret: trailing(bytes) })
 export const ticketsRequest = struct({ request: u16, authorizer, version, services: u32 })
 
 const boxStart = struct({ version, magic: bits64 })
@@ -71,6 +73,7 @@ export interface BoxKind<Out, In> {
 export const Box = {
   connectionSecret: { usage: 0x03, codec: bytes },
   grant: { usage: 0x04, codec: grant },
+  ticket: { usage: 0x05, codec: bytes },
   claim: { usage: 0x10, codec: claim },
   challenge: { usage: 0x11, codec: challenge },
   claimReply: { usage: 0x12, codec: claimReply },

@@ -21,3 +21,16 @@ export type AuthStep = (
 
 /** Starts authentication with a method. `connectionSecret` is passed to the client in secure mode and is empty in crc mode. */
 export type Authenticator = (method: number, connectionSecret: Uint8Array) => AuthStep
+
+export interface ClientAuthResult {
+  /** The key that signs the handshake. Undefined if authentication is off. */
+  readonly sessionKey: Uint8Array | undefined
+  /** Empty in crc mode. */
+  readonly connectionSecret: Uint8Array
+}
+/** A client's payloads in one handshake. The methods throw a SepiolaError if the daemon's payload is invalid. */
+export interface ClientAuthSteps {
+  readonly request: Uint8Array
+  answer(challenge: Uint8Array): Uint8Array
+  finish(globalId: number, payload: Uint8Array): ClientAuthResult
+}

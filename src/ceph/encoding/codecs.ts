@@ -101,12 +101,12 @@ export function struct<F extends Fields>(table: F): Structure<F> {
     },
   }
 }
-/** Fields preceded by a version and a length. The codec reads older and newer versions and writes `version`. */
+/** Fields preceded by a version and a length. The codec reads older and newer versions. It writes the fields that `version` has. */
 export function section<F extends Fields>(version: number, oldest: number, table: F): Structure<F> {
   const fields = Object.entries(table)
-  const { absent, write } = struct(table)
+  const { write } = struct(Object.fromEntries(fields.filter(([, codec]) => (codec.since ?? 0) <= version)))
   return {
-    absent,
+    absent: struct(table).absent,
     read: (r) => r.section(version, (found) => readFields(r, fields, found)),
     write: (w, value) => w.section(version, oldest, () => write(w, value)),
   }

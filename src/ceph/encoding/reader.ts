@@ -14,8 +14,10 @@ export class Reader {
   #at = 0
   #end: number
   #items = 0
+  readonly #itemsMax: number
 
-  constructor(bytes: Uint8Array) {
+  constructor(bytes: Uint8Array, itemsMax = MESSAGE_ITEMS_MAX) {
+    this.#itemsMax = itemsMax
     this.#bytes = bytes
     this.#end = bytes.length
   }
@@ -88,8 +90,7 @@ export class Reader {
     const count = this.u32()
     if (count > this.left) throw new BadEncoding(`truncated input: a list has ${count} items, but only ${this.left} bytes are left`)
     this.#items += count
-    if (this.#items > MESSAGE_ITEMS_MAX)
-      throw new BadEncoding(`cannot decode a message: its lists have more than ${MESSAGE_ITEMS_MAX} items`)
+    if (this.#items > this.#itemsMax) throw new BadEncoding(`cannot decode a message: its lists have more than ${this.#itemsMax} items`)
     const items: T[] = []
     for (let i = 0; i < count; i++) items.push(item(this))
     return items

@@ -1,4 +1,5 @@
-// Ceph's OSDMap and its Incremental, as release 16 writes them. Each has a part for clients, a part for OSDs and a checksum.
+// Ceph's OSDMap and its Incremental, as release 16 writes them, and with the fields of later releases that affect placement. Each has a
+// part for clients, a part for OSDs and a checksum.
 import { crc32c } from '../../base/mod.ts'
 import {
   addr,
@@ -13,9 +14,11 @@ import {
   map,
   pair,
   pg,
+  Reader,
   s32,
   s64,
   section,
+  since,
   str,
   struct,
   time,
@@ -37,7 +40,8 @@ function withChecksum<T, In>(codec: Codec<T, In>, fromEnd: number): Codec<T, In>
     read(r) {
       const all = r.raw(r.left)
       if (decode(u32, all.subarray(-fromEnd)) !== sumOf(all)) throw new BadEncoding('the OSD map is damaged: its checksum does not match')
-      return decode(codec, all)
+      // The map of a large cluster has more items than a client's message may have.
+      return codec.read(new Reader(all, all.length))
     },
     write(w, value) {
       const all = encode(codec, value)
@@ -45,6 +49,9 @@ function withChecksum<T, In>(codec: Codec<T, In>, fromEnd: number): Codec<T, In>
     },
   }
 }
+
+/** The bits of an OSD's state, other than those of Sepiola's OsdState. */
+export const OsdBit = { exists: 1, up: 2, autoOut: 4 } as const
 
 export const snapsOfPools = map(s64, snapIntervals)
 const osdsOfPgs = map(pg, list(s32))
@@ -96,6 +103,7 @@ export const clientPart = section(9, 1, {
   pgUpmapItems: movesOfPgs,
   crushVersion: u32,
   ...latestChanges,
+  pgUpmapPrimaries: since(10, map(pg, s32)),
 })
 export const osdPart = section(9, 1, {
   heartbeatBackAddrs: list(addrs),
@@ -139,6 +147,8 @@ const clientChanges = section(8, 1, {
   pgUpmapItems: movesOfPgs,
   oldPgUpmapItems: list(pg),
   ...latestChanges,
+  pgUpmapPrimaries: since(9, map(pg, s32)),
+  oldPgUpmapPrimaries: since(9, list(pg)),
 })
 const osdChanges = section(9, 1, {
   heartbeatBackAddrs: addrsById,

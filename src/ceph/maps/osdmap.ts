@@ -12,19 +12,13 @@ import {
 } from '../../maps/mod.ts'
 import { AddrKind, addr, type EntityAddr, type Input, timeOf, uuid } from '../encoding/mod.ts'
 import { canonical, encodeChecked } from './checked-encoding.ts'
-import { type clientPart, osdMapTable, type osdPart } from './osdmap-table.ts'
+import { type clientPart, OsdBit, osdMapTable, type osdPart } from './osdmap-table.ts'
 import { placementOf } from './placement.ts'
-import type { poolTable } from './pool-table.ts'
+import { AUTOSCALE_MODES, EC_OVERWRITES, type poolTable } from './pool-table.ts'
 import { RELEASE } from './release.ts'
 
-const EXISTS = 1
-const UP = 2
-const AUTO_OUT = 4
-/** The only pool flag whose bit differs in Ceph. */
-const EC_OVERWRITES = 1 << 2
 /** Flags that every Ceph cluster sets. Without `sortbitwise`, clients list objects in a different order. */
 const ALWAYS = MapFlag.sortbitwise | MapFlag.recovery_deletes | MapFlag.purged_snapdirs | MapFlag.pglog_hardlimit
-const AUTOSCALE_MODES = ['off', 'warn', 'on']
 const LAST_MS = (2 ** 32 - 1) * 1000
 
 const byName = <V>(entries: Iterable<[string, V]>): [string, V][] => [...entries].sort(([a], [b]) => compareUtf8(a, b))
@@ -83,7 +77,7 @@ function forClients(map: OSDMap, osds: Osds): Input<typeof clientPart> {
     poolMax: map.poolMax,
     flags: map.flags | ALWAYS,
     maxOsd: map.maxOsd,
-    states: osds.map((osd) => (osd ? EXISTS | (osd.up ? UP : 0) | (osd.autoOut ? AUTO_OUT : 0) | osd.state : 0)),
+    states: osds.map((osd) => (osd ? OsdBit.exists | (osd.up ? OsdBit.up : 0) | (osd.autoOut ? OsdBit.autoOut : 0) | osd.state : 0)),
     weights: osds.map((osd) => osd?.weight ?? 0),
     addrs: osds.map((osd) => addrsOf(osd?.addr)),
     primaryAffinities: osds.map((osd) => osd?.primaryAffinity ?? MAX_PRIMARY_AFFINITY),

@@ -22,7 +22,10 @@ import { f64 } from './floats.ts'
 /** The first snapshot id and the length of each interval. */
 export const snapIntervals = map(u64, u64)
 
-const RJENKINS = 2
+export const RJENKINS = 2
+/** The only pool flag whose bit differs from Sepiola's. */
+export const EC_OVERWRITES = 1 << 2
+export const AUTOSCALE_MODES: readonly string[] = ['off', 'warn', 'on']
 const noPool = withDefault(s64, -1)
 
 /** A string, an integer or a floating-point number, preceded by a type tag. */

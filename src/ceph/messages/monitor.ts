@@ -29,6 +29,9 @@ const service = { version: u64, formerMon: withDefault(u16, 0xffff), formerTid: 
 const ofCluster = { ...service, fsid: uuid }
 
 export const MON_GET_MAP = kind(5, 1, 1, struct({}))
+/** A request for tickets on an established session. */
+export const AUTH = kind(17, 1, 1, struct({ ...service, method: u32, payload: bytes, monMapEpoch: trailing(u32) }))
+export const AUTH_REPLY = kind(18, 1, 1, struct({ method: u32, result: s32, globalId: u64, payload: bytes, text: str }))
 export const SUBSCRIBE_ONCE = 1
 /** Linux sends version 2, which has no host name. */
 export const MON_SUBSCRIBE = kind(15, 3, 1, struct({ topics: map(str, struct({ start: u64, flags: u8 })), hostname: trailing(str) }))

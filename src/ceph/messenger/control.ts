@@ -1,6 +1,7 @@
-// The constants that the server announces, and the payload tables of the handshake frames.
+// The constants that both sides announce, and the payload tables of the handshake frames.
 import { addr, addrs, bits64, bool, bytes, list, raw, s32, s64, struct, u8, u32, u64 } from '../encoding/mod.ts'
 
+export const Mode = { crc: 1, secure: 2 } as const
 export const LOSSY = 1
 /** All messages have the same priority, so that clients process them in order. */
 export const PRIORITY = 127

@@ -39,7 +39,7 @@ function readSegments(preamble: Preamble, reader: Reader, large?: LargeFrame): F
   check(front, reader.u32())
   check(middle ?? EMPTY_BYTES, reader.u32())
   check(data, reader.u32(), large?.crc)
-  return { tag, head, front, middle, data, sums: large?.coming.sums }
+  return { tag, head, front, middle, data, sums: large?.coming.isSummed ? large.coming.sums : undefined }
 }
 
 /** The state of a frame with a large data segment, after the preceding segments have arrived. */
@@ -54,6 +54,12 @@ export class CrcMode implements Framing {
   /** The preamble of a partly received frame. */
   #preamble: Preamble | undefined
   #large: LargeFrame | undefined
+  readonly #withSums: boolean
+
+  /** `withSums` also computes the piece checksums of large data, which only a daemon that stores the data needs. */
+  constructor({ withSums = true } = {}) {
+    this.#withSums = withSums
+  }
 
   read(input: FrameInput, bytesMax: number): Frame | undefined {
     for (;;) {
@@ -77,7 +83,7 @@ export class CrcMode implements Framing {
     if (!this.#large) {
       const before = input.take(beforeData)
       if (!before) return undefined
-      this.#large = { before, coming: new LargeData(dataBytes), crc: 0, whole: undefined }
+      this.#large = { before, coming: new LargeData(dataBytes, this.#withSums), crc: 0, whole: undefined }
     }
     const large = this.#large
     large.whole = large.coming.read(input, (part) => {

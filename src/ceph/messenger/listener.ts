@@ -4,7 +4,9 @@ import type { Connection, Env, TimerHandle } from '../../env/mod.ts'
 import { ByteQueue, type OtherProtocol } from '../../msg/mod.ts'
 import { type Authenticator, AuthMethod } from '../auth/types.ts'
 import type { ServeCeph, ServeLosslessCeph } from '../types.ts'
-import { HANDSHAKE_BYTES_MAX, Handshake, type HandshakeResult, type HandshakeTerms, Mode, REJECT_DELAY_MS } from './handshake.ts'
+import { Mode } from './control.ts'
+import { Handshake, type HandshakeResult, type HandshakeTerms, REJECT_DELAY_MS } from './handshake.ts'
+import { HANDSHAKE_BYTES_MAX } from './handshake-wire.ts'
 import { LosslessSessions } from './lossless-sessions.ts'
 import { OpenSession, type SessionHost } from './session.ts'
 
@@ -46,6 +48,7 @@ export class CephListener implements OtherProtocol {
       timers: parts.env.timers,
       frameBytesMax: parts.options.get('ms_max_frame_bytes'),
       queueBytesMax: parts.options.get('ms_max_send_queue_bytes'),
+      withSums: true,
       ended: (session, reason, error) => {
         this.#sessions.delete(session)
         if (reason === 'bad-frame' || reason === 'queue-full')

@@ -25,11 +25,13 @@ export class SecureMode implements Framing {
   /** The first record of a partly received frame. */
   #begun: { readonly preamble: Preamble; readonly inline: Uint8Array } | undefined
 
-  /** `secret` holds the key, the nonce for sending and the nonce for receiving. */
-  constructor(secret: Uint8Array) {
+  /** `secret` holds the key, the server's nonce and the client's nonce. @throws BadEncoding if it is too short. */
+  constructor(secret: Uint8Array, side: 'server' | 'client' = 'server') {
+    if (secret.length < 40) throw new BadEncoding(`a connection secret of ${secret.length} bytes is too short for secure mode`)
+    const [server, client] = [Buffer.from(secret.subarray(16, 28)), Buffer.from(secret.subarray(28, 40))]
     this.#key = createSecretKey(secret.subarray(0, 16))
-    this.#outNonce = Buffer.from(secret.subarray(16, 28))
-    this.#inNonce = Buffer.from(secret.subarray(28, 40))
+    this.#outNonce = side === 'server' ? server : client
+    this.#inNonce = side === 'server' ? client : server
   }
 
   read(input: Pick<ByteQueue, 'take'>, bytesMax: number): Frame | undefined {

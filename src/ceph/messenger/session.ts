@@ -1,4 +1,4 @@
-// The connection of a Ceph client after the handshake, which is a lossy session or one stage of a lossless one. Messages are delivered in
+// Either side of a connection after the handshake, which is a lossy session or one stage of a lossless one. Messages are delivered in
 // order. All messages sent in one event-loop turn share one write.
 
 import {
@@ -14,10 +14,10 @@ import {
 import type { Connection, Timers } from '../../env/mod.ts'
 import { type ByteQueue, ownData } from '../../msg/mod.ts'
 import { BadEncoding, decode, encode, Reader, u64, Writer } from '../encoding/mod.ts'
-import type { CephPeer, CephSession, CephSessionHandler, MessageKind, ServeCeph } from '../types.ts'
+import type { CephPeer, CephSession, CephSessionHandler, MessageKind } from '../types.ts'
 import { PRIORITY } from './control.ts'
 import { type Frame, type Framing, LARGE_BYTES, PREAMBLE_BYTES, Tag } from './frames.ts'
-import { type HandshakeResult, REJECT_DELAY_MS } from './handshake.ts'
+import { REJECT_DELAY_MS } from './handshake.ts'
 
 const HEADER_BYTES = 41
 /** The message is complete and has no checksums of its own. */
@@ -25,6 +25,8 @@ const HEADER_FLAGS = 3
 const FINISH_MS = 1000
 /** The number of messages after which a lossless session acknowledges them even if it has nothing to send. */
 const ACK_EVERY = 32
+/** The peer only echoes the time in a keepalive. */
+const KEEPALIVE_TIME = new Uint8Array(8)
 const NO_DATA: Chunks = []
 /**
  * The size of the send buffer that all sessions share. A connection that cannot send its frames immediately keeps the buffer, and a new one
@@ -33,12 +35,17 @@ const NO_DATA: Chunks = []
 const SEND_BUFFER_BYTES = 256 << 10
 let sharedSendBuffer: Writer | undefined
 
+interface NamedPeer {
+  readonly name: string
+}
 export type EndReason = Parameters<CephSessionHandler['onEnd']>[0]
-export interface SessionHost {
+export interface SessionHost<Peer extends NamedPeer = CephPeer> {
   readonly timers: Timers
   readonly frameBytesMax: number
   readonly queueBytesMax: number
-  ended(session: OpenSession, reason: EndReason | 'closed', error: Error | undefined): void
+  /** Whether large data gets the piece checksums that the store and replication reuse. */
+  readonly withSums: boolean
+  ended?(session: OpenSession<Peer>, reason: EndReason | 'closed', error: Error | undefined): void
 }
 
 /** The state with which a connection continues a lossless session. */
@@ -50,9 +57,11 @@ export interface Numbering {
   onAck(seq: number): void
 }
 
-export class OpenSession implements CephSession {
-  readonly peer: CephPeer
-  readonly #host: SessionHost
+export class OpenSession<Peer extends NamedPeer = CephPeer> implements CephSession<Peer> {
+  readonly peer: Peer
+  /** The number of times that bytes have arrived. */
+  arrivals = 0
+  readonly #host: SessionHost<Peer>
   readonly #connection: Connection
   readonly #input: ByteQueue
   readonly #framing: Framing
@@ -70,7 +79,7 @@ export class OpenSession implements CephSession {
   #paused = false
   #draining = false
 
-  constructor(host: SessionHost, connection: Connection, input: ByteQueue, { peer, framing }: HandshakeResult) {
+  constructor(host: SessionHost<Peer>, connection: Connection, input: ByteQueue, { peer, framing }: { peer: Peer; framing: Framing }) {
     this.peer = peer
     this.#host = host
     this.#connection = connection
@@ -78,6 +87,7 @@ export class OpenSession implements CephSession {
     this.#framing = framing
     connection.onData = (chunk) => {
       if (this.#closed) return
+      this.arrivals++
       input.push(chunk)
       this.#drain()
       input.keep()
@@ -92,7 +102,7 @@ export class OpenSession implements CephSession {
     this.#inSeq = this.#ackedSeq = numbering.inSeq
     this.#outSeq = numbering.outSeq
   }
-  start(serve: ServeCeph): void {
+  start(serve: (session: CephSession<Peer>) => CephSessionHandler): void {
     try {
       this.#handler = serve(this)
     } catch (error) {
@@ -121,6 +131,10 @@ export class OpenSession implements CephSession {
     this.#enqueue({ tag: Tag.message, head: header.finish(), front, middle, data })
   }
 
+  keepAlive(): void {
+    if (!this.#closed) this.#enqueue({ tag: Tag.keepalive, head: KEEPALIVE_TIME, front: EMPTY_BYTES, data: NO_DATA })
+  }
+
   pause(): void {
     if (this.#paused || this.#closed) return
     this.#paused = true
@@ -139,7 +153,7 @@ export class OpenSession implements CephSession {
     this.#closed = true
     this.#connection.end()
     this.#cutAfter(FINISH_MS)
-    this.#host.ended(this, 'closed', undefined)
+    this.#host.ended?.(this, 'closed', undefined)
   }
 
   /** Terminates the session and notifies the handler. */
@@ -149,7 +163,7 @@ export class OpenSession implements CephSession {
     this.#queue = []
     if (reason === 'bad-frame') this.#cutAfter(REJECT_DELAY_MS)
     else this.#connection.destroy()
-    this.#host.ended(this, reason, error)
+    this.#host.ended?.(this, reason, error)
     this.#handler?.onEnd(reason, error)
   }
 
@@ -222,7 +236,7 @@ export class OpenSession implements CephSession {
     }
     this.#inSeq = seq
     const own = data.length === 0 ? EMPTY_BYTES : ownData(data)
-    if (own.length > LARGE_BYTES) noteSums(own, sums ?? hashPieces(own))
+    if (own.length > LARGE_BYTES && this.#host.withSums) noteSums(own, sums ?? hashPieces(own))
     if (sums) markReceived(own)
     handler.onMessage({ type, version, tid, front, middle, data: own })
   }

@@ -42,7 +42,7 @@ export function connector(
     if (mon === undefined) {
       const key = keyring === undefined ? undefined : readKey(keyring, name)
       const rados = await Rados.connect({ dir: globals.dir, name, key, signal, onWait, ...timeout })
-      isAsMachine = rados.monClient.name !== name
+      isAsMachine = rados.name !== name
       return rados
     }
     const path = keyring ?? (hasCluster(globals.dir) ? `${globals.dir}/keyring` : undefined)

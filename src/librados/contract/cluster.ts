@@ -128,3 +128,6 @@ export interface ClientCache {
   /** Called after the cluster has been restored. All cached state must be discarded. */
   drop(): void
 }
+
+/** The wire protocol of a connection: Sepiola's own, or Ceph's. */
+export type Protocol = 'sepiola' | 'ceph'

@@ -61,10 +61,29 @@ export interface RadosClient {
   waitForLatestOsdMap(): Promise<unknown>
   /** Reports what a call is waiting for. */
   tellWait?(what: string): void
+  /** @internal Absent if the object class `lock` takes Sepiola's own encoding. */
+  readonly lockEncoding?: LockEncoding | undefined
   /** @internal Open images and mounts. */
   readonly caches?: Set<ClientCache>
   /** @internal Keeps the process alive while a call waits for something other than a reply. */
   readonly awaited?: { during<T>(wait: Promise<T>): Promise<T> }
+}
+
+/** @internal The inputs and outputs of the methods of the object class `lock`. */
+export interface LockEncoding {
+  lock(request: {
+    name: string
+    type: number
+    cookie: string
+    tag: string
+    description: string
+    durationMs: number
+    flags: number
+  }): Uint8Array
+  unlock(name: string, cookie: string): Uint8Array
+  breakLock(name: string, locker: { client: string; addr: string; cookie: string }): Uint8Array
+  getInfo(name: string): Uint8Array
+  readInfo(output: Uint8Array): Omit<LockInfo, 'type'> & { type: number }
 }
 
 /** A handle for a pool and a namespace in it. Operations on one object through one IoCtx take effect in the order of the calls. */

@@ -1,23 +1,14 @@
 // ClusterLog: the subscription to the cluster log, which the monitors send.
-import type { MessageBody } from '../../../proto/mod.ts'
-import type { MonClientApi } from '../../msg/mod.ts'
-
-export interface LogLine {
-  readonly who: string
-  readonly stampMs: number
-  readonly level: string
-  readonly channel: string
-  readonly text: string
-}
+import type { LogLine, MonitorPort } from '../ports/monitors.ts'
 
 const UNREAD_LINES_MAX = 1000
 
 export class ClusterLog {
-  readonly #monitors: MonClientApi
+  readonly #monitors: Pick<MonitorPort, 'followLog'>
   readonly #subscribers = new Set<(lines: LogLine[]) => void>()
   #closed = false
 
-  constructor(monitors: MonClientApi) {
+  constructor(monitors: Pick<MonitorPort, 'followLog'>) {
     this.#monitors = monitors
   }
 
@@ -33,7 +24,7 @@ export class ClusterLog {
     const onAbort = (): void => wake?.()
     signal?.addEventListener('abort', onAbort)
     this.#subscribers.add(subscriber)
-    this.#monitors.subscribe('log', 0)
+    this.#monitors.followLog(true)
     try {
       while (!signal?.aborted && !this.#closed) {
         if (queue.length === 0) {
@@ -46,18 +37,10 @@ export class ClusterLog {
     } finally {
       signal?.removeEventListener('abort', onAbort)
       this.#subscribers.delete(subscriber)
-      if (this.#subscribers.size === 0) this.#monitors.unsubscribe('log')
+      if (this.#subscribers.size === 0) this.#monitors.followLog(false)
     }
   }
-  take({ entries, lastSeq }: MessageBody<'ClusterLog'>): void {
-    this.#monitors.gotVersion('log', lastSeq + 1)
-    const lines = entries.map(({ who, stampMs, level, channel, text }) => ({
-      who: who ?? '',
-      stampMs: stampMs ?? 0,
-      level: level ?? '',
-      channel: channel ?? '',
-      text: text ?? '',
-    }))
+  take(lines: LogLine[]): void {
     for (const subscriber of this.#subscribers) subscriber(lines)
   }
 

@@ -18,24 +18,25 @@ interface Df {
     }
   }[]
 }
-interface PgDump {
-  readonly pg_map: {
-    readonly pool_stats: readonly {
-      readonly poolid: number
-      readonly stat_sum: {
-        readonly num_objects_missing_on_primary: number
-        readonly num_object_copies: number
-        readonly num_objects_degraded: number
-        readonly num_objects_unfound: number
-      }
-    }[]
-  }
+/** Ceph's `pg dump pools` has no `pg_map` around it. */
+type PgDump = PoolSums | { readonly pg_map: PoolSums }
+interface PoolSums {
+  readonly pool_stats: readonly {
+    readonly poolid: number
+    readonly stat_sum: {
+      readonly num_objects_missing_on_primary: number
+      readonly num_object_copies: number
+      readonly num_objects_degraded: number
+      readonly num_objects_unfound: number
+    }
+  }[]
 }
 
 /** Builds the statistics from the output of `df detail` and `pg dump pools`. */
 export function clusterStats(df: unknown, dump: unknown): ClusterStats {
   const { stats: all, pools: listed } = df as Df
-  const sums = new Map((dump as PgDump).pg_map.pool_stats.map(({ poolid, stat_sum }) => [poolid, stat_sum]))
+  const dumped = dump as PgDump
+  const sums = new Map(('pg_map' in dumped ? dumped.pg_map : dumped).pool_stats.map(({ poolid, stat_sum }) => [poolid, stat_sum]))
   const pools = listed.map(({ id, name, stats }): PoolStats => {
     const sum = sums.get(id)
     return {

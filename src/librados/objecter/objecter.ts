@@ -4,16 +4,26 @@
 // Operations on one object are sent, and resent, in the order of submission. While one of them has no target OSD, the later ones wait too.
 // A write also waits for the replies to earlier reads (read-order.ts).
 
-import { type MessageBody, OpFlag } from '../../../proto/mod.ts'
-import { ChurnMap, chunksLength, type EntityName, errno, type Logger, type Options, type PgId } from '../../base/mod.ts'
+import { OpFlag } from '../../../proto/mod.ts'
+import { ChurnMap, chunksLength, errno, type Options, type PgId } from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
 import { ANY_HOST, type OSDMap, objectHash, pgAtPlace } from '../../maps/mod.ts'
-import type { Message, Messenger, Session } from '../../msg/mod.ts'
+import type {
+  CommandReply,
+  CopyReply,
+  ListReply,
+  OperationReply,
+  OsdEvents,
+  OsdPort,
+  OsdSession,
+  QueryReply,
+  WatchEvent,
+} from '../ports/osds.ts'
+import type { ObjectTarget, OpRequest, PgListRequest } from '../ports/requests.ts'
 import { type CallOptions, type RadosCounters, RadosError } from '../types.ts'
 import type { KeepAlive } from './keep-alive.ts'
-import { ObjectOp, OsdQuery, osdInstanceKey, type PendingRequest, type Placement, Placements } from './pending.ts'
+import { ObjectOp, type OpReply, OsdQuery, osdInstanceKey, type PendingRequest, type Placement, Placements } from './pending.ts'
 import { ReadOrder } from './read-order.ts'
-import type { ObjectTarget, OpReply, OpRequest, PgListRequest } from './requests.ts'
 import { type OpTracing, traceOp } from './trace.ts'
 import { Watches } from './watches.ts'
 
@@ -27,11 +37,9 @@ const closedError = (): RadosError => new RadosError('ESHUTDOWN', 'the connectio
 
 export interface ObjecterContext {
   readonly env: Env
-  readonly messenger: Messenger
+  readonly osds: OsdPort
   readonly options: Options
-  readonly log: Logger
-  /** The client name. Together with `incarnation` and a counter, it forms a unique request ID. */
-  readonly client: string
+  /** The nonce of this client's instance address. */
   readonly incarnation: number
   readonly awaited?: KeepAlive
   readonly tracing?: OpTracing
@@ -39,11 +47,12 @@ export interface ObjecterContext {
   readonly wantMap: (epoch: number) => void
 }
 
-export class Objecter {
+export class Objecter implements OsdEvents {
   readonly #context: ObjecterContext
   #map: OSDMap | undefined
   /** The placements under `#map`. */
   #placements: Placements | undefined
+  #mapGaps = 0
   #lastTid = 0
   #closed: RadosError | undefined
   /** Set while the map blocklists this instance. */
@@ -54,7 +63,7 @@ export class Objecter {
   readonly #stalled = new Set<string>()
   readonly #readOrder = new ReadOrder()
   /** Sessions by OSD instance. A closed session stays until its reset is reported, so that new operations cannot overtake the lost ones. */
-  readonly #sessions = new Map<string, Session>()
+  readonly #sessions = new Map<string, OsdSession>()
   readonly #waiting: { readonly bytes: number; readonly op?: PendingRequest; readonly admit: () => void }[] = []
   /** True while all pending operations are being placed. No queued operation is admitted then, because it could overtake them. */
   #placingAll = false
@@ -101,11 +110,12 @@ export class Objecter {
     }
   }
 
-  /** Switches to a newer map and recomputes the target of every pending operation. */
-  useMap(map: OSDMap): void {
+  /** Switches to a newer map and recomputes the target of every pending operation. After a gap, all of them are sent again. */
+  useMap(map: OSDMap, hasGap = false): void {
     const before = this.#map
     this.#map = map
-    this.#placements = new Placements(map)
+    if (hasGap) this.#mapGaps++
+    this.#placements = new Placements(map, this.#context.osds, this.#mapGaps)
     const fenced = map.isBlocklisted({ host: ANY_HOST, port: 0, nonce: this.#context.incarnation })
     this.#fenced = fenced
       ? new RadosError('ESHUTDOWN', 'the cluster has blocklisted this client; open a new connection', { retriable: false })
@@ -152,9 +162,9 @@ export class Objecter {
    */
   submit(request: OpRequest): Promise<OpReply> {
     return new Promise((resolve, reject) => {
-      const { client, incarnation, tracing } = this.#context
+      const { tracing } = this.#context
       const { name, namespace, key } = request.target
-      const op = new ObjectOp(request, chunksLength(request.data), objectHash(name, namespace, key), client, incarnation)
+      const op = new ObjectOp(request, chunksLength(request.data), objectHash(name, namespace, key))
       op.resolve = resolve
       op.reject = reject
       if (tracing?.tracer.isOn) traceOp(tracing, op, request, this.#map?.pools.get(request.target.pool)?.name)
@@ -163,9 +173,9 @@ export class Objecter {
       else this.#reads++
     })
   }
-  #query(question: OsdQuery, options: CallOptions): Promise<Message> {
+  #query<R extends QueryReply>(question: OsdQuery<R>, options: CallOptions): Promise<R> {
     return new Promise((resolve, reject) => {
-      question.resolve = resolve
+      question.answer = resolve
       question.reject = reject
       this.#accept(question, { ...options, awaited: true })
     })
@@ -184,33 +194,29 @@ export class Objecter {
   }
 
   /** Lists one page of a PG's objects. */
-  async list(request: PgListRequest): Promise<MessageBody<'PgListReply'>> {
-    const { pool, place, cursor, max, namespace, allNamespaces, snap = 0 } = request
-    const question = new OsdQuery(
+  list(request: PgListRequest): Promise<ListReply> {
+    const { pool, place } = request
+    const question = new OsdQuery<ListReply>(
       { pool, flags: OpFlag.read },
       (placements) => placements.ofPg({ pool, seed: pgAtPlace(place, placements.map.pools.get(pool)?.pgNum ?? 1).seed }),
-      (session, tid, { pg }, epoch) => session.send('PgList', { tid, epoch, pg, cursor, max, namespace, allNamespaces, snap }),
+      (session, envelope) => session.list(request, envelope),
     )
-    const message = await this.#query(question, request)
-    return message.body as MessageBody<'PgListReply'>
+    return this.#query(question, request)
   }
 
   /** Queries one OSD for its replica of an object. It waits while the OSD is down, so pass a timeout. */
-  async copy(osd: number, target: ObjectTarget, options: CallOptions, byte?: number): Promise<MessageBody<'CopyReply'>> {
-    const { pool, name, namespace, snap, key = '' } = target
-    const hash = objectHash(name, namespace, key)
-    const question = new OsdQuery(
+  copy(osd: number, target: ObjectTarget, options: CallOptions, byte?: number): Promise<CopyReply> {
+    const { pool, name, namespace, key } = target
+    const question = new OsdQuery<CopyReply>(
       { pool, flags: OpFlag.read },
       (placements) => {
-        const info = placements.map.pools.get(pool)
+        const pg = placements.map.objectToPg(pool, { name, namespace, key })
         const placement = placements.ofOsd(osd)
-        return info && placement && { pg: placements.map.hashToPg(info, hash), ...placement }
+        return pg && placement && { pg, ...placement }
       },
-      (session, tid, { pg }, epoch) =>
-        session.send('CopyQuery', { tid, epoch, pg, oid: { name, namespace, hash, snap }, byte: byte ?? null }),
+      (session, envelope) => session.queryCopy({ target, byte }, envelope),
     )
-    const message = await this.#query(question, options)
-    return message.body as MessageBody<'CopyReply'>
+    return this.#query(question, options)
   }
 
   /** Returns the targets of the operations in flight, oldest first. */
@@ -219,11 +225,11 @@ export class Objecter {
   }
 
   /** Sends a command to an OSD or to a PG's current primary. @throws RadosError ENOENT, ETIMEDOUT. */
-  command(to: { readonly osd: number } | { readonly pg: PgId }, cmd: string, options: CallOptions): Promise<Message> {
-    const question = new OsdQuery(
+  command(to: { readonly osd: number } | { readonly pg: PgId }, cmd: string, options: CallOptions): Promise<CommandReply> {
+    const question = new OsdQuery<CommandReply>(
       { pool: 'pg' in to ? to.pg.pool : undefined, flags: 0 },
       (placements) => ('pg' in to ? placements.ofPg(to.pg) : placements.ofOsd(to.osd)),
-      (session, tid, { pg }, epoch) => session.send('OsdCommand', { tid, epoch, cmd, ...(pg ? { pg } : {}) }),
+      (session, envelope) => session.command(cmd, envelope),
     )
     return this.#query(question, options)
   }
@@ -269,6 +275,7 @@ export class Objecter {
     }
   }
   #fail(op: PendingRequest, reason: unknown): void {
+    op.session?.withdraw(op.tid)
     if (this.#settle(op)) op.reject(reason)
   }
   /** Removes a finished operation. @returns false if it had already settled. */
@@ -349,13 +356,20 @@ export class Objecter {
       return
     }
     if (op.attempt > 0) this.#resends++
+    op.session?.withdraw(op.tid)
     op.placement = placement
     op.session = session
     this.#sent++
-    op.send(session, placement, map.epoch, op.attempt++)
+    try {
+      op.send(session, { tid: op.tid, attempt: op.attempt++, map, pg: placement.pg })
+    } catch (error) {
+      if (!(error instanceof RadosError)) throw error
+      this.#fail(op, error)
+    }
   }
 
   #stall(op: PendingRequest): void {
+    op.session?.withdraw(op.tid)
     op.placement = undefined
     op.session = undefined
     if (op.object !== undefined) this.#stalled.add(op.object)
@@ -364,17 +378,17 @@ export class Objecter {
     return ((flags & OpFlag.write) !== 0 && map.hasFlag('pausewr')) || ((flags & OpFlag.read) !== 0 && map.hasFlag('pauserd'))
   }
 
-  #sessionAt(map: OSDMap, placement: Placement): Session | undefined {
+  #sessionAt(map: OSDMap, placement: Placement): OsdSession | undefined {
     if (!placement.session || placement.session.closed) placement.session = this.#sessionTo(map, placement.osd)
     return placement.session
   }
-  #sessionTo(map: OSDMap, id: number): Session | undefined {
+  #sessionTo(map: OSDMap, id: number): OsdSession | undefined {
     const addr = map.osd(id)?.addr
     if (!addr) return undefined
     const key = osdInstanceKey(id, addr)
     const known = this.#sessions.get(key)
     if (known) return known.closed ? undefined : known
-    const session = this.#context.messenger.connect({ addr, peerType: 'osd', expect: `osd.${id}` as EntityName, policy: 'lossy' })
+    const session = this.#context.osds.connect(id, addr, this)
     this.#sessions.set(key, session)
     return session
   }
@@ -389,30 +403,25 @@ export class Objecter {
     }
   }
 
-  onMessage(message: Message): void {
-    if (message.type === 'OsdOpReply') {
-      const { reqid, attempt, retarget, epoch } = message.body
-      // Accept only the reply to the latest attempt. An earlier attempt that failed is not in the PG log, so the latest may still take
-      // effect.
-      if (this.#pending.get(reqid?.tid ?? 0)?.attempt === attempt + 1) this.#answered(reqid?.tid ?? 0, retarget, epoch, message)
-    } else if (message.type === 'PgListReply') {
-      const { tid, retarget, epoch } = message.body
-      this.#answered(tid, retarget, epoch, message)
-    } else if (message.type === 'CopyReply') this.#answered(message.body.tid, false, message.body.epoch, message)
-    else if (message.type === 'OsdCommandReply') {
-      const { tid, retarget, epoch } = message.body
-      this.#answered(tid, retarget, epoch, message)
-    } else if (message.type === 'WatchNotify') this.watches.onMessage(message)
+  onOperationReply(reply: OperationReply): void {
+    // Accept only the reply to the latest attempt. An earlier attempt that failed is not in the PG log, so the latest may still take effect.
+    if (this.#pending.get(reply.tid)?.attempt === reply.attempt + 1) this.#answered(reply)
+  }
+  onQueryReply(reply: QueryReply): void {
+    this.#answered(reply)
+  }
+  onWatchEvent(event: WatchEvent, payload: Uint8Array): void {
+    this.watches.onEvent(event, payload)
   }
 
-  #answered(tid: number, retarget: boolean, epoch: number, message: Message): void {
+  #answered(reply: OperationReply | QueryReply): void {
+    const { tid, retarget, result, epoch } = reply
     const op = this.#pending.get(tid)
     if (!op) return
     if (!retarget) {
-      const { result } = message.body as { result: number }
       // This client is blocklisted by a map that it has not received yet.
       if (result === -errno.ESHUTDOWN && epoch > (this.#map?.epoch ?? 0)) this.#context.wantMap(this.#map?.epoch ?? 0)
-      if (this.#settle(op)) op.answer(message)
+      if (this.#settle(op)) op.answer(reply)
       return
     }
     // The OSD is not the right target by its own map. If its map is newer, fetch that map. Otherwise the OSD has to catch up, so retry
@@ -423,8 +432,9 @@ export class Objecter {
   }
 
   /** Resends the unanswered operations of a session that has ended, using the newest map. */
-  onReset(session: Session): void {
+  onReset(session: OsdSession, refusal?: RadosError): void {
     for (const [key, known] of this.#sessions) if (known === session) this.#sessions.delete(key)
+    if (refusal) for (const op of [...this.#pending.values()]) if (op.session === session) this.#fail(op, refusal)
     let lost = false
     for (const op of this.#pending.values()) {
       if (op.session !== session) continue

@@ -1,6 +1,7 @@
 // The builders behind `operate` and `operateRead`: steps in wire form, their payloads, and the readers of each step's result.
 import { CmpMode, CmpOp, OpCode, pb } from '../../../proto/mod.ts'
 import { type Chunks, checkOptions, chunksLength, EMPTY_BYTES, isBytes, unknownName, utf8 } from '../../base/mod.ts'
+import type { WireOp } from '../ports/requests.ts'
 import type {
   AllocHint,
   ChecksumOptions,
@@ -25,7 +26,6 @@ import type {
 import { STAT_FIELDS } from '../types.ts'
 import { cookieFields } from './cookies.ts'
 
-export type WireOp = Partial<pb.Op> & { code: number }
 export type WireResult = pb.OpResult
 
 /** @throws TypeError for an invalid payload, which would otherwise fail later, where the caller cannot see the error. */
@@ -314,15 +314,4 @@ export class ReadSteps<R extends readonly unknown[] = []> extends Steps implemen
   exec(cls: string, method: string, input: Uint8Array = EMPTY_BYTES): ReadSteps<[...R, Uint8Array]> {
     return this.#yielding({ code: OpCode.exec, name: cls, method }, (_result, data) => data, input)
   }
-}
-
-/** Splits the reply's data segment into the part for each step. */
-export function splitData(results: readonly pb.OpResult.$Properties[], data: Uint8Array): Uint8Array[] {
-  let at = 0
-  return results.map(({ dataLen }) => {
-    const length = dataLen ?? 0
-    const part = data.subarray(at, at + length)
-    at += length
-    return part
-  })
 }

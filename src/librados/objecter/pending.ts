@@ -1,11 +1,16 @@
 // The Objecter's pending requests: object operations and OSD queries, each with its target under the newest map.
-import type { MessageBody } from '../../../proto/mod.ts'
-import type { PgId } from '../../base/mod.ts'
-import { pgIdString } from '../../base/mod.ts'
+import { type PgId, pgIdString } from '../../base/mod.ts'
 import { type MapAddr, type OSDMap, pgKey } from '../../maps/mod.ts'
-import type { Message, Session } from '../../msg/mod.ts'
-import { splitData } from './ops.ts'
-import type { OpReply, OpRequest } from './requests.ts'
+import type { Envelope, OperationReply, OsdPort, OsdSession, QueryReply } from '../ports/osds.ts'
+import type { OpRequest } from '../ports/requests.ts'
+
+export interface OpReply extends Pick<OperationReply, 'result' | 'userVersion' | 'epoch' | 'results' | 'data'> {
+  /** The session that delivered the reply. */
+  readonly session: OsdSession | undefined
+  readonly placement: string | undefined
+  /** The number of times that the operation was sent. */
+  readonly attempts: number
+}
 
 /** The target of a request. A new interval or OSD instance changes the key, which causes a resend. */
 export interface Placement {
@@ -14,7 +19,7 @@ export interface Placement {
   readonly osd: number
   readonly key: string
   /** The session that was last used for this target. */
-  session: Session | undefined
+  session: OsdSession | undefined
 }
 
 export const osdInstanceKey = (id: number, { host, port, nonce }: MapAddr): string => `${id}@${host}:${port}/${nonce}`
@@ -23,8 +28,13 @@ export const osdInstanceKey = (id: number, { host, port, nonce }: MapAddr): stri
 export class Placements {
   readonly map: OSDMap
   readonly #byPg = new Map<number, Placement | undefined>()
-  constructor(map: OSDMap) {
+  readonly #port: Pick<OsdPort, 'resendKey'>
+  readonly #gaps: number
+  /** @param gaps the number of times that epochs were skipped. Each gap changes all keys. */
+  constructor(map: OSDMap, port: Pick<OsdPort, 'resendKey'>, gaps: number) {
     this.map = map
+    this.#port = port
+    this.#gaps = gaps
   }
   ofHash(poolId: number, hash: number): Placement | undefined {
     const pool = this.map.pools.get(poolId)
@@ -43,7 +53,7 @@ export class Placements {
     const { acting, actingPrimary } = this.map.pgToUpActing(pg)
     const osd = this.map.osd(actingPrimary)
     if (actingPrimary < 0 || !osd || !this.map.isUp(actingPrimary)) return undefined
-    const key = `${pgIdString(pg)} ${actingPrimary}@${osd.upFrom} ${acting.join()}`
+    const key = `${pgIdString(pg)} ${actingPrimary}@${osd.upFrom} ${acting.join()} ${this.#gaps} ${this.#port.resendKey?.(this.map, pg) ?? ''}`
     return { pg, osd: actingPrimary, key, session: undefined }
   }
   ofOsd(osd: number): Placement | undefined {
@@ -57,7 +67,7 @@ export abstract class PendingRequest {
   tid = 0
   attempt = 0
   placement: Placement | undefined
-  session: Session | undefined
+  session: OsdSession | undefined
   /** Undefined if the request does not belong to a pool. */
   readonly pool: number | undefined
   readonly flags: number
@@ -77,27 +87,24 @@ export abstract class PendingRequest {
   /** The key that orders operations on one object. Queries have none. */
   abstract readonly object: string | undefined
   abstract place(placements: Placements): Placement | undefined
-  abstract send(session: Session, placement: Placement, epoch: number, attempt: number): void
-  abstract answer(message: Message): void
+  /** @throws RadosError if the session's protocol cannot perform the request. */
+  abstract send(session: OsdSession, envelope: Envelope): void
+  abstract answer(reply: OperationReply | QueryReply): void
 }
 
 export class ObjectOp extends PendingRequest {
   readonly #request: OpRequest
-  readonly #client: string
-  readonly #incarnation: number
   readonly hash: number
   /** Later writes to the object wait for this read (read-order.ts). */
   readonly isOrderedRead: boolean
   traceparent = ''
   resolve: (reply: OpReply) => void = () => {}
 
-  constructor(request: OpRequest, bytes: number, hash: number, client: string, incarnation: number) {
+  constructor(request: OpRequest, bytes: number, hash: number) {
     super(request.target.pool, request.flags, bytes)
     this.#request = request
     this.hash = hash
     this.isOrderedRead = request.isOrderedRead === true
-    this.#client = client
-    this.#incarnation = incarnation
   }
   get target(): OpRequest['target'] {
     return this.#request.target
@@ -112,32 +119,16 @@ export class ObjectOp extends PendingRequest {
   place(placements: Placements): Placement | undefined {
     return placements.ofHash(this.#request.target.pool, this.hash)
   }
-  send(session: Session, { pg }: Placement, epoch: number, attempt: number): void {
-    const { target, ops, data, flags, snapContext, mtimeMs = 0 } = this.#request
-    const { name, namespace, snap, key = '' } = target
-    const message = {
-      reqid: { client: this.#client, incarnation: this.#incarnation, tid: this.tid },
-      epoch,
-      pg,
-      oid: { name, namespace, hash: this.hash, snap, key },
-      ops,
-      flags,
-      attempt,
-      snapSeq: snapContext.seq,
-      snaps: snapContext.snaps,
-      mtimeMs,
-      traceparent: this.traceparent,
-    }
-    session.send('OsdOp', message, data)
+  send(session: OsdSession, envelope: Envelope): void {
+    session.operate(this.#request, this.hash, envelope, this.traceparent)
   }
-  answer({ body, data }: Message): void {
-    const { result, userVersion, epoch, results } = body as MessageBody<'OsdOpReply'>
+  answer({ result, userVersion, epoch, results, data }: OperationReply): void {
     this.resolve({
       result,
       userVersion,
       epoch,
       results,
-      data: splitData(results, data),
+      data,
       session: this.session,
       placement: this.placement?.key,
       attempts: this.attempt,
@@ -146,25 +137,19 @@ export class ObjectOp extends PendingRequest {
 }
 
 /** A request to an OSD other than an object operation. */
-export class OsdQuery extends PendingRequest {
+export class OsdQuery<R extends QueryReply> extends PendingRequest {
   readonly object = undefined
   readonly place: (placements: Placements) => Placement | undefined
-  readonly #ask: (session: Session, tid: number, placement: Placement, epoch: number) => void
-  resolve: (message: Message) => void = () => {}
+  readonly send: (session: OsdSession, envelope: Envelope) => void
+  answer: (reply: R) => void = () => {}
 
   constructor(
     about: { readonly pool: number | undefined; readonly flags: number },
-    place: (placements: Placements) => Placement | undefined,
-    ask: (session: Session, tid: number, placement: Placement, epoch: number) => void,
+    place: OsdQuery<R>['place'],
+    send: OsdQuery<R>['send'],
   ) {
     super(about.pool, about.flags, 0)
     this.place = place
-    this.#ask = ask
-  }
-  send(session: Session, placement: Placement, epoch: number): void {
-    this.#ask(session, this.tid, placement, epoch)
-  }
-  answer(message: Message): void {
-    this.resolve(message)
+    this.send = send
   }
 }

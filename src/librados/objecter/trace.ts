@@ -2,8 +2,8 @@
 import { OpFlag } from '../../../proto/mod.ts'
 import { pgIdString, SepiolaError } from '../../base/mod.ts'
 import { beginOp, type Tracer, UNSAMPLED } from '../../trace/mod.ts'
+import type { OpRequest } from '../ports/requests.ts'
 import type { ObjectOp } from './pending.ts'
-import type { OpRequest } from './requests.ts'
 
 export interface OpTracing {
   readonly tracer: Tracer

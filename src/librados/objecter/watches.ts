@@ -2,14 +2,15 @@
 // periodically. It is also reconfirmed after a primary change, an OSD restart or a lost session. If the OSD no longer has the watch, it is
 // lost permanently, and its owner is informed that notifications may have been missed.
 
-import { type MessageBody, OpCode, OpFlag, pb, WatchOp } from '../../../proto/mod.ts'
+import { OpCode, OpFlag, pb, WatchOp } from '../../../proto/mod.ts'
 import { assert, type Chunks, EMPTY_BYTES, errno, errorText, isBytes, misspelledKey, unknownName, utf8 } from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
-import type { Message, Session } from '../../msg/mod.ts'
+import type { OsdSession, WatchEvent } from '../ports/osds.ts'
+import type { ObjectTarget, OpRequest } from '../ports/requests.ts'
 import { type CallOptions, type NotifyAnswer, type NotifyResult, RadosError, type Watch, type WatchHandlers } from '../types.ts'
 import { cookieFields } from './cookies.ts'
 import type { KeepAlive } from './keep-alive.ts'
-import type { ObjectTarget, OpReply, OpRequest } from './requests.ts'
+import type { OpReply } from './pending.ts'
 
 const WATCH_TIMEOUT_MS = 30_000
 const WATCH_TIMEOUT_MS_MIN = 100
@@ -47,7 +48,7 @@ class LingeringWatch implements Watch {
   confirmedMs = 0
   /** The target and session of the last confirmation. */
   placement: string | undefined
-  session: Session | undefined
+  session: OsdSession | undefined
   /** The negative errno with which an OSD reported that the watch has ended. */
   disconnectCode: number | undefined
   confirming = false
@@ -162,7 +163,7 @@ export class Watches {
   }
 
   // --- events ---
-  onMessage({ body, data }: Message & { type: 'WatchNotify' }): void {
+  onEvent(body: WatchEvent, data: Uint8Array): void {
     const watch = this.#byCookie.get(Number(body.cookie))
     if (!watch) return
     if (body.disconnected) {
@@ -179,7 +180,7 @@ export class Watches {
       else if (watch.state === 'live' && this.#moved(watch)) this.#confirm(watch)
     }
   }
-  onReset(session: Session): void {
+  onReset(session: OsdSession): void {
     for (const watch of [...this.#byCookie.values()]) if (watch.state === 'live' && watch.session === session) this.#confirm(watch)
   }
   /** Removes all watches before the connection closes, so that notifiers do not wait for them. Waits at most `withinMs`. */
@@ -203,7 +204,7 @@ export class Watches {
     }
   }
 
-  #deliver(watch: LingeringWatch, body: MessageBody<'WatchNotify'>, payload: Uint8Array): void {
+  #deliver(watch: LingeringWatch, body: WatchEvent, payload: Uint8Array): void {
     const id = body.notifyId
     let answer = watch.answers.get(id)
     if (!answer) {
@@ -246,7 +247,11 @@ export class Watches {
         const op = { code: OpCode.watch, watchOp, cookie: String(watch.cookie) }
         const reply = await this.#submit(watch.target, op, { signal: watch.abort.signal, timeoutMs: 0, urgent: true })
         if (watch.state !== 'live') return
-        if (reply.result < 0) {
+        if (reply.result === -errno.ETIMEDOUT && watchOp === WatchOp.ping) {
+          // Ceph's OSDs give this answer if they still have the watch, but not on this session.
+          watchOp = WatchOp.reconnect
+          watch.again = true
+        } else if (reply.result < 0) {
           const rval = reply.result === -errno.ENOTCONN ? (watch.disconnectCode ?? reply.result) : reply.result
           this.#lose(watch, RadosError.of(rval, `the watch on ${watch.oid} was lost: ${errorText(rval)}`))
         } else {

@@ -1,6 +1,7 @@
 // Client-side validation of names, keys, flags, snapshot contexts and times, before anything is sent to an OSD.
 import { isName, isNameLonger, OMAP_KEYS_PER_OPERATION_MAX, unknownName } from '../../base/mod.ts'
-import { asList, type WireOp } from '../objecter/ops.ts'
+import { asList } from '../objecter/ops.ts'
+import type { WireOp } from '../ports/requests.ts'
 import { type OperationFlag, RadosError, type SnapContext } from '../types.ts'
 
 /** The maximum length of an object name in bytes. The OSD enforces these limits too. */

@@ -3,8 +3,9 @@ import { OpFlag } from '../../../proto/mod.ts'
 import type { Options } from '../../base/mod.ts'
 import { checkOptions, EMPTY_BYTES, errorText, type OptionTypes, type ResultFields } from '../../base/mod.ts'
 import type { Objecter } from '../objecter/objecter.ts'
-import { asChunks, ReadSteps, readStep, type WireOp, WriteSteps } from '../objecter/ops.ts'
-import type { ObjectTarget, OpReply } from '../objecter/requests.ts'
+import { asChunks, ReadSteps, readStep, WriteSteps } from '../objecter/ops.ts'
+import type { OpReply } from '../objecter/pending.ts'
+import type { ObjectTarget, WireOp } from '../ports/requests.ts'
 import {
   CALL_OPTIONS,
   type CallOptions,
@@ -50,7 +51,7 @@ import {
   triesWhenFull,
 } from './checks.ts'
 import { cursorAfter, cursorAt, cursorOf, endOf, LIST_BEGIN, LIST_END, parseCursor, reverseBits } from './listing.ts'
-import { breakInput, decodeLockInfo, infoInput, lockInput, unlockInput } from './locks.ts'
+import { lockEncodingOf, lockInfoOf, lockInput } from './locks.ts'
 import type { OpenedPool } from './opened-pools.ts'
 
 const VERSION_HINT = 'check that the client and the cluster have the same version, and report a bug if they do'
@@ -223,6 +224,7 @@ export class PoolIoCtx implements IoCtx {
       ops: steps.ops,
       data: steps.data,
       flags: tried,
+      isForced: writes && options.flags?.includes('full_force') === true,
       isOrderedRead: !writes && options.unordered !== true,
       snapContext,
       signal: options.signal,
@@ -409,7 +411,7 @@ export class PoolIoCtx implements IoCtx {
   }
 
   async #lock(type: 'exclusive' | 'shared', oid: string, name: string, options: LockOptions & CallOptions): Promise<void> {
-    const steps = new WriteSteps().exec('lock', 'lock', lockInput(type, name, options))
+    const steps = new WriteSteps().exec('lock', 'lock', lockInput(this.client, type, name, options))
     const { epoch } = this.#checked(oid, await this.#submit(oid, steps, OpFlag.write, options))
     // A client that broke an earlier holder's lock blocklisted that holder first, and the OSD has that map. Once this client has it too,
     // everything it does under the lock is ordered after the earlier holder's last operation.
@@ -424,7 +426,7 @@ export class PoolIoCtx implements IoCtx {
     return this.#lock('shared', oid, name, options)
   }
   async unlock(oid: string, name: string, cookie = '', options: CallOptions = {}): Promise<void> {
-    await this.operate(oid, (op) => op.exec('lock', 'unlock', unlockInput(name, cookie)), options)
+    await this.operate(oid, (op) => op.exec('lock', 'unlock', lockEncodingOf(this.client).unlock(name, cookie)), options)
   }
   async breakLock(
     oid: string,
@@ -432,11 +434,12 @@ export class PoolIoCtx implements IoCtx {
     locker: { client: string; addr: string; cookie: string },
     options: CallOptions = {},
   ): Promise<void> {
-    await this.operate(oid, (op) => op.exec('lock', 'break_lock', breakInput(name, locker)), options)
+    await this.operate(oid, (op) => op.exec('lock', 'break_lock', lockEncodingOf(this.client).breakLock(name, locker)), options)
   }
   async lockInfo(oid: string, name: string, options: CallOptions = {}): Promise<LockInfo> {
-    const [state] = await this.operateRead(oid, (op) => op.exec('lock', 'get_info', infoInput(name)), options)
-    return decodeLockInfo(state)
+    const encoding = lockEncodingOf(this.client)
+    const [state] = await this.operateRead(oid, (op) => op.exec('lock', 'get_info', encoding.getInfo(name)), options)
+    return lockInfoOf(encoding.readInfo(state))
   }
 
   async exec(oid: string, cls: string, method: string, input: Uint8Array = EMPTY_BYTES, options: CallOptions = {}): Promise<Uint8Array> {

@@ -1,11 +1,39 @@
 // Encoding of the requests and replies of the object class `lock`, which implements advisory locks.
 import { ObjectLock, ObjectLockFlag, pb } from '../../../proto/mod.ts'
-import { type LockInfo, type LockOptions, RadosError } from '../types.ts'
+import { type LockEncoding, type LockInfo, type LockOptions, type RadosClient, RadosError } from '../types.ts'
 import { checkBytes } from './checks.ts'
 
-const typeNames: readonly LockInfo['type'][] = ['none', 'exclusive', 'shared']
+/** The last type is Ceph's ephemeral lock. */
+const typeNames: readonly LockInfo['type'][] = ['none', 'exclusive', 'shared', 'exclusive']
 
-export function lockInput(type: Exclude<keyof typeof ObjectLock, 'none'>, name: string, options: LockOptions): Uint8Array {
+const nativeEncoding: LockEncoding = {
+  lock: (request) => pb.LockLockOp.encode(request),
+  unlock: (name, cookie) => pb.LockUnlockOp.encode({ name, cookie }),
+  breakLock: (name, { client, addr, cookie }) => pb.LockBreakOp.encode({ name, client, addr, cookie }),
+  getInfo: (name) => pb.LockGetInfoOp.encode({ name }),
+  readInfo(output) {
+    const { type, tag, lockers } = pb.LockState.decode(output)
+    return {
+      type,
+      tag,
+      lockers: lockers.map(({ client, addr, cookie, description, expiresMs }) => ({
+        client: client ?? '',
+        addr: addr ?? '',
+        cookie: cookie ?? '',
+        description: description ?? '',
+        expiresMs: expiresMs ?? 0,
+      })),
+    }
+  },
+}
+export const lockEncodingOf = (client: RadosClient): LockEncoding => client.lockEncoding ?? nativeEncoding
+
+export function lockInput(
+  client: RadosClient,
+  type: Exclude<keyof typeof ObjectLock, 'none'>,
+  name: string,
+  options: LockOptions,
+): Uint8Array {
   const { cookie = '', tag = '', description = '', durationMs = 0, renew = false } = options
   if (!Number.isSafeInteger(durationMs) || durationMs < 0)
     throw new RangeError(`invalid lock duration ${durationMs}: expected a non-negative integer number of milliseconds`)
@@ -13,24 +41,11 @@ export function lockInput(type: Exclude<keyof typeof ObjectLock, 'none'>, name: 
   if (typeof renew === 'string' && renew !== 'must')
     throw new RadosError('EINVAL', `invalid value '${renew}' for option 'renew': expected true, false or 'must'`)
   const flags = renew === 'must' ? ObjectLockFlag.mustRenew : renew ? ObjectLockFlag.mayRenew : 0
-  return pb.LockLockOp.encode({ name, type: ObjectLock[type], cookie, tag, description, durationMs, flags })
+  return lockEncodingOf(client).lock({ name, type: ObjectLock[type], cookie, tag, description, durationMs, flags })
 }
-export const unlockInput = (name: string, cookie: string): Uint8Array => pb.LockUnlockOp.encode({ name, cookie })
-export const breakInput = (name: string, locker: { client: string; addr: string; cookie: string }): Uint8Array =>
-  pb.LockBreakOp.encode({ name, client: locker.client, addr: locker.addr, cookie: locker.cookie })
-export const infoInput = (name: string): Uint8Array => pb.LockGetInfoOp.encode({ name })
 
-export function decodeLockInfo(bytes: Uint8Array): LockInfo {
-  const { type, tag, lockers } = pb.LockState.decode(bytes)
-  return {
-    type: lockers.length === 0 ? 'none' : (typeNames[type] ?? 'none'),
-    tag,
-    lockers: lockers.map(({ client, addr, cookie, description, expiresMs }) => ({
-      client: client ?? '',
-      addr: addr ?? '',
-      cookie: cookie ?? '',
-      description: description ?? '',
-      expiresMs: expiresMs ?? 0,
-    })),
-  }
-}
+export const lockInfoOf = ({ type, tag, lockers }: ReturnType<LockEncoding['readInfo']>): LockInfo => ({
+  type: lockers.length === 0 ? 'none' : (typeNames[type] ?? 'none'),
+  tag,
+  lockers,
+})

@@ -9,7 +9,7 @@ import { checkOptions, EMPTY_BYTES, forEachLimit, fromUtf8, joinChunks, releaseB
 import { asChunks, byteCount } from '../objecter/ops.ts'
 import { CALL_OPTIONS, type CallOptions, type IoCtx, type Payload, RadosError, type ReadRange } from '../types.ts'
 import { absent, isCode } from './errors.ts'
-import { lockInput, unlockInput } from './locks.ts'
+import { lockEncodingOf, lockInput } from './locks.ts'
 import { mapExtent, objectBytes, objectCount, type Striping } from './striper.ts'
 
 const LAYOUT = 'striper.layout.'
@@ -117,7 +117,7 @@ export class StripedObjects {
   async #locked<T>(name: string, type: 'shared' | 'exclusive', options: CallOptions, act: () => Promise<T>, removes = false): Promise<T> {
     const first = objectName(name, 0)
     const cookie = `${this.#cookiePrefix}.${++this.#lastCookie}`
-    const input = lockInput(type, LOCK, { cookie, durationMs: LOCK_MS })
+    const input = lockInput(this.io.client, type, LOCK, { cookie, durationMs: LOCK_MS })
     for (let tries = 1; ; tries++) {
       try {
         await this.io.operate(first, (op) => op.assertExists().exec('lock', 'lock', input), options)
@@ -137,7 +137,9 @@ export class StripedObjects {
       return result
     } finally {
       // Ignore the caller's signal here. The lock must be released however the call ends.
-      const unlocking = this.io.operate(first, (op) => op.assertExists().exec('lock', 'unlock', unlockInput(LOCK, cookie)))
+      const unlocking = this.io.operate(first, (op) =>
+        op.assertExists().exec('lock', 'unlock', lockEncodingOf(this.io.client).unlock(LOCK, cookie)),
+      )
       if (!(done && removes)) await absent(unlocking, 'ESHUTDOWN')
       else await absent(unlocking)
     }

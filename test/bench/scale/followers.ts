@@ -3,11 +3,11 @@
 import { setFlagsFromString } from 'node:v8'
 import { runInNewContext } from 'node:vm'
 import { pb } from '../../../proto/mod.ts'
-import { type EntityName, Options, type PgId, silentLogger } from '../../../src/base/mod.ts'
+import { Options, type PgId } from '../../../src/base/mod.ts'
 import { SimWorld } from '../../../src/env/sim/mod.ts'
 import { Objecter } from '../../../src/librados/objecter/objecter.ts'
+import type { OsdPort } from '../../../src/librados/ports/osds.ts'
 import { OSDMap } from '../../../src/maps/mod.ts'
-import type { Messenger } from '../../../src/msg/mod.ts'
 import { peersToWatch } from '../../../src/osd/daemon/peers/heartbeat.ts'
 
 const ROUNDS = 25
@@ -59,10 +59,8 @@ function memoryOf(bytes: Uint8Array): number {
 const newClient = (): Objecter =>
   new Objecter({
     env: new SimWorld({ seed: 1 }).process('client'),
-    messenger: {} as Messenger, // it has nothing to send
+    osds: {} as OsdPort, // it has nothing to send
     options: new Options(),
-    log: silentLogger,
-    client: 'client.admin' as EntityName,
     incarnation: 1,
     wantMap: () => {},
   })

@@ -54,7 +54,7 @@ export const modules: Readonly<Record<string, Module>> = {
   'src/msg': { imports: COMMON, publicFiles: ['types.ts', 'frame.ts'] },
   'src/ceph': {
     imports: [...COMMON, ...MAPS, 'src/msg'],
-    publicFiles: ['encoding/mod.ts', 'messenger/frames.ts', 'messenger/crc-mode.ts'],
+    publicFiles: ['client.ts', 'encoding/mod.ts', 'messenger/frames.ts', 'messenger/crc-mode.ts'],
   },
   'src/store': { imports: COMMON, publicFiles: ['types.ts'] },
   'src/datadir': { imports: ['src/base', 'src/env', 'src/msg', 'src/store'], publicFiles: 'all' },
@@ -71,7 +71,7 @@ export const modules: Readonly<Record<string, Module>> = {
   },
   'src/osd': { imports: [...COMMON, ...MAPS, 'src/msg', 'src/ceph', 'src/store'], publicFiles: ['pg/pg.ts'] },
   'src/librados': {
-    imports: [...COMMON, ...MAPS, 'src/msg', 'src/datadir'],
+    imports: [...COMMON, ...MAPS, 'src/msg', 'src/ceph', 'src/datadir'],
     publicFiles: ['types.ts', 'objecter/cookies.ts', 'pool/stream-reader.ts'],
   },
   'src/mds': { imports: [...COMMON, 'src/ceph', 'src/librados', 'src/maps', 'src/msg'] },

@@ -204,8 +204,8 @@ export const mutants: readonly Mutant[] = [
   inTakeOvers(
     'the reply to an outdated attempt is accepted',
     'src/librados/objecter/objecter.ts',
-    'if (this.#pending.get(reqid?.tid ?? 0)?.attempt === attempt + 1) this',
-    'if (attempt >= 0) this',
+    'if (this.#pending.get(reply.tid)?.attempt === reply.attempt + 1) this',
+    'if (reply.attempt >= 0) this',
   ),
   // The blocklist is checked when a message arrives and again when a write is ordered. This mutant disables both checks.
   mutant(

@@ -1,17 +1,11 @@
 import { describe, expect, test } from 'vitest'
-import { ClusterLog, type LogLine } from '../../../src/librados/monitors/cluster-log.ts'
-import type { MonClientApi } from '../../../src/msg/mod.ts'
+import { ClusterLog } from '../../../src/librados/monitors/cluster-log.ts'
+import type { LogLine } from '../../../src/librados/ports/monitors.ts'
 
 function watched(): { log: ClusterLog; subscribed: () => boolean; say: (text: string) => void } {
   let subscribed = false
-  const monitors = {
-    subscribe: () => void (subscribed = true),
-    unsubscribe: () => void (subscribed = false),
-    gotVersion: () => {},
-  } as unknown as MonClientApi
-  const log = new ClusterLog(monitors)
-  const say = (text: string): void =>
-    log.take({ entries: [{ who: 'mon.a', text }], lastSeq: 1 } as unknown as Parameters<typeof log.take>[0])
+  const log = new ClusterLog({ followLog: (isWanted) => void (subscribed = isWanted) })
+  const say = (text: string): void => log.take([{ who: 'mon.a', stampMs: 0, level: 'info', channel: 'cluster', text }])
   return { log, subscribed: () => subscribed, say }
 }
 

@@ -1,8 +1,9 @@
 // Fake OSDs that implement the Messenger's interface. The test sees every frame and decides when and how to reply.
 import { type MessageBody, OpCode } from '../../../proto/mod.ts'
-import { type Chunks, type EntityName, joinChunks, Options, silentLogger } from '../../../src/base/mod.ts'
+import { type Chunks, type EntityName, joinChunks, Options } from '../../../src/base/mod.ts'
 import { addSimpleRule, createDefaultMap, createOrMove, encodeCrushMap } from '../../../src/crush/mod.ts'
 import type { Env } from '../../../src/env/mod.ts'
+import { NativeOsds } from '../../../src/librados/native/osds.ts'
 import { Objecter } from '../../../src/librados/objecter/objecter.ts'
 import { type PoolClient, PoolIoCtx } from '../../../src/librados/pool/ioctx.ts'
 import { OSDMap } from '../../../src/maps/mod.ts'
@@ -54,7 +55,7 @@ export class FakeSession {
   lose(): void {
     if (this.closed) return
     this.closed = true
-    this.#cluster.timers.after(0, () => this.#cluster.objecter.onReset(this as unknown as Session))
+    this.#cluster.timers.after(0, () => this.#cluster.osds.onReset(this as unknown as Session))
   }
   send(type: 'OsdOp' | 'PgList', body: unknown, data: Chunks = []): void {
     if (this.closed) return
@@ -72,6 +73,7 @@ export class FakeCluster {
   serve: ((sent: SentFrame) => void) | undefined
   map: OSDMap
   readonly objecter: Objecter
+  readonly osds: NativeOsds
   readonly io: PoolIoCtx
   readonly #sessions = new Map<string, FakeSession>()
 
@@ -92,12 +94,11 @@ export class FakeCluster {
       connect: (to: { addr: { port: number; nonce?: number }; expect?: EntityName }) => this.#connect(to),
     } as unknown as Messenger
     const values = new Options(options)
+    this.osds = new NativeOsds({ client: 'client.admin', incarnation: 77 }, () => messenger)
     this.objecter = new Objecter({
       env,
-      messenger,
+      osds: this.osds,
       options: values,
-      log: silentLogger,
-      client: 'client.admin',
       incarnation: 77,
       wantMap: (epoch) => this.wanted.push(epoch),
     })
@@ -133,7 +134,7 @@ export class FakeCluster {
     session.lose()
     this.timers.advance(0)
   }
-  answer({ body }: SentFrame, change: Partial<MessageBody<'OsdOpReply'>> = {}, data: Uint8Array = new Uint8Array(0)): void {
+  answer({ body, session }: SentFrame, change: Partial<MessageBody<'OsdOpReply'>> = {}, data: Uint8Array = new Uint8Array(0)): void {
     const results = body.ops?.map(() => ({ rval: 0, dataLen: 0 })) ?? []
     const reply = {
       reqid: body.reqid,
@@ -145,9 +146,9 @@ export class FakeCluster {
       results,
       ...change,
     }
-    this.objecter.onMessage({ type: 'OsdOpReply', body: reply, data } as unknown as Message)
+    this.osds.onMessage(session as unknown as Session, { type: 'OsdOpReply', body: reply, data } as unknown as Message)
   }
-  answerList({ body }: SentFrame, change: Partial<MessageBody<'PgListReply'>>): void {
+  answerList({ body, session }: SentFrame, change: Partial<MessageBody<'PgListReply'>>): void {
     const reply = {
       tid: body.tid,
       result: 0,
@@ -160,7 +161,7 @@ export class FakeCluster {
       place: 0,
       ...change,
     }
-    this.objecter.onMessage({ type: 'PgListReply', body: reply, data: new Uint8Array(0) } as unknown as Message)
+    this.osds.onMessage(session as unknown as Session, { type: 'PgListReply', body: reply, data: new Uint8Array(0) } as unknown as Message)
   }
 }
 

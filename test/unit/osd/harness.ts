@@ -1,9 +1,10 @@
 // Several OSDs in one process on virtual time: real daemons over memory stores that survive crashes, a messenger and a monitor that are fakes,
 // and librados' own objecter as the client.
 import { type MessageBody, type MessageName, OpCode, type pb } from '../../../proto/mod.ts'
-import { type EntityName, Options, type PgId, pgIdString, silentLogger, unionOf, utf8 } from '../../../src/base/mod.ts'
+import { type EntityName, Options, type PgId, pgIdString, unionOf, utf8 } from '../../../src/base/mod.ts'
 import type { Env } from '../../../src/env/mod.ts'
 import { SimWorld } from '../../../src/env/sim/mod.ts'
+import { NativeOsds } from '../../../src/librados/native/osds.ts'
 import { Objecter } from '../../../src/librados/objecter/objecter.ts'
 import type { PoolClient } from '../../../src/librados/pool/ioctx.ts'
 import { RadosPoolIoCtx } from '../../../src/librados/pool/rados-ioctx.ts'
@@ -282,8 +283,8 @@ export class TestClient {
     const env = cluster.world.process(`${name}/${nonce}`)
     this.env = env
     const dispatcher: Dispatcher = {
-      onMessage: (_, message) => this.objecter.onMessage(message),
-      onReset: (session) => this.objecter.onReset(session),
+      onMessage: (session, message) => osds.onMessage(session, message),
+      onReset: (session) => osds.onReset(session),
     }
     this.endpoint = {
       name: name as EntityName,
@@ -292,12 +293,11 @@ export class TestClient {
       alive: true,
       caps,
     }
+    const osds = new NativeOsds({ client: name, incarnation: nonce }, () => cluster.network.messenger(this.endpoint))
     this.objecter = new Objecter({
       env,
-      messenger: cluster.network.messenger(this.endpoint),
+      osds,
       options: new Options(),
-      log: silentLogger,
-      client: name,
       incarnation: nonce,
       wantMap: () => {},
     })

@@ -62,6 +62,7 @@ export const OsdOpFlag = {
   orderSnap: 0x40,
   balanceReads: 0x100,
   parallelExec: 0x200,
+  ofPg: 0x400,
   localizeReads: 0x2000,
   orderedAsWrite: 0x4000,
   fullTry: 0x80_0000,

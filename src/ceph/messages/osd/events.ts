@@ -1,21 +1,16 @@
 // Unsolicited messages from an OSD to a client: watch and notify events, and backoffs.
-import { bytes, cookie, list, s32, struct, u8, u32, u64, withDefault } from '../../encoding/mod.ts'
+import { bits64, bytes, type Codec, cookie, list, s32, struct, u8, u32, u64, withDefault } from '../../encoding/mod.ts'
 import type { MessageKind } from '../../types.ts'
 import { objectPosition, shardedPg } from './object-ids.ts'
 
 export const WATCH_EVENT: MessageKind = { type: 44, version: 3, compat: 1 }
 export const WatchEventKind = { notify: 1, complete: 2, disconnect: 3 } as const
+const eventWith = <Id>(notifyId: Codec<Id>) =>
+  struct({ form: withDefault(u8, 1), kind: u8, cookie, userVersion: u64, notifyId, payload: bytes, result: s32, notifier: u64 })
 /** MWatchNotify. */
-export const watchEvent = struct({
-  form: withDefault(u8, 1),
-  kind: u8,
-  cookie,
-  userVersion: u64,
-  notifyId: u64,
-  payload: bytes,
-  result: s32,
-  notifier: u64,
-})
+export const watchEvent = eventWith(u64)
+/** The same message from Ceph's OSDs, whose notification ids need all 64 bits. */
+export const receivedWatchEvent = eventWith(bits64)
 /** The data segment of the event that completes a notify. */
 export const notifyReplies = struct({
   acks: list(struct({ globalId: u64, cookie, payload: bytes })),

@@ -1,8 +1,8 @@
 // MOSDOpReply, the reply to an operation. Like MOSDOp, it has a hand-written codec for speed. The data segment is the concatenated outputs
 // of the steps.
-import { type Chunks, chunksLength, type Eversion } from '../../../base/mod.ts'
-import { Writer } from '../../encoding/mod.ts'
-import type { MessageKind } from '../../types.ts'
+import { type Chunks, chunksLength, EMPTY_BYTES, type Eversion } from '../../../base/mod.ts'
+import { Reader, Writer } from '../../encoding/mod.ts'
+import type { CephMessage, MessageKind } from '../../types.ts'
 import { OsdOpFlag, StepCode } from './codes.ts'
 import { type OsdOp, STEP_ARGS_BYTES, TRACE_BYTES } from './op.ts'
 
@@ -52,4 +52,32 @@ export function writeOsdOpReply(op: OsdOp, { result, epoch, version, userVersion
   w.u32(op.attempt)
   for (let i = 0; i < steps.length; i++) w.u32(answers[i]?.result.rval ?? 0)
   return w.u64(version.version).u32(version.epoch).u64(userVersion).bool(false).zeros(TRACE_BYTES).finish()
+}
+
+/** A reply as a client receives it. It has a result and an output for every step, even if the step did not run. */
+export interface ReceivedOsdOpReply extends Pick<OsdOpReply, 'result' | 'epoch' | 'userVersion'> {
+  readonly attempt: number
+  readonly rvals: readonly number[]
+  readonly outputs: readonly Uint8Array[]
+  /** The OSD refers the client to another object. */
+  readonly isRedirect: boolean
+}
+
+/** @throws BadEncoding. */
+export function readOsdOpReply({ front, data }: Pick<CephMessage, 'front' | 'data'>): ReceivedOsdOpReply {
+  const r = new Reader(front)
+  r.skip(r.u32() + 25) // the object's name, its PG and the flags
+  const result = r.s32()
+  r.skip(12)
+  const epoch = r.u32()
+  const rest = new Reader(data)
+  const outputs = r.list(() => {
+    r.skip(6 + STEP_ARGS_BYTES)
+    const length = r.u32()
+    return length === 0 ? EMPTY_BYTES : rest.raw(length)
+  })
+  const attempt = r.s32()
+  const rvals = outputs.map(() => r.s32())
+  r.skip(12)
+  return { result, epoch, attempt, rvals, outputs, userVersion: r.u64(), isRedirect: r.bool() }
 }

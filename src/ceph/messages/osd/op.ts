@@ -1,7 +1,8 @@
-// MOSDOp, a client operation. Every read and write uses this message, so the decoder is hand-written and skips the fields that the OSD does
-// not need.
+// MOSDOp, a client operation. Every read and write uses this message, so its codec is hand-written. The decoder skips the fields that the
+// OSD does not need.
 import { EMPTY_BYTES } from '../../../base/mod.ts'
-import { BadEncoding, Reader, type Time } from '../../encoding/mod.ts'
+import { BadEncoding, Reader, type Time, Writer } from '../../encoding/mod.ts'
+import { FEATURES } from '../../maps/release.ts'
 import type { CephMessage, MessageKind } from '../../types.ts'
 import { type Locator, locator } from './object-ids.ts'
 
@@ -83,4 +84,44 @@ export function readOsdOp({ version, tid, front, data }: Omit<CephMessage, 'midd
     snaps: r.list(readSnap),
     attempt: r.s32(),
   }
+}
+
+/** A step as a client sends it. Its input is the next `inputBytes` bytes of the message's data. */
+export interface OutgoingStep extends Pick<OsdStep, 'code' | 'flags' | 'args'> {
+  readonly inputBytes: number
+}
+export type OutgoingOsdOp = Omit<OsdOp, 'tid' | 'steps' | 'data' | 'snaps'> & {
+  readonly steps: readonly OutgoingStep[]
+  readonly snaps: readonly number[]
+}
+
+const FIXED_BYTES = 176
+const REQUEST_ID_BYTES = 21
+const FEATURE_BYTES = new Writer(8).bits64(FEATURES).finish()
+
+/** Encodes the front. The `args` of a step may be shorter than STEP_ARGS_BYTES. */
+export function writeOsdOp(op: OutgoingOsdOp): Uint8Array {
+  const { pg, locator: at, name, steps, snaps } = op
+  const w = new Writer(
+    FIXED_BYTES + at.key.length + at.namespace.length + name.length + steps.length * (STEP_ARGS_BYTES + 10) + snaps.length * 8,
+  )
+  w.u8(1).u8(1).u32(18).u8(1).u64(pg.pool).u32(pg.seed).u32(-1).u8(op.shard)
+  w.u32(op.hash).u32(op.epoch).u32(op.flags)
+  // With an empty request id, the OSD uses the client's global id and the message's tid.
+  w.u8(2)
+    .u8(2)
+    .u32(REQUEST_ID_BYTES)
+    .zeros(REQUEST_ID_BYTES + TRACE_BYTES + 4)
+  w.u32(op.mtime.seconds).u32(op.mtime.nanoseconds)
+  locator.write(w, at)
+  w.str(name).u16(steps.length)
+  for (const { code, flags, args, inputBytes } of steps)
+    w.u16(code)
+      .u32(flags)
+      .raw(args)
+      .zeros(STEP_ARGS_BYTES - args.length)
+      .u32(inputBytes)
+  w.u64(op.snap).u64(op.snapSeq).u32(snaps.length)
+  for (const snap of snaps) w.u64(snap)
+  return w.u32(op.attempt).raw(FEATURE_BYTES).finish()
 }

@@ -3,21 +3,7 @@
 // can also take an ephemeral lock, which is exclusive and deletes its object when it is released.
 import { ObjectLock, ObjectLockFlag, pb } from '../../../../proto/mod.ts'
 import { EMPTY_BYTES } from '../../../base/mod.ts'
-import {
-  AddrKind,
-  addr,
-  converted,
-  encode,
-  entity,
-  list,
-  map,
-  milliseconds,
-  section,
-  str,
-  time,
-  timeOf,
-  u8,
-} from '../../../ceph/encoding/mod.ts'
+import { AddrKind, encode, lockMethods } from '../../../ceph/encoding/mod.ts'
 import { parseInstance } from '../../../maps/mod.ts'
 import { addrOf, type Caller } from '../caller.ts'
 import { fail } from '../result.ts'
@@ -28,24 +14,6 @@ const PREFIX = 'lock.'
 const TEXT_MAX = 1024
 const LOCKERS_MAX = 256
 const EPHEMERAL = 3
-
-/** Rounded up, because 0 means that the lock never expires. */
-const duration = converted(time, ({ seconds, nanoseconds }) => seconds * 1000 + Math.ceil(nanoseconds / 1e6), timeOf)
-const holding = { name: str, type: u8, cookie: str, tag: str }
-const cephForm = {
-  lock: section(1, 1, { ...holding, description: str, durationMs: duration, flags: u8 }),
-  unlock: section(1, 1, { name: str, cookie: str }),
-  breakLock: section(1, 1, { name: str, entity, cookie: str }),
-  getInfo: section(1, 1, { name: str }),
-  assertLocked: section(1, 1, holding),
-  setCookie: section(1, 1, { ...holding, newCookie: str }),
-  names: section(1, 1, { names: list(str) }),
-  info: section(1, 1, {
-    lockers: map(section(1, 1, { entity, cookie: str }), section(1, 1, { expiresMs: milliseconds, addr, description: str })),
-    type: u8,
-    tag: str,
-  }),
-}
 
 type State = { type: number; tag: string; lockers: pb.LockLocker.$Properties[] }
 
@@ -68,7 +36,7 @@ const isLockType = (type: number, { speaksCeph }: Caller): boolean =>
 const instanceOf = (locker: pb.LockLocker.$Properties) => cephInstanceOf(locker.client ?? '', locker.addr ?? '', AddrKind.v1)
 
 async function lock(object: ClassObject, input: Uint8Array): Promise<void> {
-  const { name, type, cookie, tag, description, durationMs, flags } = eitherInput(object, pb.LockLockOp, cephForm.lock, input)
+  const { name, type, cookie, tag, description, durationMs, flags } = eitherInput(object, pb.LockLockOp, lockMethods.lock, input)
   if (!isLockType(type, object.caller)) fail('EINVAL')
   if ((flags & ObjectLockFlag.mayRenew) !== 0 && (flags & ObjectLockFlag.mustRenew) !== 0) fail('EINVAL')
   if ([cookie, tag, description].some((text) => text.length > TEXT_MAX)) fail('E2BIG')
@@ -94,11 +62,11 @@ async function release(object: ClassObject, name: string, which: (locker: pb.Loc
   await (state.type === EPHEMERAL ? object.remove() : store(object, name, state))
 }
 async function unlock(object: ClassObject, input: Uint8Array): Promise<void> {
-  const { name, cookie } = eitherInput(object, pb.LockUnlockOp, cephForm.unlock, input)
+  const { name, cookie } = eitherInput(object, pb.LockUnlockOp, lockMethods.unlock, input)
   await release(object, name, (locker) => isHeldBy(locker, object.caller, cookie))
 }
 async function breakByGlobalId(object: ClassObject, input: Uint8Array): Promise<void> {
-  const op = cephInput(cephForm.breakLock, input)
+  const op = cephInput(lockMethods.breakLock, input)
   await release(object, op.name, (locker) => {
     const { kind, number } = instanceOf(locker).entity
     return kind === op.entity.kind && number === op.entity.number && locker.cookie === op.cookie
@@ -112,7 +80,7 @@ async function breakLock(object: ClassObject, input: Uint8Array): Promise<void> 
 }
 
 async function getInfo(object: ClassObject, input: Uint8Array): Promise<Uint8Array> {
-  const { name } = eitherInput(object, pb.LockGetInfoOp, cephForm.getInfo, input)
+  const { name } = eitherInput(object, pb.LockGetInfoOp, lockMethods.getInfo, input)
   if (!object.exists) fail('ENOENT')
   const state = await load(object, name)
   if (!object.caller.speaksCeph) return pb.LockState.encode(state.type === EPHEMERAL ? { ...state, type: ObjectLock.exclusive } : state)
@@ -121,11 +89,11 @@ async function getInfo(object: ClassObject, input: Uint8Array): Promise<Uint8Arr
     const both = { ...instanceOf(locker), cookie: cookie ?? '', expiresMs: expiresMs ?? 0, description: description ?? '' }
     return [both, both] as const
   })
-  return encode(cephForm.info, { ...state, lockers })
+  return encode(lockMethods.info, { ...state, lockers })
 }
 async function listLocks(object: ClassObject): Promise<Uint8Array> {
   const names = [...(await object.xattrs()).keys()].filter((key) => key.startsWith(PREFIX)).map((key) => key.slice(PREFIX.length))
-  return eitherOutput(object, pb.LockNames, cephForm.names, { names })
+  return eitherOutput(object, pb.LockNames, lockMethods.names, { names })
 }
 
 /** Checks that the caller holds the lock with this type and tag. Returns the lock's state and the caller's index among the lockers. */
@@ -139,11 +107,11 @@ async function held(object: ClassObject, wanted: { name: string; type: number; t
   return [state, mine]
 }
 async function assertLocked(object: ClassObject, input: Uint8Array): Promise<Uint8Array> {
-  await held(object, eitherInput(object, pb.LockAssertOp, cephForm.assertLocked, input))
+  await held(object, eitherInput(object, pb.LockAssertOp, lockMethods.assertLocked, input))
   return EMPTY_BYTES
 }
 async function setCookie(object: ClassObject, input: Uint8Array): Promise<void> {
-  const op = eitherInput(object, pb.LockSetCookieOp, cephForm.setCookie, input)
+  const op = eitherInput(object, pb.LockSetCookieOp, lockMethods.setCookie, input)
   if (op.newCookie.length > TEXT_MAX) fail('E2BIG')
   const [state, mine] = await held(object, op)
   if (state.lockers.some((locker) => isHeldBy(locker, object.caller, op.newCookie))) fail('EBUSY')

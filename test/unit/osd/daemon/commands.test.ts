@@ -1,6 +1,5 @@
 // Commands to an OSD itself, and to a PG's primary wherever it is.
 import { describe, expect, test } from 'vitest'
-import type { MessageBody } from '../../../../proto/mod.ts'
 import { errno } from '../../../../src/base/mod.ts'
 import { cleanCluster, POOL, type TestClient, type TestCluster } from '../harness.ts'
 
@@ -15,8 +14,7 @@ async function ask(
   to: { osd: number } | { pg: typeof pg },
   cmd: string,
 ): Promise<{ result: number; text: string; json: unknown }> {
-  const { body, data } = await client.objecter.command(to, cmd, { timeoutMs: 60_000 })
-  const { result, text } = body as MessageBody<'OsdCommandReply'>
+  const { result, text, data } = await client.objecter.command(to, cmd, { timeoutMs: 60_000 })
   return { result, text, json: data.length > 0 ? JSON.parse(new TextDecoder().decode(data)) : undefined }
 }
 

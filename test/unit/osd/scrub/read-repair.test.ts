@@ -216,7 +216,7 @@ test('a replica that injectdataerr has made unreadable is found by a deep scrub,
   const { objecter } = cluster.client('client.b')
   const inject = async (objname: string, pool = cluster.mon.map.pools.get(POOL)!.name) => {
     const command = JSON.stringify({ prefix: 'injectdataerr', pool, objname })
-    return (await cluster.world.run(objecter.command({ osd }, command, { timeoutMs: 60_000 }))).body
+    return cluster.world.run(objecter.command({ osd }, command, { timeoutMs: 60_000 }))
   }
   expect(await inject('absent')).toMatchObject({ text: expect.stringContaining("has no replica of 'absent'") })
   expect(await inject('b', 'absent')).toMatchObject({ text: "pool 'absent' does not exist" })

@@ -1,9 +1,10 @@
-// The types of the requests that the Objecter accepts and of the replies that it returns.
-import type { MessageBody } from '../../../proto/mod.ts'
+// The requests that the Objecter accepts and passes to an OSD session.
+import type { pb } from '../../../proto/mod.ts'
 import type { Chunks } from '../../base/mod.ts'
-import type { Session } from '../../msg/mod.ts'
 import type { CallOptions, SnapContext } from '../types.ts'
-import type { WireOp } from './ops.ts'
+
+/** A step of an operation. Its payload is the next `dataLen` bytes of the request's data. */
+export type WireOp = Partial<pb.Op> & { code: number }
 
 export interface ObjectTarget {
   readonly pool: number
@@ -20,6 +21,8 @@ export interface OpRequest extends Omit<CallOptions, 'flags' | 'unordered'> {
   readonly ops: readonly WireOp[]
   readonly data: Chunks
   readonly flags: number
+  /** For a write, whether it has the flag full_force, which only Ceph distinguishes from full_try. */
+  readonly isForced?: boolean
   /** For a write, the modification time to set. If it is absent or 0, the OSD uses its own clock. */
   readonly mtimeMs?: number
   /** For a read, whether it must not see writes that are submitted after it. */
@@ -28,19 +31,6 @@ export interface OpRequest extends Omit<CallOptions, 'flags' | 'unordered'> {
   readonly urgent?: boolean
   /** Whether the operation keeps the process alive until it settles. */
   readonly awaited?: boolean
-}
-export interface OpReply {
-  readonly result: number
-  readonly userVersion: number
-  /** The epoch of the OSD's map. */
-  readonly epoch: number
-  readonly results: MessageBody<'OsdOpReply'>['results']
-  readonly data: Uint8Array[]
-  /** The session that delivered the reply. */
-  readonly session: Session | undefined
-  readonly placement: string | undefined
-  /** The number of times that the operation was sent. */
-  readonly attempts: number
 }
 export interface PgListRequest extends CallOptions {
   readonly pool: number
@@ -51,4 +41,9 @@ export interface PgListRequest extends CallOptions {
   readonly namespace: string
   readonly allNamespaces: boolean
   readonly snap?: number
+}
+export interface CopyRequest {
+  readonly target: ObjectTarget
+  /** An offset in the replica whose position on the disk is wanted. */
+  readonly byte: number | undefined
 }

@@ -1,25 +1,27 @@
 // `ceph tell mon.X`: sends a command to a specific monitor, regardless of the monitor that this client is connected to.
 import type { pb } from '../../../proto/mod.ts'
-import { entity, errorCodeOf, fromUtf8, type Options, parseMonHosts, silentLogger } from '../../base/mod.ts'
+import { entity, fromUtf8, type Options, parseMonHosts, silentLogger } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { createMessenger, type MonClientApi, randomNonce, requestOnce } from '../../msg/mod.ts'
-import { type CallOptions, RadosError, type TellResult } from '../types.ts'
+import { noMonitor, tellResultOf } from '../ports/tell-result.ts'
+import type { CallOptions, TellResult } from '../types.ts'
 
 interface Connection {
   readonly env: Env
   readonly monitors: MonClientApi
   readonly options: Options
-  readonly timeoutMs: number
 }
 interface MonDump {
   readonly mons: readonly { readonly name: string; readonly public_addr: string }[]
 }
 
-export const noMonitor = (name: string, names: readonly string[]): RadosError =>
-  new RadosError('ENOENT', `mon.${name} does not exist; the monitors are ${names.map((one) => `mon.${one}`).join(', ')}`)
-
 /** @throws RadosError ENOENT (no such monitor), or the error that the monitor returned. */
-export async function tellMon(connection: Connection, name: string, command: object, call: CallOptions): Promise<TellResult> {
+export async function tellMon(
+  connection: Connection,
+  name: string,
+  command: object,
+  call: CallOptions & { timeoutMs: number },
+): Promise<TellResult> {
   const { env, monitors, options } = connection
   const { out } = await monitors.command({ prefix: 'mon dump', format: 'json' }, undefined, call)
   const { mons } = JSON.parse(fromUtf8(out)) as MonDump
@@ -30,11 +32,7 @@ export async function tellMon(connection: Connection, name: string, command: obj
       mons.map((mon) => mon.name),
     )
   const body: pb.MonCommand.$Properties = { tid: 1, cmd: JSON.stringify(command), tell: true }
-  const {
-    rc,
-    outs,
-    out: answer,
-  } = await requestOnce(
+  const reply = await requestOnce(
     env.timers,
     (dispatcher) =>
       createMessenger({
@@ -52,11 +50,10 @@ export async function tellMon(connection: Connection, name: string, command: obj
       peerType: 'mon',
       question: { type: 'MonCommand', body },
       answer: (message) =>
-        message.type === 'MonCommandReply' ? { rc: message.body.rc, outs: message.body.outs, out: message.data } : undefined,
-      timeoutMs: call.timeoutMs ?? connection.timeoutMs,
+        message.type === 'MonCommandReply' ? { result: message.body.rc, text: message.body.outs, data: message.data } : undefined,
+      timeoutMs: call.timeoutMs,
       signal: call.signal,
     },
   )
-  if (rc < 0) throw new RadosError(errorCodeOf(rc), outs)
-  return { text: outs, json: answer.length === 0 ? undefined : JSON.parse(fromUtf8(answer)) }
+  return tellResultOf(reply)
 }

@@ -1,0 +1,75 @@
+// The outputs of Ceph's steps, converted to the results that the Objecter's callers decode.
+import { OpCode, pb } from '../../../proto/mod.ts'
+import { EMPTY_BYTES } from '../../base/mod.ts'
+import { decode, milliseconds, Reader, SNAP_HEAD } from '../../ceph/encoding/mod.ts'
+import { type ReceivedOsdOpReply, snapList, watcherList } from '../../ceph/mod.ts'
+import { instanceString } from '../../maps/mod.ts'
+import type { OperationReply } from '../ports/osds.ts'
+import type { WireOp } from '../ports/requests.ts'
+import { entityName } from './names.ts'
+
+type StepResult = pb.OpResult.$Properties & { data?: Uint8Array }
+type OutputReader = (output: Uint8Array, op: WireOp, userVersion: number) => StepResult
+
+const EXTENT_BYTES = 16
+
+const pairsOf = (r: Reader): pb.KeyValue.$Properties[] => r.list(() => ({ key: r.str(), value: r.bytes() }))
+const asData: OutputReader = (data) => ({ data })
+const asValue: OutputReader = (value) => ({ value })
+const asPairs: OutputReader = (output) => ({ pairs: pairsOf(new Reader(output)) })
+const asPage: OutputReader = (output, { code, prefix }) => {
+  const r = new Reader(output)
+  return { pairs: code === OpCode.omapGet || prefix ? pairsOf(r) : r.list(() => ({ key: r.str() })), more: r.bool() }
+}
+
+const readers: Readonly<Record<number, OutputReader>> = {
+  [OpCode.read]: asData,
+  [OpCode.exec]: asData,
+  [OpCode.getXattr]: asValue,
+  [OpCode.omapGetHeader]: asValue,
+  // Ceph returns nothing for a range beyond the end of the object.
+  [OpCode.checksum]: (output) => ({ value: output.length > 0 ? output : new Uint8Array(4) }),
+  [OpCode.getXattrs]: asPairs,
+  [OpCode.omapGetByKeys]: asPairs,
+  [OpCode.omapGet]: asPage,
+  [OpCode.omapGetKeys]: asPage,
+  [OpCode.stat](output, _, version) {
+    const r = new Reader(output)
+    return { size: r.u64(), mtimeMs: milliseconds.read(r), version }
+  },
+  [OpCode.sparseRead](output) {
+    const r = new Reader(output)
+    return { value: r.raw(EXTENT_BYTES * r.u32()), data: r.bytes() }
+  },
+  [OpCode.listSnaps](output) {
+    const { clones: all, seq } = decode(snapList, output)
+    const clones = all
+      .filter(({ id }) => id !== SNAP_HEAD)
+      .map(({ id, snaps, size, overlap }) => ({ id, size, snaps: snaps.toReversed(), overlap: overlap.flat() }))
+    return { value: pb.SnapSet.encode({ seq, clones, headExists: clones.length < all.length }) }
+  },
+  [OpCode.listWatchers](output) {
+    const watchers = decode(watcherList, output).watchers.map(({ entity, cookie, addr, timeoutSeconds }) => ({
+      client: entityName(entity.kind, entity.number),
+      cookie,
+      addr: instanceString(addr),
+      timeoutMs: timeoutSeconds * 1000,
+    }))
+    return { value: pb.WatcherList.encode({ watchers }) }
+  },
+}
+
+/** @throws BadEncoding. */
+export function stepResultsOf(ops: readonly WireOp[], reply: ReceivedOsdOpReply): Pick<OperationReply, 'results' | 'data'> {
+  const data: Uint8Array[] = []
+  const results = ops.map((op, index) => {
+    // Some steps return a positive number for success.
+    const rval = Math.min(0, reply.rvals[index] ?? 0)
+    const read = reply.result < 0 || rval < 0 ? undefined : readers[op.code]
+    const result = read?.(reply.outputs[index] ?? EMPTY_BYTES, op, reply.userVersion) ?? {}
+    data.push(result.data ?? EMPTY_BYTES)
+    result.rval = rval
+    return result
+  })
+  return { results, data }
+}

@@ -1,0 +1,122 @@
+// The monitor port on Sepiola's own protocol. It also offers what only that protocol has: the FSMap and the service registration.
+import type { MessageBody } from '../../../proto/mod.ts'
+import type { Env } from '../../env/mod.ts'
+import { ANY_HOST, FSMap, instanceString, OSDMap } from '../../maps/mod.ts'
+import { MonClient, type MonClientApi, type MonClientOptions } from '../../msg/mod.ts'
+import type { MonitorEvents, MonitorPort } from '../ports/monitors.ts'
+import type { ClientInstance } from '../ports/ports.ts'
+import type { CallOptions, CommandResult, TellResult } from '../types.ts'
+import { FsMapSubscription } from './fs-map.ts'
+import { Registration } from './registration.ts'
+import { tellMon } from './tell-mon.ts'
+
+const FIRST_MAP_WAIT_MS = 500
+
+export type NativeAccess = Pick<MonClientOptions, 'monHosts' | 'secret'>
+
+export class NativeMonitors implements MonitorPort {
+  readonly host = ANY_HOST
+  readonly client: MonClientApi
+  readonly fsMaps: FsMapSubscription
+  readonly registration: Registration
+  readonly #env: Env
+  readonly #options: ClientInstance['options']
+  readonly #events: MonitorEvents
+  readonly #firstMap = Promise.withResolvers<void>()
+  /** Undefined until the first map arrives, and again after a restore. */
+  #map: OSDMap | undefined
+  #isStopped = false
+
+  constructor(settings: ClientInstance & NativeAccess, events: MonitorEvents) {
+    const { env, nonce, options } = settings
+    this.#env = env
+    this.#options = options
+    this.#events = events
+    this.client = new MonClient({
+      ...settings,
+      services: ['osd', 'mds'],
+      onOsdMaps: (maps) => this.#takeMaps(maps),
+      onFsMap: (map) => this.fsMaps.take(FSMap.fromPb(map)),
+      onRestored: () => {
+        this.#map = undefined
+        this.fsMaps.reset()
+        events.onRestored()
+      },
+      onMessage: (message) => {
+        if (message.type === 'ClusterLog') this.#takeLog(message.body)
+      },
+    })
+    this.fsMaps = new FsMapSubscription(this.client)
+    this.registration = new Registration(env, this.client, instanceString({ host: ANY_HOST, port: 0, nonce }))
+  }
+
+  get globalId(): number {
+    return this.client.globalId
+  }
+  async start({ signal, timeoutMs }: Parameters<MonitorPort['start']>[0]): Promise<void> {
+    this.client.subscribe('osdmap', 0)
+    await this.client.start({ signal, timeoutMs })
+    // Monitors silently ignore a subscription that lacks permission, so a query after a delay retrieves the error.
+    this.#env.timers.after(FIRST_MAP_WAIT_MS, () => {
+      if (!this.#map && !this.#isStopped) this.client.getVersion('osdmap').catch(this.#firstMap.reject)
+    })
+    if (!this.#map) this.wantMap(0)
+    await this.#firstMap.promise
+  }
+  wantMap(epoch: number): void {
+    this.client.subscribe('osdmap', epoch === 0 ? 0 : epoch + 1)
+    this.client.doubt()
+  }
+  async newestEpoch(): Promise<number> {
+    return (await this.client.getVersion('osdmap')).version
+  }
+  command(args: Readonly<Record<string, unknown>>, data: Uint8Array | undefined, call: CallOptions): Promise<CommandResult> {
+    return this.client.command(args, data, call)
+  }
+  tell(monitor: string, command: object, call: CallOptions & { timeoutMs: number }): Promise<TellResult> {
+    return tellMon({ env: this.#env, monitors: this.client, options: this.#options }, monitor, command, call)
+  }
+  followLog(isWanted: boolean): void {
+    if (isWanted) this.client.subscribe('log', 0)
+    else this.client.unsubscribe('log')
+  }
+  useKey(key: Uint8Array): void {
+    this.client.useSecret(key)
+  }
+  stop(): Promise<void> {
+    this.#isStopped = true
+    return this.client.stop()
+  }
+
+  #takeMaps(maps: MessageBody<'OsdMaps'>): void {
+    let map = this.#map
+    for (const full of maps.full) {
+      if ((full.epoch ?? 0) > (map?.epoch ?? 0)) map = OSDMap.fromPb(full)
+    }
+    for (const inc of maps.incremental) {
+      if (map && inc.epoch === map.epoch + 1) map = map.apply(inc as Parameters<OSDMap['apply']>[0])
+    }
+    if (!map) return
+    if (map !== this.#map) {
+      this.#map = map
+      // Sepiola's OSDs answer a misdirected request, so skipped epochs do not matter.
+      this.#events.onMap(map, false)
+      this.#firstMap.resolve()
+    }
+    // An incremental map is missing. Subscribe again from the current epoch.
+    if ((maps.incremental.at(-1)?.epoch ?? 0) > map.epoch) this.client.subscribe('osdmap', map.epoch + 1)
+  }
+
+  #takeLog({ entries, lastSeq }: MessageBody<'ClusterLog'>): void {
+    this.client.gotVersion('log', lastSeq + 1)
+    this.#events.onLog(
+      entries.map(({ who, stampMs, level, channel, text }) => ({
+        who: who ?? '',
+        stampMs: stampMs ?? 0,
+        level: level ?? '',
+        channel: channel ?? '',
+        text: text ?? '',
+      })),
+    )
+  }
+}
