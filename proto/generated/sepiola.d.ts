@@ -5601,6 +5601,7 @@ export namespace sepiola {
     closed: boolean
     foreignIds: boolean
     replicationEpoch: number
+    ranged: boolean
     acl?: RgwAcl.$Properties | null
     swiftMetadata: RgwSwiftItem.$Properties[]
     swiftArchive: string
@@ -5630,6 +5631,7 @@ export namespace sepiola {
       closed?: boolean | null
       foreignIds?: boolean | null
       replicationEpoch?: number | null
+      ranged?: boolean | null
       acl?: RgwAcl.$Properties | null
       swiftMetadata?: RgwSwiftItem.$Properties[] | null
       swiftArchive?: string | null
@@ -5836,6 +5838,26 @@ export namespace sepiola {
       startedMs?: number | null
     }
   }
+  class RgwWriterSession {
+    v: number
+    compat: number
+    renewedMs: number
+    covered: number
+    claimedMs: number
+    constructor(properties?: RgwWriterSession.$Properties)
+    static encode(message: RgwWriterSession.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): RgwWriterSession
+  }
+  namespace RgwWriterSession {
+    interface $Properties {
+      v?: number | null
+      compat?: number | null
+      renewedMs?: number | null
+      covered?: number | null
+      claimedMs?: number | null
+    }
+  }
   class RgwPiece {
     number: number
     size: number
@@ -5968,6 +5990,8 @@ export namespace sepiola {
     storageClass: string
     tail?: RgwPiece.$Properties | null
     restoredUntilMs: number
+    session: string
+    sequence: number
     origin: string
     acl?: RgwAcl.$Properties | null
     crypt?: RgwCrypt.$Properties | null
@@ -5995,6 +6019,8 @@ export namespace sepiola {
       storageClass?: string | null
       tail?: RgwPiece.$Properties | null
       restoredUntilMs?: number | null
+      session?: string | null
+      sequence?: number | null
       origin?: string | null
       acl?: RgwAcl.$Properties | null
       crypt?: RgwCrypt.$Properties | null

@@ -12123,6 +12123,7 @@ class RgwBucket {
     this.closed = false
     this.foreignIds = false
     this.replicationEpoch = 0
+    this.ranged = false
     this.acl = null
     this.swiftMetadata = w.NONE
     this.swiftArchive = ''
@@ -12167,6 +12168,8 @@ function writeRgwBucket(m, b, p) {
   if (v != null && v !== false) { b[p++] = 192; b[p++] = 1; p = w.writeU32(b, p, v ? 1 : 0) }
   v = m.replicationEpoch
   if (v != null && v !== 0) { b[p++] = 200; b[p++] = 1; p = w.writeU32(b, p, v) }
+  v = m.ranged
+  if (v != null && v !== false) { b[p++] = 208; b[p++] = 1; p = w.writeU32(b, p, v ? 1 : 0) }
   v = m.acl
   if (v != null) { b[p++] = 242; b[p++] = 1; s = p++; p = writeRgwAcl(v, b, p); p = w.writeLength(b, s, p) }
   { const list = m.swiftMetadata; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 194; b[p++] = 2; s = p++; p = writeRgwSwiftItem(v, b, p); p = w.writeLength(b, s, p) } }
@@ -12203,6 +12206,7 @@ function readRgwBucket(b, p, to) {
       case 176: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.closed = v; continue
       case 192: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.foreignIds = v; continue
       case 200: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.replicationEpoch = v; continue
+      case 208: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.ranged = v; continue
       case 242: e = w.readEnd(b, p, to); v = readRgwAcl(b, w.readTo, e); p = e; m.acl = v; continue
       case 322: e = w.readEnd(b, p, to); v = readRgwSwiftItem(b, w.readTo, e); p = e; w.countItem(); if (m.swiftMetadata === w.NONE) m.swiftMetadata = [v]; else m.swiftMetadata.push(v); continue
       case 330: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.swiftArchive = v; continue
@@ -12650,6 +12654,50 @@ function readRgwPending(b, p, to) {
   w.checkEnd(p, to)
   return m
 }
+class RgwWriterSession {
+  constructor(m) {
+    this.v = 0
+    this.compat = 0
+    this.renewedMs = 0
+    this.covered = 0
+    this.claimedMs = 0
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeRgwWriterSession, m) }
+  static decode(b) { return w.decode(readRgwWriterSession, b) }
+}
+function writeRgwWriterSession(m, b, p) {
+  let v
+  v = m.v
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
+  v = m.compat
+  if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
+  v = m.renewedMs
+  if (v != null && v !== 0) { b[p++] = 24; p = w.writeU64(b, p, v) }
+  v = m.covered
+  if (v != null && v !== 0) { b[p++] = 32; p = w.writeU64(b, p, v) }
+  v = m.claimedMs
+  if (v != null && v !== 0) { b[p++] = 40; p = w.writeU64(b, p, v) }
+  return p
+}
+function readRgwWriterSession(b, p, to) {
+  const m = new RgwWriterSession()
+  let v
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.v = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.compat = v; continue
+      case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.renewedMs = v; continue
+      case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.covered = v; continue
+      case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.claimedMs = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
 class RgwPiece {
   constructor(m) {
     this.number = 0
@@ -12914,6 +12962,8 @@ class RgwHead {
     this.storageClass = ''
     this.tail = null
     this.restoredUntilMs = 0
+    this.session = ''
+    this.sequence = 0
     this.origin = ''
     this.acl = null
     this.crypt = null
@@ -12958,6 +13008,10 @@ function writeRgwHead(m, b, p) {
   if (v != null) { b[p++] = 130; b[p++] = 1; s = p++; p = writeRgwPiece(v, b, p); p = w.writeLength(b, s, p) }
   v = m.restoredUntilMs
   if (v != null && v !== 0) { b[p++] = 136; b[p++] = 1; p = w.writeU64(b, p, v) }
+  v = m.session
+  if (v != null && v !== '') { b[p++] = 146; b[p++] = 1; p = w.writeText(b, p, v) }
+  v = m.sequence
+  if (v != null && v !== 0) { b[p++] = 152; b[p++] = 1; p = w.writeU64(b, p, v) }
   v = m.origin
   if (v != null && v !== '') { b[p++] = 234; b[p++] = 1; p = w.writeText(b, p, v) }
   v = m.acl
@@ -12990,6 +13044,8 @@ function readRgwHead(b, p, to) {
       case 122: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.storageClass = v; continue
       case 130: e = w.readEnd(b, p, to); v = readRgwPiece(b, w.readTo, e); p = e; m.tail = v; continue
       case 136: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.restoredUntilMs = v; continue
+      case 146: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.session = v; continue
+      case 152: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.sequence = v; continue
       case 234: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.origin = v; continue
       case 242: e = w.readEnd(b, p, to); v = readRgwAcl(b, w.readTo, e); p = e; m.acl = v; continue
       case 250: e = w.readEnd(b, p, to); v = readRgwCrypt(b, w.readTo, e); p = e; m.crypt = v; continue
@@ -14483,4 +14539,4 @@ function readStoreOmapLayer(b, p, to) {
   w.checkEnd(p, to)
   return m
 }
-export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdMapOffer, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, MonRecovery, PoolSnap, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, BackupPool, BackupSecret, BackupAttributes, BackupRadosObject, BackupBucket, BucketRestore, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonJoin, MonRefusal, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredAnswer, StoredLogEntries, StoredLogEntry, HealthWebhookState, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgLogSegment, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwStorageClass, RgwAccessKey, RgwServiceAccount, RgwQuota, RgwUser, RgwSwiftItem, RgwTableHeader, RgwAccount, RgwMember, RgwGroup, RgwManagedPolicy, RgwPolicyVersion, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwChecksum, RgwDirEntry, RgwVersion, RgwLock, RgwPending, RgwPiece, RgwManifest, RgwMetadata, RgwLargeObject, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwUsage, RgwUsageCategory, RgwTopic, RgwEvent, RgwReplication, RgwDestinationState, RgwReplicationTarget, RgwReplicationEntry, RgwReplicationScan, RgwReplica, RgwMigration, RgwMigratedSetting, RgwPushedVersion, StateHead, StatePair, StateRecord, StoreSuperblock, StoreStats, StoreCheckpoint, StoreRecord, StoreTravelled, StoreSpan, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }
+export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdMapOffer, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, MonRecovery, PoolSnap, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, BackupPool, BackupSecret, BackupAttributes, BackupRadosObject, BackupBucket, BucketRestore, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonJoin, MonRefusal, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredAnswer, StoredLogEntries, StoredLogEntry, HealthWebhookState, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgLogSegment, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwStorageClass, RgwAccessKey, RgwServiceAccount, RgwQuota, RgwUser, RgwSwiftItem, RgwTableHeader, RgwAccount, RgwMember, RgwGroup, RgwManagedPolicy, RgwPolicyVersion, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwChecksum, RgwDirEntry, RgwVersion, RgwLock, RgwPending, RgwWriterSession, RgwPiece, RgwManifest, RgwMetadata, RgwLargeObject, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwUsage, RgwUsageCategory, RgwTopic, RgwEvent, RgwReplication, RgwDestinationState, RgwReplicationTarget, RgwReplicationEntry, RgwReplicationScan, RgwReplica, RgwMigration, RgwMigratedSetting, RgwPushedVersion, StateHead, StatePair, StateRecord, StoreSuperblock, StoreStats, StoreCheckpoint, StoreRecord, StoreTravelled, StoreSpan, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }

@@ -51,7 +51,9 @@ export const s3Key: Lesson = {
     })
 
     await t.untilDone(writing)
-    const shard = await t.until(() => t.requests(ALICE, '.dir.').find(({ object }) => !object.endsWith('.pending')))
+    const shard = await t.until(() =>
+      t.requests(ALICE, '.dir.').find(({ object }) => !object.endsWith('.pending') && !object.endsWith('.shards')),
+    )
     t.chapter([ALICE, shard.osd, shard.pg], {
       en: [
         'The index is only for listings',

@@ -1,20 +1,23 @@
 // Restores one bucket. Its objects are written under a new bucket ID, which no client can reach, and its record is created last. A marker
 // (BucketRestore) holds the ID and the progress meanwhile, so a killed restore continues, and the next restore removes an abandoned one.
 import { pb } from '../../../proto/mod.ts'
-import { compareBytes, forEachLimit, fromUtf8, range, requireLatestFormat, SepiolaError, utf8 } from '../../base/mod.ts'
+import { compareBytes, forEachLimit, fromUtf8, requireLatestFormat, SepiolaError, utf8 } from '../../base/mod.ts'
 import { absent, type IoCtx, isCode } from '../../librados/mod.ts'
 import type { Store } from '../../rgw/store.ts'
 import {
   type Bucket,
   bucketArn,
+  createIndex,
   dataPoolOf,
   decodeRecord,
+  encodeBucket,
   HEAD_XATTR,
   historyName,
+  indexObjectName,
+  newIndexFields,
   newTag,
   pendingName,
   plainBucketName,
-  shardName,
 } from '../../rgw/stored.ts'
 import { inOrder } from '../pools/ahead.ts'
 import { type Attributes, type Entry, readAttributes } from '../pools/attributes.ts'
@@ -95,7 +98,7 @@ export class BucketRestore {
     // The marker is removed last, so the earlier run had finished.
     if (!marker && isResumed && (await this.#stored(name))?.createdMs === original.createdMs) return
     marker ??= await this.#save({ backup: this.#context.backupId, source, bucketId: `default.${newTag(store.context)}` })
-    const bucket = this.#adapted(original, source, marker.bucketId)
+    const bucket = { ...this.#adapted(original, source, marker.bucketId), ...(await newIndexFields(store.context, marker.bucketId)) }
     const dataPool = dataPoolOf(bucket)
     if (dataPool) await this.#target.poolFor(dataPool)
     const holder = marker.complete ? await this.#holder(bucket.id) : undefined
@@ -120,7 +123,7 @@ export class BucketRestore {
       return []
     })
     // The first reader closes a versioned bucket to unversioned operations.
-    return { ...original, name, id, settings, renamedTo: '', pendingBeside: true, closed: false, replicationEpoch: 0 }
+    return { ...original, name, id, settings, renamedTo: '', closed: false, replicationEpoch: 0 }
   }
 
   async #stored(name: string): Promise<Bucket | undefined> {
@@ -159,7 +162,7 @@ export class BucketRestore {
   /** Removes the RADOS objects of a bucket ID that no bucket has. */
   async #discard(id: string): Promise<void> {
     const { rados, signal } = this.#context
-    const prefixes = [`${id}_`, historyName(id, ''), shardName(id, 0).slice(0, -1)]
+    const prefixes = [`${id}_`, historyName(id, ''), indexObjectName(id, '')]
     for (const { id: pool } of rados.listPools()) {
       const io = await rados.openPool(pool)
       await forEachLimit(io.list({ signal }), OBJECTS_AT_A_TIME, async ({ oid }) => {
@@ -186,8 +189,7 @@ export class BucketRestore {
 
   async #copy(bucket: Bucket, begun: pb.BucketRestore): Promise<pb.BucketRestore> {
     const { index, context } = this.#target.store
-    const indexObjects = [pendingName(bucket.id), ...[...range(0, bucket.shards)].map((n) => shardName(bucket.id, n))]
-    await Promise.all(indexObjects.map((oid) => context.pools.index.operate(oid, (op) => op.create())))
+    await createIndex(context, bucket)
     const records = this.#section.records()
     async function* remaining(): AsyncGenerator<BackupRecord> {
       const after = begun.after.length > 0 ? begun.after : BUCKET_KEY
@@ -248,7 +250,7 @@ export class BucketRestore {
   async #publish(bucket: Bucket): Promise<Bucket> {
     const { store, name } = this.#target
     try {
-      await store.context.pools.buckets.operate(name, (op) => op.create({ exclusive: true }).writeFull(pb.RgwBucket.encode(bucket)))
+      await store.context.pools.buckets.operate(name, (op) => op.create({ exclusive: true }).writeFull(encodeBucket(bucket)))
       return bucket
     } catch (error) {
       if (!isCode(error, 'EEXIST')) throw error

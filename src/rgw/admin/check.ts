@@ -5,7 +5,8 @@ import { checkOptions, forEachLimit } from '../../base/mod.ts'
 import { newTag } from '../bucket/context.ts'
 import { olderVersions, readHistory } from '../bucket/history.ts'
 import { readEntry } from '../bucket/index.ts'
-import { type Bucket, type DirEntry, decodeRecord, historyName, keyOfHead, recordOf, shardName } from '../bucket/layout.ts'
+import { type Bucket, type DirEntry, decodeRecord, historyName, keyOfHead } from '../bucket/layout.ts'
+import { readAll } from '../bucket/shards/read.ts'
 import type { Store } from '../store.ts'
 import type { BulkOptions } from './buckets.ts'
 import { inBucket } from './open-store.ts'
@@ -25,6 +26,7 @@ export async function checkBucket(store: Store, name: string, options: CheckOpti
   checkOptions(options, { fix: 'boolean', heads: 'boolean', atOnce: 'number', signal: 'signal', onProgress: 'function' })
   return inBucket(name, async () => {
     const bucket = await store.buckets.get(name)
+    if (options.fix) await store.index.recover(bucket).then(() => store.index.tidy(bucket))
     const invalid = await danglingUploads(store, bucket, options.fix)
     const uploads = await uploadUsage(store, bucket)
     const indexed = new Map<string, DirEntry>()
@@ -46,12 +48,10 @@ export async function checkBucket(store: Store, name: string, options: CheckOpti
 }
 
 /** Lists all index entries, including delete markers. */
-async function* indexEntries({ context }: Store, bucket: Bucket): AsyncGenerator<[string, DirEntry]> {
-  for (let shard = 0; shard < bucket.shards; shard++) {
-    for (const prefix of bucket.versioning === '' ? ['k'] : ['k', 'o']) {
-      for await (const [name, value] of context.pools.index.omapEntries(shardName(bucket.id, shard), { prefix }))
-        yield [name.slice(1), decodeRecord(pb.RgwDirEntry, recordOf(value), 'an index entry')]
-    }
+async function* indexEntries({ index }: Store, bucket: Bucket): AsyncGenerator<[string, DirEntry]> {
+  for (const kind of bucket.versioning === '' ? (['k'] as const) : (['k', 'o'] as const)) {
+    for await (const { key, value } of readAll(index.directoryOf(bucket), kind))
+      yield [key, decodeRecord(pb.RgwDirEntry, value, 'an index entry')]
   }
 }
 

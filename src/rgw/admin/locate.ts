@@ -1,6 +1,8 @@
 // Locates the RADOS objects of an S3 object: the bucket record, the index entry, the head and the stripes.
 import { SepiolaError } from '../../base/mod.ts'
-import { entryKey, historyName, shardName, shardOf } from '../bucket/layout.ts'
+import { absent } from '../../librados/mod.ts'
+import { entryKey, historyName } from '../bucket/layout.ts'
+import { allObjects, objectOf, shardFor } from '../bucket/shards/directory.ts'
 import { extentsOf } from '../bucket/stripes.ts'
 import { S3Error } from '../common/errors.ts'
 import { objectExists } from '../common/rados.ts'
@@ -33,9 +35,11 @@ export async function whereIsS3Object(store: Store, bucketName: string, key: str
     const { head, pieces, oid: headOid, versionId: version } = await store.objects.open(bucket, key, undefined, undefined, versionId)
     const history = historyName(bucket.id, key)
     const isNamed = version !== undefined && (await objectExists(pools.index, history))
-    const shard = shardOf(key, bucket.shards)
-    const [indexOid, omapKey] = [shardName(bucket.id, shard), entryKey(key)]
-    const entries = await pools.index.omapGetByKeys(indexOid, [omapKey])
+    const list = await store.index.directoryOf(bucket).reload()
+    const [indexOid, omapKey] = [objectOf(bucket.id, shardFor(list, key), key), entryKey(key)]
+    const shard = allObjects(bucket.id, list).indexOf(indexOid)
+    // The shard may have been split since the directory was read.
+    const entries = await absent(pools.index.omapGetByKeys(indexOid, [omapKey]))
     const data = pools.data.poolName
     const extents: S3ObjectExtent[] = head.headSize > 0 ? [{ pool: data, oid: headOid, offset: 0, length: head.headSize, at: 0 }] : []
     let at = head.headSize
@@ -46,7 +50,7 @@ export async function whereIsS3Object(store: Store, bucketName: string, key: str
     return {
       bucketId: bucket.id,
       record: { pool: pools.buckets.poolName, namespace: pools.buckets.namespace, oid: bucketName },
-      index: { pool: pools.index.poolName, oid: indexOid, shard, key: omapKey, listed: entries.has(omapKey) },
+      index: { pool: pools.index.poolName, oid: indexOid, shard, key: omapKey, listed: entries?.has(omapKey) ?? false },
       history: isNamed ? { pool: pools.index.poolName, oid: history, version } : undefined,
       head: { pool: data, oid: headOid, size: head.size, etag: head.etag, parts: head.parts },
       extents,

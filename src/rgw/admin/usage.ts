@@ -1,7 +1,9 @@
 // Bucket, user and account statistics in radosgw-admin's format. Every call computes them from the bucket index.
+
 import { forEachLimit } from '../../base/mod.ts'
+import { absent } from '../../librados/mod.ts'
 import { splitBucketName } from '../access/accounts.ts'
-import { type Bucket, shardName } from '../bucket/layout.ts'
+import type { Bucket } from '../bucket/layout.ts'
 import { listUploads } from '../bucket/list.ts'
 import { allVersions, type ListedVersion } from '../bucket/list-versions.ts'
 import { LOCK_SETTING } from '../bucket/locks.ts'
@@ -94,16 +96,16 @@ export function bucketStats(store: Store, name: string): Promise<object> {
   return inBucket(name, async () => {
     const bucket = await store.buckets.get(name)
     const { index, buckets } = store.context.pools
-    const shards = Array.from({ length: bucket.shards }, (_, n) => n)
+    const shards = await store.index.shardObjects(bucket)
     const usage = await usageOf(store, bucket)
     const [record, versions] = await Promise.all([
       buckets.stat(name),
-      Promise.all(shards.map(async (n) => (await index.stat(shardName(bucket.id, n))).version)),
+      Promise.all(shards.map(async (oid) => (await absent(index.stat(oid)))?.version)),
     ])
-    const each = (value: (n: number) => number | string): string => shards.map((n) => `${n}#${value(n)}`).join()
+    const each = (value: (n: number) => number | string): string => shards.map((_, n) => `${n}#${value(n)}`).join()
     return {
       bucket: splitBucketName(name).name,
-      num_shards: bucket.shards,
+      num_shards: shards.length,
       tenant: splitBucketName(name).tenant,
       zonegroup: 'default',
       placement_rule: ['default-placement', defaultClassOf(bucket) ?? []].flat().join('/'),
@@ -181,7 +183,8 @@ export async function limitCheck(store: Store, uids: readonly string[], warnings
       let objects = 0
       for await (const _ of objectsOf(store, bucket)) objects++
       for await (const _ of uploadsOf(store, bucket)) objects++
-      const perShard = Math.floor(objects / bucket.shards)
+      const shards = (await store.index.shardObjects(bucket)).length
+      const perShard = Math.floor(objects / shards)
       const percent = Math.floor((perShard * 100) / SAFE_PER_SHARD)
       const status = percent > 100 ? `OVER ${percent}%` : percent >= WARN_PERCENT ? `WARN ${percent}%` : 'OK'
       if (warningsOnly && status === 'OK') continue
@@ -189,7 +192,7 @@ export async function limitCheck(store: Store, uids: readonly string[], warnings
         bucket: splitBucketName(bucket.name).name,
         tenant: splitBucketName(bucket.name).tenant,
         num_objects: objects,
-        num_shards: bucket.shards,
+        num_shards: shards,
         objects_per_shard: perShard,
         fill_status: status,
       })

@@ -129,7 +129,7 @@ export async function metadataGet(store: Store, key: string): Promise<object> {
       placement_rule: PLACEMENT,
       has_instance_obj: 'false',
       quota: quotaJson(quotaOf(bucket.quota)),
-      num_shards: bucket.shards,
+      num_shards: (await store.index.shardObjects(bucket)).length,
       requester_pays: String(Buffer.from(settingOf(bucket, 'requestPayment') ?? '').includes('>Requester<')),
       has_website: String(settingOf(bucket, 'website') !== undefined),
       index_type: 0,

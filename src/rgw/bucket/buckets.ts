@@ -1,29 +1,20 @@
-// Buckets: their records, their index shards and their owners' bucket lists.
+// Buckets: their records, their indexes and their owners' bucket lists.
 //
-// A bucket exists while its record exists. The index is created before the record and deleted before the record. A PUT asserts that the
-// pending-entries object exists. A PUT that races with the deletion of its bucket therefore either prevents the deletion or fails, and is
-// never lost.
+// A bucket exists while its record exists. The index is created before the record and deleted before the record.
 
 import { pb } from '../../../proto/mod.ts'
 import { addressedBucket, storedBucketName } from '../access/accounts.ts'
 import { isContainerName } from '../common/bucket-names.ts'
 import { isCode, S3Error } from '../common/errors.ts'
-import { EVEN_IF_FULL, objectExists, optionsToReplace, type WriteOp } from '../common/rados.ts'
+import { EVEN_IF_FULL, objectExists, optionsToReplace } from '../common/rados.ts'
 import { TtlCache } from './cache.ts'
 import { newTag, type StoreContext, sleep } from './context.ts'
 import { bucketFeatures } from './format-3.ts'
-import { type BucketIndex, pendingEntries, readEntry } from './index.ts'
-import {
-  type Bucket,
-  CLOSED_XATTR,
-  decodeRecord,
-  encodeBucket,
-  INDEX_SHARDS,
-  ownedBy,
-  pendingName,
-  shardName,
-  splitTagged,
-} from './layout.ts'
+import type { BucketIndex } from './index.ts'
+import { type Bucket, CLOSED_XATTR, decodeRecord, encodeBucket, indexObjectName, ownedBy, pendingName } from './layout.ts'
+import { removeIndex } from './remove-index.ts'
+import { readSessions } from './sessions.ts'
+import { type AbortUpload, beginConversion, createIndex, newIndexFields } from './shards/lifetime.ts'
 import { type BucketRange, OwnedBuckets, type UserBucket } from './user-buckets.ts'
 
 /** The initial settings of a new bucket. */
@@ -79,42 +70,51 @@ export class Buckets {
           continue
         }
         if (bucket.versioning !== '' && !bucket.closed) await this.#close(bucket, version)
-        else if (bucket.pendingBeside || (await this.#movePending(bucket, version))) return { ...bucket, pendingBeside: true }
+        else if (!bucket.pendingBeside) await this.#movePending(bucket, version)
+        else if (!bucket.ranged && this.#context.pools.format.isOpen) await this.#convert(bucket, version)
+        else return bucket
       }
     } catch (error) {
       if (isCode(error, 'ENOENT')) return undefined
       throw error
     }
   }
-  /**
-   * Upgrades a bucket of an earlier release by copying its pending entries out of the shards. @returns false if the record changed
-   * concurrently.
-   */
-  async #movePending(bucket: Bucket, version: number): Promise<boolean> {
+  /** Upgrades a bucket of an earlier release by copying its pending entries out of the shards. */
+  async #movePending(bucket: Bucket, version: number): Promise<void> {
     const { buckets, index } = this.#context.pools
     const pendings: [string, Uint8Array][] = []
     for (let shard = 0; shard < bucket.shards; shard++) {
-      for await (const entry of index.omapEntries(shardName(bucket.id, shard), { prefix: 'p' })) pendings.push(entry)
+      for await (const entry of index.omapEntries(indexObjectName(bucket.id, String(shard)), { prefix: 'p' })) pendings.push(entry)
     }
     await index.operate(pendingName(bucket.id), (op) => (pendings.length > 0 ? op.create().omapSet(pendings) : op.create()), EVEN_IF_FULL)
     const record = encodeBucket({ ...bucket, pendingBeside: true })
     try {
       await buckets.operate(bucket.name, (op) => op.assertVersion(version).writeFull(record), EVEN_IF_FULL)
-      return true
     } catch (error) {
-      if (isCode(error, 'ENOENT')) await this.#removeQuietly(pendingName(bucket.id))
-      else if (isCode(error, 'ERANGE', 'EOVERFLOW')) return false
-      throw error
+      if (isCode(error, 'ENOENT')) await index.remove(pendingName(bucket.id)).catch(() => {})
+      if (!isCode(error, 'ERANGE', 'EOVERFLOW')) throw error
     }
+  }
+
+  /** Lets the index of a bucket from before format 3 be converted, which then happens in the background (shards/upkeep.ts). */
+  async #convert(bucket: Bucket, version: number): Promise<void> {
+    await beginConversion(this.#context, bucket.id)
+    await this.#replaceUnlessChanged({ ...bucket, ranged: true }, version)
   }
 
   /** Prevents new unversioned operations, which a gateway with a cached record of the bucket could still start. */
   async #close(bucket: Bucket, version: number): Promise<void> {
-    const { buckets, index } = this.#context.pools
-    await index.operate(pendingName(bucket.id), (op) => op.assertExists().setXattr(CLOSED_XATTR, '1'), EVEN_IF_FULL)
-    const record = encodeBucket({ ...bucket, closed: true })
-    await buckets
-      .operate(bucket.name, (op) => op.assertVersion(version).writeFull(record), EVEN_IF_FULL)
+    const { env, limits, pools } = this.#context
+    await pools.index.operate(pendingName(bucket.id), (op) => op.assertExists().setXattr(CLOSED_XATTR, '1'), EVEN_IF_FULL)
+    await this.#index.flush(bucket)
+    // A writer session can no longer be renewed, but its lease may still let an unversioned PUT begin.
+    if ((await readSessions(this.#context, bucket.id)).length > 0) await sleep(env.timers, 1.5 * limits.writerSessionMs)
+    await this.#replaceUnlessChanged({ ...bucket, closed: true }, version)
+  }
+
+  async #replaceUnlessChanged(bucket: Bucket, version: number): Promise<void> {
+    await this.#context.pools.buckets
+      .operate(bucket.name, (op) => op.assertVersion(version).writeFull(encodeBucket(bucket)), EVEN_IF_FULL)
       .catch((error) => {
         if (!isCode(error, 'ENOENT', 'ERANGE', 'EOVERFLOW')) throw error
       })
@@ -151,25 +151,24 @@ export class Buckets {
       owner,
       ownedByAccount: await this.#isAccount(owner),
       createdMs: this.#context.env.clock.now(),
-      shards: INDEX_SHARDS,
-      pendingBeside: true,
+      ...(await newIndexFields(this.#context)),
       region,
     }
     await this.#context.pools.format.admit(bucketFeatures, bucket)
-    await this.#createShards(bucket.id, bucket.shards)
     const record = encodeBucket(bucket)
+    const created = decodeRecord(pb.RgwBucket, record, 'a bucket record')
+    await createIndex(this.#context, created)
     try {
       await this.#context.pools.buckets.operate(name, (op) => op.create({ exclusive: true }).writeFull(record))
     } catch (error) {
       if (!isCode(error, 'EEXIST')) throw error
-      await this.#removeShards(bucket.id, bucket.shards)
+      await removeIndex(this.#context, this.#index, created, async () => {})
       const other = await this.#read(name)
       if (!other) throw new S3Error('OperationAborted')
       return this.#refuse(other, owner)
     } finally {
       this.#cache.delete(name)
     }
-    const created = decodeRecord(pb.RgwBucket, record, 'a bucket record')
     await this.#owned.add(created)
     return created
   }
@@ -177,23 +176,9 @@ export class Buckets {
   /** Rejects the creation of an existing bucket. If the caller is the owner, first repairs anything that a crash left incomplete. */
   async #refuse(bucket: Bucket, owner: string): Promise<never> {
     if (bucket.owner !== owner) throw new S3Error('BucketAlreadyExists', undefined, { BucketName: bucket.name })
-    await this.#createShards(bucket.id, bucket.shards)
+    await createIndex(this.#context, bucket)
     await this.#owned.add(bucket)
     throw new S3Error('BucketAlreadyOwnedByYou', undefined, { BucketName: bucket.name })
-  }
-
-  async #createShards(id: string, shards: number): Promise<void> {
-    await Promise.all(indexObjects(id, shards).map((oid) => this.#context.pools.index.operate(oid, (op) => op.create())))
-  }
-  async #removeShards(id: string, shards: number): Promise<void> {
-    await Promise.all(indexObjects(id, shards).map((oid) => this.#removeQuietly(oid)))
-  }
-  async #removeQuietly(oid: string): Promise<void> {
-    try {
-      await this.#context.pools.index.remove(oid)
-    } catch (error) {
-      if (!isCode(error, 'ENOENT')) throw error
-    }
   }
 
   /** Reads a bucket's current record and its RADOS version, bypassing the cache. @throws S3Error NoSuchBucket. */
@@ -331,28 +316,8 @@ export class Buckets {
    * Removes an empty bucket. `abortUpload` is called for each incomplete multipart upload.
    * @throws S3Error BucketNotEmpty.
    */
-  async remove(bucket: Bucket, abortUpload: (key: string, uploadId: string) => Promise<void>): Promise<void> {
-    await this.#index.flush(bucket)
-    const shards = Array.from({ length: bucket.shards }, (_, n) => shardName(bucket.id, n))
-    // Every PUT starts at the pending-entries object, so it is removed first. No key can be added afterwards, and earlier keys are in the
-    // shards.
-    const removed = (await this.#removePending(bucket, () =>
-      Promise.all(shards.map((shard) => this.#checkEmpty(bucket, shard, abortUpload))),
-    ))
-      ? [pendingName(bucket.id)]
-      : []
-    const results = await Promise.allSettled(
-      shards.map(async (shard) => {
-        if (await this.#removeEmpty(bucket, shard, abortUpload)) removed.push(shard)
-      }),
-    )
-    const failed = results.find((result) => result.status === 'rejected')
-    if (failed) {
-      const isClosed = (oid: string): boolean => bucket.closed && oid === pendingName(bucket.id)
-      const restore = (oid: string) => (op: WriteOp) => (isClosed(oid) ? op.create().setXattr(CLOSED_XATTR, '1') : op.create())
-      await Promise.all(removed.map((oid) => this.#context.pools.index.operate(oid, restore(oid), EVEN_IF_FULL)))
-      throw failed.reason
-    }
+  async remove(bucket: Bucket, abortUpload: AbortUpload): Promise<void> {
+    await removeIndex(this.#context, this.#index, bucket, abortUpload)
     await this.#removeRecord(bucket)
   }
   async #removeRecord(bucket: Bucket): Promise<void> {
@@ -371,90 +336,4 @@ export class Buckets {
     }
     await this.#owned.remove(bucket)
   }
-
-  /**
-   * @returns whether this call removed the object. @throws S3Error BucketNotEmpty, and any error from `check`, which runs when no entry is
-   * pending.
-   */
-  async #removePending(bucket: Bucket, check: () => Promise<unknown>): Promise<boolean> {
-    const { index } = this.#context.pools
-    const oid = pendingName(bucket.id)
-    for (let attempt = 0; attempt < 20; attempt++) {
-      try {
-        const { version } = await index.stat(oid)
-        let pending = 0
-        for await (const { key, tag, startedMs } of pendingEntries(this.#context, bucket.id)) {
-          pending++
-          if (this.#context.env.clock.now() - startedMs >= this.#context.limits.pendingStaleMs) {
-            await this.#index.reconcile(bucket, key, tag, { abandoned: true })
-          } else if ((await readEntry(this.#context, bucket, key))?.entry) {
-            throw new S3Error('BucketNotEmpty', undefined, { BucketName: bucket.name })
-          }
-        }
-        if (pending > 0) {
-          // This gateway or another one has not yet recorded a deletion in the index.
-          await this.#index.flush(bucket)
-          await sleep(this.#context.env.timers, this.#context.limits.completeLingerMs)
-          continue
-        }
-        await check()
-        await index.operate(oid, (op) => op.assertVersion(version).remove())
-        return true
-      } catch (error) {
-        if (isCode(error, 'ENOENT')) return false
-        if (!isCode(error, 'ERANGE', 'EOVERFLOW')) throw error
-      }
-    }
-    throw new S3Error('BucketNotEmpty', undefined, { BucketName: bucket.name })
-  }
-
-  /** @returns the version at which the shard was empty, or undefined if it does not exist. @throws S3Error BucketNotEmpty. */
-  async #checkEmpty(
-    bucket: Bucket,
-    shard: string,
-    abortUpload: (key: string, uploadId: string) => Promise<void>,
-  ): Promise<number | undefined> {
-    for (let round = 0; round < 100; round++) {
-      let page: [{ version: number }, ...{ entries: [string, Uint8Array][]; more: boolean }[]]
-      try {
-        page = await this.#context.pools.index.operateRead(shard, (op) =>
-          op.stat().omapGet({ prefix: 'k', max: 1 }).omapGet({ prefix: 'm', max: 100 }).omapGet({ prefix: 'o', max: 1 }),
-        )
-      } catch (error) {
-        if (isCode(error, 'ENOENT')) return undefined
-        throw error
-      }
-      const [stat, entries, uploads, hidden] = page
-      const open = uploads?.entries ?? []
-      if ([entries, hidden].some((found) => (found?.entries.length ?? 0) > 0))
-        throw new S3Error('BucketNotEmpty', undefined, { BucketName: bucket.name })
-      if (open.length === 0) return stat.version
-      for (const [name] of open) {
-        const { key, tag } = splitTagged(name)
-        await abortUpload(key, tag)
-      }
-    }
-    throw new S3Error('OperationAborted')
-  }
-
-  /** @returns whether this call removed the shard. */
-  async #removeEmpty(bucket: Bucket, shard: string, abortUpload: (key: string, uploadId: string) => Promise<void>): Promise<boolean> {
-    for (let attempt = 0; attempt < 20; attempt++) {
-      const version = await this.#checkEmpty(bucket, shard, abortUpload)
-      if (version === undefined) return false
-      try {
-        await this.#context.pools.index.operate(shard, (op) => op.assertVersion(version).remove())
-        return true
-      } catch (error) {
-        if (isCode(error, 'ENOENT')) return false
-        if (!isCode(error, 'ERANGE', 'EOVERFLOW')) throw error
-      }
-    }
-    throw new S3Error('OperationAborted')
-  }
 }
-
-const indexObjects = (id: string, shards: number): string[] => [
-  pendingName(id),
-  ...Array.from({ length: shards }, (_, n) => shardName(id, n)),
-]

@@ -17,10 +17,14 @@ export interface StoreContext {
 
 /** The limits of the bucket layer. Tests set smaller values. */
 export interface StoreLimits {
-  /** The age at which a pending index entry is considered abandoned by its gateway. A listing then repairs it. */
+  /** The age at which a pending index entry is considered abandoned by its gateway. A listing then repairs it. Infinity: never. */
   readonly pendingStaleMs: number
   /** How long a finished operation may wait to share an index write with others. Listings treat it as pending until then. */
   readonly completeLingerMs: number
+  /** How long a writer session lasts after its latest write. Under a session, a small PUT waits for one write instead of two. 0: none. */
+  readonly writerSessionMs: number
+  /** The number of entries above which an index shard is split. */
+  readonly shardEntriesMax: number
   /** How long unreferenced data is kept for reads that are still in progress. */
   readonly gcWaitMs: number
   /** The interval between garbage collection runs. */
@@ -45,6 +49,8 @@ export interface StoreLimits {
 export const defaultLimits: StoreLimits = {
   pendingStaleMs: 120_000,
   completeLingerMs: 100,
+  writerSessionMs: 500,
+  shardEntriesMax: 32_000,
   gcWaitMs: 30 * 60_000,
   gcPeriodMs: 60_000,
   eventLeaseMs: 15_000,

@@ -8,7 +8,10 @@ import type { pb } from '../../../proto/mod.ts'
 import { isCode } from '../common/errors.ts'
 import { objectExists } from '../common/rados.ts'
 import type { StoreContext } from './context.ts'
-import { abandonedKey, INDEX_SHARDS, type Piece, pendingKey, pendingName, shardName, shardOf, uploadName } from './layout.ts'
+import { type Piece, pendingKey, pendingName, uploadName } from './layout.ts'
+import { Directory } from './shards/directory.ts'
+import { isIndexRemoved } from './shards/lifetime.ts'
+import { readFirst } from './shards/read.ts'
 
 /** An entry of the garbage collection log. */
 export interface GcLogEntry {
@@ -40,7 +43,7 @@ export interface GcResult {
 export async function collectEarly(context: StoreContext, gc: GarbageLog, onlyBucket?: string): Promise<GcResult> {
   const gone = new Map<string, Promise<boolean>>()
   const isGone = (id: string): Promise<boolean> => {
-    const known = gone.get(id) ?? isBucketGone(context, id)
+    const known = gone.get(id) ?? isIndexRemoved(context, id)
     gone.set(id, known)
     return known
   }
@@ -54,13 +57,6 @@ export async function collectEarly(context: StoreContext, gc: GarbageLog, onlyBu
   return collected
 }
 
-/** Checks every index object, because a failed bucket deletion may remove some of them (never all) before it restores them. */
-async function isBucketGone({ pools }: StoreContext, id: string): Promise<boolean> {
-  const names = [pendingName(id), ...Array.from({ length: INDEX_SHARDS }, (_, shard) => shardName(id, shard))]
-  for (const name of names) if (await objectExists(pools.index, name)) return false
-  return true
-}
-
 async function isUnused(context: StoreContext, gc: GarbageLog, { entry }: GcLogEntry): Promise<boolean> {
   const { bucketId, key, uploadId } = entry
   if (!entry.garbage) return false
@@ -71,12 +67,10 @@ async function isUnused(context: StoreContext, gc: GarbageLog, { entry }: GcLogE
 }
 
 /** Abandoned changes count as pending, because their gateways may still apply them. */
-async function isPending({ pools }: StoreContext, bucketId: string, key: string): Promise<boolean> {
-  const has = async (name: string, prefix: string): Promise<boolean> =>
-    (await pools.index.omapGet(name, { prefix, max: 1 })).entries.length > 0
-  const shard = shardName(bucketId, shardOf(key, INDEX_SHARDS))
+async function isPending(context: StoreContext, bucketId: string, key: string): Promise<boolean> {
   try {
-    return (await has(pendingName(bucketId), pendingKey(key, ''))) || (await has(shard, abandonedKey(key, '')))
+    const { entries } = await context.pools.index.omapGet(pendingName(bucketId), { prefix: pendingKey(key, ''), max: 1 })
+    return entries.length > 0 || (await readFirst(new Directory(context, bucketId), 'x', `${key}\u0000`)) !== undefined
   } catch (error) {
     // The bucket is being deleted, and the deletion may still fail.
     if (isCode(error, 'ENOENT')) return true

@@ -143,7 +143,7 @@ export class GarbageCollector {
         intent.shard,
         (op) =>
           op
-            .omapCmp(intent.name, 'ne', '')
+            .omapCmp(intent.name, 'gt', '')
             .omapSet([[name, intent.value]])
             .omapRmKeys([intent.name]),
         EVEN_IF_FULL,

@@ -1,37 +1,26 @@
-// The bucket index. As in RGW, a two-phase update keeps it consistent with the heads:
+// The bucket index (docs/internals/s3-index.md). As in RGW, a two-phase update keeps it consistent with the heads:
 //
-// 1. Prepare: a pending entry (p KEY TAG) is made durable in the bucket's pending-entries object before the head changes.
-// 2. The head is written or removed. This step commits the change, and the head's RADOS version orders it.
+// 1. Prepare: a pending entry (p KEY TAG) is made durable in the bucket's pending-entries object before the change is acknowledged.
+// 2. The head is written or removed. This step commits the change. It follows step 1, except under a writer session (sessions.ts).
 // 3. Complete: the entry (k KEY) is written to its shard, and then the pending entry is removed. The client does not wait for this.
 //    A listing reads the head of every pending key, so it never misses an acknowledged change.
 //
-// Completions can arrive out of order, from one gateway or from several. Their versions determine the latest (index-entries.ts).
+// Completions can arrive out of order, from one gateway or from several (shards/write.ts).
 
-import { pb } from '../../../proto/mod.ts'
-import { SepiolaError } from '../../base/mod.ts'
+import type { pb } from '../../../proto/mod.ts'
 import { isCode, S3Error } from '../common/errors.ts'
 import { EVEN_IF_FULL } from '../common/rados.ts'
 import type { StoreContext } from './context.ts'
-import { HISTORY_BASE, historyEntry, readHistory } from './history.ts'
-import { type Change, EntryWriter, type ExtraKeys } from './index-entries.ts'
-import { type PendingEntry, PendingWriter, type Probe, VERSION_KIND, WAITING_MAX } from './index-pending.ts'
-import {
-  abandonedKey,
-  type Bucket,
-  decodeRecord,
-  EPOCH_XATTR,
-  entryOf,
-  epochValue,
-  HEAD_XATTR,
-  headName,
-  historyName,
-  pendingName,
-  shardName,
-  shardOf,
-  splitTagged,
-} from './layout.ts'
+import { EntryWriter } from './index-entries.ts'
+import { type AheadOfEntry, type PendingEntry, PendingWriter, type Probe, pendingEntries, VERSION_KIND } from './index-pending.ts'
+import { readEntry } from './key-state.ts'
+import { abandonedKey, type Bucket, EPOCH_XATTR, epochValue, type Head, pendingName, uploadKey } from './layout.ts'
+import { isAbandoned, KnownSessions, readSessions, recoverSessions, type StoredSession } from './sessions.ts'
+import { allObjects, type Directory } from './shards/directory.ts'
+import { Shards } from './shards/shards.ts'
+import { timeValue } from './shards/values.ts'
 
-export type { PendingEntry }
+export { type PendingEntry, pendingEntries, readEntry }
 
 /** The result of an operation on a head. `unchanged` means that the operation did not take effect. */
 export type Outcome =
@@ -39,47 +28,25 @@ export type Outcome =
   | { readonly kind: 'delete'; readonly version: number }
   | { readonly kind: 'unchanged' }
 
-const RETRIES = 20
-const WRITERS_MAX = 4096
-
-/** Derives a key's index entry from its history or its head. Returns undefined if it has neither. An empty history yields no `entry`. */
-export async function readEntry(
-  context: StoreContext,
-  { id: bucketId, versioning }: Bucket,
-  key: string,
-): Promise<{ version: number; entry: pb.RgwDirEntry.$Properties | undefined } | undefined> {
-  const history = versioning === '' ? undefined : await readHistory(context, bucketId, key)
-  if (history) return { version: HISTORY_BASE + (history.version ?? 0), entry: historyEntry(history.newest) }
-  try {
-    const [stat, bytes] = await context.pools.data.operateRead(headName(bucketId, key), (op) => op.stat().getXattr(HEAD_XATTR))
-    return { version: stat.version, entry: entryOf(decodeRecord(pb.RgwHead, bytes, 'an object head')) }
-  } catch (error) {
-    if (isCode(error, 'ENOENT', 'ENODATA')) return undefined
-    throw error
-  }
+/** A gateway's state for one bucket. */
+interface OpenIndex {
+  readonly pendings: PendingWriter
+  readonly entries: EntryWriter
+  readonly shards: Shards
+  readonly sessions: KnownSessions
 }
 
-/** Lists all pending entries in a range, in key order. */
-export async function* pendingEntries(
-  context: StoreContext,
-  bucketId: string,
-  range: { readonly prefix: string; readonly after: string } = { prefix: '', after: '' },
-): AsyncGenerator<{ key: string; tag: string; startedMs: number; op: string }> {
-  const { prefix, after } = range
-  const entries = context.pools.index.omapEntries(pendingName(bucketId), { prefix: `p${prefix}`, after: `p${after}`, pageSize: 1000 })
-  for await (const [name, value] of entries) {
-    const { startedMs, op } = decodeRecord(pb.RgwPending, value, 'a pending entry')
-    yield { ...splitTagged(name), startedMs, op }
-  }
-}
+const BUCKETS_MAX = 4096
+const COMPLETIONS_MAX = 50_000
 
-/** The index writers for the buckets and shards that this gateway has changed recently. */
+/** The indexes of the buckets that this gateway has used recently. */
 export class BucketIndex {
   readonly #context: StoreContext
   readonly #onLost: (bucket: Bucket, key: string, tag: string) => Promise<void>
   readonly #onRefused: (error: unknown) => void
-  readonly #pendings = new Map<string, PendingWriter>()
-  readonly #entries = new Map<string, EntryWriter>()
+  readonly #open = new Map<string, OpenIndex>()
+  readonly #recoveries = new Map<string, Promise<void>>()
+  #isStopped = false
 
   /**
    * @param onLost called for an operation on versions that may have left a head behind, before its pending entry ends.
@@ -95,52 +62,86 @@ export class BucketIndex {
     this.#onLost = onLost
   }
 
-  #pendingsOf(bucketId: string): PendingWriter {
-    let writer = this.#pendings.get(bucketId)
-    if (!writer) {
-      forgetIdle(this.#pendings)
-      writer = new PendingWriter(this.#context, bucketId, this.#onRefused)
-      this.#pendings.set(bucketId, writer)
-    }
-    return writer
+  /** False for a store that reads a snapshot or another cluster. It writes nothing that its caller has not asked for. */
+  get #repairs(): boolean {
+    return this.#context.limits.pendingStaleMs !== Number.POSITIVE_INFINITY
   }
-  #entriesOf(bucket: Bucket, key: string): EntryWriter {
-    const shard = shardOf(key, bucket.shards)
-    const name = shardName(bucket.id, shard)
-    let writer = this.#entries.get(name)
-    if (!writer) {
-      forgetIdle(this.#entries)
-      const { id } = bucket
-      writer = new EntryWriter(this.#context, id, shard, {
-        end: (pending) => this.#pendingsOf(id).end(pending.key, pending.tag),
-        keys: () => this.#pendingKeys(id),
-        begun: () => this.#pendings.get(id)?.begun ?? 0,
-      })
-      this.#entries.set(name, writer)
+
+  #of({ id, ranged, shards: hashedShards }: Bucket): OpenIndex {
+    let open = this.#open.get(id)
+    if (!open) {
+      if (this.#open.size >= BUCKETS_MAX) this.#forgetIdle()
+      const [shards, sessions] = [new Shards(this.#context, id), new KnownSessions(this.#context, id)]
+      const pendings = new PendingWriter(this.#context, id, sessions, this.#onRefused)
+      open = { pendings, entries: new EntryWriter(this.#context, shards, pendings), shards, sessions }
+      this.#open.set(id, open)
     }
-    return writer
+    if (ranged && hashedShards > 0 && this.#repairs && !this.#isStopped) open.shards.upkeep.convert()
+    return open
   }
-  async #pendingKeys(bucketId: string): Promise<Set<string>> {
-    const keys = new Set<string>()
-    for await (const { key } of pendingEntries(this.#context, bucketId)) keys.add(key)
-    return keys
+  #forgetIdle(): void {
+    for (const [id, { pendings, entries, shards }] of this.#open) {
+      if (pendings.busy || entries.waiting > 0 || shards.upkeep.busy) continue
+      void shards.upkeep.stop()
+      this.#open.delete(id)
+    }
+  }
+
+  directoryOf(bucket: Bucket): Directory {
+    return this.#of(bucket).shards.directory
+  }
+
+  /** Returns the names of the objects that hold a bucket's entries now, in key order. */
+  async shardObjects(bucket: Bucket): Promise<string[]> {
+    return allObjects(bucket.id, await this.directoryOf(bucket).reload())
   }
 
   /**
    * Writes a pending entry. Durable once resolved. Every call must be followed by `complete`.
+   * @param kind `small` is a PUT that may call `runAhead`.
    * @throws S3Error NoSuchBucket, SlowDown; VersioningStartedError if versioning was enabled after the bucket's record was read, or if
    * `followsRules` is set and the replication rules have changed since.
    */
-  prepare(bucket: Bucket, key: string, tag: string, kind: 'put' | 'delete', followsRules = true): Promise<PendingEntry> {
-    if (this.#entriesOf(bucket, key).waiting >= WAITING_MAX) return Promise.reject(new S3Error('SlowDown'))
-    if (bucket.versioning === '') return this.#pendingsOf(bucket.id).prepare(key, tag, kind, kind === 'delete')
-    return this.#pendingsOf(bucket.id).prepare(
-      key,
-      tag,
-      VERSION_KIND,
-      kind === 'delete',
-      followsRules ? bucket.replicationEpoch : undefined,
-    )
+  prepare(bucket: Bucket, key: string, tag: string, kind: 'small' | 'put' | 'delete', followsRules = true): Promise<PendingEntry> {
+    const { pendings, entries } = this.#of(bucket)
+    if (entries.waiting >= COMPLETIONS_MAX) return Promise.reject(new S3Error('SlowDown'))
+    const isDeletion = kind === 'delete'
+    if (bucket.versioning !== '')
+      return pendings.prepare(key, tag, { kind: VERSION_KIND, isDeletion, epoch: followsRules ? bucket.replicationEpoch : undefined })
+    return pendings.prepare(key, tag, { kind: isDeletion ? 'delete' : 'put', isDeletion, wantsSession: kind === 'small' && bucket.ranged })
+  }
+
+  /** Returns the fields with which a small PUT may write its head before its pending entry is durable, if a writer session allows that. */
+  runAhead(bucket: Bucket, tag: string): AheadOfEntry | undefined {
+    return this.#of(bucket).pendings.runAhead(tag)
+  }
+
+  /** Makes sure that listings will find a head that has just been read. Returns undefined if that is known without a read. */
+  confirm(bucket: Bucket, key: string, head: Head): Promise<void> | undefined {
+    if (head.session === '' || !this.#repairs) return undefined
+    const { sessions, shards } = this.#of(bucket)
+    if (sessions.covers(head)) return undefined
+    return sessions.check(head).then((isCovered) => (isCovered ? undefined : shards.apply(bucket, [{ key }])))
+  }
+
+  /** Indexes what abandoned writer sessions have left. A gateway recovers one bucket at a time. @param given default: all such sessions. */
+  recover(bucket: Bucket, given?: readonly StoredSession[]): Promise<void> {
+    const running = this.#recoveries.get(bucket.id)
+    if (running) return running
+    const run = async (): Promise<void> => {
+      const sessions = given ?? (await readSessions(this.#context, bucket.id)).filter((session) => isAbandoned(this.#context, session))
+      if (sessions.length === 0 || this.#isStopped) return
+      this.#context.log.info({ bucket: bucket.name }, 'a gateway exited while it wrote to the bucket; checking the bucket index')
+      await recoverSessions(this.#context, bucket.id, sessions, {
+        refresh: (key) => this.#of(bucket).shards.apply(bucket, [{ key }]),
+        isStopped: () => this.#isStopped,
+      })
+    }
+    const begun = Promise.allSettled([...this.#recoveries.values()].slice(-1))
+      .then(run)
+      .finally(() => this.#recoveries.delete(bucket.id))
+    this.#recoveries.set(bucket.id, begun)
+    return begun
   }
 
   /** Makes gateways with a cached record of the bucket read its new replication rules before they write. */
@@ -156,8 +157,8 @@ export class BucketIndex {
    * is being removed.
    */
   announce(bucket: Bucket, key: string, tag: string): Promise<PendingEntry | undefined> {
-    return this.#pendingsOf(bucket.id)
-      .prepare(key, tag, VERSION_KIND, true)
+    return this.#of(bucket)
+      .pendings.prepare(key, tag, { kind: VERSION_KIND, isDeletion: true })
       .catch((error: unknown) => {
         if (error instanceof S3Error && error.code === 'NoSuchBucket') return undefined
         throw error
@@ -166,16 +167,17 @@ export class BucketIndex {
 
   /** Checks whether another process has changed the bucket since the previous probe. */
   probe(bucket: Bucket): Promise<Probe> {
-    return this.#pendingsOf(bucket.id).probe()
+    return this.#of(bucket).pendings.probe()
   }
 
   /** Queues the second phase; never fails. */
   complete(bucket: Bucket, pending: PendingEntry, outcome: Outcome): void {
-    const { key, tag } = pending
-    if (outcome.kind === 'unchanged') this.#pendingsOf(bucket.id).end(key, tag)
+    const { pendings, entries } = this.#of(bucket)
+    const { key, tag, startedMs } = pending
+    if (outcome.kind === 'unchanged') pendings.end(key, tag)
     else {
-      const change = { key, version: outcome.version, entry: outcome.kind === 'put' ? outcome.entry : undefined }
-      this.#entriesOf(bucket, key).complete({ pending, change })
+      const change = { key, startedMs, version: outcome.version, entry: outcome.kind === 'put' ? outcome.entry : undefined }
+      entries.complete({ bucket, pending, change })
     }
   }
 
@@ -185,57 +187,60 @@ export class BucketIndex {
    */
   async reconcile(bucket: Bucket, key: string, tag: string, { abandoned = false } = {}): Promise<void> {
     if (bucket.versioning !== '') await this.#onLost(bucket, key, tag)
-    const along: ExtraKeys = abandoned ? { abandoned: [abandonedKey(key, tag)] } : {}
-    await this.#entriesOf(bucket, key).apply([await this.#lookAt(bucket, key)], along)
-    this.#pendingsOf(bucket.id).noteChange()
-    this.#pendingsOf(bucket.id).end(key, tag)
+    if (abandoned) await this.#of(bucket).shards.setTagged(bucket, abandonedKey(key, tag), timeValue(this.#context))
+    await this.#of(bucket).shards.apply(bucket, [{ key }])
+    const { pendings } = this.#of(bucket)
+    pendings.noteChange()
+    pendings.end(key, tag)
   }
 
   /** Writes the index entries of keys from their heads and histories, in a bucket that no client can write to yet. */
   async build(bucket: Bucket, keys: readonly string[]): Promise<void> {
-    const found = await Promise.all(keys.map(async (key) => ({ key, state: await readEntry(this.#context, bucket, key) })))
-    const changes = found.flatMap(({ key, state }) => (state?.entry ? [{ key, ...state }] : []))
-    const shards = Map.groupBy(changes, ({ key }) => this.#entriesOf(bucket, key))
-    await Promise.all([...shards].map(([writer, some]) => writer.apply(some)))
+    const startedMs = this.#context.env.clock.now()
+    const found = await Promise.all([...new Set(keys)].map(async (key) => ({ key, state: await readEntry(this.#context, bucket, key) })))
+    const changes = found.flatMap(({ key, state }) =>
+      state?.entry ? [{ key, startedMs, version: state.version, entry: state.entry }] : [],
+    )
+    await this.#of(bucket).shards.apply(bucket, changes)
   }
 
-  async #lookAt(bucket: Bucket, key: string): Promise<Change> {
-    for (let attempt = 0; attempt < RETRIES; attempt++) {
-      const found = await readEntry(this.#context, bucket, key)
-      if (found) return { key, ...found }
-      const { data, index } = this.#context.pools
-      try {
-        // A missing object has no version to override the completions of older PUTs. Creating and removing it in one operation yields one.
-        const [pool, oid, base] =
-          bucket.versioning === '' ? [data, headName(bucket.id, key), 0] : [index, historyName(bucket.id, key), HISTORY_BASE]
-        const { version } = await pool.operate(oid, (op) => op.create({ exclusive: true }).remove(), EVEN_IF_FULL)
-        return { key, version: base + version, entry: undefined }
-      } catch (error) {
-        // A head was created concurrently, or the outcome is unknown. The operation is safe to repeat.
-        if (!isCode(error, 'EEXIST') && !(error instanceof SepiolaError && error.retriable)) throw error
-      }
-    }
-    throw new S3Error('OperationAborted')
+  /** Lists a multipart upload or, without a record, unlists it. @returns false if the bucket no longer exists. */
+  setUpload(bucket: Bucket, key: string, uploadId: string, record: Uint8Array | undefined): Promise<boolean> {
+    return this.#of(bucket).shards.setTagged(bucket, uploadKey(key, uploadId), record)
   }
 
-  /** Resolves once all queued completions are in the index, for one bucket or for all. */
+  /** Does the background work on a bucket's shards now: conversion, splits that are due, sweeps and merges. */
+  tidy(bucket: Bucket): Promise<void> {
+    return this.#of(bucket).shards.upkeep.tidy()
+  }
+
+  /** Resolves once a bucket's queued completions are in the index, so that a listing has few heads to read. */
+  async catchUp(bucket: Bucket): Promise<void> {
+    const open = this.#open.get(bucket.id)
+    await open?.entries.flush()
+    await open?.pendings.flush()
+  }
+
+  /** Like `catchUp`, for one bucket or for all. It also closes the writer sessions. */
   async flush(bucket?: Bucket): Promise<void> {
-    const prefix = bucket ? shardName(bucket.id, 0).slice(0, -1) : ''
-    await Promise.all([...this.#entries].filter(([name]) => name.startsWith(prefix)).map(([, writer]) => writer.flush()))
-    await Promise.all([...this.#pendings].filter(([id]) => !bucket || id === bucket.id).map(([, writer]) => writer.flush()))
+    const all = bucket ? [this.#open.get(bucket.id)] : [...this.#open.values()]
+    await Promise.all(
+      all.map(async (open) => {
+        open?.pendings.endSession()
+        await open?.entries.flush()
+        await open?.pendings.flush()
+      }),
+    )
   }
 
   async stop(): Promise<void> {
+    this.#isStopped = true
+    await Promise.allSettled(this.#recoveries.values())
     await this.flush()
-    for (const writer of [...this.#entries.values(), ...this.#pendings.values()]) writer.stop()
-  }
-}
-
-function forgetIdle(writers: Map<string, { readonly busy: boolean; stop(): void }>): void {
-  if (writers.size < WRITERS_MAX) return
-  for (const [name, writer] of writers) {
-    if (writer.busy) continue
-    writer.stop()
-    writers.delete(name)
+    for (const { pendings, entries } of this.#open.values()) {
+      pendings.stop()
+      entries.stop()
+    }
+    await Promise.all([...this.#open.values()].map(({ shards }) => shards.upkeep.stop()))
   }
 }

@@ -1,7 +1,7 @@
 // The storage layout, modelled on RGW's: the names of RADOS objects and omap keys, and the codecs of the records in proto/rgw.proto.
 
 import { pb } from '../../../proto/mod.ts'
-import { assert, SepiolaError } from '../../base/mod.ts'
+import { SepiolaError } from '../../base/mod.ts'
 
 export const HEAD_XATTR = 'user.rgw.head'
 /** 's' TAG for a head without tail stripes, and 't' TAG for a head with them. A guard can thus test for "no tail" or for a specific PUT. */
@@ -12,13 +12,22 @@ export const CLOSED_XATTR = 'user.rgw.closed'
 /** Set on the pending-entries object to reject versions that would be marked by outdated replication rules. */
 export const EPOCH_XATTR = 'user.rgw.epoch'
 export const epochValue = (epoch: number): string => String(epoch).padStart(10, '0')
+/** Set on an index shard that is being replaced, to reject writes. */
+export const FROZEN_XATTR = 'user.rgw.frozen'
+/** Set on an index shard whose tombstones were swept: the time up to which a change may be older than one of them. */
+export const FLOOR_XATTR = 'user.rgw.floor'
+/** Returns a text that sorts as the number does. */
+export const sortable = (value: number): string => String(Math.max(0, Math.floor(value))).padStart(16, '0')
 
-export const INDEX_SHARDS = 11
-export const shardName = (bucketId: string, shard: number): string => `.dir.${bucketId}.${shard}`
+export const indexObjectName = (bucketId: string, suffix: string): string => `.dir.${bucketId}.${suffix}`
 /** The pending-entries object, which lists the changes that may not be in the shards yet. */
-export const pendingName = (bucketId: string): string => `.dir.${bucketId}.pending`
+export const pendingName = (bucketId: string): string => indexObjectName(bucketId, 'pending')
+/** The object that lists the shards by their key ranges. */
+export const directoryName = (bucketId: string): string => indexObjectName(bucketId, 'shards')
 
-/** Returns the index shard of a key: FNV-1a over its UTF-8 bytes, with a final mixing step. */
+/** The number of index shards of a bucket from before format 3. */
+export const HASHED_SHARDS = 11
+/** Returns the hashed shard of a key: FNV-1a over its UTF-8 bytes, with a final mixing step. */
 export function shardOf(key: string, shards: number): number {
   let h = 0x811c9dc5
   const bytes = /[\x80-\uffff]/.test(key) ? Buffer.from(key, 'utf8').toString('latin1') : key
@@ -56,20 +65,14 @@ export const tombstoneKey = (key: string): string => `d${key}`
 /** Records an operation that was treated as abandoned. Its gateway may still apply it. */
 export const abandonedKey = (key: string, tag: string): string => `x${key}\u0000${tag}`
 export const uploadKey = (key: string, uploadId: string): string => `m${key}\u0000${uploadId}`
+/** Begins the omap key of a writer session in the pending-entries object. */
+export const SESSION_PREFIX = 'w'
 /** Splits `x KEY NUL TAG`. */
 export function splitTagged(omapKey: string): { key: string; tag: string } {
   const at = omapKey.lastIndexOf('\u0000')
   return { key: omapKey.slice(1, at), tag: omapKey.slice(at + 1) }
 }
 export const partKey = (number: number): string => `part.${String(number).padStart(5, '0')}`
-
-export function versionBytes(version: number): Uint8Array {
-  assert(Number.isSafeInteger(version) && version >= 0, 'an object version must be a non-negative integer')
-  const bytes = new Uint8Array(8)
-  for (let at = 7, rest = version; rest > 0; at--, rest = Math.floor(rest / 256)) bytes[at] = rest % 256
-  return bytes
-}
-export const versionOf = (bytes: Uint8Array): number => Number(Buffer.from(bytes.buffer, bytes.byteOffset, 8).readBigUInt64BE())
 
 interface VersionedRecord {
   v: number
@@ -85,6 +88,8 @@ const RECORD_VERSION = 1
 const VERSIONS_VERSION = 2
 /** The record version of users and roles with limits that older gateways would ignore, such as membership of an account. */
 export const ACCOUNTS_VERSION = 3
+/** The record version of buckets whose index has a directory. Older gateways would write to the hashed shards. */
+const RANGES_VERSION = 4
 
 /** Copies an object and adds fields. V8 takes several times longer for a spread that is followed by new fields. */
 export const withFields = <T extends object, More extends object>(value: T, more: More): T & More => Object.assign({}, value, more)
@@ -96,7 +101,7 @@ export const encodeRecord = <In extends object, Out>(
   version = RECORD_VERSION,
 ): Uint8Array => codec.encode(withFields(value, { v: version, compat: version }))
 export const encodeBucket = (bucket: pb.RgwBucket.$Properties): Uint8Array =>
-  encodeRecord(pb.RgwBucket, bucket, bucket.versioning ? VERSIONS_VERSION : RECORD_VERSION)
+  encodeRecord(pb.RgwBucket, bucket, bucket.ranged ? RANGES_VERSION : bucket.versioning ? VERSIONS_VERSION : RECORD_VERSION)
 
 /** @throws SepiolaError EIO if the bytes are not such a record, or if the record requires a newer gateway. */
 export function decodeRecord<Out extends object>(codec: Codec<never, Out>, bytes: Uint8Array, what: string): Out {
@@ -108,7 +113,7 @@ export function decodeRecord<Out extends object>(codec: Codec<never, Out>, bytes
   }
   const { v, compat } = record as unknown as VersionedRecord
   if (v === 0) throw new SepiolaError('EIO', `${what} is damaged: it has no format version`)
-  if (compat > ACCOUNTS_VERSION)
+  if (compat > RANGES_VERSION)
     throw new SepiolaError('EIO', `${what} was written by a newer version of Sepiola (record format ${compat}); upgrade Sepiola to read it`)
   return record
 }
@@ -127,14 +132,6 @@ export const regionOf = (bucket: Bucket | undefined, own: string): string => (bu
 /** Returns the ACL after a change of ownership. Grants to the old owner move to the new owner. */
 export const ownedBy = (acl: pb.RgwAcl.$Properties | null | undefined, from: string, to: string): pb.RgwAcl.$Properties | undefined =>
   acl ? { grants: (acl.grants ?? []).map((grant) => (grant.id === from ? { ...grant, id: to } : grant)) } : undefined
-
-/** An index entry's value: the head's version, then the record. */
-export const encodeEntry = (version: number, entry: pb.RgwDirEntry.$Properties): Uint8Array =>
-  Buffer.concat([versionBytes(version), encodeRecord(pb.RgwDirEntry, entry)])
-export const recordOf = (value: Uint8Array): Uint8Array => {
-  if (value.byteLength < 8) throw new SepiolaError('EIO', 'a bucket index entry is damaged: it is shorter than 8 bytes')
-  return value.subarray(8)
-}
 
 /** Returns the index entry for a head. */
 export const entryOf = (head: pb.RgwHead.$Properties): pb.RgwDirEntry.$Properties => ({

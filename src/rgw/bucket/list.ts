@@ -1,4 +1,4 @@
-// Bucket listings. A listing merges the index shards with the keys that have pending entries, which it resolves by reading their heads. It
+// Bucket listings. A listing merges the index with the keys that have pending entries, which it resolves by reading their heads. It
 // applies prefix, delimiter and marker as S3 defines them. Keys are sorted by their UTF-8 bytes.
 
 import { pb } from '../../../proto/mod.ts'
@@ -6,7 +6,11 @@ import { compareUtf8 } from '../../base/mod.ts'
 import { isCode } from '../common/errors.ts'
 import type { StoreContext } from './context.ts'
 import { type BucketIndex, pendingEntries, readEntry } from './index.ts'
-import { type Bucket, type DirEntry, decodeRecord, recordOf, shardName, splitTagged } from './layout.ts'
+import { decodePending } from './index-pending.ts'
+import { type Bucket, type DirEntry, decodeRecord, encodeRecord, pendingName, SESSION_PREFIX, splitTagged } from './layout.ts'
+import { decodeSession, needsRecovery } from './sessions.ts'
+import { Directory } from './shards/directory.ts'
+import { readPage } from './shards/read.ts'
 
 export interface ListQuery {
   readonly prefix: string
@@ -24,29 +28,36 @@ export interface Listing {
 }
 
 const HEADS_AT_A_TIME = 32
+const PAGE_MAX = 1000
 const LAST_CHARACTER = '\u{10ffff}'
 
-/** Returns the records after a key, in order. An empty page is the last. */
-type Source<T> = (after: string, max: number) => Promise<{ items: { key: string; value: T }[]; more: boolean }>
+/** The size of a read that seeks past a common prefix. */
+const SEEK_SIZE = 4
+
+/** Returns some records after a key, in order, and the position after which more may follow. */
+type Source<T> = (after: string, max: number) => Promise<{ items: { key: string; value: T }[]; next: string | undefined }>
 
 /** Walks one source, page by page. */
 class Cursor<T> {
   readonly #load: Source<T>
   #items: { key: string; value: T }[] = []
   #at = 0
-  #more = true
-  #after: string
+  #next: string | undefined
   #skipped: string | undefined
+  /** The number of skipped keys at the end of the page. */
+  #passed = 0
+  #size: number
 
-  constructor(after: string, load: Source<T>) {
-    this.#after = after
+  constructor(after: string, size: number, load: Source<T>) {
+    this.#next = after
+    this.#size = size
     this.#load = load
   }
   get item(): { key: string; value: T } | undefined {
     return this.#items[this.#at]
   }
   get needsLoad(): boolean {
-    return this.#at >= this.#items.length && this.#more
+    return this.#at >= this.#items.length && this.#next !== undefined
   }
   next(): void {
     this.#at++
@@ -54,20 +65,30 @@ class Cursor<T> {
   /** Skips the keys that start with the prefix. */
   skip(prefix: string): void {
     this.#skipped = prefix
+    const from = this.#at
     while (this.item?.key.startsWith(prefix)) this.#at++
+    if (!this.needsLoad) return
+    this.#passed = this.#at - from
     const past = prefix + LAST_CHARACTER
-    if (this.needsLoad && compareUtf8(past, this.#after) > 0) this.#after = past
+    if (compareUtf8(past, this.#next as string) > 0) this.#next = past
   }
-  async load(max: number): Promise<void> {
+  /** @param wanted the number of keys that fill the listing, if none is skipped. */
+  async load(wanted: number): Promise<void> {
     while (this.needsLoad) {
-      const { items, more } = await this.#load(this.#after, max)
+      // While one common prefix fills a whole read, the reads stay small. They grow when they hold several prefixes or keys.
+      const isSeeking = this.#passed > 0 && this.#passed >= Math.min(this.#items.length, 16 * SEEK_SIZE)
+      if (isSeeking) this.#size = SEEK_SIZE
+      const { items, next } = await this.#load(
+        this.#next as string,
+        this.#skipped === undefined ? Math.min(this.#size, wanted) : this.#size,
+      )
+      this.#size = Math.min(PAGE_MAX, 4 * this.#size)
       this.#items = items
       this.#at = 0
-      this.#more = more
-      const last = items.at(-1)
-      if (last) this.#after = last.key
+      this.#passed = 0
+      this.#next = next
       // A key may continue with the highest code point, and thus sort after the skip marker.
-      if (this.#skipped !== undefined) while (this.item?.key.startsWith(this.#skipped)) this.#at++
+      if (this.#skipped !== undefined) this.skip(this.#skipped)
     }
   }
 }
@@ -77,8 +98,6 @@ export function folderOf({ prefix, delimiter }: Pick<ListQuery, 'prefix' | 'deli
   const at = delimiter === '' ? -1 : key.indexOf(delimiter, prefix.length)
   return at < 0 ? undefined : key.slice(0, at + delimiter.length)
 }
-
-const shardsOf = (bucket: Bucket): string[] => Array.from({ length: bucket.shards }, (_, n) => shardName(bucket.id, n))
 
 /** Merges the sources into one page. */
 async function page<T>(
@@ -92,16 +111,12 @@ async function page<T>(
   let last = ''
   if (max === 0) return { items, commonPrefixes, truncated: false, last }
   const groupOf = (key: string): string | undefined => folderOf(query, nameOf(key))
-  const cursors = sources.map((source) => new Cursor<T>(query.after, source))
+  const cursors = sources.map((source) => new Cursor<T>(query.after, query.delimiter === '' ? PAGE_MAX : 16 * SEEK_SIZE, source))
   const shown = query.after.startsWith(prefix) ? groupOf(query.after) : undefined
   if (shown !== undefined) for (const cursor of cursors) cursor.skip(shown)
-  let loadSize = Math.min(1000, Math.ceil((max + 1) / sources.length) + 10)
   for (;;) {
-    const empty = cursors.filter((cursor) => cursor.needsLoad)
-    if (empty.length > 0) {
-      await Promise.all(empty.map((cursor) => cursor.load(loadSize)))
-      loadSize = Math.min(1000, loadSize * 2)
-    }
+    if (cursors.some((cursor) => cursor.needsLoad))
+      await Promise.all(cursors.map((cursor) => cursor.load(max + 1 - items.length - commonPrefixes.length)))
     let least: Cursor<T> | undefined
     for (const cursor of cursors) {
       const key = cursor.item?.key
@@ -140,27 +155,35 @@ async function listKeys(
   query: ListQuery,
   kinds: readonly ('k' | 'o')[],
 ): Promise<Listing> {
-  await index.flush(bucket)
+  await index.catchUp(bucket)
   // Pending keys are read before the shards, so that a change that completes between the two reads is found in the shards.
   const open = await openKeys(context, index, bucket, query)
-  const shards = shardsOf(bucket).flatMap((shard) =>
-    kinds.map(
-      (kind): Source<DirEntry> =>
-        (after, max) =>
-          readShard(context, shard, kind, query, open, after, max),
-    ),
+  const directory = index.directoryOf(bucket)
+  const sources = kinds.map(
+    (kind): Source<Uint8Array> =>
+      async (after, max) => {
+        const { items, next } = await readPage(directory, { kind, prefix: query.prefix, after, max })
+        return { items: open.size === 0 ? items : items.filter(({ key }) => !open.has(key)), next }
+      },
   )
-  const heads: Source<DirEntry> = (after, max) => readHeads(context, bucket, open, after, max, kinds.includes('o'))
-  const { items, ...rest } = await page<DirEntry>(query, open.size > 0 ? [...shards, heads] : shards)
-  return { ...rest, entries: items.map(({ key, value }) => ({ key, entry: value })) }
+  if (open.size > 0) sources.push(headSource(context, index, bucket, [...open].sort(compareUtf8), kinds.includes('o')))
+  const { items, ...rest } = await page(query, sources)
+  return { ...rest, entries: items.map(({ key, value }) => ({ key, entry: decodeRecord(pb.RgwDirEntry, value, 'an index entry') })) }
 }
 
-/** Returns the sorted keys in the query's range that have a pending entry. Stale entries are repaired in the background. */
+/** Returns the keys in the query's range that have a pending entry. What exited gateways have left is repaired in the background. */
 async function openKeys(context: StoreContext, index: BucketIndex, bucket: Bucket, { prefix, after }: ListQuery): Promise<Set<string>> {
   const open = new Set<string>()
   try {
-    for await (const { key, tag, startedMs } of pendingEntries(context, bucket.id, { prefix, after })) {
-      if (compareUtf8(key, after) > 0) open.add(key)
+    const [first, sessions] = await context.pools.index.operateRead(pendingName(bucket.id), (op) =>
+      op.omapGet({ prefix: `p${prefix}`, after: `p${after}`, max: PAGE_MAX }).omapGet({ prefix: SESSION_PREFIX, max: PAGE_MAX }),
+    )
+    const abandoned = sessions.entries.map(decodeSession).filter((session) => needsRecovery(context, session))
+    if (abandoned.length > 0) index.recover(bucket, abandoned).catch(() => {})
+    const last = first.more ? first.entries.at(-1)?.[0].slice(1) : undefined
+    const rest = last === undefined ? [] : await Array.fromAsync(pendingEntries(context, bucket.id, { prefix, after: last }))
+    for (const { key, tag, startedMs } of [...first.entries.map(decodePending), ...rest]) {
+      if (compareUtf8(key, after) > 0 && key.startsWith(prefix)) open.add(key)
       if (context.env.clock.now() - startedMs >= context.limits.pendingStaleMs) {
         index.reconcile(bucket, key, tag, { abandoned: true }).catch(() => {})
       }
@@ -168,92 +191,28 @@ async function openKeys(context: StoreContext, index: BucketIndex, bucket: Bucke
   } catch (error) {
     if (!isCode(error, 'ENOENT')) throw error
   }
-  return new Set([...open].sort(compareUtf8))
+  return open
 }
 
-interface IndexPage {
-  readonly entries: readonly { readonly key: string; readonly record: Uint8Array }[]
-  readonly more: boolean
-}
-/**
- * Reads the entries (`k`), delete markers (`o`) or uploads (`m`) of a shard. With a delimiter, the OSD returns only the first key of each
- * common prefix.
- */
-async function readIndex(
+/** Resolves sorted keys from their heads, as far as the listing needs them. */
+function headSource(
   context: StoreContext,
-  shard: string,
-  kind: 'k' | 'm' | 'o',
-  { prefix, delimiter }: Pick<ListQuery, 'prefix' | 'delimiter'>,
-  after: string,
-  max: number,
-): Promise<IndexPage> {
-  const { index } = context.pools
-  try {
-    if (delimiter === '') {
-      const { entries, more } = await index.omapGet(shard, { prefix: kind + prefix, after: kind + after, max })
-      return { entries: entries.map(([name, value]) => ({ key: name.slice(1), record: kind === 'm' ? value : recordOf(value) })), more }
-    }
-    const method = { k: 'bucket_list', m: 'bucket_list_uploads', o: 'bucket_list_markers' }[kind]
-    const input = pb.RgwListOp.encode({ prefix, delimiter, marker: after, max })
-    const [reply] = await index.operateRead(shard, (op) => op.exec('rgw', method, input))
-    const { entries, truncated } = pb.RgwListReply.decode(reply)
-    return { entries: entries.map(({ key, entry }) => ({ key: key ?? '', record: entry ?? new Uint8Array(0) })), more: truncated }
-  } catch (error) {
-    if (isCode(error, 'ENOENT')) return { entries: [], more: false }
-    throw error
-  }
-}
-
-async function readShard(
-  context: StoreContext,
-  shard: string,
-  kind: 'k' | 'o',
-  query: Pick<ListQuery, 'prefix' | 'delimiter'>,
-  open: ReadonlySet<string>,
-  after: string,
-  max: number,
-): ReturnType<Source<DirEntry>> {
-  for (let from = after; ; ) {
-    const { entries, more } = await readIndex(context, shard, kind, query, from, max)
-    const items: { key: string; value: DirEntry }[] = []
-    for (const { key, record } of entries) {
-      if (!open.has(key)) items.push({ key, value: decodeRecord(pb.RgwDirEntry, record, 'an index entry') })
-      else {
-        // This key is resolved from its head. Another key with the same common prefix may still represent that prefix.
-        const folder = folderOf(query, key)
-        const others =
-          folder === undefined ? [] : (await readShard(context, shard, kind, { prefix: folder, delimiter: '' }, open, key, 100)).items
-        items.push(...others.slice(0, 1))
-      }
-    }
-    const last = entries.at(-1)?.key
-    // A page that contains only pending keys must still advance the listing.
-    if (items.length > 0 || !more || last === undefined) return { items, more }
-    from = last
-  }
-}
-
-async function readHeads(
-  context: StoreContext,
+  index: BucketIndex,
   bucket: Bucket,
-  open: ReadonlySet<string>,
-  after: string,
-  max: number,
+  keys: readonly string[],
   markers: boolean,
-): ReturnType<Source<DirEntry>> {
-  const keys = [...open].filter((key) => compareUtf8(key, after) > 0)
-  const items: { key: string; value: DirEntry }[] = []
-  let at = 0
-  while (at < keys.length && items.length < max) {
-    const some = keys.slice(at, at + HEADS_AT_A_TIME)
-    at += some.length
-    const heads = await Promise.all(some.map((key) => readEntry(context, bucket, key)))
-    heads.forEach((head, n) => {
-      if (head?.entry && (markers || !head.entry.marker))
-        items.push({ key: some[n] as string, value: pb.RgwDirEntry.decode(pb.RgwDirEntry.encode(head.entry)) })
-    })
+): Source<Uint8Array> {
+  const resolve = async (key: string): Promise<{ key: string; value: Uint8Array }[]> => {
+    const { entry, head } = (await readEntry(context, bucket, key)) ?? {}
+    if (head) await index.confirm(bucket, key, head)
+    return entry && (markers || !entry.marker) ? [{ key, value: encodeRecord(pb.RgwDirEntry, entry) }] : []
   }
-  return { items, more: at < keys.length }
+  let at = 0
+  return async (after, max) => {
+    while (at < keys.length && compareUtf8(keys[at] as string, after) <= 0) at++
+    const some = keys.slice(at, at + Math.min(max, HEADS_AT_A_TIME))
+    return { items: (await Promise.all(some.map(resolve))).flat(), next: at + some.length < keys.length ? some.at(-1) : undefined }
+  }
 }
 
 export interface OpenUpload {
@@ -268,13 +227,10 @@ export async function listUploads(
   bucket: Bucket,
   query: ListQuery,
 ): Promise<{ uploads: OpenUpload[]; commonPrefixes: readonly string[]; truncated: boolean; last: string }> {
-  const source = async (shard: string, after: string, max: number): ReturnType<Source<Uint8Array>> => {
-    const { entries, more } = await readIndex(context, shard, 'm', query, after, max)
-    return { items: entries.map(({ key, record }) => ({ key, value: record })), more }
-  }
+  const directory = new Directory(context, bucket.id)
   const { items, ...rest } = await page<Uint8Array>(
     query,
-    shardsOf(bucket).map((shard) => (after, max) => source(shard, after, max)),
+    [(after, max) => readPage(directory, { kind: 'm', prefix: query.prefix, after, max })],
     (name) => splitTagged(`m${name}`).key,
   )
   const uploads = items.map(({ key, value }) => {

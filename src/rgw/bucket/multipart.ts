@@ -6,26 +6,16 @@ import { pb } from '../../../proto/mod.ts'
 import { chunksLength } from '../../base/mod.ts'
 import type { ChecksumAlgorithm, ChecksumType } from '../checksum/mod.ts'
 import { isCode, S3Error } from '../common/errors.ts'
+import { EVEN_IF_FULL } from '../common/rados.ts'
 import { newTag, type StoreContext } from './context.ts'
 import type { GarbageCollector, Intent } from './gc.ts'
 import type { BucketIndex } from './index.ts'
 import { decrypted, keyStream, runsOfPieces } from './key-stream.ts'
-import {
-  type Bucket,
-  decodeRecord,
-  encodeRecord,
-  type Metadata,
-  type Piece,
-  partKey,
-  shardName,
-  shardOf,
-  UPLOAD_XATTR,
-  uploadKey,
-  uploadName,
-} from './layout.ts'
+import { type Bucket, decodeRecord, encodeRecord, type Metadata, type Piece, partKey, UPLOAD_XATTR, uploadName } from './layout.ts'
 import type { Lock } from './locks.ts'
 import type { PutOptions, S3Objects, StoredChecksum, Upload } from './objects.ts'
 import { checksumOf, type GivenChecksum, sumOf } from './part-checksums.ts'
+import { readFirst } from './shards/read.ts'
 import type { SlowUploads } from './slow-uploads.ts'
 import { isRefusedForSpace } from './space-pressure.ts'
 import { dataPoolOf, type Placement } from './storage-classes.ts'
@@ -89,15 +79,8 @@ export class Multipart {
       ...options.placement,
     }
     // The index entry is written first. An upload with only an index entry can be aborted, but an unlisted upload would never be removed.
-    const shard = shardName(bucket.id, shardOf(key, bucket.shards))
-    try {
-      await this.#context.pools.index.operate(shard, (op) =>
-        op.assertExists().omapSet([[uploadKey(key, uploadId), encodeRecord(pb.RgwUpload, upload)]]),
-      )
-    } catch (error) {
-      if (isCode(error, 'ENOENT')) throw new S3Error('NoSuchBucket', undefined, { BucketName: bucket.name })
-      throw error
-    }
+    if (!(await this.#index.setUpload(bucket, key, uploadId, encodeRecord(pb.RgwUpload, upload))))
+      throw new S3Error('NoSuchBucket', undefined, { BucketName: bucket.name })
     await this.#context.pools.nonEc.operate(uploadName(bucket.id, key, uploadId), (op) =>
       op.create({ exclusive: true }).setXattr(
         UPLOAD_XATTR,
@@ -369,7 +352,7 @@ export class Multipart {
         // The collector skips pieces that a head refers to, so a completed upload loses no data.
         await this.#gc.defer({ bucketId: bucket.id, key, uploadId }, left.map(pieceOf))
         for (const { tag } of left) known.add(tag)
-        await nonEc.operate(name, (op) => op.assertExists().assertVersion(version).remove())
+        await nonEc.operate(name, (op) => op.assertExists().assertVersion(version).remove(), EVEN_IF_FULL)
         return
       } catch (error) {
         if (isCode(error, 'ENOENT') || (error instanceof S3Error && error.code === 'NoSuchUpload')) return
@@ -385,27 +368,15 @@ export class Multipart {
    */
   async #forget(bucket: Bucket, key: string, uploadId: string, used: readonly pb.RgwPart[] = []): Promise<void> {
     await this.#removeRecord(bucket, key, uploadId, used)
-    const shard = shardName(bucket.id, shardOf(key, bucket.shards))
-    await this.#context.pools.index
-      .operate(shard, (op) => op.assertExists().omapRmKeys([uploadKey(key, uploadId)]))
-      .catch((error) => {
-        if (!isCode(error, 'ENOENT')) throw error
-      })
+    await this.#index.setUpload(bucket, key, uploadId, undefined)
   }
 
   /** @throws S3Error NoSuchUpload. */
   async abort(bucket: Bucket, key: string, uploadId: string): Promise<void> {
     if (!/^[0-9a-f]{24}$/.test(uploadId)) throw new S3Error('NoSuchUpload', undefined, { UploadId: uploadId })
-    const listed = uploadKey(key, uploadId)
-    const shard = shardName(bucket.id, shardOf(key, bucket.shards))
-    const upload = await this.find(bucket, key, uploadId)
-    if (!upload) {
-      const found = await this.#context.pools.index.omapGetByKeys(shard, [listed]).catch((error) => {
-        if (isCode(error, 'ENOENT')) return new Map<string, Uint8Array>()
-        throw error
-      })
-      if (!found.has(listed)) throw new S3Error('NoSuchUpload', undefined, { UploadId: uploadId })
-    }
+    const isKnown =
+      (await this.has(bucket, key, uploadId)) || (await readFirst(this.#index.directoryOf(bucket), 'm', `${key}\u0000${uploadId}`))
+    if (!isKnown) throw new S3Error('NoSuchUpload', undefined, { UploadId: uploadId })
     await (await this.#objects.gaugeOf(bucket)).abort(key, uploadId, () => this.#forget(bucket, key, uploadId))
   }
 }

@@ -8,9 +8,10 @@ import { isCode, S3Error } from '../common/errors.ts'
 import { EVEN_IF_FULL, type WriteOp } from '../common/rados.ts'
 import { newTag, type StoreContext, sleep } from './context.ts'
 import type { GarbageCollector, Intent } from './gc.ts'
+import { type ExpectedHead, HeadWriter } from './head-writer.ts'
 import { type OpenedObject, openHead, type ReadRange, readObject, tagValue } from './heads.ts'
 import { isVersionId } from './history.ts'
-import type { BucketIndex, Outcome, PendingEntry } from './index.ts'
+import type { BucketIndex, PendingEntry } from './index.ts'
 import { VersioningStartedError } from './index-pending.ts'
 import { decrypted, keyStream, type ObjectCrypt } from './key-stream.ts'
 import {
@@ -70,13 +71,11 @@ export interface PutOptions {
 
 const ATTEMPTS = 20
 
-/** The state that a head must be in to be replaced. */
-type ExpectedHead = { readonly kind: 'no tails' } | { readonly kind: 'absent' } | { readonly kind: 'tag'; readonly tag: string }
-
 export class S3Objects {
   /** Returns the quotas for an operation on a bucket. */
   readonly gaugeOf: GaugeOf
   readonly #context: StoreContext
+  readonly #heads: HeadWriter
   readonly #index: BucketIndex
   readonly #gc: GarbageCollector
   readonly #budget: ByteBudget
@@ -98,6 +97,7 @@ export class S3Objects {
     },
   ) {
     this.#context = context
+    this.#heads = new HeadWriter(context)
     this.#index = given.index
     this.#gc = given.gc
     this.#budget = given.budget
@@ -136,7 +136,8 @@ export class S3Objects {
     const gauge = await this.gaugeOf(bucket)
     let fits = gauge.isMetered ? await gauge.expect(key, upload.mayBeShorter ? 0 : upload.size) : Number.POSITIVE_INFINITY
     // A small body arrives quickly, so the pending entry is written concurrently.
-    let early = small && !gauge.isMetered ? this.#index.prepare(bucket, key, tag, 'put') : undefined
+    const mayRunAhead = !placement && !options.condition
+    let early = small && !gauge.isMetered ? this.#index.prepare(bucket, key, tag, mayRunAhead ? 'small' : 'put') : undefined
     early?.catch(() => {})
     const begunMs = this.#context.env.clock.now()
     const leaveIndex = async (): Promise<void> => {
@@ -197,13 +198,16 @@ export class S3Objects {
     }
     let mayBeStored = false
     const commit = async (): Promise<StoredHead> => {
+      const ahead = early && !intent ? this.#index.runAhead(bucket, tag) : undefined
+      const written = early && ahead && (await this.#putAhead(bucket, key, early, withFields(head, ahead), writer.head))
+      if (written) return written
       const { bucket: now, pending } = await this.prepare(bucket, key, tag, 'put', early)
       const { condition, lock } = options
       mayBeStored = true
       const { head: stored, refused } = await this.replaceHead(now, key, pending, head, writer.head, {
         condition,
         lock,
-        blind: small && !condition,
+        blind: small && !condition && !ahead,
       })
       if (refused === undefined) return stored
       mayBeStored = false
@@ -216,6 +220,33 @@ export class S3Objects {
       return stored
     } catch (error) {
       if (intent && !mayBeStored) await this.#gc.discard(bucket.id, tail(), intent).catch(() => {})
+      throw error
+    }
+  }
+
+  /** Writes a head without stripes while its pending entry is in flight. @returns undefined if the current head has stripes. */
+  async #putAhead(
+    bucket: Bucket,
+    key: string,
+    entry: Promise<PendingEntry>,
+    record: pb.RgwHead.$Properties,
+    data: readonly Uint8Array[],
+  ): Promise<StoredHead | undefined> {
+    const head = Object.assign(record, { mtimeMs: this.#context.env.clock.now() }) as Head
+    const writing = this.#heads.write(headName(bucket.id, key), head, data, { kind: 'no tails' })
+    writing.catch(() => {})
+    // If the entry fails, the session writes it later, and a listing repairs it.
+    const pending = await entry
+    try {
+      const version = await writing
+      if (version === undefined) return undefined
+      this.#index.complete(bucket, pending, { kind: 'put', version, entry: entryOf(head) })
+      return head
+    } catch (error) {
+      if (isRefusedForSpace(error)) {
+        this.#gc.pressure.noteError(error)
+        this.#index.complete(bucket, pending, { kind: 'unchanged' })
+      } else this.#settle(bucket, pending)
       throw error
     }
   }
@@ -257,7 +288,7 @@ export class S3Objects {
           if (current && current.pieces.length > 0) await this.#deferTails(bucket, key, current)
           expected = current ? { kind: 'tag', tag: tagValue(current.head) } : { kind: 'absent' }
         }
-        const version = await this.#writeHead(bucket, key, head, data, expected)
+        const version = await this.#heads.write(headName(bucket.id, key), head, data, expected)
         if (version !== undefined) {
           this.#index.complete(bucket, pending, { kind: 'put', version, entry: entryOf(head) })
           return { head }
@@ -277,31 +308,6 @@ export class S3Objects {
     }
     this.#index.complete(bucket, pending, { kind: 'unchanged' })
     return { head, refused: new S3Error('OperationAborted') }
-  }
-
-  /** @returns the new head's version, or undefined if the current head is not in the expected state. */
-  async #writeHead(
-    bucket: Bucket,
-    key: string,
-    head: Head,
-    data: readonly Uint8Array[],
-    expected: ExpectedHead,
-  ): Promise<number | undefined> {
-    const record = encodeRecord(pb.RgwHead, head)
-    const fill = (op: WriteOp): WriteOp => op.writeFull(data).setXattr(HEAD_XATTR, record).setXattr(TAG_XATTR, tagValue(head))
-    const name = headName(bucket.id, key)
-    try {
-      const { version } = await this.#context.pools.data.operate(name, (op) => {
-        if (expected.kind === 'absent') fill(op.create({ exclusive: true }))
-        else if (expected.kind === 'tag') fill(op.cmpXattr(TAG_XATTR, 'eq', expected.tag))
-        // An absent value and "s..." sort before "t", so no stripes can be leaked. The xattr guard requires the object to exist.
-        else fill(op.create().cmpXattr(TAG_XATTR, 'lt', 't'))
-      })
-      return version
-    } catch (error) {
-      if (isCode(error, 'ECANCELED', 'EEXIST', 'ENOENT', 'ENODATA')) return undefined
-      throw error
-    }
   }
 
   /** After a lost reply, rebuilds the index entry from the head. */
@@ -348,10 +354,20 @@ export class S3Objects {
     return head?.uploadId === uploadId ? head : undefined
   }
 
-  #openMaybe(bucket: Bucket, key: string, want?: ReadRange, signal?: AbortSignal, versionId?: string): Promise<OpenedObject | undefined> {
-    if (bucket.versioning !== '') return this.#versions.open(bucket, key, want, signal, versionId)
-    if (versionId !== undefined && versionId !== 'null') return Promise.resolve(undefined)
-    return openHead(this.#context, headName(bucket.id, key), key, want, signal)
+  async #openMaybe(
+    bucket: Bucket,
+    key: string,
+    want?: ReadRange,
+    signal?: AbortSignal,
+    versionId?: string,
+  ): Promise<OpenedObject | undefined> {
+    if (bucket.versioning === '' && versionId !== undefined && versionId !== 'null') return undefined
+    const opened = await (bucket.versioning === ''
+      ? openHead(this.#context, headName(bucket.id, key), key, want, signal)
+      : this.#versions.open(bucket, key, want, signal, versionId))
+    const confirming = opened && this.#index.confirm(bucket, key, opened.head)
+    if (confirming) await confirming
+    return opened
   }
 
   /** Reads bytes [from, to) of an opened object, in order, in chunks of up to a stripe. @param key the key of an encrypted object. */
@@ -403,7 +419,7 @@ export class S3Objects {
           if (current.pieces.length > 0) await this.#deferTails(bucket, key, current)
           expected = tagValue(current.head)
         }
-        const outcome = await this.#removeHead(name, expected)
+        const outcome = await this.#heads.remove(name, expected)
         if (outcome) return this.#index.complete(bucket, pending, outcome)
         if (attempt > 2) await sleep(this.#context.env.timers, this.#context.env.random.below(5 * attempt))
       }
@@ -416,24 +432,8 @@ export class S3Objects {
     throw new S3Error('OperationAborted')
   }
 
-  async #removeHead(name: string, expected: string | undefined): Promise<Outcome | undefined> {
-    try {
-      const { version } = await this.#context.pools.data.operate(name, (op) =>
-        (expected === undefined
-          ? op.assertExists().cmpXattr(TAG_XATTR, 'lt', 't')
-          : op.assertExists().cmpXattr(TAG_XATTR, 'eq', expected)
-        ).remove(),
-      )
-      return { kind: 'delete', version }
-    } catch (error) {
-      if (isCode(error, 'ENOENT')) return { kind: 'unchanged' }
-      if (isCode(error, 'ECANCELED', 'ENODATA')) return undefined
-      throw error
-    }
-  }
-
   /**
-   * Updates a head in place, and truncates its data if `headSize` shrinks. @throws S3Error NoSuchKey, NoSuchVersion, and any error from
+   * Updates a head in place, and drops its data if `headSize` becomes 0. @throws S3Error NoSuchKey, NoSuchVersion, and any error from
    * `change`.
    */
   async updateHead(given: Bucket, key: string, change: (head: Head) => pb.RgwHead.$Properties, versionId?: string): Promise<StoredHead> {
@@ -452,7 +452,8 @@ export class S3Objects {
       try {
         const rewrite = (op: WriteOp): void => {
           op.assertExists().assertVersion(current.version)
-          if (head.headSize < current.head.headSize) op.truncate(head.headSize)
+          // Ceph's erasure-coded pools may not allow truncation.
+          if (head.headSize === 0 && current.head.headSize > 0) op.writeFull([])
           op.setXattr(HEAD_XATTR, encodeRecord(pb.RgwHead, head)).setXattr(TAG_XATTR, tagValue(head))
         }
         const written = await this.#context.pools.data.operate(current.oid, rewrite, EVEN_IF_FULL)

@@ -28,6 +28,7 @@ import { type BucketIndex, type Outcome, type PendingEntry, pendingEntries } fro
 import { VERSION_KIND } from './index-pending.ts'
 import { type Bucket, encodeRecord, entryOf, HEAD_XATTR, type Head, headName, TAG_XATTR, versionHeadName } from './layout.ts'
 import { checkRemoval, type Lock } from './locks.ts'
+import { isAbandoned, readSessions } from './sessions.ts'
 import { isRefusedForSpace } from './space-pressure.ts'
 
 const ATTEMPTS = 50
@@ -283,6 +284,8 @@ export class Versions {
   async #isUnversionedWritePending(bucket: Bucket, key: string): Promise<boolean> {
     const { env, limits } = this.#context
     if (env.clock.now() - bucket.versionedMs > 2 * limits.pendingStaleMs) return false
+    // A session is read first, because it is closed only after its pending entries have been written.
+    if ((await readSessions(this.#context, bucket.id)).some((session) => !isAbandoned(this.#context, session))) return true
     for await (const { op, startedMs } of pendingEntries(this.#context, bucket.id, { prefix: `${key}\u0000`, after: '' })) {
       if (op !== VERSION_KIND && env.clock.now() - startedMs < limits.pendingStaleMs) return true
     }

@@ -14,6 +14,7 @@ export const gated: Readonly<Record<string, string>> = {
   'src/rgw/identity/managed-policies.ts': 'RgwManagedPolicy RgwPolicyVersion',
   'src/rgw/bucket/format-3.ts': `RgwBucket.swift_archive RgwBucket.swift_history RgwBucket.owned_by_account RgwBucket.quota
     RgwBucket.replication_epoch RgwVersion.replication RgwReplication RgwDestinationState RgwReplicationEntry RgwReplicationScan`,
+  'src/rgw/bucket/shards/lifetime.ts': 'RgwBucket.ranged RgwWriterSession RgwHead.session RgwHead.sequence',
   'src/rgw/events/topics.ts': 'RgwTopic.tags',
   'src/rgw/swift/expiry.ts': 'RgwMetadata.delete_at_ms',
   'src/rgw/bucket/imports.ts': 'RgwBucket.foreign_ids RgwVersion.foreign_id RgwReplica',

@@ -70,7 +70,7 @@ export class SimGateway {
     if (this.#random.chance(0.4)) return ledger.checkRead(key, ledger.tick(), await readData(this.#store, bucket, key))
     const write = ledger.begin(this.#random.chance(0.2) ? undefined : this.#random.pick(SIZES), key)
     await (write.size === undefined ? this.#store.objects.remove(bucket, key) : this.#put(bucket, key, write))
-    write.ended = ledger.tick()
+    ledger.end(write)
   }
 
   async #addVersion(bucket: Bucket, key: string): Promise<void> {

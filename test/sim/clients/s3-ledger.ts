@@ -51,18 +51,28 @@ export class S3Ledger {
     return write
   }
 
-  /**
-   * Checks that a read that began at `begun` returned a write that no acknowledged write had superseded by then. @throws Error otherwise.
-   */
+  /** Records that a write has taken effect: it was acknowledged, or a read has returned it. */
+  end(write: Write): void {
+    write.ended = Math.min(write.ended, this.tick())
+  }
+
+  /** Checks that a read that began at `begun` returned a write that no other had superseded by then. @throws Error otherwise. */
   checkRead(key: string, begun: number, found: Buffer | undefined): void {
+    this.#check(key, begun, found && ((write) => dataOf(write).equals(found)), `reads as ${found?.subarray(0, 12) ?? 'nothing'}`)
+  }
+  /** Like `checkRead`, for the ETag in a listing. */
+  checkListed(key: string, begun: number, etag: string | undefined): void {
+    const shown = etag === undefined ? 'is not listed' : `is listed as write ${Number.parseInt(etag, 16)}`
+    this.#check(key, begun, etag === undefined ? undefined : (write) => etagOf(write) === etag, shown)
+  }
+  #check(key: string, begun: number, isFound: ((write: Write) => boolean) | undefined, shown: string): void {
     const writes = this.#writes.get(key) ?? []
     const floor = Math.max(0, ...writes.filter(({ ended }) => ended < begun).map((write) => write.begun))
     const possible = writes.filter(({ ended }) => ended > floor)
-    const isRight = found
-      ? possible.some((write) => write.size !== undefined && dataOf(write).equals(found))
-      : floor === 0 || possible.some(({ size = 0 }) => size < EXPIRING_BYTES)
-    if (!isRight)
-      throw new Error(`${key} reads as ${found?.subarray(0, 12) ?? 'nothing'}, but the possible writes are ${JSON.stringify(possible)}`)
+    const found = isFound && possible.find((write) => write.size !== undefined && isFound(write))
+    if (found) this.end(found)
+    else if (isFound || (floor > 0 && !possible.some(({ size = 0 }) => size < EXPIRING_BYTES)))
+      throw new Error(`${key} ${shown}, but the possible writes are ${JSON.stringify(possible)}`)
   }
 
   /** Checks the result of reading a version. @param before its state when the read began. @throws Error if the result is impossible. */

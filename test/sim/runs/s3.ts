@@ -1,10 +1,12 @@
 // The `s3` workload. Gateways write, lock and remove the same keys while lifecycle rules expire and transition them, the garbage collector
 // runs, and the event receiver is intermittently unavailable. Gateways are killed in addition to the usual cluster faults. At the end:
 // - Acknowledged objects exist, removed objects do not, and no version under a legal hold has been deleted.
+// - Throughout, each listing of a third bucket agrees with the acknowledged writes and with earlier reads, while its tiny shards are split.
 // - The listings agree with the heads, and the garbage collector has left exactly the RADOS objects that they refer to.
 // - Every event has arrived, and the events of each key are in order.
 // - With every third seed the owner has a quota, and each remaining gateway knows exactly how much of it is free.
 // With every fourth seed, the buckets also move between the default pool and an erasure-coded one, and a last move leaves nothing behind.
+// With one seed in six, the buckets start with hashed indexes, and the cluster is finalized during the run.
 import { Options, silentLogger } from '../../../src/base/mod.ts'
 import type { Env } from '../../../src/env/mod.ts'
 import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
@@ -13,8 +15,9 @@ import { whereIsS3Object } from '../../../src/rgw/admin/locate.ts'
 import { moveBucket } from '../../../src/rgw/admin/move-bucket.ts'
 import { uploadsOf } from '../../../src/rgw/admin/usage.ts'
 import { defaultLimits } from '../../../src/rgw/bucket/context.ts'
-import { pendingEntries } from '../../../src/rgw/bucket/index.ts'
+import { pendingEntries, readEntry } from '../../../src/rgw/bucket/index.ts'
 import { allVersions } from '../../../src/rgw/bucket/list-versions.ts'
+import { readSessions } from '../../../src/rgw/bucket/sessions.ts'
 import { S3Error } from '../../../src/rgw/common/errors.ts'
 import { ensurePools } from '../../../src/rgw/common/rados.ts'
 import { notificationDocument } from '../../../src/rgw/events/configuration.ts'
@@ -25,6 +28,7 @@ import { TRUSTED_MS } from '../../../src/rgw/usage/meter.ts'
 import { createErasurePool } from '../checks/shards.ts'
 import { COLD, KEPT, KEYS, PLAIN, readData, SimGateway, STRIPE_BYTES } from '../clients/s3-gateway.ts'
 import { EXPIRING_BYTES, S3Ledger } from '../clients/s3-ledger.ts'
+import { checkListing, LISTED, LISTED_KEYS, listedRequest } from '../clients/s3-listings.ts'
 import type { Counts } from '../job.ts'
 import {
   boot,
@@ -44,6 +48,8 @@ const GATEWAYS = 2
 const DAY_MS = 86_400_000
 /** Gateways require clocks that agree within a minute, so their clocks do not jump with the others. */
 const SKEW_MS_MAX = 5000
+
+const limits = { ...defaultLimits, shardEntriesMax: 8 }
 
 const QUOTA_BYTES = 2 ** 30
 const SHARDS_POOL = 'shards'
@@ -70,6 +76,7 @@ async function makeBuckets({ buckets, classes, events, users }: Store, hasQuota:
     settings: [lifecycle(old), { name: 'notification', document: Buffer.from(told) }],
     versioning: 'Enabled',
   })
+  await buckets.create(LISTED, 'owner', 0)
   if (!hasQuota) return
   await users.create({ uid: 'owner', displayName: 'Owner' })
   await users.update('owner', (user) => ({ ...user, quota: { enabled: true, maxSize: QUOTA_BYTES, maxObjects: -1 } }))
@@ -85,8 +92,12 @@ async function checkQuota({ buckets, objects, usage }: Store): Promise<void> {
 /** The final check, which runs after every gateway has stopped. @throws Error on a violation. */
 async function checkEnd(store: Store, ledger: S3Ledger, hasMoves: boolean): Promise<void> {
   const { context, index, buckets } = store
-  const [plain, kept] = [await buckets.get(PLAIN), await buckets.get(KEPT)]
-  for (const bucket of [plain, kept]) {
+  const [plain, kept, listed] = [await buckets.get(PLAIN), await buckets.get(KEPT), await buckets.get(LISTED)]
+  await checkListing(store, ledger)
+  for (const bucket of [plain, kept, listed]) {
+    const sessions = await readSessions(context, bucket.id)
+    ledger.count('recoveredSessions', sessions.length)
+    await index.recover(bucket, sessions)
     for await (const { key, tag } of pendingEntries(context, bucket.id)) await index.reconcile(bucket, key, tag, { abandoned: true })
     for await (const { key, uploadId } of uploadsOf(store, bucket)) await store.multipart.abort(bucket, key, uploadId)
   }
@@ -94,15 +105,21 @@ async function checkEnd(store: Store, ledger: S3Ledger, hasMoves: boolean): Prom
   await index.flush()
   await store.gc.process(context.env.clock.now() + DAY_MS)
   for (const key of KEYS) ledger.checkRead(key, ledger.tick(), await readData(store, plain, key))
+  const etags = await checkListing(store, ledger)
+  for (const key of LISTED_KEYS) {
+    const etag = (await readEntry(context, listed, key))?.entry?.etag
+    if (etag !== etags.get(key)) throw new Error(`${LISTED}/${key} is listed with ETag ${etags.get(key)}, but its head has ${etag}`)
+  }
+  ledger.count('shards', (await index.shardObjects(listed)).length)
   for (const version of ledger.versions) ledger.checkVersion(version, version, await readData(store, kept, version.key, version.id))
   const named = new Set<string>()
-  for (const bucket of [plain, kept]) {
+  for (const bucket of [plain, kept, listed]) {
     for await (const { key, id, marker, entry } of allVersions(context, index, bucket)) {
       if (marker) continue
       const { head, extents } = await whereIsS3Object(store, bucket.name, key, id)
       if (head.etag !== entry.etag)
         throw new Error(`${bucket.name}/${key} is listed with ETag ${entry.etag}, but its head has ${head.etag}`)
-      if (hasMoves && entry.storageClass === '' && extents.some(({ pool }) => pool === context.pools.data.poolName))
+      if (hasMoves && bucket !== listed && entry.storageClass === '' && extents.some(({ pool }) => pool === context.pools.data.poolName))
         throw new Error(`${bucket.name}/${key} has data in the default pool after its bucket was moved`)
       for (const { pool, oid } of [head, ...extents]) named.add(`${pool}/${oid}`)
     }
@@ -127,6 +144,8 @@ export async function runS3Seed(seed: number, { log, plain = false }: { log?: Lo
   const idle = new Map<string, Store>()
   const hasQuota = seed % 3 === 0
   const hasMoves = seed % 4 === 2
+  const isUpgraded = !hasQuota && seed % 4 === 1
+  let finalizedMs = isUpgraded ? Number.POSITIVE_INFINITY : Number.NEGATIVE_INFINITY
   let [lives, stopped, isReceiverAway] = [0, false, false]
 
   const receiver = new SimRandom(seed, 'receiver')
@@ -139,13 +158,20 @@ export async function runS3Seed(seed: number, { log, plain = false }: { log?: Lo
   const openStore = async (env: Env, rados: Rados): Promise<Store> => {
     const offsetMs = 1e12 + env.random.below(SKEW_MS_MAX)
     const clock = { now: () => Math.floor(world.nowMs) + offsetMs, monotonic: () => env.clock.monotonic() }
+    // Each gateway learns of the new format at its own time.
+    const lagMs = env.random.below(3000)
     const pools = await ensurePools({
+      osdMap: {
+        get format() {
+          return world.nowMs >= finalizedMs + lagMs ? 3 : 2
+        },
+      },
       createPool: (name) => rados.createPool(name, { pgNum: 1, size: plan.size }),
       openPool: (name) => rados.openPool(name),
       monCommand: (args) => rados.monCommand(args),
     })
     const options = new Options({ rgw_obj_stripe_size_bytes: STRIPE_BYTES })
-    return new Store({ env: { ...env, clock }, pools, options, log: silentLogger, limits: defaultLimits }, { send })
+    return new Store({ env: { ...env, clock }, pools, options, log: silentLogger, limits }, { send })
   }
   const storeOf = async (process: string): Promise<Store> => {
     const env = world.process(process)
@@ -179,7 +205,8 @@ export async function runS3Seed(seed: number, { log, plain = false }: { log?: Lo
       })
     }
     await store.events.start()
-    await Promise.all([repeat(() => gateway.request(), 150), repeat(() => gateway.chore(), 1500), hasMoves && repeat(move, 500)])
+    const listing = repeat(() => listedRequest(store, ledger, own), 300)
+    await Promise.all([repeat(() => gateway.request(), 150), listing, repeat(() => gateway.chore(), 1500), hasMoves && repeat(move, 500)])
     idle.set(process, store)
   }
   const born = (): void => {
@@ -207,6 +234,7 @@ export async function runS3Seed(seed: number, { log, plain = false }: { log?: Lo
     lanes.startEvery(6000, () => running.size > 0 && cluster.kill(random.pick([...running])))
     lanes.startEvery(4000, () => (isReceiverAway = !isReceiverAway))
     const end = world.nowMs + plan.workloadMs
+    if (isUpgraded) finalizedMs = world.nowMs + random.float() * plan.workloadMs
     await step(cluster, 'workload', () => world.nowMs >= end, plan.workloadMs + 1000)
     await lanes.end()
     heal(cluster)

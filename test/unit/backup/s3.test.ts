@@ -191,7 +191,7 @@ test('with OSDs that cannot hold writes, a cut counts only if nothing was writte
   await backUp(new Map())
   const [data, tellPg] = [await rados.openPool('default.rgw.buckets.data'), rados.tellPg.bind(rados)]
   vi.spyOn(rados, 'tellPg').mockImplementation(async (pgid, command) => {
-    if (pgid === `${data.poolId}.0`) await data.append('busy', Buffer.from('x'))
+    if (pgid.startsWith(`${data.poolId}.`)) await data.append('busy', Buffer.from('x'))
     return tellPg(pgid, command)
   })
   await expect(backUp(new Map())).rejects.toThrow('OSDs of an earlier release cannot delay writes')

@@ -4,6 +4,7 @@ import { Options, silentLogger } from '../../../src/base/mod.ts'
 import { createNodeEnv } from '../../../src/env/node/mod.ts'
 import type { StoreLimits } from '../../../src/rgw/bucket/context.ts'
 import { defaultLimits } from '../../../src/rgw/bucket/context.ts'
+import { FormatGate } from '../../../src/rgw/common/format-gate.ts'
 import { ensurePools } from '../../../src/rgw/common/rados.ts'
 import type { HttpLimits } from '../../../src/rgw/http/limits.ts'
 import { type Rgw, type RgwOptions, startRgw } from '../../../src/rgw/mod.ts'
@@ -63,14 +64,15 @@ export async function startFixture(
 /** The bucket layer alone. */
 export async function openTestStore(
   rados: MemoryRados,
-  given: { limits?: Partial<StoreLimits>; options?: Record<string, unknown>; now?: () => number } = {},
+  given: { limits?: Partial<StoreLimits>; options?: Record<string, unknown>; now?: () => number; format?: number } = {},
 ): Promise<Store> {
   const env = createNodeEnv()
   const clock = given.now ? { now: given.now, monotonic: given.now } : env.clock
   const limits = { ...defaultLimits, completeLingerMs: 1, ...given.limits }
+  const pools = await ensurePools(rados)
   return new Store({
     env: { ...env, clock },
-    pools: await ensurePools(rados),
+    pools: given.format === undefined ? pools : { ...pools, format: new FormatGate({ osdMap: { format: given.format } }) },
     options: new Options(given.options ?? {}),
     log: silentLogger,
     limits,

@@ -112,9 +112,9 @@ describe.each(seeds)('with seed %i', (seed) => {
 
   test('an S3 key is found from the bucket record without the index, and a large object through its head', async () => {
     const { at, asked } = await played('s3-key', seed)
-    const [record, owner, pending, head, shard] = asked(1, 5, 'client.alice')
-    expect([record, owner, pending, head, shard].join()).toMatch(
-      /^photos .*,owner .*\.pending .*,(default\.\w+)_cat\.jpg .*,\.dir\.\1\.\d+ /,
+    const [record, owner, pending, head, directory, shard] = asked(1, 5, 'client.alice')
+    expect([record, owner, pending, head, directory, shard].join()).toMatch(
+      /^photos .*,owner .*\.pending .*,(default\.\w+)_cat\.jpg .*\.shards .*,\.dir\.\1\.[0-9a-f]{24} /,
     )
     expect(at(4).operations.at(-1)?.outcome).toBe('done')
     expect(asked(4, 5, 'client.bob')).toEqual([record, head])

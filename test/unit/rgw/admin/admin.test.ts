@@ -3,7 +3,7 @@ import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { CreateMultipartUploadCommand, PutObjectCommand, UploadPartCommand } from '@aws-sdk/client-s3'
 import { afterEach, describe, expect, test } from 'vitest'
-import { entryKey, HEAD_XATTR, headName, shardName, shardOf, uploadName } from '../../../../src/rgw/bucket/layout.ts'
+import { entryKey, HEAD_XATTR, headName, uploadName } from '../../../../src/rgw/bucket/layout.ts'
 import { type CommandLine, commandLine } from '../command-line.ts'
 import { type Fixture, openTestStore, startFixture } from '../harness.ts'
 
@@ -184,9 +184,9 @@ test('an index that lost entries, or has too many, is made to say what the heads
   const store = (fixture as Fixture).rgw.store
   const bucket = await store.buckets.get('photos')
   const { index, data, nonEc } = store.context.pools
-  const shard = (key: string): string => shardName(bucket.id, shardOf(key, bucket.shards))
+  const [shard = ''] = await store.index.shardObjects(bucket)
   expect(await run('bucket check --bucket photos --check-objects')).toMatchObject({ invalid_multipart_entries: [], objects: [] })
-  for (const key of ['_under', 'small']) await index.omapRmKeys(shard(key), [entryKey(key)])
+  for (const key of ['_under', 'small']) await index.omapRmKeys(shard, [entryKey(key)])
   await data.remove(headName(bucket.id, '%2F'))
   await nonEc.remove(uploadName(bucket.id, 'open', uploadId))
   const found = {
@@ -215,7 +215,7 @@ test('records are listed and shown by their keys', async () => {
   expect(await run('metadata list user')).toEqual(['tester'])
   const [instance] = await run('metadata list bucket.instance')
   expect(await run(`metadata get bucket.instance:${instance}`)).toMatchObject({
-    data: { bucket_info: { owner: 'tester', num_shards: 11 } },
+    data: { bucket_info: { owner: 'tester', num_shards: 1 } },
   })
   for (const key of ['bucket:none', 'user:none', 'none', 'bucket.instance:photos:1'])
     await expect(run(`metadata get ${key}`), key).rejects.toMatchObject({ code: 'ENOENT' })

@@ -5,7 +5,7 @@ import { randomBytes } from 'node:crypto'
 import { describe, expect, test } from 'vitest'
 import { pb } from '../../../../proto/mod.ts'
 import { RadosError } from '../../../../src/librados/mod.ts'
-import { type Bucket, encodeRecord, pendingName, shardName, shardOf } from '../../../../src/rgw/bucket/layout.ts'
+import { type Bucket, encodeRecord, indexObjectName, pendingName, shardOf } from '../../../../src/rgw/bucket/layout.ts'
 import { listObjects } from '../../../../src/rgw/bucket/list.ts'
 import type { CompletePart } from '../../../../src/rgw/bucket/multipart.ts'
 import type { Upload } from '../../../../src/rgw/bucket/objects.ts'
@@ -251,14 +251,14 @@ test('a deletion whose answer is lost is not undone by the completion of an olde
 
 test('a bucket of a time when pending entries were in the index shards keeps what its gateway had not completed', async () => {
   const rados = new MemoryRados()
-  const before = await openTestStore(rados, { options, limits: { completeLingerMs: 1e9 } })
+  const before = await openTestStore(rados, { options, limits: { completeLingerMs: 1e9 }, format: 2 })
   const bucket = await before.buckets.create('b', 'o', 0)
   await before.objects.put(bucket, 'k', uploadOf(small), put)
   // As that version left it when it was killed.
   const { index, buckets } = before.context.pools
   const entries = await index.omapGet(pendingName(bucket.id), { prefix: 'p', max: 10 })
   expect(entries.entries).toHaveLength(1)
-  await index.omapSet(shardName(bucket.id, shardOf('k', bucket.shards)), entries.entries)
+  await index.omapSet(indexObjectName(bucket.id, String(shardOf('k', bucket.shards))), entries.entries)
   await index.remove(pendingName(bucket.id))
   await buckets.writeFull('b', encodeRecord(pb.RgwBucket, { ...bucket, pendingBeside: false }))
 

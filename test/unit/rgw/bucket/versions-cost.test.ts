@@ -28,20 +28,19 @@ test('in a bucket that has never kept versions, PUT, GET and DELETE are the oper
   const { store, bucket } = at
   // The owner's record, which holds its quotas, is read once in 5 seconds.
   await store.users.byUid(bucket.owner)
-  const shard = /^write \.dir\.ID\.\d+$/
+  // So is the directory of the index, until a shard is replaced.
+  await store.index.shardObjects(bucket)
+  const shard = 'write .dir.ID.TAG'
   const [pending, end] = ['write .dir.ID.pending', 'write .dir.ID.pending']
   for (let n = 0; n < 2; n++) {
+    // A PUT that follows another immediately would open a writer session.
+    at.now += 1000
     const write = () => store.objects.put(bucket, 'k', uploadOf(Buffer.from('x')), put)
-    expect(await operationsOf(at, write)).toEqual([pending, 'write ID_k', expect.stringMatching(shard), end])
+    expect(await operationsOf(at, write)).toEqual([pending, 'write ID_k', shard, end])
   }
   const read = () => store.objects.open(bucket, 'k', { offset: 0, length: undefined })
   expect(await operationsOf(at, read)).toEqual(['read ID_k'])
-  expect(await operationsOf(at, () => store.objects.remove(bucket, 'k'))).toEqual([
-    pending,
-    'write ID_k',
-    expect.stringMatching(shard),
-    end,
-  ])
+  expect(await operationsOf(at, () => store.objects.remove(bucket, 'k'))).toEqual([pending, 'write ID_k', shard, end])
   await store.stop()
 })
 
@@ -98,10 +97,10 @@ test('a page of versions costs what it shows, however many keys there are', asyn
   }
   const query = { prefix: '', delimiter: '', after: '', max: 30 }
   const page = await operationsOf(at, () => listVersions(store.context, store.index, bucket, query))
-  // Twice eleven shards, a look at what is pending, and the histories of at most as many keys as there are on the page.
-  expect(page.length).toBeLessThanOrEqual(2 * bucket.shards + 1 + query.max + 16)
+  // Two reads of the shard, a look at what is pending, and the histories of at most as many keys as there are on the page.
+  expect(page.length).toBeLessThanOrEqual(3 + query.max + 16)
   const objects = await operationsOf(at, () => listObjects(store.context, store.index, bucket, { ...query, after: 'k0299' }))
-  expect(objects.length).toBeLessThanOrEqual(bucket.shards + 1)
+  expect(objects.length).toBe(2)
   await store.stop()
 })
 

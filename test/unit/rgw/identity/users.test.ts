@@ -56,7 +56,7 @@ test('bucket list and stats; a user with buckets stays', async () => {
   await store.stop()
   expect(await bucket('list')).toEqual(['photos'])
   expect(await bucket('list --uid alice')).toEqual(['photos'])
-  expect(await bucket('stats --bucket photos')).toMatchObject({ bucket: 'photos', owner: 'alice', num_shards: 11, usage: {} })
+  expect(await bucket('stats --bucket photos')).toMatchObject({ bucket: 'photos', owner: 'alice', num_shards: 1, usage: {} })
   await expect(bucket('stats --bucket none')).rejects.toMatchObject({ code: 'ENOENT' })
   await expect(user('rm --uid alice')).rejects.toMatchObject({ code: 'ENOTEMPTY' })
 })

@@ -208,7 +208,7 @@ test('a check costs one read, an unchanged bucket is not counted again, and a bu
   const open = await store.buckets.get('two')
   await readsOfPut(open)
   expect(await readsOfPut(open)).toBe(0)
-  expect(await readsOfPut(limited)).toBeGreaterThan(20)
+  expect(await readsOfPut(limited)).toBeGreaterThan(5)
   expect(await readsOfPut(limited)).toBe(1)
   clock.ms += 3_600_000
   // The records of the owner and the bucket, the pending-entries object, and the head.
