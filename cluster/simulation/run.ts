@@ -1,8 +1,8 @@
 // One run of a user's simulation: it boots a cluster from a seed, provides the test's `Simulation` handle, and ends the run.
-import { SepiolaError } from '../../src/base/mod.ts'
+import { checkOptions, SepiolaError } from '../../src/base/mod.ts'
 import { FileSystem } from '../../src/cephfs/mod.ts'
 import { SimRandom } from '../../src/env/sim/mod.ts'
-import { type Anchor, type Rados, RadosError } from '../../src/librados/mod.ts'
+import { type Anchor, type ConnectOptions, type Rados, RadosError } from '../../src/librados/mod.ts'
 import { allClean, type ClusterStatus } from '../startup/status.ts'
 import { Driver, lengthOf } from './driver.ts'
 import { type FailureDetails, failureOf } from './failure.ts'
@@ -159,7 +159,8 @@ export class Run {
     }
   }
 
-  #connect(): Promise<Rados> {
+  async #connect(options: Pick<ConnectOptions, 'protocol'> = {}): Promise<Rados> {
+    checkOptions(options, { protocol: 'string' })
     const [cluster, driver, randomFaults] = [this.#cluster, this.#driver, this.#randomFaults]
     const name = `client.${++this.#clients}`
     const anchor: Anchor = {
@@ -179,7 +180,7 @@ export class Run {
     }
     return driver.wait(`the connection of ${name}`, async () => {
       cluster.clients.push(name)
-      const rados = await cluster.connect(name, undefined, anchor)
+      const rados = await cluster.connect(name, undefined, { anchor, ...options })
       this.#connections.set(name, rados)
       return rados
     })
@@ -211,7 +212,7 @@ export class Run {
         return s3
       },
       fetch: fetchOver(link),
-      connect: () => this.#connect(),
+      connect: (options) => this.#connect(options),
       mount: async (options) => {
         needs('mds', 'file system')
         const fs = await FileSystem.mount(await this.#connect(), options)

@@ -2,7 +2,7 @@
 import { type EntityName, errno, Options, utf8 } from '../../src/base/mod.ts'
 import type { Endpoint, Env } from '../../src/env/mod.ts'
 import { type KillOptions, type LogSink, type ProcessOptions, SimRandom, SimStorage, SimWorld } from '../../src/env/sim/mod.ts'
-import { type Anchor, Rados } from '../../src/librados/mod.ts'
+import { type Anchor, type ConnectOptions, Rados } from '../../src/librados/mod.ts'
 import { type Mds, startMds } from '../../src/mds/mod.ts'
 import { managerProgram } from '../../src/mgr/mod.ts'
 import { type Monitor, mkfsMonitor, type StartMonitorOptions, startMonitor } from '../../src/mon/mod.ts'
@@ -302,12 +302,13 @@ export class SimCluster {
     this.world.kill(process, { powerLoss: false })
   }
 
-  async connect(process: string, env = this.world.process(process, this.#clocks.get(process)), anchor?: Anchor): Promise<Rados> {
-    const key = this.adminSecret
-    return Rados.connect(
-      { monHosts: this.monHosts, name: 'client.admin', key, options: this.#options.options, log: env.log, timeoutMs: 0 },
-      { env, anchor },
-    )
+  async connect(
+    process: string,
+    env = this.world.process(process, this.#clocks.get(process)),
+    { anchor, protocol, options }: { anchor?: Anchor } & Pick<ConnectOptions, 'protocol' | 'options'> = {},
+  ): Promise<Rados> {
+    const access = { monHosts: this.monHosts, name: 'client.admin', key: this.adminSecret, protocol }
+    return Rados.connect({ ...access, options: { ...this.#options.options, ...options }, log: env.log, timeoutMs: 0 }, { env, anchor })
   }
 
   /** Sends a command to a monitor, preferably the leader, without waiting for the reply. */

@@ -1,6 +1,6 @@
 // The options and results of `Cluster.simulate`. This file has only types, so that the simulator is loaded on first use.
 import type { FileSystem, MountOptions } from '../../src/cephfs/mod.ts'
-import type { Rados } from '../../src/librados/mod.ts'
+import type { ConnectOptions, Rados } from '../../src/librados/mod.ts'
 import type { S3Fault } from '../../src/rgw/mod.ts'
 import type { ClusterOptions } from '../config/options.ts'
 import type { S3ClientSettings } from '../s3.ts'
@@ -113,8 +113,8 @@ export interface Simulation extends SimulatedRun, AsyncDisposable {
   readonly s3: SimulatedS3
   /** A `fetch` for URLs at `s3.endpoint`, for presigned URLs and other S3 clients. */
   readonly fetch: (input: string | URL | Request, init?: RequestInit) => Promise<Response>
-  /** Opens a librados connection on its own simulated machine. The clients are named client.1, client.2 and so on. */
-  readonly connect: () => Promise<Rados>
+  /** Opens a librados connection on its own simulated machine. The clients are named client.1, client.2 and so on. With `protocol: 'ceph'`, the cluster behaves as Ceph does for this connection. */
+  readonly connect: (options?: Pick<ConnectOptions, 'protocol'>) => Promise<Rados>
   /**
    * Mounts the file system through a new connection.
    * @throws SepiolaError ENOENT without `mds`.

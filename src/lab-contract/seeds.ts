@@ -27,6 +27,8 @@ export const workloadNames = [
   'ceph-space',
   'ceph-garbage',
   'ceph-cephfs',
+  'ceph-librados',
+  'ceph-rbd',
 ] as const
 
 /** The default listen address of `sepiola lab`. */

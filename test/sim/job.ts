@@ -5,13 +5,16 @@ import type { workloadNames } from '../../src/lab-contract/seeds.ts'
 export const nodeWorkloads = ['backup', 'migration'] as const
 export type WorkloadName = (typeof workloadNames)[number] | (typeof nodeWorkloads)[number]
 
+/** The client in ceph-client, which imitates Ceph's own, or Sepiola's librados. */
+export type CephClientKind = 'independent' | 'librados'
+
 export interface RunOptions {
   /** False prevents clients from taking snapshots. It applies only to the object workloads. */
   readonly snapshots?: boolean
   /** Uses an erasure-coded pool. */
   readonly erasure?: boolean
-  /** Some clients use Ceph's protocol. */
-  readonly ceph?: boolean
+  /** Some clients use Ceph's protocol, through this kind of client. */
+  readonly ceph?: CephClientKind
   /** Uses only the basic plan, without the additional faults, operations, cluster changes and rare timings. */
   readonly plain?: boolean
   /** Raises and lowers pg_num, regardless of the seed. It applies only to the object workloads. */

@@ -96,11 +96,18 @@ async function runOnce({ workload, seed, snapshots, plain, pgNum }: Job, log?: L
     migration: async () => counted((await import(MIGRATION_RUN)).runMigrationSeed, seed, common),
     upgrade: () => counted(runUpgradeSeed, seed, common),
     manager: () => counted(runManagerSeed, seed, common),
-    'ceph-objects': () => objects(seed, { ...ofObjects, ceph: true }),
-    'ceph-erasure': () => objects(seed, { ...ofObjects, erasure: true, ceph: true }),
-    'ceph-poolsnaps': () => poolSnaps(seed, { ...common, ceph: true }),
-    'ceph-space': () => smallDisks(seed, { ...common, ceph: true }),
+    'ceph-objects': () => objects(seed, { ...ofObjects, ceph: 'independent' }),
+    'ceph-erasure': () => objects(seed, { ...ofObjects, erasure: true, ceph: 'independent' }),
+    'ceph-poolsnaps': () => poolSnaps(seed, { ...common, ceph: 'independent' }),
+    'ceph-space': () => smallDisks(seed, { ...common, ceph: 'independent' }),
     'ceph-cephfs': () => counted(runCephFilesSeed, seed, common),
+    'ceph-librados': () => {
+      const ceph = 'librados'
+      if (seed % 10 === 3) return poolSnaps(seed, { ...common, ceph })
+      if (seed % 10 === 7) return smallDisks(seed, { ...common, ceph })
+      return objects(seed, { ...ofObjects, erasure: seed % 5 === 1, ceph })
+    },
+    'ceph-rbd': () => images(seed, { ...common, ceph: 'librados' }),
     'ceph-garbage': () => counted(runGarbageSeed, seed, common),
   }
   const result = await runs[workload]()

@@ -267,7 +267,7 @@ export const snapshotModel = (removed: ReadonlySet<number>): Model<ObjectState, 
 
 const fromLatin1 = (bytes: Uint8Array): string => Buffer.from(bytes).toString('latin1')
 
-function build(op: Writes, step: Step): void {
+function build(io: AnyIo, op: Writes, step: Step): void {
   switch (step.op) {
     case 'writeFull':
       op.writeFull(latin1(step.data))
@@ -330,7 +330,7 @@ function build(op: Writes, step: Step): void {
       op.omapSetHeader(latin1(step.value))
       break
     case 'addNumber':
-      op.exec('numops', 'add', addition(op, 'n', String(step.value)))
+      op.exec('numops', 'add', addition(io, 'n', String(step.value)))
       break
     case 'xattrIs':
       op.cmpXattr(step.name, 'eq', step.value)
@@ -365,7 +365,7 @@ export async function perform(pool: AnyIo, oid: string, input: Input, options: T
       const { version } = await io.operate(
         oid,
         (op) => {
-          for (const step of input.steps) build(op, step)
+          for (const step of input.steps) build(io, op, step)
         },
         options,
       )

@@ -2,9 +2,11 @@
 
 import type { SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
+import type { Rados } from '../../../src/librados/mod.ts'
 import { cephKeyOf } from '../../../src/msg/mod.ts'
 import type { Settings } from '../ceph-client/context.ts'
 import { CephRados } from '../ceph-client/rados.ts'
+import type { CephClientKind } from '../job.ts'
 import type { AnyRados } from './common-api.ts'
 
 const SHARE = 0.65
@@ -14,22 +16,31 @@ const SPEEDUPS = [1, 5, 10, 10]
 const clientsOf = new WeakMap<SimCluster, CephClients>()
 
 /** Makes some of the clients that connect from now on use Ceph's protocol. */
-export const admitCephClients = (cluster: SimCluster): void => void clientsOf.set(cluster, new CephClients(cluster))
+export const admitCephClients = (cluster: SimCluster, kind?: CephClientKind): void =>
+  void clientsOf.set(cluster, new CephClients(cluster, kind))
 export const cephClientsOf = (cluster: SimCluster): CephClients | undefined => clientsOf.get(cluster)
 
 /** Connects with Sepiola's protocol or, in a run that has both, possibly with Ceph's. */
 export function connectAnyProtocol(cluster: SimCluster, process: string): Promise<AnyRados> {
   const ceph = clientsOf.get(cluster)
-  return ceph?.takes(process) ? ceph.connect(process) : cluster.connect(process)
+  return ceph?.kind === 'independent' && ceph.takes(process) ? ceph.connect(process) : connectLibrados(cluster, process)
+}
+/** Connects Sepiola's librados. In Ceph's protocol it waits for the monitors without a timeout, as the independent client does. */
+export function connectLibrados(cluster: SimCluster, process: string): Promise<Rados> {
+  const ceph = clientsOf.get(cluster)
+  if (ceph?.kind !== 'librados' || !ceph.takes(process)) return cluster.connect(process)
+  return cluster.connect(process, undefined, { protocol: 'ceph', options: { rados_mon_op_timeout_ms: 0 } })
 }
 
 export class CephClients {
+  readonly kind: CephClientKind
   readonly counts: Record<string, number> = {}
   readonly #cluster: SimCluster
   readonly #random: SimRandom
   readonly #living = new Map<string, CephRados>()
 
-  constructor(cluster: SimCluster) {
+  constructor(cluster: SimCluster, kind: CephClientKind = 'independent') {
+    this.kind = kind
     this.#cluster = cluster
     this.#random = new SimRandom(cluster.world.seed, "Ceph's clients")
     cluster.world.onDeath((process) => this.#living.delete(process))

@@ -2,10 +2,10 @@
 // on both.
 import { pb } from '../../../proto/mod.ts'
 import { globalIdOf } from '../../../src/base/mod.ts'
-import type { SnapContext } from '../../../src/librados/mod.ts'
+import type { Rados, SnapContext } from '../../../src/librados/mod.ts'
 import { CephIoCtx, type Holder, type TimeoutOptions } from '../ceph-client/ioctx.ts'
 import type { CephWatch, Watcher, WatchHandlers } from '../ceph-client/objecter/lingers.ts'
-import { CephWriteOp, type Reads } from '../ceph-client/operations.ts'
+import type { CephWriteOp, Reads } from '../ceph-client/operations.ts'
 import { out } from '../ceph-client/wire/encoding.ts'
 
 export type { Holder, TimeoutOptions }
@@ -63,9 +63,9 @@ type ClientIdentity = { readonly globalId: number } | { readonly client?: string
 export const globalIdOfClient = (who: ClientIdentity): number =>
   'globalId' in who ? who.globalId : globalIdOf(who.client ?? 'client.admin', Number(who.addr.split('/').at(-1)))
 
-export const speaksCeph = (caller: AnyIo | Writes): boolean => caller instanceof CephIoCtx || caller instanceof CephWriteOp
+export const speaksCeph = (io: AnyIo): boolean => io instanceof CephIoCtx || ('client' in io && (io.client as Rados).protocol === 'ceph')
 
-/** The input of numops' `add`, in the encoding of the caller's protocol. */
-export function addition(caller: AnyIo | Writes, key: string, value: string): Uint8Array {
-  return speaksCeph(caller) ? out().bytes(key).bytes(value).done : pb.NumopsOp.encode({ key, value })
+/** The input of numops' `add`, in the encoding of the handle's protocol. */
+export function addition(io: AnyIo, key: string, value: string): Uint8Array {
+  return speaksCeph(io) ? out().bytes(key).bytes(value).done : pb.NumopsOp.encode({ key, value })
 }

@@ -1,10 +1,11 @@
 // Clients of Ceph's protocol that append numbered records to their own objects without waiting for replies, as librbd and journals do.
 // However often the appends are resent, they must be acknowledged in order, and applied in order exactly once. Some go to a pool whose
-// quota is exceeded repeatedly, where they must block instead of failing.
+// quota is exceeded repeatedly, where they must block, or with Sepiola's librados fail without any effect.
 
 import type { FaultContext } from '../../../cluster/simulation/faults/context.ts'
 import { fromUtf8, utf8 } from '../../../src/base/mod.ts'
 import { isCode } from '../../../src/librados/mod.ts'
+import { cephClientsOf } from './ceph-clients.ts'
 import type { AnyIo, AnyRados } from './common-api.ts'
 import { Companion } from './companion.ts'
 import type { Incarnation } from './incarnations.ts'
@@ -78,6 +79,7 @@ export class Pipelines extends Companion {
     await Promise.all(calls)
   }
   #onError({ oid }: Journal, error: unknown): void {
+    if (cephClientsOf(this.cluster)?.kind === 'librados' && isCode(error, 'EDQUOT', 'ENOSPC')) return
     if (!(this.cluster.mayFailReads && isCode(error, 'EIO'))) this.cluster.violation(`${oid}: ${(error as Error).stack ?? error}`)
   }
   async #append(io: AnyIo, journal: Journal): Promise<void> {

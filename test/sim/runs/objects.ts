@@ -65,7 +65,7 @@ export async function runSeed(
   const rotting = mixed.rot ? withRot(mixed) : mixed
   const plan = shards ? { ...rotting, osds: shards.osds, size: shards.k + shards.m } : rotting
   const cluster = clusterOf(seed, plan, log)
-  if (ceph) admitCephClients(cluster)
+  if (ceph) admitCephClients(cluster, ceph)
   cluster.mayFailReads = plan.faults.includes('unreadable') || plan.faults.includes('bitRot')
   // With one coding shard, an object written while a shard was down has no redundancy.
   if (plan.faults.includes('bitRot') && shards?.m !== 1) cluster.rotten = `osd.${new SimRandom(seed, 'rotten').pick(cluster.osdIds)}`

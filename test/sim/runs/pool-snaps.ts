@@ -53,7 +53,7 @@ export async function runPoolSnapsSeed(
   const random = new SimRandom(seed, 'plan')
   const plan = planOf(seed, random, { snapshots: true, coordination: false, changePgNum: false, plain })
   const cluster = clusterOf(seed, plan, log)
-  if (ceph) admitCephClients(cluster)
+  if (ceph) admitCephClients(cluster, ceph)
   const run = new PoolSnapsRun(cluster, seed)
   const lanes = new FaultLanes(cluster, random)
   const { world } = cluster

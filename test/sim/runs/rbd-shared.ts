@@ -8,6 +8,7 @@ import { isCode, type Rados } from '../../../src/librados/mod.ts'
 import { Image, RBD } from '../../../src/rbd/mod.ts'
 import { askOwner } from '../../support/owner-requests.ts'
 import { checkLinearizable, type Model, type Operation } from '../checks/linearizability.ts'
+import { connectLibrados } from '../clients/ceph-clients.ts'
 
 const IMAGE = 'shared'
 const BLOCK = 512
@@ -64,7 +65,7 @@ export class SharedImage {
    */
   async live(process: string, pool: string, stopped: () => boolean): Promise<boolean> {
     const { world } = this.#cluster
-    const rados = await this.#cluster.connect(process)
+    const rados = await connectLibrados(this.#cluster, process)
     while (!stopped()) {
       try {
         const image = await Image.open(await rados.openPool(pool), IMAGE, { watchTimeoutMs: WATCH_MS })

@@ -3,7 +3,8 @@
 import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
 import { isCode } from '../../../src/librados/mod.ts'
 import { ImageModel } from '../../support/image-model.ts'
-import type { Counts } from '../job.ts'
+import { admitCephClients, connectLibrados } from '../clients/ceph-clients.ts'
+import type { Counts, RunOptions } from '../job.ts'
 import { boot, CONVERGE_MS_MAX, clusterOf, FaultLanes, heal, makePool, planOf, runScenario, step, type Verdict } from '../scenario.ts'
 import { SharedImage } from './rbd-shared.ts'
 
@@ -25,11 +26,12 @@ export interface ImageSeedResult extends Verdict {
 
 export async function runImageSeed(
   seed: number,
-  { log, plain = false }: { log?: LogSink; plain?: boolean } = {},
+  { log, plain = false, ceph }: RunOptions & { log?: LogSink } = {},
 ): Promise<ImageSeedResult> {
   const random = new SimRandom(seed, 'plan')
   const plan = planOf(seed, random, { snapshots: false, coordination: false, changePgNum: false, plain })
   const cluster = clusterOf(seed, plan, log)
+  if (ceph) admitCephClients(cluster, ceph)
   const mayFailReads = plan.faults.includes('unreadable')
   const { world } = cluster
   const models = new Map<string, ImageModel>()
@@ -41,7 +43,7 @@ export async function runImageSeed(
 
   /** Runs one incarnation of a client. Its images outlive it. */
   const live = async (owner: string, process: string): Promise<void> => {
-    const rados = await cluster.connect(process)
+    const rados = await connectLibrados(cluster, process)
     const io = await rados.openPool(POOL)
     const pauses = new SimRandom(seed, `${process} pauses`)
     const known = models.get(owner)

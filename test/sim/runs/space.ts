@@ -38,7 +38,7 @@ export async function runSpaceSeed(seed: number, { log, ceph }: RunOptions & { l
   }
   const cluster = clusterOf(seed, { ...plan, options }, log)
   const { world } = cluster
-  if (ceph) admitCephClients(cluster)
+  if (ceph) admitCephClients(cluster, ceph)
   // Ceph's clients do not get ENOSPC. They block until there is free space.
   const pipelines = ceph ? new Pipelines(cluster, new SimRandom(seed, 'pipelines')) : undefined
   const counts = { written: 0, refused: 0, removed: 0, read: 0, wentOn: 0 }
