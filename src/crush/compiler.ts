@@ -6,7 +6,7 @@
 
 import { makeBucket } from './bucket.ts'
 import { populateClasses } from './classes.ts'
-import { chooseSteps, settingSteps, tunableNames } from './decompiler.ts'
+import { chooseSteps, msrTunableNames, ruleTypeNames, settingSteps, tunableNames } from './decompiler.ts'
 import { checkSteps } from './encoding.ts'
 import { checkHierarchyLimits } from './limits.ts'
 import { CrushMap, isValidCrushName } from './map.ts'
@@ -134,6 +134,11 @@ class Parser {
     this.#expect('tunable')
     const line = this.#line()
     const name = this.#next('a tunable')
+    const ofMsr = msrTunableNames.find(([, text]) => text === name)
+    if (ofMsr) {
+      this.#map.msrTunables[ofMsr[0]] = this.#integer(name, 0, MAX_TRIES)
+      return
+    }
     const known = tunableNames.find(([, text]) => text === name)
     if (!known) this.#fail(`unknown tunable '${name}'`, line)
     const byte = name === 'chooseleaf_vary_r' || name === 'chooseleaf_stable' || name === 'straw_calc_version'
@@ -289,7 +294,7 @@ class Parser {
       if (word === '}') break
       if (word === 'id' || word === 'ruleset') id = this.#integer('a rule id', 0, MAX_RULES - 1)
       else if (word === 'type')
-        type = this.#accept('replicated') ? 1 : this.#accept('erasure') ? 3 : this.#integer('a rule type (replicated, erasure)', 0, 255)
+        type = [...ruleTypeNames].find(([, text]) => this.#accept(text))?.[0] ?? this.#integer('a rule type (replicated, erasure)', 0, 255)
       else if (word === 'min_size') minSize = this.#integer('min_size', 0, 255)
       else if (word === 'max_size') maxSize = this.#integer('max_size', 0, 255)
       else if (word === 'step') steps.push(this.#step())
@@ -323,7 +328,7 @@ class Parser {
     const setting = settingSteps.find(([, name]) => name === word)
     if (setting) return { op: setting[0], arg1: this.#integer(word, 0, 0x7fffffff), arg2: 0 }
     const mode = word === 'choose' || word === 'chooseleaf' ? this.#next("'firstn' or 'indep'") : ''
-    const choose = chooseSteps.find(([, name]) => name === `${word} ${mode}`)
+    const choose = chooseSteps.find(([, name]) => name === `${word} ${mode}`.trim())
     if (!choose) this.#fail(mode === '' ? `unknown rule step '${word}'` : `expected 'firstn' or 'indep', but found '${mode}'`, line)
     const count = this.#integer('a number of items', -0x7fffffff, 0x7fffffff)
     this.#expect('type')

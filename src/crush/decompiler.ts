@@ -7,9 +7,11 @@ import {
   bucketAlgName,
   type ChooseArg,
   legacyTunables,
+  MSR_TRIES,
   type Rule,
   RuleOp,
   type RuleStep,
+  RuleType,
   type Tunables,
   WEIGHT_ONE,
 } from './types.ts'
@@ -25,6 +27,16 @@ export const tunableNames: readonly [keyof Tunables, string][] = [
   ['strawCalcVersion', 'straw_calc_version'],
   ['allowedBucketAlgs', 'allowed_bucket_algs'],
 ]
+export const msrTunableNames: readonly [keyof CrushMap['msrTunables'], string][] = [
+  ['descents', 'msr_descents'],
+  ['collisionTries', 'msr_collision_tries'],
+]
+export const ruleTypeNames: ReadonlyMap<number, string> = new Map([
+  [RuleType.replicated, 'replicated'],
+  [RuleType.erasure, 'erasure'],
+  [RuleType.msrFirstn, 'msr_firstn'],
+  [RuleType.msrIndep, 'msr_indep'],
+])
 /** Rule steps that consist of a name and a number. */
 export const settingSteps: readonly [op: number, name: string][] = [
   [RuleOp.setChooseTries, 'set_choose_tries'],
@@ -33,12 +45,15 @@ export const settingSteps: readonly [op: number, name: string][] = [
   [RuleOp.setChooseLocalFallbackTries, 'set_choose_local_fallback_tries'],
   [RuleOp.setChooseleafVaryR, 'set_chooseleaf_vary_r'],
   [RuleOp.setChooseleafStable, 'set_chooseleaf_stable'],
+  [RuleOp.setMsrDescents, 'set_msr_descents'],
+  [RuleOp.setMsrCollisionTries, 'set_msr_collision_tries'],
 ]
 export const chooseSteps: readonly [op: number, name: string][] = [
   [RuleOp.chooseFirstn, 'choose firstn'],
   [RuleOp.chooseIndep, 'choose indep'],
   [RuleOp.chooseleafFirstn, 'chooseleaf firstn'],
   [RuleOp.chooseleafIndep, 'chooseleaf indep'],
+  [RuleOp.chooseMsr, 'choosemsr'],
 ]
 
 /** Formats a single-precision quotient like C's "%.3f", which rounds the exact binary value with ties to even. */
@@ -56,6 +71,7 @@ function fixed(weight: number): string {
 export function decompileCrushMap(map: CrushMap): string {
   const out: string[] = ['# begin crush map\n']
   for (const [key, name] of tunableNames) if (map.tunables[key] !== legacyTunables[key]) out.push(`tunable ${name} ${map.tunables[key]}\n`)
+  for (const [key, name] of msrTunableNames) if (map.msrTunables[key] !== MSR_TRIES) out.push(`tunable ${name} ${map.msrTunables[key]}\n`)
   out.push('\n# devices\n')
   for (let id = 0; id < map.maxDevices; id++) {
     if (!map.itemNames.has(id)) continue
@@ -130,7 +146,7 @@ function decompileRule(map: CrushMap, id: number, rule: Rule, out: string[]): vo
   const name = map.ruleNames.get(id)
   out.push(`rule ${name === undefined ? '' : `${name} `}{\n\tid ${id}\n`)
   if (rule.ruleset !== id) out.push(`\t# WARNING: ruleset ${rule.ruleset} != id ${id}; this will not recompile to the same map\n`)
-  out.push(`\ttype ${rule.type === 1 ? 'replicated' : rule.type === 3 ? 'erasure' : rule.type}\n`)
+  out.push(`\ttype ${ruleTypeNames.get(rule.type) ?? rule.type}\n`)
   out.push(`\tmin_size ${rule.minSize}\n\tmax_size ${rule.maxSize}\n`)
   for (const step of rule.steps) out.push(`\tstep ${decompileStep(map, step)}\n`)
   out.push('}\n')

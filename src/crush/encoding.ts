@@ -3,6 +3,7 @@
 // The decoder checks every count against the remaining bytes before it allocates, and checks the result for consistency.
 import { treeNodeCount } from './bucket.ts'
 import { CrushMap } from './map.ts'
+import { usesMsr } from './msr.ts'
 import {
   type Bucket,
   BucketAlg,
@@ -93,6 +94,9 @@ export function decodeCrushMap(bytes: Uint8Array): CrushMap {
   decodeTunables(r, map)
   if (r.left > 0) decodeClasses(r, map)
   if (r.left > 0) decodeChooseArgs(r, map)
+  if (r.left >= 8) map.msrTunables = { descents: r.u32(), collisionTries: r.u32() }
+  if (Math.max(...Object.values(map.msrTunables)) > MAX_TRIES)
+    throw new CrushError(`invalid CRUSH map: an msr_* tunable exceeds the limit of ${MAX_TRIES}`)
   if (r.left > 0) throw new CrushError(`invalid CRUSH map: it ends with ${r.left} unexpected bytes`)
   map.finalize()
   return map
@@ -165,9 +169,13 @@ function decodeRule(r: Reader): Rule | undefined {
 /** Validates rule steps, to bound the cost of one placement. */
 export function checkSteps(steps: readonly RuleStep[]): void {
   for (const { op, arg1 } of steps) {
-    if (op > RuleOp.setChooseleafStable || op === 5) throw new CrushError(`invalid CRUSH rule: a step has the unknown operation ${op}`)
+    if (op > RuleOp.chooseMsr || op === 5) throw new CrushError(`invalid CRUSH rule: a step has the unknown operation ${op}`)
     const choose =
-      op === RuleOp.chooseFirstn || op === RuleOp.chooseIndep || op === RuleOp.chooseleafFirstn || op === RuleOp.chooseleafIndep
+      op === RuleOp.chooseMsr ||
+      op === RuleOp.chooseFirstn ||
+      op === RuleOp.chooseIndep ||
+      op === RuleOp.chooseleafFirstn ||
+      op === RuleOp.chooseleafIndep
     if (choose && Math.abs(arg1) > MAX_STEP_ITEMS)
       throw new CrushError(`invalid CRUSH rule: a step chooses ${arg1} items, but the limit is ${MAX_STEP_ITEMS}`)
     if (op >= RuleOp.setChooseTries && arg1 > MAX_TRIES)
@@ -319,6 +327,11 @@ export function encodeCrushMap(map: CrushMap): Uint8Array {
     }
   }
   encodeChooseArgs(w, map)
+  // Without these fields, the bytes are those of Ceph 16.
+  if (usesMsr(map)) {
+    w.u32(map.msrTunables.descents)
+    w.u32(map.msrTunables.collisionTries)
+  }
   return w.finish()
 }
 

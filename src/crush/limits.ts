@@ -31,16 +31,20 @@ export function checkHierarchyLimits(map: CrushMap): void {
 }
 
 /** Estimates the number of draws for one replica if every draw fails. Leaf retries multiply the retries of the enclosing bucket. */
-function attemptsOf({ tunables }: CrushMap, { steps }: Rule): number {
+function attemptsOf({ tunables, msrTunables }: CrushMap, { steps }: Rule): number {
   let tries = tunables.chooseTotalTries + 1
   let leafTries = 0
   let localTries = Math.max(tunables.chooseLocalTries, tunables.chooseLocalFallbackTries)
+  let { descents, collisionTries } = msrTunables
   let attempts = 0
   for (const { op, arg1 } of steps) {
     const count = Math.max(1, arg1)
     if (op === RuleOp.setChooseTries && arg1 > 0) tries = arg1
     else if (op === RuleOp.setChooseleafTries && arg1 > 0) leafTries = arg1
     else if (op === RuleOp.setChooseLocalTries || op === RuleOp.setChooseLocalFallbackTries) localTries = Math.max(localTries, arg1)
+    else if (op === RuleOp.setMsrDescents) descents = arg1
+    else if (op === RuleOp.setMsrCollisionTries) collisionTries = arg1
+    else if (op === RuleOp.chooseMsr) attempts += descents * collisionTries
     else if (op === RuleOp.chooseIndep) attempts += count * tries
     else if (op === RuleOp.chooseleafIndep) attempts += count * tries * (leafTries || 1)
     else if (op === RuleOp.chooseFirstn) attempts += count * (tries + localTries)

@@ -8,6 +8,7 @@ import {
   CrushError,
   DEFAULT_CHOOSE_ARGS,
   MAX_BUCKETS,
+  MSR_TRIES,
   optimalTunables,
   type Rule,
   type Tunables,
@@ -40,6 +41,8 @@ function parentsIn(map: CrushMap): ParentIndex {
 /** A CRUSH map: the hierarchy of buckets (negative ids) and devices (ids from 0), the placement rules, and their names. */
 export class CrushMap {
   tunables: Tunables = { ...optimalTunables }
+  /** The retry limits of multi-step retry (MSR) rules. */
+  msrTunables = { descents: MSR_TRIES, collisionTries: MSR_TRIES }
   /** The buckets, indexed by -1 - id. The length is the map's max_buckets. */
   bucketTable: (Bucket | undefined)[] = []
   /** The rules, indexed by rule id. */
@@ -60,6 +63,7 @@ export class CrushMap {
   clone(): CrushMap {
     const copy = new CrushMap()
     copy.tunables = { ...this.tunables }
+    copy.msrTunables = { ...this.msrTunables }
     copy.bucketTable = [...this.bucketTable]
     copy.rules = [...this.rules]
     copy.maxDevices = this.maxDevices

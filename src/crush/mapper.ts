@@ -4,6 +4,7 @@ import { treeHeight } from './bucket.ts'
 import { hash32_2, hash32_3, hash32_4 } from './hash.ts'
 import { negLn } from './ln.ts'
 import type { CrushMap } from './map.ts'
+import { doMsrRule, isMsrRule } from './msr.ts'
 import { type Bucket, BucketAlg, type ChooseArg, type ChooseArgs, ITEM_NONE, RuleOp } from './types.ts'
 
 /** 16.16 weights indexed by device id. A Uint32Array satisfies this interface. */
@@ -53,8 +54,8 @@ export function observeRule(by: Observer, ...call: Parameters<typeof doRule>): n
  * @param args One of the map's choose_args sets.
  */
 export function doRule(map: CrushMap, rule: number, x: number, numRep: number, deviceWeights: DeviceWeights, args?: ChooseArgs): number[] {
-  const steps = map.rules[rule]?.steps
-  if (!steps || numRep <= 0) return []
+  const found = map.rules[rule]
+  if (!found || numRep <= 0) return []
   const resultMax = Math.min(numRep, MAX_RESULT)
   if ((scratch[0] as Int32Array).length < resultMax) scratch = scratch.map(() => new Int32Array(resultMax))
   let w = scratch[0] as Int32Array
@@ -66,6 +67,12 @@ export function doRule(map: CrushMap, rule: number, x: number, numRep: number, d
   chooseArgs = args
   const { tunables } = map
   const input = x | 0
+  if (isMsrRule(found)) {
+    return doMsrRule(map, found, resultMax, {
+      draw: (bucket, r, position) => chooseItem(bucket, input, r, position),
+      isOut: (device) => isOut(device, input),
+    })
+  }
   // As in Ceph, choose_total_tries is one less than the number of tries that it allows.
   let tries = tunables.chooseTotalTries + 1
   let leafTries = 0
@@ -76,7 +83,7 @@ export function doRule(map: CrushMap, rule: number, x: number, numRep: number, d
   let wSize = 0
   const result: number[] = []
 
-  for (const { op, arg1, arg2 } of steps) {
+  for (const { op, arg1, arg2 } of found.steps) {
     observer?.step()
     switch (op) {
       case RuleOp.take:

@@ -24,7 +24,7 @@ export interface Descent {
   verdict: Parameters<Observer['judged']>[0]
 }
 
-/** Runs `doRule` with the same arguments, and returns its result together with the descents that produced it. */
+/** Runs `doRule` with the same arguments, and returns its result together with the descents that produced it. An MSR rule reports none. */
 export function traceRule(...call: Parameters<typeof doRule>): { result: number[]; descents: Descent[] } {
   const [, , x, , , args] = call
   const descents: Descent[] = []

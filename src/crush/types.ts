@@ -21,7 +21,14 @@ export const RuleOp = {
   setChooseLocalFallbackTries: 11,
   setChooseleafVaryR: 12,
   setChooseleafStable: 13,
+  setMsrDescents: 14,
+  setMsrCollisionTries: 15,
+  chooseMsr: 16,
 } as const
+/** @internal The values of `Rule.type`. */
+export const RuleType = { replicated: 1, erasure: 3, msrFirstn: 4, msrIndep: 5 } as const
+/** @internal The default of both tunables of multi-step retry rules. */
+export const MSR_TRIES = 100
 
 /** A hole in an indep result (CRUSH_ITEM_NONE). */
 export const ITEM_NONE = 0x7fffffff
@@ -66,7 +73,7 @@ export interface RuleStep {
 /** A placement rule. */
 export interface Rule {
   readonly ruleset: number
-  /** 1 replicated, 3 erasure. */
+  /** 1 replicated, 3 erasure, 4 msr_firstn, 5 msr_indep. */
   readonly type: number
   readonly minSize: number
   readonly maxSize: number

@@ -32,4 +32,5 @@ export {
   type Tunables,
   toFixedWeight,
   tunableNames,
+  usesMsr,
 } from '../crush/mod.ts'

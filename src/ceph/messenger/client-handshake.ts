@@ -3,14 +3,13 @@ import { errno, errorText, SepiolaError } from '../../base/mod.ts'
 import type { ClientAuthResult, ClientAuthSteps } from '../auth/types.ts'
 import { AuthMethod } from '../auth/types.ts'
 import { AddrKind, BadEncoding, type EntityAddr, EntityKind } from '../encoding/mod.ts'
-import { FEATURES } from '../maps/release.ts'
+import { CLIENT_FEATURES } from '../maps/release.ts'
 import { LOSSY, Mode } from './control.ts'
 import { Tag } from './frames.ts'
 import { type HandshakeSteps, type HandshakeWire, payloadOf } from './handshake-wire.ts'
 import { SecureMode } from './secure-mode.ts'
 
 const AUTH_ROUNDS_MAX = 4
-const CRUSH_MSR = 1n << 38n
 
 /** The daemon is reachable, but does not accept this client. EACCES concerns the credentials, and EOPNOTSUPP the settings. */
 export class Refusal extends SepiolaError {}
@@ -52,14 +51,14 @@ export function* shakeHands(wire: HandshakeWire, dialled: EntityAddr, terms: Cli
   const { globalId, sessionKey } = yield* authenticate(wire, terms)
   yield* wire.exchangeSignatures(sessionKey)
   const addrs = [{ kind: AddrKind.any, host: self.host, port: 0, nonce: self.nonce }]
-  wire.send('clientIdent', { addrs, dialled, id: globalId, sequence: 1, supported: FEATURES, flags: LOSSY })
+  wire.send('clientIdent', { addrs, dialled, id: globalId, sequence: 1, supported: CLIENT_FEATURES, flags: LOSSY })
   const frame = yield* wire.frame()
   const missing =
-    frame.tag === Tag.identMissingFeatures ? payloadOf('identMissingFeatures', frame) : payloadOf('serverIdent', frame).required & ~FEATURES
-  if (missing !== 0n) {
-    const what = (missing & CRUSH_MSR) !== 0n ? 'MSR rules in the CRUSH map' : `the features 0x${missing.toString(16)}`
-    throw new Refusal('EOPNOTSUPP', `the cluster requires a client that supports ${what}, which Sepiola does not`)
-  }
+    frame.tag === Tag.identMissingFeatures
+      ? payloadOf('identMissingFeatures', frame)
+      : payloadOf('serverIdent', frame).required & ~CLIENT_FEATURES
+  if (missing !== 0n)
+    throw new Refusal('EOPNOTSUPP', `the cluster requires the client features 0x${missing.toString(16)}, which Sepiola lacks`)
 }
 
 function* authenticate(wire: HandshakeWire, terms: ClientTerms): HandshakeSteps<ClientAuthResult & { globalId: number }> {

@@ -2,7 +2,7 @@
 // OSD does not need.
 import { EMPTY_BYTES } from '../../../base/mod.ts'
 import { BadEncoding, Reader, type Time, Writer } from '../../encoding/mod.ts'
-import { FEATURES } from '../../maps/release.ts'
+import { CLIENT_FEATURES } from '../../maps/release.ts'
 import type { CephMessage, MessageKind } from '../../types.ts'
 import { type Locator, locator } from './object-ids.ts'
 
@@ -97,7 +97,7 @@ export type OutgoingOsdOp = Omit<OsdOp, 'tid' | 'steps' | 'data' | 'snaps'> & {
 
 const FIXED_BYTES = 176
 const REQUEST_ID_BYTES = 21
-const FEATURE_BYTES = new Writer(8).bits64(FEATURES).finish()
+const FEATURE_BYTES = new Writer(8).bits64(CLIENT_FEATURES).finish()
 
 /** Encodes the front. The `args` of a step may be shorter than STEP_ARGS_BYTES. */
 export function writeOsdOp(op: OutgoingOsdOp): Uint8Array {

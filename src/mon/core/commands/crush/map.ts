@@ -7,6 +7,7 @@ import {
   decodeCrushMap,
   encodeCrushMap,
   looksLikeCrushMap,
+  usesMsr,
 } from '../../../../maps/mod.ts'
 import { answer, committed, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
@@ -54,6 +55,8 @@ class MapCommands extends CrushCommands {
       if (!crush.rules[pool.crushRule])
         throw invalid(`cannot set the CRUSH map: it lacks rule ${pool.crushRule}, which pool '${pool.name}' uses`)
     }
+    if (usesMsr(crush))
+      throw new SepiolaError('EOPNOTSUPP', 'cannot set the CRUSH map: a Sepiola cluster does not support MSR rules, steps or tunables')
     checkCrushLimits(crush)
     // Reject a map that does not survive encoding and decoding.
     decodeCrushMap(encodeCrushMap(crush))
