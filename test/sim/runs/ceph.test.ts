@@ -23,3 +23,11 @@ test('resends, backoffs, fencing and renewals of tickets occur, and do no harm',
 test("a pool's snapshots are correct, and the same seed produces the same run", { timeout: 240_000 }, async () => {
   await pass({ workload: 'ceph-poolsnaps', seed: 53, twice: true })
 })
+
+test("Sepiola's librados keeps its guarantees in Ceph's protocol, for objects, pool snapshots and images", {
+  timeout: 240_000,
+}, async () => {
+  await pass({ workload: 'ceph-librados', seed: 5 })
+  await pass({ workload: 'ceph-librados', seed: 13, twice: true })
+  await pass({ workload: 'ceph-rbd', seed: 1 })
+})

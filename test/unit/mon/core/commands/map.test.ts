@@ -364,6 +364,8 @@ describe('CRUSH', () => {
     expect(driver.json('osd crush show-tunables')['choose_total_tries']).toBe(60)
     expect(driver.run('osd setcrushmap', new TextEncoder().encode('a frog')).rc).toBe(EINVAL)
     expect(driver.run('osd setcrushmap').rc).toBe(EINVAL)
+    for (const msr of [`tunable msr_descents 5\n${text}`, text.replace('type replicated', 'type msr_firstn')])
+      expect(driver.run('osd setcrushmap', new TextEncoder().encode(msr)).outs).toContain('does not support MSR')
     driver.run('osd pool create data 8')
     const bare = compileCrushMap(decompileCrushMap(driver.map.crush).replace(/rule replicated_rule \{[^}]*\}/, ''))
     expect(driver.run('osd setcrushmap', new TextEncoder().encode(decompileCrushMap(bare))).rc).toBe(EINVAL)
