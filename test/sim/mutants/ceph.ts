@@ -8,6 +8,7 @@ const inListedSplits = where({ workload: 'ceph-objects', where: ({ changePgNum, 
 const onSmallDisks = where({ workload: 'ceph-space' })
 const withPoolSnaps = where({ workload: 'ceph-poolsnaps' })
 const underGarbage = where({ workload: 'ceph-garbage' })
+const ofLibrados = where({ workload: 'ceph-librados' })
 
 export const cephMutants: readonly Mutant[] = [
   inTakeOvers(
@@ -74,5 +75,23 @@ export const cephMutants: readonly Mutant[] = [
     'src/ceph/messenger/session.ts',
     'this.#fail(error)\n    } finally',
     'throw error\n    } finally',
+  ),
+  ofLibrados(
+    "Ceph's protocol in librados: a split does not resend the PG's requests",
+    'src/librados/ceph/ports.ts',
+    'pool.pgNum, pool.pgNumPending, pool.pgNumEpoch, isFull',
+    'isFull',
+  ),
+  ofLibrados(
+    "Ceph's protocol in librados: a full pool does not resend its writes",
+    'src/librados/ceph/ports.ts',
+    'isFull(map, pool)]',
+    ']',
+  ),
+  ofLibrados(
+    "Ceph's protocol in librados: the end of a backoff resends nothing",
+    'src/librados/ceph/osd-link.ts',
+    'if (!lifted) return',
+    'if (lifted || !lifted) return',
   ),
 ]
