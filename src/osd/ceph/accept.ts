@@ -7,7 +7,7 @@ import { OsdErrno, type OsdOp, OsdOpFlag, StepCode } from '../../ceph/mod.ts'
 import type { Pool } from '../../maps/mod.ts'
 import { acceptClientOp } from '../clients/accept.ts'
 import { type PgCore, servedPg } from '../core/mod.ts'
-import { findMethod } from '../ops/classes/call.ts'
+import { findMethod, hasClass } from '../ops/classes/registry.ts'
 import { STEPS_MAX } from '../ops/mod.ts'
 import { traitsOf } from '../ops/traits.ts'
 import { awaitsFullFlag, isFull, isHeldWhileFull, mayHaveOvertaken } from './full-pools.ts'
@@ -18,6 +18,8 @@ import { type Op, parseStep } from './steps/mod.ts'
 
 /** Ceph's osd_max_object_namespace_len. */
 const NAMESPACE_BYTES_MAX = 256
+/** The classes in Ceph's default osd_class_load_list that Sepiola lacks. Ceph answers EPERM for a class that is not in that list. */
+const OTHER_STOCK_CLASSES = new Set(['cephfs', 'otp', 'rgw_gc', 'timeindex', 'user', 'cmpomap', 'queue', '2pc_queue', 'fifo'])
 
 const isUnknownCall = ({ code, name, method }: Op): boolean => code === OpCode.exec && !findMethod(name ?? '', method ?? '')
 const copiesItself = ({ name, locator }: OsdOp, { src, srcPool }: Op): boolean =>
@@ -49,7 +51,9 @@ function stepsOf({ host }: CephClient, op: OsdOp): Op[] | number {
       steps.push(parsed)
     }
     for (const step of steps) if (copiesItself(op, step)) return -errno.EINVAL
-    return steps.some(isUnknownCall) ? -errno.EOPNOTSUPP : steps
+    const unknown = steps.find(isUnknownCall)?.name
+    if (typeof unknown !== 'string') return steps
+    return hasClass(unknown) || OTHER_STOCK_CLASSES.has(unknown) ? -errno.EOPNOTSUPP : -errno.EPERM
   } catch (error) {
     if (error instanceof SepiolaError) return -errno[error.code]
     throw error

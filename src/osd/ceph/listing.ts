@@ -50,7 +50,8 @@ export async function listObjects(pg: Pg, pool: Pool, namespace: string, { code,
   // After a split, the client resends to the parent with a position that may belong to a child. This reply makes it look up the PG again.
   if (ancestorOf(from.hash, pool.pgNum) !== seed && !isFirst) return { result: 0, output: encode(objectList, { next: from }) }
   const after = isFirst ? undefined : { hash: from.hash, namespace: from.namespace, name: from.name, snap: BEFORE_HEAD }
-  const { objects: found } = await page(pg, namespace, after, max + 1)
+  // Ceph lists a removed object until its last clone is trimmed.
+  const { objects: found } = await page(pg, namespace, after, max + 1, 'any')
   const [following] = found.splice(max)
   const passes = filter && (await Promise.all(found.map(filter)))
   const objects = passes ? found.filter((_, i) => passes[i]) : found

@@ -1,6 +1,6 @@
 // A Ceph client's operation while a PG processes it. This class applies Ceph's semantics where they differ from Sepiola's, and sends the
 // reply.
-import { pb } from '../../../proto/mod.ts'
+import { OpCode, pb } from '../../../proto/mod.ts'
 import { chunksLength, EMPTY_BYTES, type Eversion, errno, globalIdOf, ZERO_VERSION } from '../../base/mod.ts'
 import { bytes, decode, encode, map, msOf, SNAP_DIR, s32, u64 } from '../../ceph/encoding/mod.ts'
 import { notifyReplies, OsdErrno, type OsdOp, OsdOpFlag, WATCH_EVENT, WatchEventKind, watchEvent } from '../../ceph/mod.ts'
@@ -8,9 +8,10 @@ import type { Pool } from '../../maps/mod.ts'
 import type { Dialect } from '../common/dialect.ts'
 import type { WritePlan, WriteStamp } from '../common/write-plan.ts'
 import type { ObjectContext, SnapContext } from '../core/mod.ts'
+import { isWriteStep } from '../ops/classes/call.ts'
 import type { CopiedObject } from '../ops/copy-source.ts'
 import type { OpContext, OpOutcome } from '../ops/op-context.ts'
-import type { OpResultData } from '../ops/result.ts'
+import { OperationFailed, type OpResultData } from '../ops/result.ts'
 import { byCookie } from '../ops/watch.ts'
 import { fullError, isHeldWhileFull, NO_SPACE_RETRY_MS } from './full-pools.ts'
 import { reply } from './reply.ts'
@@ -47,6 +48,8 @@ export class CephRequest implements Dialect {
   #notify: { readonly id: number; readonly step: number } | undefined
   /** The source of a copy, whose mtime the copy inherits. */
   #source: CopiedObject | undefined
+  /** The error of fetching that source. It ends the operation at the copy, even if that step is allowed to fail. */
+  #sourceError = 0
 
   constructor(client: CephClient, op: OsdOp, steps: readonly Op[], pool: Pool, isWrite: boolean) {
     this.#client = client
@@ -64,7 +67,12 @@ export class CephRequest implements Dialect {
   refusal({ exists, info }: ObjectContext): number {
     return this.#isWrite || exists || (info && this.#op.snap === SNAP_DIR) ? 0 : -errno.ENOENT
   }
+  sourceFailed(rval: number): void {
+    this.#sourceError = rval
+  }
   step(run: OpContext, index: number): StepReturn {
+    if (run.origin.copied === undefined && this.#steps[index]?.code === OpCode.copyFrom)
+      throw new OperationFailed(this.#sourceError || -errno.EINVAL)
     this.#source = run.origin.copied?.get(this.#steps[index]!) ?? this.#source
     return runStep(run, this.#op.steps[index]!, this.#steps[index]!, this.#pool, index)
   }
@@ -72,6 +80,8 @@ export class CephRequest implements Dialect {
   concluded(outcome: OpOutcome, { info }: ObjectContext, { seq }: SnapContext): OpOutcome {
     if (this.#has(OsdOpFlag.orderSnap) && seq < (info?.snapshots?.seq ?? 0))
       return { ...outcome, rval: -OsdErrno.oldSnapContext, results: [] }
+    // An object that is created and removed by the same operation leaves no trace.
+    if (!info && !outcome.exists) return { ...outcome, changes: [] }
     const { changes, results } = outcome
     if (changes.length === 0 || !results.some(hasOutput)) return outcome
     if (!this.#has(OsdOpFlag.returnOutputs)) return { ...outcome, results: results.map(({ result }) => ({ result, data: [] })) }
@@ -88,12 +98,17 @@ export class CephRequest implements Dialect {
     const kept = this.#source ?? (exists ? info : undefined)
     return {
       reqid,
-      userVersion,
+      userVersion: this.#source ? this.#versionOfCopy(this.#source, userVersion) : userVersion,
       mtimeMs: isTimed ? msOf(mtime) : kept?.mtimeMs || nowMs,
       mtimeNs: isTimed ? mtime.nanoseconds % 1e6 || undefined : kept?.mtimeNs,
       outputs: this.#outputs(results),
       cloneBySeq: true,
     }
+  }
+  /** A copy has the version of its source, unless another step writes too. */
+  #versionOfCopy({ userVersion }: CopiedObject, usual: number): number {
+    const writesMore = this.#steps.some((step) => step.code !== OpCode.copyFrom && step.code !== OpCode.watch && isWriteStep(step))
+    return writesMore ? Math.max(usual, userVersion + 1) : userVersion
   }
   #outputs(results: readonly OpResultData[]): Uint8Array | undefined {
     if (!this.#has(OsdOpFlag.returnOutputs) || results.some(isTooLongToLog)) return undefined

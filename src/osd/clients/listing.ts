@@ -89,8 +89,11 @@ export function listPg(host: ClientHost, session: Session, body: MessageBody<'Pg
   }).then(answer, (error) => host.fatal(error))
 }
 
-/** Lists up to `max` objects after `from`, in one namespace or in ALL_NAMESPACES. With `snap`, lists the objects of that snapshot. */
-export async function page(pg: Pg, namespace: string, from: ObjectKey | undefined, max: number, snap = 0): Promise<Page> {
+/**
+ * Lists up to `max` objects after `from`, in one namespace or in ALL_NAMESPACES.
+ * @param snap the snapshot whose objects are listed, 0 for the existing objects, or 'any' to add removed objects that have clones.
+ */
+export async function page(pg: Pg, namespace: string, from: ObjectKey | undefined, max: number, snap: number | 'any'): Promise<Page> {
   let after = from
   const found: ObjectKey[] = []
   let end = false
@@ -118,7 +121,8 @@ export async function page(pg: Pg, namespace: string, from: ObjectKey | undefine
       }
       after = oid
       if (namespace !== ALL_NAMESPACES && oid.namespace !== namespace) continue
-      if (await (snap === 0 ? isVisible(pg, oid, behindClones.has(keyOf(oid))) : isInSnapshot(pg, oid, snap))) found.push(oid)
+      if (snap === 'any' || (await (snap === 0 ? isVisible(pg, oid, behindClones.has(keyOf(oid))) : isInSnapshot(pg, oid, snap))))
+        found.push(oid)
     }
     if (found.length < max && last && !end) after = last
   }

@@ -6,6 +6,8 @@ import type { OpResultData } from '../ops/result.ts'
 import type { WritePlan, WriteStamp } from './write-plan.ts'
 
 export interface Dialect extends StepRunner {
+  /** Called before the steps run if the source of the operation's copy could not be fetched. */
+  sourceFailed(rval: number): void
   /** Adjusts the outcome of a write before it is logged and answered. */
   concluded(outcome: OpOutcome, context: ObjectContext, snapContext: SnapContext): OpOutcome
   /** Returns the metadata to record for a write, instead of `usual`. */

@@ -6,8 +6,7 @@ import { omapValues } from './omap.ts'
 import type { OpContext, StepTable } from './op-context.ts'
 import { fail, type StepResult } from './result.ts'
 
-function assertVersion(run: OpContext, version: number): StepResult {
-  const current = run.exists ? (run.context.info?.userVersion ?? 0) : 0
+export function checkVersion(current: number, version: number): StepResult {
   if (version === 0) fail('EINVAL')
   if (version < current) fail('ERANGE')
   if (version > current) fail('EOVERFLOW')
@@ -29,7 +28,9 @@ function orderOfNumbers(stored: Uint8Array, operand: Uint8Array): number {
 }
 async function cmpXattr(run: OpContext, op: pb.Op.$Properties): Promise<StepResult> {
   run.mustExist()
-  const stored = (await attrOf(run, op.name ?? '')) ?? EMPTY_BYTES
+  return checkXattrComparison((await attrOf(run, op.name ?? '')) ?? EMPTY_BYTES, op)
+}
+export function checkXattrComparison(stored: Uint8Array, op: pb.Op.$Properties): StepResult {
   const operand = op.value ?? EMPTY_BYTES
   const mode = op.cmpMode ?? 0
   if (mode > CmpMode.numbers) fail('EINVAL')
@@ -67,7 +68,7 @@ export const guardSteps: StepTable = {
     run.mustExist()
     return undefined
   },
-  [OpCode.assertVersion]: (run, op) => assertVersion(run, Number(op.version ?? 0)),
+  [OpCode.assertVersion]: (run, op) => checkVersion(run.exists ? (run.context.info?.userVersion ?? 0) : 0, Number(op.version ?? 0)),
   [OpCode.cmpXattr]: cmpXattr,
   [OpCode.omapCmp]: (run, op) => omapCmp(run, op.keys?.[0] ?? '', op.cmp ?? 0, op.value ?? EMPTY_BYTES),
 }

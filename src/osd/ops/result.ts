@@ -19,6 +19,8 @@ export class StepFailed extends Error {
     this.data = data
   }
 }
+/** A failure that ends the operation even if its step has the flag FAILOK. */
+export class OperationFailed extends StepFailed {}
 export const fail = (code: keyof typeof errno): never => {
   throw new StepFailed(-errno[code])
 }

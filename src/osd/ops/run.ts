@@ -11,7 +11,7 @@ import { dataSteps } from './data.ts'
 import { guardSteps } from './guards.ts'
 import { omapSteps } from './omap.ts'
 import { type ObjectReader, OpContext, type OpLimits, type OpOrigin, type OpOutcome, type StepTable, valueResult } from './op-context.ts'
-import { fail, type OpResultData, StepFailed, type StepResult } from './result.ts'
+import { fail, OperationFailed, type OpResultData, StepFailed, type StepResult } from './result.ts'
 import { snapshotSteps } from './snapshots.ts'
 import { isWatchStep } from './watch.ts'
 
@@ -138,6 +138,7 @@ class Operation {
   #caught(error: unknown, step: pb.Op.$Properties, changesBefore: number): OpOutcome | undefined {
     if (!(error instanceof StepFailed)) throw error
     this.#results.push({ result: { rval: error.rval }, data: error.data })
+    if (error instanceof OperationFailed) return this.#failed(error.rval)
     // FAILOK does not apply to a class method that made changes before it failed, because those changes must be discarded.
     const goesOn = (step.failOk || ((step.opFlags ?? 0) & FAIL_OK) !== 0) && this.#run.changes.length === changesBefore
     return goesOn ? undefined : this.#failed(error.rval)

@@ -273,8 +273,9 @@ export class PgOps {
     const copied = copiesFrom(op.steps).length > 0 ? await fetchSources(pg, op, state, interval) : undefined
     if (interval !== pg.interval) return
     if (typeof copied === 'number') {
-      this.#leaveUnchanged(op, state, context, { rval: copied, results: [] })
-      return
+      if (!op.dialect) return this.#leaveUnchanged(op, state, context, { rval: copied, results: [] })
+      op.dialect.sourceFailed(copied)
+      return this.#change(op, state, interval, context)
     }
     if (op.steps.some(({ code }) => code === OpCode.rollback)) {
       await recoverRollbackSource(pg, op, context, interval)

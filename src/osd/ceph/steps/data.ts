@@ -8,6 +8,7 @@ import { type Pool, PoolFlag, PoolType } from '../../../maps/mod.ts'
 import type { OpContext } from '../../ops/op-context.ts'
 import { fail, type OpResultData, type StepResult } from '../../ops/result.ts'
 import { perform } from '../../ops/run.ts'
+import { onStored } from './stored.ts'
 import { type Op, output, performAndTouch, type StepKind, type StepKinds, type StepReturn, SUCCESS, withOutput } from './types.ts'
 
 const EXTENT_BYTES = 16
@@ -82,10 +83,10 @@ function writeSame(run: OpContext, { offset, length }: Op, pattern: Uint8Array, 
   if (written > run.limits.writeBytesMax) fail('EFBIG')
   return write(run, { code: OpCode.write, offset: offset ?? 0 }, Buffer.alloc(length, pattern), pool)
 }
-function truncate(run: OpContext, { offset }: Op, _input: Uint8Array, pool: Pool): StepReturn {
+function truncate(run: OpContext, { offset, length }: Op, _input: Uint8Array, pool: Pool): StepReturn {
   if (isAppendOnly(pool)) fail('EOPNOTSUPP')
   if (!run.exists) return undefined
-  checkExtent(run, offset ?? 0, 0)
+  checkExtent(run, offset ?? 0, length ?? 0)
   return resize(run, offset ?? 0)
 }
 /** Zeroing up to the end of the object truncates it. */
@@ -100,12 +101,12 @@ function zero(run: OpContext, op: Op, input: Uint8Array, pool: Pool): StepReturn
 }
 
 export const dataKinds: StepKinds = {
-  [StepCode.read]: { parse: extent(OpCode.read) },
-  [StepCode.syncRead]: { parse: extent(OpCode.read) },
+  [StepCode.read]: { parse: extent(OpCode.read), run: onStored() },
+  [StepCode.syncRead]: { parse: extent(OpCode.read), run: onStored() },
   [StepCode.stat]: { parse: () => ({ code: OpCode.stat }), run: stat },
-  [StepCode.sparseRead]: { parse: extent(OpCode.sparseRead), run: sparseRead },
-  [StepCode.mapExtents]: { parse: extent(OpCode.sparseRead), run: mapExtents },
-  [StepCode.cmpExt]: { parse: extent(OpCode.cmpExt) },
+  [StepCode.sparseRead]: { parse: extent(OpCode.sparseRead), run: onStored(sparseRead) },
+  [StepCode.mapExtents]: { parse: extent(OpCode.sparseRead), run: onStored(mapExtents) },
+  [StepCode.cmpExt]: { parse: extent(OpCode.cmpExt), run: onStored() },
   [StepCode.checksum]: {
     parse: (args, { input }) => ({
       code: OpCode.checksum,
@@ -115,7 +116,7 @@ export const dataKinds: StepKinds = {
       cmp: args.u8(),
       value: input,
     }),
-    run: checksum,
+    run: onStored(checksum),
   },
   [StepCode.create]: { parse: () => ({ code: OpCode.create }), run: performAndTouch },
   [StepCode.write]: { parse: filledExtent(OpCode.write), run: write },

@@ -4,10 +4,13 @@ import { decodeName, EMPTY_BYTES, isNameLonger, OMAP_KEYS_PER_OPERATION_MAX, Sep
 import { BadEncoding, Reader, Writer } from '../../../ceph/encoding/mod.ts'
 import { StepCode } from '../../../ceph/mod.ts'
 import { maxAttrValueBytes } from '../../../store/mod.ts'
-import { omapPage } from '../../ops/omap.ts'
+import { attrOf } from '../../ops/attrs.ts'
+import { checkXattrComparison } from '../../ops/guards.ts'
+import { omapPage, omapValues } from '../../ops/omap.ts'
 import type { OpContext } from '../../ops/op-context.ts'
 import { fail, type StepResult } from '../../ops/result.ts'
 import { perform } from '../../ops/run.ts'
+import { lastOmapWrite, onStored, onStoredAttributes, storedView } from './stored.ts'
 import { type Op, output, performAndTouch, type StepKinds, type StepReturn, withOutput } from './types.ts'
 
 /** Ceph's osd_max_attr_name_len and osd_max_omap_entries_per_request, on which Ceph clients rely. */
@@ -21,6 +24,9 @@ const MIRRORED: Readonly<Record<number, number>> = {
   [CmpOp.lt]: CmpOp.gt,
   [CmpOp.lte]: CmpOp.gte,
 }
+const [ZERO, NINE] = [0x30, 0x39]
+/** The comparisons of omap values that Ceph has, with the sign of `stored - operand` that each requires. */
+const OMAP_ORDERS: Readonly<Record<number, number>> = { [CmpOp.lt]: -1, [CmpOp.eq]: 0, [CmpOp.gt]: 1 }
 const CMP_MODES = [undefined, CmpMode.bytes, CmpMode.numbers]
 
 const writePairs = (w: Writer, pairs: readonly pb.KeyValue.$Properties[]): Writer =>
@@ -48,8 +54,12 @@ function comparison(args: Reader, input: Uint8Array): Op {
   if (cmpMode === undefined) throw new BadEncoding('invalid attribute comparison mode: expected bytes or numbers')
   return { ...op, cmp: MIRRORED[cmp] ?? cmp, cmpMode }
 }
+/** Ceph reads the leading digits of the attribute as a number, and ignores the rest. */
 async function compareXattr(run: OpContext, op: Op): Promise<StepResult> {
-  await perform(run, op, EMPTY_BYTES)
+  run.mustExist()
+  const stored = (await attrOf(run, op.name ?? '')) ?? EMPTY_BYTES
+  const digits = op.cmpMode === CmpMode.numbers ? stored.findIndex((byte) => byte < ZERO || byte > NINE) : -1
+  checkXattrComparison(digits > 0 ? stored.subarray(0, digits) : stored, op)
   return { result: { rval: 1 }, data: [] }
 }
 function setXattr(run: OpContext, op: Op): StepReturn {
@@ -72,14 +82,29 @@ async function page(run: OpContext, { code, after, prefix, max }: Op): Promise<S
 }
 const assertionsOf = (input: Uint8Array): Op[] =>
   keyed(input, (r) => ({ code: OpCode.omapCmp, keys: [r.str()], value: r.bytes(), cmp: r.s32() }))
+/** Ceph compares omap values as C's `char`, which is signed on x86. */
+function compareSigned(a: Uint8Array, b: Uint8Array): number {
+  const at = a.findIndex((byte, i) => i < b.length && byte !== b[i])
+  return at < 0 ? a.length - b.length : (a[at]! << 24) - (b[at]! << 24)
+}
 async function compareOmap(run: OpContext, assertions: readonly Op[]): Promise<StepResult> {
   run.mustExist()
   run.nameOmapKeys(assertions.length)
-  for (const op of assertions) {
-    if (op.cmp !== CmpOp.eq && op.cmp !== CmpOp.lt && op.cmp !== CmpOp.gt) fail('EINVAL')
-    await perform(run, op, EMPTY_BYTES)
+  // Ceph's store does not have a new object yet.
+  if (!run.context.info && (lastOmapWrite(run) ?? 'omapClear') !== 'omapClear') fail('ENOENT')
+  const keys = assertions.flatMap((op) => op.keys ?? [])
+  const values = await omapValues(storedView(run), keys)
+  for (const { keys, cmp, value } of assertions) {
+    const wanted = OMAP_ORDERS[cmp ?? 0] ?? fail('EINVAL')
+    if (Math.sign(compareSigned(values.get(keys?.[0] ?? '') ?? EMPTY_BYTES, value ?? EMPTY_BYTES)) !== wanted) fail('ECANCELED')
   }
   return undefined
+}
+/** Even without keys, the step marks the object as having an omap, which `compareOmap` depends on. */
+function setOmap(run: OpContext, op: Op): StepReturn {
+  const done = perform(run, op, EMPTY_BYTES)
+  if (op.pairs?.length === 0) run.changes.push({ op: 'omapSet', pairs: [] })
+  return done
 }
 function removedRange(input: Uint8Array): Op {
   const r = new Reader(input)
@@ -89,22 +114,22 @@ function removedRange(input: Uint8Array): Op {
 }
 
 export const keyKinds: StepKinds = {
-  [StepCode.getXattr]: { parse: (args, { input }) => attribute(OpCode.getXattr, args, input), run: outputValue },
-  [StepCode.getXattrs]: { parse: () => ({ code: OpCode.getXattrs }), run: outputPairs },
-  [StepCode.cmpXattr]: { parse: (args, { input }) => comparison(args, input), run: compareXattr },
+  [StepCode.getXattr]: { parse: (args, { input }) => attribute(OpCode.getXattr, args, input), run: onStoredAttributes(outputValue) },
+  [StepCode.getXattrs]: { parse: () => ({ code: OpCode.getXattrs }), run: onStoredAttributes(outputPairs) },
+  [StepCode.cmpXattr]: { parse: (args, { input }) => comparison(args, input), run: onStoredAttributes(compareXattr) },
   [StepCode.setXattr]: { parse: (args, { input }) => attribute(OpCode.setXattr, args, input), run: setXattr },
   [StepCode.removeXattr]: { parse: (args, { input }) => attribute(OpCode.rmXattr, args, input) },
-  [StepCode.omapGetKeys]: { parse: (_, { input }) => range(OpCode.omapGetKeys, input), run: page },
-  [StepCode.omapGetValues]: { parse: (_, { input }) => range(OpCode.omapGet, input), run: page },
-  [StepCode.omapGetHeader]: { parse: () => ({ code: OpCode.omapGetHeader }), run: outputValue },
-  [StepCode.omapGetByKeys]: { parse: (_, { input }) => ({ code: OpCode.omapGetByKeys, keys: keysOf(input) }), run: outputPairs },
+  [StepCode.omapGetKeys]: { parse: (_, { input }) => range(OpCode.omapGetKeys, input), run: onStored(page) },
+  [StepCode.omapGetValues]: { parse: (_, { input }) => range(OpCode.omapGet, input), run: onStored(page) },
+  [StepCode.omapGetHeader]: { parse: () => ({ code: OpCode.omapGetHeader }), run: onStored(outputValue) },
+  [StepCode.omapGetByKeys]: { parse: (_, { input }) => ({ code: OpCode.omapGetByKeys, keys: keysOf(input) }), run: onStored(outputPairs) },
   [StepCode.omapCmp]: { parse: () => ({ code: OpCode.omapCmp }), run: (run, _, input) => compareOmap(run, assertionsOf(input)) },
   [StepCode.omapSet]: {
     parse: (_, { input }) => ({ code: OpCode.omapSet, pairs: keyed(input, (r) => ({ key: r.str(), value: r.bytes() })) }),
-    run: performAndTouch,
+    run: setOmap,
   },
   [StepCode.omapSetHeader]: { parse: (_, { input }) => ({ code: OpCode.omapSetHeader, value: input }) },
   [StepCode.omapClear]: { parse: () => ({ code: OpCode.omapClear }) },
   [StepCode.omapRemove]: { parse: (_, { input }) => ({ code: OpCode.omapRm, keys: keysOf(input) }), run: performAndTouch },
-  [StepCode.omapRemoveRange]: { parse: (_, { input }) => removedRange(input) },
+  [StepCode.omapRemoveRange]: { parse: (_, { input }) => removedRange(input), run: performAndTouch },
 }

@@ -1,13 +1,16 @@
 // Ceph steps on a whole object: version checks, snapshots, copies from other objects and class method calls.
-import { OpCode } from '../../../../proto/mod.ts'
-import { decodeName, EMPTY_BYTES, type Intervals } from '../../../base/mod.ts'
+import { isWriteOp, OpCode } from '../../../../proto/mod.ts'
+import { decodeName, differenceOf, EMPTY_BYTES, type Intervals, intersectionOf, whenReady } from '../../../base/mod.ts'
 import { encode, Reader, SNAP_HEAD } from '../../../ceph/encoding/mod.ts'
 import { locator, type OsdStep, StepCode, snapList } from '../../../ceph/mod.ts'
-import { NO_SNAPSHOTS } from '../../core/mod.ts'
+import { atSnapshot, NO_SNAPSHOTS } from '../../core/mod.ts'
+import { callMethod } from '../../ops/classes/call.ts'
+import { checkVersion } from '../../ops/guards.ts'
 import type { OpContext } from '../../ops/op-context.ts'
 import { fail, type StepResult } from '../../ops/result.ts'
 import { perform } from '../../ops/run.ts'
-import { type Op, output, performAndTouch, type StepKinds } from './types.ts'
+import { storedView } from './stored.ts'
+import { type Op, output, performAndTouch, type StepKinds, type StepReturn } from './types.ts'
 
 export const rangesOf = (flat: Intervals): [offset: number, length: number][] =>
   Array.from({ length: flat.length / 2 }, (_, i) => [flat[2 * i]!, flat[2 * i + 1]!])
@@ -21,6 +24,35 @@ function listSnaps({ context: { info, exists } }: OpContext): StepResult {
     size,
   }))
   return output(encode(snapList, { clones: exists ? [...older, { id: SNAP_HEAD, size: info?.size }] : older, seq }))
+}
+
+function rollback(run: OpContext, op: Op): StepReturn {
+  // A rollback would undo what the same operation has already written.
+  if (run.dataEdits.length > 0) fail('EINVAL')
+  const { info, exists } = run.context
+  const snapshots = info?.snapshots ?? NO_SNAPSHOTS
+  const snap = Number(op.snap)
+  if (snap === 0 || run.limits.isRemovedSnap(snap)) fail('ENOENT')
+  const found = atSnapshot(snapshots, exists, snap)
+  if (found === undefined && info?.watchers?.length) fail('EBUSY')
+  if (found === 'head') return performAndTouch(run, { code: OpCode.create }, EMPTY_BYTES)
+  const { size } = run
+  perform(run, op, EMPTY_BYTES)
+  if (found === undefined) return undefined
+  // Ceph's overlaps never grow. The head keeps sharing only the ranges that are the same in every clone since the snapshot.
+  const newer = snapshots.clones.filter(({ id }) => id >= snap)
+  const shared = newer.map(({ overlap }) => overlap).reduce(intersectionOf)
+  run.dataChanges.length = 0
+  for (const [offset, length] of rangesOf(differenceOf(size > 0 ? [0, size] : [], shared))) run.dataChanges.push({ offset, length })
+  return undefined
+}
+
+/** A method reads the stored object and its own changes, but not the changes of earlier steps. */
+function callOnStored(run: OpContext, op: Op): StepReturn {
+  const view = storedView(run)
+  const performBoth = (step: Op, data: Uint8Array): StepReturn =>
+    whenReady(perform(view, step, data), (done) => (view !== run && isWriteOp(step.code ?? 0) ? perform(run, step, data) : done))
+  return callMethod(run, performBoth, op.name ?? '', op.method ?? '', op.value ?? EMPTY_BYTES)
 }
 
 function copy(args: Reader, { input }: OsdStep): Op {
@@ -44,15 +76,16 @@ export const objectKinds: StepKinds = {
       args.skip(8)
       return { code: OpCode.assertVersion, version: args.u64() }
     },
+    // A removed head that has clones keeps its version.
+    run: ({ context }, { version }) => checkVersion(context.info?.userVersion ?? 0, Number(version)),
   },
   [StepCode.listSnaps]: { parse: () => ({ code: OpCode.listSnaps }), run: listSnaps },
   [StepCode.rollback]: {
     parse: (args) => ({ code: OpCode.rollback, snap: args.u64() }),
-    // A rollback would undo what the same operation has already written.
-    run: (run, op, input) => (run.dataEdits.length > 0 ? fail('EINVAL') : performAndTouch(run, op, input)),
+    run: rollback,
   },
   [StepCode.copyFrom]: { parse: copy },
   // The extra fields of this step concern CephFS truncation and are ignored.
   [StepCode.copyFrom2]: { parse: copy },
-  [StepCode.call]: { parse: call, run: (run, op) => perform(run, op, op.value ?? EMPTY_BYTES) },
+  [StepCode.call]: { parse: call, run: callOnStored },
 }

@@ -11,13 +11,14 @@ import { perform } from '../../ops/run.ts'
 export type Op = pb.Op.$Properties
 export type StepReturn = StepResult | Promise<StepResult>
 
+/** Runs a step and returns its output in Ceph's encoding. @throws StepFailed, BadEncoding. */
+export type StepRun = (run: OpContext, op: Op, input: Uint8Array, pool: Pool, index: number) => StepReturn
+
 export interface StepKind {
   /** Returns the equivalent native step, or a native step with the same permissions and ordering. @throws BadEncoding. */
   parse(args: Reader, step: OsdStep): Op
-  /**
-   * Runs the step and returns its output in Ceph's encoding. By default, `op` is performed on the input. @throws StepFailed, BadEncoding.
-   */
-  run?(run: OpContext, op: Op, input: Uint8Array, pool: Pool, index: number): StepReturn
+  /** By default, `op` is performed on the input. */
+  readonly run?: StepRun
 }
 export type StepKinds = Readonly<Record<number, StepKind>>
 

@@ -7,7 +7,7 @@ import { cephInstanceOf } from '../../ops/classes/encodings.ts'
 import type { OpContext } from '../../ops/op-context.ts'
 import type { StepResult } from '../../ops/result.ts'
 import { byCookie } from '../../ops/watch.ts'
-import { type Op, output, type StepKind, type StepKinds } from './types.ts'
+import { type Op, output, type StepKinds, type StepRun } from './types.ts'
 
 const WATCH_OPS: Readonly<Record<number, number>> = {
   [WatchStep.unwatch]: WatchOp.unwatch,
@@ -37,7 +37,7 @@ function notifyAck(_args: Reader, { input }: OsdStep): Op {
   return { code: OpCode.notifyAck, notifyId: r.u64(), cookie: cookie.read(r), value: r.left > 0 ? r.bytes() : EMPTY_BYTES }
 }
 
-const run: NonNullable<StepKind['run']> = (running, op, _input, _pool, index) => {
+const run: StepRun = (running, op, _input, _pool, index) => {
   running.mustExist()
   return running.watching.step(op, op.value ?? EMPTY_BYTES, index)
 }

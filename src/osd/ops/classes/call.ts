@@ -6,8 +6,6 @@ import { changesWatchers } from '../watch.ts'
 import { findMethod } from './registry.ts'
 import { ClassObject, type ClassOpContext, MethodResult, type Perform } from './types.ts'
 
-export { findMethod } from './registry.ts'
-
 /** The maximum output of a method. */
 const OUTPUT_BYTES_MAX = 64 << 20
 

@@ -58,6 +58,8 @@ export function registerModule(path: string, exported: unknown): void {
   for (const [name, methods] of Object.entries(exported as Record<string, ObjectClass>)) registerClass(name, methods)
 }
 
+export const hasClass = (cls: string): boolean => classes.has(cls)
+
 export function findMethod(cls: string, method: string): ClassMethod | undefined {
   const found = classes.get(cls)
   return found && Object.hasOwn(found, method) ? found[method] : undefined

@@ -78,10 +78,11 @@ test("a write's outputs are given only where asked for, and then again after it 
   await lose(cluster, cluster.acting()[0]!)
   expect(cluster.primaryOf(PG)!.core.log.tail.version).toBeGreaterThan(first.version.version)
   expect(await client.ask(client.again(op))).toMatchObject({ data: first.data, userVersion: first.userVersion })
-  const tooLong = client.op('a', [write('x'.repeat(65)), read], { flags: OsdOpFlag.returnOutputs })
+  await client.run('a', [write('x'.repeat(65))])
+  const tooLong = client.op('a', [write('y'), read], { flags: OsdOpFlag.returnOutputs })
   for (const { result, answers } of [await client.ask(tooLong), await client.ask(client.again(tooLong))])
     expect([result, ...answers.map((one) => one.result.rval)]).toEqual([-errno.EOVERFLOW, 0, -errno.EOVERFLOW])
-  expect(text((await client.run('a', [read])).data)).toBe('x')
+  expect(text((await client.run('a', [read])).data)).toBe('x'.repeat(65))
 })
 
 test('a full pool leaves writes and reads in their order to the client, except for FULL_TRY and FULL_FORCE', async () => {

@@ -68,6 +68,35 @@ test.each<[string, OsdStep[], number]>([
   expect(await client.result('told', steps)).toBe(result)
 })
 
+const omapSet = (value: number): OsdStep => step(StepCode.omapSet, undefined, (w) => w.u32(1).str('k').u32(1).u8(value))
+const omapIs = (cmp: number, value: number): OsdStep =>
+  step(StepCode.omapCmp, undefined, (w) => w.u32(1).str('k').u32(1).u8(value).u32(cmp))
+const [setsSix, isFive] = [attribute(StepCode.setXattr, 'k', '6'), attribute(StepCode.cmpXattr, 'k', '5', CmpOp.eq)]
+
+test.each<[string, OsdStep[], number]>([
+  ['an attribute', [setsSix, isFive], 0],
+  ['an attribute of a removed object', [remove, isFive], 0],
+  ['data', [write('XY'), extent(StepCode.cmpExt, 0, 2, 'ab')], 0],
+  ['an omap value', [omapSet(9), omapIs(CmpOp.eq, 1)], 0],
+  ['no omap value once the omap is cleared', [step(StepCode.omapClear), omapIs(CmpOp.eq, 1)], -errno.ECANCELED],
+  ['an omap value as signed bytes', [omapIs(CmpOp.gt, 0x80)], 0],
+])('a guard compares what is stored, not what earlier steps wrote: %s', async (name, steps, result) => {
+  await client.run(name, [write('abcd'), attribute(StepCode.setXattr, 'k', '5'), omapSet(1)])
+  expect(await client.result(name, steps)).toBe(result)
+})
+
+test('a guard fails with ENOENT for an object that only an earlier step has created', async () => {
+  expect(await client.result('new', [step(StepCode.create), attribute(StepCode.cmpXattr, 'k', 't', CmpOp.ne)])).toBe(-errno.ENOENT)
+  expect(await client.result('new', [omapSet(1), omapIs(CmpOp.eq, 1)])).toBe(-errno.ENOENT)
+  expect(await client.run('new', [step(StepCode.create), remove])).toMatchObject({ result: 0, userVersion: 0 })
+})
+
+test('a copy has the version of its source, and later versions are higher', async () => {
+  const { userVersion } = await client.run('original', [write('abc')])
+  expect(await client.run('duplicate', [copyOf('original')])).toMatchObject({ result: 0, userVersion })
+  expect((await client.run('duplicate', [write('x')])).userVersion).toBeGreaterThan(userVersion)
+})
+
 test('a time is kept to the nanosecond, and goes with a copy', async () => {
   const mtime = { seconds: 77, nanoseconds: 987_654_321 }
   await client.run('timed', [write('abc')], { mtime })
