@@ -79,7 +79,7 @@ export class CephOsdSession implements OsdSession {
     const pool = this.#poolOf(envelope)
     const first = ops[0]?.code
     const cookie = first === OpCode.notify ? notifications.newCookie() : 0
-    const steps = cephStepsOf(ops, request.data, { cookie, exactId: (id) => notifications.exactId(id) })
+    const steps = cephStepsOf(request, { cookie, exactId: (id) => notifications.exactId(id) })
     const isWrite = (request.flags & OpFlag.write) !== 0
     let flags: number
     // Ceph treats every step of a watch as a write, even a ping. A watch has to survive a full pool.

@@ -4,8 +4,9 @@ import { CmpMode, CmpOp, OpCode, WatchOp } from '../../../proto/mod.ts'
 import { type Chunks, chunksLength, EMPTY_BYTES, nameBytes, utf8 } from '../../base/mod.ts'
 import { cookie, SNAP_HEAD, Writer } from '../../ceph/encoding/mod.ts'
 import { locator, type OutgoingStep, STEP_ARGS_BYTES, StepCode, WatchStep } from '../../ceph/mod.ts'
-import type { WireOp } from '../ports/requests.ts'
+import type { OpRequest, WireOp } from '../ports/requests.ts'
 import { RadosError } from '../types.ts'
+import { hazardOf } from './hazards.ts'
 
 export interface CephStep extends OutgoingStep {
   readonly input: Chunks
@@ -75,6 +76,15 @@ const omapRange = ({ after, max, prefix = '' }: WireOp): CephStep =>
       .u64(max || ALL_ENTRIES)
       .str(prefix),
   )
+
+/** Removes no omap key, but makes Ceph record the object and its omap as changed. */
+const MARK_CHANGED: CephStep = { ...withInput(StepCode.omapRemove, keyList()), flags: StepFlag.failOk }
+/**
+ * Whether Ceph may overlook a step's change. It gives no new version when it clears an omap that was never written, and does not record the
+ * removal of a range for recovery. An empty writeFull of a removed object that has clones only spoils the PG's statistics.
+ */
+const needsMark = ({ code, dataLen }: WireOp): boolean =>
+  code === OpCode.omapClear || code === OpCode.omapRmRange || (code === OpCode.writeFull && !dataLen)
 
 const translations: Readonly<Record<number, Translation>> = {
   [OpCode.read]: ({ offset, length }) => step(StepCode.read, extent(offset, length)),
@@ -175,14 +185,17 @@ const translations: Readonly<Record<number, Translation>> = {
 }
 
 /** @param data the payloads of all steps. A chunk belongs to one step. @throws RadosError EOPNOTSUPP. */
-export function cephStepsOf(ops: readonly WireOp[], data: Chunks, ids: NotifyIds): CephStep[] {
+export function cephStepsOf(request: OpRequest, ids: NotifyIds): CephStep[] {
+  const { ops, data } = request
   let next = 0
-  return ops.map((op, index) => {
+  const steps = ops.map((op, index) => {
     const first = next
     for (let left = op.dataLen ?? 0; left > 0; ) left -= (data[next++] as Uint8Array).length
     try {
       const translate = translations[op.code]
       if (!translate) throw new Unsupported('it has no such step')
+      const hazard = hazardOf(request, index)
+      if (hazard) throw new Unsupported(hazard)
       const made = translate(op, data.slice(first, next), ids)
       return op.opFlags ? { ...made, flags: made.flags | op.opFlags } : made
     } catch (error) {
@@ -190,4 +203,6 @@ export function cephStepsOf(ops: readonly WireOp[], data: Chunks, ids: NotifyIds
       throw new RadosError('EOPNOTSUPP', `Ceph cannot perform step ${index + 1} (${nameIn(OpCode, op.code)}): ${error.message}`)
     }
   })
+  if (ops.some(needsMark)) steps.push(MARK_CHANGED)
+  return steps
 }
