@@ -164,6 +164,13 @@ export class CephPeer implements AsyncDisposable {
     this.#processes.assertNoCrash()
   }
 
+  /** Waits for work that would hang if a daemon crashed, and throws in that case. */
+  async unlessCrashed<T>(work: Promise<T>): Promise<T> {
+    const ended = work.then(() => true)
+    while (!(await Promise.race([ended, pause(1000, false)]))) this.assertNoCrash()
+    return work
+  }
+
   /** Polls until the condition is true. A condition that throws is polled again, and a crash of a daemon ends the wait. */
   async waitFor(subject: string, condition: () => Promise<unknown>): Promise<void> {
     let failure: unknown
@@ -193,6 +200,18 @@ export class CephPeer implements AsyncDisposable {
       }
       return true
     })
+  }
+
+  /** Runs a deep scrub. @returns the errors that any OSD of the PG has logged since it started. */
+  async deepScrub(pgid: string): Promise<string[]> {
+    const { acting } = await this.command<{ acting: number[] }>({ prefix: 'query', pgid }, pgid)
+    const lines = (): string[] => acting.flatMap((osd) => this.log(`osd.${osd}`).split('\n'))
+    const completed = (): number => lines().filter((line) => line.includes(` ${pgid} `) && /deep-scrub (ok|\d+ errors)/.test(line)).length
+    const before = completed()
+    // The commands of Ceph 16 only backdate the last scrubs, so that the next one is due and deep.
+    for (const prefix of this.release.major >= 20 ? ['deep-scrub'] : ['deep_scrub', 'scrub']) await this.command({ prefix, pgid }, pgid)
+    await this.waitFor(`the scrub of ${pgid}`, async () => completed() > before)
+    return lines().filter((line) => line.includes('[ERR]'))
   }
 
   async stop(): Promise<void> {

@@ -48,6 +48,8 @@ export function cephConf(dir: string, fsid: string, monHost: string, options: Ce
     ...{ osd_objectstore: store, memstore_device_bytes: 2 ** 31, bluestore_block_create: true, bluestore_block_size: 2 ** 32 },
     // The default queue of Ceph 20 runs a benchmark when an OSD starts.
     ...{ osd_op_queue: 'wpq', osd_op_num_shards: 1, osd_recovery_sleep_hdd: 0, osd_crush_chooseleaf_type: 0 },
+    // Ceph 16 would postpone a requested scrub on a busy machine.
+    ...{ osd_scrub_load_threshold: 1000, osd_scrub_backoff_ratio: 0 },
     ...{ osd_pool_default_size: osds > 1 ? 2 : 1, osd_pool_default_pg_num: 1, osd_pool_default_pg_autoscale_mode: 'off' },
     ...{ rgw_thread_pool_size: 16, rgw_crypt_require_ssl: false },
     ...options.settings,
