@@ -1,13 +1,12 @@
 // Restores block images. An image is built under a temporary name, from its oldest snapshot to its head, and is renamed when complete.
-import { forEachLimit, range, SepiolaError } from '../../base/mod.ts'
-import { objectBytes, objectToFile } from '../../librados/mod.ts'
+import { forEachLimit, SepiolaError } from '../../base/mod.ts'
 import type { IoCtx } from '../../librados/types.ts'
 import { type CreateOptions, Image, type ImageSpec, imageSpecName, parseImageSpec, RBD } from '../../rbd/mod.ts'
 import { finishRename } from '../../rbd/pool/rename.ts'
 import { absent, hasCode } from '../errors.ts'
-import { BLOCK_BYTES, isZero, runsOf } from '../object-data.ts'
 import { jsonIn } from '../records.ts'
 import { RESTORE_PREFIX, type RestoreContext, type RestoreStep } from '../section.ts'
+import { writeDifferences } from './differences.ts'
 import { ImageState } from './state.ts'
 import { IMAGE_LIST, type ImageRecord, type ListRecord } from './types.ts'
 
@@ -19,33 +18,6 @@ const BUSY_SECONDS_MAX = 120
 interface CloneSource extends ImageSpec {
   readonly snapshot: string
   readonly isProtected: boolean
-}
-
-/** Writes the blocks of one object that differ between two contents. */
-async function writeDifferences(
-  image: Image,
-  { record }: ImageState,
-  objectNo: number,
-  before: Buffer | undefined,
-  after: Buffer | undefined,
-): Promise<void> {
-  if (!before && !after) return
-  const length = objectBytes(record.layout, objectNo, record.size)
-  const blockOf = (content: Buffer, n: number): Buffer => content.subarray(n * BLOCK_BYTES, (n + 1) * BLOCK_BYTES)
-  const changed = [...range(0, Math.ceil(length / BLOCK_BYTES))].flatMap((n) => {
-    const isHole = !after || isZero(blockOf(after, n))
-    const isSame = before && after ? blockOf(before, n).equals(blockOf(after, n)) : before ? isZero(blockOf(before, n)) : isHole
-    return isSame ? [] : [{ n, isHole }]
-  })
-  const runs = runsOf(changed, (block, previous) => block.n === previous.n + 1 && block.isHole === previous.isHole)
-  await forEachLimit(runs, 16, async (run) => {
-    const { n, isHole } = run[0] as (typeof changed)[number]
-    const start = n * BLOCK_BYTES
-    for (const extent of objectToFile(record.layout, objectNo, start, Math.min(run.length * BLOCK_BYTES, length - start))) {
-      if (isHole || !after) await image.discard(extent.offset, extent.length)
-      else await image.write(extent.offset, after.subarray(start + extent.at, start + extent.at + extent.length))
-    }
-  })
 }
 
 async function removeUnfinished({ rados, signal }: RestoreContext, io: IoCtx, name: string): Promise<void> {
@@ -142,7 +114,7 @@ class ImageRestore {
         await image.resize(state.record.size)
         const inherits = isClone && !before
         await forEachLimit(inherits ? state.ownObjects() : state.differences(before), OBJECTS_AT_A_TIME, async (n) =>
-          writeDifferences(image, state, n, await (inherits ? state.inherited(n) : before?.content(n)), await state.content(n)),
+          writeDifferences(image, state.record, n, await (inherits ? state.inherited(n) : before?.content(n)), await state.content(n)),
         )
         before = state
         if (!snapshot) break

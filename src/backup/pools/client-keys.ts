@@ -8,7 +8,7 @@ import { decodeValue, RECORD_VERSION } from './records.ts'
 
 const SECTION = 'pools/client-keys'
 
-const isClient = (name: string): boolean =>
+export const isClient = (name: string): boolean =>
   name.startsWith('client.') && name !== 'client.admin' && !name.startsWith('client.rgw.') && !name.startsWith(machineEntity(''))
 
 export async function captureClientKeys(context: CaptureContext): Promise<void> {

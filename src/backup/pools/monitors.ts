@@ -7,7 +7,7 @@ export type Connection = Pick<CaptureContext, 'rados' | 'signal' | 'note'>
 
 /** @returns the command's output. @throws RadosError. */
 export async function command(
-  { rados, signal }: Connection,
+  { rados, signal }: Pick<Connection, 'rados' | 'signal'>,
   args: { readonly prefix: string } & Readonly<Record<string, unknown>>,
   data?: Uint8Array,
 ): Promise<string> {

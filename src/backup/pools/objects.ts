@@ -6,7 +6,7 @@ import { ByteBudget } from '../../rgw/stored.ts'
 import { captureObject, readObject } from '../object-data.ts'
 import type { BackupRecord, CaptureContext, ChunkId, ChunkReader, SectionWriter } from '../section.ts'
 import { captureAttributes, readAttributes } from './attributes.ts'
-import type { ObjectContent } from './create-object.ts'
+import type { ObjectContent } from './batches.ts'
 import { decodeValue, RECORD_VERSION } from './records.ts'
 
 const CHUNK_BYTES = 4 << 20

@@ -87,26 +87,36 @@ async function erasureArgs(context: Connection, saved: pb.BackupPool, profile: R
   return { pool_type: 'erasure', erasure_code_profile: name, rule }
 }
 
-function describe({ size, profile = {}, rule }: pb.BackupPool.$Properties): string {
+export function describe({ size, profile = {}, rule }: pb.BackupPool.$Properties): string {
   const { k, m, 'crush-failure-domain': domain = 'host', 'crush-device-class': deviceClass, 'crush-root': root = 'default' } = profile ?? {}
-  if (!k) return `${size} ${size === 1 ? 'copy' : 'copies'} (rule ${rule})`
+  if (!k) return `${size} ${size === 1 ? 'copy' : 'copies'}${rule && ` (rule ${rule})`}`
   return `erasure code ${k}+${m} by ${domain}${deviceClass ? ` on ${deviceClass}` : ''}${root === 'default' ? '' : ` under ${root}`}`
 }
 
 /**
- * Creates a pool unless it exists, and reports how it differs from the saved pool. It is prepared under a temporary name, so a pool with
- * the final name has all its settings.
+ * Creates a pool with the settings that fit the cluster. It is prepared under a name with the prefix, so a pool with the final name has all
+ * its settings.
+ * @param onRefused is called for an option or flag that the cluster refuses. Without it, the refusal is an error.
  */
+export async function createPoolLike(
+  context: Connection,
+  saved: pb.BackupPool,
+  name: string,
+  prefix: string,
+  onRefused?: (setting: string, error: Error) => void,
+): Promise<void> {
+  const pool = `${prefix}${name}`.slice(0, 256)
+  await configure(context, saved, await create(context, saved, pool), onRefused)
+  await command(context, { prefix: 'osd pool rename', srcpool: pool, destpool: name })
+  await context.rados.waitForLatestOsdMap()
+}
+
+/** Creates a pool unless it exists, and reports how it differs from the saved pool. */
 export async function restorePool(context: Connection & { readonly backupId: string }, saved: pb.BackupPool, name: string): Promise<void> {
   const { rados } = context
   await rados.waitForLatestOsdMap()
   const existed = rados.osdMap.poolByName(name) !== undefined
-  if (!existed) {
-    const pool = `restoring-${context.backupId}-${name}`.slice(0, 256)
-    await configure(context, saved, await create(context, saved, pool))
-    await command(context, { prefix: 'osd pool rename', srcpool: pool, destpool: name })
-    await rados.waitForLatestOsdMap()
-  }
+  if (!existed) await createPoolLike(context, saved, name, `restoring-${context.backupId}-`)
   const now = settingsOf(rados.osdMap, rados.osdMap.poolByName(name) as Pool)
   const others = ({ application, options, flags }: pb.BackupPool.$Properties): Uint8Array =>
     pb.BackupPool.encode({ application, options, flags })
@@ -136,11 +146,19 @@ async function create(context: Connection, saved: pb.BackupPool, pool: string): 
   }
 }
 
-async function configure(context: Connection, saved: pb.BackupPool, created: Pool): Promise<void> {
+async function configure(
+  context: Connection,
+  saved: pb.BackupPool,
+  created: Pool,
+  onRefused?: (setting: string, error: Error) => void,
+): Promise<void> {
   const { name: pool } = created
   const map = context.rados.osdMap
   const set = (name: string, value: string | number) =>
-    command(context, { prefix: 'osd pool set', pool, var: name, val: String(value), ...SURE })
+    command(context, { prefix: 'osd pool set', pool, var: name, val: String(value), ...SURE }).catch((error: unknown) => {
+      if (!onRefused || !isCode(error, 'EINVAL', 'EPERM', 'ERANGE', 'EOPNOTSUPP')) throw error
+      onRefused(name, error)
+    })
   const isReplicated = created.type === PoolType.replicated
   if (isReplicated) {
     // A pool that had a copy in every failure domain gets more copies in a larger cluster.
@@ -149,14 +167,18 @@ async function configure(context: Connection, saved: pb.BackupPool, created: Poo
     if (size !== created.size) await set('size', size)
     if (size === saved.size && saved.profileName === '') await set('min_size', saved.minSize)
   }
-  for (const [app, metadata] of Object.entries(saved.application)) {
+  await enableApplications(context, pool, saved.application)
+  for (const [name, value] of Object.entries(saved.options)) await set(name, value)
+  for (const [name, bit] of Object.entries(FLAGS))
+    if ((saved.flags & ~created.flags & bit) !== 0 && !(isReplicated && bit === PoolFlag.ecOverwrites)) await set(name, 'true')
+}
+
+export async function enableApplications(context: Connection, pool: string, applications: Pool['application']): Promise<void> {
+  for (const [app, metadata] of Object.entries(applications)) {
     await command(context, { prefix: 'osd pool application enable', pool, app, ...SURE })
     for (const [key, value] of Object.entries(JSON.parse(metadata || '{}') as object))
       await command(context, { prefix: 'osd pool application set', pool, app, key, value })
   }
-  for (const [name, value] of Object.entries(saved.options)) await set(name, value)
-  for (const [name, bit] of Object.entries(FLAGS))
-    if ((saved.flags & ~created.flags & bit) !== 0 && !(isReplicated && bit === PoolFlag.ecOverwrites)) await set(name, 'true')
 }
 
 /** Gives a pool the saved quotas unless it has its own. This follows the restore of its objects, which may have exceeded them. */

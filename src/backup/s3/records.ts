@@ -6,7 +6,8 @@ import { absent, type IoCtx, isCode } from '../../librados/mod.ts'
 import { decodeRecord, encodeRecord, type Pools, queueName, userBuckets } from '../../rgw/stored.ts'
 import { inOrder } from '../pools/ahead.ts'
 import type { Entry } from '../pools/attributes.ts'
-import { createObject, type ObjectContent } from '../pools/create-object.ts'
+import type { ObjectContent } from '../pools/batches.ts'
+import { createObject } from '../pools/create-object.ts'
 import { contentOf, ObjectCopier } from '../pools/objects.ts'
 import { decodeValue, joinKey, splitKey } from '../pools/records.ts'
 import type { CaptureContext, RestoreContext } from '../section.ts'
@@ -20,13 +21,13 @@ const AT_A_TIME = 16
 const ATTEMPTS = 20
 
 const poolsByRole = ({ root, users, gc }: Pools): Readonly<Record<string, IoCtx>> => ({ root, meta: users, log: gc })
-function placeOf(pools: Pools, key: Uint8Array): { role: string; io: IoCtx; oid: string } {
+export function placeOf(pools: Pools, key: Uint8Array): { role: string; io: IoCtx; oid: string } {
   const [role = '', namespace = '', oid = ''] = splitKey(key)
   const pool = poolsByRole(pools)[role]
   if (!pool) throw new SepiolaError('EBADMSG', `the backup has an S3 record of the unknown pool '${role}'`)
   return { role, io: pool.withNamespace(namespace), oid }
 }
-const isIn = (io: IoCtx, place: IoCtx): boolean => io.poolId === place.poolId && io.namespace === place.namespace
+export const isIn = (io: IoCtx, place: IoCtx): boolean => io.poolId === place.poolId && io.namespace === place.namespace
 
 /** Lists the buckets' names and the keys of the other records. The log pool has mostly queues of work, which a backup leaves out. */
 export async function listRecords(pools: Pools, signal: AbortSignal): Promise<{ buckets: string[]; keys: Uint8Array[] }> {
@@ -101,7 +102,7 @@ export async function restoreRecords(context: RestoreContext, pools: Pools): Pro
  * Adds the omap entries that an object lacks. @returns the names of the entries that have another value.
  * @param isTable whether the object is an IAM table (src/rgw/identity/table.ts). Its "i" entries precede the "n" entries that they name.
  */
-async function addEntries(io: IoCtx, oid: string, entries: readonly Entry[], isTable: boolean): Promise<string[]> {
+export async function addEntries(io: IoCtx, oid: string, entries: readonly Entry[], isTable: boolean): Promise<string[]> {
   const ownerOf = ([key, value]: Entry): string => (isTable && key.startsWith('i') ? `n${fromUtf8(value).toLowerCase()}` : key)
   const keys = new Set(entries.flatMap((entry) => [entry[0], ownerOf(entry)]))
   for (let attempt = 0; entries.length > 0; attempt++) {

@@ -40,7 +40,7 @@ export interface BucketTarget {
 }
 
 /** Drops the state of replication from a page of a history: the keys of the pending versions, and each version's destinations. */
-function withoutReplication(page: Attributes): Attributes {
+export function withoutReplication(page: Attributes): Attributes {
   const omap = page.omap.flatMap(([name, value]): Entry[] => {
     if (name.startsWith('q')) return []
     const version = /^[vnf]/.test(name) ? pb.RgwVersion.decode(value) : undefined
@@ -54,7 +54,7 @@ function withoutReplication(page: Attributes): Attributes {
 }
 
 /** Returns Swift's expiry time if the page has a head with one, and otherwise 0. */
-function expiryOf({ xattrs }: Attributes): number {
+export function expiryOf({ xattrs }: Attributes): number {
   const head = xattrs.find(([name]) => name === HEAD_XATTR)
   return (head && decodeRecord(pb.RgwHead, head[1], 'an object head').metadata?.deleteAtMs) ?? 0
 }

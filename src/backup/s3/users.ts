@@ -18,15 +18,12 @@ export function isSameUser(existing: Uint8Array, saved: Uint8Array): boolean {
 const nameOf = (item: string | { accessKey?: string; name?: string }): string | undefined =>
   typeof item === 'string' ? item : (item.accessKey ?? item.name)
 
-/**
- * Gives a user that was created again the keys, policies, groups, quotas and other items that it had in the backup, and keeps all its own. A
- * user of the same origin is left alone, so that a key which was revoked after the backup stays revoked.
- */
-export async function mergeUser(context: RestoreContext, io: IoCtx, uid: string, savedBytes: Uint8Array): Promise<void> {
-  const [{ version }, bytes] = await io.operateRead(uid, (op) => op.stat().read())
+/** Whether one record is a copy of the other, or of an earlier state of it. */
+export const hasSameOrigin = (a: Uint8Array, b: Uint8Array): boolean => idOf(decode(a)) === idOf(decode(b))
+
+/** Returns a user's record with all its own keys, policies, groups, quotas and other items, and with the saved items that it lacks. */
+export function mergedUser(bytes: Uint8Array, savedBytes: Uint8Array): Uint8Array {
   const [existing, saved] = [decode(bytes), decode(savedBytes)]
-  if (idOf(existing) === idOf(saved)) return
-  if (!isSameUser(bytes, savedBytes)) return context.note(`S3 user '${uid}' was created during the restore, and was kept`)
   const merged: Record<string, unknown> = { ...existing, v: Math.max(existing.v, saved.v), compat: Math.max(existing.compat, saved.compat) }
   for (const [field, value] of Object.entries(saved)) {
     const own = merged[field]
@@ -34,6 +31,17 @@ export async function mergeUser(context: RestoreContext, io: IoCtx, uid: string,
       merged[field] = [...own, ...value.filter((item) => !own.some((other) => nameOf(other) === nameOf(item)))]
     else if (typeof value === 'object' || field === 'boundary') merged[field] = own || value
   }
-  await io.operate(uid, (op) => op.assertVersion(version).writeFull(pb.RgwUser.encode(merged)))
+  return pb.RgwUser.encode(merged)
+}
+
+/**
+ * Gives a user that was created again the items that it had in the backup. A user of the same origin is left alone, so that a key which
+ * was revoked after the backup stays revoked.
+ */
+export async function mergeUser(context: RestoreContext, io: IoCtx, uid: string, savedBytes: Uint8Array): Promise<void> {
+  const [{ version }, bytes] = await io.operateRead(uid, (op) => op.stat().read())
+  if (hasSameOrigin(bytes, savedBytes)) return
+  if (!isSameUser(bytes, savedBytes)) return context.note(`S3 user '${uid}' was created during the restore, and was kept`)
+  await io.operate(uid, (op) => op.assertVersion(version).writeFull(mergedUser(bytes, savedBytes)))
   context.note(`S3 user '${uid}' exists; it keeps its own keys and settings, and received the others from the backup`)
 }
