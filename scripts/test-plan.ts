@@ -45,6 +45,8 @@ const LONG_IN_PROCESS_TESTS: readonly string[] = [
   'test/unit/cluster/thrash/run.test.ts',
   'test/unit/datadir/foreign-files.test.ts',
   'test/unit/mds/stress.test.ts',
+  'test/unit/migrate/clusters/differences.test.ts',
+  'test/unit/migrate/clusters/guards.test.ts',
   'test/unit/migrate/migrate.test.ts',
   'test/unit/mon/disks.test.ts',
   'test/unit/mon/requests/resent-commands.test.ts',

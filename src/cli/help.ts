@@ -44,7 +44,7 @@ Store data
   user, bucket, object, gc, ...
                      S3 users, buckets and objects (like radosgw-admin; 'sepiola help radosgw-admin' lists all commands)
   rgw serve          run an S3 gateway in the foreground, also on Ceph
-  migrate FROM TO    copy buckets, versions and users from MinIO, radosgw or any S3 server, or buckets to one
+  migrate FROM TO    move a cluster to Ceph and back, or buckets from or to MinIO, radosgw or any S3 server
   locate             trace an S3 object, image, file or RADOS object to the OSDs that store it
 
 Tools that need no running cluster

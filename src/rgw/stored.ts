@@ -3,6 +3,7 @@ export { bucketArn, plainBucketName, splitBucketName } from './access/accounts.t
 export { defaultLimits, newTag } from './bucket/context.ts'
 export { openHead } from './bucket/heads.ts'
 export { headOf, olderVersions } from './bucket/history.ts'
+export { readEntry } from './bucket/index.ts'
 export * from './bucket/layout.ts'
 export { listAllKeys, listUploads } from './bucket/list.ts'
 export { createIndex, newIndexFields } from './bucket/shards/lifetime.ts'

@@ -35,6 +35,7 @@ const exceptions: Readonly<Record<string, string>> = {
   'src/rbd/nbd/server.ts: removes or renames': 'it removes a socket that the user has named, after checking that nothing listens on it',
   'src/env/node/process/sweeper.ts: removes a tree': '`sweepAfterEnd` is exported for programs, and Sepiola does not call it',
   'src/cli/fs/transfer.ts: has all of node:fs': '`fs get` writes the paths that the user names, as cp does',
+  'src/cli/migrate/mount.ts: has all of node:fs': '`migrate --mount` removes only the entries that its ledger records, one by one',
   'src/env/node/vfs.ts: has all of node:fs': "it redirects a program's own calls to CephFS",
   'dashboard/server/commands/allowed.ts: removes a tree': 'it lists `fs rm -r`, a command for CephFS',
   'src/mgr/volumes/purge.ts: removes a tree': 'it purges removed subvolumes inside CephFS, and touches no local path',

@@ -1,6 +1,6 @@
-// Reads the tree of a snapshot with all stored attributes, and gives a copy its xattrs, for backups and clones. A directory takes one
+// Reads the tree of a snapshot with all stored attributes, and gives a copy its xattrs, for backups, clones and migrations. A directory takes one
 // request for each page of entries.
-import { MdsOp } from '../../../proto/mod.ts'
+import { Cap, MdsOp } from '../../../proto/mod.ts'
 import type { Inode } from '../client/inode.ts'
 import { changeXattr } from '../client/xattrs.ts'
 import { publicError } from './errors.ts'
@@ -30,6 +30,22 @@ export function snapshotTree(fs: FileSystem) {
     /** Sets an xattr without following a symlink. */
     lsetxattr: (path: string, name: string, value: Uint8Array): Promise<void> =>
       call(path, () => changeXattr(mount.client, path, { op: MdsOp.setxattr, name, value }, false), 'lsetxattr'),
+    /** Removes an xattr without following a symlink. */
+    lremovexattr: (path: string, name: string): Promise<void> =>
+      call(path, () => changeXattr(mount.client, path, { op: MdsOp.rmxattr, name }, false), 'lremovexattr'),
+    /** Returns all xattrs without following a symlink. */
+    lxattrs: (path: string): Promise<Map<string, Uint8Array>> =>
+      call(
+        path,
+        async () => {
+          const { inode } = await mount.client.paths.walk(path, { follow: false })
+          if (inode.snapid === 0) await mount.client.getattr(inode, Cap.xattrShared)
+          return new Map(inode.xattrs)
+        },
+        'llistxattr',
+      ),
+    /** Makes all buffered changes durable. */
+    flush: (): Promise<void> => call('/', () => mount.client.flush(), 'syncfs'),
     /** Returns the directory's snapshots, with the time at which each was taken. */
     stampsOf: ({ ino }: Inode, path: string) =>
       call(path, async () =>

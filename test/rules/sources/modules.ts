@@ -43,6 +43,7 @@ export const modules: Readonly<Record<string, Module>> = {
       'node/logger.ts',
       'node/service-manager.ts',
       'node/program.ts',
+      'node/program-output.ts',
       'node/runtime.ts',
       'sim/mod.ts',
     ],
@@ -77,7 +78,7 @@ export const modules: Readonly<Record<string, Module>> = {
   'src/mds': { imports: [...COMMON, 'src/ceph', 'src/librados', 'src/maps', 'src/msg'] },
   'src/rbd': {
     imports: [...COMMON, 'src/ceph', 'src/librados'],
-    publicFiles: ['pool/remove.ts', 'pool/rename.ts', 'pool/snapshot-objects.ts', 'records/directory.ts', 'records/trash.ts'],
+    publicFiles: ['pool/remove.ts', 'pool/rename.ts', 'pool/snapshot-objects.ts', 'records/directory.ts', 'records/trash.ts', 'stored.ts'],
   },
   'src/rgw': {
     imports: [...COMMON, 'src/maps', 'src/librados'],
@@ -106,8 +107,8 @@ export const modules: Readonly<Record<string, Module>> = {
   },
   'src/mgr': { imports: [...COMMON, 'src/librados', 'src/maps', 'src/mon', 'src/rbd', 'src/cephfs'] },
   'src/locate': { imports: SERVICES },
-  'src/backup': { imports: SERVICES, publicFiles: ['status.ts', 'status-type.ts'] },
-  'src/migrate': { imports: [...COMMON, 'src/librados', 'src/rgw'] },
+  'src/backup': { imports: SERVICES, publicFiles: ['shared.ts', 'status.ts', 'status-type.ts'] },
+  'src/migrate': { imports: [...SERVICES, 'src/backup'], publicFiles: ['clusters/mod.ts'] },
   'src/lab-contract': { imports: [], publicFiles: 'all' },
   cluster: {
     imports: SERVICES,

@@ -1,0 +1,109 @@
+// A directory on which CephFS is mounted, as a side of a migration. Node has no calls for xattrs, so xattrs, quotas and the times of
+// snapshots are read with getfattr and written with setfattr.
+import * as fs from 'node:fs/promises'
+import { decodeName, nameBytes, SepiolaError } from '../../base/mod.ts'
+import { programOutput } from '../../env/node/program-output.ts'
+import { QUOTAS, SNAP_DIRECTORY, type Tree } from '../../migrate/clusters/mod.ts'
+import { UsageError } from '../common/io.ts'
+
+const PATHS_PER_CALL = 200
+/** The types that statfs reports for the kernel's client and for FUSE. */
+const CEPH_TYPES: readonly number[] = [0x00c36400, 0x65735546]
+const SNAPSHOT_TIME = 'ceph.snap.btime'
+/** These describe the cluster or the machine instead of the file. */
+const isLocal = (name: string): boolean => name.startsWith('ceph.') || name === 'security.selinux'
+
+/** Both programs write special bytes in paths and names as a backslash and three octal digits. */
+const escaped = (name: string): string => Array.from(nameBytes(name), (byte) => `\\${byte.toString(8).padStart(3, '0')}`).join('')
+const unescaped = (text: string): string =>
+  decodeName(
+    Buffer.from(
+      text.replace(/\\[0-7]{3}/g, (code) => String.fromCharCode(Number.parseInt(code.slice(1), 8))),
+      'latin1',
+    ),
+  )
+
+/** Returns the xattrs that the options select, by path. */
+async function getfattr(options: readonly string[], paths: readonly string[]): Promise<Map<string, Map<string, Uint8Array>>> {
+  const found = new Map<string, Map<string, Uint8Array>>()
+  for (let at = 0; at < paths.length; at += PATHS_PER_CALL) {
+    const { out, err } = await programOutput('getfattr', [
+      '-h',
+      '--absolute-names',
+      '-e',
+      'hex',
+      ...options,
+      '--',
+      ...paths.slice(at, at + PATHS_PER_CALL),
+    ])
+    const expected = [': No such attribute', ': No such file or directory', ': Operation not supported']
+    const failure = err.split('\n').find((line) => line.startsWith('getfattr: ') && !expected.some((end) => line.endsWith(end)))
+    if (failure) throw new SepiolaError('EIO', failure)
+    let xattrs = new Map<string, Uint8Array>()
+    for (const line of out.split('\n').filter(Boolean)) {
+      if (line.startsWith('# file: ')) found.set(unescaped(line.slice('# file: '.length)), (xattrs = new Map()))
+      else {
+        const [name = '', value = '0x'] = line.split('=')
+        xattrs.set(unescaped(name), Buffer.from(value.slice(2), 'hex'))
+      }
+    }
+  }
+  return found
+}
+
+/** Opens a directory. @param note receives what the directory cannot offer. @throws UsageError if it is not a directory. */
+export async function mountedTree(directory: string, note: (text: string) => void): Promise<Tree> {
+  const real = await fs.realpath(directory).catch(() => undefined)
+  if (real === undefined || !(await fs.stat(real)).isDirectory()) throw new UsageError(`--mount: '${directory}' is not a directory`)
+  const root = real === '/' ? '' : real
+  const isCeph =
+    CEPH_TYPES.includes((await fs.statfs(real)).type) && (await fs.stat(`${root}/${SNAP_DIRECTORY}`).then(Boolean, () => false))
+  if (!isCeph) note(`${real} is not a mount of CephFS, so it has no snapshots and no quotas`)
+  const hasTools = await Promise.all(['getfattr', 'setfattr'].map((program) => programOutput(program, ['--version']))).then(
+    Boolean,
+    () => false,
+  )
+  return {
+    label: real,
+    root,
+    fs,
+    lacks: {
+      xattrs: hasTools ? undefined : "Node cannot reach them in a mount; install getfattr and setfattr (the package 'attr')",
+      snapshots: isCeph ? undefined : `${real} is not a mount of CephFS`,
+    },
+    async xattrsOf(entries) {
+      // An argument of a program must be valid UTF-8 in Node.
+      const reachable = entries.filter(({ path }) => path.isWellFormed())
+      if (reachable.length < entries.length) note('the xattrs of files whose paths are not valid UTF-8 cannot be read in a mount')
+      const withQuotas = reachable.filter(({ path, isDirectory }) => isCeph && isDirectory && !path.includes(`/${SNAP_DIRECTORY}/`))
+      const [all, directories] = [reachable, withQuotas].map((some) => some.map(({ path }) => root + path || '/')) as [string[], string[]]
+      const [plain, ...quotas] = await Promise.all([
+        getfattr(['-d', '-m', '-'], all),
+        ...QUOTAS.map((name) => getfattr(['-n', name], directories)),
+      ])
+      return entries.map(({ path }) => {
+        const limits = quotas.flatMap((one) => [...(one.get(root + path || '/') ?? [])]).filter(([, value]) => String(value) !== '0')
+        return new Map([...[...(plain?.get(root + path || '/') ?? [])].filter(([name]) => !isLocal(name)), ...limits])
+      })
+    },
+    async setXattr(path, name, value) {
+      const line = value && `${escaped(name)}=${value.length > 0 ? `0x${Buffer.from(value).toString('hex')}` : '""'}`
+      const { ok, err } = await (line
+        ? programOutput('setfattr', ['-h', '--restore=-'], `# file: ${escaped(root + path || '/')}\n${line}\n`)
+        : programOutput('setfattr', ['-h', '-x', name, '--', root + path || '/']))
+      if (!ok) throw new SepiolaError('EIO', err.trim())
+    },
+    async snapshotsOf(path) {
+      if (!isCeph) return []
+      const folder = `${root}${path}/${SNAP_DIRECTORY}`
+      const names: string[] = []
+      // Unlike readdir, opendir keeps the order of the MDS. The name of an ancestor's snapshot begins with an underscore.
+      for await (const { name } of await fs.opendir(Buffer.from(nameBytes(folder)), { encoding: 'latin1' }))
+        if (!name.startsWith('_')) names.push(decodeName(Buffer.from(name, 'latin1')))
+      const times = await getfattr(['-n', SNAPSHOT_TIME], hasTools ? names.map((name) => `${folder}/${name}`) : [])
+      return names.map((name) => ({ name, takenMs: 1000 * Number(String(times.get(`${folder}/${name}`)?.get(SNAPSHOT_TIME) ?? 0)) }))
+    },
+    // The mount's client outlives this process, and writes its changes back by itself.
+    flush: async () => {},
+  }
+}

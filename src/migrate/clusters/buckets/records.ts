@@ -1,0 +1,135 @@
+// Migrates the gateway's records other than buckets: users, keys, accounts, groups, roles, policies, providers, topics, storage classes
+// and the usage log. If the target's gateway has a record of its own with the same name, that record only gains what it lacks.
+import { pb } from '../../../../proto/mod.ts'
+import { addEntries, type Entry, hasSameOrigin, isIn, isSameUser, listRecords, mergedUser, placeOf } from '../../../backup/shared.ts'
+import { decodeName, equalBytes, forEachLimit, nameBytes } from '../../../base/mod.ts'
+import { absent } from '../../../librados/mod.ts'
+import { type Pools, queueName } from '../../../rgw/stored.ts'
+import { Refusal } from '../../report.ts'
+import { attempt, check, type Job } from '../job.ts'
+import type { Table } from '../ledger.ts'
+import { compareObject, OpenedObject, type Place } from '../objects/content.ts'
+import { dropObject, mirrorObject, type ObjectEntry } from '../objects/mirror.ts'
+import { CHANGED_AT_TARGET, EXTRA, MISSING, NAME_TAKEN } from '../report.ts'
+
+/** Each cluster has its own. */
+const ZONE_PREFIX = 'zone_info.'
+
+async function* omapPagesOf(place: Place): AsyncGenerator<readonly Entry[]> {
+  for await (const { omap } of (await OpenedObject.open(place, 1))?.attributes() ?? []) if (omap.length > 0) yield omap
+}
+
+export class GatewayRecords {
+  readonly #job: Job
+  readonly #from: Pools
+  readonly #to: Pools | undefined
+  readonly #table: Table<ObjectEntry>
+
+  /** @param to undefined if the target has no gateway, and nothing is written. */
+  constructor(job: Job, from: Pools, to: Pools | undefined) {
+    this.#job = job
+    this.#from = from
+    this.#to = to
+    this.#table = job.ledger.table(`s3-records.${to?.users.poolId}`)
+  }
+
+  #recordOf(key: string) {
+    const from = placeOf(this.#from, nameBytes(key))
+    const { users, keys, usage, iam, events } = this.#from
+    const kinds = { user: users, 'access key': keys, usage, table: iam, topics: events }
+    const kind = (Object.keys(kinds) as (keyof typeof kinds)[]).find((one) => isIn(from.io, kinds[one]))
+    const name =
+      kind === 'user' || kind === 'access key' ? `S3 ${kind} ${from.oid}` : `S3 record ${from.io.namespace || from.role}/${from.oid}`
+    return { key, name, kind, isRoot: from.role === 'root', from, to: this.#to && placeOf(this.#to, nameBytes(key)) }
+  }
+  async #list() {
+    const { keys } = await listRecords(this.#from, this.#job.signal)
+    return keys.map((key) => this.#recordOf(decodeName(key))).filter(({ isRoot, from }) => !isRoot || !from.oid.startsWith(ZONE_PREFIX))
+  }
+
+  /** Returns the users whose ID belongs to another person at the target, who would receive their buckets. */
+  async strangers(): Promise<string[]> {
+    const found: string[] = []
+    await forEachLimit(await this.#list(), this.#job.concurrency, async ({ key, kind, from, to }) => {
+      if (kind !== 'user' || !to || (await this.#table.get(key))) return
+      const [ours, theirs] = await Promise.all([from, to].map(({ io, oid }) => absent(io.read(oid))))
+      if (ours && theirs && !isSameUser(theirs, ours)) found.push(from.oid)
+    })
+    return found.sort()
+  }
+
+  async copy(): Promise<void> {
+    const job = this.#job
+    job.report.step('copying S3 users and settings')
+    await forEachLimit(await this.#list(), job.concurrency, (record) =>
+      attempt(job, 's3-record', record.name, async () => {
+        const { key, kind, from, to } = record
+        // Every visible topic has a queue.
+        if (kind === 'topics' && to && job.writes)
+          for await (const page of omapPagesOf(from)) for (const [topic] of page) await to.io.operate(queueName(topic), (op) => op.create())
+        const outcome = await mirrorObject(job, this.#table, key, from, to)
+        if (outcome === 'copied') job.report.totals.copied['s3-record']++
+        else if (outcome === 'changed' && kind !== 'usage') throw new Refusal(CHANGED_AT_TARGET)
+        else if (outcome !== 'unchanged' && to && job.writes) await this.#merge({ ...record, to })
+      }),
+    )
+    for (const entry of await Array.fromAsync(this.#table.entries())) {
+      const { name, from, to } = this.#recordOf(entry[0])
+      await attempt(job, 's3-record', name, async () => {
+        if (to && (await dropObject(job, this.#table, entry, from, to)) === 'changed') throw new Refusal(CHANGED_AT_TARGET)
+      })
+    }
+  }
+
+  async #merge({ name, kind, isRoot, from, to }: { name: string; kind: string | undefined; isRoot: boolean; from: Place; to: Place }) {
+    const [ours, [{ version }, theirs]] = await Promise.all([from.io.read(from.oid), to.io.operateRead(to.oid, (op) => op.stat().read())])
+    if (kind === 'user' && !hasSameOrigin(theirs, ours) && isSameUser(theirs, ours)) {
+      const merged = mergedUser(theirs, ours)
+      if (!equalBytes(merged, mergedUser(theirs, theirs))) await to.io.operate(to.oid, (op) => op.assertVersion(version).writeFull(merged))
+      this.#job.report.note(`${name} exists at the target, and has received the source's keys; revoke keys on both sides from now on`)
+    } else if (!equalBytes(ours, theirs)) {
+      if (!isRoot) throw new Refusal(NAME_TAKEN)
+      this.#job.report.note(`the target keeps its own ${name}, so temporary credentials from the source are not valid there`)
+    }
+    for await (const page of omapPagesOf(from)) {
+      const [kept] = await addEntries(to.io, to.oid, page, kind === 'table')
+      if (kept !== undefined && kind !== 'usage')
+        this.#job.report.leave('s3-record', name, `the target has a different entry '${kept}', which is kept`)
+    }
+  }
+
+  /** The usage log is not compared, because both gateways continue to write it. */
+  async compare(): Promise<void> {
+    const job = this.#job
+    job.report.step('comparing S3 users and settings')
+    await forEachLimit(await this.#list(), job.concurrency, async ({ key, name, kind, isRoot, from, to }) => {
+      if (kind === 'usage' || !(await absent(from.io.stat(from.oid)))) return
+      await check(job, 's3-record', name, async () => {
+        if (!to) return MISSING
+        const difference = await compareObject(job, from, to)
+        if (difference === undefined || difference === MISSING || (await this.#table.get(key))) return difference
+        const [ours, theirs] = await Promise.all([from.io.read(from.oid), to.io.read(to.oid)])
+        if (kind === 'user' && !hasSameOrigin(theirs, ours))
+          return coversUser(theirs, ours) ? undefined : 'it lacks keys or settings at the target'
+        if (!isRoot && !equalBytes(ours, theirs)) return 'its content differs'
+        for await (const page of omapPagesOf(from)) {
+          const found = await to.io.omapGetByKeys(to.oid, new Map(page).keys())
+          const [entry] = page.find(([one, value]) => !found.has(one) || !equalBytes(found.get(one) as Uint8Array, value)) ?? []
+          if (entry !== undefined) return `its entry '${entry}' differs`
+        }
+        return undefined
+      })
+    })
+    for await (const [key] of this.#table.entries()) {
+      const { name, from, to } = this.#recordOf(key)
+      if (to && (await compareObject(job, from, to)) === EXTRA) job.report.compared('s3-record', name, EXTRA)
+    }
+  }
+}
+
+/** Whether a user of the target has everything that a merge would add, and accepts the same secrets. */
+function coversUser(theirs: Uint8Array, ours: Uint8Array): boolean {
+  const secrets = new Map(pb.RgwUser.decode(theirs).keys.map(({ accessKey, secretKey }) => [accessKey, secretKey]))
+  const acceptsKeys = pb.RgwUser.decode(ours).keys.every(({ accessKey, secretKey }) => secrets.get(accessKey) === secretKey)
+  return acceptsKeys && equalBytes(mergedUser(theirs, ours), mergedUser(theirs, theirs))
+}

@@ -1,0 +1,239 @@
+// Brings a tree up to date. Snapshots are replayed oldest first: the directory at the target receives the snapshot's content, and gets a
+// snapshot of the same name. The whole tree then receives the current content.
+import type { BigIntStats } from 'node:fs'
+import { forEachLimit } from '../../../base/mod.ts'
+import { Refusal } from '../../report.ts'
+import { attempt, type Job } from '../job.ts'
+import type { Table } from '../ledger.ts'
+import { NAME_TAKEN } from '../report.ts'
+import {
+  allSnapshots,
+  type DirectorySnapshot,
+  entriesOf,
+  FILES_AT_A_TIME,
+  ifPresent,
+  locate,
+  QUOTAS,
+  snapshotPath,
+  statOf,
+  type Tree,
+  type Xattrs,
+  xattrsIn,
+} from './tree.ts'
+import { type InodeEntry, type Item, isTemporary, TreeWriter } from './writer.ts'
+
+const INODE_SHARDS = 64
+const NONE: Xattrs = new Map()
+
+/** The state of one walk through a snapshot or the current tree. */
+interface Pass {
+  /** The path at the target of each source inode that has several names, once it is complete. */
+  readonly links: Map<bigint, Promise<string | undefined>>
+  /** A quota could refuse data and links, so quotas are set last. */
+  readonly quotas: [Item, Xattrs][]
+}
+
+/** The ledger's tables belong to a pair of roots, so a mount point that is not mounted never looks like an emptied source. */
+export async function tablesOf({ ledger }: Job, from: Tree, to: Tree, name: string) {
+  const [ours, theirs] = await Promise.all([from, to].map((tree) => tree.fs.lstat(locate(tree, ''), { bigint: true })))
+  const pair = `${name}.${ours?.ino}.${theirs?.ino}`
+  return {
+    // Files that are created together have close numbers.
+    inodes: ledger.table<InodeEntry>(
+      `files.${pair}`,
+      INODE_SHARDS,
+      (ino) => Number((BigInt(ino) >> 8n) % BigInt(INODE_SHARDS)) / INODE_SHARDS,
+    ),
+    /** The time of the source's snapshot, by the path of its copy. */
+    snapshots: ledger.table<number>(`file-snapshots.${pair}`),
+  }
+}
+
+export class TreeCopy {
+  readonly #job: Job
+  readonly #from: Tree
+  readonly #to: Tree
+  readonly #writer: TreeWriter
+  readonly #inodes: Table<InodeEntry>
+  readonly #snapshots: Table<number>
+  #wanted: DirectorySnapshot[] = []
+  #queue: DirectorySnapshot[] = []
+
+  constructor(job: Job, from: Tree, to: Tree, { inodes, snapshots }: Awaited<ReturnType<typeof tablesOf>>) {
+    this.#job = job
+    this.#from = from
+    this.#to = to
+    this.#inodes = inodes
+    this.#snapshots = snapshots
+    this.#writer = new TreeWriter(job, from, to, inodes)
+  }
+
+  async run(): Promise<void> {
+    const [job, from, to] = [this.#job, this.#from, this.#to]
+    const root = await to.fs.lstat(locate(to, ''), { bigint: true })
+    // An empty root receives the source's attributes.
+    if (job.writes && !(await this.#writer.isOwn(root)) && (await entriesOf(to, '')).size === 0)
+      await this.#inodes.set(String(root.ino), {})
+    job.report.step(`looking for snapshots in ${from.label}`)
+    this.#wanted = await allSnapshots(from, job.signal)
+    this.#queue = [...this.#wanted]
+    const times = new Map(this.#wanted.map(({ path, name, takenMs }) => [snapshotPath(path, name), takenMs]))
+    for (const [path, takenMs] of await Array.fromAsync(this.#snapshots.entries())) {
+      const now = times.get(path)
+      if (now === undefined || (now !== takenMs && now !== 0 && takenMs !== 0))
+        await attempt(job, 'snapshot', `snapshot ${from.label}${path} (removed)`, () => this.#dropSnapshot(path))
+    }
+    for (let next = this.#queue.shift(); next; next = this.#queue.shift()) {
+      const snapshot = next
+      await attempt(job, 'snapshot', `snapshot ${from.label}${snapshotPath(next.path, next.name)}`, () => this.#replay(snapshot))
+    }
+    job.report.step(`copying the files of ${from.label}`)
+    const { quotas } = await this.#pass('', '')
+    for (const [item, present] of quotas) await this.#writer.setQuotas(item, present)
+    await to.flush()
+  }
+
+  async #dropSnapshot(path: string): Promise<void> {
+    const isPresent = (await statOf(this.#to, path)) !== undefined
+    if (isPresent) this.#job.report.totals.deleted++
+    if (!this.#job.writes) return
+    if (isPresent) await this.#to.fs.rmdir(locate(this.#to, path))
+    await this.#snapshots.set(path, undefined)
+  }
+
+  async #replay({ path, name, takenMs }: DirectorySnapshot): Promise<void> {
+    const [job, from, to] = [this.#job, this.#from, this.#to]
+    const place = snapshotPath(path, name)
+    if (to.lacks.snapshots) throw new Refusal(to.lacks.snapshots)
+    if (await statOf(to, place)) {
+      if ((await this.#snapshots.get(place)) === undefined) throw new Refusal(NAME_TAKEN)
+      return
+    }
+    if (job.writes) {
+      job.report.step(`copying snapshot ${from.label}${place}`)
+      let ancestor = ''
+      for (const part of path.split('/').slice(1)) {
+        ancestor += `/${part}`
+        const stats = await from.fs.lstat(locate(from, ancestor), { bigint: true })
+        await this.#clearTemporaries(ancestor.slice(0, ancestor.lastIndexOf('/')))
+        await this.#ensureDirectory({ source: ancestor, path: ancestor, stats }, await statOf(to, ancestor))
+      }
+      await this.#pass(place, path)
+      await to.flush()
+      // A snapshot that has been removed meanwhile was not read completely.
+      if (!(await statOf(from, place))) return
+      await this.#snapshots.set(place, takenMs)
+      await to.fs.mkdir(locate(to, place))
+    }
+    job.report.totals.copied.snapshot++
+  }
+
+  async #pass(source: string, path: string): Promise<Pass> {
+    const [from, to] = [this.#from, this.#to]
+    const pass: Pass = { links: new Map(), quotas: [] }
+    const [stats, found] = await Promise.all([
+      from.fs.lstat(locate(from, source), { bigint: true }),
+      to.fs.lstat(locate(to, path), { bigint: true }),
+    ])
+    const [ours, theirs] = await Promise.all([
+      xattrsIn(from, to, source, new Map([['', stats]])),
+      xattrsIn(to, from, path, new Map([['', found]])),
+    ])
+    await this.#directory(pass, { source, path, stats, xattrs: ours.get('') ?? NONE }, found, theirs.get('') ?? NONE)
+    return pass
+  }
+
+  /** Removes what an interrupted run was creating. @returns the other entries. */
+  async #clearTemporaries(path: string): Promise<Map<string, BigIntStats>> {
+    const entries = await entriesOf(this.#to, path)
+    for (const name of [...entries.keys()].filter(isTemporary)) {
+      entries.delete(name)
+      if (this.#job.writes) await this.#writer.remove(`${path}/${name}`)
+    }
+    return entries
+  }
+
+  /** @returns undefined in a dry run if the directory does not exist. */
+  async #ensureDirectory(item: Omit<Item, 'xattrs'>, found: BigIntStats | undefined): Promise<BigIntStats | undefined> {
+    if (found?.isDirectory()) return found
+    if (found) await this.#remove(item.path, found)
+    this.#job.report.totals.copied.file++
+    return this.#job.writes ? this.#writer.create(item) : undefined
+  }
+
+  async #directory(pass: Pass, directory: Item, found: BigIntStats | undefined, ownXattrs: Xattrs): Promise<void> {
+    const [job, from, to, writer] = [this.#job, this.#from, this.#to, this.#writer]
+    const entries = await entriesOf(from, directory.source)
+    const present = found ? await this.#clearTemporaries(directory.path) : new Map<string, BigIntStats>()
+    const [ours, theirs] = await Promise.all([xattrsIn(from, to, directory.source, entries), xattrsIn(to, from, directory.path, present)])
+    for (const [name, stats] of present) {
+      const path = `${directory.path}/${name}`
+      if (!entries.has(name) && (await writer.isOwn(stats)))
+        await attempt(job, 'file', writer.labelOf(path), () => this.#remove(path, stats))
+    }
+    const copy = (name: string, stats: BigIntStats) => {
+      const item = { source: `${directory.source}/${name}`, path: `${directory.path}/${name}`, stats, xattrs: ours.get(name) ?? NONE }
+      const existing = present.get(name)
+      return attempt(job, 'file', writer.labelOf(item.source), async () => {
+        if (isTemporary(name)) throw new Refusal('it belongs to an unfinished migration')
+        const xattrs = existing?.isDirectory() === stats.isDirectory() ? (theirs.get(name) ?? NONE) : NONE
+        // The source may delete an entry at any time. The comparison reports what is missing.
+        if (stats.isDirectory()) await ifPresent(this.#directory(pass, item, await this.#ensureDirectory(item, existing), xattrs))
+        else await ifPresent(this.#file(pass, item, existing, xattrs))
+      })
+    }
+    await forEachLimit(entries, FILES_AT_A_TIME, async ([name, stats]) => stats.isDirectory() || copy(name, stats))
+    for (const [name, stats] of entries) if (stats.isDirectory()) await copy(name, stats)
+    if (!job.writes || !found || !(await writer.isOwn(found))) return
+    await writer.setAttributes(directory, ownXattrs)
+    if (QUOTAS.some((name) => directory.xattrs.has(name) || ownXattrs.has(name))) pass.quotas.push([directory, ownXattrs])
+  }
+
+  async #file({ links }: Pass, item: Item, existing: BigIntStats | undefined, xattrs: Xattrs): Promise<void> {
+    const [job, to, writer] = [this.#job, this.#to, this.#writer]
+    const { path, stats } = item
+    if (!stats.isFile() && !stats.isSymbolicLink()) throw new Refusal('Node cannot create device files, sockets and pipes')
+    const replace = async (): Promise<BigIntStats | undefined> => {
+      if (existing?.isDirectory()) await this.#remove(path, existing)
+      // Another name of the file may have changed it since the listing.
+      return !existing || existing.isDirectory() ? undefined : existing.nlink > 1n ? statOf(to, path) : existing
+    }
+    const first = links.get(stats.ino)
+    if (!first) {
+      const copied = replace().then((found) => writer.update(item, found, xattrs))
+      if (stats.nlink > 1n)
+        links.set(
+          stats.ino,
+          copied.then(() => path).catch(() => undefined),
+        )
+      if (await copied) job.report.totals.copied.file++
+      return
+    }
+    const other = await first
+    if (other === undefined) throw new Refusal('another name of this file was left behind')
+    const found = await replace()
+    if (found && found.ino === (await statOf(to, other))?.ino) return
+    if (found) await writer.claim(found)
+    job.report.totals.copied.file++
+    if (!job.writes) return
+    await writer.remove(path)
+    await to.fs.link(locate(to, other), locate(to, path))
+  }
+
+  /** Removes one of the migration's entries. A directory is kept if a client has added to it. @throws Refusal. */
+  async #remove(path: string, stats: BigIntStats): Promise<void> {
+    const [job, to] = [this.#job, this.#to]
+    await this.#writer.claim(stats)
+    if (stats.isDirectory()) {
+      for (const [name, child] of await this.#clearTemporaries(path)) await this.#remove(`${path}/${name}`, child)
+      // A directory with snapshots cannot be removed. If an older snapshot of an ancestor lacks it, its snapshots are replayed again.
+      for (const { name } of to.lacks.snapshots ? [] : await to.snapshotsOf(path)) {
+        if ((await this.#snapshots.get(snapshotPath(path, name))) === undefined) continue
+        await this.#dropSnapshot(snapshotPath(path, name))
+        this.#queue.push(...this.#wanted.filter((one) => one.path === path && one.name === name))
+      }
+    }
+    if (job.writes) await this.#writer.remove(path)
+    job.report.totals.deleted++
+  }
+}

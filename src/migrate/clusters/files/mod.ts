@@ -1,0 +1,82 @@
+// Migrates file systems. Sepiola's are reached through its own client. Ceph's CephFS has another format and another MDS, so it is reached
+// through a directory on which the user has mounted it.
+import { withFileSystem } from '../../../backup/shared.ts'
+import { SepiolaError } from '../../../base/mod.ts'
+import { currentFsMap } from '../../../cephfs/mod.ts'
+import { Refusal } from '../../report.ts'
+import { attempt, type Job, type Part, type Side } from '../job.ts'
+import { roleOf } from '../pools/roles.ts'
+import { TreeComparison } from './compare.ts'
+import { TreeCopy, tablesOf } from './copy.ts'
+import { sepiolaTree } from './sepiola-tree.ts'
+import { entriesOf, type Tree } from './tree.ts'
+
+/** The mounted file system of the side that is reached with Ceph's protocol. */
+export interface Mount {
+  readonly tree: Tree
+  /** Its counterpart in the Sepiola cluster. Default: the first file system. */
+  readonly fs?: string | undefined
+}
+
+type WithTree = <T>(act: (tree: Tree) => Promise<T>) => Promise<T>
+
+const isNative = ({ rados }: Side): boolean => rados.protocol !== 'ceph'
+const namesOn = async (side: Side): Promise<string[]> => (await currentFsMap(side.rados)).filesystems.map(({ name }) => name)
+
+const ofSepiola =
+  (side: Side, name: string, which: string): WithTree =>
+  async (act) => {
+    const map = await currentFsMap(side.rados)
+    if (!map.fsByName(name)) throw new Refusal(`the ${which} has no such file system; create it with 'sepiola fs volume create ${name}'`)
+    if (map.daemons.length === 0) throw new Refusal(`the ${which} has no metadata server; start one with 'sepiola cluster add-mds'`)
+    return withFileSystem(side.rados, name, side.signal, (fs) => act(sepiolaTree(fs, name)))
+  }
+
+function fileSystemPart(job: Job, name: string, withSource: WithTree, withTarget: WithTree): Part {
+  const { report } = job
+  const label = `file system ${name}`
+  const step = async (Step: typeof TreeCopy | typeof TreeComparison): Promise<void> => {
+    if (report.has(label)) return
+    await attempt(job, 'file', label, () =>
+      withSource(async (from) => {
+        const run = withTarget(async (to) => {
+          const lacks = from.lacks.xattrs ?? to.lacks.xattrs
+          if (lacks) report.leave('attribute', `xattrs and quotas of ${label}`, lacks)
+          await new Step(job, from, to, await tablesOf(job, from, to, name)).run()
+        })
+        // An empty file system needs no counterpart.
+        await run.catch(async (error: unknown) => {
+          if (!(error instanceof Refusal) || (await entriesOf(from, '')).size > 0 || (await from.snapshotsOf('')).length > 0) throw error
+        })
+      }),
+    )
+  }
+  return { copy: () => step(TreeCopy), compare: () => step(TreeComparison) }
+}
+
+/** @throws SepiolaError EINVAL or ENOENT if the mount does not fit the two clusters. */
+export async function fileParts(job: Job, mount: Mount | undefined): Promise<Part[]> {
+  const { from, to, report } = job
+  if (mount && isNative(from) === isNative(to)) throw new SepiolaError('EINVAL', '--mount applies only between Sepiola and Ceph')
+  if (mount && !job.selection.all('files')) throw new SepiolaError('EINVAL', "--mount cannot be used unless --only includes 'files'")
+  if (!job.selection.all('files')) return []
+  const names = isNative(from) ? await namesOn(from) : mount ? await namesOn(to) : []
+  const mounted = mount && (mount.fs ?? names[0])
+  if (mount && !names.some((name) => name === mounted))
+    throw new SepiolaError('ENOENT', `the Sepiola cluster has no file system${mount.fs ? ` '${mount.fs}'` : ''} to pair with --mount`)
+  for (const { name, dataPools } of isNative(from) ? (await currentFsMap(from.rados)).filesystems : [])
+    if (dataPools.length > 1) report.note(`layouts do not move, so the files of ${name} go to the target's default data pool`)
+  const how = 'mount the CephFS of the Ceph cluster, and name the directory with --mount'
+  const ofCeph =
+    (name: string): WithTree =>
+    (act) =>
+      mount && name === mounted ? act(mount.tree) : Promise.reject(new Refusal(`${how} ${name}=DIR`))
+  if (isNative(from))
+    return names.map((name) =>
+      fileSystemPart(job, name, ofSepiola(from, name, 'source'), isNative(to) ? ofSepiola(to, name, 'target') : ofCeph(name)),
+    )
+  if (mounted !== undefined) return [fileSystemPart(job, mounted, ofCeph(mounted), ofSepiola(to, mounted, 'target'))]
+  if ([...from.rados.osdMap.pools.values()].some((pool) => roleOf(from.kind, pool) === 'cephfs'))
+    report.leave('file', 'the files of CephFS', isNative(to) ? `${how} DIR` : 'mount both file systems, and copy them with rsync')
+  return []
+}

@@ -1,0 +1,123 @@
+// Tree: a directory tree on either side of a migration. It is a file system of Sepiola, or a directory on which CephFS is mounted.
+import type { BigIntStats } from 'node:fs'
+import type * as nodeFs from 'node:fs/promises'
+import { SNAPSHOT_PREFIX } from '../../../backup/shared.ts'
+import { decodeName, mapAhead, nameBytes } from '../../../base/mod.ts'
+
+export const SNAP_DIRECTORY = '.snap'
+/** A directory's quotas are treated as xattrs with a decimal value. The value 0 removes a quota. */
+export const QUOTAS: readonly string[] = ['ceph.quota.max_bytes', 'ceph.quota.max_files']
+export const FILES_AT_A_TIME = 16
+
+export type Xattrs = ReadonlyMap<string, Uint8Array>
+type Call =
+  | 'lstat'
+  | 'readdir'
+  | 'readlink'
+  | 'open'
+  | 'mkdir'
+  | 'symlink'
+  | 'link'
+  | 'rename'
+  | 'unlink'
+  | 'rmdir'
+  | 'lchown'
+  | 'chmod'
+  | 'lutimes'
+
+/** Paths begin with a slash, except for the root, which is ''. They are decoded with `decodeName`. */
+export interface Tree {
+  /** The tree's name in messages. */
+  readonly label: string
+  /** The prefix of the paths that `fs` takes. */
+  readonly root: string
+  readonly fs: Pick<typeof nodeFs, Call>
+  /** Why the tree has no access to xattrs and quotas, or to snapshots. */
+  readonly lacks: { readonly xattrs?: string | undefined; readonly snapshots?: string | undefined }
+  /** Returns the xattrs of each path, including the quotas of directories. A path that does not exist has none. */
+  xattrsOf(entries: readonly { readonly path: string; readonly isDirectory: boolean }[]): Promise<Xattrs[]>
+  /** `undefined` removes the xattr. */
+  setXattr(path: string, name: string, value: Uint8Array | undefined): Promise<void>
+  /** Returns the snapshots that were taken of this directory itself. `takenMs` is 0 if the tree does not reveal it. */
+  snapshotsOf(path: string): Promise<{ name: string; takenMs: number }[]>
+  /** Makes the changes of attributes durable. */
+  flush(): Promise<void>
+}
+
+export const locate = ({ root }: Tree, path: string): Buffer => Buffer.from(nameBytes(root + path || '/'))
+export const snapshotPath = (path: string, name: string): string => `${path}/${SNAP_DIRECTORY}/${name}`
+
+/** Resolves with undefined if the path does not exist. */
+export const ifPresent = <T>(call: Promise<T>): Promise<T | undefined> =>
+  call.catch((error: { code?: string }) => (error.code === 'ENOENT' || error.code === 'ENOTDIR' ? undefined : Promise.reject(error)))
+
+export const statOf = (tree: Tree, path: string): Promise<BigIntStats | undefined> =>
+  ifPresent(tree.fs.lstat(locate(tree, path), { bigint: true }))
+export const targetOf = (tree: Tree, path: string): Promise<Buffer> => tree.fs.readlink(locate(tree, path), 'buffer')
+
+/** Returns a directory's entries, sorted by name. */
+export async function entriesOf(tree: Tree, path: string): Promise<Map<string, BigIntStats>> {
+  const names = (await tree.fs.readdir(locate(tree, path), 'buffer')).map((name) => decodeName(name)).sort()
+  const entries = new Map<string, BigIntStats>()
+  for await (const [name, stats] of mapAhead(
+    names,
+    FILES_AT_A_TIME,
+    async (name) => [name, await statOf(tree, `${path}/${name}`)] as const,
+  ))
+    if (stats) entries.set(name, stats)
+  return entries
+}
+
+/** Node sets times with less precision than it reads them. */
+export const hasSameTime = (a: BigIntStats, b: BigIntStats): boolean => Math.abs(Number(a.mtimeNs - b.mtimeNs)) < 1e6
+export const permissionsOf = ({ mode }: BigIntStats): number => Number(mode) & 0o7777
+
+/** Returns the names of the xattrs that differ. */
+export const differingXattrs = (a: Xattrs, b: Xattrs): string[] =>
+  [...new Set([...a.keys(), ...b.keys()])].filter((name) => {
+    const [ours, theirs] = [a.get(name), b.get(name)]
+    return !ours || !theirs || Buffer.compare(ours, theirs) !== 0
+  })
+
+/** Returns the xattrs of a directory's entries by name. Both sides have none unless both can reach them. */
+export async function xattrsIn(
+  tree: Tree,
+  other: Tree,
+  directory: string,
+  entries: ReadonlyMap<string, BigIntStats>,
+): Promise<Map<string, Xattrs>> {
+  if (tree.lacks.xattrs || other.lacks.xattrs) return new Map()
+  const all = await tree.xattrsOf(
+    [...entries].map(([name, stats]) => ({ path: name === '' ? directory : `${directory}/${name}`, isDirectory: stats.isDirectory() })),
+  )
+  return new Map([...entries.keys()].map((name, n) => [name, all[n] ?? new Map()]))
+}
+
+/** Reads until the buffer is full or the file ends. */
+export async function readAt(file: nodeFs.FileHandle, position: number, length: number): Promise<Buffer> {
+  const buffer = Buffer.allocUnsafe(length)
+  let filled = 0
+  for (let bytesRead = 1; filled < length && bytesRead > 0; filled += bytesRead)
+    ({ bytesRead } = await file.read(buffer, filled, length - filled, position + filled))
+  return buffer.subarray(0, filled)
+}
+export const CHUNK_BYTES = 4 << 20
+
+export interface DirectorySnapshot {
+  readonly path: string
+  readonly name: string
+  readonly takenMs: number
+}
+
+/** Returns the snapshots of all directories, oldest first. */
+export async function allSnapshots(tree: Tree, signal: AbortSignal): Promise<DirectorySnapshot[]> {
+  const found: DirectorySnapshot[] = []
+  const visit = async (path: string): Promise<void> => {
+    signal.throwIfAborted()
+    for (const snapshot of (await ifPresent(tree.snapshotsOf(path))) ?? [])
+      if (!snapshot.name.startsWith(SNAPSHOT_PREFIX)) found.push({ path, ...snapshot })
+    for (const [name, stats] of (await ifPresent(entriesOf(tree, path))) ?? []) if (stats.isDirectory()) await visit(`${path}/${name}`)
+  }
+  if (!tree.lacks.snapshots) await visit('')
+  return found.sort((a, b) => a.takenMs - b.takenMs)
+}

@@ -1,0 +1,187 @@
+// TreeWriter: creates, updates and removes single entries of the target tree. The ledger identifies the migration's entries by their inode
+// numbers, so all names of a file share one record. An entry gets its final name only after it has been recorded.
+import type { BigIntStats } from 'node:fs'
+import type { FileHandle } from 'node:fs/promises'
+import { BLOCK_BYTES, runsOf } from '../../../backup/shared.ts'
+import { range, utimeOf } from '../../../base/mod.ts'
+import { Refusal } from '../../report.ts'
+import { attempt, type Job, TEMPORARY_PREFIX, withMemory } from '../job.ts'
+import { digestOf, type Table } from '../ledger.ts'
+import { filledRanges } from '../objects/content.ts'
+import { CHANGED_AT_TARGET, NAME_TAKEN } from '../report.ts'
+import {
+  CHUNK_BYTES,
+  differingXattrs,
+  hasSameTime,
+  locate,
+  permissionsOf,
+  QUOTAS,
+  readAt,
+  statOf,
+  type Tree,
+  targetOf,
+  type Xattrs,
+} from './tree.ts'
+
+export interface InodeEntry {
+  /** The inode number at the source. */
+  readonly ino?: string
+  /** For a regular file: the state of the source that the copy equals. */
+  readonly source?: string | undefined
+  /** For a regular file: the state of the copy, unless it is being written. */
+  readonly target?: string
+}
+
+/** An entry of the source and its place at the target. */
+export interface Item {
+  readonly source: string
+  readonly path: string
+  readonly stats: BigIntStats
+  readonly xattrs: Xattrs
+}
+
+const sourceStamp = ({ size, mtimeNs, ctimeNs }: BigIntStats): string => `${size}/${mtimeNs}/${ctimeNs}`
+const targetStamp = ({ size, mtimeNs }: BigIntStats): string => `${size}/${mtimeNs}`
+const timeOf = (ns: bigint): number | Date => utimeOf(Number(ns / 1000n) / 1000)
+
+/** Only the migration's entries have such a name, which no other entry of a directory shares. */
+export const isTemporary = (name: string): boolean => name.startsWith(`.${TEMPORARY_PREFIX}`)
+const temporaryOf = (path: string): string => `${path.slice(0, path.lastIndexOf('/'))}/.${TEMPORARY_PREFIX}${digestOf(path)}`
+
+/** Returns the ranges in which new data differs from old data. Old data that is too short continues with zeros. */
+function changedRanges(data: Buffer, old: Buffer): [from: number, to: number][] {
+  if (old.length === 0) return filledRanges(data)
+  const before = Buffer.concat([old], data.length)
+  const endOf = (at: number): number => Math.min(data.length, at + BLOCK_BYTES)
+  const blocks = [...range(0, Math.ceil(data.length / BLOCK_BYTES))].map((n) => n * BLOCK_BYTES)
+  const changed = blocks.filter((at) => data.compare(before, at, endOf(at), at, endOf(at)) !== 0)
+  return runsOf(changed, (at, previous) => at === previous + BLOCK_BYTES).map((run) => [run[0] as number, endOf(run.at(-1) as number)])
+}
+
+export class TreeWriter {
+  readonly #job: Job
+  readonly #from: Tree
+  readonly #to: Tree
+  readonly #table: Table<InodeEntry>
+
+  constructor(job: Job, from: Tree, to: Tree, table: Table<InodeEntry>) {
+    this.#job = job
+    this.#from = from
+    this.#to = to
+    this.#table = table
+  }
+
+  labelOf(path: string): string {
+    return `file ${this.#from.label}${path || '/'}`
+  }
+  async isOwn({ ino }: BigIntStats): Promise<boolean> {
+    return (await this.#table.get(String(ino))) !== undefined
+  }
+  /** @throws Refusal unless the migration has created the entry, and no client has changed its data. */
+  async claim(existing: BigIntStats): Promise<InodeEntry> {
+    const entry = await this.#table.get(String(existing.ino))
+    if (!entry) throw new Refusal(NAME_TAKEN)
+    if (entry.target !== undefined && entry.target !== targetStamp(existing)) throw new Refusal(CHANGED_AT_TARGET)
+    return entry
+  }
+
+  /** Removes a file, a link or an empty directory. */
+  async remove(path: string): Promise<void> {
+    const { fs } = this.#to
+    const stats = await statOf(this.#to, path)
+    if (!stats) return
+    await (stats.isDirectory() ? fs.rmdir(locate(this.#to, path)) : fs.unlink(locate(this.#to, path)))
+    if (stats.isDirectory() || stats.nlink <= 1n) await this.#table.set(String(stats.ino), undefined)
+  }
+
+  /** Creates an empty file, an empty directory or a symbolic link. */
+  async create({ source, path, stats }: Omit<Item, 'xattrs'>): Promise<BigIntStats> {
+    const to = this.#to
+    const temporary = locate(to, temporaryOf(path))
+    if (stats.isDirectory()) await to.fs.mkdir(temporary, 0o700)
+    else if (stats.isSymbolicLink()) await to.fs.symlink(await targetOf(this.#from, source), temporary)
+    else await (await to.fs.open(temporary, 'wx', 0o600)).close()
+    const created = await to.fs.lstat(temporary, { bigint: true })
+    await this.#table.set(String(created.ino), { ino: String(stats.ino) })
+    if (await statOf(to, path)) {
+      await this.remove(temporaryOf(path))
+      throw new Refusal(NAME_TAKEN)
+    }
+    await to.fs.rename(temporary, locate(to, path))
+    return created
+  }
+
+  /** Updates a regular file or a symbolic link. @returns whether its content had to be copied. */
+  async update(item: Item, found: BigIntStats | undefined, xattrs: Xattrs): Promise<boolean> {
+    const { source, path, stats } = item
+    const entry = found && (await this.claim(found))
+    const hasSameTarget = async () => (await targetOf(this.#from, source)).equals(await targetOf(this.#to, path))
+    // A file that is another inode at the source may share its copy with other names.
+    const isKept = stats.isFile() ? found?.isFile() && entry?.ino === String(stats.ino) : found?.isSymbolicLink() && (await hasSameTarget())
+    const isCurrent = isKept && (stats.isSymbolicLink() || entry?.source === sourceStamp(stats))
+    if (!this.#job.writes) {
+      if (!isCurrent) this.#job.report.totals.bytes += Number(stats.size)
+      return !isCurrent
+    }
+    if (found && !isKept) await this.remove(path)
+    const { ino } = found && isKept ? found : await this.create(item)
+    const present = isKept ? xattrs : new Map()
+    if (isCurrent || stats.isSymbolicLink()) {
+      await this.setAttributes(item, present)
+      return !isCurrent
+    }
+    if (entry?.target !== undefined && isKept) await this.#table.set(String(ino), { ino: String(stats.ino) })
+    await using file = await this.#to.fs.open(locate(this.#to, path), 'r+')
+    await this.#copyData(item, file)
+    await this.setAttributes(item, present)
+    await file.sync()
+    const [after, copy] = await Promise.all([statOf(this.#from, source), file.stat({ bigint: true })])
+    const stamp = after && sourceStamp(after) === sourceStamp(stats) ? sourceStamp(stats) : undefined
+    await this.#table.set(String(ino), { ino: String(stats.ino), source: stamp, target: targetStamp(copy) })
+    return true
+  }
+
+  /** Writes only the blocks that differ, so holes stay holes, and an interrupted copy continues. */
+  async #copyData({ source, stats }: Item, file: FileHandle): Promise<void> {
+    const job = this.#job
+    const size = Number(stats.size)
+    await using original = await this.#from.fs.open(locate(this.#from, source), 'r')
+    const present = (await file.stat()).size
+    for (let offset = 0; offset < size; offset += CHUNK_BYTES) {
+      job.signal.throwIfAborted()
+      const length = Math.min(CHUNK_BYTES, size - offset)
+      await withMemory(job, length, async () => {
+        const [data, old] = await Promise.all([readAt(original, offset, length), readAt(file, offset, offset < present ? length : 0)])
+        await job.pace(data.length)
+        for (const [from, end] of changedRanges(data, old)) {
+          for (let at = from; at < end; ) at += (await file.write(data, at, end - at, offset + at)).bytesWritten
+          job.report.totals.bytes += end - from
+        }
+      })
+    }
+    if ((await file.stat()).size !== size) await file.truncate(size)
+  }
+
+  /** Sets the xattrs, the owner, the mode and the times, as far as they differ. Quotas are left to `setQuotas`. */
+  async setAttributes({ path, stats, xattrs }: Item, present: Xattrs): Promise<void> {
+    const to = this.#to
+    const place = locate(to, path)
+    const now = await to.fs.lstat(place, { bigint: true })
+    const set = (what: string, act: () => Promise<void>) => attempt(this.#job, 'attribute', `${what} of ${this.labelOf(path)}`, act)
+    // A change of owner clears the set-user-ID bit and file capabilities, so it comes first.
+    const isChowned = now.uid !== stats.uid || now.gid !== stats.gid
+    if (isChowned) await set('owner', () => to.fs.lchown(place, Number(stats.uid), Number(stats.gid)))
+    const names = differingXattrs(xattrs, present).filter((name) => !QUOTAS.includes(name))
+    for (const name of names) await set(`xattr '${name}'`, () => to.setXattr(path, name, xattrs.get(name)))
+    const mayDiffer = isChowned || names.length > 0 || permissionsOf(now) !== permissionsOf(stats)
+    if (!stats.isSymbolicLink() && mayDiffer) await to.fs.chmod(place, permissionsOf(stats))
+    if (!hasSameTime(now, stats)) await to.fs.lutimes(place, timeOf(stats.atimeNs), timeOf(stats.mtimeNs))
+  }
+
+  async setQuotas({ path, xattrs }: Item, present: Xattrs): Promise<void> {
+    for (const name of differingXattrs(xattrs, present).filter((one) => QUOTAS.includes(one)))
+      await attempt(this.#job, 'attribute', `xattr '${name}' of ${this.labelOf(path)}`, () =>
+        this.#to.setXattr(path, name, xattrs.get(name) ?? Buffer.from('0')),
+      )
+  }
+}

@@ -1,0 +1,204 @@
+// Migrates block images. Names are released first, then each image is updated after its parent, and then snapshots and images are removed,
+// each before its parent.
+import { forEachLimit } from '../../../base/mod.ts'
+import { absent } from '../../../librados/mod.ts'
+import { RBD } from '../../../rbd/mod.ts'
+import { headerObject, lookUpId, lookUpName } from '../../../rbd/stored.ts'
+import { Refusal } from '../../report.ts'
+import { attempt, check, type Job, type Part } from '../job.ts'
+import type { Table } from '../ledger.ts'
+import { roleOf } from '../pools/roles.ts'
+import type { TargetPools } from '../pools/targets.ts'
+import { EXTRA, MISSING, NAME_TAKEN } from '../report.ts'
+import { type Counterpart, findCounterpart, imageDifference } from './compare.ts'
+import { ImageCopy, type ImageEntry } from './copy.ts'
+import { createCounterpart } from './create.ts'
+import { type Inventory, isSelected, type SourceImage, snapshotsOf, takeInventory } from './inventory.ts'
+import { ImageState, isAbsent, sizeIn } from './state.ts'
+import { ImageUpdate, tidySnapshots } from './update.ts'
+
+/** Splits POOL/NAMESPACE/ID. Only the pool's name can contain a slash. */
+function placeOf(key: string): { pool: string; namespace: string; id: string } {
+  const parts = key.split('/')
+  const [namespace = '', id = ''] = parts.splice(-2)
+  return { pool: parts.join('/'), namespace, id }
+}
+const labelOf = (pool: string, namespace: string, name: string): string => `image ${pool}/${namespace && `${namespace}/`}${name}`
+
+class ImagesMigration implements Part {
+  readonly #job: Job
+  readonly #targets: TargetPools
+  readonly #inventory: Inventory
+  readonly #table: Table<ImageEntry>
+  readonly #copies = new Map<string, ImageCopy>()
+
+  constructor(job: Job, targets: TargetPools, inventory: Inventory) {
+    this.#job = job
+    this.#targets = targets
+    this.#inventory = inventory
+    this.#table = job.ledger.table('images')
+  }
+
+  /** Loads the copies of the selected images. @returns the copies whose source has been removed, with their labels. */
+  async #load(): Promise<{ label: string; copy: ImageCopy }[]> {
+    const job = this.#job
+    const keys = new Set(this.#inventory.images.map(({ key }) => key))
+    const orphans = []
+    for await (const [key, entry] of this.#table.entries()) {
+      const { pool, namespace, id } = placeOf(key)
+      const io = (await this.#targets.find(pool))?.io.withNamespace(namespace)
+      if (io?.poolId !== entry.poolId) continue
+      const copy = new ImageCopy(job, this.#table, key, io, entry)
+      if (keys.has(key)) {
+        if (await absent(copy.header())) this.#copies.set(key, copy)
+      } else if (isSelected(job, pool, namespace, entry.name)) {
+        // The copies in a pool that the source has lost are kept.
+        const source = await absent(job.from.rados.openPool(pool, { namespace }))
+        if (source && !(await absent(source.stat(headerObject(id)))))
+          orphans.push({ label: `${labelOf(pool, namespace, entry.name)} (removed)`, copy })
+      }
+    }
+    return orphans
+  }
+
+  async copy(): Promise<void> {
+    const job = this.#job
+    const { images, namespaces } = this.#inventory
+    const orphans = await this.#load()
+    for (const { pool, namespace } of namespaces)
+      await attempt(job, 'image', `image namespace ${pool.name}/${namespace}`, () => this.#namespace(pool, namespace))
+    if (!job.writes) {
+      job.report.totals.deleted += orphans.length
+      for (const image of images) await attempt(job, 'image', image.label, () => this.#plan(image))
+      return
+    }
+    const each = async (items: readonly { label: string; act(): Promise<unknown> }[]): Promise<void> => {
+      for (const { label, act } of items) if (!job.report.has(label)) await attempt(job, 'image', label, act)
+    }
+    const release = async (copy: ImageCopy | undefined): Promise<unknown> => copy && (await absent(copy.header())) && copy.rename()
+    const renamed = []
+    for (const image of images) {
+      const copy = this.#copies.get(image.key)
+      const name = copy && (await lookUpName(copy.io, copy.entry.id))
+      if (name !== undefined && (image.trash || name !== image.name)) renamed.push(image)
+    }
+    await each(orphans.map(({ label, copy }) => ({ label, act: () => release(copy) })))
+    await each(renamed.map(({ label, key }) => ({ label, act: () => release(this.#copies.get(key)) })))
+    await each(images.map((image) => ({ label: image.label, act: () => this.#update(image) })))
+    const tidy = images.flatMap(({ key, label, header, depth }) => {
+      const copy = this.#copies.get(key)
+      return copy ? { label, depth: Math.max(depth, copy.entry.depth), act: () => tidySnapshots(job, copy, header) } : []
+    })
+    const removals = orphans.map(({ label, copy }) => ({ label, depth: copy.entry.depth, act: () => this.#remove(copy) }))
+    await each([...tidy, ...removals].sort((a, b) => b.depth - a.depth))
+  }
+
+  async #namespace(pool: SourceImage['pool'], namespace: string) {
+    const io = (await this.#targets.ensure(pool))?.io
+    if (io && namespace !== '' && this.#job.writes) await absent(RBD.namespace.create(io, namespace), 'EEXIST')
+    return io?.withNamespace(namespace)
+  }
+
+  /** Prepares the pools of a new copy. @throws Refusal if its name is taken. */
+  async #prepare(source: SourceImage) {
+    const io = await this.#namespace(source.pool, source.io.namespace)
+    const dataPool = this.#job.from.rados.osdMap.pools.get(source.header.dataPoolId ?? -1)
+    if (dataPool) await this.#targets.ensure(dataPool)
+    if (io && !source.trash && (await lookUpId(io, source.name)) !== undefined) throw new Refusal(NAME_TAKEN)
+    return { io, dataPool: dataPool?.name }
+  }
+
+  /** Counts the objects of the head that have changed. The data that only snapshots hold is not counted. */
+  async #plan(source: SourceImage): Promise<void> {
+    const { totals } = this.#job.report
+    const copy = this.#copies.get(source.key)
+    if (!copy) await this.#prepare(source)
+    const state = await ImageState.open(source.io, source.header)
+    const snapshots = snapshotsOf(source.header).filter(({ id }) => copy?.entry.snaps[id] === undefined).length
+    let bytes = 0
+    await forEachLimit(state.candidates(state, true), this.#job.concurrency, async (n) => {
+      const [stamp, recorded] = await Promise.all([state.stamp(n), copy?.stamps.get(String(n))])
+      if (stamp !== recorded && !isAbsent(stamp)) bytes += sizeIn(stamp)
+    })
+    if (!copy || bytes + snapshots > 0) totals.copied.image++
+    totals.copied.snapshot += snapshots
+    totals.bytes += bytes
+  }
+
+  async #update(source: SourceImage): Promise<void> {
+    const job = this.#job
+    const { key, name, depth, trash } = source
+    await this.#targets.ensure(source.pool)
+    let copy = this.#copies.get(key)
+    if (!copy) {
+      const { io, dataPool } = await this.#prepare(source)
+      if (!io) return
+      const id = await createCounterpart(job, source, io, dataPool, source.parent && this.#copies.get(source.parent.key))
+      copy = new ImageCopy(job, this.#table, key, io, { name, depth, poolId: io.poolId, id, snaps: {} })
+      await copy.save({})
+      this.#copies.set(key, copy)
+    }
+    {
+      await using image = await copy.open()
+      await new ImageUpdate(job, source, copy, image).run()
+    }
+    if (copy.entry.name !== name) await copy.save({ name })
+    await (trash ? copy.moveToTrash(trash) : copy.rename(name))
+    if (copy.entry.fingerprint === undefined) job.report.totals.copied.image++
+    await copy.end()
+  }
+
+  async #remove(copy: ImageCopy): Promise<void> {
+    if (await absent(copy.header())) await tidySnapshots(this.#job, copy, undefined)
+    await copy.remove()
+    this.#job.report.totals.deleted++
+  }
+
+  async compare(): Promise<void> {
+    const job = this.#job
+    const { images, namespaces } = this.#inventory
+    const rootOf = async (pool: string) => (await this.#targets.find(pool))?.io
+    for (const { pool, namespace } of namespaces)
+      await check(job, 'image', `image namespace ${pool.name}/${namespace}`, async () => {
+        const io = await rootOf(pool.name)
+        return io && (await RBD.namespace.list(io)).includes(namespace) ? undefined : MISSING
+      })
+    const equal = new Map<SourceImage | undefined, Counterpart>()
+    for (const image of images) {
+      job.report.step(`comparing ${image.label}`)
+      await check(job, 'image', image.label, async () => {
+        const io = (await rootOf(image.pool.name))?.withNamespace(image.io.namespace)
+        const target = io && (await findCounterpart(io, image))
+        if (!target) return MISSING
+        const difference = await imageDifference(job, image, target, equal.get(image.parent))
+        if (difference === undefined) equal.set(image, target)
+        return difference
+      })
+    }
+    await this.#findExtras()
+  }
+
+  /** Reports the images that the source lacks. In a pool that already held other data, only the migration's own copies are reported. */
+  async #findExtras(): Promise<void> {
+    const job = this.#job
+    const own = new Set((await Array.fromAsync(this.#table.entries())).map(([, { id }]) => id))
+    for (const pool of [...job.from.rados.osdMap.pools.values()]) {
+      const isCovered = job.selection.hasImagesOf(pool.name) && roleOf(job.from.kind, pool) === 'plain'
+      const target = isCovered ? await this.#targets.find(pool.name) : undefined
+      const namespaces = target && (await absent(RBD.namespace.list(target.io), 'EOPNOTSUPP'))
+      if (!target || !namespaces) continue
+      for (const namespace of ['', ...namespaces]) {
+        const source = await job.from.rados.openPool(pool.id, { namespace })
+        for (const { name, id } of await RBD.list(target.io.withNamespace(namespace)))
+          if ((target.isDedicated || own.has(id)) && (await lookUpId(source, name)) === undefined)
+            job.report.compared('image', labelOf(pool.name, namespace, name), EXTRA)
+      }
+    }
+  }
+}
+
+export async function imageParts(job: Job, targets: TargetPools): Promise<Part[]> {
+  const { selection } = job
+  if (!selection.all('images') && selection.named('image').length + selection.named('pool').length === 0) return []
+  return [new ImagesMigration(job, targets, await takeInventory(job))]
+}

@@ -1,0 +1,107 @@
+// A migration between two clusters, each of which is Sepiola or Ceph. It names what cannot move, copies each part, and compares both sides.
+import { SepiolaError } from '../../base/mod.ts'
+import { absent, isCode, type Rados } from '../../librados/mod.ts'
+import { ByteBudget, clusterKindOf } from '../../rgw/stored.ts'
+import { pacer } from '../pace.ts'
+import { bucketParts } from './buckets/mod.ts'
+import { clientKeysPart } from './client-keys.ts'
+import { fileParts, type Mount } from './files/mod.ts'
+import { imageParts } from './images/mod.ts'
+import type { Job, Side } from './job.ts'
+import { LEDGER_POOL, Ledger } from './ledger.ts'
+import { lockTarget } from './lock.ts'
+import { poolParts } from './pools/mod.ts'
+import { TargetPools } from './pools/targets.ts'
+import type { ClusterReport } from './report.ts'
+import { Selection } from './selection.ts'
+
+const BYTES_IN_FLIGHT_MAX = 64 << 20
+const LEDGER_APPLICATION = 'sepiola-migrate'
+
+export interface ClusterMigration {
+  readonly from: Rados
+  readonly to: Rados
+  /** 'copy' is followed by a comparison, and 'copy-only' is not. 'plan' is a dry run. */
+  readonly mode: 'copy' | 'copy-only' | 'plan' | 'compare'
+  readonly selection?: Selection | undefined
+  readonly mount?: Mount | undefined
+  readonly concurrency: number
+  readonly bytesPerSecond?: number | undefined
+  readonly report: ClusterReport
+  readonly signal: AbortSignal
+}
+
+/** Opens the ledger's pool. @throws SepiolaError EEXIST if another application has a pool with its name. */
+async function ledgerPool(to: Rados, creates: boolean) {
+  const applications = Object.keys(to.osdMap.poolByName(LEDGER_POOL)?.application ?? {})
+  if (applications.some((name) => name !== LEDGER_APPLICATION))
+    throw new SepiolaError('EEXIST', `the target's pool '${LEDGER_POOL}' belongs to another application; rename that pool`)
+  if (creates && applications.length === 0) await to.createPool(LEDGER_POOL, { pgNum: 1, application: LEDGER_APPLICATION })
+  return absent(to.openPool(LEDGER_POOL))
+}
+
+async function partsOf(job: Job, targets: TargetPools, mount: Mount | undefined) {
+  return [
+    ...(await poolParts(job, targets)),
+    ...(await imageParts(job, targets)),
+    ...(await bucketParts(job, targets)),
+    ...(await fileParts(job, mount)),
+    ...(job.selection.all('keys') ? [clientKeysPart(job)] : []),
+  ]
+}
+
+/** Runs a migration to its end. The results are in `report`. @throws SepiolaError if it cannot continue; running it again resumes it. */
+export async function migrateCluster(given: ClusterMigration): Promise<void> {
+  const { mode, report, concurrency, bytesPerSecond, selection = new Selection() } = given
+  if (given.from.fsid === given.to.fsid)
+    throw new SepiolaError('EINVAL', `the source and the target are the same cluster (${given.to.fsid})`)
+  const lost = new AbortController()
+  const signal = AbortSignal.any([given.signal, lost.signal])
+  const sideOf = async (rados: Rados): Promise<Side> => {
+    await rados.waitForLatestOsdMap()
+    return { rados, kind: await clusterKindOf(rados), signal }
+  }
+  const [from, to] = await Promise.all([sideOf(given.from), sideOf(given.to)])
+  const writes = mode === 'copy' || mode === 'copy-only'
+  const limit = bytesPerSecond === undefined ? undefined : pacer(from.rados.env, bytesPerSecond)
+  const pace = async (bytes: number): Promise<void> => {
+    report.progress.bytes += bytes
+    await limit?.(bytes)
+  }
+  try {
+    const pool = await ledgerPool(to.rados, writes)
+    const lock = writes && pool ? await lockTarget(to.rados, pool, (error) => lost.abort(error)) : undefined
+    try {
+      const ledger = new Ledger(pool?.withNamespace(from.rados.fsid), writes)
+      const job: Job = {
+        from,
+        to,
+        writes,
+        selection,
+        concurrency,
+        ledger,
+        report,
+        signal,
+        pace,
+        budget: new ByteBudget(BYTES_IN_FLIGHT_MAX),
+      }
+      const targets = new TargetPools(job)
+      const parts = await partsOf(job, targets, given.mount)
+      for (const part of parts) await part.survey?.()
+      if (mode !== 'compare') for (const part of parts) await part.copy()
+      if (writes) await targets.finish()
+      await from.rados.waitForLatestOsdMap()
+      // The source may have gained pools and images meanwhile.
+      const current = mode === 'copy' ? await partsOf(job, targets, given.mount) : parts
+      if (mode === 'copy' || mode === 'compare') for (const part of current) await part.compare()
+    } finally {
+      await lock?.close().catch(() => {})
+    }
+  } catch (cause) {
+    signal.throwIfAborted()
+    if (!isCode(cause, 'ENOSPC', 'EDQUOT')) throw cause
+    throw new SepiolaError(cause.code, `the target is full (${cause.message}); add space or raise the quota, and run the command again`, {
+      cause,
+    })
+  }
+}

@@ -1,0 +1,180 @@
+// `sepiola migrate` moves a cluster to real Ceph and back, with a kill halfway. Ceph's own `rados` and `rbd` read the result.
+import { hash } from 'node:crypto'
+import { mkdirSync, readFileSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { S3 } from '@aws-sdk/client-s3'
+import { describe, expect, onTestFinished, test, vi } from 'vitest'
+import { Cluster, type ClusterOptions } from '../../cluster/mod.ts'
+import { silentLogger } from '../../src/base/mod.ts'
+import { FileSystem } from '../../src/cephfs/mod.ts'
+import { Rados } from '../../src/librados/mod.ts'
+import { Image } from '../../src/rbd/mod.ts'
+import { openStore, startRgw } from '../../src/rgw/mod.ts'
+import { mayUseFuse, mountFuse } from '../support/ceph-files.ts'
+import { describeEachCeph, useCeph } from '../support/ceph-peer/describe.ts'
+import { type CephPeer, cephRelease } from '../support/ceph-peer/mod.ts'
+import { isRelease } from '../support/length.ts'
+import * as world from '../support/migration-world.ts'
+import { exited, hasProgram, program, run, sepiola, spawn } from '../support/program.ts'
+
+const SLOW = { timeout: 600_000 }
+const LONG_NAME = 'x'.repeat(101)
+const hasAttr = await hasProgram('getfattr')
+
+async function startSepiola(options: ClusterOptions) {
+  const cluster = await Cluster.start({ mode: 'inline', store: 'memory', mons: 1, osds: 1, rgw: 0, mds: 0, ...options })
+  const rados = await cluster.connect()
+  const fs = options.mds ? await FileSystem.mount(rados) : undefined
+  onTestFinished(async () => {
+    await fs?.unmount()
+    await rados.close()
+    await cluster.stop()
+  })
+  return { dir: cluster.dir, rados, fs: fs as FileSystem, s3: () => new S3({ ...cluster.s3.client, credentials: world.ALICE }) }
+}
+
+/** @returns the exit code, and the findings as 'NAME: REASON'. */
+async function migrate(...args: string[]) {
+  const { code, stdout, stderr } = await sepiola(['migrate', ...args, '--format', 'json'], { timeoutMs: SLOW.timeout })
+  expect(stderr).toBe('')
+  const { findings, ...rest } = JSON.parse(stdout) as {
+    findings: { name: string; reason: string }[]
+    bytes: number
+    copied: Record<string, number>
+  }
+  return { code, findings: findings.map(({ name, reason }) => `${name}: ${reason}`), ...rest }
+}
+
+async function exportedByRbd(ceph: CephPeer, spec: string): Promise<string> {
+  const path = join(ceph.dir, hash('md5', spec))
+  await ceph.ok('rbd', 'export', '--no-progress', spec, path)
+  return hash('md5', readFileSync(path))
+}
+async function readBySepiola(rados: Rados, pool: string, namespace: string, name: string, snapshot?: string): Promise<string> {
+  await using image = await Image.open(await rados.openPool(pool, { namespace }), name, { snapshot, readOnly: true })
+  return hash('md5', await image.read(0, image.size))
+}
+
+describeEachCeph('migrate', (release) => {
+  const useCluster = useCeph(release)
+
+  test('a cluster moves to Ceph despite a kill, catches up, and moves back', SLOW, async () => {
+    const ceph = useCluster()
+    const [source, back] = await Promise.all([startSepiola({ rgw: 1, options: world.S3_OPTIONS }), startSepiola({ rgw: 1 })])
+    const { rados } = source
+    const { users } = await openStore(rados.env, rados)
+    await users.create({ uid: 'alice', displayName: 'Alice', accessKey: world.ALICE.accessKeyId, secretKey: world.ALICE.secretAccessKey })
+    await Promise.all([world.fillPool(rados), world.fillImages(rados), world.fillBuckets(source.s3())])
+    const plain = await rados.openPool('plain')
+    await plain.operate('odd', (op) => op.setXattr(LONG_NAME, '').setXattr('short', 'kept'))
+    const caps = ['mon', 'allow r', 'osd', 'allow r pool=plain']
+    for (const type of ['aes', 'aes256k'])
+      await world.command(rados, { prefix: 'auth get-or-create', entity: `client.${type}`, caps, key_type: type })
+    const [accepted, refused] = release.major >= 20 ? ['aes256k', 'aes'] : ['aes', 'aes256k']
+    const tooLong = `xattr '${LONG_NAME}' of object plain/odd: Ceph limits xattr names to 100 bytes`
+    const findings = [tooLong, expect.stringContaining(`key client.${refused}: the target does not accept ${refused} keys`)]
+    expect(await migrate(source.dir, ceph.conf, '--dry-run')).toMatchObject({ code: 3, findings })
+    expect(await ceph.command('osd pool ls')).toEqual([])
+
+    // The rate limit holds the run in the middle of the pool, after its snapshots.
+    const child = spawn(process.execPath, [program, 'migrate', source.dir, ceph.conf, '--rate', '8K'], { stdio: 'ignore' })
+    onTestFinished(() => void child.kill('SIGKILL'))
+    await using there = await Rados.connect({ conf: ceph.conf })
+    await vi.waitFor(async () => (await there.openPool('plain')).stat('table'), { timeout: 120_000, interval: 100 })
+    child.kill('SIGKILL')
+    expect(await exited(child)).toBe(null)
+    const resumed = await migrate(source.dir, ceph.conf)
+    expect(resumed).toMatchObject({ code: 3, findings })
+    expect(resumed.copied['object']).toBeLessThanOrEqual(3)
+
+    const inPool = (...args: string[]) => ceph.ok('rados', '-p', 'plain', ...args)
+    expect(await inPool('-s', 'first', 'get', 'short-lived', '-')).toContain('only in the first snapshot')
+    expect(await inPool('--object-locator', 'near', 'get', 'placed', '-')).toBe('by its key')
+    expect((await inPool('listomapkeys', 'table')).trim().split('\n')).toHaveLength(1100)
+    const { key } = JSON.parse(await world.command(rados, { prefix: 'auth get-key', entity: `client.${accepted}`, format: 'json' }))
+    expect(await inPool('--id', accepted as string, '--key', key, '-N', 'inner', 'get', 'full', '-')).toBe('in a namespace')
+    expect(await exportedByRbd(ceph, 'clones/child@early')).toBe(await readBySepiola(rados, 'clones', '', 'child', 'early'))
+    expect(await exportedByRbd(ceph, 'disks/orphan')).toBe(await readBySepiola(rados, 'disks', '', 'orphan'))
+    expect(await exportedByRbd(ceph, 'disks/tenant/striped')).toBe(await readBySepiola(rados, 'disks', 'tenant', 'striped'))
+    expect(await ceph.ok('rbd', 'children', 'disks/base@gold')).toBe('clones/child\n')
+    expect(await ceph.ok('rbd', 'trash', 'ls', 'disks')).toMatch(/ binned\n$/)
+
+    await plain.remove('odd')
+    await world.command(rados, { prefix: 'auth rm', entity: `client.${refused}` })
+    await Promise.all([world.changePool(rados), world.changeImages(rados), world.changeBuckets(source.s3())])
+    expect(await migrate(source.dir, ceph.conf)).toMatchObject({ code: 0, findings: [] })
+    expect(await exportedByRbd(ceph, 'disks/renamed')).toBe(await readBySepiola(rados, 'disks', '', 'renamed'))
+    const buckets = await world.describeBuckets(source.s3())
+    const gateway = await startRgw({ env: there.env, rados: there, host: '127.0.0.1', port: 0, log: silentLogger })
+    const s3 = new S3({ endpoint: gateway.endpoint, region: 'us-east-1', forcePathStyle: true, credentials: world.ALICE })
+    expect(await world.describeBuckets(s3).finally(() => gateway.stop())).toEqual(buckets)
+
+    // Ceph's own clients add data, and radosgw's pool is recognised.
+    await ceph.ok('rbd', 'clone', '--rbd-default-clone-format=2', 'disks/renamed@silver', 'clones/by-librbd')
+    await ceph.command({ prefix: 'osd pool create', pool: 'default.rgw.meta', pg_num: 1 })
+    expect(await migrate(ceph.conf, back.dir)).toMatchObject({
+      code: 3,
+      findings: [expect.stringMatching(/^pool default.rgw.meta: it belongs to radosgw/)],
+    })
+    expect(await world.describePool(back.rados)).toEqual(await world.describePool(rados))
+    expect(await world.describeImages(back.rados)).toEqual(await world.describeImages(there))
+    expect(await world.describeBuckets(back.s3())).toEqual(buckets)
+  })
+})
+
+const release = cephRelease(16)
+describe.skipIf(release.isMissing || !hasAttr)('files', () => {
+  const useCluster = useCeph(release)
+  const startBoth = async () => {
+    const [source, back] = await Promise.all([startSepiola({ mds: 1 }), startSepiola({ mds: 1 })])
+    await world.fillFiles(source.fs)
+    return [source, back] as const
+  }
+
+  test('files move to a directory and back, and the snapshots and quotas that it lacks are left behind', SLOW, async () => {
+    const { conf, dir } = useCluster()
+    const [source, back] = await startBoth()
+    const path = join(dir, 'local')
+    mkdirSync(path)
+    const files = ['--only', 'files']
+    expect((await migrate(source.dir, conf, ...files)).findings).toEqual([expect.stringContaining('name the directory with --mount')])
+    for (const name of ['/.snap/oldest', '/home/.snap/middle']) await source.fs.rmdir(name)
+    await source.fs.mkdir('/.snap/only')
+    await source.fs.chown('/home/ü/tool', process.getuid?.() ?? 0, process.getgid?.() ?? 0)
+    const { code, findings } = await migrate(source.dir, conf, ...files, '--mount', path)
+    expect([code, findings.filter((line) => !line.startsWith('owner of'))]).toEqual([
+      3,
+      [
+        `snapshot cephfs:/.snap/only: ${path} is not a mount of CephFS`,
+        expect.stringContaining("xattr 'ceph.quota.max_files' of file cephfs:/home"),
+      ],
+    ])
+    expect(statSync(join(path, 'linked')).nlink).toBe(2)
+    expect(statSync(join(path, 'sparse')).blocks * 512).toBeLessThan(1 << 20)
+    expect(await migrate(conf, back.dir, ...files, '--mount', `cephfs=${path}`)).toMatchObject({ code: 0 })
+    expect(await world.describeFiles(back.fs, '/home/ü/tool')).toEqual(await world.describeFiles(source.fs, '/home/ü/tool'))
+  })
+
+  test.runIf(isRelease)("files move with their snapshots and quotas to Ceph's CephFS and back", SLOW, async ({ skip }) => {
+    skip(!(await hasProgram('ceph-fuse')) || !(await hasProgram('ceph-mds')) || !mayUseFuse() || process.getuid?.() !== 0)
+    const ceph = useCluster()
+    const [source, back] = await startBoth()
+    for (const pool of ['meta', 'data']) await ceph.createPool(pool, { application: 'cephfs' })
+    await ceph.command({ prefix: 'fs new', fs_name: 'cephfs', metadata: 'meta', data: 'data' })
+    await ceph.addDaemon('mds.a', 'ceph-mds')
+    await ceph.waitFor('the MDS', async () => JSON.stringify(await ceph.command('mds stat')).includes('up:active'))
+    await using mount = await mountFuse(
+      { dir: ceph.dir, endWith: (child) => onTestFinished(() => void child.kill('SIGKILL')) },
+      'fuse',
+      '--conf',
+      ceph.conf,
+    )
+    for (const change of [undefined, world.changeFiles]) {
+      await change?.(source.fs)
+      expect(await migrate(source.dir, ceph.conf, '--mount', mount.path)).toMatchObject({ code: 0, findings: [] })
+      expect(await migrate(ceph.conf, back.dir, '--mount', mount.path)).toMatchObject({ code: 0, findings: [] })
+      expect(await world.describeFiles(back.fs)).toEqual(await world.describeFiles(source.fs))
+    }
+    expect((await run('getfattr', ['--only-values', '-n', 'ceph.quota.max_files', join(mount.path, 'moved')])).stdout).toBe('1000')
+  })
+})

@@ -1,0 +1,22 @@
+// The locations of `sepiola migrate` select its form, and each form refuses what it would otherwise ignore.
+import { expect, test } from 'vitest'
+import { main } from '../../../../src/cli/command.ts'
+import type { CliIo } from '../../../../src/cli/common/io.ts'
+
+const HERE = import.meta.dirname
+
+test.each([
+  [[HERE, HERE, '--recheck'], '--recheck applies only with an S3 server'],
+  [['s3://', 'http://127.0.0.1:1', '--only', 'pools'], '--only applies only between two clusters'],
+  [[HERE, HERE, '--compare', '--skip-compare'], '--compare cannot be used with --skip-compare'],
+  [[HERE, HERE, '--dir', HERE], 'FROM and TO select the clusters'],
+  [[HERE, HERE, '--only', 'disks'], "invalid part 'disks'"],
+  [[HERE, HERE, '--mount', import.meta.filename], 'is not a directory'],
+  [[HERE, `${HERE}/none`], 'expected a data directory or a ceph.conf'],
+  [[HERE, 's3://'], 'invalid location'],
+])('%j is refused', async (args, message) => {
+  const errors: string[] = []
+  const io = { err: (text: string) => void errors.push(text), format: 'plain', signal: new AbortController().signal } as Partial<CliIo>
+  expect(await main(['migrate', ...args], {}, () => io as CliIo)).not.toBe(0)
+  expect(errors.join()).toContain(message)
+})
