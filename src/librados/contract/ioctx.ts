@@ -52,6 +52,10 @@ export interface RadosClient {
   readonly env: Env
   /** This instance's address, as used for watchers and lockers and in the blocklist. */
   readonly addr: string
+  /** @internal Absent means Sepiola's own protocol. */
+  readonly protocol?: 'sepiola' | 'ceph'
+  /** @internal */
+  readonly instanceId?: number
   listPools(): PoolSummary[]
   /** Opens a pool by name or ID. @throws RadosError ENOENT if the pool does not exist. */
   openPool(pool: string | number, options?: { namespace?: string }): Promise<IoCtx>

@@ -7,7 +7,8 @@ import { absent, isCode } from '../../librados/mod.ts'
 import { cookieText } from '../../librados/objecter/cookies.ts'
 import { type IoCtx, type Locker, RadosError } from '../../librados/types.ts'
 import { LOCK_NAME, LOCK_TAG } from '../records/names.ts'
-import { decodeAnswers, nonceOf } from '../records/notify.ts'
+import { decodeAnswers } from '../records/notify.ts'
+import { isSameInstance, nonceOf, ownInstance } from './identity.ts'
 import type { Peers } from './peers.ts'
 
 /** The timeout for acquiring the lock from a live owner. */
@@ -98,12 +99,12 @@ export class ExclusiveLock {
   async acquiredByAnother(): Promise<void> {
     this.#yieldUntil = Number.NEGATIVE_INFINITY
     this.#wake?.()
-    if (this.#tenure && !(await this.#isHeldBy({ addr: this.#host.io.client.addr, cookie: `auto ${this.#heldCookie}` })))
+    if (this.#tenure && !(await this.#isHeldBy({ ...ownInstance(this.#host.io.client), cookie: `auto ${this.#heldCookie}` })))
       this.request(false)
   }
-  async #isHeldBy(owner: Pick<Locker, 'addr' | 'cookie'>): Promise<boolean> {
+  async #isHeldBy(owner: Pick<Locker, 'client' | 'addr' | 'cookie'>): Promise<boolean> {
     const { lockers } = await this.#host.io.lockInfo(this.#host.headerOid, LOCK_NAME)
-    return lockers.some(({ addr, cookie }) => nonceOf(addr) === nonceOf(owner.addr) && cookie === owner.cookie)
+    return lockers.some((locker) => isSameInstance(this.#host.io.client, locker, owner) && locker.cookie === owner.cookie)
   }
   /** Handles the notification that the owner has released the lock. A waiter tries to acquire it immediately. */
   async released(): Promise<void> {
@@ -220,16 +221,15 @@ export class ExclusiveLock {
         `image ${imageName} is locked by ${owner.client} (lock '${owner.cookie}'); if that client no longer needs the lock, remove it with 'sepiola rbd lock rm'`,
       )
     }
-    const nonce = nonceOf(owner.addr)
     const watchers = await io.listWatchers(headerOid)
     // If the OSD is on another host, the owner's watch outlives its process for a while.
     const hasEnded = io.client.env.processes?.isGone(owner.description) ?? false
-    const watches = watchers.some((watcher) => nonceOf(watcher.addr) === nonce && cookieText(watcher) === handle)
+    const watches = watchers.some((watcher) => isSameInstance(io.client, watcher, owner) && cookieText(watcher) === handle)
     if (watches && !hasEnded) return `${owner.client} at ${owner.addr}`
     // Between the two reads, the owner may have released the lock and closed the image. It must not be blocklisted then.
     if (!(await this.#isHeldBy(owner))) return undefined
     // The owner may be an abandoned handle of this same client, which must not blocklist itself.
-    if (nonce !== nonceOf(io.client.addr)) await io.client.blocklistAdd(owner.addr)
+    if (nonceOf(owner.addr) !== nonceOf(io.client.addr)) await io.client.blocklistAdd(owner.addr)
     await absent(io.breakLock(headerOid, LOCK_NAME, owner))
     return undefined
   }

@@ -1,6 +1,6 @@
 // The other clients that have an image open, including librbd. The watch on the header receives their notifications and shows them that
 // this client is alive.
-import { errorText, globalIdOf, isDrawnGlobalId, negativeErrno } from '../../base/mod.ts'
+import { errorText, negativeErrno } from '../../base/mod.ts'
 import { type IoCtx, type NotifyResult, RadosError, type Watch, type Watcher, type WatchHandlers } from '../../librados/types.ts'
 import {
   decodeAnswers,
@@ -10,9 +10,9 @@ import {
   type NotifyFields,
   type NotifyMessage,
   type NotifyOp,
-  nonceOf,
   type Opener,
 } from '../records/notify.ts'
+import { type ClientInstance, isSameInstance, mayBeLibrbd, ownInstance, ownNumber } from './identity.ts'
 
 const NOTIFY_MS = 5000
 /** The fraction of the watch timeout for which the watch is trusted. The rest allows for clock drift and slow replies. */
@@ -26,8 +26,6 @@ export interface PeerHandlers {
   /** The watch was lost, so notifications may have been missed. */
   onLost(error: RadosError): void
 }
-
-const isLibrbd = ({ client, addr }: Pick<Watcher, 'client' | 'addr'>): boolean => isDrawnGlobalId(globalIdOf(client, nonceOf(addr)))
 
 export class Peers {
   readonly #io: IoCtx
@@ -46,11 +44,13 @@ export class Peers {
   }
 
   get self(): Opener {
-    return { instance: BigInt(nonceOf(this.#io.client.addr)), handle: BigInt(this.#watch?.cookie ?? 0) }
+    return { instance: BigInt(ownNumber(this.#io.client)), handle: BigInt(this.#watch?.cookie ?? 0) }
   }
-  #isSelf(addr: string, cookie: number): boolean {
-    return nonceOf(addr) === nonceOf(this.#io.client.addr) && cookie === this.#watch?.cookie
+  #isSelf(instance: ClientInstance, cookie: number): boolean {
+    const { client } = this.#io
+    return isSameInstance(client, instance, ownInstance(client)) && cookie === this.#watch?.cookie
   }
+  readonly #isLibrbd = (instance: ClientInstance): boolean => mayBeLibrbd(this.#io.client, instance)
   /** Whether the header's OSD confirmed the watch so recently that no other client can consider this client dead. */
   get seenAlive(): boolean {
     try {
@@ -66,8 +66,8 @@ export class Peers {
     const handlers: WatchHandlers = {
       onNotify: async (payload, notifier) => {
         const message = decodeNotify(payload)
-        if ('from' in message && this.#isSelf(notifier.addr, Number(message.from.handle))) return undefined
-        const result = await this.#handlers.onMessage(message, isLibrbd(notifier))
+        if ('from' in message && this.#isSelf(notifier, Number(message.from.handle))) return undefined
+        const result = await this.#handlers.onMessage(message, this.#isLibrbd(notifier))
         return result === undefined ? undefined : encodeAnswer(result)
       },
       onError: (error) => {
@@ -88,7 +88,7 @@ export class Peers {
   }
 
   async list(): Promise<Watcher[]> {
-    return (await this.#io.listWatchers(this.#oid)).filter(({ addr, cookie }) => !this.#isSelf(addr, cookie))
+    return (await this.#io.listWatchers(this.#oid)).filter((watcher) => !this.#isSelf(watcher, watcher.cookie))
   }
 
   /** Sends a notification. Resolves once all watchers have replied or timed out. */
@@ -102,13 +102,13 @@ export class Peers {
    * @throws RadosError with the code of a client that refuses, or ETIMEDOUT, unless `ignoreErrors` is set.
    */
   async quiesced<T>(image: string, ignoreErrors: boolean, action: () => Promise<T>): Promise<T> {
-    if (!(await this.list()).some(isLibrbd)) return action()
+    if (!(await this.list()).some(this.#isLibrbd)) return action()
     const id = { from: this.self, number: ++this.#requests }
     try {
       let result = negativeErrno('ETIMEDOUT')
       for (let attempt = 0; attempt < QUIESCE_ATTEMPTS; attempt++) {
         const { acks, timeouts } = await this.notify('quiesce', { id })
-        if (timeouts.some(isLibrbd)) continue
+        if (timeouts.some(this.#isLibrbd)) continue
         result = decodeAnswers(acks).find((answer) => answer < 0 && answer !== negativeErrno('EOPNOTSUPP')) ?? 0
         break
       }

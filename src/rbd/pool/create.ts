@@ -1,15 +1,16 @@
 // Image creation. The steps are: reserve the name, add it to the directory, register a clone with its parent, and finally write the header.
 // A crash leaves a name without a header, which `rbd rm NAME` removes.
 
-import { checkOptions, nameBytes, type OptionTypes, utf8 } from '../../base/mod.ts'
+import { checkOptions, nameBytes, type OptionTypes } from '../../base/mod.ts'
 import { ImageFeature, OBJECT_MAP_OBJECTS_MAX, ObjectStates } from '../../ceph/encoding/mod.ts'
 import { absent, objectCount } from '../../librados/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/types.ts'
 import { addToDirectory, checkImageName, releaseName, removeFromDirectory, takeName } from '../records/directory.ts'
 import { checkFeatureSet, DEFAULT_FEATURES, type FeatureName, featureBits } from '../records/features.ts'
 import { headerEntries, ORDER_MAX, ORDER_MIN, type ParentRecord } from '../records/header.ts'
-import { headerObject, INFO, METADATA_PREFIX, objectMapObject, objectPrefix } from '../records/names.ts'
+import { headerObject, METADATA_PREFIX, objectMapObject, objectPrefix } from '../records/names.ts'
 import { saveStates } from '../records/object-map.ts'
+import { preparePools } from './validate.ts'
 
 /** The layout and features of a new image. */
 export interface CreateOptions {
@@ -96,7 +97,7 @@ export async function createImage(
   const id = Buffer.from(random.bytes(8)).toString('hex')
   await takeName(io, name, id)
   try {
-    if ((await absent(io.read(INFO))) === undefined) await io.writeFull(INFO, utf8('overwrite validated'))
+    await preparePools(io, dataPool ?? io)
     await addToDirectory(io, name, id)
     await hooks.register?.(id)
     if (features & ImageFeature['object-map']) await saveStates(io, objectMapObject(id), new ObjectStates(objects))

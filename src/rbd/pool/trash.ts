@@ -15,7 +15,7 @@ import { checkNoGroup, removeTrashed } from './remove.ts'
 /**
  * Moves an image to the trash, where it is kept for at least `keepMs` milliseconds.
  * @returns the image's id.
- * @throws RadosError ENOENT, EBUSY if another client has it open, or EMLINK if it belongs to a group.
+ * @throws RadosError ENOENT, EBUSY if another client has it open or it is mirrored, or EMLINK if it belongs to a group.
  */
 export async function moveToTrash(io: IoCtx, name: string, keepMs = 0): Promise<string> {
   const spec = `${io.poolName}/${name}`
@@ -23,6 +23,8 @@ export async function moveToTrash(io: IoCtx, name: string, keepMs = 0): Promise<
   const header = await readHeader(io, id)
   checkChangeable(spec, header)
   checkNoGroup(spec, header)
+  if (header.snaps.some(({ namespace }) => namespace === 'mirror'))
+    throw new RadosError('EBUSY', `cannot move image ${spec} to the trash: it is mirrored; first run Ceph's 'rbd mirror image disable'`)
   if ((await io.listWatchers(headerObject(id))).length > 0)
     throw new RadosError(
       'EBUSY',

@@ -1,12 +1,12 @@
 // The clones of a snapshot. Format 1 clones are listed in `rbd_children` in their own pool, and protection prevents the snapshot's removal.
 // Format 2 clones are attached to the snapshot in the parent's header, and their count keeps the snapshot's data.
-import { childrenKeys, encode, list, OpFeature, str } from '../../ceph/encoding/mod.ts'
+import { childrenKeys, childrenParent, encode, list, OpFeature, snapAndChild, str } from '../../ceph/encoding/mod.ts'
 import { absent, isCode } from '../../librados/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/types.ts'
 import { lookUpName } from './directory.ts'
 import { decodeStored } from './encoding.ts'
 import { type ChildSpec, changeHeader, type Header, type ParentSpec, readHeader, sameParent, setChildren, setLineage } from './header.ts'
-import { CHILDREN } from './names.ts'
+import { CHILDREN, headerObject } from './names.ts'
 import { listNamespaces } from './namespaces.ts'
 import { openPoolById } from './pools.ts'
 
@@ -42,18 +42,30 @@ const without = (all: readonly ChildSpec[], child: ChildSpec): ChildSpec[] =>
   all.filter(({ poolId, namespace, imageId }) => poolId !== child.poolId || namespace !== child.namespace || imageId !== child.imageId)
 
 /**
+ * Repeats a refused change of a parent's header with the method of the class `rbd`. The capability `profile rbd-read-only` permits only these
+ * two methods.
+ */
+const orByClass =
+  (pool: IoCtx, method: 'child_attach' | 'child_detach', { imageId, snapId }: ParentSpec, child: ChildSpec) =>
+  async (error: unknown): Promise<void> => {
+    if (!isCode(error, 'EPERM', 'EACCES')) throw error
+    await pool.operate(headerObject(imageId), (op) => op.exec('rbd', method, encode(snapAndChild, { snapId, child })))
+  }
+
+/**
  * Registers a clone with its parent. `io` is the clone's pool. @throws RadosError ENOENT if the format is 2 and the snapshot has been
  * removed.
  */
 export async function joinParent(io: IoCtx, parent: ParentSpec, id: string, format: CloneFormat = 1): Promise<void> {
   if (format === 1) return changeIds(io, childrenKeys(parent)[0], (ids) => [...new Set([...ids, id])].sort())
-  await changeHeader(await parentPool(io, parent), parent.imageId, (header) => {
+  const pool = await parentPool(io, parent)
+  await changeHeader(pool, parent.imageId, (header) => {
     if (!header.snaps.some((snap) => snap.id === parent.snapId && snap.namespace !== 'trash')) {
       throw new RadosError('ENOENT', `snapshot ${parent.snapId} of image ${parent.imageId} has been removed`)
     }
     return (op) =>
       setChildren(op, header, parent.snapId, [...without(header.children.get(parent.snapId) ?? [], specOf(io, id)), specOf(io, id)])
-  })
+  }).catch(orByClass(pool, 'child_attach', parent, specOf(io, id)))
 }
 
 export async function leaveParent(io: IoCtx, parent: ParentSpec, id: string, format: CloneFormat): Promise<void> {
@@ -62,11 +74,12 @@ export async function leaveParent(io: IoCtx, parent: ParentSpec, id: string, for
 }
 
 async function detach(io: IoCtx, parent: ParentSpec, child: ChildSpec): Promise<void> {
-  await changeHeader((await parentPool(io, parent)).withFullTry(), parent.imageId, (header) => {
+  const pool = (await parentPool(io, parent)).withFullTry()
+  await changeHeader(pool, parent.imageId, (header) => {
     const all = header.children.get(parent.snapId) ?? []
     const others = without(all, child)
     return others.length === all.length ? undefined : (op) => setChildren(op, header, parent.snapId, others)
-  })
+  }).catch(orByClass(pool, 'child_detach', parent, child))
 }
 
 /** Converts a cross-namespace clone from an earlier release to format 2. In format 1, librbd cannot find it from its parent. */
@@ -121,6 +134,16 @@ async function lookUpChild(pool: IoCtx, id: string, parent: ParentSpec): Promise
   return { pool: pool.poolName, namespace: pool.namespace, id, image }
 }
 
+/** Returns the encoded lists of a snapshot's clones in one pool. `profile rbd` may read those of other pools only through the class `rbd`. */
+async function idListsIn(pool: IoCtx, parent: ParentSpec): Promise<Uint8Array[]> {
+  try {
+    return [...(await pool.omapGetByKeys(CHILDREN, childrenKeys(parent))).values()]
+  } catch (error) {
+    if (!isCode(error, 'EPERM', 'EACCES')) throw error
+    return pool.operateRead(CHILDREN, (op) => op.exec('rbd', 'get_children', encode(childrenParent, parent)))
+  }
+}
+
 /** Returns the format 1 clones in all pools, and removes stale entries. */
 export async function listedChildren(io: IoCtx, parent: ParentSpec): Promise<ChildImage[]> {
   const children: ChildImage[] = []
@@ -132,8 +155,8 @@ export async function listedChildren(io: IoCtx, parent: ParentSpec): Promise<Chi
     // Earlier releases also created format 1 clones across namespaces.
     for (const namespace of new Set([parent.namespace, '', ...((await unlessShut(listNamespaces(root))) ?? [])])) {
       const pool = root.withNamespace(namespace)
-      const lists = (await unlessShut(pool.omapGetByKeys(CHILDREN, childrenKeys(parent)))) ?? []
-      for (const id of new Set([...lists].flatMap(([, value]) => decodeIds(value, `${name}/${CHILDREN}`)))) {
+      const lists = (await unlessShut(idListsIn(pool, parent))) ?? []
+      for (const id of new Set(lists.flatMap((value) => decodeIds(value, `${name}/${CHILDREN}`)))) {
         const child = await lookUpChild(pool, id, parent)
         if (child) children.push(child)
         else await unlessShut(leaveParent(pool, parent, id, 1))

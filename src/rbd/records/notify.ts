@@ -88,6 +88,3 @@ export const decodeAnswers = (acks: readonly { readonly payload: Uint8Array }[])
       return []
     }
   })
-
-/** The nonce in an instance's address HOST:0/NONCE. */
-export const nonceOf = (addr: string): number => Number(addr.slice(addr.lastIndexOf('/') + 1))

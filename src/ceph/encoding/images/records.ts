@@ -60,6 +60,9 @@ export function childrenKeys(parent: Value<typeof childrenParent>): [string] | [
   return key === earlier ? [key] : [key, earlier]
 }
 
+/** The input of the methods `child_attach` and `child_detach`. */
+export const snapAndChild = struct({ snapId: s64, child: childSpec })
+
 /** The header key `rbd_group_ref`. */
 export const groupSpec = section(1, 1, { poolId, groupId: str })
 

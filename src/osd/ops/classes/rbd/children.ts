@@ -8,6 +8,7 @@ import {
   list,
   SnapKind,
   s64,
+  snapAndChild,
   str,
   struct,
   type Value,
@@ -38,7 +39,6 @@ async function storeIds(object: ClassObject, parent: Parent, ids: Set<string>): 
 }
 
 const attached = new Table('snap_children_', list(childSpec))
-const snapAndChild = struct({ snapId: s64, child: childSpec })
 const compareChildren = (a: Child, b: Child): number =>
   a.poolId - b.poolId || compareUtf8(a.namespace, b.namespace) || compareUtf8(a.imageId, b.imageId)
 
