@@ -6,18 +6,26 @@ import { type Figure, figure, type Work } from './work.ts'
 /** Writes of 4 MiB fill disks of a few GiB. */
 const LARGE_SECONDS_MAX = 8
 
-interface Summary {
+export interface BenchSummary {
   readonly ops: number
   readonly opsPerSecond: number
   readonly mibPerSecond: number
   readonly latencyMs: number
 }
 
-export async function radosBench(side: Side, seconds: number, mode: 'write' | 'rand' | 'seq', flags: readonly string[]): Promise<Summary> {
-  const text = await tool(side, 'rados', '-p', 'bench', 'bench', String(seconds), mode, ...flags)
+export async function radosBench(
+  side: Side,
+  seconds: number,
+  mode: 'write' | 'rand' | 'seq',
+  flags: readonly string[],
+): Promise<BenchSummary> {
+  return summaryOf(await tool(side, 'rados', '-p', 'bench', 'bench', String(seconds), mode, ...flags), side.name)
+}
+
+export function summaryOf(text: string, client: string): BenchSummary {
   const number = (name: RegExp): number => {
     const found = Number(name.exec(text)?.[1])
-    if (!(found > 0)) throw new Error(`${side.name}: rados bench ${mode} told no ${name.source}: ${text}`)
+    if (!(found > 0)) throw new Error(`${client}: rados bench printed no ${name.source}: ${text}`)
     return found
   }
   const ops = number(/Total (?:writes|reads) made:\s+([\d.]+)/)
@@ -37,7 +45,7 @@ function radosWork(size: '4k' | '64k' | '4m', inFlight: 1 | 16, client: 'rados' 
   const row = (kind: 'write' | 'read'): string => `${client}-${size}-${kind}${inFlight === 1 ? '-1' : ''}`
   const cpuRow = `${row('write')}-cpu`
   const tellsCpu = client === 'rados' && inFlight === 16 && size !== '64k'
-  const headline = ({ opsPerSecond, mibPerSecond, latencyMs }: Summary): number =>
+  const headline = ({ opsPerSecond, mibPerSecond, latencyMs }: BenchSummary): number =>
     inFlight === 1 ? latencyMs : size === '4m' ? mibPerSecond : opsPerSecond
   return {
     rows: [row('write'), ...(tellsCpu ? [cpuRow] : []), row('read')],
