@@ -6,6 +6,7 @@ import { errnoOf, FAILED, failedCode, WRONG_USAGE } from './common/exit-code.ts'
 import { noteFullDisk } from './common/full-disk.ts'
 import { type Globals, globalFlags, takeGlobals } from './common/globals.ts'
 import { type CliIo, type Connect, UsageError } from './common/io.ts'
+import { sepiolaOnly } from './common/sepiola-only.ts'
 
 type Handler = (argv: string[], globals: Globals, io: CliIo, connect: Connect) => Promise<number>
 
@@ -20,7 +21,11 @@ const handlers: Record<string, () => Promise<Handler>> = {
   join: async () => (await import('./lifecycle/join.ts')).runJoin,
   leave: async () => (await import('./lifecycle/join.ts')).runLeave,
   dashboard: async () => (await import('./lifecycle/dashboard.ts')).runDashboard,
-  backup: async () => (await import('./backup/run.ts')).runBackup,
+  backup: async () => {
+    const { runBackup } = await import('./backup/run.ts')
+    return (argv, globals, io, connect) =>
+      runBackup(argv, globals, io, sepiolaOnly(connect, 'backup', "use 'sepiola migrate' to copy data"))
+  },
   cluster: async () => (await import('./cluster/run.ts')).runCluster,
   rados: async () => {
     const { runRados } = await import('./rados/run.ts')
@@ -66,6 +71,18 @@ const handlers: Record<string, () => Promise<Handler>> = {
 }
 
 const startDaemons: ReadonlySet<string> = new Set(['up', 'join', 'test', 'thrash'])
+/** Commands that manage Sepiola's own daemons and files. */
+const localCommands: ReadonlySet<string> = new Set([
+  ...startDaemons,
+  'down',
+  'leave',
+  'server',
+  'cluster',
+  'dashboard',
+  'lab',
+  'objectstore',
+  'crushtool',
+])
 /** Commands that accept `help` and `--version` after their name, as Ceph's separate programs do. */
 const tools: ReadonlySet<string> = new Set(['backup', 'rados', 'rbd', 'radosgw-admin', 'user', 'bucket', 'object', 'cluster', 'fs'])
 
@@ -102,8 +119,9 @@ export async function main(
       return WRONG_USAGE
     }
     if (verb?.startsWith('-')) throw await unknownOption(verb)
+    if (given.protocol === 'ceph' && localCommands.has(verb ?? '')) throw new UsageError(`'${verb}' cannot be used with --protocol ceph`)
     if (startDaemons.has(verb ?? '')) (await import('../env/node/runtime.ts')).assertRunsDaemons()
-    const globals = given.conf === undefined ? given : await (await import('./common/conf.ts')).withConf(given)
+    const globals = given.conf === undefined ? given : await (await import('./common/conf.ts')).withConf(given, verb)
     // Report waits only on a terminal.
     const onWait = io.interactive ? (what: string) => io.err(`waiting for ${what}`) : undefined
     const { connect, close, isAsMachine } = connector(globals, io.signal, onWait)
@@ -166,7 +184,7 @@ async function run(words: readonly string[], globals: Globals, io: CliIo, connec
   const toDaemon = daemonCommand(verb, args)
   if (toDaemon)
     return (await import('./common/in-out-files.ts')).withOutput(args, io, async (rest, to) =>
-      (await toDaemon())(rest, globals, to, connect),
+      (await toDaemon())(rest, globals, to, sepiolaOnly(connect, `${verb} ${args[0]}`, "use Ceph's 'ceph' program instead")),
     )
   if (load) return (await load())(args, globals, io, connect)
   return (await import('./ceph/mon-command.ts')).runMonCommand(words, globals, io, connect)

@@ -60,12 +60,14 @@ Global options
   --keyring FILE     the keyring that contains the client's key
   --tls-ca FILE      the CA certificate of a cluster that uses TLS
   --name NAME        the client name (default: client.admin)
+  --protocol ceph|sepiola
+                     the wire protocol (default: that of the monitors in --conf, and otherwise sepiola)
   --format FORMAT    the output format: plain, json or json-pretty
   --connect-timeout SECONDS
                      the timeout for connecting to a monitor
 
 Options that must come before the command (as in ceph)
-  --conf FILE        read 'mon host' and 'keyring' from a ceph.conf
+  --conf FILE        connect to the Ceph or Sepiola cluster in a ceph.conf; rados, rbd, rgw and locate accept it anywhere
   --id NAME          the same as --name client.NAME
   -i FILE, -o FILE   read a monitor command's input from a file, or write its output to a file
   -s                 show the cluster status

@@ -12,6 +12,7 @@ const locateUsage = 'sepiola locate NAME [--trace] [--all] [--fs NAME] [-N NAMES
 export const locateHelp = `usage: ${locateUsage}
 
 Shows where data is stored: the indexes and headers that lead to it, its RADOS objects and their extents, their PGs, and each replica.
+On Ceph, it shows the OSDs of each PG but not the state of their replicas.
 
 NAME has one of these forms:
   s3://BUCKET/KEY[?versionId=ID][+OFFSET]
@@ -87,7 +88,11 @@ async function trace(rados: Rados, { steps }: LocateResult): Promise<Hop[]> {
 
 async function describeRange(rados: Rados, range: ObjectRange, read: boolean, signal: AbortSignal): Promise<PlacedRange> {
   const { pool, namespace, oid, snap, offset, length, absent } = range
-  const placement = await rados.describeObject(pool, oid, { namespace, snap, signal })
+  // Ceph's OSDs do not report the state of a replica.
+  const placement: ObjectPlacement =
+    rados.protocol === 'ceph'
+      ? { ...rados.locate(pool, oid, namespace), pool, oid, namespace, snap, hash: rados.osdMap.objectHash(oid, namespace), copies: [] }
+      : await rados.describeObject(pool, oid, { namespace, snap, signal })
   if (!read || absent || length === 0) return { ...range, placement }
   const io: IoCtx = await rados.openPool(pool, { namespace })
   const bytes = Math.min(length, TRACE_BYTES_MAX)

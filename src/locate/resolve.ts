@@ -92,7 +92,7 @@ const STAT_TIMEOUT_MS = 5000
 async function resolveRados(rados: Rados, { pool, oid }: TargetOf<'rados'>, { namespace, signal }: LocateOptions): Promise<LocateResult> {
   const io = await rados.openPool(pool, { namespace })
   const stat = await absent(io.stat(oid, { signal, timeoutMs: STAT_TIMEOUT_MS })).catch(async (error: unknown) => {
-    if (!(error instanceof RadosError && error.code === 'ETIMEDOUT')) throw error
+    if (!(error instanceof RadosError && error.code === 'ETIMEDOUT') || rados.protocol === 'ceph') throw error
     // The PG serves no reads, so its OSDs are asked directly.
     const { copies } = await rados.describeObject(pool, oid, { namespace, ...(signal && { signal }) })
     const stored = copies.find(({ state }) => state === 'ok')
@@ -111,9 +111,13 @@ async function resolveRados(rados: Rados, { pool, oid }: TargetOf<'rados'>, { na
 }
 
 async function resolveS3(rados: Rados, { bucket, key, offset }: TargetOf<'s3'>): Promise<LocateResult> {
-  const { openStore, whereIsS3Object } = await import('../rgw/mod.ts')
-  if (!rados.listPools().some(({ name }) => name === 'default.rgw.meta')) {
-    throw new RadosError('ENOENT', 'this cluster has no S3 objects because no S3 gateway has ever run in it')
+  const [{ openStore, whereIsS3Object }, { clusterKindOf, gatewayPoolNames }] = await Promise.all([
+    import('../rgw/mod.ts'),
+    import('../rgw/stored.ts'),
+  ])
+  const { meta } = gatewayPoolNames(await clusterKindOf(rados))
+  if (!rados.listPools().some(({ name }) => name === meta)) {
+    throw new RadosError('ENOENT', "this cluster has no S3 objects because Sepiola's S3 gateway has never run in it")
   }
   const [, name = key, version] = /^(.+)\?versionId=(null|[01][0-9a-f]{37})$/s.exec(key) ?? []
   const found = await whereIsS3Object(await openStore(rados.env, rados), bucket, name, version)
@@ -216,6 +220,11 @@ async function resolveCephfs(
   { path, offset }: TargetOf<'cephfs'>,
   { fs, signal, shown, from = 0 }: LocateOptions,
 ): Promise<LocateResult> {
+  if (rados.protocol === 'ceph')
+    throw new RadosError(
+      'EOPNOTSUPP',
+      `'locate cephfs:${path}' is not supported on Ceph; use 'locate rados:POOL/OBJECT' for the file's objects`,
+    )
   const [{ FileSystem, tellMds }, { dentryPlace }] = await Promise.all([import('../cephfs/mod.ts'), import('../mds/mod.ts')])
   const mounted = await FileSystem.mount(rados, { ...(fs === undefined ? {} : { fs }), signal })
   unmountOnAbort(mounted, signal)

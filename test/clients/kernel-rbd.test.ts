@@ -1,11 +1,13 @@
 // The Linux kernel maps images with Ceph's `rbd map`, and shares them with librbd and with Sepiola's own library. The tests share one guest,
 // because its processor is emulated.
+
 import { createHash, randomBytes } from 'node:crypto'
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { Rados } from '../../src/librados/mod.ts'
 import { Image } from '../../src/rbd/mod.ts'
+import { hostOfSepiola } from '../support/ceph-host.ts'
 import { CephPrograms } from '../support/ceph-programs.ts'
 import { commandsInside } from '../support/commands-inside.ts'
 import { findKernelParts, KernelClient } from '../support/kernel/client.ts'
@@ -34,7 +36,7 @@ describe.skipIf(!parts || (await lacksLibrbd()))("the kernel's RBD driver", () =
     await cluster.ok('config', 'set', 'global', 'auth_service_ticket_ttl_ms', '30000')
     key = (await cluster.ok('auth', 'get-or-create-key', 'client.kernel', 'mon', 'profile rbd', 'osd', 'profile rbd')).trim()
     guest = await KernelClient.boot(parts!, cluster, PROGRAMS)
-    librbd = new Librbd(cluster)
+    librbd = new Librbd(hostOfSepiola(cluster))
     rados = await Rados.connect({ dir: cluster.dir })
   })
   afterEach(async () => {

@@ -1,8 +1,9 @@
 // A long-running process with Ceph's librbd that evaluates Python expressions one after another.
 import { createInterface } from 'node:readline'
 import { errorCodeOf, SepiolaError } from '../../src/base/mod.ts'
-import { CephPrograms, PYTHON } from './ceph-programs.ts'
-import { run, spawn, type UpCluster } from './program.ts'
+import type { CephHost } from './ceph-host.ts'
+import { PYTHON } from './ceph-programs.ts'
+import { run, spawn } from './program.ts'
 
 const SCRIPT = `
 import json, os, sys, rados, rbd
@@ -36,9 +37,9 @@ export class Librbd {
   readonly #lines: AsyncIterator<string>
   #log = ''
 
-  constructor(cluster: UpCluster) {
-    this.child = spawn(PYTHON, ['-c', SCRIPT], { env: { ...process.env, ...new CephPrograms(cluster.dir).env } })
-    cluster.endWith(this.child)
+  constructor(host: Pick<CephHost, 'python' | 'env' | 'endWith'>) {
+    this.child = spawn(host.python, ['-c', SCRIPT], { env: { ...process.env, ...host.env } })
+    host.endWith(this.child)
     this.child.stderr.on('data', (chunk) => {
       this.#log = (this.#log + chunk).slice(-2000)
     })

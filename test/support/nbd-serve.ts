@@ -2,6 +2,7 @@
 import type { ChildProcess } from 'node:child_process'
 import { Rados } from '../../src/librados/mod.ts'
 import { type CreateOptions, createImage } from '../../src/rbd/mod.ts'
+import type { CephHost } from './ceph-host.ts'
 import { exited, program, spawn, type UpCluster } from './program.ts'
 
 export const MIB = 1 << 20
@@ -25,8 +26,9 @@ export class ServeProcess {
   }
 
   /** Resolves when the server listens. @throws Error with its stderr if it exits instead. */
-  static start(cluster: UpCluster, args: readonly string[]): Promise<ServeProcess> {
-    const child = spawn(process.execPath, [program, 'rbd', 'serve', '--dir', cluster.dir, '--format', 'json', ...args], {
+  static start(cluster: UpCluster | CephHost, args: readonly string[]): Promise<ServeProcess> {
+    const flags = 'flags' in cluster ? cluster.flags : ['--dir', cluster.dir]
+    const child = spawn(process.execPath, [program, 'rbd', 'serve', ...flags, '--format', 'json', ...args], {
       stdio: ['ignore', 'pipe', 'pipe'],
     })
     cluster.endWith(child)

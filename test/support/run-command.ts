@@ -8,21 +8,29 @@ export interface RunResult {
   readonly stderr: string
 }
 
-export async function runCommandInside(args: readonly string[]): Promise<RunResult> {
+/** `onOutput` receives standard output and standard error while the command runs. */
+export async function runCommandInside(
+  args: readonly string[],
+  { signal = new AbortController().signal, onOutput }: { signal?: AbortSignal; onOutput?: (text: string) => void } = {},
+): Promise<RunResult> {
   const stdout: Uint8Array[] = []
   let stderr = ''
-  const out = (data: string | Uint8Array): void => void stdout.push(Buffer.from(data))
+  const out = (data: string | Uint8Array): void => {
+    stdout.push(Buffer.from(data))
+    onOutput?.(String(stdout.at(-1)))
+  }
   const noInput = (): never => {
     throw new Error('a command inside a test has no standard input')
   }
   const makeIo = (format: CliIo['format']): CliIo => ({
     format,
-    signal: new AbortController().signal,
+    signal,
     printsOnTerminal: false,
     interactive: false,
     out,
     err: (line) => {
       stderr += `${line}\n`
+      onOutput?.(line)
     },
     progress: () => {},
     readStream: noInput,

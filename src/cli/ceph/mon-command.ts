@@ -1,6 +1,6 @@
 // Monitor commands such as `sepiola status` and `sepiola osd tree`. The arguments are parsed into the command that `ceph` would send.
 // Arguments that match no monitor command may be a radosgw-admin command, such as `sepiola user ls`.
-import { errorCodeOf, NEWEST_FORMAT } from '../../base/mod.ts'
+import { errorCodeOf, errorText, NEWEST_FORMAT } from '../../base/mod.ts'
 import { monCommands, parseCommandLine, verbatimCommands } from '../../mon/mod.ts'
 import { errnoOf } from '../common/exit-code.ts'
 import type { Globals } from '../common/globals.ts'
@@ -8,6 +8,7 @@ import { takeFiles } from '../common/in-out-files.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
 import { findCommand, unsupportedCommand } from '../common/tool.ts'
 import { managerShapes } from './manager-commands.ts'
+import { commandForCeph, describedCommands } from './on-ceph.ts'
 import { cephTool } from './tool.ts'
 
 const SHOWS_UPGRADE = ['status', 'upgrade status', 'upgrade finalize']
@@ -29,9 +30,12 @@ export async function runMonCommand(argv: readonly string[], globals: Globals, i
   const data = input === undefined ? undefined : await io.readFile(input)
   if (globals.verbose) io.err(`Submitting command: ${JSON.stringify({ ...parsed.args, format: globals.format })}`)
   const rados = await connect()
+  const isOwnProtocol = rados.protocol !== 'ceph'
+  const args = isOwnProtocol ? parsed.args : commandForCeph(parsed.args, await describedCommands(rados, io.signal))
+  const isUpgrading = (): boolean => isOwnProtocol && rados.osdMap.format < NEWEST_FORMAT
   if (found.name === 'health webhook test') return (await import('./webhook-test.ts')).testWebhook(rados, io)
-  let reply = await rados.monCommand({ ...parsed.args, format: globals.format }, data, { signal: io.signal })
-  if (SHOWS_UPGRADE.includes(found.name) && rados.osdMap.format < NEWEST_FORMAT)
+  let reply = await rados.monCommand({ ...args, format: globals.format }, data, { signal: io.signal })
+  if (SHOWS_UPGRADE.includes(found.name) && isUpgrading())
     reply = await (await import('./upgrade.ts')).withUpgradeState(rados, found.name, reply, { format: globals.format, signal: io.signal })
   const { rc, outs, out } = reply
   if (out.byteLength > 0) {
@@ -42,8 +46,9 @@ export async function runMonCommand(argv: readonly string[], globals: Globals, i
       if (!isWhole && out[out.byteLength - 1] !== 10) io.out('\n')
     }
   }
-  if (outs) io.err(rc < 0 ? `Error ${errorCodeOf(rc)}: ${outs}` : outs)
-  if (rc < 0 && outs.startsWith('command not known') && rados.osdMap.format < NEWEST_FORMAT)
+  if (rc < 0) io.err(`Error ${errorCodeOf(rc)}: ${outs || errorText(rc)}`)
+  else if (outs) io.err(outs)
+  if (rc < 0 && outs.startsWith('command not known') && isUpgrading())
     io.err("note: a monitor still runs the previous release; 'sepiola upgrade status' shows the machines to upgrade")
   return rc < 0 ? errnoOf(errorCodeOf(rc)) : 0
 }

@@ -56,6 +56,10 @@ function oneDisk(paths: readonly string[] = []): string | undefined {
   return paths[0]
 }
 
+/** These commands change keys and monitors, so they must never reach a Ceph cluster. */
+const ownConnector = (globals: Globals, io: CliIo): ReturnType<typeof connector> =>
+  connector({ ...globals, protocol: 'sepiola' }, io.signal)
+
 export async function runCluster(argv: readonly string[], globals: Globals, io: CliIo): Promise<number> {
   const [verb = '', ...rest] = argv
   const dir = resolve(globals.dir)
@@ -74,7 +78,7 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
     known(parseFlags(rest, {}, { min: 1, max: 1, usage: `sepiola cluster ${verb} ID` }).positionals[0] as string)
   const runner = () => io.runner ?? processRunner(dir, () => readLayout(dir))
   const add = async (make: (rados: Rados) => Promise<string>, ready?: (rados: Rados, name: string) => Promise<void>): Promise<number> => {
-    const { connect, close } = connector(globals, io.signal)
+    const { connect, close } = ownConnector(globals, io)
     using _cutOff = io.cutOff && addAbortListener(io.cutOff, close)
     const start = async (rados: Rados): Promise<string> => {
       const made = await make(rados)
@@ -194,7 +198,7 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
       return runState(verb, rest, dir, io)
     case 'rebuild': {
       const name = oneDaemon()
-      const { connect, close } = connector(globals, io.signal)
+      const { connect, close } = ownConnector(globals, io)
       try {
         await rebuildMonitor(dir, name, commandOf(await connect()))
       } finally {
@@ -211,7 +215,7 @@ export async function runCluster(argv: readonly string[], globals: Globals, io: 
     case 'rotate-key': {
       const isAdmin = rest.length === 1 && rest[0] === 'client.admin'
       const name = isAdmin ? 'client.admin' : oneDaemon()
-      const { connect, close } = connector(globals, io.signal)
+      const { connect, close } = ownConnector(globals, io)
       try {
         const rados = await connect()
         const command = commandOf(rados)

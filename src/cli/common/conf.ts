@@ -1,20 +1,32 @@
 // `--conf FILE`: reads the cluster's address and credentials from a ceph.conf. The command line takes precedence over the file.
-import { SepiolaError } from '../../base/mod.ts'
+import { parseMonHosts, SepiolaError } from '../../base/mod.ts'
 import { type CephClientConf, readCephConf } from '../../datadir/ceph-conf/mod.ts'
-import { hasCluster, paths, readLayout } from '../../datadir/layout.ts'
+import { type ClusterLayout, hasCluster, paths, readLayout } from '../../datadir/layout.ts'
+import type { Endpoint } from '../../env/mod.ts'
 import type { Globals } from './globals.ts'
 import { UsageError } from './io.ts'
 
-/** Adds the file's monitors to the global flags. @throws UsageError. */
-export async function withConf(globals: Globals): Promise<Globals> {
-  const { conf, name, mon } = globals
+/** The commands that act on the daemons of the data directory, and not through the monitors. */
+const DIRECTORY_COMMANDS: ReadonlySet<string> = new Set(['up', 'down', 'leave', 'cluster', 'thrash'])
+
+/** A file can outlive its cluster, so the same address counts too. Without an fsid, the file may use another name for the host. */
+function describes({ fsid, monitors, monHosts }: CephClientConf, layout: ClusterLayout): boolean {
+  const own = parseMonHosts(layout.monHosts)
+  const isOwn = ({ host, port }: Endpoint): boolean => own.some((one) => one.port === port && (fsid === undefined || one.host === host))
+  return fsid === layout.fsid || [...monitors, ...parseMonHosts(monHosts)].some(isOwn)
+}
+
+/** Adds the file's monitors to the global flags of the command `verb`. @throws UsageError. */
+export async function withConf(globals: Globals, verb = ''): Promise<Globals> {
+  const { conf, name, mon, dir } = globals
   if (conf === undefined) return globals
-  try {
-    const { monHosts } = await readCephConf(conf, name, { hasKey: true, hasMonitors: mon !== undefined })
-    return { ...globals, mon: mon ?? monHosts.join(',') }
-  } catch (error) {
+  const found = await readCephConf(conf, name, { hasKey: true, hasMonitors: mon !== undefined }).catch((error: unknown) => {
     throw error instanceof SepiolaError ? new UsageError(`--conf: ${error.message}`) : error
-  }
+  })
+  if (mon !== undefined) return globals
+  if (DIRECTORY_COMMANDS.has(verb) && hasCluster(dir) && !describes(found, readLayout(dir)))
+    throw new UsageError(`'${verb}' acts on the cluster in ${dir}, but --conf ${conf} names another cluster; omit --conf`)
+  return { ...globals, mon: found.monHosts.join(','), isMonFromConf: true }
 }
 
 /**

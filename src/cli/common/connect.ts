@@ -32,8 +32,8 @@ export function connector(
       import('../../datadir/identity.ts'),
       import('../../datadir/tls.ts'),
     ])
-    const { mon, keyring, name, tlsCa, connectTimeoutMs } = globals
-    const timeout = connectTimeoutMs === undefined ? {} : { timeoutMs: connectTimeoutMs }
+    const { mon, keyring, name, tlsCa, conf, protocol, connectTimeoutMs } = globals
+    const common = { name, protocol, signal, onWait, ...(connectTimeoutMs === undefined ? {} : { timeoutMs: connectTimeoutMs }) }
     try {
       entity(name)
     } catch {
@@ -41,24 +41,22 @@ export function connector(
     }
     if (mon === undefined) {
       const key = keyring === undefined ? undefined : readKey(keyring, name)
-      const rados = await Rados.connect({ dir: globals.dir, name, key, signal, onWait, ...timeout })
+      const rados = await Rados.connect({ ...common, dir: globals.dir, key })
       isAsMachine = rados.name !== name
       return rados
     }
+    const monHosts = globals.isMonFromConf ? undefined : mon.split(',')
+    const tlsWith = (inKeyring: string | undefined): { ca: string } | undefined => {
+      const ca = tlsCa === undefined ? inKeyring : textOf(readCa(tlsCa))
+      return ca === undefined ? undefined : { ca }
+    }
+    if (conf !== undefined) {
+      const { key, ca } = await (await import('./conf.ts')).credentialsOf(conf, globals)
+      return Rados.connect({ ...common, conf, monHosts, key, tls: tlsWith(ca) })
+    }
     const path = keyring ?? (hasCluster(globals.dir) ? `${globals.dir}/keyring` : undefined)
-    const inConf = globals.conf === undefined ? undefined : await (await import('./conf.ts')).credentialsOf(globals.conf, globals)
-    const key = inConf ? inConf.key : path === undefined ? undefined : readKey(path, name)
-    if (key === undefined) throw new UsageError(inConf?.missingKey ?? '--mon requires --keyring FILE')
-    const ca = tlsCa === undefined ? (inConf ? inConf.ca : authorityInKeyring(path as string)) : textOf(readCa(tlsCa))
-    return Rados.connect({
-      monHosts: mon.split(','),
-      name,
-      key,
-      tls: ca === undefined ? undefined : { ca },
-      signal,
-      onWait,
-      ...timeout,
-    })
+    if (path === undefined) throw new UsageError('--mon requires --keyring FILE')
+    return Rados.connect({ ...common, monHosts, key: readKey(path, name), tls: tlsWith(authorityInKeyring(path)) })
   }
   return {
     isAsMachine: () => isAsMachine,

@@ -9,6 +9,8 @@ export interface Globals {
   /** Whether `dir` comes from --dir. */
   readonly isDirGiven?: boolean
   readonly mon: string | undefined
+  /** Whether `mon` comes from --conf. */
+  readonly isMonFromConf?: boolean
   readonly keyring: string | undefined
   /** The CA certificate file of a cluster that uses TLS. It is used with --mon. */
   readonly tlsCa: string | undefined
@@ -17,6 +19,8 @@ export interface Globals {
   readonly help: boolean
   /** The path of a ceph.conf, which conf.ts reads. */
   readonly conf?: string | undefined
+  /** The wire protocol, if --protocol chooses one. */
+  readonly protocol?: 'ceph' | 'sepiola' | undefined
   /** The timeout for connecting to a monitor. */
   readonly connectTimeoutMs?: number | undefined
   /** Whether to print the commands that are sent to the monitors. */
@@ -42,6 +46,7 @@ const valueFlags: ReadonlyMap<string, FlagHandler> = new Map<string, FlagHandler
   ['-k', 'keyring'],
   ['--name', 'name'],
   ['-n', 'name'],
+  ['--protocol', 'protocol'],
   ['--format', 'format'],
   ['--connect-timeout', 'connectTimeout'],
 ])
@@ -87,6 +92,9 @@ const earlySwitches: ReadonlyMap<string, (found: GlobalFlagValues) => void> = ne
 /** Ceph's other programs. A flag directly after one of these names also counts as being before the command. */
 const programs: ReadonlySet<string> = new Set(['rados', 'rbd', 'radosgw-admin'])
 
+/** The commands that work on Ceph. They accept --conf and --id anywhere, as Ceph's programs do. */
+const clientCommands: ReadonlySet<string> = new Set(['rados', 'rbd', 'rgw', 'locate'])
+
 /** All flags that are accepted before a command. Used for "did you mean" suggestions. */
 export const globalFlags: readonly string[] = [...valueFlags.keys(), ...earlyValueFlags.keys(), ...earlySwitches.keys()]
 
@@ -117,7 +125,7 @@ export function takeGlobals(argv: readonly string[], environment: NodeJS.Process
       (isMode ? undefined : valueFlags.get(flag)) ??
       // In these programs -i is the client ID. In `ceph` it is an input file.
       (isOfProgram && flag === '-i' ? 'id' : undefined) ??
-      (early || (rest[0] === 'rgw' && ['-c', '--conf', '--id'].includes(flag)) ? earlyValueFlags.get(flag) : undefined) ??
+      (early || (clientCommands.has(rest[0] ?? '') && ['-c', '--conf', '--id'].includes(flag)) ? earlyValueFlags.get(flag) : undefined) ??
       (flag === '-f' && /^(plain|json|json-pretty)$/.test(argv[i + 1] ?? '') ? 'format' : undefined)
     const turn = early && inline === undefined ? earlySwitches.get(flag) : undefined
     if (known !== undefined) {
@@ -144,6 +152,9 @@ function globalsOf(found: GlobalFlagValues, help: boolean, environment: NodeJS.P
   const format = found['format'] ?? 'plain'
   if (format !== 'plain' && format !== 'json' && format !== 'json-pretty')
     throw new UsageError(`invalid value '${format}' for --format: expected plain, json or json-pretty`)
+  const { protocol } = found
+  if (protocol !== undefined && protocol !== 'ceph' && protocol !== 'sepiola')
+    throw new UsageError(`invalid value '${protocol}' for --protocol: expected ceph or sepiola`)
   const seconds = wholeNumber('--connect-timeout', found['connectTimeout'], 0, 0, 86_400)
   const watched = found['channel'] !== undefined || found['level'] !== undefined
   return {
@@ -156,6 +167,7 @@ function globalsOf(found: GlobalFlagValues, help: boolean, environment: NodeJS.P
     format,
     help,
     conf: found['conf'],
+    protocol,
     connectTimeoutMs: seconds > 0 ? seconds * 1000 : undefined,
     verbose: found['verbose'] !== undefined,
     watch: watched ? { channel: found['channel'] ?? 'cluster', level: found['level'] ?? 'info' } : undefined,

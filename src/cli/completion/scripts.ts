@@ -3,7 +3,9 @@
 // else as a file name.
 
 /** Flags that take a value. The value must not be mistaken for a command word. */
-const WITH_VALUE = '--dir --mon -m --keyring -k --name -n --id --format -f -p --pool -c --conf --connect-timeout --tls-ca'.split(' ')
+const WITH_VALUE = '--dir --mon -m --keyring -k --name -n --id --format -f -p --pool -c --conf --protocol --connect-timeout --tls-ca'.split(
+  ' ',
+)
 const COMMON = '--dir --mon --keyring --name --format --help'
 
 const bash = (table: string): string => `# sepiola completion: source <(sepiola completion), in ~/.bashrc or ~/.zshrc

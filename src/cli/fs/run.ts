@@ -6,6 +6,7 @@ import { unmountOnAbort } from '../../cephfs/unmount-on-abort.ts'
 import type { Globals } from '../common/globals.ts'
 import { parseFlags } from '../common/globals.ts'
 import type { CliIo, Connect } from '../common/io.ts'
+import { sepiolaOnly } from '../common/sepiola-only.ts'
 import * as attributes from './attributes.ts'
 import type { CommandContext, Flags } from './commands.ts'
 import * as commands from './commands.ts'
@@ -127,8 +128,9 @@ export async function runFileCommand({ verb, paths, flags }: ParsedCommand, file
 }
 
 export async function runFs(argv: string[], globals: Globals, io: CliIo, connect: Connect): Promise<number> {
-  if (argv[0] === 'scrub') return (await import('../ceph/tell/run.ts')).tellRank(argv, io, connect)
-  if (argv[0] === 'serve') return (await import('./serve.ts')).runServe(argv.slice(1), globals, io, connect)
+  const connectToFiles = sepiolaOnly(connect, `fs ${argv[0]}`, "use Ceph's own file system clients, such as ceph-fuse")
+  if (argv[0] === 'scrub') return (await import('../ceph/tell/run.ts')).tellRank(argv, io, connectToFiles)
+  if (argv[0] === 'serve') return (await import('./serve.ts')).runServe(argv.slice(1), globals, io, connectToFiles)
   if (!isFileCommand(argv)) {
     const { cephTool } = await import('../ceph/tool.ts')
     if (!Object.keys(cephTool.usages).some((prefix) => prefix.startsWith('fs ') && prefix.split(' ')[1] === argv[0]))
@@ -141,13 +143,15 @@ export async function runFs(argv: string[], globals: Globals, io: CliIo, connect
   const parsed = parseFileCommand(argv)
   const { mount } = await import('./mount.ts')
   const { fs, root } = parsed.flags as { fs?: string; root?: string }
-  const mounted = await mount(connect, { fs, root: remotePath(root ?? '/'), signal: io.signal }).catch((error: { code?: unknown }) => {
-    if (error.code !== 'EACCES' || root !== undefined) throw error
-    throw new SepiolaError(
-      'EACCES',
-      'this key has no access to the root of the file system; use --root DIR to mount the directory that the key is authorised for',
-    )
-  })
+  const mounted = await mount(connectToFiles, { fs, root: remotePath(root ?? '/'), signal: io.signal }).catch(
+    (error: { code?: unknown }) => {
+      if (error.code !== 'EACCES' || root !== undefined) throw error
+      throw new SepiolaError(
+        'EACCES',
+        'this key has no access to the root of the file system; use --root DIR to mount the directory that the key is authorised for',
+      )
+    },
+  )
   using _cutOff = io.cutOff && unmountOnAbort(mounted, io.cutOff)
   try {
     await runFileCommand(parsed, mounted, io)

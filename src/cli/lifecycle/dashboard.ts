@@ -51,7 +51,7 @@ export const dashboardLines = ({ url, password }: DashboardAccess): string[] => 
 export async function runDashboard(argv: readonly string[], globals: Globals, io: CliIo): Promise<number> {
   const { values } = parseFlags(argv, dashboardFlags, { min: 0, max: 0, usage: `${usage}; 'sepiola help dashboard' lists the options` })
   if (globals.mon !== undefined)
-    throw new UsageError("the dashboard command cannot be used with --mon; select the cluster's data directory with --dir")
+    throw new UsageError("the dashboard command cannot be used with --mon or --conf; select the cluster's data directory with --dir")
   const access = await findDashboard(resolve(globals.dir), dashboardOptions(values))
   const indent = globals.format === 'json-pretty' ? 2 : 0
   io.out(`${globals.format === 'plain' ? dashboardLines(access).join('\n') : JSON.stringify(access, undefined, indent)}\n`)

@@ -1,5 +1,5 @@
 // `sepiola rados bench`: generates the same load and prints the same summary as `rados bench`.
-import { releaseBuffer } from '../../base/mod.ts'
+import { forEachLimit, range, releaseBuffer } from '../../base/mod.ts'
 import type { Clock, Env } from '../../env/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/mod.ts'
 import type { CliIo } from '../common/io.ts'
@@ -15,6 +15,7 @@ export interface BenchOptions {
   readonly cleanup: boolean
 }
 
+const REMOVALS_IN_FLIGHT = 32
 const META_OBJECT = 'benchmark_last_metadata'
 const DATA_PREFIX = 'benchmark_data_'
 /** Each write run creates new objects, as in Ceph, because overwriting is a different workload. Runs from earlier releases have no name. */
@@ -120,7 +121,8 @@ export async function runBench(
     )
     print(cli, 'writes', blockBytes, sample)
     const last: LastRun = { run, objectBytes: blockBytes, objects: written }
-    if (options.cleanup) await benchCleanup(io)
+    // The pool may hold the objects of other benchmarks.
+    if (options.cleanup) await forEachLimit(range(0, written), REMOVALS_IN_FLIGHT, (index) => io.remove(objectName(run, index)))
     else await io.writeFull(META_OBJECT, new TextEncoder().encode(JSON.stringify(last)))
     return 0
   }
@@ -163,7 +165,7 @@ export async function benchCleanup(io: IoCtx, prefix = DATA_PREFIX): Promise<num
       )
       .finally(() => inFlight.delete(done))
     inFlight.add(done)
-    if (inFlight.size >= 32) await Promise.race(inFlight)
+    if (inFlight.size >= REMOVALS_IN_FLIGHT) await Promise.race(inFlight)
   }
   await Promise.all(inFlight)
   return removed

@@ -1,8 +1,8 @@
 // `rados listwatchers|watch|notify|lock ...`: the commands for watch/notify and advisory locks.
-import { pb } from '../../../proto/mod.ts'
 import { nameBytes, stamp } from '../../base/mod.ts'
 import { type IoCtx, type LockOptions, type NotifyAnswer, RadosError } from '../../librados/mod.ts'
 import { cookieText } from '../../librados/objecter/cookies.ts'
+import { lockEncodingOf } from '../../librados/pool/locks.ts'
 import { wholeNumber } from '../common/globals.ts'
 import { payloadText } from '../common/hex.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
@@ -23,7 +23,7 @@ async function listWatchers(io: IoCtx, oid: string, cli: CliIo): Promise<void> {
 
 async function notify(io: IoCtx, oid: string, message: string, cli: CliIo): Promise<void> {
   const { acks, timeouts } = await io.notify(oid, nameBytes(message), { signal: cli.signal })
-  const watcher = (one: NotifyAnswer): string => `${one.client} ${one.addr} cookie ${cookieText(one)}`
+  const watcher = (one: NotifyAnswer): string => `${[one.client, one.addr].filter(Boolean).join(' ')} cookie ${cookieText(one)}`
   for (const ack of acks) cli.out(`reply ${watcher(ack)} : ${ack.payload.length} bytes\n${payloadText(ack.payload)}`)
   for (const late of timeouts) cli.out(`timeout ${watcher(late)}\n`)
   if (timeouts.length > 0) throw new RadosError('ETIMEDOUT', `${timeouts.length} of the watchers did not reply before the timeout`)
@@ -32,7 +32,7 @@ async function notify(io: IoCtx, oid: string, message: string, cli: CliIo): Prom
 // --- locks ---
 async function lockList(io: IoCtx, oid: string, cli: CliIo): Promise<void> {
   const [bytes] = await io.operateRead(oid, (op) => op.exec('lock', 'list_locks'))
-  const { names } = pb.LockNames.decode(bytes)
+  const names = lockEncodingOf(io.client).readNames(bytes)
   json(cli, { objname: oid, locks: names.map((name) => ({ name })) })
 }
 async function lockInfo(io: IoCtx, oid: string, name: string, cli: CliIo): Promise<void> {

@@ -1,6 +1,7 @@
 // `sepiola rados ...`: finds the subcommand, opens its pool and runs it. The output matches that of `rados`.
 import { parseFlags, wholeNumber } from '../common/globals.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
+import { sepiolaOnly } from '../common/sepiola-only.ts'
 import { findCommand, unknownCommand, wrongArguments } from '../common/tool.ts'
 import { benchCleanup, runBench } from './bench.ts'
 import { coordinationVerbs } from './coordination.ts'
@@ -64,7 +65,8 @@ export async function runRados(argv: readonly string[], cli: CliIo, connect: Con
     return 0
   }
   if (Object.hasOwn(inconsistentVerbs, verb)) {
-    await (inconsistentVerbs[verb] as InconsistentVerb)(await connect(), args, cli)
+    const ownOnly = sepiolaOnly(connect, `rados ${verb}`, "use Ceph's 'rados' program instead")
+    await (inconsistentVerbs[verb] as InconsistentVerb)(await (verb === 'list-inconsistent-pg' ? connect : ownOnly)(), args, cli)
     return 0
   }
   if (verb === 'df') {

@@ -53,7 +53,8 @@ export function parseServiceArguments(argv: readonly string[], globals: Pick<Glo
   if (!Object.hasOwn(FLAGS_OF, verb)) throw new UsageError(`unknown command 'service ${verb}'; usage: ${usage}`)
   const foreign = Object.keys(values).find((flag) => !FLAGS_OF[verb]?.includes(flag))
   if (foreign) throw new UsageError(`--${foreign} cannot be used with 'service ${verb}'`)
-  if (globals.mon !== undefined) throw new UsageError('the service command cannot be used with --mon; select the data directory with --dir')
+  if (globals.mon !== undefined)
+    throw new UsageError('the service command cannot be used with --mon or --conf; select the data directory with --dir')
   const { user, unit: name = 'sepiola', manager = thisManager, variables } = values
   if (manager !== undefined && manager !== 'systemd' && manager !== 'launchd')
     throw new UsageError(`invalid value '${manager}' for --manager: expected systemd or launchd`)

@@ -18,6 +18,7 @@ export const cephLockEncoding: LockEncoding = {
     })
   },
   getInfo: (name) => encode(lockMethods.getInfo, { name }),
+  readNames: (output) => decode(lockMethods.names, output).names,
   readInfo(output) {
     const { type, tag, lockers } = decode(lockMethods.info, output)
     return {

@@ -87,6 +87,7 @@ export interface LockEncoding {
   unlock(name: string, cookie: string): Uint8Array
   breakLock(name: string, locker: { client: string; addr: string; cookie: string }): Uint8Array
   getInfo(name: string): Uint8Array
+  readNames(output: Uint8Array): readonly string[]
   readInfo(output: Uint8Array): Omit<LockInfo, 'type'> & { type: number }
 }
 

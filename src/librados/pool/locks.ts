@@ -11,6 +11,7 @@ const nativeEncoding: LockEncoding = {
   unlock: (name, cookie) => pb.LockUnlockOp.encode({ name, cookie }),
   breakLock: (name, { client, addr, cookie }) => pb.LockBreakOp.encode({ name, client, addr, cookie }),
   getInfo: (name) => pb.LockGetInfoOp.encode({ name }),
+  readNames: (output) => pb.LockNames.decode(output).names,
   readInfo(output) {
     const { type, tag, lockers } = pb.LockState.decode(output)
     return {

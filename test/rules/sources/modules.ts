@@ -73,7 +73,7 @@ export const modules: Readonly<Record<string, Module>> = {
   'src/osd': { imports: [...COMMON, ...MAPS, 'src/msg', 'src/ceph', 'src/store'], publicFiles: ['pg/pg.ts'] },
   'src/librados': {
     imports: [...COMMON, ...MAPS, 'src/msg', 'src/ceph', 'src/datadir'],
-    publicFiles: ['types.ts', 'objecter/cookies.ts', 'pool/stream-reader.ts'],
+    publicFiles: ['types.ts', 'objecter/cookies.ts', 'pool/locks.ts', 'pool/stream-reader.ts'],
   },
   'src/mds': { imports: [...COMMON, 'src/ceph', 'src/librados', 'src/maps', 'src/msg'] },
   'src/rbd': {

@@ -3,11 +3,13 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { Cluster } from '../../../cluster/mod.ts'
 import { main } from '../../../src/cli/command.ts'
 import { credentialsOf, withConf } from '../../../src/cli/common/conf.ts'
 import { failedCode } from '../../../src/cli/common/exit-code.ts'
 import { takeGlobals } from '../../../src/cli/common/globals.ts'
 import { type CliIo, UsageError } from '../../../src/cli/common/io.ts'
+import { runCommandInside } from '../../support/run-command.ts'
 
 let dir: string
 beforeAll(() => {
@@ -69,6 +71,37 @@ describe("Ceph's options", () => {
       code: 2,
       said: "sepiola: unknown option '--conect-timeout'; did you mean '--connect-timeout'?",
     })
+  })
+
+  test('the commands that work on Ceph accept --conf and --id anywhere, and --protocol selects the protocol', async () => {
+    for (const command of ['rados -p data ls', 'rbd serve disk', 'locate rbd:disk'])
+      expect(take(`${command} --conf site.conf --id app --protocol ceph`)).toMatchObject({
+        globals: { conf: 'site.conf', name: 'client.app', protocol: 'ceph' },
+        rest: command.split(' '),
+      })
+    expect(() => take('status --protocol v2')).toThrow('expected ceph or sepiola')
+    expect(await run('down', '--dir', dir, '--protocol', 'ceph')).toEqual({
+      code: 2,
+      said: "sepiola: 'down' cannot be used with --protocol ceph",
+    })
+  })
+
+  test("a ceph.conf without a key uses the data directory's, and the directory's commands refuse another cluster's file", async () => {
+    await using cluster = await Cluster.start({ dir: join(dir, 'data'), mons: 1, osds: 1, rgw: 0 })
+    const conf = join(dir, 'other.conf')
+    const sepiola = (...words: string[]) => runCommandInside(['--dir', cluster.dir, ...words])
+    writeFileSync(conf, (await sepiola('config', 'generate-minimal-conf')).stdout)
+    for (const flags of [[], ['--protocol', 'ceph']])
+      expect(await sepiola('-c', conf, 'fsid', ...flags)).toEqual({ code: 0, stdout: `${cluster.layout.fsid}\n`, stderr: '' })
+    const down = (lines: string) => {
+      writeFileSync(conf, `[global]\n${lines}\n`)
+      return withConf(take(`-c ${conf} --dir ${cluster.dir} down`).globals, 'down')
+    }
+    const [own, otherFsid] = [cluster.layout.monHosts[0], 'fsid = 0e0d27d7-2d98-46e7-ac21-413d4370f9cb']
+    for (const lines of [`fsid = ${cluster.layout.fsid}\nmon host = 127.0.0.2:1`, `mon host = ${own}`, `${otherFsid}\nmon host = ${own}`])
+      await expect(down(lines)).resolves.toMatchObject({ isMonFromConf: true })
+    for (const lines of ['mon host = 127.0.0.2:1', `${otherFsid}\nmon host = 127.0.0.2:${own?.split(':')[1]}`])
+      await expect(down(lines)).rejects.toThrow('names another cluster')
   })
 
   test('a file in the form of a ceph.conf says where the cluster is', async () => {
