@@ -106,6 +106,7 @@ export class Writer implements WriteOp {
     return object.omap
   }
   commit(nowMs: number, context: SnapContext = NO_SNAPS): WriteResult {
+    if (this.#pool.hasCephRules && !this.object && !this.#pool.objects.has(this.#key)) return { version: 0 }
     const version = ++this.#pool.version
     this.#pool.store(this.#key, this.object && { ...this.object, version, mtimeMs: nowMs }, context)
     return { version }
@@ -122,12 +123,18 @@ export class Writer implements WriteOp {
     return this
   }
   cmpXattr(name: string, comparison: Comparison, value: Uint8Array | string | number | bigint): WriteOp {
+    if (this.#pool.hasCephRules && !this.#pool.objects.has(this.#key)) fail('ENOENT', this.#oid)
     if (!compare(this.object?.xattrs.get(name) ?? new Uint8Array(0), comparison, bytesOf(textual(value))))
       fail('ECANCELED', `xattr ${name}`)
     return this
   }
   omapCmp(key: string, comparison: Comparison, value: Uint8Array | string): WriteOp {
-    if (!compare(this.object?.omap.get(orderKey(key)) ?? new Uint8Array(0), comparison, bytesOf(value))) fail('ECANCELED', `omap ${key}`)
+    const { hasCephRules } = this.#pool
+    if (hasCephRules && !['eq', 'lt', 'gt'].includes(comparison)) fail('EINVAL', `Ceph has no omap comparison '${comparison}'`)
+    // Ceph compares signed bytes.
+    const ordered = (bytes: Uint8Array): Uint8Array => (hasCephRules ? bytes.map((byte) => byte ^ 0x80) : bytes)
+    const stored = this.object?.omap.get(orderKey(key)) ?? new Uint8Array(0)
+    if (!compare(ordered(stored), comparison, ordered(bytesOf(value)))) fail('ECANCELED', `omap ${key}`)
     return this
   }
   create(options?: { exclusive?: boolean }): WriteOp {
@@ -351,7 +358,7 @@ export class Reader implements ReadOp<readonly unknown[]> {
   exec(cls: string, method: string, input: Uint8Array = new Uint8Array(0)) {
     this.#must()
     const known = findMethod(cls, method)
-    if (!known || known.write) return fail('EOPNOTSUPP', 'object classes in memory only read')
+    if (!known || known.write || this.#pool.hasCephRules) return fail('EOPNOTSUPP', 'object classes in memory only read')
     const perform = (op: pb.Op.$Properties): StepResult => {
       if (op.code !== OpCode.omapGet) return fail('EOPNOTSUPP', 'object classes in memory read the omap alone')
       this.omapGet(op as OmapRange)

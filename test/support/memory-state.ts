@@ -70,6 +70,8 @@ export class MemoryPool {
   readonly watchers = new Map<string, Set<RegisteredWatch>>()
   readonly locks = new Map<string, Map<string, StoredLock>>()
   readonly removedSnaps = new Set<number>()
+  /** Whether guards and classes behave as on Ceph, where they differ from Sepiola's own protocol. */
+  hasCephRules = false
   lastSnap = 0
   version = 0
   readonly id: number

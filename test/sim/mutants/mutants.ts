@@ -453,6 +453,18 @@ export const mutants: readonly Mutant[] = [
     'op.assertExists()',
   ),
   ofGateways(
+    'a frozen index shard accepts writes while it is copied',
+    'src/rgw/bucket/shards/write.ts',
+    "op.assertExists().cmpXattr(FROZEN_XATTR, 'lt', frozenMark(shard))",
+    'op.assertExists()',
+  ),
+  ofGateways(
+    'a listing trusts an index shard that has been replaced',
+    'src/rgw/bucket/shards/read.ts',
+    'if (!includes(list, shard)) continue',
+    'void includes',
+  ),
+  ofGateways(
     'lifecycle removes an object that was written since it was listed',
     'src/rgw/lifecycle/run.ts',
     '(head) => checkSame(version, head)',

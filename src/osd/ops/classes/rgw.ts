@@ -1,5 +1,5 @@
-// The object class `rgw`: two-phase updates of a bucket index (after Ceph's cls_rgw). The omap of an index shard has the layout that
-// src/rgw uses:
+// The object class `rgw`: two-phase updates of a bucket index (after Ceph's cls_rgw). Only programs of earlier releases call it.
+// The omap of their index shards has this layout:
 //   k KEY               an entry, prefixed with the version of its head object (eight bytes, big-endian)
 //   p KEY NUL TAG       a pending operation
 //   m KEY NUL UPLOAD    a multipart upload

@@ -1,35 +1,15 @@
 // A bucket that the gateway of format 1 wrote opens unchanged, and takes every feature that came later.
 // It has a small object, one in stripes that replaced another, one in parts and an unfinished upload; each is its own key over and over.
-import { readFileSync } from 'node:fs'
-import { gunzipSync } from 'node:zlib'
 import { expect, onTestFinished, test } from 'vitest'
-import { MemoryRados } from '../../../support/memory-ioctx.ts'
 import { stripes } from '../crashes.ts'
 import { startFixture } from '../harness.ts'
+import { loadRelease } from './gateways.ts'
 
-type Values = Record<string, string>
-type Stored = Record<'pool' | 'namespace' | 'oid' | 'data', string> & { version: number; xattrs: Values; omap: Values }
 const Bucket = 'photos'
 const sizes = { parts: 70_000, small: 10, striped: 150_000, unfinished: 70_000 }
 
-async function load(): Promise<MemoryRados> {
-  const rados = new MemoryRados()
-  const stored: Stored[] = JSON.parse(gunzipSync(readFileSync(new URL('../../../corpus/rgw/format-1.json.gz', import.meta.url))).toString())
-  const decoded = (values: Values) => Object.entries(values).map(([name, value]): [string, Buffer] => [name, Buffer.from(value, 'base64')])
-  for (const { pool, namespace, oid, version, data, xattrs, omap } of stored.sort((a, b) => a.version - b.version)) {
-    if (!rados.pools.has(pool)) await rados.createPool(pool)
-    // The index tells changes apart by the versions of heads.
-    Object.assign(rados.pools.get(pool) ?? {}, { version: version - 1 })
-    await (await rados.openPool(pool)).withNamespace(namespace).operate(oid, (op) => {
-      op.writeFull(Buffer.from(data, 'base64')).omapSet(decoded(omap))
-      for (const [name, value] of decoded(xattrs)) op.setXattr(name, value)
-    })
-  }
-  return rados
-}
-
 test('its user, objects, upload and garbage are there, and become versions in another storage class', async () => {
-  const { s3, rgw, rados, stop } = await startFixture({ rados: await load(), rgw: { initialUser: undefined } })
+  const { s3, rgw, rados, stop } = await startFixture({ rados: await loadRelease(1), rgw: { initialUser: undefined } })
   onTestFinished(stop)
   const expectWhole = async (VersionId?: string): Promise<void> => {
     for (const [Key, size] of Object.entries(sizes))
