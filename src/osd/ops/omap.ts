@@ -49,6 +49,11 @@ async function getKeys(run: OpContext, after: string | undefined, prefix: string
 /** If `after` is undefined, the page starts with the first key, which may be the empty string. */
 export async function omapPage(run: OpContext, after: string | undefined, prefix: string, max: number, bound = PAGE_MAX): Promise<Page> {
   const limit = max === 0 ? bound : Math.min(max, bound)
+  // Unless earlier steps have changed the omap, the store's page is the result.
+  if (run.omap.size === 0 && run.omapRanges.length === 0 && !run.fresh && !run.omapCleared) {
+    const page = await run.store.omapRange(run.cid, run.oid, after === undefined ? { prefix, max: limit } : { after, prefix, max: limit })
+    return boundedPage(page.pairs, limit, page.more)
+  }
   const isBehind = (key: string): boolean => after === undefined || compareUtf8(key, after) > 0
   const own = [...run.omap].filter(([key, value]) => value !== undefined && nameStartsWith(key, prefix) && isBehind(key))
   const found = new Map<string, Uint8Array>(own as [string, Uint8Array][])
@@ -66,13 +71,13 @@ export async function omapPage(run: OpContext, after: string | undefined, prefix
   const last = cursor
   let sorted = [...found].sort(([a], [b]) => compareUtf8(a, b))
   if (more && last !== undefined) sorted = sorted.filter(([key]) => compareUtf8(key, last) <= 0)
+  return boundedPage(sorted, limit, more)
+}
+function boundedPage(sorted: readonly (readonly [string, Uint8Array])[], limit: number, more: boolean): Page {
   const pairs: pb.KeyValue.$Properties[] = []
   let bytes = 0
   for (const [key, value] of sorted) {
-    if (pairs.length >= limit || (bytes > 0 && bytes + value.length > PAGE_BYTES_MAX)) {
-      more = true
-      break
-    }
+    if (pairs.length >= limit || (bytes > 0 && bytes + value.length > PAGE_BYTES_MAX)) return { pairs, more: true }
     pairs.push({ key, value })
     bytes += key.length + value.length
   }

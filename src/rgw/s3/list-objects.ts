@@ -3,13 +3,13 @@
 import { plainBucketName } from '../access/accounts.ts'
 import type { DirEntry } from '../bucket/layout.ts'
 import { type Listing, listObjects } from '../bucket/list.ts'
-import { classOf } from '../bucket/storage-classes.ts'
+import { STANDARD } from '../bucket/storage-classes.ts'
 import { S3Error } from '../common/errors.ts'
 import { wholeNumber } from '../request/request.ts'
-import { type XmlNode, xmlDocument } from '../xml/mod.ts'
+import { escapeXml, Markup, type XmlNode, xmlDocument, xmlElements } from '../xml/mod.ts'
 import { ownBucket } from './authorize.ts'
 import { listedMetadata } from './list-metadata.ts'
-import { encodeKey, encodingType, isoTime, type Operation, ownerNode, quoted, type S3Call } from './operation.ts'
+import { encodeKey, encodingType, isoTime, type Operation, ownerNode, type S3Call } from './operation.ts'
 import { restoreStatus } from './restore-object.ts'
 
 const MAX_KEYS = 1000
@@ -24,18 +24,28 @@ export async function ownerNames(call: S3Call, owners: Iterable<string>): Promis
 }
 const ownersOf = ({ entries }: Listing): string[] => entries.map(({ entry }) => entry.owner)
 
-function contents(call: S3Call, { entries }: Listing, encoding: string | undefined, owners: Map<string, string> | undefined): XmlNode[] {
-  return entries.map(({ key, entry }) => ({
-    Key: encodeKey(key, encoding),
-    LastModified: listedTime(entry),
-    ETag: quoted(entry.etag),
-    ChecksumAlgorithm: entry.checksumAlgorithm || undefined,
-    ChecksumType: entry.checksumType || undefined,
-    Size: entry.size,
-    Owner: owners && ownerNode(entry.owner, owners.get(entry.owner) ?? entry.owner),
-    StorageClass: classOf(entry),
-    RestoreStatus: restoreStatus(call, entry),
-  }))
+/** A page has up to 1,000 of these elements, so their fixed parts are written as text. @param more further elements for each entry. */
+function contents(
+  call: S3Call,
+  { entries }: Listing,
+  encoding: string | undefined,
+  owners: Map<string, string> | undefined,
+  more: readonly XmlNode[] = [],
+): Markup {
+  const ownerTexts = new Map([...(owners ?? [])].map(([id, name]) => [id, xmlElements({ Owner: ownerNode(id, name) })]))
+  const elements = entries.map(({ key, entry }, n) => {
+    const { checksumAlgorithm, checksumType, restoredUntilMs, storageClass } = entry
+    const checksum =
+      (checksumAlgorithm && `<ChecksumAlgorithm>${escapeXml(checksumAlgorithm)}</ChecksumAlgorithm>`) +
+      (checksumType && `<ChecksumType>${escapeXml(checksumType)}</ChecksumType>`)
+    const rare = restoredUntilMs > 0 || more[n] ? xmlElements({ RestoreStatus: restoreStatus(call, entry), ...more[n] }) : ''
+    return (
+      `<Contents><Key>${escapeXml(encodeKey(key, encoding))}</Key><LastModified>${listedTime(entry)}</LastModified>` +
+      `<ETag>&quot;${escapeXml(entry.etag)}&quot;</ETag>${checksum}<Size>${entry.size}</Size>${ownerTexts.get(entry.owner) ?? ''}` +
+      `<StorageClass>${storageClass ? escapeXml(storageClass) : STANDARD}</StorageClass>${rare}</Contents>`
+    )
+  })
+  return new Markup(elements.join(''))
 }
 const prefixes = ({ commonPrefixes }: Listing, encoding: string | undefined): XmlNode[] =>
   commonPrefixes.map((prefix) => ({ Prefix: encodeKey(prefix, encoding) }))
@@ -71,7 +81,7 @@ export const listObjectsV1: Operation = async (call) => {
       Delimiter: delimiter === '' ? undefined : encode(delimiter),
       EncodingType: encoding,
       IsTruncated: listing.truncated,
-      Contents: contents(call, listing, encoding, await ownerNames(call, ownersOf(listing))),
+      '': contents(call, listing, encoding, await ownerNames(call, ownersOf(listing))),
       CommonPrefixes: prefixes(listing, encoding),
     }),
   }
@@ -110,7 +120,7 @@ export const listObjectsV2: Operation = async (call) => {
       Delimiter: delimiter === '' ? undefined : encode(delimiter),
       EncodingType: encoding,
       IsTruncated: listing.truncated,
-      Contents: contents(call, listing, encoding, owners).map((node, n) => (more[n] ? { ...node, ...more[n] } : node)),
+      '': contents(call, listing, encoding, owners, more),
       CommonPrefixes: prefixes(listing, encoding),
     }),
   }

@@ -94,22 +94,34 @@ export const protocolOf = (headers: ReadonlyMap<string, string>, { secure }: Pee
   secure || headers.get('x-forwarded-proto') === 'https' ? 'https' : 'http'
 export const ownerNode = (uid: string, displayName: string): { ID: string; DisplayName: string } => ({ ID: uid, DisplayName: displayName })
 /** Formats a time in whole seconds, like an HTTP date, so that listings and HEAD agree. */
-export const isoTime = (ms: number): string => new Date(Math.floor(ms / 1000) * 1000).toISOString()
+export function isoTime(ms: number): string {
+  const day = Math.floor(ms / DAY_MS)
+  // A listing formats a thousand times, and `toISOString` would be its largest cost.
+  const date = isoDates.get(day) ?? new Date(day * DAY_MS).toISOString().slice(0, -'00:00:00.000Z'.length)
+  if (isoDates.size >= ISO_DATES_MAX) isoDates.clear()
+  isoDates.set(day, date)
+  return `${date}${timeOfDay(ms - day * DAY_MS)}.000Z`
+}
+const ISO_DATES_MAX = 4096
+const isoDates = new Map<number, string>()
 let lastDay = { day: Number.NaN, text: '' }
 const twoDigits = (n: number): string => (n < 10 ? `0${n}` : `${n}`)
 /** Formats an HTTP date. The date part is cached, because `toUTCString` costs as much as verifying a signature. */
 export function httpTime(ms: number): string {
   const day = Math.floor(ms / DAY_MS)
   if (day !== lastDay.day) lastDay = { day, text: new Date(day * DAY_MS).toUTCString().slice(0, -'00:00:00 GMT'.length) }
-  const s = Math.floor((ms - day * DAY_MS) / 1000)
-  return `${lastDay.text}${twoDigits(Math.floor(s / 3600))}:${twoDigits(Math.floor(s / 60) % 60)}:${twoDigits(s % 60)} GMT`
+  return `${lastDay.text}${timeOfDay(ms - day * DAY_MS)} GMT`
+}
+function timeOfDay(ms: number): string {
+  const s = Math.floor(ms / 1000)
+  return `${twoDigits(Math.floor(s / 3600))}:${twoDigits(Math.floor(s / 60) % 60)}:${twoDigits(s % 60)}`
 }
 export const quoted = (etag: string): string => `"${etag}"`
 export const unquoted = (etag: string): string => etag.trim().replace(/^"(.*)"$/, '$1')
 
 /** Encodes a key for encoding-type=url as AWS does: percent-encoded, except for slashes. */
 export const encodeKey = (key: string, encoding: string | undefined): string =>
-  encoding === 'url'
+  encoding === 'url' && /[^\w./~-]/.test(key)
     ? encodeURIComponent(key.toWellFormed())
         .replace(/%2F/g, '/')
         .replace(/[!'()*]/g, (c) => `%${c.charCodeAt(0).toString(16).toUpperCase()}`)

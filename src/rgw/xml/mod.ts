@@ -13,24 +13,34 @@ const escapes: Record<string, string> = { '&': '&amp;', '<': '&lt;', '>': '&gt;'
 // biome-ignore lint/suspicious/noControlCharactersInRegex: those are the characters that need care
 const special = /[&<>"\u0000-\u0008\u000b-\u001f\u007f\ufffe\uffff]/g
 export const escapeXml = (text: string): string =>
-  text.replace(special, (c) => escapes[c] ?? `&#x${c.charCodeAt(0).toString(16).toUpperCase()};`)
+  text.search(special) < 0 ? text : text.replace(special, (c) => escapes[c] ?? `&#x${c.charCodeAt(0).toString(16).toUpperCase()};`)
+
+/** Elements that are serialised already. */
+export class Markup {
+  readonly text: string
+  constructor(text: string) {
+    this.text = text
+  }
+}
 
 /**
  * The value of an element. Undefined omits the element, and an array repeats it. The children of the name '' are inserted without a
  * wrapper.
  */
-export type XmlValue = string | number | boolean | undefined | XmlNode | readonly (string | number | XmlNode)[]
+export type XmlValue = string | number | boolean | undefined | Markup | XmlNode | readonly (string | number | XmlNode)[]
 export interface XmlNode {
   readonly [name: string]: XmlValue
 }
 
 function element(name: string, value: XmlValue): string {
   if (value === undefined) return ''
+  if (value instanceof Markup) return name === '' ? value.text : `<${name}>${value.text}</${name}>`
   if (Array.isArray(value)) return value.map((one) => element(name, one as XmlValue)).join('')
-  if (typeof value === 'object') return name === '' ? children(value as XmlNode) : `<${name}>${children(value as XmlNode)}</${name}>`
+  if (typeof value === 'object') return name === '' ? xmlElements(value as XmlNode) : `<${name}>${xmlElements(value as XmlNode)}</${name}>`
   return `<${name}>${typeof value === 'string' ? escapeXml(value) : String(value)}</${name}>`
 }
-function children(node: XmlNode): string {
+/** Serialises the children of a node. */
+export function xmlElements(node: XmlNode): string {
   let text = ''
   for (const name of Object.keys(node)) text += element(name, node[name])
   return text
@@ -39,7 +49,7 @@ function children(node: XmlNode): string {
 /** Returns a complete XML document. */
 export const xmlDocument = (root: string, node: XmlNode | string, namespace: string | undefined = S3_NAMESPACE): string =>
   `<?xml version="1.0" encoding="UTF-8"?>\n<${root}${namespace ? ` xmlns="${namespace}"` : ''}>${
-    typeof node === 'string' ? escapeXml(node) : children(node)
+    typeof node === 'string' ? escapeXml(node) : xmlElements(node)
   }</${root}>`
 
 /** The content of a parsed element, in the form that `xmlDocument` writes. Attributes are left out. */
