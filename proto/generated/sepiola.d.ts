@@ -5844,6 +5844,7 @@ export namespace sepiola {
     renewedMs: number
     covered: number
     claimedMs: number
+    leaseMs: number
     constructor(properties?: RgwWriterSession.$Properties)
     static encode(message: RgwWriterSession.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -5856,6 +5857,7 @@ export namespace sepiola {
       renewedMs?: number | null
       covered?: number | null
       claimedMs?: number | null
+      leaseMs?: number | null
     }
   }
   class RgwPiece {

@@ -12661,6 +12661,7 @@ class RgwWriterSession {
     this.renewedMs = 0
     this.covered = 0
     this.claimedMs = 0
+    this.leaseMs = 0
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwWriterSession, m) }
@@ -12678,6 +12679,8 @@ function writeRgwWriterSession(m, b, p) {
   if (v != null && v !== 0) { b[p++] = 32; p = w.writeU64(b, p, v) }
   v = m.claimedMs
   if (v != null && v !== 0) { b[p++] = 40; p = w.writeU64(b, p, v) }
+  v = m.leaseMs
+  if (v != null && v !== 0) { b[p++] = 48; p = w.writeU32(b, p, v) }
   return p
 }
 function readRgwWriterSession(b, p, to) {
@@ -12692,6 +12695,7 @@ function readRgwWriterSession(b, p, to) {
       case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.renewedMs = v; continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.covered = v; continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.claimedMs = v; continue
+      case 48: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.leaseMs = v; continue
     }
     p = w.skip(b, p, to, t)
   }

@@ -21,7 +21,9 @@ const send = (method: string, path: string, data?: Uint8Array): Promise<void> =>
   new Promise((resolve, reject) => {
     const headers = { ...signedHeaders(cluster.s3, method, path, new Date()), 'content-length': String(data?.byteLength ?? 0) }
     request(cluster.s3.endpoint + path, { method, headers, agent }, (response) => {
-      response.resume().on('end', () => (response.statusCode === 200 ? resolve() : reject(new Error(`${path}: HTTP ${response.statusCode}`))))
+      response
+        .resume()
+        .on('end', () => (response.statusCode === 200 ? resolve() : reject(new Error(`${path}: HTTP ${response.statusCode}`))))
     })
       .on('error', reject)
       .end(data)

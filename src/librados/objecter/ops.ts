@@ -207,7 +207,10 @@ function decodeHint(bytes: Uint8Array): AllocHint {
   const { expectedObjectSize, expectedWriteSize, flags } = pb.AllocHint.decode(bytes)
   return { expectedObjectSize, expectedWriteSize, flags }
 }
-const decodeOmapPage = (result: WireResult): OmapPage => ({ entries: result.pairs.map(({ key, value }) => [key ?? '', value ?? EMPTY_BYTES]), more: result.more })
+const decodeOmapPage = (result: WireResult): OmapPage => ({
+  entries: result.pairs.map(({ key, value }) => [key ?? '', value ?? EMPTY_BYTES]),
+  more: result.more,
+})
 
 const decodeSparse = (result: WireResult, data: Uint8Array): SparseData => {
   const value = result.value ?? EMPTY_BYTES

@@ -104,11 +104,12 @@ export class Buckets {
 
   /** Prevents new unversioned operations, which a gateway with a cached record of the bucket could still start. */
   async #close(bucket: Bucket, version: number): Promise<void> {
-    const { env, limits, pools } = this.#context
+    const { env, pools } = this.#context
     await pools.index.operate(pendingName(bucket.id), (op) => op.assertExists().setXattr(CLOSED_XATTR, '1'), EVEN_IF_FULL)
     await this.#index.flush(bucket)
     // A writer session can no longer be renewed, but its lease may still let an unversioned PUT begin.
-    if ((await readSessions(this.#context, bucket.id)).length > 0) await sleep(env.timers, 1.5 * limits.writerSessionMs)
+    const leases = (await readSessions(this.#context, bucket.id)).map(({ record }) => record.leaseMs)
+    if (leases.length > 0) await sleep(env.timers, 1.5 * Math.max(...leases))
     await this.#replaceUnlessChanged({ ...bucket, closed: true }, version)
   }
 

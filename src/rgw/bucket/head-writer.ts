@@ -17,12 +17,13 @@ export class HeadWriter {
   readonly #context: StoreContext
   /**
    * On Sepiola, one guard accepts both a new key and a head without stripes. On Ceph it fails for a new key, because a guard does not see the
-   * earlier steps of its operation. After such a failure, and while this number is positive, a PUT first tries an exclusive creation.
+   * earlier steps of its operation. While this number is positive, a PUT therefore first tries an exclusive creation.
    */
-  #createsFirst = 0
+  #createsFirst: number
 
   constructor(context: StoreContext) {
     this.#context = context
+    this.#createsFirst = context.pools.kind === 'ceph' ? OVERWRITES : 0
   }
 
   /** @returns the new head's version, or undefined if the current head is not in the expected state. */

@@ -370,7 +370,8 @@ export class PendingWriter {
       encodeRecord(pb.RgwPending, { op: operation.kind, startedMs }),
     ])
     if (session) {
-      const record = { renewedMs: this.#context.env.clock.now(), covered: (prepares.at(-1) as QueuedPrepare).sequence }
+      const { env, limits } = this.#context
+      const record = { renewedMs: env.clock.now(), leaseMs: limits.writerSessionMs, covered: (prepares.at(-1) as QueuedPrepare).sequence }
       set.push([SESSION_PREFIX + session.tag, encodeRecord(pb.RgwWriterSession, record)])
     }
     const written = this.#context.pools.index.operate(

@@ -17,6 +17,7 @@ import { readEntry } from './key-state.ts'
 import { abandonedKey, type Bucket, EPOCH_XATTR, epochValue, type Head, pendingName, uploadKey } from './layout.ts'
 import { isAbandoned, KnownSessions, readSessions, recoverSessions, type StoredSession } from './sessions.ts'
 import { allObjects, type Directory } from './shards/directory.ts'
+import { requireOwnProtocol } from './shards/format-2.ts'
 import { Shards } from './shards/shards.ts'
 import { timeValue } from './shards/values.ts'
 
@@ -99,10 +100,11 @@ export class BucketIndex {
   /**
    * Writes a pending entry. Durable once resolved. Every call must be followed by `complete`.
    * @param kind `small` is a PUT that may call `runAhead`.
-   * @throws S3Error NoSuchBucket, SlowDown; VersioningStartedError if versioning was enabled after the bucket's record was read, or if
+   * @throws FormatTooOld, synchronously; S3Error NoSuchBucket, SlowDown; VersioningStartedError if versioning was enabled after the bucket's record was read, or if
    * `followsRules` is set and the replication rules have changed since.
    */
   prepare(bucket: Bucket, key: string, tag: string, kind: 'small' | 'put' | 'delete', followsRules = true): Promise<PendingEntry> {
+    if (!bucket.ranged) requireOwnProtocol(this.#context)
     const { pendings, entries } = this.#of(bucket)
     if (entries.waiting >= COMPLETIONS_MAX) return Promise.reject(new S3Error('SlowDown'))
     const isDeletion = kind === 'delete'

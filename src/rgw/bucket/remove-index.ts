@@ -32,7 +32,7 @@ async function removePending(context: StoreContext, index: BucketIndex, bucket: 
       // A gateway has not yet recorded a deletion in the index, or has not yet closed its session.
       if (pending === 0 && sessions.some((session) => isAbandoned(context, session))) await index.recover(bucket)
       await index.flush(bucket)
-      await sleep(env.timers, Math.max(limits.completeLingerMs, sessions.length > 0 ? limits.writerSessionMs / 5 : 0))
+      await sleep(env.timers, Math.max(limits.completeLingerMs, ...sessions.map(({ record }) => record.leaseMs / 5)))
     } catch (error) {
       if (isCode(error, 'ENOENT')) return false
       if (!isCode(error, 'ERANGE', 'EOVERFLOW')) throw error

@@ -59,7 +59,7 @@ export interface Pools {
   /** Prepares a pool for object data, and creates it if it does not exist. @throws like `check`. */
   ensure(name: string): Promise<unknown>
   /** For commands about pools. */
-  readonly monitors: Pick<RgwRados, 'monCommand'>
+  readonly monitors: Pick<RgwRados, 'monCommand' | 'protocol'>
 }
 
 export async function objectExists(pool: IoCtx, oid: string): Promise<boolean> {

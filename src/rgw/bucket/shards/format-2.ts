@@ -3,7 +3,7 @@
 //
 // Only versions order changes. A tombstone is removed when no older change of its key can arrive: no change is pending, and none was
 // abandoned.
-import { SepiolaError } from '../../../base/mod.ts'
+import { requireFormat, SepiolaError } from '../../../base/mod.ts'
 import { isCode, S3Error } from '../../common/errors.ts'
 import { EVEN_IF_FULL } from '../../common/rados.ts'
 import type { StoreContext } from '../context.ts'
@@ -24,6 +24,11 @@ import {
   store,
   tryWrite,
 } from './write.ts'
+
+/** These rules need unsigned comparisons, which Ceph's protocol lacks on Sepiola too. @throws FormatTooOld. */
+export function requireOwnProtocol({ pools }: StoreContext): void {
+  if (pools.monitors.protocol === 'ceph') requireFormat({ format: 2 }, 3, "writing to a bucket through Ceph's protocol")
+}
 
 async function lookAt(context: StoreContext, bucket: Bucket, key: string): Promise<KnownChange> {
   const { data, index } = context.pools
@@ -54,6 +59,7 @@ export async function writeFormat2(
   changes: readonly Change[],
 ): Promise<boolean> {
   const { context } = directory
+  requireOwnProtocol(context)
   let left = await Promise.all(changes.map((change) => (isKnown(change) ? change : lookAt(context, bucket, change.key))))
   for (let attempt = 0; left.length > 0; attempt++) {
     if (attempt === ATTEMPTS) throw new S3Error('OperationAborted')

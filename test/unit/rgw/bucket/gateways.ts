@@ -68,7 +68,9 @@ export class Gateways {
 
   /** The omap keys of the index pool that begin with a character, except those of directories and histories. */
   omapKeys(kind: string): string[] {
-    const objects = [...(this.rados.pools.get(INDEX)?.objects ?? [])].filter(([name]) => name.includes('.dir.') && !name.endsWith('.shards'))
+    const objects = [...(this.rados.pools.get(INDEX)?.objects ?? [])].filter(
+      ([name]) => name.includes('.dir.') && !name.endsWith('.shards'),
+    )
     return objects.flatMap(([, { omap }]) => [...omap.keys()].filter((key) => key.startsWith(kind)))
   }
 }

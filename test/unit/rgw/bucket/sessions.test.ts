@@ -117,17 +117,22 @@ test('the first version of a key waits for a head that is still on its way under
     expect(versions.map(({ entry }) => entry.etag)).toEqual(['new', 'slow'])
   }))
 
-test.each(['ETIMEDOUT', 'ENOSPC'] as const)('after %s for the entry of a head that ran ahead, the entry is written and the session closes', (code) =>
-  simulate(async (gateways) => {
-    const { writer, other, bucket } = await inSession(gateways)
-    let failures = code === 'ENOSPC' ? 1 : 3
-    writer.rados.fault = ({ oid, kind }) => {
-      if (oid.endsWith('.pending') && kind === 'write' && failures-- > 0) throw new RadosError(code, 'refused')
-      return undefined
-    }
-    const outcome = await putText(writer, bucket, 'c').then(() => 'stored', (error) => error.code)
-    expect(outcome).toBe(code === 'ENOSPC' ? 'stored' : code)
-    await gateways.world.sleep(5000)
-    expect([await listed(other, bucket), gateways.omapKeys('w')]).toEqual([{ a: 'old', b: 'old', c: 'old' }, []])
-  }),
+test.each(['ETIMEDOUT', 'ENOSPC'] as const)(
+  'after %s for the entry of a head that ran ahead, the entry is written and the session closes',
+  (code) =>
+    simulate(async (gateways) => {
+      const { writer, other, bucket } = await inSession(gateways)
+      let failures = code === 'ENOSPC' ? 1 : 3
+      writer.rados.fault = ({ oid, kind }) => {
+        if (oid.endsWith('.pending') && kind === 'write' && failures-- > 0) throw new RadosError(code, 'refused')
+        return undefined
+      }
+      const outcome = await putText(writer, bucket, 'c').then(
+        () => 'stored',
+        (error) => error.code,
+      )
+      expect(outcome).toBe(code === 'ENOSPC' ? 'stored' : code)
+      await gateways.world.sleep(5000)
+      expect([await listed(other, bucket), gateways.omapKeys('w')]).toEqual([{ a: 'old', b: 'old', c: 'old' }, []])
+    }),
 )

@@ -7,6 +7,7 @@ import { listObjects, listUploads } from '../../../../src/rgw/bucket/list.ts'
 import { allVersions } from '../../../../src/rgw/bucket/list-versions.ts'
 import { Directory } from '../../../../src/rgw/bucket/shards/directory.ts'
 import { rewrite } from '../../../../src/rgw/bucket/shards/rewrite.ts'
+import { isLong } from '../../../support/length.ts'
 import { copyToCeph, type Gateway, Gateways, INDEX, listed, loadRelease, putText, STALE_MS, simulate } from './gateways.ts'
 
 const EVERYTHING = { prefix: '', delimiter: '', after: '', max: 1000 }
@@ -39,24 +40,28 @@ function killedAfter({ world }: Gateways, gateway: Gateway, writes: number, act:
   }).finally(() => world.kill(gateway.name)) as Promise<boolean>
 }
 /** Runs a scenario with one more write before the kill each time, until it finishes. @returns the number of writes. */
-async function atEveryWrite(scenario: (gateways: Gateways, writes: number) => Promise<boolean>, make = async () => new Gateways()): Promise<number> {
-  for (let writes = 0; ; writes++) if (await simulate((gateways) => scenario(gateways, writes), await make())) return writes
+async function atEveryWrite(
+  scenario: (gateways: Gateways, writes: number) => Promise<boolean>,
+  make = async () => new Gateways(),
+  stride = 1,
+): Promise<number> {
+  for (let writes = 0; ; writes += stride) if (await simulate((gateways) => scenario(gateways, writes), await make())) return writes
 }
 
-test.each(['ascending', 'scattered'])('shards split as %s keys arrive, and a page and a PUT cost the same at any size', (order) =>
+test.each(['ascending', 'scattered'])('shards split as %s keys arrive, and a page reads at most two of them', (order) =>
   simulate(async (gateways) => {
-    gateways.limits = { shardEntriesMax: 100 }
+    gateways.limits = { shardEntriesMax: 60 }
     const [writer, reader] = [await gateways.start(), await gateways.start()]
     const bucket = await writer.store.buckets.create('b', 'o', 0)
-    const keys = [...range(0, 1500)].map((n) => keyOf(order === 'ascending' ? n : (n * 7) % 1500, 4))
+    const keys = [...range(0, 600)].map((n) => keyOf(order === 'ascending' ? n : (n * 7) % 600, 4))
     for (let at = 0; at < keys.length; at += 50) await fill(writer, bucket, keys.slice(at, at + 50))
     await gateways.world.sleep(1000)
     expect(await listed(reader, bucket, 333)).toEqual(allWith(keys, 'old'))
     const shards = await shardsOf(reader, bucket)
-    expect(shards.length).toBeGreaterThan(10)
-    expect(shards.length).toBeLessThanOrEqual(30)
+    expect(shards.length).toBeGreaterThan(6)
+    expect(shards.length).toBeLessThanOrEqual(20)
     expect(await garbage(gateways, reader, bucket)).toEqual([])
-    for (const query of [{ after: 'k1234' }, { prefix: 'k077' }]) {
+    for (const query of [{ after: 'k0432' }, { prefix: 'k037' }]) {
       reader.sent.length = 0
       await listObjects(reader.store.context, reader.store.index, bucket, { ...EVERYTHING, max: 20, ...query })
       expect(reader.sent.length).toBeLessThanOrEqual(3)
@@ -70,7 +75,11 @@ test('a listing by folders seeks past each large folder, also across shards', ()
     const gateway = await gateways.start()
     const bucket = await gateway.store.buckets.create('b', 'o', 0)
     const sizes = { a: 1, b: 900, c: 2, d: 100, e: 100, f: 1 }
-    await fill(gateway, bucket, [...Object.entries(sizes).flatMap(([name, size]) => keysOf(size, 3).map((key) => `${name}/${key}`)), 'c', 'g'])
+    await fill(gateway, bucket, [
+      ...Object.entries(sizes).flatMap(([name, size]) => keysOf(size, 3).map((key) => `${name}/${key}`)),
+      'c',
+      'g',
+    ])
     await gateways.world.sleep(1000)
     gateway.sent.length = 0
     const page = await listObjects(gateway.store.context, gateway.store.index, bucket, { ...EVERYTHING, delimiter: '/' })
@@ -89,7 +98,11 @@ test('after deletions, tombstones are swept and the shards merge', () =>
     await Promise.all(keysOf(78).map((key) => gateway.store.objects.remove(bucket, key)))
     await gateways.world.sleep(2 * STALE_MS)
     expect(await listed(gateway, bucket)).toEqual({ k78: 'old', k79: 'old' })
-    expect([await shardsOf(gateway, bucket), gateways.omapKeys('d'), await garbage(gateways, gateway, bucket)]).toEqual([[expect.anything()], [], []])
+    expect([await shardsOf(gateway, bucket), gateways.omapKeys('d'), await garbage(gateways, gateway, bucket)]).toEqual([
+      [expect.anything()],
+      [],
+      [],
+    ])
   }))
 
 test('a completion that arrives after the tombstone of a later deletion was swept, and its shard was rewritten, restores nothing', () =>
@@ -151,33 +164,36 @@ test.each(['split', 'merge'])('a %s that is killed at any write hides nothing, a
   expect(writes).toBeGreaterThan(6)
 })
 
-test.each([2, 3])('at format %i, a deletion of a bucket that is killed at any write can be repeated, or undone by creating the bucket', async (format) => {
-  for (const isRepeated of [true, false]) {
-    await atEveryWrite(async (gateways, writes) => {
-      gateways.osdMap.format = format
-      gateways.limits = { shardEntriesMax: 4 }
-      const [doomed, other] = [await gateways.start(), await gateways.start()]
-      const bucket = await other.store.buckets.create('b', 'o', 0)
-      await fill(other, bucket, keysOf(6))
-      await Promise.all(keysOf(6).map((key) => other.store.objects.remove(bucket, key)))
-      await gateways.world.sleep(1000)
-      const isDone = await killedAfter(gateways, doomed, writes, () => doomed.store.buckets.remove(bucket, async () => {}))
-      if (!isRepeated) {
-        await other.store.buckets.create('b', 'o', 0).catch((error) => expect(error.code).toBe('BucketAlreadyOwnedByYou'))
-        const again = await other.store.buckets.get('b')
-        await fill(other, again, ['k00', 'k05'])
-        expect([await listed(other, again), gateways.omapKeys('p')]).toEqual([{ k00: 'old', k05: 'old' }, []])
-        for (const key of ['k00', 'k05']) await other.store.objects.remove(again, key)
-      }
-      other.store.buckets.forget('b')
-      const left = await other.store.buckets.find('b')
-      if (left) await other.store.buckets.remove(left, async () => {})
-      await gateways.world.sleep(1000)
-      expect(gateways.rados.names(INDEX)).toEqual([])
-      return isDone
-    })
-  }
-})
+test.each([2, 3])(
+  'at format %i, a deletion of a bucket that is killed at any write can be repeated, or undone by creating the bucket',
+  async (format) => {
+    for (const isRepeated of [true, false]) {
+      await atEveryWrite(async (gateways, writes) => {
+        gateways.osdMap.format = format
+        gateways.limits = { shardEntriesMax: 4 }
+        const [doomed, other] = [await gateways.start(), await gateways.start()]
+        const bucket = await other.store.buckets.create('b', 'o', 0)
+        await fill(other, bucket, keysOf(6))
+        await Promise.all(keysOf(6).map((key) => other.store.objects.remove(bucket, key)))
+        await gateways.world.sleep(1000)
+        const isDone = await killedAfter(gateways, doomed, writes, () => doomed.store.buckets.remove(bucket, async () => {}))
+        if (!isRepeated) {
+          await other.store.buckets.create('b', 'o', 0).catch((error) => expect(error.code).toBe('BucketAlreadyOwnedByYou'))
+          const again = await other.store.buckets.get('b')
+          await fill(other, again, ['k00', 'k05'])
+          expect([await listed(other, again), gateways.omapKeys('p')]).toEqual([{ k00: 'old', k05: 'old' }, []])
+          for (const key of ['k00', 'k05']) await other.store.objects.remove(again, key)
+        }
+        other.store.buckets.forget('b')
+        const left = await other.store.buckets.find('b')
+        if (left) await other.store.buckets.remove(left, async () => {})
+        await gateways.world.sleep(1000)
+        expect(gateways.rados.names(INDEX)).toEqual([])
+        return isDone
+      })
+    }
+  },
+)
 
 test('until the cluster is finalized, a bucket has only what the previous release knows, and its tombstones are swept', () =>
   simulate(async (gateways) => {
@@ -196,6 +212,16 @@ test('until the cluster is finalized, a bucket has only what the previous releas
     expect(gateways.omapKeys('d')).toEqual([])
   }))
 
+test("until the cluster is finalized, writes through Ceph's protocol are refused", () =>
+  simulate(async (gateways) => {
+    gateways.osdMap.format = 2
+    const gateway = await gateways.start()
+    const bucket = await gateway.store.buckets.create('b', 'o', 0)
+    Object.assign(gateway.rados, { protocol: 'ceph' })
+    await expect(putText(gateway, bucket, 'k')).rejects.toThrow("through Ceph's protocol needs format 3")
+    expect(gateways.omapKeys('p')).toEqual([])
+  }))
+
 // The second release wrote `plain` and the versioned `kept`: 40 keys with "old", every second again with "new", every fifth deleted, and an
 // upload for every eighth. It was killed before it had indexed the key `pending` and the deletion of k01 in `plain`.
 const written = Object.fromEntries([...range(0, 40)].filter((n) => n % 5 !== 0).map((n) => [keyOf(n), n % 2 === 0 ? 'new' : 'old']))
@@ -210,31 +236,39 @@ async function expectWhole(gateway: Gateway, name: 'plain' | 'kept'): Promise<Bu
   return bucket
 }
 
-test.each(['Sepiola', 'Ceph'])('on %s, the buckets of the previous release are whole and writable while they are converted', async (where) => {
-  const rados = await loadRelease(2)
-  if (where === 'Ceph') copyToCeph(rados)
-  await simulate(async (gateways) => {
-    gateways.limits = { shardEntriesMax: 6 }
-    const gateway = await gateways.start()
-    for (const name of ['plain', 'kept'] as const) {
-      const bucket = await expectWhole(gateway, name)
-      await fill(gateway, bucket, keysOf(40).slice(20), 'newest')
-      for (const key of keysOf(20)) await gateway.store.objects.remove(bucket, key)
-      await gateways.world.sleep(STALE_MS)
-      expect(await listed(gateway, bucket)).toEqual({ ...allWith(keysOf(40).slice(20), 'newest'), ...(name === 'plain' && { pending: 'new' }) })
-      expect((await shardsOf(gateway, bucket)).filter((oid) => /\.\d\d?$/.test(oid))).toEqual([])
-      expect(await garbage(gateways, gateway, bucket)).toEqual([])
-      expect(pb.RgwBucket.decode(await gateway.store.context.pools.buckets.read(name)).compat).toBe(4)
-    }
-  }, new Gateways(1, rados))
-})
+test.each(['Sepiola', 'Ceph'])(
+  'on %s, the buckets of the previous release are whole and writable while they are converted',
+  async (where) => {
+    const rados = await loadRelease(2)
+    if (where === 'Ceph') copyToCeph(rados)
+    await simulate(async (gateways) => {
+      gateways.limits = { shardEntriesMax: 6 }
+      const gateway = await gateways.start()
+      for (const name of ['plain', 'kept'] as const) {
+        const bucket = await expectWhole(gateway, name)
+        await fill(gateway, bucket, keysOf(40).slice(20), 'newest')
+        for (const key of keysOf(20)) await gateway.store.objects.remove(bucket, key)
+        await gateways.world.sleep(STALE_MS)
+        expect(await listed(gateway, bucket)).toEqual({
+          ...allWith(keysOf(40).slice(20), 'newest'),
+          ...(name === 'plain' && { pending: 'new' }),
+        })
+        expect((await shardsOf(gateway, bucket)).filter((oid) => /\.\d\d?$/.test(oid))).toEqual([])
+        expect(await garbage(gateways, gateway, bucket)).toEqual([])
+        expect(pb.RgwBucket.decode(await gateway.store.context.pools.buckets.read(name)).compat).toBe(4)
+      }
+    }, new Gateways(1, rados))
+  },
+)
 
 test('a conversion that is killed at any write continues where it stopped', async () => {
   const writes = await atEveryWrite(
     async (gateways, writes) => {
       gateways.limits = { shardEntriesMax: 24 }
       const [doomed, other] = [await gateways.start(), await gateways.start()]
-      const isDone = await killedAfter(gateways, doomed, writes, async () => doomed.store.index.tidy(await doomed.store.buckets.get('kept')))
+      const isDone = await killedAfter(gateways, doomed, writes, async () =>
+        doomed.store.index.tidy(await doomed.store.buckets.get('kept')),
+      )
       const { shards } = await new Directory(other.store.context, (await other.store.buckets.get('kept')).id).get()
       const bucket = await expectWhole(other, 'kept')
       await gateways.world.sleep(1000)
@@ -245,6 +279,7 @@ test('a conversion that is killed at any write continues where it stopped', asyn
       return isDone
     },
     async () => new Gateways(1, await loadRelease(2)),
+    isLong ? 1 : 6,
   )
   expect(writes).toBeGreaterThan(40)
 }, 60_000)
