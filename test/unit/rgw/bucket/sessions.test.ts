@@ -68,6 +68,36 @@ test('a head that a killed gateway wrote ahead of its entry is indexed in the ba
     expect([gateways.omapKeys('w'), gateways.omapKeys('p')]).toEqual([[], []])
   }))
 
+test('a head that a listing has shown stays listed when an older change of its key completes', () =>
+  simulate(async (gateways) => {
+    const { writer, other, bucket } = await inSession(gateways)
+    await putText(other, bucket, 'c')
+    gateways.world.pause(other.name)
+    writer.latency = ({ pool }) => (pool === INDEX ? Number.POSITIVE_INFINITY : 1)
+    void putText(writer, bucket, 'c', 'new')
+    await gateways.world.sleep(10)
+    const third = await gateways.start()
+    expect(await listed(third, bucket)).toMatchObject({ c: 'new' })
+    gateways.world.resume(other.name)
+    await other.store.index.flush()
+    expect(await listed(third, bucket)).toMatchObject({ c: 'new' })
+  }))
+
+test('a session stays open while the entry of one of its heads is missing', () =>
+  simulate(async (gateways) => {
+    const { writer, other, bucket } = await inSession(gateways)
+    writer.rados.fault = ({ pool }) => {
+      if (pool !== INDEX) return undefined
+      writer.rados.fault = undefined
+      throw new RadosError('ETIMEDOUT', 'no answer')
+    }
+    await expect(putText(writer, bucket, 'c')).rejects.toThrow('no answer')
+    await writer.store.index.flush()
+    gateways.world.kill(writer.name)
+    await other.store.objects.peek(bucket, 'c')
+    expect(await listed(other, bucket)).toMatchObject({ c: 'old' })
+  }))
+
 test('a bucket is not deleted with a head that no entry names', () =>
   simulate(async (gateways) => {
     const { other, bucket } = await killedAhead(gateways)

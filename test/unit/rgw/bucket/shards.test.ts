@@ -136,6 +136,35 @@ test('a late completion from before versioning was enabled does not replace the 
     expect(await listed(other, bucket)).toEqual({ k: 'new' })
   }))
 
+test('an entry that was read from its head does not replace a later one', () =>
+  simulate(async (gateways) => {
+    const [slow, other] = [await gateways.start(), await gateways.start()]
+    const bucket = await other.store.buckets.create('b', 'o', 0)
+    await fill(other, bucket, ['k'])
+    slow.latency = ({ kind }) => (kind === 'write' ? 1000 : 1)
+    const repair = slow.store.index.reconcile(bucket, 'k', 'tag')
+    await gateways.world.sleep(100)
+    await fill(other, bucket, ['k'], 'new')
+    await repair
+    expect(await listed(other, bucket)).toEqual({ k: 'new' })
+  }))
+
+test('a rewrite that another gateway has overtaken changes nothing and leaves nothing', () =>
+  simulate(async (gateways) => {
+    const [slow, other] = [await gateways.start(), await gateways.start()]
+    const bucket = await other.store.buckets.create('b', 'o', 0)
+    await fill(other, bucket, ['k'])
+    const directory = new Directory(slow.store.context, bucket.id)
+    let writes = 0
+    // The third write creates the target.
+    slow.latency = ({ kind }) => (kind === 'write' && ++writes === 3 ? 10_000 : 1)
+    const overtaken = rewrite(directory, (await directory.get()).shards)
+    await gateways.world.sleep(100)
+    await fill(other, bucket, ['k'], 'new')
+    await overtaken
+    expect([await listed(slow, bucket), await garbage(gateways, slow, bucket)]).toEqual([{ k: 'new' }, []])
+  }))
+
 test.each(['split', 'merge'])('a %s that is killed at any write hides nothing, and the next write finishes it', async (what) => {
   const writes = await atEveryWrite(async (gateways, writes) => {
     const first = await gateways.start()
