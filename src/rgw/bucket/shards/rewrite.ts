@@ -12,7 +12,7 @@ import { newTag } from '../context.ts'
 import { directoryName, FLOOR_XATTR, FROZEN_XATTR, indexObjectName } from '../layout.ts'
 import { type Directory, directoryKey, frozenMark, hashedShard, objectsOf, type Shard, suffixesOf, textXattr } from './directory.ts'
 import { type IndexItem, readShard } from './read.ts'
-import { fromHashed, KINDS, type Kind } from './values.ts'
+import { fromHashed, KINDS, type Kind, timeOf, timeValue } from './values.ts'
 
 interface Row extends IndexItem {
   readonly kind: Kind
@@ -26,15 +26,21 @@ interface Content {
 }
 
 const ROWS_PER_WRITE = 1000
+/** A target that does not exist stays in the log for this long, because a slow gateway may still create it. */
+const TARGET_LOG_MS = 24 * 3_600_000
 /** In the directory: the object with this suffix is garbage once the shard has been retired. */
 const garbageKey = (shardId: string, suffix: string): string => `t${shardId}/${suffix}`
 const retiredKey = (shardId: string): string => `r${shardId}`
 export const suffixInGarbageKey = (name: string): string => name.slice(name.indexOf('/') + 1)
 
-export async function removeIndexObject({ context, bucketId }: Directory, suffix: string): Promise<void> {
-  await context.pools.index
+/** @returns false if the object does not exist. */
+export function removeIndexObject({ context, bucketId }: Directory, suffix: string): Promise<boolean> {
+  return context.pools.index
     .operate(indexObjectName(bucketId, suffix), (op) => op.remove(), EVEN_IF_FULL)
-    .catch((error: unknown) => isCode(error, 'ENOENT') || Promise.reject(error))
+    .then(
+      () => true,
+      (error: unknown) => (isCode(error, 'ENOENT') ? false : Promise.reject(error)),
+    )
 }
 
 /** A full cluster starts no rewrite. It finishes a rewrite in progress, because a frozen shard delays deletions. */
@@ -120,7 +126,7 @@ async function replace(directory: Directory, sources: readonly Shard[], { rows, 
   const first = sources[0] as Shard
   const parts = divide(directory, first.low, rows)
   const logged = parts.map(({ shard }) => garbageKey(first.id, shard.id))
-  await changeDirectory(directory, sources, (op) => op.omapSet(logged.map((name) => [name, ''])))
+  await changeDirectory(directory, sources, (op) => op.omapSet(logged.map((name) => [name, timeValue(directory.context)])))
   const targets = [...parts.map(({ shard }) => shard), ...(end === undefined ? [] : [hashedShard(end, first.step + 1)])]
   const garbage = sources.flatMap((shard) => [
     retiredKey(shard.id),
@@ -134,20 +140,29 @@ async function replace(directory: Directory, sources: readonly Shard[], { rows, 
         .omapSet([...targets.map((shard) => [directoryKey(shard), shard.id] as const), ...garbage.map((name) => [name, ''] as const)]),
     )
   } catch (error) {
-    // The winner may have removed the logged targets before they were written. After any other error, the swap may have happened.
-    if (isCode(error, 'ECANCELED', 'ENOENT')) for (const { shard } of parts) await removeIndexObject(directory, shard.id)
-    throw error
+    // After any other error, the swap may have happened.
+    if (!isCode(error, 'ECANCELED', 'ENOENT')) throw error
+    for (const { shard } of parts) await removeIndexObject(directory, shard.id)
+    await changeDirectory(directory, [], (op) => op.omapRmKeys(logged))
   }
 }
 
 /** Removes the objects of retired shards, and the targets of the rewrites that lost or were interrupted. */
 export async function removeRetired(directory: Directory): Promise<void> {
-  const { index } = directory.context.pools
+  const {
+    env,
+    pools: { index },
+  } = directory.context
   const oid = directoryName(directory.bucketId)
   for await (const [retired] of index.omapEntries(oid, { prefix: 'r' })) {
-    const names = (await Array.fromAsync(index.omapEntries(oid, { prefix: garbageKey(retired.slice(1), '') }))).map(([name]) => name)
-    for (const name of names) await removeIndexObject(directory, suffixInGarbageKey(name))
-    await changeDirectory(directory, [], (op) => op.omapRmKeys([retired, ...names]))
+    const logged = await Array.fromAsync(index.omapEntries(oid, { prefix: garbageKey(retired.slice(1), '') }))
+    const done: string[] = []
+    for (const [name, time] of logged) {
+      const mayAppear = time.byteLength > 0 && env.clock.now() - timeOf(time) < TARGET_LOG_MS
+      if ((await removeIndexObject(directory, suffixInGarbageKey(name))) || !mayAppear) done.push(name)
+    }
+    if (done.length === logged.length) done.push(retired)
+    if (done.length > 0) await changeDirectory(directory, [], (op) => op.omapRmKeys(done))
   }
 }
 

@@ -76,7 +76,7 @@ export class Gateways {
 }
 
 /** Runs a scenario in virtual time. */
-export function simulate(scenario: (gateways: Gateways) => Promise<unknown>, gateways = new Gateways()): Promise<unknown> {
+export function simulate<T>(scenario: (gateways: Gateways) => Promise<T>, gateways = new Gateways()): Promise<T> {
   return gateways.world.run(scenario(gateways), 24 * 3_600_000)
 }
 

@@ -11,7 +11,7 @@ import { checkListing, LISTED, LISTED_KEYS, listedRequest } from '../../../sim/c
 import { isLong, isRelease } from '../../../support/length.ts'
 import { copyToCeph, DATA, type Gateway, Gateways, INDEX, listed, STALE_MS, simulate } from './gateways.ts'
 
-const SEEDS = Number(process.env['SEPIOLA_INDEX_SEEDS'] ?? (isRelease ? 300 : isLong ? 15 : 3))
+const SEEDS = Number(process.env['SEPIOLA_INDEX_SEEDS'] ?? (isRelease ? 1000 : isLong ? 30 : 3))
 const PHASES = 4
 
 async function run(gateways: Gateways, seed: number): Promise<void> {

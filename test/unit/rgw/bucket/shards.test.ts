@@ -149,7 +149,7 @@ test('an entry that was read from its head does not replace a later one', () =>
     expect(await listed(other, bucket)).toEqual({ k: 'new' })
   }))
 
-test('a rewrite that another gateway has overtaken changes nothing and leaves nothing', () =>
+test.each([false, true])('a rewrite that another gateway has overtaken changes nothing and leaves nothing (killed: %s)', (isKilled) =>
   simulate(async (gateways) => {
     const [slow, other] = [await gateways.start(), await gateways.start()]
     const bucket = await other.store.buckets.create('b', 'o', 0)
@@ -157,13 +157,14 @@ test('a rewrite that another gateway has overtaken changes nothing and leaves no
     const directory = new Directory(slow.store.context, bucket.id)
     let writes = 0
     // The third write creates the target.
-    slow.latency = ({ kind }) => (kind === 'write' && ++writes === 3 ? 10_000 : 1)
+    slow.latency = ({ kind }) => (kind === 'write' && ++writes === 3 ? 10_000 : isKilled && writes > 3 ? Number.POSITIVE_INFINITY : 1)
     const overtaken = rewrite(directory, (await directory.get()).shards)
     await gateways.world.sleep(100)
     await fill(other, bucket, ['k'], 'new')
-    await overtaken
-    expect([await listed(slow, bucket), await garbage(gateways, slow, bucket)]).toEqual([{ k: 'new' }, []])
-  }))
+    await (isKilled ? gateways.world.sleep(30_000).then(() => other.store.index.tidy(bucket)) : overtaken)
+    expect([await listed(other, bucket), await garbage(gateways, other, bucket)]).toEqual([{ k: 'new' }, []])
+  }),
+)
 
 test.each(['split', 'merge'])('a %s that is killed at any write hides nothing, and the next write finishes it', async (what) => {
   const writes = await atEveryWrite(async (gateways, writes) => {
