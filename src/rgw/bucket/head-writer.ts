@@ -37,7 +37,10 @@ export class HeadWriter {
       else op.create().cmpXattr(TAG_XATTR, 'lt', 't')
       op.writeFull(data).setXattr(HEAD_XATTR, record).setXattr(TAG_XATTR, tagValue(head))
     }
-    for (let attempt = 0; attempt < 2; attempt++) {
+    const { env, limits } = this.#context
+    // After a long delay, the caller must renew its pending entry first.
+    const deadlineMs = env.clock.now() + limits.pendingStaleMs / 8
+    for (let attempt = 0; attempt < 2 && env.clock.now() <= deadlineMs; attempt++) {
       try {
         const { version } = await this.#context.pools.data.operate(name, build)
         if (isAbsent && expected.kind === 'no tails') this.#createsFirst = OVERWRITES

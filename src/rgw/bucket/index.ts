@@ -8,6 +8,7 @@
 // Completions can arrive out of order, from one gateway or from several (shards/write.ts).
 
 import type { pb } from '../../../proto/mod.ts'
+import { SepiolaError } from '../../base/mod.ts'
 import { isCode, S3Error } from '../common/errors.ts'
 import { EVEN_IF_FULL } from '../common/rados.ts'
 import type { StoreContext } from './context.ts'
@@ -181,6 +182,26 @@ export class BucketIndex {
       const change = { key, startedMs, version: outcome.version, entry: outcome.kind === 'put' ? outcome.entry : undefined }
       entries.complete({ bucket, pending, change })
     }
+  }
+
+  /** Whether another gateway, whose clock may be ahead, could soon treat the entry as abandoned. */
+  isAging({ startedMs }: PendingEntry): boolean {
+    return this.#context.env.clock.now() - startedMs > this.#context.limits.pendingStaleMs / 2
+  }
+
+  /**
+   * Like `complete`, for a change that is about to be acknowledged. If the change took so long that its pending entry may have been removed,
+   * returns a promise that resolves once the key is in the index.
+   */
+  commit(bucket: Bucket, pending: PendingEntry, outcome: Outcome): Promise<void> | undefined {
+    this.complete(bucket, pending, outcome)
+    if (outcome.kind === 'unchanged' || !this.isAging(pending)) return undefined
+    return this.#of(bucket)
+      .shards.apply(bucket, [{ key: pending.key }])
+      .catch((cause: unknown) => {
+        // The change has been made, so the error must not look like a refusal.
+        throw new SepiolaError('ETIMEDOUT', `the change of '${pending.key}' took too long, and could not be indexed; try again`, { cause })
+      })
   }
 
   /**

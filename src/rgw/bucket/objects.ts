@@ -240,7 +240,7 @@ export class S3Objects {
     try {
       const version = await writing
       if (version === undefined) return undefined
-      this.#index.complete(bucket, pending, { kind: 'put', version, entry: entryOf(head) })
+      await this.#index.commit(bucket, pending, { kind: 'put', version, entry: entryOf(head) })
       return head
     } catch (error) {
       if (isRefusedForSpace(error)) {
@@ -272,11 +272,6 @@ export class S3Objects {
     let expected: ExpectedHead | undefined = options.blind ? { kind: 'no tails' } : options.imported && { kind: 'absent' }
     try {
       for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-        if (this.#context.env.clock.now() - pending.startedMs > this.#context.limits.pendingStaleMs / 2) {
-          const fresh = await this.#index.prepare(bucket, key, newTag(this.#context), 'put')
-          this.#index.complete(bucket, pending, { kind: 'unchanged' })
-          pending = fresh
-        }
         if (!expected) {
           const current = await this.#openMaybe(bucket, key)
           try {
@@ -288,9 +283,10 @@ export class S3Objects {
           if (current && current.pieces.length > 0) await this.#deferTails(bucket, key, current)
           expected = current ? { kind: 'tag', tag: tagValue(current.head) } : { kind: 'absent' }
         }
+        if (this.#index.isAging(pending)) pending = await this.#renew(bucket, pending, 'put')
         const version = await this.#heads.write(headName(bucket.id, key), head, data, expected)
         if (version !== undefined) {
-          this.#index.complete(bucket, pending, { kind: 'put', version, entry: entryOf(head) })
+          await this.#index.commit(bucket, pending, { kind: 'put', version, entry: entryOf(head) })
           return { head }
         }
         // The head changed concurrently, so it must be read again.
@@ -308,6 +304,13 @@ export class S3Objects {
     }
     this.#index.complete(bucket, pending, { kind: 'unchanged' })
     return { head, refused: new S3Error('OperationAborted') }
+  }
+
+  /** Replaces a pending entry by a new one. */
+  async #renew(bucket: Bucket, old: PendingEntry, kind: 'put' | 'delete'): Promise<PendingEntry> {
+    const fresh = await this.#index.prepare(bucket, old.key, newTag(this.#context), kind)
+    this.#index.complete(bucket, old, { kind: 'unchanged' })
+    return fresh
   }
 
   /** After a lost reply, rebuilds the index entry from the head. */
@@ -402,7 +405,8 @@ export class S3Objects {
     return {}
   }
 
-  async #removeOnly(bucket: Bucket, key: string, pending: PendingEntry, condition: PutOptions['condition']): Promise<void> {
+  async #removeOnly(bucket: Bucket, key: string, first: PendingEntry, condition: PutOptions['condition']): Promise<void> {
+    let pending = first
     const name = headName(bucket.id, key)
     let expected: string | undefined
     try {
@@ -419,8 +423,9 @@ export class S3Objects {
           if (current.pieces.length > 0) await this.#deferTails(bucket, key, current)
           expected = tagValue(current.head)
         }
+        if (this.#index.isAging(pending)) pending = await this.#renew(bucket, pending, 'delete')
         const outcome = await this.#heads.remove(name, expected)
-        if (outcome) return this.#index.complete(bucket, pending, outcome)
+        if (outcome) return await this.#index.commit(bucket, pending, outcome)
         if (attempt > 2) await sleep(this.#context.env.timers, this.#context.env.random.below(5 * attempt))
       }
     } catch (error) {
@@ -459,7 +464,7 @@ export class S3Objects {
         const written = await this.#context.pools.data.operate(current.oid, rewrite, EVEN_IF_FULL)
         // A history does not include metadata, so the index of a versioned bucket does not change.
         const isIndexed = bucket.versioning === ''
-        this.#index.complete(
+        await this.#index.commit(
           bucket,
           pending,
           isIndexed ? { kind: 'put', version: written.version, entry: entryOf(head) } : { kind: 'unchanged' },

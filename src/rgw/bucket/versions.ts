@@ -226,7 +226,7 @@ export class Versions {
       const made = await this.#serialized(`${bucket.id}_${key}`, () => this.#tryChange(bucket, key, query, decide))
       // The pending entry stays until the key is queued, so that a crash in between is found.
       if (made?.changed?.replication) await this.#replication.enqueue(bucket, key, made.changed)
-      this.#index.complete(bucket, pending, made?.outcome ?? { kind: 'unchanged' })
+      await this.#index.commit(bucket, pending, made?.outcome ?? { kind: 'unchanged' })
       return made
     } catch (error) {
       if (error instanceof ChangeRefusal) this.#index.complete(bucket, pending, { kind: 'unchanged' })

@@ -136,6 +136,26 @@ test('a late completion from before versioning was enabled does not replace the 
     expect(await listed(other, bucket)).toEqual({ k: 'new' })
   }))
 
+test.each(['', 'Enabled'])('a change that outlasts its pending entry is listed once it is acknowledged (versioning: "%s")', (versioning) =>
+  simulate(async (gateways) => {
+    const [slow, other] = [await gateways.start(), await gateways.start()]
+    await other.store.buckets.create('b', 'o', 0, '', { versioning })
+    const bucket = await other.store.buckets.get('b')
+    await fill(other, bucket, ['gone'])
+    slow.latency = ({ kind, oid }) => (kind === 'write' && !oid.startsWith('.dir.') ? 2 * STALE_MS : 1)
+    for (const [change, expected] of [
+      [() => putText(slow, bucket, 'k'), { gone: 'old', k: 'old' }],
+      [() => slow.store.objects.remove(bucket, 'gone'), { k: 'old' }],
+    ] as const) {
+      const changed = change()
+      await gateways.world.sleep(STALE_MS)
+      await listed(other, bucket)
+      await changed
+      expect(await listed(other, bucket)).toEqual(expected)
+    }
+  }),
+)
+
 test('an entry that was read from its head does not replace a later one', () =>
   simulate(async (gateways) => {
     const [slow, other] = [await gateways.start(), await gateways.start()]
