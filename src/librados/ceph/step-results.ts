@@ -1,6 +1,6 @@
 // The outputs of Ceph's steps, converted to the results that the Objecter's callers decode.
 import { OpCode, pb } from '../../../proto/mod.ts'
-import { EMPTY_BYTES } from '../../base/mod.ts'
+import { EMPTY_BYTES, markExclusive } from '../../base/mod.ts'
 import { decode, milliseconds, Reader, SNAP_HEAD } from '../../ceph/encoding/mod.ts'
 import { type ReceivedOsdOpReply, snapList, watcherList } from '../../ceph/mod.ts'
 import { instanceString } from '../../maps/mod.ts'
@@ -14,7 +14,8 @@ type OutputReader = (output: Uint8Array, op: WireOp, userVersion: number) => Ste
 const EXTENT_BYTES = 16
 
 const pairsOf = (r: Reader): pb.KeyValue.$Properties[] => r.list(() => ({ key: r.str(), value: r.bytes() }))
-const asData: OutputReader = (data) => ({ data })
+/** Data that has a buffer to itself can be released, so that the next large read reuses the memory. */
+const asData: OutputReader = (data) => ({ data: data.byteLength === data.buffer.byteLength ? markExclusive(data) : data })
 const asValue: OutputReader = (value) => ({ value })
 const asPairs: OutputReader = (output) => ({ pairs: pairsOf(new Reader(output)) })
 const asPage: OutputReader = (output, { code, prefix }) => {
