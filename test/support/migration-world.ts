@@ -27,6 +27,7 @@ async function poolOf(rados: Rados, name: string, application: string): Promise<
 export async function fillPool(rados: Rados): Promise<void> {
   const io = await poolOf(rados, 'plain', 'app')
   await io.applicationMetadataSet('app', 'owner', 'team')
+  await command(rados, { prefix: 'osd pool set', pool: 'plain', var: 'recovery_priority', val: '3' })
   await command(rados, { prefix: 'osd pool set-quota', pool: 'plain', field: 'max_objects', val: '5000' })
   await io.operate(
     'full',
@@ -88,7 +89,8 @@ export async function describePool(rados: Rados): Promise<unknown> {
     })
     return [name, await Promise.all(objects)]
   })
-  return [pool.applicationMetadata('app'), rados.osdMap.poolByName('plain')?.quotaMaxObjects, await Promise.all(states)]
+  const { quotaMaxObjects, options } = rados.osdMap.poolByName('plain') ?? {}
+  return [pool.applicationMetadata('app'), quotaMaxObjects, options?.['recovery_priority'], await Promise.all(states)]
 }
 
 // --- images in the pools 'disks' and 'clones' ---

@@ -48,7 +48,10 @@ export class PoolLimits {
         if (objection) report.leave('attribute', `xattr '${xattr}' of ${name}`, objection)
         return !objection
       })
-      if (!this.#losesOmap || page.omap.length + page.omapHeader.length === 0) return { ...page, xattrs }
+      const omap = this.#isCeph ? page.omap.filter(([key]) => key !== '') : page.omap
+      if (omap.length < page.omap.length)
+        report.leave('attribute', `empty omap key of ${name}`, 'Ceph omits that key from listings and copies')
+      if (!this.#losesOmap || omap.length + page.omapHeader.length === 0) return { ...page, xattrs, omap }
       report.leave('attribute', `omap of ${name}`, 'the target pool is erasure-coded, and cannot store omaps')
       return { xattrs, omapHeader: EMPTY_BYTES, omap: [] }
     }

@@ -64,8 +64,6 @@ export class PoolMigration implements Part {
   async *#list(io: RadosIoCtx): AsyncGenerator<ListedObject> {
     const options = { allNamespaces: true, signal: this.#job.signal }
     const canList = io.snap === 0 || (await absent(io.listPage({ ...options, pageSize: 1 }), 'EINVAL', 'EOPNOTSUPP'))
-    if (!canList && io.client === this.#job.from.rados && this.#job.from.kind === 'sepiola')
-      throw new Refusal("the snapshots of a Sepiola cluster can be listed only with Sepiola's protocol")
     for await (const object of (canList ? io : io.withSnap(0)).list(options)) if (isPlainObject(this.#pool, object.oid)) yield object
   }
 

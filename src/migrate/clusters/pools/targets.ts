@@ -79,7 +79,8 @@ export class TargetPools {
     this.check(source)
     const wanted = { ...settingsOf(from.rados.osdMap, source), application: this.#applicationsOf(source) }
     const existed = to.rados.osdMap.poolByName(name) !== undefined
-    if (!existed && writes) await this.#create(pb.BackupPool.decode(pb.BackupPool.encode(wanted)))
+    if (!existed && writes)
+      await this.#create(pb.BackupPool.decode(pb.BackupPool.encode({ ...wanted, options: await this.#optionsOf(source) })))
     if (!existed) report.totals.copied.pool++
     const pool = to.rados.osdMap.poolByName(name)
     if (!pool) return undefined
@@ -90,6 +91,18 @@ export class TargetPools {
       await this.#table.set(name, { id: pool.id, isDedicated: first.done === true })
     }
     return this.find(name)
+  }
+
+  /** The client does not decode the pool options in Ceph's map. */
+  async #optionsOf({ id, options }: Pool): Promise<Record<string, string>> {
+    const { from } = this.#job
+    if (from.rados.protocol !== 'ceph') return options
+    const pools: { pool: number; options?: object; flags_names?: string }[] = JSON.parse(
+      await command(from, { prefix: 'osd dump', format: 'json' }),
+    ).pools
+    const { options: dumped = {}, flags_names: flags = '' } = pools.find(({ pool }) => pool === id) ?? {}
+    const entries = Object.entries(dumped).map(([name, value]) => [name, String(value)])
+    return { ...options, ...Object.fromEntries(entries), ...(flags.split(',').includes('bulk') && { bulk: 'true' }) }
   }
 
   async #create(settings: pb.BackupPool): Promise<void> {

@@ -126,20 +126,28 @@ test("Ceph's protocol carries a pool, and what Ceph cannot store is reported bef
   const [source, target] = [await startSite(), await startSite()]
   await world.fillPool(source.rados)
   const io = await poolOn(source)
-  await io.operate('o', (op) => op.create().setXattr('x'.repeat(101), ''))
+  await io.operate('o', (op) =>
+    op
+      .create()
+      .setXattr('x'.repeat(101), '')
+      .omapSet([
+        ['', 'v'],
+        ['k', 'v'],
+      ]),
+  )
   const snap = await io.createSelfManagedSnap()
   await io.withSnapContext({ seq: snap, snaps: [snap] }).writeFull('o', utf8('new'))
   const protocols = ['sepiola', 'ceph'] as const
   const leftBehind = [
+    expect.stringMatching(/^empty omap key of object p\/o:/),
     expect.stringMatching(/^self-managed snapshots of object p\/o:/),
     expect.stringMatching(/^xattr 'x+' of object p\/o:/),
   ]
   expect(await migrate(source, target, { protocols, killAt: 4 })).toMatchObject({ leftBehind, totals: { bytes: 0, copied: { pool: 0 } } })
   expect(await migrate(source, target, { protocols })).toMatchObject({ leftBehind, differences: [] })
-  expect(await world.describePool(target.rados)).toEqual(await world.describePool(source.rados))
-  expect((await migrate(target, source, { protocols: ['ceph', 'sepiola'], mode: 'compare' })).differences).toContain(
-    "snapshot plain@first: it cannot be compared: the snapshots of a Sepiola cluster can be listed only with Sepiola's protocol",
-  )
+  const back = await startSite()
+  expect(await migrate(target, back, { protocols: ['ceph', 'sepiola'] })).toMatchObject(CLEAN)
+  expect(await world.describePool(back.rados)).toEqual(await world.describePool(source.rados))
 })
 
 test('a second migration to the same target is refused', async () => {
