@@ -35,7 +35,7 @@ const pureNode: Readonly<Record<string, readonly string[]>> = {
   'node:path': ['posix'],
   'node:stream': ['Readable', 'Writable', 'Transform', 'addAbortSignal'],
   'node:stream/web': ['ReadableStream', 'WritableStream'],
-  'node:events': ['EventEmitter', 'addAbortListener'],
+  'node:events': ['EventEmitter', 'addAbortListener', 'setMaxListeners'],
   'node:readline': ['createInterface'],
   'node:url': ['fileURLToPath'],
   'node:util': ['inspect'],

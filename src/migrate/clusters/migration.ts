@@ -1,4 +1,5 @@
 // A migration between two clusters, each of which is Sepiola or Ceph. It names what cannot move, copies each part, and compares both sides.
+import { setMaxListeners } from 'node:events'
 import { SepiolaError } from '../../base/mod.ts'
 import { absent, isCode, type Rados } from '../../librados/mod.ts'
 import { ByteBudget, clusterKindOf } from '../../rgw/stored.ts'
@@ -57,6 +58,8 @@ export async function migrateCluster(given: ClusterMigration): Promise<void> {
     throw new SepiolaError('EINVAL', `the source and the target are the same cluster (${given.to.fsid})`)
   const lost = new AbortController()
   const signal = AbortSignal.any([given.signal, lost.signal])
+  // Every transfer in flight listens to it.
+  setMaxListeners(0, signal)
   const sideOf = async (rados: Rados): Promise<Side> => {
     await rados.waitForLatestOsdMap()
     return { rados, kind: await clusterKindOf(rados), signal }
@@ -66,7 +69,14 @@ export async function migrateCluster(given: ClusterMigration): Promise<void> {
   const limit = bytesPerSecond === undefined ? undefined : pacer(from.rados.env, bytesPerSecond)
   const pace = async (bytes: number): Promise<void> => {
     report.progress.bytes += bytes
-    await limit?.(bytes)
+    const wait = limit?.(bytes)
+    if (!wait) return
+    signal.throwIfAborted()
+    await new Promise<void>((resolve, reject) => {
+      const abort = (): void => reject(signal.reason)
+      signal.addEventListener('abort', abort)
+      void wait.then(resolve).finally(() => signal.removeEventListener('abort', abort))
+    })
   }
   try {
     const pool = await ledgerPool(to.rados, writes)

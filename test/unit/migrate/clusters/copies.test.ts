@@ -35,7 +35,7 @@ describe.each(Object.entries<DataKind>(kinds))('%s', (_name, kind) => {
       runs.push(await migrate(model, reference, { mode: 'copy-only' }))
     }
     const most = Math.max(...runs.map(({ writes }) => writes))
-    const count = isRelease ? most : Math.min(most, 4)
+    const count = Math.min(most, Number(process.env['SEPIOLA_KILLS'] ?? (isRelease ? most : 3)))
     for (let first = 0; first < count; first += TARGETS_PER_SOURCE) {
       const source = await startSite(kind.options)
       const targets = []

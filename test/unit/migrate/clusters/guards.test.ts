@@ -1,6 +1,6 @@
 // The limits and guards of a migration between clusters, its selection of parts, and a source that is in use.
 import { S3 } from '@aws-sdk/client-s3'
-import { expect, test } from 'vitest'
+import { expect, test, vi } from 'vitest'
 import { range, utf8 } from '../../../../src/base/mod.ts'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
 import { absent } from '../../../../src/librados/mod.ts'
@@ -12,7 +12,7 @@ import { roleOf } from '../../../../src/migrate/clusters/pools/roles.ts'
 import { Image, RBD } from '../../../../src/rbd/mod.ts'
 import { startRgw } from '../../../../src/rgw/mod.ts'
 import * as world from '../../../support/migration-world.ts'
-import { CLEAN, kinds, migrate, migrated, type Site, startSite } from './harness.ts'
+import { CLEAN, kinds, migrate, migrated, type Site, startSite, versionsIn } from './harness.ts'
 
 const SLOW = { timeout: 120_000 }
 const poolsOf = async ({ rados }: Site): Promise<string[]> => {
@@ -155,6 +155,17 @@ test('a second migration to the same target is refused', async () => {
   await using _lock = await lockTarget(target.rados, await target.rados.openPool(LEDGER_POOL), () => {})
   await expect(migrate(source, target)).rejects.toThrow('another migration is writing to the target cluster')
   expect(await migrate(source, target, { mode: 'compare' })).toMatchObject(CLEAN)
+})
+
+test('an interruption ends a wait for the rate limit', async () => {
+  const [source, target] = [await startSite(), await startSite()]
+  await (await poolOn(source)).writeFull('o', world.bytes(1, 1 << 20))
+  const interrupt = new AbortController()
+  const run = migrate(source, target, { bytesPerSecond: 1, signal: interrupt.signal })
+  // The ledger's intent precedes the wait.
+  await vi.waitFor(async () => expect((await versionsIn(target)).join()).toContain('/objects.'), { timeout: 20_000 })
+  interrupt.abort(new Error('interrupted'))
+  await expect(run).rejects.toThrow('interrupted')
 })
 
 test('the ledger keeps its format', async () => {
