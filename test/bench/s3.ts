@@ -98,4 +98,5 @@ function s3Work(size: '4k' | '1m' | '8m', keysMax: number): Work<Server> {
   }
 }
 
-export const s3Works: readonly Work<Server>[] = [s3Work('4k', 100_000), s3Work('1m', 400), s3Work('8m', 48)]
+export const smallS3Work = s3Work('4k', 100_000)
+export const s3Works: readonly Work<Server>[] = [smallS3Work, s3Work('1m', 400), s3Work('8m', 48)]

@@ -51,7 +51,7 @@ export interface OpNotice {
 export type FaultHook = (notice: OpNotice) => undefined | { after: () => void }
 
 /** The state that all clients of one fake cluster share. */
-interface SharedCluster {
+export interface SharedCluster {
   readonly pools: Map<string, MemoryPool>
   readonly blocklist: Set<string>
   /** The monitors' config-key store. */
@@ -62,7 +62,7 @@ interface SharedCluster {
 const nonceOf = (addr: string): string => addr.slice(addr.lastIndexOf('/') + 1)
 
 export class MemoryRados implements RadosClient {
-  readonly #shared: SharedCluster
+  protected readonly shared: SharedCluster
   readonly pools: Map<string, MemoryPool>
   readonly env: Env
   readonly addr: string
@@ -79,7 +79,7 @@ export class MemoryRados implements RadosClient {
   reads = 0
 
   constructor(shared: SharedCluster = { pools: new Map(), blocklist: new Set(), configKeys: new Map(), lastNonce: 0 }) {
-    this.#shared = shared
+    this.shared = shared
     this.pools = shared.pools
     const nonce = ++shared.lastNonce
     this.addr = `0.0.0.0:0/${nonce}`
@@ -90,7 +90,7 @@ export class MemoryRados implements RadosClient {
 
   /** Another client of the same cluster. */
   another(): MemoryRados {
-    return new MemoryRados(this.#shared)
+    return new MemoryRados(this.shared)
   }
   /** Simulates a pause longer than the watch timeout: the OSDs drop the watches without notifying the client. */
   loseWatches(): void {
@@ -107,8 +107,8 @@ export class MemoryRados implements RadosClient {
     return [...this.pools.values()].map(({ id, name }) => ({ id, name }))
   }
   async blocklistAdd(addr: string): Promise<void> {
-    this.#shared.blocklist.add(nonceOf(addr))
-    this.#shared.pools.forEach((pool) => {
+    this.shared.blocklist.add(nonceOf(addr))
+    this.shared.pools.forEach((pool) => {
       for (const [key, watchers] of pool.watchers) {
         for (const watcher of watchers) {
           if (nonceOf(watcher.addr) !== nonceOf(addr)) continue
@@ -123,7 +123,7 @@ export class MemoryRados implements RadosClient {
   async monCommand(args: Readonly<Record<string, unknown>>): Promise<CommandResult> {
     if (args['prefix'] === 'pg ls-by-pool') return { rc: 0, outs: '', out: Buffer.from('{"pg_stats":[{"state":"active+clean"}]}') }
     if (args['prefix'] === 'osd pool application enable') return { rc: 0, outs: '', out: new Uint8Array(0) }
-    const { configKeys } = this.#shared
+    const { configKeys } = this.shared
     const [key, value] = [String(args['key']), args['val']]
     if (args['prefix'] === 'config-key set') configKeys.set(key, String(value))
     const there = configKeys.get(key)
@@ -132,10 +132,10 @@ export class MemoryRados implements RadosClient {
       : { rc: 0, outs: '', out: new TextEncoder().encode(there) }
   }
   get blocklist(): ReadonlySet<string> {
-    return this.#shared.blocklist
+    return this.shared.blocklist
   }
   get blocklisted(): boolean {
-    return this.#shared.blocklist.has(nonceOf(this.addr))
+    return this.shared.blocklist.has(nonceOf(this.addr))
   }
   track(watch: { end(error: RadosError | undefined): void }): void {
     this.#watches.add(watch)
@@ -170,15 +170,14 @@ export class MemoryRados implements RadosClient {
     return [...(this.pools.get(pool)?.objects.keys() ?? [])].map((name) => name.replace('\u0000', '/')).sort()
   }
 
-  async perform<T>(notice: OpNotice, options: CallOptions | undefined, act: () => T): Promise<T> {
+  async perform<T>(notice: OpNotice, options: CallOptions | undefined, act: () => T | Promise<T>): Promise<T> {
     options?.signal?.throwIfAborted()
     if (notice.kind === 'write') this.writes++
     else this.reads++
     await this.delay?.(notice)
     if (this.blocklisted) fail('ESHUTDOWN', `${notice.oid}: this client is blocklisted`)
     const hook = this.fault?.(notice)
-    const result = act()
-    await undefined
+    const result = await act()
     hook?.after()
     return result
   }
@@ -212,12 +211,12 @@ export class MemoryIoCtx implements IoCtx {
   withNamespace(namespace: string): MemoryIoCtx {
     return new MemoryIoCtx(this.#rados, this.#pool, namespace, this.snap, this.snapContext)
   }
-  #notice(oid: string, kind: 'read' | 'write'): OpNotice {
+  protected notice(oid: string, kind: 'read' | 'write'): OpNotice {
     if (oid === '' || Buffer.byteLength(oid) > 2048) fail('EINVAL', 'object name')
     return { pool: this.#pool.name, namespace: this.namespace, oid, kind }
   }
   operate(oid: string, build: (op: WriteOp) => unknown, options?: CallOptions): Promise<WriteResult> {
-    return this.#rados.perform(this.#notice(oid, 'write'), options, () => {
+    return this.#rados.perform(this.notice(oid, 'write'), options, () => {
       if (this.snap !== 0) fail('EROFS', 'a snapshot is not written to')
       const writer = new Writer(this.#pool, this.#key(oid), oid, this.#rados.discard?.(this.#pool.name, oid) ?? false)
       build(writer)
@@ -225,7 +224,7 @@ export class MemoryIoCtx implements IoCtx {
     })
   }
   async operateRead<R extends readonly unknown[]>(oid: string, build: (op: ReadOp<[]>) => ReadOp<R>, options?: CallOptions): Promise<R> {
-    const results = await this.#rados.perform(this.#notice(oid, 'read'), options, () => {
+    const results = await this.#rados.perform(this.notice(oid, 'read'), options, () => {
       const reader = new Reader(this.#pool, this.#key(oid), oid, this.snap)
       build(reader as unknown as ReadOp<[]>)
       return reader.results
@@ -272,7 +271,8 @@ export class MemoryIoCtx implements IoCtx {
     return this.operate(oid, (op) => op.rmXattr(name), options)
   }
   omapGet(oid: string, options: OmapRange & CallOptions = {}): Promise<OmapPage> {
-    return this.#one(oid, (op) => op.omapGet(options), options)
+    const { after, max, prefix } = options
+    return this.#one(oid, (op) => op.omapGet({ after, max, prefix }), options)
   }
   omapGetByKeys(oid: string, keys: Iterable<string>, options?: CallOptions): Promise<Map<string, Uint8Array>> {
     return this.#one(oid, (op) => op.omapGetByKeys(keys), options)
@@ -333,15 +333,15 @@ export class MemoryIoCtx implements IoCtx {
     return this.#one(oid, (op) => op.listWatchers(), options)
   }
   createSelfManagedSnap(options?: CallOptions): Promise<number> {
-    return this.#rados.perform(this.#notice('(snap id)', 'write'), options, () => ++this.#pool.lastSnap)
+    return this.#rados.perform(this.notice('(snap id)', 'write'), options, () => ++this.#pool.lastSnap)
   }
   removeSelfManagedSnap(snap: number, options?: CallOptions): Promise<void> {
-    return this.#rados.perform(this.#notice('(snap id)', 'write'), options, () => this.#pool.removeSnap(snap))
+    return this.#rados.perform(this.notice('(snap id)', 'write'), options, () => this.#pool.removeSnap(snap))
   }
 
   async watch(oid: string, handlers: WatchHandlers, options: { timeoutMs?: number } & CallOptions = {}): Promise<Watch> {
     const key = this.#key(oid)
-    return this.#rados.perform(this.#notice(oid, 'read'), options, () => {
+    return this.#rados.perform(this.notice(oid, 'read'), options, () => {
       if (!this.#pool.objects.has(key)) fail('ENOENT', oid)
       const { addr, client } = this.#rados
       const registered: RegisteredWatch = {
@@ -368,7 +368,7 @@ export class MemoryIoCtx implements IoCtx {
     payload: Uint8Array = new Uint8Array(0),
     options: { timeoutMs?: number; signal?: AbortSignal } = {},
   ): Promise<NotifyResult> {
-    const watchers = await this.#rados.perform(this.#notice(oid, 'read'), options, () => [
+    const watchers = await this.#rados.perform(this.notice(oid, 'read'), options, () => [
       ...(this.#pool.watchers.get(this.#key(oid)) ?? []),
     ])
     const result = { acks: [] as NotifyResult['acks'][number][], timeouts: [] as NotifyResult['timeouts'][number][] }
@@ -390,7 +390,7 @@ export class MemoryIoCtx implements IoCtx {
   }
 
   #lock(oid: string, name: string, type: 'exclusive' | 'shared', options: LockOptions & CallOptions): Promise<void> {
-    return this.#rados.perform(this.#notice(oid, 'write'), options, () => {
+    return this.#rados.perform(this.notice(oid, 'write'), options, () => {
       if (!this.#pool.objects.has(this.#key(oid))) fail('ENOENT', oid)
       const locks = this.#pool.locks.get(this.#key(oid)) ?? new Map()
       this.#pool.locks.set(this.#key(oid), locks)
@@ -411,7 +411,7 @@ export class MemoryIoCtx implements IoCtx {
     })
   }
   #unlock(oid: string, name: string, locker: string, options?: CallOptions): Promise<void> {
-    return this.#rados.perform(this.#notice(oid, 'write'), options, () => {
+    return this.#rados.perform(this.notice(oid, 'write'), options, () => {
       const lock = this.#pool.locks.get(this.#key(oid))?.get(name)
       if (!lock?.lockers.delete(locker)) fail('ENOENT', `lock ${name} of ${oid}`)
     })
@@ -429,7 +429,7 @@ export class MemoryIoCtx implements IoCtx {
     return this.#unlock(oid, name, `${locker.client} ${locker.cookie}`, options)
   }
   lockInfo(oid: string, name: string, options?: CallOptions): Promise<LockInfo> {
-    return this.#rados.perform(this.#notice(oid, 'read'), options, () => {
+    return this.#rados.perform(this.notice(oid, 'read'), options, () => {
       const lock = this.#pool.locks.get(this.#key(oid))?.get(name)
       if (!lock || lock.lockers.size === 0) return { type: 'none', tag: '', lockers: [] }
       return { type: lock.type, tag: lock.tag, lockers: [...lock.lockers.values()] }

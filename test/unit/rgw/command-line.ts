@@ -2,7 +2,8 @@
 import { expect } from 'vitest'
 import type { CliIo, Connect } from '../../../src/cli/common/io.ts'
 import { runRgw } from '../../../src/cli/rgw/run.ts'
-import { MemoryRados } from '../../support/memory-ioctx.ts'
+import type { MemoryRados } from '../../support/memory-ioctx.ts'
+import { testRados } from './cluster-rados.ts'
 
 export interface CommandLine {
   readonly rados: MemoryRados
@@ -17,7 +18,7 @@ export interface CommandLine {
   text(...words: readonly string[]): Promise<string>
 }
 
-export function commandLine(rados = new MemoryRados()): CommandLine {
+export function commandLine(rados = testRados()): CommandLine {
   const said: string[] = []
   const files = new Map<string, Uint8Array>()
   const text = async (...words: readonly string[]): Promise<string> => {

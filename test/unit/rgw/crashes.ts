@@ -4,7 +4,8 @@ import type { Bucket } from '../../../src/rgw/bucket/layout.ts'
 import { listObjects } from '../../../src/rgw/bucket/list.ts'
 import type { Upload } from '../../../src/rgw/bucket/objects.ts'
 import type { Store } from '../../../src/rgw/store.ts'
-import { MemoryRados } from '../../support/memory-ioctx.ts'
+import type { MemoryRados } from '../../support/memory-ioctx.ts'
+import { testRados } from './cluster-rados.ts'
 import { openTestStore } from './harness.ts'
 
 export const STRIPE = 64 << 10
@@ -45,7 +46,7 @@ export interface Scene {
   bucket: Bucket
   now: number
 }
-export async function scene(rados = new MemoryRados(), now = 1e12): Promise<Scene> {
+export async function scene(rados = testRados(), now = 1e12): Promise<Scene> {
   const made = { rados, now } as { -readonly [K in keyof Scene]: Scene[K] }
   made.store = await openTestStore(rados, { options, now: () => made.now })
   made.bucket = (await made.store.buckets.find('b')) ?? (await made.store.buckets.create('b', 'o', 0))

@@ -9,7 +9,8 @@ import { ensurePools } from '../../../src/rgw/common/rados.ts'
 import type { HttpLimits } from '../../../src/rgw/http/limits.ts'
 import { type Rgw, type RgwOptions, startRgw } from '../../../src/rgw/mod.ts'
 import { Store } from '../../../src/rgw/store.ts'
-import { MemoryRados } from '../../support/memory-ioctx.ts'
+import type { MemoryRados } from '../../support/memory-ioctx.ts'
+import { testRados } from './cluster-rados.ts'
 
 export const credentials = { accessKeyId: 'TESTKEY', secretAccessKey: 'test/secret+key' }
 export const region = 'us-east-1'
@@ -30,7 +31,7 @@ export async function startFixture(
     rgw?: Partial<RgwOptions>
   } = {},
 ): Promise<Fixture> {
-  const rados = given.rados ?? new MemoryRados()
+  const rados = given.rados ?? testRados()
   const rgw = await startRgw({
     env: createNodeEnv(),
     rados,

@@ -4,8 +4,8 @@ import { expect, test } from 'vitest'
 import { type MoveResult, moveBucket } from '../../../../src/rgw/admin/move-bucket.ts'
 import { withSetting } from '../../../../src/rgw/bucket/settings.ts'
 import { whereIsS3Object } from '../../../../src/rgw/mod.ts'
-import { MemoryRados } from '../../../support/memory-ioctx.ts'
 import { fail } from '../../../support/memory-state.ts'
+import { testRados } from '../cluster-rados.ts'
 import { HOUR, options, put, readWhole, type Scene, STRIPE, scene, stripes, uploadOf } from '../crashes.ts'
 import { refusal, startFixture } from '../harness.ts'
 
@@ -15,7 +15,7 @@ const data = randomBytes(2 * STRIPE + 5)
 /** Moves the bucket `b`. The clock jumps over the wait for other gateways. */
 const move = (at: Scene, pool = 'ec'): Promise<MoveResult> => moveBucket(at.store, 'b', pool, { onProgress: () => (at.now += 5000) })
 async function sceneWith(...keys: string[]): Promise<Scene> {
-  const at = await scene(new MemoryRados())
+  const at = await scene(testRados())
   await at.rados.createPool('ec')
   for (const key of keys) await at.store.objects.put(at.bucket, key, uploadOf(data), put)
   return at

@@ -16,7 +16,7 @@ import {
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
 import { isForbiddenAddress, push } from '../../../../src/rgw/http/push.ts'
 import type { S3Event } from '../../../../src/rgw/mod.ts'
-import { MemoryRados } from '../../../support/memory-ioctx.ts'
+import { testRados } from '../cluster-rados.ts'
 import { type Fixture, refusal, startFixture } from '../harness.ts'
 import { type Reply, sendSigned } from '../wire.ts'
 
@@ -263,7 +263,7 @@ test('a gateway that dies at any write costs no event of what was acknowledged',
       let died = false
       for (const applied of [false, true]) {
         receiver.events.length = 0
-        const rados = new MemoryRados()
+        const rados = testRados()
         let fixture = await startFixture({ rados, limits, rgw: { buckets: ['photos'] } })
         await createTopic(fixture, 'all', receiver.url)
         await notify(fixture, 'photos', { TopicArn: arn('all'), Events: ['s3:ObjectCreated:*', 's3:ObjectRemoved:*'] })

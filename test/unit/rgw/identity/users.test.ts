@@ -5,7 +5,7 @@ import { UsageError } from '../../../../src/cli/common/io.ts'
 import { createNodeEnv } from '../../../../src/env/node/mod.ts'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
 import { startRgw } from '../../../../src/rgw/mod.ts'
-import { MemoryRados } from '../../../support/memory-ioctx.ts'
+import { testRados } from '../cluster-rados.ts'
 import { commandLine } from '../command-line.ts'
 import { openTestStore } from '../harness.ts'
 
@@ -75,7 +75,7 @@ test('gateways that start together give one user one new key', async () => {
   const env = createNodeEnv()
   for (let seed = 1; seed <= 40; seed++) {
     const random = new SimRandom(seed, 'gateways')
-    const first = new MemoryRados()
+    const first = testRados()
     const start = async (accessKey: string): Promise<void> => {
       const initialUser = { uid: 'admin', displayName: 'Administrator', accessKey, secretKey: 'S' }
       const gateways = await Promise.all(

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import type { Store } from '../../../../src/rgw/store.ts'
 import type { UsageFilter } from '../../../../src/rgw/usage/mod.ts'
-import { MemoryRados } from '../../../support/memory-ioctx.ts'
+import { testRados } from '../cluster-rados.ts'
 import { HOUR } from '../crashes.ts'
 import { openTestStore } from '../harness.ts'
 
@@ -13,7 +13,7 @@ const rows = async (store: Store, filter?: UsageFilter): Promise<string[]> =>
   (await Array.fromAsync(store.usage.log.read(filter))).map((row) => `${row.owner} ${(row.hourMs - START) / HOUR} ${row.bucket} ${row.ops}`)
 
 test('the figures of gateways that write concurrently add up, and survive a stop', async () => {
-  const cluster = new MemoryRados()
+  const cluster = testRados()
   const open = () => openTestStore(cluster.another(), { now: () => START })
   const stores = [await open(), await open(), await open()]
   for (const store of stores) for (const operation of ['PutObject', 'UploadPart']) count(store, 'o', 'b', operation)
@@ -30,7 +30,7 @@ test('a filter selects the same entries for reading and for trimming', async () 
   )
   for (const filter of filters) {
     let now = START
-    const store = await openTestStore(new MemoryRados(), { now: () => now })
+    const store = await openTestStore(testRados(), { now: () => now })
     const [selected, kept]: [string[], string[]] = [[], []]
     for (const owner of ['ann', 'bob'])
       for (const hour of [0, 1, 2])
@@ -50,20 +50,20 @@ test('a filter selects the same entries for reading and for trimming', async () 
 
 test('old entries expire, and a disabled log records nothing', async () => {
   let now = START
-  const store = await openTestStore(new MemoryRados(), { now: () => now, options: { rgw_usage_log_retention_days: 1 } })
+  const store = await openTestStore(testRados(), { now: () => now, options: { rgw_usage_log_retention_days: 1 } })
   for (const hour of [0, 2, 25]) {
     now = START + hour * HOUR
     count(store, 'o', 'b')
     await store.usage.log.flush()
   }
   expect(await rows(store)).toEqual(['o 2 b 1', 'o 25 b 1'])
-  const off = await openTestStore(new MemoryRados(), { options: { rgw_enable_usage_log: false } })
+  const off = await openTestStore(testRados(), { options: { rgw_enable_usage_log: false } })
   count(off, 'o', 'b')
   expect(await rows(off)).toEqual([])
 })
 
 test('requests share one write, an idle log writes nothing, and a slow cluster cannot fill the memory', async () => {
-  const rados = new MemoryRados()
+  const rados = testRados()
   const store = await openTestStore(rados, { now: () => START })
   for (let n = 0; n < 1000; n++) count(store, 'o', `b${n % 10}`)
   expect(rados.writes).toBe(0)

@@ -9,7 +9,7 @@ import type { Store } from '../../../../src/rgw/store.ts'
 import { Counter } from '../../../../src/rgw/usage/counter.ts'
 import { ofPart } from '../../../../src/rgw/usage/totals.ts'
 import { isLong } from '../../../support/length.ts'
-import { MemoryRados } from '../../../support/memory-ioctx.ts'
+import { testRados } from '../cluster-rados.ts'
 import { options, uploadOf } from '../crashes.ts'
 import { openTestStore } from '../harness.ts'
 
@@ -32,7 +32,7 @@ const codeOf = (work: Promise<unknown>): Promise<string> =>
 /** Two buckets of an owner with quotas, and a clock that the test moves. */
 async function world(seed: number) {
   const random = new SimRandom(seed, 'quotas')
-  const cluster = new MemoryRados()
+  const cluster = testRados()
   const clock = { ms: 1e12 }
   const gateway = async () => {
     const rados = cluster.another()

@@ -1,0 +1,113 @@
+// Runs the gateway's tests on a real cluster, through Ceph's protocol, if SEPIOLA_TEST_CEPH_CONF names its ceph.conf.
+//
+// The cluster performs every operation, and so decides every guard, version and read. Each test's pools are namespaces of one pool,
+// because creating six pools for each test would take too long. The fault hooks of MemoryRados still apply, and its `pools` and `names`
+// show the writes that the cluster has acknowledged.
+import { randomUUID } from 'node:crypto'
+import {
+  type CallOptions,
+  type CommandResult,
+  type IoCtx,
+  type ListOptions,
+  type ListPage,
+  Rados,
+  type ReadOp,
+  type WriteOp,
+  type WriteResult,
+} from '../../../src/librados/mod.ts'
+import { MemoryIoCtx, MemoryRados, type SharedCluster } from '../../support/memory-ioctx.ts'
+import { Writer } from '../../support/memory-ops.ts'
+import type { MemoryPool } from '../../support/memory-state.ts'
+
+/** The pool that the cluster must have. */
+export const TEST_POOL = 's3-tests'
+const GUARDS = ['assertExists', 'assertVersion', 'cmpXattr', 'omapCmp']
+
+const conf = process.env['SEPIOLA_TEST_CEPH_CONF']
+let connection: Promise<Rados> | undefined
+const connect = (): Promise<Rados> => (connection ??= Rados.connect({ conf: conf as string, protocol: 'ceph' }))
+
+/** Returns a client of new, empty pools. */
+export const testRados = (): MemoryRados => (conf ? new ClusterRados(randomUUID()) : new MemoryRados())
+
+type Step = [name: string, args: unknown[]]
+function stepsOf(build: (op: WriteOp) => unknown): Step[] {
+  const steps: Step[] = []
+  const record =
+    (name: string) =>
+    (...args: unknown[]): WriteOp => {
+      steps.push([name, args.map((arg) => (arg instanceof Iterator ? [...arg] : arg))])
+      return recorder
+    }
+  const recorder = new Proxy({} as WriteOp, { get: (_target, name) => record(String(name)) })
+  build(recorder)
+  return steps
+}
+function replay(steps: readonly Step[], op: WriteOp): void {
+  for (const [name, args] of steps) Reflect.apply(op[name as keyof WriteOp], op, args)
+}
+
+class ClusterRados extends MemoryRados {
+  /** Separates the objects and master keys of one test from those of the others. */
+  readonly scope: string
+
+  constructor(scope: string, shared?: SharedCluster) {
+    super(shared)
+    this.scope = scope
+  }
+  override another(): MemoryRados {
+    return new ClusterRados(this.scope, this.shared)
+  }
+  override async openPool(name: string, { namespace = '' }: { namespace?: string } = {}): Promise<MemoryIoCtx> {
+    await super.openPool(name)
+    return new ClusterIoCtx(this, this.pools.get(name) as MemoryPool, namespace, await (await connect()).openPool(TEST_POOL))
+  }
+  override async monCommand(args: Readonly<Record<string, unknown>>): Promise<CommandResult> {
+    if (!String(args['prefix']).startsWith('config-key')) return super.monCommand(args)
+    return (await connect()).monCommand({ ...args, key: `${this.scope}/${args['key']}` })
+  }
+}
+
+class ClusterIoCtx extends MemoryIoCtx {
+  readonly #rados: ClusterRados
+  readonly #pool: MemoryPool
+  readonly #real: IoCtx
+
+  constructor(rados: ClusterRados, pool: MemoryPool, namespace: string, real: IoCtx) {
+    super(rados, pool, namespace)
+    this.#rados = rados
+    this.#pool = pool
+    this.#real = real.withNamespace(`${rados.scope}/${pool.name}/${namespace}`)
+  }
+  override withNamespace(namespace: string): MemoryIoCtx {
+    return new ClusterIoCtx(this.#rados, this.#pool, namespace, this.#real)
+  }
+  override operate(oid: string, build: (op: WriteOp) => unknown, options?: CallOptions): Promise<WriteResult> {
+    const steps = stepsOf(build)
+    return this.#rados.perform(this.notice(oid, 'write'), options, async () => {
+      const result = await this.#real.operate(oid, (op) => replay(steps, op), options)
+      const copy = new Writer(this.#pool, `${this.namespace}\u0000${oid}`, oid, this.#rados.discard?.(this.poolName, oid) ?? false)
+      replay(
+        steps.filter(([name]) => !GUARDS.includes(name)),
+        copy,
+      )
+      copy.commit(Date.now())
+      return result
+    })
+  }
+  override operateRead<R extends readonly unknown[]>(
+    oid: string,
+    build: (op: ReadOp<[]>) => ReadOp<R>,
+    options: CallOptions = {},
+  ): Promise<R> {
+    // The methods that are built on this one pass their own options too.
+    const { signal, timeoutMs, unordered } = options
+    return this.#rados.perform(this.notice(oid, 'read'), options, () =>
+      this.#real.operateRead(oid, build, { signal, timeoutMs, unordered }),
+    )
+  }
+  override async listPage(options: ListOptions = {}): Promise<ListPage> {
+    const objects = await Array.fromAsync(this.#real.list(options), ({ oid }) => ({ oid, namespace: this.namespace }))
+    return { objects, cursor: undefined }
+  }
+}
