@@ -21,4 +21,4 @@ Options of 'rgw serve':
   --domain NAME,...          domains for virtual-hosted-style requests to BUCKET.NAME; BUCKET.localhost always works
   --region REGION            the region that the gateway reports (default: us-east-1)
   --option NAME=VALUE        set one of the gateway's options, whose names begin with rgw_; can be repeated
-                             Ceph's configuration and ceph.conf do not set them, because their rgw_ options are meant for radosgw.`
+                             It overrides 'sepiola config set'. The rgw_ options in Ceph's configuration are for radosgw, and do not apply.`

@@ -108,6 +108,12 @@ export async function runServe(argv: readonly string[], io: CliIo, connect: Conn
     ...(await firstUserOf(values, io)),
   }
   const rados = await connect()
+  if (rados.protocol === 'sepiola') {
+    const { options, log } = settings
+    rados.monClient.onConfig = ({ values }) =>
+      options.configure(values, (option, error) => log.warn({ option, error }, 'ignoring an invalid option from the monitors'))
+    rados.monClient.subscribe('config', 0)
+  }
   const rgw = await startRgw({ ...settings, env: rados.env, rados, givenUp: io.signal })
   announce(rgw, settings.initialUser !== undefined, io)
   if (!io.signal.aborted) await once(io.signal, 'abort')

@@ -24,6 +24,7 @@ export const TEST_POOL = 's3-tests'
 const GUARDS = ['assertExists', 'assertVersion', 'cmpXattr', 'omapCmp']
 
 const conf = process.env['SEPIOLA_TEST_CEPH_CONF']
+export const isOnCluster = conf !== undefined
 let connection: Promise<Rados> | undefined
 const connect = (): Promise<Rados> => (connection ??= Rados.connect({ conf: conf as string, protocol: 'ceph' }))
 

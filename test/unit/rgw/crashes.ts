@@ -119,5 +119,6 @@ export async function atEveryWrite(
 /** Waits for background work to finish. */
 export async function settled(fact: () => boolean): Promise<void> {
   for (let i = 0; i < 2000 && !fact(); i++) await new Promise((resolve) => setImmediate(resolve))
-  expect(fact()).toBe(true)
+  // On a real cluster, the work takes longer.
+  await expect.poll(fact, { interval: 5 }).toBe(true)
 }

@@ -401,7 +401,8 @@ test('a proxy tells of addresses and of TLS only where options say so', async ()
 test("a policy costs an owner's requests no reads or writes", async () => {
   const { rados, rgw } = fixture
   const { id } = await rgw.store.buckets.get(Bucket)
-  await put(owner, 'k')
+  // On Ceph, the gateway expects overwrites only after several of them.
+  for (let n = 0; n < 10; n++) await put(owner, 'k')
   /** On the bucket's own objects: records are read again, and queues looked at, whenever their time has come. */
   const cost = async (call: () => Promise<unknown>): Promise<[reads: number, writes: number]> => {
     await rgw.store.index.flush()

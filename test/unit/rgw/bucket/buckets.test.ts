@@ -3,7 +3,8 @@ import { expect, test } from 'vitest'
 import { pb } from '../../../../proto/mod.ts'
 import { encodeRecord, userBuckets } from '../../../../src/rgw/bucket/layout.ts'
 import type { Store } from '../../../../src/rgw/store.ts'
-import { MemoryRados } from '../../../support/memory-ioctx.ts'
+import type { MemoryRados } from '../../../support/memory-ioctx.ts'
+import { testRados } from '../cluster-rados.ts'
 import { holdBefore, openTestStore } from '../harness.ts'
 
 const codeOf = (promise: Promise<unknown>): Promise<string> =>
@@ -13,7 +14,7 @@ const codeOf = (promise: Promise<unknown>): Promise<string> =>
   )
 
 test('making a bucket takes the same work with three thousand as with none', async () => {
-  const rados = new MemoryRados()
+  const rados = testRados()
   const store = await openTestStore(rados)
   const operations = async (owner: string, name: string): Promise<number> => {
     let count = 0
@@ -39,7 +40,7 @@ test('a bucket has one name while it gets another, and does not come back when i
   let held = 0
   for (const isRemoved of [false, true]) {
     for (let n = 1, more = true; more; n++) {
-      const clients = [new MemoryRados()] as MemoryRados[]
+      const clients = [testRados()] as MemoryRados[]
       clients.push(clients[0]?.another() as MemoryRados, clients[0]?.another() as MemoryRados)
       const [broken, slow, other] = (await Promise.all(clients.map((rados) => openTestStore(rados)))) as [Store, Store, Store]
       await broken.buckets.create('old', 'o', 0)
@@ -65,7 +66,7 @@ test('a bucket has one name while it gets another, and does not come back when i
 })
 
 test('the limit holds for the buckets of earlier versions, for concurrent creations and for deleted buckets', async () => {
-  const store = await openTestStore(new MemoryRados())
+  const store = await openTestStore(testRados())
   const { users } = store.context.pools
   const create = (name: string) => codeOf(store.buckets.create(name, 'o', 12))
   const old = encodeRecord(pb.RgwUserBucket, { id: 'x' })

@@ -10,7 +10,8 @@ import { listObjects } from '../../../../src/rgw/bucket/list.ts'
 import type { CompletePart } from '../../../../src/rgw/bucket/multipart.ts'
 import type { Upload } from '../../../../src/rgw/bucket/objects.ts'
 import type { Store } from '../../../../src/rgw/store.ts'
-import { MemoryRados } from '../../../support/memory-ioctx.ts'
+import type { MemoryRados } from '../../../support/memory-ioctx.ts'
+import { isOnCluster, testRados } from '../cluster-rados.ts'
 import { atEveryWrite, HOUR, options, pendings, put, readWhole, type Scene, STRIPE, scene, settled, stripes, uploadOf } from '../crashes.ts'
 import { openTestStore } from '../harness.ts'
 
@@ -115,7 +116,8 @@ describe('a crash at every write', () => {
   }, 60_000)
 })
 
-test('a small PUT is one operation on its head, whether or not there was one', async () => {
+// With Ceph's guards, a PUT needs a second operation if it guesses wrongly whether the key exists.
+test.skipIf(isOnCluster)('a small PUT is one operation on its head, whether or not there was one', async () => {
   const { rados, store, bucket } = await scene()
   const onHead: string[] = []
   rados.fault = ({ pool, kind }) => {
@@ -160,7 +162,7 @@ test.each([
   ['', false],
   [', some of whose answers are lost,', true],
 ])('concurrent puts and deletes%s from two gateways leave the index equal to the heads', async (_what, answersGetLost) => {
-  const rados = new MemoryRados()
+  const rados = testRados()
   let seed = 7
   const random = (n: number): number => {
     seed = (seed + 0x6d2b79f5) | 0
@@ -206,7 +208,7 @@ const entriesOf = (rados: MemoryRados, kind: string): string[] =>
 
 /** A gateway that has put 'k' and keeps the completion to itself, and another an hour later. */
 async function slowAndOther(): Promise<{ rados: MemoryRados; slow: Store; other: Store; bucket: Bucket }> {
-  const rados = new MemoryRados()
+  const rados = testRados()
   let now = 1e12
   const slow = await openTestStore(rados, { options, now: () => now, limits: { completeLingerMs: 1e9 } })
   const bucket = await slow.buckets.create('b', 'o', 0)
@@ -250,7 +252,7 @@ test('a deletion whose answer is lost is not undone by the completion of an olde
 })
 
 test('a bucket of a time when pending entries were in the index shards keeps what its gateway had not completed', async () => {
-  const rados = new MemoryRados()
+  const rados = testRados()
   const before = await openTestStore(rados, { options, limits: { completeLingerMs: 1e9 }, format: 2 })
   const bucket = await before.buckets.create('b', 'o', 0)
   await before.objects.put(bucket, 'k', uploadOf(small), put)

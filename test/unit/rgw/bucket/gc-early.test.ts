@@ -5,7 +5,8 @@ import { collectEarly } from '../../../../src/rgw/bucket/gc-early.ts'
 import type { Bucket } from '../../../../src/rgw/bucket/layout.ts'
 import type { Upload } from '../../../../src/rgw/bucket/objects.ts'
 import type { Store } from '../../../../src/rgw/store.ts'
-import { MemoryRados } from '../../../support/memory-ioctx.ts'
+import type { MemoryRados } from '../../../support/memory-ioctx.ts'
+import { testRados } from '../cluster-rados.ts'
 import { holdBefore, openTestStore } from '../harness.ts'
 
 const STRIPE = 64 << 10
@@ -39,7 +40,7 @@ async function readWhole(store: Store, bucket: Bucket, key: string): Promise<Buf
 }
 
 test('removed and replaced objects are collected immediately, and uploads in progress keep their parts', async () => {
-  const rados = new MemoryRados()
+  const rados = testRados()
   const store = await openTestStore(rados, { options })
   const bucket = await store.buckets.create('b', 'o', 0)
   const data = randomBytes(3 * STRIPE)
@@ -95,7 +96,7 @@ test.each<
   for (let n = 1, more = true; more; n++) {
     more = false
     for (let m = 1, moreCollecting = true; moreCollecting; m++) {
-      const rados = [new MemoryRados()] as MemoryRados[]
+      const rados = [testRados()] as MemoryRados[]
       rados.push((rados[0] as MemoryRados).another(), (rados[0] as MemoryRados).another())
       const [slow, other, collector] = (await Promise.all(rados.map((one) => openTestStore(one, { options })))) as [Store, Store, Store]
       const bucket = await other.buckets.create('b', 'o', 0)

@@ -11,7 +11,7 @@ import { allVersions, type ListedVersion } from '../../../../src/rgw/bucket/list
 import type { CompletePart } from '../../../../src/rgw/bucket/multipart.ts'
 import { checkBucket } from '../../../../src/rgw/mod.ts'
 import type { Store } from '../../../../src/rgw/store.ts'
-import { MemoryRados } from '../../../support/memory-ioctx.ts'
+import { testRados } from '../cluster-rados.ts'
 import { atEveryWrite, HOUR, options, pendings, put, readWhole, type Scene, STRIPE, scene, settled, stripes, uploadOf } from '../crashes.ts'
 import { openTestStore } from '../harness.ts'
 
@@ -187,7 +187,7 @@ test.each([
 ])(
   'two gateways%s write, delete and remove versions of the same keys concurrently, and nothing acknowledged is lost',
   async (_what, answersGetLost) => {
-    const rados = new MemoryRados()
+    const rados = testRados()
     let seed = 11
     const random = (n: number): number => {
       seed = (seed + 0x6d2b79f5) | 0
