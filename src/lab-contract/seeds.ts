@@ -29,6 +29,7 @@ export const workloadNames = [
   'ceph-cephfs',
   'ceph-librados',
   'ceph-rbd',
+  'ceph-s3',
 ] as const
 
 /** The default listen address of `sepiola lab`. */

@@ -2,10 +2,10 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
+import { Rados } from '../../src/librados/mod.ts'
 import { describeEachCeph, useCeph } from '../support/ceph-peer/describe.ts'
 import { isRelease } from '../support/length.ts'
 import { root, run, UpCluster } from '../support/program.ts'
-import { TEST_POOL } from '../unit/rgw/cluster-rados.ts'
 
 const FOLDER = 'test/unit/rgw'
 const TIMEOUT_MS = 1_800_000
@@ -13,8 +13,8 @@ const TIMEOUT_MS = 1_800_000
 const SELECTION = ['s3/s3', 'bucket/versions', 'events/events', 'iam/entities', 'lifecycle/lifecycle', 'usage/log'].map(
   (name) => `${name}.test.ts`,
 )
-/** These files test parsers, or measure the gateway's memory. */
-const WITHOUT_STORAGE = /^(xml|signatures|select\/(formats|sql)|common\/memory)/
+/** These files test parsers, or measure the gateway's memory and its number of operations on prepared pools. */
+const WITHOUT_STORAGE = /^(xml|signatures|select\/(formats|sql)|common\/memory|bucket\/versions-cost)/
 
 const files = isRelease
   ? readdirSync(join(root, FOLDER), { recursive: true, encoding: 'utf8' }).filter(
@@ -28,22 +28,21 @@ async function runSuite(conf: string): Promise<void> {
   const { code, stdout, stderr } = await run(process.execPath, args, { cwd: root, env, timeoutMs: TIMEOUT_MS })
   expect(code, `${stdout.slice(-1000)}${stderr.slice(-20_000)}`).toBe(0)
   expect(stdout).toContain(`${files.length} passed`)
+  await using rados = await Rados.connect({ conf, protocol: 'ceph' })
+  expect(rados.listPools()).toContainEqual(expect.objectContaining({ name: expect.stringMatching(/^s3-tests-/) }))
 }
 
 describeEachCeph('the gateway', (release) => {
   // The OSD refuses every call of an object class.
-  const ceph = useCeph(release, { pools: [TEST_POOL], settings: { osd_class_load_list: 'none' } })
+  const ceph = useCeph(release, { settings: { osd_class_load_list: 'none' } })
 
   test('passes its tests without any object class', { timeout: TIMEOUT_MS }, async () => {
     await runSuite(ceph().conf)
-    expect(await ceph().ok('rados', '-p', TEST_POOL, 'ls', '--all')).toContain('default.rgw.buckets.data')
   })
 })
 
 test("the gateway passes its tests on Sepiola through Ceph's protocol", { timeout: TIMEOUT_MS }, async ({ onTestFinished }) => {
   const cluster = await UpCluster.start(['--mons', '1', '--osds', '1', '--mds', '0', '--rgw', '0', '--store', 'memory'])
   onTestFinished(() => cluster.stop())
-  await cluster.ok('osd', 'pool', 'create', TEST_POOL, '1')
   await runSuite(join(cluster.dir, 'ceph.conf'))
-  expect(await cluster.ok('rados', '-p', TEST_POOL, 'ls', '--all')).toContain('default.rgw.buckets.data')
 })

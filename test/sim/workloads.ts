@@ -107,6 +107,7 @@ async function runOnce({ workload, seed, snapshots, plain, pgNum }: Job, log?: L
       if (seed % 10 === 7) return smallDisks(seed, { ...common, ceph })
       return objects(seed, { ...ofObjects, erasure: seed % 5 === 1, ceph })
     },
+    'ceph-s3': () => counted((seed, options) => runS3Seed(seed, { ...options, ceph: 'librados' }), seed, common),
     'ceph-rbd': () => images(seed, { ...common, ceph: 'librados' }),
     'ceph-garbage': () => counted(runGarbageSeed, seed, common),
   }

@@ -30,4 +30,5 @@ test("Sepiola's librados keeps its guarantees in Ceph's protocol, for objects, p
   await pass({ workload: 'ceph-librados', seed: 5 })
   await pass({ workload: 'ceph-librados', seed: 13, twice: true })
   await pass({ workload: 'ceph-rbd', seed: 1 })
+  await pass({ workload: 'ceph-s3', seed: 7 })
 })

@@ -26,10 +26,11 @@ import { topicArn } from '../../../src/rgw/events/topics.ts'
 import { Store } from '../../../src/rgw/store.ts'
 import { TRUSTED_MS } from '../../../src/rgw/usage/meter.ts'
 import { createErasurePool } from '../checks/shards.ts'
+import { admitCephClients, connectLibrados } from '../clients/ceph-clients.ts'
 import { COLD, KEPT, KEYS, PLAIN, readData, SimGateway, STRIPE_BYTES } from '../clients/s3-gateway.ts'
 import { EXPIRING_BYTES, S3Ledger } from '../clients/s3-ledger.ts'
 import { checkListing, LISTED, LISTED_KEYS, listedRequest } from '../clients/s3-listings.ts'
-import type { Counts } from '../job.ts'
+import type { Counts, RunOptions } from '../job.ts'
 import {
   boot,
   CONVERGE_MS_MAX,
@@ -133,10 +134,11 @@ async function checkEnd(store: Store, ledger: S3Ledger, hasMoves: boolean): Prom
   ledger.checkEventOrder()
 }
 
-export async function runS3Seed(seed: number, { log, plain = false }: { log?: LogSink; plain?: boolean } = {}): Promise<S3SeedResult> {
+export async function runS3Seed(seed: number, { log, plain = false, ceph }: RunOptions & { log?: LogSink } = {}): Promise<S3SeedResult> {
   const random = new SimRandom(seed, 'plan')
   const plan = planOf(seed, random, { snapshots: false, coordination: false, changePgNum: false, plain })
   const cluster = clusterOf(seed, plan, log)
+  if (ceph) admitCephClients(cluster, ceph)
   const { world } = cluster
   const ledger = new S3Ledger()
   const running = new Set<string>()
@@ -174,8 +176,8 @@ export async function runS3Seed(seed: number, { log, plain = false }: { log?: Lo
     return new Store({ env: { ...env, clock }, pools, options, log: silentLogger, limits }, { send })
   }
   const storeOf = async (process: string): Promise<Store> => {
-    const env = world.process(process)
-    return openStore(env, await cluster.connect(process, env))
+    const rados = await connectLibrados(cluster, process)
+    return openStore(rados.env, rados)
   }
   /**
    * The errors that a client may legitimately get. ENOENT means that the early collector removed data during a read. The final check shows

@@ -1,7 +1,8 @@
 // Runs the gateway's tests on a real cluster, through Ceph's protocol, if SEPIOLA_TEST_CEPH_CONF names its ceph.conf.
 //
-// The cluster performs every operation, and so decides every guard, version and read. Each test's pools are namespaces of one pool,
-// because creating six pools for each test would take too long. The fault hooks of MemoryRados still apply, and its `pools` and `names`
+// The cluster performs every operation, and so decides every guard, version and read. Each test's pools are namespaces of a shared pool,
+// because creating six pools for each test would take too long. These pools are never deleted, so use a temporary cluster.
+// The fault hooks of MemoryRados still apply, and its `pools` and `names`
 // show the writes that the cluster has acknowledged.
 import { randomUUID } from 'node:crypto'
 import {
@@ -19,17 +20,35 @@ import { MemoryIoCtx, MemoryRados, type SharedCluster } from '../../support/memo
 import { Writer } from '../../support/memory-ops.ts'
 import type { MemoryPool } from '../../support/memory-state.ts'
 
-/** The pool that the cluster must have. */
-export const TEST_POOL = 's3-tests'
+/** Listing a namespace reads the whole pool, so later tests get a new one. */
+const WRITES_PER_POOL = 3000
 const GUARDS = ['assertExists', 'assertVersion', 'cmpXattr', 'omapCmp']
+
+/** Separates the objects and master keys of one test from those of the others. */
+interface Scope {
+  readonly id: string
+  readonly pool: Promise<IoCtx>
+}
 
 const conf = process.env['SEPIOLA_TEST_CEPH_CONF']
 export const isOnCluster = conf !== undefined
 let connection: Promise<Rados> | undefined
 const connect = (): Promise<Rados> => (connection ??= Rados.connect({ conf: conf as string, protocol: 'ceph' }))
 
+let sharedPool: Promise<IoCtx> | undefined
+let writes = 0
+async function newPool(): Promise<IoCtx> {
+  const [rados, name] = [await connect(), `s3-tests-${randomUUID()}`]
+  await rados.createPool(name, { pgNum: 1 })
+  return rados.openPool(name)
+}
+function newScope(): Scope {
+  if (!sharedPool || writes > WRITES_PER_POOL) [sharedPool, writes] = [newPool(), 0]
+  return { id: randomUUID(), pool: sharedPool }
+}
+
 /** Returns a client of new, empty pools. */
-export const testRados = (): MemoryRados => (conf ? new ClusterRados(randomUUID()) : new MemoryRados())
+export const testRados = (): MemoryRados => (conf ? new ClusterRados(newScope()) : new MemoryRados())
 
 type Step = [name: string, args: unknown[]]
 function stepsOf(build: (op: WriteOp) => unknown): Step[] {
@@ -49,10 +68,9 @@ function replay(steps: readonly Step[], op: WriteOp): void {
 }
 
 class ClusterRados extends MemoryRados {
-  /** Separates the objects and master keys of one test from those of the others. */
-  readonly scope: string
+  readonly scope: Scope
 
-  constructor(scope: string, shared?: SharedCluster) {
+  constructor(scope: Scope, shared?: SharedCluster) {
     super(shared)
     this.scope = scope
   }
@@ -61,11 +79,11 @@ class ClusterRados extends MemoryRados {
   }
   override async openPool(name: string, { namespace = '' }: { namespace?: string } = {}): Promise<MemoryIoCtx> {
     await super.openPool(name)
-    return new ClusterIoCtx(this, this.pools.get(name) as MemoryPool, namespace, await (await connect()).openPool(TEST_POOL))
+    return new ClusterIoCtx(this, this.pools.get(name) as MemoryPool, namespace, await this.scope.pool)
   }
   override async monCommand(args: Readonly<Record<string, unknown>>): Promise<CommandResult> {
     if (!String(args['prefix']).startsWith('config-key')) return super.monCommand(args)
-    return (await connect()).monCommand({ ...args, key: `${this.scope}/${args['key']}` })
+    return (await connect()).monCommand({ ...args, key: `${this.scope.id}/${args['key']}` })
   }
 }
 
@@ -78,13 +96,14 @@ class ClusterIoCtx extends MemoryIoCtx {
     super(rados, pool, namespace)
     this.#rados = rados
     this.#pool = pool
-    this.#real = real.withNamespace(`${rados.scope}/${pool.name}/${namespace}`)
+    this.#real = real.withNamespace(`${rados.scope.id}/${pool.name}/${namespace}`)
   }
   override withNamespace(namespace: string): MemoryIoCtx {
     return new ClusterIoCtx(this.#rados, this.#pool, namespace, this.#real)
   }
   override operate(oid: string, build: (op: WriteOp) => unknown, options?: CallOptions): Promise<WriteResult> {
     const steps = stepsOf(build)
+    writes++
     return this.#rados.perform(this.notice(oid, 'write'), options, async () => {
       const result = await this.#real.operate(oid, (op) => replay(steps, op), options)
       const copy = new Writer(this.#pool, `${this.namespace}\u0000${oid}`, oid, this.#rados.discard?.(this.poolName, oid) ?? false)
