@@ -1,4 +1,5 @@
-// The S3 gateway on real Ceph, beside a radosgw. The tests of a release share one cluster and run in order.
+// The S3 gateway on real Ceph, beside a radosgw, and the same ways to start it on Sepiola.
+// The tests of a release share one cluster and run in order.
 import { readFileSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { S3, type S3ClientConfig } from '@aws-sdk/client-s3'
@@ -9,11 +10,12 @@ import { Rados } from '../../src/librados/mod.ts'
 import { PoolFlag } from '../../src/maps/mod.ts'
 import { gatewayPoolNames } from '../../src/rgw/common/pool-names.ts'
 import { type Rgw, startRgw } from '../../src/rgw/mod.ts'
+import { S3Client } from '../../src/rgw/s3-client/mod.ts'
 import { describeEachCeph, useCeph } from '../support/ceph-peer/describe.ts'
 import type { CephPeer } from '../support/ceph-peer/mod.ts'
 import { makeCertificates } from '../support/certificates.ts'
 import { isRelease } from '../support/length.ts'
-import { root, type S3Keys } from '../support/program.ts'
+import { root, type S3Keys, UpCluster } from '../support/program.ts'
 import { runCommandInside } from '../support/run-command.ts'
 import { FIRST_KEY, serveGateway } from '../support/served-gateway.ts'
 
@@ -158,6 +160,15 @@ describeEachCeph('the S3 gateway', (release) => {
     expect(await read(gateway().s3, 'served', 'dir/secret')).toBe('sealed')
     expect(await adminJson('user', 'info', '--uid', 'admin')).toMatchObject({ keys: [{ access_key: FIRST_KEY.accessKeyId }] })
     expect((await fetch(`${gateway().rgw.endpoint}/minio/health/cluster`)).status).toBe(200)
+    const minio = new S3Client(gateway().rados.env, {
+      url: served.s3.endpoint,
+      accessKey: FIRST_KEY.accessKeyId,
+      secretKey: FIRST_KEY.secretAccessKey,
+      ca,
+    })
+    const { body } = await minio.send({ method: 'GET', bucket: 'minio', key: 'admin/v3/info' })
+    expect(JSON.parse(Buffer.from(body).toString())).toMatchObject({ backend: { onlineDisks: 2 } })
+    minio.close()
     s3.destroy()
     expect(await served.stop()).toEqual({ code: 0, stderr: 'running; press Ctrl-C to stop\nstopping\n' })
   })
@@ -272,4 +283,27 @@ describeEachCeph('the S3 gateway', (release) => {
     expect((await theirs.listBuckets()).Buckets?.map(({ Name }) => Name)).toEqual(['photos'])
     expect(await read(gateway().s3, 'photos', 'key')).toBe('ours')
   })
+})
+
+test("on Sepiola, `rgw serve` follows the configuration, and shares its pools with a gateway that uses Ceph's protocol", async ({
+  onTestFinished,
+}) => {
+  const cluster = await UpCluster.start(['--mons', '1', '--osds', '1', '--mds', '0', '--rgw', '0', '--store', 'memory'])
+  onTestFinished(() => cluster.stop())
+  const conf = join(cluster.dir, 'ceph.conf')
+  await using rados = await Rados.connect({ conf, protocol: 'ceph' })
+  const rgw = await startRgw({ env: rados.env, rados, host: '127.0.0.1', port: 0 })
+  try {
+    expect(new Set(rados.listPools().map(({ name }) => name))).toEqual(new Set(Object.values(gatewayPoolNames('sepiola'))))
+    expect(rgw.store.context.pools.format.isOpen).toBe(true)
+    await using served = await serveGateway(conf, '--bucket', 'shared')
+    const s3 = clientOf(served.s3)
+    await s3.putObject({ Bucket: 'shared', Key: 'key', Body: 'data' })
+    expect(await read(clientOf({ ...served.s3, endpoint: rgw.endpoint }), 'shared', 'key')).toBe('data')
+    await rados.monCommand({ prefix: 'config set', who: 'global', name: 'rgw_max_put_size_bytes', value: String(1 << 20) })
+    const upload = () => s3.putObject({ Bucket: 'shared', Key: 'large', Body: Buffer.alloc(2 << 20) }).catch((error) => error.name)
+    await expect.poll(upload).toBe('EntityTooLarge')
+  } finally {
+    await rgw.stop()
+  }
 })
