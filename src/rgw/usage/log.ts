@@ -169,9 +169,10 @@ export class UsageLog {
         await pools.usage.operate(oid, (op) => {
           op.create()
           for (const key of keys) op.omapCmp(key, 'eq', stored.get(key) ?? '')
-          op.omapSet(records.map(([key, added]) => [key, merged(stored.get(key), added)]))
           // Expired records are removed when a new record is added, which is enough to limit the size of the log.
+          // Ceph requires this step to precede omapSet.
           if (stored.size < keys.length) op.omapRmRange('', oldest)
+          op.omapSet(records.map(([key, added]) => [key, merged(stored.get(key), added)]))
         })
         return
       } catch (error) {

@@ -19,6 +19,7 @@ import {
 import { MemoryIoCtx, MemoryRados, type SharedCluster } from '../../support/memory-ioctx.ts'
 import { Writer } from '../../support/memory-ops.ts'
 import type { MemoryPool } from '../../support/memory-state.ts'
+import { CheckedRados, replay, stepsOf } from './checked-rados.ts'
 
 /** Listing a namespace reads the whole pool, so later tests get a new one. */
 const WRITES_PER_POOL = 3000
@@ -48,24 +49,7 @@ function newScope(): Scope {
 }
 
 /** Returns a client of new, empty pools. */
-export const testRados = (): MemoryRados => (conf ? new ClusterRados(newScope()) : new MemoryRados())
-
-type Step = [name: string, args: unknown[]]
-function stepsOf(build: (op: WriteOp) => unknown): Step[] {
-  const steps: Step[] = []
-  const record =
-    (name: string) =>
-    (...args: unknown[]): WriteOp => {
-      steps.push([name, args.map((arg) => (arg instanceof Iterator ? [...arg] : arg))])
-      return recorder
-    }
-  const recorder = new Proxy({} as WriteOp, { get: (_target, name) => record(String(name)) })
-  build(recorder)
-  return steps
-}
-function replay(steps: readonly Step[], op: WriteOp): void {
-  for (const [name, args] of steps) Reflect.apply(op[name as keyof WriteOp], op, args)
-}
+export const testRados = (): MemoryRados => (conf ? new ClusterRados(newScope()) : new CheckedRados())
 
 class ClusterRados extends MemoryRados {
   readonly scope: Scope
