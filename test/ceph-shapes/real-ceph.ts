@@ -17,7 +17,7 @@ export async function startRealCeph(): Promise<RealCeph> {
   try {
     for (const pool of ['data', 'cephfs_meta', 'cephfs_data']) await ceph.command({ prefix: 'osd pool create', pool, pg_num: 4 })
     await ceph.ok('ceph', 'fs', 'new', 'cephfs', 'cephfs_meta', 'cephfs_data')
-    await ceph.addManager()
+    await ceph.addManager({ modules: true })
     await ceph.addDaemon('mds.a', 'ceph-mds')
     for (const id of [0, 1, 2]) await ceph.addOsd(id)
     await ceph.ok('rbd', 'pool', 'init', 'data')

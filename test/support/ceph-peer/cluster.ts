@@ -126,7 +126,12 @@ export class CephPeer implements AsyncDisposable {
     await this.#waitUntilUp(name, 0)
   }
 
-  async addManager(): Promise<void> {
+  /** Loading the Python modules takes several seconds, and only their own commands need them. */
+  async addManager({ modules = false } = {}): Promise<void> {
+    if (!modules) {
+      mkdirSync(join(this.dir, 'no-modules'))
+      return this.addDaemon('mgr.a', 'ceph-mgr', `--mgr-module-path=${join(this.dir, 'no-modules')}`)
+    }
     // The manager would create a pool for the health of disks.
     await this.command({ prefix: 'config set', who: 'mgr', name: 'mgr/devicehealth/enable_monitoring', value: 'false', force: true })
     await this.addDaemon('mgr.a', 'ceph-mgr')

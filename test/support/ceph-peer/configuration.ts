@@ -16,7 +16,7 @@ export interface CephOptions {
   readonly osds?: number
   /** Default: 'memstore', which loses its data when an OSD is killed and reports no holes. */
   readonly store?: 'memstore' | 'bluestore'
-  /** Starts a manager, which `df`, `pg dump`, quotas and changes of pg_num need. */
+  /** Starts a manager without Python modules, which `df`, `pg dump`, quotas and changes of pg_num need. */
   readonly manager?: boolean
   /** Starts radosgw, with the user 'root'. See `CephPeer.s3`. */
   readonly radosgw?: boolean
