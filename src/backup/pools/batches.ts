@@ -16,7 +16,11 @@ export interface ObjectContent {
 export type Step = (op: WriteOp) => unknown
 
 /** Yields steps with their bytes and their number of omap keys. */
-async function* stepsOf({ attributes, data, size }: ObjectContent): AsyncGenerator<[steps: Step[], bytes: number, keys: number]> {
+async function* stepsOf({
+  attributes,
+  data,
+  size,
+}: ObjectContent): AsyncGenerator<[steps: Step[], bytes: number, keys: number, isAlone?: boolean]> {
   for await (const { xattrs, omapHeader, omap } of attributes) {
     const steps: Step[] = xattrs.map((xattr) => (op) => op.setXattr(...xattr))
     if (omapHeader.length > 0) steps.push((op) => op.omapSetHeader(omapHeader))
@@ -28,15 +32,15 @@ async function* stepsOf({ attributes, data, size }: ObjectContent): AsyncGenerat
     end = Math.max(end, offset + bytes.length)
     yield [[(op) => op.write(bytes, offset)], bytes.length, 0]
   }
-  // An erasure-coded pool without overwrites refuses every truncation.
-  if (end !== size) yield [[(op) => op.truncate(size)], 0, 0]
+  // An erasure-coded pool without overwrites refuses every truncation, and on Ceph no such pool takes one together with writes.
+  if (end !== size) yield [[(op) => op.truncate(size)], 0, 0, end > 0]
 }
 
 /** Yields the steps of each operation. There is at least one operation, and the attributes precede the data. */
 export async function* batchesOf(content: ObjectContent): AsyncGenerator<{ steps: readonly Step[]; isLast: boolean }> {
   let batch = { steps: [] as Step[], bytes: 0, keys: 0 }
-  for await (const [steps, bytes, keys] of stepsOf(content)) {
-    if (batch.bytes >= BATCH_BYTES || batch.steps.length >= BATCH_STEPS || batch.keys >= BATCH_KEYS) {
+  for await (const [steps, bytes, keys, isAlone] of stepsOf(content)) {
+    if (isAlone || batch.bytes >= BATCH_BYTES || batch.steps.length >= BATCH_STEPS || batch.keys >= BATCH_KEYS) {
       yield { steps: batch.steps, isLast: false }
       batch = { steps: [], bytes: 0, keys: 0 }
     }

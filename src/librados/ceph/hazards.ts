@@ -6,22 +6,48 @@ import type { OpRequest, WireOp } from '../ports/requests.ts'
 const PIECES_MAX = 65_536
 /** Ceph's default osd_max_object_size. */
 const WRITE_BYTES_MAX = 128 << 20
+const PAGE_BYTES = 4096
 /** Ceph's classes that never read an object's data. */
 const WITHOUT_DATA: ReadonlySet<string | undefined> = new Set(['lock', 'log', 'numops', 'refcount', 'timeindex', 'user', 'version'])
 const DATA_WRITES: ReadonlySet<number> = new Set([
   ...[OpCode.write, OpCode.writeFull, OpCode.writeSame, OpCode.append, OpCode.truncate, OpCode.zero],
   ...[OpCode.rollback, OpCode.copyFrom],
 ])
+const DATA_READS: ReadonlySet<number> = new Set([OpCode.read, OpCode.sparseRead, OpCode.checksum, OpCode.cmpExt])
 const XATTR_STEPS: ReadonlySet<number> = new Set([OpCode.getXattr, OpCode.setXattr, OpCode.rmXattr, OpCode.cmpXattr])
 
-type Request = Pick<OpRequest, 'ops' | 'target' | 'snapContext'>
+type Request = Pick<OpRequest, 'target' | 'snapContext'>
 
-const mayUseData = ({ code, name }: WireOp): boolean => code === OpCode.exec && !WITHOUT_DATA.has(name)
-const writesData = ({ code }: WireOp): boolean => DATA_WRITES.has(code)
-const writes = ({ code }: WireOp): boolean => isWriteOp(code)
-const replaces = ({ code }: WireOp): boolean => code === OpCode.rollback || code === OpCode.copyFrom
-const removes = (op: WireOp): boolean =>
-  op.code === OpCode.remove || replaces(op) || (op.code === OpCode.exec && op.name === 'refcount' && op.method === 'put')
+const Trait = {
+  ...{ listsSnaps: 1, other: 2, writes: 4, writesData: 8, comparesData: 16, setsKeys: 32, calls: 64, callsWithData: 128 },
+  /** It puts another object in place of the stored one. */
+  replaces: 256,
+  /** It replaces or removes the stored object. */
+  discards: 512,
+  /** It discards the stored object, or calls a method that may. */
+  removes: 1024,
+} as const
+
+function traitsOf({ code, name, method }: WireOp): number {
+  if (code === OpCode.listSnaps) return Trait.listsSnaps
+  const traits = Trait.other | (isWriteOp(code) ? Trait.writes : 0) | (DATA_WRITES.has(code) ? Trait.writesData : 0)
+  switch (code) {
+    case OpCode.rollback:
+    case OpCode.copyFrom:
+      return traits | Trait.replaces | Trait.discards | Trait.removes
+    case OpCode.remove:
+      return traits | Trait.discards | Trait.removes
+    case OpCode.cmpExt:
+      return traits | Trait.comparesData
+    case OpCode.omapSet:
+      return traits | Trait.setsKeys
+    case OpCode.exec:
+      if (name === 'refcount' && method === 'put') return traits | Trait.calls | Trait.removes
+      return traits | Trait.calls | (WITHOUT_DATA.has(name) ? 0 : Trait.callsWithData)
+    default:
+      return traits
+  }
+}
 
 function hazardAlone({ code, name = '', length = 0, dataLen = 0, max = 0, snap, src, srcPool, pairs }: WireOp, { target }: Request) {
   // The attribute with the empty name holds the OSD's record of the object, and BlueStore ends a name at NUL.
@@ -40,36 +66,70 @@ function hazardAlone({ code, name = '', length = 0, dataLen = 0, max = 0, snap, 
   return undefined
 }
 
-function hazardAfter(op: WireOp, earlier: readonly WireOp[], { snapContext }: Request) {
-  const { code } = op
-  // Ceph treats the object as new after the first of these steps, and then omits the removal of the stored object.
-  if (removes(op) && earlier.some(removes)) return 'an operation can have only one remove, rollback or copyFrom; use several operations'
-  // Ceph would check the stored data against the digest of the new data, and report the object as damaged.
-  if ((code === OpCode.cmpExt || mayUseData(op)) && earlier.some(writesData))
-    return 'it may read data, so it must come before the steps that write data'
-  if (code === OpCode.cmpExt && earlier.some(mayUseData)) return 'it must come before class methods that may write data'
-  if (code === OpCode.rollback && earlier.some((step) => writes(step) || mayUseData(step)))
-    return 'it must come before the steps that write'
-  // These steps would see a mixture of the stored object and the new one.
-  if (code === OpCode.exec && earlier.some((step) => step.code === OpCode.remove || replaces(step)))
-    return 'it must come before remove, rollback and copyFrom'
-  if ((code === OpCode.omapCmp || code === OpCode.omapClear || code === OpCode.assertVersion) && earlier.some(replaces))
-    return 'it must come before rollback and copyFrom'
-  // BlueStore finds the keys to remove in what is stored, so it would keep the keys that the same operation adds.
-  if (code === OpCode.omapRmRange && earlier.some((step) => step.code === OpCode.omapSet || step.code === OpCode.exec || replaces(step)))
-    return 'it must come before omapSet, exec, rollback and copyFrom'
-  // The OSD runs the earlier steps twice. It counts their writes twice, which a scrub reports, and takes the copy for a pending cmpExt.
-  if (code === OpCode.copyFrom && earlier.some((step) => writes(step) || step.code === OpCode.exec || step.code === OpCode.cmpExt))
-    return 'only assertExists, assertVersion, cmpXattr and omapCmp can come before it'
-  // If the earlier step creates the object, Ceph keeps a removed head that no trimming of snapshots ever deletes.
-  if (code === OpCode.remove && snapContext.snaps.length > 0 && earlier.some(writes))
-    return 'with a snapshot context, it must come before the steps that write'
-  if ((code === OpCode.listSnaps) !== (earlier[0]?.code === OpCode.listSnaps)) return 'listSnaps must be in an operation of its own'
-  return undefined
-}
+/** Checks the steps of one operation in order, in constant time each. */
+export class HazardCheck {
+  readonly #request: Request
+  readonly #isErasureCoded: boolean
+  /** The traits of the earlier steps. */
+  #seen = 0
+  /** The offset from which an erasure-coded object may take another write. */
+  #writtenTo = 0
 
-/** Returns why a step must not be sent, as the end of a sentence about that step. */
-export function hazardOf(request: Request, index: number): string | undefined {
-  const op = request.ops[index] as WireOp
-  return hazardAlone(op, request) ?? (index === 0 ? undefined : hazardAfter(op, request.ops.slice(0, index), request))
+  constructor(request: Request, isErasureCoded: boolean) {
+    this.#request = request
+    this.#isErasureCoded = isErasureCoded
+  }
+
+  /** Returns why the next step must not be sent, as the end of a sentence about that step. */
+  next(op: WireOp): string | undefined {
+    const traits = traitsOf(op)
+    const hazard =
+      hazardAlone(op, this.#request) ?? this.#inOrder(op, traits) ?? (this.#isErasureCoded ? this.#inCodedPool(op, traits) : undefined)
+    this.#seen |= traits
+    return hazard
+  }
+  #follows(traits: number): boolean {
+    return (this.#seen & traits) !== 0
+  }
+
+  #inOrder({ code }: WireOp, traits: number): string | undefined {
+    if (this.#seen === 0) return undefined
+    // Ceph treats the object as new after the first of these steps, and then omits the removal of the stored object.
+    if (traits & Trait.removes && this.#follows(Trait.removes))
+      return 'an operation can have only one remove, rollback or copyFrom; use several operations'
+    // Ceph would check the stored data against the digest of the new data, and report the object as damaged.
+    if (traits & (Trait.comparesData | Trait.callsWithData) && this.#follows(Trait.writesData))
+      return 'it may read data, so it must come before the steps that write data'
+    if (code === OpCode.cmpExt && this.#follows(Trait.callsWithData)) return 'it must come before class methods that may write data'
+    if (code === OpCode.rollback && this.#follows(Trait.writes | Trait.callsWithData)) return 'it must come before the steps that write'
+    // These steps would see a mixture of the stored object and the new one.
+    if (code === OpCode.exec && this.#follows(Trait.discards)) return 'it must come before remove, rollback and copyFrom'
+    if ((code === OpCode.omapCmp || code === OpCode.omapClear || code === OpCode.assertVersion) && this.#follows(Trait.replaces))
+      return 'it must come before rollback and copyFrom'
+    // BlueStore finds the keys to remove in what is stored, so it would keep the keys that the same operation adds.
+    if (code === OpCode.omapRmRange && this.#follows(Trait.setsKeys | Trait.calls | Trait.replaces))
+      return 'it must come before omapSet, exec, rollback and copyFrom'
+    // The OSD runs the earlier steps twice. It counts their writes twice, which a scrub reports, and takes the copy for a pending cmpExt.
+    if (code === OpCode.copyFrom && this.#follows(Trait.writes | Trait.calls | Trait.comparesData))
+      return 'only assertExists, assertVersion, cmpXattr and omapCmp can come before it'
+    // If the earlier step creates the object, Ceph keeps a removed head that no trimming of snapshots ever deletes.
+    if (code === OpCode.remove && this.#request.snapContext.snaps.length > 0 && this.#follows(Trait.writes))
+      return 'with a snapshot context, it must come before the steps that write'
+    if (code === OpCode.listSnaps ? this.#follows(Trait.other) : this.#follows(Trait.listsSnaps))
+      return 'listSnaps must be in an operation of its own'
+    return undefined
+  }
+
+  #inCodedPool({ code, offset = 0, dataLen = 0 }: WireOp, traits: number): string | undefined {
+    // The OSD runs the operation again when the shards have arrived, and returns a method's output twice.
+    if (DATA_READS.has(code) && this.#follows(Trait.calls)) return 'in an erasure-coded pool, it must come before exec'
+    if (!(traits & Trait.writesData)) return undefined
+    // Two truncations abort an OSD. A write damages the data if it is combined with a truncation, or with allow_ec_optimizations if it
+    // follows a rollback or leaves a gap within a page.
+    const from = this.#writtenTo
+    this.#writtenTo = code === OpCode.write && dataLen > 0 ? offset + dataLen : Number.POSITIVE_INFINITY
+    const continues = code === OpCode.write && dataLen > 0 && (offset === from || offset >= Math.ceil(from / PAGE_BYTES) * PAGE_BYTES)
+    if (continues || !this.#follows(Trait.writesData)) return undefined
+    return 'in an erasure-coded pool, only writes in ascending order, adjacent or in different 4 KiB pages, can change data together'
+  }
 }

@@ -15,7 +15,7 @@ import { listingOf, NO_PAGE, pageOf } from './listing.ts'
 import type { Notifications } from './notifications.ts'
 import { type LinkRequest, OsdLink } from './osd-link.ts'
 import type { OsdMaps } from './osd-maps.ts'
-import { stepResultsOf } from './step-results.ts'
+import { outcomeOf } from './step-results.ts'
 import { type CephStep, cephStepsOf } from './steps.ts'
 
 const { OsdOpFlag: Flag } = ceph
@@ -79,7 +79,7 @@ export class CephOsdSession implements OsdSession {
     const pool = this.#poolOf(envelope)
     const first = ops[0]?.code
     const cookie = first === OpCode.notify ? notifications.newCookie() : 0
-    const steps = cephStepsOf(request, { cookie, exactId: (id) => notifications.exactId(id) })
+    const steps = cephStepsOf(request, pool.type === PoolType.erasure, { cookie, exactId: (id) => notifications.exactId(id) })
     const isWrite = (request.flags & OpFlag.write) !== 0
     let flags: number
     // Ceph treats every step of a watch as a write, even a ping. A watch has to survive a full pool.
@@ -101,8 +101,7 @@ export class CephOsdSession implements OsdSession {
     }
     const onReply = (reply: ceph.ReceivedOsdOpReply): void => {
       const { epoch, userVersion } = reply
-      const result = reply.isRedirect ? -errno.EOPNOTSUPP : Math.min(reply.result, 0)
-      const { results, data } = stepResultsOf(ops, reply.isRedirect ? { ...reply, result } : reply)
+      const { result, results, data } = outcomeOf(ops, reply)
       this.withdraw(tid)
       this.#events.onOperationReply({ tid, attempt, result, epoch, userVersion, results, data, retarget: result === -errno.EAGAIN })
     }

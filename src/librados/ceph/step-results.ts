@@ -1,7 +1,7 @@
 // The outputs of Ceph's steps, converted to the results that the Objecter's callers decode.
 import { OpCode, pb } from '../../../proto/mod.ts'
-import { EMPTY_BYTES, markExclusive } from '../../base/mod.ts'
-import { decode, milliseconds, Reader, SNAP_HEAD } from '../../ceph/encoding/mod.ts'
+import { EMPTY_BYTES, errno, markExclusive } from '../../base/mod.ts'
+import { BadEncoding, decode, milliseconds, Reader, SNAP_HEAD } from '../../ceph/encoding/mod.ts'
 import { type ReceivedOsdOpReply, snapList, watcherList } from '../../ceph/mod.ts'
 import { instanceString } from '../../maps/mod.ts'
 import type { OperationReply } from '../ports/osds.ts'
@@ -40,7 +40,8 @@ const readers: Readonly<Record<number, OutputReader>> = {
   },
   [OpCode.sparseRead](output) {
     const r = new Reader(output)
-    return { value: r.raw(EXTENT_BYTES * r.u32()), data: r.bytes() }
+    // In an erasure-coded pool, Ceph 16 omits the data of an empty range.
+    return { value: r.raw(EXTENT_BYTES * r.u32()), data: r.left > 0 ? r.bytes() : EMPTY_BYTES }
   },
   [OpCode.listSnaps](output) {
     const { clones: all, seq } = decode(snapList, output)
@@ -61,7 +62,7 @@ const readers: Readonly<Record<number, OutputReader>> = {
 }
 
 /** @throws BadEncoding. */
-export function stepResultsOf(ops: readonly WireOp[], reply: ReceivedOsdOpReply): Pick<OperationReply, 'results' | 'data'> {
+function readResults(ops: readonly WireOp[], reply: ReceivedOsdOpReply): Pick<OperationReply, 'results' | 'data'> {
   const data: Uint8Array[] = []
   const results = ops.map((op, index) => {
     // Some steps return a positive number for success.
@@ -73,4 +74,16 @@ export function stepResultsOf(ops: readonly WireOp[], reply: ReceivedOsdOpReply)
     return result
   })
   return { results, data }
+}
+
+/** An output that cannot be decoded fails its operation with EIO. Ending the session instead would resend the operation indefinitely. */
+export function outcomeOf(ops: readonly WireOp[], reply: ReceivedOsdOpReply): Pick<OperationReply, 'result' | 'results' | 'data'> {
+  const result = reply.isRedirect ? -errno.EOPNOTSUPP : Math.min(reply.result, 0)
+  try {
+    const { results, data } = readResults(ops, reply.isRedirect ? { ...reply, result } : reply)
+    return { result, results, data }
+  } catch (error) {
+    if (!(error instanceof BadEncoding)) throw error
+    return { result: -errno.EIO, results: [], data: [] }
+  }
 }

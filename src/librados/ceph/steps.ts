@@ -6,7 +6,7 @@ import { cookie, SNAP_HEAD, Writer } from '../../ceph/encoding/mod.ts'
 import { locator, type OutgoingStep, STEP_ARGS_BYTES, StepCode, WatchStep } from '../../ceph/mod.ts'
 import type { OpRequest, WireOp } from '../ports/requests.ts'
 import { RadosError } from '../types.ts'
-import { hazardOf } from './hazards.ts'
+import { HazardCheck } from './hazards.ts'
 
 export interface CephStep extends OutgoingStep {
   readonly input: Chunks
@@ -185,8 +185,9 @@ const translations: Readonly<Record<number, Translation>> = {
 }
 
 /** @param data the payloads of all steps. A chunk belongs to one step. @throws RadosError EOPNOTSUPP. */
-export function cephStepsOf(request: OpRequest, ids: NotifyIds): CephStep[] {
+export function cephStepsOf(request: OpRequest, isErasureCoded: boolean, ids: NotifyIds): CephStep[] {
   const { ops, data } = request
+  const hazards = new HazardCheck(request, isErasureCoded)
   let next = 0
   const steps = ops.map((op, index) => {
     const first = next
@@ -194,7 +195,7 @@ export function cephStepsOf(request: OpRequest, ids: NotifyIds): CephStep[] {
     try {
       const translate = translations[op.code]
       if (!translate) throw new Unsupported('it has no such step')
-      const hazard = hazardOf(request, index)
+      const hazard = hazards.next(op)
       if (hazard) throw new Unsupported(hazard)
       const made = translate(op, data.slice(first, next), ids)
       return op.opFlags ? { ...made, flags: made.flags | op.opFlags } : made

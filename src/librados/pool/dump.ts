@@ -210,6 +210,8 @@ class ObjectWriter {
     if (this.#bytes >= BATCH_BYTES || this.#omapKeys >= BATCH_OMAP_KEYS) await this.#flush()
   }
   async end({ size, mtimeMs }: pb.DumpFrame): Promise<void> {
+    // Ceph's erasure-coded pools do not take a truncation together with writes.
+    if (this.#io.client.protocol === 'ceph' && this.#bytes > 0) await this.#flush()
     this.#steps.push((op) => op.truncate(size))
     await this.#flush(new Date(mtimeMs))
     this.#options.onObject?.(this.#listed, this.#skipped ? 'skipped' : 'imported')

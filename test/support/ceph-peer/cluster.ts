@@ -211,7 +211,9 @@ export class CephPeer implements AsyncDisposable {
   async deepScrub(pgid: string): Promise<string[]> {
     const { acting } = await this.command<{ acting: number[] }>({ prefix: 'query', pgid }, pgid)
     const lines = (): string[] => acting.flatMap((osd) => this.log(`osd.${osd}`).split('\n'))
-    const completed = (): number => lines().filter((line) => [` ${pgid} `, ` ${pgid}s`].some((name) => line.includes(name)) && /deep-scrub (ok|\d+ errors)/.test(line)).length
+    const completed = (): number =>
+      lines().filter((line) => [` ${pgid} `, ` ${pgid}s`].some((name) => line.includes(name)) && /deep-scrub (ok|\d+ errors)/.test(line))
+        .length
     const before = completed()
     // The commands of Ceph 16 only backdate the last scrubs, so that the next one is due and deep.
     for (const prefix of this.release.major >= 20 ? ['deep-scrub'] : ['deep_scrub', 'scrub']) await this.command({ prefix, pgid }, pgid)

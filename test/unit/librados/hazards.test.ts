@@ -1,8 +1,9 @@
 // In Ceph's protocol, the client refuses the steps that would harm Ceph, and replaces the ones that have a harmless equivalent.
 import { expect, test } from 'vitest'
-import { utf8 } from '../../../src/base/mod.ts'
+import { errno, utf8 } from '../../../src/base/mod.ts'
 import { Reader } from '../../../src/ceph/encoding/mod.ts'
-import { StepCode } from '../../../src/ceph/mod.ts'
+import { type ReceivedOsdOpReply, StepCode } from '../../../src/ceph/mod.ts'
+import { outcomeOf } from '../../../src/librados/ceph/step-results.ts'
 import { type CephStep, cephStepsOf } from '../../../src/librados/ceph/steps.ts'
 import type { IoCtx } from '../../../src/librados/mod.ts'
 import { ReadSteps, WriteSteps } from '../../../src/librados/objecter/ops.ts'
@@ -13,10 +14,10 @@ type Build = (op: WriteSteps) => Pick<WriteSteps, 'ops' | 'data'>
 const data = utf8('x')
 const io = { poolId: 1, namespace: '', snap: 0 } as IoCtx
 
-function translate(build: Build, snaps: number[] = []): CephStep[] {
+function translate(build: Build, snaps: number[] = [], isErasureCoded = false): CephStep[] {
   const { ops, data } = build(new WriteSteps())
   const request = { ops, data, target: { pool: 1, name: 'a', namespace: '', snap: 0 }, snapContext: { seq: snaps[0] ?? 0, snaps } }
-  return cephStepsOf(request as unknown as OpRequest, { cookie: 0, exactId: BigInt })
+  return cephStepsOf(request as unknown as OpRequest, isErasureCoded, { cookie: 0, exactId: BigInt })
 }
 
 test.each<[string, Build]>([
@@ -42,6 +43,28 @@ test.each<[string, Build]>([
   ['2 (listSnaps)', () => new ReadSteps().stat().listSnaps()],
 ])('a harmful step is refused by name: step %s, case %#', (step, build) => {
   expect(() => translate(build)).toThrow(`Ceph cannot perform step ${step}: `)
+})
+
+test.each<Build>([
+  (op) => op.writeFull(data).truncate(9),
+  (op) => op.truncate(9).write(data, 8192),
+  (op) => op.rollback(1).write(data),
+  (op) => op.write(data).write(data, 9),
+  (op) => op.exec('lock', 'assert_locked').cmpExt(data, 0),
+])('a combination that harms only an erasure-coded pool is refused there, case %#', (build) => {
+  expect(translate(build)).toHaveLength(2)
+  expect(() => translate(build, [], true)).toThrow(/step 2 .*erasure-coded/)
+})
+
+test('an erasure-coded pool takes ascending writes', () => {
+  expect(translate((op) => op.write(data).write(data, 1).write(data, 4096), [], true)).toHaveLength(3)
+})
+
+test('an empty sparse read of Ceph 16 is decoded, and an invalid output fails only its operation', () => {
+  const { ops } = new ReadSteps().sparseRead()
+  const resultOf = (output: Uint8Array): number =>
+    outcomeOf(ops, { result: 0, rvals: [0], outputs: [output] } as unknown as ReceivedOsdOpReply).result
+  expect([resultOf(new Uint8Array(4)), resultOf(new Uint8Array(1))]).toEqual([0, -errno.EIO])
 })
 
 test('a removal may follow a write only without a snapshot context', () => {

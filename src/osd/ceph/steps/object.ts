@@ -3,6 +3,7 @@ import { isWriteOp, OpCode } from '../../../../proto/mod.ts'
 import { decodeName, differenceOf, EMPTY_BYTES, type Intervals, intersectionOf, whenReady } from '../../../base/mod.ts'
 import { encode, Reader, SNAP_HEAD } from '../../../ceph/encoding/mod.ts'
 import { locator, type OsdStep, StepCode, snapList } from '../../../ceph/mod.ts'
+import { type Pool, PoolType } from '../../../maps/mod.ts'
 import { atSnapshot, NO_SNAPSHOTS } from '../../core/mod.ts'
 import { callMethod } from '../../ops/classes/call.ts'
 import { checkVersion } from '../../ops/guards.ts'
@@ -47,11 +48,13 @@ function rollback(run: OpContext, op: Op): StepReturn {
   return undefined
 }
 
-/** A method reads the stored object and its own changes, but not the changes of earlier steps. */
-function callOnStored(run: OpContext, op: Op): StepReturn {
+/** A method reads the stored object and its own changes, but not the changes of earlier steps. It cannot read erasure-coded data. */
+function callOnStored(run: OpContext, op: Op, _input: Uint8Array, pool: Pool): StepReturn {
   const view = storedView(run)
-  const performBoth = (step: Op, data: Uint8Array): StepReturn =>
-    whenReady(perform(view, step, data), (done) => (view !== run && isWriteOp(step.code ?? 0) ? perform(run, step, data) : done))
+  const performBoth = (step: Op, data: Uint8Array): StepReturn => {
+    if (step.code === OpCode.read && pool.type === PoolType.erasure) fail('EOPNOTSUPP')
+    return whenReady(perform(view, step, data), (done) => (view !== run && isWriteOp(step.code ?? 0) ? perform(run, step, data) : done))
+  }
   return callMethod(run, performBoth, op.name ?? '', op.method ?? '', op.value ?? EMPTY_BYTES)
 }
 

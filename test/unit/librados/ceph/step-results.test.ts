@@ -2,14 +2,14 @@
 import { expect, test } from 'vitest'
 import { OpCode } from '../../../../proto/mod.ts'
 import { releaseBuffer } from '../../../../src/base/mod.ts'
-import { stepResultsOf } from '../../../../src/librados/ceph/step-results.ts'
+import { outcomeOf } from '../../../../src/librados/ceph/step-results.ts'
 
 const HALF = 64 << 10
 
 /** Releases the result of the first read. @returns the lengths of all results afterwards. */
 function lengthsAfterRelease(outputs: Uint8Array[]): number[] {
   const reply = { result: 0, epoch: 1, attempt: 0, userVersion: 1, isRedirect: false, rvals: outputs.map(() => 0), outputs }
-  const { data } = stepResultsOf(
+  const { data } = outcomeOf(
     outputs.map(() => ({ code: OpCode.read })),
     reply,
   )
