@@ -163,7 +163,7 @@ test.each([
 })
 
 describeEachCeph('commands', (release) => {
-  const ceph = useCeph(release, { manager: true, pools: ['objects', 'copies', 'rbd', 'small'] })
+  const ceph = useCeph(release, { manager: 'with modules', pools: ['objects', 'copies', 'rbd', 'small'] })
   const file = (name: string): string => join(ceph().dir, name)
   beforeAll(() => {
     writeFileSync(file('text'), 'hello world\n')

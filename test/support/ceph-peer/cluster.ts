@@ -54,7 +54,7 @@ export class CephPeer implements AsyncDisposable {
     const ceph = new CephPeer(release, options)
     try {
       await ceph.#startMonitors()
-      if (options.manager) await ceph.addManager()
+      if (options.manager) await ceph.addManager({ modules: options.manager === 'with modules' })
       await Promise.all(Array.from({ length: options.osds ?? 1 }, (_, id) => ceph.addOsd(id)))
       for (const pool of options.pools ?? []) await ceph.#createPool(pool, 1, 'rados')
       if (options.radosgw) await ceph.#startRadosgw()

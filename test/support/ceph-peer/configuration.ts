@@ -16,8 +16,8 @@ export interface CephOptions {
   readonly osds?: number
   /** Default: 'memstore', which loses its data when an OSD is killed and reports no holes. */
   readonly store?: 'memstore' | 'bluestore'
-  /** Starts a manager without Python modules, which `df`, `pg dump`, quotas and changes of pg_num need. */
-  readonly manager?: boolean
+  /** Starts a manager, which `df`, `pg dump`, quotas and changes of pg_num need. `true` omits its Python modules. */
+  readonly manager?: boolean | 'with modules'
   /** Starts radosgw, with the user 'root'. See `CephPeer.s3`. */
   readonly radosgw?: boolean
   /** Pools to create, with one PG each. */
