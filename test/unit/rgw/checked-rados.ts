@@ -47,7 +47,7 @@ class CheckedIoCtx extends MemoryIoCtx {
       const [steps, wire] = [stepsOf(build), new WriteSteps()]
       replay(steps, wire)
       const target = { pool: this.poolId, name: oid, namespace: this.namespace, snap: 0 }
-      cephStepsOf({ ops: wire.ops, data: wire.data, target, snapContext: NO_SNAPS, flags: 0 }, undefined as never)
+      cephStepsOf({ ops: wire.ops, data: wire.data, target, snapContext: NO_SNAPS, flags: 0 }, true, undefined as never)
       replay(steps, op)
     }
     return super.operate(oid, checked, options)
