@@ -35,8 +35,8 @@ export interface CallOptions {
 export const CALL_OPTIONS: OptionTypes<CallOptions> = { signal: 'signal', timeoutMs: 'number', flags: 'string[]', unordered: 'boolean' }
 /**
  * The LIBRADOS_OPERATION_* flags of librados. `full_try` and `full_force` both behave like `IoCtx.withFullTry`: a completely full OSD
- * accepts operations that free space with either flag. The other flags are accepted and ignored, because only the primary serves reads and
- * there are no cache tiers.
+ * accepts operations that free space with either flag. On Ceph, `full_force` also lets a write add data to a full pool. The other flags are
+ * accepted and ignored, because the client reads only from the primary and uses no cache tiers.
  */
 export type OperationFlag =
   | 'balance_reads'

@@ -118,6 +118,7 @@ export interface Watcher {
   readonly timeoutMs: number
 }
 export interface NotifyAnswer {
+  /** In Ceph's protocol, it is empty for other clients. */
   readonly addr: string
   readonly client: string
   /** Rounded if it is 2^53 or more. */
@@ -134,6 +135,7 @@ export interface NotifyResult {
 export interface WatchHandlers {
   /**
    * Called for each notification. The returned or resolved value is the payload of the acknowledgement. If it throws, the payload is empty.
+   * In Ceph's protocol, the `addr` of another client is empty.
    */
   onNotify(payload: Uint8Array, notifier: { readonly addr: string; readonly client: string }): unknown
   /**
