@@ -2,10 +2,10 @@
 import { readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { expect, test } from 'vitest'
-import { Rados } from '../../src/librados/mod.ts'
-import { describeEachCeph, useCeph } from '../support/ceph-peer/describe.ts'
-import { isRelease } from '../support/length.ts'
-import { root, run, UpCluster } from '../support/program.ts'
+import { Rados } from '../../../src/librados/mod.ts'
+import { describeEachCeph, useCeph } from '../../support/ceph-peer/describe.ts'
+import { isRelease } from '../../support/length.ts'
+import { root, run, UpCluster } from '../../support/program.ts'
 
 const FOLDER = 'test/unit/rgw'
 const TIMEOUT_MS = 1_800_000
