@@ -79,12 +79,17 @@ const LONG_IN_PROCESS_TESTS: readonly string[] = [
 /** The costliest files, which do not fit into the budget of `.ci/run`. They run before each release. */
 const RELEASE_TESTS: readonly string[] = [
   'test/browser/lab.test.ts',
+  'test/clients/ceph-drivers.test.ts',
+  'test/clients/ceph-shared-images.test.ts',
   'test/clients/ceph-test.test.ts',
+  'test/clients/cephfs-ceph-test.test.ts',
   'test/clients/examples-other-languages.test.ts',
   'test/clients/image-mc.test.ts',
   'test/clients/mc.test.ts',
   'test/clients/migrate.test.ts',
   'test/clients/nbd-guest.test.ts',
+  'test/clients/real-ceph/commands.test.ts',
+  'test/clients/real-ceph/migrate.test.ts',
   'test/clients/s3-access.test.ts',
   'test/cluster/environments.test.ts',
   'test/cluster/grow.test.ts',
