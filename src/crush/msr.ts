@@ -8,7 +8,7 @@ import { type Bucket, ITEM_NONE, MSR_TRIES, type Rule, RuleOp, type RuleStep, Ru
 
 export const isMsrRule = ({ type }: Rule): boolean => type === RuleType.msrFirstn || type === RuleType.msrIndep
 
-/** @internal Whether a map has an MSR rule, step or tunable. Clients of Ceph before release 19, and earlier releases of Sepiola, cannot use it. */
+/** Whether a map has a multi-step retry (MSR) rule, step or tunable. Ceph before release 19 and Sepiola's monitors refuse such a map. */
 export const usesMsr = ({ rules, msrTunables }: CrushMap): boolean =>
   msrTunables.descents !== MSR_TRIES ||
   msrTunables.collisionTries !== MSR_TRIES ||
