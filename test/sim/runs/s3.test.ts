@@ -7,7 +7,7 @@ import { runS3Seed } from './s3.ts'
 
 test('versions, locks, lifecycle and events under faults', { timeout: 240_000 }, async () => {
   let counts: Counts = {}
-  for (const seed of [3, 5, 6]) {
+  for (const seed of [2, 3, 5]) {
     const { ok, report, operations } = await runS3Seed(seed)
     if (!ok) throw new Error(`replay: npm run sim -- --workload s3 --seed ${seed}\n${report}`)
     counts = merged(counts, operations)
