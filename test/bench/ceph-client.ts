@@ -7,6 +7,7 @@ import { useReservedPorts } from '../support/ports.ts'
 import { sepiolaOk } from '../support/program.ts'
 import { metered } from './cpu.ts'
 import { type BenchSummary, summaryOf } from './rados.ts'
+import { median } from './report.ts'
 
 const option = (value: string) => ({ type: 'string', default: value }) as const
 const { values } = parseArgs({
@@ -61,7 +62,6 @@ for (let round = 0; round < Number(values.rounds); round++) {
 }
 ceph.assertNoCrash()
 
-const median = (numbers: readonly number[]): number => numbers.toSorted((a, b) => a - b)[numbers.length >> 1] as number
 const rate = (list: readonly Sample[]): string => median(list.map(({ opsPerSecond }) => opsPerSecond)).toFixed(0)
 const cpuUs = (list: readonly Sample[]): string => median(list.map(({ clientSeconds, ops }) => (1e6 * clientSeconds) / ops)).toFixed(0)
 const print = (...cells: string[]): void => console.log(`| ${cells.join(' | ')} |`)
