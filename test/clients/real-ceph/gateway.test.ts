@@ -224,7 +224,7 @@ describeEachCeph('the S3 gateway', (release) => {
         return gateways.every(({ rados }) => names.every((name) => ((rados.osdMap.poolByName(name)?.flags ?? 0) & PoolFlag.full) === flag))
       })
     }
-    // An upload that is refused must change nothing, and one that is acknowledged must stay.
+    // A refused upload must change nothing, and an acknowledged upload must persist.
     const acknowledged: string[] = []
     const isFull = setQuota('1', PoolFlag.full).then(() => true)
     for (let n = 0; !(await Promise.race([isFull, false])); n++) {

@@ -87,7 +87,7 @@ test('empty ranges never reach an OSD as a zero, or as a write beyond the end', 
 })
 
 test.each<Build>([(op) => op.writeFull([]), (op) => op.omapClear(), (op) => op.omapRmRange('a', 'b')])(
-  'a change that Ceph may overlook is followed by one that it records, case %#',
+  'a change that Ceph may overlook is followed by a change that it records, case %#',
   (build) => {
     expect(translate(build).at(1)?.code).toBe(StepCode.omapRemove)
   },
