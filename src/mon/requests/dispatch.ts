@@ -247,8 +247,11 @@ export class Dispatch {
     }
     if (this.#blocks(message.type)) requester.done()
     else if (handler.everywhere) {
-      if (!this.#host.isInQuorum) return void this.#wait(request)
-      if (requester.isLocal) this.#host.toQuorum('MonForward', this.#envelope(request, 0, true), message.data)
+      // A broadcast is not repeated, so it is applied during an election too. It changes only this monitor's memory.
+      if (requester.isLocal) {
+        if (!this.#host.isInQuorum) return void this.#wait(request)
+        this.#host.toQuorum('MonForward', this.#envelope(request, 0, true), message.data)
+      }
       this.#run(request, handler.service)
     } else if (this.#host.isWriteable) this.#run(request, handler.service)
     else if (this.#host.isInQuorum && !this.#host.isLeader) this.#forward(request)
