@@ -4,7 +4,7 @@ import { mkdtempSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join, resolve } from 'node:path'
 import { performance } from 'node:perf_hooks'
-import { checkOptions, refuseOptions, SepiolaError, silentLogger } from '../src/base/mod.ts'
+import { checkOptions, literalOptions, refuseOptions, SepiolaError, silentLogger } from '../src/base/mod.ts'
 import { type CephAccess, cephAccess, writeCephFiles } from '../src/datadir/ceph-files.ts'
 import { abandonCreation, removeTemporaryCluster } from '../src/datadir/creation.ts'
 import { type DaemonState, isAlive } from '../src/datadir/daemon-state.ts'
@@ -302,9 +302,10 @@ export class Cluster implements AsyncDisposable {
    * Opens a new librados connection as client.admin, using the cluster's clock. The caller must close it. With `protocol: 'ceph'`, the
    * cluster behaves as Ceph does for this connection.
    */
-  async connect(options: Pick<ConnectOptions, 'protocol'> = {}): Promise<Rados> {
-    checkOptions(options, { protocol: 'string' })
-    return this.#connections.connect(options.protocol)
+  async connect(options?: Pick<ConnectOptions, 'protocol'>): Promise<Rados> {
+    const given = literalOptions(options)
+    checkOptions(given, { protocol: 'string' })
+    return this.#connections.connect(given.protocol)
   }
 
   /** Returns the cluster status, as `ceph status --format json` does. */

@@ -1,5 +1,5 @@
 // One run of a user's simulation: it boots a cluster from a seed, provides the test's `Simulation` handle, and ends the run.
-import { checkOptions, SepiolaError } from '../../src/base/mod.ts'
+import { checkOptions, literalOptions, SepiolaError } from '../../src/base/mod.ts'
 import { FileSystem } from '../../src/cephfs/mod.ts'
 import { SimRandom } from '../../src/env/sim/mod.ts'
 import { type Anchor, type ConnectOptions, type Rados, RadosError } from '../../src/librados/mod.ts'
@@ -212,7 +212,7 @@ export class Run {
         return s3
       },
       fetch: fetchOver(link),
-      connect: (options) => this.#connect(options),
+      connect: (options) => this.#connect(literalOptions(options)),
       mount: async (options) => {
         needs('mds', 'file system')
         const fs = await FileSystem.mount(await this.#connect(), options)

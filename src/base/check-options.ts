@@ -100,13 +100,13 @@ export function checkOverrides<T extends object>(overrides: NoInfer<Partial<T>> 
   checkOptions(overrides, Object.fromEntries(types), noun)
 }
 
-/**
- * For a function without options where ignoring them would do harm. Other arguments are tolerated, because hooks and listeners pass their own.
- * @throws SepiolaError EINVAL for an object literal with a key.
- */
+/** Returns the argument if it is an object literal. Other arguments count as no options, because hooks and listeners pass their own. */
+export const literalOptions = <T extends object>(given: T | undefined): Partial<T> =>
+  typeof given === 'object' && given?.constructor?.name === 'Object' ? given : {}
+
+/** For a function without options where ignoring them would do harm. @throws SepiolaError EINVAL for an object literal with a key. */
 export function refuseOptions(callee: string, given: unknown): void {
-  if (typeof given !== 'object' || given === null || given.constructor?.name !== 'Object') return
-  const [key] = Object.keys(given)
+  const [key] = Object.keys(literalOptions(given as object))
   if (key !== undefined) throw new SepiolaError('EINVAL', `unknown option '${key}'; ${callee} does not accept options`)
 }
 

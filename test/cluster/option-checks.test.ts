@@ -190,11 +190,20 @@ test('misspellings inside an option, and misspelled values, are refused', async 
     "did you mean 'secretKey'?": () => api.startRgw({ users: [{ uid: 'alice', secretkey: 'secret' }] }),
     "did you mean 'size'?": () => receivers.Rados.setPool(io.poolName, 'siez', 1),
     "did you mean 'scrub_min_interval'?": () => receivers.Rados.setPool(io.poolName, 'scrub_min_intervall', 1),
-    'connect() does not accept options': () => cluster.connect({ name: 'client.guest' }),
+    "unknown option 'name'; expected one of: protocol": () => cluster.connect({ name: 'client.guest' }),
     'reset() does not accept options': () => cluster.reset({ keep: ['photos'] }),
     'has no uid': () => api.Cluster.start({ users: [{}] }),
   }
   for (const [message, call] of Object.entries(calls)) await expect.soft((async () => call())(), message).rejects.toThrow(message)
+})
+
+test('connect() works as a callback, which receives other arguments', async () => {
+  const { Cluster: cluster, Simulation: simulation } = receivers
+  for (const connect of [cluster.connect.bind(cluster), simulation.connect]) {
+    const [rados] = await Promise.all<Untyped>(['first'].map(connect))
+    expect(rados.protocol).toBe('sepiola')
+    await rados.close()
+  }
 })
 
 test('a cluster option that is null counts as absent', async () => {
