@@ -18,6 +18,7 @@ import { Transitions } from './bucket/transitions.ts'
 import { Versions } from './bucket/versions.ts'
 import { isCode } from './common/errors.ts'
 import { MemoryBudget } from './common/memory-budget.ts'
+import { gatewayApplication } from './common/pool-names.ts'
 import { Events, type Push } from './events/mod.ts'
 import type { Webhook } from './events/webhooks.ts'
 import { push } from './http/push.ts'
@@ -128,17 +129,37 @@ export class Store {
     return (await this.accounts.find(id))?.name ?? (isUid(id) ? (await this.users.find(id))?.displayName : undefined)
   }
 
-  /** Creates the zone record if it is missing, and checks that this gateway can read the stored format. @throws SepiolaError EIO. */
+  /**
+   * Creates the zone record if it is missing, and checks that this gateway can read the stored format. It reads first, because a full
+   * cluster refuses even a write that would change nothing. @throws SepiolaError EIO; EPERM if the key has no access to the pool.
+   */
   async checkZone(): Promise<void> {
-    const { root } = this.context.pools
+    const { root, kind } = this.context.pools
     try {
-      const zone = encodeRecord(pb.RgwZone, { name: 'default', createdMs: this.context.env.clock.now() })
-      await root.operate(ZONE_OBJECT, (op) => op.create({ exclusive: true }).writeFull(zone))
+      const { name } = decodeRecord(pb.RgwZone, await this.#readOrCreateZone(), 'the zone record')
+      if (name !== 'default')
+        throw new SepiolaError('EIO', `the gateway's pools belong to zone '${name}', but only the zone 'default' is supported`)
+    } catch (cause) {
+      if (!isCode(cause, 'EPERM')) throw cause
+      const advice = `give it the osd capability 'allow rw tag ${gatewayApplication(kind)} *=*'`
+      throw new SepiolaError('EPERM', `the key has no access to the S3 gateway's pool '${root.poolName}'; ${advice}`, { cause })
+    }
+  }
+
+  async #readOrCreateZone(): Promise<Uint8Array> {
+    const { env, pools } = this.context
+    try {
+      return await pools.root.read(ZONE_OBJECT)
+    } catch (error) {
+      if (!isCode(error, 'ENOENT')) throw error
+    }
+    const zone = encodeRecord(pb.RgwZone, { name: 'default', createdMs: env.clock.now() })
+    try {
+      await pools.root.operate(ZONE_OBJECT, (op) => op.create({ exclusive: true }).writeFull(zone))
+      return zone
     } catch (error) {
       if (!isCode(error, 'EEXIST')) throw error
-      const zone = decodeRecord(pb.RgwZone, await root.read(ZONE_OBJECT), 'the zone record')
-      if (zone.name !== 'default')
-        throw new SepiolaError('EIO', `the gateway's pools belong to zone '${zone.name}', but only the zone 'default' is supported`)
+      return pools.root.read(ZONE_OBJECT)
     }
   }
 

@@ -6,7 +6,7 @@ import type { IoCtx } from '../../librados/mod.ts'
 import { PoolFlag, PoolType } from '../../maps/mod.ts'
 import { mustCommand, type PoolFacts, type RgwRados } from './cluster.ts'
 import { isCode } from './errors.ts'
-import { gatewayApplication, isOwnNameOnCeph, type PoolRole } from './pool-names.ts'
+import { gatewayApplication, gatewayPoolNames, isOwnNameOnCeph, type PoolRole } from './pool-names.ts'
 
 const APPLICATION = gatewayApplication('ceph')
 const RADOSGW_ROOT = '.rgw.root'
@@ -81,7 +81,9 @@ export class CephPools {
       await this.#rados.createPool(name, { ...(pgNum && { pgNum }), application: APPLICATION })
     } catch (cause) {
       if (!(cause instanceof SepiolaError)) throw cause
-      const advice = `create it with 'ceph osd pool create ${shellWord(name)}' and ${tagging(name)}`
+      const byHand = `create it with 'ceph osd pool create ${shellWord(name)}' and ${tagging(name)}`
+      const isDenied = isCode(cause, 'EACCES', 'EPERM') && Object.values(gatewayPoolNames('ceph')).includes(name)
+      const advice = isDenied ? "run 'sepiola rgw user ls' once with the admin key, which creates all of its pools" : byHand
       throw new SepiolaError(cause.code, `the S3 gateway cannot create pool '${name}': ${cause.message}; ${advice}`, { cause })
     }
     for (const [setting, value] of Object.entries(settings))

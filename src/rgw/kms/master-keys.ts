@@ -3,7 +3,7 @@
 // its own. If Vault is configured, it holds the keys that clients name.
 
 import { createCipheriv, createDecipheriv } from 'node:crypto'
-import { SepiolaError } from '../../base/mod.ts'
+import { negativeErrno, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { CommandResult } from '../../librados/mod.ts'
 import { S3Error } from '../common/errors.ts'
@@ -107,7 +107,13 @@ export class MasterKeys {
         'EOPNOTSUPP',
         "server-side encryption requires access to the monitors, but the gateway's connection has no monCommand method",
       )
-    return this.#rados.monCommand(args)
+    const result = await this.#rados.monCommand(args)
+    if (result.rc === negativeErrno('EACCES'))
+      throw new SepiolaError(
+        'EACCES',
+        `server-side encryption requires a mon capability for '${args['prefix']}' with the key prefix ${PREFIX}`,
+      )
+    return result
   }
 }
 

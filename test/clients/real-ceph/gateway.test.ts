@@ -216,7 +216,7 @@ describeEachCeph('the S3 gateway', (release) => {
     await s3.putBucketVersioning({ Bucket: 'full-versions', VersioningConfiguration: { Status: 'Enabled' } })
     for (const Key of ['kept', 'removed']) await s3.putObject({ Bucket: 'full', Key, Body })
     const { VersionId } = await s3.putObject({ Bucket: 'full-versions', Key: 'key', Body })
-    const names = [POOLS.data, POOLS.index, POOLS.log, POOLS.meta]
+    const names = [POOLS.root, POOLS.data, POOLS.index, POOLS.log, POOLS.meta]
     const setQuota = async (val: string, flag: number): Promise<void> => {
       for (const pool of names) await ceph().command({ prefix: 'osd pool set-quota', pool, field: 'max_objects', val })
       await ceph().waitFor('the full flags', async () => {
