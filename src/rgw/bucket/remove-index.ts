@@ -9,6 +9,8 @@ import { isAbandoned, readSessions } from './sessions.ts'
 import { type AbortUpload, checkEmpty, createIndex, notEmpty, removeShards } from './shards/lifetime.ts'
 
 const ATTEMPTS = 20
+const UNFINISHED =
+  'The bucket has unfinished writes. If a gateway exited while it wrote to the bucket, they expire after two minutes. Try again later.'
 
 /** @returns whether this call removed the object. @throws S3Error BucketNotEmpty. */
 async function removePending(context: StoreContext, index: BucketIndex, bucket: Bucket, abortUpload: AbortUpload): Promise<boolean> {
@@ -38,7 +40,7 @@ async function removePending(context: StoreContext, index: BucketIndex, bucket: 
       if (!isCode(error, 'ERANGE', 'EOVERFLOW')) throw error
     }
   }
-  throw notEmpty(bucket)
+  throw new S3Error('BucketNotEmpty', UNFINISHED, { BucketName: bucket.name })
 }
 
 /** `abortUpload` is called for each incomplete multipart upload. @throws S3Error BucketNotEmpty. */

@@ -104,7 +104,7 @@ test('a bucket is not deleted with a head that no entry names', () =>
     const { objects, buckets } = other.store
     for (const key of ['a', 'b']) await objects.remove(bucket, key)
     const remove = (): Promise<void> => buckets.remove(bucket, async () => {})
-    await expect(remove()).rejects.toMatchObject({ code: 'BucketNotEmpty' })
+    await expect(remove()).rejects.toMatchObject({ code: 'BucketNotEmpty', message: expect.stringContaining('unfinished writes') })
     await gateways.world.sleep(STALE_MS)
     await expect(remove()).rejects.toMatchObject({ code: 'BucketNotEmpty' })
     expect(await listed(other, bucket)).toEqual({ c: 'new' })
