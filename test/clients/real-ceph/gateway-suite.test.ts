@@ -13,8 +13,8 @@ const TIMEOUT_MS = 1_800_000
 const SELECTION = ['s3/s3', 'bucket/versions', 'events/events', 'iam/entities', 'lifecycle/lifecycle', 'usage/log'].map(
   (name) => `${name}.test.ts`,
 )
-/** These files test parsers, or measure the gateway's memory and its number of operations on prepared pools. */
-const WITHOUT_STORAGE = /^(xml|signatures|select\/(formats|sql)|common\/memory|bucket\/versions-cost)/
+/** These files test parsers, or measure the gateway's memory. */
+const WITHOUT_STORAGE = /^(xml|signatures|select\/(formats|sql)|common\/memory)/
 
 const files = isRelease
   ? readdirSync(join(root, FOLDER), { recursive: true, encoding: 'utf8' }).filter(
