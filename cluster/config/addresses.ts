@@ -2,12 +2,11 @@
 import { isIP } from 'node:net'
 import { networkInterfaces } from 'node:os'
 import { SepiolaError } from '../../src/base/mod.ts'
+import { isHostName } from '../../src/datadir/s3-names.ts'
 import { invalid } from './options.ts'
 
 export const isLoopback = (host: string): boolean => host === 'localhost' || host === '::1' || /^(::ffff:)?127\.[\d.]+$/.test(host)
 export const isAnyAddress = (host: string): boolean => isIP(host) !== 0 && /^[0.:]+$/.test(host)
-export const isHostName = (name: string): boolean =>
-  name.length <= 253 && isIP(name) === 0 && /^([a-z0-9_]([a-z0-9_-]{0,61}[a-z0-9_])?\.)*[a-z0-9]([a-z0-9-]{0,61}[a-z0-9])?$/.test(name)
 
 /** Lists this machine's addresses for an error message: "this machine has 10.0.0.1, fd00::1". */
 export function ownAddressesText(): string {

@@ -14,9 +14,10 @@ import {
   type S3UserRecord,
   writeLayout,
 } from '../../src/datadir/layout.ts'
+import { isHostName, whyS3NamesInvalid } from '../../src/datadir/s3-names.ts'
 import { ownAuthority, s3Tls } from '../../src/datadir/tls.ts'
 import { removeFile } from '../../src/env/node/mod.ts'
-import { isAnyAddress, isHostName, isLoopback } from './addresses.ts'
+import { isAnyAddress, isLoopback } from './addresses.ts'
 import { type ClusterOptions, invalid, type S3TlsChoice, type S3User } from './options.ts'
 
 const randomText = (alphabet: string, length: number): string =>
@@ -30,13 +31,10 @@ export async function checkS3(asked: ClusterOptions): Promise<void> {
   const keys = [{ accessKey, secretKey }, ...users]
   if (keys.some((one) => (one.accessKey === undefined) !== (one.secretKey === undefined)))
     throw invalid('an S3 access key was given without a secret key, or a secret key without an access key: specify both or neither')
-  if (s3Region !== undefined && !/^[a-z0-9][a-z0-9-]{0,62}$/.test(s3Region))
-    throw invalid(`invalid S3 region '${s3Region}': use letters a-z, digits and '-', as in eu-west-1`)
+  const why = whyS3NamesInvalid(s3Region, s3Domains)
+  if (why) throw invalid(why)
   if (s3Host !== undefined && isIP(s3Host) === 0 && !isHostName(s3Host.toLowerCase()))
     throw invalid(`invalid S3 host '${s3Host}': expected an IP address or a host name, without a port or brackets`)
-  for (const name of s3Domains) {
-    if (!isHostName(name.toLowerCase())) throw invalid(`invalid S3 domain '${name}': expected a host name, without a port or '*'`)
-  }
   if (typeof asked.s3Tls === 'object') await readFiles(asked.s3Tls)
   if (typeof asked.s3AnyCredentials === 'string' && asked.s3AnyCredentials !== 'everywhere')
     throw invalid(`s3AnyCredentials must be true, false or 'everywhere', not ${JSON.stringify(asked.s3AnyCredentials)}`)

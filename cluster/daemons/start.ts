@@ -185,8 +185,9 @@ async function startOne(
       if (!self) throw new SepiolaError('ENOENT', `${daemon.name} does not exist in this cluster`)
       const name = `client.rgw.${daemon.id}`
       const key = readKey(paths.daemonKeyring(dir, daemon.name), name)
-      const [{ Rados }, { startRgw }, { Tracer }, { availabilityCheck }] = await Promise.all([
+      const [{ Rados }, { followConfig }, { startRgw }, { Tracer }, { availabilityCheck }] = await Promise.all([
         import('../../src/librados/mod.ts'),
+        import('../../src/msg/mod.ts'),
         import('../../src/rgw/mod.ts'),
         import('../../src/trace/mod.ts'),
         import('./availability.ts'),
@@ -198,9 +199,7 @@ async function startOne(
         { monHosts: [...layout.monHosts], name, key, options: layout.options, ...patience },
         { env, tracer },
       )
-      rados.monClient.onConfig = ({ values }) =>
-        options.configure(values, (option, why) => log.warn({ option, error: why }, 'ignoring an invalid option from the monitors'))
-      rados.monClient.subscribe('config', 0)
+      followConfig(rados.monClient, options, log)
       const initialUser = {
         uid: adminUidOf(layout.s3),
         displayName: 'Admin',

@@ -75,6 +75,8 @@ export interface Rgw {
   setFaults(faults: readonly S3Fault[], onUse: (fault: S3Fault) => void): void
   /** Whether the initial users and buckets have been created. */
   readonly isReady: boolean
+  /** Resolves once the gateway serves requests. Rejects if the start fails after `startRgw` has stopped waiting for the OSDs. */
+  whenReady(): Promise<void>
   /**
    * Holds new requests until `renew`, and stops background work once the other requests have finished. Call it repeatedly until it returns
    * true.
@@ -172,6 +174,7 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
       get isReady() {
         return instance.isReady
       },
+      whenReady: async () => void (await instance.ready),
       comeToRest(): boolean {
         gate.close()
         instance.store.events.watchers.close()
@@ -265,7 +268,7 @@ class GatewayInstance {
     this.store = store
     this.#logs = logs
     this.ready = prepare()
-    this.ready.catch((error: unknown) => log.error({ err: String(error) }, 'the gateway failed to start'))
+    this.ready.catch((error: unknown) => this.#isGivenUp || log.error({ err: String(error) }, 'the gateway failed to start'))
   }
 
   /** Stops waiting for the cluster, and ends the responses that would never end. */

@@ -15,6 +15,7 @@ Options of 'rgw serve':
   --port P                   the port (default: 9000); 0 chooses a free port
   --tls-cert F --tls-key F   serve HTTPS with this certificate and key
   --access-key A             give this key to the user 'admin', which is created if it does not exist and can access every bucket
+                             If another user has this access key, that user keeps it and receives the secret key.
   --secret-key-file F        a file with its secret key; - means standard input
   --secret-key S             its secret key; other users of this machine can see arguments
   --bucket NAME,...          create these buckets for that user if they do not exist

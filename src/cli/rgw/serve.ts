@@ -2,6 +2,8 @@
 import { once } from 'node:events'
 import { createSecureContext } from 'node:tls'
 import { type Logger, Options, textOf } from '../../base/mod.ts'
+import { whyS3NamesInvalid } from '../../datadir/s3-names.ts'
+import { followConfig } from '../../msg/mod.ts'
 import { checkKey, isBucketName, type Rgw, type RgwOptions, startRgw } from '../../rgw/mod.ts'
 import { parseFlags, wholeNumber } from '../common/globals.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
@@ -93,31 +95,40 @@ function announce({ endpoint, store }: Rgw, hasFirstUser: boolean, io: CliIo): v
   io.err('running; press Ctrl-C to stop')
 }
 
+/** Resolves at Ctrl-C. @throws if the gateway fails to start, however long it has waited for the cluster. */
+export async function serve(rgw: Rgw, hasFirstUser: boolean, io: CliIo): Promise<void> {
+  const interrupted = io.signal.aborted ? undefined : once(io.signal, 'abort')
+  if (!rgw.isReady) io.err("waiting for the OSDs; check the cluster's status, and that the key has 'osd' capabilities")
+  await Promise.race([rgw.whenReady(), interrupted])
+  if (!io.signal.aborted) announce(rgw, hasFirstUser, io)
+  await interrupted
+  io.err('stopping')
+}
+
 export async function runServe(argv: readonly string[], io: CliIo, connect: Connect): Promise<number> {
   const { values } = parseFlags(argv, flags, { min: 0, max: 0, usage: `${serveUsage}; 'sepiola help rgw' lists the options` })
   const empty = Object.entries(values).find(([, value]) => value === '')
   if (empty) throw new UsageError(`--${empty[0]} requires a value`)
+  const domains = values.domain?.split(',')
+  const why = whyS3NamesInvalid(values.region, domains)
+  if (why) throw new UsageError(why)
   const settings = {
     host: values.host ?? '127.0.0.1',
     port: wholeNumber('--port', values.port, DEFAULT_PORT, 0, 65_535),
     tls: await tlsOf(values, io),
     region: values.region,
-    domains: values.domain?.split(','),
+    domains: domains?.map((name) => name.toLowerCase()),
     options: optionsOf(values.option ?? []),
     log: loggerOf(io),
     ...(await firstUserOf(values, io)),
   }
   const rados = await connect()
-  if (rados.protocol === 'sepiola') {
-    const { options, log } = settings
-    rados.monClient.onConfig = ({ values }) =>
-      options.configure(values, (option, error) => log.warn({ option, error }, 'ignoring an invalid option from the monitors'))
-    rados.monClient.subscribe('config', 0)
-  }
+  if (rados.protocol === 'sepiola') followConfig(rados.monClient, settings.options, settings.log)
   const rgw = await startRgw({ ...settings, env: rados.env, rados, givenUp: io.signal })
-  announce(rgw, settings.initialUser !== undefined, io)
-  if (!io.signal.aborted) await once(io.signal, 'abort')
-  io.err('stopping')
-  await rgw.stop()
+  try {
+    await serve(rgw, settings.initialUser !== undefined, io)
+  } finally {
+    await rgw.stop()
+  }
   return 0
 }

@@ -1,6 +1,9 @@
 // The arguments of `sepiola rgw`.
 import { expect, test } from 'vitest'
 import { takeGlobals } from '../../../src/cli/common/globals.ts'
+import type { CliIo } from '../../../src/cli/common/io.ts'
+import { serve } from '../../../src/cli/rgw/serve.ts'
+import type { Rgw } from '../../../src/rgw/mod.ts'
 import { runCommandInside } from '../../support/run-command.ts'
 
 const self = import.meta.filename
@@ -18,6 +21,8 @@ test.for([
   ['serve --bucket photos', '--bucket requires --access-key'],
   ['serve --access-key A --secret-key S --secret-key-file F', 'cannot be used with'],
   ['serve --access-key A --secret-key S --bucket photos,X', "invalid bucket name 'X'"],
+  ['serve --region EU/West', "invalid S3 region 'EU/West'"],
+  ['serve --domain S3.example,s3.example:9000', "invalid S3 domain 's3.example:9000'"],
   ['serve --option osd_max_backfills=1', 'begins with rgw_'],
   ['serve --option rgw_thread_pool_size=1', 'rgw_thread_pool_size'],
   ['serve --option rgw_enable_usage_log=maybe', 'rgw_enable_usage_log'],
@@ -32,4 +37,20 @@ test('--conf and --id may follow the command', () => {
     globals: { conf: 'ceph.conf', name: 'client.s3' },
     rest: ['rgw', 'user', 'ls'],
   })
+})
+
+test('a gateway that waits for the OSDs is not announced, and its failure or Ctrl-C ends the command', async () => {
+  const lines: unknown[] = []
+  const print = (text: unknown): void => void lines.push(text)
+  const interrupt = new AbortController()
+  const io = { out: print, err: print, signal: interrupt.signal } as CliIo
+  const waiting = (whenReady: Rgw['whenReady']) => ({ isReady: false, whenReady }) as Rgw
+  const failing = waiting(() => Promise.reject(new Error('refused')))
+  await expect(serve(failing, true, io)).rejects.toThrow('refused')
+  const stuck = waiting(() => new Promise(() => {}))
+  const served = serve(stuck, true, io)
+  interrupt.abort()
+  await served
+  const notice = expect.stringContaining('waiting for the OSDs')
+  expect(lines).toEqual([notice, notice, 'stopping'])
 })
