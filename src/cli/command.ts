@@ -86,6 +86,9 @@ const localCommands: ReadonlySet<string> = new Set([
 /** Commands that accept `help` and `--version` after their name, as Ceph's separate programs do. */
 const tools: ReadonlySet<string> = new Set(['backup', 'rados', 'rbd', 'radosgw-admin', 'user', 'bucket', 'object', 'cluster', 'fs'])
 
+/** The answers of Ceph's daemons to a key that lacks a capability. */
+const BARE_DENIAL = /Operation not permitted|Permission denied|access denied/
+
 /** Runs a command line. @returns the exit code (common/exit-code.ts). */
 export async function main(
   argv: readonly string[],
@@ -95,6 +98,7 @@ export async function main(
   let io = makeIo('plain')
   let words: readonly string[] = []
   let connected = true
+  let nameOnCeph: string | undefined
   try {
     const { globals: given, rest } = takeGlobals(argv, environment)
     words = rest
@@ -141,6 +145,7 @@ export async function main(
       watchDisk()
       const rados = await connect()
       connected = true
+      if (rados.protocol === 'ceph') nameOnCeph = rados.name
       onFound(rados)
       return rados
     }
@@ -161,7 +166,10 @@ export async function main(
       await close()
     }
   } catch (error) {
-    return explain(error, io, (code) => failedCode(words, code, connected))
+    const status = explain(error, io, (code) => failedCode(words, code, connected))
+    if (nameOnCeph !== undefined && error instanceof SepiolaError && BARE_DENIAL.test(error.message))
+      io.err(`note: the capabilities of ${nameOnCeph} may not allow this; 'ceph auth get ${nameOnCeph}' shows them`)
+    return status
   }
 }
 

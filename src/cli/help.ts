@@ -55,6 +55,7 @@ Tools that need no running cluster
 
 Global options
   --dir DIR          the cluster's data directory (default: $SEPIOLA_DIR, or ./sepiola-data)
+  --conf FILE        connect to the Ceph or Sepiola cluster in a ceph.conf
   --mon HOST:PORT,...
                      connect to these monitors instead of using a data directory
   --keyring FILE     the keyring that contains the client's key
@@ -67,8 +68,7 @@ Global options
                      the timeout for connecting to a monitor
 
 Options that must come before the command (as in ceph)
-  --conf FILE        connect to the Ceph or Sepiola cluster in a ceph.conf; rados, rbd, rgw and locate accept it anywhere
-  --id NAME          the same as --name client.NAME
+  --id NAME          the same as --name client.NAME; rados, rbd, rgw and locate accept it anywhere
   -i FILE, -o FILE   read a monitor command's input from a file, or write its output to a file
   -s                 show the cluster status
   -w, -W CHANNEL     follow the cluster log, or one channel of it; --watch-debug includes debug messages

@@ -94,6 +94,12 @@ const programs: ReadonlySet<string> = new Set(['rados', 'rbd', 'radosgw-admin'])
 
 /** The commands that work on Ceph. They accept --conf and --id anywhere, as Ceph's programs do. */
 const clientCommands: ReadonlySet<string> = new Set(['rados', 'rbd', 'rgw', 'locate'])
+/**
+ * The commands that do not connect through --conf, and refuse it after their name. All others accept it anywhere: a monitor command would
+ * ignore the flag, and so act on the cluster of the data directory.
+ */
+const WITHOUT_CONF =
+  /^(up|down|join|leave|cluster|thrash|server|migrate|mc|lab|dashboard|objectstore|crushtool|completion) |^service (?!dump|perf|status)/
 
 /** All flags that are accepted before a command. Used for "did you mean" suggestions. */
 export const globalFlags: readonly string[] = [...valueFlags.keys(), ...earlyValueFlags.keys(), ...earlySwitches.keys()]
@@ -121,11 +127,14 @@ export function takeGlobals(argv: readonly string[], environment: NodeJS.Process
     const early = rest.length === 0 || (isOfProgram && flag !== '-s')
     // `fs mkdir -m MODE`, as in mkdir(1). A monitor address is never a bare number.
     const isMode = flag === '-m' && rest[0] === 'fs' && rest.includes('mkdir') && /^\d+$/.test(argv[i + 1] ?? '')
+    const isOfClient =
+      (flag === '--conf' && !WITHOUT_CONF.test(`${rest[0]} ${rest[1]}`)) ||
+      (clientCommands.has(rest[0] ?? '') && (flag === '-c' || flag === '--id'))
     const known =
       (isMode ? undefined : valueFlags.get(flag)) ??
       // In these programs -i is the client ID. In `ceph` it is an input file.
       (isOfProgram && flag === '-i' ? 'id' : undefined) ??
-      (early || (clientCommands.has(rest[0] ?? '') && ['-c', '--conf', '--id'].includes(flag)) ? earlyValueFlags.get(flag) : undefined) ??
+      (early || isOfClient ? earlyValueFlags.get(flag) : undefined) ??
       (flag === '-f' && /^(plain|json|json-pretty)$/.test(argv[i + 1] ?? '') ? 'format' : undefined)
     const turn = early && inline === undefined ? earlySwitches.get(flag) : undefined
     if (known !== undefined) {

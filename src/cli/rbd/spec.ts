@@ -99,7 +99,8 @@ export const openIo = async (rados: Rados, { pool, namespace }: { pool: string; 
     return await rados.openPool(pool, { namespace })
   } catch (error) {
     if (!isCode(error, 'ENOENT')) throw error
-    throw new RadosError('ENOENT', `pool '${pool}' does not exist; create it with 'sepiola osd pool create ${commandWord(pool)}'`, {
+    const program = rados.protocol === 'ceph' ? 'ceph' : 'sepiola'
+    throw new RadosError('ENOENT', `pool '${pool}' does not exist; create it with '${program} osd pool create ${commandWord(pool)}'`, {
       cause: error,
     })
   }

@@ -43,8 +43,11 @@ describe("Ceph's options", () => {
     ['rados --id backup -p x ls', { name: 'client.backup' }, 'rados -p x ls'],
     ['rbd -i backup ls', { name: 'client.backup' }, 'rbd ls'],
     ['rbd -c my.conf --pool x ls', { conf: 'my.conf' }, 'rbd --pool x ls'],
+    ['osd out 0 --conf=my.conf', { conf: 'my.conf' }, 'osd out 0'],
+    ['status --conf my.conf', { conf: 'my.conf' }, 'status'],
     // Behind the command they belong to it.
     ['osd new --id 3', { name: 'client.admin' }, 'osd new --id 3'],
+    ['server data --conf my.conf', { conf: undefined }, 'server data --conf my.conf'],
     ['crushtool -i map -c text', { conf: undefined }, 'crushtool -i map -c text'],
     ['fs serve --user someone', { name: 'client.admin' }, 'fs serve --user someone'],
     ['rados -p x get a - -s snap', {}, 'rados -p x get a - -s snap'],
