@@ -75,7 +75,9 @@ export interface ConnectContext {
 
 function checkConnectOptions(connect: ConnectOptions): void {
   checkOptions(connect, CONNECT_OPTIONS)
-  const { protocol, conf, dir, tls } = connect
+  const { protocol, conf, dir, tls, name } = connect
+  if (conf !== undefined && name?.includes('.') === false)
+    throw new TypeError(`invalid value '${name}' for option 'name': expected a name with its type, such as client.${name}`)
   if (protocol !== undefined && protocol !== 'sepiola' && protocol !== 'ceph')
     throw new TypeError(`invalid value '${protocol}' for option 'protocol': expected 'sepiola' or 'ceph'`)
   if (conf !== undefined && dir !== undefined) throw new TypeError("the options 'conf' and 'dir' cannot be combined: each names a cluster")

@@ -78,13 +78,18 @@ export class ImageExports implements ExportProvider {
   }
 
   async #all(): Promise<ImageSpec[]> {
+    const pools = this.#pools.listPools()
+    let denied = 0
     const perPool = await Promise.all(
-      this.#pools.listPools().map(async ({ name: pool }) => {
-        const images = await this.#pools.openPool(pool).then(listImages, (error: unknown) => {
-          // The pool was deleted in the meantime.
-          if (isCode(error, 'ENOENT')) return []
-          throw error
-        })
+      pools.map(async ({ name: pool }) => {
+        const images = await this.#pools
+          .openPool(pool)
+          .then(listImages)
+          .catch((error: unknown) => {
+            // The pool was deleted in the meantime, or this client cannot use it. A key is usually limited to some pools.
+            if (isCode(error, 'ENOENT', 'EOPNOTSUPP') || (isCode(error, 'EPERM', 'EACCES') && ++denied < pools.length)) return []
+            throw error
+          })
         return images.map(({ name: image }) => ({ pool, namespace: '', image, snapshot: undefined }))
       }),
     )

@@ -10,6 +10,8 @@ import { type HandshakeSteps, type HandshakeWire, payloadOf } from './handshake-
 import { SecureMode } from './secure-mode.ts'
 
 const AUTH_ROUNDS_MAX = 4
+/** A monitor gives the same answer in each case. */
+const MON_REFUSAL_CAUSES = ': the key is wrong, or the client does not exist or has no mon capabilities'
 
 /** The daemon is reachable, but does not accept this client. EACCES concerns the credentials, and EOPNOTSUPP the settings. */
 export class Refusal extends SepiolaError {}
@@ -93,7 +95,8 @@ function* authenticate(wire: HandshakeWire, terms: ClientTerms): HandshakeSteps<
       const option = terms.peerKind === EntityKind.mon ? 'ms_mon_client_mode' : 'ms_client_mode'
       throw new Refusal('EOPNOTSUPP', `the daemon accepts the connection mode ${theirs}, but the client offers ${ours}; check ${option}`)
     }
-    if (allowed.result === -errno.EACCES || allowed.result === -errno.EPERM) throw new Refusal('EACCES', 'authentication failed')
+    if (allowed.result === -errno.EACCES || allowed.result === -errno.EPERM)
+      throw new Refusal('EACCES', `authentication failed${terms.peerKind === EntityKind.mon ? MON_REFUSAL_CAUSES : ''}`)
     throw new SepiolaError('EAGAIN', `the daemon cannot authenticate the client now: ${errorText(allowed.result)}`)
   }
 }

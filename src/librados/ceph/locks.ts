@@ -4,8 +4,18 @@ import { instanceString } from '../../maps/mod.ts'
 import { type LockEncoding, RadosError } from '../types.ts'
 import { entityName } from './names.ts'
 
+/** Ceph counts the seconds of an expiry in 32 bits, so a lock that lasts beyond the year 2106 could expire immediately. */
+const DURATION_MS_MAX = 50 * 365.25 * 86_400_000
+
 export const cephLockEncoding: LockEncoding = {
-  lock: (request) => encode(lockMethods.lock, request),
+  lock(request) {
+    if (request.durationMs > DURATION_MS_MAX)
+      throw new RadosError(
+        'EOPNOTSUPP',
+        `Ceph cannot hold a lock for ${request.durationMs} ms: the maximum is 50 years; use 0 for a lock that never expires`,
+      )
+    return encode(lockMethods.lock, request)
+  },
   unlock: (name, cookie) => encode(lockMethods.unlock, { name, cookie }),
   breakLock(name, { client, cookie }) {
     const [, type, id] = /^(client|mds|mgr|osd|mon)\.(\d{1,16})$/.exec(client) ?? []

@@ -35,6 +35,8 @@ export class MonSession {
   known: readonly Endpoint[] = []
   /** The most informative failure of the current search. */
   lastError: Error | undefined
+  /** Set once every monitor that answers has refused the client, until one accepts it. */
+  refusal: SepiolaError | undefined
   readonly #instance: ClientInstance
   readonly #access: CephAccess
   readonly #events: MonSessionEvents
@@ -65,6 +67,7 @@ export class MonSession {
   search(): void {
     this.stop()
     this.#refusals.clear()
+    this.refusal = undefined
     this.#untried = []
     this.#round()
   }
@@ -135,14 +138,16 @@ export class MonSession {
       this.lastError = missingKey && error.code === 'EACCES' ? new Refusal('EACCES', `${error.message} (${missingKey})`) : error
     } else if (this.#refusals.size === 0) this.lastError = error
     // An address that does not answer must not turn a refusal into a timeout.
-    if (this.#refusals.size > 0 && this.#attempts.size === 0 && this.#untried.length === 0)
-      this.#events.onRefused(this.lastError as Refusal)
+    if (this.#refusals.size === 0 || this.#attempts.size > 0 || this.#untried.length > 0) return
+    this.refusal = this.lastError as Refusal
+    this.#events.onRefused(this.refusal)
   }
 
   #adopt(session: DialledSession, credentials: Credentials): CephSessionHandler {
     this.stop()
     this.#instance.log.debug({ monitor: session.peer.name, globalId: credentials.globalId }, 'connected to a monitor')
     this.#session = session
+    this.refusal = undefined
     this.credentials = credentials
     this.#isRenewing = false
     let [arrivals, silentTicks] = [session.arrivals, 0]

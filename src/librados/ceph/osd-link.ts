@@ -23,6 +23,7 @@ export interface LinkRequest {
 }
 
 export interface LinkEvents {
+  onOpen(): void
   /** An exception ends the connection. */
   onMessage(message: CephMessage): void
   /** @param failure why the connection could not be established. No request has then been sent. */
@@ -74,6 +75,7 @@ export class OsdLink<R extends LinkRequest> {
 
   #open(session: DialledSession): CephSessionHandler {
     this.#session = session
+    this.#events.onOpen()
     for (const [tid, request] of this.requests) this.#transmit(tid, request)
     let [arrivals, silentTicks] = [session.arrivals, 0]
     let pendingBytes = 0

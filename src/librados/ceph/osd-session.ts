@@ -1,7 +1,7 @@
 // A session with one of Ceph's OSDs. It converts the Objecter's requests to Ceph's messages, and the replies and events back.
 import { OpCode, OpFlag } from '../../../proto/mod.ts'
 import { EMPTY_BYTES, errno, type PgId, pgIdString, type SepiolaError } from '../../base/mod.ts'
-import { type ClientTerms, Refusal } from '../../ceph/client.ts'
+import type { ClientTerms } from '../../ceph/client.ts'
 import { decode, encode, SNAP_DIR, SNAP_HEAD, time, timeOf } from '../../ceph/encoding/mod.ts'
 import * as ceph from '../../ceph/mod.ts'
 import type { Env } from '../../env/mod.ts'
@@ -27,7 +27,9 @@ export interface SessionHost {
   readonly maps: OsdMaps
   readonly notifications: Notifications
   terms(): ClientTerms
-  onDialFailure(osd: number, error: SepiolaError): void
+  onOpen(): void
+  /** @returns the error for the waiting requests, unless a later attempt may succeed. */
+  onDialFailure(osd: number, error: SepiolaError): RadosError | undefined
 }
 
 interface Request extends LinkRequest {
@@ -56,12 +58,8 @@ export class CephOsdSession implements OsdSession {
     this.#events = events
     this.#link = new OsdLink(host.env, addr, host.terms(), {
       onMessage: (message) => this.#take(message),
-      onEnd: (failure) => {
-        if (failure) host.onDialFailure(osd, failure)
-        // A refused ticket is renewed, but refused settings stay as they are.
-        const isFinal = failure instanceof Refusal && failure.code === 'EOPNOTSUPP'
-        events.onReset(this, isFinal ? new RadosError(failure.code, `cannot connect to osd.${osd} at ${failure.message}`) : undefined)
-      },
+      onOpen: host.onOpen,
+      onEnd: (failure) => events.onReset(this, failure && host.onDialFailure(osd, failure)),
     })
   }
 

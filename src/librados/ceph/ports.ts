@@ -10,6 +10,7 @@ import { isFull } from './full-pools.ts'
 import { cephLockEncoding } from './locks.ts'
 import { CephMonitors } from './monitors.ts'
 import { Notifications } from './notifications.ts'
+import { OsdRefusals } from './osd-refusals.ts'
 import { CephOsdSession, type SessionHost } from './osd-session.ts'
 
 class CephOsds implements OsdPort {
@@ -18,6 +19,7 @@ class CephOsds implements OsdPort {
 
   constructor({ env, log, nonce }: ClientInstance, { osdModes }: CephAccess, monitors: CephMonitors) {
     const { session, maps } = monitors
+    const refusals = new OsdRefusals(env.clock, session)
     this.#host = {
       env,
       maps,
@@ -40,7 +42,9 @@ class CephOsds implements OsdPort {
         log.debug({ osd, error: error.message }, 'cannot connect to an OSD')
         if (error.code === 'EACCES') session.credentials.doubtOsdTicket()
         session.renewTickets()
+        return refusals.judge(osd, error)
       },
+      onOpen: () => refusals.accepted(),
     }
   }
 

@@ -2,7 +2,7 @@
 import { OpCode, pb } from '../../../proto/mod.ts'
 import { EMPTY_BYTES, errno, markExclusive } from '../../base/mod.ts'
 import { BadEncoding, decode, milliseconds, Reader, SNAP_HEAD } from '../../ceph/encoding/mod.ts'
-import { type ReceivedOsdOpReply, snapList, watcherList } from '../../ceph/mod.ts'
+import { OsdErrno, type ReceivedOsdOpReply, snapList, watcherList } from '../../ceph/mod.ts'
 import { instanceString } from '../../maps/mod.ts'
 import type { OperationReply } from '../ports/osds.ts'
 import type { WireOp } from '../ports/requests.ts'
@@ -78,7 +78,9 @@ function readResults(ops: readonly WireOp[], reply: ReceivedOsdOpReply): Pick<Op
 
 /** An output that cannot be decoded fails its operation with EIO. Ending the session instead would resend the operation indefinitely. */
 export function outcomeOf(ops: readonly WireOp[], reply: ReceivedOsdOpReply): Pick<OperationReply, 'result' | 'results' | 'data'> {
-  const result = reply.isRedirect ? -errno.EOPNOTSUPP : Math.min(reply.result, 0)
+  // Sepiola's protocol also answers a write above osd_max_write_size with EFBIG.
+  const isTooBig = reply.result === -OsdErrno.writeTooBig
+  const result = reply.isRedirect ? -errno.EOPNOTSUPP : isTooBig ? -errno.EFBIG : Math.min(reply.result, 0)
   try {
     const { results, data } = readResults(ops, reply.isRedirect ? { ...reply, result } : reply)
     return { result, results, data }

@@ -25,6 +25,8 @@ const StepFlag = { exclusive: 1, failOk: 2 } as const
 const WHOLE_OBJECT = 2 ** 31 - 1
 /** Ceph returns at most osd_max_omap_entries_per_request entries, however many are requested. */
 const ALL_ENTRIES = 2 ** 31 - 1
+/** Ceph counts seconds in 32 bits. */
+const TIME_MS_END = 2 ** 32 * 1000
 const CLASS_NAME_BYTES_MAX = 255
 /** Ceph compares the operand with the attribute, whereas Sepiola compares the attribute with the operand. */
 const MIRRORED: Readonly<Record<number, number>> = {
@@ -187,6 +189,8 @@ const translations: Readonly<Record<number, Translation>> = {
 /** @param data the payloads of all steps. A chunk belongs to one step. @throws RadosError EOPNOTSUPP. */
 export function cephStepsOf(request: OpRequest, isErasureCoded: boolean, ids: NotifyIds): CephStep[] {
   const { ops, data } = request
+  if ((request.mtimeMs ?? 0) >= TIME_MS_END)
+    throw new RadosError('EOPNOTSUPP', 'Ceph cannot store a modification time after 7 February 2106; use an earlier time')
   const hazards = new HazardCheck(request, isErasureCoded)
   let next = 0
   const steps = ops.map((op, index) => {

@@ -3,8 +3,10 @@ import type { pb } from '../../../proto/mod.ts'
 import { EMPTY_BYTES, type EntityName } from '../../base/mod.ts'
 import { type MapAddr, objectHash } from '../../maps/mod.ts'
 import type { Dispatcher, Message, Messenger, Session } from '../../msg/mod.ts'
+import { NoCapabilities } from '../../msg/monclient/ticket-cache.ts'
 import type { Envelope, OsdEvents, OsdPort, OsdSession } from '../ports/osds.ts'
 import type { CopyRequest, OpRequest, PgListRequest } from '../ports/requests.ts'
+import { RadosError } from '../types.ts'
 
 /** Together with a tid, it forms a unique request ID. */
 interface Requester {
@@ -98,8 +100,9 @@ export class NativeOsds implements OsdPort, Dispatcher {
     else if (message.type === 'OsdCommandReply') events?.onQueryReply(Object.assign(message.body, { data: message.data }))
     else if (message.type === 'WatchNotify') events?.onWatchEvent(message.body, message.data)
   }
-  onReset(session: Session): void {
+  onReset(session: Session, _reason?: string, error?: Error): void {
     const opened = this.#sessions.get(session)
-    opened?.events.onReset(opened)
+    const isDenied = error instanceof NoCapabilities
+    opened?.events.onReset(opened, isDenied ? new RadosError('EPERM', `cannot connect to the OSDs: ${error.message}`) : undefined)
   }
 }

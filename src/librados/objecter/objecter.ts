@@ -22,6 +22,7 @@ import type {
 import type { ObjectTarget, OpRequest, PgListRequest } from '../ports/requests.ts'
 import { type CallOptions, type RadosCounters, RadosError } from '../types.ts'
 import type { KeepAlive } from './keep-alive.ts'
+import { MissingPoolError } from './missing-pool.ts'
 import { ObjectOp, type OpReply, OsdQuery, osdInstanceKey, type PendingRequest, type Placement, Placements } from './pending.ts'
 import { ReadOrder } from './read-order.ts'
 import { type OpTracing, traceOp } from './trace.ts'
@@ -344,7 +345,7 @@ export class Objecter implements OsdEvents {
     if (!placements || op.isHeld) return
     const { map } = placements
     if (op.pool !== undefined && !map.pools.has(op.pool)) {
-      this.#fail(op, new RadosError('ENOENT', `pool ${op.pool} does not exist`))
+      this.#fail(op, new MissingPoolError(op.pool))
       return
     }
     const behind = this.#stalled.size > 0 && op.object !== undefined && this.#stalled.has(op.object)

@@ -2,6 +2,7 @@
 import { OpFlag } from '../../../proto/mod.ts'
 import type { Options } from '../../base/mod.ts'
 import { checkOptions, EMPTY_BYTES, errorText, type OptionTypes, type ResultFields } from '../../base/mod.ts'
+import { MissingPoolError } from '../objecter/missing-pool.ts'
 import type { Objecter } from '../objecter/objecter.ts'
 import { asChunks, ReadSteps, readStep, WriteSteps } from '../objecter/ops.ts'
 import type { OpReply } from '../objecter/pending.ts'
@@ -146,7 +147,7 @@ export class PoolIoCtx implements IoCtx {
   }
   /** @throws RadosError ENOENT if a restore has removed the pool. Its ID may now belong to another pool. */
   #assertPoolKept(): void {
-    if (this.#pool.isMissing) throw new RadosError('ENOENT', `pool ${this.poolName} does not exist`)
+    if (this.#pool.isMissing) throw new MissingPoolError(this.poolName)
   }
   /** The version of the object that the last operation of this IoCtx read or wrote. */
   get lastVersion(): number {

@@ -45,7 +45,7 @@ export interface OsdEvents {
   onOperationReply(reply: OperationReply): void
   onQueryReply(reply: QueryReply): void
   onWatchEvent(event: WatchEvent, payload: Uint8Array): void
-  /** The session has ended, but not by `close`. With a `refusal`, the OSD will never accept this client, and has received no request. */
+  /** The session has ended, but not by `close`. With a `refusal`, the OSD does not accept this client, and the session has sent nothing. */
   onReset(session: OsdSession, refusal?: RadosError): void
 }
 

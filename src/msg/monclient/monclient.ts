@@ -306,7 +306,7 @@ export class MonClient implements MonClientApi {
     this.#heardAt = this.#env.clock.monotonic()
     switch (message.type) {
       case 'AuthTickets':
-        if (message.body.rc === 0) this.#renewIn(this.#tickets.take(message.body))
+        if (message.body.rc === 0) this.#renewIn(this.#tickets.take(message.body, this.#services))
         else this.#renewIn(TICKET_FETCH_GAP_MS)
         return
       case 'MonCommandReply':
@@ -376,7 +376,7 @@ export class MonClient implements MonClientApi {
     }
     this.#restoredMs = Math.max(this.#restoredMs ?? 0, tickets.restoredMs)
     this.#log.debug({ monitor: session.peer }, 'monitor found')
-    this.#renewIn(this.#tickets.take(tickets))
+    this.#renewIn(this.#tickets.take(tickets, this.#services))
     this.#heard = true
     this.#silentChecks = 0
     this.#pingTid = 0

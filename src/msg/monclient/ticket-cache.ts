@@ -18,6 +18,9 @@ const LIFETIME_MIN_MS = 60_000
 const RENEW_MIN_MS = 500
 const RENEW_MAX_MS = 1_800_000
 
+/** The entity's key has no capabilities for a service, so a retry cannot help. */
+export class NoCapabilities extends SepiolaError {}
+
 export class TicketCache {
   readonly #env: Env
   readonly #name: EntityName
@@ -43,7 +46,7 @@ export class TicketCache {
   }
 
   /** Stores the tickets and secrets in a reply. @returns the delay in milliseconds until they should be renewed. */
-  take(reply: MessageBody<'AuthTickets'>): number {
+  take(reply: MessageBody<'AuthTickets'>, requested: readonly string[] = []): number {
     const monotonic = this.#env.clock.monotonic()
     let shortest = RENEW_MAX_MS * 2
     for (const t of reply.tickets) {
@@ -59,6 +62,12 @@ export class TicketCache {
       this.#held.set(t.service, held)
       for (const waiter of this.#waiting.get(t.service) ?? []) waiter.resolve(held)
       this.#waiting.delete(t.service)
+    }
+    // The monitors issue no ticket for a service for which the key has no capabilities.
+    for (const [service, waiters] of this.#waiting) {
+      if (!requested.includes(service) || reply.tickets.some((t) => t.service === service)) continue
+      this.#waiting.delete(service)
+      for (const waiter of waiters) waiter.reject(new NoCapabilities('EPERM', `${this.#name} has no ${service} capabilities`))
     }
     this.#takeSecrets(reply.serviceSecretsSealed)
     return Math.min(RENEW_MAX_MS, Math.max(RENEW_MIN_MS, shortest / 2))

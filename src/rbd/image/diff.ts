@@ -3,14 +3,14 @@
 
 import { mapAhead, range } from '../../base/mod.ts'
 import { ObjectState, type ObjectStates } from '../../ceph/encoding/mod.ts'
-import { absent, isCode, objectBytes, objectCount, objectToFile } from '../../librados/mod.ts'
+import { isCode, objectBytes, objectCount, objectToFile } from '../../librados/mod.ts'
 import { type CallOptions, RadosError, type SnapSet } from '../../librados/types.ts'
 import { FLAG_FAST_DIFF_INVALID, FLAG_OBJECT_MAP_INVALID } from '../records/features.ts'
 import type { SnapRecord } from '../records/header.ts'
 import { objectMapObject } from '../records/names.ts'
 import { loadStates } from '../records/object-map.ts'
 import { type ImageSession, viewOf } from './session.ts'
-import type { View } from './view.ts'
+import { unlessHole, type View } from './view.ts'
 
 /** A changed range of an image, in bytes. */
 export interface DiffExtent {
@@ -156,14 +156,14 @@ async function diffObject(comparison: Comparison, objectNo: number, used: number
   if (known === 'same') return []
   if (known === 'absent') return fromParent()
   const oid = newer.oid(objectNo)
-  const set = await absent(session.bareDataIo.listSnaps(oid, { signal }))
+  const set = await unlessHole(session.bareDataIo.listSnaps(oid, { signal }))
   if (!set) return fromParent()
   const to = versionAt(set, newer.snapId)
   const from = older && versionAt(set, older.snapId)
   const sizeOf = async (version: number | undefined, view: View): Promise<number> => {
     if (version === undefined) return 0
     const clone = set.clones[version]
-    return Math.min(used, clone ? clone.size : ((await absent(view.io.stat(oid, { signal })))?.size ?? 0))
+    return Math.min(used, clone ? clone.size : ((await unlessHole(view.io.stat(oid, { signal })))?.size ?? 0))
   }
   const toSize = await sizeOf(to, newer)
   if (!older) return to === undefined ? fromParent() : changed(0, toSize, true)

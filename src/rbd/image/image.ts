@@ -26,6 +26,7 @@ import {
   snapshotInfo,
   unprotectSnapshot,
 } from './snapshots.ts'
+import { timeLimited, timeLimitedItems } from './time-limit.ts'
 import { OBJECTS_AT_A_TIME, type SparsePiece, type View } from './view.ts'
 import { compareAndWriteObject, discardObject, payloadLength, writeObject } from './writer.ts'
 
@@ -76,10 +77,12 @@ export class Image implements BlockDevice, AsyncDisposable {
       'option',
       SPEC_FIELDS,
     )
-    const id = options.id ?? (await idOf(io, name, options.signal))
-    const session = await ImageSession.open(io, name, id, options)
-    session.requests = new OwnerRequests(session)
-    return new Image(session)
+    return timeLimited(io, options, async (limited) => {
+      const id = limited.id ?? (await idOf(io, name, limited.signal))
+      const session = await ImageSession.open(io, name, id, limited)
+      session.requests = new OwnerRequests(session)
+      return new Image(session)
+    })
   }
 
   /** The name as "POOL/IMAGE" or "POOL/IMAGE@SNAPSHOT". */
@@ -250,7 +253,7 @@ export class Image implements BlockDevice, AsyncDisposable {
    */
   async createSnapshot(name: string, options?: SnapshotOptions): Promise<number> {
     checkOptions(options, { ...CALL_OPTIONS, skipQuiesce: 'boolean', ignoreQuiesceError: 'boolean' })
-    return createSnapshot(this.session, name, options)
+    return timeLimited(this.session.io, options, (limited) => createSnapshot(this.session, name, limited))
   }
   /**
    * Removes a snapshot. If it has format 2 clones, its data is kept until the last clone is removed or flattened.
@@ -274,7 +277,7 @@ export class Image implements BlockDevice, AsyncDisposable {
   /** Rolls the image back to a snapshot's contents and size. If a rollback is interrupted, run it again. */
   async rollback(name: string, options?: LongCallOptions): Promise<void> {
     checkOptions(options, LONG_CALL_OPTIONS)
-    return rollbackTo(this.session, name, options)
+    return timeLimited(this.session.io, options, (limited) => rollbackTo(this.session, name, limited))
   }
   /** Lists the clones of one snapshot, or of all snapshots. */
   async children(snapshot?: string): Promise<ChildImage[]> {
@@ -290,17 +293,17 @@ export class Image implements BlockDevice, AsyncDisposable {
   /** Sets the size in bytes. Shrinking deletes the data beyond the new size, or fails with EINVAL if `allowShrink` is false. */
   async resize(size: number, options?: LongCallOptions & { allowShrink?: boolean }): Promise<void> {
     checkOptions(options, { ...LONG_CALL_OPTIONS, allowShrink: 'boolean' })
-    return resizeImage(this.session, size, options)
+    return timeLimited(this.session.io, options, (limited) => resizeImage(this.session, size, limited))
   }
   /** Copies all inherited data into this clone and detaches it from its parent. @throws RadosError EINVAL if the image has no parent. */
   async flatten(options?: LongCallOptions): Promise<void> {
     checkOptions(options, LONG_CALL_OPTIONS)
-    return flattenImage(this.session, options)
+    return timeLimited(this.session.io, options, (limited) => flattenImage(this.session, limited))
   }
   /** Enables exclusive-lock, object-map or fast-diff. @throws RadosError EINVAL if a feature is already enabled or requires another. */
   async enableFeatures(features: readonly FeatureName[], options?: LongCallOptions): Promise<void> {
     checkOptions(options, LONG_CALL_OPTIONS)
-    return enableFeatures(this.session, features, options)
+    return timeLimited(this.session.io, options, (limited) => enableFeatures(this.session, features, limited))
   }
   /** Disables exclusive-lock, object-map, fast-diff or deep-flatten. @throws RadosError EINVAL if a feature is not enabled or is required. */
   disableFeatures(features: readonly FeatureName[]): Promise<void> {
@@ -309,12 +312,12 @@ export class Image implements BlockDevice, AsyncDisposable {
   /** Rebuilds the object maps from the image's objects. @throws RadosError EINVAL if object-map is not enabled. */
   async rebuildObjectMap(options?: LongCallOptions): Promise<void> {
     checkOptions(options, LONG_CALL_OPTIONS)
-    return rebuildObjectMap(this.session, options)
+    return timeLimited(this.session.io, options, (limited) => rebuildObjectMap(this.session, limited))
   }
   /** Checks the object map, and marks it invalid if it is wrong. @returns the number of existing objects that the map lists as absent. */
   async checkObjectMap(options?: LongCallOptions): Promise<number> {
     checkOptions(options, LONG_CALL_OPTIONS)
-    return checkObjectMap(this.session, options)
+    return timeLimited(this.session.io, options, (limited) => checkObjectMap(this.session, limited))
   }
   /** The image's key-value metadata. */
   get metadata(): ReadonlyMap<string, string> {
@@ -342,27 +345,27 @@ export class Image implements BlockDevice, AsyncDisposable {
       wholeObject: 'boolean',
       includeParent: 'boolean',
     })
-    return diffImage(this.session, options)
+    return timeLimitedItems(this.session.io, options, (limited) => diffImage(this.session, limited))
   }
   /** Yields the whole image as data and holes, in offset order. */
   async *sparse(options?: StreamOptions): AsyncGenerator<SparsePiece> {
     checkOptions(options, LONG_CALL_OPTIONS)
-    yield* exportSparse(this.session, options)
+    yield* timeLimitedItems(this.session.io, options, (limited) => exportSparse(this.session, limited))
   }
   /** Returns a stream of the image's raw bytes (export format 1). */
   readable(options?: StreamOptions): ReadableStream<Uint8Array> {
     checkOptions(options, LONG_CALL_OPTIONS)
-    return toReadable(exportRaw(this.session, options))
+    return toReadable(timeLimitedItems(this.session.io, options, (limited) => exportRaw(this.session, limited)))
   }
   /** Returns a stream in export format 2, which includes snapshots and metadata. */
   exportReadable(options?: StreamOptions): ReadableStream<Uint8Array> {
     checkOptions(options, LONG_CALL_OPTIONS)
-    return toReadable(exportImage(this.session, options))
+    return toReadable(timeLimitedItems(this.session.io, options, (limited) => exportImage(this.session, limited)))
   }
   /** Returns a diff stream in the format of `rbd export-diff`. */
   diffReadable(options?: ExportDiffOptions): ReadableStream<Uint8Array> {
     checkOptions(options, { ...LONG_CALL_OPTIONS, fromSnapshot: 'string', wholeObject: 'boolean', version: 'number' })
-    return toReadable(exportDiff(this.session, options))
+    return toReadable(timeLimitedItems(this.session.io, options, (limited) => exportDiff(this.session, limited)))
   }
   /** Returns a stream that writes to the image sequentially, starting at `offset` (default 0). */
   writable(options: { offset?: number } = {}): WritableStream<Uint8Array> {

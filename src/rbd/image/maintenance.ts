@@ -23,6 +23,8 @@ import type { ImageSession } from './session.ts'
 
 const INVALID = FLAG_OBJECT_MAP_INVALID | FLAG_FAST_DIFF_INVALID
 
+import { unlessHole } from './view.ts'
+
 /** Builds the object maps of the head and all snapshots from the objects. The gate must be closed and the lock held. */
 async function buildMaps(session: ImageSession, options: LongCallOptions): Promise<ObjectMap> {
   const { layout, header, view } = session
@@ -37,7 +39,7 @@ async function buildMaps(session: ImageSession, options: LongCallOptions): Promi
       `image ${session.spec} has too many objects for an object map (${objects}; the limit is ${OBJECT_MAP_OBJECTS_MAX}); copy it to an image with larger objects`,
     )
   await overObjects(range(0, objects), objects, options, async (objectNo) => {
-    const set = await absent(session.bareDataIo.listSnaps(view.oid(objectNo), { signal: options.signal }))
+    const set = await unlessHole(session.bareDataIo.listSnaps(view.oid(objectNo), { signal: options.signal }))
     if (!set) return
     let before: number | undefined
     maps.forEach((map, i) => {
@@ -80,7 +82,7 @@ export async function checkObjectMap(session: ImageSession, options: LongCallOpt
         `cannot check the object map of image ${session.spec}: it is disabled or invalid; enable the object-map feature or run 'sepiola rbd object-map rebuild'`,
       )
     await overObjects(range(0, map.states.count), map.states.count, options, async (objectNo) => {
-      if (!map.mayExist(objectNo) && (await absent(session.bareDataIo.stat(session.view.oid(objectNo))))) wrong++
+      if (!map.mayExist(objectNo) && (await unlessHole(session.bareDataIo.stat(session.view.oid(objectNo))))) wrong++
     })
     if (wrong > 0) await session.invalidateObjectMap()
   })

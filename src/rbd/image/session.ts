@@ -115,12 +115,14 @@ export class ImageSession {
       await session.peers.watch()
     } catch (error) {
       // A read-only client may lack the permission to watch.
-      if (!session.readOnly || !isCode(error, 'EPERM', 'EACCES')) throw error
-      return session
+      if (!isCode(error, 'EPERM', 'EACCES')) throw error
+      if (session.readOnly) return session
+      throw new RadosError(error.code, `cannot open image ${session.spec} for writing: the client's key may only read it`, { cause: error })
     }
     try {
       // The header may have changed before the watch was established.
       await session.refresh()
+      signal?.throwIfAborted()
     } catch (error) {
       await session.close()
       throw error

@@ -2,7 +2,8 @@
 
 import { forEachLimit, releaseBuffer } from '../../base/mod.ts'
 import { ImageFeature } from '../../ceph/encoding/mod.ts'
-import { absent, mapExtent, objectBytes, objectToFile, type Piece, type Striping } from '../../librados/mod.ts'
+import { isCode, mapExtent, objectBytes, objectToFile, type Piece, type Striping } from '../../librados/mod.ts'
+import { MissingPoolError } from '../../librados/objecter/missing-pool.ts'
 import { type CallOptions, type IoCtx, RadosError, type SparseData } from '../../librados/types.ts'
 import { type Header, layoutOf, type ParentRecord, readHeader, type SnapRecord } from '../records/header.ts'
 import { dataObject } from '../records/names.ts'
@@ -33,6 +34,16 @@ export interface SparsePiece {
   readonly offset: number
   readonly length: number
   readonly data: Uint8Array | undefined
+}
+
+/** Returns the result of a read, or undefined if its data object is absent. The objects of a deleted pool are lost, and not holes. */
+export async function unlessHole<T>(read: Promise<T>): Promise<T | undefined> {
+  try {
+    return await read
+  } catch (error) {
+    if (isCode(error, 'ENOENT') && !(error instanceof MissingPoolError)) return undefined
+    throw error
+  }
 }
 
 export class View {
@@ -74,7 +85,7 @@ export class View {
     const only = objects.length === 1 && objects[0]?.pieces.length === 1 ? objects[0] : undefined
     if (only && !into && this.mayExist(only.objectNo)) {
       const piece = only.pieces[0] as Piece
-      const data = await absent(this.io.read(this.oid(only.objectNo), { offset: piece.offset, length, ...options, unordered: true }))
+      const data = await unlessHole(this.io.read(this.oid(only.objectNo), { offset: piece.offset, length, ...options, unordered: true }))
       if (data?.byteLength === length) return data
       const whole = new Uint8Array(length)
       if (data) whole.set(data)
@@ -84,7 +95,7 @@ export class View {
     const whole = into ?? new Uint8Array(length)
     await forEachLimit(objects, OBJECTS_AT_A_TIME, async ({ objectNo, pieces }) => {
       if (this.mayExist(objectNo)) {
-        const found = await absent(this.#readPieces(objectNo, pieces, whole, options).then(() => true))
+        const found = await unlessHole(this.#readPieces(objectNo, pieces, whole, options).then(() => true))
         if (found) return
       }
       await this.#fromParent(objectNo, pieces, whole, options)
@@ -135,7 +146,7 @@ export class View {
     await forEachLimit(mapExtent(this.layout, offset, length), OBJECTS_AT_A_TIME, async ({ objectNo, pieces }) => {
       for (const piece of pieces) {
         const read = this.mayExist(objectNo)
-          ? await absent(
+          ? await unlessHole(
               this.io.sparseRead(this.oid(objectNo), { offset: piece.offset, length: piece.length, ...options, unordered: true }),
             )
           : undefined
@@ -160,7 +171,7 @@ export class View {
   async blockStatus(offset: number, length: number, options: CallOptions = {}): Promise<BlockExtent[]> {
     const found: BlockExtent[] = []
     await forEachLimit(mapExtent(this.layout, offset, length), OBJECTS_AT_A_TIME, async ({ objectNo, pieces }) => {
-      const stat = this.mayExist(objectNo) ? await absent(this.io.stat(this.oid(objectNo), options)) : undefined
+      const stat = this.mayExist(objectNo) ? await unlessHole(this.io.stat(this.oid(objectNo), options)) : undefined
       for (const piece of pieces) {
         const at = offset + piece.at
         if (stat) {

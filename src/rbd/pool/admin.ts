@@ -6,6 +6,7 @@ import type { IoCtx } from '../../librados/types.ts'
 import { exportImage, exportSparse, type StreamOptions } from '../image/export.ts'
 import { Image } from '../image/image.ts'
 import { LONG_CALL_OPTIONS } from '../image/resize.ts'
+import { timeLimited } from '../image/time-limit.ts'
 import type { SparsePiece } from '../image/view.ts'
 import { childrenOf } from '../records/children.ts'
 import { type DirectoryEntry, idOf, listImages } from '../records/directory.ts'
@@ -44,6 +45,7 @@ function createLike(source: Image, options: CreateOptions): CreateOptions {
 /** Copies the data of an image or snapshot to a new image that has no snapshots and no parent. */
 async function copy(io: IoCtx, name: string, toIo: IoCtx, toName: string, options: CopyOptions = {}): Promise<void> {
   checkOptions(options, { ...LONG_CALL_OPTIONS, ...CREATE_OPTIONS, snapshot: 'string' })
+  if (options.timeoutMs) return timeLimited(io, options, (limited) => copy(io, name, toIo, toName, limited))
   const { snapshot, onProgress, signal, ...create } = options
   const source = await Image.open(io, name, { snapshot, readOnly: true, signal })
   try {
@@ -71,6 +73,7 @@ async function copy(io: IoCtx, name: string, toIo: IoCtx, toName: string, option
 /** Copies an image with all its snapshots. The copy of a clone includes the inherited data and has no parent. */
 async function deepCopy(io: IoCtx, name: string, toIo: IoCtx, toName: string, options: CopyOptions = {}): Promise<void> {
   checkOptions(options, { ...LONG_CALL_OPTIONS, ...CREATE_OPTIONS, snapshot: 'string' })
+  if (options.timeoutMs) return timeLimited(io, options, (limited) => deepCopy(io, name, toIo, toName, limited))
   const { snapshot, onProgress, signal, ...create } = options
   const source = await Image.open(io, name, { snapshot, readOnly: true, signal })
   try {
@@ -99,7 +102,7 @@ export const RBD = {
   /** Returns the disk usage of an image's snapshots and head, like `rbd du`. */
   usage: async (io: IoCtx, name: string, options?: UsageOptions): Promise<Usage[]> => {
     checkOptions(options, { ...CALL_OPTIONS, snapshot: 'string', fromSnapshot: 'string', exact: 'boolean' })
-    return imageUsage(io, name, await idOf(io, name), options)
+    return timeLimited(io, options, async (limited) => imageUsage(io, name, await idOf(io, name, limited.signal), limited))
   },
   /** Lists the clones of a snapshot. */
   childrenOf,

@@ -1,4 +1,5 @@
 // Image import from streams: raw bytes, export format 2, and diffs against a snapshot of an existing image.
+
 import { checkOptions } from '../../base/mod.ts'
 import { isCode } from '../../librados/mod.ts'
 import { type IoCtx, RadosError } from '../../librados/types.ts'
@@ -6,6 +7,7 @@ import { type StreamOptions, splitZeros } from '../image/export.ts'
 import { Image } from '../image/image.ts'
 import { LONG_CALL_OPTIONS, resizeImage } from '../image/resize.ts'
 import { createSnapshot, protectSnapshot } from '../image/snapshots.ts'
+import { timeLimited } from '../image/time-limit.ts'
 import { type FeatureName, featureNames } from '../records/features.ts'
 import { type ByteStream, PIECE_BYTES, readDiff, readImageHeader, StreamReader } from '../streams/format.ts'
 import { CREATE_OPTIONS, type CreateOptions, createImage } from './create.ts'
@@ -159,6 +161,7 @@ export async function importImage(io: IoCtx, name: string, source: ByteStream, g
  */
 export async function importDiff(image: Image, source: ByteStream, options: StreamOptions = {}): Promise<void> {
   checkOptions(options, LONG_CALL_OPTIONS)
+  if (options.timeoutMs) return timeLimited(image.session.io, options, (limited) => importDiff(image, source, limited))
   const reader = new StreamReader(source, 'the diff')
   try {
     await applyDiff(image, reader, options)

@@ -6,6 +6,7 @@ import { type IoCtx, RadosError } from '../../librados/types.ts'
 import { finishRemovals, tidyParent } from '../image/lineage.ts'
 import { LONG_CALL_OPTIONS, type LongCallOptions, objectsToVisit, overObjects } from '../image/resize.ts'
 import { ImageSession } from '../image/session.ts'
+import { timeLimited } from '../image/time-limit.ts'
 import { cloneFormatOf, leaveAllParents, leaveParent } from '../records/children.ts'
 import { listImages, lookUpId, lookUpName, releaseName, removeFromDirectory } from '../records/directory.ts'
 import { type Header, type ParentSpec, readHeader } from '../records/header.ts'
@@ -19,6 +20,7 @@ import { forgetTrashed, listTrash, lookUpTrashed, setTrashed, type TrashEntry } 
  */
 export async function removeImage(io: IoCtx, name: string, options: LongCallOptions = {}): Promise<void> {
   checkOptions(options, LONG_CALL_OPTIONS)
+  if (options.timeoutMs) return timeLimited(io, options, (limited) => removeImage(io, name, limited))
   const listed = async (): Promise<string | undefined> => (await listImages(io)).find((image) => image.name === name)?.id
   const id = (await lookUpId(io, name)) ?? (await listed())
   if (id === undefined) {

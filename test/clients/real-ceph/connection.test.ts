@@ -8,6 +8,7 @@ import type { OSDMap } from '../../../src/maps/mod.ts'
 import { newKey } from '../../support/ceph-peer/configuration.ts'
 import { describeEachCeph, useCeph } from '../../support/ceph-peer/describe.ts'
 import type { CephCommand, CephPeer } from '../../support/ceph-peer/mod.ts'
+import { isRelease } from '../../support/length.ts'
 
 let confs = 0
 /** Writes a ceph.conf that has only the cluster's keyring and these lines. */
@@ -57,6 +58,12 @@ describeEachCeph('a connection', (release) => {
         [{ monHosts, key, timeoutMs: 1500 }, refusal('ETIMEDOUT', 'the peer is a daemon of Ceph')],
       ]
       for (const [options, error] of cases) await expect(roundTrip(options)).rejects.toMatchObject(error)
+    })
+
+    test.runIf(isRelease)('fails the operations of a key that has no OSD capabilities', async () => {
+      const { key } = await ceph().createUser('client.idle', { mon: 'allow r' })
+      const code = release.major >= 20 ? 'EACCES' : 'EPERM'
+      await expect(roundTrip({ conf: ceph().conf, name: 'client.idle', key })).rejects.toMatchObject({ code })
     })
 
     test("follows incrementals to the same map that the monitor has, and locates objects as Ceph's monitor does", async () => {

@@ -3,7 +3,7 @@ import { afterAll, beforeAll, describe, expect, test } from 'vitest'
 import { Cluster } from '../../../cluster/mod.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
-import { RBD } from '../../../src/rbd/mod.ts'
+import { Image, RBD } from '../../../src/rbd/mod.ts'
 import { deadOwner, resizeAcross, snapshotsAcross, takeTurns } from '../../support/image-clients.ts'
 import { ImageModel } from '../../support/image-model.ts'
 
@@ -46,6 +46,16 @@ describe.each(['sepiola', 'ceph'] as const)('with the protocol %s', (protocol) =
     const oids: string[] = []
     for await (const { oid } of (await first.openPool('data')).list()) oids.push(oid)
     expect(oids.some((oid) => new RegExp(`^rbd_data\\.${io.poolId}\\.[0-9a-f]{16}\\.[0-9a-f]{16}$`).test(oid))).toBe(true)
+  })
+  test('an open image whose data pool is deleted does not read as zeros', async () => {
+    const [io] = await both()
+    await first.createPool('doomed', { pgNum: 1 })
+    await RBD.create(io, 'lost', 8 << 20, { dataPool: 'doomed', features: ['layering'] })
+    await using image = await Image.open(io, 'lost')
+    await image.write(0, Buffer.from('data'))
+    await first.deletePool('doomed')
+    const calls = [image.read(0, 4), image.read(0, 8 << 20), image.blockStatus(0, 4), image.sparse().next(), image.diffIterate().next()]
+    expect(await Promise.allSettled(calls)).toMatchObject(calls.map(() => ({ reason: { code: 'ENOENT' } })))
   })
   test('a dead owner is shut out and its lock taken', async () => {
     const dying = await cluster.connect({ protocol })

@@ -2,8 +2,13 @@
 import { describe, expect, test } from 'vitest'
 import { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
 import { fromUtf8, utf8 } from '../../../../src/base/mod.ts'
+import { type DialledSession, Refusal } from '../../../../src/ceph/client.ts'
+import type { Env } from '../../../../src/env/mod.ts'
 import { commandText } from '../../../../src/librados/ceph/commands.ts'
+import { OsdRefusals } from '../../../../src/librados/ceph/osd-refusals.ts'
+import { Rados } from '../../../../src/librados/mod.ts'
 import { PoolFlag } from '../../../../src/maps/mod.ts'
+import { Image, ImageExports, RBD, usersOfImage } from '../../../../src/rbd/mod.ts'
 import { boot } from '../../../sim/scenario.ts'
 
 const CLIENT = 'client.ceph'
@@ -55,6 +60,83 @@ test('a full pool rejects a write that needs space, and accepts a removal', asyn
   await world.run(() => !isFull(), 60_000)
   await run(io.append('a', utf8('y')))
   expect(fromUtf8(await run(io.read('a')))).toBe('ay')
+})
+
+test('a write fails if its OSD has restarted and the monitors no longer accept the key', async () => {
+  const { cluster, world, run, rados, io } = await started()
+  await run(io.writeFull('a', utf8('a')))
+  await run(rados.monCommand({ prefix: 'auth rotate', entity: 'client.admin' }))
+  for (const daemon of ['mon.a', 'mon.b', 'mon.c', 'osd.0', 'osd.1']) world.kill(daemon)
+  for (const monitor of ['mon.a', 'mon.b', 'mon.c']) cluster.start(monitor)
+  await expect(run(io.writeFull('a', utf8('b')))).rejects.toMatchObject({
+    code: 'EACCES',
+    message: expect.stringContaining('the monitors no longer accept this client'),
+  })
+})
+
+test('OSDs that keep refusing a new client fail its requests, but a client that was once accepted keeps waiting', () => {
+  let nowMs = 0
+  const refusals = new OsdRefusals({ monotonic: () => nowMs } as Env['clock'], { current: {} as DialledSession, refusal: undefined })
+  const after = (ms: number): string | undefined => {
+    nowMs += ms
+    return refusals.judge(0, new Refusal('EACCES', 'authentication failed'))?.code
+  }
+  expect([0, 60_000, 2000, 2000, 2000].map(after)).toEqual([undefined, undefined, undefined, undefined, 'EACCES'])
+  refusals.accepted()
+  expect(after(200)).toBeUndefined()
+})
+
+test.each(['ceph', 'sepiola'] as const)(
+  'with the protocol %s, a key reaches only the images that its capabilities allow',
+  async (protocol) => {
+    const { cluster, world, run, rados, io } = await started()
+    const exportsOf = async (name: string, ...osdCaps: string[]): Promise<ImageExports> => {
+      const { out } = await run(
+        rados.monCommand({ prefix: 'auth get-or-create-key', entity: name, caps: ['mon', 'profile rbd', ...osdCaps] }),
+      )
+      const access = { monHosts: cluster.monHosts, name, key: fromUtf8(out).trim(), protocol }
+      return new ImageExports(await run(Rados.connect(access, { env: world.process(name) })))
+    }
+    await run(rados.createPool('other', { pgNum: 1, size: 2 }))
+    await run(RBD.create(io, 'disk', 1 << 20))
+    const readable = await exportsOf('client.reader', 'osd', 'profile rbd-read-only pool=data')
+    expect(await run(readable.list())).toMatchObject([{ name: 'data/disk' }])
+    await expect(run(readable.open('data/disk'))).rejects.toThrow(
+      "cannot open image data/disk for writing: the client's key may only read it",
+    )
+    await expect(run((await exportsOf('client.stranger')).list())).rejects.toMatchObject({ code: 'EPERM' })
+  },
+)
+
+test('image calls honour their timeout while the OSDs are unreachable, and leave no watch behind', async () => {
+  const { world, run, io } = await started()
+  await run(RBD.create(io, 'disk', 1 << 20, { features: ['layering'] }))
+  const image = await run(Image.open(io, 'disk'))
+  const limit = { timeoutMs: 300 }
+  await run(image.createSnapshot('in time', { timeoutMs: 60_000 }))
+  world.partition([[CLIENT], ['osd.0', 'osd.1']])
+  const calls = [
+    Image.open(io, 'disk', limit),
+    Image.open(io, 'disk', { ...limit, id: image.id }),
+    image.createSnapshot('late', limit),
+    image.diffIterate(limit).next(),
+    image.readable(limit).getReader().read(),
+    RBD.copy(io, 'disk', io, 'copy', limit),
+    RBD.remove(io, 'absent', limit),
+  ]
+  expect(await run(Promise.allSettled(calls))).toMatchObject(calls.map(() => ({ reason: { code: 'ETIMEDOUT' } })))
+  world.heal()
+  await world.run(3000)
+  await run(image.close())
+  expect((await run(usersOfImage(io, image.id))).watchers).toEqual([])
+})
+
+test("a time that does not fit Ceph's encoding is refused, and an oversized write fails as in Sepiola's protocol", async () => {
+  const { run, io } = await started({ osd_max_write_size_bytes: 1 << 20 })
+  const unsupported = { code: 'EOPNOTSUPP' }
+  await expect(run(io.operate('a', (op) => op.create(), { mtime: new Date('2200-01-01') }))).rejects.toMatchObject(unsupported)
+  await expect(run(io.lockExclusive('a', 'lock', { durationMs: Number.MAX_SAFE_INTEGER }))).rejects.toMatchObject(unsupported)
+  await expect(run(io.writeFull('a', new Uint8Array((1 << 20) + 1)))).rejects.toMatchObject({ code: 'EFBIG' })
 })
 
 test('a write that has timed out is not sent when its OSD returns', async () => {
