@@ -201,7 +201,11 @@ export class Rados implements RadosClient, AsyncDisposable {
   async blocklistAdd(addr: string, seconds?: number, call: CallOptions = {}): Promise<number> {
     if (!parseInstance(addr)) throw new RadosError('EINVAL', `invalid instance address ${JSON.stringify(addr)}: expected HOST:0/NONCE`)
     const expire = seconds === undefined ? {} : { expire: seconds }
-    await this.#mustCommand({ prefix: 'osd blocklist add', addr, ...expire }, call)
+    await this.#mustCommand({ prefix: 'osd blocklist add', addr, ...expire }, call).catch((cause: unknown) => {
+      if (!(cause instanceof RadosError) || cause.code !== 'EACCES') throw cause
+      const advice = `${this.name} needs a mon capability such as 'profile rbd'`
+      throw new RadosError('EACCES', `cannot blocklist the client at ${addr}: ${cause.message}; ${advice}`, { cause })
+    })
     return this.waitForLatestOsdMap()
   }
   /** Removes a client instance from the blocklist. Succeeds even if the instance is not listed. */

@@ -90,21 +90,21 @@ test.each(['ceph', 'sepiola'] as const)(
   'with the protocol %s, a key reaches only the images that its capabilities allow',
   async (protocol) => {
     const { cluster, world, run, rados, io } = await started()
-    const exportsOf = async (name: string, ...osdCaps: string[]): Promise<ImageExports> => {
-      const { out } = await run(
-        rados.monCommand({ prefix: 'auth get-or-create-key', entity: name, caps: ['mon', 'profile rbd', ...osdCaps] }),
-      )
+    const connectAs = async (name: string, ...osdCaps: string[]): Promise<Rados> => {
+      const { out } = await run(rados.monCommand({ prefix: 'auth get-or-create-key', entity: name, caps: ['mon', 'allow r', ...osdCaps] }))
       const access = { monHosts: cluster.monHosts, name, key: fromUtf8(out).trim(), protocol }
-      return new ImageExports(await run(Rados.connect(access, { env: world.process(name) })))
+      return run(Rados.connect(access, { env: world.process(name) }))
     }
     await run(rados.createPool('other', { pgNum: 1, size: 2 }))
     await run(RBD.create(io, 'disk', 1 << 20))
-    const readable = await exportsOf('client.reader', 'osd', 'profile rbd-read-only pool=data')
+    const reader = await connectAs('client.reader', 'osd', 'profile rbd-read-only pool=data')
+    await expect(run(reader.blocklistAdd('10.0.0.9:0/7'))).rejects.toThrow(/cannot blocklist .* such as 'profile rbd'/)
+    const readable = new ImageExports(reader)
     expect(await run(readable.list())).toMatchObject([{ name: 'data/disk' }])
     await expect(run(readable.open('data/disk'))).rejects.toThrow(
       "cannot open image data/disk for writing: the client's key may only read it",
     )
-    await expect(run((await exportsOf('client.stranger')).list())).rejects.toMatchObject({ code: 'EPERM' })
+    await expect(run(new ImageExports(await connectAs('client.stranger')).list())).rejects.toMatchObject({ code: 'EPERM' })
   },
 )
 
