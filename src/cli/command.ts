@@ -168,7 +168,7 @@ export async function main(
   } catch (error) {
     const status = explain(error, io, (code) => failedCode(words, code, connected))
     if (nameOnCeph !== undefined && error instanceof SepiolaError && BARE_DENIAL.test(error.message))
-      io.err(`note: the capabilities of ${nameOnCeph} may not allow this; 'ceph auth get ${nameOnCeph}' shows them`)
+      io.err(`note: the capabilities of ${nameOnCeph} may not allow this; 'ceph auth ls' shows them`)
     return status
   }
 }

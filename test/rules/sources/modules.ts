@@ -52,7 +52,7 @@ export const modules: Readonly<Record<string, Module>> = {
   'src/crush': { imports: ['src/base'] },
   'src/maps': { imports: ['src/base', 'src/crush', 'proto'] },
   'src/paxos': { imports: ['src/base', 'proto'] },
-  'src/msg': { imports: COMMON, publicFiles: ['types.ts', 'frame.ts'] },
+  'src/msg': { imports: COMMON, publicFiles: ['types.ts', 'frame.ts', 'monclient/ticket-cache.ts'] },
   'src/ceph': {
     imports: [...COMMON, ...MAPS, 'src/msg'],
     publicFiles: ['client.ts', 'encoding/mod.ts', 'messenger/frames.ts', 'messenger/crc-mode.ts'],
@@ -73,7 +73,7 @@ export const modules: Readonly<Record<string, Module>> = {
   'src/osd': { imports: [...COMMON, ...MAPS, 'src/msg', 'src/ceph', 'src/store'], publicFiles: ['pg/pg.ts'] },
   'src/librados': {
     imports: [...COMMON, ...MAPS, 'src/msg', 'src/ceph', 'src/datadir'],
-    publicFiles: ['types.ts', 'objecter/cookies.ts', 'pool/locks.ts', 'pool/stream-reader.ts'],
+    publicFiles: ['types.ts', 'objecter/cookies.ts', 'objecter/missing-pool.ts', 'pool/locks.ts', 'pool/stream-reader.ts'],
   },
   'src/mds': { imports: [...COMMON, 'src/ceph', 'src/librados', 'src/maps', 'src/msg'] },
   'src/rbd': {
