@@ -63,7 +63,8 @@ class Run {
   constructor(given: Migration, cluster: Cluster) {
     this.#given = given
     this.#cluster = cluster
-    this.#job = { ...given, pace: given.bytesPerSecond === undefined ? undefined : pacer(given.env, given.bytesPerSecond) }
+    const { env, bytesPerSecond, signal } = given
+    this.#job = { ...given, pace: bytesPerSecond === undefined ? undefined : pacer(env, bytesPerSecond, signal) }
   }
 
   #connect(keys: Partial<S3Endpoint> = {}): S3Client {

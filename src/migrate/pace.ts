@@ -4,15 +4,29 @@ import type { Env } from '../env/mod.ts'
 /** How much unused time may be made up for later. */
 const BURST_MS = 100
 
-/** Returns a function that accounts for transferred bytes. If they were too early, it returns a promise to wait for. */
+/** Returns a function that accounts for transferred bytes. If they were too early, it returns a wait that `signal` can interrupt. */
 export function pacer(
   { clock, timers }: Pick<Env, 'clock' | 'timers'>,
   bytesPerSecond: number,
+  signal: AbortSignal,
 ): (bytes: number) => Promise<void> | undefined {
+  const wait = (ms: number): Promise<void> =>
+    new Promise((resolve, reject) => {
+      signal.throwIfAborted()
+      const abort = (): void => {
+        timer.cancel()
+        reject(signal.reason)
+      }
+      const timer = timers.after(ms, () => {
+        signal.removeEventListener('abort', abort)
+        resolve()
+      })
+      signal.addEventListener('abort', abort, { once: true })
+    })
   let dueMs = clock.monotonic()
   return (bytes) => {
     const nowMs = clock.monotonic()
     dueMs = Math.max(dueMs, nowMs - BURST_MS) + (1000 * bytes) / bytesPerSecond
-    return dueMs - nowMs < 1 ? undefined : new Promise((resolve) => timers.after(dueMs - nowMs, resolve))
+    return dueMs - nowMs < 1 ? undefined : wait(dueMs - nowMs)
   }
 }

@@ -66,17 +66,10 @@ export async function migrateCluster(given: ClusterMigration): Promise<void> {
   }
   const [from, to] = await Promise.all([sideOf(given.from), sideOf(given.to)])
   const writes = mode === 'copy' || mode === 'copy-only'
-  const limit = bytesPerSecond === undefined ? undefined : pacer(from.rados.env, bytesPerSecond)
+  const limit = bytesPerSecond === undefined ? undefined : pacer(from.rados.env, bytesPerSecond, signal)
   const pace = async (bytes: number): Promise<void> => {
     report.progress.bytes += bytes
-    const wait = limit?.(bytes)
-    if (!wait) return
-    signal.throwIfAborted()
-    await new Promise<void>((resolve, reject) => {
-      const abort = (): void => reject(signal.reason)
-      signal.addEventListener('abort', abort)
-      void wait.then(resolve).finally(() => signal.removeEventListener('abort', abort))
-    })
+    await limit?.(bytes)
   }
   try {
     const pool = await ledgerPool(to.rados, writes)

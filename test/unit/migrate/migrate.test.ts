@@ -297,7 +297,11 @@ test.each([
 test('the rate limit spaces out transfers, and makes up for at most a moment of idle time', () => {
   const waits: number[] = []
   let nowMs = 0
-  const pace = pacer({ clock: { monotonic: () => nowMs }, timers: { after: (ms: number) => waits.push(ms) } } as never, 1000)
+  const pace = pacer(
+    { clock: { monotonic: () => nowMs }, timers: { after: (ms: number) => waits.push(ms) } } as never,
+    1000,
+    new AbortController().signal,
+  )
   for (const bytes of [500, 500]) void pace(bytes)
   nowMs = 60_000
   void pace(1000)
