@@ -47,6 +47,7 @@ const LONG_IN_PROCESS_TESTS: readonly string[] = [
   'test/unit/mds/stress.test.ts',
   'test/unit/migrate/clusters/differences.test.ts',
   'test/unit/migrate/clusters/guards.test.ts',
+  'test/unit/migrate/clusters/lookalikes.test.ts',
   'test/unit/migrate/migrate.test.ts',
   'test/unit/mon/disks.test.ts',
   'test/unit/mon/requests/resent-commands.test.ts',

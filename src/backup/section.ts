@@ -7,6 +7,9 @@ export type ChunkId = string
 
 /** The names of all temporary snapshots begin with this text. */
 export const SNAPSHOT_PREFIX = 'sepiola-backup-'
+/** The repository's ID follows the prefix. Any other snapshot is a user's. */
+export const isBackupSnapshot = (name: string): boolean =>
+  name.startsWith(SNAPSHOT_PREFIX) && /^[0-9a-f]{16}$/.test(name.slice(SNAPSHOT_PREFIX.length))
 
 /** The names of images and directories that a restore has not completed begin with this text. */
 export const RESTORE_PREFIX = 'sepiola-restore-'

@@ -6,7 +6,7 @@ import { snapshotObjects } from '../../rbd/pool/snapshot-objects.ts'
 import { absent, hasCode } from '../errors.ts'
 import { captureObject, type StoredObject } from '../object-data.ts'
 import { jsonRecord, numberKey, objectIn, objectRecord } from '../records.ts'
-import { type CaptureContext, RESTORE_PREFIX, SNAPSHOT_PREFIX } from '../section.ts'
+import { type CaptureContext, isBackupSnapshot, RESTORE_PREFIX } from '../section.ts'
 import { IMAGE_LIST, type ImageRecord, type ListRecord, type StateRecord } from './types.ts'
 
 const OBJECTS_AHEAD = 8
@@ -54,7 +54,7 @@ class ImageCapture {
       if (!head) throw new SepiolaError('ESTALE', `its snapshot ${snapshotName} was removed while the backup was reading it`)
       const snapshots: ImageRecord['snapshots'][number][] = []
       for (const snap of frozen.snapshots.toReversed()) {
-        if (snap.id >= frozen.snapId || snap.name.startsWith(SNAPSHOT_PREFIX)) continue
+        if (snap.id >= frozen.snapId || isBackupSnapshot(snap.name)) continue
         const section = await this.#state(io, id, snap.id, String(snap.id), newer)
         if (section) snapshots.unshift({ name: snap.name, isProtected: snap.protected, section })
       }

@@ -6,12 +6,12 @@ import { absent, type RadosIoCtx } from '../../librados/mod.ts'
 import { objectHash, type Pool } from '../../maps/mod.ts'
 import { reverseBits } from '../../store/mod.ts'
 import type { BackupRecord, CaptureContext, DataKind, RestoreContext, RestoreStep, SectionReader, SectionWriter } from '../section.ts'
-import { SNAPSHOT_PREFIX } from '../section.ts'
+import { isBackupSnapshot } from '../section.ts'
 import { inOrder } from './ahead.ts'
 import { captureClientKeys, planClientKeys } from './client-keys.ts'
 import { createObject } from './create-object.ts'
 import { contentOf, ObjectCopier } from './objects.ts'
-import { isPlainObject, isPlainPool } from './owners.ts'
+import { isPlainObject, isPlainPool, strayFinder } from './owners.ts'
 import { decodeValue, joinKey, splitKey } from './records.ts'
 import { restorePool, restoreQuotas, settingsOf } from './settings.ts'
 
@@ -25,14 +25,21 @@ async function capturePool(context: CaptureContext, pool: Pool, writer: SectionW
   await writer.add({ key: SETTINGS_KEY, value: pb.BackupPool.encode(settingsOf(rados.osdMap, pool)), chunks: [] })
   const whole = await rados.openPool(pool.id)
   const copier = new ObjectCopier()
+  const isStray = strayFinder(whole)
+  let stray: string | undefined
   const captured = inOrder(whole.list({ allNamespaces: true, signal }), OBJECTS_AT_A_TIME, async ({ oid, namespace, locatorKey = '' }) => {
-    if (!isPlainObject(pool, oid)) return undefined
+    if (!isPlainObject(pool, oid)) {
+      if (stray === undefined && (await isStray({ oid, namespace }))) stray = oid
+      return undefined
+    }
     const position = reverseBits(objectHash(oid, namespace, locatorKey))
     const key = joinKey(position.toString(16).padStart(8, '0'), namespace, oid)
     const io = whole.withNamespace(namespace).withLocatorKey(locatorKey)
     return copier.capture(context, writer, { io, oid, key, fields: { locator: locatorKey }, isMutable: true })
   })
   for await (const one of captured) if (one) await writer.add(one.record)
+  if (stray !== undefined)
+    context.note(`objects of pool '${pool.name}' with names that are reserved for images, such as '${stray}', are not in the backup`)
 }
 
 async function* objectsOf(section: SectionReader, pool: RadosIoCtx) {
@@ -73,7 +80,7 @@ export const poolsKind: DataKind = {
   async capture(context) {
     await context.rados.waitForLatestOsdMap()
     for (const pool of [...context.rados.osdMap.pools.values()]) {
-      if (pool.poolSnaps.some(({ name }) => !name.startsWith(SNAPSHOT_PREFIX)))
+      if (pool.poolSnaps.some(({ name }) => !isBackupSnapshot(name)))
         context.note(`the snapshots of pool '${pool.name}' are not in the backup`)
       if (!isPlainPool(pool)) continue
       await context.section(SECTION + pool.name, async (writer) => {

@@ -1,4 +1,5 @@
 // Decides which pools and objects belong to the gateway, a file system or an image. Those are backed up by their own kind of data.
+import { absent, type IoCtx, type ListedObject } from '../../librados/mod.ts'
 import type { Pool } from '../../maps/mod.ts'
 
 const hasGatewayName = (name: string): boolean => name === '.rgw.root' || name.startsWith('default.rgw.')
@@ -18,3 +19,16 @@ export const isPlainObject = (pool: Pool, oid: string): boolean =>
   !IMAGE_OBJECTS.test(oid) &&
   !S3_STRIPES.test(oid) &&
   !(Object.hasOwn(pool.application, 'rbd') && IMAGE_JOURNALS.test(oid))
+
+/** Returns a test for the objects of a pool that are named like a part of an image, but cannot belong to any image. */
+export function strayFinder(pool: IoCtx): (object: ListedObject) => Promise<boolean> {
+  const withImages = new Set<string>()
+  return async ({ oid, namespace }) => {
+    if (!IMAGE_OBJECTS.test(oid)) return false
+    // The data can be in another pool than the image.
+    if (oid.startsWith('rbd_data.')) return !/^\.[0-9a-f]{16}$/.test(oid.slice(-17))
+    for (const list of ['rbd_directory', 'rbd_group_directory'])
+      if (!withImages.has(namespace) && (await absent(pool.withNamespace(namespace).stat(list)))) withImages.add(namespace)
+    return !withImages.has(namespace)
+  }
+}

@@ -1,6 +1,5 @@
 // The arguments of `sepiola migrate`. The two locations select one of its two forms, and each form refuses the other's flags.
 import { setMaxListeners } from 'node:events'
-import { existsSync } from 'node:fs'
 import { SepiolaError } from '../../base/mod.ts'
 import { countBuffers, limitBufferGarbage, limitYoungGeneration } from '../../env/node/heap.ts'
 import { parseFlags, wholeNumber } from '../common/globals.ts'
@@ -33,7 +32,7 @@ export function parseArguments(argv: readonly string[], io: CliIo) {
   const [from, to] = positionals as [string, string]
   // A command that runs inside the dashboard must not use that program's files, variables or network.
   if (io.cutOff) throw new SepiolaError('EPERM', "'sepiola migrate' runs only on the command line")
-  const isBetweenClusters = !positionals.some((word) => word.includes('://')) && positionals.some((word) => existsSync(word))
+  const isBetweenClusters = !positionals.some((word) => word.includes('://'))
   const foreign = Object.keys(isBetweenClusters ? OF_SERVERS : OF_CLUSTERS).find((name) => Object.hasOwn(values, name))
   if (foreign) throw new UsageError(`--${foreign} applies only ${isBetweenClusters ? 'with an S3 server' : 'between two clusters'}`)
   const [mode, other] = ['dry-run', 'compare', 'skip-compare'].filter((name) => Object.hasOwn(values, name))

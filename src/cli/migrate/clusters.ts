@@ -1,6 +1,7 @@
 // `sepiola migrate` between two clusters: connects to both, runs the migration, and prints its findings and totals.
 import { existsSync, statSync } from 'node:fs'
 import { SepiolaError } from '../../base/mod.ts'
+import { hasCluster } from '../../datadir/layout.ts'
 import { Rados } from '../../librados/mod.ts'
 import {
   type ClusterMigration,
@@ -16,7 +17,7 @@ import type { Globals } from '../common/globals.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
 import { bytesText } from '../common/text.ts'
 import { type Arguments, limitMemory } from './arguments.ts'
-import { mountedTree } from './mount.ts'
+import { openMount } from './mount.ts'
 import { counted, LEFT_BEHIND, printLine, showProgress } from './output.ts'
 
 /** After Ctrl-C, calls to a cluster that does not answer are given up after this time. */
@@ -71,33 +72,42 @@ function printer(io: CliIo) {
 }
 
 async function connect(path: string, name: string | undefined, { connectTimeoutMs }: Globals, io: CliIo): Promise<Rados> {
+  const isDirectory = statSync(path).isDirectory()
+  if (isDirectory && !hasCluster(path))
+    throw new UsageError(`invalid location '${path}': it is not the data directory of a Sepiola cluster; for Ceph, name the ceph.conf file`)
   try {
     return await Rados.connect({
-      ...(statSync(path).isDirectory() ? { dir: path } : { conf: path }),
+      ...(isDirectory ? { dir: path } : { conf: path }),
       ...(name !== undefined && { name }),
       ...(connectTimeoutMs !== undefined && { timeoutMs: connectTimeoutMs }),
       signal: io.signal,
       onWait: io.interactive ? (what) => io.err(`waiting for ${what}`) : undefined,
     })
   } catch (cause) {
-    throw cause instanceof SepiolaError ? new SepiolaError(cause.code, `${path}: ${cause.message}`, { cause }) : cause
+    throw cause instanceof SepiolaError && !cause.message.startsWith(path)
+      ? new SepiolaError(cause.code, `${path}: ${cause.message}`, { cause })
+      : cause
   }
 }
 
 /** Parses [FS=]DIR. */
 async function mountOf(text: string, report: ClusterReport): Promise<Mount> {
   const [, fs, directory = text] = /^([\w.-]+)=(.*)$/s.exec(text) ?? []
-  return { fs, tree: await mountedTree(directory, (note) => report.note(note)) }
+  return { fs, ...(await openMount(directory, (note) => report.note(note))) }
 }
 
 export async function migrateClusters(given: Arguments, globals: Globals, io: CliIo): Promise<number> {
   const { values, bytesPerSecond, concurrency } = given
   for (const path of [given.from, given.to])
-    if (!existsSync(path)) throw new UsageError(`invalid location '${path}': expected a data directory or a ceph.conf`)
-  const { isDirGiven, mon, keyring, tlsCa, conf, name } = globals
-  if (isDirGiven || name !== 'client.admin' || [mon, keyring, tlsCa, conf].some((value) => value !== undefined))
+    if (!existsSync(path))
+      throw new UsageError(`invalid location '${path}': expected a data directory or a ceph.conf that exists, or the URL of an S3 server`)
+  for (const flag of ['from-name', 'to-name'] as const)
+    if (values[flag] !== undefined && !/^client\../.test(values[flag]))
+      throw new UsageError(`invalid value '${values[flag]}' for --${flag}: expected a name such as client.admin`)
+  const { isDirGiven, mon, keyring, tlsCa, conf, name, protocol } = globals
+  if (isDirGiven || name !== 'client.admin' || [mon, keyring, tlsCa, conf, protocol].some((value) => value !== undefined))
     throw new UsageError(
-      'FROM and TO select the clusters, so leave out --dir, --conf, --mon, --keyring and --name; see --from-name and --to-name',
+      'FROM and TO select the clusters, so leave out --dir, --conf, --mon, --keyring, --protocol and --name; see --from-name and --to-name',
     )
   const selection = new Selection(values.only)
   const mode = values['dry-run'] ? 'plan' : values.compare ? 'compare' : values['skip-compare'] ? 'copy-only' : 'copy'

@@ -1,15 +1,19 @@
 // A directory on which CephFS is mounted, as a side of a migration. Node has no calls for xattrs, so xattrs, quotas and the times of
 // snapshots are read with getfattr and written with setfattr.
 import * as fs from 'node:fs/promises'
+import { dirname } from 'node:path'
 import { decodeName, nameBytes, SepiolaError } from '../../base/mod.ts'
 import { programOutput } from '../../env/node/program-output.ts'
-import { QUOTAS, SNAP_DIRECTORY, type Tree } from '../../migrate/clusters/mod.ts'
+import { type Mount, QUOTAS, SNAP_DIRECTORY, type Tree } from '../../migrate/clusters/mod.ts'
 import { UsageError } from '../common/io.ts'
 
 const PATHS_PER_CALL = 200
 /** The types that statfs reports for the kernel's client and for FUSE. */
 const CEPH_TYPES: readonly number[] = [0x00c36400, 0x65735546]
 const SNAPSHOT_TIME = 'ceph.snap.btime'
+const FSID = 'ceph.cluster_fsid'
+const DATA_POOL = 'ceph.dir.layout.pool'
+const INODE_BITS = 48
 /** These describe the cluster or the machine instead of the file. */
 const isLocal = (name: string): boolean => name.startsWith('ceph.') || name === 'security.selinux'
 
@@ -51,31 +55,38 @@ async function getfattr(options: readonly string[], paths: readonly string[]): P
   return found
 }
 
-/** Opens a directory. @param note receives what the directory cannot offer. @throws UsageError if it is not a directory. */
-export async function mountedTree(directory: string, note: (text: string) => void): Promise<Tree> {
+/** Returns the data pool of a directory, which it may inherit from an ancestor in the mount. */
+async function dataPoolOf(directory: string): Promise<string | undefined> {
+  const paths = [directory]
+  for (let path = directory; path !== '/'; ) paths.push((path = dirname(path)))
+  const found = await getfattr(['-n', DATA_POOL], paths)
+  return paths.flatMap((path) => found.get(path)?.get(DATA_POOL)?.toString() ?? [])[0]
+}
+
+/** @param note receives what the mount cannot offer. @throws UsageError unless the directory is in a mount of CephFS. */
+export async function openMount(directory: string, note: (text: string) => void): Promise<Mount> {
   const real = await fs.realpath(directory).catch(() => undefined)
   if (real === undefined || !(await fs.stat(real)).isDirectory()) throw new UsageError(`--mount: '${directory}' is not a directory`)
   const root = real === '/' ? '' : real
-  const isCeph =
-    CEPH_TYPES.includes((await fs.statfs(real)).type) && (await fs.stat(`${root}/${SNAP_DIRECTORY}`).then(Boolean, () => false))
-  if (!isCeph) note(`${real} is not a mount of CephFS, so it has no snapshots and no quotas`)
+  const snapshots = await fs.stat(`${root}/${SNAP_DIRECTORY}`, { bigint: true }).catch(() => undefined)
+  if (!snapshots || !CEPH_TYPES.includes((await fs.statfs(real)).type))
+    throw new UsageError(`--mount: '${directory}' is not a mount of CephFS; mount the file system there with the kernel or with ceph-fuse`)
   const hasTools = await Promise.all(['getfattr', 'setfattr'].map((program) => programOutput(program, ['--version']))).then(
     Boolean,
     () => false,
   )
-  return {
+  const tree: Tree = {
     label: real,
+    // ceph-fuse gives the root of every mount the number 1. Its snapshot directory has the real number, below a tag.
+    identity: String(BigInt.asUintN(INODE_BITS, snapshots.ino)),
     root,
     fs,
-    lacks: {
-      xattrs: hasTools ? undefined : "Node cannot reach them in a mount; install getfattr and setfattr (the package 'attr')",
-      snapshots: isCeph ? undefined : `${real} is not a mount of CephFS`,
-    },
+    lacksXattrs: hasTools ? undefined : "Node cannot reach them in a mount; install getfattr and setfattr (the package 'attr')",
     async xattrsOf(entries) {
       // An argument of a program must be valid UTF-8 in Node.
       const reachable = entries.filter(({ path }) => path.isWellFormed())
       if (reachable.length < entries.length) note('the xattrs of files whose paths are not valid UTF-8 cannot be read in a mount')
-      const withQuotas = reachable.filter(({ path, isDirectory }) => isCeph && isDirectory && !path.includes(`/${SNAP_DIRECTORY}/`))
+      const withQuotas = reachable.filter(({ path, isDirectory }) => isDirectory && !path.includes(`/${SNAP_DIRECTORY}/`))
       const [all, directories] = [reachable, withQuotas].map((some) => some.map(({ path }) => root + path || '/')) as [string[], string[]]
       const [plain, ...quotas] = await Promise.all([
         getfattr(['-d', '-m', '-'], all),
@@ -94,7 +105,6 @@ export async function mountedTree(directory: string, note: (text: string) => voi
       if (!ok) throw new SepiolaError('EIO', err.trim())
     },
     async snapshotsOf(path) {
-      if (!isCeph) return []
       const folder = `${root}${path}/${SNAP_DIRECTORY}`
       const names: string[] = []
       // Unlike readdir, opendir keeps the order of the MDS. The name of an ancestor's snapshot begins with an underscore.
@@ -106,4 +116,6 @@ export async function mountedTree(directory: string, note: (text: string) => voi
     // The mount's client outlives this process, and writes its changes back by itself.
     flush: async () => {},
   }
+  if (!hasTools) return { tree }
+  return { tree, fsid: (await getfattr(['-n', FSID], [real])).get(real)?.get(FSID)?.toString(), dataPool: await dataPoolOf(real) }
 }

@@ -3,12 +3,16 @@ import { isError, SepiolaError } from '../../base/mod.ts'
 import type { IoCtx, Rados } from '../../librados/mod.ts'
 import type { ByteBudget, ClusterKind } from '../../rgw/stored.ts'
 import { reasonOf } from '../report.ts'
-import type { Ledger } from './ledger.ts'
+import { digestOf, type Ledger } from './ledger.ts'
 import type { ClusterReport, Finding } from './report.ts'
 import type { Selection } from './selection.ts'
 
 /** The names of unfinished pools, images, snapshots and files at the target begin with this text. */
 export const TEMPORARY_PREFIX = 'sepiola-migrate-'
+/** The digest tells these names from the names that users choose. */
+export const temporaryName = (of: unknown): string => TEMPORARY_PREFIX + digestOf(of).slice(0, 16)
+export const isTemporaryName = (name: string): boolean =>
+  name.startsWith(TEMPORARY_PREFIX) && /^[0-9a-f]{16}$/.test(name.slice(TEMPORARY_PREFIX.length))
 
 export interface Side {
   readonly rados: Rados
@@ -44,44 +48,43 @@ export interface Part {
 /** Errors of a system call after which no other file could be copied. */
 const FATAL_CALL_CODES: readonly unknown[] = ['ENOSPC', 'ESHUTDOWN', 'ENOTCONN', 'EROFS']
 
-function failureOf(error: unknown): string {
+/** A cluster that denies access names neither the client nor itself. @returns the error with that information, if it is a denial. */
+export function withClients({ from, to }: Pick<Job, 'from' | 'to'>, cause: unknown): unknown {
+  if (!(cause instanceof SepiolaError) || 'syscall' in cause || !['EPERM', 'EACCES'].includes(cause.code)) return cause
+  const clients = `${from.rados.name} at the source and ${to.rados.name} at the target`
+  return new SepiolaError(cause.code, `${cause.message}; check the capabilities of ${clients}`, { cause })
+}
+
+function failureOf(job: Job, error: unknown): string {
   if (error instanceof SepiolaError && error.code === 'EDQUOT') throw error
-  if (!isError(error) || !('syscall' in error) || !('code' in error)) return reasonOf(error)
+  if (!isError(error) || !('syscall' in error) || !('code' in error)) return reasonOf(withClients(job, error))
   if (FATAL_CALL_CODES.includes(error.code)) throw error
   return error.message
 }
 
 /** Copies one item. If only this item fails, it is left behind. */
-export async function attempt<T>(
-  { report, signal }: Job,
-  kind: Finding['kind'],
-  name: string,
-  act: () => Promise<T>,
-): Promise<T | undefined> {
+export async function attempt<T>(job: Job, kind: Finding['kind'], name: string, act: () => Promise<T>): Promise<T | undefined> {
+  const { report, signal } = job
   signal.throwIfAborted()
   report.progress.items++
   try {
     return await act()
   } catch (error) {
     signal.throwIfAborted()
-    report.leave(kind, name, failureOf(error))
+    report.leave(kind, name, failureOf(job, error))
     return undefined
   }
 }
 
 /** Compares one item, unless it has been left behind. @param find returns the difference, if there is one. */
-export async function check(
-  { report, signal }: Job,
-  kind: Finding['kind'],
-  name: string,
-  find: () => Promise<string | undefined>,
-): Promise<void> {
+export async function check(job: Job, kind: Finding['kind'], name: string, find: () => Promise<string | undefined>): Promise<void> {
+  const { report, signal } = job
   signal.throwIfAborted()
   report.progress.items++
   if (report.has(name)) return
   const difference = await find().catch((error: unknown) => {
     signal.throwIfAborted()
-    return `it cannot be compared: ${failureOf(error)}`
+    return `it cannot be compared: ${failureOf(job, error)}`
   })
   report.compared(kind, name, difference)
 }

@@ -8,7 +8,7 @@ import { bucketParts } from './buckets/mod.ts'
 import { clientKeysPart } from './client-keys.ts'
 import { fileParts, type Mount } from './files/mod.ts'
 import { imageParts } from './images/mod.ts'
-import type { Job, Side } from './job.ts'
+import { type Job, type Side, withClients } from './job.ts'
 import { LEDGER_POOL, Ledger } from './ledger.ts'
 import { lockTarget } from './lock.ts'
 import { poolParts } from './pools/mod.ts'
@@ -102,7 +102,7 @@ export async function migrateCluster(given: ClusterMigration): Promise<void> {
     }
   } catch (cause) {
     signal.throwIfAborted()
-    if (!isCode(cause, 'ENOSPC', 'EDQUOT')) throw cause
+    if (!isCode(cause, 'ENOSPC', 'EDQUOT')) throw withClients({ from, to }, cause)
     throw new SepiolaError(cause.code, `the target is full (${cause.message}); add space or raise the quota, and run the command again`, {
       cause,
     })

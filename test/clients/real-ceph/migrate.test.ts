@@ -1,6 +1,6 @@
 // `sepiola migrate` moves a cluster to real Ceph and back, with a kill halfway. Ceph's own `rados` and `rbd` read the result.
 import { hash } from 'node:crypto'
-import { mkdirSync, readFileSync, statSync } from 'node:fs'
+import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { S3 } from '@aws-sdk/client-s3'
 import { describe, expect, onTestFinished, test, vi } from 'vitest'
@@ -13,7 +13,6 @@ import { openStore, startRgw } from '../../../src/rgw/mod.ts'
 import { mayUseFuse, mountFuse } from '../../support/ceph-files.ts'
 import { describeEachCeph, useCeph } from '../../support/ceph-peer/describe.ts'
 import { type CephPeer, cephRelease } from '../../support/ceph-peer/mod.ts'
-import { isRelease } from '../../support/length.ts'
 import * as world from '../../support/migration-world.ts'
 import { exited, hasProgram, program, run, sepiola, spawn } from '../../support/program.ts'
 
@@ -125,40 +124,12 @@ describeEachCeph('migrate', (release) => {
 const release = cephRelease(16)
 describe.skipIf(release.isMissing || !hasAttr)('files', () => {
   const useCluster = useCeph(release)
-  const startBoth = async () => {
-    const [source, back] = await Promise.all([startSepiola({ mds: 1 }), startSepiola({ mds: 1 })])
-    await world.fillFiles(source.fs)
-    return [source, back] as const
-  }
 
-  test('files move to a directory and back, and the snapshots and quotas that it lacks are left behind', SLOW, async () => {
-    const { conf, dir } = useCluster()
-    const [source, back] = await startBoth()
-    const path = join(dir, 'local')
-    mkdirSync(path)
-    const files = ['--only', 'files']
-    expect((await migrate(source.dir, conf, ...files)).findings).toEqual([expect.stringContaining('name the directory with --mount')])
-    for (const name of ['/.snap/oldest', '/home/.snap/middle']) await source.fs.rmdir(name)
-    await source.fs.mkdir('/.snap/only')
-    await source.fs.chown('/home/ü/tool', process.getuid?.() ?? 0, process.getgid?.() ?? 0)
-    const { code, findings } = await migrate(source.dir, conf, ...files, '--mount', path)
-    expect([code, findings.filter((line) => !line.startsWith('owner of'))]).toEqual([
-      3,
-      [
-        `snapshot cephfs:/.snap/only: ${path} is not a mount of CephFS`,
-        expect.stringContaining("xattr 'ceph.quota.max_files' of file cephfs:/home"),
-      ],
-    ])
-    expect(statSync(join(path, 'linked')).nlink).toBe(2)
-    expect(statSync(join(path, 'sparse')).blocks * 512).toBeLessThan(1 << 20)
-    expect(await migrate(conf, back.dir, ...files, '--mount', `cephfs=${path}`)).toMatchObject({ code: 0 })
-    expect(await world.describeFiles(back.fs, '/home/ü/tool')).toEqual(await world.describeFiles(source.fs, '/home/ü/tool'))
-  })
-
-  test.runIf(isRelease)("files move with their snapshots and quotas to Ceph's CephFS and back", SLOW, async ({ skip }) => {
+  test("files move with their snapshots and quotas to Ceph's CephFS and back", SLOW, async ({ skip }) => {
     skip(!(await hasProgram('ceph-fuse')) || !(await hasProgram('ceph-mds')) || !mayUseFuse() || process.getuid?.() !== 0)
     const ceph = useCluster()
-    const [source, back] = await startBoth()
+    const [source, back] = await Promise.all([startSepiola({ mds: 1 }), startSepiola({ mds: 1 })])
+    await world.fillFiles(source.fs)
     for (const pool of ['meta', 'data']) await ceph.createPool(pool, { application: 'cephfs' })
     await ceph.command({ prefix: 'fs new', fs_name: 'cephfs', metadata: 'meta', data: 'data' })
     await ceph.addDaemon('mds.a', 'ceph-mds')
@@ -169,9 +140,11 @@ describe.skipIf(release.isMissing || !hasAttr)('files', () => {
       '--conf',
       ceph.conf,
     )
+    expect((await migrate(source.dir, ceph.conf)).findings).toEqual([expect.stringContaining('name the directory with --mount')])
     for (const change of [undefined, world.changeFiles]) {
       await change?.(source.fs)
       expect(await migrate(source.dir, ceph.conf, '--mount', mount.path)).toMatchObject({ code: 0, findings: [] })
+      expect(await migrate(source.dir, ceph.conf, '--mount', mount.path, '--compare')).toMatchObject({ code: 0, notes: [] })
       expect(await migrate(ceph.conf, back.dir, '--mount', mount.path)).toMatchObject({ code: 0, findings: [] })
       expect(await world.describeFiles(back.fs)).toEqual(await world.describeFiles(source.fs))
     }

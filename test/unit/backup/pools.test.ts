@@ -52,9 +52,10 @@ test('objects, settings and client keys are restored, also after an interruption
   )
   const expected = await contentsOf(source, 'data')
   await RBD.create(io, 'disk', 1 << 20)
+  await io.writeFull('rbd_data.mine', Buffer.from('x'))
   await source.command({ prefix: 'osd pool set-quota', pool: 'data', field: 'max_objects', val: '2' })
   const files: Files = new Map()
-  await source.backUp(files)
+  expect((await source.backUp(files)).notes).toContainEqual(expect.stringContaining("reserved for images, such as 'rbd_data.mine'"))
 
   await expect(target.restore(files, { chunksMax: 9 })).rejects.toThrow('interrupted')
   await target.restore(files)

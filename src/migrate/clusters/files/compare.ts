@@ -33,13 +33,13 @@ export class TreeComparison {
   readonly #job: Job
   readonly #from: Tree
   readonly #to: Tree
-  readonly #tables: Awaited<ReturnType<typeof tablesOf>>
+  readonly #tables: ReturnType<typeof tablesOf>
   /** Whether the target's root held other files before the first run. */
   #isShared = false
   /** The counterpart of each inode that has several names, in both directions. */
   readonly #links = new Map<string, bigint>()
 
-  constructor(job: Job, from: Tree, to: Tree, tables: Awaited<ReturnType<typeof tablesOf>>) {
+  constructor(job: Job, from: Tree, to: Tree, tables: ReturnType<typeof tablesOf>) {
     this.#job = job
     this.#from = from
     this.#to = to
@@ -56,9 +56,11 @@ export class TreeComparison {
     this.#isShared = hasEntries && !(await this.#isOwn(await to.fs.lstat(locate(to, ''), { bigint: true })))
     job.report.step(`comparing the files of ${from.label}`)
     await check(job, 'file', `file ${from.label}/`, () => this.#top(''))
-    const wanted = (await allSnapshots(from, job.signal)).map(({ path, name }) => snapshotPath(path, name))
+    const snapshotsIn = async (tree: Tree) => (await allSnapshots(tree, job.signal)).map(({ path, name }) => snapshotPath(path, name))
+    const wanted = await snapshotsIn(from)
     for (const path of wanted) await check(job, 'snapshot', `snapshot ${from.label}${path}`, () => this.#top(path))
-    for await (const [path] of this.#tables.snapshots.entries())
+    const present = this.#isShared ? (await Array.fromAsync(this.#tables.snapshots.entries())).map(([path]) => path) : await snapshotsIn(to)
+    for (const path of present)
       if (!wanted.includes(path) && (await statOf(to, path))) job.report.compared('snapshot', `snapshot ${from.label}${path}`, EXTRA)
   }
 

@@ -33,10 +33,16 @@ interface Pass {
   readonly quotas: [Item, Xattrs][]
 }
 
-/** The ledger's tables belong to a pair of roots, so a mount point that is not mounted never looks like an emptied source. */
-export async function tablesOf({ ledger }: Job, from: Tree, to: Tree, name: string) {
-  const [ours, theirs] = await Promise.all([from, to].map((tree) => tree.fs.lstat(locate(tree, ''), { bigint: true })))
-  const pair = `${name}.${ours?.ino}.${theirs?.ino}`
+/** The times of a snapshot and of its copy, or 0 where a time is unknown. */
+interface SnapshotEntry {
+  readonly takenMs: number
+  readonly copyMs: number
+}
+const areDifferent = (aMs: number, bMs: number): boolean => aMs !== bMs && aMs !== 0 && bMs !== 0
+
+/** The ledger's tables belong to a pair of trees. Another source must not look emptied, and another target must not look like a copy. */
+export function tablesOf({ ledger }: Job, from: Tree, to: Tree, name: string) {
+  const pair = `${name}.${from.identity}.${to.identity}`
   return {
     // Files that are created together have close numbers.
     inodes: ledger.table<InodeEntry>(
@@ -44,8 +50,8 @@ export async function tablesOf({ ledger }: Job, from: Tree, to: Tree, name: stri
       INODE_SHARDS,
       (ino) => Number((BigInt(ino) >> 8n) % BigInt(INODE_SHARDS)) / INODE_SHARDS,
     ),
-    /** The time of the source's snapshot, by the path of its copy. */
-    snapshots: ledger.table<number>(`file-snapshots.${pair}`),
+    /** By the path of the copy. */
+    snapshots: ledger.table<SnapshotEntry>(`file-snapshots.${pair}`),
   }
 }
 
@@ -55,11 +61,11 @@ export class TreeCopy {
   readonly #to: Tree
   readonly #writer: TreeWriter
   readonly #inodes: Table<InodeEntry>
-  readonly #snapshots: Table<number>
+  readonly #snapshots: Table<SnapshotEntry>
   #wanted: DirectorySnapshot[] = []
   #queue: DirectorySnapshot[] = []
 
-  constructor(job: Job, from: Tree, to: Tree, { inodes, snapshots }: Awaited<ReturnType<typeof tablesOf>>) {
+  constructor(job: Job, from: Tree, to: Tree, { inodes, snapshots }: ReturnType<typeof tablesOf>) {
     this.#job = job
     this.#from = from
     this.#to = to
@@ -78,9 +84,9 @@ export class TreeCopy {
     this.#wanted = await allSnapshots(from, job.signal)
     this.#queue = [...this.#wanted]
     const times = new Map(this.#wanted.map(({ path, name, takenMs }) => [snapshotPath(path, name), takenMs]))
-    for (const [path, takenMs] of await Array.fromAsync(this.#snapshots.entries())) {
+    for (const [path, { takenMs }] of await Array.fromAsync(this.#snapshots.entries())) {
       const now = times.get(path)
-      if (now === undefined || (now !== takenMs && now !== 0 && takenMs !== 0))
+      if (now === undefined || areDifferent(now, takenMs))
         await attempt(job, 'snapshot', `snapshot ${from.label}${path} (removed)`, () => this.#dropSnapshot(path))
     }
     for (let next = this.#queue.shift(); next; next = this.#queue.shift()) {
@@ -93,8 +99,19 @@ export class TreeCopy {
     await to.flush()
   }
 
+  /** Returns the time of a snapshot at the target, or undefined if it does not exist. */
+  async #timeOfCopy(place: string): Promise<number | undefined> {
+    const path = place.slice(0, place.lastIndexOf(snapshotPath('', '')))
+    return (await ifPresent(this.#to.snapshotsOf(path)))?.find(({ name }) => snapshotPath(path, name) === place)?.takenMs
+  }
+  /** A client may have replaced the copy with a snapshot of the same name. */
+  async #hasOwnSnapshot(place: string): Promise<boolean> {
+    const [entry, copyMs] = await Promise.all([this.#snapshots.get(place), this.#timeOfCopy(place)])
+    return entry !== undefined && copyMs !== undefined && !areDifferent(entry.copyMs, copyMs)
+  }
+
   async #dropSnapshot(path: string): Promise<void> {
-    const isPresent = (await statOf(this.#to, path)) !== undefined
+    const isPresent = await this.#hasOwnSnapshot(path)
     if (isPresent) this.#job.report.totals.deleted++
     if (!this.#job.writes) return
     if (isPresent) await this.#to.fs.rmdir(locate(this.#to, path))
@@ -104,9 +121,8 @@ export class TreeCopy {
   async #replay({ path, name, takenMs }: DirectorySnapshot): Promise<void> {
     const [job, from, to] = [this.#job, this.#from, this.#to]
     const place = snapshotPath(path, name)
-    if (to.lacks.snapshots) throw new Refusal(to.lacks.snapshots)
     if (await statOf(to, place)) {
-      if ((await this.#snapshots.get(place)) === undefined) throw new Refusal(NAME_TAKEN)
+      if (!(await this.#hasOwnSnapshot(place))) throw new Refusal(NAME_TAKEN)
       return
     }
     if (job.writes) {
@@ -122,8 +138,9 @@ export class TreeCopy {
       await to.flush()
       // A snapshot that has been removed meanwhile was not read completely.
       if (!(await statOf(from, place))) return
-      await this.#snapshots.set(place, takenMs)
+      await this.#snapshots.set(place, { takenMs, copyMs: 0 })
       await to.fs.mkdir(locate(to, place))
+      await this.#snapshots.set(place, { takenMs, copyMs: (await this.#timeOfCopy(place)) ?? 0 })
     }
     job.report.totals.copied.snapshot++
   }
@@ -227,8 +244,8 @@ export class TreeCopy {
     if (stats.isDirectory()) {
       for (const [name, child] of await this.#clearTemporaries(path)) await this.#remove(`${path}/${name}`, child)
       // A directory with snapshots cannot be removed. If an older snapshot of an ancestor lacks it, its snapshots are replayed again.
-      for (const { name } of to.lacks.snapshots ? [] : await to.snapshotsOf(path)) {
-        if ((await this.#snapshots.get(snapshotPath(path, name))) === undefined) continue
+      for (const { name } of await to.snapshotsOf(path)) {
+        if (!(await this.#hasOwnSnapshot(snapshotPath(path, name)))) continue
         await this.#dropSnapshot(snapshotPath(path, name))
         this.#queue.push(...this.#wanted.filter((one) => one.path === path && one.name === name))
       }

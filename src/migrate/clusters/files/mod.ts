@@ -14,6 +14,9 @@ import { entriesOf, type Tree } from './tree.ts'
 /** The mounted file system of the side that is reached with Ceph's protocol. */
 export interface Mount {
   readonly tree: Tree
+  /** The cluster that serves the mount, and the pool of its files, as far as the mount reveals them. */
+  readonly fsid?: string | undefined
+  readonly dataPool?: string | undefined
   /** Its counterpart in the Sepiola cluster. Default: the first file system. */
   readonly fs?: string | undefined
 }
@@ -27,10 +30,23 @@ const ofSepiola =
   (side: Side, name: string, which: string): WithTree =>
   async (act) => {
     const map = await currentFsMap(side.rados)
-    if (!map.fsByName(name)) throw new Refusal(`the ${which} has no such file system; create it with 'sepiola fs volume create ${name}'`)
+    const found = map.fsByName(name)
+    if (!found) throw new Refusal(`the ${which} has no such file system; create it with 'sepiola fs volume create ${name}'`)
     if (map.daemons.length === 0) throw new Refusal(`the ${which} has no metadata server; start one with 'sepiola cluster add-mds'`)
-    return withFileSystem(side.rados, name, side.signal, (fs) => act(sepiolaTree(fs, name)))
+    return withFileSystem(side.rados, name, side.signal, (fs) => act(sepiolaTree(fs, found)))
   }
+
+/** @throws SepiolaError EINVAL if another cluster serves the mount. */
+function treeOf(job: Job, { tree, fsid, dataPool = '' }: Mount): Tree {
+  const { rados } = isNative(job.from) ? job.to : job.from
+  if (fsid === undefined) job.report.note(`${tree.label} does not reveal its cluster; make sure that it is a mount of ${rados.fsid}`)
+  else if (fsid !== rados.fsid)
+    throw new SepiolaError(
+      'EINVAL',
+      `--mount: ${tree.label} belongs to the cluster ${fsid}; mount the CephFS of the Ceph cluster ${rados.fsid}`,
+    )
+  return { ...tree, identity: `${rados.osdMap.poolByName(dataPool)?.id ?? ''}-${tree.identity}` }
+}
 
 function fileSystemPart(job: Job, name: string, withSource: WithTree, withTarget: WithTree): Part {
   const { report } = job
@@ -40,9 +56,9 @@ function fileSystemPart(job: Job, name: string, withSource: WithTree, withTarget
     await attempt(job, 'file', label, () =>
       withSource(async (from) => {
         const run = withTarget(async (to) => {
-          const lacks = from.lacks.xattrs ?? to.lacks.xattrs
+          const lacks = from.lacksXattrs ?? to.lacksXattrs
           if (lacks) report.leave('attribute', `xattrs and quotas of ${label}`, lacks)
-          await new Step(job, from, to, await tablesOf(job, from, to, name)).run()
+          await new Step(job, from, to, tablesOf(job, from, to, name)).run()
         })
         // An empty file system needs no counterpart.
         await run.catch(async (error: unknown) => {
@@ -66,11 +82,12 @@ export async function fileParts(job: Job, mount: Mount | undefined): Promise<Par
     throw new SepiolaError('ENOENT', `the Sepiola cluster has no file system${mount.fs ? ` '${mount.fs}'` : ''} to pair with --mount`)
   for (const { name, dataPools } of isNative(from) ? (await currentFsMap(from.rados)).filesystems : [])
     if (dataPools.length > 1) report.note(`layouts do not move, so the files of ${name} go to the target's default data pool`)
+  const tree = mount && treeOf(job, mount)
   const how = 'mount the CephFS of the Ceph cluster, and name the directory with --mount'
   const ofCeph =
     (name: string): WithTree =>
     (act) =>
-      mount && name === mounted ? act(mount.tree) : Promise.reject(new Refusal(`${how} ${name}=DIR`))
+      tree && name === mounted ? act(tree) : Promise.reject(new Refusal(`${how} ${name}=DIR`))
   if (isNative(from))
     return names.map((name) =>
       fileSystemPart(job, name, ofSepiola(from, name, 'source'), isNative(to) ? ofSepiola(to, name, 'target') : ofCeph(name)),

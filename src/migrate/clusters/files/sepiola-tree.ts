@@ -2,9 +2,10 @@
 import { mapAhead } from '../../../base/mod.ts'
 import type { FileSystem } from '../../../cephfs/mod.ts'
 import { snapshotTree } from '../../../cephfs/node/snapshot-tree.ts'
+import type { MdsMap } from '../../../maps/mod.ts'
 import { FILES_AT_A_TIME, ifPresent, QUOTAS, SNAP_DIRECTORY, type Tree, type Xattrs } from './tree.ts'
 
-export function sepiolaTree(fs: FileSystem, name: string): Tree {
+export function sepiolaTree(fs: FileSystem, { name, fscid }: Pick<MdsMap, 'name' | 'fscid'>): Tree {
   const inner = snapshotTree(fs)
   async function xattrsOf({ path, isDirectory }: { path: string; isDirectory: boolean }): Promise<Xattrs> {
     const xattrs = await inner.lxattrs(path || '/')
@@ -16,9 +17,9 @@ export function sepiolaTree(fs: FileSystem, name: string): Tree {
   }
   return {
     label: `${name}:`,
+    identity: String(fscid),
     root: '',
     fs,
-    lacks: {},
     xattrsOf: (entries) =>
       Array.fromAsync(mapAhead(entries, FILES_AT_A_TIME, async (entry) => (await ifPresent(xattrsOf(entry))) ?? new Map())),
     setXattr: (path, xattr, value) => (value ? inner.lsetxattr(path || '/', xattr, value) : inner.lremovexattr(path || '/', xattr)),

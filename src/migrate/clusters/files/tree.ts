@@ -1,7 +1,7 @@
 // Tree: a directory tree on either side of a migration. It is a file system of Sepiola, or a directory on which CephFS is mounted.
 import type { BigIntStats } from 'node:fs'
 import type * as nodeFs from 'node:fs/promises'
-import { SNAPSHOT_PREFIX } from '../../../backup/shared.ts'
+import { isBackupSnapshot } from '../../../backup/shared.ts'
 import { decodeName, mapAhead, nameBytes } from '../../../base/mod.ts'
 
 export const SNAP_DIRECTORY = '.snap'
@@ -29,11 +29,13 @@ type Call =
 export interface Tree {
   /** The tree's name in messages. */
   readonly label: string
+  /** Tells the tree from the other trees of its cluster, whose inodes can have the same numbers. */
+  readonly identity: string
   /** The prefix of the paths that `fs` takes. */
   readonly root: string
   readonly fs: Pick<typeof nodeFs, Call>
-  /** Why the tree has no access to xattrs and quotas, or to snapshots. */
-  readonly lacks: { readonly xattrs?: string | undefined; readonly snapshots?: string | undefined }
+  /** Why the tree has no access to xattrs and quotas. */
+  readonly lacksXattrs?: string | undefined
   /** Returns the xattrs of each path, including the quotas of directories. A path that does not exist has none. */
   xattrsOf(entries: readonly { readonly path: string; readonly isDirectory: boolean }[]): Promise<Xattrs[]>
   /** `undefined` removes the xattr. */
@@ -86,7 +88,7 @@ export async function xattrsIn(
   directory: string,
   entries: ReadonlyMap<string, BigIntStats>,
 ): Promise<Map<string, Xattrs>> {
-  if (tree.lacks.xattrs || other.lacks.xattrs) return new Map()
+  if (tree.lacksXattrs || other.lacksXattrs) return new Map()
   const all = await tree.xattrsOf(
     [...entries].map(([name, stats]) => ({ path: name === '' ? directory : `${directory}/${name}`, isDirectory: stats.isDirectory() })),
   )
@@ -115,9 +117,9 @@ export async function allSnapshots(tree: Tree, signal: AbortSignal): Promise<Dir
   const visit = async (path: string): Promise<void> => {
     signal.throwIfAborted()
     for (const snapshot of (await ifPresent(tree.snapshotsOf(path))) ?? [])
-      if (!snapshot.name.startsWith(SNAPSHOT_PREFIX)) found.push({ path, ...snapshot })
+      if (!isBackupSnapshot(snapshot.name)) found.push({ path, ...snapshot })
     for (const [name, stats] of (await ifPresent(entriesOf(tree, path))) ?? []) if (stats.isDirectory()) await visit(`${path}/${name}`)
   }
-  if (!tree.lacks.snapshots) await visit('')
+  await visit('')
   return found.sort((a, b) => a.takenMs - b.takenMs)
 }

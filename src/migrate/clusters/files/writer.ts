@@ -5,8 +5,8 @@ import type { FileHandle } from 'node:fs/promises'
 import { BLOCK_BYTES, runsOf } from '../../../backup/shared.ts'
 import { range, utimeOf } from '../../../base/mod.ts'
 import { Refusal } from '../../report.ts'
-import { attempt, type Job, TEMPORARY_PREFIX, withMemory } from '../job.ts'
-import { digestOf, type Table } from '../ledger.ts'
+import { attempt, isTemporaryName, type Job, temporaryName, withMemory } from '../job.ts'
+import type { Table } from '../ledger.ts'
 import { filledRanges } from '../objects/content.ts'
 import { CHANGED_AT_TARGET, NAME_TAKEN } from '../report.ts'
 import {
@@ -45,8 +45,8 @@ const targetStamp = ({ size, mtimeNs }: BigIntStats): string => `${size}/${mtime
 const timeOf = (ns: bigint): number | Date => utimeOf(Number(ns / 1000n) / 1000)
 
 /** Only the migration's entries have such a name, which no other entry of a directory shares. */
-export const isTemporary = (name: string): boolean => name.startsWith(`.${TEMPORARY_PREFIX}`)
-const temporaryOf = (path: string): string => `${path.slice(0, path.lastIndexOf('/'))}/.${TEMPORARY_PREFIX}${digestOf(path)}`
+export const isTemporary = (name: string): boolean => name.startsWith('.') && isTemporaryName(name.slice(1))
+const temporaryOf = (path: string): string => `${path.slice(0, path.lastIndexOf('/'))}/.${temporaryName(path)}`
 
 /** Returns the ranges in which new data differs from old data. Old data that is too short continues with zeros. */
 function changedRanges(data: Buffer, old: Buffer): [from: number, to: number][] {

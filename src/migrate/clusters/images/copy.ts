@@ -17,7 +17,7 @@ import {
   setTrashed,
 } from '../../../rbd/stored.ts'
 import { Refusal } from '../../report.ts'
-import { type Job, TEMPORARY_PREFIX } from '../job.ts'
+import { isTemporaryName, type Job, temporaryName } from '../job.ts'
 import { digestOf, type Table } from '../ledger.ts'
 import { CHANGED_AT_TARGET, NAME_TAKEN } from '../report.ts'
 import { ImageState, isAbsent } from './state.ts'
@@ -38,7 +38,7 @@ export interface ImageEntry {
   readonly fingerprint?: string | undefined
 }
 
-export const temporaryNameOf = ({ from }: Job, key: string): string => TEMPORARY_PREFIX + digestOf([from.rados.fsid, key]).slice(0, 16)
+export const temporaryNameOf = ({ from }: Job, key: string): string => temporaryName([from.rados.fsid, key])
 
 export class ImageCopy {
   readonly io: IoCtx
@@ -99,6 +99,18 @@ export class ImageCopy {
     if (this.#entry.fingerprint !== undefined) return
     await this.save({ fingerprint: await this.#fingerprint(), rename: undefined })
     this.#begun = undefined
+  }
+
+  /** @param ownIds the IDs of all copies. @throws Refusal if a client has added a snapshot or a clone, which would prevent the removal. */
+  async checkRemovable(ownIds: ReadonlySet<string>): Promise<void> {
+    const { snaps } = await this.header()
+    if (snaps.length === 0) return
+    const own = Object.values(this.#entry.snaps)
+    if (snaps.some(({ id, name, namespace }) => namespace !== 'trash' && !own.includes(id) && !isTemporaryName(name)))
+      throw new Refusal(CHANGED_AT_TARGET)
+    await using image = await Image.open(this.io, this.#entry.name, { id: this.#entry.id, readOnly: true })
+    for (const child of await image.children())
+      if (!ownIds.has(child.id) && child.image !== undefined && !isTemporaryName(child.image)) throw new Refusal(CHANGED_AT_TARGET)
   }
 
   /** Completes an interrupted rename. @returns the image's name and its entry in the trash. */

@@ -1,12 +1,12 @@
 // Finds the source's images, including those in the trash, and reports what a migration cannot reproduce of them.
-import { RESTORE_PREFIX, SNAPSHOT_PREFIX } from '../../../backup/shared.ts'
+import { isBackupSnapshot, RESTORE_PREFIX } from '../../../backup/shared.ts'
 import { SepiolaError } from '../../../base/mod.ts'
 import { absent, type IoCtx } from '../../../librados/mod.ts'
 import { type Pool, PoolType } from '../../../maps/mod.ts'
 import { imageSpecName, parseImageSpec, RBD, type TrashEntry } from '../../../rbd/mod.ts'
 import { allFeatureNames, DIRECTORY, featureNames, type Header, readHeader, type SnapRecord } from '../../../rbd/stored.ts'
 import { Refusal } from '../../report.ts'
-import { attempt, type Job, TEMPORARY_PREFIX } from '../job.ts'
+import { attempt, isTemporaryName, type Job } from '../job.ts'
 import { roleOf } from '../pools/roles.ts'
 
 const GROUPS = 'rbd_group_directory'
@@ -42,7 +42,7 @@ export const isSelected = (job: Job, pool: string, namespace: string, name: stri
 
 /** Whether users see a snapshot. */
 export const isVisible = ({ namespace, name }: SnapRecord): boolean =>
-  namespace === 'user' && !name.startsWith(SNAPSHOT_PREFIX) && !name.startsWith(TEMPORARY_PREFIX)
+  namespace === 'user' && !isBackupSnapshot(name) && !isTemporaryName(name)
 /** Returns the snapshots that move, oldest first: the visible ones, and the removed ones that clones still depend on. */
 export const snapshotsOf = ({ snaps }: Header): SnapRecord[] =>
   snaps.filter((snap) => isVisible(snap) || (snap.namespace === 'trash' && snap.childCount > 0)).reverse()
@@ -114,7 +114,7 @@ export async function takeInventory(job: Job): Promise<Inventory> {
     if (!image || visited.has(image.key)) return image && images.get(image.key)
     visited.add(image.key)
     return attempt(job, 'image', image.label, async () => {
-      if ([RESTORE_PREFIX, TEMPORARY_PREFIX].some((prefix) => image.name.startsWith(prefix)))
+      if (image.name.startsWith(RESTORE_PREFIX) || isTemporaryName(image.name))
         throw new Refusal('it belongs to an unfinished restore or migration')
       const header = await readHeader(image.io, image.id)
       reportLosses(job, { ...image, header })

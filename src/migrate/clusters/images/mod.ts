@@ -61,6 +61,10 @@ class ImagesMigration implements Part {
     return orphans
   }
 
+  async #ownIds(): Promise<Set<string>> {
+    return new Set((await Array.fromAsync(this.#table.entries())).map(([, { id }]) => id))
+  }
+
   async copy(): Promise<void> {
     const job = this.#job
     const { images, namespaces } = this.#inventory
@@ -82,7 +86,8 @@ class ImagesMigration implements Part {
       const name = copy && (await lookUpName(copy.io, copy.entry.id))
       if (name !== undefined && (image.trash || name !== image.name)) renamed.push(image)
     }
-    await each(orphans.map(({ label, copy }) => ({ label, act: () => release(copy) })))
+    const ownIds = await this.#ownIds()
+    await each(orphans.map(({ label, copy }) => ({ label, act: () => absent(copy.checkRemovable(ownIds)).then(() => release(copy)) })))
     await each(renamed.map(({ label, key }) => ({ label, act: () => release(this.#copies.get(key)) })))
     await each(images.map((image) => ({ label: image.label, act: () => this.#update(image) })))
     const tidy = images.flatMap(({ key, label, header, depth }) => {
@@ -181,7 +186,7 @@ class ImagesMigration implements Part {
   /** Reports the images that the source lacks. In a pool that already held other data, only the migration's own copies are reported. */
   async #findExtras(): Promise<void> {
     const job = this.#job
-    const own = new Set((await Array.fromAsync(this.#table.entries())).map(([, { id }]) => id))
+    const own = await this.#ownIds()
     for (const pool of [...job.from.rados.osdMap.pools.values()]) {
       const isCovered = job.selection.hasImagesOf(pool.name) && roleOf(job.from.kind, pool) === 'plain'
       const target = isCovered ? await this.#targets.find(pool.name) : undefined

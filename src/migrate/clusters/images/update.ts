@@ -16,7 +16,7 @@ import {
   setSnap,
 } from '../../../rbd/stored.ts'
 import { Refusal } from '../../report.ts'
-import { checkSourcePool, type Job, TEMPORARY_PREFIX, withMemory } from '../job.ts'
+import { checkSourcePool, isTemporaryName, type Job, temporaryName, withMemory } from '../job.ts'
 import type { ImageCopy } from './copy.ts'
 import { isVisible, overlapsOf, type SourceImage, snapshotsOf } from './inventory.ts'
 import { ImageState, isAbsent } from './state.ts'
@@ -24,7 +24,7 @@ import { ImageState, isAbsent } from './state.ts'
 const SNAP_LIMIT = 'snap_limit'
 
 /** The name of a snapshot that is unfinished, or that `tidySnapshots` will remove. */
-const hiddenName = (sourceId: number | string): string => `${TEMPORARY_PREFIX}${sourceId}`
+const hiddenName = (sourceId: number): string => temporaryName(sourceId)
 const limitOf = ({ snapLimit }: Header): number | undefined => (Number.isSafeInteger(snapLimit) ? snapLimit : undefined)
 
 export class ImageUpdate {
@@ -184,7 +184,7 @@ export async function tidySnapshots(job: Job, copy: ImageCopy, source: Header | 
   const sourceIds = new Map(Object.entries(copy.entry.snaps).map(([sourceId, id]) => [id, Number(sourceId)]))
   const { snaps } = await copy.header()
   const changes = snaps.flatMap((snap) => {
-    if (snap.namespace !== 'user' || !(sourceIds.has(snap.id) || snap.name.startsWith(TEMPORARY_PREFIX))) return []
+    if (snap.namespace !== 'user' || !(sourceIds.has(snap.id) || isTemporaryName(snap.name))) return []
     const original = source && snapshotsOf(source).find(({ id }) => id === sourceIds.get(snap.id))
     // A removed snapshot accepts no more clones, so its copy waits for the clones that have not been migrated.
     const removes = !original || (!isVisible(original) && snap.childCount >= original.childCount)

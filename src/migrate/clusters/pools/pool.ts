@@ -1,6 +1,6 @@
 // Migrates the objects and the pool snapshots of one plain pool. Snapshots are replayed oldest first: the target is brought to a snapshot's
 // state, and gets a snapshot of the same name. The objects of images and buckets are left to those parts.
-import { isPlainObject, SNAPSHOT_PREFIX } from '../../../backup/shared.ts'
+import { isBackupSnapshot, isPlainObject, strayFinder } from '../../../backup/shared.ts'
 import { forEachLimit } from '../../../base/mod.ts'
 import { absent, type ListedObject, type PoolSnapshot, type RadosIoCtx } from '../../../librados/mod.ts'
 import { objectHash, type Pool, PoolFlag } from '../../../maps/mod.ts'
@@ -30,8 +30,14 @@ const placeIn = (pool: RadosIoCtx, { oid, namespace, locatorKey = '' }: ListedOb
   io: pool.withNamespace(namespace).withLocatorKey(locatorKey),
   oid,
 })
-const snapshotsOf = (io: RadosIoCtx): PoolSnapshot[] => io.snapList().filter(({ name }) => !name.startsWith(SNAPSHOT_PREFIX))
+const snapshotsOf = (io: RadosIoCtx): PoolSnapshot[] => io.snapList().filter(({ name }) => !isBackupSnapshot(name))
 const identityOf = ({ id, stamp }: PoolSnapshot): string => `${id}/${stamp.getTime()}`
+
+/** The identities of a snapshot and of its copy. The latter is missing until the copy has been taken. */
+interface SnapshotEntry {
+  readonly source: string
+  readonly copy?: string | undefined
+}
 
 export class PoolMigration implements Part {
   readonly #job: Job
@@ -61,10 +67,21 @@ export class PoolMigration implements Part {
   }
 
   /** Yields at least the plain objects that exist. Ceph cannot list a snapshot, but it lists the deleted objects that snapshots keep. */
-  async *#list(io: RadosIoCtx): AsyncGenerator<ListedObject> {
+  async *#list(io: RadosIoCtx, onOther?: (object: ListedObject) => Promise<void>): AsyncGenerator<ListedObject> {
     const options = { allNamespaces: true, signal: this.#job.signal }
     const canList = io.snap === 0 || (await absent(io.listPage({ ...options, pageSize: 1 }), 'EINVAL', 'EOPNOTSUPP'))
-    for await (const object of (canList ? io : io.withSnap(0)).list(options)) if (isPlainObject(this.#pool, object.oid)) yield object
+    for await (const object of (canList ? io : io.withSnap(0)).list(options)) {
+      if (isPlainObject(this.#pool, object.oid)) yield object
+      else await onOther?.(object)
+    }
+  }
+  /** Also reports the objects that neither this part nor the images would bring. */
+  #listSource(io: RadosIoCtx): AsyncGenerator<ListedObject> {
+    const isStray = strayFinder(this.#source)
+    return this.#list(io, async (object) => {
+      if (await isStray(object))
+        this.#job.report.leave('object', this.#nameOf(object), 'its name is reserved for images; copy it to another name')
+    })
   }
 
   async survey(): Promise<void> {
@@ -108,34 +125,42 @@ export class PoolMigration implements Part {
   async #copySnapshots(target: TargetPool | undefined): Promise<void> {
     const job = this.#job
     const { report, writes } = job
-    const table = job.ledger.table<string>(`pool-snapshots.${target?.io.poolId}`)
-    const isPresent = (name: string): boolean => target?.io.snapList().some((snapshot) => snapshot.name === name) ?? false
+    const table = job.ledger.table<SnapshotEntry>(`pool-snapshots.${target?.io.poolId}`)
+    const presentAs = (name: string): string | undefined =>
+      target?.io
+        .snapList()
+        .filter((one) => one.name === name)
+        .map(identityOf)[0]
     const current = async (): Promise<PoolSnapshot[]> => {
       await job.from.rados.waitForLatestOsdMap()
       return snapshotsOf(this.#source)
     }
     const wanted = await current()
     const own = new Set<string>()
-    for (const [name, identity] of await Array.fromAsync(table.entries())) {
-      const isWanted = wanted.some((snapshot) => snapshot.name === name && identityOf(snapshot) === identity)
-      if (isWanted || !writes) own.add(name)
+    for (const [name, { source, copy }] of await Array.fromAsync(table.entries())) {
+      const isWanted = wanted.some((snapshot) => snapshot.name === name && identityOf(snapshot) === source)
+      // A client may have replaced the copy with a snapshot of the same name.
+      const present = presentAs(name)
+      const isOwn = present !== undefined && present === (copy ?? present)
+      if (isOwn && (isWanted || !writes)) own.add(name)
       if (isWanted) continue
-      if (isPresent(name)) report.totals.deleted++
+      if (isOwn) report.totals.deleted++
       if (!writes) continue
-      if (isPresent(name)) await target?.io.snapRemove(name)
+      if (isOwn) await target?.io.snapRemove(name)
       await table.set(name, undefined)
     }
     for (const snapshot of wanted) {
       const { name } = snapshot
       await attempt(job, 'snapshot', this.#snapshotName(name), async () => {
-        if (isPresent(name)) return own.has(name) || Promise.reject(new Refusal(NAME_TAKEN))
+        if (presentAs(name)) return own.has(name) || Promise.reject(new Refusal(NAME_TAKEN))
         if (target?.isDedicated === false) throw new Refusal('the target pool already held other objects, which a snapshot would include')
         if (target && writes) {
           await this.#copyState(target, snapshot)
           // A removed snapshot reads as empty.
           if (!(await current()).some(({ id }) => id === snapshot.id)) return undefined
-          await table.set(name, identityOf(snapshot))
+          await table.set(name, { source: identityOf(snapshot) })
           await target.io.snapCreate(name)
+          await table.set(name, { source: identityOf(snapshot), copy: presentAs(name) })
         }
         return report.totals.copied.snapshot++
       })
@@ -148,7 +173,7 @@ export class PoolMigration implements Part {
     const [source, table] = [this.#source.withSnap(snapshot?.id ?? 0), this.#tableOf(target)]
     const limits = new PoolLimits(job, this.#pool)
     report.step(`copying ${snapshot ? this.#snapshotName(snapshot.name) : this.#name}`)
-    await forEachLimit(this.#list(source), job.concurrency, async (object) => {
+    await forEachLimit(this.#listSource(source), job.concurrency, async (object) => {
       const name = this.#nameOf(object, snapshot)
       if (report.has(name)) return
       await attempt(job, 'object', name, async () => {
@@ -195,7 +220,7 @@ export class PoolMigration implements Part {
     const [limits, table] = [new PoolLimits(job, this.#pool), this.#tableOf(target)]
     const exists = async ({ io, oid }: Place): Promise<boolean> => (await absent(io.stat(oid))) !== undefined
     job.report.step(`comparing ${snapshot ? this.#snapshotName(snapshot.name) : this.#name}`)
-    await forEachLimit(this.#list(source), job.concurrency, (object) =>
+    await forEachLimit(this.#listSource(source), job.concurrency, (object) =>
       check(job, 'object', this.#nameOf(object, snapshot), () =>
         compareObject(job, placeIn(source, object), placeIn(copy, object), limits.rulesFor(this.#nameOf(object))),
       ),

@@ -86,11 +86,11 @@ export class TargetPools {
     if (!pool) return undefined
     const [here, there] = [wanted, settingsOf(to.rados.osdMap, pool)].map((settings) => describeRedundancy({ ...settings, rule: '' }))
     if (here !== there) report.note(`pool '${name}' has ${here} at the source, and ${there} at the target`)
-    if (writes && (await this.#table.get(name))?.id !== pool.id) {
-      const first = await (await to.rados.openPool(pool.id)).list({ allNamespaces: true, pageSize: 1 })[Symbol.asyncIterator]().next()
-      await this.#table.set(name, { id: pool.id, isDedicated: first.done === true })
-    }
-    return this.find(name)
+    if ((await this.#table.get(name))?.id === pool.id) return this.find(name)
+    const io = await to.rados.openPool(pool.id)
+    const isDedicated = (await io.list({ allNamespaces: true, pageSize: 1 })[Symbol.asyncIterator]().next()).done === true
+    if (writes) await this.#table.set(name, { id: pool.id, isDedicated })
+    return { io, isDedicated }
   }
 
   /** The client does not decode the pool options in Ceph's map. */

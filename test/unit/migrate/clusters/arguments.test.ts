@@ -13,6 +13,11 @@ test.each([
   [[HERE, HERE, '--only', 'disks'], "invalid part 'disks'"],
   [[HERE, HERE, '--mount', import.meta.filename], 'is not a directory'],
   [[HERE, `${HERE}/none`], 'expected a data directory or a ceph.conf'],
+  [[HERE, HERE, '--mount', HERE], 'is not a mount of CephFS'],
+  [[HERE, HERE, '--protocol', 'ceph'], 'FROM and TO select the clusters'],
+  [[HERE, HERE, '--to-name', 'admin'], "invalid value 'admin' for --to-name"],
+  [[HERE, HERE], 'for Ceph, name the ceph.conf file'],
+  [[`${HERE}/none`, `${HERE}/neither`], 'expected a data directory or a ceph.conf'],
   [[HERE, 's3://'], 'invalid location'],
 ])('%j is refused', async (args, message) => {
   const errors: string[] = []

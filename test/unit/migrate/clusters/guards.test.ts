@@ -3,7 +3,7 @@ import { S3 } from '@aws-sdk/client-s3'
 import { expect, test, vi } from 'vitest'
 import { range, utf8 } from '../../../../src/base/mod.ts'
 import { SimRandom } from '../../../../src/env/sim/mod.ts'
-import { absent } from '../../../../src/librados/mod.ts'
+import { absent, Rados } from '../../../../src/librados/mod.ts'
 import { readBucket } from '../../../../src/migrate/clusters/buckets/bucket.ts'
 import { LEDGER_POOL } from '../../../../src/migrate/clusters/ledger.ts'
 import { lockTarget } from '../../../../src/migrate/clusters/lock.ts'
@@ -166,6 +166,16 @@ test('an interruption ends a wait for the rate limit', async () => {
   await vi.waitFor(async () => expect((await versionsIn(target)).join()).toContain('/objects.'), { timeout: 20_000 })
   interrupt.abort(new Error('interrupted'))
   await expect(run).rejects.toThrow('interrupted')
+})
+
+test('a denial names the clients', async () => {
+  const [source, target] = await migrated(kinds.keys)
+  await world.command(target.rados, { prefix: 'auth get-or-create', entity: 'client.reader', caps: ['mon', 'allow r', 'osd', 'allow r'] })
+  const { key } = JSON.parse(await world.command(target.rados, { prefix: 'auth get-key', entity: 'client.reader', format: 'json' }))
+  await using to = await Rados.connect({ monHosts: target.cluster.monHosts, name: 'client.reader', key })
+  const hint = 'check the capabilities of client.admin at the source and client.reader at the target'
+  await expect(migrate(source, target, { to })).rejects.toThrow(hint)
+  expect((await migrate(source, target, { to, mode: 'plan' })).leftBehind).toEqual([expect.stringContaining(hint)])
 })
 
 test('the ledger keeps its format', async () => {

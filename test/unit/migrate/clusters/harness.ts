@@ -122,7 +122,7 @@ function watchWrites(rados: Rados, killAt = Number.POSITIVE_INFINITY) {
   return counter
 }
 
-export interface RunOptions extends Partial<Pick<ClusterMigration, 'mode' | 'mount' | 'signal' | 'bytesPerSecond'>> {
+export interface RunOptions extends Partial<Pick<ClusterMigration, 'to' | 'mode' | 'mount' | 'signal' | 'bytesPerSecond'>> {
   readonly only?: string
   readonly killAt?: number
   /** The protocols with which the source and the target are reached. */
