@@ -69,7 +69,10 @@ export const kinds = {
       // A gateway caches users and buckets.
       await site.cluster.clock.advance(6000)
       const { users } = await site.store()
-      return [await users.find('member'), await world.describeBuckets(site.s3())]
+      const described = [await users.find('member'), await world.describeBuckets(site.s3())]
+      // Otherwise, these requests would reach the usage log between two runs.
+      await site.cluster.clock.advance(6000)
+      return described
     },
   },
   files: {
