@@ -64,12 +64,13 @@ const over = (data: string, piece: string, offset: number): string =>
 
 /**
  * Returns the object after the steps and whether they changed it, or the error code if they fail, in which case nothing changes. `at`
- * returns the object at a snapshot.
+ * returns the object at a snapshot. With `isWhiteout`, the object is a removed head whose record is kept for its clones.
  */
 function applySteps(
   before: Content | null,
   { steps, byCeph }: Input & { kind: 'write' },
-  at: (snap: number) => Content | null = () => null,
+  at: (snap: number) => Content | null,
+  isWhiteout: boolean,
 ): { content: Content | null; changed: boolean } | string {
   let changed = false
   let now = draftOf(before)
@@ -79,8 +80,8 @@ function applySteps(
       continue
     }
     if (step.op === 'xattrIs') {
-      if (!now) return 'ENOENT'
-      if ((now.xattrs[step.name] ?? '') !== step.value) return 'ECANCELED'
+      if (!now && !isWhiteout) return 'ENOENT'
+      if ((now?.xattrs[step.name] ?? '') !== step.value) return 'ECANCELED'
       continue
     }
     if (step.op === 'cmpExt') {
@@ -251,10 +252,13 @@ export const snapshotModel = (removed: ReadonlySet<number>): Model<ObjectState, 
     // This happens only to an object that was deleted and re-created under stale snap contexts.
     if (back && kept(state, back.snap) === 'unknown') return { state: { ...state, wild: true } }
     if (output && 'failed' in output && output.failed === 'ENOENT' && back && removed.has(back.snap)) return { state }
-    const next = applySteps(state.head, input, (snap) => {
+    const at = (snap: number): Content | null => {
       const found = kept(state, snap)
       return found === 'head' || found === 'unknown' ? state.head : found
-    })
+    }
+    // Ceph compares the xattrs of a removed head until its clones are trimmed. ENOENT shows that they have been.
+    const isTrimmed = output !== undefined && 'failed' in output && output.failed === 'ENOENT'
+    const next = applySteps(state.head, input, at, input.byCeph === true && state.clones.size > 0 && !isTrimmed)
     if (typeof next === 'string') return !output || ('failed' in output && output.failed === next) ? { state } : undefined
     if (output && !('version' in output)) return undefined
     const version = output?.version

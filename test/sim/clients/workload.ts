@@ -128,7 +128,11 @@ export class Workload {
     this.#pending.set(process, mine)
     mine.push(pending)
     const timeoutMs = input.kind === 'write' ? this.#limitMs(oid) : undefined
+    let isSent = true
     const output = await perform(io, oid, input, timeoutMs ? { timeoutMs } : {}).catch((error: unknown) => {
+      // librados refuses some combinations of steps in Ceph's protocol. They are not recorded, so the checker proves that they had no effect.
+      isSent = !(input.kind === 'write' && input.byCeph && input.steps.length > 1 && isCode(error, 'EOPNOTSUPP'))
+      if (!isSent) return undefined
       // No replica could be read. A failed read is not recorded, and the outcome of a failed write is unknown.
       if (this.cluster.mayFailReads && isCode(error, 'EIO')) return undefined
       if (timeoutMs && isCode(error, 'ETIMEDOUT')) {
@@ -138,7 +142,7 @@ export class Workload {
       throw error
     })
     mine.splice(mine.indexOf(pending), 1)
-    if (output || input.kind === 'write') this.#note(pending, output)
+    if (output || (input.kind === 'write' && isSent)) this.#note(pending, output)
     if (output && 'version' in output) this.cluster.acknowledged()
   }
   /** Draws the timeout of a write. A write that times out is not resent, and may or may not have been applied. */
@@ -179,9 +183,10 @@ export class Workload {
     const context = random.chance(0.9) ? { seq: this.#snapSeq, snaps: this.#snaps } : random.pick([NO_SNAPS, ...this.#contexts])
     if (this.#snaps.length === 0 || !random.chance(0.1)) return { ...input, context }
     const rollback: Step = { op: 'rollback', snap: random.pick(this.#snaps) }
-    // Ceph refuses a rollback that follows a write in the same operation.
+    // Ceph refuses a rollback that follows a write in the same operation, and shows later steps the object from before the rollback.
+    const before = speaksCeph(io) && input.steps.some(readsObject) ? [rollback] : [rollback, ...input.steps]
     const behind = speaksCeph(io) ? [] : [[...input.steps, rollback]]
-    return { ...input, context, steps: random.pick([[rollback], [rollback, ...input.steps], ...behind]) }
+    return { ...input, context, steps: random.pick([[rollback], before, ...behind]) }
   }
 
   /** Reads the final state of every object, at the head and at each snapshot. */
@@ -231,6 +236,7 @@ export class Workload {
 
 /** addNumber keeps its number in the omap. */
 const needsOmap = ({ op }: Step): boolean => op.startsWith('omap') || op === 'addNumber'
+const readsObject = ({ op }: Step): boolean => op === 'xattrIs' || op === 'cmpExt' || op === 'omapCmp' || op === 'addNumber'
 
 /** The basic kinds of writes, with their weights. Every value carries a unique token. */
 const writes: readonly (readonly [weight: number, make: (random: SimRandom, token: string, name: string) => Step[]])[] = [

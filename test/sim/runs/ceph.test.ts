@@ -28,6 +28,8 @@ test("Sepiola's librados keeps its guarantees in Ceph's protocol, for objects, p
   timeout: 240_000,
 }, async () => {
   await pass({ workload: 'ceph-librados', seed: 5 })
+  // An erasure-coded pool, in which the client refuses more operations.
+  await pass({ workload: 'ceph-librados', seed: 1 })
   await pass({ workload: 'ceph-librados', seed: 13, twice: true })
   await pass({ workload: 'ceph-rbd', seed: 1 })
   await pass({ workload: 'ceph-s3', seed: 7 })
