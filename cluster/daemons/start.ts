@@ -187,7 +187,7 @@ async function startOne(
       const key = readKey(paths.daemonKeyring(dir, daemon.name), name)
       const [{ Rados }, { followConfig }, { startRgw }, { Tracer }, { availabilityCheck }] = await Promise.all([
         import('../../src/librados/mod.ts'),
-        import('../../src/msg/mod.ts'),
+        import('../../src/msg/monclient/follow-config.ts'),
         import('../../src/rgw/mod.ts'),
         import('../../src/trace/mod.ts'),
         import('./availability.ts'),

@@ -7,6 +7,7 @@ import type { Globals } from '../common/globals.ts'
 import { takeFiles } from '../common/in-out-files.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
 import { findCommand, unsupportedCommand } from '../common/tool.ts'
+import { checkFlags } from './known-flags.ts'
 import { managerShapes } from './manager-commands.ts'
 import { commandForCeph, describedCommands } from './on-ceph.ts'
 import { cephTool } from './tool.ts'
@@ -27,6 +28,7 @@ export async function runMonCommand(argv: readonly string[], globals: Globals, i
   const parsed = parseCommandLine([...found.name.split(' '), ...found.args], [...monCommands, ...managerShapes])
   if ('error' in parsed) throw new UsageError(parsed.error)
   if (parsed.args['block'] === true) throw new UsageError("--block is not supported; run 'sepiola -w' to see when the scrub finishes")
+  checkFlags(parsed.args)
   const data = input === undefined ? undefined : await io.readFile(input)
   if (globals.verbose) io.err(`Submitting command: ${JSON.stringify({ ...parsed.args, format: globals.format })}`)
   const rados = await connect()

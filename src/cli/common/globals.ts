@@ -94,10 +94,7 @@ const programs: ReadonlySet<string> = new Set(['rados', 'rbd', 'radosgw-admin'])
 
 /** The commands that work on Ceph. They accept --conf and --id anywhere, as Ceph's programs do. */
 const clientCommands: ReadonlySet<string> = new Set(['rados', 'rbd', 'rgw', 'locate'])
-/**
- * The commands that do not connect through --conf, and refuse it after their name. All others accept it anywhere: a monitor command would
- * ignore the flag, and so act on the cluster of the data directory.
- */
+/** The commands that do not connect through --conf, and refuse it after their name. All others accept it anywhere. */
 const WITHOUT_CONF =
   /^(up|down|join|leave|cluster|thrash|server|migrate|mc|lab|dashboard|objectstore|crushtool|completion) |^service (?!dump|perf|status)/
 

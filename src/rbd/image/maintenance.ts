@@ -20,10 +20,9 @@ import { ObjectMap, saveStates } from '../records/object-map.ts'
 import { versionAt } from './diff.ts'
 import { type LongCallOptions, overObjects } from './resize.ts'
 import type { ImageSession } from './session.ts'
+import { unlessHole } from './view.ts'
 
 const INVALID = FLAG_OBJECT_MAP_INVALID | FLAG_FAST_DIFF_INVALID
-
-import { unlessHole } from './view.ts'
 
 /** Builds the object maps of the head and all snapshots from the objects. The gate must be closed and the lock held. */
 async function buildMaps(session: ImageSession, options: LongCallOptions): Promise<ObjectMap> {

@@ -52,7 +52,7 @@ export const modules: Readonly<Record<string, Module>> = {
   'src/crush': { imports: ['src/base'] },
   'src/maps': { imports: ['src/base', 'src/crush', 'proto'] },
   'src/paxos': { imports: ['src/base', 'proto'] },
-  'src/msg': { imports: COMMON, publicFiles: ['types.ts', 'frame.ts', 'monclient/ticket-cache.ts'] },
+  'src/msg': { imports: COMMON, publicFiles: ['types.ts', 'frame.ts', 'monclient/follow-config.ts', 'monclient/ticket-cache.ts'] },
   'src/ceph': {
     imports: [...COMMON, ...MAPS, 'src/msg'],
     publicFiles: ['client.ts', 'encoding/mod.ts', 'messenger/frames.ts', 'messenger/crc-mode.ts'],
@@ -64,6 +64,7 @@ export const modules: Readonly<Record<string, Module>> = {
     publicFiles: [
       'types.ts',
       'upgrade.ts',
+      'ceph/commands/signatures.ts',
       'core/common/text.ts',
       'core/machines/disk-row.ts',
       'requests/nested-messages.ts',
