@@ -4,7 +4,7 @@ import { type AddressInfo, connect, createServer } from 'node:net'
 import { networkInterfaces, tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { pipeline } from 'node:stream'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, onTestFinished, test } from 'vitest'
 import { portsAfter } from '../../cluster/config/ports.ts'
 import type { ClusterOptions } from '../../cluster/mod.ts'
 import { silentLogger } from '../../src/base/mod.ts'
@@ -78,7 +78,10 @@ describe.skipIf(await lacks('ceph', 'rados'))("Ceph's programs", () => {
         'osd',
         'allow r pool=data',
       ])
-      writeFileSync(join(cluster.dir, 'ceph.client.reader.keyring'), made)
+      const keyring = join(cluster.dir, 'ceph.client.reader.keyring')
+      writeFileSync(keyring, made)
+      // The cluster removes only its own files.
+      onTestFinished(() => rmSync(keyring))
       await putAndGet(cluster.dir)
       const ceph = new CephPrograms(cluster.dir)
       expect(await ceph.ok('rados', '--id', 'reader', '-p', 'data', 'ls')).toBe('text\n')
