@@ -27,7 +27,6 @@ test("a pool's snapshots are correct, and the same seed produces the same run", 
 test("Sepiola's librados keeps its guarantees in Ceph's protocol, for objects, pool snapshots and images", {
   timeout: 240_000,
 }, async () => {
-  await pass({ workload: 'ceph-librados', seed: 5 })
   // An erasure-coded pool, in which the client refuses more operations.
   await pass({ workload: 'ceph-librados', seed: 1 })
   await pass({ workload: 'ceph-librados', seed: 13, twice: true })

@@ -1,8 +1,9 @@
 // The `fulldisk` workload on a few seeds. A failure prints the command that replays it.
 import { expect, test } from 'vitest'
+import { isRelease } from '../../support/length.ts'
 import { runFullDiskSeed } from './full-disk.ts'
 
-test.for([1, 2, 3, 4, 5, 6, 7, 8])('seed %i fills, deletes and fills again', { timeout: 240_000 }, async (seed) => {
+test.for(isRelease ? [1, 2, 3, 4, 5, 6, 7, 8] : [1, 2, 6])('seed %i fills, deletes and fills again', { timeout: 240_000 }, async (seed) => {
   const result = await runFullDiskSeed(seed)
   if (!result.ok) throw new Error(`replay: npm run sim -- --workload fulldisk --seed ${seed}\n${result.report}`)
   expect(result.operations['refused']).toBeGreaterThan(0)
