@@ -231,7 +231,8 @@ describeEachCeph('commands', (release) => {
       [
         ['pool get objects size', /size: 1/],
         ['find osd.0', /"osd": 0/],
-        ['pool ls --dry-run', NOT_ON_CEPH],
+        ['pool ls --dry-run', { refusal: /unknown option/ }],
+        ['pool ls --force', NOT_ON_CEPH],
       ],
     )
     const refused = [
