@@ -22,6 +22,8 @@ export interface BucketEntry {
   readonly id: string
   /** The digests of the settings that the migration may have given the bucket. */
   readonly settings: readonly string[]
+  /** While the bucket is being deleted: its owner, whose list of buckets is updated last. */
+  readonly listedBy?: string
 }
 
 export interface BucketContext {
@@ -149,9 +151,13 @@ export async function dropBucket(context: BucketContext, sourceId: string, entry
     if (!entry.settings.includes(settingsOf(bucket))) throw new Refusal(CHANGED_AT_TARGET)
     const { table, copy } = copierOf(context, { ...bucket, id: sourceId }, { store: to, bucket })
     await forEachLimit(table.entries(), job.concurrency, ([key]) => copy(key))
-    if (job.writes) await to.buckets.remove(bucket, () => Promise.reject(new Refusal(CHANGED_AT_TARGET)))
+    if (job.writes) {
+      await context.table.set(sourceId, { ...entry, listedBy: bucket.owner })
+      await to.buckets.remove(bucket, () => Promise.reject(new Refusal(CHANGED_AT_TARGET)))
+    }
     job.report.totals.deleted++
-  }
+  } else if (to && job.writes && entry.listedBy !== undefined && (await readBucket(to, entry.name))?.owner !== entry.listedBy)
+    await to.buckets.unlist(entry.name, entry.listedBy)
   if (job.writes) await context.table.set(sourceId, undefined)
 }
 
