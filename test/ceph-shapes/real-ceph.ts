@@ -24,6 +24,8 @@ export async function startRealCeph(): Promise<RealCeph> {
     await ceph.ok('rbd', 'create', 'data/disk', '--size', '1')
     // The manager's modules load after it has become active.
     await ceph.waitFor("the manager's modules", () => ceph.ok('ceph', 'fs', 'status'))
+    // This command and `osd safe-to-destroy` fail with EAGAIN while the manager lacks the state of a PG.
+    await ceph.waitFor('the states of all PGs', () => ceph.ok('ceph', 'osd', 'ok-to-stop', '0').then(() => true))
     const version = (await ceph.ok('ceph-mon', '--version')).split(' ')[2] ?? ''
     return { conf: ceph.conf, version, [Symbol.asyncDispose]: () => ceph.stop() }
   } catch (error) {
