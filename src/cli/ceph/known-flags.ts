@@ -10,7 +10,7 @@ const CONFIRMATIONS = ['force', 'yes_i_really_mean_it', 'yes_i_really_really_mea
 /** Flags for values that the command also takes among its other words. */
 const ALTERNATIVES: Readonly<Record<string, readonly string[]>> = { 'pg dump_stuck': ['threshold'] }
 
-const flagOf = (name: string): string => `--${name.replaceAll('_', '-')}`
+export const flagOf = (name: string): string => `--${name.replaceAll('_', '-')}`
 
 /** The manager checks its own commands. @throws UsageError. */
 export function checkFlags({ prefix, ...given }: Readonly<Record<string, unknown>> & { readonly prefix: string }): void {

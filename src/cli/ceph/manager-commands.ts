@@ -1,5 +1,6 @@
 // The manager's commands on the command line: their usage, the descriptions of their arguments, and their shapes for the parser.
 import { type Argument, argumentsOf, managerCommands } from '../../mgr/mod.ts'
+import { flagOf } from './known-flags.ts'
 
 /** `sepiola rbd` has the schedule commands, with the arguments of Ceph's `rbd` program. */
 const offered = managerCommands.filter(({ prefix }) => !prefix.startsWith('rbd trash'))
@@ -17,7 +18,7 @@ const POSITIONAL = ['bucket', 'task_id']
 
 function shown(argument: Argument): string[] {
   const { name, isOptional } = argument
-  const [flag, placeholder] = [`--${name.replaceAll('_', '-')}`, name.toUpperCase()]
+  const [flag, placeholder] = [flagOf(name), name.toUpperCase()]
   if (UNSUPPORTED.includes(name)) return []
   if (isFlag(argument)) return [`[${flag}]`]
   if (name === 'earmark' && !isOptional) return [`${flag} ${placeholder}`]

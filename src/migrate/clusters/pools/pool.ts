@@ -126,11 +126,10 @@ export class PoolMigration implements Part {
     const job = this.#job
     const { report, writes } = job
     const table = job.ledger.table<SnapshotEntry>(`pool-snapshots.${target?.io.poolId}`)
-    const presentAs = (name: string): string | undefined =>
-      target?.io
-        .snapList()
-        .filter((one) => one.name === name)
-        .map(identityOf)[0]
+    const presentAs = (name: string): string | undefined => {
+      const snapshot = target?.io.snapList().find((one) => one.name === name)
+      return snapshot && identityOf(snapshot)
+    }
     const current = async (): Promise<PoolSnapshot[]> => {
       await job.from.rados.waitForLatestOsdMap()
       return snapshotsOf(this.#source)
@@ -141,7 +140,7 @@ export class PoolMigration implements Part {
       const isWanted = wanted.some((snapshot) => snapshot.name === name && identityOf(snapshot) === source)
       // A client may have replaced the copy with a snapshot of the same name.
       const present = presentAs(name)
-      const isOwn = present !== undefined && present === (copy ?? present)
+      const isOwn = present !== undefined && (copy === undefined || copy === present)
       if (isOwn && (isWanted || !writes)) own.add(name)
       if (isWanted) continue
       if (isOwn) report.totals.deleted++
