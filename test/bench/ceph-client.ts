@@ -6,8 +6,8 @@ import { CephPeer, cephRelease } from '../support/ceph-peer/mod.ts'
 import { useReservedPorts } from '../support/ports.ts'
 import { sepiolaOk } from '../support/program.ts'
 import { metered } from './cpu.ts'
-import { type BenchSummary, summaryOf } from './rados.ts'
 import { median } from './report.ts'
+import { type BenchSummary, summaryOf } from './works/rados.ts'
 
 const option = (value: string) => ({ type: 'string', default: value }) as const
 const { values } = parseArgs({

@@ -74,8 +74,24 @@ export async function coresOf(pids: readonly number[], ms: number): Promise<numb
   return ((used() - before) * 1000) / ms
 }
 
+/** These processes and all their descendants, parents first. */
+export function processTree(roots: Iterable<number>): number[] {
+  const parents = readdirSync('/proc').flatMap((name) => (Number(name) > 0 ? [[Number(name), parentOf(Number(name))] as const] : []))
+  const tree = new Set(roots)
+  for (const member of tree) for (const [pid, parent] of parents) if (parent === member) tree.add(pid)
+  return [...tree]
+}
+export const parentOf = (pid: number): number => Number(statOf(pid)?.[1])
+
+let waitsForQuiet = true
+/** With false, `quietMachine` returns immediately. */
+export function setQuietWaiting(isOn: boolean): void {
+  waitsForQuiet = isOn
+}
+
 /** Waits until the machine has next to nothing to do, or for as long as that is worth waiting for. */
 export async function quietMachine(): Promise<void> {
+  if (!waitsForQuiet) return
   for (const began = performance.now(); performance.now() - began < QUIET_WAIT_MS_MAX; ) {
     const before = machineSeconds()
     await sleep(QUIET_LOOK_MS)

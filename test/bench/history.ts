@@ -14,26 +14,22 @@ async function git(...args: string[]): Promise<string> {
 }
 
 /**
- * Appends {date, commit, machine, peer, rounds, seconds, warmUpSeconds, figures}: row -> [Sepiola's median, the peer's], without the peer's where it
- * was not measured in this run. `+` after the commit: with changes since.
+ * Appends {date, commit, machine, table, sepiola, rounds, seconds, keys, warmUpSeconds, medians}, where `medians` maps each row to the medians
+ * of the sides that were measured. A `+` after the commit marks uncommitted changes. Older lines have `figures` instead, which maps a row to
+ * [Sepiola, Ceph 16] and gives memory as resident size.
  */
-export async function record(lines: readonly Line[], { peer, rounds, seconds, warmUpSeconds }: Options): Promise<void> {
+export async function record(lines: readonly Line[], options: Options): Promise<void> {
+  const { isServer, sepiola, rounds, seconds, keys, warmUpSeconds } = options
   const changed = await git('status', '--porcelain', '--untracked-files=no', '--', 'src', 'cluster', 'proto', 'package.json')
   const commit = `${await git('rev-parse', '--short=12', 'HEAD')}${changed === '' ? '' : '+'}`
   const machine = { cores: cpus().length, cpu: cpus()[0]?.model, node: process.version }
-  const figures = lines.map(({ row, sepiola, peer }) => [
+  const medians = lines.map(({ row, outcomes }) => [
     row.name,
-    [sepiola.median, ...(peer && !peer.given ? [peer.median] : [])].map(short),
+    Object.fromEntries(Object.entries(outcomes).map(([source, { median }]) => [source, short(median)])),
   ])
   const entry = {
-    date: new Date().toISOString().slice(0, 19),
-    commit,
-    machine,
-    peer: peer?.name,
-    rounds,
-    seconds,
-    warmUpSeconds,
-    figures: Object.fromEntries(figures),
+    ...{ date: new Date().toISOString().slice(0, 19), commit, machine, table: isServer ? 'server' : 'cluster' },
+    ...{ sepiola, rounds, seconds, keys, warmUpSeconds, medians: Object.fromEntries(medians) },
   }
   appendFileSync(file, `${JSON.stringify(entry)}\n`)
 }

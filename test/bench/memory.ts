@@ -1,44 +1,63 @@
-// Resident memory of all daemons together: as soon as a cluster has settled, and after a minute of small writes.
+// The memory of a side: the sum of the proportional set sizes (PSS) of its processes and their descendants. A page that several of them map
+// is counted once. The page cache is not counted unless it is mapped. Requires Linux.
 import { readFileSync } from 'node:fs'
-import { quietMachine, residentMiB, sleep } from './cpu.ts'
-import { radosBench } from './rados.ts'
-import { startSepiola } from './sepiola-side.ts'
-import type { Work } from './work.ts'
+import { processTree, sleep } from './cpu.ts'
+import type { Server } from './sides/side.ts'
 
-const LOAD_SECONDS = 60
-const SETTLE_MS = 3000
+const SAMPLE_MS_MIN = 100
+/** A sample walks the page tables, so it costs more for a larger side. Sampling takes at most this share of a core. */
+const SAMPLING_SHARE = 0.01
+const LATER_MS = 120_000
 
-/**
- * Resident memory counts Node's binary once per process. This counts each process's own memory, plus the mapped files of the process with
- * the most.
- */
-function sharedOnceMiB(pids: readonly number[]): number {
-  const kibOf = (field: string): number[] =>
-    pids.map((pid) => Number(new RegExp(`${field}:\\s+(\\d+)`).exec(readFileSync(`/proc/${pid}/status`, 'utf8'))?.[1] ?? 0))
-  return (kibOf('RssAnon').reduce((sum, kib) => sum + kib, 0) + Math.max(...kibOf('RssFile'))) / 1024
+function pssKiB(pid: number): number {
+  try {
+    return Number(/^Pss:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/smaps_rollup`, 'utf8'))?.[1] ?? 0)
+  } catch (error) {
+    // The process has exited.
+    if (['ENOENT', 'ESRCH'].includes((error as NodeJS.ErrnoException).code ?? '')) return 0
+    throw error
+  }
 }
+const sumMiB = (pids: readonly number[]): number => pids.reduce((sum, pid) => sum + pssKiB(pid), 0) / 1024
+const processesOf = (side: Server): number[] => processTree(side.roots ?? side.pids.values())
 
-export const memoryWork: Work = {
-  rows: ['memory-idle', 'memory-idle-shared', 'memory-loaded'],
-  roundsMax: 1,
-  async run(side, { wanted }) {
-    // A peer has worked before, and its caches have grown: what it took when it was new cannot be seen any more.
-    if (side.name !== 'sepiola') return {}
-    await side.pause()
-    const fresh = await startSepiola()
-    try {
-      await sleep(SETTLE_MS)
-      await quietMachine()
-      const idle = {
-        'memory-idle': { value: residentMiB(fresh.pids.values()) },
-        'memory-idle-shared': { value: sharedOnceMiB([...fresh.pids.values()]) },
-      }
-      if (!wanted('memory-loaded')) return idle
-      await radosBench(fresh, LOAD_SECONDS, 'write', ['-t', '16', '-b', '4096', '--no-cleanup'])
-      return { ...idle, 'memory-loaded': { value: residentMiB(fresh.pids.values()) } }
-    } finally {
-      await fresh.end()
-      await side.resume()
+export const pssMiB = (side: Server): number => sumMiB(processesOf(side))
+
+/** Follows the memory of one side through its loads. */
+export class MemoryWatch {
+  peakMiB = 0
+  /** When the last load ended. */
+  afterMiB = 0
+  readonly #side: Server
+  #idleSinceMs = 0
+
+  constructor(side: Server) {
+    this.#side = side
+  }
+
+  async during<T>(load: () => Promise<T>): Promise<T> {
+    const pids = processesOf(this.#side)
+    let timer: NodeJS.Timeout | undefined
+    const sample = (): void => {
+      const began = process.cpuUsage()
+      this.peakMiB = Math.max(this.peakMiB, sumMiB(pids))
+      const { user, system } = process.cpuUsage(began)
+      timer = setTimeout(sample, Math.max(SAMPLE_MS_MIN, (user + system) / 1000 / SAMPLING_SHARE))
     }
-  },
+    sample()
+    try {
+      return await load()
+    } finally {
+      clearTimeout(timer)
+      this.afterMiB = pssMiB(this.#side)
+      this.peakMiB = Math.max(this.peakMiB, this.afterMiB)
+      this.#idleSinceMs = performance.now()
+    }
+  }
+
+  /** Waits until two minutes after this side's last load. The side must not be paused. */
+  async laterMiB(): Promise<number> {
+    await sleep(this.#idleSinceMs + LATER_MS - performance.now())
+    return pssMiB(this.#side)
+  }
 }

@@ -1,144 +1,177 @@
 // The options of `npm run bench`.
-import { readFileSync } from 'node:fs'
-import { basename, resolve } from 'node:path'
 import { parseArgs } from 'node:util'
-import type { CephOptions } from './ceph-side.ts'
-import { rows as cephRows, type Row, seaweedRows } from './rows.ts'
+import { clusterRows, MEMORY_UNDER_LOAD, type Row, serverRows } from './rows.ts'
+import type { RunningCeph } from './sides/running-ceph.ts'
+import type { PeerName, SepiolaExtras } from './sides/side.ts'
 
-export const HELP = `npm run bench -- [--only SCENARIO]... [--peer ceph|seaweedfs] [options]
+export const HELP = `npm run bench -- [--server] [--peer NAMES] [--only SCENARIO]... [options]
 
-Starts a cluster with three OSDs and three replicas on this machine, measures it, and prints a Markdown table. With --peer, each round measures
-Sepiola and the peer alternately, after a warm-up. Progress is written to standard error.
+Starts Sepiola and its peers on loopback, in the system's temporary folder. It warms them up, measures them in turn, and prints the median
+and the range of each figure. Progress is written to standard error. A figure that was not measured stays empty. The exit status is 1 if a
+load failed. docs/reference/performance.md describes the method.
 
+What is compared:
+  (default)          the cluster of 'sepiola up', with three OSDs and three replicas
+  --server           'sepiola server', with one copy; only S3 is measured
+  --peer ceph        also start Ceph 20, with three OSDs and three replicas (.ci/install-ceph-20 installs it)
+  --peer minio,garage,seaweedfs
+                     also start some or all of these servers, with one copy; implies --server (.ci/install-clients --bench installs them)
+  --sepiola-arg=ARGUMENT
+                     add an argument to 'sepiola up' or 'sepiola server'; repeatable
+  --sepiola-env NAME=VALUE
+                     set a variable for that command; repeatable. Neither flag applies to the rows for Sepiola alone
+
+What is measured:
   --list             list the scenarios and their targets
-  --only SCENARIO    run the scenarios with this name or prefix, such as rados-4k; repeatable (default: all that have a target)
-  --rounds N         the number of measurements per scenario; the table shows their median and range (default: 3)
-  --seconds N        the duration of each load (default: 5)
-  --warm-up N        the seconds of small writes and reads before measuring, and of S3 and file operations for those scenarios; 0 skips them (default: 30)
-  --keep-small       do not delete 4 KiB objects, which takes as long as writing them; use it only with a disposable peer
+  --only SCENARIO    run the scenarios with this name or prefix, such as s3-4k; repeatable. Memory under load refers to the selected
+                     loads, or to the default loads if none is selected
+  --skip SCENARIO    omit the scenarios with this name or prefix; repeatable. '--skip memory-later' saves two minutes
+  --rounds N         the number of measurements per scenario (default: 3)
+  --seconds N        the duration of each timed load (default: 3 for servers, 2 for clusters)
+  --keys N           the number of 4 KiB objects that an S3 round writes, reads and deletes (default: 5000 for servers, 2000 for clusters)
+  --warm-up N        the seconds of load on each kind of daemon before measuring; 0 skips them (default: 20)
+  --no-wait          do not wait for a quiet machine, and do not repeat a measurement that other programs disturbed
+
+Output:
+  --markdown         print the table as the manual shows it, without targets and CPU times
   --json FILE        also write the figures to FILE as JSON; with -, print JSON instead of the table
-  --record           append the figures to test/bench/history.jsonl
+  --record           append the medians to test/bench/history.jsonl
 
-  --peer ceph        compare with a running Ceph cluster, which should also have three OSDs and three replicas
-  --peer-conf FILE   the peer's ceph.conf, with an admin keyring (default: CEPH_CONF)
-  --peer-pids DIR    a directory with a pid file per Ceph daemon, named after the daemon (osd.0, rgw.a). The benchmark then measures the
-                     peer's CPU time, and pauses the peer (SIGSTOP) while it measures Sepiola. A peer that was already paused stays paused
-  --peer-s3 ENDPOINT,KEY,SECRET    the peer's S3 gateway
-  --peer-figures FILE    peer figures that you measured separately: a JSON object that maps scenarios to numbers in the table's units
-
-  --peer seaweedfs   start SeaweedFS in a temporary directory, on loopback, without telemetry and with syncing enabled. Each side then runs one
-                     server with one replica, and only S3 is measured. If strace is installed, the report also shows what SeaweedFS syncs
-  --peer-program FILE    the SeaweedFS program (default: weed, on PATH)
-
-If a Ceph figure is neither measured nor supplied, the table shows a stored figure for Ceph 16.2, marked "(given)". Ceph's startup time, memory,
-stalls and recovery are never measured, because that would require restarting or damaging the peer.
+With --peer ceph, these options select a Ceph that is already running. Its start is not measured, and Ceph's programs come from PATH.
+  --peer-conf FILE   its ceph.conf, with an admin keyring
+  --peer-pids DIR    a directory with a pid file per daemon, named after the daemon (osd.0, rgw.a). The benchmark then measures Ceph's CPU time
+                     and memory, and pauses Ceph (SIGSTOP) while it measures Sepiola. A cluster that was paused is left paused
+  --peer-s3 ENDPOINT,KEY,SECRET
+                     its S3 gateway
+  --keep-small       leave the 4 KiB objects of 'rados bench' in it, because deleting them takes as long as writing them
 `
 
-type Peer = ({ readonly name: 'ceph' } & CephOptions) | { readonly name: 'seaweedfs'; readonly program: string }
+export class UsageError extends Error {}
 
 export interface Options {
   readonly show: 'help' | 'list' | undefined
-  /** All that can be measured beside this peer, with their targets. */
+  /** Whether single servers are compared, and not clusters. */
+  readonly isServer: boolean
+  readonly peers: readonly PeerName[]
+  readonly ceph: RunningCeph | undefined
+  readonly sepiola: SepiolaExtras
+  /** All rows of this comparison. */
   readonly rows: readonly Row[]
   /** Names of rows. */
   readonly wanted: ReadonlySet<string>
   readonly rounds: number
   readonly seconds: number
+  readonly keys: number
   readonly warmUpSeconds: number
+  readonly waits: boolean
   readonly keepSmall: boolean
+  readonly isMarkdown: boolean
   /** A file, or - for standard output. */
   readonly json: string | undefined
   readonly record: boolean
-  readonly peer: Peer | undefined
-  /** Row -> the peer's figure. */
-  readonly told: Readonly<Record<string, number>>
 }
+
+const PEERS: readonly PeerName[] = ['ceph', 'minio', 'garage', 'seaweedfs']
+/** A listing needs a full page. */
+const KEYS_MIN = 1000
 
 function refuse(text: string): never {
-  process.stderr.write(`${text}\n`)
-  process.exit(2)
+  throw new UsageError(text)
 }
 
-function parse() {
+function parse(args: string[]) {
+  const [flag, text, texts] = [{ type: 'boolean' }, { type: 'string' }, { type: 'string', multiple: true }] as const
+  const options = {
+    ...{ help: { ...flag, short: 'h' }, list: flag, server: flag, peer: texts, 'sepiola-arg': texts, 'sepiola-env': texts },
+    ...{ only: texts, skip: texts, rounds: text, seconds: text, keys: text, 'warm-up': text, 'no-wait': flag },
+    ...{ markdown: flag, json: text, record: flag, 'peer-conf': text, 'peer-pids': text, 'peer-s3': text, 'keep-small': flag },
+  }
   try {
-    return parseArgs({
-      options: {
-        help: { type: 'boolean', short: 'h' },
-        list: { type: 'boolean' },
-        only: { type: 'string', multiple: true },
-        rounds: { type: 'string', default: '3' },
-        seconds: { type: 'string', default: '5' },
-        'warm-up': { type: 'string', default: '30' },
-        'keep-small': { type: 'boolean', default: false },
-        json: { type: 'string' },
-        record: { type: 'boolean', default: false },
-        peer: { type: 'string' },
-        'peer-conf': { type: 'string' },
-        'peer-pids': { type: 'string' },
-        'peer-s3': { type: 'string' },
-        'peer-program': { type: 'string' },
-        'peer-figures': { type: 'string' },
-      },
-    }).values
+    return parseArgs({ args, options }).values
   } catch (error) {
-    return refuse(`${(error as Error).message}\n\n${HELP}`)
+    return refuse(`${(error as Error).message}\n--help lists the options`)
   }
 }
 type Values = ReturnType<typeof parse>
 
-function wholeNumber(values: Values, flag: 'rounds' | 'seconds' | 'warm-up', least = 1): number {
-  const n = Number(values[flag])
-  return Number.isSafeInteger(n) && n >= least ? n : refuse(`--${flag} takes a whole number, ${least} or more`)
+function wholeNumber(values: Values, flag: 'rounds' | 'seconds' | 'keys' | 'warm-up', fallback: number, least = 1): number {
+  const n = Number(values[flag] ?? fallback)
+  return Number.isSafeInteger(n) && n >= least ? n : refuse(`invalid --${flag} ${values[flag]}: expected a whole number, ${least} or more`)
 }
 
-/** An exact name means that one scenario; else all that begin with it. */
-function wantedRows(rows: readonly Row[], only: readonly string[] | undefined, hasPeer: boolean): Set<string> {
-  // Without a peer Ceph's programs may not be installed.
-  if (!only) return new Set(rows.filter(({ name, target }) => target && (hasPeer || !name.startsWith('stock-'))).map(({ name }) => name))
-  const names = rows.map(({ name }) => name)
-  const found = only.flatMap((part) => {
-    const some = names.includes(part) ? [part] : names.filter((name) => name.startsWith(`${part}-`))
+/** An exact name selects one scenario. Any other text selects the scenarios that begin with it. */
+function select(rows: readonly Row[], parts: readonly string[]): Row[] {
+  return parts.flatMap((part) => {
+    const exact = rows.filter(({ name }) => name === part)
+    const some = exact.length > 0 ? exact : rows.filter(({ name }) => name.startsWith(`${part}-`))
     return some.length > 0 ? some : refuse(`there is no scenario '${part}'; --list names them`)
   })
-  return new Set(found)
 }
 
-function peerOf(values: Values): Peer | undefined {
-  if (values.peer === undefined) return undefined
-  const program = values['peer-program'] ?? 'weed'
-  // It runs in another folder.
-  if (values.peer === 'seaweedfs') return { name: 'seaweedfs', program: basename(program) === program ? program : resolve(program) }
-  if (values.peer !== 'ceph') refuse(`--peer takes ceph or seaweedfs, not '${values.peer}'`)
-  const conf = values['peer-conf'] ?? process.env['CEPH_CONF'] ?? refuse('--peer ceph needs --peer-conf FILE or CEPH_CONF')
+function wantedRows(rows: readonly Row[], { only, skip = [] }: Values, hasPeer: boolean): Set<string> {
+  const skipped = select(rows, skip)
+  const kept = (some: readonly Row[]): Row[] => some.filter((row) => !skipped.includes(row))
+  // Without a peer, Ceph's programs may not be installed.
+  const defaults = kept(rows.filter(({ name, isOptional }) => !isOptional && (hasPeer || !name.startsWith('stock-'))))
+  const chosen = only ? kept(select(rows, only)) : defaults
+  const isLoad = ({ name }: Row): boolean => /^(rados|stock|rbd|s3|cephfs)-/.test(name)
+  if (chosen.some(({ name }) => MEMORY_UNDER_LOAD.includes(name)) && !chosen.some(isLoad)) {
+    if (!defaults.some(isLoad)) refuse('memory under load cannot be measured, because --skip omits every load')
+    chosen.push(...defaults.filter(isLoad))
+  }
+  return chosen.length > 0 ? new Set(chosen.map(({ name }) => name)) : refuse('--skip omits every selected scenario')
+}
+
+function peersOf(values: Values): PeerName[] {
+  const names = values.peer?.flatMap((list) => list.split(',')) ?? []
+  for (const name of names) if (!PEERS.some((peer) => peer === name)) refuse(`invalid --peer ${name}: expected ${PEERS.join(', ')}`)
+  const peers = PEERS.filter((peer) => names.includes(peer))
+  if (peers.includes('ceph') && (peers.length > 1 || values.server)) refuse('--peer ceph cannot be used with --server or with another peer')
+  return peers
+}
+
+function runningCephOf(values: Values, peers: readonly PeerName[]): RunningCeph | undefined {
+  const conf = values['peer-conf']
+  for (const flag of ['peer-conf', 'peer-pids', 'peer-s3', 'keep-small'] as const)
+    if (values[flag] !== undefined && (conf === undefined || !peers.includes('ceph')))
+      refuse(`--${flag} applies to a running Ceph: use it with --peer ceph and --peer-conf FILE`)
+  if (conf === undefined) return undefined
   const [endpoint, accessKeyId, secretAccessKey] = values['peer-s3']?.split(',') ?? []
   const s3 = endpoint && accessKeyId && secretAccessKey ? { endpoint, accessKeyId, secretAccessKey, region: 'us-east-1' } : undefined
-  if (values['peer-s3'] !== undefined && !s3) refuse('--peer-s3 takes ENDPOINT,KEY,SECRET')
-  return { name: 'ceph', conf, pidsDir: values['peer-pids'], s3 }
+  if (values['peer-s3'] !== undefined && !s3) refuse('invalid --peer-s3: expected ENDPOINT,KEY,SECRET')
+  return { conf, pidsDir: values['peer-pids'], s3 }
 }
 
-function toldFigures(rows: readonly Row[], file: string | undefined): Record<string, number> {
-  if (file === undefined) return {}
-  const told = JSON.parse(readFileSync(file, 'utf8')) as Record<string, number>
-  for (const [name, value] of Object.entries(told))
-    if (!rows.some((row) => row.name === name) || !(value > 0)) refuse(`${file}: '${name}' is no scenario, or its figure is none`)
-  return told
+function variable(text: string): [name: string, value: string] {
+  const at = text.indexOf('=')
+  return at > 0 ? [text.slice(0, at), text.slice(at + 1)] : refuse(`invalid --sepiola-env ${text}: expected NAME=VALUE`)
 }
 
-export function readOptions(): Options {
-  const values = parse()
-  const peer = peerOf(values)
-  const rows = peer?.name === 'seaweedfs' ? seaweedRows : cephRows
+/** @throws UsageError */
+export function readOptions(args: string[]): Options {
+  const values = parse(args)
+  const peers = peersOf(values)
+  const ceph = runningCephOf(values, peers)
+  const isServer = values.server === true || peers.some((peer) => peer !== 'ceph')
+  const rows = isServer ? serverRows : clusterRows
+  if (values.markdown && values.json === '-') refuse('--markdown cannot be used with --json -')
   return {
     show: values.help ? 'help' : values.list ? 'list' : undefined,
+    isServer,
+    peers,
+    ceph,
+    sepiola: { args: values['sepiola-arg'] ?? [], env: Object.fromEntries(values['sepiola-env']?.map(variable) ?? []) },
     rows,
-    wanted: wantedRows(rows, values.only, peer !== undefined),
-    rounds: wholeNumber(values, 'rounds'),
-    seconds: wholeNumber(values, 'seconds'),
-    warmUpSeconds: wholeNumber(values, 'warm-up', 0),
-    keepSmall: values['keep-small'],
+    wanted: wantedRows(rows, values, peers.length > 0),
+    rounds: wholeNumber(values, 'rounds', 3),
+    seconds: wholeNumber(values, 'seconds', isServer ? 3 : 2),
+    keys: wholeNumber(values, 'keys', isServer ? 5000 : 2000, KEYS_MIN),
+    warmUpSeconds: wholeNumber(values, 'warm-up', 20, 0),
+    waits: !values['no-wait'],
+    // A cluster that the benchmark started is removed anyway.
+    keepSmall: !isServer && (ceph === undefined || values['keep-small'] === true),
+    isMarkdown: values.markdown ?? false,
     json: values.json,
-    record: values.record,
-    peer,
-    told: toldFigures(rows, values['peer-figures']),
+    record: values.record ?? false,
   }
 }

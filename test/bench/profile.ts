@@ -7,10 +7,10 @@ import { join } from 'node:path'
 import { parseArgs } from 'node:util'
 import { sleep } from './cpu.ts'
 import { inspectorOf } from './inspector.ts'
-import { radosBench } from './rados.ts'
-import { startSepiola } from './sepiola-side.ts'
-import { byCephPrograms, type Side } from './side.ts'
+import { sepiolaCluster } from './sides/sepiola-cluster.ts'
+import { byCephPrograms, type Side } from './sides/side.ts'
 import { IDLE, type Profile, timeByFunction, timeByStage } from './stages.ts'
+import { radosBench } from './works/rados.ts'
 
 /** V8 has compiled what is hot by then. */
 const WARM_SECONDS = 30
@@ -76,8 +76,10 @@ function print(whose: string, profile: Profile, opsPerSecond: number): void {
   process.stdout.write('\n')
 }
 
-const side = await startSepiola()
+const sepiola = sepiolaCluster()
+const side = await sepiola.start()
 try {
+  await sepiola.prepare(side)
   for (const mode of ['write', 'rand'] as const) await profile(side, side.pids.get('osd.0') as number, mode)
 } finally {
   await side.end()

@@ -1,6 +1,10 @@
-// Formats the figures of all rounds as a table.
-import type { Row } from './rows.ts'
-import type { Figure } from './work.ts'
+// Formats the figures of all rounds as tables.
+import type { Figures, Source } from './figures.ts'
+import { DISK_UNITS, isRate, type Row } from './rows.ts'
+import type { PeerName } from './sides/side.ts'
+import type { Figure } from './works/work.ts'
+
+const TITLES = { sepiola: 'Sepiola', ceph: 'Ceph', minio: 'MinIO', garage: 'Garage', seaweedfs: 'SeaweedFS' } as const
 
 /** Of one row on one side. `spread`: lowest and highest of all rounds. */
 export interface Outcome {
@@ -11,16 +15,14 @@ export interface Outcome {
   readonly othersUs?: number
   readonly clientUs?: number
   readonly foreignCores?: number
-  /** Not measured in this run but told: by `--peer-figures`, or of the machine that the targets were made on. */
-  readonly given?: true
 }
 export interface Line {
   readonly row: Row
-  readonly sepiola: Outcome
-  readonly peer?: Outcome
-  /** Sepiola's figure divided by the peer's. */
+  /** Only what was measured. */
+  readonly outcomes: Partial<Record<Source, Outcome>>
+  /** Sepiola's figure divided by the best peer's. */
   readonly ratio?: number
-  /** Whether the target is met; absent where there is none, or nothing to compare with. */
+  /** Absent if there is no target, or no peer to compare with. */
   readonly met?: boolean
 }
 
@@ -32,7 +34,7 @@ export function median(values: readonly number[]): number {
 
 const costs = ['osdUs', 'othersUs', 'clientUs', 'foreignCores'] as const
 
-export function outcomeOf(figures: readonly Figure[]): Outcome {
+function outcomeOf(figures: readonly Figure[]): Outcome {
   const values = figures.map(({ value }) => value)
   const known = costs.flatMap((name) => {
     const some = figures.map((figure) => figure[name]).filter((value) => value !== undefined)
@@ -42,33 +44,33 @@ export function outcomeOf(figures: readonly Figure[]): Outcome {
   return { median: median(values), spread, rounds: values.length, ...Object.fromEntries(known) }
 }
 
-export const told = (median: number): Outcome => ({ median, spread: [median, median], rounds: 0, given: true })
-
-export function lineOf(row: Row, sepiola: Outcome, peer: Outcome | undefined): Line {
-  const ratio = peer && sepiola.median / peer.median
-  const { target } = row
-  const judged = target && ('value' in target ? sepiola.median : ratio)
-  if (!target || judged === undefined) return { row, sepiola, ...(peer && { peer, ratio }) }
-  const limit = 'value' in target ? target.value : target.ratio
-  return { row, sepiola, ...(peer && { peer, ratio }), met: row.better === 'higher' ? judged >= limit : judged <= limit }
+export function lineOf(row: Row, figures: Figures, peers: readonly PeerName[]): Line {
+  const outcomes: Line['outcomes'] = {}
+  for (const source of ['sepiola', ...peers, 'fio'] as const) {
+    const measured = figures.of(row.name, source)
+    if (measured.length > 0) outcomes[source] = outcomeOf(measured)
+  }
+  const ratioTo = (some: readonly PeerName[]): number | undefined => {
+    const medians = some.flatMap((peer) => outcomes[peer]?.median ?? [])
+    if (!outcomes.sepiola || medians.length === 0) return undefined
+    return outcomes.sepiola.median / (isRate(row) ? Math.max(...medians) : Math.min(...medians))
+  }
+  const judged = ratioTo(row.targetPeer ? [row.targetPeer] : peers)
+  const met = row.target === undefined || judged === undefined ? undefined : isRate(row) ? judged >= row.target : judged <= row.target
+  return { row, outcomes, ratio: ratioTo(peers), met }
 }
 
 const number = (value: number): string =>
   value >= 100 ? Math.round(value).toLocaleString('en') : value.toLocaleString('en', { maximumSignificantDigits: 3 })
 
-export function targetText({ target, better, unit }: Row): string {
-  if (!target) return ''
-  const sign = better === 'higher' ? '>=' : '<='
-  return 'value' in target ? `${sign} ${target.value} ${unit}` : `${sign} ${target.ratio}`
+export function targetText(row: Row): string {
+  if (row.target === undefined) return ''
+  return `${isRate(row) ? '>=' : '<='} ${row.target}${row.targetPeer ? ` of ${TITLES[row.targetPeer]}` : ''}`
 }
 
-function outcomeText({ median, spread: [low, high], given, rounds }: Outcome, unit: string): string {
-  if (given) return `${number(median)} ${unit} (given)`
-  return `${number(median)} ${unit}${rounds > 1 ? ` (${number(low)}-${number(high)})` : ''}`
-}
-function cpuText(outcome: Outcome | undefined): string {
-  const parts = [outcome?.osdUs, outcome?.othersUs, outcome?.clientUs]
-  return parts.every((part) => part === undefined) ? '' : parts.map((part) => (part === undefined ? '?' : number(part))).join(' + ')
+function outcomeText(outcome: Outcome | undefined, unit: string): string {
+  if (!outcome) return ''
+  return `${number(outcome.median)} ${unit}${outcome.rounds > 1 ? ` (${outcome.spread.map(number).join('-')})` : ''}`
 }
 
 /** Markdown whose columns also line up in a terminal. */
@@ -79,17 +81,50 @@ export function markdown(cells: readonly (readonly string[])[]): string {
   return `${[head, `|${widths.map((width) => '-'.repeat(width + 2)).join('|')}|`, ...body].join('\n')}\n`
 }
 
-export function table(lines: readonly Line[], peerName: string): string {
-  const head = ['', 'Sepiola', peerName, `Sepiola / ${peerName}`, 'target', 'met', 'CPU us/op: OSDs + others + client', `${peerName}'s`]
-  const body = lines.map(({ row, sepiola, peer, ratio, met }) => [
-    row.what,
-    outcomeText(sepiola, row.unit),
-    peer ? outcomeText(peer, row.unit) : '',
-    ratio === undefined ? '' : ratio.toFixed(2),
-    targetText(row),
-    met === undefined ? '' : met ? 'yes' : 'no',
-    cpuText(sepiola),
-    cpuText(peer),
-  ])
-  return markdown([head, ...body])
+type Column = readonly [title: string, cell: (line: Line) => string]
+
+const cellsOf = (lines: readonly Line[], columns: readonly Column[]): string[][] => [
+  columns.map(([title]) => title),
+  ...lines.map((line) => columns.map(([, cell]) => cell(line))),
+]
+
+function figureColumns(lines: readonly Line[], peers: readonly PeerName[]): Column[] {
+  const ratio: Column = [peers.length > 1 ? 'Ratio to the best peer' : 'Ratio', (line) => line.ratio?.toFixed(2) ?? '']
+  const disk: Column = ['`fio`', ({ row, outcomes }) => (row.disk ? outcomeText(outcomes.fio, DISK_UNITS[row.disk]) : '')]
+  return [
+    ['Measurement', ({ row }) => row.what],
+    ...(['sepiola', ...peers] as const).map((side): Column => [TITLES[side], ({ row, outcomes }) => outcomeText(outcomes[side], row.unit)]),
+    ...(peers.length > 0 ? [ratio] : []),
+    ...(lines.some(({ row }) => row.disk) ? [disk] : []),
+  ]
+}
+
+/** The figures with their targets, for a terminal. */
+export function table(lines: readonly Line[], peers: readonly PeerName[]): string {
+  const targets: Column[] = [
+    ['Target', ({ row }) => targetText(row)],
+    ['Met', ({ met }) => (met === undefined ? '' : met ? 'yes' : 'no')],
+  ]
+  return markdown(cellsOf(lines, [...figureColumns(lines, peers), ...(peers.length > 0 ? targets : [])]))
+}
+
+/** The figures as docs/reference/performance.md shows them. */
+export function pageTable(lines: readonly Line[], peers: readonly PeerName[]): string {
+  const columns = figureColumns(lines, peers)
+  const [head, ...body] = cellsOf(lines, columns).map((cells) => `|${cells.map((cell) => (cell ? ` ${cell} |` : ' |')).join('')}`)
+  return `${[head, `|${'---|'.repeat(columns.length)}`, ...body].join('\n')}\n`
+}
+
+function cpuText(outcome: Outcome | undefined): string {
+  const parts = { OSDs: outcome?.osdUs, [outcome?.osdUs === undefined ? 'server' : 'others']: outcome?.othersUs, client: outcome?.clientUs }
+  return Object.entries(parts)
+    .flatMap(([name, us]) => (us === undefined ? [] : [`${name} ${number(us)}`]))
+    .join(', ')
+}
+
+/** The CPU time per operation, after an empty line. It is empty if no load was measured. */
+export function cpuTable(lines: readonly Line[], peers: readonly PeerName[]): string {
+  const loads = lines.filter(({ outcomes }) => outcomes.sepiola?.clientUs !== undefined)
+  const sides = (['sepiola', ...peers] as const).map((side): Column => [TITLES[side], ({ outcomes }) => cpuText(outcomes[side])])
+  return loads.length === 0 ? '' : `\n${markdown(cellsOf(loads, [['CPU time per operation (µs)', ({ row }) => row.what], ...sides]))}`
 }

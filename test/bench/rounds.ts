@@ -1,36 +1,42 @@
-// Runs pieces of work on both sides in turn, round after round.
-import type { Server } from './side.ts'
-import type { Figure, Work, WorkOptions } from './work.ts'
+// Runs pieces of work on all sides in turn, round after round.
+import type { Figures } from './figures.ts'
+import type { Server } from './sides/side.ts'
+import type { Figure, Work, WorkOptions } from './works/work.ts'
 
-/** So often is a piece of work done again beside which others worked. */
+/** How often a turn is repeated if other programs disturbed it. */
 const REPEATS_MAX = 1
-/** Cores that others may use beside a measurement that stands. */
+/** The cores that other programs may use during a valid measurement. */
 const FOREIGN_CORES_MAX = 0.35
 
-export type Figures = Map<string, { readonly sepiola: Figure[]; readonly peer: Figure[] }>
-
-export interface RoundOptions extends WorkOptions {
+export interface RoundOptions<S extends Server> extends WorkOptions {
   readonly rounds: number
+  readonly repeatsDisturbed: boolean
+  readonly figures: Figures
   note(text: string): void
+  /** Runs before each round of a piece of work. */
+  beforeRound?(work: Work<S>): Promise<void>
+  /** Wraps each turn. */
+  around?<T>(side: S, turn: () => Promise<T>): Promise<T>
 }
 
 /**
- * Only one side runs at a time. The side that ran last runs first in the next round, because each switch costs seconds. So neither is
+ * Only one side runs at a time. The side that ran last runs first in the next round, because each switch costs seconds. So no side is
  * always first.
  */
 export class Rounds<S extends Server> {
-  readonly figures: Figures = new Map()
+  /** A message for each turn that failed. */
+  readonly failures: string[] = []
   readonly #sides: readonly S[]
-  readonly #options: RoundOptions
+  readonly #options: RoundOptions<S>
   #awake: S | undefined
 
-  constructor(sides: readonly S[], options: RoundOptions) {
+  constructor(sides: readonly S[], options: RoundOptions<S>) {
     this.#sides = sides
     this.#options = options
   }
 
   async onEach(what: string, action: (side: S) => Promise<void>): Promise<void> {
-    for (const side of this.#inOrder(this.#sides)) {
+    for (const side of this.#inOrder()) {
       await this.#wake(side)
       this.#options.note(`${side.name} ${what}`)
       await action(side)
@@ -38,16 +44,23 @@ export class Rounds<S extends Server> {
   }
 
   /** A failure is reported, and the remaining work continues. */
-  async measure(works: readonly Work<S>[], sides = this.#sides): Promise<void> {
-    const { rounds, note } = this.#options
+  async measure(works: readonly Work<S>[]): Promise<void> {
+    const { rounds, note, beforeRound } = this.#options
     for (const work of works.toSorted((a, b) => Number(a.isHeavy ?? false) - Number(b.isHeavy ?? false)))
-      for (let round = 1; round <= Math.min(rounds, work.roundsMax ?? rounds); round++)
-        for (const side of this.#inOrder(sides))
-          await this.#turn(work, side, round).catch((error) => note(`${side.name} ${work.rows[0]}: ${error}`))
+      for (let round = 1; round <= Math.min(rounds, work.roundsMax ?? rounds); round++) {
+        await beforeRound?.(work)
+        for (const side of this.#inOrder())
+          await this.#turn(work, side).catch((error) => {
+            const failure = `${side.name} failed in round ${round} of ${work.rows[0]}: ${error}`
+            this.failures.push(failure)
+            note(failure)
+          })
+      }
   }
 
-  #inOrder(sides: readonly S[]): S[] {
-    return sides.toSorted((a, b) => Number(b === this.#awake) - Number(a === this.#awake))
+  #inOrder(): S[] {
+    const first = this.#awake ? this.#sides.indexOf(this.#awake) : 0
+    return [...this.#sides.slice(first), ...this.#sides.slice(0, first)]
   }
 
   async #wake(side: S): Promise<void> {
@@ -58,23 +71,19 @@ export class Rounds<S extends Server> {
     this.#awake = side
   }
 
-  async #turn(work: Work<S>, side: S, round: number): Promise<void> {
+  async #turn(work: Work<S>, side: S): Promise<void> {
+    const { around, wanted, figures } = this.#options
     await this.#wake(side)
-    for (const [row, figure] of Object.entries(await this.#undisturbed(work, side))) {
-      if (!this.#options.wanted(row)) continue
-      const both = this.figures.get(row) ?? { sepiola: [], peer: [] }
-      both[side.name === 'sepiola' ? 'sepiola' : 'peer'].push(figure)
-      this.figures.set(row, both)
-      this.#options.note(`round ${round}  ${side.name.padEnd(9)} ${row.padEnd(20)} ${figure.value.toPrecision(5)}`)
-    }
+    const run = (): Promise<Record<string, Figure>> => this.#undisturbed(work, side)
+    for (const [row, figure] of Object.entries(await (around?.(side, run) ?? run()))) if (wanted(row)) figures.add(row, side.name, figure)
   }
 
   async #undisturbed(work: Work<S>, side: S): Promise<Record<string, Figure>> {
     for (let repeats = 0; ; repeats++) {
       const figures = await work.run(side, this.#options)
       const foreign = Math.max(...Object.values(figures).map(({ foreignCores }) => foreignCores ?? 0))
-      if (foreign <= FOREIGN_CORES_MAX || repeats === REPEATS_MAX) return figures
-      this.#options.note(`${side.name} ${work.rows[0]}: others used ${foreign.toFixed(2)} cores meanwhile; again`)
+      if (foreign <= FOREIGN_CORES_MAX || !this.#options.repeatsDisturbed || repeats === REPEATS_MAX) return figures
+      this.#options.note(`${side.name} ${work.rows[0]}: other programs used ${foreign.toFixed(2)} cores, so the turn is repeated`)
     }
   }
 }

@@ -5,21 +5,24 @@ import { CephPeer, cephRelease } from '../support/ceph-peer/mod.ts'
 import { useReservedPorts } from '../support/ports.ts'
 import type { S3Keys } from '../support/program.ts'
 import { serveGateway } from '../support/served-gateway.ts'
-import { lineOf, outcomeOf, table } from './report.ts'
+import { Figures } from './figures.ts'
+import { cpuTable, lineOf, table } from './report.ts'
 import { Rounds } from './rounds.ts'
 import type { Row } from './rows.ts'
-import { putProbe, smallS3Work } from './s3.ts'
-import type { Server } from './side.ts'
+import type { Server } from './sides/side.ts'
+import { smallS3Work } from './works/s3.ts'
+import { putProbe } from './works/s3-requests.ts'
 
 const option = (value: string) => ({ type: 'string', default: value }) as const
 const { values } = parseArgs({ options: { release: option('20'), osds: option('3'), rounds: option('3'), seconds: option('10') } })
 const [osds, rounds, seconds] = [Number(values.osds), Number(values.rounds), Number(values.seconds)]
 const PG_NUM = 8
 const WARM_UP_SECONDS = 3
+const KEYS = 2000
 
 const rows = (['put', 'get'] as const).flatMap((verb): Row[] => [
-  { name: `s3-4k-${verb}`, what: `${verb.toUpperCase()} 4 KiB, 16 connections`, unit: 'op/s', better: 'higher', target: { ratio: 1.5 } },
-  { name: `s3-4k-${verb}-cpu`, what: 'CPU time of the gateway per request', unit: 'us', better: 'lower' },
+  { name: `s3-4k-${verb}`, what: `${verb.toUpperCase()} 4 KiB, 16 connections`, unit: 'op/s', target: 1.5 },
+  { name: `s3-4k-${verb}-cpu`, what: 'CPU time of the gateway per request', unit: 'µs' },
 ])
 
 await useReservedPorts()
@@ -40,8 +43,11 @@ const sideOf = (name: Server['name'], s3: S3Keys, pid: number): Server => {
   return { name, s3, pids: new Map([...daemons, ['rgw.a', pid]]), resume: () => ceph.waitUntilClean(), pause: idle, end: idle }
 }
 const sides = [sideOf('sepiola', gateway.s3, gateway.pid), sideOf('ceph', ceph.s3, ceph.pid('client.rgw.a'))]
+const note = (text: string): void => void process.stderr.write(`${text}\n`)
+const figures = new Figures(note)
+const wanted = (name: string): boolean => rows.some((row) => row.name === name)
 // Deleting the objects would leave RocksDB with compactions during the other side's turn.
-const options = { rounds, seconds, keepSmall: true, wanted: () => true, note: (text: string) => void process.stderr.write(`${text}\n`) }
+const options = { rounds, seconds, keys: KEYS, keepSmall: true, wanted, repeatsDisturbed: true, figures, note }
 const measurement = new Rounds(sides, options)
 await measurement.onEach('warms up', async (side) => {
   await putProbe(side.s3 as S3Keys)
@@ -50,9 +56,8 @@ await measurement.onEach('warms up', async (side) => {
 await measurement.measure([smallS3Work])
 ceph.assertNoCrash()
 
-const lines = rows.map((row) => {
-  const { sepiola = [], peer = [] } = measurement.figures.get(row.name) ?? {}
-  return lineOf(row, outcomeOf(sepiola), outcomeOf(peer))
-})
-process.stdout.write(`Ceph ${values.release}, ${osds} OSDs\n${table(lines, 'radosgw')}`)
-process.exitCode = lines.some(({ met }) => met === false) ? 1 : 0
+const lines = rows.map((row) => lineOf(row, figures, ['ceph']))
+process.stdout.write(
+  `Ceph ${values.release}, ${osds} OSDs; the column Ceph is radosgw\n${table(lines, ['ceph'])}${cpuTable(lines, ['ceph'])}`,
+)
+process.exitCode = measurement.failures.length > 0 || lines.some(({ met }) => met === false) ? 1 : 0

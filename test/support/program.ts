@@ -80,10 +80,11 @@ export class UpCluster {
     this.monHosts = ready.mon_hosts
   }
 
-  static async start(args: readonly string[] = [], commands: Commands = sepiola): Promise<UpCluster> {
+  /** `launch` runs `up`, and `commands` runs all later commands. */
+  static async start(args: readonly string[] = [], commands: Commands = sepiola, launch: Commands = sepiola): Promise<UpCluster> {
     const dir = mkdtempSync(join(tmpdir(), 'sepiola-test-'))
     try {
-      return new UpCluster(dir, await UpCluster.up(dir, args), commands)
+      return new UpCluster(dir, await UpCluster.up(dir, args, launch), commands)
     } catch (error) {
       await sepiola(['down', '--dir', dir])
       rmSync(dir, { recursive: true, force: true })
@@ -91,22 +92,14 @@ export class UpCluster {
     }
   }
 
-  private static async up(dir: string, args: readonly string[]): Promise<{ fsid: string; mon_hosts: string[]; s3: S3Keys }> {
+  private static async up(
+    dir: string,
+    args: readonly string[],
+    launch: Commands = sepiola,
+  ): Promise<{ fsid: string; mon_hosts: string[]; s3: S3Keys }> {
     const page = args.some((arg) => arg.startsWith('--dashboard')) ? [] : ['--no-dashboard']
-    const out = await sepiolaOk([
-      'up',
-      '--dir',
-      dir,
-      '--detach',
-      ...page,
-      '--port-base',
-      '0',
-      '--s3-port',
-      '0',
-      '--format',
-      'json',
-      ...args,
-    ])
+    const words = ['up', '--dir', dir, '--detach', ...page, '--port-base', '0', '--s3-port', '0', '--format', 'json', ...args]
+    const out = outputOf(words, await launch(words))
     return JSON.parse(out) as { fsid: string; mon_hosts: string[]; s3: S3Keys }
   }
 

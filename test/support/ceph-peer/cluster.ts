@@ -98,6 +98,12 @@ export class CephPeer implements AsyncDisposable {
     return this.#admin.send(target, typeof command === 'string' ? { prefix: command } : command)
   }
 
+  /** Stops the process that `command` uses. The next command starts it again. */
+  async closeAdminClient(): Promise<void> {
+    await this.#admin?.stop()
+    this.#admin = undefined
+  }
+
   /** Creates a replicated pool, and waits until it is clean. */
   async createPool(name: string, { pgNum = 1, application = 'rados' } = {}): Promise<void> {
     await this.#createPool(name, pgNum, application)

@@ -22,6 +22,8 @@ export interface CephOptions {
   readonly radosgw?: boolean
   /** Pools to create, with one PG each. */
   readonly pools?: readonly string[]
+  /** Default: 'tests', which reduces threads and logs. 'speed' keeps Ceph's defaults for them. */
+  readonly tunedFor?: 'tests' | 'speed'
   /** Settings for [global], such as `auth_service_ticket_ttl` or `ms_service_mode`. They override the defaults. */
   readonly settings?: CephSettings
 }
@@ -29,29 +31,34 @@ export interface CephOptions {
 /** Ceph formats the messages of these subsystems for its in-memory log, even if they are never written. */
 const SILENCED = ['ms', 'osd', 'mon', 'paxos', 'auth', 'bluestore', 'bluefs', 'bdev', 'rocksdb', 'mgr', 'mgrc', 'monc', 'optracker']
 
+const SMALL_DAEMONS = {
+  ...Object.fromEntries(SILENCED.map((name) => [`debug_${name}`, '0/0'])),
+  ...{ ms_async_op_threads: 1, osd_op_num_shards: 1, rgw_thread_pool_size: 16, mgr_tick_period: 1, mgr_stats_period: 1 },
+  // Ceph 16 would postpone a requested scrub on a busy machine.
+  ...{ osd_scrub_load_threshold: 1000, osd_scrub_backoff_ratio: 0 },
+}
+
 export function cephConf(dir: string, fsid: string, monHost: string, options: CephOptions): string {
   const { auth = 'cephx', osds = 1, store = 'memstore' } = options
   const [firstPort, lastPort] = peerPorts()
   const global = {
     ...{ fsid, mon_host: monHost, public_addr: '127.0.0.1', cluster_addr: '127.0.0.1' },
-    ...{ ms_bind_ipv6: false, ms_bind_port_min: firstPort, ms_bind_port_max: lastPort, ms_async_op_threads: 1 },
+    ...{ ms_bind_ipv6: false, ms_bind_port_min: firstPort, ms_bind_port_max: lastPort },
     ...{ auth_cluster_required: auth, auth_service_required: auth, auth_client_required: auth },
     // Without authentication there is no key for secure mode.
     ...(auth === 'none' && { ms_mon_client_mode: 'crc secure' }),
     // The thread of the admin socket also runs `tell` commands.
     ...{ run_dir: dir, crash_dir: dir, admin_socket: `${dir}/$name.asok`, log_file: '', mon_cluster_log_file: `${dir}/cluster.log` },
-    ...Object.fromEntries(SILENCED.map((name) => [`debug_${name}`, '0/0'])),
     ...{ mon_data: `${dir}/$name`, osd_data: `${dir}/$name`, mgr_data: `${dir}/$name`, mds_data: `${dir}/$name`, rgw_data: `${dir}/$name` },
     ...{ paxos_propose_interval: 0.01, paxos_min_wait: 0.01, mon_data_avail_crit: 1, mon_max_pg_per_osd: 1000 },
     ...{ mon_allow_pool_delete: true, mon_allow_pool_size_one: true, mon_osd_reporter_subtree_level: 'osd' },
-    ...{ mgr_initial_modules: '', mgr_tick_period: 1, mgr_stats_period: 1 },
+    mgr_initial_modules: '',
     ...{ osd_objectstore: store, memstore_device_bytes: 2 ** 31, bluestore_block_create: true, bluestore_block_size: 2 ** 32 },
     // The default queue of Ceph 20 runs a benchmark when an OSD starts.
-    ...{ osd_op_queue: 'wpq', osd_op_num_shards: 1, osd_recovery_sleep_hdd: 0, osd_crush_chooseleaf_type: 0 },
-    // Ceph 16 would postpone a requested scrub on a busy machine.
-    ...{ osd_scrub_load_threshold: 1000, osd_scrub_backoff_ratio: 0 },
+    ...{ osd_op_queue: 'wpq', osd_recovery_sleep_hdd: 0, osd_crush_chooseleaf_type: 0 },
     ...{ osd_pool_default_size: osds > 1 ? 2 : 1, osd_pool_default_pg_num: 1, osd_pool_default_pg_autoscale_mode: 'off' },
-    ...{ rgw_thread_pool_size: 16, rgw_crypt_require_ssl: false },
+    rgw_crypt_require_ssl: false,
+    ...(options.tunedFor !== 'speed' && SMALL_DAEMONS),
     ...options.settings,
   }
   const lines = Object.entries(global).map(([name, value]) => `${name} = ${value}`)

@@ -1,6 +1,6 @@
 // A measurement: a piece of work that is done on one side at a time and yields the figures of one or more rows.
-import type { Cost } from './cpu.ts'
-import type { Server, Side } from './side.ts'
+import type { Cost } from '../cpu.ts'
+import type { Server, Side } from '../sides/side.ts'
 
 export interface Figure {
   readonly value: number
@@ -24,6 +24,8 @@ export interface Work<S extends Server = Side> {
 }
 export interface WorkOptions {
   readonly seconds: number
+  /** The number of small S3 objects in a turn. */
+  readonly keys: number
   /** Small objects are not removed afterwards. */
   readonly keepSmall: boolean
   wanted(row: string): boolean
@@ -34,6 +36,7 @@ export function figure(value: number, ops: number, cost: Cost, side: Server): Fi
   return {
     value,
     clientUs: perOp(cost.client),
-    ...(side.pids.size > 0 && { osdUs: perOp(cost.osds), othersUs: perOp(cost.others), foreignCores: cost.foreignCores }),
+    ...(side.pids.has('osd.0') && { osdUs: perOp(cost.osds) }),
+    ...(side.pids.size > 0 && { othersUs: perOp(cost.others), foreignCores: cost.foreignCores }),
   }
 }

@@ -1,9 +1,9 @@
 // Measures the recovery of an OSD that missed writes, and the latency of clients meanwhile.
-import { Rados } from '../../src/librados/mod.ts'
-import type { UpCluster } from '../support/program.ts'
-import { sleep } from './cpu.ts'
+import { Rados } from '../../../src/librados/mod.ts'
+import type { UpCluster } from '../../support/program.ts'
+import { sleep } from '../cpu.ts'
+import { withOwnCluster } from '../sides/sepiola-cluster.ts'
 import { fill, isClean, OBJECTS } from './recovery.ts'
-import { withOwnCluster } from './sepiola-side.ts'
 import { writesDuring } from './small-writes.ts'
 import type { Figure, Work } from './work.ts'
 
@@ -36,9 +36,8 @@ async function returnOf(cluster: UpCluster, rados: Rados, victim: string): Promi
 
 export const returningWork: Work = {
   rows: ['return-idle', 'return-busy', 'return-p99-before', 'return-p99-during'],
-  async run(side) {
-    if (side.name !== 'sepiola') return {}
-    return withOwnCluster(side, [], async (cluster) => {
+  async run() {
+    return withOwnCluster([], async (cluster) => {
       const rados = await Rados.connect({ dir: cluster.dir })
       try {
         const missed = async (): Promise<void> => {

@@ -1,5 +1,5 @@
 // A background load of small writes, for measurements during a fault.
-import type { Rados } from '../../src/librados/mod.ts'
+import type { Rados } from '../../../src/librados/mod.ts'
 
 /** Of one acknowledged write, by `performance.now()`. */
 export interface TimedWrite {

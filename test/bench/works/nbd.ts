@@ -1,8 +1,8 @@
 // Measures an image by fio, over NBD from `sepiola rbd serve`.
-import { createImages, MIB, ServeProcess } from '../support/nbd-serve.ts'
-import { hasProgram, run } from '../support/program.ts'
-import { quietMachine } from './cpu.ts'
-import { withOwnCluster } from './sepiola-side.ts'
+import { createImages, MIB, ServeProcess } from '../../support/nbd-serve.ts'
+import { hasProgram, run } from '../../support/program.ts'
+import { quietMachine } from '../cpu.ts'
+import { withOwnCluster } from '../sides/sepiola-cluster.ts'
 import type { Figure, Work } from './work.ts'
 
 const IMAGE_BYTES = 512 * MIB
@@ -29,13 +29,12 @@ async function fio(uri: string, { rw, bytes }: (typeof loads)[number], seconds: 
 
 export const nbdWork: Work = {
   rows: loads.map(({ row }) => row),
-  async run(side, { seconds }) {
-    if (side.name !== 'sepiola') return {}
+  async run(_, { seconds }) {
     if (!(await hasProgram('fio'))) {
       process.stderr.write('images over NBD are not measured: there is no fio\n')
       return {}
     }
-    return withOwnCluster(side, [], async (cluster) => {
+    return withOwnCluster([], async (cluster) => {
       await createImages(cluster, { bench: IMAGE_BYTES })
       const server = await ServeProcess.start(cluster, ['rbd/bench', '--port', '0'])
       try {

@@ -1,15 +1,16 @@
-// The Ceph side of a comparison: a cluster that is already running. It is paused while Sepiola is measured, and left paused if it was found
-// paused.
+// Ceph as a side. It is paused while Sepiola is measured. A cluster that the user started is left paused if it was found paused.
 import { readdirSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import type { S3Keys } from '../support/program.ts'
-import { coresOf } from './cpu.ts'
-import { type Side, tool, waitUntilWhole } from './side.ts'
+import type { S3Keys } from '../../support/program.ts'
+import { coresOf } from '../cpu.ts'
+import { putProbe } from '../works/s3-requests.ts'
+import { stopLater } from './cleanup.ts'
+import { type Contender, type Side, tool, waitUntilWhole } from './side.ts'
 
 const IDLE_CORES_MAX = 0.05
 const IDLE_WAIT_TURNS_MAX = 60
 
-export interface CephOptions {
+export interface RunningCeph {
   /** A ceph.conf with an admin's keyring. */
   readonly conf: string
   /** A directory with one file for each daemon, named as it (osd.0), with its pid. */
@@ -49,33 +50,50 @@ async function pause(pids: ReadonlyMap<string, number>): Promise<void> {
   stop(some(/^mon\./))
 }
 
-export async function attachCeph({ conf, pidsDir, s3 }: CephOptions): Promise<Side> {
-  const pids = pidsDir === undefined ? new Map<string, number>() : readPids(pidsDir)
-  const wasPaused = [...pids.values()].some(isStopped)
-  const go = (): void => {
-    for (const pid of pids.values()) process.kill(pid, 'SIGCONT')
-  }
+function resume(pids: ReadonlyMap<string, number>): void {
+  for (const pid of pids.values()) process.kill(pid, 'SIGCONT')
+}
+
+export function cephSide(conf: string, pids: ReadonlyMap<string, number>, s3: S3Keys | undefined): Side {
   const side: Side = {
     name: 'ceph',
     pids,
     s3,
     at: conf,
     cephConf: conf,
+    hasFileSystem: true,
     command: (tool) => [tool, '-c', conf],
     resume: async () => {
-      go()
+      resume(pids)
       await waitUntilWhole(side)
     },
     pause: () => pause(pids),
-    end: async () => (wasPaused ? pause(pids) : go()),
-  }
-  try {
-    await side.resume()
-    const pools = JSON.parse(await tool(side, 'ceph', 'osd', 'pool', 'ls', '--format', 'json')) as string[]
-    if (!pools.includes('bench')) await tool(side, 'ceph', 'osd', 'pool', 'create', 'bench', '32')
-  } catch (error) {
-    await side.end()
-    throw error
+    end: async () => {},
   }
   return side
+}
+
+export async function createBenchPool(side: Side): Promise<void> {
+  const pools = JSON.parse(await tool(side, 'ceph', 'osd', 'pool', 'ls', '--format', 'json')) as string[]
+  if (!pools.includes('bench')) await tool(side, 'ceph', 'osd', 'pool', 'create', 'bench', '32', '32')
+  await waitUntilWhole(side)
+}
+
+export function runningCeph({ conf, pidsDir, s3 }: RunningCeph): Contender<Side> {
+  const pids = pidsDir === undefined ? new Map<string, number>() : readPids(pidsDir)
+  return {
+    name: 'ceph',
+    isRunning: true,
+    async start() {
+      const wasPaused = [...pids.values()].some(isStopped)
+      const side = { ...cephSide(conf, pids, s3), end: stopLater(async () => (wasPaused ? pause(pids) : resume(pids))) }
+      await side.resume()
+      if (s3) await putProbe(s3)
+      return side
+    },
+    async prepare(side) {
+      await createBenchPool(side)
+      return 'Ceph was already running, so its memory includes what its earlier work left.'
+    },
+  }
 }

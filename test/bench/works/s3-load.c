@@ -1,9 +1,10 @@
 // A load on an S3 endpoint that costs so little itself that the server is what is measured: one thread and one kept-alive connection each,
-// plain HTTP, SigV4 with a signed payload. s3.ts compiles it.
+// plain HTTP, SigV4 with a signed payload. s3-requests.ts compiles it.
 //   cc -O2 -pthread -o s3-load s3-load.c
-//   AWS_ACCESS_KEY_ID=K AWS_SECRET_ACCESS_KEY=S AWS_REGION=R s3-load HOST PORT BUCKET/PREFIX put|get|delete BYTES CONNECTIONS SECONDS KEYS
-// put and get work on the keys 0 to KEYS-1 for SECONDS, delete removes each of them once. Prints {"ops":N,"seconds":S,"errors":N}; exits 1 when
-// there were errors.
+//   AWS_ACCESS_KEY_ID=K AWS_SECRET_ACCESS_KEY=S AWS_REGION=R s3-load HOST PORT BUCKET PREFIX VERB BYTES CONNECTIONS SECONDS KEYS
+// The verbs put and delete visit each of the keys 0 to KEYS-1 once. The verbs get, head and list choose keys at random for SECONDS, and list
+// fetches the 1,000 keys that follow. The verb put reads its payloads from standard input, as `payloads` in s3-requests.ts describes.
+// Prints {"ops":N,"seconds":S,"errors":N}, and exits with 1 if there were errors.
 #define _GNU_SOURCE
 #include <netdb.h>
 #include <netinet/tcp.h>
@@ -103,11 +104,17 @@ static void sha_hex(const void *data, size_t length, char out[65]) {
   to_hex(hash, out);
 }
 
-/** The key is at most 64 bytes long. `out` may be the key. */
+/** `out` may be the key. */
 static void hmac(const void *key, size_t key_length, const char *text, uint8_t out[32]) {
   uint8_t inner[64] = {0}, outer[64];
   Sha256 sha;
-  memcpy(inner, key, key_length);
+  if (key_length > 64) {
+    sha_begin(&sha);
+    sha_add(&sha, key, key_length);
+    sha_end(&sha, inner);
+  } else {
+    memcpy(inner, key, key_length);
+  }
   for (int i = 0; i < 64; i++) {
     outer[i] = inner[i] ^ 0x5c;
     inner[i] ^= 0x36;
@@ -124,19 +131,20 @@ static void hmac(const void *key, size_t key_length, const char *text, uint8_t o
 
 // --- the load ---
 
-static const char *prefix, *access_key, *secret_key, *region;
+static const char *bucket, *prefix, *access_key, *secret_key, *region;
 static char host_header[300];
 static struct addrinfo *address;
-static enum { PUT, GET, DELETE } verb;
-static const char *const VERBS[] = {"PUT", "GET", "DELETE"};
-static uint8_t *payload;
+static enum { PUT, GET, HEAD, LIST, DELETE, NO_VERB } verb;
+static const char *const VERBS[] = {"put", "get", "head", "list", "delete"};
+static const char *const METHODS[] = {"PUT", "GET", "HEAD", "GET", "DELETE"};
+static char *payloads;
 static size_t payload_bytes;
-static char payload_hash[65];
+static char empty_hash[65];
 static long keys;
 static double deadline;
 static atomic_long issued, done, failed;
 
-enum { RECEIVE_BYTES = 8192, HEAD_BYTES = 4096 };
+enum { RECEIVE_BYTES = 8192, HEAD_BYTES = 4096, PAGE_BYTES = 2 << 20, PAGE_KEYS = 1000 };
 
 /** Linux drops what TCP has received with MSG_TRUNC, and copies nothing: so it needs no buffer. */
 static ssize_t skip(int fd, char *buffer, size_t bytes) {
@@ -189,22 +197,23 @@ static void renew(Signer *signer) {
 }
 
 /** @returns the length of the request's head. */
-static int sign(Signer *signer, char *head, const char *path) {
+static int sign(Signer *signer, char *head, const char *path, const char *query, const char *payload_hash) {
   renew(signer);
   const char *stamp = signer->stamp, *scope = signer->scope;
   char text[1024], hash[65];
   uint8_t signature[32];
   const char *names = "host;x-amz-content-sha256;x-amz-date";
-  int length = snprintf(text, sizeof text, "%s\n%s\n\nhost:%s\nx-amz-content-sha256:%s\nx-amz-date:%s\n\n%s\n%s", VERBS[verb], path, host_header,
-                        payload_hash, stamp, names, payload_hash);
+  int length = snprintf(text, sizeof text, "%s\n%s\n%s\nhost:%s\nx-amz-content-sha256:%.64s\nx-amz-date:%s\n\n%s\n%.64s", METHODS[verb], path,
+                        query, host_header, payload_hash, stamp, names, payload_hash);
   sha_hex(text, (size_t)length, hash);
   snprintf(text, sizeof text, "AWS4-HMAC-SHA256\n%s\n%s\n%s", stamp, scope, hash);
   hmac(signer->key, 32, text, signature);
   to_hex(signature, hash);
   return snprintf(head, HEAD_BYTES,
-                  "%s %s HTTP/1.1\r\nHost: %s\r\nContent-Length: %zu\r\nx-amz-date: %s\r\nx-amz-content-sha256: %s\r\n"
+                  "%s %s%s%s HTTP/1.1\r\nHost: %s\r\nContent-Length: %zu\r\nx-amz-date: %s\r\nx-amz-content-sha256: %.64s\r\n"
                   "Authorization: AWS4-HMAC-SHA256 Credential=%s/%s, SignedHeaders=%s, Signature=%s\r\n\r\n",
-                  VERBS[verb], path, host_header, verb == PUT ? payload_bytes : 0, stamp, payload_hash, access_key, scope, names, hash);
+                  METHODS[verb], path, *query ? "?" : "", query, host_header, verb == PUT ? payload_bytes : 0, stamp, payload_hash, access_key,
+                  scope, names, hash);
 }
 
 static int send_all(int fd, struct iovec *parts, int count) {
@@ -218,6 +227,27 @@ static int send_all(int fd, struct iovec *parts, int count) {
     }
   }
   return 0;
+}
+
+/** Joins the chunks of a complete body in place. @returns the new length. */
+static size_t join_chunks(char *body, size_t bytes) {
+  char *to = body, *from = body, *end = body + bytes;
+  for (size_t size; (size = strtoul(from, &from, 16)) > 0 && size + 4 <= (size_t)(end - from); from += size + 4, to += size)
+    memmove(to, from + 2, size);
+  return (size_t)(to - body);
+}
+
+/** Reads the rest of a listing, of which `got` bytes have arrived, and counts its keys. A `length` of 0 means that it is chunked. */
+static const char *receive_page(int fd, char *body, size_t got, size_t length) {
+  while (length > 0 ? got < length : got < 7 || memcmp(body + got - 7, "\r\n0\r\n\r\n", 7) != 0) {
+    ssize_t some = recv(fd, body + got, PAGE_BYTES - got, 0);
+    if (some <= 0) return "the connection ended within a listing";
+    got += (size_t)some;
+  }
+  body[length > 0 ? got : join_chunks(body, got)] = 0;
+  int found = 0;
+  for (const char *at = body; (at = strstr(at, "<Key>")); at++) found++;
+  return found == PAGE_KEYS ? NULL : "the page is not full";
 }
 
 /** Reads one answer to its end. @returns NULL when it was a good one, else what was wrong. */
@@ -237,7 +267,9 @@ static const char *receive(int fd, char *buffer) {
   const char *field = strcasestr(buffer, "\r\ncontent-length:");
   size_t length = field ? strtoul(field + 17, NULL, 10) : 0, got = have - (size_t)(body - buffer);
   *body = first;
-  if (verb == GET && length != payload_bytes) return "an object of another length";
+  if (verb == LIST) return receive_page(fd, body, got, length);
+  if ((verb == GET || verb == HEAD) && length != payload_bytes) return "the object has another length";
+  if (verb == HEAD) return NULL;
   while (got < length) {
     ssize_t some = skip(fd, buffer, length - got);
     if (some <= 0) return "the connection ended within an object";
@@ -247,16 +279,26 @@ static const char *receive(int fd, char *buffer) {
 }
 
 static void *work(void *seed) {
-  char *buffer = malloc(RECEIVE_BYTES + 1), head[HEAD_BYTES], path[300];
+  char *buffer = malloc(RECEIVE_BYTES + PAGE_BYTES + 1), head[HEAD_BYTES];
   unsigned random = (unsigned)(uintptr_t)seed;
   Signer signer = {0};
   int fd = -1;
   for (;;) {
     long turn = atomic_fetch_add(&issued, 1);
-    if (verb == DELETE ? turn >= keys : now() >= deadline) break;
-    long key = verb == GET ? rand_r(&random) % keys : turn % keys;
-    snprintf(path, sizeof path, "/%s%zu-%ld", prefix, payload_bytes, key);
-    struct iovec parts[2] = {{head, (size_t)sign(&signer, head, path)}, {payload, payload_bytes}};
+    int visits_each_key = verb == PUT || verb == DELETE;
+    if (visits_each_key ? turn >= keys : now() >= deadline) break;
+    long choices = verb != LIST ? keys : keys > PAGE_KEYS ? keys - PAGE_KEYS : 1;
+    long key = visits_each_key ? turn : rand_r(&random) % choices;
+    char path[200], query[300] = "";
+    if (verb == LIST) {
+      snprintf(path, sizeof path, "/%s", bucket);
+      int length = snprintf(query, sizeof query, "list-type=2&max-keys=%d&prefix=%.100s", PAGE_KEYS, prefix);
+      if (key > 0) snprintf(query + length, sizeof query - (size_t)length, "&start-after=%.100s%07ld", prefix, key);
+    } else {
+      snprintf(path, sizeof path, "/%s/%s%07ld", bucket, prefix, key);
+    }
+    const char *hash = verb == PUT ? payloads + payload_bytes + keys + 64 * key : empty_hash;
+    struct iovec parts[2] = {{head, (size_t)sign(&signer, head, path, query, hash)}, {verb == PUT ? payloads + key : NULL, payload_bytes}};
     if (fd < 0) fd = dial();
     const char *wrong = fd < 0 || send_all(fd, parts, verb == PUT ? 2 : 1) < 0 ? "no connection" : receive(fd, buffer);
     if (!wrong) {
@@ -275,43 +317,45 @@ static void *work(void *seed) {
 
 static const char *from_environment(const char *name) {
   const char *value = getenv(name);
-  if (value && strlen(value) <= 60) return value;
-  fprintf(stderr, "%s must be set, to at most 60 characters\n", name);
+  if (value && strlen(value) <= 100) return value;
+  fprintf(stderr, "%s must be set, to at most 100 characters\n", name);
   exit(2);
 }
 
 int main(int count, char **argument) {
-  if (count != 9) {
-    fprintf(stderr, "usage: s3-load HOST PORT BUCKET/PREFIX put|get|delete BYTES CONNECTIONS SECONDS KEYS\n");
+  if (count != 10) {
+    fprintf(stderr, "usage: s3-load HOST PORT BUCKET PREFIX put|get|head|list|delete BYTES CONNECTIONS SECONDS KEYS\n");
     return 2;
   }
   access_key = from_environment("AWS_ACCESS_KEY_ID");
   secret_key = from_environment("AWS_SECRET_ACCESS_KEY");
   region = from_environment("AWS_REGION");
-  prefix = argument[3];
-  verb = argument[4][0] == 'p' ? PUT : argument[4][0] == 'g' ? GET : DELETE;
-  payload_bytes = strtoul(argument[5], NULL, 10);
-  int connections = atoi(argument[6]);
-  keys = atol(argument[8]);
+  bucket = argument[3];
+  prefix = argument[4];
+  while (verb < NO_VERB && strcmp(VERBS[verb], argument[5]) != 0) verb++;
+  payload_bytes = strtoul(argument[6], NULL, 10);
+  int connections = atoi(argument[7]);
+  keys = atol(argument[9]);
   snprintf(host_header, sizeof host_header, "%s:%s", argument[1], argument[2]);
   struct addrinfo hints = {.ai_socktype = SOCK_STREAM};
-  if (connections < 1 || connections > 1024 || keys < 1 || getaddrinfo(argument[1], argument[2], &hints, &address) != 0) {
-    fprintf(stderr, "cannot work with %s, %d connections and %ld keys\n", host_header, connections, keys);
+  if (verb == NO_VERB || connections < 1 || connections > 1024 || keys < 1 || getaddrinfo(argument[1], argument[2], &hints, &address) != 0) {
+    fprintf(stderr, "cannot %s at %s with %d connections and %ld keys\n", argument[5], host_header, connections, keys);
     return 2;
   }
   signal(SIGPIPE, SIG_IGN);
-  payload = malloc(payload_bytes + 1);
-  for (size_t i = 0, state = 88172645463325252; i < payload_bytes; i++) {
-    state ^= state << 13;
-    state ^= state >> 7;
-    state ^= state << 17;
-    payload[i] = (uint8_t)state;
+  sha_hex("", 0, empty_hash);
+  if (verb == PUT) {
+    size_t bytes = payload_bytes + 65 * (size_t)keys;
+    payloads = malloc(bytes);
+    if (fread(payloads, 1, bytes, stdin) != bytes) {
+      fprintf(stderr, "put needs %zu bytes on standard input\n", bytes);
+      return 2;
+    }
   }
-  sha_hex(payload, verb == PUT ? payload_bytes : 0, payload_hash);
 
   pthread_t threads[1024];
   double began = now();
-  deadline = began + atof(argument[7]);
+  deadline = began + atof(argument[8]);
   for (long i = 0; i < connections; i++) pthread_create(&threads[i], NULL, work, (void *)(uintptr_t)(i + 1));
   for (int i = 0; i < connections; i++) pthread_join(threads[i], NULL);
   printf("{\"ops\":%ld,\"seconds\":%.6f,\"errors\":%ld}\n", (long)done, now() - began, (long)failed);

@@ -3,9 +3,9 @@
 import { once } from 'node:events'
 import { join } from 'node:path'
 import { createInterface } from 'node:readline'
-import { run, spawn } from '../support/program.ts'
-import { type Cost, counting, quietMachine } from './cpu.ts'
-import type { Side } from './side.ts'
+import { run, spawn } from '../../support/program.ts'
+import { type Cost, counting, quietMachine } from '../cpu.ts'
+import type { Side } from '../sides/side.ts'
 import { type Figure, figure, type Work } from './work.ts'
 
 const PIECE_MIB = 4
@@ -35,6 +35,7 @@ function fileWork(part: keyof typeof ROWS, prefix: '' | 'stock-'): Work {
     rows: ROWS[part].map((row) => prefix + row),
     isHeavy: part === 'large',
     async run(side) {
+      if (!side.hasFileSystem) return {}
       const program = await client(side, prefix !== '')
       if (!program) return {}
       await quietMachine()

@@ -1,7 +1,7 @@
 // Measures recovery from the loss of an OSD: four OSDs with 1,000 objects of 1 MiB, of which one is killed and marked out.
-import { Rados } from '../../src/librados/mod.ts'
-import { sleep } from './cpu.ts'
-import { withOwnCluster } from './sepiola-side.ts'
+import { Rados } from '../../../src/librados/mod.ts'
+import { sleep } from '../cpu.ts'
+import { withOwnCluster } from '../sides/sepiola-cluster.ts'
 import type { Work } from './work.ts'
 
 export const OBJECTS = 1000
@@ -41,9 +41,8 @@ function places(rados: Rados): number[][] {
 export const recoveryWork: Work = {
   rows: ['recovery'],
   roundsMax: 1,
-  async run(side) {
-    if (side.name !== 'sepiola') return {}
-    return withOwnCluster(side, ['--osds', '4'], async (cluster) => {
+  async run() {
+    return withOwnCluster(['--osds', '4'], async (cluster) => {
       const rados = await Rados.connect({ dir: cluster.dir })
       try {
         await fill(rados)

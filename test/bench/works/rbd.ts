@@ -1,7 +1,7 @@
 // Runs Ceph's and Sepiola's `rbd bench`, which accept the same flags and print the same summary. It is limited by bytes, not by time.
-import { MIB } from '../support/nbd-serve.ts'
-import { metered } from './cpu.ts'
-import { type Side, tool } from './side.ts'
+import { MIB } from '../../support/nbd-serve.ts'
+import { metered } from '../cpu.ts'
+import { type Side, tool } from '../sides/side.ts'
 import { type Figure, figure, type Work } from './work.ts'
 
 const IMAGE_MIB = 512

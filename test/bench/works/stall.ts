@@ -1,8 +1,8 @@
 // Measures the highest write latency of a client while a daemon fails.
-import { Rados } from '../../src/librados/mod.ts'
-import type { UpCluster } from '../support/program.ts'
-import { sleep } from './cpu.ts'
-import { withOwnCluster } from './sepiola-side.ts'
+import { Rados } from '../../../src/librados/mod.ts'
+import type { UpCluster } from '../../support/program.ts'
+import { sleep } from '../cpu.ts'
+import { withOwnCluster } from '../sides/sepiola-cluster.ts'
 import { writesDuring } from './small-writes.ts'
 import type { Figure, Work } from './work.ts'
 
@@ -63,9 +63,8 @@ const events: Readonly<Record<string, (on: UpCluster, leader: string) => Promise
 
 export const stallWork: Work = {
   rows: Object.keys(events),
-  async run(side, { wanted }) {
-    if (side.name !== 'sepiola') return {}
-    return withOwnCluster(side, [], async (on) => {
+  async run(_, { wanted }) {
+    return withOwnCluster([], async (on) => {
       const figures: Record<string, Figure> = {}
       for (const [row, happens] of Object.entries(events)) {
         if (!wanted(row)) continue

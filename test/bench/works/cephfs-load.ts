@@ -1,8 +1,8 @@
 // A file system client that runs one operation at a time in its own process: SEPIOLA_DIR=DIR cephfs-load.ts files|large NEW-DIRECTORY
 // It prints `begin` before each step and {row, ops, seconds} after it. A quarter of each step runs first as an unreported warm-up.
 // cephfs-load.py does the same on Ceph.
-import { FileSystem } from '../../src/cephfs/mod.ts'
-import { Rados } from '../../src/librados/mod.ts'
+import { FileSystem } from '../../../src/cephfs/mod.ts'
+import { Rados } from '../../../src/librados/mod.ts'
 
 const PIECES = 128
 const [part, top] = process.argv.slice(2)

@@ -1,6 +1,6 @@
 // Runs Ceph's and Sepiola's `rados bench`, which accept the same flags and print the same summary.
-import { metered } from './cpu.ts'
-import { byCephPrograms, type Side, tool } from './side.ts'
+import { metered } from '../cpu.ts'
+import { byCephPrograms, type Side, tool } from '../sides/side.ts'
 import { type Figure, figure, type Work } from './work.ts'
 
 /** Writes of 4 MiB fill disks of a few GiB. */
@@ -59,8 +59,8 @@ function radosWork(size: '4k' | '64k' | '4m', inFlight: 1 | 16, client: 'rados' 
         figures[name] = figure(headline(result), result.ops, cost, side)
       }
       await measure(row('write'), 'write', '-b', String(bytes), '--no-cleanup')
-      const { osdUs, ...rest } = figures[row('write')] as Figure
-      if (osdUs !== undefined && tellsCpu) figures[cpuRow] = { ...rest, value: size === '4m' ? osdUs / 1000 : osdUs }
+      const { osdUs } = figures[row('write')] as Figure
+      if (osdUs !== undefined && tellsCpu) figures[cpuRow] = { value: size === '4m' ? osdUs / 1000 : osdUs }
       if (wanted(row('read'))) await measure(row('read'), size === '4m' ? 'seq' : 'rand')
       if (!(keepSmall && size === '4k')) await cleanUp(side)
       return figures

@@ -1,5 +1,5 @@
 // Measures the erasure code on one thread: encoding, and decoding with the maximum number of lost chunks.
-import { ErasureCode } from '../../src/osd/ec/codec/reed-solomon.ts'
+import { ErasureCode } from '../../../src/osd/ec/codec/reed-solomon.ts'
 import type { Figure, Work } from './work.ts'
 
 const CHUNK_BYTES = 128 << 10
@@ -12,8 +12,7 @@ const codes = [
 
 export const ecWork: Work = {
   rows: codes.flatMap(([k, m]) => [`ec-${k}-${m}-encode`, `ec-${k}-${m}-decode`]),
-  async run(side, { seconds }) {
-    if (side.name !== 'sepiola') return {}
+  async run(_, { seconds }) {
     const figures: Record<string, Figure> = {}
     for (const [k, m] of codes) {
       const code = new ErasureCode(k, m)

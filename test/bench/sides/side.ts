@@ -1,17 +1,41 @@
-// The two sides of a comparison: a Sepiola cluster that the benchmark starts, and a peer that the user names. Only one side runs at a time.
-// The other's daemons are paused with SIGSTOP if their pids are known, and a side is healthy again before it is measured.
-import { run, type S3Keys } from '../support/program.ts'
-import { sleep } from './cpu.ts'
+// The sides of a comparison. Only one side is loaded at a time. The daemons of another cluster are paused with SIGSTOP if their pids are
+// known, and a cluster is healthy again before it is measured.
+import { run, type S3Keys } from '../../support/program.ts'
+import { sleep } from '../cpu.ts'
 
 const WHOLE_WAIT_MS_MAX = 90_000
 /** A scrub of a benchmark's few objects costs nothing; a PG that is laggy does. */
 const WHOLE = /^active\+clean(\+scrubbing(\+deep)?)?$/
 
+export type PeerName = 'ceph' | 'minio' | 'garage' | 'seaweedfs'
+export type SideName = 'sepiola' | PeerName
+
+/** What the user adds to the command that starts Sepiola. */
+export interface SepiolaExtras {
+  readonly args: readonly string[]
+  readonly env: Readonly<Record<string, string>>
+}
+
+/** A product that can be started, and is then a side. */
+export interface Contender<S extends Server> {
+  readonly name: SideName
+  /** It was started by the user, so its start is not measured. */
+  readonly isRunning?: boolean
+  /** It is started once, and not in each round. */
+  readonly isSlowToStart?: boolean
+  /** Starts it with no data, and returns when it has stored an S3 object. `stopAll` stops it too. */
+  start(): Promise<S>
+  /** Does the setup that only the benchmark needs. @returns a sentence about the side, for the report. */
+  prepare(side: S): Promise<string>
+}
+
 /** A side as far as S3 needs it. */
 export interface Server {
-  readonly name: 'sepiola' | 'ceph' | 'seaweedfs'
+  readonly name: SideName
   /** Daemon -> pid; empty where they are not known. */
   readonly pids: ReadonlyMap<string, number>
+  /** The processes whose trees hold its memory. Default: `pids`. */
+  readonly roots?: readonly number[]
   readonly s3: S3Keys | undefined
   /** Resolves when it is whole: all PGs are active and clean. */
   resume(): Promise<void>
@@ -27,6 +51,7 @@ export interface Side extends Server {
   readonly at: string
   /** For Ceph's own programs. */
   readonly cephConf: string
+  readonly hasFileSystem: boolean
   /** The command line, up to the subcommand: `ceph`, `rados` and `rbd` take the same arguments on both sides. */
   command(tool: 'ceph' | 'rados' | 'rbd'): readonly string[]
 }

@@ -1,0 +1,137 @@
+// The course of a run: start the sides, measure their idle memory, warm them up, load them in turn, and watch their memory afterwards.
+import { hasProgram } from '../support/program.ts'
+import { quietMachine, setQuietWaiting, sleep } from './cpu.ts'
+import { measureDisk } from './disk.ts'
+import { Figures } from './figures.ts'
+import { MemoryWatch, pssMiB } from './memory.ts'
+import type { Options } from './options.ts'
+import { type RoundOptions, Rounds } from './rounds.ts'
+import { MEMORY_UNDER_LOAD } from './rows.ts'
+import type { Contender, Server } from './sides/side.ts'
+import type { Work, WorkOptions } from './works/work.ts'
+
+/** The time between a start and the measurement of idle memory. */
+const SETTLE_MS = 5000
+
+export interface Plan<S extends Server> {
+  /** Sepiola is the first. */
+  readonly contenders: readonly Contender<S>[]
+  readonly works: readonly Work<S>[]
+  /** Works for Sepiola alone, which leave the measured sides idle. They fill the wait for the last memory row. */
+  readonly separateWorks: readonly Work<S>[]
+  warmUp(side: S, options: WorkOptions): Promise<void>
+}
+
+const note = (text: string): void => void process.stderr.write(`${(performance.now() / 1000).toFixed(0).padStart(4)} s  ${text}\n`)
+
+export class Comparison<S extends Server> {
+  readonly figures = new Figures(note)
+  /** Sentences about the sides, for the report. */
+  readonly remarks: string[] = []
+  readonly failures: string[] = []
+  readonly #plan: Plan<S>
+  readonly #options: Options
+  readonly #load: RoundOptions<S>
+  #hasFio = false
+
+  constructor(plan: Plan<S>, options: Options) {
+    this.#plan = plan
+    this.#options = options
+    const { seconds, keys, keepSmall, rounds, waits } = options
+    const wanted = (row: string): boolean => options.wanted.has(row)
+    this.#load = { seconds, keys, keepSmall, wanted, rounds, repeatsDisturbed: waits, figures: this.figures, note }
+  }
+
+  /** The caller stops the sides, with `stopAll`. */
+  async run(): Promise<void> {
+    const { wanted } = this.#load
+    const isWanted = ({ rows }: Work<S>): boolean => rows.some(wanted)
+    setQuietWaiting(this.#options.waits)
+    const sides = await this.#startAll()
+    await this.#findFio()
+    const watched = MEMORY_UNDER_LOAD.some(wanted) ? sides.filter(({ pids }) => pids.size > 0) : []
+    const watches = new Map(watched.map((side) => [side, new MemoryWatch(side)]))
+    const rounds = new Rounds(sides, {
+      ...this.#load,
+      beforeRound: (work) => this.#measureDisk(work),
+      around: (side, turn) => watches.get(side)?.during(turn) ?? turn(),
+    })
+    const works = this.#plan.works.filter(isWanted)
+    if (works.length > 0) await this.#warmUp(rounds)
+    await rounds.measure(works)
+    for (const [side, { peakMiB, afterMiB }] of watches) {
+      this.#add('memory-peak', side, peakMiB)
+      this.#add('memory-after', side, afterMiB)
+    }
+
+    const separate = new Rounds(sides.slice(0, 1), this.#load)
+    const later = wanted('memory-later') ? [...watches] : []
+    for (const side of sides.slice(1)) await (later.length > 0 ? side.resume() : side.pause())
+    if (later.length > 0) await sides[0]?.resume()
+    await Promise.all([
+      separate.measure(this.#plan.separateWorks.filter(isWanted)),
+      ...later.map(async ([side, watch]) => this.#add('memory-later', side, await watch.laterMiB())),
+    ])
+    this.failures.push(...rounds.failures, ...separate.failures)
+  }
+
+  #add(row: string, { name }: Server, value: number): void {
+    if (this.#load.wanted(row)) this.figures.add(row, name, { value })
+  }
+
+  /** Each round starts every side in a new folder. The sides of the last round remain, and are paused. */
+  async #startAll(): Promise<S[]> {
+    const { contenders } = this.#plan
+    const { rounds, wanted } = this.#load
+    for (let round = 1; round < rounds && wanted('start'); round++)
+      for (const contender of contenders) if (!contender.isSlowToStart && !contender.isRunning) await (await this.#start(contender)).end()
+    const sides = new Map<Contender<S>, S>()
+    // A cluster that is already running is paused first, so that it does not disturb the others.
+    for (const contender of contenders.toSorted((a, b) => Number(b.isRunning ?? false) - Number(a.isRunning ?? false))) {
+      const side = await this.#start(contender)
+      this.remarks.push(await contender.prepare(side))
+      if (wanted('memory-idle') && side.pids.size > 0) {
+        await sleep(SETTLE_MS)
+        this.#add('memory-idle', side, pssMiB(side))
+      }
+      await side.pause()
+      sides.set(contender, side)
+    }
+    return contenders.map((contender) => sides.get(contender) as S)
+  }
+
+  async #start(contender: Contender<S>): Promise<S> {
+    if (contender.isRunning) return contender.start()
+    if (this.#load.wanted('start')) await quietMachine()
+    const began = performance.now()
+    const side = await contender.start()
+    this.#add('start', side, (performance.now() - began) / 1000)
+    return side
+  }
+
+  async #warmUp(rounds: Rounds<S>): Promise<void> {
+    const { warmUpSeconds, waits } = this.#options
+    if (warmUpSeconds === 0) return
+    setQuietWaiting(false)
+    await rounds.onEach('warms up', (side) => this.#plan.warmUp(side, { ...this.#load, seconds: warmUpSeconds }))
+    setQuietWaiting(waits)
+  }
+
+  async #findFio(): Promise<void> {
+    if (!this.#options.rows.some(({ name, disk }) => disk && this.#load.wanted(name))) return
+    this.#hasFio = await hasProgram('fio')
+    if (!this.#hasFio) this.remarks.push('The column for fio is empty, because fio is not installed.')
+  }
+
+  async #measureDisk(work: Work<S>): Promise<void> {
+    for (const { name, disk } of this.#options.rows) {
+      if (!this.#hasFio || !disk || !work.rows.includes(name) || !this.#load.wanted(name)) continue
+      try {
+        this.figures.add(name, 'fio', { value: await measureDisk(disk) })
+      } catch (error) {
+        this.#hasFio = false
+        this.remarks.push(`The column for fio is incomplete: ${(error as Error).message}`)
+      }
+    }
+  }
+}

@@ -1,0 +1,39 @@
+// The two comparisons: single S3 servers with one copy, and clusters with three replicas.
+import type { Plan } from './comparison.ts'
+import type { Options } from './options.ts'
+import { garage } from './sides/garage.ts'
+import { minio } from './sides/minio.ts'
+import { ownCeph } from './sides/own-ceph.ts'
+import { runningCeph } from './sides/running-ceph.ts'
+import { seaweedfs } from './sides/seaweedfs.ts'
+import { sepiolaCluster } from './sides/sepiola-cluster.ts'
+import { sepiolaServer } from './sides/sepiola-server.ts'
+import type { Server, Side } from './sides/side.ts'
+import { cephfsWorks } from './works/cephfs.ts'
+import { ecWork } from './works/ec.ts'
+import { nbdWork } from './works/nbd.ts'
+import { radosWorks, stockWorks } from './works/rados.ts'
+import { rbdWork } from './works/rbd.ts'
+import { recoveryWork } from './works/recovery.ts'
+import { returningWork } from './works/returning-osd.ts'
+import { s3Works } from './works/s3.ts'
+import { stallWork } from './works/stall.ts'
+import { embeddedStartWork } from './works/start.ts'
+import { warmCluster, warmGateway } from './works/warm-up.ts'
+
+const SERVERS = { minio, garage, seaweedfs }
+
+export function serverPlan({ peers, sepiola }: Options): Plan<Server> {
+  const others = peers.flatMap((name) => (name === 'ceph' ? [] : [SERVERS[name]()]))
+  return { contenders: [sepiolaServer(sepiola), ...others], works: s3Works, separateWorks: [], warmUp: warmGateway }
+}
+
+export function clusterPlan({ peers, sepiola, ceph }: Options): Plan<Side> {
+  const others = peers.length === 0 ? [] : [ceph ? runningCeph(ceph) : ownCeph()]
+  return {
+    contenders: [sepiolaCluster(sepiola), ...others],
+    works: [...radosWorks, rbdWork, ...cephfsWorks, ...s3Works, ...stockWorks],
+    separateWorks: [embeddedStartWork, nbdWork, stallWork, recoveryWork, returningWork, ecWork],
+    warmUp: warmCluster,
+  }
+}

@@ -1,0 +1,59 @@
+import { expect, test } from 'vitest'
+import { HELP, readOptions } from '../../bench/options.ts'
+
+const read = (line: string) => readOptions(line.split(' '))
+const wanted = (line: string): string[] => [...read(line).wanted]
+
+test('single servers as peers select the table of servers, and Ceph that of clusters', () => {
+  expect(read('--peer garage,minio --peer seaweedfs')).toMatchObject({ isServer: true, peers: ['minio', 'garage', 'seaweedfs'] })
+  expect(read('--server')).toMatchObject({ isServer: true, peers: [] })
+  expect(read('--peer ceph')).toMatchObject({ isServer: false, peers: ['ceph'], ceph: undefined })
+})
+
+test('objects are left in a running Ceph only on request', () => {
+  expect(read('--peer ceph --peer-conf a.conf')).toMatchObject({ ceph: { conf: 'a.conf' }, keepSmall: false })
+  expect(read('--peer ceph --peer-conf a.conf --keep-small').keepSmall).toBe(true)
+})
+
+test('scenarios are selected and skipped by name or prefix', () => {
+  expect(wanted('--server --only s3-1m --only memory --skip memory-later --skip s3-1m-get')).toEqual([
+    's3-1m-put',
+    'memory-idle',
+    'memory-peak',
+    'memory-after',
+  ])
+  expect(wanted('--only start')).toEqual(['start'])
+})
+
+test('memory under load brings the default loads if none is selected', () => {
+  expect(wanted('--server --only memory-idle')).toEqual(['memory-idle'])
+  expect(wanted('--server --only memory-peak --skip s3-4k')).toEqual(['memory-peak', 's3-1m-put', 's3-1m-get', 's3-8m-put', 's3-8m-get'])
+})
+
+test('arguments and variables are passed to Sepiola', () => {
+  expect(read('--sepiola-arg=--osds --sepiola-arg=2 --sepiola-env A=b=c').sepiola).toEqual({ args: ['--osds', '2'], env: { A: 'b=c' } })
+})
+
+test.each([
+  ['--peer swift', 'invalid --peer swift'],
+  ['--peer ceph,minio', 'cannot be used with'],
+  ['--peer ceph --server', 'cannot be used with'],
+  ['--peer ceph --peer-pids pids', 'applies to a running Ceph'],
+  ['--peer minio --peer-conf a.conf', 'applies to a running Ceph'],
+  ['--server --only rados', "no scenario 'rados'"],
+  ['--server --skip s3', 'omits every load'],
+  ['--only start --skip start', 'omits every selected scenario'],
+  ['--keys 999', 'invalid --keys 999'],
+  ['--sepiola-env A', 'expected NAME=VALUE'],
+])('%s is refused', (line, message) => {
+  expect(() => read(line)).toThrow(message)
+})
+
+test('the help names only options that exist, and their real defaults', () => {
+  const flags = [...HELP.matchAll(/^ {2}(--[a-z0-9-]+)/gm)].map(([, flag]) => flag)
+  for (const flag of flags) expect(() => read(`${flag}=1 --last`)).not.toThrow(`Unknown option '${flag}'`)
+  const [server, cluster] = [read('--server'), readOptions([])]
+  for (const name of ['seconds', 'keys'] as const)
+    expect(HELP).toContain(`(default: ${server[name]} for servers, ${cluster[name]} for clusters)`)
+  for (const name of ['rounds', 'warmUpSeconds'] as const) expect(HELP).toContain(`(default: ${server[name]})`)
+})
