@@ -338,6 +338,7 @@ function faultyDisk(env: Env, faults: () => DiskFaults): { disk: Disk; kv: Env['
       await before(path, async () => {})
       yield* kv.iterate(range)
     },
+    ...(kv.readText && { readText: (range) => before(path, () => (kv as Required<Kv>).readText(range)) }),
     deleteRange: (range) => before(path, () => kv.deleteRange(range)),
     approximateSize: (range) => before(path, () => kv.approximateSize(range)),
     compact: (range) => before(path, async () => kv.compact?.(range)),

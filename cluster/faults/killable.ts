@@ -102,6 +102,7 @@ export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused
   }
   const guardKv = (kv: Kv): Kv => {
     const close = (): Promise<void> => kv.close()
+    const readText = kv.readText?.bind(kv)
     cleanups.add(close)
     return {
       get: (key) => kv.get(key),
@@ -113,6 +114,7 @@ export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused
           yield entry
         }
       },
+      ...(readText && { readText: (range) => whileAlive(() => readText(range)) }),
       deleteRange: (range) => whileAlive(() => kv.deleteRange(range)),
       approximateSize: (range) => whileAlive(() => kv.approximateSize(range)),
       compact: (range) => whileAlive(async () => kv.compact?.(range)),

@@ -113,6 +113,7 @@ export namespace sepiola {
     opFlags: number
     src?: ObjectId.$Properties | null
     srcPool: number
+    packed: boolean
     constructor(properties?: Op.$Properties)
     static encode(message: Op.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -146,6 +147,7 @@ export namespace sepiola {
       opFlags?: number | null
       src?: ObjectId.$Properties | null
       srcPool?: number | null
+      packed?: boolean | null
     }
   }
   class OsdOp {

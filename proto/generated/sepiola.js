@@ -222,6 +222,7 @@ class Op {
     this.opFlags = 0
     this.src = null
     this.srcPool = 0
+    this.packed = false
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeOp, m) }
@@ -279,6 +280,8 @@ function writeOp(m, b, p) {
   if (v != null) { b[p++] = 202; b[p++] = 1; s = p++; p = writeObjectId(v, b, p); p = w.writeLength(b, s, p) }
   v = m.srcPool
   if (v != null && v !== 0) { b[p++] = 208; b[p++] = 1; p = w.writeU32(b, p, v) }
+  v = m.packed
+  if (v != null && v !== false) { b[p++] = 216; b[p++] = 1; p = w.writeU32(b, p, v ? 1 : 0) }
   return p
 }
 function readOp(b, p, to) {
@@ -314,6 +317,7 @@ function readOp(b, p, to) {
       case 192: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.opFlags = v; continue
       case 202: e = w.readEnd(b, p, to); v = readObjectId(b, w.readTo, e); p = e; m.src = v; continue
       case 208: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.srcPool = v; continue
+      case 216: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.packed = v; continue
     }
     p = w.skip(b, p, to, t)
   }

@@ -263,6 +263,8 @@ export interface Kv {
   batch(ops: readonly KvOp[], options: { sync: boolean }): Promise<void>
   /** A consistent view of the range as of the call. */
   iterate(range: KvRange): AsyncIterable<[key: Uint8Array, value: Uint8Array]>
+  /** Like `iterate`, but faster: it returns the whole range, and decodes keys as UTF-8. Other bytes in a key become U+FFFD. */
+  readText?(range: KvRange): Promise<[key: string, value: Uint8Array][]>
   deleteRange(range: { gte: Uint8Array; lt: Uint8Array }): Promise<void>
   /** Estimates the on-disk size of a range without reading it. Recent writes may be only in memory and not be counted. */
   approximateSize(range: { gte: Uint8Array; lt: Uint8Array }): Promise<number>

@@ -134,6 +134,11 @@ export interface OmapRange {
   readonly prefix?: string
   readonly max: number
 }
+export interface PackedOmapPage {
+  /** The number of entries, then each key and each value after its length. All numbers are little-endian u32. */
+  readonly bytes: Uint8Array
+  readonly more: boolean
+}
 
 export interface ObjectStore {
   /** Descriptions of the damage that was found when the store was opened. If there are any, records may be missing or outdated. */
@@ -178,6 +183,11 @@ export interface ObjectStore {
   omapGet(cid: CollectionId, oid: ObjectKey, keys: readonly string[]): Promise<Map<string, Uint8Array>>
   /** Returns a page of omap entries in UTF-8 byte order. */
   omapRange(cid: CollectionId, oid: ObjectKey, range: OmapRange): Promise<{ pairs: [string, Uint8Array][]; more: boolean }>
+  /**
+   * Like `omapRange`, in one buffer. The page ends before a value that would take it beyond `bytesMax`.
+   * @returns undefined if the caller must use `omapRange` for this page.
+   */
+  omapPacked?(cid: CollectionId, oid: ObjectKey, range: OmapRange, bytesMax: number): Promise<PackedOmapPage | undefined>
 
   space(): Promise<StoreSpace>
   /** Returns a small store-wide value, such as "fsid", "whoami" or "osd_fsid". */

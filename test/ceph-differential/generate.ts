@@ -122,6 +122,7 @@ function stepTables(random: SimRandom, objects: number, current: () => { object:
     getXattr: () => [xattr()],
     getXattrs: () => [],
     omapGet: omapRange,
+    omapGetPacked: omapRange,
     omapGetKeys: omapRange,
     omapGetByKeys: () => [some(key)],
     omapGetHeader: () => [],

@@ -1,6 +1,6 @@
 // Compound operations on in-memory objects, with the steps, guards and versions of RADOS.
 import { OpCode, type pb } from '../../proto/mod.ts'
-import { decodeName, joinChunks, markExclusive, textOrBytes, utf8 } from '../../src/base/mod.ts'
+import { decodeName, joinChunks, markExclusive, packPairs, textOrBytes, utf8 } from '../../src/base/mod.ts'
 import {
   type Comparison,
   NO_SNAPS,
@@ -326,6 +326,11 @@ export class Reader implements ReadOp<readonly unknown[]> {
       page.entries.push([keyOf(key), object.omap.get(key) as Uint8Array])
     }
     return this.#push(page)
+  }
+  omapGetPacked(range: OmapRange = {}) {
+    this.omapGet(range)
+    const { entries, more } = this.results.pop() as OmapPage
+    return this.#push({ bytes: packPairs(entries), more })
   }
   omapGetKeys(range: OmapRange = {}) {
     this.omapGet(range)

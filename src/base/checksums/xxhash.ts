@@ -20,20 +20,30 @@ const PAGE_BYTES = 65_536
 const BATCH_BYTES = 64 << 10
 let memory = new Uint8Array(mem.buffer)
 
+function reserve(end: number): void {
+  if (end <= memory.length) return
+  mem.grow(Math.ceil((end - memory.length) / PAGE_BYTES))
+  memory = new Uint8Array(mem.buffer)
+}
 /** Copies the bytes into the WebAssembly memory. */
 function place(bytes: Uint8Array, at = 0): void {
-  const end = at + bytes.length
-  if (end > memory.length) {
-    mem.grow(Math.ceil((end - memory.length) / PAGE_BYTES))
-    memory = new Uint8Array(mem.buffer)
-  }
+  reserve(at + bytes.length)
   memory.set(bytes, at)
 }
 
-/** XXH32 of the bytes, an unsigned 32-bit number. */
-export function xxh32(bytes: Uint8Array, seed = 0): number {
+/** XXH32 of the first `length` bytes, an unsigned 32-bit number. */
+export function xxh32(bytes: Uint8Array, seed = 0, length = bytes.length): number {
   place(bytes)
-  return hash32(0, bytes.length, seed) >>> 0
+  return hash32(0, length, seed) >>> 0
+}
+/** XXH32 of two strings in a row, which have one character per byte. */
+export function xxh32OfLatin1(first: string, second: string): number {
+  const length = first.length + second.length
+  reserve(length)
+  const bytes = memory
+  for (let i = 0; i < first.length; i++) bytes[i] = first.charCodeAt(i)
+  for (let i = 0; i < second.length; i++) bytes[first.length + i] = second.charCodeAt(i)
+  return hash32(0, length, 0) >>> 0
 }
 /** XXH64 of the bytes. */
 export function xxh64(bytes: Uint8Array, seed = 0n): bigint {

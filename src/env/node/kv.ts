@@ -8,7 +8,7 @@ import type { ClassicLevel } from 'classic-level'
 import { SepiolaError } from '../../base/mod.ts'
 import { KV_FILE } from '../kv/files.ts'
 import { type LogEngine, OrderedWrites } from '../kv/writes.ts'
-import type { Kv, KvOp, KvOpenOptions, KvProvider } from '../types.ts'
+import type { Kv, KvOp, KvOpenOptions, KvProvider, KvRange } from '../types.ts'
 import { nodeDisk } from './disk/disk.ts'
 import { syncFile } from './files.ts'
 import { logNumbers, logPath, repairLogs } from './kv-logs.ts'
@@ -80,6 +80,29 @@ export const engineOf = (db: Db, path: string, system = thisSystem, sync = syncL
   syncNames: () => nodeDisk.syncDirectory(path),
 })
 
+/** Takes the bounds of a range as bytes, and returns keys as text. */
+const TEXT_KEYS = { name: 'text-keys', format: 'utf8', encode: (key: unknown) => key as string, decode: (key: string) => key } as const
+const ENTRIES_IN_TURN = 336
+const FEW_ENTRIES = 32
+
+async function readText(db: Db, range: KvRange): Promise<[string, Uint8Array][]> {
+  const { limit = -1 } = range
+  const iterator = db.iterator<unknown, Uint8Array>({ ...range, limit: -1, keyEncoding: TEXT_KEYS, highWaterMarkBytes: 1 << 18 })
+  try {
+    let found: [unknown, Uint8Array][] = []
+    while (found.length !== limit) {
+      const entries = await iterator.nextv(limit < 0 ? ENTRIES_IN_TURN : Math.min(ENTRIES_IN_TURN, limit - found.length))
+      if (entries.length === 0) break
+      found = found.concat(entries)
+    }
+    // An iterator keeps a copy of its last entries until a full garbage collection, so it should end with a short read.
+    if (found.length > FEW_ENTRIES) await iterator.nextv(1)
+    return found as [string, Uint8Array][]
+  } finally {
+    await iterator.close()
+  }
+}
+
 function wrap(db: Db, path: string, release: () => void): Kv {
   const writes = new OrderedWrites(engineOf(db, path))
   return {
@@ -106,6 +129,7 @@ function wrap(db: Db, path: string, release: () => void): Kv {
         await iterator.close()
       }
     },
+    readText: (range) => guard(`cannot read ${path}`, readText(db, range)),
     deleteRange: (range) => guard(`cannot write ${path}`, writes.deleteRange(range)),
     approximateSize: ({ gte, lt }) => guard(`cannot read ${path}`, db.approximateSize(gte, lt)),
     compact: ({ gte, lt }) => guard(`cannot compact ${path}`, db.compactRange(gte, lt)),

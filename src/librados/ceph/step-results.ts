@@ -18,8 +18,9 @@ const pairsOf = (r: Reader): pb.KeyValue.$Properties[] => r.list(() => ({ key: r
 const asData: OutputReader = (data) => ({ data: data.byteLength === data.buffer.byteLength ? markExclusive(data) : data })
 const asValue: OutputReader = (value) => ({ value })
 const asPairs: OutputReader = (output) => ({ pairs: pairsOf(new Reader(output)) })
-const asPage: OutputReader = (output, { code, prefix }) => {
+const asPage: OutputReader = (output, { code, prefix, packed }) => {
   const r = new Reader(output)
+  if (packed) return { data: r.raw(Math.max(0, output.length - 1)), more: r.bool() }
   return { pairs: code === OpCode.omapGet || prefix ? pairsOf(r) : r.list(() => ({ key: r.str() })), more: r.bool() }
 }
 

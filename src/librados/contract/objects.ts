@@ -42,6 +42,12 @@ export interface OmapPage {
   /** Whether more keys follow the last entry. */
   readonly more: boolean
 }
+export interface PackedOmapPage {
+  /** The number of entries, then each key and each value after its length. All numbers are little-endian u32. */
+  readonly bytes: Uint8Array
+  /** Whether more keys follow the last entry. */
+  readonly more: boolean
+}
 export interface OmapKeys {
   readonly keys: string[]
   readonly more: boolean

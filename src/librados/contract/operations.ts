@@ -9,6 +9,7 @@ import type {
   OmapKeys,
   OmapPage,
   OmapRange,
+  PackedOmapPage,
   SnapSet,
   SparseData,
   Watcher,
@@ -57,6 +58,8 @@ export interface ReadOp<R extends readonly unknown[]> extends Guards<ReadOp<R>> 
   getXattrs(): ReadOp<[...R, Map<string, Uint8Array>]>
   /** Returns one page of omap entries in key order. */
   omapGet(range?: OmapRange): ReadOp<[...R, OmapPage]>
+  /** Like `omapGet`, but returns the entries in one buffer, which is several times cheaper for a large page. */
+  omapGetPacked(range?: OmapRange): ReadOp<[...R, PackedOmapPage]>
   /** Reads omap keys without their values. */
   omapGetKeys(range?: OmapRange): ReadOp<[...R, OmapKeys]>
   /** Reads the given omap keys. Keys that do not exist are omitted. */

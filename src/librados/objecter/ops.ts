@@ -1,6 +1,6 @@
 // The builders behind `operate` and `operateRead`: steps in wire form, their payloads, and the readers of each step's result.
 import { CmpMode, CmpOp, OpCode, pb } from '../../../proto/mod.ts'
-import { type Chunks, checkOptions, chunksLength, EMPTY_BYTES, isBytes, unknownName, utf8 } from '../../base/mod.ts'
+import { type Chunks, checkOptions, chunksLength, EMPTY_BYTES, isBytes, packPairs, unknownName, utf8 } from '../../base/mod.ts'
 import type { WireOp } from '../ports/requests.ts'
 import type {
   AllocHint,
@@ -15,6 +15,7 @@ import type {
   OmapKeys,
   OmapPage,
   OmapRange,
+  PackedOmapPage,
   Payload,
   ReadOp,
   SnapSet,
@@ -211,6 +212,10 @@ const decodeOmapPage = (result: WireResult): OmapPage => ({
   entries: result.pairs.map(({ key, value }) => [key ?? '', value ?? EMPTY_BYTES]),
   more: result.more,
 })
+const decodePackedPage = (result: WireResult, data: Uint8Array): PackedOmapPage => ({
+  bytes: data.length > 0 ? data : packPairs(decodeOmapPage(result).entries),
+  more: result.more,
+})
 
 const decodeSparse = (result: WireResult, data: Uint8Array): SparseData => {
   const value = result.value ?? EMPTY_BYTES
@@ -247,6 +252,12 @@ export const readStep = (offset = 0, length?: number): WireOp => ({
   length: length === undefined ? 0 : byteCount('length', length) || 1,
 })
 
+function pageStep(code: number, options: OmapRange): WireOp {
+  checkOptions(options, { after: 'string', max: 'number', prefix: 'string' })
+  const { after, max = 0, prefix = '' } = options
+  return after === undefined ? { code, max, prefix } : { code, after, max, prefix }
+}
+
 export class ReadSteps<R extends readonly unknown[] = []> extends Steps implements ReadOp<R> {
   /** A decoder for each step that returns a result, with the step's index. */
   readonly decoders: { readonly step: number; readonly decode: Decode }[] = []
@@ -275,15 +286,14 @@ export class ReadSteps<R extends readonly unknown[] = []> extends Steps implemen
     return this.#yielding({ code: OpCode.getXattrs }, ({ pairs }) => asMap(pairs))
   }
   omapGet(options: OmapRange = {}): ReadSteps<[...R, OmapPage]> {
-    checkOptions(options, { after: 'string', max: 'number', prefix: 'string' })
-    const { after, max = 0, prefix = '' } = options
-    return this.#yielding({ code: OpCode.omapGet, ...(after === undefined ? {} : { after }), max, prefix }, decodeOmapPage)
+    return this.#yielding(pageStep(OpCode.omapGet, options), decodeOmapPage)
+  }
+  omapGetPacked(options: OmapRange = {}): ReadSteps<[...R, PackedOmapPage]> {
+    return this.#yielding({ ...pageStep(OpCode.omapGet, options), packed: true }, decodePackedPage)
   }
   omapGetKeys(options: OmapRange = {}): ReadSteps<[...R, OmapKeys]> {
-    checkOptions(options, { after: 'string', max: 'number', prefix: 'string' })
-    const { after, max = 0, prefix = '' } = options
     const decode = ({ pairs, more }: WireResult): OmapKeys => ({ keys: pairs.map(({ key }) => key ?? ''), more })
-    return this.#yielding({ code: OpCode.omapGetKeys, ...(after === undefined ? {} : { after }), max, prefix }, decode)
+    return this.#yielding(pageStep(OpCode.omapGetKeys, options), decode)
   }
   omapGetByKeys(keys: Iterable<string>): ReadSteps<[...R, Map<string, Uint8Array>]> {
     return this.#yielding({ code: OpCode.omapGetByKeys, keys: asList(keys) }, ({ pairs }) => asMap(pairs))

@@ -1,7 +1,7 @@
 // Steps on an object's omap, which is a header and key-value pairs in byte order.
 import { OpCode, type pb } from '../../../proto/mod.ts'
 import { compareUtf8, EMPTY_BYTES, nameStartsWith } from '../../base/mod.ts'
-import { maxOmapValueBytes } from '../../store/mod.ts'
+import { maxOmapValueBytes, type OmapRange } from '../../store/mod.ts'
 import { checkAreNames, checkOmapKey } from './names.ts'
 import { type OpContext, type StepTable, valueResult } from './op-context.ts'
 import { fail, type StepResult } from './result.ts'
@@ -33,6 +33,12 @@ async function getByKeys(run: OpContext, keys: readonly string[]): Promise<StepR
   return valueResult({ pairs: [...values].sort(([a], [b]) => compareUtf8(a, b)).map(([key, value]) => ({ key, value })) })
 }
 
+const limitOf = (max: number, bound: number): number => (max === 0 ? bound : Math.min(max, bound))
+const rangeOf = (after: string | undefined, prefix: string, max: number): OmapRange =>
+  after === undefined ? { prefix, max } : { after, prefix, max }
+/** Whether no earlier step has changed the omap, so that the store's page is the result. */
+const isUnchanged = (run: OpContext): boolean => run.omap.size === 0 && run.omapRanges.length === 0 && !run.fresh && !run.omapCleared
+
 interface Page {
   readonly pairs: pb.KeyValue.$Properties[]
   readonly more: boolean
@@ -41,6 +47,13 @@ async function get(run: OpContext, after: string | undefined, prefix: string, ma
   run.mustExist()
   return valueResult({ ...(await omapPage(run, after, prefix, max)) })
 }
+/** Returns the entries as data if the store can pack them, and as pairs otherwise. */
+async function getPacked(run: OpContext, after: string | undefined, prefix: string, max: number): Promise<StepResult> {
+  run.mustExist()
+  const range = rangeOf(after, prefix, limitOf(max, PAGE_MAX))
+  const page = isUnchanged(run) ? await run.store.omapPacked?.(run.cid, run.oid, range, PAGE_BYTES_MAX) : undefined
+  return page ? { result: { rval: 0, dataLen: page.bytes.length, more: page.more }, data: [page.bytes] } : get(run, after, prefix, max)
+}
 async function getKeys(run: OpContext, after: string | undefined, prefix: string, max: number): Promise<StepResult> {
   run.mustExist()
   const { pairs, more } = await omapPage(run, after, prefix, max)
@@ -48,10 +61,9 @@ async function getKeys(run: OpContext, after: string | undefined, prefix: string
 }
 /** If `after` is undefined, the page starts with the first key, which may be the empty string. */
 export async function omapPage(run: OpContext, after: string | undefined, prefix: string, max: number, bound = PAGE_MAX): Promise<Page> {
-  const limit = max === 0 ? bound : Math.min(max, bound)
-  // Unless earlier steps have changed the omap, the store's page is the result.
-  if (run.omap.size === 0 && run.omapRanges.length === 0 && !run.fresh && !run.omapCleared) {
-    const page = await run.store.omapRange(run.cid, run.oid, after === undefined ? { prefix, max: limit } : { after, prefix, max: limit })
+  const limit = limitOf(max, bound)
+  if (isUnchanged(run)) {
+    const page = await run.store.omapRange(run.cid, run.oid, rangeOf(after, prefix, limit))
     return boundedPage(page.pairs, limit, page.more)
   }
   const isBehind = (key: string): boolean => after === undefined || compareUtf8(key, after) > 0
@@ -60,8 +72,7 @@ export async function omapPage(run: OpContext, after: string | undefined, prefix
   let more = false
   let cursor = after
   while (!run.fresh && !run.omapCleared) {
-    const range = cursor === undefined ? { prefix, max: limit } : { after: cursor, prefix, max: limit }
-    const page = await run.store.omapRange(run.cid, run.oid, range)
+    const page = await run.store.omapRange(run.cid, run.oid, rangeOf(cursor, prefix, limit))
     for (const [key, value] of page.pairs) if (!run.omap.has(key) && !isHidden(run, key)) found.set(key, value)
     cursor = page.pairs.at(-1)?.[0] ?? cursor
     more = page.more
@@ -122,7 +133,7 @@ function rmRange(run: OpContext, gte: string, lt: string): StepResult {
 }
 
 export const omapSteps: StepTable = {
-  [OpCode.omapGet]: (run, op) => get(run, op.after ?? undefined, op.prefix ?? '', op.max ?? 0),
+  [OpCode.omapGet]: (run, op) => (op.packed ? getPacked : get)(run, op.after ?? undefined, op.prefix ?? '', op.max ?? 0),
   [OpCode.omapGetKeys]: (run, op) => getKeys(run, op.after ?? undefined, op.prefix ?? '', op.max ?? 0),
   [OpCode.omapGetByKeys]: (run, op) => getByKeys(run, op.keys ?? []),
   [OpCode.omapGetHeader]: getHeader,

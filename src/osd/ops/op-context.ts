@@ -10,7 +10,10 @@ import { fail, type OpResultData, type StepResult } from './result.ts'
 import { NO_WATCHERS, type WatchEffect, WatchSteps } from './watch.ts'
 
 /** The source of stored data for an operation. With `noOmap`, objects have no omap and cannot be given one. */
-export type ObjectReader = Pick<ObjectStore, 'read' | 'extents' | 'getAttr' | 'getAttrs' | 'omapHeader' | 'omapGet' | 'omapRange'> & {
+export type ObjectReader = Pick<
+  ObjectStore,
+  'read' | 'extents' | 'getAttr' | 'getAttrs' | 'omapHeader' | 'omapGet' | 'omapRange' | 'omapPacked'
+> & {
   readonly noOmap?: true
 }
 

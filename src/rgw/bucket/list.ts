@@ -10,6 +10,7 @@ import { decodePending } from './index-pending.ts'
 import { type Bucket, type DirEntry, decodeRecord, encodeRecord, pendingName, SESSION_PREFIX, splitTagged } from './layout.ts'
 import { decodeSession, needsRecovery } from './sessions.ts'
 import { Directory } from './shards/directory.ts'
+import { IndexItem } from './shards/item.ts'
 import { readPage } from './shards/read.ts'
 
 export interface ListQuery {
@@ -19,12 +20,18 @@ export interface ListQuery {
   readonly after: string
   readonly max: number
 }
-export interface Listing {
-  readonly entries: readonly { readonly key: string; readonly entry: DirEntry }[]
+interface ListedPage {
   readonly commonPrefixes: readonly string[]
   readonly truncated: boolean
   /** The last key or common prefix in the page. */
   readonly last: string
+}
+export interface Listing extends ListedPage {
+  readonly entries: readonly { readonly key: string; readonly entry: DirEntry }[]
+}
+/** A listing whose entries are not decoded. */
+export interface RecordListing extends ListedPage {
+  readonly items: readonly IndexItem[]
 }
 
 const HEADS_AT_A_TIME = 32
@@ -35,12 +42,12 @@ const LAST_CHARACTER = '\u{10ffff}'
 const SEEK_SIZE = 4
 
 /** Returns some records after a key, in order, and the position after which more may follow. */
-type Source<T> = (after: string, max: number) => Promise<{ items: { key: string; value: T }[]; next: string | undefined }>
+type Source = (after: string, max: number) => Promise<{ items: IndexItem[]; next: string | undefined }>
 
 /** Walks one source, page by page. */
-class Cursor<T> {
-  readonly #load: Source<T>
-  #items: { key: string; value: T }[] = []
+class Cursor {
+  readonly #load: Source
+  #items: IndexItem[] = []
   #at = 0
   #next: string | undefined
   #skipped: string | undefined
@@ -48,12 +55,12 @@ class Cursor<T> {
   #passed = 0
   #size: number
 
-  constructor(after: string, size: number, load: Source<T>) {
+  constructor(after: string, size: number, load: Source) {
     this.#next = after
     this.#size = size
     this.#load = load
   }
-  get item(): { key: string; value: T } | undefined {
+  get item(): IndexItem | undefined {
     return this.#items[this.#at]
   }
   get needsLoad(): boolean {
@@ -100,24 +107,20 @@ export function folderOf({ prefix, delimiter }: Pick<ListQuery, 'prefix' | 'deli
 }
 
 /** Merges the sources into one page. */
-async function page<T>(
-  query: ListQuery,
-  sources: readonly Source<T>[],
-  nameOf: (key: string) => string = (key) => key,
-): Promise<{ items: { key: string; value: T }[]; commonPrefixes: string[]; truncated: boolean; last: string }> {
+async function page(query: ListQuery, sources: readonly Source[], nameOf: (key: string) => string = (key) => key): Promise<RecordListing> {
   const { prefix, max } = query
-  const items: { key: string; value: T }[] = []
+  const items: IndexItem[] = []
   const commonPrefixes: string[] = []
   let last = ''
   if (max === 0) return { items, commonPrefixes, truncated: false, last }
   const groupOf = (key: string): string | undefined => folderOf(query, nameOf(key))
-  const cursors = sources.map((source) => new Cursor<T>(query.after, query.delimiter === '' ? PAGE_MAX : 16 * SEEK_SIZE, source))
+  const cursors = sources.map((source) => new Cursor(query.after, query.delimiter === '' ? PAGE_MAX : 16 * SEEK_SIZE, source))
   const shown = query.after.startsWith(prefix) ? groupOf(query.after) : undefined
   if (shown !== undefined) for (const cursor of cursors) cursor.skip(shown)
   for (;;) {
     if (cursors.some((cursor) => cursor.needsLoad))
       await Promise.all(cursors.map((cursor) => cursor.load(max + 1 - items.length - commonPrefixes.length)))
-    let least: Cursor<T> | undefined
+    let least: Cursor | undefined
     for (const cursor of cursors) {
       const key = cursor.item?.key
       if (key !== undefined && (!least || compareUtf8(key, least.item?.key as string) < 0)) least = cursor
@@ -138,37 +141,43 @@ async function page<T>(
   }
 }
 
+export const decodeEntry = ({ value }: IndexItem): DirEntry => decodeRecord(pb.RgwDirEntry, value, 'an index entry')
+const decoded = ({ items, ...rest }: RecordListing): Listing => ({
+  ...rest,
+  entries: items.map((item) => ({ key: item.key, entry: decodeEntry(item) })),
+})
+
 /**
  * Lists one page of objects. It is not a point-in-time snapshot, but it reflects every write and deletion that was acknowledged before the
  * call.
  */
 export const listObjects = (context: StoreContext, index: BucketIndex, bucket: Bucket, query: ListQuery): Promise<Listing> =>
-  listKeys(context, index, bucket, query, ['k'])
+  listRecords(context, index, bucket, query).then(decoded)
 /** Like `listObjects`, but includes keys whose newest version is a delete marker. */
 export const listAllKeys = (context: StoreContext, index: BucketIndex, bucket: Bucket, query: ListQuery): Promise<Listing> =>
-  listKeys(context, index, bucket, query, bucket.versioning === '' ? ['k'] : ['k', 'o'])
+  listRecords(context, index, bucket, query, bucket.versioning === '' ? ['k'] : ['k', 'o']).then(decoded)
 
-async function listKeys(
+/** Like `listObjects`, but does not decode the entries. */
+export async function listRecords(
   context: StoreContext,
   index: BucketIndex,
   bucket: Bucket,
   query: ListQuery,
-  kinds: readonly ('k' | 'o')[],
-): Promise<Listing> {
+  kinds: readonly ('k' | 'o')[] = ['k'],
+): Promise<RecordListing> {
   await index.catchUp(bucket)
   // Pending keys are read before the shards, so that a change that completes between the two reads is found in the shards.
   const open = await openKeys(context, index, bucket, query)
   const directory = index.directoryOf(bucket)
   const sources = kinds.map(
-    (kind): Source<Uint8Array> =>
+    (kind): Source =>
       async (after, max) => {
         const { items, next } = await readPage(directory, { kind, prefix: query.prefix, after, max })
         return { items: open.size === 0 ? items : items.filter(({ key }) => !open.has(key)), next }
       },
   )
   if (open.size > 0) sources.push(headSource(context, index, bucket, [...open].sort(compareUtf8), kinds.includes('o')))
-  const { items, ...rest } = await page(query, sources)
-  return { ...rest, entries: items.map(({ key, value }) => ({ key, entry: decodeRecord(pb.RgwDirEntry, value, 'an index entry') })) }
+  return page(query, sources)
 }
 
 /** Returns the keys in the query's range that have a pending entry. What exited gateways have left is repaired in the background. */
@@ -195,17 +204,11 @@ async function openKeys(context: StoreContext, index: BucketIndex, bucket: Bucke
 }
 
 /** Resolves sorted keys from their heads, as far as the listing needs them. */
-function headSource(
-  context: StoreContext,
-  index: BucketIndex,
-  bucket: Bucket,
-  keys: readonly string[],
-  markers: boolean,
-): Source<Uint8Array> {
-  const resolve = async (key: string): Promise<{ key: string; value: Uint8Array }[]> => {
+function headSource(context: StoreContext, index: BucketIndex, bucket: Bucket, keys: readonly string[], markers: boolean): Source {
+  const resolve = async (key: string): Promise<IndexItem[]> => {
     const { entry, head } = (await readEntry(context, bucket, key)) ?? {}
     if (head) await index.confirm(bucket, key, head)
-    return entry && (markers || !entry.marker) ? [{ key, value: encodeRecord(pb.RgwDirEntry, entry) }] : []
+    return entry && (markers || !entry.marker) ? [new IndexItem(key, encodeRecord(pb.RgwDirEntry, entry))] : []
   }
   let at = 0
   return async (after, max) => {
@@ -228,7 +231,7 @@ export async function listUploads(
   query: ListQuery,
 ): Promise<{ uploads: OpenUpload[]; commonPrefixes: readonly string[]; truncated: boolean; last: string }> {
   const directory = new Directory(context, bucket.id)
-  const { items, ...rest } = await page<Uint8Array>(
+  const { items, ...rest } = await page(
     query,
     [(after, max) => readPage(directory, { kind: 'm', prefix: query.prefix, after, max })],
     (name) => splitTagged(`m${name}`).key,

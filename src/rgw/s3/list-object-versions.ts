@@ -1,6 +1,7 @@
 // ListObjectVersions: GET /bucket?versions
 
 import { plainBucketName } from '../access/accounts.ts'
+import type { DirEntry } from '../bucket/layout.ts'
 import { type ListedVersion, listVersions } from '../bucket/list-versions.ts'
 import { classOf } from '../bucket/storage-classes.ts'
 import { S3Error } from '../common/errors.ts'
@@ -8,10 +9,13 @@ import { KEY_MAX_BYTES } from '../request/request.ts'
 import { type XmlNode, xmlDocument } from '../xml/mod.ts'
 import { ownBucket } from './authorize.ts'
 import { listedMetadata } from './list-metadata.ts'
-import { listedTime, listParameters, ownerNames } from './list-objects.ts'
-import { encodeKey, type Operation, ownerNode, quoted } from './operation.ts'
+import { listParameters, ownerNames } from './list-objects.ts'
+import { encodeKey, isoTime, type Operation, ownerNode, quoted } from './operation.ts'
 import { restoreStatus } from './restore-object.ts'
 import { checkedVersion } from './version-ids.ts'
+
+/** An imported object keeps the milliseconds that its source listed. */
+const listedTime = ({ mtimeMs, origin }: DirEntry): string => (origin ? new Date(mtimeMs).toISOString() : isoTime(mtimeMs))
 
 export const listObjectVersions: Operation = async (call) => {
   const { prefix, delimiter, max, encoding } = listParameters(call)

@@ -1,15 +1,15 @@
 // ListObjects and ListObjectsV2: GET /bucket
 
 import { plainBucketName } from '../access/accounts.ts'
-import type { DirEntry } from '../bucket/layout.ts'
-import { type Listing, listObjects } from '../bucket/list.ts'
-import { STANDARD } from '../bucket/storage-classes.ts'
+import { listRecords, type RecordListing } from '../bucket/list.ts'
+import { scanEntries } from '../bucket/scan-entries.ts'
 import { S3Error } from '../common/errors.ts'
 import { wholeNumber } from '../request/request.ts'
-import { escapeXml, Markup, type XmlNode, xmlDocument, xmlElements } from '../xml/mod.ts'
+import { type XmlNode, xmlDocument, xmlElements } from '../xml/mod.ts'
 import { ownBucket } from './authorize.ts'
+import { writeContents } from './list-contents.ts'
 import { listedMetadata } from './list-metadata.ts'
-import { encodeKey, encodingType, isoTime, type Operation, ownerNode, type S3Call } from './operation.ts'
+import { encodeKey, encodingType, type Operation, ownerNode, type S3Call, type S3Response } from './operation.ts'
 import { restoreStatus } from './restore-object.ts'
 
 const MAX_KEYS = 1000
@@ -22,33 +22,29 @@ export async function ownerNames(call: S3Call, owners: Iterable<string>): Promis
   }
   return names
 }
-const ownersOf = ({ entries }: Listing): string[] => entries.map(({ entry }) => entry.owner)
 
-/** A page has up to 1,000 of these elements, so their fixed parts are written as text. @param more further elements for each entry. */
-function contents(
+/** @param head the elements before the entries. */
+async function respond(
   call: S3Call,
-  { entries }: Listing,
-  encoding: string | undefined,
-  owners: Map<string, string> | undefined,
-  more: readonly XmlNode[] = [],
-): Markup {
-  const ownerTexts = new Map([...(owners ?? [])].map(([id, name]) => [id, xmlElements({ Owner: ownerNode(id, name) })]))
-  const elements = entries.map(({ key, entry }, n) => {
-    const { checksumAlgorithm, checksumType, restoredUntilMs, storageClass } = entry
-    const checksum =
-      (checksumAlgorithm && `<ChecksumAlgorithm>${escapeXml(checksumAlgorithm)}</ChecksumAlgorithm>`) +
-      (checksumType && `<ChecksumType>${escapeXml(checksumType)}</ChecksumType>`)
-    const rare = restoredUntilMs > 0 || more[n] ? xmlElements({ RestoreStatus: restoreStatus(call, entry), ...more[n] }) : ''
-    return (
-      `<Contents><Key>${escapeXml(encodeKey(key, encoding))}</Key><LastModified>${listedTime(entry)}</LastModified>` +
-      `<ETag>&quot;${escapeXml(entry.etag)}&quot;</ETag>${checksum}<Size>${entry.size}</Size>${ownerTexts.get(entry.owner) ?? ''}` +
-      `<StorageClass>${storageClass ? escapeXml(storageClass) : STANDARD}</StorageClass>${rare}</Contents>`
-    )
+  listing: RecordListing,
+  head: XmlNode,
+  { encoding, hasOwners, more }: { encoding: string | undefined; hasOwners: boolean; more?: readonly XmlNode[] },
+): Promise<S3Response> {
+  const entries = scanEntries(listing.items)
+  const names = hasOwners ? await ownerNames(call, new Set(entries.map(({ common }) => common.owner))) : []
+  const owners = new Map([...names].map(([id, name]) => [id, xmlElements({ Owner: ownerNode(id, name) })]))
+  const prefixes = listing.commonPrefixes.map((prefix) => ({ Prefix: encodeKey(prefix, encoding) }))
+  const end = '</ListBucketResult>'
+  const body = writeContents(entries, {
+    before: xmlDocument('ListBucketResult', head).slice(0, -end.length),
+    after: xmlElements({ CommonPrefixes: prefixes }) + end,
+    encoding,
+    ownerOf: ({ owner }) => owners.get(owner) ?? '',
+    restoreStatusOf: (entry) => xmlElements({ RestoreStatus: restoreStatus(call, entry) }),
+    more: more?.map(xmlElements) ?? [],
   })
-  return new Markup(elements.join(''))
+  return { status: 200, headers: { 'content-type': 'application/xml' }, body }
 }
-const prefixes = ({ commonPrefixes }: Listing, encoding: string | undefined): XmlNode[] =>
-  commonPrefixes.map((prefix) => ({ Prefix: encodeKey(prefix, encoding) }))
 
 export function listParameters(call: S3Call): { prefix: string; delimiter: string; max: number; encoding: 'url' | undefined } {
   const { query } = call
@@ -67,24 +63,20 @@ export const listObjectsV1: Operation = async (call) => {
   const { prefix, delimiter, max, encoding } = listParameters(call)
   const marker = call.query.get('marker') ?? ''
   const bucket = await ownBucket(call)
-  const listing = await listObjects(call.store.context, call.store.index, bucket, { prefix, delimiter, after: marker, max })
+  const listing = await listRecords(call.store.context, call.store.index, bucket, { prefix, delimiter, after: marker, max })
   const encode = (text: string): string => encodeKey(text, encoding)
-  return {
-    status: 200,
-    body: xmlDocument('ListBucketResult', {
-      Name: plainBucketName(bucket.name),
-      Prefix: encode(prefix),
-      Marker: encode(marker),
-      // Without a delimiter, clients can use the last key. Some clients still require this element.
-      NextMarker: listing.truncated ? encode(listing.last) : undefined,
-      MaxKeys: max,
-      Delimiter: delimiter === '' ? undefined : encode(delimiter),
-      EncodingType: encoding,
-      IsTruncated: listing.truncated,
-      '': contents(call, listing, encoding, await ownerNames(call, ownersOf(listing))),
-      CommonPrefixes: prefixes(listing, encoding),
-    }),
+  const head = {
+    Name: plainBucketName(bucket.name),
+    Prefix: encode(prefix),
+    Marker: encode(marker),
+    // Without a delimiter, clients can use the last key. Some clients still require this element.
+    NextMarker: listing.truncated ? encode(listing.last) : undefined,
+    MaxKeys: max,
+    Delimiter: delimiter === '' ? undefined : encode(delimiter),
+    EncodingType: encoding,
+    IsTruncated: listing.truncated,
   }
+  return respond(call, listing, head, { encoding, hasOwners: true })
 }
 
 // A token is a format version character, followed by the last returned name in Base64.
@@ -103,30 +95,21 @@ export const listObjectsV2: Operation = async (call) => {
   const startAfter = query.get('start-after')
   const after = token ? parseToken(token) : (startAfter ?? '')
   const bucket = await ownBucket(call)
-  const listing = await listObjects(call.store.context, call.store.index, bucket, { prefix, delimiter, after, max })
+  const listing = await listRecords(call.store.context, call.store.index, bucket, { prefix, delimiter, after, max })
   const encode = (text: string): string => encodeKey(text, encoding)
-  const more = await listedMetadata(call, bucket, listing.entries)
-  const owners = query.get('fetch-owner')?.toLowerCase() === 'true' ? await ownerNames(call, ownersOf(listing)) : undefined
-  return {
-    status: 200,
-    body: xmlDocument('ListBucketResult', {
-      Name: plainBucketName(bucket.name),
-      Prefix: encode(prefix),
-      StartAfter: startAfter === undefined ? undefined : encode(startAfter),
-      ContinuationToken: token,
-      NextContinuationToken: listing.truncated ? tokenOf(listing.last) : undefined,
-      KeyCount: listing.entries.length + listing.commonPrefixes.length,
-      MaxKeys: max,
-      Delimiter: delimiter === '' ? undefined : encode(delimiter),
-      EncodingType: encoding,
-      IsTruncated: listing.truncated,
-      '': contents(call, listing, encoding, owners, more),
-      CommonPrefixes: prefixes(listing, encoding),
-    }),
+  const more = await listedMetadata(call, bucket, listing.items)
+  const hasOwners = query.get('fetch-owner')?.toLowerCase() === 'true'
+  const head = {
+    Name: plainBucketName(bucket.name),
+    Prefix: encode(prefix),
+    StartAfter: startAfter === undefined ? undefined : encode(startAfter),
+    ContinuationToken: token,
+    NextContinuationToken: listing.truncated ? tokenOf(listing.last) : undefined,
+    KeyCount: listing.items.length + listing.commonPrefixes.length,
+    MaxKeys: max,
+    Delimiter: delimiter === '' ? undefined : encode(delimiter),
+    EncodingType: encoding,
+    IsTruncated: listing.truncated,
   }
-}
-
-/** An imported object keeps the milliseconds that its source listed. */
-export function listedTime({ mtimeMs, origin }: DirEntry): string {
-  return origin ? new Date(mtimeMs).toISOString() : isoTime(mtimeMs)
+  return respond(call, listing, head, { encoding, hasOwners, more })
 }

@@ -1,7 +1,7 @@
 // KvView: the KV store with an in-memory overlay of the changes since the last checkpoint. Values carry a checksum (seal.ts) only in the KV
 // store itself.
 import { toLongLived } from '../../base/mod.ts'
-import type { Kv } from '../../env/mod.ts'
+import type { Kv, KvRange } from '../../env/mod.ts'
 import { SortedMap } from '../sorted-map.ts'
 import { afterPrefix, type BinaryKey, compareKeys, fromKeyBytes, keyBytes } from './keys.ts'
 import { type SealedValue, unseal } from './seal.ts'
@@ -19,7 +19,7 @@ export interface PendingChange {
   readonly generation: number
 }
 
-interface KeyQuery {
+export interface KeyQuery {
   readonly from: BinaryKey
   readonly exclusive?: boolean
   readonly lt: BinaryKey
@@ -67,9 +67,8 @@ export class KvView {
   get(key: BinaryKey): Uint8Array | undefined {
     const pending = this.#pending.get(key)
     if (pending) return pending.value
-    const bytes = keyBytes(key)
-    const sealed = this.kv.get(bytes)
-    return sealed && unseal(key, sealed, bytes)
+    const sealed = this.kv.get(keyBytes(key))
+    return sealed && unseal(key, sealed)
   }
 
   /** @throws SepiolaError EIO for a damaged value. */
@@ -101,14 +100,23 @@ export class KvView {
     return { keys: found.map(({ key }) => key), more }
   }
 
-  async #merge(query: KeyQuery, own?: KvChanges): Promise<{ found: MergedEntry[]; more: boolean }> {
+  /**
+   * Returns the overlay's entries and the range of the KV store that, when merged, begin with the first `max` + 1 entries of a query. The
+   * caller must start to read the range before any other change is applied.
+   */
+  plan(query: KeyQuery, own?: KvChanges): { over: MergedEntry[]; range: KvRange } {
     const { from, exclusive = false, lt, max } = query
-    const want = max + 1
-    const over = this.#over(query, want, own)
+    const over = this.#over(query, max + 1, own)
     const gone = over.reduce((n, { plain }) => n + (plain ? 0 : 1), 0)
-    const bounds = { [exclusive ? 'gt' : 'gte']: keyBytes(from), lt: keyBytes(lt) }
+    return { over, range: { [exclusive ? 'gt' : 'gte']: keyBytes(from), lt: keyBytes(lt), limit: max + 1 + gone } }
+  }
+
+  async #merge(query: KeyQuery, own?: KvChanges): Promise<{ found: MergedEntry[]; more: boolean }> {
+    const { max } = query
+    const want = max + 1
+    const { over, range } = this.plan(query, own)
     // The iterator takes its snapshot in the first call of next(), which must happen before any other change is applied.
-    const stored = this.kv.iterate({ ...bounds, limit: want + gone })[Symbol.asyncIterator]()
+    const stored = this.kv.iterate(range)[Symbol.asyncIterator]()
     let next = stored.next()
     const found: MergedEntry[] = []
     let i = 0

@@ -1,10 +1,11 @@
 // Omap reads, for both plain and layered omaps.
 import type { MaybePromise } from '../../base/mod.ts'
 import { omapBounds } from '../order.ts'
-import type { OmapRange } from '../types.ts'
+import type { OmapRange, PackedOmapPage } from '../types.ts'
 import { afterPrefix, type BinaryKey, binary, endOf, omapKey, omapKeyOf, omapOf, unbinary } from './keys.ts'
-import type { KvView } from './kv-view.ts'
+import type { KeyQuery, KvView } from './kv-view.ts'
 import { type LayeredPage, layeredPage, layeredValues } from './omap-layers.ts'
+import { packedPage } from './omap-packed.ts'
 import type { Onode } from './onode.ts'
 
 type Pairs = [string, Uint8Array][]
@@ -23,30 +24,45 @@ export async function omapValues(view: KvView, onode: Onode | undefined, keys: r
   return found
 }
 
+/** Returns the range in omap keys, where an empty `lt` means no upper bound. @returns undefined if the range is empty. */
+function queryOf(range: OmapRange): Required<KeyQuery> | undefined {
+  const bounds = omapBounds(range)
+  const from = binary(bounds.from)
+  const ends = [bounds.lt === undefined ? '' : binary(bounds.lt), range.prefix === undefined ? '' : afterPrefix(binary(range.prefix))]
+  const lt = ends.filter((end) => end !== '').sort()[0] ?? ''
+  return bounds.lt === '' || (lt !== '' && from >= lt) ? undefined : { from, exclusive: bounds.exclusive, lt, max: range.max }
+}
+const under = (prefix: BinaryKey, query: KeyQuery): KeyQuery => ({ ...query, from: prefix + query.from, lt: endOf(prefix, query.lt) })
+
+export async function omapPacked(
+  view: KvView,
+  found: MaybePromise<Onode | undefined>,
+  range: OmapRange,
+  bytesMax: number,
+): Promise<PackedOmapPage | undefined> {
+  const [onode, query] = [await found, queryOf(range)]
+  if (!onode || !query || onode.omapId === 0 || onode.omapLayers.length > 0) return undefined
+  const prefix = omapOf(onode.omapId)
+  return packedPage(view, prefix, under(prefix, query), bytesMax)
+}
+
 /** @param find returns the object's current onode. */
 export async function omapPairs(
   view: KvView,
   find: () => MaybePromise<Onode | undefined>,
   range: OmapRange,
 ): Promise<{ pairs: Pairs; more: boolean }> {
-  const onode = await find()
-  if (!onode || (onode.omapId === 0 && onode.omapLayers.length === 0)) return { pairs: [], more: false }
-  const bounds = omapBounds(range)
-  const from = binary(bounds.from)
-  const ends = [bounds.lt === undefined ? '' : binary(bounds.lt), range.prefix === undefined ? '' : afterPrefix(binary(range.prefix))]
-  const lt = ends.filter((end) => end !== '').sort()[0] ?? ''
-  if (bounds.lt === '' || (lt !== '' && from >= lt)) return { pairs: [], more: false }
-  if (onode.omapLayers.length > 0) return layeredPairs(view, find, { from, exclusive: bounds.exclusive, lt, max: range.max })
-  const prefix = omapOf(onode.omapId)
-  const query = { from: prefix + from, exclusive: bounds.exclusive, lt: endOf(prefix, lt), max: range.max }
-  const { entries, more } = await view.range(query)
+  const [onode, query] = [await find(), queryOf(range)]
+  if (!onode || !query || (onode.omapId === 0 && onode.omapLayers.length === 0)) return { pairs: [], more: false }
+  if (onode.omapLayers.length > 0) return layeredPairs(view, find, query)
+  const { entries, more } = await view.range(under(omapOf(onode.omapId), query))
   return { pairs: entries.map(([key, value]) => [unbinary(omapKeyOf(key)), value]), more }
 }
 
 async function layeredPairs(
   view: KvView,
   find: () => MaybePromise<Onode | undefined>,
-  query: { from: BinaryKey; exclusive: boolean; lt: BinaryKey; max: number },
+  query: Required<KeyQuery>,
 ): Promise<{ pairs: Pairs; more: boolean }> {
   const { lt, max } = query
   const pairs: Pairs = []

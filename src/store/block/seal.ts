@@ -1,28 +1,34 @@
 // Checksums for KV store values. Each value ends with a checksum of its key and content, because LevelDB does not verify its own checksums
 // on every read.
-import { allocateBytes, xxh32 } from '../../base/mod.ts'
+import { allocateBytes, xxh32, xxh32OfLatin1 } from '../../base/mod.ts'
 import { Damage } from '../damage.ts'
-import { type BinaryKey, keyBytes } from './keys.ts'
+import type { BinaryKey } from './keys.ts'
 
 export type SealedValue = Uint8Array
+export const SEAL_BYTES = 4
 
 /** Appends the checksum to a value. @param key the key as stored in the KV store. */
 export function seal(key: Uint8Array, value: Uint8Array): SealedValue {
-  const sealed = allocateBytes(value.length + 4)
+  const sealed = allocateBytes(value.length + SEAL_BYTES)
   sealed.set(value)
   const sum = xxh32(value, xxh32(key))
-  for (let i = 0; i < 4; i++) sealed[value.length + i] = sum >>> (8 * i)
+  for (let i = 0; i < SEAL_BYTES; i++) sealed[value.length + i] = sum >>> (8 * i)
   return sealed
 }
 
+/** Whether the value is what was written under the key that consists of these two parts. */
+export function isSealed(prefix: BinaryKey, rest: BinaryKey, sealed: SealedValue): boolean {
+  const length = sealed.length - SEAL_BYTES
+  if (length < 0) return false
+  let sum = 0
+  for (let i = 0; i < SEAL_BYTES; i++) sum |= (sealed[length + i] as number) << (8 * i)
+  return sum >>> 0 === xxh32(sealed, xxh32OfLatin1(prefix, rest), length)
+}
+
 /** Verifies and strips the checksum. @throws Damage if the value is not what was written under this key. */
-export function unseal(key: BinaryKey, sealed: Uint8Array, bytes = keyBytes(key)): Uint8Array {
-  const length = sealed.length - 4
-  const value = sealed.subarray(0, Math.max(0, length))
-  if (length < 0 || Buffer.from(sealed.buffer, sealed.byteOffset + length, 4).readUInt32LE(0) !== xxh32(value, xxh32(bytes))) {
-    throw new Damage(`checksum mismatch in the metadata record ${printable(key)}`)
-  }
-  return value
+export function unseal(key: BinaryKey, sealed: SealedValue): Uint8Array {
+  if (!isSealed(key, '', sealed)) throw new Damage(`checksum mismatch in the metadata record ${printable(key)}`)
+  return sealed.subarray(0, sealed.length - SEAL_BYTES)
 }
 
 /** Formats a key for messages, escaping all bytes other than printable ASCII. */

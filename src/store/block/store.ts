@@ -22,6 +22,7 @@ import type {
   ObjectStat,
   ObjectStore,
   OmapRange,
+  PackedOmapPage,
   StagedData,
   StoreOp,
   StoreSpace,
@@ -34,7 +35,7 @@ import { FreeSpace } from './free-space.ts'
 import { type BinaryKey, binary, metaKey, onodeKey, parseOnodeKey, unbinary } from './keys.ts'
 import { blockBytes, defaultTunables, type StoreTunables } from './layout.ts'
 import { type MountResult, mountState } from './mount.ts'
-import { omapPairs, omapValues } from './omap-reads.ts'
+import { omapPacked, omapPairs, omapValues } from './omap-reads.ts'
 import { mappedRanges, type Onode } from './onode.ts'
 import { keyIn, keysOf, within } from './parts.ts'
 import { KvSweeper } from './reclaim/kv-sweeper.ts'
@@ -379,6 +380,9 @@ export class BlockStore implements ObjectStore {
   }
   omapRange(cid: CollectionId, oid: ObjectKey, range: OmapRange): Promise<{ pairs: [string, Uint8Array][]; more: boolean }> {
     return omapPairs(this.#state.view, () => this.#find(cid, oid), range)
+  }
+  async omapPacked(cid: CollectionId, oid: ObjectKey, range: OmapRange, bytesMax: number): Promise<PackedOmapPage | undefined> {
+    return omapPacked(this.#state.view, this.#find(cid, oid), range, bytesMax)
   }
 
   async space(): Promise<StoreSpace> {

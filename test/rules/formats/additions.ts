@@ -30,6 +30,7 @@ export const ignorable: Readonly<Record<string, string>> = {
   'Its absence identifies the previous release.': 'MsgrHello.format',
   'An older monitor runs a resent command again, as it always did. Failures that it would misread are not stored before format 3.':
     'MonCommand.oldest_tid StoredAnswer.rc StoredAnswer.client StoredAnswer.tid StoredAnswer.oldest_tid',
+  'An older OSD returns the entries as pairs, which the client accepts too.': 'Op.packed',
   'An older MDS cancels a wait by unlocking its range, as it always did.': 'FileLock.wait_id',
   'Written only by a recovery from one monitor. An older daemon ignores it, and the recovery waits for an older OSD as for a lost one.':
     'MonMap.recovery MonRecovery AuthTickets.recovery MonRefusal.recovery_epoch monitorServices.recovery',

@@ -1,7 +1,8 @@
 // Reads the entries of one kind from a bucket's shards, in key order. A read reflects every write to the index that finished before it began.
-import { compareUtf8 } from '../../../base/mod.ts'
+import { compareUtf8, decodeNameAt, forEachPair } from '../../../base/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import { type Directory, includes, isFrozen, objectsOf, positionAfter, positionOf, type Shard } from './directory.ts'
+import { IndexItem } from './item.ts'
 import { type Kind, recordOf } from './values.ts'
 
 export interface IndexRange {
@@ -9,11 +10,6 @@ export interface IndexRange {
   readonly prefix: string
   readonly after: string
   readonly max: number
-}
-export interface IndexItem {
-  /** The omap key without its kind. */
-  readonly key: string
-  readonly value: Uint8Array
 }
 interface ShardPage {
   readonly items: IndexItem[]
@@ -27,10 +23,11 @@ const PAGE_MAX = 1000
 
 async function readObject({ context }: Directory, shard: Shard, oid: string, { kind, prefix, after, max }: IndexRange): Promise<ShardPage> {
   try {
-    const [xattrs, { entries, more }] = await context.pools.index.operateRead(oid, (op) =>
-      op.getXattrs().omapGet({ prefix: kind + prefix, after: kind + after, max: Math.min(max, PAGE_MAX) }),
+    const [xattrs, { bytes, more }] = await context.pools.index.operateRead(oid, (op) =>
+      op.getXattrs().omapGetPacked({ prefix: kind + prefix, after: kind + after, max: Math.min(max, PAGE_MAX) }),
     )
-    const items = entries.map(([name, value]) => ({ key: name.slice(1), value }))
+    const items: IndexItem[] = []
+    forEachPair(bytes, (keyFrom, keyTo, from, to) => items.push(new IndexItem(decodeNameAt(bytes, keyFrom + 1, keyTo), bytes, from, to)))
     return { items, more, mayBeReplaced: isFrozen(shard, xattrs), isMissing: false }
   } catch (error) {
     if (isCode(error, 'ENOENT')) return { items: [], more: false, mayBeReplaced: true, isMissing: true }
@@ -73,7 +70,7 @@ export async function readPage(directory: Directory, range: IndexRange): Promise
       list = await directory.reload()
       if (!includes(list, shard)) continue
     }
-    const items = kind === 'k' || kind === 'o' ? page.items.map(({ key, value }) => ({ key, value: recordOf(shard, value) })) : page.items
+    const items = kind === 'k' || kind === 'o' ? page.items.map((item) => recordOf(shard, item)) : page.items
     return { items, next: page.more ? items.at(-1)?.key : high?.startsWith(prefix) ? high : undefined }
   }
 }

@@ -11,10 +11,11 @@ import { EVEN_IF_FULL, type WriteOp } from '../../common/rados.ts'
 import { newTag } from '../context.ts'
 import { directoryName, FLOOR_XATTR, FROZEN_XATTR, indexObjectName } from '../layout.ts'
 import { type Directory, directoryKey, frozenMark, hashedShard, objectsOf, type Shard, suffixesOf, textXattr } from './directory.ts'
-import { type IndexItem, readShard } from './read.ts'
+import type { IndexItem } from './item.ts'
+import { readShard } from './read.ts'
 import { fromHashed, KINDS, type Kind, timeOf, timeValue } from './values.ts'
 
-interface Row extends IndexItem {
+interface Row extends Pick<IndexItem, 'key' | 'value'> {
   readonly kind: Kind
 }
 interface Content {

@@ -1,5 +1,6 @@
 // The background work on one bucket's shards: it splits large shards, sweeps old tombstones, merges small shards, and converts the hashed
 // range. None of this changes what a listing returns, so any of it may be skipped, repeated or interrupted.
+import { decodeNameAt, forEachPair } from '../../../base/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import { FLOOR_XATTR, indexObjectName, sortable } from '../layout.ts'
 import { type Directory, includes, isFrozen, positionAfter, type Shard, textXattr } from './directory.ts'
@@ -22,12 +23,16 @@ const SWEPT_PER_WRITE = 500
 async function count({ context, bucketId }: Directory, shard: Shard, max: number): Promise<number> {
   let found = 0
   for (let after: string | undefined; ; ) {
-    const [{ keys, more }] = await context.pools.index.operateRead(indexObjectName(bucketId, shard.id), (op) =>
-      op.omapGetKeys({ after, max: 1000 }),
+    const [{ bytes, more }] = await context.pools.index.operateRead(indexObjectName(bucketId, shard.id), (op) =>
+      op.omapGetPacked({ after, max: 1000 }),
     )
-    found += keys.length
+    let [lastFrom, lastTo] = [0, 0]
+    found += forEachPair(bytes, (from, to) => {
+      lastFrom = from
+      lastTo = to
+    })
     if (!more || found > max) return found
-    after = keys.at(-1)
+    after = decodeNameAt(bytes, lastFrom, lastTo)
   }
 }
 

@@ -7,6 +7,7 @@ import { assert, fromUtf8, SepiolaError, utf8 } from '../../../base/mod.ts'
 import { newTag, type StoreContext } from '../context.ts'
 import { encodeRecord, sortable } from '../layout.ts'
 import type { Shard } from './directory.ts'
+import { IndexItem } from './item.ts'
 
 /** The first character of an omap key: a tombstone, an entry, an upload, an entry with a delete marker, or an abandoned change. */
 export const KINDS = ['d', 'k', 'm', 'o', 'x'] as const
@@ -30,11 +31,11 @@ export const highestStampFor = (context: StoreContext, shard: Shard): Uint8Array
 
 export const encodeEntry = (stamp: Uint8Array, entry: pb.RgwDirEntry.$Properties): Uint8Array =>
   Buffer.concat([stamp, encodeRecord(pb.RgwDirEntry, entry)])
-/** Returns the record in the value of an entry. */
-export function recordOf(shard: Shard, value: Uint8Array): Uint8Array {
+/** Returns an entry whose value is only its record. */
+export function recordOf(shard: Shard, { key, bytes, from, to }: IndexItem): IndexItem {
   const length = stampLength(shard)
-  if (value.byteLength < length) throw new SepiolaError('EIO', `a bucket index entry is damaged: it is shorter than ${length} bytes`)
-  return value.subarray(length)
+  if (to - from < length) throw new SepiolaError('EIO', `a bucket index entry is damaged: it is shorter than ${length} bytes`)
+  return new IndexItem(key, bytes, from + length, to)
 }
 
 /** Tombstones and abandoned changes end with the time at which they were written, except in hashed shards. */
@@ -48,6 +49,6 @@ export function fromHashed(context: StoreContext, shard: Shard, kind: Kind, valu
   if (kind === 'm') return value
   if (kind === 'x') return timeValue(context)
   if (kind === 'd') return Buffer.concat([highestStamp(context), timeValue(context)])
-  const record = recordOf(shard, value)
+  const record = recordOf(shard, new IndexItem('', value)).value
   return Buffer.concat([textStamp(Number(Buffer.from(value.buffer, value.byteOffset, HASHED_STAMP_BYTES).readBigUInt64BE())), record])
 }

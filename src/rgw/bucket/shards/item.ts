@@ -1,0 +1,21 @@
+// An item of the index that stays in the page in which it was read. A listing copies from there, and creates no view of each value.
+
+export class IndexItem {
+  /** The omap key without its kind. */
+  readonly key: string
+  /** Holds the value in [from, to). */
+  readonly bytes: Uint8Array
+  readonly from: number
+  readonly to: number
+
+  constructor(key: string, bytes: Uint8Array, from = 0, to = bytes.length) {
+    this.key = key
+    this.bytes = bytes
+    this.from = from
+    this.to = to
+  }
+
+  get value(): Uint8Array {
+    return this.bytes.subarray(this.from, this.to)
+  }
+}
