@@ -183,11 +183,8 @@ export interface ObjectStore {
   omapGet(cid: CollectionId, oid: ObjectKey, keys: readonly string[]): Promise<Map<string, Uint8Array>>
   /** Returns a page of omap entries in UTF-8 byte order. */
   omapRange(cid: CollectionId, oid: ObjectKey, range: OmapRange): Promise<{ pairs: [string, Uint8Array][]; more: boolean }>
-  /**
-   * Like `omapRange`, in one buffer. The page ends before a value that would take it beyond `bytesMax`.
-   * @returns undefined if the caller must use `omapRange` for this page.
-   */
-  omapPacked?(cid: CollectionId, oid: ObjectKey, range: OmapRange, bytesMax: number): Promise<PackedOmapPage | undefined>
+  /** Like `omapRange`, in one buffer. @returns undefined if the caller must use `omapRange` for this page. */
+  omapPacked?(cid: CollectionId, oid: ObjectKey, range: OmapRange): Promise<PackedOmapPage | undefined>
 
   space(): Promise<StoreSpace>
   /** Returns a small store-wide value, such as "fsid", "whoami" or "osd_fsid". */

@@ -1,6 +1,7 @@
 // A deliberately simple reference ObjectStore of plain maps and arrays, and random transactions for comparing a real store with it.
+import { deepStrictEqual } from 'node:assert'
 import { createHash } from 'node:crypto'
-import { chunksLength, compareBytes, joinChunks, nameBytes } from '../../src/base/mod.ts'
+import { chunksLength, compareBytes, joinChunks, nameBytes, packPairs } from '../../src/base/mod.ts'
 import type { ObjectKey, ObjectStore, StoreOp, Transaction } from '../../src/store/mod.ts'
 
 export interface ModelObject {
@@ -167,6 +168,8 @@ export async function dumpStore(store: ObjectStore): Promise<unknown> {
         const omap: [string, string][] = []
         for (let key: string | undefined; ; ) {
           const { pairs, more } = await store.omapRange(cid, oid, { after: key, max: 5 })
+          const packed = await store.omapPacked?.(cid, oid, { after: key, max: 5 })
+          if (packed) deepStrictEqual({ hex: hex(packed.bytes), more: packed.more }, { hex: hex(packPairs(pairs)), more })
           for (const [k, v] of pairs) omap.push([k, hex(v)])
           if (!more) break
           key = pairs[pairs.length - 1]?.[0]

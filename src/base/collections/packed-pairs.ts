@@ -1,5 +1,6 @@
 // Key-value pairs in one buffer, so that a page of them passes through a layer without any work per pair. The encoding is Ceph's for a map
 // of strings: the number of pairs, then each key and each value after its length. All numbers are little-endian u32.
+import { type Chunks, chunksLength } from '../bytes.ts'
 import { SepiolaError } from '../errors.ts'
 import { markExclusive, POOLED_BYTES_MIN } from '../memory/buffer-pool.ts'
 import { allocateBytes } from '../memory/slabs.ts'
@@ -15,42 +16,49 @@ function writeU32(bytes: Uint8Array, at: number, value: number): number {
   return at + U32_BYTES
 }
 
-export class PairWriter {
-  readonly #bytes: Uint8Array
-  #at: number
+/** The size of a pair without its key and value. */
+export const PAIR_OVERHEAD_BYTES = 2 * U32_BYTES
 
-  /** @param contentBytes the total length of the keys and values. @param spareBytes the longest trailer that `add` will cut off. */
-  constructor(count: number, contentBytes: number, spareBytes = 0) {
-    const size = U32_BYTES + 2 * U32_BYTES * count + contentBytes + spareBytes
-    // Large buffers have few distinct sizes, so that the pool can reuse them.
-    this.#bytes = allocateBytes(size < POOLED_BYTES_MIN ? size : POOLED_BYTES_MIN * Math.ceil(size / POOLED_BYTES_MIN))
-    this.#at = writeU32(this.#bytes, 0, count)
-  }
+/**
+ * Writes a pair, and returns the position after it.
+ * @param key a string with one character per byte.
+ * @param length the part of `value` to keep. The rest must fit into the buffer too, because copying it is cheaper than creating a view.
+ */
+export function writePair(bytes: Uint8Array, start: number, key: string, value: Uint8Array, length = value.length): number {
+  const keyFrom = writeU32(bytes, start, key.length)
+  for (let i = 0; i < key.length; i++) bytes[keyFrom + i] = key.charCodeAt(i)
+  const valueFrom = writeU32(bytes, keyFrom + key.length, length)
+  bytes.set(value, valueFrom)
+  return valueFrom + length
+}
 
-  /** @param key bytes, or a string with one character per byte. @param length the part of `value` to keep. */
-  add(key: string | Uint8Array, value: Uint8Array, length = value.length): void {
-    const bytes = this.#bytes
-    let at = writeU32(bytes, this.#at, key.length)
-    if (typeof key === 'string') for (let i = 0; i < key.length; i++) bytes[at + i] = key.charCodeAt(i)
-    else bytes.set(key, at)
-    at = writeU32(bytes, at + key.length, length)
-    // Copying the trailer too is cheaper than creating a view without it.
-    bytes.set(value, at)
-    this.#at = at + length
-  }
+/** Returns the key of the pair at this position, as a string with one character per byte. */
+export function pairKeyAt(bytes: Uint8Array, start: number): string {
+  const view = Buffer.from(bytes.buffer, bytes.byteOffset + start)
+  return view.toString('latin1', U32_BYTES, U32_BYTES + view.readUInt32LE(0))
+}
 
-  /** The result may be released. */
-  finish(): Uint8Array {
-    return markExclusive(this.#bytes.subarray(0, this.#at))
+/** Puts the number of pairs before pieces that hold them. The result may be released. */
+export function joinPairs(count: number, pieces: Chunks): Uint8Array {
+  const size = U32_BYTES + chunksLength(pieces)
+  // Large buffers have few distinct sizes, so that the pool can reuse them.
+  const bytes = allocateBytes(size < POOLED_BYTES_MIN ? size : POOLED_BYTES_MIN * Math.ceil(size / POOLED_BYTES_MIN))
+  let at = writeU32(bytes, 0, count)
+  for (const piece of pieces) {
+    bytes.set(piece, at)
+    at += piece.length
   }
+  return markExclusive(bytes.subarray(0, size))
 }
 
 export function packPairs(pairs: readonly (readonly [name: string, value: Uint8Array])[]): Uint8Array {
-  const encoded = pairs.map(([name, value]) => [nameBytes(name), value] as const)
-  const contentBytes = encoded.reduce((sum, [key, value]) => sum + key.length + value.length, 0)
-  const writer = new PairWriter(pairs.length, contentBytes)
-  for (const [key, value] of encoded) writer.add(key, value)
-  return writer.finish()
+  const prefixed = (bytes: Uint8Array): Uint8Array[] => {
+    const length = new Uint8Array(U32_BYTES)
+    writeU32(length, 0, bytes.length)
+    return [length, bytes]
+  }
+  const pieces = pairs.flatMap(([name, value]) => [...prefixed(nameBytes(name)), ...prefixed(value)])
+  return joinPairs(pairs.length, pieces)
 }
 
 /** Visits the position of each key and value. @returns the number of pairs. @throws SepiolaError EIO if the bytes end too early. */

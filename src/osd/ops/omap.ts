@@ -51,8 +51,10 @@ async function get(run: OpContext, after: string | undefined, prefix: string, ma
 async function getPacked(run: OpContext, after: string | undefined, prefix: string, max: number): Promise<StepResult> {
   run.mustExist()
   const range = rangeOf(after, prefix, limitOf(max, PAGE_MAX))
-  const page = isUnchanged(run) ? await run.store.omapPacked?.(run.cid, run.oid, range, PAGE_BYTES_MAX) : undefined
-  return page ? { result: { rval: 0, dataLen: page.bytes.length, more: page.more }, data: [page.bytes] } : get(run, after, prefix, max)
+  const page = isUnchanged(run) ? await run.store.omapPacked?.(run.cid, run.oid, range) : undefined
+  return page && page.bytes.length <= PAGE_BYTES_MAX
+    ? { result: { rval: 0, dataLen: page.bytes.length, more: page.more }, data: [page.bytes] }
+    : get(run, after, prefix, max)
 }
 async function getKeys(run: OpContext, after: string | undefined, prefix: string, max: number): Promise<StepResult> {
   run.mustExist()

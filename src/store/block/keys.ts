@@ -69,8 +69,9 @@ export const omapKey = (omap: number, key: string): BinaryKey => omapOf(omap) + 
 export const tombstonePrefix: BinaryKey = 'Q'
 export const tombstonesOf = (omap: number): BinaryKey => tombstonePrefix + u64(omap)
 export const tombstoneKey = (omap: number, key: BinaryKey): BinaryKey => tombstonesOf(omap) + key
+export const OMAP_PREFIX_LENGTH = 9
 /** Strips the prefix and omap ID from an omap key or a tombstone key. */
-export const omapKeyOf = (key: BinaryKey): BinaryKey => key.slice(9)
+export const omapKeyOf = (key: BinaryKey): BinaryKey => key.slice(OMAP_PREFIX_LENGTH)
 /** Returns the end of a key range under a prefix. An empty `lt` means the end of the prefix. */
 export const endOf = (prefix: BinaryKey, lt: BinaryKey): BinaryKey => (lt === '' ? afterPrefix(prefix) : prefix + lt)
 

@@ -4,6 +4,7 @@ import { toLongLived } from '../../base/mod.ts'
 import type { Kv, KvRange } from '../../env/mod.ts'
 import { SortedMap } from '../sorted-map.ts'
 import { afterPrefix, type BinaryKey, compareKeys, fromKeyBytes, keyBytes } from './keys.ts'
+import { RunCache } from './omap-runs.ts'
 import { type SealedValue, unseal } from './seal.ts'
 
 /** Changes by key. An undefined value deletes the key. */
@@ -36,18 +37,23 @@ const openedValue = ({ key, plain, sealed }: MergedEntry): Uint8Array => plain ?
 
 /** Up to this many keys are read individually instead of in a batch. */
 const FEW = 16
+/** This holds about 35,000 entries of a bucket index. */
+const RUN_CACHE_BYTES = 4 << 20
 
 export class KvView {
   readonly kv: Kv
+  readonly runs: RunCache
   readonly #pending = new SortedMap<BinaryKey, PendingChange>(compareKeys)
   #generation = 0
 
-  constructor(kv: Kv) {
+  constructor(kv: Kv, runCacheBytes = RUN_CACHE_BYTES) {
     this.kv = kv
+    this.runs = new RunCache(runCacheBytes)
   }
 
   /** Makes a change visible. */
   put(key: BinaryKey, value: Uint8Array | undefined): void {
+    this.runs.noteChange(key)
     this.#pending.set(key, { key, value: value && toLongLived(value), generation: this.#generation })
   }
 

@@ -38,12 +38,11 @@ export async function omapPacked(
   view: KvView,
   found: MaybePromise<Onode | undefined>,
   range: OmapRange,
-  bytesMax: number,
 ): Promise<PackedOmapPage | undefined> {
   const [onode, query] = [await found, queryOf(range)]
   if (!onode || !query || onode.omapId === 0 || onode.omapLayers.length > 0) return undefined
   const prefix = omapOf(onode.omapId)
-  return packedPage(view, prefix, under(prefix, query), bytesMax)
+  return packedPage(view, prefix, under(prefix, query))
 }
 
 /** @param find returns the object's current onode. */

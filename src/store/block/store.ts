@@ -381,8 +381,8 @@ export class BlockStore implements ObjectStore {
   omapRange(cid: CollectionId, oid: ObjectKey, range: OmapRange): Promise<{ pairs: [string, Uint8Array][]; more: boolean }> {
     return omapPairs(this.#state.view, () => this.#find(cid, oid), range)
   }
-  async omapPacked(cid: CollectionId, oid: ObjectKey, range: OmapRange, bytesMax: number): Promise<PackedOmapPage | undefined> {
-    return omapPacked(this.#state.view, this.#find(cid, oid), range, bytesMax)
+  async omapPacked(cid: CollectionId, oid: ObjectKey, range: OmapRange): Promise<PackedOmapPage | undefined> {
+    return omapPacked(this.#state.view, this.#find(cid, oid), range)
   }
 
   async space(): Promise<StoreSpace> {

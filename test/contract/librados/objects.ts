@@ -1,6 +1,6 @@
 // The contract of data, xattrs, omaps, compound operations and listings.
 import { expect, test } from 'vitest'
-import { crc32c, utf8, xxh32, xxh64 } from '../../../src/base/mod.ts'
+import { crc32c, packPairs, utf8, xxh32, xxh64 } from '../../../src/base/mod.ts'
 import { SimRandom } from '../../../src/env/sim/random.ts'
 import { exportObjects, importObjects, type ListedObject, striped } from '../../../src/librados/mod.ts'
 import { codeOf, type Scene, textOf, textPairs } from './scene.ts'
@@ -107,6 +107,10 @@ export function objectContract(scene: Scene): void {
     const page = await io.omapGet('a', { after: 'k0010', prefix: 'k001', max: 2 })
     expect([textPairs(page.entries), page.more]).toEqual([['k0011=v', 'k0012=v'], true])
     expect(await io.omapGetKeys('a', { after: 'k2497', prefix: 'k' })).toEqual({ keys: ['k2498', 'k2499'], more: false })
+    for (const range of [{}, { after: 'k0010', max: 3 }, { prefix: 'é' }, { after: 'k2498' }, { prefix: 'z' }]) {
+      const [{ entries, more }, packed] = await io.operateRead('a', (op) => op.omapGet(range).omapGetPacked(range))
+      expect([Buffer.from(packed.bytes).equals(packPairs(entries)), packed.more]).toEqual([true, more])
+    }
     expect(textPairs(await io.omapGetByKeys('a', ['é', 'absent', 'a']))).toEqual(['a=v', 'é=v'])
   })
 
