@@ -1,8 +1,10 @@
 // Runs the daemons of a cluster inside this process.
+import { AsyncLocalStorage } from 'node:async_hooks'
+import { setImmediate } from 'node:timers'
 import { hostPort, SepiolaError } from '../../src/base/mod.ts'
 import { removePidFile, writePidFile } from '../../src/datadir/daemon-state.ts'
 import { type ClusterLayout, type DaemonKind, daemonsByAddress, daemonsOf, parseDaemonId } from '../../src/datadir/layout.ts'
-import type { Env, Kv } from '../../src/env/mod.ts'
+import { type Env, type Kv, type Network, withLocalConnections } from '../../src/env/mod.ts'
 import type { DiskImage } from '../../src/store/mod.ts'
 import { type FaultControl, type Faults, faultTexts, injectable } from '../faults/injected.ts'
 import { killable } from '../faults/killable.ts'
@@ -36,6 +38,12 @@ export interface InlineRunner extends Runner {
 }
 export const isInlineRunner = (runner: Runner): runner is InlineRunner => runner.isInline
 
+/** As with a socket, the receiver of a local message does not inherit the sender's asynchronous context, which holds its trace. */
+function sharedNetwork(network: Network): Network {
+  const inOwnContext = AsyncLocalStorage.snapshot()
+  return withLocalConnections(network, (callback) => void setImmediate(inOwnContext, callback))
+}
+
 export function inlineRunner(
   envOf: (kind: DaemonKind) => Env,
   dir: string,
@@ -50,6 +58,7 @@ export function inlineRunner(
   const stores = new Map<string, Kv>()
   let firstData = new Map<string, { readonly image: DiskImage }>()
   const lock = new InlineLock(dir)
+  const network = sharedNetwork(envOf('mon').network)
   const held = (name: string): InlineDaemon => {
     const daemon = daemons.get(name)
     if (!daemon) throw new SepiolaError('ESHUTDOWN', `${name} is not running`)
@@ -74,7 +83,7 @@ export function inlineRunner(
         stores.set(name, kv)
         return kv
       }
-      const life = killable({ ...env, kv: { open } })
+      const life = killable({ ...env, network, kv: { open } })
       const injected = injectable(life.env, name)
       injected.set(faults.get(name) ?? {})
       const control = partitionable(injected.env, name, (to) => daemonsByAddress(layout()).get(hostPort(to)))

@@ -156,6 +156,7 @@ class FaultyConnection implements Connection {
   readonly remote: Connection['remote']
   readonly mustEncrypt: Connection['mustEncrypt']
   readonly isForDaemonsOnly: Connection['isForDaemonsOnly']
+  readonly isLocal: Connection['isLocal']
   onData: Connection['onData']
   place: Connection['place']
   onDrain: Connection['onDrain']
@@ -178,6 +179,7 @@ class FaultyConnection implements Connection {
     this.remote = inner.remote
     this.mustEncrypt = inner.mustEncrypt
     this.isForDaemonsOnly = inner.isForDaemonsOnly
+    this.isLocal = inner.isLocal
     inner.onData = (chunk) => this.#received(chunk)
     // While data is queued, the next bytes on the socket are not the bytes that the receiver expects next.
     inner.place = () => (this.#isClear && this.#in.length === 0 && !this.#isPaused ? this.place?.() : undefined)

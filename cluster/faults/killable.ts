@@ -60,13 +60,14 @@ export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused
       remote: inner.remote,
       mustEncrypt: inner.mustEncrypt,
       isForDaemonsOnly: inner.isForDaemonsOnly,
+      isLocal: inner.isLocal,
       get bufferedBytes() {
         return inner.bufferedBytes
       },
       onData: undefined,
       onDrain: undefined,
       onClose: undefined,
-      write: (chunks) => alive && inner.write(chunks),
+      write: (chunks, sent) => alive && inner.write(chunks, sent && (() => run(sent))),
       pause: () => inner.pause(),
       resume: () => inner.resume(),
       end: () => inner.end(),

@@ -27,6 +27,7 @@ export function separated(partition: Partition, a: string, b: string): boolean {
 
 class StallableConnection implements Connection {
   readonly remote: Endpoint
+  readonly isLocal: Connection['isLocal']
   onData: Connection['onData']
   place: Connection['place']
   onDrain: Connection['onDrain']
@@ -42,6 +43,7 @@ class StallableConnection implements Connection {
   constructor(inner: Connection) {
     this.#inner = inner
     this.remote = inner.remote
+    this.isLocal = inner.isLocal
     inner.onData = (chunk) => this.onData?.(chunk)
     inner.place = () => this.place?.()
     inner.onDrain = () => {

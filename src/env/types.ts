@@ -161,8 +161,11 @@ export interface Endpoint {
 export interface Network {
   /** Port 0 picks a free port, which the Listener reports. @throws SepiolaError EBUSY if the port is in use. */
   listen(at: Endpoint, onConnection: (connection: Connection) => void): Promise<Listener>
-  /** @throws SepiolaError ECONNREFUSED if nothing listens there, which means that the process is dead, and ETIMEDOUT otherwise. */
-  connect(to: Endpoint, options?: { timeoutMs?: number }): Promise<Connection>
+  /**
+   * With `mayBeLocal`, the caller also accepts a local connection (`Connection.isLocal`).
+   * @throws SepiolaError ECONNREFUSED if nothing listens there, which means that the process is dead, and ETIMEDOUT otherwise.
+   */
+  connect(to: Endpoint, options?: { timeoutMs?: number; mayBeLocal?: boolean }): Promise<Connection>
 }
 export interface Listener {
   readonly endpoint: Endpoint
@@ -174,6 +177,11 @@ export interface Connection {
   readonly mustEncrypt?: boolean | undefined
   /** The connection was accepted while file descriptors were running out. Another daemon may keep it, but a client must be refused. */
   readonly isForDaemonsOnly?: boolean | undefined
+  /**
+   * Both ends are in this process, and the peer receives the very chunks that are written. The writer must never use them again, and must
+   * not pass `sent`.
+   */
+  readonly isLocal?: boolean | undefined
   /**
    * Queues the chunks in order, without copying. The caller must not change them until `bufferedBytes` has been 0. `sent` may be called
    * once they are no longer needed.

@@ -3,7 +3,7 @@
 // Header and data are contiguous on both sides, so one call computes their checksum. XXH64 in WASM takes 0.7 us for 4 KiB, including the
 // copy into WASM memory, whereas `zlib.crc32` takes 1.3 us.
 
-import { allocateBytes, type Chunks, chunksLength, EMPTY_BYTES, pieceSums, SepiolaError, xxh64 } from '../base/mod.ts'
+import { allocateBytes, type Chunks, chunksLength, EMPTY_BYTES, hashPieces, pieceSums, SepiolaError, xxh64 } from '../base/mod.ts'
 import { ByteQueue, ownData } from './byte-queue.ts'
 import { LargeData } from './large-data.ts'
 import type { EncodedMessage } from './types.ts'
@@ -28,7 +28,7 @@ export interface InFrame {
   readonly ack: number
   readonly header: Uint8Array
   readonly data: Uint8Array
-  /** For large data, which has its own buffer: the XXH32 of each 4 KiB as received. */
+  /** For large data, which has its own buffer: the XXH32 of each 4 KiB as received. A local connection hashes only data for a disk. */
   readonly sums: Uint32Array | undefined
 }
 
@@ -67,7 +67,7 @@ const sumOf = (bytes: Uint8Array): bigint => (bytes.length === 0 ? noBytesSum : 
 /**
  * Larger data is checksummed in pieces that match the store's blocks, so existing piece checksums can be reused without reading the data.
  */
-const LARGE_BYTES = 32 << 10
+export const LARGE_BYTES = 32 << 10
 
 function sumOfLarge(header: Uint8Array, sums: Uint32Array): bigint {
   const bytes = allocateBytes(header.length + sums.length * 4)
@@ -104,7 +104,7 @@ function preambleSum(view: DataView, preamble: number): number {
 
 const TWO_32 = 0x1_0000_0000
 
-function writePreamble(view: DataView, at: number, { seq, message }: OutFrame, ack: number, sum: bigint): void {
+export function writePreamble(view: DataView, at: number, { seq, message }: OutFrame, ack: number, sum: bigint): void {
   view.setUint16(at + 4, message.type, true)
   view.setUint16(at + 6, 0, true)
   view.setUint32(at + 8, message.header.byteLength, true)
@@ -166,8 +166,11 @@ export function encodeFrames(frames: readonly OutFrame[], ack: number, buffer?: 
   return chunks
 }
 
+const NO_SUMS = new Uint32Array(0)
+
 export class FrameParser {
   readonly #input = new ByteQueue()
+  readonly #isLocal: boolean
   #maxFrameBytes: number
   #bannerSeen = false
   /** The preamble has been read, the rest of the frame has not. */
@@ -178,12 +181,16 @@ export class FrameParser {
   #headerBytes = 0
   #dataBytes = 0
   #sum = 0n
-  /** The current frame with large data, once its header has arrived. */
-  #large: { readonly header: Uint8Array; readonly coming: LargeData } | undefined
+  /** The current frame with large data, once its header has arrived. Local data needs no reader, because it arrives as one chunk. */
+  #large: { readonly header: Uint8Array; readonly coming: LargeData | undefined } | undefined
 
-  /** @param maxFrameBytes The limit on header and data together. */
-  constructor(maxFrameBytes: number) {
+  /**
+   * @param maxFrameBytes The limit on header and data together.
+   * @param isLocal The frames come from `encodeLocalFrames`.
+   */
+  constructor(maxFrameBytes: number, isLocal = false) {
     this.#maxFrameBytes = maxFrameBytes
+    this.#isLocal = isLocal
   }
 
   /** Applies from the next frame. */
@@ -217,20 +224,22 @@ export class FrameParser {
     const headerBytes = this.#headerBytes
     const body = this.#input.take(headerBytes + this.#dataBytes)
     if (!body) return undefined
-    if (this.#dataBytes === 0) return this.#checked(sumOf(body), body, EMPTY_BYTES, undefined)
-    return this.#checked(sumOf(body), body.subarray(0, headerBytes), ownData(body.subarray(headerBytes)), undefined)
+    const sum = this.#isLocal ? 0n : sumOf(body)
+    if (this.#dataBytes === 0) return this.#checked(sum, body, EMPTY_BYTES, undefined)
+    return this.#checked(sum, body.subarray(0, headerBytes), ownData(body.subarray(headerBytes)), undefined)
   }
 
   #readLarge(): InFrame | undefined {
     if (!this.#large) {
       const header = this.#input.take(this.#headerBytes)
       if (!header) return undefined
-      this.#large = { header, coming: new LargeData(this.#dataBytes) }
+      this.#large = { header, coming: this.#isLocal ? undefined : new LargeData(this.#dataBytes) }
     }
     const { header, coming } = this.#large
-    const data = coming.read(this.#input)
+    const data = coming ? coming.read(this.#input) : this.#input.take(this.#dataBytes)
     if (!data) return undefined
     this.#large = undefined
+    if (!coming) return this.#checked(0n, header, data, this.#input.isForDisk ? hashPieces(data) : NO_SUMS)
     return this.#checked(sumOfLarge(header, coming.sums), header, data, coming.sums)
   }
 

@@ -58,7 +58,7 @@ export async function initiateHandshake(
   cancelled: () => boolean,
   onReady: (done: HandshakeResult) => void,
 ): Promise<void> {
-  const connection = await env.network.connect(options.to, { timeoutMs: options.connectTimeoutMs })
+  const connection = await env.network.connect(options.to, { timeoutMs: options.connectTimeoutMs, mayBeLocal: true })
   const link = new Link(connection, HANDSHAKE_FRAME_BYTES_MAX)
   if (cancelled()) {
     link.destroy()

@@ -2,6 +2,7 @@
 import { AssertionFailed } from '../base/mod.ts'
 import type { Connection, Timers } from '../env/mod.ts'
 import { BANNER, encodeFrames, FrameBuffer, FrameParser, type InFrame, type OutFrame } from './frame.ts'
+import { encodeLocalFrames } from './local-frames.ts'
 
 const FINISH_MS = 1000
 /**
@@ -33,7 +34,7 @@ export class Link {
 
   constructor(connection: Connection, maxFrameBytes: number) {
     this.connection = connection
-    this.#parser = new FrameParser(maxFrameBytes)
+    this.#parser = new FrameParser(maxFrameBytes, connection.isLocal)
     connection.onData = (chunk) => {
       if (this.#ended) return
       this.received++
@@ -60,6 +61,10 @@ export class Link {
   write(frames: readonly OutFrame[], ack: number): void {
     if (this.#ended) return
     const { connection } = this
+    if (connection.isLocal) {
+      connection.write(encodeLocalFrames(frames, ack))
+      return
+    }
     if (!this.#writesSynchronously) {
       connection.write(encodeFrames(frames, ack), sentOf(frames))
       this.#writesSynchronously = connection.bufferedBytes === 0
@@ -73,7 +78,9 @@ export class Link {
   }
   /** The first frame of a handshake is preceded by the banner. */
   writeFrame(frame: OutFrame, withBanner = false): void {
-    if (!this.#ended) this.connection.write(withBanner ? [BANNER, ...encodeFrames([frame], 0)] : encodeFrames([frame], 0))
+    if (this.#ended) return
+    const chunks = (this.connection.isLocal ? encodeLocalFrames : encodeFrames)([frame], 0)
+    this.connection.write(withBanner ? [BANNER.slice(), ...chunks] : chunks)
   }
 
   pause(): void {

@@ -62,6 +62,18 @@ export function releaseBuffer({ buffer }: Uint8Array): void {
 }
 
 /**
+ * Takes exclusive data from its holder, to pass it on without a copy. The next holder may modify it, so its cached checksums are dropped.
+ * @returns false if the data is not exclusive.
+ */
+export function takeExclusive({ buffer }: Uint8Array): boolean {
+  const metadata = metadataOf(buffer)
+  if (metadata?.owner !== 'holder') return false
+  metadata.owner = undefined
+  metadata.summed = undefined
+  return true
+}
+
+/**
  * Marks a message's data that has its own buffer but may be stored without copying. Code that reads it from the store must not release it.
  */
 export function markReceived({ buffer }: Uint8Array): void {

@@ -1,0 +1,51 @@
+// The frame encoder for local connections, which keep the chunks that they are given. The frames have no checksum of header and data,
+// because they never leave the process's memory.
+import { allocateBytes, allocateForDisk, takeExclusive } from '../base/mod.ts'
+import { LARGE_BYTES, type OutFrame, PREAMBLE_BYTES, writePreamble } from './frame.ts'
+
+/**
+ * Returns a frame's large data in a buffer that the receiver may own. Exclusive data that its sender was going to release is moved, and
+ * any other data is copied.
+ */
+function dataForReceiver({ message: { data, dataBytes }, sent }: OutFrame): Uint8Array {
+  const [only] = data
+  if (sent && only?.byteLength === dataBytes && takeExclusive(only)) return only
+  const copy = allocateForDisk(dataBytes)
+  let at = 0
+  for (const piece of data) {
+    copy.set(piece, at)
+    at += piece.byteLength
+  }
+  sent?.()
+  return copy
+}
+
+/** Encodes frames into chunks that the sender no longer refers to. Each frame's large data is a chunk of its own. */
+export function encodeLocalFrames(frames: readonly OutFrame[], ack: number): Uint8Array[] {
+  let length = 0
+  for (const { message } of frames)
+    length += PREAMBLE_BYTES + message.header.byteLength + (message.dataBytes > LARGE_BYTES ? 0 : message.dataBytes)
+  const bytes = allocateBytes(length)
+  const view = new DataView(bytes.buffer, bytes.byteOffset, length)
+  const chunks: Uint8Array[] = []
+  let at = 0
+  let start = 0
+  for (const frame of frames) {
+    const { header, data, dataBytes } = frame.message
+    writePreamble(view, at, frame, ack, 0n)
+    bytes.set(header, at + PREAMBLE_BYTES)
+    at += PREAMBLE_BYTES + header.byteLength
+    if (dataBytes > LARGE_BYTES) {
+      chunks.push(bytes.subarray(start, at), dataForReceiver(frame))
+      start = at
+      continue
+    }
+    for (const piece of data) {
+      bytes.set(piece, at)
+      at += piece.byteLength
+    }
+    frame.sent?.()
+  }
+  if (at > start) chunks.push(start === 0 ? bytes : bytes.subarray(start))
+  return chunks
+}
