@@ -21,9 +21,10 @@ import { dueWork, LANES } from './clock/due-work.ts'
 import { type ClusterOptions, checkClusterOptions, registerClasses, withoutNulls } from './config/options.ts'
 import { isPortTaken } from './config/ports.ts'
 import { Connections } from './connections.ts'
-import { inlineRunner, isInlineRunner } from './daemons/inline-runner.ts'
+import { type InlineListeners, inlineRunner, isInlineRunner } from './daemons/inline-runner.ts'
 import { processRunner } from './daemons/process-runner.ts'
 import { type Runner, stopAll } from './daemons/runner.ts'
+import { gatewayThreadsOf } from './daemons/thread/protocol.ts'
 import { checkDashboard, chooseSettings, type DashboardAccess } from './dashboard/settings.ts'
 import { launchDashboard, type RunningDashboard } from './dashboard/start.ts'
 import { type Variables, variablesOf } from './environment.ts'
@@ -91,15 +92,16 @@ export class Cluster implements AsyncDisposable {
     const clock = this.mode === 'inline' ? new MovableClock(env, options.now ?? (() => Date.now()), () => dueWork(this.#runner)) : undefined
     this.#keepAlive = keepAlive
     this.#clock = clock
+    const listeners: InlineListeners = {
+      onFatal: (name, error) => log.error({ daemon: name, err: error.message }, 'daemon failed'),
+      onEvent: options.onS3Event,
+      beforeRequest: () => {
+        keepAlive.touch()
+        return clock?.moving
+      },
+    }
     this.#runner = clock
-      ? inlineRunner((kind) => clock.lane(env, LANES[kind]), dir, this.#layout, {
-          onFatal: (name, error) => log.error({ daemon: name, err: error.message }, 'daemon failed'),
-          onEvent: options.onS3Event,
-          beforeRequest: () => {
-            keepAlive.touch()
-            return clock.moving
-          },
-        })
+      ? inlineRunner((kind) => clock.lane(env, LANES[kind]), dir, this.#layout, listeners, gatewayThreadsOf(options))
       : processRunner(dir, this.#layout)
     const host = { dir, layout: this.#layout, signal: this.#shutdown.signal, clock }
     this.#connections = new Connections({ ...host, keepAlive })

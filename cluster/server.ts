@@ -1,5 +1,6 @@
 // A server: a durable cluster whose daemons share this process, which exists only to run them. One process starts several times faster
 // than a process for each daemon, and uses less memory.
+import { availableParallelism } from 'node:os'
 import { setTimeout } from 'node:timers'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { isError, type Logger, SepiolaError } from '../src/base/mod.ts'
@@ -8,11 +9,12 @@ import { daemonsOf, hasCluster, readLayout } from '../src/datadir/layout.ts'
 import { disown, isMoved, movedText, own } from '../src/datadir/owner-process.ts'
 import { createReserve } from '../src/datadir/reserves.ts'
 import { postponeKeepingCode } from '../src/env/node/heap.ts'
-import { countBuffers, createNodeEnv, createPrivateFiles, shrinkAtRest, tuneYoungGeneration } from '../src/env/node/mod.ts'
+import { countBuffers, createNodeEnv, createPrivateFiles, shrinkAtRest, thisRuntime, tuneYoungGeneration } from '../src/env/node/mod.ts'
 import { Cluster } from './cluster.ts'
 import type { ClusterOptions } from './config/options.ts'
 import { freePorts } from './config/ports.ts'
 import { stopDaemon } from './daemons/processes.ts'
+import { type ThreadSettings, withGatewayThreads } from './daemons/thread/protocol.ts'
 
 export interface Server extends AsyncDisposable {
   readonly cluster: Cluster
@@ -25,6 +27,10 @@ const CHECK_EVERY_MS = 1000
 const TUNE_AFTER_MS = 1500
 
 const PORT_ATTEMPTS = 3
+
+/** The gateway shares the main thread on other runtimes, on one core, and if Node's permission model forbids threads. */
+const canUseThreads = (): boolean =>
+  thisRuntime.name === 'Node' && availableParallelism() > 1 && (process.permission?.has('worker') ?? true)
 
 /** The user did not choose the daemons' ports, so they move if another program has taken one. Other machines depend on them, though. */
 async function startOnFreePorts(options: ClusterOptions & { readonly dir: string }): Promise<Cluster> {
@@ -41,13 +47,17 @@ async function startOnFreePorts(options: ClusterOptions & { readonly dir: string
 }
 
 /** Starts the daemons. Disposing of the result stops them. @throws SepiolaError as `Cluster.start` does, or EIO if S3 is not served. */
-export async function startServer(options: ClusterOptions & { readonly dir: string; readonly log: Logger }): Promise<Server> {
+export async function startServer(
+  options: ClusterOptions & { readonly dir: string; readonly log: Logger },
+  threadSettings: ThreadSettings,
+): Promise<Server> {
   const { dir, log } = options
   createPrivateFiles()
   postponeKeepingCode()
   // A bug in one request must not affect the others.
   process.on('unhandledRejection', (error) => log.error({ err: isError(error) ? error.stack : String(error) }, 'unexpected rejection'))
-  const cluster = await startOnFreePorts({ ...options, mode: 'inline', keepAlive: true })
+  const inline = { ...options, mode: 'inline', keepAlive: true } as const
+  const cluster = await startOnFreePorts(canUseThreads() ? withGatewayThreads(inline, threadSettings) : inline)
   const gateways = cluster.daemons().filter(({ name }) => name.startsWith('rgw.'))
   if (!gateways.some(isAlive) && cluster.startedHealth !== 'NO_QUORUM') {
     await cluster.stop()

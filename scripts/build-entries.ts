@@ -11,6 +11,7 @@ import { versionCheck } from './build-version-check.ts'
 
 export const LOADER_ENTRY = 'src/env/node/chunks/loader.ts'
 export const programEntry = { name: 'program', source: 'src/entry/program.ts' } as const
+export const threadEntry = { name: 'daemon-thread', source: 'src/entry/daemon-thread.ts' } as const
 
 type Outputs = Metafile['outputs']
 const chunkOf = (name: string): string => `dist/chunks/${name}.js`
@@ -26,6 +27,10 @@ import { runProgram } from './loader.js'
 ${versionCheck('console.error(message); process.exit(1)')}
 if (process.versions.bun || process.versions.deno) await import('./chunks/${programEntry.name}.js')
 else runProgram(${urlOf(programEntry.name)})
+`
+
+const THREAD_FILE = `import { runThread } from './loader.js'
+runThread(${urlOf(threadEntry.name)})
 `
 
 /** @throws Error if the chunk uses a feature that would not work in a script. */
@@ -79,7 +84,7 @@ export async function buildEntries(
   outputs: Outputs,
   options: BuildOptions,
 ): Promise<void> {
-  const chunks = new Set([programEntry.name, ...exported.map(([name]) => name)].map(chunkOf))
+  const chunks = new Set([programEntry.name, threadEntry.name, ...exported.map(([name]) => name)].map(chunkOf))
   for (const chunk of chunks) {
     assertLinkable(chunk, readFileSync(join(root, chunk), 'utf8'))
     for (const { path, external } of outputs[chunk]?.imports ?? []) if (!external) chunks.add(path)
@@ -87,6 +92,7 @@ export async function buildEntries(
   const dist = join(root, 'dist')
   await build({ ...options, banner: { js: LOADER_BANNER }, entryPoints: [LOADER_ENTRY], outfile: join(dist, 'loader.js') })
   writeFileSync(join(dist, 'sepiola.js'), PROGRAM_FILE, { mode: 0o755 })
+  writeFileSync(join(dist, `${threadEntry.name}.js`), THREAD_FILE)
   for (const [name, source] of exported)
     writeFileSync(join(dist, `${name}.js`), exportFile(name, outputs[chunkOf(name)] as Outputs[string], source.startsWith('src/entry/')))
 }

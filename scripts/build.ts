@@ -9,7 +9,7 @@ import { type BuildOptions, build, type Plugin } from 'esbuild'
 import { FIRST_LINE } from '../src/env/node/chunks/script.ts'
 import { writeCommonJs } from './build-commonjs.ts'
 import { compact } from './build-compact.ts'
-import { buildEntries, programEntry } from './build-entries.ts'
+import { buildEntries, programEntry, threadEntry } from './build-entries.ts'
 import { labEntry } from './build-lab.ts'
 import { withShortLinks } from './build-links.ts'
 import { buildPage } from './build-page.ts'
@@ -123,7 +123,7 @@ const sources = import.meta.main ? `${hashSources(root)}${withTypes ? '' : ' wit
 if (import.meta.main && !isFresh(dist, sources)) {
   rmSync(dist, { recursive: true, force: true })
   const exported = Object.entries(entryPoints)
-  const inChunks = [...exported, [programEntry.name, programEntry.source]].map(([name, source]) => [`chunks/${name}`, source])
+  const inChunks = [...exported, ...[programEntry, threadEntry].map(({ name, source }) => [name, source])].map(([name, source]) => [`chunks/${name}`, source])
   const { metafile } = await build({
     ...FOR_NODE,
     metafile: true,

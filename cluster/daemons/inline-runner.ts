@@ -1,24 +1,22 @@
 // Runs the daemons of a cluster inside this process.
 import { AsyncLocalStorage } from 'node:async_hooks'
 import { setImmediate } from 'node:timers'
-import { hostPort, SepiolaError } from '../../src/base/mod.ts'
+import { SepiolaError } from '../../src/base/mod.ts'
 import { removePidFile, writePidFile } from '../../src/datadir/daemon-state.ts'
-import { type ClusterLayout, type DaemonKind, daemonsByAddress, daemonsOf, parseDaemonId } from '../../src/datadir/layout.ts'
-import { type Env, type Kv, type Network, withLocalConnections } from '../../src/env/mod.ts'
+import { type ClusterLayout, type DaemonKind, daemonsOf, parseDaemonId } from '../../src/datadir/layout.ts'
+import { type Env, type Kv, LocalNetwork, type Network } from '../../src/env/mod.ts'
 import type { DiskImage } from '../../src/store/mod.ts'
-import { type FaultControl, type Faults, faultTexts, injectable } from '../faults/injected.ts'
-import { killable } from '../faults/killable.ts'
-import { type Partition, type PartitionControl, partitionable } from '../faults/partitions.ts'
+import { type Faults, faultTexts } from '../faults/injected.ts'
+import type { Partition } from '../faults/partitions.ts'
 import { remainingFaults, stored, usesWith } from '../faults/s3-faults.ts'
+import { type HostedDaemon, type Hosting, hostDaemon, unlessAborted } from './hosted.ts'
 import { InlineLock, type LockShare } from './inline-lock.ts'
 import type { Runner } from './runner.ts'
-import { type DaemonInternals, type InlineParts, type RunningDaemon, startDaemon } from './start.ts'
+import type { DaemonInternals, InlineParts } from './start.ts'
+import type { ThreadSettings } from './thread/protocol.ts'
 
 interface InlineDaemon {
-  readonly running: RunningDaemon
-  readonly life: ReturnType<typeof killable>
-  readonly control: PartitionControl
-  readonly injected: FaultControl
+  readonly hosted: HostedDaemon
   readonly share: LockShare
   paused: boolean
 }
@@ -39,16 +37,18 @@ export interface InlineRunner extends Runner {
 export const isInlineRunner = (runner: Runner): runner is InlineRunner => runner.isInline
 
 /** As with a socket, the receiver of a local message does not inherit the sender's asynchronous context, which holds its trace. */
-function sharedNetwork(network: Network): Network {
+function sharedNetwork(network: Network): LocalNetwork {
   const inOwnContext = AsyncLocalStorage.snapshot()
-  return withLocalConnections(network, (callback) => void setImmediate(inOwnContext, callback))
+  return new LocalNetwork(network, (callback) => void setImmediate(inOwnContext, callback))
 }
 
+/** @param gatewayThreads runs each gateway on a thread of its own, without the listeners and with the machine's clock. */
 export function inlineRunner(
   envOf: (kind: DaemonKind) => Env,
   dir: string,
   layout: () => ClusterLayout,
   listeners: InlineListeners,
+  gatewayThreads?: ThreadSettings,
 ): InlineRunner {
   const daemons = new Map<string, InlineDaemon>()
   /** The exit causes of daemons that failed, by name. */
@@ -64,61 +64,71 @@ export function inlineRunner(
     if (!daemon) throw new SepiolaError('ESHUTDOWN', `${name} is not running`)
     return daemon
   }
-  /** Passes the S3 faults to a gateway. `times` is counted down here, so that the remaining count survives a restart of the gateway. */
-  const setS3Faults = (name: string, { setS3Faults: set }: RunningDaemon): void => {
-    set?.(faults.get(name)?.s3 ?? [], (used) => {
+  const hostingOf = (name: string, share: LockShare, signal: AbortSignal | undefined): Hosting => ({
+    name,
+    dir,
+    layout,
+    faults: faults.get(name) ?? {},
+    partition,
+    signal,
+    onFatal(error, ended): void {
+      failed.set(name, `exited: ${error.message}`)
+      daemons.delete(name)
+      removePidFile(dir, name)
+      void ended.then(share.release)
+      listeners.onFatal(name, error)
+    },
+    // `times` is counted down here, so that the remaining count survives a restart of the gateway.
+    onS3Fault(used): void {
       const { s3 = [], ...others } = faults.get(name) ?? {}
       faults.set(name, { ...others, s3: remainingFaults(s3, usesWith({}, s3, used)) })
-    })
+    },
+  })
+  const host = async (hosting: Hosting): Promise<HostedDaemon> => {
+    const { name } = hosting
+    const { kind } = parseDaemonId(name)
+    const env = envOf(kind)
+    if (kind === 'rgw' && gatewayThreads)
+      return (await import('./thread/host.ts')).hostOnThread({ ...gatewayThreads, network, log: env.log }, hosting)
+    const open: Env['kv']['open'] = async (path, options) => {
+      const kv = await env.kv.open(path, options)
+      stores.set(name, kv)
+      return kv
+    }
+    const { onEvent, beforeRequest } = listeners
+    const image = firstData.get(name)?.image
+    firstData.delete(name)
+    return hostDaemon({ ...env, network, kv: { open } }, hosting, { onEvent, beforeRequest, image })
+  }
+  const setPaused = async (name: string, isPaused: boolean): Promise<void> => {
+    const daemon = held(name)
+    daemon.paused = isPaused
+    await daemon.hosted.setPaused(isPaused)
   }
   return {
     isInline: true,
     async start(name, signal): Promise<void> {
       if (daemons.has(name)) throw new SepiolaError('EEXIST', `${name} is already running`)
       failed.delete(name)
-      const id = parseDaemonId(name)
-      const env = envOf(id.kind)
-      const open: Env['kv']['open'] = async (path, options) => {
-        const kv = await env.kv.open(path, options)
-        stores.set(name, kv)
-        return kv
-      }
-      const life = killable({ ...env, network, kv: { open } })
-      const injected = injectable(life.env, name)
-      injected.set(faults.get(name) ?? {})
-      const control = partitionable(injected.env, name, (to) => daemonsByAddress(layout()).get(hostPort(to)))
-      control.set(partition)
       const share = lock.share()
-      const onFatal = (error: Error): void => {
-        failed.set(name, `exited: ${error.message}`)
-        daemons.delete(name)
-        removePidFile(dir, name)
-        void life.kill().then(share.release)
-        listeners.onFatal(name, error)
-      }
-      const daemonEnv = { ...injected.env, network: control.network }
-      const { onEvent, beforeRequest } = listeners
-      const parts = { onEvent, beforeRequest, givenUp: signal, image: firstData.get(name)?.image }
-      firstData.delete(name)
-      const starting = share.held.then(() => startDaemon(daemonEnv, dir, layout(), id, onFatal, parts))
-      const running = await unlessAborted(name, starting, signal).catch(async (error: Error) => {
+      const hosting = hostingOf(name, share, signal)
+      const starting = unlessAborted(name, share.held, signal).then(() => host(hosting))
+      const hosted = await starting.catch(async (error: Error) => {
         failed.set(name, `could not start: ${error.message}`)
-        await life.kill()
         await share.release()
         throw error
       })
-      setS3Faults(name, running)
-      daemons.set(name, { running, life, control, injected, share, paused: false })
+      daemons.set(name, { hosted, share, paused: false })
       writePidFile(dir, name, { ready: true, lock: 'inline' })
+      // The faults and the partition may have changed during the start.
+      await Promise.all([hosted.setFaults(faults.get(name) ?? {}), hosted.setPartition(partition)])
     },
     async stop(name): Promise<void> {
       const daemon = daemons.get(name)
       failed.delete(name)
       if (!daemon) return
-      if (daemon.paused) daemon.life.setPaused(false)
       daemons.delete(name)
-      await daemon.running.stop()
-      await daemon.life.kill()
+      await daemon.hosted.stop()
       removePidFile(dir, name)
       await daemon.share.release()
     },
@@ -128,25 +138,17 @@ export function inlineRunner(
       const daemon = held(name)
       if (signal === 'SIGTERM') return this.stop(name)
       daemons.delete(name)
-      await Promise.all([daemon.running.abandon?.(), daemon.life.kill()])
+      await daemon.hosted.kill()
       removePidFile(dir, name)
       await daemon.share.release()
     },
-    async pause(name): Promise<void> {
-      const daemon = held(name)
-      daemon.paused = true
-      daemon.life.setPaused(true)
-    },
-    async resume(name): Promise<void> {
-      const daemon = held(name)
-      daemon.paused = false
-      daemon.life.setPaused(false)
-    },
+    pause: (name) => setPaused(name, true),
+    resume: (name) => setPaused(name, false),
     async partition(next): Promise<void> {
       partition = next
-      for (const { control } of daemons.values()) control.set(partition)
+      await Promise.all([...daemons.values()].map(({ hosted }) => hosted.setPartition(next)))
     },
-    insides: () => new Map([...daemons].map(([name, { running }]) => [name, running.inside])),
+    insides: () => new Map([...daemons].map(([name, { hosted }]) => [name, hosted.inside])),
     kvOf: (monitor) => (daemons.has(monitor) ? stores.get(monitor) : undefined),
     startFrom(osds): void {
       firstData = new Map(osds)
@@ -155,9 +157,7 @@ export function inlineRunner(
     async inject(name, next): Promise<void> {
       if (faultTexts(next).length > 0) faults.set(name, next.s3 ? { ...next, s3: next.s3.map(stored) } : next)
       else faults.delete(name)
-      const daemon = daemons.get(name)
-      daemon?.injected.set(next)
-      if (daemon) setS3Faults(name, daemon.running)
+      await daemons.get(name)?.hosted.setFaults(faults.get(name) ?? {})
     },
     faults: () => Object.fromEntries([...faults].filter(([, own]) => faultTexts(own).length > 0)),
     states: () =>
@@ -168,13 +168,4 @@ export function inlineRunner(
         return { name, pid: undefined, ...(ended === undefined ? { state: 'stopped' } : { state: 'dead', ended }) }
       }),
   }
-}
-
-function unlessAborted<T>(name: string, starting: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
-  return new Promise((resolve, reject) => {
-    const giveUp = (): void => reject(new SepiolaError('ECANCELED', `the start of ${name} was cancelled`))
-    if (signal?.aborted) giveUp()
-    signal?.addEventListener('abort', giveUp, { once: true })
-    starting.then(resolve, reject).finally(() => signal?.removeEventListener('abort', giveUp))
-  })
 }

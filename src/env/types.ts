@@ -178,8 +178,8 @@ export interface Connection {
   /** The connection was accepted while file descriptors were running out. Another daemon may keep it, but a client must be refused. */
   readonly isForDaemonsOnly?: boolean | undefined
   /**
-   * Both ends are in this process, and the peer receives the very chunks that are written. The writer must never use them again, and must
-   * not pass `sent`.
+   * Both ends are in this process, and the peer receives the very chunks that are written. The writer must never use them again, and
+   * `sent` is never called.
    */
   readonly isLocal?: boolean | undefined
   /**

@@ -3,7 +3,7 @@ import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { describe, expect, test } from 'vitest'
 import { entryPoints } from '../../scripts/build.ts'
-import { LOADER_ENTRY, programEntry } from '../../scripts/build-entries.ts'
+import { LOADER_ENTRY, programEntry, threadEntry } from '../../scripts/build-entries.ts'
 import { labEntry, RUNTIME_ENTRY } from '../../scripts/build-lab.ts'
 import { MC_ENTRY } from '../../scripts/build-mc.ts'
 import { PAGE_ENTRY } from '../../scripts/build-page.ts'
@@ -76,6 +76,7 @@ describe('files', () => {
       ...Object.values(entryPoints),
       LOADER_ENTRY,
       programEntry.source,
+      threadEntry.source,
       PAGE_ENTRY,
       labEntry.source,
       RUNTIME_ENTRY,

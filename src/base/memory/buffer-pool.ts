@@ -25,6 +25,24 @@ export function takeSpare(length: number): ArrayBuffer | undefined {
   return undefined
 }
 
+/** Returns the newest released buffer, for the pool of another thread. */
+export function takeAnySpare(): ArrayBuffer | undefined {
+  const spare = spares.pop()
+  spareBytes -= spare?.byteLength ?? 0
+  return spare
+}
+
+/** Adds a buffer that has no views, and frees the oldest buffers if the pool is then too large. */
+export function addSpare(buffer: ArrayBuffer): void {
+  spareBytes += buffer.byteLength
+  spares.push(buffer)
+  while (spares.length > SPARES_MAX || spareBytes > SPARE_BYTES_MAX) {
+    const oldest = spares.shift() as ArrayBuffer
+    spareBytes -= oldest.byteLength
+    oldest.transfer(0)
+  }
+}
+
 /** Transfers the memory to a new buffer, so that existing views become empty and never show other data. */
 function free(buffer: ArrayBuffer, metadata: BufferMetadata): void {
   metadata.owner = undefined
@@ -35,17 +53,8 @@ function free(buffer: ArrayBuffer, metadata: BufferMetadata): void {
     freeArena(arena)
     return
   }
-  if (buffer.byteLength > SPARE_BYTES_MAX) {
-    buffer.transfer(0)
-    return
-  }
-  spareBytes += buffer.byteLength
-  spares.push(buffer.transfer())
-  while (spares.length > SPARES_MAX || spareBytes > SPARE_BYTES_MAX) {
-    const oldest = spares.shift() as ArrayBuffer
-    spareBytes -= oldest.byteLength
-    oldest.transfer(0)
-  }
+  if (buffer.byteLength > SPARE_BYTES_MAX) buffer.transfer(0)
+  else addSpare(buffer.transfer())
 }
 
 /** Marks data whose buffer is not shared and never will be. Any code that receives the data may then release it. */

@@ -2,6 +2,7 @@
 import { X509Certificate } from 'node:crypto'
 import { existsSync, readdirSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
+import { trustCertificates } from '../../env/node/mod.ts'
 
 const PEM_START = '-----BEGIN CERTIFICATE-----'
 const PEM_END = '-----END CERTIFICATE-----'
@@ -14,9 +15,12 @@ function certificatesIn(path: string): string[] {
   return blocks.map((block) => new X509Certificate(`${PEM_START}${block.split(PEM_END)[0]}${PEM_END}`).toString())
 }
 
-/** Makes this process trust the certificates in a folder. An unusable file causes a warning, and does not affect the others. */
-export function trustAuthorities(folder: string, warn: (message: string) => void): void {
-  if (!existsSync(folder)) return
+/**
+ * Makes this thread trust the certificates in a folder. An unusable file causes a warning, and does not affect the others.
+ * @returns the certificates, for other threads.
+ */
+export function trustAuthorities(folder: string, warn: (message: string) => void): string[] {
+  if (!existsSync(folder)) return []
   try {
     const names = readdirSync(folder).filter((name) => !name.startsWith('.'))
     const found = names.flatMap((name) => {
@@ -27,10 +31,10 @@ export function trustAuthorities(folder: string, warn: (message: string) => void
         return []
       }
     })
-    if (found.length === 0) return
-    const tls = process.getBuiltinModule('node:tls')
-    tls.setDefaultCACertificates([...tls.getCACertificates(), ...found])
+    trustCertificates(found)
+    return found
   } catch (error) {
     warn(`cannot trust the certificates in ${folder} (${(error as Error).message}): name them in NODE_EXTRA_CA_CERTS instead`)
+    return []
   }
 }

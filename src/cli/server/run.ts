@@ -71,11 +71,10 @@ export async function serveFolder(
   await checkUsage(settings.options)
   await asUsage(() => checkDashboard(settings.options.dashboard))
   settings.warnings.forEach(warn)
-  trustAuthorities(settings.authorities, warn)
+  const authorities = trustAuthorities(settings.authorities, warn)
   if (isInImage(process.env)) recordForOtherCommands(settings, report)
-  await using server = await startServer({ ...settings.options, log: loggerOf(report), onWarning: warn, signal: io.signal }).catch(
-    withOwnFlags,
-  )
+  const options = { ...settings.options, log: loggerOf(report), onWarning: warn, signal: io.signal }
+  await using server = await startServer(options, { authorities }).catch(withOwnFlags)
   const { cluster } = server
   const { invitation, notes } = await inspectMachines(cluster, host !== undefined && !onReady, undefined)
   for (const note of [...cluster.notes, ...notes]) warn(note)

@@ -51,3 +51,9 @@ export { type Call, mountVfsPoint, type VfsCalls, type VfsPoint } from './vfs.ts
 
 /** @internal */
 export { linkFolder } from './files.ts'
+/** @internal */
+export { thisRuntime } from './runtime.ts'
+/** @internal */
+export { acceptFromThread, connectingToMainThread } from './thread-bridge.ts'
+/** @internal */
+export { trustCertificates } from './trust.ts'

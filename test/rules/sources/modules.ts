@@ -118,6 +118,7 @@ export const modules: Readonly<Record<string, Module>> = {
       // The main functions of background processes.
       'daemons/main.ts',
       'daemons/sweeper.ts',
+      'daemons/thread/main.ts',
       'dashboard/main.ts',
       'service/mod.ts',
       // Rare commands, which the others do not load.

@@ -60,3 +60,9 @@ export function runProgram(chunk: URL): void {
   process.once('exit', () => cache.close())
   library(chunk)
 }
+
+/** Runs the script of a gateway's thread, which has a loader and a cache of its own. */
+export function runThread(chunk: URL): void {
+  useCache('thread')
+  library(chunk)
+}

@@ -1,0 +1,79 @@
+// Runs one daemon on the current thread, on an Env that can be killed, paused, partitioned and given faults.
+import { hostPort, SepiolaError } from '../../src/base/mod.ts'
+import { type ClusterLayout, daemonsByAddress, parseDaemonId } from '../../src/datadir/layout.ts'
+import type { Env } from '../../src/env/mod.ts'
+import type { S3Fault } from '../../src/rgw/mod.ts'
+import { type Faults, injectable } from '../faults/injected.ts'
+import { killable } from '../faults/killable.ts'
+import { type Partition, partitionable } from '../faults/partitions.ts'
+import { type DaemonInternals, type InlineParts, startDaemon } from './start.ts'
+
+/** A daemon inside this process. Its controls return promises if it runs on another thread. */
+export interface HostedDaemon {
+  readonly inside: DaemonInternals
+  /** Stops gracefully. */
+  stop(): Promise<void>
+  /** Stops immediately, like kill -9. */
+  kill(): Promise<void>
+  setPaused(isPaused: boolean): void | Promise<void>
+  setPartition(partition: Partition): void | Promise<void>
+  setFaults(faults: Faults): void | Promise<void>
+}
+
+export interface Hosting {
+  readonly name: string
+  readonly dir: string
+  readonly layout: () => ClusterLayout
+  /** The faults and the partition at the start. */
+  readonly faults: Faults
+  readonly partition: Partition
+  /** Cancels the start. */
+  readonly signal: AbortSignal | undefined
+  /** Called when the daemon cannot continue. `ended` resolves when it has released its resources. */
+  onFatal(error: Error, ended: Promise<void>): void
+  /** Called each time a gateway applies an S3 fault. */
+  onS3Fault(used: S3Fault): void
+}
+
+/** Starts a daemon. If that fails, it leaves nothing running. */
+export async function hostDaemon(env: Env, hosting: Hosting, parts: InlineParts = {}): Promise<HostedDaemon> {
+  const { name, dir, layout, signal } = hosting
+  const life = killable(env)
+  const injected = injectable(life.env, name)
+  injected.set(hosting.faults)
+  const control = partitionable(injected.env, name, (to) => daemonsByAddress(layout()).get(hostPort(to)))
+  control.set(hosting.partition)
+  const onFatal = (error: Error): void => hosting.onFatal(error, life.kill())
+  const daemonEnv = { ...injected.env, network: control.network }
+  const starting = startDaemon(daemonEnv, dir, layout(), parseDaemonId(name), onFatal, { ...parts, givenUp: signal })
+  const running = await unlessAborted(name, starting, signal).catch(async (error: unknown) => {
+    await life.kill()
+    throw error
+  })
+  running.setS3Faults?.(hosting.faults.s3 ?? [], hosting.onS3Fault)
+  return {
+    inside: running.inside,
+    async stop(): Promise<void> {
+      life.setPaused(false)
+      await running.stop()
+      await life.kill()
+    },
+    kill: async () => void (await Promise.all([running.abandon?.(), life.kill()])),
+    setPaused: life.setPaused,
+    setPartition: control.set,
+    setFaults(faults): void {
+      injected.set(faults)
+      running.setS3Faults?.(faults.s3 ?? [], hosting.onS3Fault)
+    },
+  }
+}
+
+/** @throws SepiolaError ECANCELED as soon as the signal aborts. */
+export function unlessAborted<T>(name: string, starting: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
+  return new Promise((resolve, reject) => {
+    const giveUp = (): void => reject(new SepiolaError('ECANCELED', `the start of ${name} was cancelled`))
+    if (signal?.aborted) giveUp()
+    signal?.addEventListener('abort', giveUp, { once: true })
+    starting.then(resolve, reject).finally(() => signal?.removeEventListener('abort', giveUp))
+  })
+}

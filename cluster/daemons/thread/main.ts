@@ -1,0 +1,71 @@
+// The code of a gateway's thread. host.ts starts it.
+import type { MessagePort } from 'node:worker_threads'
+import { isError, type Logger, SepiolaError } from '../../../src/base/mod.ts'
+import { followLayout, readLayout } from '../../../src/datadir/layout.ts'
+import { daemonTls } from '../../../src/datadir/tls.ts'
+import { connectingToMainThread, createNodeEnv, keepCompiledCode, trustCertificates } from '../../../src/env/node/mod.ts'
+import { type HostedDaemon, hostDaemon } from '../hosted.ts'
+import type { ThreadCall, ThreadEvent, ThreadStart } from './protocol.ts'
+
+type Post = (...event: ThreadEvent) => void
+
+/** A server reports only warnings and errors. */
+function loggerOf(post: Post, bound: object = {}): Logger {
+  const at = (level: 'warn' | 'error') => (fields: object, message: string) =>
+    post('log', level, JSON.stringify({ ...bound, ...fields }), message)
+  return { debug() {}, info() {}, warn: at('warn'), error: at('error'), child: (fields) => loggerOf(post, { ...bound, ...fields }) }
+}
+
+async function start({ name, dir, faults, partition, authorities, bridge }: ThreadStart, post: Post): Promise<HostedDaemon> {
+  const log = loggerOf(post)
+  // A bug in one request must not affect the others.
+  process.on('unhandledRejection', (error) =>
+    log.error({ daemon: name, err: isError(error) ? error.stack : String(error) }, 'unexpected rejection'),
+  )
+  trustCertificates(authorities)
+  const layout = followLayout(dir, readLayout(dir))
+  const env = createNodeEnv({ logger: log, tls: daemonTls(dir, layout()) })
+  return hostDaemon(
+    { ...env, network: connectingToMainThread(bridge, env.network) },
+    {
+      name,
+      dir,
+      layout,
+      faults,
+      partition,
+      signal: undefined,
+      onFatal(error): void {
+        log.error({ daemon: name, err: error.stack }, 'exiting after a fatal error')
+        process.exit(1) // This ends only the thread.
+      },
+      onS3Fault: (used) => post('s3Fault', used),
+    },
+  )
+}
+
+function run(daemon: HostedDaemon, call: ThreadCall): void | Promise<void> {
+  switch (call[0]) {
+    case 'stop':
+      return daemon.stop()
+    case 'setPaused':
+      return daemon.setPaused(call[1])
+    case 'setPartition':
+      return daemon.setPartition(call[1])
+    case 'setFaults':
+      return daemon.setFaults(call[1])
+  }
+}
+
+export function threadMain(parent: MessagePort, data: ThreadStart): void {
+  const post: Post = (...event) => parent.postMessage(event)
+  const answer = (work: Promise<unknown>): Promise<void> =>
+    work.then(
+      () => post('done'),
+      (error: Error) => post('failed', error instanceof SepiolaError ? error.code : 'EIO', error.message),
+    )
+  const started = start(data, post)
+  let last = answer(started).then(keepCompiledCode)
+  parent.on('message', (call: ThreadCall) => {
+    last = answer(last.then(async () => run(await started, call)))
+  })
+}

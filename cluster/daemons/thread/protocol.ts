@@ -1,0 +1,41 @@
+// The messages between the main thread and a gateway's thread.
+import type { MessagePort } from 'node:worker_threads'
+import type { ErrorCode } from '../../../src/base/mod.ts'
+import type { S3Fault } from '../../../src/rgw/mod.ts'
+import type { Faults } from '../../faults/injected.ts'
+import type { Partition } from '../../faults/partitions.ts'
+
+/** The settings of a process that each of its threads must apply again. */
+export interface ThreadSettings {
+  /** Certificates in PEM format that are trusted in addition to Node's. */
+  readonly authorities: readonly string[]
+}
+
+const GATEWAY_THREADS = Symbol('gateway threads')
+/** Adds a cluster option that users cannot set: the gateways run on threads of their own. */
+export const withGatewayThreads = <T extends object>(options: T, settings: ThreadSettings): T => ({ ...options, [GATEWAY_THREADS]: settings })
+export const gatewayThreadsOf = (options: object): ThreadSettings | undefined =>
+  (options as { [GATEWAY_THREADS]?: ThreadSettings })[GATEWAY_THREADS]
+
+/** The thread's `workerData`. */
+export interface ThreadStart extends ThreadSettings {
+  readonly name: string
+  readonly dir: string
+  readonly faults: Faults
+  readonly partition: Partition
+  /** Carries the local connections to the daemons on the main thread. */
+  readonly bridge: MessagePort
+}
+
+/** A call to the daemon. The thread runs the calls in order, and answers each with `done` or `failed`. Its start counts as the first call. */
+export type ThreadCall =
+  | readonly ['stop']
+  | readonly ['setPaused', boolean]
+  | readonly ['setPartition', Partition]
+  | readonly ['setFaults', Faults]
+
+export type ThreadEvent =
+  | readonly ['done']
+  | readonly ['failed', code: ErrorCode, message: string]
+  | readonly ['s3Fault', used: S3Fault]
+  | readonly ['log', level: 'warn' | 'error', fieldsJson: string, message: string]
