@@ -8,13 +8,16 @@ import { daemonState, isAlive } from '../src/datadir/daemon-state.ts'
 import { daemonsOf, hasCluster, readLayout } from '../src/datadir/layout.ts'
 import { disown, isMoved, movedText, own } from '../src/datadir/owner-process.ts'
 import { createReserve } from '../src/datadir/reserves.ts'
-import { postponeKeepingCode } from '../src/env/node/heap.ts'
-import { countBuffers, createNodeEnv, createPrivateFiles, shrinkAtRest, thisRuntime, tuneYoungGeneration } from '../src/env/node/mod.ts'
+import { arenaAllowance } from '../src/env/node/disk/arena-allowance.ts'
+import { limitYoungGeneration, postponeKeepingCode } from '../src/env/node/heap.ts'
+import { createNodeEnv, createPrivateFiles, hasSemiSpaceOption, shrinkAtRest, thisRuntime } from '../src/env/node/mod.ts'
 import { Cluster } from './cluster.ts'
 import type { ClusterOptions } from './config/options.ts'
 import { freePorts } from './config/ports.ts'
 import { stopDaemon } from './daemons/processes.ts'
 import { type ThreadSettings, withGatewayThreads } from './daemons/thread/protocol.ts'
+import { memoryPlanOf } from './memory/plan.ts'
+import { limitBuffers, tuneHeap } from './memory/tune.ts'
 
 export interface Server extends AsyncDisposable {
   readonly cluster: Cluster
@@ -57,7 +60,8 @@ export async function startServer(
   // A bug in one request must not affect the others.
   process.on('unhandledRejection', (error) => log.error({ err: isError(error) ? error.stack : String(error) }, 'unexpected rejection'))
   const inline = { ...options, mode: 'inline', keepAlive: true } as const
-  const cluster = await startOnFreePorts(canUseThreads() ? withGatewayThreads(inline, threadSettings) : inline)
+  const hasThreads = canUseThreads()
+  const cluster = await startOnFreePorts(hasThreads ? withGatewayThreads(inline, threadSettings) : inline)
   const gateways = cluster.daemons().filter(({ name }) => name.startsWith('rgw.'))
   if (!gateways.some(isAlive) && cluster.startedHealth !== 'NO_QUORUM') {
     await cluster.stop()
@@ -69,9 +73,13 @@ export async function startServer(
   const reserves = Promise.all(daemonsOf(cluster.layout).map((daemon) => createReserve(env, dir, cluster.layout, daemon))).catch(
     (error: Error) => log.warn({ err: error.message }, 'the reserve file could not be created'),
   )
+  const memory = memoryPlanOf(cluster.layout, 'inline')
+  limitBuffers(memory, !hasThreads)
+  // Arenas cannot be transferred to the gateway's thread.
+  if (hasThreads) arenaAllowance.disable()
   setTimeout(() => {
-    countBuffers()
-    tuneYoungGeneration()
+    tuneHeap(memory)
+    if (!hasSemiSpaceOption()) limitYoungGeneration((2 * memory.semiSpaceMib) << 20)
   }, TUNE_AFTER_MS).unref()
   shrinkAtRest()
   return {

@@ -123,7 +123,10 @@ const sources = import.meta.main ? `${hashSources(root)}${withTypes ? '' : ' wit
 if (import.meta.main && !isFresh(dist, sources)) {
   rmSync(dist, { recursive: true, force: true })
   const exported = Object.entries(entryPoints)
-  const inChunks = [...exported, ...[programEntry, threadEntry].map(({ name, source }) => [name, source])].map(([name, source]) => [`chunks/${name}`, source])
+  const inChunks = [...exported, ...[programEntry, threadEntry].map(({ name, source }) => [name, source])].map(([name, source]) => [
+    `chunks/${name}`,
+    source,
+  ])
   const { metafile } = await build({
     ...FOR_NODE,
     metafile: true,

@@ -122,6 +122,11 @@ export interface ClusterOptions {
    * do. Default: true if `dir`, a host, a port or `dashboard` is given and the program is not run by a test runner.
    */
   keepAlive?: boolean
+  /**
+   * The memory that this machine's daemons may use together, which sets the sizes of their caches and buffers. It is saved, and Infinity
+   * removes it. It does not include the data of the memory store, and does not change the heap settings of this program.
+   */
+  memoryBytes?: number
   /** The timeout for reaching HEALTH_OK, in milliseconds. Default: 60,000. */
   timeoutMs?: number
   /** Receives progress messages during startup. */
@@ -208,6 +213,7 @@ export const CLUSTER_OPTIONS: OptionTypes<ClusterOptions> = {
   from: 'string|object',
   now: 'function',
   keepAlive: 'boolean',
+  memoryBytes: 'number',
   timeoutMs: 'number',
   onProgress: 'function',
   onWarning: 'function',

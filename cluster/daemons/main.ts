@@ -21,31 +21,17 @@ import {
 import { isMoved, isTemporary, movedText, whenAbandoned } from '../../src/datadir/owner-process.ts'
 import { createReserve } from '../../src/datadir/reserves.ts'
 import { daemonTls } from '../../src/datadir/tls.ts'
-import {
-  countBuffers,
-  createNodeEnv,
-  createPrivateFiles,
-  keepCodeInPauses,
-  limitBufferGarbage,
-  receiveSignals,
-  shrinkAtRest,
-  tuneYoungGeneration,
-} from '../../src/env/node/mod.ts'
+import { createNodeEnv, createPrivateFiles, receiveSignals, shrinkAtRest } from '../../src/env/node/mod.ts'
 import type { S3Fault } from '../../src/rgw/mod.ts'
 import { type Faults, injectable, readFaults } from '../faults/injected.ts'
 import { partitionable, readPartition } from '../faults/partitions.ts'
 import { readUses, remainingFaults, usesWith } from '../faults/s3-faults.ts'
+import { memoryPlanOf } from '../memory/plan.ts'
+import { limitBuffers, tuneHeap } from '../memory/tune.ts'
 import { BoundedLog } from './bounded-log.ts'
 import { becomeDaemon, notifyParent, wakePaused } from './processes.ts'
 import { type RunningDaemon, startDaemon } from './start.ts'
 
-/**
- * Most of a daemon's memory is buffers. At 200 an OSD under small writes uses 60 MiB more than at 100. At 100, large writes cost a tenth
- * more CPU.
- */
-const HEAP_GROWING_PERCENT = 125
-/** A gateway's memory budget, plus an allowance for buffers that await garbage collection. */
-const GATEWAY_BUFFER_BYTES = 192 << 20
 /**
  * The delay between becoming ready and setting V8 flags. The flags stop the loading and caching of compiled code, so the startup code must
  * have run by then.
@@ -105,7 +91,8 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
   try {
     const daemon = parseDaemonId(name)
     const layout = readLayout(dir)
-    const options = new Options(layout.options)
+    const memory = memoryPlanOf(layout, 'processes')
+    const options = new Options(layout.options, memory.optionDefaults)
     let logFrom = logBytes(dir, name)
     const base = createNodeEnv({ logger: log, tls: daemonTls(dir, layout) })
     let names = daemonsByAddress(layout)
@@ -171,7 +158,7 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
       layout,
       daemon,
       (error) => void fail('exiting after a fatal error', error),
-      { options },
+      { options, memory },
     )
     followFaults()
     signals.on('SIGHUP', () => {
@@ -190,12 +177,8 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
         log.warn({ daemon: name, err: error.message }, 'the reserve file could not be created'),
       )
     }
-    setTimeout(() => {
-      countBuffers(HEAP_GROWING_PERCENT)
-      keepCodeInPauses()
-      tuneYoungGeneration()
-      if (daemon.kind === 'rgw') limitBufferGarbage(GATEWAY_BUFFER_BYTES)
-    }, STARTED_AFTER_MS)
+    limitBuffers(memory, daemon.kind === 'rgw')
+    setTimeout(() => tuneHeap(memory), STARTED_AFTER_MS)
     shrinkAtRest()
   } catch (error) {
     await fail('could not start', error)

@@ -13,15 +13,18 @@ import { rotateLog } from '../../src/env/node/log-rotation.ts'
 import {
   type HeldLock,
   isRunning,
+  MALLOC_SETTINGS,
   type ProcessName,
   type Receiver,
   removeFile,
+  semiSpaceOption,
   sendSignal,
   signalIn,
   startInBackground,
   startupHeapOptions,
   takeLock,
 } from '../../src/env/node/mod.ts'
+import { memoryPlanOf } from '../memory/plan.ts'
 import { logLimitsOf } from './bounded-log.ts'
 
 /** Returns the script that runs a daemon: the built program if this file is bundled into a chunk of dist/, otherwise its source. */
@@ -30,19 +33,8 @@ export function entryPoint(): string {
   return fileURLToPath(new URL(here.endsWith('.ts') ? '../../src/entry/program.ts' : '../sepiola.js', here))
 }
 
-/**
- * glibc settings. Each large write allocates and frees buffers of several megabytes. If they were returned to the system, they would be
- * zeroed again each time. Larger buffers are returned, because a starting OSD reads its store's log in pieces of 8 MiB.
- */
-const KEPT_MEMORY = { MALLOC_MMAP_THRESHOLD_: String(8 << 20), MALLOC_TRIM_THRESHOLD_: String(128 << 20) }
-/** Another glibc setting. By default each thread has its own arena and keeps its peak memory. */
-const FEW_ARENAS = { MALLOC_ARENA_MAX: '2' }
-/**
- * Limits V8's young generation, which otherwise grows with the machine's memory. A gateway with 1,000 slow clients uses 100 MiB less with
- * this limit. With half the limit an OSD under small writes uses 12 MiB less, but collects twice as often.
- * This is a Node option rather than a V8 flag, because V8's flags change between versions and Node refuses to start with an unknown flag.
- */
-const SMALL_YOUNG_GENERATION = ['--max-semi-space-size=16']
+/** For monitors and the dashboard, which allocate little. Even an idle process ends up touching all of its young generation. */
+const QUIET_SEMI_SPACE_MIB = 2
 
 function openLog(dir: string, daemon: string): number {
   try {
@@ -83,17 +75,19 @@ export async function becomeDaemon(dir: string, daemon: string, logFrom?: number
 export async function spawnDaemon(dir: string, daemon: string, signal?: AbortSignal): Promise<void> {
   if (signal?.aborted) throw new SepiolaError('ECANCELED', `the start of ${daemon} was cancelled`)
   const { ended } = daemonState(dir, daemon)
+  const layout = readLayout(dir)
   // A daemon that fails at every start never gets to rotate its own log.
-  rotateLog(paths.log(dir, daemon), logLimitsOf(new Options(readLayout(dir).options)))
+  rotateLog(paths.log(dir, daemon), logLimitsOf(new Options(layout.options)))
   const logFrom = logBytes(dir, daemon)
   const log = openLog(dir, daemon)
   if (ended !== undefined) writeSync(log, `${JSON.stringify({ level: 40, time: new Date(), daemon, msg: `the previous run ${ended}` })}\n`)
   removeFile(paths.ended(dir, daemon))
-  const isOsd = daemon.startsWith('osd.')
+  const servesData = /^(osd|rgw|mds)\./.test(daemon)
+  const semiSpaceMib = servesData ? memoryPlanOf(layout, 'processes').semiSpaceMib : QUIET_SEMI_SPACE_MIB
   const { child, giveUp } = startInBackground({
     args: [entryPoint(), 'daemon', daemon, '--dir', dir],
-    nodeOptions: [...startupHeapOptions(), ...(isOsd || daemon.startsWith('rgw.') ? SMALL_YOUNG_GENERATION : [])],
-    env: { ...FEW_ARENAS, ...(isOsd ? KEPT_MEMORY : {}), ...process.env, SEPIOLA_DIR: '' },
+    nodeOptions: [...startupHeapOptions(semiSpaceMib), semiSpaceOption(semiSpaceMib)],
+    env: { ...MALLOC_SETTINGS, ...process.env, SEPIOLA_DIR: '' },
     log,
     name: daemon,
     // A disk error under a memory-mapped file, such as LevelDB's, kills the process with SIGBUS and leaves nothing in the log.

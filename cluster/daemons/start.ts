@@ -17,6 +17,7 @@ import type { Rewinder } from '../../src/osd/mod.ts'
 import type { Rgw, RgwOptions } from '../../src/rgw/mod.ts'
 import type { DiskImage, MemoryDisk } from '../../src/store/mod.ts'
 import { isLoopback } from '../config/addresses.ts'
+import { type MemoryPlan, memoryPlanOf } from '../memory/plan.ts'
 import { dashboardServices } from './dashboard-services.ts'
 import { mkfsIfNew } from './mkfs.ts'
 import { postJson } from './post-json.ts'
@@ -101,8 +102,14 @@ async function startOne(
   layout: ClusterLayout,
   daemon: DaemonId,
   onFatal: (error: Error) => void,
-  { image, options = new Options(layout.options), ...ofGateway }: InlineParts & { readonly options?: Options } = {},
+  parts: InlineParts & { readonly options?: Options; readonly memory?: MemoryPlan } = {},
 ): Promise<RunningDaemon> {
+  const {
+    image,
+    memory = memoryPlanOf(layout, 'inline'),
+    options = new Options(layout.options, memory.optionDefaults),
+    ...ofGateway
+  } = parts
   const log = env.log.child({ daemon: daemon.name })
   const dataDir = paths.data(dir, daemon.name)
   const monHosts = parseMonHosts(layout.monHosts)
@@ -149,6 +156,7 @@ async function startOne(
         dataDir,
         disk: diskOf(dir, daemon.name),
         store: layout.store,
+        cacheBytes: memory.onodeCacheBytes,
         ...(disk && { memory: { disk, commitDelayMs: 0 } }),
         monHosts,
         secret,
@@ -226,6 +234,7 @@ async function startOne(
         publicBuckets,
         webhooks,
         availability: availabilityCheck(rados, followLayout(dir, layout)),
+        limits: { memoryBytesMax: memory.gatewayBytes, uploadBytesMax: memory.uploadBytes },
         ...ofGateway,
         buckets: typeof anonymous === 'object' ? [...(buckets ?? []), ...anonymous] : buckets,
         users: users?.map(({ uid, accessKeyId, secretAccessKey }) => ({

@@ -316,7 +316,7 @@ function faultyDisk(env: Env, faults: () => DiskFaults): { disk: Disk; kv: Env['
     return !diskSlowMs && !diskError && !diskFull
   }
   const guardFile = (path: string, file: DiskFile): DiskFile => ({
-    read: (offset, length) => (isIdle() ? file.read(offset, length) : before(path, () => file.read(offset, length))),
+    read: (offset, length, into) => (isIdle() ? file.read(offset, length, into) : before(path, () => file.read(offset, length))),
     write: (offset, chunks, isBulk) =>
       isIdle() ? file.write(offset, chunks, isBulk) : before(path, () => grow(path, file, offset, chunks)),
     sync: () => (isIdle() ? file.sync() : before(path, () => file.sync())),

@@ -90,7 +90,7 @@ export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused
     const close = (): Promise<void> => file.close()
     cleanups.add(close)
     return {
-      read: (offset, length) => whileAlive(() => file.read(offset, length)),
+      read: (offset, length, into) => whileAlive(() => file.read(offset, length, into)),
       write: (offset, chunks, isBulk) => whileAlive(() => file.write(offset, chunks, isBulk)),
       sync: () => whileAlive(() => file.sync()),
       truncate: (size) => whileAlive(() => file.truncate(size)),

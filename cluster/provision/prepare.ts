@@ -40,6 +40,7 @@ import { checkAnyCredentials, checkS3, s3Notes, s3SettingsOf, useS3Tls } from '.
 import { placeByTopology } from '../config/topology.ts'
 import { endAbandoned } from '../daemons/process-runner.ts'
 import { stopDaemon } from '../daemons/processes.ts'
+import { memoryNotes, withMemoryLimit } from '../memory/limit.ts'
 import { checkDisk, checkDisks, diskPath, planDisks, systemDiskWarnings, withDisks } from './disks.ts'
 import { nextOsdNames } from './osds.ts'
 import { type Changes, planChanges, withNewAddresses } from './plan-changes.ts'
@@ -90,14 +91,19 @@ export async function prepare(env: Env, dir: string, given: ClusterOptions): Pro
   const plan = planDisks(dir, before, disks)
   const requested = hasJoined(before) ? compareJoined(before, asked, options) : await planChanges(before, asked, options)
   const changes = withDisks(dir, requested, asked, plan)
-  const next = checkAnyCredentials(asMachine(changes.layout, asked, false))
+  const next = withMemoryLimit(checkAnyCredentials(asMachine(changes.layout, asked, false)), asked, changes.newOsds.length)
   if (isAmongOthers(dir, before)) checkMultiHostChanges(before, next, asked)
   assertFoldersUsable(dir, before, { ...changes, layout: next })
   await assertPorts(next)
   for (const [name, disk] of plan.moved) linkDisk(dir, name, disk)
   if (JSON.stringify(next) !== JSON.stringify(before)) writeLayout(dir, next)
   const isRestored = asked.from !== undefined || before.osds.some(({ id }) => existsSync(paths.memory(dir, `osd.${id}`)))
-  const notes = [...changes.notes.filter((note) => !isRestored || note !== MEMORY_STORE_NOTE), ...s3Notes(next), ...cephNotes(next)]
+  const notes = [
+    ...changes.notes.filter((note) => !isRestored || note !== MEMORY_STORE_NOTE),
+    ...s3Notes(next),
+    ...cephNotes(next),
+    ...memoryNotes(next, asked, changes.newOsds.length),
+  ]
   return { ...changes, notes, warnings: plan.warnings, layout: await withTls(next), before, isRestored }
 }
 
@@ -174,7 +180,7 @@ async function make(env: Env, dir: string, asked: ClusterOptions, options: Chang
     mds: placement?.mds ?? asked.mds ?? 0,
     rgw: placement?.rgw ?? asked.rgw ?? 1,
     size,
-    finish: (layout) => checkAnyCredentials(asMachine(sizeGrows ? { ...layout, sizeGrows } : layout, asked, true)),
+    finish: (layout) => withMemoryLimit(checkAnyCredentials(asMachine(sizeGrows ? { ...layout, sizeGrows } : layout, asked, true)), asked),
     ...(placement ? { placement } : {}),
     store: asked.store ?? (mode === 'inline' && !disks.some(Boolean) ? 'memory' : 'block'),
     temporary: asked.dir === undefined,

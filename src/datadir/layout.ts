@@ -108,6 +108,8 @@ export interface ClusterLayout {
   /** The pool size is below 3 only for lack of OSDs, so it is raised as machines join. */
   readonly sizeGrows?: boolean
   readonly machine?: Machine
+  /** The memory that this machine's daemons may use together (cluster/memory/plan.ts). */
+  readonly memoryBytes?: number
   readonly s3: S3Settings
   /** The options with which every daemon starts (src/base/config/options.ts). */
   readonly options: Readonly<Record<string, string | number | boolean>>

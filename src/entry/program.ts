@@ -5,8 +5,14 @@ import { addAbortSignal } from 'node:stream'
 import { setTimeout } from 'node:timers'
 import { textOrBytes } from '../base/text/byte-names.ts'
 import { type CliIo, FAILED, main } from '../cli/mod.ts'
+import { restartWithMemorySettings } from '../env/node/process/memory-settings.ts'
 import { onInterrupt, typedArguments } from '../env/node/program.ts'
 import { installDashboard } from './dashboard.ts'
+
+/** A server has two heaps, so each gets a small young generation. */
+const SERVER_SEMI_SPACE_MIB = 4
+const [, , verb, subcommand] = process.argv
+if (verb === 'server' || (verb === 'service' && subcommand === 'run')) restartWithMemorySettings(SERVER_SEMI_SPACE_MIB)
 
 installDashboard()
 
@@ -59,11 +65,11 @@ function cannotAnswer(error: NodeJS.ErrnoException): void {
 }
 stdout.on('error', cannotAnswer)
 stderr.on('error', () => {})
-const isDaemon = process.argv[2] === 'daemon'
+const isDaemon = verb === 'daemon'
 if (!isDaemon) {
   onInterrupt(() => interrupted.abort())
   // Only long-running commands need this. `server` does it after its startup, which the changed V8 flags would slow down.
-  if (process.argv[2] !== 'server') setTimeout(async () => (await import('../env/node/mod.ts')).countBuffers(), 500).unref()
+  if (verb !== 'server') setTimeout(async () => (await import('../env/node/mod.ts')).countBuffers(), 500).unref()
 }
 // Keep the process alive until the command finishes. It may be waiting only for unreferenced timers.
 const alive = setInterval(() => {}, 2 ** 30)

@@ -234,8 +234,11 @@ export interface Disk {
   lock(path: string): Promise<{ release(): Promise<void> }>
 }
 export interface DiskFile {
-  /** Reads up to `length` bytes. The result is short only at the end of the file. */
-  read(offset: number, length: number): Promise<Uint8Array>
+  /**
+   * Reads up to `length` bytes. The result is short only at the end of the file.
+   * @param into a buffer of that length, which the file may use for the result.
+   */
+  read(offset: number, length: number, into?: Uint8Array): Promise<Uint8Array>
   /**
    * Writes all chunks contiguously, starting at `offset`. No chunk is retained after it resolves.
    * @param isBulk the data need not stay in the page cache.

@@ -3,7 +3,9 @@ import type { MessagePort } from 'node:worker_threads'
 import { isError, type Logger, SepiolaError } from '../../../src/base/mod.ts'
 import { followLayout, readLayout } from '../../../src/datadir/layout.ts'
 import { daemonTls } from '../../../src/datadir/tls.ts'
-import { connectingToMainThread, createNodeEnv, keepCompiledCode, trustCertificates } from '../../../src/env/node/mod.ts'
+import { connectingToMainThread, createNodeEnv, keepCompiledCode, shrinkAtRest, trustCertificates } from '../../../src/env/node/mod.ts'
+import { memoryPlanOf } from '../../memory/plan.ts'
+import { limitBuffers } from '../../memory/tune.ts'
 import { type HostedDaemon, hostDaemon } from '../hosted.ts'
 import type { ThreadCall, ThreadEvent, ThreadStart } from './protocol.ts'
 
@@ -24,6 +26,8 @@ async function start({ name, dir, faults, partition, authorities, bridge }: Thre
   )
   trustCertificates(authorities)
   const layout = followLayout(dir, readLayout(dir))
+  limitBuffers(memoryPlanOf(layout(), 'inline'), true)
+  shrinkAtRest()
   const env = createNodeEnv({ logger: log, tls: daemonTls(dir, layout()) })
   return hostDaemon(
     { ...env, network: connectingToMainThread(bridge, env.network) },

@@ -13,7 +13,10 @@ export interface ThreadSettings {
 
 const GATEWAY_THREADS = Symbol('gateway threads')
 /** Adds a cluster option that users cannot set: the gateways run on threads of their own. */
-export const withGatewayThreads = <T extends object>(options: T, settings: ThreadSettings): T => ({ ...options, [GATEWAY_THREADS]: settings })
+export const withGatewayThreads = <T extends object>(options: T, settings: ThreadSettings): T => ({
+  ...options,
+  [GATEWAY_THREADS]: settings,
+})
 export const gatewayThreadsOf = (options: object): ThreadSettings | undefined =>
   (options as { [GATEWAY_THREADS]?: ThreadSettings })[GATEWAY_THREADS]
 

@@ -18,7 +18,14 @@ export class Options {
   readonly #values = new Map<OptionName, Value>(defaults)
   readonly #watchers = new Set<(name: OptionName) => void>()
 
-  constructor(initial: Readonly<Record<string, unknown>> = {}) {
+  readonly #defaults = new Map<OptionName, Value>()
+
+  /** @param ownDefaults replaces defaults of the options table in this process. */
+  constructor(initial: Readonly<Record<string, unknown>> = {}, ownDefaults: Readonly<Partial<Record<OptionName, Value>>> = {}) {
+    for (const [name, value] of Object.entries(ownDefaults) as [OptionName, Value][]) {
+      this.#defaults.set(name, value)
+      this.#values.set(name, value)
+    }
     for (const [name, value] of Object.entries(initial)) this.set(name, value)
   }
 
@@ -55,15 +62,19 @@ export class Options {
     return Object.fromEntries(
       named.map((name) => {
         const said = sources.flatMap((source) => (this.#bySource[source].has(name) ? [[source, this.#bySource[source].get(name)]] : []))
-        return [name, { default: optionSpecs[name].default, ...Object.fromEntries(said), final: this.get(name) }]
+        return [name, { default: this.#defaultOf(name), ...Object.fromEntries(said), final: this.get(name) }]
       }),
     )
+  }
+
+  #defaultOf(name: OptionName): Value {
+    return this.#defaults.get(name) ?? optionSpecs[name].default
   }
 
   #recompute(name: OptionName): void {
     const before = this.get(name)
     const source = sources.findLast((one) => this.#bySource[one].has(name))
-    this.#values.set(name, source === undefined ? optionSpecs[name].default : (this.#bySource[source].get(name) as Value))
+    this.#values.set(name, source === undefined ? this.#defaultOf(name) : (this.#bySource[source].get(name) as Value))
     if (this.get(name) !== before) for (const watcher of this.#watchers) watcher(name)
   }
 

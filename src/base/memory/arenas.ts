@@ -15,25 +15,32 @@ export const ARENA_BYTES_MAX = 16 << 20
 const PAGE_BYTES = 64 << 10
 /** The module's initial memory is reserved for its own use. */
 const DATA_AT = 5 * PAGE_BYTES
-/** Enough for 16 writes of 4 MiB in flight, with a margin. */
-const SPARE_BYTES_MAX = 80 << 20
+/** By default enough for 16 writes of 4 MiB in flight, with a margin. */
+let spareBytesMax = 80 << 20
+export function limitSpareArenas(maxBytes: number): void {
+  spareBytesMax = maxBytes
+}
 
 let instantiate: (() => Arena) | undefined
 /** Creates an arena that has no space for data yet. */
 export const newArena = (): Arena => (instantiate ??= compile<Arena>(pieceSumsWasm))()
 const capacityOf = ({ memory }: Arena): number => memory.buffer.byteLength - DATA_AT
 
+interface Spare {
+  readonly arena: Arena
+  readonly capacity: number
+}
 /** The released arenas, oldest first. */
-const spares: { readonly arena: Arena; readonly capacity: number }[] = []
+const spares: Spare[] = []
 let spareBytes = 0
 /** The remaining budget for new arenas. Undefined if arenas are disabled. */
 let allowedBytes: number | undefined
 let onMade: ((memory: object) => void) | undefined
 
-/** Adds to the budget for new arenas, up to SPARE_BYTES_MAX. `made` is called for each new arena. */
+/** Adds to the budget for new arenas, up to the limit of the spares. `made` is called for each new arena. */
 export function allowArenas(bytes: number, made?: (memory: object) => void): void {
   onMade = made
-  allowedBytes = Math.min((allowedBytes ?? 0) + bytes, SPARE_BYTES_MAX)
+  allowedBytes = Math.min((allowedBytes ?? 0) + bytes, spareBytesMax)
 }
 /** Disables arenas and drops the released arenas. */
 export function forbidArenas(): void {
@@ -51,25 +58,43 @@ export function allocateArena(length: number): Uint8Array | undefined {
   return new Uint8Array(buffer, DATA_AT, length)
 }
 
-/** Takes the most recently released arena of a suitable size, which may still be in the CPU cache. */
+/**
+ * Takes the smallest released arena that is large enough, or else enlarges the largest. So there are never more arenas than were in use
+ * together. Among equals it takes the most recently released, which may still be in the CPU cache.
+ */
 function takeSpare(length: number): Arena | undefined {
-  const found = spares.findLastIndex(({ capacity }) => capacity >= length && capacity < 2 * length)
-  const [spare] = found < 0 ? [] : spares.splice(found, 1)
-  spareBytes -= spare?.capacity ?? 0
-  return spare?.arena
+  const misfit = (capacity: number): number => (capacity >= length ? capacity - length : ARENA_BYTES_MAX + length - capacity)
+  const best = spares.reduce<Spare | undefined>((a, b) => (a && misfit(a.capacity) < misfit(b.capacity) ? a : b), undefined)
+  if (!best || !enlarge(best.arena, length)) return undefined
+  spares.splice(spares.indexOf(best), 1)
+  spareBytes -= best.capacity
+  return best.arena
 }
 
 function makeNew(length: number): Arena | undefined {
   if (allowedBytes === undefined || allowedBytes < length) return undefined
-  allowedBytes -= length
   try {
     const arena = newArena()
-    arena.memory.grow(Math.ceil(length / PAGE_BYTES))
     onMade?.(arena.memory)
-    return arena
+    return enlarge(arena, length) ? arena : undefined
   } catch {
     forbidArenas()
     return undefined
+  }
+}
+
+/** Gives an arena space for `length` bytes, within the budget. */
+function enlarge(arena: Arena, length: number): boolean {
+  const missing = length - capacityOf(arena)
+  if (missing <= 0) return true
+  if (allowedBytes === undefined || allowedBytes < missing) return false
+  allowedBytes -= missing
+  try {
+    arena.memory.grow(Math.ceil(missing / PAGE_BYTES))
+    return true
+  } catch {
+    forbidArenas()
+    return false
   }
 }
 
@@ -81,7 +106,7 @@ export function freeArena(arena: Arena): void {
   const capacity = capacityOf(arena)
   spares.push({ arena, capacity })
   spareBytes += capacity
-  while (spareBytes > SPARE_BYTES_MAX) spareBytes -= spares.shift()?.capacity ?? 0
+  while (spareBytes > spareBytesMax) spareBytes -= spares.shift()?.capacity ?? 0
 }
 
 /** Returns the arena that holds the data, if any. */

@@ -7,6 +7,8 @@ export class BufferMetadata {
   arena: Arena | undefined
   /** The party that may release the buffer (buffer-pool.ts). */
   owner: 'holder' | 'receiver' | undefined
+  /** The buffer must never be released, because an abandoned message may still refer to it. */
+  isPinned = false
   /** The cached checksums of the `length` bytes at `from` (checksums/piece-sums.ts). */
   summed: { readonly from: number; readonly length: number; readonly sums: Uint32Array } | undefined
 }

@@ -6,45 +6,64 @@ import { type BufferMetadata, ensureMetadata, metadataOf } from './buffer-metada
 
 /** Pooling does not pay off for smaller buffers. */
 export const POOLED_BYTES_MIN = 32 << 10
-const SPARES_MAX = 64
-const SPARE_BYTES_MAX = 16 << 20
+const SPARES_MAX = 256
+let spareBytesMax = 16 << 20
+
+/** Rounds a size down to a power of two, or to 0. Buffers of such sizes are likely to be reused. */
+export const floorPowerOfTwo = (size: number): number => (size < 1 ? 0 : 2 ** (31 - Math.clz32(Math.min(size, 2 ** 31))))
 
 /** The released buffers, oldest first. */
 const spares: ArrayBuffer[] = []
 let spareBytes = 0
+/** How many of the oldest buffers have been here since the last call of `freeIdleSpares`. */
+let idleCount = 0
+
+function removeSpare(index: number): ArrayBuffer {
+  const [spare] = spares.splice(index, 1) as [ArrayBuffer]
+  spareBytes -= spare.byteLength
+  if (index < idleCount) idleCount--
+  return spare
+}
 
 /**
  * Returns a released buffer of exactly this length, with its old contents. The newest is chosen, because it may still be in the CPU cache.
+ * If there is none, the caller will allocate a buffer, so a pool that is more than half full frees as much.
  */
 export function takeSpare(length: number): ArrayBuffer | undefined {
-  for (let i = spares.length - 1; i >= 0; i--) {
-    if ((spares[i] as ArrayBuffer).byteLength !== length) continue
-    spareBytes -= length
-    return i === spares.length - 1 ? spares.pop() : spares.splice(i, 1)[0]
-  }
+  for (let i = spares.length - 1; i >= 0; i--) if ((spares[i] as ArrayBuffer).byteLength === length) return removeSpare(i)
+  if (spareBytes > spareBytesMax / 2) trimSpares(spareBytes - length)
   return undefined
 }
 
 /** Returns the newest released buffer, for the pool of another thread. */
-export function takeAnySpare(): ArrayBuffer | undefined {
-  const spare = spares.pop()
-  spareBytes -= spare?.byteLength ?? 0
-  return spare
-}
+export const takeAnySpare = (): ArrayBuffer | undefined => (spares.length > 0 ? removeSpare(spares.length - 1) : undefined)
 
 /** Adds a buffer that has no views, and frees the oldest buffers if the pool is then too large. */
 export function addSpare(buffer: ArrayBuffer): void {
   spareBytes += buffer.byteLength
   spares.push(buffer)
-  while (spares.length > SPARES_MAX || spareBytes > SPARE_BYTES_MAX) {
-    const oldest = spares.shift() as ArrayBuffer
-    spareBytes -= oldest.byteLength
-    oldest.transfer(0)
-  }
+  trimSpares(spareBytesMax)
+}
+
+/** Sets the size of this thread's pool. */
+export function limitSpares(maxBytes: number): void {
+  spareBytesMax = maxBytes
+  trimSpares(maxBytes)
+}
+
+/** Frees the buffers that have not been used since the last call. */
+export function freeIdleSpares(): void {
+  while (idleCount > 0) removeSpare(0).transfer(0)
+  idleCount = spares.length
+}
+
+function trimSpares(maxBytes: number): void {
+  while (spares.length > SPARES_MAX || spareBytes > Math.max(0, maxBytes)) removeSpare(0).transfer(0)
 }
 
 /** Transfers the memory to a new buffer, so that existing views become empty and never show other data. */
 function free(buffer: ArrayBuffer, metadata: BufferMetadata): void {
+  if (metadata.isPinned) return
   metadata.owner = undefined
   metadata.summed = undefined
   const { arena } = metadata
@@ -53,7 +72,7 @@ function free(buffer: ArrayBuffer, metadata: BufferMetadata): void {
     freeArena(arena)
     return
   }
-  if (buffer.byteLength > SPARE_BYTES_MAX) buffer.transfer(0)
+  if (buffer.byteLength > spareBytesMax) buffer.transfer(0)
   else addSpare(buffer.transfer())
 }
 
@@ -76,7 +95,7 @@ export function releaseBuffer({ buffer }: Uint8Array): void {
  */
 export function takeExclusive({ buffer }: Uint8Array): boolean {
   const metadata = metadataOf(buffer)
-  if (metadata?.owner !== 'holder') return false
+  if (metadata?.owner !== 'holder' || metadata.isPinned) return false
   metadata.owner = undefined
   metadata.summed = undefined
   return true
@@ -93,4 +112,9 @@ export function markReceived({ buffer }: Uint8Array): void {
 export function releaseReceived({ buffer }: Uint8Array): void {
   const metadata = metadataOf(buffer)
   if (metadata?.owner === 'receiver') free(buffer as ArrayBuffer, metadata)
+}
+
+/** Leaves a buffer to the garbage collector: any later release has no effect. */
+export function pinBuffer({ buffer }: Uint8Array): void {
+  if (buffer.byteLength >= POOLED_BYTES_MIN) ensureMetadata(buffer).isPinned = true
 }

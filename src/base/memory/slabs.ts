@@ -1,12 +1,14 @@
 // Slab allocation of small byte arrays from shared buffers, which avoids a malloc and a free for each.
 
 import { EMPTY_BYTES } from '../bytes.ts'
-import { allocateArena } from './arenas.ts'
-import { POOLED_BYTES_MIN, takeSpare } from './buffer-pool.ts'
+import { ARENA_BYTES_MAX, allocateArena } from './arenas.ts'
+import { floorPowerOfTwo, POOLED_BYTES_MIN, takeSpare } from './buffer-pool.ts'
 
 const SMALL_BYTES_MAX = 4096
 /** A slab is too small ever to be released to the pool, which would detach the other arrays in it. */
 const SLAB_BYTES = POOLED_BYTES_MIN - SMALL_BYTES_MAX
+/** From this size on, the unused end of a buffer consists of pages that are never touched. */
+const ROUNDED_BYTES_MIN = 128 << 10
 
 class Slabs {
   #slab: ArrayBufferLike = new ArrayBuffer(0)
@@ -35,7 +37,11 @@ export function allocateBytes(length: number): Uint8Array {
  * Like `allocateBytes`, for disk I/O. The underlying buffer may be longer and cannot be transferred to a thread, so do not return it to
  * users.
  */
-export const allocateForDisk = (length: number): Uint8Array => allocateArena(length) ?? allocateBytes(length)
+export const allocateForDisk = (length: number): Uint8Array =>
+  allocateArena(length) ?? (length < ROUNDED_BYTES_MIN || length > ARENA_BYTES_MAX ? allocateBytes(length) : allocateRounded(length))
+
+/** Like `allocateBytes`, in a buffer whose size is a power of two, because the pool reuses only buffers of equal size. */
+export const allocateRounded = (length: number): Uint8Array => allocateBytes(floorPowerOfTwo(2 * length - 1)).subarray(0, length)
 
 /**
  * Prepares bytes for long-term storage. Small arrays are copied to a separate slab, so that they do not retain a slab of short-lived data.

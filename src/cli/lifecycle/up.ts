@@ -29,6 +29,7 @@ import { isInImage } from '../../datadir/server-folder.ts'
 import { commandWord, setVariables } from '../../env/node/mod.ts'
 import { type Globals, parseFlags, wholeNumber } from '../common/globals.ts'
 import { type CliIo, UsageError } from '../common/io.ts'
+import { parseSize } from '../common/sizes.ts'
 import { dashboardFlags, dashboardLines, dashboardOptions } from './dashboard.ts'
 import { assertMayHoldToken, inspectMachines, type JoinToken } from './machines.ts'
 import { upUsage } from './up-help.ts'
@@ -49,6 +50,7 @@ export const machineFlags = {
   'no-tls': { type: 'boolean' },
   'tls-cert': { type: 'string' },
   'tls-key': { type: 'string' },
+  memory: { type: 'string' },
   option: { type: 'string', multiple: true },
   restart: { type: 'boolean' },
   detach: { type: 'boolean' },
@@ -152,9 +154,13 @@ export function machineOptions(values: MachineFlags, least: 0 | 1): ClusterOptio
     portBase: number('port-base', 0, 65_000),
     s3Port: number('s3-port', 0, 65_535),
     s3Host: values['s3-host'],
+    memoryBytes: values.memory === undefined ? undefined : memoryLimit('--memory', values.memory),
     options,
   }
 }
+
+/** Parses a size, or 'none' as Infinity. @throws UsageError. */
+export const memoryLimit = (name: string, text: string): number => (text === 'none' ? Number.POSITIVE_INFINITY : parseSize(name, text, 'B'))
 
 /** Runs a check and rethrows its error as a UsageError. */
 export async function asUsage(check: () => unknown): Promise<void> {

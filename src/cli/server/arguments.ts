@@ -5,7 +5,7 @@ import { machineFlags, withBareValues } from '../lifecycle/up.ts'
 import { serverUsage } from './help.ts'
 import type { Variable } from './variables.ts'
 
-const { osds, mds, option, host, machine, tls } = machineFlags
+const { osds, mds, memory, option, host, machine, tls } = machineFlags
 const flags = {
   address: { type: 'string' },
   'console-address': { type: 'string' },
@@ -16,6 +16,7 @@ const flags = {
   's3-any-credentials': { type: 'string' },
   osds,
   mds,
+  memory,
   option,
   host,
   machine,
@@ -27,6 +28,7 @@ const flags = {
 const UNSUPPORTED: ReadonlyMap<string, string> = new Map([
   ['--config', 'use flags and variables instead'],
   ['--config-dir', 'use --certs-dir for the certificates'],
+  ['--memlimit', 'use --memory'],
   ['--ftp', 'objects are served only through S3 and Swift'],
   ['--sftp', 'objects are served only through S3 and Swift'],
 ])

@@ -8,7 +8,7 @@ import { adminUidOf } from '../../datadir/layout.ts'
 import { isInImage } from '../../datadir/server-folder.ts'
 import { checkKey } from '../../rgw/mod.ts'
 import { UsageError } from '../common/io.ts'
-import { anyCredentialsChoice, machineOptions, toggleFlag } from '../lifecycle/up.ts'
+import { anyCredentialsChoice, machineOptions, memoryLimit, toggleFlag } from '../lifecycle/up.ts'
 import { folderOf, type ListenAddress, listenAddress, type ServerArguments } from './arguments.ts'
 import { surveyServerFolder } from './folder.ts'
 import { OFF, ON, type Variable, Variables } from './variables.ts'
@@ -124,7 +124,7 @@ function consoleOptions(
 /** @throws UsageError, or SepiolaError if DIR cannot be used. */
 export function serverSettings({ values, positionals }: ServerArguments, environment: NodeJS.ProcessEnv): ServerSettings {
   const variables = new Variables(environment)
-  const setting = (flag: 'address' | 'console-address' | 's3-any-credentials', name: string): Variable | undefined => {
+  const setting = (flag: 'address' | 'console-address' | 'memory' | 's3-any-credentials', name: string): Variable | undefined => {
     const variable = variables.find(name)
     return values[flag] === undefined ? variable : { name: `--${flag}`, value: values[flag] }
   }
@@ -164,8 +164,10 @@ export function serverSettings({ values, positionals }: ServerArguments, environ
     warnings.push('the console uses plain HTTP even though S3 uses HTTPS: put it behind a proxy that adds TLS, or set MINIO_BROWSER=off')
   const { buckets, publicBuckets } = defaultBuckets(variables)
   const machine = machineOptions(values, 1)
+  const memory = setting('memory', 'MEMLIMIT')
   const options = {
     ...machine,
+    memoryBytes: memory && memoryLimit(memory.name, memory.value),
     ...(before ? {} : { osds: machine.osds ?? 1, portBase: machine.portBase ?? (inImage ? 6789 : 0) }),
     adminUid,
     ...key,

@@ -110,6 +110,9 @@ function loadPerCpu(): LoadPerCpu {
 
 /** Shared by all daemons of a process. */
 const digests = new DigestThreads()
+export function limitDigestThreads(count: number): void {
+  digests.threadsAllowed = count
+}
 
 interface NodeEnvOptions {
   logger?: Logger

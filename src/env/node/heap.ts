@@ -31,7 +31,8 @@ function hasKnownFlags(): boolean {
  * Returns heap options for a new Node process. Objects created at startup stay alive, so collecting them is wasted work. With a young
  * generation of 1 MiB, V8 collects five times and then runs a full collection. Unlike most flags, this flag keeps cached code valid.
  */
-export const startupHeapOptions = (): string[] => (hasKnownFlags() ? ['--min-semi-space-size=8'] : [])
+export const startupHeapOptions = (semiSpaceMib = 8): string[] =>
+  hasKnownFlags() ? [`--min-semi-space-size=${Math.min(8, semiSpaceMib)}`] : []
 
 /**
  * Makes V8 count buffers as part of the heap, where its version supports that. Otherwise it runs a full collection after every 64 MiB of
@@ -44,6 +45,17 @@ export function countBuffers(growingPercent?: number): void {
   if (!hasKnownFlags()) return
   setFlagsFromString('--external-memory-accounted-in-global-limit')
   if (growingPercent !== undefined) setFlagsFromString(`--heap-growing-percent=${growingPercent}`)
+}
+
+let ballast: Uint8Array | undefined
+
+/**
+ * Lets this thread's buffers grow further between full collections, while its heap keeps the growth that `countBuffers` has set. V8 applies
+ * that percentage to all buffers, so an untouched buffer raises the limit and uses no memory. Without it, the normal fluctuation of
+ * buffers under a large download triggers four collections per second.
+ */
+export function addBallast(bytes: number): void {
+  if (hasKnownFlags()) ballast = Buffer.allocUnsafeSlow(bytes)
 }
 
 /**
@@ -94,16 +106,16 @@ function collect(options: object): void {
 }
 
 const BUFFERS_EVERY_MS = 100
-const GARBAGE_BYTES = 48 << 20
 
 /**
  * V8 lets unreachable buffers pile up in proportion to the buffers in use, which would more than double a memory budget. Above `maxBytes`
- * of buffers this collects whenever 48 MiB have been added. Below that it does nothing.
+ * of buffers this collects whenever `garbageBytes` have been added. Below that it does nothing.
  */
 export function limitBufferGarbage(
   maxBytes: number,
-  bufferBytes = (): number => getHeapStatistics().external_memory,
+  bufferBytes = (): number => getHeapStatistics().external_memory - (ballast?.length ?? 0),
   collectNow = (): void => collect({ type: 'major', execution: 'sync' }),
+  garbageBytes = 48 << 20,
 ): void {
   if (thisRuntime.name !== 'Node') return
   /** The minimum since the last collection, because V8 frees buffers in the background. */
@@ -111,7 +123,7 @@ export function limitBufferGarbage(
   setInterval(() => {
     const bytes = bufferBytes()
     inUse = Math.min(inUse, bytes)
-    if (bytes <= Math.max(maxBytes, inUse + GARBAGE_BYTES)) return
+    if (bytes <= Math.max(maxBytes, inUse + garbageBytes)) return
     collectNow()
     inUse = bufferBytes()
   }, BUFFERS_EVERY_MS).unref()
@@ -122,8 +134,8 @@ const POLL_MS = 2000
 const IDLE_CPU_MS = POLL_MS / 10
 /** A process that has used more CPU than this is doing real work, and needs its memory and optimised code. */
 const STARTING_CPU_MS = 3000
-/** Two minutes. After real work, a shorter idle period is only a pause. */
-const IDLE_POLLS = 60
+/** 100 seconds. After real work, a shorter idle period is only a pause. */
+const IDLE_POLLS = 50
 
 function usedCpuMs(): number {
   const { user, system } = process.cpuUsage()

@@ -50,7 +50,13 @@ export { type Call, mountVfsPoint, type VfsCalls, type VfsPoint } from './vfs.ts
 // For other modules of Sepiola only.
 
 /** @internal */
+export { limitDigestThreads } from './env.ts'
+/** @internal */
 export { linkFolder } from './files.ts'
+/** @internal */
+export { addBallast } from './heap.ts'
+/** @internal */
+export { hasSemiSpaceOption, MALLOC_SETTINGS, semiSpaceOption } from './process/memory-settings.ts'
 /** @internal */
 export { thisRuntime } from './runtime.ts'
 /** @internal */

@@ -276,7 +276,7 @@ export class Objecter implements OsdEvents {
     }
   }
   #fail(op: PendingRequest, reason: unknown): void {
-    op.session?.withdraw(op.tid)
+    op.withdraw()
     if (this.#settle(op)) op.reject(reason)
   }
   /** Removes a finished operation. @returns false if it had already settled. */
@@ -357,7 +357,7 @@ export class Objecter implements OsdEvents {
       return
     }
     if (op.attempt > 0) this.#resends++
-    op.session?.withdraw(op.tid)
+    op.withdraw()
     op.placement = placement
     op.session = session
     this.#sent++
@@ -370,7 +370,7 @@ export class Objecter implements OsdEvents {
   }
 
   #stall(op: PendingRequest): void {
-    op.session?.withdraw(op.tid)
+    op.withdraw()
     op.placement = undefined
     op.session = undefined
     if (op.object !== undefined) this.#stalled.add(op.object)

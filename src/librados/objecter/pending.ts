@@ -1,5 +1,5 @@
 // The Objecter's pending requests: object operations and OSD queries, each with its target under the newest map.
-import { type PgId, pgIdString } from '../../base/mod.ts'
+import { type PgId, pgIdString, pinBuffer } from '../../base/mod.ts'
 import { type MapAddr, type OSDMap, pgKey } from '../../maps/mod.ts'
 import type { Envelope, OperationReply, OsdPort, OsdSession, QueryReply } from '../ports/osds.ts'
 import type { OpRequest } from '../ports/requests.ts'
@@ -90,6 +90,10 @@ export abstract class PendingRequest {
   /** @throws RadosError if the session's protocol cannot perform the request. */
   abstract send(session: OsdSession, envelope: Envelope): void
   abstract answer(reply: OperationReply | QueryReply): void
+  /** Takes the request back from its session. */
+  withdraw(): void {
+    this.session?.withdraw(this.tid)
+  }
 }
 
 export class ObjectOp extends PendingRequest {
@@ -121,6 +125,11 @@ export class ObjectOp extends PendingRequest {
   }
   send(session: OsdSession, envelope: Envelope): void {
     session.operate(this.#request, this.hash, envelope, this.traceparent)
+  }
+  /** The session may still send the data, even after the caller has seen the operation succeed elsewhere. */
+  override withdraw(): void {
+    if (this.session) this.#request.data.forEach(pinBuffer)
+    super.withdraw()
   }
   answer({ result, userVersion, epoch, results, data }: OperationReply): void {
     this.resolve({

@@ -15,6 +15,8 @@ export interface StartOsdOptions {
   readonly store: 'block' | 'memory'
   /** The disk of a memory store, for callers that preserve it across restarts. */
   readonly memory?: { readonly disk: MemoryDisk; readonly commitDelayMs: number | (() => number) }
+  /** The size of a block store's cache of object metadata. Default: 12 MiB. */
+  readonly cacheBytes?: number | undefined
   readonly monHosts: readonly Endpoint[]
   readonly secret: Uint8Array
   readonly host: string

@@ -25,6 +25,7 @@ export async function startOsd(options: StartOsdOptions): Promise<Osd> {
     disk: 'string',
     store: 'string',
     memory: 'object',
+    cacheBytes: 'number',
     monHosts: 'array',
     secret: 'object',
     host: 'string',
@@ -124,13 +125,19 @@ async function startOnce(options: StartOsdOptions): Promise<Osd> {
 }
 
 async function openStore(start: StartOsdOptions, identity: OsdIdentity, onFailure: (error: Error) => void): Promise<ObjectStore> {
-  const { env, dataDir, options, log, memory } = start
+  const { env, dataDir, options, log, memory, cacheBytes } = start
   if (start.store === 'memory') {
     const store = new MemoryStore({ env, totalBytes: options.get('memstore_device_bytes'), failStop: true, ...memory })
     if ((await store.getMeta('osd_fsid')) === undefined) await initializeStore(store, identity)
     return store
   }
-  const store = await openBlockStore(env, dataDir, { log, options, onFailure, failStop: true })
+  const store = await openBlockStore(env, dataDir, {
+    log,
+    options,
+    onFailure,
+    failStop: true,
+    tunables: cacheBytes === undefined ? {} : { cacheBytes },
+  })
   const [whoami, uuid] = [await store.getMeta('whoami'), await store.getMeta('osd_fsid')]
   if (whoami !== String(identity.id) || uuid !== identity.uuid) {
     await store.close()

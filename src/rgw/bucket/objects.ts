@@ -217,6 +217,7 @@ export class S3Objects {
       // The quotas may have changed during a long upload.
       const stored = await (early ? gauge : await this.gaugeOf(bucket)).put(key, writer.size, commit)
       if (intent) this.#gc.release(intent)
+      writer.releaseHead()
       return stored
     } catch (error) {
       if (intent && !mayBeStored) await this.#gc.discard(bucket.id, tail(), intent).catch(() => {})

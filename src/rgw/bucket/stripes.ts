@@ -5,6 +5,7 @@ import { ChunkList } from '../common/chunk-list.ts'
 import { type MemoryAccount, MINIMUM_BYTES } from '../common/memory-budget.ts'
 import type { StoreContext } from './context.ts'
 import { type Piece, stripeName, stripesOf } from './layout.ts'
+import { ReceivedBuffers } from './received-buffers.ts'
 import type { SlowUploads } from './slow-uploads.ts'
 
 /** Limits the bytes in flight of all uploads. A caller that would exceed the limit waits for a write to finish. */
@@ -66,6 +67,7 @@ export class StripeWriter implements Disposable {
   readonly #flying = new Set<Promise<void>>()
   /** Writes that were started to free memory while the upload waits for its client. */
   readonly #sending = new Set<Promise<void>>()
+  readonly #buffers = new ReceivedBuffers()
   #headSize: number
   #head = new ChunkList()
   #keepsHead = false
@@ -109,10 +111,11 @@ export class StripeWriter implements Disposable {
     this.size += chunk.byteLength
     this.#memory.charge(chunk.byteLength)
     this.#isWriting = true
+    this.#buffers.next(chunk)
     let at = 0
     if (this.#head.bytes < this.#headSize) {
       const part = chunk.subarray(0, this.#headSize - this.#head.bytes)
-      this.#head.push(part)
+      if (this.#head.push(part)) this.#buffers.hold(part)
       at = part.byteLength
     }
     if (at < chunk.byteLength && this.#headSize > 0 && !this.#keepsHead) {
@@ -122,7 +125,7 @@ export class StripeWriter implements Disposable {
     while (at < chunk.byteLength) {
       if (this.#offset + this.#stripe.bytes === this.#options.stripeSize) await this.#send()
       const part = chunk.subarray(at, at + this.#options.stripeSize - this.#offset - this.#stripe.bytes)
-      this.#stripe.push(part)
+      if (this.#stripe.push(part)) this.#buffers.hold(part)
       at += part.byteLength
     }
     if (this.#offset + this.#stripe.bytes === this.#options.stripeSize) await this.#send()
@@ -211,7 +214,7 @@ export class StripeWriter implements Disposable {
       .ofStripes(pool)
       .then((data) => (isWhole ? data.writeFull(name, chunks, { signal }) : data.write(name, chunks, offset, { signal })))
       .then(
-        () => {},
+        () => this.#buffers.written(chunks),
         (error: unknown) => {
           this.#error ??= error
         },
@@ -231,6 +234,12 @@ export class StripeWriter implements Disposable {
     if (this.#stripe.bytes > 0) await this.#send(true)
     await this.settle()
     if (this.#error !== undefined) throw this.#error
+    this.#buffers.next(undefined)
+  }
+
+  /** Call this when the head has been stored. Its chunks are empty afterwards. */
+  releaseHead(): void {
+    this.#buffers.written(this.#head.chunks)
   }
 
   /** Stops writing, and resolves once no write is in flight. Never rejects. */

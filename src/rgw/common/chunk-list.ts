@@ -12,12 +12,15 @@ export class ChunkList {
   #buffer: Uint8Array | undefined
   #filled = 0
 
-  /** The chunk must not change afterwards. */
-  push(chunk: Uint8Array): void {
+  /** The chunk must not change afterwards. @returns false if the list holds a copy of it. */
+  push(chunk: Uint8Array): boolean {
     const { chunks } = this
     const length = chunk.byteLength
     this.bytes += length
-    if (length >= SMALL_BYTES || chunks.length === 0) return void chunks.push(chunk)
+    if (length >= SMALL_BYTES || chunks.length === 0) {
+      chunks.push(chunk)
+      return true
+    }
     if (!this.#buffer || this.#filled + length > BUFFER_BYTES) {
       this.#buffer = new Uint8Array(BUFFER_BYTES)
       this.#filled = 0
@@ -27,6 +30,7 @@ export class ChunkList {
     this.#buffer.set(chunk, this.#filled)
     this.#filled += length
     chunks.push(this.#buffer.subarray(from, this.#filled))
+    return false
   }
 
   shift(): Uint8Array | undefined {

@@ -5,7 +5,7 @@
 // - Work that cannot be split, such as a listing, waits in a queue. Each wait has a timeout, so the budget cannot deadlock.
 // - When memory is short, stalled clients give theirs up: a download drops what it can read again, and an upload writes out what it has.
 //   A client whose memory cannot be freed in this way is evicted, but only while other requests are waiting.
-import { ChurnSet } from '../../base/mod.ts'
+import { ChurnSet, floorPowerOfTwo } from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
 import { S3Error } from './errors.ts'
 
@@ -202,7 +202,7 @@ export class MemoryAccount implements Disposable {
   takePiece(bytes: number): number {
     const wanted = Math.min(bytes, this.#pieceBytes)
     if (wanted > MINIMUM_BYTES && !this.hasShareFor(wanted)) this.budget.reclaim()
-    const share = Math.floor((this.budget.freeBytes - this.bytes) / 2 / MINIMUM_BYTES) * MINIMUM_BYTES
+    const share = floorPowerOfTwo((this.budget.freeBytes - this.bytes) / 2)
     const size = Math.min(wanted, Math.max(MINIMUM_BYTES, share))
     this.#pieceBytes *= 2
     this.charge(size)

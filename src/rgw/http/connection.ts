@@ -8,7 +8,7 @@
 import type { OnReadOpts, Socket } from 'node:net'
 import { clearTimeout, setTimeout } from 'node:timers'
 import type { TLSSocket } from 'node:tls'
-import { allocateBytes } from '../../base/mod.ts'
+import { allocateBytes, allocateRounded, floorPowerOfTwo, markReceived, POOLED_BYTES_MIN } from '../../base/mod.ts'
 import type { Env, TimerHandle, Timers } from '../../env/mod.ts'
 import { S3Error } from '../common/errors.ts'
 import type { MemoryAccount, MemoryBudget } from '../common/memory-budget.ts'
@@ -92,6 +92,7 @@ export class HttpConnection implements RequestSink, BodySource {
       buffer: () => this.#nextReadBuffer(),
       callback: (length, buffer) => {
         this.#bodyBuffer = buffer !== sharedReadBuffer && length < buffer.byteLength ? (buffer as Buffer).subarray(length) : undefined
+        if (buffer !== sharedReadBuffer && !this.#bodyBuffer) this.#handOver(buffer)
         this.#onBytes(buffer as Buffer, length)
         return true
       },
@@ -155,11 +156,18 @@ export class HttpConnection implements RequestSink, BodySource {
     if (this.#state !== 'serving') return sharedReadBuffer
     const { places, memory } = this.#host
     const available = Math.floor((BODY_BUFFERS_SHARE * memory.maxBytes - places.bytes) / 8)
-    const length = Math.min(this.#reader.dataLeft, this.#host.share(), BODY_BUFFER_GROWTH * this.#bodyBytes, available)
+    const length = Math.min(
+      this.#reader.dataLeft,
+      floorPowerOfTwo(Math.min(this.#host.share(), BODY_BUFFER_GROWTH * this.#bodyBytes, available)),
+    )
     if (length < sharedReadBuffer.byteLength) return sharedReadBuffer
     this.#bodyBufferBytes = length
     places.charge(length)
-    return Buffer.allocUnsafeSlow(length)
+    return Buffer.from(allocateRounded(length).buffer, 0, length)
+  }
+  /** Lets an upload release a buffer that this connection no longer reads into. A form's parser may still need it after the upload. */
+  #handOver(buffer: Uint8Array): void {
+    if (this.#exchange?.head.method === 'PUT') markReceived(buffer)
   }
   #releaseBodyBuffer(): void {
     if (this.#bodyBufferBytes > 0) this.#host.places.release(this.#bodyBufferBytes)
@@ -241,8 +249,11 @@ export class HttpConnection implements RequestSink, BodySource {
     let chunk: Uint8Array = bytes.subarray(from, to)
     if (bytes === sharedReadBuffer) {
       // A slow client's few bytes must not keep a shared buffer.
-      const copy = length === this.#exchange?.head.length ? allocateBytes(length) : Buffer.allocUnsafeSlow(length)
+      const isLarge = length >= POOLED_BYTES_MIN
+      const isWhole = length === this.#exchange?.head.length
+      const copy = isLarge ? allocateRounded(length) : isWhole ? allocateBytes(length) : Buffer.allocUnsafeSlow(length)
       copy.set(chunk)
+      if (isLarge) this.#handOver(copy)
       chunk = copy
     }
     this.#bodyBytes += length

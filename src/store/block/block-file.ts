@@ -77,9 +77,9 @@ export class BlockFile {
   }
 
   /** Reads blocks after any writes to them that are in flight. */
-  read(start: number, count: number): Promise<Uint8Array> {
+  read(start: number, count: number, into?: Uint8Array): Promise<Uint8Array> {
     const before = this.#under(start, count)
-    const read = (): Promise<Uint8Array> => this.#file.read(start * blockBytes, count * blockBytes)
+    const read = (): Promise<Uint8Array> => this.#file.read(start * blockBytes, count * blockBytes, into)
     return before ? before.then(read) : read()
   }
 

@@ -1,7 +1,7 @@
 // StoreState: the shared state of a mounted block store, including space, collections, totals and the changes since the last checkpoint.
 
 import { pb } from '../../../proto/mod.ts'
-import { type Chunks, hashPieces, type Logger, type MaybePromise, markExclusive, noteSums, releaseBuffer } from '../../base/mod.ts'
+import { allocateForDisk, type Chunks, hashPieces, type Logger, type MaybePromise, markExclusive, noteSums } from '../../base/mod.ts'
 import { Damage } from '../damage.ts'
 import { type Allocator, largeBlocks, type Run } from './allocator.ts'
 import type { BlockFile } from './block-file.ts'
@@ -134,11 +134,11 @@ export class StoreState {
   readBlocks(onode: Onode, first: number, count: number, what: () => string): MaybePromise<Uint8Array> {
     const runs: PlacedRun[] = []
     let out: Uint8Array | undefined
-    const whole = (): Uint8Array => (out ??= markExclusive(new Uint8Array(count * blockBytes)))
+    const whole = (): Uint8Array => (out ??= allocateForDisk(count * blockBytes))
     for (let i = 0; i < count; i++) {
       const block = first + i < onode.mapped ? (onode.map[first + i] as number) : 0
       if (block === 0) {
-        whole()
+        whole().fill(0, i * blockBytes, (i + 1) * blockBytes)
         continue
       }
       const pending = this.#deferred(block)
@@ -153,32 +153,48 @@ export class StoreState {
         runs[runs.length - 1] = { at: last.at, run: { start: last.run.start, count: last.run.count + 1 } }
       } else runs.push({ at: i, run: { start: block, count: 1 } })
     }
+    if (runs.length === 0) return markExclusive(whole())
     const only = runs[0]
-    if (only && only.run.count === count) return this.#readRun(onode, first, only.run, what)
-    return runs.length === 0 ? whole() : this.#readRuns(onode, first, runs, whole(), what)
-  }
-  async #readRuns(onode: Onode, first: number, runs: readonly PlacedRun[], buffer: Uint8Array, what: () => string): Promise<Uint8Array> {
-    for (let at = 0; at < runs.length; at += 16) {
-      await Promise.all(
-        runs.slice(at, at + 16).map(async (one) => {
-          const bytes = await this.#readRun(onode, first + one.at, one.run, what)
-          buffer.set(bytes, one.at * blockBytes)
-          releaseBuffer(bytes)
-        }),
-      )
-    }
-    return buffer
+    if (only?.run.count === count) return this.#readWhole(onode, first, only.run, what)
+    return this.#readRuns(onode, first, runs, out === undefined, whole(), what)
   }
 
-  async #readRun(onode: Onode, first: number, { start, count }: Run, what: () => string): Promise<Uint8Array> {
-    const bytes = await this.file.read(start, count)
-    const sums = hashPieces(bytes)
-    for (let i = 0; i < count; i++) {
-      if ((i + 1) * blockBytes > bytes.length || sums[i] !== onode.checksums[first + i]) throw mismatch(what(), first + i, start + i)
-    }
-    if (count >= NOTED_BLOCKS_MIN) noteSums(bytes, sums)
+  async #readWhole(onode: Onode, first: number, run: Run, what: () => string): Promise<Uint8Array> {
+    const bytes = await this.file.read(run.start, run.count)
+    const sums = verifiedSums(bytes, onode, first, run, what)
+    if (run.count >= NOTED_BLOCKS_MIN) noteSums(bytes, sums)
     return markExclusive(bytes)
   }
+
+  /** Reads each run into its place in the buffer. @param isCovered the runs fill the buffer, so the checksums of all blocks are known. */
+  async #readRuns(
+    onode: Onode,
+    first: number,
+    runs: readonly PlacedRun[],
+    isCovered: boolean,
+    buffer: Uint8Array,
+    what: () => string,
+  ): Promise<Uint8Array> {
+    const sums = new Uint32Array(buffer.length / blockBytes)
+    const read = async ({ at, run }: PlacedRun): Promise<void> => {
+      const place = buffer.subarray(at * blockBytes, (at + run.count) * blockBytes)
+      const bytes = await this.file.read(run.start, run.count, place)
+      sums.set(verifiedSums(bytes, onode, first + at, run, what), at)
+      if (bytes !== place) place.set(bytes)
+    }
+    for (let at = 0; at < runs.length; at += 16) await Promise.all(runs.slice(at, at + 16).map(read))
+    if (isCovered && sums.length >= NOTED_BLOCKS_MIN) noteSums(buffer, sums)
+    return markExclusive(buffer)
+  }
+}
+
+/** Returns the checksums of a run's bytes, whose first block is block `first` of the object. @throws DamagedBlock. */
+function verifiedSums(bytes: Uint8Array, onode: Onode, first: number, { start, count }: Run, what: () => string): Uint32Array {
+  const sums = hashPieces(bytes)
+  for (let i = 0; i < count; i++) {
+    if ((i + 1) * blockBytes > bytes.length || sums[i] !== onode.checksums[first + i]) throw mismatch(what(), first + i, start + i)
+  }
+  return sums
 }
 
 export class DamagedBlock extends Damage {}

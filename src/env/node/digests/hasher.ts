@@ -6,7 +6,7 @@ import { md5Wasm, SepiolaError } from '../../../base/mod.ts'
 import type { MessageDigests, RunningDigests } from '../../types.ts'
 import { type Batch, type BatchReply, hashInThread, type Step } from './thread.ts'
 
-const BATCH_BYTES_MAX = 8 << 20
+const BATCH_BYTES_MAX = 4 << 20
 /** Unless a digest is awaited, a batch is sent when it holds this many bytes per open message. */
 const BATCH_BYTES_EACH = 512 << 10
 /** A batch is also sent when it has this many steps, regardless of its size. */

@@ -13,7 +13,7 @@ export interface ThreadLimits {
   readonly restMs: number
   /** Another thread starts when each thread has this many open messages. */
   readonly messagesEach: number
-  /** Default: the number of cores minus one, up to four. */
+  /** Default: the number of cores minus one, up to `threadsAllowed`. */
   readonly threadsMax?: number
 }
 const defaultLimits: ThreadLimits = { lengthMin: 256 << 10, startBytes: 16 << 20, restMs: 10_000, messagesEach: 8 }
@@ -25,6 +25,8 @@ export class DigestThreads implements Digests {
   /** The bytes that callers have hashed themselves since the last idle period, and the time of the last message. */
   #recent = { bytes: 0, atMs: 0 }
   #isRefused = false
+  /** The number of threads for which there is memory. */
+  threadsAllowed = 4
 
   constructor(limits: Partial<ThreadLimits> = {}) {
     this.#limits = { ...defaultLimits, ...limits }
@@ -51,7 +53,7 @@ export class DigestThreads implements Digests {
     if (this.#isRefused) return least
     if (!least) return this.#isWorthAThread(length) ? this.#start() : undefined
     if (least.open < this.#limits.messagesEach) return least
-    const { threadsMax = Math.min(4, availableParallelism() - 1) } = this.#limits
+    const { threadsMax = Math.min(this.threadsAllowed, availableParallelism() - 1) } = this.#limits
     return (this.#hashers.size < threadsMax && this.#start()) || least
   }
 

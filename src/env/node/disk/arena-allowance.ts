@@ -9,7 +9,7 @@ const EACH_SECOND_BYTES = 8 << 20
  * The idle time before arenas are dropped. It is long, because each page of a new arena causes a page fault. It ends before a daemon
  * shrinks its heap (../heap.ts), which frees them.
  */
-const REST_SECONDS = 100
+const REST_SECONDS = 80
 /** Each arena reserves about 8 GiB of address space. Other WebAssembly cannot start once that is exhausted. */
 const LIVING_MAX = 512
 
@@ -39,6 +39,12 @@ export class ArenaAllowance {
     this.#timers = timers
   }
 
+  /** No arena is created from now on. */
+  disable(): void {
+    this.#isPossible = false
+    forbidArenas()
+  }
+
   noteLargeData(): void {
     this.#restedSeconds = 0
     this.#isPossible ??= lookAtAddresses()
@@ -46,7 +52,7 @@ export class ArenaAllowance {
     this.#isAllowed = true
     this.#allow(Number.POSITIVE_INFINITY)
     const timer = this.#timers.setInterval(() => {
-      if (++this.#restedSeconds < REST_SECONDS) return this.#allow(EACH_SECOND_BYTES)
+      if (this.#isPossible && ++this.#restedSeconds < REST_SECONDS) return this.#allow(EACH_SECOND_BYTES)
       this.#timers.clearInterval(timer)
       this.#isAllowed = false
       forbidArenas()

@@ -7,7 +7,7 @@ export const LARGE_BYTES = 512 << 10
 /** Large writes count as a stream once they are this far ahead of a rate of 64 MiB per second. */
 const AHEAD_BYTES = 16 << 20
 const BYTES_PER_MS = (64 << 20) / 1000
-/** Data that bypassed the cache is cached on its third read, because further reads are then likely. */
+/** Data that bypassed the cache is cached on its third read, because further reads are then likely. While memory is free, the first suffices. */
 const FETCHING_READ = 3
 
 const isLarge = (offset: number, length: number): boolean =>
@@ -18,13 +18,15 @@ const regionFrom = (offset: number): number => Math.ceil(offset / LARGE_BYTES)
 export class CachePolicy {
   readonly #nowMs: () => number
   readonly #isAlways: boolean
+  readonly #isMemoryFree: () => boolean
   #aheadBytes = 0
   #lastMs = 0
   /** By region, the number of reads left until it is cached. 0 means that it is cached or unknown. */
   #readsLeft = new Uint8Array(0)
 
   /** @param isAlways every large write counts as a stream. */
-  constructor(nowMs: () => number, isAlways = false) {
+  constructor(nowMs: () => number, isAlways = false, isMemoryFree = (): boolean => false) {
+    this.#isMemoryFree = isMemoryFree
     this.#isAlways = isAlways
     this.#nowMs = nowMs
   }
@@ -51,8 +53,9 @@ export class CachePolicy {
   bypassesRead(offset: number, length: number): boolean {
     const left = isLarge(offset, length) ? this.#readsLeft[regionFrom(offset)] : 0
     if (!left) return false
-    this.#readsLeft.fill(left - 1, regionFrom(offset), regionFrom(offset + length))
-    return left > 1
+    const next = !this.#isAlways && this.#isMemoryFree() ? 0 : left - 1
+    this.#readsLeft.fill(next, regionFrom(offset), regionFrom(offset + length))
+    return next > 0
   }
 
   /**

@@ -29,9 +29,9 @@ export class CachedFile implements DiskFile {
     this.#path = path
   }
 
-  read(offset: number, length: number): Promise<Uint8Array> {
+  read(offset: number, length: number, into?: Uint8Array): Promise<Uint8Array> {
     // The buffer is uninitialised, so only the part that was read is returned.
-    const buffer = allocateForDisk(length)
+    const buffer = into ?? allocateForDisk(length)
     if (length <= COPY_BYTES && this.#reads.shouldRunInline()) {
       const begun = performance.now()
       try {

@@ -21,6 +21,7 @@ import { arenaAllowance } from './arena-allowance.ts'
 import { CachePolicy, LARGE_BYTES } from './cache-policy.ts'
 import type { CachedFile } from './cached-file.ts'
 import { ALIGNED_BUFFERS, ALIGNED_BYTES, DIRECT_UNIT, type DirectFile, withAlignedBuffer } from './direct-file.ts'
+import { isMemoryFree } from './free-memory.ts'
 import { GroupLock } from './group-lock.ts'
 
 export class StreamingFile implements DiskFile {
@@ -36,17 +37,18 @@ export class StreamingFile implements DiskFile {
   constructor(
     cached: CachedFile,
     direct: DirectFile,
-    choice = new CachePolicy(() => performance.now(), process.env['SEPIOLA_DIRECT_IO'] === 'always'),
+    choice = new CachePolicy(() => performance.now(), process.env['SEPIOLA_DIRECT_IO'] === 'always', isMemoryFree),
   ) {
     this.#cached = cached
     this.#direct = direct
     this.#policy = choice
   }
 
-  read(offset: number, length: number): Promise<Uint8Array> {
+  read(offset: number, length: number, into?: Uint8Array): Promise<Uint8Array> {
     if (length >= ARENA_BYTES_MIN) arenaAllowance.noteLargeData()
     else if (this.#streaming.size < ALIGNED_BUFFERS) this.#fetch(this.#policy.regionToFetch(offset))
-    return this.#policy.bypassesRead(offset, length) ? this.#stream(this.#readDirect(offset, length)) : this.#cached.read(offset, length)
+    if (!this.#policy.bypassesRead(offset, length)) return this.#cached.read(offset, length, into)
+    return this.#stream(this.#readDirect(offset, into ?? allocateForDisk(length)))
   }
   /** Prefetches a region into the cache. Errors are left to the read that needs the bytes. */
   #fetch(region: number | undefined): void {
@@ -54,14 +56,13 @@ export class StreamingFile implements DiskFile {
     const fetched = this.#stream(this.#cached.read(region, LARGE_BYTES))
     fetched.then((bytes) => releaseBuffer(markExclusive(bytes))).catch(() => {})
   }
-  async #readDirect(offset: number, length: number): Promise<Uint8Array> {
-    const bytes = allocateForDisk(length)
+  async #readDirect(offset: number, bytes: Uint8Array): Promise<Uint8Array> {
     const isWhole = await inPieces([bytes], async ({ at, own }, buffer) => {
       const moved = await this.#lock.take('direct', () => this.#direct.read(offset + at, own ?? buffer))
       if (!own) bytes.set(buffer, at)
       return moved
     })
-    return isWhole ? bytes : this.#cached.read(offset, length)
+    return isWhole ? bytes : this.#cached.read(offset, bytes.length, bytes)
   }
 
   write(offset: number, chunks: Chunks, isBulk = false): Promise<void> {

@@ -1,0 +1,77 @@
+// Divides a machine's memory among its daemons. Each daemon has a fixed cost, and a flexible part for its caches, buffers and garbage. One
+// factor scales all flexible parts, and it is 1 if the machine has no limit.
+import { type ClusterLayout, type DaemonKind, daemonsOf } from '../../src/datadir/layout.ts'
+
+export const MIB = 1 << 20
+
+/** Whether the daemons share one process, or each has its own. */
+type Mode = 'inline' | 'processes'
+
+/** In MiB, measured under load: code, the compiler's memory, the heap's live objects, LevelDB and threads. */
+const FIXED: Readonly<Record<Mode, Readonly<Record<DaemonKind | 'machine', number>>>> = {
+  inline: { machine: 75, mon: 10, osd: 30, mds: 15, rgw: 70 },
+  processes: { machine: 110, mon: 32, osd: 60, mds: 25, rgw: 70 },
+}
+/** In MiB, at a factor of 1. */
+const FLEXIBLE: Readonly<Record<DaemonKind, number>> = { mon: 0, osd: 50, mds: 30, rgw: 65 }
+const FACTOR_MIN = 0.25
+/** Larger caches and buffers gain nothing. */
+const FACTOR_MAX = 16
+
+/** The sizes for every daemon of a machine. */
+export interface MemoryPlan {
+  /** A gateway's budget for the data of requests. */
+  readonly gatewayBytes: number
+  /** The part of that which is in flight to the OSDs, each of which holds a copy. */
+  readonly uploadBytes: number
+  /** An OSD's cache of object metadata. */
+  readonly onodeCacheBytes: number
+  /** The released buffers that a thread keeps for reuse. */
+  readonly spareBytes: number
+  /** The same for an OSD's arenas. */
+  readonly spareArenaBytes: number
+  /** The unreachable buffers at which a gateway forces a garbage collection. */
+  readonly garbageBytes: number
+  readonly digestThreads: number
+  /** Half of V8's young generation, in MiB. */
+  readonly semiSpaceMib: number
+  /** The growth of a heap after a full collection that triggers the next. */
+  readonly heapGrowingPercent: number
+  /** Defaults for the options that bound memory. Without a limit, the options keep their usual defaults. */
+  readonly optionDefaults: Readonly<Record<string, number>>
+}
+
+function costsOf(kinds: readonly DaemonKind[], mode: Mode): { fixedBytes: number; flexibleBytes: number } {
+  const sum = (table: Readonly<Record<DaemonKind, number>>): number => kinds.reduce((total, kind) => total + table[kind], 0)
+  return { fixedBytes: (FIXED[mode].machine + sum(FIXED[mode])) * MIB, flexibleBytes: sum(FLEXIBLE) * MIB }
+}
+
+/** Returns the lowest limit under which these daemons can run. */
+export function leastMemoryBytes(kinds: readonly DaemonKind[], mode: Mode): number {
+  const { fixedBytes, flexibleBytes } = costsOf(kinds, mode)
+  return fixedBytes + FACTOR_MIN * flexibleBytes
+}
+
+export function memoryPlanOf(layout: ClusterLayout, mode: Mode): MemoryPlan {
+  const { memoryBytes } = layout
+  const { fixedBytes, flexibleBytes } = costsOf(
+    daemonsOf(layout).map(({ kind }) => kind),
+    mode,
+  )
+  const wanted = memoryBytes === undefined || flexibleBytes === 0 ? 1 : (memoryBytes - fixedBytes) / flexibleBytes
+  const factor = Math.min(FACTOR_MAX, Math.max(FACTOR_MIN, wanted))
+  const scaled = (mib: number): number => Math.floor(mib * factor) * MIB
+  return {
+    gatewayBytes: scaled(40),
+    uploadBytes: scaled(16),
+    onodeCacheBytes: scaled(12),
+    spareBytes: Math.min(scaled(32), 128 * MIB),
+    spareArenaBytes: memoryBytes === undefined ? 80 * MIB : Math.min(scaled(24), 256 * MIB),
+    garbageBytes: scaled(16),
+    digestThreads: Math.max(1, Math.min(4, Math.floor(2 * factor))),
+    semiSpaceMib: factor < 0.75 ? 4 : factor < 2 ? 8 : 16,
+    heapGrowingPercent: factor < 2 ? 50 : 125,
+    optionDefaults:
+      memoryBytes === undefined ? {} : { osd_client_message_size_cap_bytes: scaled(16), mds_cache_inodes_max: Math.floor(10_000 * factor) },
+  }
+}

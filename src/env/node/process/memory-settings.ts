@@ -1,0 +1,41 @@
+// The memory settings that a process can receive only at its start: glibc's, from the environment, and the size of V8's young generation.
+import { thisRuntime } from '../runtime.ts'
+
+/**
+ * By default glibc gives each thread an arena that keeps its peak, and stops mapping large buffers individually once the first has been freed.
+ * With these settings a freed large buffer always returns to the system. The buffer pool avoids the page faults that this would cost.
+ */
+export const MALLOC_SETTINGS: Readonly<Record<string, string>> = {
+  MALLOC_ARENA_MAX: '2',
+  MALLOC_MMAP_THRESHOLD_: String(128 << 10),
+  MALLOC_TRIM_THRESHOLD_: String(1 << 20),
+}
+
+/** Node knows this option in every version, whereas V8's own flags change. Without it the young generation grows to 128 MiB. */
+const SEMI_SPACE_OPTION = '--max-semi-space-size'
+export const semiSpaceOption = (mib: number): string => `${SEMI_SPACE_OPTION}=${mib}`
+
+export const hasSemiSpaceOption = (): boolean =>
+  [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''].some((word) => word.replaceAll('_', '-').includes(SEMI_SPACE_OPTION))
+
+/** Whether running the program again would lose something: a parent's IPC channel, a debugger, a descriptor, or bytes that are not UTF-8. */
+function wouldLoseState(): boolean {
+  const words = [...process.execArgv, ...process.argv, ...Object.entries(process.env).flat()]
+  return (
+    process.send !== undefined ||
+    process.permission !== undefined ||
+    words.some((word) => /\uFFFD|--inspect|\/dev\/fd\/|\/proc\/self\/fd\//.test(word ?? ''))
+  )
+}
+
+/**
+ * Replaces this process with the same command, under the settings that the user has not chosen. The pid and the standard streams stay the
+ * same. Call it before anything has been read or written. It returns if the settings are in place or cannot be applied.
+ */
+export function restartWithMemorySettings(semiSpaceMib: number): void {
+  const options = hasSemiSpaceOption() ? [] : [semiSpaceOption(semiSpaceMib)]
+  const isSet = options.length === 0 && Object.keys(MALLOC_SETTINGS).every((name) => name in process.env)
+  if (isSet || thisRuntime.name !== 'Node' || process.platform !== 'linux' || wouldLoseState()) return
+  const [program = process.execPath, ...words] = process.argv
+  process.execve?.(process.execPath, [program, ...options, ...process.execArgv, ...words], { ...MALLOC_SETTINGS, ...process.env })
+}
