@@ -1,7 +1,7 @@
 // Link: one connection as a stream of frames. Parses incoming bytes, delivers frames in order, and reports its end exactly once.
 import { AssertionFailed } from '../base/mod.ts'
 import type { Connection, Timers } from '../env/mod.ts'
-import { BANNER, encodeFrames, FrameBuffer, FrameParser, type InFrame, type OutFrame } from './frame.ts'
+import { BANNER, BadFrame, encodeFrames, FrameBuffer, FrameParser, type InFrame, type OutFrame } from './frame.ts'
 import { encodeLocalFrames } from './local-frames.ts'
 
 const FINISH_MS = 1000
@@ -62,7 +62,7 @@ export class Link {
     if (this.#ended) return
     const { connection } = this
     if (connection.isLocal) {
-      connection.write(encodeLocalFrames(frames, ack))
+      this.#writeLocal(frames, ack)
       return
     }
     if (!this.#writesSynchronously) {
@@ -75,6 +75,14 @@ export class Link {
     if (connection.bufferedBytes === 0) return
     this.#writesSynchronously = false
     writeBuffer = undefined // the connection owns the buffer until it has been sent
+  }
+  #writeLocal(frames: readonly OutFrame[], ack: number): void {
+    try {
+      this.connection.write(encodeLocalFrames(frames, ack))
+    } catch (error) {
+      if (!(error instanceof BadFrame)) throw error
+      this.fail(error)
+    }
   }
   /** The first frame of a handshake is preceded by the banner. */
   writeFrame(frame: OutFrame, withBanner = false): void {

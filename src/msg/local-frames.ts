@@ -1,7 +1,7 @@
 // The frame encoder for local connections, which keep the chunks that they are given. The frames have no checksum of header and data,
 // because they never leave the process's memory.
-import { allocateBytes, allocateForDisk, takeExclusive } from '../base/mod.ts'
-import { LARGE_BYTES, type OutFrame, PREAMBLE_BYTES, writePreamble } from './frame.ts'
+import { allocateBytes, allocateForDisk, chunksLength, takeExclusive } from '../base/mod.ts'
+import { BadFrame, LARGE_BYTES, type OutFrame, PREAMBLE_BYTES, writePreamble } from './frame.ts'
 
 /**
  * Returns a frame's large data in a buffer that the receiver may own. Exclusive data that its sender was going to release is moved, and
@@ -20,7 +20,10 @@ function dataForReceiver({ message: { data, dataBytes }, sent }: OutFrame): Uint
   return copy
 }
 
-/** Encodes frames into chunks that the sender no longer refers to. Each frame's large data is a chunk of its own. */
+/**
+ * Encodes frames into chunks that the sender no longer refers to. Each frame's large data is a chunk of its own.
+ * @throws BadFrame in the cases in which the receiver of a socket would find a wrong checksum.
+ */
 export function encodeLocalFrames(frames: readonly OutFrame[], ack: number): Uint8Array[] {
   let length = 0
   for (const { message } of frames)
@@ -32,6 +35,7 @@ export function encodeLocalFrames(frames: readonly OutFrame[], ack: number): Uin
   let start = 0
   for (const frame of frames) {
     const { header, data, dataBytes } = frame.message
+    if (chunksLength(data) !== dataBytes) throw new BadFrame('its data was released before it was sent')
     writePreamble(view, at, frame, ack, 0n)
     bytes.set(header, at + PREAMBLE_BYTES)
     at += PREAMBLE_BYTES + header.byteLength

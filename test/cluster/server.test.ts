@@ -1,5 +1,6 @@
 // `sepiola server` as a real process: restarts, changed credentials, health under faults, and growth into a larger cluster.
 import type { ChildProcess } from 'node:child_process'
+import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
 import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
 import { createServer as createHttpsServer } from 'node:https'
@@ -11,6 +12,7 @@ import { S3 } from '@aws-sdk/client-s3'
 import { afterEach, beforeEach, expect, test, vi } from 'vitest'
 import { readLayout } from '../../src/datadir/layout.ts'
 import { makeCertificates } from '../support/certificates.ts'
+import { apiCaller } from '../support/dashboard.ts'
 import { treeOf, writeDeep } from '../support/directory-fixtures.ts'
 import { unusedPort } from '../support/ports.ts'
 import { exited, program, sepiola, sepiolaOk, spawn } from '../support/program.ts'
@@ -120,6 +122,32 @@ test('a sign-in during the startup waits for the root user, and webhooks trust e
   await s3.putBucketNotificationConfiguration({ ...object, NotificationConfiguration: { QueueConfigurations } })
   await Promise.all([once(receiver, 'request'), s3.putObject({ ...object, Body: 'v' })])
   expect(errors()).toMatch(/cannot trust \S*a-broken\.crt/)
+})
+
+test("the gateway's thread obeys faults, a pause and a kill, and large objects cross it under a memory limit", async () => {
+  const { API, WebUI, errors, stop } = await serve({ ...keysOf('zoe'), MINIO_DEFAULT_BUCKETS: 'photos', MINIO_MEMLIMIT: '220MiB' })
+  expect(readLayout(join(dir, '.sepiola')).memoryBytes).toBe(220 << 20)
+  const api = await apiCaller({ url: WebUI, accessKey: 'zoe', secretKey: secretOf('zoe') })
+  const cluster = async (line: string): Promise<void> => {
+    const answer = await api('commands/run', { method: 'POST', body: JSON.stringify({ words: ['cluster', ...line.split(' ')] }) })
+    expect(await answer.text()).toContain('"code":0')
+  }
+  const s3 = clientOf(API, 'zoe')
+  const Body = randomBytes(4_700_001).toString('hex')
+  await s3.putObject({ ...object, Body })
+
+  await cluster('inject rgw.a s3 GetObject --status 503 --times 1')
+  await expect(read(s3)).rejects.toMatchObject({ $metadata: { httpStatusCode: 503 } })
+  await cluster('kill rgw.a')
+  await expect(read(s3)).rejects.toThrow(/ECONNREFUSED|ECONNRESET|socket hang up/)
+  await cluster('start rgw.a')
+  await cluster('pause osd.0')
+  const waiting = read(s3)
+  await cluster('resume osd.0')
+  expect((await waiting) === Body).toBe(true)
+  expect(await stop('SIGTERM')).toBe(0)
+  expect(errors()).toBe('')
+  expect(await sepiola(commandLine('--memory', '100M'))).toMatchObject({ code: 1, stderr: expect.stringContaining('100 MiB is too low') })
 })
 
 test("MinIO's data is refused and unchanged", async () => {

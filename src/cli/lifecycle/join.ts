@@ -28,6 +28,7 @@ Daemons:
   --mons N                   the number of monitors on this machine
   --mds N                    the number of metadata servers on this machine
   --rgw N                    the number of S3 gateways on this machine
+  --memory SIZE              the memory that this machine's daemons use together, such as 600M; it is saved, and 'none' removes it
   --option NAME=VALUE        set a configuration option; can be repeated
   --detach                   run the daemons in the background and exit
   --restart                  restart daemons that crash; cannot be used with --detach

@@ -23,6 +23,7 @@ Further options:
                              run requests with unknown credentials as the root user; an address other than loopback requires 'everywhere'
   --osds N                   the number of OSDs; a higher number adds OSDs (default: 1)
   --mds N                    the number of metadata servers (default: 0)
+  --memory SIZE              the memory that the server uses, such as 250M or 2G; it is saved, and 'none' removes it
   --option NAME=VALUE        set a configuration option; can be repeated
   --host ADDRESS             the address at which other machines reach the cluster; prints the command that joins a machine
   --machine NAME             this machine's host name in the CRUSH map (default: its hostname)
@@ -44,6 +45,7 @@ Variables (each also works with the prefix SEPIOLA_, which takes precedence):
                              the public URLs of the dashboard and of the S3 endpoint, behind a proxy
   MINIO_VOLUMES, MINIO_ADDRESS, MINIO_CONSOLE_ADDRESS
                              the defaults of DIR, --address and --console-address
+  MINIO_MEMLIMIT             the default of --memory
   MINIO_CONFIG_ENV_FILE      a file of NAME=VALUE lines, which override the environment
   SEPIOLA_ANY_CREDENTIALS    on or everywhere: the default of --s3-any-credentials
 

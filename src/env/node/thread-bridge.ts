@@ -93,7 +93,7 @@ class Bridge {
   #receive([id, ...parts]: Extract<BridgeMessage, readonly unknown[]>): void {
     const chunks: Uint8Array[] = []
     for (const part of parts) {
-      if (part instanceof ArrayBuffer) addSpare(part)
+      if (!ArrayBuffer.isView(part)) addSpare(part)
       else {
         if (part.byteLength >= POOLED_BYTES_MIN) this.#owedBytes += part.byteLength
         chunks.push(part)

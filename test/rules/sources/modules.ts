@@ -38,10 +38,12 @@ export const modules: Readonly<Record<string, Module>> = {
     publicFiles: [
       'node/mod.ts',
       'node/descriptors.ts',
+      'node/disk/arena-allowance.ts',
       'node/heap.ts',
       'node/log-rotation.ts',
       'node/logger.ts',
       'node/service-manager.ts',
+      'node/process/memory-settings.ts',
       'node/program.ts',
       'node/program-output.ts',
       'node/runtime.ts',

@@ -40,9 +40,9 @@ test('it shrinks once, at the first rest', () => {
 test('it shrinks neither under load nor in a pause of it', () => {
   expect(shrinksAt([450, 450, 900, 900, 900, 0, 0])).toEqual([])
 })
-test('after work it shrinks once two minutes have been quiet, and not again before more work', () => {
+test('after work it shrinks once 100 seconds have been quiet, and not again before more work', () => {
   const rest = (looks: number): number[] => Array(looks).fill(5)
-  expect(shrinksAt([20, 2000, 2000, ...rest(59), 900, ...rest(200), 4000, ...rest(60)])).toEqual([0, 122, 323])
+  expect(shrinksAt([20, 2000, 2000, ...rest(49), 900, ...rest(200), 4000, ...rest(50)])).toEqual([0, 102, 303])
 })
 test('it leaves the heap of another engine alone', () => {
   expect(shrinksAt([20, 20], 'Bun')).toEqual([])

@@ -63,6 +63,24 @@ describe('the choice of the way', () => {
     expect(choice.bypassesRead(0, MIB)).toBe(false)
   })
 
+  test('caches data at its first read while memory is free, unless direct I/O is forced', () => {
+    let isFree = true
+    const readsAfterStream = (isAlways: boolean): boolean[] => {
+      const choice = new CachePolicy(
+        () => 0,
+        isAlways,
+        () => isFree,
+      )
+      choice.bypassesWrite(0, 16 * MIB)
+      expect(choice.bypassesWrite(0, MIB)).toBe(true)
+      return [1, 2, 3].map(() => choice.bypassesRead(0, MIB))
+    }
+    expect(readsAfterStream(false)).toEqual([false, false, false])
+    expect(readsAfterStream(true)).toEqual([true, true, false])
+    isFree = false
+    expect(readsAfterStream(false)).toEqual([true, true, false])
+  })
+
   test('has a region fetched at its second small read, once, and none that is in the cache', () => {
     const choice = streaming()
     choice.bypassesWrite(MIB, MIB)
@@ -121,7 +139,11 @@ describe('a file with both ways', () => {
           await file.write(offset, [data.subarray(0, cut), data.subarray(cut)], random.below(4) > 0)
           model.set(data, offset)
           releaseBuffer(markExclusive(data))
-        } else expect(model.subarray(offset, offset + length).equals(await file.read(offset, length))).toBe(true)
+        } else {
+          const into = random.below(2) === 0 ? allocateForDisk(length + BLOCK).subarray(BLOCK) : undefined
+          const read = await file.read(offset, length, into)
+          expect([model.subarray(offset, offset + length).equals(read), read === (into ?? read)]).toEqual([true, true])
+        }
       }
     }
     await Promise.all(Array.from({ length: lanes }, (_, i) => lane(i * laneBytes)))

@@ -1,4 +1,5 @@
 import { describe, expect, test } from 'vitest'
+import { markReceived, POOLED_BYTES_MIN, releaseReceived } from '../../../src/base/mod.ts'
 import { BYTES_IN_FLIGHT_MAX, OPS_IN_FLIGHT_MAX, RadosError } from '../../../src/librados/mod.ts'
 import { MapFlag } from '../../../src/maps/mod.ts'
 import { codesOf, FakeCluster, flush, OpCode, payloadOf, type SentFrame } from './fake-cluster.ts'
@@ -40,6 +41,18 @@ describe('targets', () => {
     cluster.answer(first)
     await write
     expect(cluster.objecter.counters).toMatchObject({ opsInFlight: 0, opsResent: 1, opsSent: 2, opsCompleted: 1 })
+  })
+  test.each([false, true])('its buffer can be released afterwards, unless an earlier session may still send it (%s)', async (isResent) => {
+    const cluster = new FakeCluster()
+    const data = new Uint8Array(POOLED_BYTES_MIN)
+    const write = cluster.io.writeFull('a', data)
+    await flush()
+    if (isResent) cluster.setOsd(last(cluster).osd, { up: false })
+    cluster.answer(last(cluster))
+    await write
+    markReceived(data)
+    releaseReceived(data)
+    expect(data).toHaveLength(isResent ? POOLED_BYTES_MIN : 0)
   })
   test('only the answer to the last attempt counts: an earlier one may have failed before the last takes effect', async () => {
     const cluster = new FakeCluster()

@@ -24,7 +24,8 @@ export const mdsOptions = {
     default: 100_000,
     min: 100,
     max: 100_000_000,
-    description: 'The maximum number of inodes in the cache of an MDS. The cache can grow beyond this while clients are using the inodes.',
+    description:
+      'The maximum number of inodes in the cache of an MDS. The cache can grow beyond this while clients are using the inodes. On a machine with --memory, the default follows that limit.',
     takesEffect: 'on restart',
   },
   mds_max_caps_per_client: {

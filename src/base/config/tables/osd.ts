@@ -384,7 +384,8 @@ export const osdOptions = {
     default: 256 << 20,
     min: 1 << 20,
     max: 4 * 2 ** 30,
-    description: 'The maximum total size of the client messages in flight per OSD.',
+    description:
+      'The maximum total size of the client messages in flight per OSD. On a machine with --memory, the default follows that limit.',
     takesEffect: 'immediately',
   },
   osd_read_lease_ms: {

@@ -1,4 +1,4 @@
-// Whether the page cache can grow without displacing anything.
+// Detects unused memory, into which the page cache can grow without displacing anything.
 import { readFileSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
 

@@ -57,3 +57,15 @@ test('no more are made than are allowed, and none for data that is small or huge
   allowArenas(2 * MIB)
   expect([MIB, MIB, MIB].map(isArena)).toEqual([true, true, false])
 })
+
+test('a released arena serves data of any size, so that no arena is created while one is spare', () => {
+  const first = markExclusive(allocateForDisk(MIB))
+  const arena = arenaOf(first)
+  releaseBuffer(first)
+  for (const length of [4 * MIB, ARENA_BYTES_MIN, 5 * MIB + 1]) {
+    const data = markExclusive(randomFillSync(allocateForDisk(length)))
+    expect([arenaOf(data) === arena, data.length]).toEqual([true, length])
+    expect(hashPieces(data)).toEqual(hashPieces(data.slice()))
+    releaseBuffer(data)
+  }
+})

@@ -2,6 +2,7 @@
 import { expect, test } from 'vitest'
 import {
   allocateBytes,
+  freeIdleSpares,
   hashPieces,
   markExclusive,
   markReceived,
@@ -10,6 +11,7 @@ import {
   pieceSums,
   releaseBuffer,
   releaseReceived,
+  takeSpare,
 } from '../../../../src/base/mod.ts'
 
 test('received data is freed by the one who took it, and by no reader', () => {
@@ -37,4 +39,14 @@ test('memory that is used again has nothing to do with its last holder', () => {
   expect([old.length, next.length]).toEqual([0, 3 * POOLED_BYTES_MIN])
   expect(pieceSums([next])).toEqual(hashPieces(next))
   expect(allocateBytes(3 * POOLED_BYTES_MIN).buffer).not.toBe(next.buffer)
+})
+test('a released buffer is freed once it has been unused for a whole period', () => {
+  const [idle, busy] = [5 * POOLED_BYTES_MIN, 7 * POOLED_BYTES_MIN]
+  const use = (length: number): void => releaseBuffer(markExclusive(allocateBytes(length)))
+  use(idle)
+  use(busy)
+  freeIdleSpares()
+  use(busy)
+  freeIdleSpares()
+  expect([takeSpare(idle), takeSpare(busy)?.byteLength]).toEqual([undefined, busy])
 })

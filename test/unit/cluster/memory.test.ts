@@ -1,0 +1,73 @@
+// A machine's memory limit: how it is checked and saved, and how it is divided.
+import { expect, test } from 'vitest'
+import { memoryNotes, withMemoryLimit } from '../../../cluster/memory/limit.ts'
+import { leastMemoryBytes, MIB, memoryPlanOf } from '../../../cluster/memory/plan.ts'
+import { Options } from '../../../src/base/mod.ts'
+import { type ClusterLayout, daemonsOf } from '../../../src/datadir/layout.ts'
+
+const ids = (count: number) => Array.from({ length: count }, (_, id) => ({ id }))
+const machine = (mons: number, osds: number, mdss: number, rgws: number): ClusterLayout =>
+  ({ mons: ids(mons), osds: ids(osds), mdss: ids(mdss), rgws: ids(rgws) }) as unknown as ClusterLayout
+const server = machine(1, 1, 0, 1)
+
+test('a limit is saved, kept by a start without one, and removed by Infinity', () => {
+  const limited = withMemoryLimit(server, { memoryBytes: 250 * MIB })
+  expect(limited.memoryBytes).toBe(250 * MIB)
+  expect(withMemoryLimit(limited, {})).toBe(limited)
+  expect(withMemoryLimit(limited, { memoryBytes: Number.POSITIVE_INFINITY })).toEqual(server)
+})
+
+test.each([Number.NaN, -1, 1.5, 0, 300, 100 * MIB])('the limit %d is refused', (memoryBytes) => {
+  expect(() => withMemoryLimit(server, { memoryBytes })).toThrow(expect.objectContaining({ code: 'EINVAL' }))
+})
+
+test('the refusal names the lowest limit that is accepted, and counts the OSDs that the start adds', () => {
+  const advice = (newOsds: number): number => {
+    try {
+      withMemoryLimit(server, { memoryBytes: MIB }, newOsds)
+    } catch (error) {
+      return Number(/--memory (\d+)M/.exec((error as Error).message)?.[1]) * MIB
+    }
+    return Number.NaN
+  }
+  expect(withMemoryLimit(server, { memoryBytes: advice(0) }).memoryBytes).toBe(advice(0))
+  expect(() => withMemoryLimit(server, { memoryBytes: advice(0) - MIB })).toThrow('too low')
+  expect(advice(2)).toBeGreaterThan(advice(0))
+})
+
+test('a machine that has outgrown its limit still starts, with a note', () => {
+  const grown = { ...machine(1, 9, 0, 1), memoryBytes: 250 * MIB }
+  expect(withMemoryLimit(grown, { memoryBytes: 250 * MIB })).toBe(grown)
+  expect(memoryNotes(grown, {}, 0)).toEqual([expect.stringContaining('250 MiB is too low for the 11 daemons')])
+  expect(memoryNotes(server, {}, 0)).toEqual([])
+})
+
+test('for any machine, the sizes are valid options, never shrink as the limit grows, and leave the fixed costs free', () => {
+  for (const mode of ['inline', 'processes'] as const) {
+    for (const layout of [server, machine(3, 3, 1, 1), machine(0, 12, 0, 0), machine(1, 0, 0, 0), machine(0, 0, 2, 4)]) {
+      const least = leastMemoryBytes(
+        daemonsOf(layout).map(({ kind }) => kind),
+        mode,
+      )
+      let before: number[] = []
+      for (let memoryBytes = least; memoryBytes < 2 ** 40; memoryBytes = Math.ceil(memoryBytes * 1.3)) {
+        const { optionDefaults, ...plan } = memoryPlanOf({ ...layout, memoryBytes }, mode)
+        expect(new Options(optionDefaults).get('mds_cache_inodes_max')).toBe(optionDefaults['mds_cache_inodes_max'])
+        const sizes = [...Object.values(plan), ...Object.values(optionDefaults)]
+        expect(sizes.every((size, n) => Number.isSafeInteger(size) && size >= (before[n] ?? 1))).toBe(true)
+        const osdBytes = plan.onodeCacheBytes + (optionDefaults['osd_client_message_size_cap_bytes'] ?? 0)
+        expect(layout.rgws.length * (plan.gatewayBytes + plan.garbageBytes) + layout.osds.length * osdBytes).toBeLessThan(memoryBytes)
+        before = sizes
+      }
+    }
+  }
+})
+
+test('an option that is set overrides the default from the limit, which applies again when it is removed', () => {
+  const { optionDefaults } = memoryPlanOf({ ...server, memoryBytes: 300 * MIB }, 'inline')
+  const options = new Options({}, optionDefaults)
+  options.set('mds_cache_inodes_max', 777, 'mon')
+  expect(options.get('mds_cache_inodes_max')).toBe(777)
+  options.unset('mds_cache_inodes_max', 'mon')
+  expect(options.get('mds_cache_inodes_max')).toBe(10_000)
+})
