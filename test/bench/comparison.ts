@@ -12,6 +12,8 @@ import type { Work, WorkOptions } from './works/work.ts'
 
 /** The time between a start and the measurement of idle memory. */
 const SETTLE_MS = 5000
+/** The peers have no just-in-time compiler, so only their caches need a warm-up. */
+const PEER_WARM_UP_SHARE = 0.25
 
 export interface Plan<S extends Server> {
   /** Sepiola is the first. */
@@ -67,7 +69,7 @@ export class Comparison<S extends Server> {
     const separate = new Rounds(sides.slice(0, 1), this.#load)
     const later = wanted('memory-later') ? [...watches] : []
     for (const side of sides.slice(1)) await (later.length > 0 ? side.resume() : side.pause())
-    if (later.length > 0) await sides[0]?.resume()
+    if (later.length > 0) await separate.onEach('idles for two minutes', async () => {})
     await Promise.all([
       separate.measure(this.#plan.separateWorks.filter(isWanted)),
       ...later.map(async ([side, watch]) => this.#add('memory-later', side, await watch.laterMiB())),
@@ -113,7 +115,10 @@ export class Comparison<S extends Server> {
     const { warmUpSeconds, waits } = this.#options
     if (warmUpSeconds === 0) return
     setQuietWaiting(false)
-    await rounds.onEach('warms up', (side) => this.#plan.warmUp(side, { ...this.#load, seconds: warmUpSeconds }))
+    await rounds.onEach('warms up', (side) => {
+      const seconds = warmUpSeconds * (side.name === 'sepiola' ? 1 : PEER_WARM_UP_SHARE)
+      return this.#plan.warmUp(side, { ...this.#load, seconds })
+    })
     setQuietWaiting(waits)
   }
 

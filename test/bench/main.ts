@@ -3,10 +3,11 @@ import { writeFileSync } from 'node:fs'
 import { useReservedPorts } from '../support/ports.ts'
 import { Comparison } from './comparison.ts'
 import { record } from './history.ts'
-import { HELP, type Options, readOptions, UsageError } from './options.ts'
+import { HELP, type Options, readOptions } from './options.ts'
 import { clusterPlan, serverPlan } from './plans.ts'
 import { cpuTable, lineOf, markdown, pageTable, table, targetText } from './report.ts'
 import { stopAll } from './sides/cleanup.ts'
+import { UsageError } from './usage-error.ts'
 
 async function measure(options: Options): Promise<void> {
   const { peers, json, wanted } = options

@@ -3,6 +3,7 @@ import { parseArgs } from 'node:util'
 import { clusterRows, MEMORY_UNDER_LOAD, type Row, serverRows } from './rows.ts'
 import type { RunningCeph } from './sides/running-ceph.ts'
 import type { PeerName, SepiolaExtras } from './sides/side.ts'
+import { UsageError } from './usage-error.ts'
 
 export const HELP = `npm run bench -- [--server] [--peer NAMES] [--only SCENARIO]... [options]
 
@@ -29,7 +30,7 @@ What is measured:
   --rounds N         the number of measurements per scenario (default: 3)
   --seconds N        the duration of each timed load (default: 3 for servers, 2 for clusters)
   --keys N           the number of 4 KiB objects that an S3 round writes, reads and deletes (default: 5000 for servers, 2000 for clusters)
-  --warm-up N        the seconds of load on each kind of daemon before measuring; 0 skips them (default: 20)
+  --warm-up N        the seconds of load on each kind of daemon before measuring, and a quarter of that for peers (default: 20)
   --no-wait          do not wait for a quiet machine, and do not repeat a measurement that other programs disturbed
 
 Output:
@@ -45,8 +46,6 @@ With --peer ceph, these options select a Ceph that is already running. Its start
                      its S3 gateway
   --keep-small       leave the 4 KiB objects of 'rados bench' in it, because deleting them takes as long as writing them
 `
-
-export class UsageError extends Error {}
 
 export interface Options {
   readonly show: 'help' | 'list' | undefined

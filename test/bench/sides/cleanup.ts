@@ -10,7 +10,7 @@ export function stopLater(stop: () => Promise<void>): () => Promise<void> {
   return once
 }
 
-/** Stops the newest first, and continues after a failure. */
+/** Stops the newest first, also what is started meanwhile, and continues after a failure. */
 export async function stopAll(): Promise<void> {
-  for (const stop of [...pending].toReversed()) await stop().catch((error) => process.stderr.write(`${error}\n`))
+  while (pending.size > 0) for (const stop of [...pending].toReversed()) await stop().catch((error) => process.stderr.write(`${error}\n`))
 }

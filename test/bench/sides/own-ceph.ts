@@ -2,6 +2,7 @@
 import { existsSync } from 'node:fs'
 import { delimiter, dirname } from 'node:path'
 import { CephPeer, type CephRelease, cephRelease } from '../../support/ceph-peer/mod.ts'
+import { UsageError } from '../usage-error.ts'
 import { putProbe } from '../works/s3-requests.ts'
 import { stopLater } from './cleanup.ts'
 import { cephSide, createBenchPool } from './running-ceph.ts'
@@ -44,7 +45,8 @@ async function start(release: CephRelease, hasMds: boolean): Promise<Side> {
 
 export function ownCeph(): Contender<Side> {
   const release = cephRelease(20)
-  if (release.isMissing) throw new Error('Ceph 20 is not installed: run .ci/install-ceph-20, or name a running cluster with --peer-conf')
+  if (release.isMissing)
+    throw new UsageError('Ceph 20 is not installed: run .ci/install-ceph-20, or name a running cluster with --peer-conf')
   const hasMds = existsSync(release.program('ceph-mds'))
   // Ceph's programs and Python modules are then those of this release, also where they drive Sepiola.
   process.env['PATH'] = `${dirname(release.program('ceph'))}${delimiter}${process.env['PATH']}`

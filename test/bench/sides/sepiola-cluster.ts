@@ -7,7 +7,7 @@ import { parentOf } from '../cpu.ts'
 import { putProbe } from '../works/s3-requests.ts'
 import { stopLater } from './cleanup.ts'
 import { privateNode } from './private-node.ts'
-import { type Contender, type SepiolaExtras, type Side, tool, waitUntilWhole } from './side.ts'
+import { type Contender, type SepiolaExtras, type Side, startedWith, tool, waitUntilWhole } from './side.ts'
 
 /** Resumed OSDs report their PGs as laggy until their next statistics. Reads show sooner that they are serving. */
 const WHOLE_OR_LAGGY = /^active\+clean(\+(laggy|scrubbing|deep))*$/
@@ -81,7 +81,7 @@ export function sepiolaCluster({ args, env }: SepiolaExtras = { args: [], env: {
     async prepare(side) {
       await tool(side, 'ceph', 'osd', 'pool', 'create', 'bench', '32')
       await waitUntilWhole(side)
-      return `Sepiola was started with: ${['sepiola up --no-dashboard', ...args].join(' ')}`
+      return startedWith('sepiola up --no-dashboard', { args, env })
     },
   }
 }

@@ -16,6 +16,9 @@ export interface SepiolaExtras {
   readonly env: Readonly<Record<string, string>>
 }
 
+export const startedWith = (command: string, { args, env }: SepiolaExtras): string =>
+  `Sepiola was started with '${[...Object.entries(env).map((pair) => pair.join('=')), command, ...args].join(' ')}'.`
+
 /** A product that can be started, and is then a side. */
 export interface Contender<S extends Server> {
   readonly name: SideName

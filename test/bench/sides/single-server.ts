@@ -7,6 +7,7 @@ import { delimiter, join } from 'node:path'
 import { unusedPort } from '../../support/ports.ts'
 import { exited, root, run, type S3Keys, spawn } from '../../support/program.ts'
 import { processTree, sleep } from '../cpu.ts'
+import { UsageError } from '../usage-error.ts'
 import { putProbe } from '../works/s3-requests.ts'
 import { stopLater } from './cleanup.ts'
 import type { Server, SideName } from './side.ts'
@@ -19,7 +20,7 @@ const POLL_MS = 20
 export function findProgram(condaPackage: string, name: string): string {
   const folders = [join(root, '.tmp/clients', condaPackage, 'bin'), ...(process.env['PATH']?.split(delimiter) ?? [])]
   const found = folders.map((folder) => join(folder, name)).find(existsSync)
-  if (found === undefined) throw new Error(`${name} is not installed: run .ci/install-clients --bench, or put it on PATH`)
+  if (found === undefined) throw new UsageError(`${name} is not installed: run .ci/install-clients --bench, or put it on PATH`)
   return found
 }
 

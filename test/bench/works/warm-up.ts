@@ -27,10 +27,10 @@ async function warmMetadataServer(side: Side, options: WorkOptions): Promise<voi
 export async function warmGateway(side: Server, options: WorkOptions): Promise<void> {
   if (!side.s3) return
   const works = s3Works.filter(({ rows }) => rows.some(options.wanted))
-  const turn = { ...options, seconds: 0.5, keys: 2 * PAGE_KEYS, keepSmall: false }
-  const endMs = performance.now() + options.seconds * 1000
+  const turn = { ...options, seconds: 0.5, keys: PAGE_KEYS + 1, keepSmall: false }
   for (const work of works) if (work !== smallS3Work) await work.run(side, turn)
   if (!works.includes(smallS3Work)) return
+  const endMs = performance.now() + options.seconds * 1000
   do await smallS3Work.run(side, turn)
   while (performance.now() < endMs)
 }
