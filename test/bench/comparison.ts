@@ -97,6 +97,7 @@ export class Comparison<S extends Server> {
         this.#add('memory-idle', side, pssMiB(side))
       }
       await side.pause()
+      note(`${side.name} is ready`)
       sides.set(contender, side)
     }
     return contenders.map((contender) => sides.get(contender) as S)
