@@ -20,6 +20,7 @@ import {
   type RuleStep,
 } from './types.ts'
 
+const [encoder, decoder] = [new TextEncoder(), new TextDecoder()]
 const MAGIC = 0x00010000
 /** Returns true if the bytes begin with the magic number of a binary CRUSH map. */
 export const looksLikeCrushMap = (bytes: Uint8Array): boolean =>
@@ -66,7 +67,7 @@ class Reader {
   }
   text(length: number): string {
     const at = this.#take(length)
-    return new TextDecoder().decode(this.#bytes.subarray(at, at + length))
+    return decoder.decode(this.#bytes.subarray(at, at + length))
   }
 }
 
@@ -280,10 +281,12 @@ class Writer {
     this.#view.setBigInt64(at, BigInt(n), true)
   }
   text(text: string): void {
-    const bytes = new TextEncoder().encode(text)
-    this.u32(bytes.length)
-    const at = this.#reserve(bytes.length)
-    this.#buffer.set(bytes, at)
+    // Reserves the most that the text can take, and then releases the rest.
+    const at = this.#reserve(4 + 3 * text.length)
+    const { written } = encoder.encodeInto(text, this.#buffer.subarray(at + 4))
+    this.#at = at
+    this.u32(written)
+    this.#at += written
   }
   finish(): Uint8Array {
     return this.#buffer.slice(0, this.#at)

@@ -240,7 +240,7 @@ export class CrushMap {
       }
       enter(id)
       for (let top = path.at(-1); top; top = path.at(-1)) {
-        const item = top.bucket.items[top.next++]
+        const item = top.next < top.bucket.items.length ? top.bucket.items[top.next++] : undefined
         if (item === undefined) {
           done.add(top.bucket.id)
           open.delete(top.bucket.id)
