@@ -15,4 +15,6 @@ export * from './write-holds.ts'
 // For other modules of Sepiola only.
 
 /** @internal */
-export { domainTypesOf } from './upmap.ts'
+export { type Draw, drawPg } from './draw.ts'
+/** @internal */
+export { devicesOf, domainTypesOf, staleSince } from './upmap.ts'

@@ -17,6 +17,7 @@ export class OsdTable {
   readonly #root: Node
   /** The number of low id bits below the bits that index the root. */
   readonly #shift: number
+  #existing: readonly OsdInfo[] | undefined
 
   private constructor(length: number, root: Node, shift: number) {
     this.length = length
@@ -57,6 +58,12 @@ export class OsdTable {
     const osds: OsdInfo[] = []
     collect(this.#root, this.#shift, osds)
     return osds
+  }
+
+  /** Returns the OSDs that exist, sorted by id. */
+  existing(): OsdInfo[] {
+    this.#existing ??= this.all().filter((osd) => osd.exists)
+    return this.#existing.slice()
   }
 
   /** Returns the ids whose entry is a different object in `other`, or exists in only one table. */

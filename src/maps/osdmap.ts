@@ -169,7 +169,7 @@ export class OSDMap {
   }
   /** The existing OSDs, sorted by id. */
   get osds(): OsdInfo[] {
-    return this.#parts.osdTable.all().filter((osd) => osd.exists)
+    return this.#parts.osdTable.existing()
   }
   /** Returns the ids of the OSDs whose entries differ between this map and `other`, including added and removed OSDs. */
   osdsChangedSince(other: OSDMap): number[] {
@@ -219,7 +219,7 @@ export class OSDMap {
   /** Returns the raw CRUSH result without nonexistent OSDs. In an erasure-coded pool they leave holes (ITEM_NONE). */
   pgToRaw(pg: PgId): readonly number[] {
     const pool = this.pools.get(pg.pool)
-    return pool && pg.seed < pool.pgNum ? this.#rawOf(pool, pg.seed) : []
+    return pool && pg.seed < pool.pgNum ? this.#existing(pool, this.#chosen(pool, pg.seed)) : []
   }
 
   /** Returns a PG's up and acting sets at this epoch. The sets are empty if the PG does not exist. Results are cached. */
@@ -229,7 +229,7 @@ export class OSDMap {
     if (known) return known
     const pool = this.pools.get(pg.pool)
     if (!pool || pg.seed >= pool.pgNum) return NONE
-    const placed = this.#place(pool, pg.seed, key)
+    const placed = this.placeChosen(pool, pg.seed, this.#chosen(pool, pg.seed))
     this.#placed.set(key, placed)
     return placed
   }
@@ -245,19 +245,24 @@ export class OSDMap {
     return this.#upmapped(this.pgToRaw(pg), pgKey(pg.pool, pg.seed))
   }
 
-  #rawOf(pool: Pool, seed: number): readonly number[] {
+  #chosen(pool: Pool, seed: number): readonly number[] {
     const key = pgKey(pool.id, seed)
     let raw = this.#raw.get(key)
     if (!raw) {
       raw = doRule(...this.crushCall(pool, seed))
       this.#raw.set(key, raw)
     }
+    return raw
+  }
+  #existing(pool: Pool, raw: readonly number[]): readonly number[] {
     if (canShift(pool)) return raw.every((id) => this.exists(id)) ? raw : raw.filter((id) => this.exists(id))
     return raw.map((id) => (this.exists(id) ? id : ITEM_NONE))
   }
 
-  #place(pool: Pool, seed: number, key: number): UpActing {
-    const wanted = this.#upmapped(this.#rawOf(pool, seed), key)
+  /** @internal Returns a PG's up and acting sets, given the OSDs that CRUSH chose. Results are not cached. */
+  placeChosen(pool: Pool, seed: number, chosen: readonly number[]): UpActing {
+    const key = pgKey(pool.id, seed)
+    const wanted = this.#upmapped(this.#existing(pool, chosen), key)
     const up = canShift(pool) ? wanted.filter((id) => this.isUp(id)) : wanted.map((id) => (this.isUp(id) ? id : ITEM_NONE))
     const upPrimary = this.#applyAffinity(pool, seed, up)
     const temp = this.#parts.pgTemp.get(key) ?? []

@@ -5,6 +5,7 @@ import type { PgId } from '../base/mod.ts'
 import { ITEM_NONE, type Rule, RuleOp } from '../crush/mod.ts'
 import type { OSDMap } from './osdmap.ts'
 import { pgKey, pgOfKey } from './placement.ts'
+import type { UpActing } from './types.ts'
 
 type Pairs = readonly (readonly [from: number, to: number])[]
 
@@ -22,7 +23,8 @@ const isOut = (map: OSDMap, osd: number): boolean => map.exists(osd) && (map.wei
 
 /** A committed CRUSH map never changes, and a balanced cluster checks thousands of entries against the same few rules. */
 const reached = new WeakMap<OSDMap['crush'], Map<Rule, ReadonlySet<number>>>()
-function devicesOf(crush: OSDMap['crush'], rule: Rule): ReadonlySet<number> {
+/** @internal Returns the devices that a rule can choose. @param crush A committed map. */
+export function devicesOf(crush: OSDMap['crush'], rule: Rule): ReadonlySet<number> {
   const byRule = reached.get(crush) ?? new Map<Rule, ReadonlySet<number>>()
   const devices = byRule.get(rule) ?? new Set(crush.takesOf(rule).flatMap((take) => crush.devicesUnder(take)))
   reached.set(crush, byRule.set(rule, devices))
@@ -84,19 +86,29 @@ const equal = (a: readonly number[], b: readonly number[]): boolean => a.length 
  * Returns the placement overrides that should be removed. Upmaps are checked only if `upmaps` is true, because only changes to pools or
  * CRUSH, and OSDs that are removed or out, can make them stale.
  */
-export function staleExceptions(map: OSDMap, { upmaps }: { upmaps: boolean }): StaleMappings {
+export const staleExceptions = (map: OSDMap, { upmaps }: { upmaps: boolean }): StaleMappings => staleSince(map, upmaps, () => undefined)
+
+/**
+ * @internal Like `staleExceptions`, but runs CRUSH only for the PGs that an epoch may have disturbed.
+ * @param keptChoice Returns the OSDs that CRUSH chose for a PG, if neither they, the CRUSH map nor the PG's upmaps have changed in this epoch.
+ */
+export function staleSince(map: OSDMap, upmaps: boolean, keptChoice: (pg: PgId) => readonly number[] | undefined): StaleMappings {
   const each = <V>(entries: ReadonlyMap<number, V>): [PgId, V][] => [...entries].map(([key, value]) => [pgOfKey(key), value])
-  const items = each(map.pgUpmapItems).map(([pg, pairs]) => ({ pg, pairs, left: upmaps ? validPairs(map, pg, pairs) : pairs }))
+  const isUsable = (osd: number): boolean => map.exists(osd) && !isOut(map, osd)
+  const placedOf = (pg: PgId): UpActing => {
+    const [pool, chosen] = [map.pools.get(pg.pool), keptChoice(pg)]
+    return pool && chosen ? map.placeChosen(pool, pg.seed, chosen) : map.pgToUpActing(pg)
+  }
   return {
     upmaps: upmaps ? each(map.pgUpmap).flatMap(([pg, osds]) => (isUpmapValid(map, pg, osds) ? [] : [pg])) : [],
-    items: items.filter(({ pairs, left }) => left.length !== pairs.length).map(({ pg, left }) => ({ pg, pairs: left })),
-    pgTemps: each(map.pgTemp).flatMap(([pg, osds]) => {
-      const { up } = map.pgToUpActing(pg)
-      return !osds.some((osd) => map.isUp(osd)) || equal(osds, up) ? [pg] : []
+    items: (upmaps ? each(map.pgUpmapItems) : []).flatMap(([pg, pairs]) => {
+      const left = keptChoice(pg) && pairs.every(([, to]) => isUsable(to)) ? pairs : validPairs(map, pg, pairs)
+      return left.length === pairs.length ? [] : [{ pg, pairs: left }]
     }),
+    pgTemps: each(map.pgTemp).flatMap(([pg, osds]) => (!osds.some((osd) => map.isUp(osd)) || equal(osds, placedOf(pg).up) ? [pg] : [])),
     primaryTemps: each(map.primaryTemp).flatMap(([pg, osd]) => {
       const temp = (map.pgTemp.get(pgKey(pg.pool, pg.seed)) ?? []).find((id) => map.isUp(id))
-      const { acting, upPrimary } = map.pgToUpActing(pg)
+      const { acting, upPrimary } = placedOf(pg)
       return !map.isUp(osd) || !acting.includes(osd) || osd === (temp ?? upPrimary) ? [pg] : []
     }),
   }

@@ -7,6 +7,7 @@ import { EMPTY_BYTES, type EntityName, entity, type Logger, MANAGER_ENTITY, type
 import type { Endpoint, Env, TimerHandle } from '../env/mod.ts'
 import { createMessenger, type Dispatcher, type Message, type Messenger, type Session } from '../msg/mod.ts'
 import type { PaxosNode } from '../paxos/mod.ts'
+import { Background } from './background.ts'
 import { createCephListener } from './ceph/listener.ts'
 import type { Entity } from './core/auth/entities.ts'
 import type { MonContext, MonPeer } from './core/common/service.ts'
@@ -22,8 +23,10 @@ import { Dispatch } from './requests/dispatch.ts'
 import { forwardedLog, LocalCommands, type Reply, reportRequest } from './requests/local-requests.ts'
 import { encodeMessage } from './requests/nested-messages.ts'
 import { Proposals } from './requests/proposals.ts'
+import { ServiceTicks } from './service-ticks.ts'
 import { ClientSessions } from './sessions/client-sessions.ts'
 import { FormatGuard } from './sessions/format-guard.ts'
+import { Publisher } from './sessions/publisher.ts'
 import { Subscriptions } from './sessions/subscriptions.ts'
 import { issueTickets } from './sessions/tickets.ts'
 import type { OpenedStore } from './store/mkfs.ts'
@@ -58,7 +61,8 @@ export class MonitorDaemon {
   readonly #dispatch: Dispatch
   readonly #localCommands: LocalCommands
   readonly #subscriptions: Subscriptions
-  #isPushScheduled = false
+  readonly #publisher: Publisher
+  readonly #background: Background
   readonly #mdsProbe: MdsProbe
   readonly #manager: ManagerRunner
   readonly #clients: ClientSessions
@@ -66,12 +70,13 @@ export class MonitorDaemon {
   #ticker: TimerHandle | undefined
   #stopped = false
   readonly #leadership: Leadership
-  #tickMissed = false
+  readonly #ticks: ServiceTicks
   readonly #lowDisks: LowDisks
   readonly #formats: FormatGuard
 
   constructor(parts: MonitorParts) {
-    const { env, store, services, log } = parts
+    const { env, store, services, options, log } = parts
+    const { timers } = env
     this.name = parts.name
     this.#env = env
     this.#store = store
@@ -83,7 +88,8 @@ export class MonitorDaemon {
     this.#lowDisks = new LowDisks(parts.name)
     this.#formats = new FormatGuard(services, store)
     const self = entity(`mon.${parts.name}`)
-    const { options } = parts
+    const guarded = (what: string, run: () => void): void => this.#guarded(what, run)
+    const readable = (): MonContext | undefined => (!this.#stopped && this.isReadable ? this.#context() : undefined)
     services.monmap.load(store)
     this.#members = new Members({
       ...parts,
@@ -119,16 +125,20 @@ export class MonitorDaemon {
       isWriteable: () => !this.#stopped && this.#isWriteable(),
       context: () => this.#context(),
       propose: (value) => this.#paxos.step({ type: 'propose', value }),
-      guarded: (what, run) => this.#guarded(what, run),
+      guarded,
     })
     this.#subscriptions = new Subscriptions(services.all)
+    this.#publisher = new Publisher({ timers, subscriptions: this.#subscriptions, readable, guarded })
+    this.#background = new Background({ timers, services: services.all, guarded, finished: () => this.#dispatch.wake() })
+    const tickable = (): MonContext | undefined => (!this.#leadership.isLeading || this.#isWriteable() ? readable() : undefined)
+    this.#ticks = new ServiceTicks({ timers, services, guarded, context: tickable, finished: (context) => this.#afterTicks(context) })
     this.#clients = new ClientSessions({
-      timers: env.timers,
+      timers,
       subscriptions: this.#subscriptions,
       lookupKey: (name) => this.lookupKey(name),
       keyUsed: (name) => this.keyUsed(name),
       dispatch: (request) => this.#dispatch.handle(request),
-      readable: () => (this.isReadable ? this.#context() : undefined),
+      readable,
       changedMonMap: () => (services.monmap.map.epoch > 1 ? services.monmap.map : undefined),
     })
     this.#messenger = createMessenger({
@@ -163,6 +173,7 @@ export class MonitorDaemon {
       quorum: () => this.quorum,
       isNew: (service) => store.keys(service).length === 0,
       sendMemory: (to, service, state) => this.#members.links.send(to, 'MonMemory', { service, state }),
+      background: (name, work) => this.#background.add(name, work),
       requestsLostLeader: () => this.#dispatch.termEnded(),
     })
   }
@@ -249,6 +260,7 @@ export class MonitorDaemon {
     const managerStopped = this.#manager.deposed()
     this.#paxos.stop()
     this.#ticker?.cancel()
+    this.#background.stop()
     this.#mdsProbe.close()
     this.#members.links.close()
     await Promise.all([this.#messenger.close(), managerStopped])
@@ -279,21 +291,10 @@ export class MonitorDaemon {
   }
 
   #resume(): void {
-    if (this.isReadable) this.#notifySubscribers()
+    this.#publisher.changed()
     this.#dispatch.wake()
-    if (this.#tickMissed && this.#isWriteable()) this.#tickServices()
+    this.#ticks.resume()
     if (this.#proposals.hasPending()) this.#proposals.soon()
-  }
-
-  /** Notifies waiting subscribers immediately, and the others in the next turn of the event loop. */
-  #notifySubscribers(): void {
-    this.#guarded('subscriptions', () => this.#subscriptions.pushToWaiting(this.#context()))
-    if (this.#isPushScheduled) return
-    this.#isPushScheduled = true
-    this.#env.timers.soon(() => {
-      this.#isPushScheduled = false
-      if (!this.#stopped && this.isReadable) this.#guarded('subscriptions', () => this.#subscriptions.push(this.#context()))
-    })
   }
 
   /** Logs and isolates a failure of one request or service. Not used for refreshes or proposals, where monitors must not diverge. */
@@ -332,9 +333,8 @@ export class MonitorDaemon {
     }
     if (!this.isReadable) return
     this.#dispatch.wake()
-    this.#guarded('subscriptions', () => this.#subscriptions.push(this.#context()))
-    if (!this.#leadership.isLeading || this.#isWriteable()) this.#tickServices()
-    else this.#tickMissed = true
+    this.#publisher.tick()
+    this.#ticks.begin()
     if (!this.#leadership.isLeading) this.#sendLog()
   }
 
@@ -347,12 +347,9 @@ export class MonitorDaemon {
     }
   }
 
-  #tickServices(): void {
-    this.#tickMissed = false
-    const context = this.#context()
-    const ticking = this.#services.all.filter(({ name }) => !this.#services.recovery.blocks(name))
-    for (const service of ticking) this.#guarded(`the tick of ${service.name}`, () => service.tick?.(context))
+  #afterTicks(context: MonContext): void {
     if (this.#leadership.isLeading) for (const mds of this.#services.fsmap.suspects(context)) this.#mdsProbe.suspect(mds)
+    this.#background.resume()
     if (this.#proposals.hasPending()) this.#proposals.soon()
   }
 
@@ -477,6 +474,8 @@ export class MonitorDaemon {
         this.#proposals.soon()
       },
       hasPending: () => this.#proposals.hasPending(),
+      soon: (run) => this.#env.timers.soon(() => void (this.#stopped || run())),
+      startedWork: () => this.#background.resume(),
       sessions: () => this.#clients.list(),
       toLeader: (type, body, data) => {
         if (this.#node.leader !== undefined) this.#toPeer(this.#node.leader, type, body, data)

@@ -19,8 +19,8 @@ export function statfs(sources: StatusSources, poolId: number | undefined): Inpu
 export function poolStats(sources: StatusSources, names: readonly string[]): Input<typeof GET_POOL_STATS_REPLY.front> {
   const wanted = new Set(names)
   const rows = dfRows(sources).pools.filter(({ pool }) => wanted.has(pool.name))
-  const pools = rows.map(({ pool, sums, io, usedDataBytes, usedOmapBytes }) => {
-    const objects = { sums: { ...sums, reads: io.reads, readKib: kib(io.readBytes), writes: io.writes, writeKib: kib(io.writeBytes) } }
+  const pools = rows.map(({ pool, sums, usedDataBytes, usedOmapBytes }) => {
+    const objects = { sums: { ...sums, readKib: kib(sums.readBytes), writeKib: kib(sums.writeBytes) } }
     return [pool.name, { objects, store: { allocated: usedDataBytes, stored: usedDataBytes, omapAllocated: usedOmapBytes } }] as const
   })
   return { pools, hasStoreStats: true }

@@ -4,6 +4,7 @@ import type { Logger } from '../../base/mod.ts'
 import type { Clock } from '../../env/mod.ts'
 import type { PaxosNode } from '../../paxos/mod.ts'
 import type { MonContext, MonService } from '../core/common/service.ts'
+import { SlicedWork, type Slices } from '../core/common/sliced.ts'
 import type { Proposals } from '../requests/proposals.ts'
 
 export interface LeadershipHost {
@@ -19,6 +20,8 @@ export interface LeadershipHost {
   /** Returns true if the service has never committed anything. */
   isNew(service: string): boolean
   sendMemory(rank: number, service: string, state: Uint8Array): void
+  /** Continues a job in the background. It replaces an unfinished job with the same name. */
+  background(name: string, work: SlicedWork): void
   /** Called when the leader changes, to requeue forwarded requests. */
   requestsLostLeader(): void
   readonly manager: { elected(): void; deposed(): unknown }
@@ -80,15 +83,23 @@ export class Leadership {
     }
     this.#outSince = undefined
     this.#quorumSinceMs = clock.now()
-    this.#shareMemory(quorum.filter((rank) => !this.#lastQuorum.includes(rank) && rank !== node.config.rank))
+    for (const rank of quorum.filter((rank) => !this.#lastQuorum.includes(rank) && rank !== node.config.rank))
+      this.#host.background(`the state transfer to rank ${rank}`, new SlicedWork(this.#shareMemory(rank)).step())
     this.#lastQuorum = quorum
   }
 
-  #shareMemory(ranks: readonly number[]): void {
-    const context = this.#host.context()
-    for (const service of this.#host.services) {
-      const state = ranks.length > 0 ? service.exportMemory?.(context) : undefined
-      if (state) for (const rank of ranks) this.#host.sendMemory(rank, service.name, state)
+  /** Sends the first part of every service's state immediately, and each further part in a slice of its own. */
+  *#shareMemory(rank: number): Slices {
+    const exports = this.#host.services.map((service) => ({ name: service.name, parts: Iterator.from(service.exportMemory?.() ?? []) }))
+    for (const { name, parts } of exports) {
+      const first = parts.next()
+      if (!first.done) this.#host.sendMemory(rank, name, first.value)
+    }
+    for (const { name, parts } of exports) {
+      for (const part of parts) {
+        yield
+        this.#host.sendMemory(rank, name, part)
+      }
     }
   }
 

@@ -28,6 +28,7 @@ import { decodeMessage, encodeMessage } from './nested-messages.ts'
 import type { Waiter } from './proposals.ts'
 import { QuorumWait } from './quorum-wait.ts'
 import { tellCommands } from './tell-commands.ts'
+import { WaitingRequests } from './waiting-requests.ts'
 
 /** The source of a request: a local session, a peon acting for one of its sessions, or the gRPC service. */
 export interface Requester {
@@ -66,6 +67,10 @@ export interface DispatchHost {
   /** Schedules a proposal of any pending changes. `waiter` is notified when they are committed, or when the term ends first. */
   changed(waiter?: Waiter): void
   hasPending(): boolean
+  /** Calls back in a later turn, unless the monitor has stopped. */
+  soon(run: () => void): void
+  /** Called when a service may have started background work. */
+  startedWork(): void
   sessions(): object[]
   toLeader(type: MessageName, body: object, data: Uint8Array): void
   toQuorum(type: MessageName, body: object, data: Uint8Array): void
@@ -75,7 +80,6 @@ export interface DispatchHost {
   versions(topic: string): { newest: number; oldest: number } | undefined
 }
 
-const WAITING_MAX = 10_000
 const FORWARDED_MAX = 10_000
 const REQUEST_CHARS_MAX = 64
 // Reports whose `osd` field must match the sender. Other OSD reports are about a different OSD.
@@ -100,13 +104,20 @@ export class Dispatch {
   readonly #handlers = new Map<MessageName, { service: MonService; everywhere: boolean }>()
   readonly #blocks: (work: string) => string | undefined
   readonly #quorumWait = new QuorumWait(() => this.#host.deadRanks())
-  #waiting: Request[] = []
+  readonly #services: readonly MonService[]
+  /** The tests that a command waits for, from its first attempt. */
+  readonly #readiness = new WeakMap<Request, (() => boolean)[]>()
+  readonly #waiting = new WaitingRequests<Request>(
+    (request) => this.#guarded(request, () => this.#handleNow(request)),
+    (run) => this.#host.soon(run),
+  )
   readonly #forwarded = new Map<number, Request>()
   #tid = 0
 
   constructor(host: DispatchHost, services: readonly MonService[], log: Logger) {
     this.#host = host
     this.#log = log
+    this.#services = services
     const blockers = services.filter((service) => service.blocks)
     this.#blocks = (work) => blockers.map((service) => service.blocks?.(work)).find(Boolean)
     this.#commands = new Map(services.flatMap((s) => s.commands ?? []).map((c) => [c.prefix, c]))
@@ -117,12 +128,11 @@ export class Dispatch {
     }
   }
 
-  get waitingCount(): number {
-    return this.#waiting.length + this.#forwarded.size
-  }
-
   /** @throws SepiolaError for a message that the client is not allowed to send. Its session is then closed. */
   handle(request: Request): void {
+    if (!this.#waiting.queueBehindWoken(request)) this.#handleNow(request)
+  }
+  #handleNow(request: Request): void {
     if (request.requester.closed) return
     const { message, requester } = request
     switch (message.type) {
@@ -146,21 +156,18 @@ export class Dispatch {
 
   /** Retries the waiting requests after a change of lease, leader or round, and every second. */
   wake(): void {
-    const waiting = this.#waiting
-    this.#waiting = []
-    for (const request of waiting) this.#guarded(request)
+    this.#waiting.wake()
   }
 
   /** Requeues the requests that were forwarded to the old leader. Drops requests from other monitors, which requeue them themselves. */
   termEnded(): void {
-    this.#waiting = this.#waiting.filter(({ requester }) => requester.isLocal)
-    this.#waiting.push(...this.#forwarded.values())
+    this.#waiting.replace(({ requester }) => requester.isLocal, this.#forwarded.values())
     this.#forwarded.clear()
   }
 
-  #guarded(request: Request): void {
+  #guarded(request: Request, run: () => void): void {
     try {
-      this.handle(request)
+      run()
     } catch (error) {
       this.#log.warn({ from: request.requester.name, type: request.message.type, error: String(error) }, 'a request failed')
       request.requester.done()
@@ -168,10 +175,7 @@ export class Dispatch {
   }
 
   #wait(request: Request): void {
-    if (this.#waiting.length < WAITING_MAX) {
-      this.#waiting.push(request)
-      return
-    }
+    if (this.#waiting.add(request)) return
     if (request.message.type === 'MonCommand') {
       this.#reply(request.requester, request.message.body.tid, {
         rc: negativeErrno('EBUSY'),
@@ -223,8 +227,11 @@ export class Dispatch {
       send: (type, body, bytes = EMPTY_BYTES) => tell(encodeMessage(type, body), bytes),
       done: () => tell({ end: true }, EMPTY_BYTES),
     }
+    const request = { requester, message }
     if (!m.everywhere && !this.#host.isLeader) tell({ retry: true, end: true }, EMPTY_BYTES)
-    else this.#guarded({ requester, message })
+    // A broadcast is not repeated, so it must not wait in a queue that a change of leader empties.
+    else if (m.everywhere) this.#guarded(request, () => this.#handleNow(request))
+    else this.#guarded(request, () => this.handle(request))
   }
 
   onForwardReply(m: ReturnType<typeof pb.MonForwardReply.decode>, data: Uint8Array): void {
@@ -371,6 +378,7 @@ export class Dispatch {
     if (!this.#host.isInQuorum) return void this.#wait(request)
     if (needsLeader && !this.#host.isLeader) return void this.#forward(request)
     if (command.permission === 'rw' ? !this.#host.isWriteable : !this.#host.isReadable) return void this.#wait(request)
+    if (!this.#isReady(request, command)) return void this.#wait(request)
     const context = this.#host.context()
     const access = { args, host: requester.host, who: requester.name }
     const rights: Pick<CommandRequest, 'may' | 'maySeeFs' | 'mayRunOnFs'> = {
@@ -397,6 +405,14 @@ export class Dispatch {
       answer()
       if (this.#host.isLeader) this.#host.changed()
     }
+  }
+
+  #isReady(request: Request, { prefix }: Command): boolean {
+    const tests = this.#readiness.get(request) ?? this.#services.flatMap((service) => service.readiness?.(prefix) ?? [])
+    this.#readiness.set(request, tests)
+    const isReady = tests.every((test) => test())
+    this.#host.startedWork()
+    return isReady
   }
 
   /**

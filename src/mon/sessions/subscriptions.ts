@@ -1,8 +1,9 @@
 // Subscriptions to maps, configuration and the log. A subscriber receives every version from its start version, but only while this monitor
 // is readable. A slow subscriber receives nothing more until it catches up. A large cluster has thousands of subscribers, so those waiting
-// for an update are served first.
+// for an update are served first, and the others in slices.
 
 import type { MonContext, MonService } from '../core/common/service.ts'
+import type { Slices } from '../core/common/sliced.ts'
 import type { ClientSession } from './client-session.ts'
 
 interface Subscription {
@@ -14,6 +15,9 @@ interface Subscription {
 const TOPICS_PER_SESSION_MAX = 16
 const UNSENT_BYTES_MAX = 32 << 20
 const MESSAGES_PER_PUSH_MAX = 64
+/** One slice sends about this many bytes. A message counts as MESSAGE_BYTES more than its size. */
+const SLICE_BYTES = 1 << 20
+const MESSAGE_BYTES = 1024
 
 export class Subscriptions {
   readonly #services = new Map<string, MonService>()
@@ -50,15 +54,31 @@ export class Subscriptions {
     this.#waiting.delete(session)
   }
 
-  push(context: MonContext): void {
-    for (const session of this.#sessions.keys()) this.pushTo(session, context)
+  /** Sends updates to all sessions. @param readable Returns undefined while this monitor cannot serve reads, which ends the push. */
+  *push(readable: () => MonContext | undefined): Slices {
+    let context = readable()
+    let bytes = 0
+    for (const session of this.#sessions.keys()) {
+      if (bytes >= SLICE_BYTES) {
+        yield
+        context = readable()
+        bytes = 0
+      }
+      if (!context) return
+      bytes += this.pushTo(session, context)
+    }
   }
+  /** Serves at most one slice. `push` serves the rest. */
   pushToWaiting(context: MonContext): void {
-    for (const session of [...this.#waiting]) this.pushTo(session, context)
+    let bytes = 0
+    for (const session of [...this.#waiting]) if (bytes < SLICE_BYTES) bytes += this.pushTo(session, context)
   }
-  pushTo(session: ClientSession, context: MonContext): void {
+  /** @returns the cost of the messages, in bytes. */
+  pushTo(session: ClientSession, context: MonContext): number {
     const topics = this.#sessions.get(session) ?? new Map<string, Subscription>()
-    for (const [topic, subscription] of topics) this.#pushTopic(session, topics, topic, subscription, context)
+    let bytes = 0
+    for (const [topic, subscription] of topics) bytes += this.#pushTopic(session, topics, topic, subscription, context)
+    return bytes
   }
 
   #pushTopic(
@@ -67,19 +87,23 @@ export class Subscriptions {
     topic: string,
     subscription: Subscription,
     context: MonContext,
-  ): void {
+  ): number {
     const service = this.#services.get(topic)
+    let bytes = 0
     for (let sent = 0; sent < MESSAGES_PER_PUSH_MAX && session.pendingBytes < UNSENT_BYTES_MAX && !session.closed; sent++) {
-      if (subscription.start > (service?.versions?.(topic).newest ?? 0) && subscription.start > 0) return
+      if (subscription.start > (service?.versions?.(topic).newest ?? 0) && subscription.start > 0) break
       const next = service?.publish?.(topic, subscription.start, session.peer, context, subscription.maySeeFs)
-      if (!next || next.next <= subscription.start) return
+      if (!next || next.next <= subscription.start) break
+      const queued = session.pendingBytes
       session.send(next.type, next.body)
+      bytes += MESSAGE_BYTES + Math.max(0, session.pendingBytes - queued)
       this.#waiting.delete(session)
       subscription.start = next.next
       if (subscription.onetime) {
         topics.delete(topic)
-        return
+        break
       }
     }
+    return bytes
   }
 }

@@ -1,6 +1,6 @@
 // The control plane of a simulated cluster of any size. Three production monitors run Paxos. Every OSD has its own monitor session, boots,
 // and follows the maps over the production messenger. OSDs run the peering core only for the PGs that a test creates (osd.ts).
-import { type EntityName, entity, Options, silentLogger, utf8 } from '../../../src/base/mod.ts'
+import { type EntityName, entity, fromUtf8, Options, silentLogger, utf8 } from '../../../src/base/mod.ts'
 import type { Env } from '../../../src/env/mod.ts'
 import { SimWorld } from '../../../src/env/sim/mod.ts'
 import type { OSDMap, Pool } from '../../../src/maps/mod.ts'
@@ -21,6 +21,8 @@ const LEVELS = ['host', 'rack', 'row'] as const
 export const REPLICAS = 3
 export const PGS_PER_OSD = 32
 const PGS_PER_POOL_MAX = 65_536
+/** A monitor limits its concurrent handshakes, and repeating the others would only slow the benchmark down. */
+const CONNECTIONS_PER_WAVE = 250
 const QUIET_MS = 100
 export const TIMEOUT_MS = 60_000
 
@@ -33,7 +35,7 @@ export function locationOf(osd: number): Record<string, string> {
 }
 
 /** The text that an administrator gives to `osd setcrushmap`. */
-function crushText(osds: number): string {
+export function crushText(osds: number): string {
   const types = ['osd', 'host', 'chassis', 'rack', 'row', 'pdu', 'pod', 'room', 'datacenter', 'zone', 'region', 'root']
   const lines = [
     ...['choose_total_tries 50', 'chooseleaf_descend_once 1', 'chooseleaf_vary_r 1', 'chooseleaf_stable 1', 'straw_calc_version 1'].map(
@@ -69,8 +71,8 @@ function crushText(osds: number): string {
 export class ScaleCluster {
   readonly world: SimWorld
   readonly size: number
-  readonly monitors: MonitorDaemon[] = []
-  readonly #stores = new Map<MonitorDaemon, StoreReader>()
+  /** The running monitors. */
+  readonly #monitors = new Map<MonitorDaemon, { env: Env; store: StoreReader }>()
   readonly osds: ScaleOsd[] = []
   readonly options = new Options()
   readonly secret: Uint8Array
@@ -91,11 +93,14 @@ export class ScaleCluster {
     this.secret = generateKey(this.world.random)
   }
 
+  get monitors(): MonitorDaemon[] {
+    return [...this.#monitors.keys()]
+  }
   get leader(): MonitorDaemon {
     return this.monitors.find((monitor) => monitor.isLeader) as MonitorDaemon
   }
   get leaderStore(): StoreReader {
-    return this.#stores.get(this.leader) as StoreReader
+    return this.#monitors.get(this.leader)?.store as StoreReader
   }
   /** The newest map of the leading monitor. */
   get map(): OSDMap {
@@ -111,7 +116,7 @@ export class ScaleCluster {
     await this.#startMonitors(clients)
     await this.command({ prefix: 'osd setcrushmap' }, utf8(crushText(size)))
     for (let id = 0; id < size; id++) this.osds.push(new ScaleOsd(this, id))
-    await world.run(Promise.all(this.osds.map((osd) => osd.mon.start())))
+    await this.#connect(this.osds.map(({ mon }) => mon))
     for (const osd of this.osds) osd.boot()
     while (this.map.osds.filter(({ up }) => up).length < size) await world.run(10)
     const pools = Math.ceil((size * PGS_PER_OSD) / PGS_PER_POOL_MAX)
@@ -128,7 +133,7 @@ export class ScaleCluster {
   }
 
   async #startMonitors(clients: number): Promise<void> {
-    const { world, secret, options } = this
+    const { world, secret } = this
     const daemon = { mon: 'allow profile osd', osd: 'allow *' }
     const keyring = new Map<string, { key: Uint8Array; caps: Record<string, string> }>([
       ['mon.', { key: secret, caps: { mon: 'allow *' } }],
@@ -142,19 +147,23 @@ export class ScaleCluster {
       world.machine(process).storage.settle()
       world.kill(process, { powerLoss: false })
     }
+    await world.run(Promise.all(MONS.map((name) => this.startMonitor(name))))
+    await world.run(() => this.leader?.services.osdmap.map !== undefined)
+  }
+  async startMonitor(name: string): Promise<void> {
     const onFatal = (error: Error): void => {
       throw error
     }
-    const start = async (name: string): Promise<void> => {
-      const parts = { env: world.process(`mon.${name}`), name, options, log: silentLogger, onFatal }
-      const opened = await openMonitorStore({ ...parts, dataDir: '/data' }, onFatal)
-      const monitor = new MonitorDaemon({ ...parts, ...opened })
-      await monitor.start()
-      this.monitors.push(monitor)
-      this.#stores.set(monitor, opened.store)
-    }
-    await world.run(Promise.all(MONS.map(start)))
-    await world.run(() => this.leader?.services.osdmap.map !== undefined)
+    // A monitor applies the central configuration to its options, so it needs its own.
+    const parts = { env: this.world.process(`mon.${name}`), name, options: new Options(), log: silentLogger, onFatal }
+    const opened = await openMonitorStore({ ...parts, dataDir: '/data' }, onFatal)
+    const monitor = new MonitorDaemon({ ...parts, ...opened })
+    await monitor.start()
+    this.#monitors.set(monitor, { env: parts.env, store: opened.store })
+  }
+  killMonitor(name: string): void {
+    this.world.kill(`mon.${name}`, { powerLoss: false })
+    for (const monitor of this.monitors) if (monitor.name === name) this.#monitors.delete(monitor)
   }
 
   /** A process with its link to the monitors. */
@@ -176,7 +185,11 @@ export class ScaleCluster {
       mon.subscribe('osdmap', client.map.epoch + 1)
       return mon
     })
-    await this.world.run(Promise.all(links.map((mon) => mon.start())))
+    await this.#connect(links)
+  }
+  async #connect(links: readonly MonClient[]): Promise<void> {
+    for (let at = 0; at < links.length; at += CONNECTIONS_PER_WAVE)
+      await this.world.run(Promise.all(links.slice(at, at + CONNECTIONS_PER_WAVE).map((mon) => mon.start())))
   }
 
   /** The maps that a message leads one of those who follow to, from `current` on. */
@@ -197,12 +210,15 @@ export class ScaleCluster {
     return this.#followers.get(epoch)?.lastMs ?? 0
   }
 
-  /** Gives a command to the leading monitor. */
-  async order(args: object, input: Uint8Array = new Uint8Array(0)): Promise<void> {
-    const { rc, outs } = await this.leader.handleCommand('client.admin' as EntityName, { mon: 'allow *' }, args, input)
+  /** Gives a command to the leading monitor, in a turn of that monitor. @returns its output. */
+  async order(args: object, input: Uint8Array = new Uint8Array(0)): Promise<string> {
+    const { leader } = this
+    await new Promise<void>((resolve) => this.#monitors.get(leader)?.env.timers.soon(resolve))
+    const { rc, outs, out } = await leader.handleCommand('client.admin' as EntityName, { mon: 'allow *' }, args, input)
     if (rc !== 0) throw new Error(`${JSON.stringify(args)}: ${outs}`)
+    return fromUtf8(out)
   }
-  command(args: object, input?: Uint8Array): Promise<void> {
+  command(args: object, input?: Uint8Array): Promise<string> {
     return this.world.run(this.order(args, input))
   }
 

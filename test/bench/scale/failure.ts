@@ -34,7 +34,8 @@ function pgsOf(map: OSDMap, osd: number): PgId[] {
 const withOut = (map: OSDMap, osd: number): OSDMap =>
   map.apply({ epoch: map.epoch + 1, newOsds: [{ ...(map.osd(osd) as object), up: false, weight: 0 }] })
 
-export async function failOne(cluster: ScaleCluster, victim: number): Promise<FailureFigures> {
+/** @param whileDown Runs while the OSD is down but still in. */
+export async function failOne(cluster: ScaleCluster, victim: number, whileDown: () => Promise<void>): Promise<FailureFigures> {
   const { map, world, osds } = cluster
   const pgs = pgsOf(map, victim)
   const later = withOut(map, victim)
@@ -53,6 +54,7 @@ export async function failOne(cluster: ScaleCluster, victim: number): Promise<Fa
     () => osds[victim]?.kill(),
     (now) => !now.isUp(victim),
   )
+  await whileDown()
   const out = await interrupted(
     cluster,
     pgs,

@@ -5,48 +5,47 @@ import { parseArgs } from 'node:util'
 import { Worker } from 'node:worker_threads'
 import { pb } from '../../../proto/mod.ts'
 import { ScaleCluster } from './cluster.ts'
-import { type FailureFigures, failOne } from './failure.ts'
 import type { FollowerFigures } from './followers.ts'
 import { type MonitorFigures, measureMonitor } from './monitor.ts'
-import { scaleTable, tooFast } from './report.ts'
+import { scaleTable, tooFast, tooLong } from './report.ts'
+import { runScenario, type ScenarioFigures } from './scenario.ts'
 
 const HELP = `npm run bench:scale -- [options]
 
 Simulates clusters of increasing size, including three monitors, a monitor session for every OSD and client, and all PGs of an OSD that is killed.
 Prints the costs at each size, and how much they grow when the cluster doubles. Exits with code 1 if a cost on a client's path grows faster than
-the logarithm of the number of OSDs. Progress is written to standard error.
+the logarithm of the number of OSDs, or if a turn of a monitor in the running cluster takes more than 100 ms.
+Progress is written to standard error.
 
   --osds N,N...   the cluster sizes, from 10 to 10000 (default: 10,100,1000,10000)
   --seed N        the same seed gives the same figures, except for CPU time and memory (default: 1)
   --json          print JSON instead of the table
 
-Waiting times are simulated: they include network and disk delays, but no CPU work. CPU times are the best of several rounds on this machine.
+Waiting times are simulated: they include network and disk delays, but no CPU work. CPU times are the best of several rounds on this machine,
+except for the monitors' turns, of which the longest is shown.
 `
 const [SIZE_MIN, SIZE_MAX] = [10, 10_000]
 
-export interface ScaleFigures extends FollowerFigures, MonitorFigures {
+export interface ScaleFigures extends FollowerFigures, MonitorFigures, ScenarioFigures {
   readonly osds: number
   readonly pgs: number
   readonly fullBytes: number
   readonly incrementalBytes: number
-  readonly failure: FailureFigures
 }
 
 export async function measure(osds: number, seed: number): Promise<ScaleFigures> {
   const clients = Math.ceil(osds / 10)
   const cluster = new ScaleCluster(osds, seed)
-  await cluster.start(clients)
-  await cluster.connectClients(clients)
+  const scenario = await runScenario(cluster, clients)
   const { map } = cluster
   const bytes = map.encode()
-  const failure = await failOne(cluster, cluster.world.random.below(osds))
   const incremental = { fsid: map.fsid, epoch: map.epoch + 1, newOsds: [{ ...map.osds.at(-1), up: false }] }
   return {
     osds,
     pgs: [...map.pools.values()].reduce((sum, { pgNum }) => sum + pgNum, 0),
     fullBytes: bytes.length,
     incrementalBytes: pb.OsdMapIncremental.encode(incremental).length,
-    failure,
+    ...scenario,
     ...measureMonitor(cluster),
     ...(await followersOf(bytes)),
   }
@@ -104,8 +103,12 @@ async function main(): Promise<number> {
     const rss = Math.round(process.memoryUsage().rss / 2 ** 20)
     console.error(`${size} OSDs: ${((performance.now() - began) / 1000).toFixed(1)} s, ${rss} MiB`)
   }
-  console.log(options.json ? JSON.stringify({ seed: options.seed, sizes: all, tooFast: tooFast(all) }, undefined, 2) : scaleTable(all))
-  return tooFast(all).length > 0 ? 1 : 0
+  console.log(
+    options.json
+      ? JSON.stringify({ seed: options.seed, sizes: all, tooFast: tooFast(all), tooLong: tooLong(all) }, undefined, 2)
+      : scaleTable(all),
+  )
+  return tooFast(all).length + tooLong(all).length > 0 ? 1 : 0
 }
 
 // What is left of the simulated daemons would take a while to end.

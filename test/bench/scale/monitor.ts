@@ -1,8 +1,8 @@
 // Measures what a cluster's size costs a monitor, on the services of a simulated cluster's leader at the end of the run.
-import { type MessageBody, type MessageName, messageTypes } from '../../../proto/mod.ts'
+import { type MessageName, messageTypes } from '../../../proto/mod.ts'
 import { EMPTY_BYTES, type EntityName, silentLogger } from '../../../src/base/mod.ts'
-import type { OSDMap } from '../../../src/maps/mod.ts'
 import type { DaemonMessage, MonContext, StoreReader, StoreWrite } from '../../../src/mon/core/common/service.ts'
+import { SlicedWork } from '../../../src/mon/core/common/sliced.ts'
 import type { PendingMap } from '../../../src/mon/core/osdmap/pending.ts'
 import { Subscriptions } from '../../../src/mon/sessions/subscriptions.ts'
 import type { Session } from '../../../src/msg/mod.ts'
@@ -23,8 +23,6 @@ export interface MonitorFigures {
   readonly followMs: number
   readonly tellWaitingMs: number
   readonly tellAllMs: number
-  /** The scan of all PG states that runs every second, measured after an OSD was marked out, when all placements are recomputed. */
-  readonly lookMs: number
 }
 
 function cpuMs(run: () => void): number {
@@ -63,13 +61,13 @@ function measureReports({ leader, map }: ScaleCluster, context: MonContext): num
 /** An OSD goes down and comes back, time and again; medians. */
 function measureEpochs(cluster: ScaleCluster, context: MonContext): Omit<MonitorFigures, 'failureReportsMs'> {
   const { map, monitors, osds, clients } = cluster
-  const { osdmap, pgmap } = cluster.leader.services
-  for (const body of reportsOfPgs(map)) pgmap.handle(messageOf('PgStats', body, `osd.${body.osd}`))
+  const { osdmap } = cluster.leader.services
   const store = new Overlay(cluster.leaderStore)
   const subscriptions = new Subscriptions([osdmap])
   const followers = Array.from({ length: Math.ceil((osds.length + clients.length) / monitors.length) }, (_, i) => listener(i))
   for (const session of followers) subscriptions.subscribe(session, 'osdmap', map.epoch, false)
-  subscriptions.push(context)
+  const pushAll = (): void => new SlicedWork(subscriptions.push(() => context)).finish()
+  pushAll()
   // Its share of the OSDs that have PGs in common with the failing OSD, and a client.
   const peers = Math.min(osds.length, PGS_PER_OSD * REPLICAS * (REPLICAS - 1))
   const waiting = followers.slice(0, 1 + Math.ceil(peers / monitors.length))
@@ -83,38 +81,23 @@ function measureEpochs(cluster: ScaleCluster, context: MonContext): Omit<Monitor
     const follow = cpuMs(() => osdmap.refresh(store))
     for (const session of waiting) subscriptions.markWaiting(session)
     const tellWaiting = cpuMs(() => subscriptions.pushToWaiting(context))
-    return [make, follow, tellWaiting, cpuMs(() => subscriptions.push(context))]
+    return [make, follow, tellWaiting, cpuMs(pushAll)]
   }
   const target = map.osds.find((osd) => osd.up)?.id as number
   const epochs = Array.from({ length: EPOCHS }, (_, i) =>
     epoch((pending) => (i % 2 === 0 ? pending.markDown(target, context.nowMs, true) : pending.editOsd(target, { up: true }))),
   )
-  epoch((pending) => pending.editOsd(target, { weight: 0 }))
-  const lookMs = cpuMs(() => pgmap.views())
   const [makeEpochMs, followMs, tellWaitingMs, tellAllMs] = [0, 1, 2, 3].map((step) => median(epochs.map((ms) => ms[step] as number))) as [
     number,
     number,
     number,
     number,
   ]
-  return { makeEpochMs, followMs, tellWaitingMs, tellAllMs, lookMs }
+  return { makeEpochMs, followMs, tellWaitingMs, tellAllMs }
 }
 
 const messageOf = (type: MessageName, body: object, from: string): DaemonMessage =>
   ({ type, body, data: EMPTY_BYTES, from }) as unknown as DaemonMessage
-
-/** What its primary says of each PG, all clean. */
-function* reportsOfPgs(map: OSDMap): IterableIterator<MessageBody<'PgStats'>> {
-  const { codec } = messageTypes.PgStats
-  for (const pool of map.pools.keys())
-    for (const pg of map.pgsOfPool(pool)) {
-      const { up, acting, upPrimary, actingPrimary } = map.pgToUpActing(pg)
-      const placed = { up: [...up], acting: [...acting], upPrimary, actingPrimary }
-      const said = { reportedEpoch: map.epoch, reportedSeq: 1, created: 1, lastEpochClean: map.epoch }
-      const report = { pg, state: ['active', 'clean'], ...placed, ...said }
-      yield codec.decode(codec.encode({ osd: actingPrimary, epoch: map.epoch, pgs: [report] }))
-    }
-}
 
 /** The monitor's store, with additional epochs that only this measurement sees. */
 class Overlay implements StoreReader {

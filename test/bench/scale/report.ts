@@ -2,6 +2,7 @@
 
 import type { FailureFigures } from './failure.ts'
 import type { ScaleFigures } from './main.ts'
+import { OTHER_PHASES, type Phase, RUNNING_PHASES, TURN_MAX_MS } from './scenario.ts'
 
 interface Row {
   readonly what: string
@@ -16,6 +17,10 @@ interface Part {
 }
 const row = (what: string, digits: number, of: Row['of']): Row => ({ what, of, digits })
 const failure = (what: string, digits: number, of: (failure: FailureFigures) => number): Row => row(what, digits, (f) => of(f.failure))
+const turnRows = (phases: Partial<Record<Phase, string>>): Row[] =>
+  Object.entries(phases).map(([phase, what]) => row(`${what}, ms`, 1, ({ turns }) => turns[phase as Phase].ms))
+const longestWithGc = ({ turns }: ScaleFigures): number =>
+  Math.max(...Object.keys(RUNNING_PHASES).map((phase) => turns[phase as Phase].withGcMs))
 
 const parts: readonly Part[] = [
   {
@@ -66,9 +71,13 @@ const parts: readonly Part[] = [
     rows: [
       row('the leading monitor: 1,000 failure reports, ms', 1, (f) => f.failureReportsMs),
       row('a monitor: tell its third of OSDs and clients, ms', 1, (f) => f.tellAllMs),
-      row('a monitor: look through all PGs when some moved, ms', 0, (f) => f.lookMs),
       row('an OSD: take an epoch and encode the whole map, ms', 1, (f) => f.osdEpochMs),
     ],
+  },
+  { title: `The longest turn of a monitor, without garbage collection (at most ${TURN_MAX_MS} ms)`, rows: turnRows(RUNNING_PHASES) },
+  {
+    title: 'Other long turns of a monitor',
+    rows: [row("any of the above with the simulation's GC, ms", 1, longestWithGc), ...turnRows(OTHER_PHASES)],
   },
 ]
 
@@ -97,6 +106,10 @@ export function tooFast(all: readonly ScaleFigures[]): string[] {
   const rows = parts.filter(({ ofClients }) => ofClients).flatMap((part) => part.rows)
   return rows.filter(({ of }) => !isWithinLog(sizes, all.map(of))).map(({ what }) => what)
 }
+
+/** The phases of a running cluster in which a monitor's turn took too long. */
+export const tooLong = (all: readonly ScaleFigures[]): string[] =>
+  Object.entries(RUNNING_PHASES).flatMap(([phase, what]) => (all.some(({ turns }) => turns[phase as Phase].ms > TURN_MAX_MS) ? what : []))
 
 const LABEL = 52
 const CELL = 11
@@ -127,7 +140,7 @@ export function scaleTable(all: readonly ScaleFigures[]): string {
       lines.push(line(`  ${what}`, cells, grows ? `x ${perDoubling(sizes, values).toFixed(2)}` : '', ofClients && grows ? verdict : ''))
     }
   }
-  return [...lines, '', verdictOn(all)].join('\n')
+  return [...lines, '', verdictOn(all), verdictOnTurns(all)].join('\n')
 }
 
 function verdictOn(all: readonly ScaleFigures[]): string {
@@ -136,4 +149,10 @@ function verdictOn(all: readonly ScaleFigures[]): string {
   if (names.length === 0)
     return "Clients' path: ok. Nothing on it grows faster than log(OSDs), but for the whole map that a client reads once, when it connects."
   return `Clients' path: NOT ok. Faster than log(OSDs) grow: ${names.join('; ')}.`
+}
+
+function verdictOnTurns(all: readonly ScaleFigures[]): string {
+  const phases = tooLong(all)
+  if (phases.length === 0) return `Monitors: ok. No turn in the running cluster took more than ${TURN_MAX_MS} ms.`
+  return `Monitors: NOT ok. A turn took more than ${TURN_MAX_MS} ms when: ${phases.join('; ')}.`
 }

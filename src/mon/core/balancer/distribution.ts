@@ -1,12 +1,17 @@
 // The balancer's view of a cluster: how full each OSD is, how large each PG is, and where a pool's CRUSH rule lets a PG move.
 import type { PgId } from '../../../base/mod.ts'
 import { domainTypesOf, type OSDMap, type Pool, pgKey } from '../../../maps/mod.ts'
-import type { PgMapService, PgView } from '../pgmap/service.ts'
+import { SlicedWork, type Slices } from '../common/sliced.ts'
+import type { PgMapService } from '../pgmap/service.ts'
 import { ownCapacities } from '../pgmap/shared-disks.ts'
+import type { PgView } from '../pgmap/types.ts'
 
 const FULL_WEIGHT = 0x10000
 /** The average space that an object takes beyond its length, because the store allocates whole blocks. */
 const OBJECT_OVERHEAD_BYTES = 2048
+const PGS_PER_SLICE = 2500
+/** With more OSDs, each pass over the disks gets a slice of its own. */
+const OSDS_PER_SLICE = 500
 
 export interface Disk {
   readonly osd: number
@@ -85,6 +90,11 @@ export function disksOf(map: OSDMap, pgmap: PgMapService): Disk[] {
     .filter(({ capacity }) => capacity > 0)
 }
 
+/** Ends the slice after a pass over the disks of a large cluster. */
+export function* endSlice(map: OSDMap): Slices {
+  if (map.maxOsd > OSDS_PER_SLICE) yield
+}
+
 export interface Distribution {
   readonly disks: readonly Disk[]
   /** The rules of the pools that hold data. */
@@ -92,16 +102,22 @@ export interface Distribution {
 }
 
 /** The fill of the disks is measured. The sizes of PGs are estimates, scaled so that they add up to the measured data. */
-export function distributionOf(map: OSDMap, pgmap: PgMapService): Distribution {
+export function* surveyDistribution(map: OSDMap, pgmap: PgMapService): Slices<Distribution> {
+  const views = pgmap.views()
+  yield* endSlice(map)
   const disks = new Map(disksOf(map, pgmap).map((disk) => [disk.osd, disk]))
   const scopes = new Map<number, RuleScope>()
-  const views = pgmap.views()
   const estimateOf = ({ pg, report }: PgView): number =>
     report?.bytes ? report.bytes / (map.pools.get(pg.pool)?.dataChunks ?? 1) + report.objects * OBJECT_OVERHEAD_BYTES : 0
-  const estimated = views.reduce((sum, view) => sum + estimateOf(view) * view.placed.acting.length, 0)
+  let estimated = 0
+  for (const [i, view] of views.entries()) {
+    if (isSliceEnd(i)) yield
+    estimated += estimateOf(view) * view.placed.acting.length
+  }
   const measured = pgmap.osdStatsUp(map).reduce((sum, { dataBytes }) => sum + dataBytes, 0)
   const scale = measured > 0 && estimated > 0 ? measured / estimated : 1
-  for (const view of views) {
+  for (const [i, view] of views.entries()) {
+    if (isSliceEnd(i)) yield
     const [pool, bytes] = [map.pools.get(view.pg.pool), estimateOf(view) * scale]
     if (!pool || bytes === 0) continue
     const scope = scopes.get(pool.crushRule) ?? new RuleScope(map, pool.crushRule, [...disks.values()])
@@ -121,3 +137,6 @@ export function distributionOf(map: OSDMap, pgmap: PgMapService): Distribution {
   }
   return { disks: [...disks.values()], scopes: [...scopes.values()] }
 }
+const isSliceEnd = (index: number): boolean => index % PGS_PER_SLICE === PGS_PER_SLICE - 1
+
+export const distributionOf = (map: OSDMap, pgmap: PgMapService): Distribution => new SlicedWork(surveyDistribution(map, pgmap)).finish()

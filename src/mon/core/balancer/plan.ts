@@ -90,8 +90,8 @@ export function planRound(map: OSDMap, { disks }: Distribution, bytesMax: number
   const planner = new Planner(map)
   const moves: Plan['moves'][number][] = []
   let bytes = 0
-  const sorted = (): Disk[] => [...disks].sort((a, b) => fillOf(a) - fillOf(b) || a.osd - b.osd)
-  let byFill = sorted()
+  const emptiestFirst = (a: Disk, b: Disk): number => fillOf(a) - fillOf(b) || a.osd - b.osd
+  const byFill = [...disks].sort(emptiestFirst)
   for (let rank = startAt; rank < disks.length && moves.length < MOVES_MAX; ) {
     if (planner.work > WORK_MAX) return { moves, bytes, resumeAt: rank }
     const source = byFill[disks.length - 1 - rank] as Disk
@@ -103,7 +103,8 @@ export function planRound(map: OSDMap, { disks }: Distribution, bytesMax: number
     if (moves.length > 0 && bytes + move.placed.bytes > bytesMax) break
     moves.push(planner.apply(source, move))
     bytes += move.placed.bytes
-    byFill = sorted()
+    // Sorting an almost sorted list takes linear time.
+    byFill.sort(emptiestFirst)
   }
   return { moves, bytes, resumeAt: undefined }
 }

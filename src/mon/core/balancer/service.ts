@@ -2,11 +2,12 @@
 // A round starts only when the previous one has finished and the OSDs have measured its effect. Its only stored state is two options.
 import type { OSDMap } from '../../../maps/mod.ts'
 import type { Command, MonContext, MonService } from '../common/service.ts'
+import { SlicedWork, type Slices } from '../common/sliced.ts'
 import { bytesText } from '../common/text.ts'
 import type { OsdMapSource } from '../osdmap/source.ts'
 import type { PgMapService } from '../pgmap/service.ts'
-import { type Distribution, disksOf, distributionOf, fillOf, type RuleScope, scoreOf, spreadOf } from './distribution.ts'
-import { planRound } from './plan.ts'
+import { type Distribution, disksOf, endSlice, fillOf, type RuleScope, scoreOf, spreadOf, surveyDistribution } from './distribution.ts'
+import { type Plan, planRound } from './plan.ts'
 
 /** The promised limit for the difference in fill. The balancer acts earlier, so that new data does not take the disks past it. */
 const SPREAD_MAX = 0.05
@@ -29,30 +30,24 @@ export interface Outcome {
 }
 const busy = (text: string): Outcome => ({ state: 'busy', text })
 const STARTING = busy('Waiting for the OSDs to report')
+const EVEN: Outcome = { state: 'balanced', text: 'The distribution is already even' }
 
 /** Returns the reason why no data may move now. A PG that waits for space is no obstacle, because only the balancer can help it. */
 function obstacle(map: OSDMap, pgmap: PgMapService): string | undefined {
   const flag = (['norebalance', 'nobackfill', 'norecover'] as const).find((name) => map.hasFlag(name))
   if (flag) return `The flag ${flag} is set; clear it with 'osd unset ${flag}'`
-  const views = pgmap.views().filter(({ state }) => state !== 'active+clean')
-  if (views.some(({ states }) => states.has('degraded') || states.has('undersized'))) return 'Some PGs are degraded; waiting for recovery'
-  if (views.some(({ states }) => !states.has('active'))) return 'Some PGs are inactive; waiting for peering'
-  if (views.some(({ states }) => !states.has('clean') && !states.has('backfill_toofull')))
+  const groups = pgmap.groups().filter(({ state }) => state !== 'active+clean')
+  if (groups.some(({ states }) => states.has('degraded') || states.has('undersized'))) return 'Some PGs are degraded; waiting for recovery'
+  if (groups.some(({ states }) => !states.has('active'))) return 'Some PGs are inactive; waiting for peering'
+  if (groups.some(({ states }) => !states.has('clean') && !states.has('backfill_toofull')))
     return 'Some PGs are moving; waiting for backfill'
   const changing = [...map.pools.values()].find((pool) => pool.pgNum !== pool.pgNumTarget || pool.pgpNum !== pool.pgpNumTarget)
-  if (changing && views.every(({ states }) => states.has('clean'))) return `Pool '${changing.name}' is changing its number of PGs`
+  if (changing && groups.every(({ states }) => states.has('clean'))) return `Pool '${changing.name}' is changing its number of PGs`
   return undefined
 }
 
 /** Returns true if an OSD reports more PGs than it should have. Their space is about to be freed. */
-function hasStrays(map: OSDMap, pgmap: PgMapService): boolean {
-  const counts = new Map<number, number>()
-  for (const { placed } of pgmap.views()) {
-    for (const osd of placed.up === placed.acting ? placed.up : new Set([...placed.up, ...placed.acting]))
-      counts.set(osd, (counts.get(osd) ?? 0) + 1)
-  }
-  return pgmap.osdStatsUp(map).some(({ osd, numPgs }) => numPgs > (counts.get(osd) ?? 0))
-}
+const hasStrays = (map: OSDMap, pgmap: PgMapService): boolean => pgmap.osdStatsUp(map).some(({ osd, numPgs }) => numPgs > pgmap.pgsOn(osd))
 
 /** Returns the rule whose disks differ most. */
 export const worstScope = ({ scopes }: Distribution): RuleScope | undefined =>
@@ -91,6 +86,8 @@ export class BalancerService implements MonService {
   #quietSinceMs: number | undefined
   #resumeAt: number | undefined
   #best = { circumstances: '', score: 0, futileRounds: 0 }
+  /** The search for moves, which continues in the background in a large cluster, and the placement that it is valid for. */
+  #search: { readonly work: SlicedWork<Outcome | Plan>; readonly generation: number } | undefined
 
   constructor(osdmap: OsdMapSource, pgmap: PgMapService) {
     this.#osdmap = osdmap
@@ -104,6 +101,12 @@ export class BalancerService implements MonService {
   takePending(): [] {
     return []
   }
+  get work(): SlicedWork<unknown> | undefined {
+    return this.#search?.work
+  }
+  onDeposed(): void {
+    this.#search = undefined
+  }
   onElected(): void {
     this.restart()
   }
@@ -111,7 +114,7 @@ export class BalancerService implements MonService {
   restart(): void {
     this.#outcome = STARTING
     this.#nextCheckMs = 0
-    this.#cleanSinceMs = this.#quietSinceMs = this.#resumeAt = undefined
+    this.#cleanSinceMs = this.#quietSinceMs = this.#resumeAt = this.#search = undefined
     this.#best = { circumstances: '', score: 0, futileRounds: 0 }
   }
 
@@ -137,6 +140,7 @@ export class BalancerService implements MonService {
     if (this.#whyOff(context)) this.restart()
     else if (context.monotonicMs >= this.#nextCheckMs) {
       const outcome = this.#check(map, context)
+      if (!outcome) return
       if (outcome.state === 'limited' && this.#outcome.state !== 'limited') context.clog('info', `balancer: ${outcome.text}`)
       if (outcome.state !== 'busy')
         this.#nextCheckMs = context.monotonicMs + Math.min(IDLE_MS, 2 * context.options.get('osd_stats_interval_ms'))
@@ -144,33 +148,54 @@ export class BalancerService implements MonService {
     }
   }
 
-  #check(map: OSDMap, context: MonContext): Outcome {
+  /** Returns undefined while it waits for background work. */
+  #check(map: OSDMap, context: MonContext): Outcome | undefined {
     const pgmap = this.#pgmap
-    const even: Outcome = { state: 'balanced', text: 'The distribution is already even' }
-    const storedBytes = pgmap.views().reduce((sum, { report }) => sum + (report?.bytes ?? 0), 0)
+    const begun = this.#search?.generation === pgmap.generation ? this.#search.work : undefined
+    this.#search = undefined
+    if (!pgmap.isCurrent) return undefined
+    const storedBytes = pgmap.sum().bytes
     const leastBytes = context.options.get('mon_balancer_min_bytes')
     const why = obstacle(map, pgmap) ?? (this.#osdmap.pending.changesPlacement ? 'Waiting for a map change' : undefined)
     if (why) this.#cleanSinceMs = this.#quietSinceMs = undefined
     if (storedBytes < leastBytes) return { state: 'balanced', text: `The pools hold less than ${bytesText(leastBytes)}; no data is moved` }
     if (why) return busy(why)
     if (!this.#isMeasured(map, context)) return STARTING
-    if (map.pgTemp.size === 0 && spreadOf(disksOf(map, pgmap)) <= SPREAD_TOLERATED) return even
 
-    const distribution = distributionOf(map, pgmap)
+    const work = begun ?? new SlicedWork(this.#searchMoves(map, storedBytes, context)).step()
+    if (!work.isDone) this.#search = { work, generation: pgmap.generation }
+    const { result } = work
+    return result && 'moves' in result ? this.#start(result, context) : result
+  }
+
+  /** Returns the moves of the next round, or the reason why there are none. */
+  *#searchMoves(map: OSDMap, storedBytes: number, context: MonContext): Slices<Outcome | Plan> {
+    const { generation } = this.#pgmap
+    yield* endSlice(map)
+    if (map.pgTemp.size === 0 && spreadOf(disksOf(map, this.#pgmap)) <= SPREAD_TOLERATED) return EVEN
+    yield* endSlice(map)
+    // The survey would have to place all PGs in this slice, and its result would be dropped.
+    if (generation !== this.#pgmap.generation) return STARTING
+    const distribution = yield* surveyDistribution(map, this.#pgmap)
+    yield* endSlice(map)
     const scope = worstScope(distribution)
-    if (!scope || spreadOf(scope.disks) <= SPREAD_TOLERATED) return even
+    if (!scope || spreadOf(scope.disks) <= SPREAD_TOLERATED) return EVEN
     const settled = (reason: () => string): Outcome =>
-      spreadOf(scope.disks) <= SPREAD_MAX ? even : { state: 'limited', text: `Unable to find further optimization: ${reason()}` }
+      spreadOf(scope.disks) <= SPREAD_MAX ? EVEN : { state: 'limited', text: `Unable to find further optimization: ${reason()}` }
     const [now, score] = [circumstances(map, distribution, storedBytes), scoreOf(distribution.disks)]
     if (now !== this.#best.circumstances || score < this.#best.score * 0.999) this.#best = { circumstances: now, score, futileRounds: 0 }
     if (this.#best.futileRounds >= FUTILE_ROUNDS_MAX)
       return settled(() => 'the last moves did not even out the disks; the balancer resumes when the data or the disks change')
 
+    yield* endSlice(map)
     const usedBytes = distribution.disks.reduce((sum, { used }) => sum + used, 0)
     const plan = planRound(map, distribution, usedBytes * context.options.get('target_max_misplaced_ratio'), this.#resumeAt)
     this.#resumeAt = plan.moves.length === 0 ? plan.resumeAt : undefined
     if (this.#resumeAt !== undefined) return this.#outcome.state === 'limited' ? this.#outcome : busy('Searching for PGs to move')
-    if (plan.moves.length === 0) return settled(() => limitOf(scope))
+    return plan.moves.length === 0 ? settled(() => limitOf(scope)) : plan
+  }
+
+  #start(plan: Plan, context: MonContext): Outcome {
     for (const { pg, pairs } of plan.moves) this.#osdmap.pending.setUpmapItems(pg, pairs.length > 0 ? pairs : undefined)
     this.#best.futileRounds++
     this.#lastRoundMs = context.nowMs

@@ -1,8 +1,8 @@
 // `ceph status` and `ceph df`: cluster summaries.
 
-import type { OSDMap, Pool } from '../../../maps/mod.ts'
+import { devicesOf, type OSDMap, type Pool } from '../../../maps/mod.ts'
 import type { ServiceMapService } from '../cluster/servicemap.ts'
-import { answer, failure, textArg } from '../common/command-output.ts'
+import { answer, failure, textArg, wantsJson } from '../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../common/service.ts'
 import { ageText, bytesText, countText, percent, textTable } from '../common/text.ts'
 import { fsSummaryJson, fsSummaryText } from '../fsmap/dump.ts'
@@ -11,11 +11,13 @@ import { visiblePart } from '../fsmap/visible.ts'
 import { type Health, type HealthService, healthJson } from '../health/service.ts'
 import type { MgrMap } from '../manager/mgrmap.ts'
 import type { OsdMapService } from '../osdmap/service.ts'
+import { countPgs } from '../pgmap/pg-state.ts'
 import { progressJson, progressLines } from '../pgmap/progress.ts'
-import type { Io, PgMapService, PgView, Sums } from '../pgmap/service.ts'
+import type { Io, PgMapService } from '../pgmap/service.ts'
 import { doubleCountedBytes, writableBytes } from '../pgmap/shared-disks.ts'
+import type { Sums } from '../pgmap/sums.ts'
+import type { StateGroup } from '../pgmap/types.ts'
 import type { Upgrades } from '../upgrade/commands.ts'
-import { statusSection } from '../upgrade/survey.ts'
 
 export interface StatusSources {
   readonly osdmap: OsdMapService
@@ -47,9 +49,9 @@ export function spaceOf(map: OSDMap | undefined, pgmap: PgMapService, which: (os
 }
 
 /** Returns the number of PGs in each state, most frequent first. */
-export function countStates(views: readonly PgView[]): [state: string, count: number][] {
+export function countStates(groups: readonly StateGroup[]): [state: string, count: number][] {
   const counts = new Map<string, number>()
-  for (const { state } of views) counts.set(state, (counts.get(state) ?? 0) + 1)
+  for (const { state, count } of groups) counts.set(state, (counts.get(state) ?? 0) + count)
   return [...counts].sort((a, b) => b[1] - a[1] || (a[0] < b[0] ? -1 : 1))
 }
 
@@ -57,22 +59,22 @@ const ratio = (part: number, whole: number): number => (whole > 0 ? part / whole
 
 /** The part that `status`, `pg stat` and `pg dump summary` share. */
 export function pgSummaryJson(map: OSDMap | undefined, pgmap: PgMapService): object {
-  const views = pgmap.views()
+  const groups = pgmap.groups()
   const sums = pgmap.sum()
   const space = spaceOf(map, pgmap)
-  const unknown = views.filter(({ states }) => states.has('unknown')).length
-  const inactive = views.filter(({ states }) => !states.has('active') && !states.has('unknown')).length
+  const unknown = countPgs(groups, ({ states }) => states.has('unknown'))
+  const inactive = countPgs(groups, ({ states }) => !states.has('active') && !states.has('unknown'))
   return {
-    pgs_by_state: countStates(views).map(([state_name, count]) => ({ state_name, count })),
-    num_pgs: views.length,
+    pgs_by_state: countStates(groups).map(([state_name, count]) => ({ state_name, count })),
+    num_pgs: countPgs(groups),
     num_pools: map?.pools.size ?? 0,
     num_objects: sums.objects,
     data_bytes: sums.bytes,
     bytes_used: space.usedBytes,
     bytes_avail: space.availBytes,
     bytes_total: space.totalBytes,
-    ...(unknown > 0 ? { unknown_pgs_ratio: ratio(unknown, views.length) } : {}),
-    ...(inactive > 0 ? { inactive_pgs_ratio: ratio(inactive, views.length) } : {}),
+    ...(unknown > 0 ? { unknown_pgs_ratio: ratio(unknown, countPgs(groups)) } : {}),
+    ...(inactive > 0 ? { inactive_pgs_ratio: ratio(inactive, countPgs(groups)) } : {}),
     ...recoveryJson(sums),
     ...ioJson(pgmap.rates()),
   }
@@ -166,7 +168,7 @@ function statusJson({ osdmap, pgmap, fsmap, health, servicemap, upgrades, mgrmap
     mgrmap: mgrmap.summary(context),
     servicemap: servicemap.json(),
     progress_events: progressJson(pgmap.progress.events),
-    upgrade: map && statusSection(upgrades.survey(context))?.json,
+    upgrade: map && upgrades.statusSection(context)?.json,
   }
 }
 
@@ -178,14 +180,14 @@ function healthLines({ status, checks }: Health): string[] {
   ]
 }
 
-function pgLines(views: readonly PgView[], sums: Sums): string[] {
-  const unknown = views.filter(({ states }) => states.has('unknown')).length
-  const inactive = views.filter(({ states }) => !states.has('active') && !states.has('unknown')).length
-  const states = countStates(views)
+function pgLines(groups: readonly StateGroup[], sums: Sums): string[] {
+  const unknown = countPgs(groups, ({ states }) => states.has('unknown'))
+  const inactive = countPgs(groups, ({ states }) => !states.has('active') && !states.has('unknown'))
+  const states = countStates(groups)
   const width = Math.max(0, ...states.map(([, count]) => String(count).length))
   const lines = [
-    ...(unknown > 0 ? [`${percent(unknown, views.length)} pgs unknown`] : []),
-    ...(inactive > 0 ? [`${percent(inactive, views.length)} pgs not active`] : []),
+    ...(unknown > 0 ? [`${percent(unknown, countPgs(groups))} pgs unknown`] : []),
+    ...(inactive > 0 ? [`${percent(inactive, countPgs(groups))} pgs not active`] : []),
     ...(sums.degraded > 0 ? [`${sums.degraded}/${sums.copies} objects degraded (${percent(sums.degraded, sums.copies)})`] : []),
     ...(sums.misplaced > 0 ? [`${sums.misplaced}/${sums.copies} objects misplaced (${percent(sums.misplaced, sums.copies)})`] : []),
     ...(sums.unfound > 0 ? [`${sums.unfound}/${sums.objects} objects unfound (${percent(sums.unfound, sums.objects)})`] : []),
@@ -198,7 +200,7 @@ function pgLines(views: readonly PgView[], sums: Sums): string[] {
 function statusText(sources: StatusSources, context: MonContext, namesManager = false): string {
   const { osdmap, pgmap, fsmap, health, servicemap, upgrades, mgrmap } = sources
   const { map } = osdmap
-  const views = pgmap.views()
+  const groups = pgmap.groups()
   const sums = pgmap.sum()
   const space = spaceOf(map, pgmap)
   const io = pgmap.rates()
@@ -220,10 +222,10 @@ function statusText(sources: StatusSources, context: MonContext, namesManager = 
     ...servicemap.lines().map(({ service, summary }) => `    ${service}: ${summary}`),
     ' ',
     '  data:',
-    `    pools:   ${map?.pools.size ?? 0} pools, ${views.length} pgs`,
+    `    pools:   ${map?.pools.size ?? 0} pools, ${countPgs(groups)} pgs`,
     `    objects: ${countText(sums.objects)} objects, ${bytesText(sums.bytes)}`,
     `    usage:   ${bytesText(space.usedBytes)} used, ${bytesText(space.availBytes)} / ${bytesText(space.totalBytes)} avail`,
-    ...(views.length > 0 ? pgLines(views, sums) : ['    pgs:     ']),
+    ...(countPgs(groups) > 0 ? pgLines(groups, sums) : ['    pgs:     ']),
     ' ',
   ]
   if (client || recovery) {
@@ -234,22 +236,25 @@ function statusText(sources: StatusSources, context: MonContext, namesManager = 
   }
   const { events } = pgmap.progress
   if (events.length > 0) lines.push('  progress:', ...events.flatMap((event) => progressLines(event).map((line) => `    ${line}`)), ' ')
-  if (map) lines.push(...(statusSection(upgrades.survey(context))?.lines ?? []))
+  if (map) lines.push(...(upgrades.statusSection(context)?.lines ?? []))
   return lines.join('\n')
 }
 
 // ---- df
 
 /** Returns the bytes that can still be written to a pool, allowing for its redundancy. The OSD that would fill first sets the limit. */
-export function maxAvail(map: OSDMap, pgmap: PgMapService, poolId: number): number {
+export const maxAvail = (map: OSDMap, pgmap: PgMapService, poolId: number): number => {
   const pool = map.pools.get(poolId)
-  const rule = pool && map.crush.rules[pool.crushRule]
-  if (!pool || !rule) return 0
-  const devices = new Set(map.crush.takesOf(rule).flatMap((take) => map.crush.devicesUnder(take)))
+  return pool ? Math.floor(rawAvail(map, pgmap, pool.crushRule) / rawPerByte(pool)) : 0
+}
+function rawAvail(map: OSDMap, pgmap: PgMapService, ruleId: number): number {
+  const rule = map.crush.rules[ruleId]
+  if (!rule) return 0
+  const devices = devicesOf(map.crush, rule)
   const weighted = [...devices].filter((id) => map.isIn(id)).map((id) => ({ id, weight: map.crush.itemWeight(id) * map.weight(id) }))
   const sum = weighted.reduce((total, { weight }) => total + weight, 0)
   const least = writableBytes(map, pgmap, new Map(weighted.map(({ id, weight }) => [id, weight / sum])))
-  return Number.isFinite(least) ? Math.floor(least / rawPerByte(pool)) : 0
+  return Number.isFinite(least) ? least : 0
 }
 
 export function dfRows({ osdmap, pgmap }: StatusSources) {
@@ -261,35 +266,28 @@ export function dfRows({ osdmap, pgmap }: StatusSources) {
       name,
       spaceOf(map, pgmap, (id) => (map?.crush.deviceClass(id) ?? '') === name),
     )
+  const rules = new Set([...(map?.pools.values() ?? [])].map(({ crushRule }) => crushRule))
+  const availByRule = new Map([...rules].map((rule) => [rule, map ? rawAvail(map, pgmap, rule) : 0]))
   const pools = [...(map?.pools.values() ?? [])].map((pool) => {
     const sums = pgmap.poolSum(pool.id)
-    const views = pgmap.views().filter(({ pg }) => pg.pool === pool.id)
     const copies = (sums.objects > 0 ? sums.copies / sums.objects : pool.size) / (pool.dataChunks ?? 1)
     const [usedDataBytes, usedOmapBytes] = [Math.round(sums.bytes * copies), Math.round(sums.omapBytes * copies)]
     const usedBytes = usedDataBytes + usedOmapBytes
-    const avail = map ? maxAvail(map, pgmap, pool.id) : 0
+    const avail = Math.floor((availByRule.get(pool.crushRule) ?? 0) / rawPerByte(pool))
     const used = usedBytes + avail * rawPerByte(pool) > 0 ? usedBytes / (usedBytes + avail * rawPerByte(pool)) : 0
     return {
       pool,
       sums,
       stored: sums.bytes + sums.omapBytes,
-      pgs: views.length,
+      pgs: pool.pgNum,
       usedBytes,
       usedDataBytes,
       usedOmapBytes,
       avail,
       used,
-      io: totals(views),
     }
   })
   return { total: spaceOf(map, pgmap), classes, pools, osds: map?.osds.length ?? 0 }
-}
-function totals(views: readonly PgView[]): { reads: number; readBytes: number; writes: number; writeBytes: number } {
-  const sum = { reads: 0, readBytes: 0, writes: 0, writeBytes: 0 }
-  for (const { report } of views) {
-    if (report) for (const field of Object.keys(sum) as (keyof typeof sum)[]) sum[field] += report[field]
-  }
-  return sum
 }
 
 /** The raw bytes used per byte of data in a pool. */
@@ -311,7 +309,7 @@ function df(sources: StatusSources, request: CommandRequest): CommandResult {
   const json = {
     stats: { ...raw(total), num_osds: osds, num_per_pool_osds: osds, num_per_pool_omap_osds: osds },
     stats_by_class: Object.fromEntries([...classes].map(([name, space]) => [name, raw(space)])),
-    pools: pools.map(({ pool, sums, stored, usedBytes, usedDataBytes, usedOmapBytes, avail, used, io }) => ({
+    pools: pools.map(({ pool, sums, stored, usedBytes, usedDataBytes, usedOmapBytes, avail, used }) => ({
       name: pool.name,
       id: pool.id,
       stats: {
@@ -328,10 +326,10 @@ function df(sources: StatusSources, request: CommandRequest): CommandResult {
               quota_objects: pool.quotaMaxObjects,
               quota_bytes: pool.quotaMaxBytes,
               dirty: 0,
-              rd: io.reads,
-              rd_bytes: io.readBytes,
-              wr: io.writes,
-              wr_bytes: io.writeBytes,
+              rd: sums.reads,
+              rd_bytes: sums.readBytes,
+              wr: sums.writes,
+              wr_bytes: sums.writeBytes,
               compress_bytes_used: 0,
               compress_under_bytes: 0,
               stored_raw: usedBytes,
@@ -391,7 +389,7 @@ export function statusCommands(sources: StatusSources): Command[] {
       run: (request, context) => {
         const { map } = sources.fsmap
         const shown = { ...sources, fsmap: { map: map && visiblePart(map, request.maySeeFs) } }
-        return answer(request, statusJson(shown, context), () => statusText(shown, context, request.speaksCeph))
+        return answer(request, wantsJson(request) && statusJson(shown, context), () => statusText(shown, context, request.speaksCeph))
       },
     },
     {

@@ -2,6 +2,7 @@
 // leader it also holds a pending change, which becomes part of the next Paxos value. Services are synchronous and perform no I/O.
 import type { MessageBody, MessageName } from '../../../../proto/mod.ts'
 import type { EntityName, Logger, Options, OsdCaps } from '../../../base/mod.ts'
+import type { SlicedWork } from './sliced.ts'
 
 /** The monitor store as every service sees it: committed key/value pairs by prefix, all in memory. */
 export interface StoreReader {
@@ -102,6 +103,11 @@ export interface MonService {
   /** Returns why a change must not run now. @param work the prefix of a command, the type of a report, or a service's name for its tick. */
   blocks?(work: string): string | undefined
 
+  /** The service's latest background job. A tick or `readiness` may start one, and the monitor runs its remaining slices. */
+  readonly work?: SlicedWork<unknown> | undefined
+  /** Called once when a command arrives. Returns a test that the command must wait for, which is repeated after each background job. */
+  readiness?(prefix: string): (() => boolean) | undefined
+
   /** Returns the newest and oldest versions of a topic. Version 0 means that none exists yet. */
   versions?(topic: string): { newest: number; oldest: number }
   /**
@@ -116,8 +122,11 @@ export interface MonService {
     maySeeFs?: (fsName: string) => boolean,
   ): { type: MessageName; body: object; next: number } | undefined
 
-  /** Exports in-memory state for a monitor that has just joined the quorum. `importMemory` merges it, and newer reports take precedence. */
-  exportMemory?(context: MonContext): Uint8Array | undefined
+  /**
+   * Exports in-memory state for a monitor that has just joined the quorum, in parts that are sent in separate turns. `importMemory` merges
+   * one part, and newer reports take precedence.
+   */
+  exportMemory?(): Iterable<Uint8Array>
   importMemory?(bytes: Uint8Array, context: MonContext): void
 }
 

@@ -1,16 +1,14 @@
 // Health checks, with Ceph's codes and messages. Pure functions of the maps and reports.
 import { type MapFlagName, mapFlagNames, type OSDMap, OsdState, osdStateNames, PoolFlag } from '../../../maps/mod.ts'
 import type { MonContext } from '../common/service.ts'
-import { bytesText, percent, setText } from '../common/text.ts'
+import { bytesText } from '../common/text.ts'
 import { autoscaleMode, poolTargets } from '../osdmap/autoscale.ts'
 import { locationText } from '../osdmap/reports.ts'
-import type { PgView } from '../pgmap/service.ts'
 import { checkFilesystems } from './fs-checks.ts'
+import { checkPgs, plural } from './pg-checks.ts'
 import { type Check, check, type HealthInputs } from './result.ts'
 import { checkScrubs } from './scrub-checks.ts'
 
-/** A PG that has been in a bad state for this long is "stuck" in it. */
-const STUCK_MS = 60_000
 /** With less free space a monitor has used up its reserve, and its next write can fail. */
 const MON_CRITICAL_BYTES = 256 << 10
 const FLAGS_TO_WARN_OF: ReadonlySet<MapFlagName> = new Set([
@@ -31,9 +29,6 @@ const FLAGS_TO_WARN_OF: ReadonlySet<MapFlagName> = new Set([
   'nosnaptrim',
   'norebalance',
 ])
-const AVAILABILITY = ['inactive', 'down', 'peering', 'incomplete', 'stale', 'unknown'] as const
-const DEGRADED = ['degraded', 'undersized'] as const
-const DAMAGED = ['inconsistent', 'recovery_unfound', 'backfill_unfound', 'snaptrim_error', 'failed_repair'] as const
 
 /** Returns the failing checks, sorted by code as in Ceph. */
 export function checkHealth(inputs: HealthInputs): Check[] {
@@ -48,8 +43,6 @@ export function checkHealth(inputs: HealthInputs): Check[] {
   ]
   return found.filter((check) => check !== undefined).sort((a, b) => (a.code < b.code ? -1 : a.code > b.code ? 1 : 0))
 }
-
-const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`
 
 function checkMons({ mons, quorum }: MonContext): Check | undefined {
   const down = mons.filter((mon) => !quorum.includes(mon.name))
@@ -97,10 +90,12 @@ function* checkOsds({ map, pgmap, context }: HealthInputs): Generator<Check | un
   yield* checkSubtrees(map, new Set(down))
   const flags = mapFlagNames(map.flags).filter((flag) => FLAGS_TO_WARN_OF.has(flag))
   yield check('OSDMAP_FLAGS', 'HEALTH_WARN', `${flags.join(',')} flag(s) set`, [], flags.length)
-  const held = osds.flatMap(({ id, state }) => {
-    const own = osdStateNames(state).filter((name) => name.startsWith('no'))
-    return own.length > 0 ? [{ id, own }] : []
-  })
+  const held = osds
+    .filter(({ state }) => state !== 0)
+    .flatMap(({ id, state }) => {
+      const own = osdStateNames(state).filter((name) => name.startsWith('no'))
+      return own.length > 0 ? [{ id, own }] : []
+    })
   const which = [...new Set(held.flatMap(({ own }) => own))].map((name) => name.toUpperCase())
   yield check(
     'OSD_FLAGS',
@@ -127,14 +122,18 @@ function* checkOsds({ map, pgmap, context }: HealthInputs): Generator<Check | un
 function* checkSubtrees(map: OSDMap, down: ReadonlySet<number>): Generator<Check | undefined> {
   if (down.size === 0) return
   const byType = new Map<number, { text: string; osds: number }[]>()
+  const hasServingOsd = (id: number): boolean =>
+    id >= 0 ? map.isIn(id) && !down.has(id) : (map.crush.bucket(id)?.items.some(hasServingOsd) ?? false)
   for (const bucket of map.crush.buckets()) {
-    if (map.crush.isShadow(bucket.id)) continue
-    const osds = map.crush.devicesUnder(bucket.id).filter((id) => map.isIn(id) || down.has(id))
-    if (osds.length === 0 || !osds.every((id) => down.has(id))) continue
+    if (map.crush.isShadow(bucket.id) || hasServingOsd(bucket.id)) continue
+    const osds = map.crush.devicesUnder(bucket.id).filter((id) => down.has(id))
+    if (osds.length === 0) continue
     const at = locationText(map, bucket.id)
     const type = map.crush.typeName(bucket.type)
     const text = `${type} ${map.crush.itemName(bucket.id)} (${at}) (${osds.length} osds) is down`.replace(' () (', ' (')
-    byType.set(bucket.type, [...(byType.get(bucket.type) ?? []), { text, osds: osds.length }])
+    const subtrees = byType.get(bucket.type) ?? []
+    subtrees.push({ text, osds: osds.length })
+    byType.set(bucket.type, subtrees)
   }
   for (const [type, subtrees] of byType) {
     const name = map.crush.typeName(type)
@@ -209,93 +208,4 @@ function* checkPools({ map, pgmap, context }: HealthInputs): Generator<Check | u
       such.map(({ pool, now, final }) => `Pool ${pool.name} has ${now} placement groups, should have ${final}`),
     )
   }
-}
-
-interface Group {
-  readonly word: string
-  readonly views: readonly PgView[]
-}
-
-function* checkPgs({ pgmap, context }: HealthInputs): Generator<Check | undefined> {
-  const views = pgmap.views()
-  const sums = pgmap.sum()
-  const having = (word: string): PgView[] =>
-    word === 'inactive' ? views.filter(({ states }) => !states.has('active')) : views.filter(({ states }) => states.has(word))
-  const groups = (words: readonly string[]): Group[] =>
-    words.map((word) => ({ word, views: having(word) })).filter((group) => group.views.length > 0)
-  const summary = (list: readonly Group[]): string[] => list.map((group) => `${plural(group.views.length, 'pg')} ${group.word}`)
-
-  // Every inactive PG also has another state. Detail lines use the most specific one, such as unknown or stale.
-  const unavailable = groups(AVAILABILITY)
-  yield check(
-    'PG_AVAILABILITY',
-    'HEALTH_WARN',
-    `Reduced data availability: ${summary(unavailable).join(', ')}`,
-    pgLines([...unavailable].reverse(), context),
-    new Set(unavailable.flatMap((group) => group.views)).size,
-  )
-
-  const degraded = groups(DEGRADED)
-  const objects = sums.degraded > 0 ? [`${sums.degraded}/${sums.copies} objects degraded (${percent(sums.degraded, sums.copies)})`] : []
-  yield check(
-    'PG_DEGRADED',
-    'HEALTH_WARN',
-    `Degraded data redundancy: ${[...objects, ...summary(degraded)].join(', ')}`,
-    pgLines(degraded, context),
-    new Set(degraded.flatMap((group) => group.views)).size || sums.degraded,
-  )
-
-  const damaged = groups(DAMAGED)
-  yield check(
-    'PG_DAMAGED',
-    'HEALTH_ERR',
-    `Possible data damage: ${summary(damaged).join(', ')}`,
-    pgLines(damaged, context),
-    new Set(damaged.flatMap((group) => group.views)).size,
-  )
-
-  const recoveryFull = groups(['recovery_toofull'])
-  yield check(
-    'PG_RECOVERY_FULL',
-    'HEALTH_ERR',
-    `Full OSDs blocking recovery: ${summary(recoveryFull).join(', ')}`,
-    pgLines(recoveryFull, context),
-    recoveryFull.flatMap((group) => group.views).length,
-  )
-  const backfillFull = groups(['backfill_toofull'])
-  yield check(
-    'PG_BACKFILL_FULL',
-    'HEALTH_WARN',
-    `Low space hindering backfill (add storage if this doesn't resolve itself): ${summary(backfillFull).join(', ')}`,
-    pgLines(backfillFull, context),
-    backfillFull.flatMap((group) => group.views).length,
-  )
-
-  if (sums.misplaced > 0 && context.options.get('mon_warn_on_misplaced')) {
-    const text = `${sums.misplaced}/${sums.copies} objects misplaced (${percent(sums.misplaced, sums.copies)})`
-    yield check('OBJECT_MISPLACED', 'HEALTH_WARN', text, [], sums.misplaced)
-  }
-  if (sums.unfound > 0) {
-    const text = `${sums.unfound}/${sums.objects} objects unfound (${percent(sums.unfound, sums.objects)})`
-    const lines = views.filter((v) => (v.report?.unfound ?? 0) > 0).map((v) => `pg ${v.id} has ${v.report?.unfound} unfound objects`)
-    yield check('OBJECT_UNFOUND', 'HEALTH_WARN', text, lines, sums.unfound)
-  }
-}
-
-/** Returns one line per PG, for the first group that contains it. */
-function pgLines(groups: readonly Group[], context: MonContext): string[] {
-  const seen = new Set<string>()
-  const lines: string[] = []
-  for (const { word, views } of groups) {
-    for (const view of views) {
-      if (seen.has(view.id)) continue
-      seen.add(view.id)
-      const forMs = view.sinceMs > 0 ? context.nowMs - view.sinceMs : 0
-      const acting = setText(view.placed.acting)
-      if (forMs >= STUCK_MS) {
-        lines.push(`pg ${view.id} is stuck ${word} for ${Math.floor(forMs / 1000)}s, current state ${view.state}, last acting ${acting}`)
-      } else lines.push(`pg ${view.id} is ${view.state}, acting ${acting}`)
-    }
-  }
-  return lines
 }

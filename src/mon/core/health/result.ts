@@ -18,7 +18,7 @@ export interface HealthInputs {
   readonly context: MonContext
 }
 
-const DETAIL_MAX = 50
+export const DETAIL_MAX = 50
 
 /** Returns a failing check, or undefined if `count` is 0. */
 export function check(

@@ -90,7 +90,13 @@ export class HealthService implements MonService {
     return [{ op: 'put', prefix: 'health', key: 'mutes', value: utf8(JSON.stringify(mutes)) }]
   }
 
+  /** False while the PGs are following a new map, when a periodic check would see outdated states. */
+  get isUpToDate(): boolean {
+    return this.#pgmap.hasProgressed
+  }
+
   tick(context: MonContext): void {
+    if (!this.isUpToDate) return
     const { checks, status } = this.health(context)
     const now = new Map(checks.map((check) => [check.code, check]))
     // Every monitor tracks the checks but only the leader logs changes, so a new leader does not repeat old entries.

@@ -129,6 +129,7 @@ export class WebhookService implements MonService {
     if (this.#failure && !this.#isFailureLogged)
       context.clog('warn', `cannot call the health webhook, and will keep trying: ${this.#failure.why}`)
     this.#isFailureLogged = this.#failure !== undefined
+    if (!this.#health.isUpToDate) return
     const health = this.#health.health(context)
     const now = Object.fromEntries(activeChecks(health).map(({ code, severity }) => [code, severity]))
     const raised = Object.keys(now).filter((code) => now[code] !== reported[code])

@@ -9,6 +9,7 @@ import type { CommandRequest, CommandResult, MonContext } from '../common/servic
 import { bytesText } from '../common/text.ts'
 import type { PendingMap } from '../osdmap/pending.ts'
 import { doubleCountedBytes } from '../pgmap/shared-disks.ts'
+import type { PgState } from '../pgmap/types.ts'
 import { type MachineDependencies, run } from './dependencies.ts'
 
 type Pools = PendingMap['pools']
@@ -23,13 +24,11 @@ export const poolsOfDefaultSize = ({ pools }: PendingMap, { options }: MonContex
 /** Returns true if every PG of these pools would continue to serve with this size. */
 export function keepsServing({ pgmap }: MachineDependencies, pools: Pools, size: number, context: MonContext): boolean {
   const needed = minSizeFor(size, context)
-  const affected = new Set(pools.filter(({ minSize }) => minSize < needed).map(({ id }) => id))
-  return pgmap
-    .views()
-    .every(
-      ({ pg, states, placed }) =>
-        !affected.has(pg.pool) || (states.has('active') && !states.has('degraded') && placed.acting.length >= needed),
-    )
+  const affected = pools.filter(({ minSize }) => minSize < needed)
+  const isWhole = ({ states }: PgState): boolean => states.has('active') && !states.has('degraded')
+  return affected.every(
+    ({ id }) => pgmap.isCurrent && pgmap.groups(id).every(isWhole) && pgmap.views(id).every(({ placed }) => placed.acting.length >= needed),
+  )
 }
 
 export function resize(parts: MachineDependencies, pools: Pools, size: number, context: MonContext): void {

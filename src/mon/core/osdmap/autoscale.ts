@@ -3,7 +3,7 @@
 // With pg_autoscale_mode `on`, pg_num is adjusted automatically. With `warn`, a health check reports the difference. A pool whose mode has
 // never been set is `on`, but only grows, and only as far as its data requires. Small clusters therefore keep their few PGs.
 import type { OSDMap, Pool } from '../../../maps/mod.ts'
-import { PoolFlag } from '../../../maps/mod.ts'
+import { devicesOf, PoolFlag } from '../../../maps/mod.ts'
 import type { MonContext } from '../common/service.ts'
 import type { PgMapService } from '../pgmap/service.ts'
 import { doubleCountedBytes, ownCapacities } from '../pgmap/shared-disks.ts'
@@ -43,8 +43,8 @@ interface Root {
 function rootOf(map: OSDMap, pgmap: PgMapService, ruleId: number): Root {
   const rule = map.crush.rules[ruleId]
   const takes = rule ? map.crush.takesOf(rule) : []
-  const osds = [...new Set(takes.flatMap((take) => map.crush.devicesUnder(take)))].filter((id) => map.isIn(id))
-  const stats = osds.flatMap((id) => pgmap.osdStat(id) ?? [])
+  const osds = [...(rule ? devicesOf(map.crush, rule) : [])].filter((id) => map.isIn(id))
+  const stats = osds.map((id) => pgmap.osdStat(id)).filter((stat) => stat !== undefined)
   const capacity = stats.reduce((sum, { totalBytes }) => sum + totalBytes, 0) - doubleCountedBytes(stats)
   const smallest = Math.min(...[...ownCapacities(stats).values()].filter((bytes) => bytes > 0))
   return { id: takes[0] ?? 0, osds: osds.length, capacity, smallest }
@@ -60,13 +60,12 @@ interface Usage {
   readonly sizeRatio: number
 }
 function usages(map: OSDMap, pgmap: PgMapService): Usage[] {
-  const bytes = new Map<number, number>()
-  for (const { pg, report } of pgmap.views()) bytes.set(pg.pool, (bytes.get(pg.pool) ?? 0) + (report ? report.bytes + report.omapBytes : 0))
   const roots = new Map<number, Root>()
   return [...map.pools.values()].map((pool) => {
     const root = roots.get(pool.crushRule) ?? rootOf(map, pgmap, pool.crushRule)
     roots.set(pool.crushRule, root)
-    const [rate, used] = [pool.size / (pool.dataChunks ?? 1), bytes.get(pool.id) ?? 0]
+    const { bytes, omapBytes } = pgmap.poolSum(pool.id)
+    const [rate, used] = [pool.size / (pool.dataChunks ?? 1), bytes + omapBytes]
     const shareOf = (stored: number): number => (root.capacity > 0 ? (stored * rate) / root.capacity : 0)
     const sizeRatio = Math.min(1, shareOf(Math.max(used, optionOf(pool, 'target_size_bytes'))))
     return { pool, root, rate, used, actualRatio: shareOf(used), sizeRatio }
@@ -127,7 +126,7 @@ export function autoscale(osdmap: OsdMapSource, pgmap: PgMapService, context: Mo
     if (pool.options['pg_autoscale_mode'] === undefined && pending.base.format < 3) continue
     const { pgNum, pgNumTarget, pgpNum, pgpNumTarget } = pool
     if (pending.pool(pool.id) !== pool || [pgNumTarget, pgpNum, pgpNumTarget].some((n) => n !== pgNum)) continue
-    if (pgmap.views().some(({ pg, states }) => pg.pool === pool.id && !(states.has('active') && states.has('clean')))) continue
+    if (!pgmap.isCurrent || pgmap.groups(pool.id).some(({ states }) => !(states.has('active') && states.has('clean')))) continue
     const others = pending.pools.reduce((sum, other) => sum + (other.id === pool.id ? 0 : other.pgNumTarget * other.size), 0)
     const fitting = powerOfTwoBelow((context.options.get('mon_max_pg_per_osd') * root.osds - others) / pool.size)
     const next = final > pgNum ? Math.max(pgNum, Math.min(final, fitting)) : final

@@ -3,6 +3,7 @@ import { pb } from '../../../../proto/mod.ts'
 import { type PgId, utf8 } from '../../../base/mod.ts'
 import {
   type CrushMap,
+  type Draw,
   type ErasureProfile,
   encodeCrushMap,
   MAX_PRIMARY_AFFINITY,
@@ -15,7 +16,7 @@ import {
   pgKey,
   pgOfKey,
   poolToPb,
-  staleExceptions,
+  staleSince,
 } from '../../../maps/mod.ts'
 
 type Incremental = pb.OsdMapIncremental.$Properties
@@ -45,6 +46,22 @@ const NEW_OSD: Omit<OsdInfo, 'id'> = {
   state: 0,
 }
 
+interface OsdCounts {
+  all: number
+  up: number
+  in: number
+}
+function countOsds(osds: readonly (OsdInfo | undefined)[]): OsdCounts {
+  const counts = { all: 0, up: 0, in: 0 }
+  for (const osd of osds) {
+    if (!osd) continue
+    counts.all++
+    if (osd.up) counts.up++
+    if (osd.weight > 0) counts.in++
+  }
+  return counts
+}
+
 export class PendingMap {
   readonly base: OSDMap
   readonly #osds = new Map<number, OsdInfo>()
@@ -69,6 +86,7 @@ export class PendingMap {
   newFormat: number | undefined
   #upChanged = false
   #inChanged = false
+  #baseCounts: OsdCounts | undefined
 
   constructor(base: OSDMap) {
     this.base = base
@@ -119,11 +137,18 @@ export class PendingMap {
     return this.#removedOsds.has(id) ? undefined : (this.#osds.get(id) ?? this.base.osd(id))
   }
   get osds(): OsdInfo[] {
-    const ids = new Set([...this.base.osds.map((o) => o.id), ...this.#osds.keys()])
-    return [...ids]
-      .sort((a, b) => a - b)
-      .map((id) => this.osd(id))
-      .filter((osd) => osd !== undefined)
+    const { osds } = this.base
+    if (this.#osds.size + this.#removedOsds.size === 0) return osds
+    const added = [...this.#osds.values()].filter(({ id }) => !this.base.exists(id))
+    const kept = osds.map(({ id }) => this.osd(id)).filter((osd) => osd !== undefined)
+    return kept.concat(added).sort((a, b) => a.id - b.id)
+  }
+  /** Counts the OSDs. Takes time in proportion to the edits, so it can be called for each of many OSDs that fail together. */
+  get osdCounts(): OsdCounts {
+    const edited = [...this.#osds.keys(), ...this.#removedOsds]
+    const base = (this.#baseCounts ??= countOsds(this.base.osds))
+    const [was, is] = [countOsds(edited.map((id) => this.base.osd(id))), countOsds(edited.map((id) => this.osd(id)))]
+    return { all: base.all - was.all + is.all, up: base.up - was.up + is.up, in: base.in - was.in + is.in }
   }
   get maxOsd(): number {
     return this.#maxOsd
@@ -270,27 +295,40 @@ export class PendingMap {
     this.#ratios[which] = ratio
   }
 
-  /** Returns the incremental and the resulting map. Redundant or invalid placement overrides are removed. */
-  build(nowMs: number): { incremental: Incremental; map: OSDMap } {
-    const incremental = this.#incremental(nowMs)
+  /**
+   * Returns the incremental and the resulting map. Redundant or invalid placement overrides are removed.
+   * @param drawOf Returns a PG's draw in the base map, if it is known.
+   */
+  build(nowMs: number, drawOf?: (pg: PgId) => Draw | undefined): { incremental: Incremental; map: OSDMap } {
+    const crushBytes = this.#crush && encodeCrushMap(this.#crush)
+    const incremental = this.#incremental(nowMs, crushBytes)
     const map = this.base.apply(incremental)
-    const stale = staleExceptions(map, { upmaps: this.changesPlacement })
+    const stale = staleSince(map, this.changesPlacement, (pg) => this.#keptChoice(map, pg, drawOf?.(pg)))
     if (Object.values(stale).every((list) => list.length === 0)) return { incremental, map }
     for (const pg of stale.upmaps) this.setUpmap(pg, undefined)
     for (const { pg, pairs } of stale.items) this.setUpmapItems(pg, pairs.length > 0 ? pairs : undefined)
     for (const pg of stale.pgTemps) this.setPgTemp(pg, [])
     for (const pg of stale.primaryTemps) this.setPrimaryTemp(pg, -1)
-    const trimmed = this.#incremental(nowMs)
+    const trimmed = this.#incremental(nowMs, crushBytes)
     return { incremental: trimmed, map: this.base.apply(trimmed) }
   }
 
-  #incremental(nowMs: number): Incremental {
+  #keptChoice(map: OSDMap, pg: PgId, draw: Draw | undefined): readonly number[] | undefined {
+    const { base } = this
+    if (!draw || this.#crush || this.#upmapItems.has(pgKey(pg.pool, pg.seed))) return undefined
+    const [was, is] = [base.pools.get(pg.pool), map.pools.get(pg.pool)]
+    if (was !== is && PLACEMENT_FIELDS.some((field) => was?.[field] !== is?.[field])) return undefined
+    const isSame = (id: number): boolean => base.osd(id)?.weight === map.osd(id)?.weight
+    return draw.weighed.every(isSame) && draw.chosen.every(isSame) ? draw.chosen : undefined
+  }
+
+  #incremental(nowMs: number, crushBytes: Uint8Array | undefined): Incremental {
     const { base } = this
     const entries = <V>(map: ReadonlyMap<number, V>): [PgId, V][] => [...map].map(([key, value]) => [pgOfKey(key), value])
     const inc: Incremental = { fsid: base.fsid, epoch: this.epoch, modifiedMs: nowMs }
     if (this.#flags !== base.flags) inc.newFlags = this.#flags
     if (this.#maxOsd !== base.maxOsd) inc.newMaxOsd = this.#maxOsd
-    if (this.#crush) inc.crush = encodeCrushMap(this.#crush)
+    if (crushBytes) inc.crush = crushBytes
     inc.newPools = [...this.#pools.values()].map(poolToPb)
     inc.oldPools = [...this.#removedPools]
     inc.newOsds = [...this.#osds.values()].map((osd) => ({ ...osd }))

@@ -90,8 +90,8 @@ export class PoolPgs {
     const target = Math.min(pool.pgpNumTarget, pool.pgNum, Math.max(pool.pgNumTarget, 1))
     if (pool.pgpNum === target) return false
     const { pending } = this.#service
-    const views = this.#pgmap.views().filter(({ pg }) => pg.pool === pool.id)
-    if (pool.lastChange === pending.epoch || views.some(({ states }) => !states.has('active'))) return true
+    if (pool.lastChange === pending.epoch || !this.#pgmap.isCurrent) return true
+    if (this.#pgmap.groups(pool.id).some(({ states }) => !states.has('active'))) return true
     const { misplaced, degraded, copies } = this.#pgmap.sum()
     const budget = context.options.get('target_max_misplaced_ratio') - (copies > 0 ? misplaced / copies : 0)
     if (degraded > 0 || budget <= 0) return true
@@ -105,13 +105,12 @@ export class PoolPgs {
   /** Starts a round. Selects source PGs from the last one down, while each source and its target are clean and on the same OSDs. */
   #begin(pool: Fields, context: MonContext): void {
     const { pending } = this.#service
-    if (context.monotonicMs < (this.#pauses.get(pool.id) ?? 0)) return
+    if (context.monotonicMs < (this.#pauses.get(pool.id) ?? 0) || !this.#pgmap.isCurrent) return
     const floor = Math.max(pool.pgNumTarget, pool.pgpNum, mergeFloor(pool.pgNum), pool.pgNum - MERGES_MAX)
-    const views = new Map(this.#pgmap.views().map((view) => [pgKey(view.pg.pool, view.pg.seed), view]))
     if (alignItems(pending, pool, floor)) return
     let next = pool.pgNum
     while (next > floor) {
-      const pair = [next - 1, ancestorOf(next - 1, floor)].map((seed) => views.get(pgKey(pool.id, seed)))
+      const pair = [next - 1, ancestorOf(next - 1, floor)].map((seed) => this.#pgmap.view({ pool: pool.id, seed }))
       const [source, target] = pair
       if (!source || !target || pair.some((view) => !view?.states.has('active') || !view.states.has('clean'))) break
       if (!sameList(source.placed.up, source.placed.acting) || !sameList(source.placed.acting, target.placed.acting)) break

@@ -240,9 +240,9 @@ export class OsdReports {
     const { subtreeOf, needed, levelName } = reporterLevel(map, id, context.options.get('mon_osd_reporter_subtree_level'), wanted)
     const graceMs = context.options.get('osd_heartbeat_grace_ms') * this.#laggards.factor(id, context.monotonicMs)
     if (!this.failures.hasEnoughReporters(id, { nowMs: context.monotonicMs, graceMs, needed, subtreeOf })) return
-    const osds = pending.osds
-    const stillUp = osds.filter((osd) => osd.up).length - 1
-    if (stillUp / osds.length < MIN_UP_RATIO && stillUp > 0) return
+    const counts = pending.osdCounts
+    const stillUp = counts.up - 1
+    if (stillUp / counts.all < MIN_UP_RATIO && stillUp > 0) return
     const reports = this.failures.of(id)
     const since = Math.round(context.monotonicMs - Math.min(...reports.map((r) => r.sinceMs))) / 1000
     context.clog(

@@ -5,7 +5,9 @@ import { pb } from '../../../../proto/mod.ts'
 import { assert, type EntityName, fromUtf8, UNNAMED_FORMAT, utf8 } from '../../../base/mod.ts'
 import { createDefaultMap, encodeCrushMap, MapFlag, OSDMap } from '../../../maps/mod.ts'
 import type { Command, DaemonMessage, DaemonReply, MonContext, MonService, StoreReader, StoreWrite } from '../common/service.ts'
+import type { SlicedWork } from '../common/sliced.ts'
 import type { PgMapService } from '../pgmap/service.ts'
+import { MetadataCache } from './metadata.ts'
 import { encodeIncremental, encodeMetadata, type OsdMetadata, PendingMap } from './pending.ts'
 import { PoolPgs } from './pool-pgs.ts'
 import { OsdReports } from './reports.ts'
@@ -48,6 +50,7 @@ export class OsdMapService implements MonService {
   #stamps: Stamps = { upMs: 0, inMs: 0 }
   #pending: PendingMap | undefined
   #initial: OSDMap | undefined
+  readonly #metadata = new MetadataCache((id) => this.#store?.get('osdmap', `metadata_${id}`))
 
   constructor(pgmap: PgMapService) {
     this.#pgmap = pgmap
@@ -78,8 +81,10 @@ export class OsdMapService implements MonService {
     return this.#store && storedMap(this.#store, epoch)
   }
   metadata(id: number): OsdMetadata | undefined {
-    const bytes = this.#store?.get('osdmap', `metadata_${id}`)
-    return bytes && (JSON.parse(fromUtf8(bytes)) as OsdMetadata)
+    return this.#metadata.get(id)
+  }
+  get work(): SlicedWork | undefined {
+    return this.#metadata.work
   }
 
   refresh(store: StoreReader): void {
@@ -92,6 +97,7 @@ export class OsdMapService implements MonService {
     const before = this.#map
     this.#map = this.#follow(store, last)
     this.#pgmap.follow(this.#map)
+    this.#metadata.changed(before ? this.#map.osdsChangedSince(before) : this.#map.osds.map(({ id }) => id))
     this.#reports.follow(before, this.#map)
   }
   #follow(store: StoreReader, last: number): OSDMap {
@@ -150,7 +156,7 @@ export class OsdMapService implements MonService {
     }
     const pending = this.pending
     this.#pending = undefined
-    const built = pending.build(context.nowMs)
+    const built = pending.build(context.nowMs, (pg) => this.#pgmap.drawOf(pg))
     const writes = this.#writes(built, context)
     const followUp = pending.followUp(built.map)
     if (followUp) writes.push(...this.#writes(followUp.build(context.nowMs), context))
@@ -196,7 +202,7 @@ export class OsdMapService implements MonService {
     const kept = context.options.get('paxos_max_versions')
     const wanted = newest - kept
     if (wanted - oldest < FULL_EVERY) return oldest
-    const floor = Math.min(wanted, this.#pgmap.minLastEpochClean(this.#map, kept), this.#reports.minLastEpochClean(this.#map))
+    const floor = Math.min(wanted, this.#pgmap.minLastEpochClean(kept), this.#reports.minLastEpochClean(this.#map))
     const trimTo = Math.min(floor, oldest + TRIM_PER_COMMIT_MAX)
     return Math.max(oldest, trimTo - (trimTo % FULL_EVERY))
   }

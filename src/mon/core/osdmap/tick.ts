@@ -1,6 +1,6 @@
 // Periodic OSDMap updates: marks silent OSDs down and long-down OSDs out, sets fullness flags, and expires blocklist entries.
 import { differenceOf, intersectionOf } from '../../../base/mod.ts'
-import { type OSDMap, OsdState, PoolFlag } from '../../../maps/mod.ts'
+import { devicesOf, type OSDMap, OsdState, PoolFlag } from '../../../maps/mod.ts'
 import type { MonContext } from '../common/service.ts'
 import type { PgMapService } from '../pgmap/service.ts'
 import { autoscale } from './autoscale.ts'
@@ -55,8 +55,8 @@ export class OsdTicker {
       if (osd.up || osd.weight === 0 || osd.downStampMs === 0 || hasOsdFlag(pending, osd.id, 'noout')) continue
       const downMs = context.nowMs - osd.downStampMs
       if (downMs < intervalMs) continue
-      const osds = pending.osds
-      if (osds.filter(({ weight }) => weight > 0).length / osds.length < context.options.get('mon_osd_min_in_ratio')) return
+      const counts = pending.osdCounts
+      if (counts.in / counts.all < context.options.get('mon_osd_min_in_ratio')) return
       context.clog('info', `Marking osd.${osd.id} out (has been down for ${Math.floor(downMs / 1000)} seconds)`)
       pending.editOsd(osd.id, { weight: 0, autoOut: true, oldWeight: osd.weight })
     }
@@ -77,11 +77,15 @@ export class OsdTicker {
   #updatePoolFullness(context: MonContext): void {
     const { pending } = this.#service
     const { crush } = pending.base
-    const stateOf = new Map(pending.osds.filter(({ up }) => up).map(({ id, state }) => [id, state]))
+    const filling = pending.osds.filter(({ up, state }) => up && (state & ANY_FULL) !== 0)
+    const fullnessOf = (ruleId: number): number => {
+      const rule = crush.rules[ruleId]
+      const devices = rule && devicesOf(crush, rule)
+      return filling.reduce((bits, { id, state }) => (devices?.has(id) ? bits | state : bits), 0)
+    }
+    const byRule = new Map([...new Set(pending.pools.map(({ crushRule }) => crushRule))].map((rule) => [rule, fullnessOf(rule)]))
     for (const pool of pending.pools) {
-      const rule = crush.rules[pool.crushRule]
-      const devices = new Set((rule ? crush.takesOf(rule) : []).flatMap((take) => crush.devicesUnder(take)))
-      const any = [...devices].reduce((bits, id) => bits | (stateOf.get(id) ?? 0), 0)
+      const any = byRule.get(pool.crushRule) ?? 0
       const used = this.#pgmap.poolSum(pool.id)
       const overQuota =
         (pool.quotaMaxBytes > 0 && used.bytes >= pool.quotaMaxBytes) || (pool.quotaMaxObjects > 0 && used.objects >= pool.quotaMaxObjects)

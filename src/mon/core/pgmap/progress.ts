@@ -1,15 +1,20 @@
 // Progress events for data movement (`ceph progress`). Each OSD that is marked in or out gets an event that tracks the PGs it moved.
 // Recovery for any other reason gets one global event. Every monitor computes the events in memory from the PG reports.
-import { type OSDMap, pgKey } from '../../../maps/mod.ts'
+import type { PgId } from '../../../base/mod.ts'
+import type { OSDMap } from '../../../maps/mod.ts'
 import { ageText } from '../common/text.ts'
 
 /** The PG fields that progress tracking needs. */
 export interface ProgressView {
-  readonly pg: { readonly pool: number; readonly seed: number }
   readonly states: ReadonlySet<string>
   readonly report:
     | { readonly reportedEpoch: number; readonly degraded: number; readonly misplaced: number; readonly objects: number }
     | undefined
+}
+export interface ProgressSource {
+  groups(): readonly { readonly states: ReadonlySet<string> }[]
+  sum(): { readonly degraded: number; readonly misplaced: number }
+  view(pg: PgId): ProgressView | undefined
 }
 export interface ProgressEvent {
   readonly id: string
@@ -25,12 +30,23 @@ interface TrackedEvent {
   readonly id: string
   readonly message: string
   readonly epoch: number
-  /** The keys of the moving PGs, or undefined for all PGs. */
-  readonly pgs: ReadonlySet<number> | undefined
+  /** The moving PGs, or undefined for all PGs. The events of one epoch share the set. */
+  readonly pgs: ReadonlySet<PgId> | undefined
   startedMs: number | undefined
   /** The peak number of object replicas to move. */
   total: number
   left: number
+}
+
+/** A map change that marked OSDs in or out. */
+interface Change {
+  readonly before: OSDMap
+  readonly map: OSDMap
+  readonly moved: Set<PgId>
+}
+interface Remainder {
+  readonly left: number
+  readonly isOpen: boolean
 }
 
 const EVENTS_MAX = 32
@@ -39,27 +55,33 @@ const GLOBAL = 'global-recovery'
 
 export class Progress {
   #events: TrackedEvent[] = []
-  /**
-   * Map changes that marked OSDs in or out. The affected PGs are computed lazily, because clients are waiting for the map at commit time.
-   */
-  #changes: { readonly before: OSDMap; readonly map: OSDMap }[] = []
+  /** The changes whose moved PGs are still being collected. */
+  #changes: Change[] = []
   #nowMs = 0
 
   mapChanged(before: OSDMap | undefined, map: OSDMap): void {
     if (!before || before.epoch >= map.epoch || osdsMarkedInOrOut(before, map).length === 0) return
-    this.#changes.push({ before, map })
+    this.#changes.push({ before, map, moved: new Set() })
     if (this.#changes.length > EVENTS_MAX) this.#changes.shift()
   }
-  #follow(): void {
-    for (const { before, map } of this.#changes.splice(0)) this.#begin(before, map)
+  /** @param pg The same object for each call about a PG. @returns the number of placements that were computed. */
+  mayHaveMoved(pg: PgId): number {
+    for (const { before, map, moved } of this.#changes) {
+      if (before.pools.get(pg.pool)?.pgNum !== map.pools.get(pg.pool)?.pgNum) continue
+      const [was, is] = [before.pgToUpActing(pg).up, map.pgToUpActing(pg).up]
+      if (was.length !== is.length || was.some((osd) => !is.includes(osd))) moved.add(pg)
+    }
+    return 2 * this.#changes.length
+  }
+  placedUpTo(epoch: number): void {
+    for (const change of this.#changes) if (change.map.epoch <= epoch) this.#begin(change)
+    this.#changes = this.#changes.filter(({ map }) => map.epoch > epoch)
   }
   /** Starts an event for each OSD that was marked in or out. */
-  #begin(before: OSDMap, map: OSDMap): void {
-    let pgs: Set<number> | undefined
+  #begin({ before, map, moved: pgs }: Change): void {
     for (const id of osdsMarkedInOrOut(before, map)) {
       // If the OSD is marked back in or out, the new event replaces the old one.
       this.#events = this.#events.filter((event) => !event.id.endsWith(`osd.${id}`))
-      pgs ??= movedPgs(before, map)
       if (pgs.size === 0) continue
       const message = `Rebalancing after osd.${id} marked ${map.isIn(id) ? 'in' : 'out'}`
       this.#add({ id: `${map.epoch}-osd.${id}`, message, epoch: map.epoch, pgs, startedMs: undefined, total: 0, left: 0 })
@@ -70,40 +92,24 @@ export class Progress {
     if (this.#events.length > EVENTS_MAX) this.#events.shift()
   }
 
-  tick(views: readonly ProgressView[], nowMs: number): void {
+  tick(source: ProgressSource, nowMs: number): void {
     this.#nowMs = nowMs
-    this.#follow()
-    const working = views.filter(({ states }) => WORKING.some((word) => states.has(word)))
-    const covered = new Set(this.#events.flatMap(({ pgs }) => [...(pgs ?? [])]))
-    const other = working.some(({ pg }) => !covered.has(pgKey(pg.pool, pg.seed)))
-    const global = this.#events.find(({ id }) => id === GLOBAL)
-    if (!global && other && this.#events.length === 0)
+    const isWorking = source.groups().some(({ states }) => WORKING.some((word) => states.has(word)))
+    if (isWorking && this.#events.length === 0)
       this.#add({ id: GLOBAL, message: 'Global Recovery Event', epoch: 0, pgs: undefined, startedMs: undefined, total: 0, left: 0 })
-    for (const event of this.#events) event.startedMs ??= nowMs
-    this.#events = this.#events.filter((event) => this.#measure(event, views, working.length > 0))
-  }
-  /** Updates an event. Returns false if it is complete. */
-  #measure(event: TrackedEvent, views: readonly ProgressView[], working: boolean): boolean {
-    let left = 0
-    let open = false
-    for (const { pg, states, report } of views) {
-      if (event.pgs && !event.pgs.has(pgKey(pg.pool, pg.seed))) continue
-      if (!report || report.reportedEpoch < event.epoch) {
-        // The PG has not reported for this epoch yet. Assume that one replica of each object must move.
-        open = true
-        left += report?.objects ?? 0
-        continue
-      }
-      left += report.degraded + report.misplaced
-      if (!states.has('clean')) open = true
-    }
-    event.left = left
-    event.total = Math.max(event.total, left)
-    return event.pgs ? open : working
+    const { degraded, misplaced } = source.sum()
+    const remainders = new Map<TrackedEvent['pgs'], Remainder>([[undefined, { left: degraded + misplaced, isOpen: isWorking }]])
+    this.#events = this.#events.filter((event) => {
+      const remainder = remainders.get(event.pgs) ?? remainderOf(event, source)
+      remainders.set(event.pgs, remainder)
+      event.startedMs ??= nowMs
+      event.left = remainder.left
+      event.total = Math.max(event.total, remainder.left)
+      return remainder.isOpen
+    })
   }
 
   get events(): ProgressEvent[] {
-    this.#follow()
     return this.#events.map(({ id, message, startedMs, total, left }) => {
       const progress = total > 0 ? 1 - left / total : 0
       const elapsedMs = Math.max(0, this.#nowMs - (startedMs ?? this.#nowMs))
@@ -116,16 +122,23 @@ export class Progress {
 const osdsMarkedInOrOut = (before: OSDMap, map: OSDMap): number[] =>
   map.osdsChangedSince(before).filter((id) => before.exists(id) && map.exists(id) && before.isIn(id) !== map.isIn(id))
 
-function movedPgs(before: OSDMap, map: OSDMap): Set<number> {
-  const moved = new Set<number>()
-  for (const pool of map.pools.values()) {
-    if (before.pools.get(pool.id)?.pgNum !== pool.pgNum) continue
-    for (const pg of map.pgsOfPool(pool.id)) {
-      const [was, is] = [before.pgToUpActing(pg).up, map.pgToUpActing(pg).up]
-      if (was.length !== is.length || was.some((osd) => !is.includes(osd))) moved.add(pgKey(pg.pool, pg.seed))
+function remainderOf({ pgs, epoch }: TrackedEvent, source: ProgressSource): Remainder {
+  let left = 0
+  let isOpen = false
+  for (const pg of pgs ?? []) {
+    const view = source.view(pg)
+    if (!view) continue
+    const { report, states } = view
+    if (!report || report.reportedEpoch < epoch) {
+      // The PG has not reported for this epoch yet. Assume that one replica of each object must move.
+      isOpen = true
+      left += report?.objects ?? 0
+      continue
     }
+    left += report.degraded + report.misplaced
+    if (!states.has('clean')) isOpen = true
   }
-  return moved
+  return { left, isOpen }
 }
 
 const BAR_CHARS = 28

@@ -1,14 +1,20 @@
-// The PGMap: the PG and disk statistics that OSDs report. Every monitor keeps the latest report of each PG in memory, and derives sums,
-// rates and the states of PGs whose reports are older than the map. Nothing is stored. A joining monitor gets the data through
-// exportMemory.
+// The PGMap: the PG and disk statistics that OSDs report. Every monitor keeps the latest report of each PG in memory, with sums, rates and
+// the states of PGs whose reports are older than the map. Nothing is stored. A joining monitor gets the data through exportMemory.
+//
+// Sums of reports are always exact. States and placements follow a new map in the background (pg-table.ts), so their readers either wait
+// (readers.ts) or check `isCurrent` or `hasProgressed`.
 import { pb } from '../../../../proto/mod.ts'
-import { type Intervals, isIntervals, type PgId, pgIdString } from '../../../base/mod.ts'
-import { type OSDMap, pgKey, pgOfKey, type UpActing } from '../../../maps/mod.ts'
+import { type Intervals, isIntervals, type PgId } from '../../../base/mod.ts'
+import { type Draw, type OSDMap, type OsdInfo, pgKey } from '../../../maps/mod.ts'
 import type { Command, DaemonMessage, DaemonReply, MonContext, MonService } from '../common/service.ts'
+import type { SlicedWork } from '../common/sliced.ts'
+import { PgTable } from './pg-table.ts'
+import type { PoolTable, ScrubColumn } from './pool-table.ts'
 import { Progress } from './progress.ts'
+import { PG_READERS, SUMMARY_READERS } from './readers.ts'
+import { RunningSums, type Sums } from './sums.ts'
+import type { OsdReport, PgReport, PgView, StateGroup } from './types.ts'
 
-export type PgReport = ReturnType<typeof pb.PgStat.decode>
-export type OsdReport = ReturnType<typeof pb.OsdStat.decode>
 /**
  * Returns an OSD's latency with Ceph's field names. Queued writes are readable immediately, so apply latency equals commit latency, as in
  * BlueStore.
@@ -23,76 +29,25 @@ const STATES_MAX = 16
 /** Reports are accepted for pool ids up to this far beyond the highest id in this monitor's map. */
 const POOLS_AHEAD_MAX = 1000
 const RATE_SAMPLES_MAX = 11
+const REPORTS_PER_PART = 500
 
 /** Monotonic counters. */
 const counters = ['reads', 'readBytes', 'writes', 'writeBytes', 'recovered', 'recoveredBytes', 'recoveredKeys'] as const
 export type Io = Record<(typeof counters)[number], number>
 const noIo = (): Io => ({ reads: 0, readBytes: 0, writes: 0, writeBytes: 0, recovered: 0, recoveredBytes: 0, recoveredKeys: 0 })
 
-export interface PgView {
-  readonly pg: PgId
-  readonly id: string
-  /** The states in Ceph's order, joined by +. */
-  readonly state: string
-  readonly states: ReadonlySet<string>
-  readonly placed: UpActing
-  /** Undefined if the PG has not been reported. */
-  readonly report: PgReport | undefined
-  readonly sinceMs: number
+/** Runs for every report, where access by a computed name would be several times slower. */
+function addIo(sums: Map<number, Io>, id: number, before: Io, now: Io): void {
+  let io = sums.get(id)
+  if (!io) sums.set(id, (io = noIo()))
+  io.reads += Math.max(0, now.reads - before.reads)
+  io.readBytes += Math.max(0, now.readBytes - before.readBytes)
+  io.writes += Math.max(0, now.writes - before.writes)
+  io.writeBytes += Math.max(0, now.writeBytes - before.writeBytes)
+  io.recovered += Math.max(0, now.recovered - before.recovered)
+  io.recoveredBytes += Math.max(0, now.recoveredBytes - before.recoveredBytes)
+  io.recoveredKeys += Math.max(0, now.recoveredKeys - before.recoveredKeys)
 }
-export interface Sums {
-  readonly objects: number
-  readonly bytes: number
-  /** As of each PG's last deep scrub. */
-  readonly omapBytes: number
-  readonly omapKeys: number
-  readonly degraded: number
-  readonly misplaced: number
-  readonly unfound: number
-  readonly missingOnPrimary: number
-  readonly copies: number
-}
-
-// The order in which Ceph writes the words of a PG's state.
-const STATE_ORDER = [
-  'stale',
-  'creating',
-  'unknown',
-  'active',
-  'activating',
-  'clean',
-  'recovery_wait',
-  'recovery_toofull',
-  'recovering',
-  'forced_recovery',
-  'down',
-  'recovery_unfound',
-  'backfill_unfound',
-  'undersized',
-  'degraded',
-  'remapped',
-  'premerge',
-  'scrubbing',
-  'deep',
-  'inconsistent',
-  'peering',
-  'repair',
-  'backfill_wait',
-  'backfilling',
-  'forced_backfill',
-  'backfill_toofull',
-  'incomplete',
-  'peered',
-  'snaptrim',
-  'snaptrim_wait',
-  'snaptrim_error',
-  'failed_repair',
-  'laggy',
-  'wait',
-] as const
-const stateRank = new Map<string, number>(STATE_ORDER.map((word, i) => [word, i]))
-const stateText = (states: Iterable<string>): string =>
-  [...states].sort((a, b) => (stateRank.get(a) ?? 99) - (stateRank.get(b) ?? 99)).join('+')
 
 export class PgMapService implements MonService {
   readonly name = 'pgmap'
@@ -100,7 +55,11 @@ export class PgMapService implements MonService {
   readonly everywhere = ['PgStats'] as const
   /** Filled by the command modules. */
   commands: readonly Command[] = []
-  readonly #pgs = new Map<number, PgReport>()
+  /** The progress of data movement. */
+  readonly progress = new Progress()
+  readonly #table = new PgTable(this.progress)
+  /** The reports of pools that this monitor's map does not have yet, by pgKey. */
+  readonly #early = new Map<number, PgReport>()
   readonly #osds = new Map<number, OsdReport>()
   #map: OSDMap | undefined
   /** Increases with every report. */
@@ -108,10 +67,7 @@ export class PgMapService implements MonService {
   readonly #io = new Map<number, Io>() // by pool
   readonly #osdIo = new Map<number, Io>() // by primary
   #samples: { atMs: number; io: Map<number, Io>; osdIo: Map<number, Io> }[] = []
-  #views: { map: OSDMap; version: number; views: readonly PgView[] } | undefined
-
-  /** The progress of data movement. */
-  readonly progress = new Progress()
+  #lastTick = { placedEpoch: 0, hasProgressed: true }
 
   get version(): number {
     return this.#version
@@ -129,18 +85,19 @@ export class PgMapService implements MonService {
     const before = this.#map
     this.progress.mapChanged(before, map)
     this.#map = map
-    if (before?.pools !== map.pools) this.#forgetPgs(map)
+    this.#table.follow(map)
+    if (before?.pools !== map.pools) this.#followPools(map)
     if (!before || map.osdsChangedSince(before).some((id) => map.exists(id) !== before.exists(id))) this.#forgetOsds(map)
     this.#version++
   }
   #forgetOsds(map: OSDMap): void {
     for (const id of this.#osds.keys()) if (id < map.maxOsd && !map.exists(id)) this.#osds.delete(id)
   }
-  #forgetPgs(map: OSDMap): void {
-    for (const key of this.#pgs.keys()) {
-      const { pool, seed } = pgOfKey(key)
-      const known = map.pools.get(pool)
-      if (known ? seed >= known.pgNum : pool <= map.poolMax) this.#pgs.delete(key)
+  #followPools(map: OSDMap): void {
+    for (const [key, report] of this.#early) {
+      if ((report.pg?.pool ?? 0) > map.poolMax) continue
+      this.#early.delete(key)
+      this.#take(report)
     }
     for (const pool of this.#io.keys()) if (pool <= map.poolMax && !map.pools.has(pool)) this.#io.delete(pool)
   }
@@ -148,42 +105,52 @@ export class PgMapService implements MonService {
   handle(message: DaemonMessage): readonly DaemonReply[] {
     if (message.type !== 'PgStats') return []
     const { body } = message
-    for (const stat of body.pgs.slice(0, PGS_PER_REPORT_MAX)) this.#take(new pb.PgStat(stat) as PgReport)
+    for (const stat of body.pgs.slice(0, PGS_PER_REPORT_MAX)) this.#take(complete(stat))
     if (body.osdStat) this.#osds.set(body.osd, new pb.OsdStat({ ...body.osdStat, osd: body.osd }) as OsdReport)
     this.#version++
     return [{ type: 'PgStatsAck', body: { seq: body.seq } }]
   }
   #take(stat: PgReport): void {
     const { pool, seed } = { pool: stat.pg?.pool ?? 0, seed: stat.pg?.seed ?? 0 }
-    const known = this.#map?.pools.get(pool)
-    if (known ? seed >= known.pgNum : pool <= (this.#map?.poolMax ?? 0) || pool > (this.#map?.poolMax ?? 0) + POOLS_AHEAD_MAX) return
+    const [table, poolMax] = [this.#table.pools.get(pool), this.#map?.poolMax ?? 0]
+    if (table ? seed >= table.pgNum : pool <= poolMax || pool > poolMax + POOLS_AHEAD_MAX) return
     if (stat.state.length > STATES_MAX || !isIntervals(stat.purgedSnaps)) return
-    const key = pgKey(pool, seed)
-    const before = this.#pgs.get(key)
+    const before = this.report({ pool, seed })
     if (before && !isNewer(stat, before)) return
-    this.#pgs.set(key, stat)
+    if (table) table.setReport(table.entry(seed), stat, this.#map as OSDMap)
+    else this.#early.set(pgKey(pool, seed), stat)
     if (before?.actingPrimary !== stat.actingPrimary) return
-    const add = (sums: Map<number, Io>, id: number): void => {
-      let io = sums.get(id)
-      if (!io) sums.set(id, (io = noIo()))
-      for (const counter of counters) io[counter] += Math.max(0, stat[counter] - before[counter])
-    }
-    add(this.#io, pool)
-    if (this.#map?.exists(stat.actingPrimary)) add(this.#osdIo, stat.actingPrimary)
+    addIo(this.#io, pool, before, stat)
+    if (this.#map?.exists(stat.actingPrimary)) addIo(this.#osdIo, stat.actingPrimary, before, stat)
   }
 
-  exportMemory(): Uint8Array {
+  *exportMemory(): Generator<Uint8Array> {
     // A PgStats holds only one OSD's disk statistics, so each OSD gets its own message without PGs.
-    const parts = [
-      pb.PgStats.encode({ pgs: [...this.#pgs.values()] }),
-      ...[...this.#osds.values()].map((osdStat) => pb.PgStats.encode({ osd: osdStat.osd, osdStat })),
-    ]
-    return pb.PgMapMemory.encode({ reports: parts })
+    let [pgs, disks]: [PgReport[], Uint8Array[]] = [[], []]
+    const takePart = (): Uint8Array => {
+      const reports = [pb.PgStats.encode({ pgs }), ...disks]
+      ;[pgs, disks] = [[], []]
+      return pb.PgMapMemory.encode({ reports })
+    }
+    for (const osdStat of this.#osds.values()) {
+      if (disks.push(pb.PgStats.encode({ osd: osdStat.osd, osdStat })) === REPORTS_PER_PART) yield takePart()
+    }
+    for (const report of this.#allReports()) if (pgs.push(report) + disks.length === REPORTS_PER_PART) yield takePart()
+    yield takePart()
+  }
+  *#allReports(): Generator<PgReport> {
+    yield* [...this.#early.values()]
+    for (const table of this.#table.pools.values()) {
+      for (let seed = 0; seed < table.pgNum; seed++) {
+        const report = table.find(seed)?.report
+        if (report) yield report
+      }
+    }
   }
   importMemory(bytes: Uint8Array): void {
     for (const part of pb.PgMapMemory.decode(bytes).reports) {
       const { pgs, osdStat } = pb.PgStats.decode(part)
-      for (const stat of pgs) this.#take(new pb.PgStat(stat) as PgReport)
+      for (const stat of pgs) this.#take(complete(stat))
       const known = osdStat && this.#osds.get(osdStat.osd ?? 0)
       if (osdStat && (!known || (osdStat.seq ?? 0) > known.seq)) {
         this.#osds.set(osdStat.osd ?? 0, new pb.OsdStat(osdStat) as OsdReport)
@@ -193,16 +160,47 @@ export class PgMapService implements MonService {
   }
 
   tick(context: MonContext): void {
-    this.progress.tick(this.views(), context.monotonicMs)
+    const hasProgressed = this.isCurrent || this.#table.placedEpoch > this.#lastTick.placedEpoch
+    this.#lastTick = { placedEpoch: this.#table.placedEpoch, hasProgressed }
+    if (hasProgressed) this.progress.tick(this, context.monotonicMs)
     const copy = (all: Map<number, Io>) => new Map([...all].map(([id, sums]) => [id, { ...sums }]))
     this.#samples.push({ atMs: context.monotonicMs, io: copy(this.#io), osdIo: copy(this.#osdIo) })
     if (this.#samples.length > RATE_SAMPLES_MAX) this.#samples.shift()
   }
 
+  // ---- following the map
+
+  get work(): SlicedWork | undefined {
+    return this.#table.sweep
+  }
+  /** True if all states and placements are those of the newest map. Otherwise they are being updated, and the caller should ask again. */
+  get isCurrent(): boolean {
+    this.#table.advance()
+    return this.#table.isCurrent
+  }
+  /** True if the states were current at this tick, or had all been updated since the tick before. */
+  get hasProgressed(): boolean {
+    return this.#lastTick.hasProgressed
+  }
+  /** Changes with every map that may move a PG or change its state. */
+  get generation(): number {
+    return this.#table.generation
+  }
+  /** Returns a PG's draw in the newest map, or undefined if CRUSH would have to run. */
+  drawOf(pg: PgId): Draw | undefined {
+    return this.#table.drawOf(pg)
+  }
+  readiness(prefix: string): (() => boolean) | undefined {
+    const epoch = this.#map?.epoch ?? 0
+    if (SUMMARY_READERS.has(prefix)) return () => this.isCurrent || this.#table.placedEpoch >= epoch
+    return PG_READERS.has(prefix) ? () => this.isCurrent : undefined
+  }
+
   // ---- queries
 
   report(pg: PgId): PgReport | undefined {
-    return this.#pgs.get(pgKey(pg.pool, pg.seed))
+    const table = this.#table.pools.get(pg.pool)
+    return table ? table.find(pg.seed)?.report : this.#early.get(pgKey(pg.pool, pg.seed))
   }
   /** Returns the removed snapshots that a PG has reported as trimmed: [first, count, ...]. */
   purgedSnaps(pg: PgId): Intervals {
@@ -215,23 +213,35 @@ export class PgMapService implements MonService {
   }
   /** Disks of the OSDs that are up. */
   osdStatsUp(map: OSDMap): OsdReport[] {
-    return [...this.#osds.values()].filter(({ osd }) => map.isUp(osd)).sort((a, b) => a.osd - b.osd)
+    return this.#statsOf(map, ({ up }) => up)
   }
   /** Disks of the OSDs that are in. */
   osdStatsIn(map: OSDMap): OsdReport[] {
-    return [...this.#osds.values()].filter(({ osd }) => map.isIn(osd)).sort((a, b) => a.osd - b.osd)
+    return this.#statsOf(map, ({ weight }) => weight !== 0)
+  }
+  #statsOf(map: OSDMap, which: (osd: OsdInfo) => boolean): OsdReport[] {
+    const stats: OsdReport[] = []
+    for (const osd of map.osds) {
+      const stat = which(osd) && this.#osds.get(osd.id)
+      if (stat) stats.push(stat)
+    }
+    return stats
   }
 
-  poolSum(pool: number): Sums {
-    return this.sum((view) => view.pg.pool === pool)
+  /** Returns one pool, or all pools by id. */
+  #tables(pool?: number): PoolTable[] {
+    const { pools } = this.#table
+    return pool === undefined ? [...pools.values()] : [pools.get(pool) ?? []].flat()
   }
-  sum(which: (view: PgView) => boolean = () => true): Sums {
-    const total = { objects: 0, bytes: 0, omapBytes: 0, omapKeys: 0, degraded: 0, misplaced: 0, unfound: 0, missingOnPrimary: 0, copies: 0 }
-    for (const view of this.views()) {
-      if (!view.report || !which(view)) continue
-      for (const field of Object.keys(total) as (keyof typeof total)[]) total[field] += view.report[field]
-    }
-    return total
+  poolSum(pool: number): Sums {
+    return RunningSums.total(this.#tables(pool).map(({ sums }) => sums))
+  }
+  sum(): Sums {
+    return RunningSums.total(this.#tables().map(({ sums }) => sums))
+  }
+  /** Counts a pool's PGs that have been scrubbed, but not since `beforeMs`. */
+  countScrubbedBefore(pool: number, column: ScrubColumn, beforeMs: number): number {
+    return this.#table.pools.get(pool)?.countScrubbedBefore(column, beforeMs) ?? 0
   }
 
   /** Returns the I/O rates per second over the recent samples, for one pool or all pools. */
@@ -247,85 +257,63 @@ export class PgMapService implements MonService {
     const rates = noIo()
     const seconds = first && last ? (last.atMs - first.atMs) / 1000 : 0
     if (!first || !last || seconds <= 0) return rates
-    for (const [id, io] of last[by]) {
-      if (wanted !== undefined && id !== wanted) continue
+    for (const id of wanted === undefined ? last[by].keys() : [wanted]) {
+      const io = last[by].get(id) ?? noIo()
       const before = first[by].get(id)
       for (const counter of counters) rates[counter] += Math.max(0, io[counter] - (before?.[counter] ?? 0)) / seconds
     }
     return rates
   }
 
-  /** Every PG of the map, by pool and seed. */
-  views(): readonly PgView[] {
-    const map = this.#map
-    if (!map) return []
-    const known = this.#views?.map === map ? this.#views : undefined
-    if (known?.version === this.#version) return known.views
-    const views: PgView[] = []
-    for (const pool of [...map.pools.keys()].sort((a, b) => a - b)) {
-      for (const pg of map.pgsOfPool(pool)) {
-        const before = known?.views[views.length]
-        views.push(before && before.report === this.report(pg) ? before : this.#view(map, pg))
-      }
-    }
-    this.#views = { map, version: this.#version, views }
-    return views
+  /** The states of the PGs of one pool or of all pools, as far as they have followed the map. */
+  groups(pool?: number): StateGroup[] {
+    this.#table.advance()
+    return this.#tables(pool).flatMap(({ groups }) => groups)
   }
-  #view(map: OSDMap, pg: PgId): PgView {
-    const report = this.report(pg)
-    const placed = map.pgToUpActing(pg)
-    const states = report ? statesNow(map, report, placed) : new Set(['unknown'])
-    return { pg, id: pgIdString(pg), state: stateText(states), states, placed, report, sinceMs: report?.lastChangeMs ?? 0 }
+  /** A PG, as far as it has followed the map. */
+  view({ pool, seed }: PgId): PgView | undefined {
+    const table = this.#table.pools.get(pool)
+    return table && seed < table.pgNum ? table.entry(seed) : undefined
+  }
+  /**
+   * Returns the first PGs that pass a test, by pool and seed, as far as they have followed the map.
+   * @param countIn Returns how many PGs of a pool pass at most, so that the search can skip the pool or leave it early.
+   */
+  firstViews(limit: number, countIn: (pool: number) => number, which: (view: PgView) => boolean): PgView[] {
+    const found: PgView[] = []
+    for (const table of this.#tables()) table.collect(which, Math.min(limit, found.length + countIn(table.id)), found)
+    return found
+  }
+  /** Every PG of one pool or of all pools, by pool and seed, as placed by the newest map. */
+  views(pool?: number): PgView[] {
+    this.#table.finish()
+    const found: PgView[] = []
+    for (const table of this.#tables(pool)) table.collect(() => true, Number.POSITIVE_INFINITY, found)
+    return found
+  }
+  /** The total lengths of the up sets and of the acting sets in the newest map, in one pool or in all pools. */
+  members(pool?: number): { up: number; acting: number } {
+    this.#table.finish()
+    const total = (set: 'up' | 'acting'): number => this.#tables(pool).reduce((sum, { members }) => sum + members[set], 0)
+    return { up: total('up'), acting: total('acting') }
+  }
+  /** The number of PGs that the newest map places on an OSD. */
+  pgsOn(osd: number): number {
+    this.#table.finish()
+    return this.#table.pgsOn(osd)
   }
 
   /**
    * Returns the oldest epoch that any PG needs for its past intervals, or 0 if that is unknown for some PG.
    * @param margin the number of epochs to keep before the last report of a clean PG, because its OSDs may not have stored the newest maps.
    */
-  minLastEpochClean(map: OSDMap | undefined, margin: number): number {
-    if (!map) return 0
-    let floor = map.epoch as number
-    for (const pool of map.pools.values()) {
-      for (let seed = 0; seed < pool.pgNum; seed++) {
-        const report = this.#pgs.get(pgKey(pool.id, seed))
-        if (!report?.lastEpochClean) return 0
-        const stillClean = report.state.includes('clean') ? report.reportedEpoch - margin : 0
-        floor = Math.min(floor, Math.max(report.lastEpochClean, stillClean))
-      }
-    }
-    return floor
+  minLastEpochClean(margin: number): number {
+    return this.#tables().reduce((floor, table) => Math.min(floor, table.minLastEpochClean(margin)), (this.#map?.epoch ?? 0) as number)
   }
 }
 
+/** A decoded report already has every field. Copying it would double the cost of a report. */
+const complete = (stat: pb.PgStat.$Properties): PgReport => (stat instanceof pb.PgStat ? stat : new pb.PgStat(stat)) as PgReport
+
 const isNewer = (a: PgReport, b: PgReport): boolean =>
   a.reportedEpoch > b.reportedEpoch || (a.reportedEpoch === b.reportedEpoch && a.reportedSeq > b.reportedSeq)
-
-const equal = (a: readonly number[], b: readonly number[]): boolean => a.length === b.length && a.every((id, i) => id === b[i])
-
-/**
- * Derives a PG's current states from its last report. The PG is stale if it has no primary, and peering if the report is from an earlier
- * interval.
- */
-function statesNow(map: OSDMap, report: PgReport, placed: UpActing): Set<string> {
-  const states = new Set(report.state.length > 0 ? report.state : ['unknown'])
-  if (placed.acting.length === 0 || placed.actingPrimary < 0) return states.add('stale')
-  const restarted = report.acting.some((id) => (map.osd(id)?.upFrom ?? 0) > report.reportedEpoch)
-  const asItIs = report.reportedEpoch >= (map.pools.get(report.pg?.pool ?? 0)?.pgNumEpoch ?? 0)
-  if (!restarted && asItIs && equal(report.acting, placed.acting) && equal(report.up, placed.up)) return states
-  for (const over of [
-    'active',
-    'clean',
-    'activating',
-    'peered',
-    'recovering',
-    'recovery_wait',
-    'backfilling',
-    'backfill_wait',
-    'recovery_toofull',
-    'backfill_toofull',
-    'scrubbing',
-    'deep',
-  ])
-    states.delete(over)
-  return states.add('peering')
-}

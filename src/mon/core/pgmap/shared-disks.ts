@@ -1,24 +1,28 @@
 // Capacity accounting for OSDs that share a file system. Each OSD reports the shared free space, but totals must count it only once.
 import type { OSDMap } from '../../../maps/mod.ts'
-import type { OsdReport, PgMapService } from './service.ts'
+import type { PgMapService } from './service.ts'
+import type { OsdReport } from './types.ts'
 
 interface FileSystem {
   readonly free: number
   /** The part of its OSDs' available space that depends on the file system's free space. */
   readonly claimed: number
-  readonly osds: ReadonlySet<number>
+  readonly osds: readonly number[]
 }
 
 /** Groups OSDs by the file system that they report. An OSD that reports none is treated as not sharing. */
 function fileSystems(stats: readonly OsdReport[]): FileSystem[] {
-  const found = new Map<string, { free: number; claimed: number; osds: Set<number> }>()
+  const found = new Map<string, { free: number; claimed: number; osds: number[] }>()
   for (const { osd, fileSystem, fileSystemFreeBytes, fileSystemClaimBytes } of stats) {
     if (fileSystem === '') continue
-    const one = found.get(fileSystem) ?? { free: 0, claimed: 0, osds: new Set() }
+    const one = found.get(fileSystem)
+    if (!one) {
+      found.set(fileSystem, { free: fileSystemFreeBytes, claimed: fileSystemClaimBytes, osds: [osd] })
+      continue
+    }
     one.free = Math.max(one.free, fileSystemFreeBytes)
     one.claimed += fileSystemClaimBytes
-    one.osds.add(osd)
-    found.set(fileSystem, one)
+    one.osds.push(osd)
   }
   return [...found.values()]
 }
@@ -29,13 +33,12 @@ export const doubleCountedBytes = (stats: readonly OsdReport[]): number =>
 
 /** Returns each OSD's capacity by its id. OSDs on one file system each count an equal share of its free space. */
 export function ownCapacities(stats: readonly OsdReport[]): Map<number, number> {
-  const shares = new Map(fileSystems(stats).flatMap(({ free, osds }) => [...osds].map((osd) => [osd, free / osds.size] as const)))
-  return new Map(
-    stats.map(({ osd, totalBytes, fileSystemClaimBytes }) => [
-      osd,
-      totalBytes - Math.max(0, fileSystemClaimBytes - (shares.get(osd) ?? fileSystemClaimBytes)),
-    ]),
-  )
+  const shares = new Map<number, number>()
+  for (const { free, osds } of fileSystems(stats)) for (const osd of osds) shares.set(osd, free / osds.length)
+  const capacities = new Map<number, number>()
+  for (const { osd, totalBytes, fileSystemClaimBytes: claim } of stats)
+    capacities.set(osd, totalBytes - Math.max(0, claim - (shares.get(osd) ?? claim)))
+  return capacities
 }
 
 /**
@@ -43,15 +46,15 @@ export function ownCapacities(stats: readonly OsdReport[]): Map<number, number> 
  * none of the OSDs has reported.
  */
 export function writableBytes(map: OSDMap, pgmap: PgMapService, shares: ReadonlyMap<number, number>): number {
-  const stats = [...shares].flatMap(([osd, share]) => (share > 0 ? (pgmap.osdStat(osd) ?? []) : []))
+  const stats = [...shares].map(([osd, share]) => (share > 0 ? pgmap.osdStat(osd) : undefined)).filter((stat) => stat !== undefined)
   const usable = ({ availBytes, totalBytes }: Pick<OsdReport, 'availBytes' | 'totalBytes'>): number =>
     Math.max(0, availBytes - totalBytes * (1 - map.fullRatio))
   const shareOf = (osd: number): number => shares.get(osd) as number
   const perOsd = stats.map((stat) => usable(stat) / shareOf(stat.osd))
   const perFileSystem = fileSystems(stats)
-    .filter(({ osds, claimed, free }) => osds.size > 1 && claimed > free)
+    .filter(({ osds, claimed, free }) => osds.length > 1 && claimed > free)
     .map(({ osds, claimed, free }) => {
-      const there = stats.filter(({ osd }) => osds.has(osd))
+      const there = osds.map((osd) => pgmap.osdStat(osd) as OsdReport)
       const sum = (key: 'availBytes' | 'totalBytes'): number => there.reduce((total, stat) => total + stat[key], free - claimed)
       return (
         usable({ availBytes: sum('availBytes'), totalBytes: sum('totalBytes') }) / there.reduce((total, { osd }) => total + shareOf(osd), 0)

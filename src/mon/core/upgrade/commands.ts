@@ -10,7 +10,7 @@ import { answer, failure } from '../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../common/service.ts'
 import type { FsMapService } from '../fsmap/service.ts'
 import type { OsdMapService } from '../osdmap/service.ts'
-import { type DaemonSighting, finalizeRefusal, surveyOf, surveyText, type UpgradeSurvey } from './survey.ts'
+import { type DaemonSighting, finalizeRefusal, statusSection, surveyOf, surveyText, type UpgradeSurvey } from './survey.ts'
 
 interface Sources {
   readonly monmeta: MonMetaService
@@ -21,6 +21,8 @@ interface Sources {
 
 /** A machine's name, and the ids of its daemons. */
 type Machine = { readonly name: string } & Readonly<Record<'mons' | 'mdss' | 'rgws', readonly string[]>>
+
+const RELEASE_KEYS = ['ceph_version_short', 'sepiola_format']
 
 export class Upgrades {
   /** Returns the machines, whose records list the daemons that should be running. */
@@ -53,10 +55,16 @@ export class Upgrades {
     this.#sources = sources
   }
 
-  survey(context: MonContext): UpgradeSurvey {
+  /** Returns the section `upgrade` of `status`. To find that no upgrade is in progress, one OSD of each release is enough. */
+  statusSection(context: MonContext): ReturnType<typeof statusSection> {
+    return statusSection(this.survey(context, true)) && statusSection(this.survey(context))
+  }
+
+  /** @param isSample Omits each OSD that has the same release as the one before it. */
+  survey(context: MonContext, isSample = false): UpgradeSurvey {
     const { map } = this.#sources.osdmap
     if (!map) throw new SepiolaError('EAGAIN', 'the monitors have not created the first OSD map yet; try again')
-    const sightings = [...this.#monitors(context), ...this.#osds(map, context), ...this.#servers()]
+    const sightings = [...this.#monitors(context), ...this.#osds(map, context, isSample), ...this.#servers()]
     const current = sightings.map((sighting) => {
       // The session of a killed monitor stays open for a reconnection, so a session alone does not show that a daemon is running.
       const format = sighting.metadata && this.sessionFormat(sighting.name)
@@ -76,13 +84,18 @@ export class Upgrades {
   }
 
   /** Omits OSDs that have never booted or have been destroyed. */
-  #osds(map: OSDMap, { isLeader }: MonContext): DaemonSighting[] {
+  #osds(map: OSDMap, { isLeader }: MonContext, isSample: boolean): DaemonSighting[] {
     const { osdmap } = this.#sources
     const pending = isLeader ? osdmap.pending : undefined
-    return (pending ?? map).osds.flatMap(({ id, up, state }) => {
+    const sightings: DaemonSighting[] = []
+    for (const { id, up, state } of (pending ?? map).osds) {
       const metadata = pending?.metadata.get(id) ?? osdmap.metadata(id)
-      return metadata && (state & OsdState.destroyed) === 0 ? [{ name: `osd.${id}`, machine: undefined, isRunning: up, metadata }] : []
-    })
+      if (!metadata || (state & OsdState.destroyed) !== 0) continue
+      const last = sightings.at(-1)?.metadata
+      if (isSample && last && RELEASE_KEYS.every((key) => last[key] === metadata[key])) continue
+      sightings.push({ name: `osd.${id}`, machine: undefined, isRunning: up, metadata })
+    }
+    return sightings
   }
 
   #servers(): DaemonSighting[] {

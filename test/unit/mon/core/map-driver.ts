@@ -104,6 +104,7 @@ export class MapDriver {
     for (let left = ms; left > 0; left -= 1000) {
       this.nowMs += Math.min(1000, left)
       for (const service of this.all) service.tick?.(this.context)
+      for (const service of this.all) service.work?.finish()
       this.commit()
     }
   }
@@ -184,6 +185,10 @@ export class MapDriver {
     if (!command) throw new Error(`no such command: ${args.prefix}`)
     const problem = checkArguments(command, args)
     if (problem) throw new Error(problem)
+    for (const service of this.all) {
+      const isReady = service.readiness?.(command.prefix)
+      while (isReady && !isReady()) service.work?.finish()
+    }
     let result: CommandResult
     try {
       result = command.run({ args: args as never, data, who: 'client.admin', speaksCeph }, this.context)

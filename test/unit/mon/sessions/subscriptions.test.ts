@@ -1,5 +1,8 @@
 import { expect, test } from 'vitest'
+import type { Timers } from '../../../../src/env/mod.ts'
 import type { MonContext, MonService } from '../../../../src/mon/core/common/service.ts'
+import { SlicedWork } from '../../../../src/mon/core/common/sliced.ts'
+import { Publisher } from '../../../../src/mon/sessions/publisher.ts'
 import { Subscriptions } from '../../../../src/mon/sessions/subscriptions.ts'
 import type { Session } from '../../../../src/msg/mod.ts'
 
@@ -17,7 +20,7 @@ test('those who asked again or told of a failure are sent news before the others
   const context = {} as MonContext
   const subscriptions = new Subscriptions([service])
   for (const session of [a, b, c, gone]) subscriptions.subscribe(session, 'osdmap', 1, false)
-  subscriptions.push(context)
+  new SlicedWork(subscriptions.push(() => context)).finish()
   expect(sent.splice(0)).toEqual(['a', 'b', 'c', 'gone'])
 
   subscriptions.markWaiting(c)
@@ -29,9 +32,36 @@ test('those who asked again or told of a failure are sent news before the others
   newest = 2
   subscriptions.pushToWaiting(context)
   expect(sent.splice(0)).toEqual(['c', 'b'])
-  subscriptions.push(context)
+  new SlicedWork(subscriptions.push(() => context)).finish()
   expect(sent.splice(0)).toEqual(['a'])
   newest = 3
   subscriptions.pushToWaiting(context)
   expect(sent).toEqual([])
+})
+
+test('thousands of subscribers are served over several turns, and each gets the version that was committed meanwhile', () => {
+  let newest = 1
+  const service = {
+    topics: ['osdmap'],
+    versions: () => ({ newest, oldest: 1 }),
+    publish: () => ({ type: 'OsdMaps', body: { newest }, next: newest + 1 }),
+  } as unknown as MonService
+  const subscriptions = new Subscriptions([service])
+  const versions = Array.from({ length: 5000 }, () => 0)
+  for (const i of versions.keys()) {
+    const send = (_type: string, body: { newest: number }): void => {
+      versions[i] = body.newest
+    }
+    subscriptions.subscribe({ pendingBytes: 0, closed: false, send } as unknown as Session, 'osdmap', 1, false)
+  }
+  const turns: (() => void)[] = []
+  const timers = { soon: (run: () => void) => turns.push(run) } as unknown as Timers
+  const publisher = new Publisher({ timers, subscriptions, readable: () => ({}) as MonContext, guarded: (_what, run) => run() })
+  publisher.changed()
+  turns.shift()?.()
+  expect(new Set(versions)).toEqual(new Set([0, 1]))
+  newest = 2
+  publisher.changed()
+  for (const turn of turns) turn()
+  expect(new Set(versions)).toEqual(new Set([2]))
 })

@@ -3,6 +3,7 @@ import { SepiolaError } from '../../../../base/mod.ts'
 import { answer, wantsJson } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult } from '../../common/service.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
+import { countPgs } from '../../pgmap/pg-state.ts'
 import type { PgMapService } from '../../pgmap/service.ts'
 import { mapOf, missing, osdIds } from '../args.ts'
 
@@ -14,10 +15,13 @@ export function osdSafetyCommands(osdmap: OsdMapService, pgmap: PgMapService): C
     const map = mapOf(osdmap)
     const ids = osdIds(request, 'ids', map)
     const views = pgmap.views()
-    const unknown = views.filter(({ states }) => states.has('unknown')).length
+    const unknown = countPgs(pgmap.groups(), ({ states }) => states.has('unknown'))
     if (unknown > 0) throw new SepiolaError('EAGAIN', `${unknown} pgs have unknown state; cannot draw any conclusions`)
-    const allClean = views.every(({ states }) => states.has('active') && states.has('clean'))
-    const pgsOn = (id: number): number => views.filter(({ placed }) => placed.up.includes(id) || placed.acting.includes(id)).length
+    const allClean = pgmap.groups().every(({ states }) => states.has('active') && states.has('clean'))
+    const wanted = new Set(ids)
+    const isWanted = (id: number): boolean => wanted.has(id)
+    const touched = views.filter(({ placed }) => placed.up.some(isWanted) || placed.acting.some(isWanted))
+    const pgsOn = (id: number): number => touched.filter(({ placed }) => placed.up.includes(id) || placed.acting.includes(id)).length
     const there = ids.filter((id) => map.exists(id))
     const active = there.filter((id) => pgsOn(id) > 0)
     const idle = there.filter((id) => !active.includes(id))
@@ -52,8 +56,9 @@ export function osdSafetyCommands(osdmap: OsdMapService, pgmap: PgMapService): C
     const ids = osdIds(request, 'ids', map)
     const unknownOsd = ids.find((id) => !map.exists(id))
     if (unknownOsd !== undefined) throw missing(`osd.${unknownOsd} does not exist`)
-    const touched = pgmap.views().filter(({ placed }) => placed.acting.some((id) => ids.includes(id)))
-    const unknown = pgmap.views().filter(({ states }) => states.has('unknown')).length
+    const wanted = new Set(ids)
+    const touched = pgmap.views().filter(({ placed }) => placed.acting.some((id) => wanted.has(id)))
+    const unknown = countPgs(pgmap.groups(), ({ states }) => states.has('unknown'))
     if (unknown > 0) throw new SepiolaError('EBUSY', `${unknown} pgs have unknown state; cannot draw any conclusions`)
     const inactive = touched.filter(({ pg, placed, states }) => {
       const left = placed.acting.filter((id) => map.isUp(id) && !ids.includes(id)).length

@@ -122,9 +122,10 @@ function tree(map: OSDMap, request: CommandRequest, top?: number): CommandResult
       primary_affinity: affinity(id),
     }
   }
+  const listed = new Set(items.map(({ id }) => id))
   const nodes = items.map(({ id, depth, weight, children }) => {
     if (id >= 0) return osdNode(id, depth, weight)
-    const shownChildren = [...children].filter((child) => items.some((item) => item.id === child)).reverse()
+    const shownChildren = [...children].filter((child) => listed.has(child)).reverse()
     const pool_weights = depth > 0 ? { pool_weights: {} } : {}
     return { id, name: name(map, id), type: typeName(map, id), type_id: map.crush.itemType(id), ...pool_weights, children: shownChildren }
   })

@@ -1,51 +1,48 @@
 // The statistics of PGs, pools and OSDs as JSON with Ceph's field names.
 import { eversionString, stamp } from '../../../../base/mod.ts'
 import { intervalsJson } from '../../osdmap/dump.ts'
-import { type OsdReport, type PgReport, type PgView, perfJson } from '../../pgmap/service.ts'
+import { perfJson } from '../../pgmap/service.ts'
+import { type Sums, sumsOf } from '../../pgmap/sums.ts'
+import type { OsdReport, PgView } from '../../pgmap/types.ts'
 
 const kib = (bytes: number): number => Math.floor(bytes / 1024)
 const total = <T>(items: readonly T[], of: (item: T) => number | null | undefined): number =>
   items.reduce((sum, item) => sum + (of(item) ?? 0), 0)
 
-function statSumJson(views: readonly PgView[]): object {
-  const sum = (of: (report: PgReport) => number | null | undefined): number => total(views, ({ report }) => report && of(report))
-  const [shallow, deep] = [sum(({ scrub }) => scrub?.shallowErrors), sum(({ scrub }) => scrub?.deepErrors)]
+function statSumJson(sums: Sums): object {
   return {
-    num_bytes: sum((pg) => pg.bytes),
-    num_objects: sum((pg) => pg.objects),
-    num_object_copies: sum((pg) => pg.copies),
-    num_objects_missing_on_primary: sum((pg) => pg.missingOnPrimary),
-    num_objects_degraded: sum((pg) => pg.degraded),
-    num_objects_misplaced: sum((pg) => pg.misplaced),
-    num_objects_unfound: sum((pg) => pg.unfound),
-    num_omap_bytes: sum((pg) => pg.omapBytes),
-    num_omap_keys: sum((pg) => pg.omapKeys),
-    num_read: sum((pg) => pg.reads),
-    num_read_kb: kib(sum((pg) => pg.readBytes)),
-    num_write: sum((pg) => pg.writes),
-    num_write_kb: kib(sum((pg) => pg.writeBytes)),
-    num_objects_recovered: sum((pg) => pg.recovered),
-    num_bytes_recovered: sum((pg) => pg.recoveredBytes),
-    num_keys_recovered: sum((pg) => pg.recoveredKeys),
-    num_scrub_errors: shallow + deep,
-    num_shallow_scrub_errors: shallow,
-    num_deep_scrub_errors: deep,
-    num_objects_repaired: sum(({ scrub }) => scrub?.repaired),
-    num_large_omap_objects: sum(({ scrub }) => scrub?.largeOmapObjects),
+    num_bytes: sums.bytes,
+    num_objects: sums.objects,
+    num_object_copies: sums.copies,
+    num_objects_missing_on_primary: sums.missingOnPrimary,
+    num_objects_degraded: sums.degraded,
+    num_objects_misplaced: sums.misplaced,
+    num_objects_unfound: sums.unfound,
+    num_omap_bytes: sums.omapBytes,
+    num_omap_keys: sums.omapKeys,
+    num_read: sums.reads,
+    num_read_kb: kib(sums.readBytes),
+    num_write: sums.writes,
+    num_write_kb: kib(sums.writeBytes),
+    num_objects_recovered: sums.recovered,
+    num_bytes_recovered: sums.recoveredBytes,
+    num_keys_recovered: sums.recoveredKeys,
+    num_scrub_errors: sums.shallowErrors + sums.deepErrors,
+    num_shallow_scrub_errors: sums.shallowErrors,
+    num_deep_scrub_errors: sums.deepErrors,
+    num_objects_repaired: sums.repaired,
+    num_large_omap_objects: sums.largeOmapObjects,
   }
 }
 
 /** The sums over the PGs of a pool, or of the cluster. */
-export function pgSumJson(views: readonly PgView[]): object {
-  const logSize = total(views, ({ report }) => report?.logSize)
-  return {
-    stat_sum: statSumJson(views),
-    log_size: logSize,
-    ondisk_log_size: logSize,
-    up: total(views, ({ placed }) => placed.up.length),
-    acting: total(views, ({ placed }) => placed.acting.length),
-  }
-}
+export const pgSumJson = (sums: Sums, { up, acting }: { up: number; acting: number }): object => ({
+  stat_sum: statSumJson(sums),
+  log_size: sums.logSize,
+  ondisk_log_size: sums.logSize,
+  up,
+  acting,
+})
 
 /** The sums over OSDs. @param space their space, in which a shared disk counts once. */
 export function osdSumJson(stats: readonly OsdReport[], space: Pick<OsdReport, 'totalBytes' | 'usedBytes' | 'availBytes'>): object {
@@ -123,7 +120,7 @@ export function pgJson(view: PgView): object {
     last_epoch_clean: report?.lastEpochClean ?? 0,
     log_size: report?.logSize ?? 0,
     ondisk_log_size: report?.logSize ?? 0,
-    stat_sum: statSumJson([view]),
+    stat_sum: statSumJson(sumsOf(view.report)),
     up: placed.up,
     acting: placed.acting,
     avail_no_missing: [],

@@ -5,7 +5,10 @@ import { answer, listArg, textArg } from '../../common/command-output.ts'
 import type { Command, CommandRequest, CommandResult, MonContext } from '../../common/service.ts'
 import { bytesText, percent, setText, textTable } from '../../common/text.ts'
 import type { OsdMapService } from '../../osdmap/service.ts'
-import type { PgMapService, PgView, Sums } from '../../pgmap/service.ts'
+import { countPgs } from '../../pgmap/pg-state.ts'
+import type { PgMapService } from '../../pgmap/service.ts'
+import { type Sums, sumsOf } from '../../pgmap/sums.ts'
+import type { PgView } from '../../pgmap/types.ts'
 import { invalid, mapOf, missing, optionalIntegerArg, osdIdOf, parseIntegerArg, pgArg, text } from '../args.ts'
 import { clientIoText, countStates, pgSummaryJson, recoveryIoText, spaceOf } from '../status.ts'
 import { briefJson, osdStatJson, osdSumJson, pgJson, pgSumJson, scrubTimes, versionOf } from './json.ts'
@@ -59,8 +62,8 @@ class PgCommands {
 
   stat(request: CommandRequest): CommandResult {
     const map = this.#map
-    const views = this.#pgmap.views()
-    const states = countStates(views)
+    const groups = this.#pgmap.groups()
+    const states = countStates(groups)
     const summary = pgSummaryJson(map, this.#pgmap) as Record<string, unknown>
     const { pgs_by_state: _, ...rest } = summary
     const sums = this.#pgmap.sum()
@@ -76,7 +79,7 @@ class PgCommands {
     return answer(request, json, () => {
       const io = this.#pgmap.rates()
       const parts = [
-        `${views.length} pgs: ${states.map(([state, count]) => `${count} ${state}`).join(', ')}`,
+        `${countPgs(groups)} pgs: ${states.map(([state, count]) => `${count} ${state}`).join(', ')}`,
         `${bytesText(sums.bytes)} data, ${bytesText(space.usedBytes)} used, ${bytesText(space.availBytes)} / ${bytesText(space.totalBytes)} avail`,
         clientIoText(io),
         sums.degraded > 0 ? `${sums.degraded}/${sums.copies} objects degraded (${percent(sums.degraded, sums.copies)})` : '',
@@ -93,13 +96,13 @@ class PgCommands {
       if (!(DUMPS as readonly string[]).includes(word)) throw invalid(`invalid section '${word}': expected one of ${DUMPS.join(', ')}`)
     }
     const has = (...words: string[]): boolean => what.length === 0 || what.includes('all') || words.some((word) => what.includes(word))
-    const views = this.#pgmap.views()
+    const views = has('pgs', 'pgs_brief') ? this.#pgmap.views() : []
     const map = this.#map
     const osds = this.#pgmap.osdStatsIn(map)
     const head = { version: this.#pgmap.version, stamp: stamp(context.nowMs), last_osdmap_epoch: map.epoch, last_pg_scan: map.epoch }
     const part = {
       ...(has('summary', 'sum') && {
-        pg_stats_sum: { ...pgSumJson(views), num_store_stats: map.osds.length },
+        pg_stats_sum: { ...pgSumJson(this.#pgmap.sum(), this.#pgmap.members()), num_store_stats: map.osds.length },
         osd_stats_sum: osdSumJson(osds, spaceOf(map, this.#pgmap)),
       }),
       ...(has('pgs') ? { pg_stats: views.map(pgJson) } : what.includes('pgs_brief') ? { pg_stats: views.map(briefJson) } : {}),
@@ -125,6 +128,8 @@ class PgCommands {
     })
   }
   #osdTable(): string {
+    const primaries = new Map<number, number>()
+    for (const { placed } of this.#pgmap.views()) primaries.set(placed.actingPrimary, (primaries.get(placed.actingPrimary) ?? 0) + 1)
     const rows = this.#pgmap
       .osdStatsIn(this.#map)
       .map((s) => [
@@ -135,7 +140,7 @@ class PgCommands {
         bytesText(s.totalBytes),
         setText(s.hbPeers),
         String(s.numPgs),
-        String(this.#primaries(s.osd)),
+        String(primaries.get(s.osd) ?? 0),
       ])
     const heads = ['OSD_STAT', 'USED', 'AVAIL', 'USED_RAW', 'TOTAL', 'HB_PEERS', 'PG_SUM', 'PRIMARY_PG_SUM']
     return textTable(
@@ -143,12 +148,9 @@ class PgCommands {
       rows,
     )
   }
-  #primaries(osd: number): number {
-    return this.#pgmap.views().filter(({ placed }) => placed.actingPrimary === osd).length
-  }
   #poolStats(): object[] {
-    const byPool = Map.groupBy(this.#pgmap.views(), ({ pg }) => pg.pool)
-    return [...byPool].map(([poolid, views]) => ({ poolid, num_pg: views.length, ...pgSumJson(views) }))
+    const pools = [...this.#map.pools.values()].sort((a, b) => a.id - b.id)
+    return pools.map(({ id, pgNum }) => ({ poolid: id, num_pg: pgNum, ...pgSumJson(this.#pgmap.poolSum(id), this.#pgmap.members(id)) }))
   }
   #poolTable(): string {
     const rows = [...this.#map.pools.keys()].sort((a, b) => a - b).map((id) => [String(id), ...sumCells(this.#pgmap.poolSum(id))])
@@ -225,17 +227,6 @@ class PgCommands {
 
 const OMAP_NOTE = '* NOTE: Omap statistics are gathered during deep scrub and may be inaccurate soon afterwards depending on utilization.'
 
-const NOTHING: Sums = {
-  objects: 0,
-  bytes: 0,
-  omapBytes: 0,
-  omapKeys: 0,
-  degraded: 0,
-  misplaced: 0,
-  unfound: 0,
-  missingOnPrimary: 0,
-  copies: 0,
-}
 const SUM_HEADS = ['OBJECTS', 'MISSING_ON_PRIMARY', 'DEGRADED', 'MISPLACED', 'UNFOUND', 'BYTES', 'OMAP_BYTES*', 'OMAP_KEYS*'] as const
 const sumCells = (s: Sums): string[] =>
   [s.objects, s.missingOnPrimary, s.degraded, s.misplaced, s.unfound, s.bytes, s.omapBytes, s.omapKeys].map(String)
@@ -244,7 +235,7 @@ const reportedOf = ({ report }: PgView): string => `${report?.reportedEpoch ?? 0
 
 const left = (head: string) => ({ head })
 const right = (head: string) => ({ head, align: 'right' as const })
-const sumsOf = ({ report }: PgView): string[] => sumCells(report ?? NOTHING)
+const cellsOf = ({ report }: PgView): string[] => sumCells(sumsOf(report))
 
 function pgTable(views: readonly PgView[]): string {
   const columns = [
@@ -258,7 +249,7 @@ function pgTable(views: readonly PgView[]): string {
     columns,
     views.map((view) => [
       view.id,
-      ...sumsOf(view),
+      ...cellsOf(view),
       String(view.report?.logSize ?? 0),
       view.state,
       stamp(view.sinceMs),
@@ -305,7 +296,7 @@ function lsTable(views: readonly PgView[]): string {
   return textTable(
     heads.map((head, i) => (i === 0 ? left(head) : right(head))),
     views.map((view) => {
-      const [objects = '', , ...more] = sumsOf(view)
+      const [objects = '', , ...more] = cellsOf(view)
       const { up, upPrimary, acting, actingPrimary } = view.placed
       return [
         view.id,

@@ -2,7 +2,7 @@
 import { expect, test } from 'vitest'
 import { createDefaultMap, createOrMove, encodeCrushMap } from '../../../../../src/crush/mod.ts'
 import { OSDMap } from '../../../../../src/maps/mod.ts'
-import { Progress, type ProgressView, progressJson, progressLines } from '../../../../../src/mon/core/pgmap/progress.ts'
+import { Progress, type ProgressSource, progressJson, progressLines } from '../../../../../src/mon/core/pgmap/progress.ts'
 
 function mapOf(osds: number, out: readonly number[], epoch: number): OSDMap {
   const crush = createDefaultMap({ failureDomain: 'host' })
@@ -15,18 +15,22 @@ function mapOf(osds: number, out: readonly number[], epoch: number): OSDMap {
     pools: [{ id: 1, name: 'data', type: 1, size: 3, minSize: 2, crushRule: 0, pgNum: 8, pgpNum: 8, flags: 1 }],
   })
 }
-const viewsOf = (map: OSDMap, epoch: number, left: number, states: string[]): ProgressView[] =>
-  [...map.pgsOfPool(1)].map((pg) => ({
-    pg,
-    states: new Set(states),
-    report: { reportedEpoch: epoch, degraded: 0, misplaced: left, objects: 100 },
-  }))
+const viewsOf = (map: OSDMap, epoch: number, left: number, words: string[]): ProgressSource => ({
+  groups: () => [{ states: new Set(words) }],
+  sum: () => ({ degraded: 0, misplaced: left * [...map.pgsOfPool(1)].length }),
+  view: () => ({ states: new Set(words), report: { reportedEpoch: epoch, degraded: 0, misplaced: left, objects: 100 } }),
+})
+function follow(progress: Progress, before: OSDMap | undefined, map: OSDMap): void {
+  progress.mapChanged(before, map)
+  for (const pg of map.pgsOfPool(1)) progress.mayHaveMoved(pg)
+  progress.placedUpTo(map.epoch)
+}
 
 test('an OSD that is marked out or in: its PGs, from all to none, with the time that is left', () => {
   const [whole, less] = [mapOf(5, [], 10), mapOf(5, [3], 11)]
   const progress = new Progress()
-  progress.mapChanged(undefined, whole)
-  progress.mapChanged(whole, less)
+  follow(progress, undefined, whole)
+  follow(progress, whole, less)
   progress.tick(viewsOf(less, 10, 0, ['active', 'clean']), 1000)
   expect(progress.events).toHaveLength(1)
   expect(progress.events[0]?.progress).toBe(0)
@@ -41,7 +45,7 @@ test('an OSD that is marked out or in: its PGs, from all to none, with the time 
   expect(Object.values(progressJson(progress.events))).toMatchObject([{ progress: 0.25, add_to_ceph_s: true }])
   // In again: the other event takes its place.
   const back = mapOf(5, [], 12)
-  progress.mapChanged(less, back)
+  follow(progress, less, back)
   expect(progress.events.map(({ message }) => message)).toEqual(['Rebalancing after osd.3 marked in'])
   progress.tick(viewsOf(back, 12, 0, ['active', 'clean']), 20_000)
   expect(progress.events).toEqual([])
