@@ -7,6 +7,7 @@ const SLICE_COST = 2000
 /** Returns a request's cost, relative to the report of one PG. Cheap reports about one failure should end up in one epoch. */
 function costOf(message: Message): number {
   if (message.type === 'PgStats') return 10 + message.body.pgs.length
+  if (message.type === 'AuthGetTickets') return 200
   return ['OsdAlive', 'OsdBeacon', 'OsdFailure', 'OsdPgTemp'].includes(message.type) ? 2 : 20
 }
 

@@ -5,4 +5,6 @@ export interface ClientSession
   extends Pick<Session, 'peer' | 'peerNonce' | 'peerAddr' | 'peerSecret' | 'closed' | 'pendingBytes' | 'send' | 'close'> {
   /** Used instead of the entity's capabilities when authentication is disabled. */
   readonly grantedCaps?: Session['peerCaps'] | undefined
+  /** Absent if the session has a wire format of its own. */
+  sendEncoded?: Session['sendEncoded']
 }

@@ -5,7 +5,7 @@ import { SlicedWork } from '../core/common/sliced.ts'
 import type { Subscriptions } from './subscriptions.ts'
 
 /** Further slices pause, so that the sockets can drain. A new CRUSH map for thousands of subscribers amounts to gigabytes. */
-const SLICES_WITHOUT_PAUSE = 16
+const SLICES_WITHOUT_PAUSE = 128
 
 export interface PublisherHost {
   readonly timers: Timers

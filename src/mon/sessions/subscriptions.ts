@@ -2,6 +2,8 @@
 // is readable. A slow subscriber receives nothing more until it catches up. A large cluster has thousands of subscribers, so those waiting
 // for an update are served first, and the others in slices.
 
+import type { MessageName } from '../../../proto/mod.ts'
+import { encodeMessage } from '../../msg/mod.ts'
 import type { MonContext, MonService } from '../core/common/service.ts'
 import type { Slices } from '../core/common/sliced.ts'
 import type { ClientSession } from './client-session.ts'
@@ -17,13 +19,15 @@ const UNSENT_BYTES_MAX = 32 << 20
 const MESSAGES_PER_PUSH_MAX = 64
 /** One slice sends about this many bytes. A message counts as MESSAGE_BYTES more than its size. */
 const SLICE_BYTES = 1 << 20
-const MESSAGE_BYTES = 1024
+const MESSAGE_BYTES = 2048
 
 export class Subscriptions {
   readonly #services = new Map<string, MonService>()
   readonly #sessions = new Map<ClientSession, Map<string, Subscription>>()
   /** The sessions that have subscribed or reported a failure since their last update. */
   readonly #waiting = new Set<ClientSession>()
+  /** A body that a service publishes to many sessions is encoded once. */
+  readonly #encoded = new WeakMap<object, ReturnType<typeof encodeMessage>>()
 
   constructor(services: readonly MonService[]) {
     for (const service of services) for (const topic of service.topics ?? []) this.#services.set(topic, service)
@@ -58,7 +62,7 @@ export class Subscriptions {
   *push(readable: () => MonContext | undefined): Slices {
     let context = readable()
     let bytes = 0
-    for (const session of this.#sessions.keys()) {
+    for (const session of [...this.#waiting, ...this.#sessions.keys()]) {
       if (bytes >= SLICE_BYTES) {
         yield
         context = readable()
@@ -81,6 +85,13 @@ export class Subscriptions {
     return bytes
   }
 
+  #send(session: ClientSession, type: MessageName, body: object): void {
+    if (!session.sendEncoded) return void session.send(type, body)
+    const message = this.#encoded.get(body) ?? encodeMessage(type, body)
+    this.#encoded.set(body, message)
+    session.sendEncoded(message)
+  }
+
   #pushTopic(
     session: ClientSession,
     topics: Map<string, Subscription>,
@@ -95,7 +106,7 @@ export class Subscriptions {
       const next = service?.publish?.(topic, subscription.start, session.peer, context, subscription.maySeeFs)
       if (!next || next.next <= subscription.start) break
       const queued = session.pendingBytes
-      session.send(next.type, next.body)
+      this.#send(session, next.type, next.body)
       bytes += MESSAGE_BYTES + Math.max(0, session.pendingBytes - queued)
       this.#waiting.delete(session)
       subscription.start = next.next

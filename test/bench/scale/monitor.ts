@@ -118,13 +118,13 @@ class Overlay implements StoreReader {
   }
 }
 
-/** A session as far as subscriptions go: what is sent is encoded. */
+/** A session as far as subscriptions go: it takes encoded messages, and drops them. */
 const listener = (i: number): Session =>
   ({
     peer: `osd.${i}` as EntityName,
     pendingBytes: 0,
     closed: false,
-    send: (type: MessageName, body: object) => void messageTypes[type].codec.encode(body as never),
+    sendEncoded: () => {},
   }) as unknown as Session
 
 function contextOf({ world, options, leader }: ScaleCluster): MonContext {

@@ -30,6 +30,12 @@ export interface Stamps {
   readonly inMs: number
 }
 
+interface Publication {
+  readonly type: 'OsdMaps'
+  readonly body: object
+  readonly next: number
+}
+
 export class OsdMapService implements MonService {
   readonly name = 'osdmap'
   readonly messages = ['OsdBoot', 'OsdBeacon', 'OsdFailure', 'OsdAlive', 'OsdPgTemp', 'OsdPgReadyToMerge', 'OsdMarkMeDown'] as const
@@ -50,6 +56,7 @@ export class OsdMapService implements MonService {
   #stamps: Stamps = { upMs: 0, inMs: 0 }
   #pending: PendingMap | undefined
   #initial: OSDMap | undefined
+  #published: { readonly map: OSDMap; readonly from: number; readonly message: Publication | undefined } | undefined
   readonly #metadata = new MetadataCache((id) => this.#store?.get('osdmap', `metadata_${id}`))
 
   constructor(pgmap: PgMapService) {
@@ -218,16 +225,21 @@ export class OsdMapService implements MonService {
   versions(): { newest: number; oldest: number } {
     return { newest: this.#map?.epoch ?? 0, oldest: this.#oldest }
   }
-  publish(_topic: string, start: number, subscriber: EntityName): { type: 'OsdMaps'; body: object; next: number } | undefined {
+  /** Subscribers that ask for the same epochs one after another get the same object. */
+  publish(_topic: string, start: number, subscriber: EntityName): Publication | undefined {
     const map = this.#map
     if (!map || start > map.epoch) return undefined
-    const { fsid } = map
-    const span = { oldest: this.#oldest, newest: map.epoch }
     // A subscriber that wants no history gets only the newest map, as does a client whose epoch has been trimmed. OSDs need every stored
     // epoch.
-    if (start === 0 || (start < this.#oldest && !subscriber.startsWith('osd.'))) {
-      return { type: 'OsdMaps', body: { fsid, full: [map.toPb()], ...span }, next: map.epoch + 1 }
-    }
+    const from = start < this.#oldest && !subscriber.startsWith('osd.') ? 0 : start
+    if (this.#published?.map !== map || this.#published.from !== from)
+      this.#published = { map, from, message: this.#publication(map, from) }
+    return this.#published.message
+  }
+  #publication(map: OSDMap, start: number): Publication | undefined {
+    const { fsid } = map
+    const span = { oldest: this.#oldest, newest: map.epoch }
+    if (start === 0) return { type: 'OsdMaps', body: { fsid, full: [map.toPb()], ...span }, next: map.epoch + 1 }
     const full: object[] = []
     const incremental: object[] = []
     let next = Math.max(start, this.#oldest)
