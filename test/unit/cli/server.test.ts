@@ -97,7 +97,7 @@ test('warns about each variable without effect, and never shows its value', () =
 
 test('looks up every variable that the help names', () => {
   for (const name of new Set(serverHelp.match(/MINIO_[A-Z_]+/g))) {
-    const value = /FILE$/.test(name) ? at('config.env') : /ADDRESS$/.test(name) ? ':1' : 'off'
+    const value = /FILE$/.test(name) ? at('config.env') : /ADDRESS$/.test(name) ? ':1' : name === 'MINIO_MEMLIMIT' ? '1G' : 'off'
     expect(settingsOf('', { ...KEYS, [`${HOOK}ENABLE`]: 'off', [name]: value }).warnings, name).toEqual([])
   }
 })
