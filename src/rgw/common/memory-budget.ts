@@ -2,7 +2,8 @@
 //
 // - Every request has an account. Closing the account releases all that the request holds, however the request ended.
 // - A transfer never waits for memory. It may hold as much as is still free, and always a minimum, so it continues in smaller pieces.
-// - Work that cannot be split, such as a listing, waits in a queue. Each wait has a timeout, so the budget cannot deadlock.
+// - Work that cannot be split, such as a listing, waits in a queue, with a timeout. Requests that wait while they hold memory could
+//   block each other, so they may pass the queue.
 // - When memory is short, stalled clients give theirs up: a download drops what it can read again, and an upload writes out what it has.
 //   A client whose memory cannot be freed in this way is evicted, but only while other requests are waiting.
 import { ChurnSet, floorPowerOfTwo } from '../../base/mod.ts'
@@ -18,6 +19,8 @@ const EVICT_MS = 500
 /** Eviction is worthwhile for a client that holds more than this, and if such clients hold this part of the budget together. */
 const EVICT_MIN_BYTES = 2 * MINIMUM_BYTES
 const EVICT_MIN_SHARE = 1 / 8
+/** The part of the budget that may be in use even if no request runs: the read buffers of connections, and the bodies that they read ahead. */
+const STANDING_SHARE = 3 / 8
 const RECLAIM_EVERY_MS = 25
 const QUEUE_TIMEOUT_MS = 30_000
 
@@ -137,6 +140,24 @@ export class MemoryBudget {
     }
   }
 
+  /**
+   * The queue may be stuck if the memory that its first request needs is held by requests in the queue. Those then proceed out of turn, as
+   * far as the budget allows without counting what the other waiting requests hold. Requests that hold nothing stay, which bounds the excess.
+   */
+  #unblock(): void {
+    const [first] = this.#queue
+    let heldBytes = this.#queue.reduce((sum, { account }) => sum + account.bytes, 0)
+    if (!first || heldBytes + first.bytes <= (1 - STANDING_SHARE) * this.maxBytes) return
+    for (const waiter of this.#queue.filter(({ account }) => account.bytes > 0)) {
+      const othersBytes = heldBytes - waiter.account.bytes
+      if (this.usedBytes - othersBytes + waiter.bytes > this.maxBytes) continue
+      heldBytes = othersBytes
+      this.#queue.splice(this.#queue.indexOf(waiter), 1)
+      this.#queuedBytes -= waiter.bytes
+      waiter.resolve(true)
+    }
+  }
+
   #tick(): void {
     const now = this.now()
     this.#queue = this.#queue.filter((waiter) => {
@@ -146,6 +167,7 @@ export class MemoryBudget {
       return false
     })
     this.#grant()
+    this.#unblock()
     if (this.#queue.length > 0) this.reclaim()
     const [first] = this.#queue
     if (!first) {

@@ -68,6 +68,27 @@ describe('the budget', () => {
     expect(budget.isIdle).toBe(true)
   })
 
+  test.each([
+    { requests: 40, first: 4 * MIB, second: 16 * MIB },
+    { requests: 400, first: MINIMUM_BYTES, second: 2 * MIB },
+  ])('$requests requests that wait while they hold memory all finish, and the excess is bounded', async ({ requests, first, second }) => {
+    const { budget, pass } = budgetOf(20 * MIB)
+    const turn = (): Promise<void> => new Promise((resolve) => setImmediate(resolve))
+    let finished = 0
+    const request = async (): Promise<void> => {
+      using account = budget.open()
+      await account.reserve(first)
+      await account.reserve(second)
+      await turn()
+      finished++
+    }
+    for (let n = 0; n < requests; n++) void request()
+    for (let ticks = 0; finished < requests && ticks < 1000; ticks++) await turn().then(() => pass(25))
+    expect(finished).toBe(requests)
+    expect(budget.peakBytes).toBeLessThanOrEqual(Math.max(budget.maxBytes, requests * MINIMUM_BYTES) + budget.maxBytes + second / 2)
+    expect(budget.isIdle).toBe(true)
+  })
+
   test('a stalled client is left alone until memory is short, sheds what it can, and is evicted last', async () => {
     const { budget, pass } = budgetOf(4 * MIB)
     const events: string[] = []
