@@ -2,7 +2,7 @@
 import type { ChildProcess } from 'node:child_process'
 import { randomBytes } from 'node:crypto'
 import { once } from 'node:events'
-import { mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs'
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync, writeFileSync } from 'node:fs'
 import { createServer as createHttpsServer } from 'node:https'
 import { type AddressInfo, createServer } from 'node:net'
 import { tmpdir } from 'node:os'
@@ -15,7 +15,7 @@ import { makeCertificates } from '../support/certificates.ts'
 import { apiCaller } from '../support/dashboard.ts'
 import { treeOf, writeDeep } from '../support/directory-fixtures.ts'
 import { unusedPort } from '../support/ports.ts'
-import { exited, program, sepiola, sepiolaOk, spawn } from '../support/program.ts'
+import { exited, program, run, sepiola, sepiolaOk, spawn } from '../support/program.ts'
 import { Cluster } from '../support/shipped.ts'
 
 let folder: string
@@ -148,6 +148,14 @@ test("the gateway's thread obeys faults, a pause and a kill, and large objects c
   expect(await stop('SIGTERM')).toBe(0)
   expect(errors()).toBe('')
   expect(await sepiola(commandLine('--memory', '100M'))).toMatchObject({ code: 1, stderr: expect.stringContaining('100 MiB is too low') })
+})
+
+test.runIf(process.platform === 'linux')('a descriptor that the server inherits stays open, whatever names it', async () => {
+  writeFileSync(join(folder, 'secret'), secretOf('zoe'))
+  symlinkSync('/dev/fd/7', join(folder, 'link'))
+  const script = 'MINIO_ROOT_USER=zoe MINIO_ROOT_PASSWORD_FILE="$0/link" exec "$@" 7<"$0/secret" 8<&7'
+  const { stderr } = await run('sh', ['-c', script, folder, process.execPath, program, ...commandLine('--memory', '1M')])
+  expect(stderr).toContain('1 MiB is too low')
 })
 
 test("MinIO's data is refused and unchanged", async () => {

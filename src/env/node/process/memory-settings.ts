@@ -1,4 +1,5 @@
 // The memory settings that a process can receive only at its start: glibc's, from the environment, and the size of V8's young generation.
+import { readdirSync, readFileSync, readlinkSync } from 'node:fs'
 import { thisRuntime } from '../runtime.ts'
 
 /**
@@ -18,13 +19,52 @@ export const semiSpaceOption = (mib: number): string => `${SEMI_SPACE_OPTION}=${
 export const hasSemiSpaceOption = (): boolean =>
   [...process.execArgv, process.env['NODE_OPTIONS'] ?? ''].some((word) => word.replaceAll('_', '-').includes(SEMI_SPACE_OPTION))
 
+const O_ACCMODE = 0o3
+const O_CLOEXEC = 0o2000000
+
+interface Descriptor {
+  readonly isStandard: boolean
+  readonly target: string
+  readonly flags: number
+}
+
+/** @throws if /proc is not mounted. */
+const openDescriptors = (): Descriptor[] =>
+  readdirSync('/proc/self/fd').flatMap((fd) => {
+    try {
+      const target = readlinkSync(`/proc/self/fd/${fd}`)
+      const [, flags = ''] = readFileSync(`/proc/self/fdinfo/${fd}`, 'utf8').split('flags:')
+      return { isStandard: Number(fd) <= 2, target, flags: Number.parseInt(flags, 8) }
+    } catch {
+      return [] // The descriptor of the listing itself.
+    }
+  })
+
+/**
+ * Whether `execve` would close a descriptor that the parent passed, such as a pipe with a password or a file that holds a lock. Node marks
+ * most of them close-on-exec. Its own descriptors are anonymous, or both ends of a pipe, or duplicates of a standard stream.
+ */
+function wouldCloseInherited(): boolean {
+  try {
+    const open = openDescriptors()
+    const isOwn = ({ target, flags }: Descriptor): boolean =>
+      target.startsWith('anon_inode:') ||
+      target === '/dev/null' ||
+      open.some((other) => other.target === target && (other.isStandard || ((other.flags ^ flags) & O_ACCMODE) !== 0))
+    return open.some((one) => (one.flags & O_CLOEXEC) !== 0 && !isOwn(one))
+  } catch {
+    return true
+  }
+}
+
 /** Whether running the program again would lose something: a parent's IPC channel, a debugger, a descriptor, or bytes that are not UTF-8. */
 function wouldLoseState(): boolean {
   const words = [...process.execArgv, ...process.argv, ...Object.entries(process.env).flat()]
   return (
     process.send !== undefined ||
     process.permission !== undefined ||
-    words.some((word) => /\uFFFD|--inspect|\/dev\/fd\/|\/proc\/self\/fd\//.test(word ?? ''))
+    words.some((word) => word?.includes('\uFFFD') || word?.includes('--inspect')) ||
+    wouldCloseInherited()
   )
 }
 
