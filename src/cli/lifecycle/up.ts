@@ -160,7 +160,8 @@ export function machineOptions(values: MachineFlags, least: 0 | 1): ClusterOptio
 }
 
 /** Parses a size, or 'none' as Infinity. @throws UsageError. */
-export const memoryLimit = (name: string, text: string): number => (text === 'none' ? Number.POSITIVE_INFINITY : parseSize(name, text, 'B'))
+export const memoryLimit = (name: string, text: string): number =>
+  text === 'none' ? Number.POSITIVE_INFINITY : parseSize(name, text, 'B', Math.floor)
 
 /** Runs a check and rethrows its error as a UsageError. */
 export async function asUsage(check: () => unknown): Promise<void> {

@@ -31,6 +31,7 @@ test.each([
   ['service print --user a%b', /invalid value 'a%b' for --user/],
   ['service print --wait 3601', /from 0 to 3600/],
   ['service print --variables f', /applies only to a server/],
+  ['service print -- server data --memory lots', /invalid value 'lots' for --memory/],
   ['service print -- up --osds 3', /only 'server DIR' may follow/],
   ['service print -- server d --ftp', /--ftp is not supported/],
   ['service print --dir a -- server b', /is not the folder of the server/],

@@ -3,12 +3,19 @@ import { expect, test } from 'vitest'
 import { memoryNotes, withMemoryLimit } from '../../../cluster/memory/limit.ts'
 import { leastMemoryBytes, MIB, memoryPlanOf } from '../../../cluster/memory/plan.ts'
 import { Options } from '../../../src/base/mod.ts'
+import { memoryLimit } from '../../../src/cli/lifecycle/up.ts'
 import { type ClusterLayout, daemonsOf } from '../../../src/datadir/layout.ts'
 
 const ids = (count: number) => Array.from({ length: count }, (_, id) => ({ id }))
 const machine = (mons: number, osds: number, mdss: number, rgws: number): ClusterLayout =>
   ({ mons: ids(mons), osds: ids(osds), mdss: ids(mdss), rgws: ids(rgws) }) as unknown as ClusterLayout
 const server = machine(1, 1, 0, 1)
+
+test('a limit may have a fraction, or the unit of a container manifest', () => {
+  const sizes = ['1.2G', '512Mi', '2GiB', 'none'].map((text) => memoryLimit('--memory', text))
+  expect(sizes).toEqual([1_288_490_188, 512 * MIB, 2048 * MIB, Number.POSITIVE_INFINITY])
+  expect(() => memoryLimit('--memory', '512i')).toThrow("invalid value '512i' for --memory")
+})
 
 test('a limit is saved, kept by a start without one, and removed by Infinity', () => {
   const limited = withMemoryLimit(server, { memoryBytes: 250 * MIB })
