@@ -1,78 +1,141 @@
-// `npm run bench:bucket [-- KEYS...]` measures small PUTs and listings of one bucket as it grows, by default at 100,000 and 2,000,000 keys.
-// The bucket is filled with index entries only, through the gateway's own index writer. The measured requests are real.
+// `npm run bench:bucket [-- [--objects] KEYS...]` measures small PUTs and listings in buckets of several sizes, by default 100,000 and
+// 2,000,000 keys. Each size has its own cluster. The sizes take turns, so that a change in the machine's speed affects all of them alike.
+// A bucket is filled with index entries only, unless `--objects` fills it with PUTs of one byte. The measured requests are always real.
 import { Agent, request } from 'node:http'
+import { parseArgs } from 'node:util'
 import { range } from '../../src/base/mod.ts'
 import { Rados } from '../../src/librados/mod.ts'
 import { openStore } from '../../src/rgw/admin/open-store.ts'
 import { UpCluster } from '../support/program.ts'
 import { cpuOf, sleep } from './cpu.ts'
+import { markdown, median } from './report.ts'
 import { signedHeaders } from './s3-sign.ts'
 
-const sizes = process.argv.length > 2 ? process.argv.slice(2).map(Number) : [100_000, 2_000_000]
+const { values: flags, positionals } = parseArgs({ options: { objects: { type: 'boolean' } }, allowPositionals: true })
+const sizes = positionals.length > 0 ? positionals.map(Number) : [100_000, 2_000_000]
+const PAGE_KEYS = 1000
+if (!sizes.every((size) => Number.isInteger(size) && size >= 2 * PAGE_KEYS))
+  throw new Error(`invalid sizes '${positionals.join(' ')}': give whole numbers of at least ${2 * PAGE_KEYS}`)
 const CONNECTIONS = 16
-const PUTS = 10_000
-const PAGES = 300
+const ROUNDS = 3
+/** Pages are visited in steps of this prime, so that a page is read again only after all others have pushed it out of the OSD's cache. */
+const PAGE_STEP = 7919
 const body = Buffer.alloc(4096, 'x')
 const keyOf = (n: number): string => `key-${String(n).padStart(9, '0')}`
 
-const cluster = await UpCluster.start(['--mons', '1', '--osds', '1'])
-const agent = new Agent({ keepAlive: true })
-const send = (method: string, path: string, data?: Uint8Array): Promise<void> =>
-  new Promise((resolve, reject) => {
-    const headers = { ...signedHeaders(cluster.s3, method, path, new Date()), 'content-length': String(data?.byteLength ?? 0) }
-    request(cluster.s3.endpoint + path, { method, headers, agent }, (response) => {
-      response
-        .resume()
-        .on('end', () => (response.statusCode === 200 ? resolve() : reject(new Error(`${path}: HTTP ${response.statusCode}`))))
-    })
-      .on('error', reject)
-      .end(data)
-  })
-
-try {
-  const daemons = await cluster.daemons()
-  const cpu = (): number[] => ['rgw.', 'osd.'].map((kind) => cpuOf(daemons.find(({ id }) => id.startsWith(kind))?.pid ?? 0).self)
-  const measure = async (what: string, count: number, connections: number, act: () => Promise<void>): Promise<void> => {
-    const [before, began] = [cpu(), performance.now()]
-    let left = count
-    await Promise.all(
-      [...range(0, connections)].map(async () => {
-        while (left-- > 0) await act()
-      }),
-    )
-    const rate = (1000 * count) / (performance.now() - began)
-    // The index is written after the responses.
-    await sleep(1500)
-    const [gateway, osd] = cpu().map((seconds, n) => ((1e6 * (seconds - (before[n] ?? 0))) / count).toFixed(0).padStart(6))
-    if (what) console.log(`  ${what.padEnd(36)} ${rate.toFixed(0).padStart(6)} /s   CPU: gateway ${gateway} µs, OSD ${osd} µs`)
-  }
-  await send('PUT', '/big')
-  await using rados = await Rados.connect({ dir: cluster.dir })
-  const store = await openStore(rados.env, rados)
-  const bucket = await store.buckets.get('big')
-  let [filled, written] = [0, 0]
-  const anyKey = (): string => keyOf(Math.floor(Math.random() * (filled - 1000)))
-  const scattered = () => send('PUT', `/big/${anyKey()}-${written++}`, body)
-  const ascending = () => send('PUT', `/big/new-${keyOf(written++)}`, body)
-  const page = () => send('GET', `/big?list-type=2&start-after=${anyKey()}`)
-  for (const size of sizes) {
-    for (; filled < size; filled++) {
-      const entry = { size: 4096, etag: filled.toString(16).padStart(32, '0'), mtimeMs: 1.7e12 + 997 * filled, owner: bucket.owner }
-      store.index.complete(bucket, { key: keyOf(filled), tag: 'fill', startedMs: Date.now() }, { kind: 'put', version: 1, entry })
-      if (filled % 2000 === 1999) await store.index.flush()
-    }
-    await store.index.tidy(bucket)
-    // The daemons reach their full speed only under load.
-    await measure('', PUTS, CONNECTIONS, scattered)
-    await measure('', PAGES / 3, CONNECTIONS, page)
-    console.log(`${size} keys, ${(await store.index.shardObjects(bucket)).length} shards`)
-    await measure('PUT 4 KiB, scattered keys', PUTS, CONNECTIONS, scattered)
-    await measure('PUT 4 KiB, ascending keys', PUTS, CONNECTIONS, ascending)
-    await measure('PUT 4 KiB, one connection', PUTS / 5, 1, ascending)
-    await measure('list 1,000 keys', PAGES, CONNECTIONS, page)
-  }
-  await store.stop()
-} finally {
-  agent.destroy()
-  await cluster.stop()
+async function repeat(count: number, connections: number, act: (n: number) => Promise<unknown>): Promise<void> {
+  let next = 0
+  await Promise.all(
+    [...range(0, connections)].map(async () => {
+      while (next < count) await act(next++)
+    }),
+  )
 }
+
+class BigBucket {
+  readonly size: number
+  readonly #cluster: UpCluster
+  readonly #agent = new Agent({ keepAlive: true })
+  #written = 0
+  #listed = 0
+
+  constructor(size: number, cluster: UpCluster) {
+    this.size = size
+    this.#cluster = cluster
+  }
+
+  #send(method: string, path: string, data?: Uint8Array): Promise<Buffer[]> {
+    const { s3 } = this.#cluster
+    return new Promise((resolve, reject) => {
+      const headers = { ...signedHeaders(s3, method, path, new Date()), 'content-length': String(data?.byteLength ?? 0) }
+      request(s3.endpoint + path, { method, headers, agent: this.#agent }, (response) =>
+        response.statusCode === 200 ? resolve(response.toArray()) : reject(new Error(`${path}: HTTP ${response.statusCode}`)),
+      )
+        .on('error', reject)
+        .end(data)
+    })
+  }
+
+  /** @returns the number of shards. */
+  async fill(): Promise<number> {
+    await this.#send('PUT', '/big')
+    await using rados = await Rados.connect({ dir: this.#cluster.dir })
+    const store = await openStore(rados.env, rados)
+    const bucket = await store.buckets.get('big')
+    if (flags.objects) await repeat(this.size, 4 * CONNECTIONS, (n) => this.#send('PUT', `/big/${keyOf(n)}`, body.subarray(0, 1)))
+    else
+      for (let n = 0; n < this.size; n++) {
+        const etag = Buffer.from(rados.env.random.bytes(16)).toString('hex')
+        const entry = { size: 4096, etag, mtimeMs: 1.7e12 + 997 * n, owner: bucket.owner }
+        store.index.complete(bucket, { key: keyOf(n), tag: 'fill', startedMs: Date.now() }, { kind: 'put', version: 1, entry })
+        if (n % 2000 === 1999) await store.index.flush()
+      }
+    await store.index.flush()
+    await store.index.tidy(bucket)
+    const shards = (await store.index.shardObjects(bucket)).length
+    await store.stop()
+    return shards
+  }
+
+  putScattered(): Promise<unknown> {
+    return this.#send('PUT', `/big/${keyOf(Math.floor(Math.random() * this.size))}-${this.#written++}`, body)
+  }
+  putAscending(): Promise<unknown> {
+    return this.#send('PUT', `/big/new-${keyOf(this.#written++)}`, body)
+  }
+  async list(page = (this.#listed++ * PAGE_STEP) % Math.floor(this.size / PAGE_KEYS - 1)): Promise<void> {
+    const [first] = await this.#send('GET', `/big?list-type=2&start-after=${keyOf(page * PAGE_KEYS)}`)
+    if (!first?.includes(`<KeyCount>${PAGE_KEYS}<`)) throw new Error(`page ${page} is not full`)
+  }
+
+  /** Returns the CPU time that the gateway and the OSD spend on each request, in microseconds. */
+  async measure({ count, act }: Load): Promise<number> {
+    const daemons = (await this.#cluster.daemons()).filter(({ id }) => /^(?:rgw|osd)\./.test(id))
+    const cpu = (): number => daemons.reduce((sum, { pid }) => sum + cpuOf(pid ?? 0).self, 0)
+    const before = cpu()
+    await repeat(count, CONNECTIONS, () => act(this))
+    // The index is written after the responses, and reaches LevelDB at the next checkpoint.
+    await sleep(1000)
+    return (1e6 * (cpu() - before)) / count
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    this.#agent.destroy()
+    await this.#cluster.stop()
+  }
+}
+
+interface Load {
+  readonly name: string
+  readonly count: number
+  act(bucket: BigBucket): Promise<unknown>
+}
+const loads: readonly Load[] = [
+  { name: 'PUT 4 KiB, scattered keys', count: 4000, act: (bucket) => bucket.putScattered() },
+  { name: 'PUT 4 KiB, ascending keys', count: 4000, act: (bucket) => bucket.putAscending() },
+  { name: 'List 1,000 keys, not cached', count: 300, act: (bucket) => bucket.list() },
+  { name: 'List 1,000 keys, cached', count: 600, act: (bucket) => bucket.list(0) },
+]
+
+await using stack = new AsyncDisposableStack()
+const buckets: BigBucket[] = []
+for (const size of sizes) {
+  const bucket = stack.use(new BigBucket(size, await UpCluster.start(['--mons', '1', '--osds', '1'])))
+  console.log(`${size} keys: ${await bucket.fill()} shards`)
+  buckets.push(bucket)
+}
+const costs = loads.map(() => buckets.map((): number[] => []))
+// The daemons reach their full speed only under load, so round 0 is not counted.
+for (let round = 0; round <= ROUNDS; round++)
+  for (const [row, load] of loads.entries())
+    for (const [column, bucket] of buckets.entries()) {
+      const cost = await bucket.measure(load)
+      if (round > 0) costs[row]?.[column]?.push(cost)
+    }
+const cellOf = (all: number[]): string => `${median(all).toFixed(0)} (${Math.min(...all).toFixed(0)}-${Math.max(...all).toFixed(0)})`
+console.log(
+  markdown([
+    ['CPU per request, µs', ...sizes.map((size) => `${size.toLocaleString('en')} keys`)],
+    ...loads.map(({ name }, row) => [name, ...(costs[row] ?? []).map(cellOf)]),
+  ]),
+)
