@@ -1,11 +1,15 @@
 // `npm run bench:bucket [-- [--objects] KEYS...]` measures small PUTs and listings in buckets of several sizes, by default 100,000 and
 // 2,000,000 keys. Each size has its own cluster. The sizes take turns, so that a change in the machine's speed affects all of them alike.
-// A bucket is filled with index entries only, unless `--objects` fills it with PUTs of one byte. The measured requests are always real.
+// A bucket's shards are written directly, unless `--objects` fills it with PUTs of one byte. The measured requests are always real.
 import { Agent, request } from 'node:http'
 import { parseArgs } from 'node:util'
 import { range } from '../../src/base/mod.ts'
 import { Rados } from '../../src/librados/mod.ts'
 import { openStore } from '../../src/rgw/admin/open-store.ts'
+import type { StoreContext } from '../../src/rgw/bucket/context.ts'
+import { type Bucket, directoryName, entryKey, indexObjectName } from '../../src/rgw/bucket/layout.ts'
+import { directoryKey } from '../../src/rgw/bucket/shards/directory.ts'
+import { encodeEntry, stampOf } from '../../src/rgw/bucket/shards/values.ts'
 import { UpCluster } from '../support/program.ts'
 import { cpuOf, sleep } from './cpu.ts'
 import { markdown, median } from './report.ts'
@@ -30,6 +34,21 @@ async function repeat(count: number, connections: number, act: (n: number) => Pr
       while (next < count) await act(next++)
     }),
   )
+}
+
+/** Gives an empty bucket the shards that it would have with this many keys. */
+async function writeShards({ env, limits, pools }: StoreContext, { id, owner }: Bucket, size: number): Promise<void> {
+  const shardKeys = 0.75 * limits.shardEntriesMax
+  for (let first = 0; first < size; first += shardKeys) {
+    const shard = { low: first === 0 ? '' : keyOf(first - 1), id: `filled${first}`, step: 0 }
+    const [stamp, etags] = [stampOf(shard, 1), Buffer.from(env.random.bytes(16 * shardKeys)).toString('hex')]
+    const entries = Array.from({ length: Math.min(shardKeys, size - first) }, (_, i) => {
+      const entry = { size: 4096, etag: etags.slice(32 * i, 32 * i + 32), mtimeMs: 1.7e12 + 997 * (first + i), owner }
+      return [entryKey(keyOf(first + i)), encodeEntry(stamp, entry)] as const
+    })
+    await pools.index.omapSet(indexObjectName(id, shard.id), entries)
+    await pools.index.omapSet(directoryName(id), [[directoryKey(shard), shard.id]])
+  }
 }
 
 class BigBucket {
@@ -63,15 +82,7 @@ class BigBucket {
     const store = await openStore(rados.env, rados)
     const bucket = await store.buckets.get('big')
     if (flags.objects) await repeat(this.size, 4 * CONNECTIONS, (n) => this.#send('PUT', `/big/${keyOf(n)}`, body.subarray(0, 1)))
-    else
-      for (let n = 0; n < this.size; n++) {
-        const etag = Buffer.from(rados.env.random.bytes(16)).toString('hex')
-        const entry = { size: 4096, etag, mtimeMs: 1.7e12 + 997 * n, owner: bucket.owner }
-        store.index.complete(bucket, { key: keyOf(n), tag: 'fill', startedMs: Date.now() }, { kind: 'put', version: 1, entry })
-        if (n % 2000 === 1999) await store.index.flush()
-      }
-    await store.index.flush()
-    await store.index.tidy(bucket)
+    else await writeShards(store.context, bucket, this.size)
     const shards = (await store.index.shardObjects(bucket)).length
     await store.stop()
     return shards
@@ -89,13 +100,13 @@ class BigBucket {
   }
 
   /** Returns the CPU time that the gateway and the OSD spend on each request, in microseconds. */
-  async measure({ count, act }: Load): Promise<number> {
+  async measure({ count, isWrite, act }: Load): Promise<number> {
     const daemons = (await this.#cluster.daemons()).filter(({ id }) => /^(?:rgw|osd)\./.test(id))
     const cpu = (): number => daemons.reduce((sum, { pid }) => sum + cpuOf(pid ?? 0).self, 0)
     const before = cpu()
     await repeat(count, CONNECTIONS, () => act(this))
     // The index is written after the responses, and reaches LevelDB at the next checkpoint.
-    await sleep(1000)
+    if (isWrite) await sleep(1000)
     return (1e6 * (cpu() - before)) / count
   }
 
@@ -108,13 +119,14 @@ class BigBucket {
 interface Load {
   readonly name: string
   readonly count: number
+  readonly isWrite?: true
   act(bucket: BigBucket): Promise<unknown>
 }
 const loads: readonly Load[] = [
-  { name: 'PUT 4 KiB, scattered keys', count: 4000, act: (bucket) => bucket.putScattered() },
-  { name: 'PUT 4 KiB, ascending keys', count: 4000, act: (bucket) => bucket.putAscending() },
-  { name: 'List 1,000 keys, not cached', count: 300, act: (bucket) => bucket.list() },
-  { name: 'List 1,000 keys, cached', count: 600, act: (bucket) => bucket.list(0) },
+  { name: 'PUT 4 KiB, scattered keys', count: 2000, isWrite: true, act: (bucket) => bucket.putScattered() },
+  { name: 'PUT 4 KiB, ascending keys', count: 2000, isWrite: true, act: (bucket) => bucket.putAscending() },
+  { name: 'List 1,000 keys, not cached', count: 100, act: (bucket) => bucket.list() },
+  { name: 'List 1,000 keys, cached', count: 200, act: (bucket) => bucket.list(0) },
 ]
 
 await using stack = new AsyncDisposableStack()
