@@ -142,6 +142,7 @@ for (let round = 0; round <= ROUNDS; round++)
   for (const [row, load] of loads.entries())
     for (const [column, bucket] of buckets.entries()) {
       const cost = await bucket.measure(load)
+      console.error(`round ${round}, ${bucket.size} keys, ${load.name}: ${cost.toFixed(0)} µs`)
       if (round > 0) costs[row]?.[column]?.push(cost)
     }
 const cellOf = (all: number[]): string => `${median(all).toFixed(0)} (${Math.min(...all).toFixed(0)}-${Math.max(...all).toFixed(0)})`
