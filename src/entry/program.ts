@@ -11,8 +11,10 @@ import { installDashboard } from './dashboard.ts'
 
 /** A server has two heaps, so each gets a small young generation. */
 const SERVER_SEMI_SPACE_MIB = 4
-const [, , verb, subcommand] = process.argv
-if (verb === 'server' || (verb === 'service' && subcommand === 'run')) restartWithMemorySettings(SERVER_SEMI_SPACE_MIB)
+/** The first words that are neither flags nor the values of flags. This is only a guess, because a few global flags have no value. */
+const [command, subcommand] = process.argv.slice(2).filter((word, n, all) => !word.startsWith('-') && !/^-[^=]*$/.test(all[n - 1] ?? ''))
+const isServer = command === 'server'
+if (isServer || (command === 'service' && subcommand === 'run')) restartWithMemorySettings(SERVER_SEMI_SPACE_MIB)
 
 installDashboard()
 
@@ -65,11 +67,11 @@ function cannotAnswer(error: NodeJS.ErrnoException): void {
 }
 stdout.on('error', cannotAnswer)
 stderr.on('error', () => {})
-const isDaemon = verb === 'daemon'
+const isDaemon = process.argv[2] === 'daemon'
 if (!isDaemon) {
   onInterrupt(() => interrupted.abort())
   // Only long-running commands need this. `server` does it after its startup, which the changed V8 flags would slow down.
-  if (verb !== 'server') setTimeout(async () => (await import('../env/node/mod.ts')).countBuffers(), 500).unref()
+  if (!isServer) setTimeout(async () => (await import('../env/node/mod.ts')).countBuffers(), 500).unref()
 }
 // Keep the process alive until the command finishes. It may be waiting only for unreferenced timers.
 const alive = setInterval(() => {}, 2 ** 30)

@@ -46,7 +46,7 @@ export interface StoreTunables {
   readonly omapRemovedKeys: number
   /** The number of keys that the background copy handles at a time. */
   readonly omapSliceKeys: number
-  /** The size of the onode cache in bytes, including block maps. */
+  /** The size of the onode cache in bytes, including block maps. The cache of omap pages gets a third as much. */
   readonly cacheBytes: number
   /** The free space in the block file that is never worth a shrink. The KV store may hold half as much garbage. */
   readonly shrinkMinBytes: number

@@ -113,7 +113,7 @@ export async function loadState(disk: Disk, files: StoreFiles, tunables: StoreTu
     tunables: { ...tunables, deferredMaxTransactionBytes },
     log,
     file: new BlockFile(blockFile, await blockFile.size(), allocator, disk, path),
-    view: new KvView(kv),
+    view: new KvView(kv, Math.floor(tunables.cacheBytes / 3)),
     allocator,
     totals: await readTotals(kv),
   })
