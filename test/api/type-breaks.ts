@@ -14,7 +14,7 @@ export const recordedLines = (release: string, kind: 'runtime' | 'commands'): st
     .split(/\r?\n/)
 
 /** Interfaces that only the library implements. A program passes their values on, so a new member breaks nothing. */
-const HANDLES = new Set(['Message', 'PgHistory', 'RunningSteps', 'StoreContext'])
+const HANDLES = new Set(['Message', 'PgHistory', 'ReadOp', 'RunningSteps', 'StoreContext'])
 /** Classes that no entry exports but that programs use. Other such classes are the internals of daemons and clients. */
 const USED_CLASSES = new Set(['FileType', 'Options', 'Scheduler', 'SepiolaError', 'SimMachine', 'SimNetwork', 'SimRandom', 'UserStore'])
 
