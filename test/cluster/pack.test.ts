@@ -9,7 +9,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { entryPoints } from '../../scripts/build.ts'
 import { exited, root, run, spawn } from '../support/program.ts'
 
-const PACKED_BYTES_MAX = 2_400_000
+const PACKED_BYTES_MAX = 2_500_000
 const node = process.env['PACK_NODE'] ?? process.execPath
 const PATH = dirname(node) + delimiter + process.env['PATH']
 

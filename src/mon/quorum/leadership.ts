@@ -88,17 +88,19 @@ export class Leadership {
     this.#lastQuorum = quorum
   }
 
-  /** Sends the first part of every service's state immediately, and each further part in a slice of its own. */
+  /** Sends small states and the first part of a large state immediately, and each further part in a slice of its own. */
   *#shareMemory(rank: number): Slices {
-    const exports = this.#host.services.map((service) => ({ name: service.name, parts: Iterator.from(service.exportMemory?.() ?? []) }))
-    for (const { name, parts } of exports) {
-      const first = parts.next()
-      if (!first.done) this.#host.sendMemory(rank, name, first.value)
+    const host = this.#host
+    for (const service of host.services) {
+      const state = service.exportMemory?.(host.context())
+      if (state) host.sendMemory(rank, service.name, state)
     }
-    for (const { name, parts } of exports) {
-      for (const part of parts) {
-        yield
-        this.#host.sendMemory(rank, name, part)
+    for (const service of host.services) {
+      let isFirst = true
+      for (const part of service.exportMemoryParts?.() ?? []) {
+        if (!isFirst) yield
+        isFirst = false
+        host.sendMemory(rank, service.name, part)
       }
     }
   }

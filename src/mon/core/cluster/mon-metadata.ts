@@ -28,8 +28,8 @@ export class MonMetaService implements MonService {
     return []
   }
 
-  exportMemory(): [Uint8Array] {
-    return [utf8(JSON.stringify(Object.fromEntries(this.#known)))]
+  exportMemory(): Uint8Array {
+    return utf8(JSON.stringify(Object.fromEntries(this.#known)))
   }
   importMemory(bytes: Uint8Array, { name: own, mons }: MonContext): void {
     const told = JSON.parse(fromUtf8(bytes)) as Record<string, MetadataEntry>

@@ -61,9 +61,9 @@ export class ServiceMapService implements MonService {
     return []
   }
   /** A monitor that has restarted would otherwise know no gateway until its next beacon. */
-  exportMemory(): Uint8Array[] {
+  exportMemory(): Uint8Array | undefined {
     const beacons = this.gateways().map((beacon) => Buffer.from(pb.ServiceBeacon.encode(beacon)).toString('base64'))
-    return beacons.length > 0 ? [utf8(JSON.stringify(beacons))] : []
+    return beacons.length > 0 ? utf8(JSON.stringify(beacons)) : undefined
   }
   importMemory(bytes: Uint8Array, context: MonContext): void {
     for (const text of JSON.parse(fromUtf8(bytes)) as string[]) {

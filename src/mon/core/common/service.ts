@@ -122,11 +122,10 @@ export interface MonService {
     maySeeFs?: (fsName: string) => boolean,
   ): { type: MessageName; body: object; next: number } | undefined
 
-  /**
-   * Exports in-memory state for a monitor that has just joined the quorum, in parts that are sent in separate turns. `importMemory` merges
-   * one part, and newer reports take precedence.
-   */
-  exportMemory?(): Iterable<Uint8Array>
+  /** Exports in-memory state for a monitor that has just joined the quorum. `importMemory` merges it, and newer reports take precedence. */
+  exportMemory?(context: MonContext): Uint8Array | undefined
+  /** Like `exportMemory`, for large state. The parts are sent and merged in separate turns. */
+  exportMemoryParts?(): Iterable<Uint8Array>
   importMemory?(bytes: Uint8Array, context: MonContext): void
 }
 

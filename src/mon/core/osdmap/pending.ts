@@ -298,6 +298,7 @@ export class PendingMap {
   /**
    * Returns the incremental and the resulting map. Redundant or invalid placement overrides are removed.
    * @param drawOf Returns a PG's draw in the base map, if it is known.
+   * @internal
    */
   build(nowMs: number, drawOf?: (pg: PgId) => Draw | undefined): { incremental: Incremental; map: OSDMap } {
     const crushBytes = this.#crush && encodeCrushMap(this.#crush)

@@ -1,5 +1,5 @@
 // The PGMap: the PG and disk statistics that OSDs report. Every monitor keeps the latest report of each PG in memory, with sums, rates and
-// the states of PGs whose reports are older than the map. Nothing is stored. A joining monitor gets the data through exportMemory.
+// the states of PGs whose reports are older than the map. Nothing is stored. A joining monitor gets the data through exportMemoryParts.
 //
 // Sums of reports are always exact. States and placements follow a new map in the background (pg-table.ts), so their readers either wait
 // (readers.ts) or check `isCurrent` or `hasProgressed`.
@@ -124,7 +124,7 @@ export class PgMapService implements MonService {
     if (this.#map?.exists(stat.actingPrimary)) addIo(this.#osdIo, stat.actingPrimary, before, stat)
   }
 
-  *exportMemory(): Generator<Uint8Array> {
+  *exportMemoryParts(): Generator<Uint8Array> {
     // A PgStats holds only one OSD's disk statistics, so each OSD gets its own message without PGs.
     let [pgs, disks]: [PgReport[], Uint8Array[]] = [[], []]
     const takePart = (): Uint8Array => {
@@ -186,7 +186,7 @@ export class PgMapService implements MonService {
   get generation(): number {
     return this.#table.generation
   }
-  /** Returns a PG's draw in the newest map, or undefined if CRUSH would have to run. */
+  /** @internal Returns a PG's draw in the newest map, or undefined if CRUSH would have to run. */
   drawOf(pg: PgId): Draw | undefined {
     return this.#table.drawOf(pg)
   }

@@ -218,7 +218,7 @@ describe('PG reports', () => {
     const other = new MapDriver()
     other.services.osdmap.refresh(driver.store)
     expect(other.run('pg stat').text).toContain('8 unknown')
-    for (const part of driver.services.pgmap.exportMemory()) other.services.pgmap.importMemory(part)
+    for (const part of driver.services.pgmap.exportMemoryParts()) other.services.pgmap.importMemory(part)
     expect(other.run('pg stat').text).toBe(driver.run('pg stat').text)
     expect(other.run('df').text).toBe(driver.run('df').text)
   })

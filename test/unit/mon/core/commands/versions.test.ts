@@ -35,7 +35,7 @@ describe('versions and metadata', () => {
     expect(driver.run('mon metadata zz').rc).toBe(-2)
     // What it exports is what the next one learns.
     const other = new MapDriver()
-    other.services.monmeta.importMemory(monmeta.exportMemory()[0], other.context)
+    other.services.monmeta.importMemory(monmeta.exportMemory(), other.context)
     expect(other.json('mon metadata b')).toMatchObject({ hostname: 'new' })
   })
   it('lists nodes by daemon type', () => {

@@ -93,7 +93,7 @@ test.each(SEEDS)('states, placements, sums, health and stale overrides are those
     expectSameHealth(driver)
   }
   const joined = new MapDriver(OPTIONS)
-  for (const part of pgmap.exportMemory()) joined.services.pgmap.importMemory(part)
+  for (const part of pgmap.exportMemoryParts()) joined.services.pgmap.importMemory(part)
   joined.services.osdmap.refresh(driver.store)
   expect(joined.run('pg dump pgs').text.split('\n').slice(4)).toEqual(driver.run('pg dump pgs').text.split('\n').slice(4))
 })
