@@ -29,7 +29,6 @@ export class MemoryWatch {
   /** When the last load ended. */
   afterMiB = 0
   readonly #side: Server
-  #idleSinceMs = 0
 
   constructor(side: Server) {
     this.#side = side
@@ -51,13 +50,12 @@ export class MemoryWatch {
       clearTimeout(timer)
       this.afterMiB = pssMiB(this.#side)
       this.peakMiB = Math.max(this.peakMiB, this.afterMiB)
-      this.#idleSinceMs = performance.now()
     }
   }
 
-  /** Waits until two minutes after this side's last load. The side must not be paused. */
+  /** Waits two minutes from now, because a side that was paused after its last load has had no idle time. It must be running. */
   async laterMiB(): Promise<number> {
-    await sleep(this.#idleSinceMs + LATER_MS - performance.now())
+    await sleep(LATER_MS)
     return pssMiB(this.#side)
   }
 }

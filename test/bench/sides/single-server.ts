@@ -93,9 +93,22 @@ export class SingleServer implements Server {
     }
   }
 
-  // A server is never paused. An idle one costs almost nothing, and SeaweedFS gives up its volumes after missed heartbeats.
-  async resume(): Promise<void> {}
-  async pause(): Promise<void> {}
+  /**
+   * Only Sepiola is paused, because it discards its optimised code if it idles through the turns of the peers. An idle peer costs almost
+   * nothing, and SeaweedFS gives up its volumes after missed heartbeats.
+   */
+  async pause(): Promise<void> {
+    if (this.name === 'sepiola') process.kill(this.pid, 'SIGSTOP')
+  }
+  async resume(): Promise<void> {
+    if (this.name !== 'sepiola') return
+    process.kill(this.pid, 'SIGCONT')
+    await this.retry(async () => {
+      const { status } = await fetch(`${this.s3.endpoint}/minio/health/cluster`)
+      if (status !== 200) throw new Error(`its health check returns ${status}`)
+      await putProbe(this.s3)
+    })
+  }
 
   get #isRunning(): boolean {
     return this.#child?.exitCode === null && this.#child.signalCode === null
