@@ -89,7 +89,11 @@ export class Hasher {
     }
   }
 
+  /** Call this only while no message is open. It frees the batches immediately, because an idle process collects no garbage. */
   stop(): void {
+    this.#fail(undefined)
+    this.#memory.buffer.transfer(0)
+    this.#spare?.transfer(0)
     void this.#worker.terminate()
   }
 
