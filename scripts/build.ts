@@ -123,10 +123,8 @@ const sources = import.meta.main ? `${hashSources(root)}${withTypes ? '' : ' wit
 if (import.meta.main && !isFresh(dist, sources)) {
   rmSync(dist, { recursive: true, force: true })
   const exported = Object.entries(entryPoints)
-  const inChunks = [...exported, ...[programEntry, threadEntry].map(({ name, source }) => [name, source])].map(([name, source]) => [
-    `chunks/${name}`,
-    source,
-  ])
+  const scripts = [programEntry, threadEntry].map(({ name, source }) => [name, source])
+  const inChunks = [...exported, ...scripts].map(([name, source]) => [`chunks/${name}`, source])
   const { metafile } = await build({
     ...FOR_NODE,
     metafile: true,

@@ -29,12 +29,18 @@ export function chunksLength(chunks: Chunks): number {
 export function joinChunks(chunks: Chunks): Uint8Array {
   if (chunks.length === 1) return chunks[0] as Uint8Array
   const joined = new Uint8Array(chunksLength(chunks))
-  let at = 0
+  copyChunks(chunks, joined)
+  return joined
+}
+
+/** Copies chunks back to back into a buffer. @returns the position after them. */
+export function copyChunks(chunks: Chunks, into: Uint8Array, from = 0): number {
+  let at = from
   for (const chunk of chunks) {
-    joined.set(chunk, at)
+    into.set(chunk, at)
     at += chunk.byteLength
   }
-  return joined
+  return at
 }
 
 /** Returns the range [offset, offset+length) of a chunk list as views, without copying. */

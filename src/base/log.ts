@@ -8,3 +8,9 @@ export interface Logger {
 }
 
 export const silentLogger: Logger = { debug() {}, info() {}, warn() {}, error() {}, child: () => silentLogger }
+
+/** Returns a logger that passes on warnings and errors, with the fields of its parents, and discards all other messages. */
+export function warningsLogger(report: (level: 'warn' | 'error', fields: object, message: string) => void, bound: object = {}): Logger {
+  const at = (level: 'warn' | 'error') => (fields: object, message: string) => report(level, { ...bound, ...fields }, message)
+  return { debug() {}, info() {}, warn: at('warn'), error: at('error'), child: (fields) => warningsLogger(report, { ...bound, ...fields }) }
+}

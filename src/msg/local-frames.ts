@@ -1,6 +1,6 @@
 // The frame encoder for local connections, which keep the chunks that they are given. The frames have no checksum of header and data,
 // because they never leave the process's memory.
-import { allocateBytes, allocateForDisk, chunksLength, takeExclusive } from '../base/mod.ts'
+import { allocateBytes, allocateForDisk, chunksLength, copyChunks, takeExclusive } from '../base/mod.ts'
 import { BadFrame, LARGE_BYTES, type OutFrame, PREAMBLE_BYTES, writePreamble } from './frame.ts'
 
 /**
@@ -11,11 +11,7 @@ function dataForReceiver({ message: { data, dataBytes }, sent }: OutFrame): Uint
   const [only] = data
   if (sent && only?.byteLength === dataBytes && takeExclusive(only)) return only
   const copy = allocateForDisk(dataBytes)
-  let at = 0
-  for (const piece of data) {
-    copy.set(piece, at)
-    at += piece.byteLength
-  }
+  copyChunks(data, copy)
   sent?.()
   return copy
 }
@@ -44,10 +40,7 @@ export function encodeLocalFrames(frames: readonly OutFrame[], ack: number): Uin
       start = at
       continue
     }
-    for (const piece of data) {
-      bytes.set(piece, at)
-      at += piece.byteLength
-    }
+    at = copyChunks(data, bytes, at)
     frame.sent?.()
   }
   if (at > start) chunks.push(start === 0 ? bytes : bytes.subarray(start))

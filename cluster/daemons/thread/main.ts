@@ -1,6 +1,6 @@
 // The code of a gateway's thread. host.ts starts it.
 import type { MessagePort } from 'node:worker_threads'
-import { isError, type Logger, SepiolaError } from '../../../src/base/mod.ts'
+import { isError, SepiolaError, warningsLogger } from '../../../src/base/mod.ts'
 import { followLayout, readLayout } from '../../../src/datadir/layout.ts'
 import { daemonTls } from '../../../src/datadir/tls.ts'
 import { connectingToMainThread, createNodeEnv, keepCompiledCode, shrinkAtRest, trustCertificates } from '../../../src/env/node/mod.ts'
@@ -11,15 +11,9 @@ import type { ThreadCall, ThreadEvent, ThreadStart } from './protocol.ts'
 
 type Post = (...event: ThreadEvent) => void
 
-/** A server reports only warnings and errors. */
-function loggerOf(post: Post, bound: object = {}): Logger {
-  const at = (level: 'warn' | 'error') => (fields: object, message: string) =>
-    post('log', level, JSON.stringify({ ...bound, ...fields }), message)
-  return { debug() {}, info() {}, warn: at('warn'), error: at('error'), child: (fields) => loggerOf(post, { ...bound, ...fields }) }
-}
-
 async function start({ name, dir, faults, partition, authorities, bridge }: ThreadStart, post: Post): Promise<HostedDaemon> {
-  const log = loggerOf(post)
+  // A server reports only warnings and errors.
+  const log = warningsLogger((level, fields, message) => post('log', level, JSON.stringify(fields), message))
   // A bug in one request must not affect the others.
   process.on('unhandledRejection', (error) =>
     log.error({ daemon: name, err: isError(error) ? error.stack : String(error) }, 'unexpected rejection'),

@@ -1,6 +1,6 @@
 // Key-value pairs in one buffer, so that a page of them passes through a layer without any work per pair. The encoding is Ceph's for a map
 // of strings: the number of pairs, then each key and each value after its length. All numbers are little-endian u32.
-import { type Chunks, chunksLength } from '../bytes.ts'
+import { type Chunks, chunksLength, copyChunks } from '../bytes.ts'
 import { SepiolaError } from '../errors.ts'
 import { markExclusive, POOLED_BYTES_MIN } from '../memory/buffer-pool.ts'
 import { allocateBytes } from '../memory/slabs.ts'
@@ -43,11 +43,7 @@ export function joinPairs(count: number, pieces: Chunks): Uint8Array {
   const size = U32_BYTES + chunksLength(pieces)
   // Large buffers have few distinct sizes, so that the pool can reuse them.
   const bytes = allocateBytes(size < POOLED_BYTES_MIN ? size : POOLED_BYTES_MIN * Math.ceil(size / POOLED_BYTES_MIN))
-  let at = writeU32(bytes, 0, count)
-  for (const piece of pieces) {
-    bytes.set(piece, at)
-    at += piece.length
-  }
+  copyChunks(pieces, bytes, writeU32(bytes, 0, count))
   return markExclusive(bytes.subarray(0, size))
 }
 

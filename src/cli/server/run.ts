@@ -1,7 +1,7 @@
 // `sepiola server DIR`: runs a single-node cluster in this process until it is interrupted, as `minio server` does.
 import { startServer } from '../../../cluster/internal.ts'
 import { type Cluster, checkDashboard, replaceFile } from '../../../cluster/mod.ts'
-import { hostPort, type Logger, SepiolaError } from '../../base/mod.ts'
+import { hostPort, type Logger, SepiolaError, warningsLogger } from '../../base/mod.ts'
 import { isInImage, serverRecordPath } from '../../datadir/server-folder.ts'
 import { commandWord } from '../../env/node/mod.ts'
 import { webhookArn } from '../../rgw/events/webhooks.ts'
@@ -15,12 +15,8 @@ import { type ServerSettings, serverSettings } from './settings.ts'
 
 type Report = (level: 'warning' | 'error', message: string) => void
 
-/** Reports the daemons' warnings and errors, and discards their other messages. */
-function loggerOf(report: Report, bound: object = {}): Logger {
-  const at = (level: Parameters<Report>[0]) => (fields: object, message: string) =>
-    report(level, `${message} ${JSON.stringify({ ...bound, ...fields })}`)
-  return { debug() {}, info() {}, warn: at('warning'), error: at('error'), child: (fields) => loggerOf(report, { ...bound, ...fields }) }
-}
+const loggerOf = (report: Report): Logger =>
+  warningsLogger((level, fields, message) => report(level === 'warn' ? 'warning' : level, `${message} ${JSON.stringify(fields)}`))
 
 function recordForOtherCommands({ options }: ServerSettings, report: Report): void {
   try {

@@ -58,8 +58,6 @@ export { addBallast } from './heap.ts'
 /** @internal */
 export { hasSemiSpaceOption, MALLOC_SETTINGS, semiSpaceOption } from './process/memory-settings.ts'
 /** @internal */
-export { thisRuntime } from './runtime.ts'
-/** @internal */
 export { acceptFromThread, connectingToMainThread } from './thread-bridge.ts'
 /** @internal */
 export { trustCertificates } from './trust.ts'

@@ -5,8 +5,8 @@ import { bytesText } from '../common/text.ts'
 import { autoscaleMode, poolTargets } from '../osdmap/autoscale.ts'
 import { locationText } from '../osdmap/reports.ts'
 import { checkFilesystems } from './fs-checks.ts'
-import { checkPgs, plural } from './pg-checks.ts'
-import { type Check, check, type HealthInputs } from './result.ts'
+import { checkPgs } from './pg-checks.ts'
+import { type Check, check, type HealthInputs, plural } from './result.ts'
 import { checkScrubs } from './scrub-checks.ts'
 
 /** With less free space a monitor has used up its reserve, and its next write can fail. */

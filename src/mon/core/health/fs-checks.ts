@@ -1,12 +1,11 @@
 // Health checks for file systems and MDS daemons, with Ceph's codes and messages. Pure.
 import type { FSMap, MdsMap } from '../../../maps/mod.ts'
-import type { Check, Severity } from './result.ts'
+import { type Check, plural, type Severity } from './result.ts'
 
 const RECOVERING: ReadonlySet<string> = new Set(['up:replay', 'up:reconnect', 'up:rejoin', 'up:clientreplay'])
 
 const check = (code: string, severity: Severity, summary: string, detail: readonly string[]): Check[] =>
   detail.length === 0 ? [] : [{ code, severity, summary, count: detail.length, detail }]
-const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`
 const filesystems = (of: readonly MdsMap[]): string => `${plural(of.length, 'filesystem')} ${of.length === 1 ? 'is' : 'are'}`
 
 export function checkFilesystems(map: FSMap | undefined): Check[] {

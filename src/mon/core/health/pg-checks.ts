@@ -2,15 +2,13 @@
 import { percent, setText } from '../common/text.ts'
 import { countPgs } from '../pgmap/pg-state.ts'
 import type { PgState } from '../pgmap/types.ts'
-import { type Check, check, DETAIL_MAX, type HealthInputs } from './result.ts'
+import { type Check, check, DETAIL_MAX, type HealthInputs, plural } from './result.ts'
 
 /** A PG that has been in a bad state for this long is "stuck" in it. */
 const STUCK_MS = 60_000
 const AVAILABILITY = ['inactive', 'down', 'peering', 'incomplete', 'stale', 'unknown'] as const
 const DEGRADED = ['degraded', 'undersized'] as const
 const DAMAGED = ['inconsistent', 'recovery_unfound', 'backfill_unfound', 'snaptrim_error', 'failed_repair'] as const
-
-export const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`
 
 const isIn = ({ states }: PgState, word: string): boolean => (word === 'inactive' ? !states.has('active') : states.has(word))
 

@@ -31,3 +31,5 @@ export function check(
   if (count === 0) return undefined
   return { code, severity, summary, count, detail: detail.slice(0, DETAIL_MAX) }
 }
+
+export const plural = (count: number, noun: string): string => `${count} ${noun}${count === 1 ? '' : 's'}`

@@ -6,6 +6,7 @@
 import { type Eversion, pgIdString } from '../../../base/mod.ts'
 import { ancestorOf, mergeFloor, pgKey, pgOfKey } from '../../../maps/mod.ts'
 import type { DaemonMessage, MonContext } from '../common/service.ts'
+import { sameList } from '../pgmap/pg-state.ts'
 import type { PgMapService } from '../pgmap/service.ts'
 import type { PendingMap } from './pending.ts'
 import type { OsdMapSource } from './source.ts'
@@ -26,7 +27,6 @@ interface MergeReadiness {
   readonly acting: readonly number[]
   readonly version: Eversion
 }
-const sameList = (a: readonly number[], b: readonly number[]): boolean => a.length === b.length && a.every((x, i) => x === b[i])
 
 /** Returns the pool fields for a change of pg_num at an epoch. */
 const atEpoch = (epoch: number, pgNum: number, pgNumPending: number): Partial<Fields> => ({ pgNum, pgNumPending, pgNumEpoch: epoch })
