@@ -3,7 +3,7 @@
 import { availableParallelism } from 'node:os'
 import { setTimeout } from 'node:timers'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { isError, type Logger, SepiolaError } from '../src/base/mod.ts'
+import { type Logger, SepiolaError } from '../src/base/mod.ts'
 import { daemonState, isAlive } from '../src/datadir/daemon-state.ts'
 import { daemonsOf, hasCluster, readLayout } from '../src/datadir/layout.ts'
 import { disown, isMoved, movedText, own } from '../src/datadir/owner-process.ts'
@@ -16,6 +16,7 @@ import { Cluster } from './cluster.ts'
 import type { ClusterOptions } from './config/options.ts'
 import { freePorts } from './config/ports.ts'
 import { stopDaemon } from './daemons/processes.ts'
+import { logUnhandledRejections } from './daemons/rejections.ts'
 import { type ThreadSettings, withGatewayThreads } from './daemons/thread/protocol.ts'
 import { memoryPlanOf } from './memory/plan.ts'
 import { limitBuffers, tuneHeap } from './memory/tune.ts'
@@ -58,8 +59,7 @@ export async function startServer(
   const { dir, log } = options
   createPrivateFiles()
   postponeKeepingCode()
-  // A bug in one request must not affect the others.
-  process.on('unhandledRejection', (error) => log.error({ err: isError(error) ? error.stack : String(error) }, 'unexpected rejection'))
+  logUnhandledRejections(log)
   const inline = { ...options, mode: 'inline', keepAlive: true } as const
   const hasThreads = canUseThreads()
   const cluster = await startOnFreePorts(hasThreads ? withGatewayThreads(inline, threadSettings) : inline)

@@ -30,6 +30,7 @@ import { memoryPlanOf } from '../memory/plan.ts'
 import { limitBuffers, tuneHeap } from '../memory/tune.ts'
 import { BoundedLog } from './bounded-log.ts'
 import { becomeDaemon, notifyParent, wakePaused } from './processes.ts'
+import { logUnhandledRejections } from './rejections.ts'
 import { type RunningDaemon, startDaemon } from './start.ts'
 
 /**
@@ -83,11 +84,8 @@ export async function daemonMain(dir: string, name: string): Promise<void> {
     process.exit(1)
   }
   process.on('uncaughtException', (error) => void fail('exiting after an unexpected error', error))
-  process.on('unhandledRejection', (error) => {
-    // A gateway has no state that abandoned work could corrupt, so a bug in one request must not affect the others.
-    if (name.startsWith('rgw.')) log.error({ daemon: name, err: isError(error) ? error.stack : String(error) }, 'unexpected rejection')
-    else void fail('exiting after an unexpected rejection', error)
-  })
+  if (name.startsWith('rgw.')) logUnhandledRejections(log.child({ daemon: name }))
+  else process.on('unhandledRejection', (error) => void fail('exiting after an unexpected rejection', error))
   try {
     const daemon = parseDaemonId(name)
     const layout = readLayout(dir)

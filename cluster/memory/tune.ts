@@ -28,5 +28,5 @@ export function limitBuffers(plan: MemoryPlan, hasGateway: boolean): void {
   addBallast(Math.floor((100 * plan.spareBytes * 1.5) / plan.heapGrowingPercent))
   if (!hasGateway) return
   limitDigestThreads(plan.digestThreads)
-  limitBufferGarbage(plan.gatewayBytes + plan.spareBytes / 2 + plan.garbageBytes, undefined, undefined, plan.garbageBytes)
+  limitBufferGarbage(plan.gatewayBytes + plan.spareBytes / 2 + plan.garbageBytes, plan.garbageBytes)
 }

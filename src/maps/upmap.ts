@@ -1,7 +1,7 @@
 // Detection of stale placement overrides, modelled on Ceph's check_pg_upmaps and clean_temps. Pure.
 // A pg_upmap or pg_upmap_items entry is stale if it refers to something that no longer exists or violates the rule's failure domains. A
 // pg_temp or primary_temp entry is stale if it is redundant or unusable.
-import type { PgId } from '../base/mod.ts'
+import { type PgId, sameList } from '../base/mod.ts'
 import { ITEM_NONE, type Rule, RuleOp } from '../crush/mod.ts'
 import type { OSDMap } from './osdmap.ts'
 import { pgKey, pgOfKey } from './placement.ts'
@@ -67,7 +67,7 @@ function isAsSpread({ crush, pools }: OSDMap, pool: number, raw: readonly number
 function isUpmapValid(map: OSDMap, pg: PgId, osds: readonly number[]): boolean {
   if (!hasPg(map, pg) || !osds.every((osd) => osd === ITEM_NONE || (map.exists(osd) && !isOut(map, osd)))) return false
   const raw = map.pgToRaw(pg)
-  const redundant = raw.length === osds.length && raw.every((osd, i) => osd === osds[i])
+  const redundant = sameList(raw, osds)
   return !redundant && fitsRule(map, pg.pool, osds)
 }
 
@@ -79,8 +79,6 @@ function validPairs(map: OSDMap, pg: PgId, pairs: Pairs): Pairs {
   const mapped = raw.map((osd) => left.find(([from]) => from === osd)?.[1] ?? osd)
   return fitsRule(map, pg.pool, mapped) && isAsSpread(map, pg.pool, raw, mapped) ? left : []
 }
-
-const equal = (a: readonly number[], b: readonly number[]): boolean => a.length === b.length && a.every((osd, i) => osd === b[i])
 
 /**
  * Returns the placement overrides that should be removed. Upmaps are checked only if `upmaps` is true, because only changes to pools or
@@ -105,7 +103,7 @@ export function staleSince(map: OSDMap, upmaps: boolean, keptChoice: (pg: PgId) 
       const left = keptChoice(pg) && pairs.every(([, to]) => isUsable(to)) ? pairs : validPairs(map, pg, pairs)
       return left.length === pairs.length ? [] : [{ pg, pairs: left }]
     }),
-    pgTemps: each(map.pgTemp).flatMap(([pg, osds]) => (!osds.some((osd) => map.isUp(osd)) || equal(osds, placedOf(pg).up) ? [pg] : [])),
+    pgTemps: each(map.pgTemp).flatMap(([pg, osds]) => (!osds.some((osd) => map.isUp(osd)) || sameList(osds, placedOf(pg).up) ? [pg] : [])),
     primaryTemps: each(map.primaryTemp).flatMap(([pg, osd]) => {
       const temp = (map.pgTemp.get(pgKey(pg.pool, pg.seed)) ?? []).find((id) => map.isUp(id))
       const { acting, upPrimary } = placedOf(pg)

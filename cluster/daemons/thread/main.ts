@@ -1,12 +1,13 @@
 // The code of a gateway's thread. host.ts starts it.
 import type { MessagePort } from 'node:worker_threads'
-import { isError, SepiolaError, warningsLogger } from '../../../src/base/mod.ts'
+import { SepiolaError, warningsLogger } from '../../../src/base/mod.ts'
 import { followLayout, readLayout } from '../../../src/datadir/layout.ts'
 import { daemonTls } from '../../../src/datadir/tls.ts'
 import { connectingToMainThread, createNodeEnv, keepCompiledCode, shrinkAtRest, trustCertificates } from '../../../src/env/node/mod.ts'
 import { memoryPlanOf } from '../../memory/plan.ts'
 import { limitBuffers } from '../../memory/tune.ts'
 import { type HostedDaemon, hostDaemon } from '../hosted.ts'
+import { logUnhandledRejections } from '../rejections.ts'
 import type { ThreadCall, ThreadEvent, ThreadStart } from './protocol.ts'
 
 type Post = (...event: ThreadEvent) => void
@@ -14,10 +15,7 @@ type Post = (...event: ThreadEvent) => void
 async function start({ name, dir, faults, partition, authorities, bridge }: ThreadStart, post: Post): Promise<HostedDaemon> {
   // A server reports only warnings and errors.
   const log = warningsLogger((level, fields, message) => post('log', level, JSON.stringify(fields), message))
-  // A bug in one request must not affect the others.
-  process.on('unhandledRejection', (error) =>
-    log.error({ daemon: name, err: isError(error) ? error.stack : String(error) }, 'unexpected rejection'),
-  )
+  logUnhandledRejections(log.child({ daemon: name }))
   trustCertificates(authorities)
   const layout = followLayout(dir, readLayout(dir))
   limitBuffers(memoryPlanOf(layout(), 'inline'), true)

@@ -113,9 +113,9 @@ const BUFFERS_EVERY_MS = 100
  */
 export function limitBufferGarbage(
   maxBytes: number,
+  garbageBytes = 48 << 20,
   bufferBytes = (): number => getHeapStatistics().external_memory - (ballast?.length ?? 0),
   collectNow = (): void => collect({ type: 'major', execution: 'sync' }),
-  garbageBytes = 48 << 20,
 ): void {
   if (thisRuntime.name !== 'Node') return
   /** The minimum since the last collection, because V8 frees buffers in the background. */

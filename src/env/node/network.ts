@@ -2,6 +2,7 @@
 import { createServer, connect as netConnect, type OnReadOpts, type Server, Socket } from 'node:net'
 import { clearTimeout, setTimeout } from 'node:timers'
 import { type Chunks, chunksLength, SepiolaError, sliceChunks } from '../../base/mod.ts'
+import { connectTimeoutError } from '../connect-timeout.ts'
 import type { Connection, Endpoint, Listener, Network } from '../types.ts'
 import { admissionFor, descriptorOf, writeToDescriptor } from './descriptors.ts'
 import { systemError } from './errors.ts'
@@ -197,7 +198,7 @@ export const nodeNetwork: Network = {
       const socket = netConnect({ host: to.host, port: to.port, onread: reader.onread })
       const timer = setTimeout(() => {
         socket.destroy()
-        reject(new SepiolaError('ETIMEDOUT', `connecting to ${to.host}:${to.port} timed out after ${timeoutMs} ms`))
+        reject(connectTimeoutError(to, timeoutMs))
       }, timeoutMs).unref()
       const onError = (cause: Error): void => {
         clearTimeout(timer)

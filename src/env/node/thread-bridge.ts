@@ -9,9 +9,9 @@ import {
   markExclusive,
   POOLED_BYTES_MIN,
   releaseBuffer,
-  SepiolaError,
   takeAnySpare,
 } from '../../base/mod.ts'
+import { connectTimeoutError } from '../connect-timeout.ts'
 import { type Finish, LocalConnection, type LocalPeer } from '../local/connection.ts'
 import type { LocalNetwork } from '../local/network.ts'
 import type { Endpoint, Network } from '../types.ts'
@@ -133,7 +133,7 @@ export function connectingToMainThread(port: MessagePort, network: Network): Net
       const timeoutMs = options?.timeoutMs ?? CONNECT_TIMEOUT_MS
       const timer = setTimeout(() => {
         attempts.delete(id)
-        reject(new SepiolaError('ETIMEDOUT', `connecting to ${to.host}:${to.port} timed out after ${timeoutMs} ms`))
+        reject(connectTimeoutError(to, timeoutMs))
       }, timeoutMs).unref()
       attempts.set(id, (isAccepted) => {
         clearTimeout(timer)

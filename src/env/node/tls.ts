@@ -3,6 +3,7 @@
 import { createServer as createTcpServer, isIP, type Socket } from 'node:net'
 import { clearTimeout, setTimeout } from 'node:timers'
 import { SepiolaError } from '../../base/mod.ts'
+import { connectTimeoutError } from '../connect-timeout.ts'
 import type { Connection, Endpoint, Listener, Network } from '../types.ts'
 import { systemError } from './errors.ts'
 import { acceptedConnection, CONNECT_TIMEOUT_MS, listenOn, SocketConnection } from './network.ts'
@@ -101,7 +102,7 @@ export function tlsNetwork(settings: TlsSettings): Network {
         const socket = tlsConnect({ host, port, secureContext: context, ...(isIP(host) === 0 ? { servername: host } : {}) })
         const timer = setTimeout(() => {
           socket.destroy()
-          reject(new SepiolaError('ETIMEDOUT', `connecting to ${host}:${port} timed out after ${timeoutMs} ms`))
+          reject(connectTimeoutError(to, timeoutMs))
         }, timeoutMs).unref()
         const onError = (cause: NodeJS.ErrnoException): void => {
           clearTimeout(timer)

@@ -1,6 +1,7 @@
 // The simulated network: byte streams with latency, fragmentation, bounded windows, resets and temporarily cut links.
 // A stream is reliable and ordered like TCP. It stalls while its link is cut, and resumes when the link is restored.
 import { chunksLength, SepiolaError, xxh32 } from '../../base/mod.ts'
+import { connectTimeoutError } from '../connect-timeout.ts'
 import type { Connection, Endpoint, Listener, Network } from '../types.ts'
 import type { SimRandom } from './random.ts'
 import type { Incarnation, Scheduler, SimEvent } from './scheduler.ts'
@@ -261,7 +262,7 @@ export class SimNetwork {
         new Promise((resolve, reject) => {
           const timeout = this.scheduler.after(timeoutMs, life, 'connected', () => {
             this.#waiting.delete(attempt)
-            reject(new SepiolaError('ETIMEDOUT', `connecting to ${endpointKey(to)} timed out after ${timeoutMs} ms`))
+            reject(connectTimeoutError(to, timeoutMs))
           })
           const attempt: Attempt = { life, to, resolve, reject, timeout }
           this.scheduler.after(this.#latency(0), undefined, 'world', () => this.#knock(attempt))

@@ -1,8 +1,9 @@
 // The transition of a PG to clean, which means that every required replica exists and is complete. A clean PG discards its past intervals
 // and removes stray replicas. The primary shares the new state, and the results of scrubs, with the members.
+
+import { sameList } from '../../base/mod.ts'
 import { chooseFor } from './choose-by-pool-type.ts'
 import type { Effects } from './effects.ts'
-import { sameList } from './intervals.ts'
 import type { PgState } from './pg-state.ts'
 import type { ScrubHistory } from './scrub-history.ts'
 import { CopyDoubt, infoToPb } from './types.ts'

@@ -1,6 +1,6 @@
 // Intervals: spans of map epochs in which a PG's up and acting sets do not change. This file determines which past intervals may have
 // accepted writes, and therefore which OSDs a new primary must query before it continues (after Ceph's PastIntervals and PriorSet).
-import type { PgId } from '../../base/mod.ts'
+import { type PgId, sameList } from '../../base/mod.ts'
 import { childrenOf, isMergeMember } from '../../maps/mod.ts'
 import { shardCount } from './members.ts'
 import type { PastInterval, PgHistory } from './types.ts'
@@ -40,8 +40,6 @@ export interface UpActing {
   readonly acting: readonly number[]
   readonly actingPrimary: number
 }
-
-export const sameList = (a: readonly number[], b: readonly number[]): boolean => a.length === b.length && a.every((x, i) => x === b[i])
 
 /** Whether the PG splits, merges, or enters or leaves the premerge state. */
 function changesPgs(seed: number, before: PoolView, after: PoolView): boolean {

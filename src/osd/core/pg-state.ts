@@ -1,10 +1,10 @@
 // The peering state of a PG on its primary or another member: which objects each replica has, which members log writes, and which read
 // leases hold. The peering decisions are in pg.ts.
-import { compareEversion, type Eversion, type PgId } from '../../base/mod.ts'
+import { compareEversion, type Eversion, type PgId, sameList } from '../../base/mod.ts'
 import { isMergeMember } from '../../maps/mod.ts'
 import type { AcknowledgedWrites } from './choose-acting.ts'
 import type { PgCoreOptions, Phase } from './events.ts'
-import { type MapView, sameList, type UpActing } from './intervals.ts'
+import type { MapView, UpActing } from './intervals.ts'
 import { lastCompleteOf, PgLog } from './log.ts'
 import { MissingSet } from './missing.ts'
 import {

@@ -4,7 +4,7 @@
 //
 // The caller must execute effects in order, and must delay a `send` until everything persisted before it is durable.
 import { PgQueryType } from '../../../proto/mod.ts'
-import { compareEversion, unionOf, ZERO_VERSION } from '../../base/mod.ts'
+import { compareEversion, sameList, unionOf, ZERO_VERSION } from '../../base/mod.ts'
 import { activateMember, earlierLeasesUntil } from './activation.ts'
 import { type ActingChoice, findRegressed, hasEnoughIntact } from './choose-acting.ts'
 import { allInfos, chooseFor } from './choose-by-pool-type.ts'
@@ -12,7 +12,7 @@ import { CleanState } from './clean-state.ts'
 import { Effects } from './effects.ts'
 import type { Effect, PgEvent } from './events.ts'
 import { osdsNeededForCoverage } from './interval-coverage.ts'
-import { buildPrior, closeInterval, isNewInterval, type MapView, type PriorSet, priorAffected, sameList } from './intervals.ts'
+import { buildPrior, closeInterval, isNewInterval, type MapView, type PriorSet, priorAffected } from './intervals.ts'
 import { processPeerLog } from './log.ts'
 import { PgState } from './pg-state.ts'
 import { PgReplica } from './replica.ts'

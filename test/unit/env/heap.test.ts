@@ -56,7 +56,7 @@ test('buffers are collected only above the limit, and again only after more have
     collectedAt.push(mib)
     mib = 190
   }
-  limitBufferGarbage(200 << 20, () => mib << 20, collect)
+  limitBufferGarbage(200 << 20, 48 << 20, () => mib << 20, collect)
   for (const next of [100, 200, 201, 230, 240, 10, 201]) {
     mib = next
     vi.advanceTimersToNextTimer()
