@@ -171,7 +171,7 @@ export class MonitorDaemon {
       log,
       context: () => this.#context(),
       quorum: () => this.quorum,
-      isNew: (service) => store.keys(service).length === 0,
+      isNew: (service) => store.isEmpty(service),
       sendMemory: (to, service, state) => this.#members.links.send(to, 'MonMemory', { service, state }),
       background: (name, work) => this.#background.add(name, work),
       requestsLostLeader: () => this.#dispatch.termEnded(),

@@ -143,6 +143,11 @@ export class MonStore implements StoreReader, PaxosStorage {
     return this.get(...LATEST_MONMAP) ?? this.get(MON_PREFIX, 'monmap')
   }
 
+  /** @internal Unlike `keys`, it sorts nothing. */
+  isEmpty(prefix: string): boolean {
+    return !this.#data.get(prefix)?.size
+  }
+
   keys(prefix: string): string[] {
     let keys = this.#sortedKeys.get(prefix)
     if (!keys) {

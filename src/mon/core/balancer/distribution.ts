@@ -81,12 +81,9 @@ export class RuleScope {
 /** Returns the OSDs that should hold data, without their PGs. */
 export function disksOf(map: OSDMap, pgmap: PgMapService): Disk[] {
   const stats = pgmap.osdStatsIn(map).filter(({ osd }) => map.isUp(osd) && map.crush.itemWeight(osd) > 0)
-  const capacities = ownCapacities(stats)
+  const capacityOf = ownCapacities(stats)
   return stats
-    .map(({ osd, usedBytes }) => {
-      const capacity = ((capacities.get(osd) ?? 0) * map.weight(osd)) / FULL_WEIGHT
-      return { osd, capacity, used: usedBytes, pgs: [] }
-    })
+    .map((stat) => ({ osd: stat.osd, capacity: (capacityOf(stat) * map.weight(stat.osd)) / FULL_WEIGHT, used: stat.usedBytes, pgs: [] }))
     .filter(({ capacity }) => capacity > 0)
 }
 
@@ -101,23 +98,26 @@ export interface Distribution {
   readonly scopes: readonly RuleScope[]
 }
 
-/** The fill of the disks is measured. The sizes of PGs are estimates, scaled so that they add up to the measured data. */
+/**
+ * The fill of the disks is measured. The sizes of PGs are estimates, scaled so that they add up to the measured data. The result is valid
+ * only if the placement was current at the start, and has not changed since.
+ */
 export function* surveyDistribution(map: OSDMap, pgmap: PgMapService): Slices<Distribution> {
-  const views = pgmap.views()
-  yield* endSlice(map)
   const disks = new Map(disksOf(map, pgmap).map((disk) => [disk.osd, disk]))
   const scopes = new Map<number, RuleScope>()
   const estimateOf = ({ pg, report }: PgView): number =>
     report?.bytes ? report.bytes / (map.pools.get(pg.pool)?.dataChunks ?? 1) + report.objects * OBJECT_OVERHEAD_BYTES : 0
-  let estimated = 0
-  for (const [i, view] of views.entries()) {
-    if (isSliceEnd(i)) yield
+  let [estimated, visited] = [0, 0]
+  yield* endSlice(map)
+  for (const view of pgmap.eachView()) {
+    if (++visited % PGS_PER_SLICE === 0) yield
     estimated += estimateOf(view) * view.placed.acting.length
   }
   const measured = pgmap.osdStatsUp(map).reduce((sum, { dataBytes }) => sum + dataBytes, 0)
   const scale = measured > 0 && estimated > 0 ? measured / estimated : 1
-  for (const [i, view] of views.entries()) {
-    if (isSliceEnd(i)) yield
+  visited = 0
+  for (const view of pgmap.eachView()) {
+    if (++visited % PGS_PER_SLICE === 0) yield
     const [pool, bytes] = [map.pools.get(view.pg.pool), estimateOf(view) * scale]
     if (!pool || bytes === 0) continue
     const scope = scopes.get(pool.crushRule) ?? new RuleScope(map, pool.crushRule, [...disks.values()])
@@ -137,6 +137,8 @@ export function* surveyDistribution(map: OSDMap, pgmap: PgMapService): Slices<Di
   }
   return { disks: [...disks.values()], scopes: [...scopes.values()] }
 }
-const isSliceEnd = (index: number): boolean => index % PGS_PER_SLICE === PGS_PER_SLICE - 1
 
-export const distributionOf = (map: OSDMap, pgmap: PgMapService): Distribution => new SlicedWork(surveyDistribution(map, pgmap)).finish()
+export function distributionOf(map: OSDMap, pgmap: PgMapService): Distribution {
+  pgmap.finishPlacing()
+  return new SlicedWork(surveyDistribution(map, pgmap)).finish()
+}

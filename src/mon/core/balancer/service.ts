@@ -170,12 +170,9 @@ export class BalancerService implements MonService {
 
   /** Returns the moves of the next round, or the reason why there are none. */
   *#searchMoves(map: OSDMap, storedBytes: number, context: MonContext): Slices<Outcome | Plan> {
-    const { generation } = this.#pgmap
     yield* endSlice(map)
     if (map.pgTemp.size === 0 && spreadOf(disksOf(map, this.#pgmap)) <= SPREAD_TOLERATED) return EVEN
     yield* endSlice(map)
-    // The survey would have to place all PGs in this slice, and its result would be dropped.
-    if (generation !== this.#pgmap.generation) return STARTING
     const distribution = yield* surveyDistribution(map, this.#pgmap)
     yield* endSlice(map)
     const scope = worstScope(distribution)

@@ -148,8 +148,9 @@ function* checkSubtrees(map: OSDMap, down: ReadonlySet<number>): Generator<Check
 }
 
 function* checkSpace(map: OSDMap): Generator<Check | undefined> {
+  const flagged = map.osds.filter(({ up, state }) => up && state !== 0)
   const lines = (bit: number, what: string): string[] =>
-    map.osds.filter(({ up, state }) => up && (state & bit) !== 0).map(({ id }) => `osd.${id} is ${what}`)
+    flagged.filter(({ state }) => (state & bit) !== 0).map(({ id }) => `osd.${id} is ${what}`)
   const [full, backfillfull, nearfull] = [
     lines(OsdState.full, 'full'),
     lines(OsdState.backfillfull, 'backfill full'),

@@ -65,7 +65,7 @@ function pgLines(words: readonly string[], { pgmap, context }: HealthInputs): st
   const lines: string[] = []
   for (const word of words) {
     const which = (state: PgState): boolean => isIn(state, word) && words.find((other) => isIn(state, other)) === word
-    for (const view of pgmap.firstViews(DETAIL_MAX - lines.length, (pool) => countPgs(pgmap.groups(pool), which), which)) {
+    for (const view of pgmap.firstInStates(DETAIL_MAX - lines.length, which)) {
       const forMs = view.sinceMs > 0 ? context.nowMs - view.sinceMs : 0
       const acting = setText(view.placed.acting)
       if (forMs >= STUCK_MS) {

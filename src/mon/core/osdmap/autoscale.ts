@@ -46,7 +46,7 @@ function rootOf(map: OSDMap, pgmap: PgMapService, ruleId: number): Root {
   const osds = [...(rule ? devicesOf(map.crush, rule) : [])].filter((id) => map.isIn(id))
   const stats = osds.map((id) => pgmap.osdStat(id)).filter((stat) => stat !== undefined)
   const capacity = stats.reduce((sum, { totalBytes }) => sum + totalBytes, 0) - doubleCountedBytes(stats)
-  const smallest = Math.min(...[...ownCapacities(stats).values()].filter((bytes) => bytes > 0))
+  const smallest = Math.min(...stats.map(ownCapacities(stats)).filter((bytes) => bytes > 0))
   return { id: takes[0] ?? 0, osds: osds.length, capacity, smallest }
 }
 

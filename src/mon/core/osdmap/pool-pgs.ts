@@ -3,10 +3,9 @@
 // Splits happen immediately, on the OSDs of the parent PGs. pgp_num, which moves data, follows in steps that keep the misplaced ratio low.
 // Merges happen in rounds. First pgp_num is lowered, so that each source is on the same OSDs as its target. Then pg_num_pending stops some
 // pairs. Once all of their primaries have reported their versions, pg_num is lowered. A round that is not ready soon is cancelled.
-import { type Eversion, pgIdString } from '../../../base/mod.ts'
+import { type Eversion, pgIdString, sameList } from '../../../base/mod.ts'
 import { ancestorOf, mergeFloor, pgKey, pgOfKey } from '../../../maps/mod.ts'
 import type { DaemonMessage, MonContext } from '../common/service.ts'
-import { sameList } from '../pgmap/pg-state.ts'
 import type { PgMapService } from '../pgmap/service.ts'
 import type { PendingMap } from './pending.ts'
 import type { OsdMapSource } from './source.ts'

@@ -1,7 +1,7 @@
 // OSD report handling on the leader: boots, beacons, failures, shutdowns, up_thru requests and pg_temp requests. The state is kept only for
 // the current term. A new leader rebuilds it from later reports.
 
-import { fromUtf8, supportedFormat } from '../../../base/mod.ts'
+import { fromUtf8, sameList, supportedFormat } from '../../../base/mod.ts'
 import {
   CrushError,
   createOrMove,
@@ -280,7 +280,7 @@ export class OsdReports {
       if (!pool || id.seed >= pool.pgNum || wanted.length > pool.size) continue
       if (!isActingSet(map, pool, wanted)) continue
       const now = pending.pgTempOf(id)
-      if (!body.forced && now.length === wanted.length && now.every((osd, i) => osd === wanted[i])) continue
+      if (!body.forced && sameList(now, wanted)) continue
       pending.setPgTemp(id, wanted)
       // The new acting set starts a new interval, whose primary would request up_thru next.
       this.#alive(body.osd, Math.min(body.epoch, map.epoch))

@@ -3,7 +3,7 @@
 //   osdmap/metadata_N  the host metadata from osd.N's boot           osdmap/stamps  the times of the last up/down and in/out changes
 import { pb } from '../../../../proto/mod.ts'
 import { assert, type EntityName, fromUtf8, UNNAMED_FORMAT, utf8 } from '../../../base/mod.ts'
-import { createDefaultMap, encodeCrushMap, MapFlag, OSDMap } from '../../../maps/mod.ts'
+import { createDefaultMap, encodeCrushMap, MapFlag, OSDMap, OsdState } from '../../../maps/mod.ts'
 import type { Command, DaemonMessage, DaemonReply, MonContext, MonService, StoreReader, StoreWrite } from '../common/service.ts'
 import type { SlicedWork } from '../common/sliced.ts'
 import type { PgMapService } from '../pgmap/service.ts'
@@ -57,7 +57,10 @@ export class OsdMapService implements MonService {
   #pending: PendingMap | undefined
   #initial: OSDMap | undefined
   #published: { readonly map: OSDMap; readonly from: number; readonly message: Publication | undefined } | undefined
-  readonly #metadata = new MetadataCache((id) => this.#store?.get('osdmap', `metadata_${id}`))
+  readonly #metadata = new MetadataCache({
+    stored: (id) => this.#store?.get('osdmap', `metadata_${id}`),
+    isDestroyed: (id) => ((this.#map?.osd(id)?.state ?? 0) & OsdState.destroyed) !== 0,
+  })
 
   constructor(pgmap: PgMapService) {
     this.#pgmap = pgmap
@@ -89,6 +92,10 @@ export class OsdMapService implements MonService {
   }
   metadata(id: number): OsdMetadata | undefined {
     return this.#metadata.get(id)
+  }
+  /** Returns one OSD of each release in the committed map. */
+  sampleOfReleases(): number[] {
+    return this.#metadata.sampleOfReleases()
   }
   get work(): SlicedWork | undefined {
     return this.#metadata.work

@@ -1,4 +1,5 @@
 // A PG's current state, derived from its last report and its placement.
+import { sameList } from '../../../base/mod.ts'
 import type { OSDMap, UpActing } from '../../../maps/mod.ts'
 import type { PgReport, PgState, StateGroup } from './types.ts'
 
@@ -55,12 +56,6 @@ const OF_INTERVAL = [
   'scrubbing',
   'deep',
 ]
-
-export function sameList<T>(a: readonly T[], b: readonly T[]): boolean {
-  if (a.length !== b.length) return false
-  for (let i = 0; i < a.length; i++) if (a[i] !== b[i]) return false
-  return true
-}
 
 /** The state that the map adds to a report: `stale` if the PG has no primary, and `peering` if the report is from an earlier interval. */
 export type Correction = 'stale' | 'peering' | undefined

@@ -6,8 +6,8 @@ import { type Draw, drawPg, type OSDMap, PLACEMENT_FIELDS, type Pool, pgKey, pgO
 import { SlicedWork, type Slices } from '../common/sliced.ts'
 import { type PgEntry, PoolTable } from './pool-table.ts'
 
-/** The costs of a sweep's steps, relative to checking one PG. A slice takes about 10 ms. */
-const COST = { slice: 30_000, draw: 100, place: 10 }
+/** The costs of a sweep's steps, relative to skipping one PG. A slice takes about 10 ms. */
+const COST = { slice: 30_000, check: 2, draw: 100, place: 10 }
 const OVERRIDES = ['pgTemp', 'primaryTemp', 'pgUpmap', 'pgUpmapItems'] as const
 const SERVING_FIELDS = ['up', 'upFrom', 'primaryAffinity', 'weight'] as const
 
@@ -151,7 +151,8 @@ export class PgTable {
     if (generation === this.#generation) return 1
     entry.generation = this.#generation
     const kept = this.#validDraw(table, entry, generation)
-    if (kept && !entry.hasOverride && table.resizedAt <= generation && !hasLater(this.#changedAt, kept.chosen, generation)) return 1
+    if (kept && !entry.hasOverride && table.resizedAt <= generation && !hasLater(this.#changedAt, kept.chosen, generation))
+      return COST.check
     const map = this.#map as OSDMap
     const pool = map.pools.get(table.id) as Pool
     const draw = kept ?? drawPg(map, pool, pg.seed)

@@ -1,10 +1,10 @@
 // The PGs of one pool: the report, placement and state of each, and totals that every change keeps up to date. No query that a monitor
 // makes periodically needs to visit the PGs' objects.
-import { type PgId, pgIdString } from '../../../base/mod.ts'
+import { type PgId, pgIdString, sameList } from '../../../base/mod.ts'
 import type { Draw, OSDMap, UpActing } from '../../../maps/mod.ts'
-import { type Correction, correctionOf, sameList, stateWords } from './pg-state.ts'
+import { type Correction, correctionOf, countPgs, stateWords } from './pg-state.ts'
 import { RunningSums } from './sums.ts'
-import type { PgReport, PgView, StateGroup } from './types.ts'
+import type { PgReport, PgState, PgView, StateGroup } from './types.ts'
 
 interface CountedGroup extends StateGroup {
   readonly key: string
@@ -58,6 +58,8 @@ export class PoolTable {
   resizedAt = 0
   /** Entries are created on demand, because a new pool can have 65,536 PGs. */
   #entries: (PgEntry | undefined)[] = []
+  /** The group of each entry again, so that a search for a state reads one array instead of every entry. */
+  #groupBySeed: CountedGroup[] = []
   readonly #groups = new Map<string, CountedGroup>()
   readonly #unknown: CountedGroup
   readonly #columns = Object.fromEntries(COLUMNS.map((name) => [name, new Float64Array(0)])) as Columns
@@ -83,6 +85,7 @@ export class PoolTable {
     this.#unknown.count += pgNum - this.pgNum
     const kept = this.#entries
     this.#entries = Array.from({ length: pgNum }, (_, seed) => kept[seed])
+    this.#groupBySeed = this.#entries.map((entry) => entry?.group ?? this.#unknown)
     for (const name of COLUMNS) {
       const column = new Float64Array(pgNum)
       column.set(this.#columns[name].subarray(0, pgNum))
@@ -140,7 +143,7 @@ export class PoolTable {
   }
   #regroup(entry: PgEntry, group: CountedGroup): void {
     const former = entry.group
-    entry.group = group
+    entry.group = this.#groupBySeed[entry.pg.seed] = group
     group.count++
     if (--former.count === 0 && former !== this.#unknown) this.#groups.delete(former.key)
   }
@@ -156,6 +159,13 @@ export class PoolTable {
       const entry = this.entry(seed)
       if (which(entry)) found.push(entry)
     }
+  }
+  /** Like `collect`, for a test of the state alone. */
+  collectInStates(which: (state: PgState) => boolean, limit: number, found: PgView[]): void {
+    const groups = this.groups.filter(which)
+    const end = Math.min(limit, found.length + countPgs(groups))
+    for (let seed = 0; seed < this.pgNum && found.length < end; seed++)
+      if (groups.includes(this.#groupBySeed[seed] as CountedGroup)) found.push(this.entry(seed))
   }
 
   /** See `PgMapService.minLastEpochClean`. */

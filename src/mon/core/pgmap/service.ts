@@ -8,12 +8,13 @@ import { type Intervals, isIntervals, type PgId } from '../../../base/mod.ts'
 import { type Draw, type OSDMap, type OsdInfo, pgKey } from '../../../maps/mod.ts'
 import type { Command, DaemonMessage, DaemonReply, MonContext, MonService } from '../common/service.ts'
 import type { SlicedWork } from '../common/sliced.ts'
+import { DiskTable } from './disk-table.ts'
 import { PgTable } from './pg-table.ts'
 import type { PoolTable, ScrubColumn } from './pool-table.ts'
 import { Progress } from './progress.ts'
 import { PG_READERS, SUMMARY_READERS } from './readers.ts'
 import { RunningSums, type Sums } from './sums.ts'
-import type { OsdReport, PgReport, PgView, StateGroup } from './types.ts'
+import type { OsdReport, PgReport, PgState, PgView, StateGroup } from './types.ts'
 
 /**
  * Returns an OSD's latency with Ceph's field names. Queued writes are readable immediately, so apply latency equals commit latency, as in
@@ -60,7 +61,7 @@ export class PgMapService implements MonService {
   readonly #table = new PgTable(this.progress)
   /** The reports of pools that this monitor's map does not have yet, by pgKey. */
   readonly #early = new Map<number, PgReport>()
-  readonly #osds = new Map<number, OsdReport>()
+  readonly #osds = new DiskTable()
   #map: OSDMap | undefined
   /** Increases with every report. */
   #version = 0
@@ -91,7 +92,7 @@ export class PgMapService implements MonService {
     this.#version++
   }
   #forgetOsds(map: OSDMap): void {
-    for (const id of this.#osds.keys()) if (id < map.maxOsd && !map.exists(id)) this.#osds.delete(id)
+    for (const { osd: id } of this.#osds.values()) if (id < map.maxOsd && !map.exists(id)) this.#osds.delete(id)
   }
   #followPools(map: OSDMap): void {
     for (const [key, report] of this.#early) {
@@ -106,7 +107,7 @@ export class PgMapService implements MonService {
     if (message.type !== 'PgStats') return []
     const { body } = message
     for (const stat of body.pgs.slice(0, PGS_PER_REPORT_MAX)) this.#take(complete(stat))
-    if (body.osdStat) this.#osds.set(body.osd, new pb.OsdStat({ ...body.osdStat, osd: body.osd }) as OsdReport)
+    if (body.osdStat) this.#osds.set({ ...body.osdStat, osd: body.osd })
     this.#version++
     return [{ type: 'PgStatsAck', body: { seq: body.seq } }]
   }
@@ -152,9 +153,7 @@ export class PgMapService implements MonService {
       const { pgs, osdStat } = pb.PgStats.decode(part)
       for (const stat of pgs) this.#take(complete(stat))
       const known = osdStat && this.#osds.get(osdStat.osd ?? 0)
-      if (osdStat && (!known || (osdStat.seq ?? 0) > known.seq)) {
-        this.#osds.set(osdStat.osd ?? 0, new pb.OsdStat(osdStat) as OsdReport)
-      }
+      if (osdStat && (!known || (osdStat.seq ?? 0) > known.seq)) this.#osds.set(osdStat)
     }
     this.#version++
   }
@@ -181,6 +180,10 @@ export class PgMapService implements MonService {
   /** True if the states were current at this tick, or had all been updated since the tick before. */
   get hasProgressed(): boolean {
     return this.#lastTick.hasProgressed
+  }
+  /** Places every PG as in the newest map, in this turn. */
+  finishPlacing(): void {
+    this.#table.finish()
   }
   /** Changes with every map that may move a PG or change its state. */
   get generation(): number {
@@ -284,12 +287,22 @@ export class PgMapService implements MonService {
     for (const table of this.#tables()) table.collect(which, Math.min(limit, found.length + countIn(table.id)), found)
     return found
   }
+  /** Like `firstViews`, for a test of the state alone. */
+  firstInStates(limit: number, which: (state: PgState) => boolean): PgView[] {
+    const found: PgView[] = []
+    for (const table of this.#tables()) table.collectInStates(which, limit, found)
+    return found
+  }
   /** Every PG of one pool or of all pools, by pool and seed, as placed by the newest map. */
   views(pool?: number): PgView[] {
     this.#table.finish()
     const found: PgView[] = []
     for (const table of this.#tables(pool)) table.collect(() => true, Number.POSITIVE_INFINITY, found)
     return found
+  }
+  /** Like `views`, but one PG at a time, for work in slices. Each PG is placed as far as it has followed the map. */
+  *eachView(): Generator<PgView> {
+    for (const table of this.#tables()) for (let seed = 0; seed < table.pgNum; seed++) yield table.entry(seed)
   }
   /** The total lengths of the up sets and of the acting sets in the newest map, in one pool or in all pools. */
   members(pool?: number): { up: number; acting: number } {

@@ -10,11 +10,11 @@ interface FileSystem {
   readonly osds: readonly number[]
 }
 
-/** Groups OSDs by the file system that they report. An OSD that reports none is treated as not sharing. */
+/** Groups OSDs by the file system that they report. It omits an OSD that reports none, or that can use all of its claim. */
 function fileSystems(stats: readonly OsdReport[]): FileSystem[] {
   const found = new Map<string, { free: number; claimed: number; osds: number[] }>()
-  for (const { osd, fileSystem, fileSystemFreeBytes, fileSystemClaimBytes } of stats) {
-    if (fileSystem === '') continue
+  for (const { osd, fileSystem, fileSystemFreeBytes, fileSystemClaimBytes, sharing } of stats) {
+    if (fileSystem === '' || (sharing.osds === 1 && fileSystemClaimBytes <= fileSystemFreeBytes)) continue
     const one = found.get(fileSystem)
     if (!one) {
       found.set(fileSystem, { free: fileSystemFreeBytes, claimed: fileSystemClaimBytes, osds: [osd] })
@@ -31,14 +31,11 @@ function fileSystems(stats: readonly OsdReport[]): FileSystem[] {
 export const doubleCountedBytes = (stats: readonly OsdReport[]): number =>
   fileSystems(stats).reduce((sum, { claimed, free }) => sum + Math.max(0, claimed - free), 0)
 
-/** Returns each OSD's capacity by its id. OSDs on one file system each count an equal share of its free space. */
-export function ownCapacities(stats: readonly OsdReport[]): Map<number, number> {
+/** Returns a function for the capacity of each of these OSDs. OSDs on one file system each count an equal share of its free space. */
+export function ownCapacities(stats: readonly OsdReport[]): (stat: OsdReport) => number {
   const shares = new Map<number, number>()
   for (const { free, osds } of fileSystems(stats)) for (const osd of osds) shares.set(osd, free / osds.length)
-  const capacities = new Map<number, number>()
-  for (const { osd, totalBytes, fileSystemClaimBytes: claim } of stats)
-    capacities.set(osd, totalBytes - Math.max(0, claim - (shares.get(osd) ?? claim)))
-  return capacities
+  return ({ osd, totalBytes, fileSystemClaimBytes: claim }) => totalBytes - Math.max(0, claim - (shares.get(osd) ?? claim))
 }
 
 /**

@@ -4,7 +4,10 @@ import type { PgId } from '../../../base/mod.ts'
 import type { UpActing } from '../../../maps/mod.ts'
 
 export type PgReport = ReturnType<typeof pb.PgStat.decode>
-export type OsdReport = ReturnType<typeof pb.OsdStat.decode>
+export type OsdReport = ReturnType<typeof pb.OsdStat.decode> & {
+  /** The number of OSDs that report the same file system, including this OSD. It is updated in place. */
+  readonly sharing: { readonly osds: number }
+}
 
 export interface PgState {
   /** The states in Ceph's order, joined by +. */

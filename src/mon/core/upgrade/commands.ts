@@ -22,8 +22,6 @@ interface Sources {
 /** A machine's name, and the ids of its daemons. */
 type Machine = { readonly name: string } & Readonly<Record<'mons' | 'mdss' | 'rgws', readonly string[]>>
 
-const RELEASE_KEYS = ['ceph_version_short', 'sepiola_format']
-
 export class Upgrades {
   /** Returns the machines, whose records list the daemons that should be running. */
   machines: () => readonly Machine[] = () => []
@@ -60,7 +58,7 @@ export class Upgrades {
     return statusSection(this.survey(context, true)) && statusSection(this.survey(context))
   }
 
-  /** @param isSample Omits each OSD that has the same release as the one before it. */
+  /** @param isSample Includes only one OSD of each release. */
   survey(context: MonContext, isSample = false): UpgradeSurvey {
     const { map } = this.#sources.osdmap
     if (!map) throw new SepiolaError('EAGAIN', 'the monitors have not created the first OSD map yet; try again')
@@ -86,13 +84,12 @@ export class Upgrades {
   /** Omits OSDs that have never booted or have been destroyed. */
   #osds(map: OSDMap, { isLeader }: MonContext, isSample: boolean): DaemonSighting[] {
     const { osdmap } = this.#sources
-    const pending = isLeader ? osdmap.pending : undefined
+    const pending = isLeader && !isSample ? osdmap.pending : undefined
     const sightings: DaemonSighting[] = []
-    for (const { id, up, state } of (pending ?? map).osds) {
+    const osds = isSample ? osdmap.sampleOfReleases().flatMap((id) => map.osd(id) ?? []) : (pending ?? map).osds
+    for (const { id, up, state } of osds) {
       const metadata = pending?.metadata.get(id) ?? osdmap.metadata(id)
       if (!metadata || (state & OsdState.destroyed) !== 0) continue
-      const last = sightings.at(-1)?.metadata
-      if (isSample && last && RELEASE_KEYS.every((key) => last[key] === metadata[key])) continue
       sightings.push({ name: `osd.${id}`, machine: undefined, isRunning: up, metadata })
     }
     return sightings
