@@ -4,6 +4,7 @@ import { pathToFileURL } from 'node:url'
 import { parseArgs } from 'node:util'
 import { Worker } from 'node:worker_threads'
 import { pb } from '../../../proto/mod.ts'
+import { countBuffers } from '../../../src/env/node/mod.ts'
 import { ScaleCluster } from './cluster.ts'
 import type { FollowerFigures } from './followers.ts'
 import { type MonitorFigures, measureMonitor } from './monitor.ts'
@@ -96,6 +97,8 @@ async function main(): Promise<number> {
     console.log(HELP)
     return 0
   }
+  // As in every daemon. Otherwise V8 marks the heap for milliseconds at each allocation of a buffer while a collection is in progress.
+  countBuffers()
   const all: ScaleFigures[] = []
   for (const size of options.sizes) {
     const began = performance.now()

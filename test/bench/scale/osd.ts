@@ -212,6 +212,11 @@ export class ScaleOsd implements Dispatcher, PeerHost {
     this.#updatePeers()
     then()
   }
+  /** Stops running PGs. A PG that moved to an OSD that does not listen would have that OSD marked down. */
+  dropPgs(): void {
+    this.cores.clear()
+    this.#updatePeers()
+  }
   removeStray(_from: number, cid: string): void {
     this.cores.delete(cid)
   }

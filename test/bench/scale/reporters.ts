@@ -46,8 +46,8 @@ export class Reporters {
   }
   #place(pg: PgId): void {
     const [key, placed] = [pgKey(pg.pool, pg.seed), this.#map.pgToUpActing(pg)]
-    const former = this.#placed.get(key)?.acting
-    if (String(former) === String(placed.acting)) return
+    const { up: formerUp, acting: former } = this.#placed.get(key) ?? {}
+    if (String(former) === String(placed.acting) && String(formerUp) === String(placed.up)) return
     if (former) this.#due.add(placed.actingPrimary)
     if (placed.acting.length < REPLICAS) this.#undersized.add(key)
     else this.#undersized.delete(key)

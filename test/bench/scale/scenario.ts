@@ -10,12 +10,13 @@ export const RUNNING_PHASES = {
   reports: 'all PGs report, and the balancer runs',
   failure: 'an OSD is killed and marked out',
   election: 'the leader is killed',
-  rejoin: 'that monitor restarts and leads again',
+  rejoin: 'that monitor rejoins and leads again',
   crush: "an OSD's CRUSH weight changes",
 } as const
 /** The phases whose turns grow with the cluster. */
 export const OTHER_PHASES = {
   setup: 'the CRUSH map is loaded and all OSDs boot',
+  restart: 'a monitor loads its store, before it joins the quorum',
   listing: 'pg dump pgs_brief',
 } as const
 export type Phase = keyof typeof RUNNING_PHASES | keyof typeof OTHER_PHASES
@@ -42,7 +43,7 @@ export async function runScenario(cluster: ScaleCluster, clients: number): Promi
       const { pgmap } = JSON.parse(await cluster.command({ prefix: 'status', format: 'json' }))
       if (isDone() && pgmap.pgs_by_state.every(({ state_name }: { state_name: string }) => state_name === 'active+clean')) return
     }
-    throw new Error(`the cluster did not settle in the phase '${meter.phase}'`)
+    throw new Error(`the cluster did not settle in the phase '${meter.phase}': ${await cluster.command({ prefix: 'pg stat' })}`)
   }
 
   begin('setup')
@@ -70,12 +71,15 @@ export async function runScenario(cluster: ScaleCluster, clients: number): Promi
   await world.run(() => cluster.leader !== undefined, TIMEOUT_MS)
   await untilClean()
 
-  begin('rejoin')
+  begin('restart')
   await world.run(cluster.startMonitor(name))
+
+  begin('rejoin')
   await world.run(() => cluster.leader?.name === name, TIMEOUT_MS)
   await untilClean()
 
   begin('crush')
+  for (const osd of cluster.osds) osd.dropPgs()
   const osd = (victim + 1) % cluster.size
   await cluster.command({ prefix: 'osd crush reweight', name: `osd.${osd}`, weight: '0.9' })
   await untilClean()
