@@ -9,6 +9,11 @@ const SMALL_BYTES_MAX = 4096
 const SLAB_BYTES = POOLED_BYTES_MIN - SMALL_BYTES_MAX
 /** From this size on, the unused end of a buffer consists of pages that are never touched. */
 const ROUNDED_BYTES_MIN = 128 << 10
+/**
+ * glibc places a large buffer 16 bytes after a page boundary. AMD's Zen 3 copies six times more slowly if the target starts 1 to 31 bytes
+ * further into its page than the source, as it would in every read from the page cache.
+ */
+const PAGE_SKEW_BYTES = 48
 
 class Slabs {
   #slab: ArrayBufferLike = new ArrayBuffer(0)
@@ -40,8 +45,11 @@ export function allocateBytes(length: number): Uint8Array {
 export const allocateForDisk = (length: number): Uint8Array =>
   allocateArena(length) ?? (length < ROUNDED_BYTES_MIN || length > ARENA_BYTES_MAX ? allocateBytes(length) : allocateRounded(length))
 
-/** Like `allocateBytes`, in a buffer whose size is a power of two, because the pool reuses only buffers of equal size. */
-export const allocateRounded = (length: number): Uint8Array => allocateBytes(floorPowerOfTwo(2 * length - 1)).subarray(0, length)
+/** Like `allocateBytes`, in a buffer whose size is rounded up to a power of two, because the pool reuses only buffers of equal size. */
+export function allocateRounded(length: number): Uint8Array {
+  const skew = length < ROUNDED_BYTES_MIN ? 0 : PAGE_SKEW_BYTES
+  return allocateBytes(skew + floorPowerOfTwo(2 * length - 1)).subarray(skew, skew + length)
+}
 
 /**
  * Prepares bytes for long-term storage. Small arrays are copied to a separate slab, so that they do not retain a slab of short-lived data.

@@ -163,7 +163,8 @@ export class HttpConnection implements RequestSink, BodySource {
     if (length < sharedReadBuffer.byteLength) return sharedReadBuffer
     this.#bodyBufferBytes = length
     places.charge(length)
-    return Buffer.from(allocateRounded(length).buffer, 0, length)
+    const { buffer, byteOffset } = allocateRounded(length)
+    return Buffer.from(buffer, byteOffset, length)
   }
   /** Lets an upload release a buffer that this connection no longer reads into. A form's parser may still need it after the upload. */
   #handOver(buffer: Uint8Array): void {

@@ -1,6 +1,6 @@
 // Byte arrays from shared buffers.
 import { expect, test } from 'vitest'
-import { allocateBytes, markExclusive, releaseBuffer, toLongLived } from '../../../../src/base/mod.ts'
+import { allocateBytes, allocateRounded, markExclusive, releaseBuffer, toLongLived } from '../../../../src/base/mod.ts'
 
 test('arrays do not overlap, and releasing one leaves its neighbours intact', () => {
   const lengths = Array.from({ length: 200 }, (_, n) => [0, 1, 41, 4096, 4097][n % 5]!)
@@ -18,3 +18,13 @@ test('small long-lived arrays do not pin a buffer of short-lived ones, and large
   const large = allocateBytes(4097)
   expect(toLongLived(large)).toBe(large)
 })
+
+test.each([200_000, 300_001, 4 << 20])(
+  'an array of %i bytes begins at least 32 bytes into its buffer, which is reused for a similar size',
+  (length) => {
+    const first = allocateRounded(length).fill(7)
+    expect([first.length, first.byteOffset >= 32, first.byteOffset % 8]).toEqual([length, true, 0])
+    releaseBuffer(markExclusive(first))
+    expect([first.length, allocateRounded(length - 1).at(-1)]).toEqual([0, 7])
+  },
+)
