@@ -4,7 +4,7 @@ import { type Chunks, chunksLength, copyChunks } from '../bytes.ts'
 import { SepiolaError } from '../errors.ts'
 import { markExclusive, POOLED_BYTES_MIN } from '../memory/buffer-pool.ts'
 import { allocateBytes } from '../memory/slabs.ts'
-import { nameBytes } from '../text/byte-names.ts'
+import { decodeNameAt, nameBytes } from '../text/byte-names.ts'
 
 const U32_BYTES = 4
 
@@ -55,6 +55,13 @@ export function packPairs(pairs: readonly (readonly [name: string, value: Uint8A
   }
   const pieces = pairs.flatMap(([name, value]) => [...prefixed(nameBytes(name)), ...prefixed(value)])
   return joinPairs(pairs.length, pieces)
+}
+
+/** The values are views of `bytes`. @throws as `forEachPair` does. */
+export function unpackPairs(bytes: Uint8Array): [name: string, value: Uint8Array][] {
+  const pairs: [string, Uint8Array][] = []
+  forEachPair(bytes, (keyFrom, keyTo, from, to) => pairs.push([decodeNameAt(bytes, keyFrom, keyTo), bytes.subarray(from, to)]))
+  return pairs
 }
 
 /** Visits the position of each key and value. @returns the number of pairs. @throws SepiolaError EIO if the bytes end too early. */

@@ -2,7 +2,7 @@
 // applies prefix, delimiter and marker as S3 defines them. Keys are sorted by their UTF-8 bytes.
 
 import { pb } from '../../../proto/mod.ts'
-import { compareUtf8 } from '../../base/mod.ts'
+import { compareUtf8, unpackPairs } from '../../base/mod.ts'
 import { isCode } from '../common/errors.ts'
 import type { StoreContext } from './context.ts'
 import { type BucketIndex, pendingEntries, readEntry } from './index.ts'
@@ -184,14 +184,20 @@ export async function listRecords(
 async function openKeys(context: StoreContext, index: BucketIndex, bucket: Bucket, { prefix, after }: ListQuery): Promise<Set<string>> {
   const open = new Set<string>()
   try {
-    const [first, sessions] = await context.pools.index.operateRead(pendingName(bucket.id), (op) =>
-      op.omapGet({ prefix: `p${prefix}`, after: `p${after}`, max: PAGE_MAX }).omapGet({ prefix: SESSION_PREFIX, max: PAGE_MAX }),
+    // An OSD caches packed pages. Any other read would step over every removed entry that its store has not compacted yet.
+    const [pending, sessions] = await context.pools.index.operateRead(pendingName(bucket.id), (op) =>
+      op
+        .omapGetPacked({ prefix: `p${prefix}`, after: `p${after}`, max: PAGE_MAX })
+        .omapGetPacked({ prefix: SESSION_PREFIX, max: PAGE_MAX }),
     )
-    const abandoned = sessions.entries.map(decodeSession).filter((session) => needsRecovery(context, session))
+    const abandoned = unpackPairs(sessions.bytes)
+      .map(decodeSession)
+      .filter((session) => needsRecovery(context, session))
     if (abandoned.length > 0) index.recover(bucket, abandoned).catch(() => {})
-    const last = first.more ? first.entries.at(-1)?.[0].slice(1) : undefined
+    const first = unpackPairs(pending.bytes)
+    const last = pending.more ? first.at(-1)?.[0].slice(1) : undefined
     const rest = last === undefined ? [] : await Array.fromAsync(pendingEntries(context, bucket.id, { prefix, after: last }))
-    for (const { key, tag, startedMs } of [...first.entries.map(decodePending), ...rest]) {
+    for (const { key, tag, startedMs } of [...first.map(decodePending), ...rest]) {
       if (compareUtf8(key, after) > 0 && key.startsWith(prefix)) open.add(key)
       if (context.env.clock.now() - startedMs >= context.limits.pendingStaleMs) {
         index.reconcile(bucket, key, tag, { abandoned: true }).catch(() => {})

@@ -3,6 +3,7 @@
 import { plainBucketName } from '../access/accounts.ts'
 import { listRecords, type RecordListing } from '../bucket/list.ts'
 import { scanEntries } from '../bucket/scan-entries.ts'
+import { releasePages } from '../bucket/shards/item.ts'
 import { S3Error } from '../common/errors.ts'
 import { wholeNumber } from '../request/request.ts'
 import { type XmlNode, xmlDocument, xmlElements } from '../xml/mod.ts'
@@ -43,6 +44,7 @@ async function respond(
     restoreStatusOf: (entry) => xmlElements({ RestoreStatus: restoreStatus(call, entry) }),
     more: more?.map(xmlElements) ?? [],
   })
+  releasePages(listing.items)
   return { status: 200, headers: { 'content-type': 'application/xml' }, body }
 }
 

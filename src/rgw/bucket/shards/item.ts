@@ -1,4 +1,5 @@
 // An item of the index that stays in the page in which it was read. A listing copies from there, and creates no view of each value.
+import { releaseBuffer } from '../../../base/mod.ts'
 
 export class IndexItem {
   /** The omap key without its kind. */
@@ -18,4 +19,9 @@ export class IndexItem {
   get value(): Uint8Array {
     return this.bytes.subarray(this.from, this.to)
   }
+}
+
+/** Returns the items' pages to the pool, after which no item of these pages has a value. Unreleased pages cause full garbage collections. */
+export function releasePages(items: readonly IndexItem[]): void {
+  for (const [i, { bytes }] of items.entries()) if (bytes !== items[i - 1]?.bytes) releaseBuffer(bytes)
 }

@@ -1,11 +1,11 @@
 // The Contents elements that are copied from packed records, compared with elements that are built from decoded entries.
 import { expect, test } from 'vitest'
 import { pb } from '../../../../proto/mod.ts'
-import { fromUtf8 } from '../../../../src/base/mod.ts'
+import { allocateBytes, fromUtf8, markExclusive } from '../../../../src/base/mod.ts'
 import { type DirEntry, encodeRecord } from '../../../../src/rgw/bucket/layout.ts'
 import { decodeEntry } from '../../../../src/rgw/bucket/list.ts'
 import { scanEntries } from '../../../../src/rgw/bucket/scan-entries.ts'
-import { IndexItem } from '../../../../src/rgw/bucket/shards/item.ts'
+import { IndexItem, releasePages } from '../../../../src/rgw/bucket/shards/item.ts'
 import { writeContents } from '../../../../src/rgw/s3/list-contents.ts'
 import { encodeKey, isoTime } from '../../../../src/rgw/s3/operation.ts'
 import { xmlElements } from '../../../../src/rgw/xml/mod.ts'
@@ -66,4 +66,10 @@ test('a record that is cut off, or that needs a newer gateway, fails the listing
   const good = encodeRecord(pb.RgwDirEntry, entry)
   for (const bad of [good.subarray(0, -1), good.subarray(0, 0), encodeRecord(pb.RgwDirEntry, entry, 99)])
     expect(() => scanEntries([new IndexItem('a', good), new IndexItem('b', bad)])).toThrow(expect.objectContaining({ code: 'EIO' }))
+})
+
+test("a listing's own pages are released, also if entries from elsewhere lie between theirs, and shared pages are kept", () => {
+  const [first, second, shared] = [markExclusive(allocateBytes(64 << 10)), markExclusive(allocateBytes(64 << 10)), allocateBytes(64 << 10)]
+  releasePages([first, first, shared, first, second].map((bytes, n) => new IndexItem(`key${n}`, bytes, n, n + 1)))
+  expect([first, second, shared].map(({ length }) => length)).toEqual([0, 0, 64 << 10])
 })
