@@ -75,7 +75,7 @@ export async function startServer(
     (error: Error) => log.warn({ err: error.message }, 'the reserve file could not be created'),
   )
   const memory = memoryPlanOf(cluster.layout, 'inline')
-  limitBuffers(memory, !hasThreads)
+  limitBuffers(memory, hasThreads ? 'osd' : 'rgw')
   // Arenas cannot be transferred to the gateway's thread.
   if (hasThreads) arenaAllowance.disable()
   setTimeout(() => {

@@ -10,7 +10,7 @@ type Mode = 'inline' | 'processes'
 /** In MiB, measured under load: code, the compiler's memory, the heap's live objects, LevelDB and threads. */
 const FIXED: Readonly<Record<Mode, Readonly<Record<DaemonKind | 'machine', number>>>> = {
   inline: { machine: 75, mon: 10, osd: 30, mds: 15, rgw: 70 },
-  processes: { machine: 110, mon: 32, osd: 60, mds: 25, rgw: 70 },
+  processes: { machine: 110, mon: 32, osd: 70, mds: 25, rgw: 70 },
 }
 /** In MiB, at a factor of 1. */
 const FLEXIBLE: Readonly<Record<DaemonKind, number>> = { mon: 0, osd: 50, mds: 30, rgw: 65 }
@@ -28,10 +28,12 @@ export interface MemoryPlan {
   readonly onodeCacheBytes: number
   /** The released buffers that a thread keeps for reuse. */
   readonly spareBytes: number
-  /** The same for an OSD's arenas. */
-  readonly spareArenaBytes: number
+  /** All arenas of a process. Each has at least 512 KiB and reserves 8 GiB of address space, so the maximum also bounds that. */
+  readonly arenaBytes: number
   /** The unreachable buffers at which a gateway forces a garbage collection. */
   readonly garbageBytes: number
+  /** The same for an OSD, but only under a limit, because it slows recovery. A store in memory would be collected constantly as it grows. */
+  readonly osdGarbageBytes: number | undefined
   readonly digestThreads: number
   /** Half of V8's young generation, in MiB. */
   readonly semiSpaceMib: number
@@ -66,8 +68,9 @@ export function memoryPlanOf(layout: ClusterLayout, mode: Mode): MemoryPlan {
     uploadBytes: scaled(16),
     onodeCacheBytes: scaled(12),
     spareBytes: Math.min(scaled(32), 128 * MIB),
-    spareArenaBytes: memoryBytes === undefined ? 80 * MIB : Math.min(scaled(24), 256 * MIB),
+    arenaBytes: memoryBytes === undefined ? 80 * MIB : Math.min(scaled(24), 256 * MIB),
     garbageBytes: scaled(16),
+    osdGarbageBytes: memoryBytes === undefined || layout.store === 'memory' ? undefined : scaled(16),
     digestThreads: Math.max(1, Math.min(4, Math.floor(2 * factor))),
     semiSpaceMib: factor < 0.75 ? 4 : factor < 2 ? 8 : 16,
     heapGrowingPercent: factor < 2 ? 50 : 125,

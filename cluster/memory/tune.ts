@@ -1,6 +1,7 @@
 // Applies a memory plan to a process or thread that exists only to run daemons. A program that embeds a cluster keeps its own settings.
 import { setInterval } from 'node:timers'
-import { freeIdleSpares, limitSpareArenas, limitSpares } from '../../src/base/mod.ts'
+import { freeIdleSpares, limitArenas, limitSpares } from '../../src/base/mod.ts'
+import type { DaemonKind } from '../../src/datadir/layout.ts'
 import {
   addBallast,
   countBuffers,
@@ -20,13 +21,21 @@ export function tuneHeap(plan: MemoryPlan): void {
   tuneYoungGeneration()
 }
 
-/** Limits the buffers of the current thread. */
-export function limitBuffers(plan: MemoryPlan, hasGateway: boolean): void {
-  limitSpares(plan.spareBytes)
-  limitSpareArenas(plan.spareArenaBytes)
+/**
+ * Limits the buffers of the current thread.
+ * @param kind the daemon on this thread that handles the most data.
+ * @param hasArenas large data is in arenas, so few other buffers are worth keeping.
+ */
+export function limitBuffers(plan: MemoryPlan, kind: DaemonKind, hasArenas = false): void {
+  const spareBytes = hasArenas ? plan.spareBytes / 4 : plan.spareBytes
+  limitSpares(spareBytes)
+  limitArenas(plan.arenaBytes)
   setInterval(freeIdleSpares, SPARES_KEPT_MS).unref()
   addBallast(Math.floor((100 * plan.spareBytes * 1.5) / plan.heapGrowingPercent))
-  if (!hasGateway) return
+  const { osdGarbageBytes } = plan
+  if (kind === 'osd' && osdGarbageBytes)
+    limitBufferGarbage(spareBytes + (hasArenas ? plan.arenaBytes : plan.uploadBytes) + osdGarbageBytes, osdGarbageBytes)
+  if (kind !== 'rgw') return
   limitDigestThreads(plan.digestThreads)
   limitBufferGarbage(plan.gatewayBytes + plan.spareBytes / 2 + plan.garbageBytes, plan.garbageBytes)
 }

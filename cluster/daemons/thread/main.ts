@@ -18,7 +18,7 @@ async function start({ name, dir, faults, partition, authorities, bridge }: Thre
   logUnhandledRejections(log.child({ daemon: name }))
   trustCertificates(authorities)
   const layout = followLayout(dir, readLayout(dir))
-  limitBuffers(memoryPlanOf(layout(), 'inline'), true)
+  limitBuffers(memoryPlanOf(layout(), 'inline'), 'rgw')
   shrinkAtRest()
   const env = createNodeEnv({ logger: log, tls: daemonTls(dir, layout()) })
   return hostDaemon(

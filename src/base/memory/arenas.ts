@@ -15,10 +15,10 @@ export const ARENA_BYTES_MAX = 16 << 20
 const PAGE_BYTES = 64 << 10
 /** The module's initial memory is reserved for its own use. */
 const DATA_AT = 5 * PAGE_BYTES
-/** By default enough for 16 writes of 4 MiB in flight, with a margin. */
-let spareBytesMax = 80 << 20
-export function limitSpareArenas(maxBytes: number): void {
-  spareBytesMax = maxBytes
+/** The limit for all arenas: in use, released, or lost to the garbage collector. By default it allows 16 writes of 4 MiB, with a margin. */
+let bytesMax = 80 << 20
+export function limitArenas(maxBytes: number): void {
+  bytesMax = maxBytes
 }
 
 let instantiate: (() => Arena) | undefined
@@ -32,20 +32,23 @@ interface Spare {
 }
 /** The released arenas, oldest first. */
 const spares: Spare[] = []
-let spareBytes = 0
 /** The remaining budget for new arenas. Undefined if arenas are disabled. */
 let allowedBytes: number | undefined
-let onMade: ((memory: object) => void) | undefined
+let onGrown: ((memory: object, bytes: number) => void) | undefined
 
-/** Adds to the budget for new arenas, up to the limit of the spares. `made` is called for each new arena. */
-export function allowArenas(bytes: number, made?: (memory: object) => void): void {
-  onMade = made
-  allowedBytes = Math.min((allowedBytes ?? 0) + bytes, spareBytesMax)
+/**
+ * Adds to the budget for new arenas, as far as the limit allows.
+ * @param grown is called whenever an arena gains space.
+ * @param livingBytes the space of the arenas that have not been collected.
+ */
+export function allowArenas(bytes: number, grown?: typeof onGrown, livingBytes = 0): void {
+  onGrown = grown
+  allowedBytes = Math.min((allowedBytes ?? 0) + bytes, bytesMax - livingBytes)
 }
 /** Disables arenas and drops the released arenas. */
 export function forbidArenas(): void {
   allowedBytes = undefined
-  spares.length = spareBytes = 0
+  spares.length = 0
 }
 
 /** Returns uninitialised memory in an arena, or undefined if the caller must use an ordinary buffer. */
@@ -67,7 +70,6 @@ function takeSpare(length: number): Arena | undefined {
   const best = spares.reduce<Spare | undefined>((a, b) => (a && misfit(a.capacity) < misfit(b.capacity) ? a : b), undefined)
   if (!best || !enlarge(best.arena, length)) return undefined
   spares.splice(spares.indexOf(best), 1)
-  spareBytes -= best.capacity
   return best.arena
 }
 
@@ -75,7 +77,6 @@ function makeNew(length: number): Arena | undefined {
   if (allowedBytes === undefined || allowedBytes < length) return undefined
   try {
     const arena = newArena()
-    onMade?.(arena.memory)
     return enlarge(arena, length) ? arena : undefined
   } catch {
     forbidArenas()
@@ -91,6 +92,7 @@ function enlarge(arena: Arena, length: number): boolean {
   allowedBytes -= missing
   try {
     arena.memory.grow(Math.ceil(missing / PAGE_BYTES))
+    onGrown?.(arena.memory, missing)
     return true
   } catch {
     forbidArenas()
@@ -102,11 +104,7 @@ function enlarge(arena: Arena, length: number): boolean {
 export function freeArena(arena: Arena): void {
   // Growing, even by zero, detaches the old buffer.
   arena.memory.grow(0)
-  if (allowedBytes === undefined) return
-  const capacity = capacityOf(arena)
-  spares.push({ arena, capacity })
-  spareBytes += capacity
-  while (spareBytes > spareBytesMax) spareBytes -= spares.shift()?.capacity ?? 0
+  if (allowedBytes !== undefined) spares.push({ arena, capacity: capacityOf(arena) })
 }
 
 /** Returns the arena that holds the data, if any. */

@@ -60,7 +60,7 @@ test('for any machine, the sizes are valid options, never shrink as the limit gr
       for (let memoryBytes = least; memoryBytes < 2 ** 40; memoryBytes = Math.ceil(memoryBytes * 1.3)) {
         const { optionDefaults, ...plan } = memoryPlanOf({ ...layout, memoryBytes }, mode)
         expect(new Options(optionDefaults).get('mds_cache_inodes_max')).toBe(optionDefaults['mds_cache_inodes_max'])
-        const sizes = [...Object.values(plan), ...Object.values(optionDefaults)]
+        const sizes = [...Object.values(plan), ...Object.values(optionDefaults)] as number[]
         expect(sizes.every((size, n) => Number.isSafeInteger(size) && size >= (before[n] ?? 1))).toBe(true)
         const osdBytes = plan.onodeCacheBytes + (optionDefaults['osd_client_message_size_cap_bytes'] ?? 0)
         expect(layout.rgws.length * (plan.gatewayBytes + plan.garbageBytes) + layout.osds.length * osdBytes).toBeLessThan(memoryBytes)

@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test, vi } from 'vitest'
-import { ARENA_BYTES_MIN, allocateForDisk, arenaOf } from '../../../src/base/mod.ts'
+import { ARENA_BYTES_MIN, allocateForDisk, arenaOf, forbidArenas } from '../../../src/base/mod.ts'
 import { ArenaAllowance, hasAmpleAddresses } from '../../../src/env/node/disk/arena-allowance.ts'
 
 test('arenas are not allowed where they could use up the addresses', () => {
@@ -12,10 +12,11 @@ test('arenas are not allowed where they could use up the addresses', () => {
   expect(hasAmpleAddresses(limits('unlimited'), maps('7fe3b41000'))).toBe(false)
 })
 
-test('no more are made while 512 live, and none after a rest', ({ skip }) => {
+test('arenas that are never released count against the limit, and none is created after a rest', ({ skip }) => {
   vi.useFakeTimers({ toFake: ['setInterval', 'clearInterval'] })
   onTestFinished(() => void vi.useRealTimers())
   const isArena = (data: Uint8Array): boolean => arenaOf(data) !== undefined
+  forbidArenas()
   const allowance = new ArenaAllowance(globalThis)
   allowance.noteLargeData()
   const held = [allocateForDisk(ARENA_BYTES_MIN)]
@@ -27,6 +28,5 @@ test('no more are made while 512 live, and none after a rest', ({ skip }) => {
     for (let data = allocateForDisk(ARENA_BYTES_MIN); isArena(data); data = allocateForDisk(ARENA_BYTES_MIN)) held.push(data)
     vi.advanceTimersByTime(1000)
   }
-  expect(held.length).toBeGreaterThanOrEqual(512)
-  expect(held.length).toBeLessThanOrEqual(512 + 16)
+  expect(held.length).toBe((80 << 20) / ARENA_BYTES_MIN)
 })

@@ -10,8 +10,6 @@ const EACH_SECOND_BYTES = 8 << 20
  * shrinks its heap (../heap.ts), which frees them.
  */
 const REST_SECONDS = 80
-/** Each arena reserves about 8 GiB of address space. Other WebAssembly cannot start once that is exhausted. */
-const LIVING_MAX = 512
 
 /** Decides from /proc/self/limits and /proc/self/maps. It is false under `ulimit -v`, and on a kernel with fewer than 47 address bits. */
 export const hasAmpleAddresses = (limits: string, maps: string): boolean =>
@@ -32,8 +30,10 @@ export class ArenaAllowance {
   #isPossible: boolean | undefined
   #isAllowed = false
   #restedSeconds = 0
-  #living = 0
-  readonly #collected = new FinalizationRegistry(() => this.#living--)
+  #livingBytes = 0
+  readonly #collected = new FinalizationRegistry((bytes: number) => {
+    this.#livingBytes -= bytes
+  })
 
   constructor(timers: Timers) {
     this.#timers = timers
@@ -61,10 +61,11 @@ export class ArenaAllowance {
   }
 
   #allow(bytes: number): void {
-    allowArenas(this.#living < LIVING_MAX ? bytes : 0, (memory) => {
-      this.#living++
-      this.#collected.register(memory, undefined)
-    })
+    const grown = (memory: object, added: number): void => {
+      this.#livingBytes += added
+      this.#collected.register(memory, added)
+    }
+    allowArenas(bytes, grown, this.#livingBytes)
   }
 }
 

@@ -1,5 +1,5 @@
 import { randomFillSync } from 'node:crypto'
-import { beforeEach, expect, test } from 'vitest'
+import { beforeEach, expect, onTestFinished, test } from 'vitest'
 import {
   ARENA_BYTES_MIN,
   allocateForDisk,
@@ -7,12 +7,14 @@ import {
   arenaOf,
   forbidArenas,
   hashPieces,
+  limitArenas,
   markExclusive,
   noteSums,
   pieceSums,
   releaseBuffer,
   xxh64,
 } from '../../../../src/base/mod.ts'
+import { SimRandom } from '../../../../src/env/sim/mod.ts'
 
 const MIB = 1 << 20
 const isArena = (length: number): boolean => arenaOf(allocateForDisk(length)) !== undefined
@@ -68,4 +70,21 @@ test('a released arena serves data of any size, so that no arena is created whil
     expect(hashPieces(data)).toEqual(hashPieces(data.slice()))
     releaseBuffer(data)
   }
+})
+
+test('the arenas never exceed their limit, however many are in use and however they are enlarged', () => {
+  const random = new SimRandom(1)
+  let livingBytes = 0
+  const held: Uint8Array[] = []
+  onTestFinished(() => limitArenas(80 * MIB))
+  limitArenas(12 * MIB)
+  for (let step = 0; step < 200; step++) {
+    allowArenas(MIB, (_, bytes) => void (livingBytes += bytes), livingBytes)
+    if (random.chance(0.55)) held.push(markExclusive(allocateForDisk(random.pick([MIB / 2, MIB, 4 * MIB]))))
+    else for (const data of held.splice(random.below(held.length + 1), 1)) releaseBuffer(data)
+    const inUseBytes = held.reduce((sum, data) => sum + (arenaOf(data) ? data.length : 0), 0)
+    expect(inUseBytes).toBeLessThanOrEqual(livingBytes)
+  }
+  expect(livingBytes).toBeLessThanOrEqual(12 * MIB)
+  expect(livingBytes).toBeGreaterThan(8 * MIB)
 })
