@@ -88,7 +88,8 @@ export class SingleServer implements Server {
         return await action()
       } catch (cause) {
         if (this.#isRunning && performance.now() - began < START_MS_MAX) continue
-        throw new Error(`${this.name} did not start (${cause}): ${readFileSync(join(this.dir, 'log'), 'utf8').slice(-2000)}`)
+        const state = this.#isRunning ? `is not serving (${cause})` : `has exited with ${this.#child?.signalCode ?? this.#child?.exitCode}`
+        throw new Error(`${this.name} ${state}: ${readFileSync(join(this.dir, 'log'), 'utf8').slice(-2000)}`)
       }
     }
   }
@@ -98,11 +99,11 @@ export class SingleServer implements Server {
    * nothing, and SeaweedFS gives up its volumes after missed heartbeats.
    */
   async pause(): Promise<void> {
-    if (this.name === 'sepiola') process.kill(this.pid, 'SIGSTOP')
+    if (this.name === 'sepiola') this.#child?.kill('SIGSTOP')
   }
   async resume(): Promise<void> {
     if (this.name !== 'sepiola') return
-    process.kill(this.pid, 'SIGCONT')
+    this.#child?.kill('SIGCONT')
     await this.retry(async () => {
       const { status } = await fetch(`${this.s3.endpoint}/minio/health/cluster`)
       if (status !== 200) throw new Error(`its health check returns ${status}`)
