@@ -19,5 +19,5 @@ test.runIf(isRelease)('the benchmark measures every small request, the start and
 test.runIf(isRelease)('an argument that the server refuses ends the benchmark with its message', async () => {
   const { code, stderr } = await bench('--only', 'start', '--sepiola-arg=--no-such-flag')
   expect(code).toBe(1)
-  expect(stderr).toMatch(/sepiola did not start[\s\S]*no-such-flag/)
+  expect(stderr).toMatch(/sepiola has exited with 2[\s\S]*no-such-flag/)
 })
