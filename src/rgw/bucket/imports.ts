@@ -178,6 +178,7 @@ export class Imports {
       stripeSize,
       pool,
       headSize: isAllInTail ? 0 : stripeSize,
+      expectedBytes: size,
       budget,
       slow,
       signal,

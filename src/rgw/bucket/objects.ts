@@ -151,6 +151,7 @@ export class S3Objects {
       stripeSize,
       pool,
       headSize: placement ? 0 : stripeSize,
+      expectedBytes: upload.mayBeShorter ? undefined : upload.size,
       budget: this.#budget,
       slow: this.#slow,
       signal: options.signal,

@@ -1,12 +1,13 @@
 // Tracks the data that uploads hold until it fills a stripe or is written with the head. Every few seconds each upload writes out what it has held
 // since the previous tick, and only a few uploads keep the first bytes of a large object for its head. Thousands of slow clients thus cost little memory.
-import { ChurnSet } from '../../base/mod.ts'
+import { ChurnSet, floorPowerOfTwo } from '../../base/mod.ts'
 import type { Timers } from '../../env/mod.ts'
 import type { MemoryBudget } from '../common/memory-budget.ts'
 
 const PERIOD_MS = 5000
 /** Kept heads cannot be reclaimed, so they get only this part of the memory budget. */
 const HEADS_SHARE = 1 / 4
+const PIECE_BYTES_MIN = 1 << 20
 
 export interface BufferingUpload {
   /** Flushes data that has been buffered since the previous tick. */
@@ -39,6 +40,11 @@ export class SlowUploads {
   }
   delete(upload: BufferingUpload): void {
     this.#uploads.delete(upload)
+  }
+
+  /** The largest write with which every upload can fill one piece while another is written, within the memory budget. */
+  get pieceBytes(): number {
+    return Math.max(PIECE_BYTES_MIN, floorPowerOfTwo(this.memory.maxBytes / (2 * this.#uploads.size)))
   }
 
   /** Adjusts the number of buffered bytes, which excludes kept heads. */

@@ -44,6 +44,8 @@ export interface StripeWriterOptions {
   readonly stripeSize: number
   /** The number of bytes to keep for the head, unless the client is slow or many other uploads keep theirs. */
   readonly headSize: number
+  /** The size of the data, if it is known. */
+  readonly expectedBytes?: number | undefined
   readonly budget: ByteBudget
   readonly slow: SlowUploads
   /** Called and awaited once, before the first stripe is written. `headSize` is final by then. */
@@ -112,6 +114,10 @@ export class StripeWriter implements Disposable {
     this.#memory.charge(chunk.byteLength)
     this.#isWriting = true
     this.#buffers.next(chunk)
+    const { expectedBytes = 0, slow } = this.#options
+    const { pieceBytes } = slow
+    // Among many large uploads, a head would take memory that the pieces need.
+    if (expectedBytes > this.#headSize && this.#headSize > pieceBytes && !this.#keepsHead) this.#giveUpHead()
     let at = 0
     if (this.#head.bytes < this.#headSize) {
       const part = chunk.subarray(0, this.#headSize - this.#head.bytes)
@@ -123,17 +129,23 @@ export class StripeWriter implements Disposable {
       if (!this.#keepsHead) this.#giveUpHead()
     }
     while (at < chunk.byteLength) {
-      if (this.#offset + this.#stripe.bytes === this.#options.stripeSize) await this.#send()
-      const part = chunk.subarray(at, at + this.#options.stripeSize - this.#offset - this.#stripe.bytes)
+      if (this.#missingBytes(pieceBytes) <= 0) await this.#send()
+      const part = chunk.subarray(at, at + this.#missingBytes(pieceBytes))
       if (this.#stripe.push(part)) this.#buffers.hold(part)
       at += part.byteLength
     }
-    if (this.#offset + this.#stripe.bytes === this.#options.stripeSize) await this.#send()
+    if (this.#missingBytes(pieceBytes) <= 0) await this.#send()
     this.#note()
     if (this.#options.slow.isFull && this.#held >= WRITE_OUT_MIN) await this.#writeOut()
     if (this.#isOverShare) await this.#shrink()
     this.#isWriting = false
     if (this.#error !== undefined) throw this.#error
+  }
+
+  /** Returns the bytes that complete the current piece. Pieces end at multiples of their size, so that the OSD writes whole blocks. */
+  #missingBytes(pieceBytes: number): number {
+    const end = Math.min(this.#options.stripeSize, this.#offset - (this.#offset % pieceBytes) + pieceBytes)
+    return end - this.#offset - this.#stripe.bytes
   }
 
   get #isOverShare(): boolean {
