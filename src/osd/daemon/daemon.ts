@@ -339,7 +339,8 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
       pg.scrubber.tick()
     }
     this.look()
-    if (this.env.clock.monotonic() - this.#reports.lastStatsMs >= this.options.get('osd_stats_interval_ms')) this.#reports.sendStats(true)
+    if (this.env.clock.monotonic() - this.#reports.lastFullStatsMs >= this.options.get('osd_stats_interval_ms'))
+      this.#reports.sendStats(true)
   }
 
   /** Refreshes the free space of the disk. The monitors are notified immediately if the disk has become full or is no longer full. */

@@ -37,7 +37,8 @@ export class Reports {
   #dirtyStats = new Set<Pg>()
   #statsTimer: TimerHandle | undefined
   #statsSeq = 0
-  lastStatsMs = 0
+  /** The time of the last report of all PGs. Reports of single PGs must not postpone the next. */
+  lastFullStatsMs = 0
   #upThruWanted = 0
   #upThruQueued = false
   readonly #pgTempWanted = new Map<string, { pg: PgId; osds: readonly number[] }>()
@@ -106,7 +107,8 @@ export class Reports {
   }
   sendStats(all: boolean): void {
     if (!this.#host.isActive) return
-    this.lastStatsMs = this.#host.env.clock.monotonic()
+    const nowMs = this.#host.env.clock.monotonic()
+    if (all) this.lastFullStatsMs = nowMs
     const pgs = all ? this.#host.pgs.values() : this.#dirtyStats.values()
     const stats = [...pgs]
       .filter((pg) => !pg.removed && pg.core.isPrimary)
@@ -131,7 +133,7 @@ export class Reports {
         hbPeers: this.#host.heartbeatPeers,
         slowOps: slow.count,
         slowestOpMs: slow.oldestMs,
-        commitLatencyUs: Math.round(1000 * this.#host.commits.average(this.lastStatsMs)),
+        commitLatencyUs: Math.round(1000 * this.#host.commits.average(nowMs)),
         seq: this.#statsSeq,
         shardsRepaired: this.#host.scrubs.repaired,
         lostRecords: this.#host.lostRecords.why,
