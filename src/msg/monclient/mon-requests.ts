@@ -76,6 +76,8 @@ export class MonRequests {
         if (message.type !== 'MonGetVersionReply' || message.body.rc === -errno.EAGAIN) return 'again'
         const { rc, version, oldest } = message.body
         if (rc === 0) resolve({ version, oldest })
+        else if (rc === -errno.EACCES)
+          reject(new SepiolaError('EACCES', `access denied: the key may not read the ${what}; it needs a capability such as mon 'allow r'`))
         else reject(new SepiolaError(errorCodeOf(rc), `cannot get the version of ${what} from the monitors`))
         return 'done'
       },

@@ -54,6 +54,20 @@ it('MonClient carries on through the loss of its monitor, with tickets that OSDs
   await Promise.all([admin.stop(), osd.stop()])
 })
 
+it('a key without monitor capabilities is told which one it needs', async () => {
+  const c = (cluster = new MonCluster(1))
+  const [name, secret] = [entity('client.none'), c.env.random.bytes(16)]
+  c.keyring.set(name, { key: secret, caps: { osd: 'allow r' } })
+  await c.mkfs()
+  await c.startAll()
+  const monHosts = c.ports.map((port) => ({ host: '127.0.0.1', port }))
+  const client = new MonClient({ env: c.env, monHosts, name, secret, options: new Options(), log: silentLogger })
+  await client.start()
+  const refusal = await client.getVersion('osdmap').catch((error: unknown) => error)
+  await client.stop()
+  expect(refusal).toMatchObject({ code: 'EACCES', message: expect.stringContaining("mon 'allow r'") })
+})
+
 it('a monitor serves commands and maps over gRPC', async () => {
   const c = (cluster = new MonCluster(1))
   const [port, grpcPort] = [await unusedPort(), await unusedPort()]
