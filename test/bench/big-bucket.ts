@@ -18,8 +18,10 @@ import { signedHeaders } from './s3-sign.ts'
 const { values: flags, positionals } = parseArgs({ options: { objects: { type: 'boolean' } }, allowPositionals: true })
 const sizes = positionals.length > 0 ? positionals.map(Number) : [100_000, 2_000_000]
 const PAGE_KEYS = 1000
-if (!sizes.every((size) => Number.isInteger(size) && size >= 2 * PAGE_KEYS))
-  throw new Error(`invalid sizes '${positionals.join(' ')}': give whole numbers of at least ${2 * PAGE_KEYS}`)
+if (!sizes.every((size) => Number.isInteger(size) && size >= 2 * PAGE_KEYS)) {
+  console.error(`invalid sizes '${positionals.join(' ')}': give whole numbers of at least ${2 * PAGE_KEYS}`)
+  process.exit(2)
+}
 const CONNECTIONS = 16
 const ROUNDS = 3
 /** Pages are visited in steps of this prime, so that a page is read again only after all others have pushed it out of the OSD's cache. */
