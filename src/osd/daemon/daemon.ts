@@ -339,8 +339,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
       pg.scrubber.tick()
     }
     this.look()
-    if (this.env.clock.monotonic() - this.#reports.lastFullStatsMs >= this.options.get('osd_stats_interval_ms'))
-      this.#reports.sendStats(true)
+    this.#reports.sendStatsIfDue()
   }
 
   /** Refreshes the free space of the disk. The monitors are notified immediately if the disk has become full or is no longer full. */

@@ -38,7 +38,7 @@ export class Reports {
   #statsTimer: TimerHandle | undefined
   #statsSeq = 0
   /** The time of the last report of all PGs. Reports of single PGs must not postpone the next. */
-  lastFullStatsMs = 0
+  #lastFullStatsMs = 0
   #upThruWanted = 0
   #upThruQueued = false
   readonly #pgTempWanted = new Map<string, { pg: PgId; osds: readonly number[] }>()
@@ -105,10 +105,14 @@ export class Reports {
       this.#host.guard(() => this.sendStats(false))
     })
   }
+  sendStatsIfDue(): void {
+    const { env, options } = this.#host
+    if (env.clock.monotonic() - this.#lastFullStatsMs >= options.get('osd_stats_interval_ms')) this.sendStats(true)
+  }
   sendStats(all: boolean): void {
     if (!this.#host.isActive) return
     const nowMs = this.#host.env.clock.monotonic()
-    if (all) this.lastFullStatsMs = nowMs
+    if (all) this.#lastFullStatsMs = nowMs
     const pgs = all ? this.#host.pgs.values() : this.#dirtyStats.values()
     const stats = [...pgs]
       .filter((pg) => !pg.removed && pg.core.isPrimary)

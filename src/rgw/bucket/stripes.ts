@@ -125,7 +125,7 @@ export class StripeWriter implements Disposable {
       at = part.byteLength
     }
     if (at < chunk.byteLength && this.#headSize > 0 && !this.#keepsHead) {
-      this.#keepsHead = this.#options.slow.keepHead(this.#headSize)
+      this.#keepsHead = slow.keepHead(this.#headSize)
       if (!this.#keepsHead) this.#giveUpHead()
     }
     while (at < chunk.byteLength) {
@@ -136,7 +136,7 @@ export class StripeWriter implements Disposable {
     }
     if (this.#missingBytes(pieceBytes) <= 0) await this.#send()
     this.#note()
-    if (this.#options.slow.isFull && this.#held >= WRITE_OUT_MIN) await this.#writeOut()
+    if (slow.isFull && this.#held >= WRITE_OUT_MIN) await this.#writeOut()
     if (this.#isOverShare) await this.#shrink()
     this.#isWriting = false
     if (this.#error !== undefined) throw this.#error

@@ -296,13 +296,11 @@ export class PgMapService implements MonService {
   /** Every PG of one pool or of all pools, by pool and seed, as placed by the newest map. */
   views(pool?: number): PgView[] {
     this.#table.finish()
-    const found: PgView[] = []
-    for (const table of this.#tables(pool)) table.collect(() => true, Number.POSITIVE_INFINITY, found)
-    return found
+    return [...this.eachView(pool)]
   }
   /** Like `views`, but one PG at a time, for work in slices. Each PG is placed as far as it has followed the map. */
-  *eachView(): Generator<PgView> {
-    for (const table of this.#tables()) for (let seed = 0; seed < table.pgNum; seed++) yield table.entry(seed)
+  *eachView(pool?: number): Generator<PgView> {
+    for (const table of this.#tables(pool)) for (let seed = 0; seed < table.pgNum; seed++) yield table.entry(seed)
   }
   /** The total lengths of the up sets and of the acting sets in the newest map, in one pool or in all pools. */
   members(pool?: number): { up: number; acting: number } {

@@ -23,5 +23,9 @@ export class IndexItem {
 
 /** Returns the items' pages to the pool, after which no item of these pages has a value. Unreleased pages cause full garbage collections. */
 export function releasePages(items: readonly IndexItem[]): void {
-  for (const [i, { bytes }] of items.entries()) if (bytes !== items[i - 1]?.bytes) releaseBuffer(bytes)
+  let page: Uint8Array | undefined
+  for (const { bytes } of items) {
+    if (bytes !== page) releaseBuffer(bytes)
+    page = bytes
+  }
 }
