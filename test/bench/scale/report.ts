@@ -8,8 +8,6 @@ interface Row {
   readonly what: string
   readonly of: (figures: ScaleFigures) => number
   readonly digits: number
-  /** A difference that is too small to measure. */
-  readonly resolution?: number
 }
 interface Part {
   readonly title: string
@@ -18,7 +16,6 @@ interface Part {
   readonly rows: readonly Row[]
 }
 const row = (what: string, digits: number, of: Row['of']): Row => ({ what, of, digits })
-const cpuRow = (what: string, of: Row['of']): Row => ({ what, of, digits: 2, resolution: 0.1 })
 const failure = (what: string, digits: number, of: (failure: FailureFigures) => number): Row => row(what, digits, (f) => of(f.failure))
 const turnRows = (phases: Partial<Record<Phase, string>>): Row[] =>
   Object.entries(phases).map(([phase, what]) => row(`${what}, ms`, 1, ({ turns }) => turns[phase as Phase].ms))
@@ -45,8 +42,8 @@ const parts: readonly Part[] = [
       failure('the map says so, ms', 1, ({ down }) => down.mapMs),
       failure('all OSDs and clients have that map, ms', 1, ({ down }) => down.followedMs),
       failure('all its PGs are active again, ms', 1, ({ down }) => down.activeMs),
-      cpuRow('CPU of the leading monitor for that map, ms', (f) => f.makeEpochMs + f.followMs),
-      cpuRow('CPU of a monitor to tell those who wait for it, ms', (f) => f.tellWaitingMs),
+      row('CPU of the leading monitor for that map, ms', 2, (f) => f.makeEpochMs + f.followMs),
+      row('CPU of a monitor to tell those who wait for it, ms', 2, (f) => f.tellWaitingMs),
       failure('peering messages for each of its PGs', 1, ({ down, pgs }) => down.messages / pgs),
     ],
   },
@@ -91,9 +88,9 @@ const NOISE = 1.25
  * Whether figures grow no faster than the logarithm of the sizes. The last step tells: what is linear shows there, and what has a bound, as the
  * number of OSDs that share PGs with one, has reached it.
  */
-export function isWithinLog(sizes: readonly number[], values: readonly number[], resolution = 0): boolean {
+export function isWithinLog(sizes: readonly number[], values: readonly number[]): boolean {
   const [[size, larger], [value, next]] = [sizes.slice(-2), values.slice(-2)] as [[number, number], [number, number]]
-  return next <= value * (Math.log(larger) / Math.log(size)) * NOISE + resolution
+  return next <= value * (Math.log(larger) / Math.log(size)) * NOISE
 }
 
 /** By how much a figure is multiplied when the cluster doubles: 2 is linear. */
@@ -107,7 +104,7 @@ export function tooFast(all: readonly ScaleFigures[]): string[] {
   const sizes = all.map(({ osds }) => osds)
   if (sizes.length < 2) return []
   const rows = parts.filter(({ ofClients }) => ofClients).flatMap((part) => part.rows)
-  return rows.filter(({ of, resolution }) => !isWithinLog(sizes, all.map(of), resolution)).map(({ what }) => what)
+  return rows.filter(({ of }) => !isWithinLog(sizes, all.map(of))).map(({ what }) => what)
 }
 
 /** The phases of a running cluster in which a monitor's turn took too long. */
