@@ -291,6 +291,11 @@ export interface KvOpenOptions {
   readonly onDamage?: (what: string) => void
   /** Accepts the loss, so that it is not reported again. */
   readonly acceptDamage?: boolean
+  /**
+   * Rebuilds a store that would not open, from every record that can still be read. The damaged files move to a folder beside the store,
+   * and `onDamage` receives a description of the loss. An intact store opens as it is.
+   */
+  readonly salvage?: boolean
 }
 export interface KvProvider {
   /**
