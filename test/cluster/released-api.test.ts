@@ -21,8 +21,8 @@ const CORRECTIONS: Readonly<Record<string, string>> = {
 const declarations = loadDeclarations(root)
 const wordsOf = (text: string): Set<string> => new Set(text.match(/[\w-]+/g))
 
-test('both releases have been recorded', () => {
-  expect(releases).toEqual(expect.arrayContaining(['d4f3fa1', '18c0c630']))
+test('every release has been recorded', () => {
+  expect(releases).toEqual(expect.arrayContaining(['d4f3fa1', '18c0c630', '9d14cb47']))
 })
 
 describe.each(releases)('a program written for %s', (release) => {

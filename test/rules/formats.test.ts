@@ -30,7 +30,7 @@ test('formats/additions.ts says of every addition whether it waits for finalize 
 
 test('each file that is said to gate an addition deals with the format', () => {
   const checksFormat = (file: string): boolean =>
-    /format 3|_FORMAT\b|require\w*Format\(|\.format\b/.test(readFileSync(join(root, file), 'utf8'))
+    /format \d|_FORMAT\b|require\w*Format\(|\.format\b/.test(readFileSync(join(root, file), 'utf8'))
   expect(Object.keys(gated).filter((file) => !checksFormat(file))).toEqual([])
 })
 
