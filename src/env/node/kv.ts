@@ -12,37 +12,13 @@ import type { Kv, KvOp, KvOpenOptions, KvProvider, KvRange } from '../types.ts'
 import { nodeDisk } from './disk/disk.ts'
 import { syncFile } from './files.ts'
 import { logNumbers, logPath, repairLogs } from './kv-logs.ts'
+import { guard, kvError } from './leveldb/errors.ts'
 import { reserveStore } from './lock/leveldb.ts'
 import { makePrivate } from './modes.ts'
 import { unlinkFile } from './removal.ts'
 import { codeOf, thisSystem } from './system.ts'
 
 type Db = ClassicLevel<Uint8Array, Uint8Array>
-
-function kvError(what: string, cause: unknown): SepiolaError {
-  const error = cause as { code?: string; message: string; cause?: { code?: string; message?: string } }
-  const code = error.cause?.code ?? error.code
-  const busy = code === 'LEVEL_LOCKED'
-  const detail = error.cause?.message ?? error.message
-  // LevelDB reports only the system's text.
-  const isFull = code === 'ENOSPC' || /No space left on device|quota exceeded|not enough space on the disk/i.test(detail)
-  return new SepiolaError(
-    busy ? 'EBUSY' : isFull ? 'ENOSPC' : 'EIO',
-    `${what}: ${busy ? 'it is already open in this or another process' : detail}`,
-    {
-      cause,
-      retriable: false,
-    },
-  )
-}
-
-async function guard<T>(what: string, action: Promise<T>): Promise<T> {
-  try {
-    return await action
-  } catch (cause) {
-    throw kvError(what, cause)
-  }
-}
 
 /** A larger batch is assembled over several turns of the event loop. */
 const OPS_IN_TURN = 4096
