@@ -2,13 +2,14 @@
 
 import { checkOptions, type EntityName, SepiolaError } from '../../base/mod.ts'
 import { createMessenger, MonClient, randomNonce } from '../../msg/mod.ts'
-import { isOutOfSpace, MemoryStore, type ObjectStore, openBlockStore } from '../../store/mod.ts'
+import { type BlockStoreOptions, isOutOfSpace, MemoryStore, type ObjectStore, openBlockStore } from '../../store/mod.ts'
 import { createCephListener } from '../ceph/listener.ts'
 import { OsdDaemon } from './daemon.ts'
 import { initializeStore, readIdentity } from './data-dir.ts'
 import { startSurvivingFullDisk } from './full-disk.ts'
 import { MonitorRecovery } from './monitor-recovery.ts'
 import type { Osd, StartOsdOptions } from './start-options.ts'
+import { StoreRepairs } from './store-repairs.ts'
 import type { OsdIdentity } from './types.ts'
 
 export type { Osd, StartOsdOptions }
@@ -42,7 +43,8 @@ async function startOnce(options: StartOsdOptions): Promise<Osd> {
   const { env, id, dataDir, log } = options
   const identity = { ...(await readIdentity(env, dataDir, id)), dataDir, disk: options.disk }
   let running: OsdDaemon | undefined
-  const store = await openStore(options, identity, (error) => running?.fatal(error))
+  const repairs = new StoreRepairs(log)
+  const store = await openStore(options, identity, { onFailure: (error) => running?.fatal(error), onRepair: repairs.add })
   const name = `osd.${id}` as EntityName
   const nonce = randomNonce(env)
   let fatal: Error | undefined
@@ -94,6 +96,7 @@ async function startOnce(options: StartOsdOptions): Promise<Osd> {
       if (daemon.isRunning) daemon.fatal(error)
     })
     daemon.start(messenger, mon, addr)
+    repairs.sendTo((text) => daemon.scrubs.clog('warn', text))
     log.info({ osd: id, addr: `${addr.host}:${addr.port}` }, 'listening')
     return {
       id,
@@ -124,7 +127,7 @@ async function startOnce(options: StartOsdOptions): Promise<Osd> {
   }
 }
 
-async function openStore(start: StartOsdOptions, identity: OsdIdentity, onFailure: (error: Error) => void): Promise<ObjectStore> {
+async function openStore(start: StartOsdOptions, identity: OsdIdentity, hooks: BlockStoreOptions): Promise<ObjectStore> {
   const { env, dataDir, options, log, memory, cacheBytes } = start
   if (start.store === 'memory') {
     const store = new MemoryStore({ env, totalBytes: options.get('memstore_device_bytes'), failStop: true, ...memory })
@@ -134,7 +137,7 @@ async function openStore(start: StartOsdOptions, identity: OsdIdentity, onFailur
   const store = await openBlockStore(env, dataDir, {
     log,
     options,
-    onFailure,
+    ...hooks,
     failStop: true,
     tunables: cacheBytes === undefined ? {} : { cacheBytes },
   })

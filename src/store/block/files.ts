@@ -4,11 +4,11 @@ import { SepiolaError } from '../../base/mod.ts'
 import { shellWord } from '../../base/text/shell-word.ts'
 import type { DiskFile, Env, Kv, KvOpenOptions } from '../../env/mod.ts'
 import { type BinaryKey, checkpointKey, keyBytes, statsKey, uuidKey } from './keys.ts'
-import { files } from './layout.ts'
+import { blockBytes, files } from './layout.ts'
 import { decodeRecord } from './onode.ts'
 import { printable, unseal } from './seal.ts'
 import type { StoreTotals } from './state.ts'
-import { readSuperblock, type Superblock } from './superblock.ts'
+import { encodeSuperblock, readSuperblock, type Superblock } from './superblock.ts'
 
 export interface StoreFiles {
   readonly path: string
@@ -48,6 +48,18 @@ export async function openFiles(env: Pick<Env, 'disk' | 'kv'>, path: string, opt
     // The KV store's errors already have this prefix.
     if (!(error instanceof SepiolaError) || error.message.startsWith(what)) throw error
     throw new SepiolaError(error.code, `${what}: ${error.message}`, { cause: error })
+  }
+}
+
+/** Rewrites the damaged copies of the superblock from the intact copy. */
+export async function repairSuperblock(
+  { path, blockFile, superblock, damagedCopies }: StoreFiles,
+  onRepair: (what: string) => void,
+): Promise<void> {
+  for (const { copy } of damagedCopies) {
+    await blockFile.write(copy * blockBytes, [encodeSuperblock(superblock)])
+    await blockFile.sync()
+    onRepair(`copy ${copy} of the superblock in ${path}/${files.block}`)
   }
 }
 

@@ -63,7 +63,6 @@ export async function checkpointReplayed(
 
 /** @throws SepiolaError EIO, ENOSPC. */
 export async function mountState(disk: Disk, opened: StoreFiles, tunables: StoreTunables, log: Logger): Promise<MountResult> {
-  for (const { copy, error } of opened.damagedCopies) log.error({ copy, error: error.message }, 'a copy of the superblock is damaged')
   const files = { ...opened, superblock: await upgrade(disk, opened, log) }
   const checkpoint = await readCheckpoint(files.kv)
   const loaded = await loadState(disk, files, tunables, log)

@@ -30,7 +30,7 @@ import type {
   WireBytes,
 } from '../types.ts'
 import type { Execution } from './execution.ts'
-import { openFiles, type StoreFiles } from './files.ts'
+import { openFiles, repairSuperblock, type StoreFiles } from './files.ts'
 import { FreeSpace } from './free-space.ts'
 import { type BinaryKey, binary, metaKey, onodeKey, parseOnodeKey, unbinary } from './keys.ts'
 import { blockBytes, defaultTunables, type StoreTunables } from './layout.ts'
@@ -51,6 +51,8 @@ export interface BlockStoreOptions {
   readonly options?: Options
   /** Called when a disk failure makes further writes unsafe. Reads continue, but transactions are rejected with EIO. */
   readonly onFailure?: (error: SepiolaError) => void
+  /** Called for each piece of damage that the store has repaired by itself, also while it opens. `what` is a noun phrase. */
+  readonly onRepair?: (what: string) => void
   /** If true, a transaction that cannot be applied fails the store, so no later transaction is applied either. */
   readonly failStop?: boolean
 }
@@ -59,7 +61,14 @@ const readTries = 8
 
 /** Opens the store in the directory `path` and replays its log. @throws SepiolaError ENOENT, EINVAL, EIO, EBUSY, ENOSPC. */
 export async function openBlockStore(env: Env, path: string, options: BlockStoreOptions = {}): Promise<BlockStore> {
-  checkOptions(options, { log: 'object', tunables: 'object', options: 'object', onFailure: 'function', failStop: 'boolean' })
+  checkOptions(options, {
+    log: 'object',
+    tunables: 'object',
+    options: 'object',
+    onFailure: 'function',
+    onRepair: 'function',
+    failStop: 'boolean',
+  })
   checkOverrides(options.tunables, defaultTunables, 'tunable')
   return openWithReserve(env.disk, path, () => openOnce(env, path, options))
 }
@@ -67,6 +76,7 @@ async function openOnce(env: Env, path: string, options: BlockStoreOptions): Pro
   const log = options.log ?? env.log
   const opened = await openFiles(env, path)
   try {
+    await repairSuperblock(opened, options.onRepair ?? ((what) => log.warn({ what }, 'the store repaired damage')))
     const layers = env.rare('store.small omaps in layers') ? { omapCopiedKeys: 0, omapRemovedKeys: 0, omapSliceKeys: 2 } : {}
     const slices = env.rare('store.small slices') ? { sliceRecords: 3 } : {}
     const shrinks = env.rare('store.shrinks eagerly') ? { shrinkMinBytes: 0, shrinkDelayMs: 200 } : {}
