@@ -5,10 +5,12 @@ import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { pathToFileURL } from 'node:url'
 import { Options, parseMonHosts, SepiolaError, versionMetadata } from '../../src/base/mod.ts'
+import { daemonContents } from '../../src/datadir/contents.ts'
 import { diskOf, whyDiskMissing } from '../../src/datadir/disks.ts'
 import { crushLocation, readKey } from '../../src/datadir/identity.ts'
 import { adminUidOf, type ClusterLayout, type DaemonId, followLayout, hasJoined, isAmongOthers, paths } from '../../src/datadir/layout.ts'
 import { recordHome } from '../../src/datadir/linked-folders.ts'
+import { assertPermitted } from '../../src/datadir/permissions.ts'
 import { daemonTls, s3Tls } from '../../src/datadir/tls.ts'
 import type { Env } from '../../src/env/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
@@ -113,6 +115,7 @@ async function startOne(
   const log = env.log.child({ daemon: daemon.name })
   const dataDir = paths.data(dir, daemon.name)
   const monHosts = parseMonHosts(layout.monHosts)
+  assertPermitted(dataDir, daemonContents[daemon.kind], dir)
   const missing = whyDiskMissing(dir, daemon.name, layout)
   if (missing !== undefined) throw new SepiolaError('EIO', missing)
   await mkfsIfNew(env, dir, layout, daemon)

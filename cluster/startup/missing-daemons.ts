@@ -14,7 +14,21 @@ export interface MissingDaemon {
 }
 
 /** Error codes that point to the machine. The daemon's data is intact. */
-const HOST_ERROR_CODES: readonly ErrorCode[] = ['EACCES', 'EPERM', 'EBUSY', 'EEXIST', 'ENOSPC', 'EDQUOT', 'EROFS', 'ENOMEM']
+const HOST_ERROR_CODES: readonly ErrorCode[] = [
+  'EACCES',
+  'EPERM',
+  'EBUSY',
+  'EEXIST',
+  'ENOSPC',
+  'EDQUOT',
+  'EROFS',
+  'ENOMEM',
+  'EOPNOTSUPP',
+  'ENOSYS',
+  'EFBIG',
+  'ENOTCONN',
+  'ESTALE',
+]
 
 const dataNamed = (dir: string, name: string, reason: string): boolean => reason.includes(paths.data(dir, name))
 
@@ -46,7 +60,7 @@ export function describeMissing(
   const command = (words: string): string => `'sepiola ${words} --dir ${commandWord(dir)}'`
   const start = serves === 'none' ? command('up') : isInline ? `cluster.start('${name}')` : command(`cluster start ${name}`)
   const replace = command(`cluster replace-osd ${name}`)
-  const noDisk = hasCluster(dir) ? whyDiskMissing(dir, name) : undefined
+  const noDisk = hasCluster(dir) && !reason.startsWith(`cannot use ${data}:`) ? whyDiskMissing(dir, name) : undefined
   if (noDisk !== undefined) {
     const found = `mount its disk, then start it with ${start}; if the disk has moved, name its new path with ${serves === 'none' ? command('up --disk PATH') : command('cluster add-osd --disk PATH')}`
     const failed = isInline || serves === 'none' ? [] : [`if the disk has failed, mount a new one and run ${replace}`]

@@ -1,6 +1,10 @@
 // `sepiola objectstore ...`: checks, lists, exports and expands the store of a stopped OSD.
+import { existsSync } from 'node:fs'
+import { basename, join } from 'node:path'
 import { SepiolaError } from '../base/mod.ts'
+import { DAEMON_FOLDER, daemonContents, MARK } from '../datadir/contents.ts'
 import { osdFolderOn } from '../datadir/disks.ts'
+import { assertPermitted } from '../datadir/permissions.ts'
 import { createNodeEnv } from '../env/node/mod.ts'
 import { checkMonitorStore, isMonitorFolder } from '../mon/mod.ts'
 import { type BlockStore, expandBlockStore, fsckBlockStore, type ObjectKey, openBlockStore } from '../store/mod.ts'
@@ -48,6 +52,8 @@ export async function runObjectstore(argv: readonly string[], io: Io): Promise<n
   const env = createNodeEnv()
   const path = osdFolderOn(given)
   assertNotRootFor(`${path}/keyring`)
+  const isOfDaemon = DAEMON_FOLDER.test(basename(path)) || existsSync(join(path, MARK))
+  if (isOfDaemon) for (const contents of [daemonContents.osd, daemonContents.mon]) assertPermitted(path, contents)
   if (await isMonitorFolder(env, path)) {
     if (verb !== 'fsck')
       throw new SepiolaError('EINVAL', `${path} is a monitor's directory and contains no objects; only fsck can be used on it`)

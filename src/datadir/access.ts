@@ -3,7 +3,7 @@ import { existsSync, statfsSync } from 'node:fs'
 import { resolve } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../base/mod.ts'
-import { commandWord } from '../env/node/mod.ts'
+import { commandWord, spaceOf } from '../env/node/mod.ts'
 import { isStarting } from './daemon-state.ts'
 import { clientCredentials, readKey } from './identity.ts'
 import { followLayout, hasCluster, paths, readLayout } from './layout.ts'
@@ -53,7 +53,7 @@ export function fullDiskNote(folder: string): string | undefined {
       .find((path) => {
         const space = existsSync(path) ? statfsSync(path) : undefined
         if (!space) return false
-        return (space.blocks > 0 && space.bavail * space.bsize < FULL_BYTES) || (space.files > 0 && space.ffree === 0)
+        return (space.blocks > 0 && spaceOf(path, space).freeBytes < FULL_BYTES) || (space.files > 0 && space.ffree === 0)
       })
     return full && `the file system of ${full} is full, and the monitor cannot work until there is free space: remove other files from it`
   } catch {

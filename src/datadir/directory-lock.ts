@@ -1,12 +1,13 @@
 // The lock on a data directory. Only one program at a time may start or change the cluster in it.
 
 import { lstatSync } from 'node:fs'
-import { join } from 'node:path'
+import { basename, join } from 'node:path'
 import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../base/mod.ts'
 import type { Disk } from '../env/mod.ts'
 import { removeEmptyFolder } from '../env/node/mod.ts'
+import { directoryContents } from './contents.ts'
 import { assertMayCreateIn } from './creation.ts'
 import { isStarting } from './daemon-state.ts'
 import { followMovedDisks } from './disks.ts'
@@ -15,12 +16,17 @@ import { makeContentsPrivate, markExistingFolders } from './folder-ownership.ts'
 import { assertNotInUseElsewhere } from './in-use.ts'
 import { hasCluster, paths, readLayout } from './layout.ts'
 import { assertLinksNotShared } from './linked-folders.ts'
+import { assertPermitted } from './permissions.ts'
 import { finishRestore } from './restore-staging.ts'
+import { SERVER_FOLDER } from './server-folder.ts'
 
 export interface DirectoryLock {
   /** Releases the lock. A directory that was created for the lock and is still empty is removed. */
   release(): Promise<void>
 }
+
+/** A server's hidden folder counts by its name, because this process may be unable to look into it. */
+const isDataDirectory = (dir: string): boolean => hasCluster(dir) || basename(dir) === SERVER_FOLDER
 
 /** Runs before the lock file is created, so that nothing is written to a directory with foreign files. */
 function assertMayLock(dir: string): void {
@@ -65,6 +71,7 @@ async function takeOver(dir: string): Promise<void> {
  * similar (it is not writable).
  */
 export async function lockDirectory(disk: Disk, dir: string, patienceMs = 0): Promise<DirectoryLock> {
+  if (isDataDirectory(dir)) assertPermitted(dir, directoryContents)
   let made: string[]
   let lock: { release(): Promise<void> }
   try {

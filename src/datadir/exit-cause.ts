@@ -27,6 +27,8 @@ export function lastError(path: string, from = 0): string | undefined {
       if (found !== undefined) return found
     }
     return undefined
+  } catch {
+    return undefined // The log has an unreadable sector.
   } finally {
     closeSync(fd)
   }

@@ -5,6 +5,7 @@ import { closeSync, existsSync, mkdirSync, openSync, readFileSync, statSync, wri
 import { dirname, resolve } from 'node:path'
 import { type ErrorCode, SepiolaError } from '../base/mod.ts'
 import {
+  fileError,
   makePrivate,
   removeFile,
   renameOverSync,
@@ -16,9 +17,6 @@ import {
 } from '../env/node/mod.ts'
 
 const reasons: Partial<Record<ErrorCode, string>> = {
-  EACCES: 'permission denied',
-  EPERM: 'operation not permitted',
-  EROFS: 'its file system is read-only',
   ENOSPC: 'its file system is full',
   ENOTDIR: 'the path or one of its parents is a file',
   ENOENT: 'a directory cannot be created there',
@@ -26,6 +24,7 @@ const reasons: Partial<Record<ErrorCode, string>> = {
 /** Converts a system error into a message about the data directory. Other errors are returned unchanged. */
 export function unwritable(dir: string, cause: unknown): unknown {
   const code = (cause as { code?: ErrorCode }).code
+  if (code === 'EACCES' || code === 'EPERM' || code === 'EROFS') return fileError(`cannot write to ${dir}`, cause)
   const why = code && reasons[code]
   if (!code || !why) return cause
   return new SepiolaError(code, `cannot write to ${dir}: ${why}; choose another directory with --dir, or make this one writable`, { cause })

@@ -3,17 +3,17 @@
 import { existsSync, readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { entity, machineEntity, SepiolaError, textOf } from '../base/mod.ts'
+import { fileError } from '../env/node/mod.ts'
 import { parseKeyring } from '../msg/mod.ts'
 import { type ClusterLayout, hasJoined, paths } from './layout.ts'
 
-/** Reads an entity's key from a keyring file. @throws SepiolaError ENOENT, EACCES or EINVAL, with the file's name. */
+/** Reads an entity's key from a keyring file. @throws SepiolaError ENOENT, EACCES, EIO or EINVAL, with the file's name. */
 export function readKey(path: string, name: string): Uint8Array {
   let text: string
   try {
     text = textOf(readFileSync(path))
   } catch (cause) {
-    const code = (cause as NodeJS.ErrnoException).code === 'EACCES' ? 'EACCES' : 'ENOENT'
-    throw new SepiolaError(code, `cannot read keyring ${path}: ${(cause as Error).message}`, { cause })
+    throw fileError(`cannot read keyring ${path}`, cause)
   }
   const entry = entriesOf(path, text).get(entity(name))
   if (!entry) throw new SepiolaError('ENOENT', `keyring ${path} has no key for ${name}`)

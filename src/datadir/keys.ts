@@ -2,10 +2,12 @@
 import { DAEMON_CAPS } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
 import { cephKeyOf, generateKey, type KeyringEntry } from '../msg/mod.ts'
+import { daemonContents } from './contents.ts'
 import { writeFileDurably } from './files.ts'
 import { ensureDaemonFolder } from './folder-ownership.ts'
 import { readKey } from './identity.ts'
 import { type ClusterLayout, daemonsOf, parseDaemonId, paths } from './layout.ts'
+import { assertPermitted } from './permissions.ts'
 
 export type AdminCommand = (args: Readonly<Record<string, unknown>>, data?: Uint8Array) => Promise<Uint8Array>
 /** Runs a monitor command and parses its JSON output. */
@@ -41,6 +43,7 @@ export async function ensureKey(dir: string, daemon: string, command: AdminComma
   try {
     readKey(path, entityOf(daemon))
   } catch {
+    assertPermitted(paths.data(dir, daemon), daemonContents[parseDaemonId(daemon).kind], dir)
     ensureDaemonFolder(dir, daemon)
     writeFileDurably(path, await requestKey(daemon, command))
   }

@@ -18,7 +18,7 @@
 import { existsSync, readFileSync, statSync } from 'node:fs'
 import { join } from 'node:path'
 import { hostPort, parseJsonFile, SepiolaError, textOf } from '../base/mod.ts'
-import { commandWord, removeFile } from '../env/node/mod.ts'
+import { commandWord, fileError, removeFile } from '../env/node/mod.ts'
 import { replaceFile, syncFolder, writeFileDurably } from './files.ts'
 import { hasOtherMachines, recordedMonHosts } from './other-machines.ts'
 
@@ -199,7 +199,7 @@ export const hasCluster = (dir: string): boolean => existsSync(paths.layout(dir)
 /** Whether cluster.json is from a release without metadata servers. Later releases write an empty `mdss` list. */
 export const isBeforeMds = (dir: string): boolean => !('mdss' in (JSON.parse(textOf(readFileSync(paths.layout(dir)))) as object))
 
-/** Reads cluster.json. @throws SepiolaError ENOENT if there is no cluster, EIO if the file is unreadable or damaged. */
+/** Reads cluster.json. @throws SepiolaError ENOENT if there is no cluster, EIO if the file is damaged, EACCES or similar. */
 export function readLayout(dir: string): ClusterLayout {
   let text: string
   try {
@@ -214,7 +214,7 @@ export function readLayout(dir: string): ClusterLayout {
         },
       )
     }
-    throw new SepiolaError('EIO', `cannot read ${paths.layout(dir)}: ${(cause as Error).message}`, { cause })
+    throw fileError(`cannot read ${paths.layout(dir)}`, cause, dir)
   }
   try {
     // Releases without metadata servers wrote no `mdss`.

@@ -1,8 +1,8 @@
 // The TLS files of a data directory (Ceph's ms_cluster_mode and ms_client_mode `secure`). Every daemon uses tls/ca.pem, tls/cert.pem and
 // tls/key.pem for the messenger and gRPC. Clients need only tls/ca.pem. tls/ca-key.pem exists if the cluster created its own CA.
 import { existsSync, readFileSync } from 'node:fs'
-import { SepiolaError, textOf } from '../base/mod.ts'
-import type { TlsSettings } from '../env/node/mod.ts'
+import { textOf } from '../base/mod.ts'
+import { fileError, type TlsSettings } from '../env/node/mod.ts'
 import { makeFolderDurably, writeFileDurably } from './files.ts'
 import { type ClusterLayout, paths } from './layout.ts'
 
@@ -12,11 +12,7 @@ const readFile = (path: string): string => {
   try {
     return readFileSync(path, 'utf8')
   } catch (cause) {
-    throw new SepiolaError(
-      'ENOENT',
-      `this cluster uses TLS, but ${path} cannot be read: check that the file exists and that you have permission to read it`,
-      { cause },
-    )
+    throw fileError(`this cluster uses TLS, but ${path} cannot be read`, cause)
   }
 }
 const read = (dir: string, name: TlsFile): string => readFile(paths.tlsFile(dir, name))

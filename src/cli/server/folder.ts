@@ -3,6 +3,7 @@ import { type Dirent, readdirSync } from 'node:fs'
 import { join } from 'node:path'
 import { SepiolaError } from '../../base/mod.ts'
 import { holdsCluster, SERVER_FOLDER } from '../../datadir/server-folder.ts'
+import { fileError } from '../../env/node/mod.ts'
 import { isBucketName } from '../../rgw/mod.ts'
 
 export interface ServerFolder {
@@ -24,10 +25,10 @@ function entriesIn(dir: string): Dirent[] {
   try {
     return readdirSync(dir, { withFileTypes: true }).filter(({ name }) => !HARMLESS.has(name))
   } catch (cause) {
-    const { code, message } = cause as NodeJS.ErrnoException
+    const { code } = cause as NodeJS.ErrnoException
     if (code === 'ENOENT') return []
     if (code === 'ENOTDIR') throw new SepiolaError('EINVAL', `${dir} is not a folder: choose an empty or new folder`, { cause })
-    throw new SepiolaError('EACCES', `cannot read ${dir} (${message}): make it accessible to this user`, { cause })
+    throw fileError(`cannot read ${dir}`, cause)
   }
 }
 

@@ -50,7 +50,11 @@ export { type Call, mountVfsPoint, type VfsCalls, type VfsPoint } from './vfs.ts
 // For other modules of Sepiola only.
 
 /** @internal */
+export { spaceOf } from './disk/space.ts'
+/** @internal */
 export { limitDigestThreads } from './env.ts'
+/** @internal */
+export { fileError } from './errors.ts'
 /** @internal */
 export { linkFolder } from './files.ts'
 /** @internal */

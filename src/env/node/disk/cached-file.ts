@@ -5,7 +5,7 @@ import { performance } from 'node:perf_hooks'
 import { promisify } from 'node:util'
 import { allocateForDisk, chunksLength } from '../../../base/mod.ts'
 import type { DiskFile } from '../../types.ts'
-import { guard, systemError } from '../errors.ts'
+import { fileError, guard } from '../errors.ts'
 import { LatencyEstimator } from './latency-estimator.ts'
 
 const fs = { close: promisify(close), fdatasync: promisify(fdatasync), fstat: promisify(fstat), ftruncate: promisify(ftruncate) }
@@ -39,13 +39,13 @@ export class CachedFile implements DiskFile {
         this.#reads.record(performance.now() - begun)
         if (bytes === length) return Promise.resolve(buffer)
       } catch (cause) {
-        return Promise.reject(systemError(`cannot read ${this.#path}`, cause))
+        return Promise.reject(fileError(`cannot read ${this.#path}`, cause))
       }
     }
     return new Promise((resolve, reject) => {
       const step = (done: number): void => {
         read(this.#fd, buffer, done, length - done, offset + done, (error, bytes) => {
-          if (error) reject(systemError(`cannot read ${this.#path}`, error))
+          if (error) reject(fileError(`cannot read ${this.#path}`, error))
           else if (bytes === 0 || done + bytes === length) resolve(done + bytes === length ? buffer : buffer.subarray(0, done + bytes))
           else step(done + bytes)
         })
@@ -70,12 +70,12 @@ export class CachedFile implements DiskFile {
     try {
       return writevSync(this.#fd, batch, at)
     } catch (cause) {
-      throw systemError(`cannot write ${this.#path}`, cause)
+      throw fileError(`cannot write ${this.#path}`, cause)
     }
   }
   #writev(batch: Uint8Array[], at: number): Promise<number> {
     return new Promise((resolve, reject) => {
-      writev(this.#fd, batch, at, (error, written) => (error ? reject(systemError(`cannot write ${this.#path}`, error)) : resolve(written)))
+      writev(this.#fd, batch, at, (error, written) => (error ? reject(fileError(`cannot write ${this.#path}`, error)) : resolve(written)))
     })
   }
   /** Records bytes that were written through another descriptor, so that the next sync is not assumed to be fast. */
@@ -90,7 +90,7 @@ export class CachedFile implements DiskFile {
     try {
       fdatasyncSync(this.#fd)
     } catch (cause) {
-      throw systemError(`cannot sync ${this.#path}`, cause)
+      throw fileError(`cannot sync ${this.#path}`, cause)
     }
     this.#syncs.record(performance.now() - begun)
   }

@@ -2,7 +2,7 @@
 // an arena is copied through a few aligned buffers that all files share.
 import { close, constants, open, read, statfs, write } from 'node:fs'
 import { promisify } from 'node:util'
-import { guard, systemError } from '../errors.ts'
+import { fileError, guard } from '../errors.ts'
 import { thisRuntime } from '../runtime.ts'
 
 const fs = { close: promisify(close), open: promisify(open), statfs: promisify(statfs) }
@@ -54,7 +54,7 @@ export async function openDirect(path: string): Promise<DirectFile | undefined> 
   const moving = (move: typeof read | typeof write, what: string) => (offset: number, bytes: Uint8Array) =>
     new Promise<number>((resolve, reject) => {
       ;(move as typeof read)(fd, bytes, 0, bytes.length, offset, (error, moved) => {
-        if (error && error.code !== 'EINVAL') reject(systemError(`${what} ${path}`, error))
+        if (error && error.code !== 'EINVAL') reject(fileError(`${what} ${path}`, error))
         else resolve(error ? 0 : moved)
       })
     })

@@ -4,13 +4,14 @@ import { constants, lstat, mkdir, open, readdir, stat, statfs } from 'node:fs'
 import { hostname } from 'node:os'
 import { promisify } from 'node:util'
 import type { Disk } from '../../types.ts'
-import { guard, systemError } from '../errors.ts'
+import { fileError, guard } from '../errors.ts'
 import { syncFolder } from '../files.ts'
 import { takeLock } from '../lock/lock-file.ts'
 import { thisBoot } from '../processes.ts'
 import { removeTree, renameOver, unlinkFile } from '../removal.ts'
 import { CachedFile } from './cached-file.ts'
 import { openDirect } from './direct-file.ts'
+import { spaceOf } from './space.ts'
 import { StreamingFile } from './streaming-file.ts'
 
 const fs = {
@@ -45,7 +46,7 @@ export const nodeDisk: Disk = {
       return { size: found.size, isDirectory: found.isDirectory(), ...(isLink && { isLink }) }
     } catch (cause) {
       if ((cause as NodeJS.ErrnoException).code === 'ENOENT') return undefined
-      throw systemError(`cannot check ${path}`, cause)
+      throw fileError(`cannot check ${path}`, cause)
     }
   },
   rename: (from, to) => guard(`cannot rename ${from}`, renameOver(from, to)),
@@ -55,7 +56,7 @@ export const nodeDisk: Disk = {
   async space(path) {
     const found = await guard(`cannot check the free space of ${path}`, fs.statfs(path))
     const { dev } = await guard(`cannot check ${path}`, fs.stat(path))
-    return { totalBytes: found.blocks * found.bsize, freeBytes: found.bavail * found.bsize, fileSystem: `${thisBoot ?? hostname()}:${dev}` }
+    return { ...spaceOf(path, found), fileSystem: `${thisBoot ?? hostname()}:${dev}` }
   },
   lock: takeLock,
 }

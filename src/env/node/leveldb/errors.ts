@@ -1,6 +1,6 @@
 // Classifies LevelDB's errors. Only damage gets the code EIO, because callers answer that code with a repair.
 import { type ErrorCode, SepiolaError } from '../../../base/mod.ts'
-import { systemError } from '../errors.ts'
+import { fileError } from '../errors.ts'
 import { codeOf } from '../system.ts'
 
 /** LevelDB reports only the system's text. These are the texts of glibc, musl, macOS and Windows, in lower case. */
@@ -56,13 +56,13 @@ export function kvError(what: string, cause: unknown): SepiolaError {
       return failure('EBUSY', 'it is already open in this or another process')
     // A file that the store refers to is lost, or a table is shorter than its recorded size.
     if (code === 'EIO' || code === 'ENOENT' || (code === 'EINVAL' && isTable(path))) return failure('EIO')
-    if (code === undefined) return failure('EINVAL')
-    return systemError(what, Object.assign(new Error(inner.message, { cause }), { code, path }))
+    if (code === undefined) return failure('EOPNOTSUPP')
+    return fileError(what, Object.assign(new Error(inner.message, { cause }), { code: code === 'EINVAL' ? 'EOPNOTSUPP' : code, path }))
   }
   // A damaged manifest can name another comparator, and a missing file is also reported as "NotFound".
   if (inner.message.startsWith('NotFound: ') || inner.message.includes('does not match existing comparator')) return failure('EIO')
   if (codeOf(inner).endsWith('_NOT_OPEN')) return failure('ESHUTDOWN')
-  return codeOf(inner).startsWith('E') ? systemError(what, inner) : failure('EINVAL')
+  return codeOf(inner).startsWith('E') ? fileError(what, inner) : failure('EINVAL')
 }
 
 export async function guard<T>(what: string, action: Promise<T>): Promise<T> {

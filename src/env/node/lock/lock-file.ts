@@ -19,7 +19,7 @@ import {
 import { dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../../base/mod.ts'
-import { systemError } from '../errors.ts'
+import { fileError } from '../errors.ts'
 import { isRunning, type ProcessName, thisProcess } from '../process/identity.ts'
 import { pidNamespace } from '../processes.ts'
 import { removeFile } from '../removal.ts'
@@ -145,7 +145,7 @@ export async function takeLock(path: string): Promise<HeldLock> {
     try {
       release = tryLock(path)
     } catch (cause) {
-      throw systemError(`cannot lock ${path}`, cause)
+      throw fileError(`cannot lock ${path}`, cause)
     }
     if (release) return heldLock(release)
     const holder = lockHolder(path)
