@@ -1,7 +1,7 @@
 // The object store: the ObjectStore interface (types.ts), MemoryStore for simulation and temporary clusters, and BlockStore for disks.
 /** @internal */
 export { expandBlockStore } from './block/expand.ts'
-export { type FsckError, type FsckKind, type FsckReport, fsckBlockStore } from './block/fsck.ts'
+export { type FsckError, type FsckKind, type FsckReport, fsckBlockStore } from './block/fsck/fsck.ts'
 export { logPlace, type StoreTunables } from './block/layout.ts'
 export { type MkfsOptions, mkfsBlockStore } from './block/mkfs.ts'
 export { BlockStore, type BlockStoreOptions, openBlockStore } from './block/store.ts'

@@ -1,14 +1,14 @@
 // fsck: the offline check of a block store. It reads everything and reports all damage, and changes nothing unless asked to repair. Changes
 // that are only in the log are overlaid in memory, as a mount would apply them.
 
-import { pb } from '../../../proto/mod.ts'
-import { checkOptions, type Logger, SepiolaError, silentLogger, xxh32 } from '../../base/mod.ts'
-import type { Disk, Env } from '../../env/mod.ts'
-import { describeObject, reverseBits } from '../order.ts'
-import type { ObjectKey } from '../types.ts'
-import { Allocator } from './allocator.ts'
-import { openFiles, readTotals, type StoreFiles } from './files.ts'
-import { emptyOverlay, type LogOverlay, overlayLog } from './fsck-log.ts'
+import { pb } from '../../../../proto/mod.ts'
+import { checkOptions, type Logger, SepiolaError, silentLogger, xxh32 } from '../../../base/mod.ts'
+import type { Disk, Env } from '../../../env/mod.ts'
+import { describeObject, reverseBits } from '../../order.ts'
+import type { ObjectKey } from '../../types.ts'
+import { Allocator } from '../allocator.ts'
+import { openFiles, readTotals, type StoreFiles } from '../files.ts'
+import { emptyOverlay, type LogOverlay, overlayLog } from './log.ts'
 import {
   type BinaryKey,
   checkpointKey,
@@ -26,13 +26,13 @@ import {
   tombstonePrefix,
   unbinary,
   uuidKey,
-} from './keys.ts'
-import { blockBytes, firstDataBlock } from './layout.ts'
-import { decodeOnode, loadShards, type Onode } from './onode.ts'
-import { decodeCollection, type PartRange, rangesOf } from './parts.ts'
-import { printable, seal } from './seal.ts'
-import { encodeTotals, type StoreTotals } from './state.ts'
-import { encodeSuperblock, logRun, totalBlocks } from './superblock.ts'
+} from '../keys.ts'
+import { blockBytes, firstDataBlock } from '../layout.ts'
+import { decodeOnode, loadShards, type Onode } from '../onode.ts'
+import { decodeCollection, type PartRange, rangesOf } from '../parts.ts'
+import { printable, seal } from '../seal.ts'
+import { encodeTotals, type StoreTotals } from '../state.ts'
+import { encodeSuperblock, logRun, totalBlocks } from '../superblock.ts'
 
 export type FsckKind =
   | 'superblock' // a copy is damaged, or the files do not belong together
