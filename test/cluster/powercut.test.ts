@@ -3,13 +3,14 @@ import { rmSync } from 'node:fs'
 import { expect, test } from 'vitest'
 import { openDirect } from '../../src/env/node/disk/direct-file.ts'
 import { cutAll } from '../powercut/campaign.ts'
-import { type ApiName, largeApis, smallApis } from '../powercut/content.ts'
+import { type ApiName, largeApis, serverApis, smallApis } from '../powercut/content.ts'
 import { canRecord, directBytesOf, makeWorkFolder, type Recording, record } from '../powercut/recording.ts'
 import { isRelease } from '../support/length.ts'
 
 const isRecordable = await canRecord()
 
 async function expectNoLoss(
+  mons: Recording['mons'],
   apis: readonly ApiName[],
   seconds: number,
   aimed: number,
@@ -17,7 +18,7 @@ async function expectNoLoss(
 ): Promise<void> {
   const folder = makeWorkFolder(apis)
   try {
-    const recording = await record(folder, { mons: 1, apis, seconds, syncMs: 0.5 })
+    const recording = await record(folder, { mons, apis, seconds, syncMs: 0.5 })
     await check?.(recording)
     // Each cut starts and verifies a whole cluster. Two cuts include at least one that is aimed.
     const numbers = isRelease ? undefined : new Set([2, aimed + 1])
@@ -34,17 +35,23 @@ async function expectNoLoss(
 
 test.runIf(isRecordable)(
   'a power cut loses nothing that was acknowledged (needs Linux and a C compiler)',
-  () => expectNoLoss(smallApis, 4, 3),
+  () => expectNoLoss(1, smallApis, 4, 3),
   300_000,
 )
 
 test.runIf(isRecordable)(
   'a power cut loses no large object, written with direct I/O where the file system has it',
   () =>
-    expectNoLoss(largeApis, 4, 4, async (recording) => {
+    expectNoLoss(1, largeApis, 4, 4, async (recording) => {
       const direct = await openDirect(`${recording.folder}/options.json`)
       await direct?.close()
       if (direct) expect(directBytesOf(recording)).toBeGreaterThan(16 << 20)
     }),
+  600_000,
+)
+
+test.runIf(isRecordable)(
+  'a power cut of a server loses nothing that was acknowledged',
+  () => expectNoLoss('server', serverApis, 4, 4),
   600_000,
 )

@@ -10,7 +10,7 @@ import { isLarge } from './content.ts'
 import { Disk, type NameRule } from './disk.ts'
 import type { Survivors } from './file.ts'
 import { aimedMoments, largeMoments, type Moment, randomMoments } from './moments.ts'
-import type { Recording } from './recording.ts'
+import { dataDirectoryOf, type Recording } from './recording.ts'
 
 export interface Cut extends Moment {
   /** Of this recording, in the order of time. */
@@ -35,6 +35,15 @@ export interface CampaignOptions {
 
 const CHECK_MS = 400_000
 
+/** Kills a checker together with the server that it may have started. */
+function killGroup({ pid }: ChildProcess): void {
+  try {
+    if (pid !== undefined) process.kill(-pid, 'SIGKILL')
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ESRCH') throw error
+  }
+}
+
 /** The checker's process, and another when it has hung. */
 class Checker {
   #process: ChildProcess | undefined
@@ -44,7 +53,7 @@ class Checker {
     const { promise, resolve } = Promise.withResolvers<CheckResult>()
     const failed = (problem: string): void => {
       this.#process = undefined
-      child.kill('SIGKILL')
+      killGroup(child)
       resolve({ promised: {}, problems: [problem], ms: { start: 0, read: 0, stop: 0, fsck: 0 }, cpuMs: 0 })
     }
     const timer = setTimeout(() => failed(`the cluster hangs: no end after ${CHECK_MS / 1000} s`), CHECK_MS)
@@ -58,8 +67,9 @@ class Checker {
   }
   async end(): Promise<void> {
     const child = this.#process
-    child?.kill('SIGKILL')
-    if (child) await exited(child)
+    if (!child) return
+    killGroup(child)
+    await exited(child)
   }
 }
 
@@ -91,12 +101,17 @@ export async function cutAll(recording: Recording, options: CampaignOptions): Pr
       const survivors = random.below(2) === 0 ? 'nothing' : 'some'
       const dir = join(folder, `cut-${number}`)
       disk.advance(moment.at)
-      disk.rebuild(dir, survivors, random)
+      disk.rebuild(dataDirectoryOf(dir, recording), survivors, random)
       const untouched = `${dir}-untouched`
       if (options.keep) cpSync(dir, untouched, { recursive: true })
       await checking
       checking = (async (): Promise<void> => {
-        const result = await checker.check({ dir, apis, promised: promisedAt(acknowledged, moment.at) })
+        const result = await checker.check({
+          dir: dataDirectoryOf(dir, recording),
+          isServer: recording.mons === 'server',
+          apis,
+          promised: promisedAt(acknowledged, moment.at),
+        })
         rmSync(dir, { recursive: true })
         const isKept = options.keep && result.problems.length > 0
         if (!isKept) rmSync(untouched, { recursive: true, force: true })

@@ -1,22 +1,24 @@
 // Starts a cluster on the files that a power cut left, and verifies all acknowledged writes. It is a separate process that checks one cut
 // after another, so it is warm after the first and can be replaced if it hangs. All daemons run inside it, with the same files and code as
-// in their own processes.
+// in their own processes. A server runs as the program itself.
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
-import { Cluster } from '../../cluster/mod.ts'
+import { Cluster, readLayout } from '../../cluster/mod.ts'
 import { RunStats } from '../../cluster/thrash/run-stats.ts'
 import { scrubAll } from '../../cluster/thrash/verify.ts'
 import type { Logger } from '../../src/base/mod.ts'
 import { createNodeEnv } from '../../src/env/node/mod.ts'
-import type { Rados } from '../../src/librados/mod.ts'
+import { Rados } from '../../src/librados/mod.ts'
 import { fsckBlockStore } from '../../src/store/mod.ts'
-import { type Api, openApi } from './apis.ts'
+import { type Api, type ClusterAccess, openApi } from './apis.ts'
 import { type ApiName, type Change, contentOf, describe, isRemoval } from './content.ts'
+import { serve } from './server.ts'
 
 type Part = 'start' | 'read' | 'stop' | 'fsck'
 
 export interface CheckRequest {
   readonly dir: string
+  readonly isServer: boolean
   readonly apis: readonly ApiName[]
   readonly promised: readonly Change[]
 }
@@ -56,10 +58,10 @@ async function findProblem(api: Api, listed: ReadonlySet<string> | undefined, pr
   return isAllowed ? undefined : found ? `is ${describe(found)}` : 'is gone'
 }
 
-async function checkApi(name: ApiName, rados: Rados, cluster: Cluster, promised: readonly Change[]): Promise<string[]> {
+async function checkApi(name: ApiName, access: ClusterAccess, promised: readonly Change[]): Promise<string[]> {
   const problems: string[] = []
   try {
-    const api = await inTime('open', openApi[name]({ rados, s3: cluster.s3 }))
+    const api = await inTime('open', openApi[name](access))
     const listed = await inTime('list', Promise.resolve(api.list?.()))
     const queue = [...promised]
     const reader = async (): Promise<void> => {
@@ -76,8 +78,13 @@ async function checkApi(name: ApiName, rados: Rados, cluster: Cluster, promised:
   return problems
 }
 
+interface Started extends Pick<ClusterAccess, 's3'> {
+  connect(): Promise<Rados>
+  stop(): Promise<unknown>
+}
+
 /** Its ports may have been taken since it was recorded: then it waits. */
-async function start(dir: string, log: Logger): Promise<Cluster> {
+async function start(dir: string, log: Logger): Promise<Started> {
   for (const deadline = performance.now() + START_MS; ; await sleep(200)) {
     try {
       return await Cluster.start({ dir, timeoutMs: START_MS, log, onWarning: (message) => log.warn({}, message) })
@@ -87,7 +94,12 @@ async function start(dir: string, log: Logger): Promise<Cluster> {
   }
 }
 
-async function check({ dir, apis, promised }: CheckRequest): Promise<CheckResult> {
+async function startServer(dir: string, said: string[]): Promise<Started> {
+  const { s3, stop } = await serve(dir, { onLine: (line) => said.push(line) })
+  return { s3, connect: () => Rados.connect({ dir }), stop: () => stop('SIGTERM') }
+}
+
+async function check({ dir, isServer, apis, promised }: CheckRequest): Promise<CheckResult> {
   const said: string[] = []
   const byApi = Map.groupBy(promised, ({ api }) => api)
   const problems: string[] = []
@@ -100,20 +112,20 @@ async function check({ dir, apis, promised }: CheckRequest): Promise<CheckResult
     })
   }
   try {
-    const cluster = await timed('start', () => start(dir, loggerInto(said)))
+    const cluster = await timed('start', () => (isServer ? startServer(dir, said) : start(dir, loggerInto(said))))
     await timed('read', async () => {
       const rados = await cluster.connect()
       // What clients read are primaries' copies: a scrub looks at the others.
       const scrubbed = new RunStats()
       const scrubbing = scrubAll(scrubbed, rados, 0, SCRUB_MS)
-      const found = await Promise.all(apis.map((name) => checkApi(name, rados, cluster, byApi.get(name) ?? [])))
+      const found = await Promise.all(apis.map((name) => checkApi(name, { rados, s3: cluster.s3 }, byApi.get(name) ?? [])))
       await scrubbing
       problems.push(...found.flat(), ...scrubbed.violations)
       await rados.close()
     })
     await timed('stop', () => cluster.stop())
     await timed('fsck', async () => {
-      const stores = cluster.layout.osds.map(({ id }) => `osd.${id}`)
+      const stores = readLayout(dir).osds.map(({ id }) => `osd.${id}`)
       const reports = await Promise.all(stores.map((osd) => fsckBlockStore(createNodeEnv(), join(dir, osd))))
       for (const [i, { errors }] of reports.entries()) for (const { detail } of errors) problems.push(`fsck of ${stores[i]}: ${detail}`)
     })

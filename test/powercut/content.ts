@@ -6,6 +6,8 @@ export const smallApis = ['rados', 'ec', 's3', 'fs', 'rbd', 'mon'] as const
 /** Objects of 1 to 16 MiB: in a pool with a single copy, in an erasure-coded pool, and in a versioned bucket. */
 export const largeApis = ['large', 'large-ec', 'versions'] as const
 export const apiNames = [...smallApis, ...largeApis] as const
+/** A server has one OSD and no metadata server. */
+export const serverApis = ['rados', 's3', 'rbd', 'mon', 'large', 'versions'] as const
 export type ApiName = (typeof apiNames)[number]
 export const isLarge = (api: ApiName): api is (typeof largeApis)[number] => (largeApis as readonly string[]).includes(api)
 

@@ -1,5 +1,5 @@
 // Replays the journals of a recorded cluster, and rebuilds its data directory as a power cut at a given moment could have left it.
-import { closeSync, existsSync, ftruncateSync, mkdirSync, openSync, rmSync, writeSync } from 'node:fs'
+import { closeSync, existsSync, ftruncateSync, linkSync, mkdirSync, openSync, rmSync, writeSync } from 'node:fs'
 import { dirname, join, relative } from 'node:path'
 import type { Random } from '../../src/env/mod.ts'
 import { type Content, RecordedFile, type Survivors } from './file.ts'
@@ -16,7 +16,7 @@ export type NameRule = (typeof nameRules)[number]
 type Names = Map<string, RecordedFile | undefined>
 interface NameChange {
   readonly note: Note
-  /** That was made by it. */
+  /** The file that receives a name. A link or a rename keeps its file even if the earlier name is lost. */
   readonly file: RecordedFile | undefined
   isDurable: boolean
 }
@@ -28,6 +28,8 @@ export class Disk {
   #next = 0
   readonly #byInode = new Map<number, RecordedFile>()
   readonly #changes: NameChange[] = []
+  /** The names that the running programs see. */
+  readonly #current: Names = new Map()
 
   constructor(root: string, notes: readonly Note[], rule: NameRule) {
     this.#root = root
@@ -58,7 +60,9 @@ export class Disk {
         // An inode's number is used again once its file is gone.
         const made = note.kind === Kind.create ? new RecordedFile(note.at) : undefined
         if (made) this.#byInode.set(note.inode, made)
-        this.#changes.push({ note, file: made, isDurable: false })
+        const named = made ?? this.#current.get(note.path)
+        this.#changes.push({ note, file: named, isDurable: false })
+        rename(this.#current, note, named)
       }
     }
   }
@@ -89,11 +93,17 @@ export class Disk {
     const names = this.#namesAfterCut(survivors, random)
     rmSync(into, { recursive: true, force: true })
     for (const folder of ['', 'log', 'run']) mkdirSync(join(into, folder), { recursive: true })
+    const written = new Map<RecordedFile, string>()
     for (const [path, file] of [...names].sort(([a], [b]) => (a < b ? -1 : 1))) {
       const copy = join(into, relative(this.#root, path))
       if (!existsSync(dirname(copy))) continue // gone with its folder
-      if (file) writeContent(copy, file.afterCut(survivors, random))
-      else mkdirSync(copy, { recursive: true })
+      const otherName = file && written.get(file)
+      if (!file) mkdirSync(copy, { recursive: true })
+      else if (otherName) linkSync(otherName, copy)
+      else {
+        writeContent(copy, file.afterCut(survivors, random))
+        written.set(file, copy)
+      }
     }
   }
 }
@@ -116,7 +126,7 @@ function rename(names: Names, { kind, path, to }: Note, file: RecordedFile | und
       names.delete(path)
       return
     case Kind.link:
-      names.set(to, names.get(path))
+      names.set(to, file)
       return
     case Kind.rename:
       for (const [name, held] of [...names]) {
@@ -124,6 +134,7 @@ function rename(names: Names, { kind, path, to }: Note, file: RecordedFile | und
         names.delete(name)
         names.set(to + name.slice(path.length), held)
       }
+      if (file) names.set(to, file)
   }
 }
 

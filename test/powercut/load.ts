@@ -38,7 +38,7 @@ async function writer(name: ApiName, api: Api, number: number, acknowledge: (cha
         await change(api, changed, again)
         break
       } catch (error) {
-        process.stderr.write(`${changed.key}: ${(error as Error).message}\n`)
+        if (!again) process.stderr.write(`${changed.key}: ${(error as Error).message}\n`)
         await new Promise((resolve) => setTimeout(resolve, RETRY_MS))
       }
     }

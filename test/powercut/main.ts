@@ -10,10 +10,12 @@ import { canRecord, directBytesOf, makeWorkFolder, type Recording, readRecording
 const PROBLEMS_SHOWN = 12
 const say = (text: string): void => void process.stderr.write(`${text}\n`)
 
-function tell(mons: number, { number, seconds, why, survivors, result, kept }: Cut): void {
+const nameOf = (mons: Recording['mons']): string => (mons === 'server' ? mons : `${mons} mon`)
+
+function tell(mons: Recording['mons'], { number, seconds, why, survivors, result, kept }: Cut): void {
   const lost = result.problems.length > 0
   const left = survivors === 'nothing' ? 'nothing' : 'some'
-  say(`${mons} mon, cut ${number} at ${seconds.toFixed(3)} s (${why}; of what was not synced ${left} is left): ${lost ? 'LOST' : 'ok'}`)
+  say(`${nameOf(mons)}, cut ${number} at ${seconds.toFixed(3)} s (${why}; of what was not synced ${left} is left): ${lost ? 'LOST' : 'ok'}`)
   for (const problem of result.problems.slice(0, PROBLEMS_SHOWN)) say(`    ${problem}`)
   if (result.problems.length > PROBLEMS_SHOWN) say(`    and ${result.problems.length - PROBLEMS_SHOWN} more`)
   if (kept) say(`    kept: ${kept}`)
@@ -28,7 +30,9 @@ async function recordAll(options: Options, work: string): Promise<Recording[]> {
     mkdirSync(folder)
     const { apis, seconds, syncMs } = options
     const recording = await record(folder, { mons, apis, seconds, syncMs })
-    say(`recorded ${mons} mon: ${recording.acknowledged.length} acknowledged changes, ${recording.notes.length} changes and syncs of files`)
+    say(
+      `recorded ${nameOf(mons)}: ${recording.acknowledged.length} acknowledged changes, ${recording.notes.length} changes and syncs of files`,
+    )
     if (apis.some(isLarge))
       say(`${Math.round(directBytesOf(recording) / 2 ** 20)} MiB were written with direct I/O, which needs --work on ext4 or XFS`)
     recordings.push(recording)

@@ -1,6 +1,6 @@
 // The options of `npm run powercut`.
 import { parseArgs } from 'node:util'
-import { type ApiName, apiNames, largeApis } from './content.ts'
+import { type ApiName, apiNames, largeApis, serverApis } from './content.ts'
 import { type NameRule, nameRules } from './disk.ts'
 
 export const HELP = `npm run powercut -- [options]
@@ -12,6 +12,7 @@ every write that it acknowledged before the cut, and contain nothing that was ne
 The command needs Linux and a C compiler. It exits with code 1 if any data was lost.
 
   --mons LIST        test one cluster for each of these monitor counts; the clusters are recorded in turn and cut concurrently (default: 1,3)
+  --server           test 'sepiola server' instead of clusters; its interfaces are ${serverApis.join(',')}
   --aimed N          cuts per cluster at risky moments: when a file was created or synced before its predecessor was synced, just after a file
                      name changed, just after a large object was acknowledged, or just before its data is synced (default: 10)
   --random N         cuts per cluster at random moments (default: 10)
@@ -32,7 +33,7 @@ The command needs Linux and a C compiler. It exits with code 1 if any data was l
 `
 
 export interface Options {
-  readonly mons: readonly number[]
+  readonly mons: readonly (number | 'server')[]
   readonly aimed: number
   readonly random: number
   readonly apis: readonly ApiName[]
@@ -62,10 +63,11 @@ export function parseOptions(argv: readonly string[]): Options | 'help' {
     args: [...argv],
     options: {
       help: { type: 'boolean', short: 'h' },
-      mons: { ...text, default: '1,3' },
+      mons: text,
+      server: flag,
       aimed: { ...text, default: '10' },
       random: { ...text, default: '10' },
-      doors: { ...text, default: apiNames.join(',') },
+      doors: text,
       seconds: { ...text, default: '8' },
       'sync-ms': { ...text, default: '0.5' },
       seed: { ...text, default: '1' },
@@ -78,16 +80,17 @@ export function parseOptions(argv: readonly string[]): Options | 'help' {
     },
   })
   if (values.help) return 'help'
-  const apis = values.doors.split(',')
+  if (values.server && values.mons !== undefined) throw new TypeError('--mons cannot be used with --server, which has one monitor')
+  const offered: readonly string[] = values.server ? serverApis : apiNames
+  const apis = values.doors?.split(',') ?? offered
   for (const api of apis) {
-    if (!(apiNames as readonly string[]).includes(api))
-      throw new TypeError(`invalid value '${api}' for --doors: expected one of ${apiNames.join(', ')}`)
+    if (!offered.includes(api)) throw new TypeError(`invalid value '${api}' for --doors: expected one of ${offered.join(', ')}`)
   }
   const names = nameRules.find((rule) => rule === values.names)
   if (!names) throw new TypeError(`--names takes ${nameRules.join(' or ')}, not '${values.names}'`)
   return {
     names,
-    mons: values.mons.split(',').map((one) => numberOf('mons', one, 1, 7)),
+    mons: values.server ? ['server'] : (values.mons ?? '1,3').split(',').map((one) => numberOf('mons', one, 1, 7)),
     aimed: numberOf('aimed', values.aimed, 0, 10_000),
     random: numberOf('random', values.random, 0, 10_000),
     apis: apis as ApiName[],

@@ -109,6 +109,14 @@ static void whole(const char *path, char *out) {
   if (path[0] != '/' && !getcwd(folder, sizeof folder)) folder[0] = 0;
   if (snprintf(out, PATH, path[0] == '/' ? "%s%s" : "%s/%s", folder, path) >= PATH) out[0] = 0;
 }
+/** Like `whole`, for a path that is relative to an open folder. */
+static void whole_at(int folder, const char *path, char *out) {
+  char own[64], base[PATH];
+  if (path[0] == '/' || folder == AT_FDCWD) return whole(path, out);
+  snprintf(own, sizeof own, "/proc/self/fd/%d", folder);
+  ssize_t length = readlink(own, base, PATH - 1);
+  if (length < 0 || snprintf(out, PATH, "%.*s/%s", (int)length, base, path) >= PATH) strcpy(out, "/");
+}
 /** Logs and what says which process runs are of no use after a power cut. */
 static int is_below(const char *path) {
   if (!root_length || strncmp(path, root, root_length) || path[root_length] != '/') return 0;
@@ -288,21 +296,19 @@ int remove(const char *name) {
   return !lstat(name, &s) && S_ISDIR(s.st_mode) ? rmdir(name) : unlink(name);
 }
 int unlinkat(int folder, const char *name, int flags) {
-  char own[64], path[PATH], all[2 * PATH];
-  snprintf(own, sizeof own, "/proc/self/fd/%d", folder);
-  ssize_t length = name[0] == '/' || folder == AT_FDCWD ? 0 : readlink(own, path, PATH - 1);
-  if (length < 0) return REAL(unlinkat)(folder, name, flags);
-  path[length] = 0;
-  snprintf(all, sizeof all, length ? "%s/%s" : "%s%s", path, name);
-  return flags & AT_REMOVEDIR ? rmdir(all) : unlink(all);
+  char all[PATH];
+  whole_at(folder, name, all);
+  NAMES(all, flags & AT_REMOVEDIR ? RMDIR : UNLINK, NULL, REAL(unlinkat)(folder, name, flags));
 }
 int rename(const char *from, const char *to) {
   char target[PATH];
   whole(to, target);
   NAMES(from, RENAME, target, REAL(rename)(from, to));
 }
-int link(const char *from, const char *to) {
-  char target[PATH];
-  whole(to, target);
-  NAMES(from, LINK, target, REAL(link)(from, to));
+int linkat(int from_folder, const char *from, int to_folder, const char *to, int flags) {
+  char source[PATH], target[PATH];
+  whole_at(from_folder, from, source);
+  whole_at(to_folder, to, target);
+  NAMES(source, LINK, target, REAL(linkat)(from_folder, from, to_folder, to, flags));
 }
+int link(const char *from, const char *to) { return linkat(AT_FDCWD, from, AT_FDCWD, to, 0); }

@@ -5,14 +5,17 @@ import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { processRunner, readLayout } from '../../cluster/mod.ts'
+import { SERVER_FOLDER } from '../../src/datadir/server-folder.ts'
 import { exited, hasProgram, sepiolaOk } from '../support/program.ts'
 import { type AcknowledgedChange, readAcknowledged } from './acknowledged.ts'
 import { type ApiName, isLarge } from './content.ts'
 import { type Note, readJournals } from './journal.ts'
 import { shrinkPools } from './pools.ts'
+import { serve } from './server.ts'
 
 export interface RecordingOptions {
-  readonly mons: number
+  /** The number of monitors of a cluster, or `sepiola server`. */
+  readonly mons: number | 'server'
   readonly seconds: number
   readonly apis: readonly ApiName[]
   /** What a sync takes, beside what it takes here. */
@@ -40,7 +43,6 @@ export function makeWorkFolder(apis: readonly ApiName[], parent?: string): strin
   return mkdtempSync(join(parent ?? (!apis.some(isLarge) && existsSync(memory) && hasSpace() ? memory : tmpdir()), 'powercut-'))
 }
 
-/** Killed and started again under the load, so that the opening of stores is cut as well. */
 const RESTARTED = ['osd.1', 'mon.a']
 const OPTIONS = {
   // A client that is gone should not hold up each restart for longer than it must.
@@ -59,8 +61,38 @@ const UP = [
   ...Object.entries(OPTIONS).flatMap(([name, value]) => ['--option', `${name}=${value}`]),
 ]
 
+/** Returns the data directory in a folder that holds a cluster or a server. */
+export const dataDirectoryOf = (folder: string, { mons }: RecordingOptions): string =>
+  mons === 'server' ? join(folder, SERVER_FOLDER) : folder
+const rootOf = (folder: string, options: RecordingOptions): string => dataDirectoryOf(join(folder, 'cluster'), options)
+
+interface Recorded {
+  /** Each kills a process and starts it again under the load, so that the opening of stores is cut as well. */
+  readonly restarts: readonly (() => Promise<unknown>)[]
+  kill(): Promise<unknown>
+}
+
+async function startCluster(root: string, mons: number, env: NodeJS.ProcessEnv): Promise<Recorded> {
+  await sepiolaOk(['up', '--dir', root, '--detach', '--mons', String(mons), ...UP], { env })
+  const inCluster = (...command: string[]): Promise<string> => sepiolaOk(['cluster', ...command, '--dir', root], { env })
+  await inCluster('kill', 'rgw.a')
+  await shrinkPools(root)
+  await inCluster('start', 'rgw.a')
+  const restarts = RESTARTED.map((daemon) => () => inCluster('kill', daemon).then(() => inCluster('start', daemon)))
+  return { restarts, kill: () => killAll(root) }
+}
+
+async function startServer(root: string, env: NodeJS.ProcessEnv): Promise<Recorded> {
+  let server = await serve(root, { env })
+  const kill = (): Promise<unknown> => server.stop('SIGKILL')
+  const restart = async (): Promise<void> => {
+    await kill()
+    server = await serve(root, { env, port: new URL(server.s3.endpoint).port })
+  }
+  return { restarts: [restart], kill }
+}
+
 const inside = (folder: string) => ({
-  root: join(folder, 'cluster'),
   journals: join(folder, 'journals'),
   library: join(folder, 'record.so'),
   acknowledged: join(folder, 'acknowledged'),
@@ -69,8 +101,9 @@ const inside = (folder: string) => ({
 
 /** In an empty folder. */
 export async function record(folder: string, options: RecordingOptions): Promise<Recording> {
-  const { root, journals, library, acknowledged, options: saved } = inside(folder)
-  for (const made of [root, journals]) mkdirSync(made)
+  const { journals, library, acknowledged, options: saved } = inside(folder)
+  const root = rootOf(folder, options)
+  for (const made of [root, journals]) mkdirSync(made, { recursive: true })
   execFileSync('cc', ['-O2', '-shared', '-fPIC', '-o', library, join(import.meta.dirname, 'record.c'), '-ldl', '-lpthread'])
   const env = {
     LD_PRELOAD: library,
@@ -81,28 +114,23 @@ export async function record(folder: string, options: RecordingOptions): Promise
     // Recording slows a disk so much that no data would arrive fast enough to count as a stream.
     SEPIOLA_DIRECT_IO: 'always',
   }
-  await sepiolaOk(['up', '--dir', root, '--detach', '--mons', String(options.mons), ...UP], { env })
-  const inCluster = (...command: string[]): Promise<string> => sepiolaOk(['cluster', ...command, '--dir', root], { env })
-  await inCluster('kill', 'rgw.a')
-  await shrinkPools(root)
-  await inCluster('start', 'rgw.a')
+  const { restarts, kill } = await (options.mons === 'server' ? startServer(root, env) : startCluster(root, options.mons, env))
   const load = fork(join(import.meta.dirname, 'load.ts'), [root, acknowledged, options.apis.join(',')])
   try {
     await new Promise((resolve, reject) => {
       load.once('message', resolve)
       load.once('exit', () => reject(new Error('the load could not begin')))
     })
-    const pauseMs = (options.seconds * 1000) / (RESTARTED.length + 1)
-    for (const daemon of RESTARTED) {
+    const pauseMs = (options.seconds * 1000) / (restarts.length + 1)
+    for (const restart of restarts) {
       await sleep(pauseMs)
-      await inCluster('kill', daemon)
-      await inCluster('start', daemon)
+      await restart()
     }
     await sleep(pauseMs)
   } finally {
     load.kill('SIGKILL')
     await exited(load)
-    await killAll(root)
+    await kill()
   }
   const { mons, osds, mdss, rgws } = readLayout(root)
   const ports = [...mons.flatMap(({ port, grpcPort }) => [port, grpcPort]), ...[...osds, ...mdss, ...rgws].map(({ port }) => port)]
@@ -114,9 +142,15 @@ export async function record(folder: string, options: RecordingOptions): Promise
 export const directBytesOf = ({ notes }: Recording): number => notes.reduce((sum, { isDirect, length }) => sum + (isDirect ? length : 0), 0)
 
 export function readRecording(folder: string): Recording {
-  const { root, journals, acknowledged, options } = inside(folder)
+  const { journals, acknowledged, options } = inside(folder)
   const recorded = JSON.parse(readFileSync(options, 'utf8')) as RecordingOptions & Pick<Recording, 'ports'>
-  return { ...recorded, folder, root, notes: readJournals(journals), acknowledged: readAcknowledged(acknowledged) }
+  return {
+    ...recorded,
+    folder,
+    root: rootOf(folder, recorded),
+    notes: readJournals(journals),
+    acknowledged: readAcknowledged(acknowledged),
+  }
 }
 
 async function killAll(root: string): Promise<void> {
