@@ -344,6 +344,7 @@ function faultyDisk(env: Env, faults: () => DiskFaults): { disk: Disk; kv: Env['
     deleteRange: (range) => before(path, () => kv.deleteRange(range)),
     approximateSize: (range) => before(path, () => kv.approximateSize(range)),
     compact: (range) => before(path, async () => kv.compact?.(range)),
+    verify: () => kv.verify?.(),
     close: () => kv.close(),
   })
   const { disk } = env

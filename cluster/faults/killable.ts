@@ -107,6 +107,7 @@ export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused
     cleanups.add(close)
     return {
       get: (key) => kv.get(key),
+      verify: () => kv.verify?.(),
       getMany: (keys) => whileAlive(() => kv.getMany(keys)),
       batch: (ops, options) => whileAlive(() => kv.batch(ops, options)),
       async *iterate(range) {

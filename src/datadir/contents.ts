@@ -1,6 +1,6 @@
 // The list of every name that Sepiola creates in a data directory (layout.ts describes them). A name that is not listed here is never
 // removed.
-import { KV_FILE } from '../env/mod.ts'
+import { isRecoveryFile, KV_FILE, RECOVERY_FOLDER } from '../env/mod.ts'
 import type { FolderContents } from '../env/node/mod.ts'
 import type { DaemonKind } from './layout.ts'
 
@@ -21,7 +21,11 @@ function named(...names: (string | RegExp)[]): FolderContents['files'] {
   }
 }
 
-const orderedStore: FolderContents = { files: KV_FILE, mayBeLinked: true }
+const orderedStore: FolderContents = {
+  files: KV_FILE,
+  folders: [[named(RECOVERY_FOLDER), { files: { test: isRecoveryFile } }]],
+  mayBeLinked: true,
+}
 const OF_EVERY_DAEMON = [MARK, HOME, 'keyring']
 
 export const daemonContents: Readonly<Record<DaemonKind, FolderContents>> = {

@@ -281,9 +281,17 @@ export interface Kv {
   approximateSize(range: { gte: Uint8Array; lt: Uint8Array }): Promise<number>
   /** Rewrites the files of a range without the deleted and replaced values. Needs free space for the new files meanwhile. */
   compact?(range: { gte: Uint8Array; lt: Uint8Array }): Promise<void>
+  /** Verifies the store's files now, because a record looks wrong. @throws SepiolaError EIO if they need a repair (`onNeedsRepair`). */
+  verify?(): void
   close(): Promise<void>
 }
 export interface KvOpenOptions {
+  /** Receives a noun phrase for each damaged file that is repaired without any loss while the store opens. */
+  readonly onRepair?: ((what: string) => void) | undefined
+  /** Called when the open store finds damage in its files. Every later call fails with this error. Opening the store again repairs it. */
+  readonly onNeedsRepair?: ((error: Error) => void) | undefined
+  /** Called when the store stops keeping the copies from which it repairs itself, as on a full disk. It resumes by itself. */
+  readonly onUnprotected?: ((cause: string) => void) | undefined
   /**
    * Allows opening a store that has lost durable data, and receives a description of the loss. Without it, opening fails until the loss is
    * accepted.

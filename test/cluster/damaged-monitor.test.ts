@@ -1,5 +1,5 @@
 // A bit flip in a monitor's store: the monitor reports it at startup, and rejoins the others once the loss is accepted.
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, test } from 'vitest'
 import { UpCluster } from '../support/program.ts'
@@ -10,7 +10,7 @@ beforeAll(async () => {
 })
 afterAll(() => cluster?.stop())
 
-test('a monitor whose log is damaged is refused, repaired and one of the quorum again', async () => {
+test('a monitor whose log is damaged and has no copy is refused, repaired and one of the quorum again', async () => {
   for (let i = 0; i < 8; i++) await cluster.ok('config-key', 'set', `k${i}`, `value ${i}`)
   await cluster.ok('cluster', 'kill', 'mon.c')
   const folder = join(cluster.dir, 'mon.c')
@@ -20,6 +20,8 @@ test('a monitor whose log is damaged is refused, repaired and one of the quorum 
   const at = Math.floor(bytes.length / 3)
   bytes[at] = (bytes[at] as number) ^ 4
   writeFileSync(log, bytes)
+  // Otherwise the monitor would repair the log from its copy.
+  rmSync(join(folder, 'store.db', 'recovery'), { recursive: true })
   await cluster.ok('config-key', 'set', 'meanwhile', 'set')
 
   const refused = await cluster.run('cluster', 'start', 'mon.c')

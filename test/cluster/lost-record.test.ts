@@ -1,6 +1,6 @@
 // An OSD's store loses the metadata of PGs or of the OSD, or its ordered store loses everything after a damaged batch. The OSD still
 // starts, and its PGs recover from the other OSDs. The tests use real files that the daemons have written.
-import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { afterAll, beforeAll, expect, test } from 'vitest'
@@ -61,6 +61,8 @@ test('all that came behind a damaged batch: the store makes good what its own lo
   // In order: what comes last says that all before it was durable.
   await cluster.stopDaemon('osd.1')
   const folder = join(folderOf(1), 'db')
+  // Otherwise the store would repair the log from its copy.
+  rmSync(join(folder, 'recovery'), { recursive: true })
   const logs = readdirSync(folder).filter((name) => name.endsWith('.log'))
   const log = logs.map((name) => join(folder, name)).find((path) => statSync(path).size > 0) as string
   const bytes = readFileSync(log)

@@ -1,2 +1,6 @@
 // The file names in the folder of an ordered store: LevelDB's own (db/filename.cc), and the DAMAGED marker that Sepiola adds.
 export const KV_FILE = /^(CURRENT|LOCK|LOG|LOG\.old|MANIFEST-\d+|\d{6,}\.(log|ldb|sst|dbtmp)|DAMAGED)$/
+/** The subfolder from which a store repairs itself. Its files have LevelDB's names, or are parity files. */
+export const RECOVERY_FOLDER = 'recovery'
+export const isRecoveryFile = (name: string): boolean =>
+  KV_FILE.test(name.endsWith('.parity') ? `${name.slice(0, -'.parity'.length)}.ldb` : name)

@@ -16,6 +16,8 @@ export interface LogEngine {
   syncLog(log: number): Promise<void>
   /** Makes the logs' names durable. */
   syncNames(): Promise<void>
+  /** Called when everything in these logs is durable. The batch resolves, and the next write begins, after it. */
+  afterSync?(logs: readonly number[]): Promise<void>
 }
 
 /** Each batch starts by deleting a key that never exists. The key's last four bytes hold the number of preceding unsynced operations. */
@@ -68,8 +70,8 @@ export class OrderedWrites {
   }
 
   /** Records that the last synced batches were durable, so that their loss is detected as damage. */
-  close(): Promise<void> {
-    return this.#failure === undefined ? this.batch([], false) : Promise.resolve()
+  close(sync = false): Promise<void> {
+    return this.#failure === undefined ? this.batch([], sync) : Promise.resolve()
   }
 
   /** Makes the older logs durable after a synced batch has been written. */
@@ -82,6 +84,7 @@ export class OrderedWrites {
       this.#log = log
     }
     this.#uncovered = 0
+    if (this.#engine.afterSync) await this.#engine.afterSync(logs)
   }
 
   #inTurn(write: () => Promise<void>): Promise<void> {

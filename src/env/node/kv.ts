@@ -11,8 +11,11 @@ import { type LogEngine, OrderedWrites } from '../kv/writes.ts'
 import type { Kv, KvOp, KvOpenOptions, KvProvider, KvRange } from '../types.ts'
 import { nodeDisk } from './disk/disk.ts'
 import { syncFile } from './files.ts'
-import { logNumbers, logPath, repairLogs } from './kv-logs.ts'
 import { guard, kvError } from './leveldb/errors.ts'
+import { logName, logNumbers } from './leveldb/names.ts'
+import { StoreFolder } from './leveldb/protection/folder.ts'
+import { Protector } from './leveldb/protection/protector.ts'
+import { type Inspection, repairStore } from './leveldb/protection/repair.ts'
 import { reserveStore } from './lock/leveldb.ts'
 import { makePrivate } from './modes.ts'
 import { unlinkFile } from './removal.ts'
@@ -37,7 +40,7 @@ async function write(db: Db, first: KvOp, ops: readonly KvOp[], sync: boolean): 
 
 async function syncLog(path: string, log: number): Promise<void> {
   try {
-    await syncFile(logPath(path, log))
+    await syncFile(`${path}/${logName(log)}`)
   } catch (error) {
     if (codeOf(error) !== 'ENOENT') throw error
   }
@@ -79,25 +82,50 @@ async function readText(db: Db, range: KvRange): Promise<[string, Uint8Array][]>
   }
 }
 
-function wrap(db: Db, path: string, release: () => void): Kv {
-  const writes = new OrderedWrites(engineOf(db, path))
+async function wrap(db: Db, path: string, found: Inspection, options: KvOpenOptions, release: () => void): Promise<Kv> {
+  const writes: OrderedWrites = new OrderedWrites({ ...engineOf(db, path), afterSync: (logs) => protector.afterSync(logs) })
+  const protector = new Protector(new StoreFolder(path), found, options, () => writes.batch([], true))
+  await protector.start()
+  /** Damage that LevelDB has noticed may be repairable. */
+  const failure = (action: string, cause: unknown): Error => {
+    const error = kvError(`cannot ${action} ${path}`, cause)
+    if (error.code === 'EIO' && db.status === 'open') protector.verify()
+    return error
+  }
+  const guarded = async <T>(action: 'read' | 'write' | 'compact', run: () => Promise<T>): Promise<T> => {
+    if (action === 'write') protector.throwIfDamaged()
+    else protector.beforeRead()
+    try {
+      return await run()
+    } catch (cause) {
+      throw failure(action, cause)
+    }
+  }
+  let closed: Promise<void> | undefined
+  const close = async (): Promise<void> => {
+    await protector.close(() => writes.close(true).catch(() => {})) // any failure has already been reported
+    await guard(`cannot close ${path}`, db.close()).finally(release)
+    // A compaction may have added files since the store was opened.
+    if (existsSync(path)) makeStorePrivate(path)
+  }
   return {
     get(key) {
+      protector.beforeRead()
       try {
         return db.getSync(key)
       } catch (cause) {
-        throw kvError(`cannot read ${path}`, cause)
+        throw failure('read', cause)
       }
     },
-    getMany: (keys) => guard(`cannot read ${path}`, db.getMany([...keys])),
+    getMany: (keys) => guarded('read', () => db.getMany([...keys])),
     async batch(ops, { sync }) {
-      if (ops.length > 0 || sync) await guard(`cannot write ${path}`, writes.batch(ops, sync))
+      if (ops.length > 0 || sync) await guarded('write', () => writes.batch(ops, sync))
     },
     async *iterate(range) {
       const iterator = db.iterator({ ...range, limit: range.limit ?? -1, reverse: range.reverse ?? false, highWaterMarkBytes: 1 << 18 })
       try {
         for (;;) {
-          const entries = await guard(`cannot read ${path}`, iterator.nextv(256))
+          const entries = await guarded('read', () => iterator.nextv(256))
           if (entries.length === 0) return
           yield* entries
         }
@@ -105,27 +133,21 @@ function wrap(db: Db, path: string, release: () => void): Kv {
         await iterator.close()
       }
     },
-    readText: (range) => guard(`cannot read ${path}`, readText(db, range)),
-    deleteRange: (range) => guard(`cannot write ${path}`, writes.deleteRange(range)),
+    readText: (range) => guarded('read', () => readText(db, range)),
+    deleteRange: (range) => guarded('write', () => writes.deleteRange(range)),
     approximateSize: ({ gte, lt }) => guard(`cannot read ${path}`, db.approximateSize(gte, lt)),
-    compact: ({ gte, lt }) => guard(`cannot compact ${path}`, db.compactRange(gte, lt)),
-    async close() {
-      await writes.close().catch(() => {}) // any failure has already been reported
-      const wasOpen = db.status === 'open'
-      await guard(`cannot close ${path}`, db.close()).finally(() => wasOpen && release())
-      // A compaction may have added files since the store was opened.
-      if (wasOpen && existsSync(path)) makeStorePrivate(path)
-    },
+    compact: ({ gte, lt }) => guarded('compact', () => db.compactRange(gte, lt)),
+    verify: () => protector.verify(),
+    close: () => (closed ??= close()),
   }
 }
 
 /** The file that records what a store has lost. LevelDB keeps no trace of the loss once it has opened the store. */
 const damageFile = (path: string): string => `${path}/DAMAGED`
 
-async function knownDamage(path: string): Promise<string | undefined> {
+async function knownDamage(path: string, found: string | undefined): Promise<string | undefined> {
   const known = await readFile(damageFile(path), 'utf8').catch(() => undefined)
   if (known !== undefined) return known
-  const found = await repairLogs(path)
   if (found === undefined) return undefined
   const file = await open(damageFile(path), 'w', 0o600)
   try {
@@ -144,10 +166,23 @@ function makeStorePrivate(path: string): void {
   for (const name of readdirSync(path)) if (KV_FILE.test(name)) makePrivate(`${path}/${name}`)
 }
 
-async function openDb(path: string, what: string, { onDamage, acceptDamage = false }: KvOpenOptions): Promise<Db> {
+/** Repairs the store's files. */
+async function inspect(path: string, what: string, { onRepair }: KvOpenOptions): Promise<Inspection> {
+  try {
+    return await repairStore(new StoreFolder(path), (repaired) => onRepair?.(repaired))
+  } catch (cause) {
+    throw cause instanceof SepiolaError && cause.code === 'EIO'
+      ? new SepiolaError('EIO', `${what}: ${cause.message}`, { cause, retriable: false })
+      : kvError(what, cause)
+  }
+}
+
+async function openDb(path: string, what: string, options: KvOpenOptions): Promise<[Db, Inspection]> {
+  const { onDamage, acceptDamage = false } = options
   // RocksDB, which Ceph uses, names its other files as LevelDB does.
   if (existsSync(`${path}/IDENTITY`)) throw new SepiolaError('EINVAL', `${what}: it is a RocksDB database, which Sepiola did not create`)
-  const damage = await guard(what, knownDamage(path))
+  const found = await inspect(path, what, options)
+  const damage = await guard(what, knownDamage(path, found.lost))
   if (damage !== undefined) {
     if (!onDamage) throw new SepiolaError('EIO', `${what}: ${damage}`, { retriable: false })
     onDamage(damage)
@@ -161,7 +196,7 @@ async function openDb(path: string, what: string, { onDamage, acceptDamage = fal
     if (damage !== undefined && acceptDamage) await unlinkFile(damageFile(path))
     await nodeDisk.syncDirectory(path)
     await nodeDisk.syncDirectory(dirname(path))
-    return db
+    return [db, found]
   } catch (cause) {
     await db.close().catch(() => {})
     throw kvError(what, cause)
@@ -175,9 +210,12 @@ export const nodeKv: KvProvider = {
     const release = await guard(what, reserveStore(path))
     if (!release) throw new SepiolaError('EBUSY', `${what}: it is already open in this or another process`, { retriable: false })
     try {
-      return wrap(await openDb(path, what, options), path, release)
+      const [db, found] = await openDb(path, what, options)
+      return await wrap(db, path, found, options, release)
     } catch (error) {
-      release()
+      // LevelDB must write in order to open. The next attempt has the space of the recovery point.
+      if (codeOf(error) === 'ENOSPC') await new StoreFolder(path).dropPoint().finally(release)
+      else release()
       throw error
     }
   },

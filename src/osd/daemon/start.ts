@@ -2,12 +2,12 @@
 
 import { checkOptions, type EntityName, SepiolaError } from '../../base/mod.ts'
 import { createMessenger, MonClient, randomNonce } from '../../msg/mod.ts'
-import { type BlockStoreOptions, isOutOfSpace, MemoryStore, type ObjectStore, openBlockStore } from '../../store/mod.ts'
+import { type BlockStoreOptions, MemoryStore, type ObjectStore, openBlockStore } from '../../store/mod.ts'
 import { createCephListener } from '../ceph/listener.ts'
 import { OsdDaemon } from './daemon.ts'
 import { initializeStore, readIdentity } from './data-dir.ts'
-import { startSurvivingFullDisk } from './full-disk.ts'
 import { MonitorRecovery } from './monitor-recovery.ts'
+import { isResolvedByRestart, startRestarting } from './restarts.ts'
 import type { Osd, StartOsdOptions } from './start-options.ts'
 import { StoreRepairs } from './store-repairs.ts'
 import type { OsdIdentity } from './types.ts'
@@ -36,7 +36,7 @@ export async function startOsd(options: StartOsdOptions): Promise<Osd> {
     log: 'object',
     onFatal: 'function',
   })
-  return options.store === 'block' ? startSurvivingFullDisk(options, startOnce) : startOnce(options)
+  return options.store === 'block' ? startRestarting(options, startOnce) : startOnce(options)
 }
 
 async function startOnce(options: StartOsdOptions): Promise<Osd> {
@@ -114,7 +114,7 @@ async function startOnce(options: StartOsdOptions): Promise<Osd> {
         await messenger.close()
         await mon.stop()
         if (!fatal) await store.close()
-        else if (isOutOfSpace(fatal)) await store.close().catch(() => {})
+        else if (isResolvedByRestart(fatal)) await store.close().catch(() => {})
         await daemon.tracer.close()
       },
     }

@@ -34,7 +34,7 @@ export async function openFiles(env: Pick<Env, 'disk' | 'kv'>, path: string, opt
     undo.push(() => blockFile.close())
     const { superblock, damaged } = await readSuperblock(blockFile)
     let lost = ''
-    const kv = await env.kv.open(`${path}/${files.kv}`, options ?? { onDamage: (what) => (lost = what) })
+    const kv = await env.kv.open(`${path}/${files.kv}`, { onDamage: (what) => (lost = what), ...options })
     undo.push(() => kv.close())
     const way = `run 'sepiola objectstore fsck ${shellWord(path)} --repair' to accept the loss; the OSD then recovers the missing data from other OSDs`
     if (lost) throw new SepiolaError('EIO', `${lost}: ${way}`)

@@ -32,8 +32,6 @@ interface MergedEntry {
   readonly plain?: Uint8Array
   readonly sealed?: SealedValue
 }
-/** @throws SepiolaError EIO for a damaged value. */
-const openedValue = ({ key, plain, sealed }: MergedEntry): Uint8Array => plain ?? unseal(key, sealed as SealedValue)
 
 /** Up to this many keys are read individually instead of in a batch. */
 const FEW = 16
@@ -74,7 +72,20 @@ export class KvView {
     const pending = this.#pending.get(key)
     if (pending) return pending.value
     const sealed = this.kv.get(keyBytes(key))
-    return sealed && unseal(key, sealed)
+    return sealed && this.#unseal(key, sealed)
+  }
+
+  #valueOf({ key, plain, sealed }: MergedEntry): Uint8Array {
+    return plain ?? this.#unseal(key, sealed as SealedValue)
+  }
+  /** A record is lost only if the KV store cannot repair its file. */
+  #unseal(key: BinaryKey, sealed: SealedValue): Uint8Array {
+    try {
+      return unseal(key, sealed)
+    } catch (error) {
+      this.kv.verify?.()
+      throw error
+    }
   }
 
   /** @throws SepiolaError EIO for a damaged value. */
@@ -87,7 +98,7 @@ export class KvView {
       const pending = found[i]
       if (pending) return pending.value
       const sealed = stored[next++]
-      return sealed && unseal(key, sealed)
+      return sealed && this.#unseal(key, sealed)
     })
   }
 
@@ -98,7 +109,7 @@ export class KvView {
    */
   async range(query: KeyQuery, own?: KvChanges): Promise<{ entries: [BinaryKey, Uint8Array][]; more: boolean }> {
     const { found, more } = await this.#merge(query, own)
-    return { entries: found.map((one) => [one.key, openedValue(one)]), more }
+    return { entries: found.map((one) => [one.key, this.#valueOf(one)]), more }
   }
   /** Like `range`, but returns only keys, including those with damaged values. */
   async rangeKeys(query: KeyQuery, own?: KvChanges): Promise<{ keys: BinaryKey[]; more: boolean }> {
@@ -177,7 +188,7 @@ export class KvView {
     const lt = prefix === '' ? '\xff' : afterPrefix(prefix)
     for (let from = prefix, exclusive = false; ; exclusive = true) {
       const { found, more } = await this.#merge({ from, exclusive, lt, max: 512 })
-      for (const one of found) yield { key: one.key, value: () => openedValue(one) }
+      for (const one of found) yield { key: one.key, value: () => this.#valueOf(one) }
       if (!more) return
       from = (found[found.length - 1] as MergedEntry).key
     }

@@ -74,14 +74,21 @@ export async function openBlockStore(env: Env, path: string, options: BlockStore
 }
 async function openOnce(env: Env, path: string, options: BlockStoreOptions): Promise<BlockStore> {
   const log = options.log ?? env.log
-  const opened = await openFiles(env, path)
+  const onRepair = options.onRepair ?? ((what: string) => log.warn({ what }, 'the store repaired damage'))
+  let store: BlockStore | undefined
+  const opened = await openFiles(env, path, {
+    onRepair,
+    onNeedsRepair: (error) => store?.fail(error),
+    onUnprotected: (cause) => log.warn({ path, cause }, 'for now, the store cannot protect its newest metadata against bad sectors'),
+  })
   try {
-    await repairSuperblock(opened, options.onRepair ?? ((what) => log.warn({ what }, 'the store repaired damage')))
+    await repairSuperblock(opened, onRepair)
     const layers = env.rare('store.small omaps in layers') ? { omapCopiedKeys: 0, omapRemovedKeys: 0, omapSliceKeys: 2 } : {}
     const slices = env.rare('store.small slices') ? { sliceRecords: 3 } : {}
     const shrinks = env.rare('store.shrinks eagerly') ? { shrinkMinBytes: 0, shrinkDelayMs: 200 } : {}
     const mounted = await mountState(env.disk, opened, { ...defaultTunables, ...layers, ...slices, ...shrinks, ...options.tunables }, log)
-    return new BlockStore(env, opened, mounted, options)
+    store = new BlockStore(env, opened, mounted, options)
+    return store
   } catch (error) {
     await opened.close()
     throw error
@@ -133,6 +140,10 @@ export class BlockStore implements ObjectStore {
   /** The error with which the store rejects transactions, or undefined if it is healthy. */
   get failure(): SepiolaError | undefined {
     return this.#transactions.failure
+  }
+  /** @internal */
+  fail(cause: Error): void {
+    this.#transactions.fail(cause)
   }
   /** The bytes of queued transactions that are not durable yet. */
   get pendingBytes(): number {

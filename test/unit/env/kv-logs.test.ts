@@ -1,4 +1,5 @@
-// Logs of a real LevelDB after a power loss or damage, and the store that is opened from them.
+// Logs of a real LevelDB after a power loss or damage, and the store that is opened from them. The copies of the logs are removed, as if an
+// earlier release had written the store. kv-repair.test.ts tests the copies.
 import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -26,6 +27,7 @@ async function written(
   const log = join(path, readdirSync(path).find((name) => name.endsWith('.log')) as string)
   const content = readFileSync(log)
   await kv.close()
+  rmSync(join(path, 'recovery'), { recursive: true })
   writeFileSync(log, content)
   return { path, log, content }
 }
@@ -90,6 +92,7 @@ describe("an ordered store's logs", () => {
     const kv = await env.kv.open(path)
     for (let i = 0; i < 3; i++) await kv.batch([{ type: 'put', key: key(i), value: Buffer.alloc(100, 1) }], { sync: true })
     await kv.close()
+    rmSync(join(path, 'recovery'), { recursive: true })
     const log = join(path, readdirSync(path).find((name) => name.endsWith('.log')) as string)
     const content = readFileSync(log)
     content[content.lastIndexOf('k0002') + 20] = 7

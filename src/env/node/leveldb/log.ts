@@ -1,7 +1,7 @@
 // Reads and writes LevelDB's log format, which its logs and its manifest share (doc/log_format.md and db/log_reader.cc in its source).
 import { maskedCrc } from './coding.ts'
 
-const BLOCK = 32_768
+export const BLOCK = 32_768
 /** A fragment is a checksum (4 bytes), a length (2), a type (1) and the content. */
 const HEADER = 7
 /** The types of fragment: a complete record, and its first, middle and last parts. */
@@ -14,7 +14,7 @@ export interface LogRecord {
   readonly bytes: Buffer
   /** The end offset in the file. */
   readonly end: number
-  /** Whether unreadable bytes lie between this record and the previous record, or the start of the file. */
+  /** Whether unreadable bytes come between this record and the previous record, or the start of the file. */
   readonly followsGap: boolean
 }
 
@@ -27,18 +27,19 @@ function fragmentEnd(file: Buffer, at: number): number | undefined {
   if (end > Math.min(file.length, at - (at % BLOCK) + BLOCK)) return undefined
   return maskedCrc(file.subarray(at + 6, end)) === file.readUInt32LE(at) ? end : undefined
 }
-/** A block's last bytes are padding if they have no room for a header. */
+/** A block's last bytes are padding if a header does not fit into them. */
 const afterPadding = (at: number): number => (BLOCK - (at % BLOCK) < HEADER ? at - (at % BLOCK) + BLOCK : at)
 
 /**
  * Reads the records of a log. After a damaged record LevelDB skips the rest of the block. This function keeps scanning, because later
  * records show whether the missing data had been durable.
+ * @param from the end of a record, after which to begin.
  */
-export function readRecords(file: Buffer): LogRecord[] {
+export function readRecords(file: Buffer, from = 0): LogRecord[] {
   const records: LogRecord[] = []
   let parts: Buffer[] | undefined
   let followsGap = false
-  for (let at = 0; at < file.length; at = afterPadding(at)) {
+  for (let at = afterPadding(from); at < file.length; at = afterPadding(at)) {
     const end = fragmentEnd(file, at)
     const type = end === undefined ? undefined : file[at + 6]
     if (type === FULL || type === FIRST) parts = []

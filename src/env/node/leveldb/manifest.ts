@@ -1,6 +1,6 @@
 // Reads and writes LevelDB's manifest, a log of edits that add up to the store's current version (db/version_edit.cc in its source).
 import { Cursor, encodeValues } from './coding.ts'
-import { encodeLog, readRecords } from './log.ts'
+import { BLOCK, encodeLog, readRecords } from './log.ts'
 
 const Tag = { comparator: 1, log: 2, nextFile: 3, lastSequence: 4, compactPointer: 5, deletedTable: 6, newTable: 7, previousLog: 9 }
 const COMPARATOR = Buffer.from('leveldb.BytewiseComparator')
@@ -24,18 +24,25 @@ export interface Version {
 export interface Manifest {
   /** The sum of the edits before the first unreadable byte. */
   readonly version: Version
+  /** The tables that the edits have added, including tables that they deleted again. */
+  readonly added: readonly TableInfo[]
   /** The length of those edits in the file. */
   readonly length: number
   /** Whether readable edits follow the unreadable bytes. Each edit is synced, so a crash cannot cause this. */
   readonly hasGap: boolean
 }
 
-export const EMPTY_MANIFEST: Manifest = { version: { log: 0, nextFile: 0, lastSequence: 0, tables: new Map() }, length: 0, hasGap: false }
+export const EMPTY_MANIFEST: Manifest = {
+  version: { log: 0, nextFile: 0, lastSequence: 0, tables: new Map() },
+  added: [],
+  length: 0,
+  hasGap: false,
+}
 
 type Draft = { -readonly [name in keyof Omit<Version, 'tables'>]: number } & { tables: Map<number, TableInfo> }
 
 /** An edit lists its deleted tables first, so a table that moves to another level stays. */
-function applyEdit(version: Draft, edit: Cursor): void {
+function applyEdit(version: Draft, edit: Cursor, added: TableInfo[]): void {
   while (!edit.isAtEnd) {
     const tag = edit.varint()
     if (tag === Tag.comparator) {
@@ -50,20 +57,30 @@ function applyEdit(version: Draft, edit: Cursor): void {
     else if (tag === Tag.deletedTable) version.tables.delete(edit.varint())
     else if (tag === Tag.newTable) {
       const [number, size, smallest, largest] = [edit.varint(), edit.varint(), Buffer.from(edit.string()), Buffer.from(edit.string())]
-      version.tables.set(number, { number, level: value, size, smallest, largest })
+      const table = { number, level: value, size, smallest, largest }
+      version.tables.set(number, table)
+      added.push(table)
     } else if (tag !== Tag.previousLog) throw new RangeError(`the manifest has an edit with the unknown tag ${tag}`)
   }
 }
 
-export function readManifest(file: Buffer): Manifest {
-  const version: Draft = { ...EMPTY_MANIFEST.version, tables: new Map() }
-  let length = 0
-  for (const { bytes, end, followsGap } of readRecords(file)) {
-    if (followsGap) return { version, length, hasGap: true }
-    applyEdit(version, new Cursor(bytes))
-    length = end
+/** The offset from which `readManifest` needs the file in order to continue. */
+export const resumeOffset = ({ length }: Manifest): number => length - (length % BLOCK)
+
+/** @param file the file's bytes, from `resumeOffset(before)` on. */
+export function readManifest(file: Buffer, before = EMPTY_MANIFEST): Manifest {
+  const offset = resumeOffset(before)
+  const records = readRecords(file, before.length - offset)
+  if (records.length === 0) return { ...before, added: [] }
+  const version: Draft = { ...before.version, tables: new Map(before.version.tables) }
+  const added: TableInfo[] = []
+  let { length } = before
+  for (const { bytes, end, followsGap } of records) {
+    if (followsGap) return { version, added, length, hasGap: true }
+    applyEdit(version, new Cursor(bytes), added)
+    length = offset + end
   }
-  return { version, length, hasGap: false }
+  return { version, added, length, hasGap: false }
 }
 
 /** Returns a manifest that describes a version in one edit. */

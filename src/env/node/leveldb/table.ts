@@ -48,6 +48,7 @@ export function blocksOfTable(table: Buffer): TableBlocks {
   const footer = new Cursor(table, table.length - FOOTER_BYTES)
   const filters = entriesOfBlock(table, handleAt(footer)).map(([, value]) => handleAt(new Cursor(value)))
   const data = entriesOfBlock(table, handleAt(footer)).map(([limit, value]) => ({ ...handleAt(new Cursor(value)), limit }))
+  if (table.subarray(footer.at, table.length - 8).some((byte) => byte !== 0)) throw new RangeError('the footer is damaged')
   return { data, filters }
 }
 

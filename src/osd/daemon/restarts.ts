@@ -1,14 +1,18 @@
-// Recovery from a full file system. The file system can fill up under writes that were already admitted, for example because another
-// program took the space. The store cannot skip a transaction, and waiting would block the deletions queued after it. The OSD therefore
-// restarts within its process. To its peers and its store this looks like a crash. The store replays its log, and the new instance rejects
-// writes until space is available.
+// Restarts an OSD within its process, after a failure that opening the store again resolves. To its peers and its store this looks like a
+// crash, and the store replays its log.
+// - The file system can fill up under writes that were already admitted, for example because another program took the space. The store
+//   cannot skip a transaction, and waiting would block the deletions queued after it. The new instance rejects writes until there is space.
+// - LevelDB's files can be repaired only while the store is closed.
+import { needsRepair } from '../../env/mod.ts'
 import { isOutOfSpace } from '../../store/mod.ts'
 import type { Osd, StartOsdOptions } from './start-options.ts'
 
 const RETRY_MS = 1000
 
+export const isResolvedByRestart = (error: unknown): boolean => isOutOfSpace(error) || needsRepair(error)
+
 /** @param start starts one instance of the OSD. */
-export async function startSurvivingFullDisk(options: StartOsdOptions, start: (options: StartOsdOptions) => Promise<Osd>): Promise<Osd> {
+export async function startRestarting(options: StartOsdOptions, start: (options: StartOsdOptions) => Promise<Osd>): Promise<Osd> {
   const { env, log } = options
   let { secret, monHosts } = options
   let current: Osd
@@ -30,16 +34,19 @@ export async function startSurvivingFullDisk(options: StartOsdOptions, start: (o
     return instance
   }
   const onFatal = (error: Error): void => {
-    if (!isOutOfSpace(error)) options.onFatal?.(error)
-    else if (!isStopping) restarting = restart().catch((cause) => options.onFatal?.(cause as Error))
+    if (!isResolvedByRestart(error)) options.onFatal?.(error)
+    else if (!isStopping) restarting = restart(error).catch((cause) => options.onFatal?.(cause as Error))
   }
   const pause = (): Promise<void> =>
     new Promise((resolve) => {
       endPause = resolve
       env.timers.after(isStopping ? 0 : Math.max(0, lastRestartMs + RETRY_MS - env.clock.monotonic()), resolve)
     })
-  const restart = async (): Promise<void> => {
-    log.warn({ path: options.dataDir }, 'the file system is full; the OSD is restarting and will reject writes until space is available')
+  const restart = async (cause: Error): Promise<void> => {
+    const why = isOutOfSpace(cause)
+      ? 'the file system is full; the OSD is restarting and will reject writes until space is available'
+      : 'the OSD is restarting to repair its store'
+    log.warn({ path: options.dataDir }, why)
     monHosts = current.monClient.monHosts
     await current.stop()
     for (await pause(); !isStopping; await pause()) {
@@ -49,7 +56,7 @@ export async function startSurvivingFullDisk(options: StartOsdOptions, start: (o
         restarting = undefined
         return
       } catch (error) {
-        if (!isOutOfSpace(error)) throw error
+        if (!isResolvedByRestart(error)) throw error
       }
     }
   }
@@ -84,7 +91,7 @@ export async function startSurvivingFullDisk(options: StartOsdOptions, start: (o
       if (restarting) return
       // The final checkpoint may fail for lack of space. Every acknowledged write is already in the log.
       await current.stop().catch((error) => {
-        if (!isOutOfSpace(error)) throw error
+        if (!isResolvedByRestart(error)) throw error
       })
     },
   }
