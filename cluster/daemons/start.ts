@@ -222,6 +222,7 @@ async function startOne(
       const rgw = await startRgw({
         env,
         rados,
+        name: daemon.name,
         host: self.host,
         port: self.port,
         tls: s3Tls(dir, layout),

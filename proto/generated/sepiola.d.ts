@@ -5604,6 +5604,7 @@ export namespace sepiola {
     foreignIds: boolean
     replicationEpoch: number
     ranged: boolean
+    unlinked: boolean
     acl?: RgwAcl.$Properties | null
     swiftMetadata: RgwSwiftItem.$Properties[]
     swiftArchive: string
@@ -5634,6 +5635,7 @@ export namespace sepiola {
       foreignIds?: boolean | null
       replicationEpoch?: number | null
       ranged?: boolean | null
+      unlinked?: boolean | null
       acl?: RgwAcl.$Properties | null
       swiftMetadata?: RgwSwiftItem.$Properties[] | null
       swiftArchive?: string | null
@@ -5716,6 +5718,46 @@ export namespace sepiola {
       compat?: number | null
       id?: string | null
       createdMs?: number | null
+    }
+  }
+  class RgwBucketChange {
+    v: number
+    compat: number
+    startedMs: number
+    gateway: string
+    deletedId: string
+    constructor(properties?: RgwBucketChange.$Properties)
+    static encode(message: RgwBucketChange.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): RgwBucketChange
+  }
+  namespace RgwBucketChange {
+    interface $Properties {
+      v?: number | null
+      compat?: number | null
+      startedMs?: number | null
+      gateway?: string | null
+      deletedId?: string | null
+    }
+  }
+  class RgwGateway {
+    v: number
+    compat: number
+    name: string
+    process: string
+    renewedMs: number
+    constructor(properties?: RgwGateway.$Properties)
+    static encode(message: RgwGateway.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): RgwGateway
+  }
+  namespace RgwGateway {
+    interface $Properties {
+      v?: number | null
+      compat?: number | null
+      name?: string | null
+      process?: string | null
+      renewedMs?: number | null
     }
   }
   class RgwChecksum {
@@ -5827,6 +5869,7 @@ export namespace sepiola {
     compat: number
     op: string
     startedMs: number
+    gateway: string
     constructor(properties?: RgwPending.$Properties)
     static encode(message: RgwPending.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -5838,6 +5881,7 @@ export namespace sepiola {
       compat?: number | null
       op?: string | null
       startedMs?: number | null
+      gateway?: string | null
     }
   }
   class RgwWriterSession {
@@ -5847,6 +5891,7 @@ export namespace sepiola {
     covered: number
     claimedMs: number
     leaseMs: number
+    gateway: string
     constructor(properties?: RgwWriterSession.$Properties)
     static encode(message: RgwWriterSession.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -5860,6 +5905,7 @@ export namespace sepiola {
       covered?: number | null
       claimedMs?: number | null
       leaseMs?: number | null
+      gateway?: string | null
     }
   }
   class RgwPiece {
@@ -6109,6 +6155,7 @@ export namespace sepiola {
     uploadId: string
     pieces: RgwPiece.$Properties[]
     garbage: boolean
+    gateway: string
     version: boolean
     constructor(properties?: RgwGcEntry.$Properties)
     static encode(message: RgwGcEntry.$Properties): Uint8Array
@@ -6125,6 +6172,7 @@ export namespace sepiola {
       uploadId?: string | null
       pieces?: RgwPiece.$Properties[] | null
       garbage?: boolean | null
+      gateway?: string | null
       version?: boolean | null
     }
   }

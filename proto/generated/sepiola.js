@@ -12128,6 +12128,7 @@ class RgwBucket {
     this.foreignIds = false
     this.replicationEpoch = 0
     this.ranged = false
+    this.unlinked = false
     this.acl = null
     this.swiftMetadata = w.NONE
     this.swiftArchive = ''
@@ -12174,6 +12175,8 @@ function writeRgwBucket(m, b, p) {
   if (v != null && v !== 0) { b[p++] = 200; b[p++] = 1; p = w.writeU32(b, p, v) }
   v = m.ranged
   if (v != null && v !== false) { b[p++] = 208; b[p++] = 1; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.unlinked
+  if (v != null && v !== false) { b[p++] = 216; b[p++] = 1; p = w.writeU32(b, p, v ? 1 : 0) }
   v = m.acl
   if (v != null) { b[p++] = 242; b[p++] = 1; s = p++; p = writeRgwAcl(v, b, p); p = w.writeLength(b, s, p) }
   { const list = m.swiftMetadata; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 194; b[p++] = 2; s = p++; p = writeRgwSwiftItem(v, b, p); p = w.writeLength(b, s, p) } }
@@ -12211,6 +12214,7 @@ function readRgwBucket(b, p, to) {
       case 192: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.foreignIds = v; continue
       case 200: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.replicationEpoch = v; continue
       case 208: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.ranged = v; continue
+      case 216: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.unlinked = v; continue
       case 242: e = w.readEnd(b, p, to); v = readRgwAcl(b, w.readTo, e); p = e; m.acl = v; continue
       case 322: e = w.readEnd(b, p, to); v = readRgwSwiftItem(b, w.readTo, e); p = e; w.countItem(); if (m.swiftMetadata === w.NONE) m.swiftMetadata = [v]; else m.swiftMetadata.push(v); continue
       case 330: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.swiftArchive = v; continue
@@ -12388,6 +12392,94 @@ function readRgwUserBucket(b, p, to) {
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.compat = v; continue
       case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.id = v; continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.createdMs = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class RgwBucketChange {
+  constructor(m) {
+    this.v = 0
+    this.compat = 0
+    this.startedMs = 0
+    this.gateway = ''
+    this.deletedId = ''
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeRgwBucketChange, m) }
+  static decode(b) { return w.decode(readRgwBucketChange, b) }
+}
+function writeRgwBucketChange(m, b, p) {
+  let v, s
+  v = m.v
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
+  v = m.compat
+  if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
+  v = m.startedMs
+  if (v != null && v !== 0) { b[p++] = 24; p = w.writeU64(b, p, v) }
+  v = m.gateway
+  if (v != null && v !== '') { b[p++] = 34; p = w.writeText(b, p, v) }
+  v = m.deletedId
+  if (v != null && v !== '') { b[p++] = 42; p = w.writeText(b, p, v) }
+  return p
+}
+function readRgwBucketChange(b, p, to) {
+  const m = new RgwBucketChange()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.v = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.compat = v; continue
+      case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.startedMs = v; continue
+      case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.gateway = v; continue
+      case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.deletedId = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class RgwGateway {
+  constructor(m) {
+    this.v = 0
+    this.compat = 0
+    this.name = ''
+    this.process = ''
+    this.renewedMs = 0
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeRgwGateway, m) }
+  static decode(b) { return w.decode(readRgwGateway, b) }
+}
+function writeRgwGateway(m, b, p) {
+  let v, s
+  v = m.v
+  if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
+  v = m.compat
+  if (v != null && v !== 0) { b[p++] = 16; p = w.writeU32(b, p, v) }
+  v = m.name
+  if (v != null && v !== '') { b[p++] = 26; p = w.writeText(b, p, v) }
+  v = m.process
+  if (v != null && v !== '') { b[p++] = 34; p = w.writeText(b, p, v) }
+  v = m.renewedMs
+  if (v != null && v !== 0) { b[p++] = 40; p = w.writeU64(b, p, v) }
+  return p
+}
+function readRgwGateway(b, p, to) {
+  const m = new RgwGateway()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 8: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.v = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.compat = v; continue
+      case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.name = v; continue
+      case 34: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.process = v; continue
+      case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.renewedMs = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -12624,6 +12716,7 @@ class RgwPending {
     this.compat = 0
     this.op = ''
     this.startedMs = 0
+    this.gateway = ''
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwPending, m) }
@@ -12639,6 +12732,8 @@ function writeRgwPending(m, b, p) {
   if (v != null && v !== '') { b[p++] = 26; p = w.writeText(b, p, v) }
   v = m.startedMs
   if (v != null && v !== 0) { b[p++] = 32; p = w.writeU64(b, p, v) }
+  v = m.gateway
+  if (v != null && v !== '') { b[p++] = 42; p = w.writeText(b, p, v) }
   return p
 }
 function readRgwPending(b, p, to) {
@@ -12652,6 +12747,7 @@ function readRgwPending(b, p, to) {
       case 16: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.compat = v; continue
       case 26: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.op = v; continue
       case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.startedMs = v; continue
+      case 42: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.gateway = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -12666,13 +12762,14 @@ class RgwWriterSession {
     this.covered = 0
     this.claimedMs = 0
     this.leaseMs = 0
+    this.gateway = ''
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeRgwWriterSession, m) }
   static decode(b) { return w.decode(readRgwWriterSession, b) }
 }
 function writeRgwWriterSession(m, b, p) {
-  let v
+  let v, s
   v = m.v
   if (v != null && v !== 0) { b[p++] = 8; p = w.writeU32(b, p, v) }
   v = m.compat
@@ -12685,11 +12782,13 @@ function writeRgwWriterSession(m, b, p) {
   if (v != null && v !== 0) { b[p++] = 40; p = w.writeU64(b, p, v) }
   v = m.leaseMs
   if (v != null && v !== 0) { b[p++] = 48; p = w.writeU32(b, p, v) }
+  v = m.gateway
+  if (v != null && v !== '') { b[p++] = 58; p = w.writeText(b, p, v) }
   return p
 }
 function readRgwWriterSession(b, p, to) {
   const m = new RgwWriterSession()
-  let v
+  let v, e
   while (p < to) {
     let t = b[p++]
     if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
@@ -12700,6 +12799,7 @@ function readRgwWriterSession(b, p, to) {
       case 32: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.covered = v; continue
       case 40: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.claimedMs = v; continue
       case 48: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.leaseMs = v; continue
+      case 58: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.gateway = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -13220,6 +13320,7 @@ class RgwGcEntry {
     this.uploadId = ''
     this.pieces = w.NONE
     this.garbage = false
+    this.gateway = ''
     this.version = false
     if (m !== undefined) w.assign(this, m)
   }
@@ -13243,6 +13344,8 @@ function writeRgwGcEntry(m, b, p) {
   { const list = m.pieces; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 58; s = p++; p = writeRgwPiece(v, b, p); p = w.writeLength(b, s, p) } }
   v = m.garbage
   if (v != null && v !== false) { b[p++] = 64; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.gateway
+  if (v != null && v !== '') { b[p++] = 74; p = w.writeText(b, p, v) }
   v = m.version
   if (v != null && v !== false) { b[p++] = 160; b[p++] = 1; p = w.writeU32(b, p, v ? 1 : 0) }
   return p
@@ -13262,6 +13365,7 @@ function readRgwGcEntry(b, p, to) {
       case 50: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.uploadId = v; continue
       case 58: e = w.readEnd(b, p, to); v = readRgwPiece(b, w.readTo, e); p = e; w.countItem(); if (m.pieces === w.NONE) m.pieces = [v]; else m.pieces.push(v); continue
       case 64: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.garbage = v; continue
+      case 74: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.gateway = v; continue
       case 160: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.version = v; continue
     }
     p = w.skip(b, p, to, t)
@@ -14547,4 +14651,4 @@ function readStoreOmapLayer(b, p, to) {
   w.checkEnd(p, to)
   return m
 }
-export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdMapOffer, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, MonRecovery, PoolSnap, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, BackupPool, BackupSecret, BackupAttributes, BackupRadosObject, BackupBucket, BucketRestore, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonJoin, MonRefusal, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredAnswer, StoredLogEntries, StoredLogEntry, HealthWebhookState, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgLogSegment, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwStorageClass, RgwAccessKey, RgwServiceAccount, RgwQuota, RgwUser, RgwSwiftItem, RgwTableHeader, RgwAccount, RgwMember, RgwGroup, RgwManagedPolicy, RgwPolicyVersion, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwChecksum, RgwDirEntry, RgwVersion, RgwLock, RgwPending, RgwWriterSession, RgwPiece, RgwManifest, RgwMetadata, RgwLargeObject, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwUsage, RgwUsageCategory, RgwTopic, RgwEvent, RgwReplication, RgwDestinationState, RgwReplicationTarget, RgwReplicationEntry, RgwReplicationScan, RgwReplica, RgwMigration, RgwMigratedSetting, RgwPushedVersion, StateHead, StatePair, StateRecord, StoreSuperblock, StoreStats, StoreCheckpoint, StoreRecord, StoreTravelled, StoreSpan, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }
+export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdMapOffer, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, MonRecovery, PoolSnap, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, BackupPool, BackupSecret, BackupAttributes, BackupRadosObject, BackupBucket, BucketRestore, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonJoin, MonRefusal, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredAnswer, StoredLogEntries, StoredLogEntry, HealthWebhookState, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgLogSegment, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwStorageClass, RgwAccessKey, RgwServiceAccount, RgwQuota, RgwUser, RgwSwiftItem, RgwTableHeader, RgwAccount, RgwMember, RgwGroup, RgwManagedPolicy, RgwPolicyVersion, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwBucketChange, RgwGateway, RgwChecksum, RgwDirEntry, RgwVersion, RgwLock, RgwPending, RgwWriterSession, RgwPiece, RgwManifest, RgwMetadata, RgwLargeObject, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwUsage, RgwUsageCategory, RgwTopic, RgwEvent, RgwReplication, RgwDestinationState, RgwReplicationTarget, RgwReplicationEntry, RgwReplicationScan, RgwReplica, RgwMigration, RgwMigratedSetting, RgwPushedVersion, StateHead, StatePair, StateRecord, StoreSuperblock, StoreStats, StoreCheckpoint, StoreRecord, StoreTravelled, StoreSpan, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }

@@ -4,6 +4,8 @@ import { checkOptions, checkOverrides, type Logger, Options, SepiolaError, silen
 import type { Env } from '../env/mod.ts'
 import type { Tracer } from '../trace/mod.ts'
 import { defaultLimits, type StoreContext, type StoreLimits, sleep } from './bucket/context.ts'
+import { Leftovers } from './bucket/leftovers.ts'
+import { Roster } from './bucket/roster.ts'
 import { MemoryBudget } from './common/memory-budget.ts'
 import { ensurePools, type RgwRados } from './common/rados.ts'
 import type { S3EventListener } from './events/mod.ts'
@@ -27,8 +29,13 @@ import { deliverLog } from './s3/logging.ts'
 import { Store } from './store.ts'
 
 export interface RgwOptions extends InitialRecords {
-  readonly env: Pick<Env, 'clock' | 'timers' | 'random' | 'isBackground' | 'digests'>
+  readonly env: Pick<Env, 'clock' | 'timers' | 'random' | 'isBackground' | 'digests' | 'processes'>
   readonly rados: RgwRados
+  /**
+   * A name that only one gateway of the cluster has at a time. A gateway blocklists the previous holder of its name, and frees the space of
+   * its interrupted uploads. Without a name, that happens only if the previous gateway ran on the same machine.
+   */
+  readonly name?: string | undefined
   readonly host: string
   /** The port to listen on. 0 selects a free port. With 'none' the gateway does not listen, and serves requests only through `answer`. */
   readonly port: number | 'none'
@@ -102,6 +109,7 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
   checkOptions(given, {
     env: 'object',
     rados: 'object',
+    name: 'string',
     host: 'string',
     port: 'number|string',
     tls: 'object',
@@ -210,6 +218,7 @@ class GatewayInstance {
   isReady = false
   hasStopped = false
   readonly #logs: LogBatcher
+  readonly #leftovers: Leftovers
   #replicator: { stop(): Promise<void> } | undefined
   #isGivenUp = false
   #stopping: Promise<void> | undefined
@@ -221,19 +230,25 @@ class GatewayInstance {
     isFirst: boolean,
   ) {
     const { env, options, log } = context
-    const store: Store = new Store(context, {
-      addLogRecord: (bucket, record) => logs.add(bucket, record),
-      region,
-      webhooks: given.webhooks,
-      memory,
-    })
+    const roster = new Roster({ ...context, env: given.env }, { name: given.name ?? '' })
+    const store: Store = new Store(
+      { ...context, roster },
+      {
+        addLogRecord: (bucket, record) => logs.add(bucket, record),
+        region,
+        webhooks: given.webhooks,
+        memory,
+      },
+    )
     const keys = new MasterKeys(env.random, given.rados, new Vault(options))
     const logs = new LogBatcher(context, (batch) => deliverLog({ store, keys, region }, batch))
+    const leftovers = new Leftovers(store)
     const prepare = async (): Promise<Gateway> => {
       for (;;) {
         try {
           if (isFirst) await ensureRecords(store, given)
           this.isReady = true
+          leftovers.start()
           store.gc.start()
           store.lifecycle.start()
           store.expirer.start()
@@ -267,6 +282,7 @@ class GatewayInstance {
     }
     this.store = store
     this.#logs = logs
+    this.#leftovers = leftovers
     this.ready = prepare()
     this.ready.catch((error: unknown) => this.#isGivenUp || log.error({ err: String(error) }, 'the gateway failed to start'))
   }
@@ -281,7 +297,8 @@ class GatewayInstance {
     if (this.#stopping) return this.#stopping
     this.#stopping = Promise.all([this.store.lifecycle.stop(), this.store.expirer.stop(), this.#replicator?.stop()]).then(async () => {
       await this.#logs.stop()
-      await this.store.stop()
+      const stopped = this.store.stop()
+      await Promise.all([stopped, this.#leftovers.stop(() => stopped.then(() => !this.store.gc.hasLeases))])
       this.hasStopped = true
     })
     this.#stopping.catch(() => {}) // the caller may not await it

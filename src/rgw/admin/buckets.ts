@@ -49,13 +49,7 @@ export async function removeBucket(store: Store, name: string, options: BulkOpti
   const { purge, ...work } = options
   return inBucket(name, async () => {
     const bucket = await store.buckets.get(name)
-    const abort = async (key: string, uploadId: string): Promise<void> => {
-      try {
-        await store.multipart.abort(bucket, key, uploadId)
-      } catch (error) {
-        if (!(error instanceof S3Error && error.code === 'NoSuchUpload')) throw error
-      }
-    }
+    const abort = (key: string, uploadId: string): Promise<void> => store.multipart.abortIfOpen(bucket, key, uploadId)
     for (let round = 1; ; round++) {
       if (purge) {
         const versionOf = (id: string): string | undefined => (bucket.versioning === '' ? undefined : id)

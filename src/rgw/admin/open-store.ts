@@ -2,13 +2,15 @@
 import { type ErrorCode, Options, SepiolaError, silentLogger } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { defaultLimits } from '../bucket/context.ts'
+import { Roster } from '../bucket/roster.ts'
 import { type S3Code, S3Error } from '../common/errors.ts'
 import { ensurePools, type RgwRados } from '../common/rados.ts'
 import { Store } from '../store.ts'
 
 /** Opens the store on a RADOS connection, without background garbage collection. Call `stop` to flush pending index updates. */
-export async function openStore(env: Pick<Env, 'clock' | 'timers' | 'random'>, rados: RgwRados): Promise<Store> {
-  const store = new Store({ env, pools: await ensurePools(rados), options: new Options(), log: silentLogger, limits: defaultLimits })
+export async function openStore(env: Pick<Env, 'clock' | 'timers' | 'random' | 'processes'>, rados: RgwRados): Promise<Store> {
+  const context = { env, pools: await ensurePools(rados), options: new Options(), log: silentLogger, limits: defaultLimits }
+  const store = new Store({ ...context, roster: new Roster(context) })
   await store.checkZone()
   return store
 }

@@ -127,7 +127,7 @@ export async function removeUser(store: Store, uid: string, purge: boolean, purg
   if (ownerOf(user) === uid) await checkHasNoIdentities(store, uid, `remove user '${uid}'`)
   for (const name of await store.users.bucketNames(uid)) {
     store.buckets.forget(name)
-    // A crash can leave the name of another owner's bucket in the list.
+    // An earlier release can have left the name of another owner's bucket in the list.
     if ((await store.buckets.find(name))?.owner !== uid) await store.buckets.unlist(name, uid)
     else if (purge) await removeBucket(store, name, { ...work, purge })
     else

@@ -1,12 +1,14 @@
 // Buckets: their records, their indexes and their owners' bucket lists.
 //
-// A bucket exists while its record exists. The index is created before the record and deleted before the record.
+// A bucket exists while its record exists. The index is created before the record and deleted before the record. Every change
+// of a record's name, owner or existence runs inside `OwnedBuckets.follow`.
 
 import { pb } from '../../../proto/mod.ts'
 import { addressedBucket, storedBucketName } from '../access/accounts.ts'
 import { isContainerName } from '../common/bucket-names.ts'
 import { isCode, S3Error } from '../common/errors.ts'
 import { EVEN_IF_FULL, objectExists, optionsToReplace } from '../common/rados.ts'
+import type { LoggedChange, OwnedName } from './bucket-changes.ts'
 import { TtlCache } from './cache.ts'
 import { newTag, type StoreContext, sleep } from './context.ts'
 import { bucketFeatures } from './format-3.ts'
@@ -15,7 +17,7 @@ import { type Bucket, CLOSED_XATTR, decodeRecord, encodeBucket, indexObjectName,
 import { removeIndex } from './remove-index.ts'
 import { readSessions } from './sessions.ts'
 import { type AbortUpload, beginConversion, createIndex, newIndexFields } from './shards/lifetime.ts'
-import { type BucketRange, OwnedBuckets, type UserBucket } from './user-buckets.ts'
+import { type BucketRange, listOwned, OwnedBuckets, readRecord, type UserBucket } from './user-buckets.ts'
 
 /** The initial settings of a new bucket. */
 export type BucketSettings = Pick<
@@ -27,6 +29,8 @@ export type BucketSettings = Pick<
 export const BUCKET_TTL_MS = 5000
 
 export class Buckets {
+  /** Listings wait for this. A gateway sets it to the repairs that it makes at its start. */
+  repaired: Promise<unknown> | undefined
   readonly #context: StoreContext
   readonly #index: BucketIndex
   readonly #cache: TtlCache<Bucket | undefined>
@@ -160,7 +164,9 @@ export class Buckets {
     const created = decodeRecord(pb.RgwBucket, record, 'a bucket record')
     await createIndex(this.#context, created)
     try {
-      await this.#context.pools.buckets.operate(name, (op) => op.create({ exclusive: true }).writeFull(record))
+      await this.#owned.follow([created], () =>
+        this.#context.pools.buckets.operate(name, (op) => op.create({ exclusive: true }).writeFull(record)),
+      )
     } catch (error) {
       if (!isCode(error, 'EEXIST')) throw error
       await removeIndex(this.#context, this.#index, created, async () => {})
@@ -170,7 +176,6 @@ export class Buckets {
     } finally {
       this.#cache.delete(name)
     }
-    await this.#owned.add(created)
     return created
   }
 
@@ -178,7 +183,7 @@ export class Buckets {
   async #refuse(bucket: Bucket, owner: string): Promise<never> {
     if (bucket.owner !== owner) throw new S3Error('BucketAlreadyExists', undefined, { BucketName: bucket.name })
     await createIndex(this.#context, bucket)
-    await this.#owned.add(bucket)
+    await this.relist(bucket)
     throw new S3Error('BucketAlreadyOwnedByYou', undefined, { BucketName: bucket.name })
   }
 
@@ -202,17 +207,21 @@ export class Buckets {
   async give(name: string, owner: string): Promise<Bucket> {
     for (let attempt = 0; attempt < 20; attempt++) {
       const { bucket, version } = await this.#current(name)
-      const given = { ...bucket, owner, ownedByAccount: await this.#isAccount(owner), acl: ownedBy(bucket.acl, bucket.owner, owner) }
-      // The list is updated first, so that the bucket is in its owner's list after a crash at any point.
-      await this.#owned.add(given)
-      if (bucket.owner === owner) return given
+      const given = {
+        ...bucket,
+        owner,
+        ownedByAccount: await this.#isAccount(owner),
+        acl: ownedBy(bucket.acl, bucket.owner, owner),
+        unlinked: false,
+      }
+      if (bucket.owner === owner) return this.relist(bucket).then(() => given)
       try {
-        await this.#context.pools.buckets.operate(name, (op) => op.assertVersion(version).writeFull(encodeBucket(given)))
-        await this.#owned.remove(bucket)
+        await this.#owned.follow([given, bucket], () =>
+          this.#context.pools.buckets.operate(name, (op) => op.assertVersion(version).writeFull(encodeBucket(given))),
+        )
         return given
       } catch (error) {
         if (!isCode(error, 'ENOENT', 'ERANGE', 'EOVERFLOW')) throw error
-        await this.#owned.remove(given)
       } finally {
         this.#cache.delete(name)
       }
@@ -252,8 +261,10 @@ export class Buckets {
     const renaming = { ...bucket, renamedTo: newName }
     try {
       const record = encodeBucket(renaming)
-      const written = await this.#context.pools.buckets.operate(name, (op) => op.assertVersion(version).writeFull(record))
-      if (!(await this.#finishRename(renaming, written.version))) throw taken
+      await this.#owned.follow([bucket], async () => {
+        const written = await this.#context.pools.buckets.operate(name, (op) => op.assertVersion(version).writeFull(record))
+        if (!(await this.#finishRename(renaming, written.version))) throw taken
+      })
     } catch (error) {
       if (isCode(error, 'ERANGE', 'EOVERFLOW')) throw new S3Error('OperationAborted', undefined, {}, { cause: error })
       throw error
@@ -265,9 +276,12 @@ export class Buckets {
    * @returns false if the new name is now taken, in which case the bucket keeps its name. @throws SepiolaError ERANGE after a concurrent
    * change.
    */
-  async #finishRename(bucket: Bucket, version: number): Promise<boolean> {
-    const { buckets } = this.#context.pools
+  #finishRename(bucket: Bucket, version: number): Promise<boolean> {
     const renamed = { ...bucket, name: bucket.renamedTo, renamedTo: '' }
+    return this.#owned.follow([renamed, bucket], () => this.#moveRecord(bucket, version, renamed))
+  }
+  async #moveRecord(bucket: Bucket, version: number, renamed: Bucket): Promise<boolean> {
+    const { buckets } = this.#context.pools
     try {
       await buckets.operate(renamed.name, (op) => op.create({ exclusive: true }).writeFull(encodeBucket(renamed)))
     } catch (error) {
@@ -278,8 +292,6 @@ export class Buckets {
         return false
       }
     }
-    await this.#owned.add(renamed)
-    await this.#owned.remove(bucket)
     try {
       await buckets.operate(bucket.name, (op) => op.assertExists().assertVersion(version).remove())
     } catch (error) {
@@ -295,15 +307,38 @@ export class Buckets {
 
   /** Removes a bucket from a user's bucket list (`relist` adds it again). The owner does not change. */
   unlist(name: string, uid: string): Promise<void> {
-    return this.#owned.remove({ name, owner: uid })
+    return this.#setUnlinked({ name, owner: uid }, true)
   }
   relist(bucket: Bucket): Promise<void> {
-    return this.#owned.add(bucket)
+    return this.#setUnlinked(bucket, false)
+  }
+  #setUnlinked({ name, owner }: OwnedName, unlinked: boolean): Promise<void> {
+    return this.#owned.follow([{ name, owner }], async () => {
+      const stored = await readRecord(this.#context.pools.users, name)
+      if (stored?.owner === owner && stored.unlinked !== unlinked)
+        await this.update(name, (bucket) => (bucket.owner === owner ? { ...bucket, unlinked } : bucket))
+    })
+  }
+
+  /** Makes these places in the lists agree with the records. */
+  settle(names: readonly OwnedName[]): Promise<void> {
+    return this.#owned.follow(names, async () => {})
+  }
+
+  /** Completes an interrupted change. A deletion is completed only if the bucket already refuses writes. */
+  async complete(change: LoggedChange, abortIn: (bucket: Bucket) => AbortUpload): Promise<void> {
+    const bucket = await this.#read(change.name)
+    if (bucket?.id === change.record.deletedId && !(await objectExists(this.#context.pools.index, pendingName(bucket.id)))) {
+      // A bucket that turns out not to be empty is restored.
+      await this.remove(bucket, abortIn(bucket)).catch((error: unknown) => error instanceof S3Error || Promise.reject(error))
+    }
+    await this.settle([change])
   }
 
   /** Lists up to `max` of a user's buckets, sorted by name. */
-  list(owner: string, range?: BucketRange, max?: number): Promise<UserBucket[]> {
-    return this.#owned.list(owner, range, max)
+  async list(owner: string, range?: BucketRange, max?: number): Promise<UserBucket[]> {
+    await this.repaired
+    return listOwned(this.#context.pools.users, owner, range, max, (name) => this.#read(name))
   }
 
   /** Lists the names of all buckets, sorted. */
@@ -318,8 +353,11 @@ export class Buckets {
    * @throws S3Error BucketNotEmpty.
    */
   async remove(bucket: Bucket, abortUpload: AbortUpload): Promise<void> {
-    await removeIndex(this.#context, this.#index, bucket, abortUpload)
-    await this.#removeRecord(bucket)
+    const act = async (): Promise<void> => {
+      await removeIndex(this.#context, this.#index, bucket, abortUpload)
+      await this.#removeRecord(bucket)
+    }
+    await this.#owned.follow([bucket], act, bucket.id)
   }
   async #removeRecord(bucket: Bucket): Promise<void> {
     const { buckets } = this.#context.pools
@@ -327,14 +365,14 @@ export class Buckets {
       const [{ version }, bytes] = await buckets.operateRead(bucket.name, (op) => op.stat().read())
       // Another request may have removed the bucket first, and the name may belong to a new bucket by now.
       const current = decodeRecord(pb.RgwBucket, bytes, 'a bucket record')
-      if (current.id === bucket.id) await buckets.operate(bucket.name, (op) => op.assertVersion(version).remove(), EVEN_IF_FULL)
-      else if (current.owner === bucket.owner) return
+      if (current.id !== bucket.id) return
+      const remove = () => buckets.operate(bucket.name, (op) => op.assertVersion(version).remove(), EVEN_IF_FULL)
+      await (current.owner === bucket.owner ? remove() : this.#owned.follow([current], remove))
     } catch (error) {
       if (isCode(error, 'ERANGE', 'EOVERFLOW')) return await this.#removeRecord(bucket)
       if (!isCode(error, 'ENOENT')) throw error
     } finally {
       this.#cache.delete(bucket.name)
     }
-    await this.#owned.remove(bucket)
   }
 }

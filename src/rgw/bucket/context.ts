@@ -4,6 +4,7 @@ import type { Env } from '../../env/mod.ts'
 import { toHex } from '../common/hex.ts'
 import type { Pools } from '../common/rados.ts'
 import type { S3Endpoint, Transport } from '../s3-client/types.ts'
+import type { Roster } from './roster.ts'
 
 export interface StoreContext {
   readonly env: Pick<Env, 'clock' | 'timers' | 'random' | 'digests'>
@@ -11,6 +12,8 @@ export interface StoreContext {
   readonly options: Options
   readonly log: Logger
   readonly limits: StoreLimits
+  /** Without it, every lease lasts until it expires. */
+  readonly roster?: Roster | undefined
   /** Carries the requests to replication targets. Default: HTTP or HTTPS. */
   readonly openTransport?: ((endpoint: S3Endpoint) => Transport) | undefined
 }
@@ -65,5 +68,25 @@ export const defaultLimits: StoreLimits = {
 
 /** Returns a tag for a PUT, a part or an upload: 96 random bits as text without '_' or NUL. */
 export const newTag = (context: Pick<StoreContext, 'env'>): string => toHex(context.env.random.bytes(12))
+
+const FIND_GONE_MS = 5000
+
+/** Whether a gateway has exited and has been blocklisted. */
+export const isGone = ({ roster }: StoreContext, gateway: string): boolean => roster?.gone.has(gateway) ?? false
+/** Whether others may complete a change that a gateway began, or last renewed, at this time. */
+export const hasLapsed = (context: StoreContext, gateway: string, atMs: number): boolean =>
+  isGone(context, gateway) || context.env.clock.now() - atMs >= context.limits.pendingStaleMs
+
+/** Waits for work, but at most for this long. The work continues. */
+export function waitAtMost(timers: Env['timers'], ms: number, work: Promise<unknown>): Promise<unknown> {
+  const late = Promise.withResolvers<void>()
+  const timer = timers.after(ms, late.resolve)
+  return Promise.race([work, late.promise]).finally(() => timer.cancel())
+}
+
+/** Looks for gateways that are gone, on behalf of a request. If that fails or is slow, their leases still count. */
+export async function findGone({ env, roster }: StoreContext): Promise<void> {
+  if (roster) await waitAtMost(env.timers, FIND_GONE_MS, roster.refresh()).catch(() => {})
+}
 
 export const sleep = (timers: Env['timers'], ms: number): Promise<void> => new Promise((resolve) => timers.after(ms, resolve))

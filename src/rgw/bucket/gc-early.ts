@@ -3,11 +3,11 @@
 // - Nothing can refer to the data of a deleted bucket, because every PUT and every completion starts with an entry in the bucket index.
 // - Other data is removed after three checks: the upload has ended, the key has no pending change, and its head refers to other pieces.
 //   The order matters, because a completion first writes its pending entry and then checks that its upload still exists.
-// - Stripes that are being written are kept until their lease expires.
+// - Stripes that are being written are kept until their lease expires, or until their gateway is gone (roster.ts).
 import type { pb } from '../../../proto/mod.ts'
 import { isCode } from '../common/errors.ts'
 import { objectExists } from '../common/rados.ts'
-import type { StoreContext } from './context.ts'
+import { findGone, isGone, type StoreContext } from './context.ts'
 import { type Piece, pendingKey, pendingName, uploadName } from './layout.ts'
 import { Directory } from './shards/directory.ts'
 import { isIndexRemoved } from './shards/lifetime.ts'
@@ -41,17 +41,19 @@ export interface GcResult {
  * collection to the bucket with this ID.
  */
 export async function collectEarly(context: StoreContext, gc: GarbageLog, onlyBucket?: string): Promise<GcResult> {
-  const gone = new Map<string, Promise<boolean>>()
-  const isGone = (id: string): Promise<boolean> => {
-    const known = gone.get(id) ?? isIndexRemoved(context, id)
-    gone.set(id, known)
+  await findGone(context)
+  const removed = new Map<string, Promise<boolean>>()
+  const isRemoved = (id: string): Promise<boolean> => {
+    const known = removed.get(id) ?? isIndexRemoved(context, id)
+    removed.set(id, known)
     return known
   }
   const collected = { removed: 0, left: 0 }
   for await (const logged of gc.entries()) {
     if (onlyBucket !== undefined && logged.entry.bucketId !== onlyBucket) continue
-    const isDue = logged.dueMs <= context.env.clock.now()
-    if (isDue || (await isGone(logged.entry.bucketId)) || (await isUnused(context, gc, logged))) collected.removed += await gc.take(logged)
+    const isDue = logged.dueMs <= context.env.clock.now() || isGone(context, logged.entry.gateway)
+    if (isDue || (await isRemoved(logged.entry.bucketId)) || (await isUnused(context, gc, logged)))
+      collected.removed += await gc.take(logged)
     else collected.left++
   }
   return collected

@@ -89,6 +89,7 @@ export class GarbageCollector {
   #timer: { cancel(): void } | undefined
   #running: Promise<void> | undefined
   #stopped = false
+  #leases = 0
 
   constructor(context: StoreContext) {
     this.#context = context
@@ -122,8 +123,9 @@ export class GarbageCollector {
   async intend(owner: GcOwner, piece: Piece): Promise<Intent> {
     const { env, limits } = this.#context
     const dueMs = env.clock.now() + limits.intentLeaseMs
-    const value = encodeRecord(pb.RgwGcEntry, { ...owner, pieces: [piece] })
+    const value = encodeRecord(pb.RgwGcEntry, { ...owner, pieces: [piece], gateway: this.#context.roster?.self })
     const intent: Intent = { name: entryName(dueMs, newTag(this.#context)), shard: this.#pickShard(), value, dueMs }
+    this.#leases++
     await this.#writer(intent.shard).write((op) => op.omapSet([[intent.name, value]]))
     return intent
   }
@@ -163,6 +165,12 @@ export class GarbageCollector {
     this.#writer(intent.shard)
       .write((op) => op.omapRmKeys([intent.name]))
       .catch(() => {})
+    this.#leases--
+  }
+
+  /** Whether an upload of this gateway is in progress, or has ended with an unknown outcome. */
+  get hasLeases(): boolean {
+    return this.#leases > 0
   }
 
   /** Logs pieces for removal after the grace period. Call it before they become unreferenced. Durable once resolved. */

@@ -75,9 +75,11 @@ export class VersioningStartedError extends Error {}
 const BATCH_MAX = 200
 const WAITING_MAX = 10_000
 
-export function decodePending([name, value]: readonly [string, Uint8Array]): PendingEntry & { op: string } {
-  const { startedMs, op } = decodeRecord(pb.RgwPending, value, 'a pending entry')
-  return { ...splitTagged(name), startedMs, op }
+type StoredPending = PendingEntry & Pick<pb.RgwPending, 'op' | 'gateway'>
+
+export function decodePending([name, value]: readonly [string, Uint8Array]): StoredPending {
+  const { startedMs, op, gateway } = decodeRecord(pb.RgwPending, value, 'a pending entry')
+  return { ...splitTagged(name), startedMs, op, gateway }
 }
 
 /** Lists all pending entries in a range, in key order. */
@@ -85,7 +87,7 @@ export async function* pendingEntries(
   context: StoreContext,
   bucketId: string,
   range: { readonly prefix: string; readonly after: string } = { prefix: '', after: '' },
-): AsyncGenerator<PendingEntry & { op: string }> {
+): AsyncGenerator<StoredPending> {
   const { prefix, after } = range
   const entries = context.pools.index.omapEntries(pendingName(bucketId), { prefix: `p${prefix}`, after: `p${after}`, pageSize: 1000 })
   for await (const entry of entries) yield decodePending(entry)
@@ -365,13 +367,19 @@ export class PendingWriter {
   ): Promise<unknown> {
     const expected = this.#version
     const [first] = prepares
+    const gateway = this.#context.roster?.self
     const set = prepares.map(({ pending: { key, tag, startedMs }, operation }): [string, Uint8Array] => [
       pendingKey(key, tag),
-      encodeRecord(pb.RgwPending, { op: operation.kind, startedMs }),
+      encodeRecord(pb.RgwPending, { op: operation.kind, startedMs, gateway }),
     ])
     if (session) {
       const { env, limits } = this.#context
-      const record = { renewedMs: env.clock.now(), leaseMs: limits.writerSessionMs, covered: (prepares.at(-1) as QueuedPrepare).sequence }
+      const record = {
+        renewedMs: env.clock.now(),
+        leaseMs: limits.writerSessionMs,
+        covered: (prepares.at(-1) as QueuedPrepare).sequence,
+        gateway,
+      }
       set.push([SESSION_PREFIX + session.tag, encodeRecord(pb.RgwWriterSession, record)])
     }
     const written = this.#context.pools.index.operate(

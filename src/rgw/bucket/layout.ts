@@ -55,6 +55,8 @@ export const uploadName = (bucketId: string, key: string, uploadId: string): str
 
 /** The object whose omap lists a user's buckets. It cannot collide with a user record, because a user ID cannot contain '/'. */
 export const userBuckets = (uid: string): string => `${uid}/buckets`
+/** The log of bucket changes. It is named like a list, so that every release skips it when it lists or backs up users. */
+export const BUCKET_CHANGES = userBuckets('/changing')
 
 export const entryKey = (key: string): string => `k${key}`
 /** The entry of a key whose newest version is a delete marker. */

@@ -379,6 +379,14 @@ export class Multipart {
     if (!isKnown) throw new S3Error('NoSuchUpload', undefined, { UploadId: uploadId })
     await (await this.#objects.gaugeOf(bucket)).abort(key, uploadId, () => this.#forget(bucket, key, uploadId))
   }
+  /** Like `abort`, but also succeeds if the upload has ended. */
+  async abortIfOpen(bucket: Bucket, key: string, uploadId: string): Promise<void> {
+    try {
+      await this.abort(bucket, key, uploadId)
+    } catch (error) {
+      if (!(error instanceof S3Error && error.code === 'NoSuchUpload')) throw error
+    }
+  }
 }
 
 class AlreadyCompleteError extends Error {}

@@ -2,7 +2,7 @@
 // shards.
 import { isCode, S3Error } from '../common/errors.ts'
 import { EVEN_IF_FULL } from '../common/rados.ts'
-import { type StoreContext, sleep } from './context.ts'
+import { findGone, hasLapsed, isGone, type StoreContext, sleep } from './context.ts'
 import { type BucketIndex, pendingEntries, readEntry } from './index.ts'
 import { type Bucket, pendingName } from './layout.ts'
 import { isAbandoned, readSessions } from './sessions.ts'
@@ -20,9 +20,9 @@ async function removePending(context: StoreContext, index: BucketIndex, bucket: 
     try {
       const { version } = await pools.index.stat(oid)
       let pending = 0
-      for await (const { key, tag, startedMs } of pendingEntries(context, bucket.id)) {
+      for await (const { key, tag, startedMs, gateway } of pendingEntries(context, bucket.id)) {
         pending++
-        if (env.clock.now() - startedMs >= limits.pendingStaleMs) await index.reconcile(bucket, key, tag, { abandoned: true })
+        if (hasLapsed(context, gateway, startedMs)) await index.reconcile(bucket, key, tag, { abandoned: !isGone(context, gateway) })
         else if ((await readEntry(context, bucket, key))?.entry) throw notEmpty(bucket)
       }
       if (pending === 0) await checkEmpty(index.directoryOf(bucket), bucket, abortUpload)
@@ -31,7 +31,8 @@ async function removePending(context: StoreContext, index: BucketIndex, bucket: 
         await pools.index.operate(oid, (op) => op.assertExists().assertVersion(version).remove(), EVEN_IF_FULL)
         return true
       }
-      // A gateway has not yet recorded a deletion in the index, or has not yet closed its session.
+      // A gateway has not yet recorded a deletion in the index, or has not yet closed its session, or has exited.
+      if (attempt === 0) await findGone(context)
       if (pending === 0 && sessions.some((session) => isAbandoned(context, session))) await index.recover(bucket)
       await index.flush(bucket)
       await sleep(env.timers, Math.max(limits.completeLingerMs, ...sessions.map(({ record }) => record.leaseMs / 5)))

@@ -8,7 +8,7 @@ import { pb } from '../../../proto/mod.ts'
 import { forEachLimit } from '../../base/mod.ts'
 import { isCode } from '../common/errors.ts'
 import { EVEN_IF_FULL, type WriteOp } from '../common/rados.ts'
-import type { StoreContext } from './context.ts'
+import { hasLapsed, type StoreContext } from './context.ts'
 import { readState } from './key-state.ts'
 import { decodeRecord, encodeRecord, type Head, keyOfHead, pendingName, SESSION_PREFIX } from './layout.ts'
 
@@ -39,8 +39,8 @@ export async function readSessions({ pools }: StoreContext, bucketId: string): P
 }
 
 /** Whether the session's gateway seems to have exited. */
-export const isAbandoned = ({ env, limits }: StoreContext, { record }: StoredSession): boolean =>
-  env.clock.now() - record.renewedMs >= limits.pendingStaleMs
+export const isAbandoned = (context: StoreContext, { record }: StoredSession): boolean =>
+  hasLapsed(context, record.gateway, record.renewedMs)
 /** Whether the session is abandoned, and no gateway is recovering it. */
 export const needsRecovery = (context: StoreContext, session: StoredSession): boolean =>
   isAbandoned(context, session) && context.env.clock.now() - session.record.claimedMs >= context.limits.pendingStaleMs

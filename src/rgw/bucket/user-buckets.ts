@@ -1,10 +1,13 @@
 // A user's bucket list. The omap of one object lists the buckets, and its header counts them. Both change atomically, so the cost of
 // creating a bucket does not depend on the number of buckets.
+//
+// The list follows the buckets' records. It is exact even after a crash, because every change is logged first (bucket-changes.ts).
 
 import { pb } from '../../../proto/mod.ts'
-import { SepiolaError } from '../../base/mod.ts'
-import { isCode } from '../common/errors.ts'
-import { EVEN_IF_FULL } from '../common/rados.ts'
+import { compareUtf8, equalBytes, forEachLimit, SepiolaError } from '../../base/mod.ts'
+import { isCode, S3Error } from '../common/errors.ts'
+import { EVEN_IF_FULL, type IoCtx } from '../common/rados.ts'
+import { endChange, logChange, type OwnedName, readChanges } from './bucket-changes.ts'
 import { type StoreContext, sleep } from './context.ts'
 import { type Bucket, decodeRecord, encodeRecord, userBuckets } from './layout.ts'
 
@@ -21,12 +24,68 @@ export interface BucketRange {
 
 interface BucketListState {
   readonly count: number
-  readonly has: boolean
+  readonly entry: Uint8Array | undefined
   /** Undefined if the list object does not exist yet. */
   readonly version: number | undefined
 }
 
 const ATTEMPTS = 50
+const AT_A_TIME = 16
+
+/** Reads a bucket's record as it is stored. @param users the namespace of the lists. */
+export async function readRecord(users: IoCtx, name: string): Promise<Bucket | undefined> {
+  try {
+    return decodeRecord(pb.RgwBucket, await users.withNamespace('root').read(name), 'a bucket record')
+  } catch (error) {
+    if (isCode(error, 'ENOENT')) return undefined
+    throw error
+  }
+}
+const belongsInList = (bucket: Bucket | undefined, owner: string): bucket is Bucket => bucket?.owner === owner && !bucket.unlinked
+const isSame = (a: Uint8Array | undefined, b: Uint8Array | undefined): boolean => (a && b ? equalBytes(a, b) : a === b)
+/** Whether a write that failed with this error can no longer take effect. */
+const isRefusal = (error: unknown): boolean =>
+  error instanceof S3Error || isCode(error, 'EEXIST', 'ENOENT', 'ERANGE', 'EOVERFLOW', 'ENOSPC', 'EDQUOT')
+
+async function* entriesOf(users: IoCtx, owner: string, range: BucketRange = {}): AsyncGenerator<[string, Uint8Array]> {
+  try {
+    yield* users.omapEntries(userBuckets(owner), range)
+  } catch (error) {
+    if (!isCode(error, 'ENOENT')) throw error
+  }
+}
+
+/**
+ * Lists up to `max` of an owner's buckets, sorted by name. It reads only the records of the buckets that are being changed.
+ * @param finishRename completes the rename of a bucket, which then has only its new name.
+ */
+export async function listOwned(
+  users: IoCtx,
+  owner: string,
+  range: BucketRange = {},
+  max = Number.POSITIVE_INFINITY,
+  finishRename?: (name: string) => Promise<unknown>,
+): Promise<UserBucket[]> {
+  const { prefix = '', after = '' } = range
+  // The log is read first, so that a change that ends between the two reads is found in the list.
+  const changing = new Set((await readChanges(users, owner)).map(({ name }) => name))
+  const found: UserBucket[] = []
+  for await (const [name, value] of entriesOf(users, owner, range)) {
+    if (found.length === max) break
+    if (!changing.has(name))
+      found.push({ name, createdMs: decodeRecord(pb.RgwUserBucket, value, "an entry of a user's bucket list").createdMs })
+  }
+  if (changing.size === 0) return found
+  let renaming: string | undefined
+  await forEachLimit(changing, AT_A_TIME, async (name) => {
+    const bucket = await readRecord(users, name)
+    if (bucket?.renamedTo) renaming = name
+    const isInRange = name.startsWith(prefix) && compareUtf8(name, after) > 0
+    if (isInRange && belongsInList(bucket, owner)) found.push({ name, createdMs: bucket.createdMs })
+  })
+  if (renaming !== undefined && finishRename) return finishRename(renaming).then(() => listOwned(users, owner, range, max, finishRename))
+  return found.sort((a, b) => compareUtf8(a.name, b.name)).slice(0, max)
+}
 
 export class OwnedBuckets {
   readonly #context: StoreContext
@@ -37,25 +96,11 @@ export class OwnedBuckets {
     this.#context = context
   }
 
-  async *#named(owner: string, range: BucketRange = {}): AsyncGenerator<[string, Uint8Array]> {
-    try {
-      yield* this.#context.pools.users.omapEntries(userBuckets(owner), range)
-    } catch (error) {
-      if (!isCode(error, 'ENOENT')) throw error
-    }
-  }
-  /** Lists up to `max` buckets, sorted by name. */
-  async list(owner: string, range: BucketRange = {}, max = Number.POSITIVE_INFINITY): Promise<UserBucket[]> {
-    const found: UserBucket[] = []
-    for await (const [name, value] of this.#named(owner, range)) {
-      if (found.length === max) break
-      found.push({ name, createdMs: decodeRecord(pb.RgwUserBucket, value, "an entry of a user's bucket list").createdMs })
-    }
-    return found
-  }
-  /** Whether a user has at least `number` buckets. Earlier releases do not update the counter, so the list is checked too. */
+  /** Whether a user has at least `number` buckets. The counter can be wrong after a crash, so the list decides. */
   async has(owner: string, number: number): Promise<boolean> {
-    return (await this.#look(owner, '')).count >= number && (await this.list(owner)).length >= number
+    const { users } = this.#context.pools
+    const atMost = (await readChanges(users, owner)).length + (await this.#look(owner, '')).count
+    return atMost >= number && (await listOwned(users, owner)).length >= number
   }
 
   async #look(owner: string, name: string): Promise<BucketListState> {
@@ -63,26 +108,51 @@ export class OwnedBuckets {
     try {
       const [stat, header, found] = await users.operateRead(userBuckets(owner), (op) => op.stat().omapGetHeader().omapGetByKeys([name]))
       const { version } = stat
-      const has = found.has(name)
-      if (header.byteLength > 0) return { count: decodeRecord(pb.RgwUserBuckets, header, "a user's bucket count").count, has, version }
+      const entry = found.get(name)
+      if (header.byteLength > 0) return { count: decodeRecord(pb.RgwUserBuckets, header, "a user's bucket count").count, entry, version }
       // An earlier release wrote this list without a counter.
       let count = 0
-      for await (const _ of this.#named(owner)) count++
-      return { count, has, version }
+      for await (const _ of entriesOf(users, owner)) count++
+      return { count, entry, version }
     } catch (error) {
-      if (isCode(error, 'ENOENT')) return { count: 0, has: false, version: undefined }
+      if (isCode(error, 'ENOENT')) return { count: 0, entry: undefined, version: undefined }
       throw error
     }
   }
 
-  add(bucket: Bucket): Promise<void> {
-    return this.#change(bucket, encodeRecord(pb.RgwUserBucket, { id: bucket.id, createdMs: bucket.createdMs }))
-  }
-  remove(bucket: Pick<Bucket, 'owner' | 'name'>): Promise<void> {
-    return this.#change(bucket, undefined)
+  /**
+   * Runs `act`, which may change the records of these buckets, and then updates the lists. If the outcome of `act` is unknown, the change
+   * stays in the log until leftovers.ts completes it. @param deletedId the ID of the bucket that `act` deletes.
+   */
+  async follow<T>(names: readonly OwnedName[], act: () => Promise<T>, deletedId?: string): Promise<T> {
+    const keys = await logChange(this.#context, names, deletedId)
+    const end = async (): Promise<void> => {
+      for (const name of names) await this.#settle(name)
+      await endChange(this.#context, keys)
+    }
+    const result = await act().catch(async (error: unknown) => {
+      if (isRefusal(error)) await end()
+      throw error
+    })
+    await end()
+    return result
   }
 
-  #change(bucket: Pick<Bucket, 'owner' | 'name'>, value: Uint8Array | undefined): Promise<void> {
+  /** The record is read again after each write, because that write may have overtaken the write of a later change. */
+  async #settle(place: OwnedName): Promise<void> {
+    const wanted = async (): Promise<Uint8Array | undefined> => {
+      const bucket = await readRecord(this.#context.pools.users, place.name)
+      return belongsInList(bucket, place.owner) ? encodeRecord(pb.RgwUserBucket, { id: bucket.id, createdMs: bucket.createdMs }) : undefined
+    }
+    for (let value = await wanted(); ; ) {
+      await this.#change(place, value)
+      const current = await wanted()
+      if (isSame(current, value)) return
+      value = current
+    }
+  }
+
+  #change(bucket: OwnedName, value: Uint8Array | undefined): Promise<void> {
     const { owner } = bucket
     const before = this.#changes.get(owner) ?? Promise.resolve()
     const change = before
@@ -95,12 +165,12 @@ export class OwnedBuckets {
     return change
   }
 
-  async #write({ owner, name }: Pick<Bucket, 'owner' | 'name'>, value: Uint8Array | undefined): Promise<void> {
+  async #write({ owner, name }: OwnedName, value: Uint8Array | undefined): Promise<void> {
     const { env, pools } = this.#context
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
-      const { count, has, version } = await this.#look(owner, name)
-      if (!value && !has) return
-      const header = encodeRecord(pb.RgwUserBuckets, { count: Math.max(0, count + (value ? 1 : 0) - (has ? 1 : 0)) })
+      const { count, entry, version } = await this.#look(owner, name)
+      if (isSame(value, entry)) return
+      const header = encodeRecord(pb.RgwUserBuckets, { count: Math.max(0, count + (value ? 1 : 0) - (entry ? 1 : 0)) })
       try {
         await pools.users.operate(
           userBuckets(owner),
@@ -111,7 +181,7 @@ export class OwnedBuckets {
             if (value) op.omapSet([[name, value]])
             else op.omapRmKeys([name])
           },
-          value ? {} : EVEN_IF_FULL,
+          EVEN_IF_FULL,
         )
         return
       } catch (error) {

@@ -15,6 +15,9 @@ export interface RgwRados {
   readonly fsid?: string
   /** The protocol of the connection. Default: sepiola. */
   readonly protocol?: 'sepiola' | 'ceph'
+  /** With these two, other gateways can fence this gateway after it has exited, and release its leases at once. */
+  readonly addr?: string
+  blocklistAdd?(addr: string): Promise<unknown>
   createPool(name: string, options?: CreatePoolOptions): Promise<unknown>
   openPool(name: string): Promise<IoCtx>
   /** Required for Ceph's protocol, and for server-side encryption, which stores its master keys on the monitors. */

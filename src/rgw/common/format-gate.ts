@@ -1,6 +1,6 @@
 // Until a cluster is finalized, gateways of the previous release may read every record. The gate refuses a change that they could not
 // read, would ignore, or would drop when they rewrite the record. A record that already has such a feature can still be changed.
-import { type FormatSource, requireFormat, requireLatestFormat } from '../../base/mod.ts'
+import { type FormatSource, NEWEST_FORMAT, requireFormat, requireLatestFormat } from '../../base/mod.ts'
 
 const FORMAT = 3
 
@@ -15,6 +15,10 @@ export class FormatGate {
     this.#cluster = rados.osdMap && (rados as FormatSource)
   }
 
+  /** The cluster's format. */
+  get current(): number {
+    return this.#cluster?.osdMap.format ?? NEWEST_FORMAT
+  }
   /** True if the cluster uses format 3. */
   get isOpen(): boolean {
     return (this.#cluster?.osdMap.format ?? FORMAT) >= FORMAT

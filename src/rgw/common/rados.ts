@@ -58,8 +58,8 @@ export interface Pools {
   check(name: string): void
   /** Prepares a pool for object data, and creates it if it does not exist. @throws like `check`. */
   ensure(name: string): Promise<unknown>
-  /** For commands about pools. */
-  readonly monitors: Pick<RgwRados, 'monCommand' | 'protocol'>
+  /** For commands about pools, and for fencing. */
+  readonly monitors: Pick<RgwRados, 'monCommand' | 'protocol' | 'addr' | 'blocklistAdd'>
 }
 
 export async function objectExists(pool: IoCtx, oid: string): Promise<boolean> {
@@ -68,6 +68,16 @@ export async function objectExists(pool: IoCtx, oid: string): Promise<boolean> {
     return true
   } catch (error) {
     if (error instanceof SepiolaError && error.code === 'ENOENT') return false
+    throw error
+  }
+}
+
+/** Reads an object's omap. An object that does not exist has no entries. */
+export async function allEntries(pool: IoCtx, oid: string, range: { readonly prefix?: string } = {}): Promise<[string, Uint8Array][]> {
+  try {
+    return await Array.fromAsync(pool.omapEntries(oid, range))
+  } catch (error) {
+    if (error instanceof SepiolaError && error.code === 'ENOENT') return []
     throw error
   }
 }

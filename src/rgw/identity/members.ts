@@ -1,7 +1,7 @@
 // The member table of each account: the IAM names and uids of its users. It keeps names unique and enforces the account's limit.
 //
-// A user's record is written before its entry and removed before its entry. An entry whose user no longer exists is therefore left over from
-// a crash, and can be replaced.
+// A user's entry is written before its record and removed after it, so every user is listed after a crash. An entry whose user does not
+// exist is ignored, and gives way to a new user that needs its name or its place.
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import { scopeOf, tenantOf, userName } from '../access/accounts.ts'
@@ -81,12 +81,19 @@ export class Members {
       const other = await this.#table.find(owner, after.name)
       return other && !isOwn(other) && !(await this.#find(other.id)) ? { before: other } : {}
     })
+    const max = await this.#accounts.limit(scopeOf(user), 'maxUsers')
+    await this.#table.change(owner, async (count) => (count < max ? {} : { before: await this.#staleEntry(owner, isOwn) }))
     await this.#table.change(owner, async (count) => {
       const [old] = await this.#table.byIds(owner, [...new Set([user.uid, before?.uid ?? user.uid])])
-      const max = await this.#accounts.limit(scopeOf(user), 'maxUsers')
       if (!old && count >= max) throw new SepiolaError('EDQUOT', `cannot create another user in account '${owner}': the limit is ${max}`)
       return { before: old, after }
     })
+  }
+  /** Returns an entry whose user does not exist, unless the user that needs a place has one already. */
+  async #staleEntry(owner: string, isOwn: (entry: MemberEntry) => boolean): Promise<MemberEntry | undefined> {
+    const entries = await this.#table.list(owner)
+    for (const entry of entries.some(isOwn) ? [] : entries) if (!(await this.#find(entry.id))) return entry
+    return undefined
   }
   async leave(user: User): Promise<void> {
     const owner = accountOf(user)

@@ -4,6 +4,7 @@ import type { Env } from '../../env/mod.ts'
 import { scopeOf, tenantOf, userName } from '../access/accounts.ts'
 import { TtlCache } from '../bucket/cache.ts'
 import { userBuckets } from '../bucket/layout.ts'
+import { listOwned } from '../bucket/user-buckets.ts'
 import { isCode } from '../common/errors.ts'
 import { FormatGate } from '../common/format-gate.ts'
 import { ensurePools, optionsToReplace, type Pools, type RgwRados } from '../common/rados.ts'
@@ -154,17 +155,20 @@ export class UserStore {
     await this.#members.check(user)
     await this.#checkNotAccount(uid)
     if (await this.find(uid)) throw new SepiolaError('EEXIST', `user '${uid}' already exists`)
+    await this.#members.enter(undefined, user)
     if (key) await this.#claimKey(key.accessKey, uid)
     try {
       await this.#pools.users.operate(uid, (op) => op.create({ exclusive: true }).writeFull(encodeUser(user)))
     } catch (error) {
       if (!isCode(error, 'EEXIST')) throw error
       const other = await this.find(uid)
+      if (other) await this.#members.enter(undefined, other)
       if (key && !other?.keys.some((k) => k.accessKey === key.accessKey)) await this.#pools.keys.remove(key.accessKey).catch(() => {})
       throw new SepiolaError('EEXIST', `user '${uid}' already exists`)
     }
     this.#byKey.clear()
     try {
+      // While the record was missing, another creation may have replaced the entry.
       await this.#members.enter(undefined, user)
     } catch (error) {
       if (isCode(error, 'EEXIST', 'EDQUOT', 'ENOENT')) await this.#remove(user)
@@ -426,13 +430,7 @@ export class UserStore {
   }
 
   async bucketNames(uid: string): Promise<string[]> {
-    const names: string[] = []
-    try {
-      for await (const [name] of this.#pools.users.omapEntries(userBuckets(uid))) names.push(name)
-    } catch (error) {
-      if (!isCode(error, 'ENOENT')) throw error
-    }
-    return names
+    return (await listOwned(this.#pools.users, uid)).map(({ name }) => name)
   }
 
   /** Returns the ID of the user that has an access key. @throws SepiolaError ENOENT. */

@@ -1,5 +1,4 @@
 // DeleteBucket: DELETE /bucket. Incomplete multipart uploads are aborted. The request fails if the bucket contains objects.
-import { S3Error } from '../common/errors.ts'
 import { ownBucket } from './authorize.ts'
 import type { Operation } from './operation.ts'
 
@@ -7,13 +6,7 @@ export const deleteBucket: Operation = async (call) => {
   const { store } = call
   store.buckets.forget(call.bucket)
   const bucket = await ownBucket(call)
-  await store.buckets.remove(bucket, async (key, uploadId) => {
-    try {
-      await store.multipart.abort(bucket, key, uploadId)
-    } catch (error) {
-      if (!(error instanceof S3Error && error.code === 'NoSuchUpload')) throw error
-    }
-  })
+  await store.buckets.remove(bucket, (key, uploadId) => store.multipart.abortIfOpen(bucket, key, uploadId))
   store.events.announceBucket(call, bucket, 'BucketRemoved:*')
   return { status: 204 }
 }

@@ -46,10 +46,10 @@ const BLANK = pb.RgwBucket.decode(new Uint8Array())
 
 /** Returns the source's record with the fields that describe the target's name, index and replication. */
 function combined(source: Bucket, local: Bucket): Bucket {
-  const { v, compat, name, id, shards, ranged, pendingBeside, renamedTo, closed, replicationEpoch } = local
+  const { v, compat, name, id, shards, ranged, pendingBeside, renamedTo, closed, replicationEpoch, unlinked } = local
   const isLocal = (setting: { name?: string | null }): boolean => setting.name === REPLICATION_SETTING
   const settings = [...source.settings.filter((setting) => !isLocal(setting)), ...local.settings.filter(isLocal)]
-  return { ...source, v, compat, name, id, shards, ranged, pendingBeside, renamedTo, closed, replicationEpoch, settings }
+  return { ...source, v, compat, name, id, shards, ranged, pendingBeside, renamedTo, closed, replicationEpoch, unlinked, settings }
 }
 const settingsOf = (bucket: Bucket): string => digestOf(Buffer.from(pb.RgwBucket.encode(combined(bucket, BLANK))).toString('base64'))
 

@@ -45,7 +45,7 @@ test('a bucket has one name while it gets another, and does not come back when i
       const [broken, slow, other] = (await Promise.all(clients.map((rados) => openTestStore(rados)))) as [Store, Store, Store]
       await broken.buckets.create('old', 'o', 0)
       // Dead as soon as the record says that the bucket gets another name.
-      clients[0]?.crashAtWrite(1, true)
+      clients[0]?.crashAtWrite(2, true)
       await expect(broken.buckets.rename('old', 'new')).rejects.toThrow()
 
       const hold = holdBefore(clients[1] as MemoryRados, n)

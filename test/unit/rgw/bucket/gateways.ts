@@ -7,6 +7,7 @@ import { SimWorld } from '../../../../src/env/sim/mod.ts'
 import { defaultLimits, type StoreLimits, sleep } from '../../../../src/rgw/bucket/context.ts'
 import type { Bucket } from '../../../../src/rgw/bucket/layout.ts'
 import { listObjects } from '../../../../src/rgw/bucket/list.ts'
+import { Roster } from '../../../../src/rgw/bucket/roster.ts'
 import type { StoredHead } from '../../../../src/rgw/bucket/versions.ts'
 import { FormatGate } from '../../../../src/rgw/common/format-gate.ts'
 import { ensurePools } from '../../../../src/rgw/common/rados.ts'
@@ -35,6 +36,8 @@ export class Gateways {
   /** The cluster's format. */
   readonly osdMap = { format: 3 }
   limits: Partial<StoreLimits> = {}
+  /** Whether the gateways can see that another's process has exited. */
+  isOneMachine = false
   #started = 0
 
   constructor(seed = 1, rados = new MemoryRados()) {
@@ -42,14 +45,23 @@ export class Gateways {
     this.rados = rados
   }
 
-  async start(skewMs = 0): Promise<Gateway> {
+  /** @param role the gateway's name in the roster. By default it has no roster. */
+  async start(skewMs = 0, role?: string): Promise<Gateway> {
     const { world } = this
     const name = `gateway${this.#started++}`
     const env = world.process(name)
     world.jumpClock(name, skewMs)
     const rados = this.rados.another()
     const pools = { ...(await ensurePools(rados)), format: new FormatGate({ osdMap: this.osdMap }) }
-    const store = new Store({ env, pools, options: new Options(), log: silentLogger, limits: { ...defaultLimits, ...this.limits } })
+    const processes = env.processes && {
+      ...env.processes,
+      isGone: (process: string) => this.isOneMachine && !world.alive(process.split('#')[0] as string),
+    }
+    const roster =
+      role === undefined
+        ? undefined
+        : new Roster({ env: { ...env, ...(processes && { processes }) }, pools, log: silentLogger }, { name: role })
+    const store = new Store({ env, pools, roster, options: new Options(), log: silentLogger, limits: { ...defaultLimits, ...this.limits } })
     const gateway: Gateway = { name, store, rados, sent: [], latency: () => 1 }
     const perform = rados.perform.bind(rados)
     rados.perform = async (notice, options, act) => {
