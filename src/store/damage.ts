@@ -11,6 +11,9 @@ export class Damage extends SepiolaError {
   }
 }
 
+/** The meta value in which a store keeps a loss. It is among the store's flaws at each mount, until its user sets it to ''. */
+export const UNRECORDED_LOSS = 'unrecorded_loss'
+
 const LOST = 'lost-'
 /** Returns the name of the collection that holds objects whose collection record is missing. */
 export const lostCollection = (part: number): string => LOST + part

@@ -140,6 +140,18 @@ export interface PackedOmapPage {
   readonly more: boolean
 }
 
+/** Selects objects of whose data a store keeps a second copy, from which it repairs a bad sector. */
+export interface CopyRule {
+  /** Identifies the selection. Two rules of the same kind for the same collections must select the same objects. */
+  readonly kind: string
+  /** The prefix of the collections' IDs. */
+  readonly collections: string
+  /** The ASCII prefixes of the objects' names. Default: all names. */
+  readonly names?: readonly string[]
+  /** Tests an object's attributes. It must not throw. */
+  readonly attrs?: (attrs: ReadonlyMap<string, Uint8Array>) => boolean
+}
+
 export interface ObjectStore {
   /** Descriptions of the damage that was found when the store was opened. If there are any, records may be missing or outdated. */
   readonly flaws?: readonly string[]
@@ -185,6 +197,9 @@ export interface ObjectStore {
   omapRange(cid: CollectionId, oid: ObjectKey, range: OmapRange): Promise<{ pairs: [string, Uint8Array][]; more: boolean }>
   /** Like `omapRange`, in one buffer. @returns undefined if the caller must use `omapRange` for this page. */
   omapPacked?(cid: CollectionId, oid: ObjectKey, range: OmapRange): Promise<PackedOmapPage | undefined>
+
+  /** Sets the rules for second copies. Existing objects get their copies in the background. */
+  keepCopies?(rules: readonly CopyRule[]): void
 
   space(): Promise<StoreSpace>
   /** Returns a small store-wide value, such as "fsid", "whoami" or "osd_fsid". */

@@ -120,7 +120,7 @@ export const bitRot: Fault = async ({ cluster, random, sleep }) => {
   const { rotten } = cluster
   if (rotten === undefined) return
   const machine = cluster.world.machine(rotten)
-  // Avoid the log, because an OSD with a damaged log does not start without a repair.
+  // Avoid the log, because damage to it loses acknowledged writes, which the workload of lost records covers.
   const { from, to } = cluster.logPlace
   for (let i = 1 + random.below(60); i > 0; i--) {
     const at = ROT_FROM + random.below(ROT_BYTES)

@@ -100,6 +100,8 @@ export class Inode {
   #unsynced: FileChange[] = []
   /** The number of changes that completed syncs have covered. */
   #synced = 0
+  /** The pages whose reads fail until they are overwritten. */
+  readonly #unreadable = new Set<number>()
 
   get size(): number {
     return this.#current.size
@@ -127,6 +129,9 @@ export class Inode {
   }
 
   read(offset: number, length: number): Uint8Array {
+    for (const page of this.#unreadable)
+      if (page * PAGE < Math.min(offset + length, this.size) && offset < (page + 1) * PAGE)
+        throw new SepiolaError('EIO', `cannot read the sector at offset ${page * PAGE}`)
     return this.#current.read(offset, length)
   }
   write(offset: number, chunks: Chunks): void {
@@ -136,6 +141,8 @@ export class Inode {
       bytes.set(chunk, at)
       at += chunk.length
     }
+    for (const page of this.#unreadable)
+      if (offset <= page * PAGE && (page + 1) * PAGE <= offset + bytes.length) this.#unreadable.delete(page)
     this.#change({ offset, bytes })
   }
   truncate(size: number): void {
@@ -185,8 +192,14 @@ export class Inode {
     this.#durable.flip(offset)
   }
 
+  /** Makes reads of the page at this offset fail with EIO. As on a real disk, a write of the whole page replaces the bad sector. */
+  makeUnreadable(offset: number): void {
+    this.#unreadable.add(Math.floor(offset / PAGE))
+  }
+
   copy(): Inode {
     const copy = new Inode()
+    for (const page of this.#unreadable) copy.#unreadable.add(page)
     copy.#durable = new Content()
     copy.#durable.pages = new Map([...this.#durable.pages].map(([index, page]) => [index, page.slice()]))
     copy.#durable.size = this.#durable.size

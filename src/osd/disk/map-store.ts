@@ -5,6 +5,7 @@ import { NEWEST_FORMAT, SepiolaError, UNNAMED_FORMAT } from '../../base/mod.ts'
 import { OSDMap } from '../../maps/mod.ts'
 import { Damage } from '../../store/mod.ts'
 import type { ObjectStore, StoreOp } from '../../store/types.ts'
+import { systemRecords } from './system-records.ts'
 
 const META = 'meta'
 const MAPS = { hash: 0, namespace: '', name: 'osdmaps', snap: 0 } as const
@@ -51,7 +52,9 @@ export class MapStore {
     this.oldest = block.oldestMap
     this.newest = block.newestMap
     this.recoveryEpoch = block.recoveryEpoch
-    return this.newest > 0 ? unlessLost(() => this.get(this.newest)) : undefined
+    const map = this.newest > 0 ? await unlessLost(() => this.get(this.newest)) : undefined
+    if (map) this.#store.keepCopies?.(systemRecords(map))
+    return map
   }
   /** Returns the oldest epoch, but not below `epoch`, from which all maps are readable. */
   async unbrokenFrom(epoch: number): Promise<number> {
@@ -111,6 +114,8 @@ export class MapStore {
       this.newest = map.epoch
       if (this.oldest === 0) this.oldest = map.epoch
     }
+    const last = maps.at(-1)
+    if (last) this.#store.keepCopies?.(systemRecords(last))
     const trimTo = Math.min(keepFrom, this.newest)
     if (trimTo - this.oldest >= 32) {
       for (; this.oldest < trimTo; this.oldest++) removed.push(mapKey(this.oldest))

@@ -3,8 +3,10 @@
 // `accept` is the allocator, and `abort` reverts that.
 import { assert, type Chunks, type MaybePromise, SepiolaError, whenReady } from '../../base/mod.ts'
 import { numbersOf, type Run } from './allocator.ts'
+import { objectName } from './cache.ts'
 import { blocksOf, splitBlocks } from './checksum.ts'
 import type { DeferredBlock } from './deferred-blocks.ts'
+import type { BinaryKey } from './keys.ts'
 import { blockBytes, shardBlocks } from './layout.ts'
 import { type Onode, reserveMap } from './onode.ts'
 import { loggedSpan, padded, placedSpan, type Span, zeroBlock as zeros } from './span.ts'
@@ -28,7 +30,7 @@ export class BlockChanges {
   readonly #state: StoreState
   /** Makes the blocks that earlier transactions have freed available again. */
   readonly #reclaim: (() => Promise<void>) | undefined
-  readonly #nameOf: (onode: Onode) => string
+  readonly #keyOf: (onode: Onode) => BinaryKey
   /** No block from here on is overwritten in place. A block that changes all the time would otherwise keep the file from shrinking. */
   readonly #ceiling: number
   /** The spans of the ops that have run so far. */
@@ -48,10 +50,10 @@ export class BlockChanges {
   /** The damaged blocks that this transaction partly overwrites. */
   #damaged: Set<number> | undefined
 
-  constructor(state: StoreState, reclaim: (() => Promise<void>) | undefined, nameOf: (onode: Onode) => string) {
+  constructor(state: StoreState, reclaim: (() => Promise<void>) | undefined, keyOf: (onode: Onode) => BinaryKey) {
     this.#state = state
     this.#reclaim = reclaim
-    this.#nameOf = nameOf
+    this.#keyOf = keyOf
     this.#ceiling = state.allocator.ceiling
   }
 
@@ -349,7 +351,8 @@ export class BlockChanges {
   async #readBlock(onode: Onode, block: number): Promise<Uint8Array> {
     const number = block < onode.mapped ? (onode.map[block] as number) : 0
     if (number === 0) return zeros
-    if (this.#damaged?.has(number)) throw new DamagedBlock(`block ${block} of ${this.#nameOf(onode)} is damaged`)
+    const name = (): string => objectName(this.#keyOf(onode))
+    if (this.#damaged?.has(number)) throw new DamagedBlock(`block ${block} of ${name()} is damaged`, block)
     const mine = this.#deferred.get(number)
     if (mine) return mine.bytes
     for (const { runs, whole } of this.#placed) {
@@ -359,7 +362,12 @@ export class BlockChanges {
         at += count
       }
     }
-    return this.#state.readBlocks(onode, block, 1, () => this.#nameOf(onode))
+    try {
+      return await this.#state.readBlocks(onode, block, 1, name)
+    } catch (error) {
+      if (!(error instanceof DamagedBlock) || !this.#state.copies.restore(this.#keyOf(onode), onode, block)) throw error
+      return this.#state.readBlocks(onode, block, 1, name)
+    }
   }
   /** Unmaps blocks [from, to). */
   #punch(onode: Onode, from: number, to: number): void {

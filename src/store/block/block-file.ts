@@ -4,6 +4,7 @@ import { type Chunks, ChurnSet, SepiolaError } from '../../base/mod.ts'
 import type { Disk, DiskFile } from '../../env/mod.ts'
 import { isOutOfSpace, LOW_SPACE_BYTES } from '../space-reserve.ts'
 import { type Allocator, largeBlocks, type Run } from './allocator.ts'
+import { isReadError, readAround } from './bad-sectors.ts'
 import { blockBytes } from './layout.ts'
 
 interface Write extends Run {
@@ -76,11 +77,16 @@ export class BlockFile {
     await this.sync()
   }
 
-  /** Reads blocks after any writes to them that are in flight. */
-  read(start: number, count: number, into?: Uint8Array): Promise<Uint8Array> {
+  /** Reads blocks after any writes to them that are in flight. `onUnreadable` is as for `readAround`. */
+  async read(start: number, count: number, onUnreadable: (block: number) => void, into?: Uint8Array): Promise<Uint8Array> {
     const before = this.#under(start, count)
-    const read = (): Promise<Uint8Array> => this.#file.read(start * blockBytes, count * blockBytes, into)
-    return before ? before.then(read) : read()
+    if (before) await before
+    try {
+      return await this.#file.read(start * blockBytes, count * blockBytes, into)
+    } catch (error) {
+      if (!isReadError(error)) throw error
+      return readAround(this.#file, start, count, onUnreadable)
+    }
   }
 
   /** Writes blocks. Writes to the same blocks take effect in call order. `isBulk` is passed to `DiskFile.write`. */

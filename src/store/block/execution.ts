@@ -6,8 +6,8 @@ import { assert, chunksLength, type MaybePromise, SepiolaError } from '../../bas
 import { describeObject } from '../order.ts'
 import type { CollectionId, ObjectKey, StoreOp } from '../types.ts'
 import { BlockChanges } from './block-changes.ts'
-import { objectName } from './cache.ts'
-import { type BinaryKey, binary, collectionKey, garbageKey, metaKey, shardKey } from './keys.ts'
+import { type BinaryKey, binary, collectionKey, copyPrefix, garbageKey, metaKey, shardKey } from './keys.ts'
+import type { KeyRange } from './kv-view.ts'
 import { blockBytes, shardBlocks } from './layout.ts'
 import { OmapChanges } from './omap-changes.ts'
 import { copyOnode, NO_ATTRS, newOnode, type Onode, shardCount } from './onode.ts'
@@ -31,8 +31,8 @@ import type { StoreState } from './state.ts'
 interface WorkingObject {
   /** The reason why the object cannot be read. */
   readonly damage: SepiolaError | undefined
-  /** Whether the object existed and was readable before this execution. */
-  readonly wasThere: boolean
+  /** The object before this execution, if it existed and was readable. */
+  readonly before: Onode | null
   onode: Onode | null
   changed: boolean
   /** Whether this execution created or replaced the object. If so, its attributes may be views of the callers' memory. */
@@ -70,6 +70,7 @@ export class Execution {
   #objects = 0
   /** The ranges that no longer belong to a collection. They are purged after the execution is accepted. */
   readonly #garbage: PartRange[] = []
+  #purgedCopies: KeyRange | undefined
   /** True if a purge has removed the last slice of its range. */
   purged = false
   /** After `accept`, true if the execution has left garbage or layered omaps for background cleanup. */
@@ -78,7 +79,7 @@ export class Execution {
   /** @param reclaim makes the blocks that earlier transactions have freed available again. */
   constructor(state: StoreState, reclaim?: () => Promise<void>) {
     this.#state = state
-    this.blocks = new BlockChanges(state, reclaim, (onode) => this.#name(onode))
+    this.blocks = new BlockChanges(state, reclaim, (onode) => this.#keyOf(onode))
     this.#omaps = new OmapChanges(state, this.#changes)
   }
 
@@ -151,10 +152,11 @@ export class Execution {
     })
     state.totals.objects += this.#objects
     this.#omaps.accept()
-    this.#works.forEach(({ wasThere, onode, changed, isNew }, key) => {
+    this.#works.forEach(({ before, onode, changed, isNew }, key) => {
       if (!changed) return
-      if (onode && !wasThere) state.cache.noteExists(key)
-      else if (!onode && wasThere) state.cache.noteRemoved(key)
+      if (onode && !before) state.cache.noteExists(key)
+      else if (!onode && before) state.cache.noteRemoved(key)
+      state.copies.changed(key, before, onode)
       if (onode && isNew) {
         // Most new objects are not used again soon. Keeping them decoded would cost more in garbage collection than encoding them now.
         if (onode.map.length <= shardBlocks && onode.omapId === 0) {
@@ -173,6 +175,7 @@ export class Execution {
       open.bytes += changeBytes + key.length + (value?.length ?? 0)
     })
     for (const range of this.#omaps.ranges) open.ranges.push(range)
+    if (this.#purgedCopies) open.ranges.push(this.#purgedCopies)
     for (const range of this.#garbage) state.garbage.push(range)
     this.needsCleanup ||= this.#garbage.length > 0
     return written
@@ -316,6 +319,7 @@ export class Execution {
     for (const key of keys) this.#remove(this.#workOf(key, true))
     if (more) return
     this.#changes.set(garbageKey(range), undefined)
+    this.#purgedCopies = { gte: copyPrefix + gte, lt: copyPrefix + lt }
     this.purged = true
   }
 
@@ -325,7 +329,7 @@ export class Execution {
     let work = this.#works.get(key)
     if (!work) {
       const { onode, damage } = this.#state.cache.slot(key)
-      work = { damage, wasThere: onode !== null, onode, changed: false, isNew: false }
+      work = { damage, before: onode, onode, changed: false, isNew: false }
       this.#works.set(key, work)
     }
     return usable(work, evenDamaged)
@@ -447,8 +451,8 @@ export class Execution {
     }
   }
 
-  #name(onode: Onode): string {
-    for (const [key, work] of this.#works) if (work.onode === onode) return objectName(key)
+  #keyOf(onode: Onode): BinaryKey {
+    for (const [key, work] of this.#works) if (work.onode === onode) return key
     return `#${onode.id}`
   }
 

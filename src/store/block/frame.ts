@@ -10,8 +10,13 @@ export const lengthBytes = 4
 const magic = 0x31474c53 // "SLG1"
 export const frameVersion = 3
 
-export interface Frame {
+export interface FramePlace {
   readonly seq: number
+  /** The frame's position and length in its part of the log, in blocks. */
+  readonly at: number
+  readonly count: number
+}
+export interface Frame extends FramePlace {
   readonly body: Buffer
   readonly blocks: Uint8Array
 }
@@ -57,9 +62,16 @@ export function recordsOf({ body }: Frame): Uint8Array[] {
 
 /**
  * Finds this store's frames in a part of the log that have an intact header and body and a sequence number above `after`.
+ * @param onBroken is called for each such frame of which only the header is intact.
  * @throws SepiolaError EIO for a frame of another version. Treating it as free space would lose acknowledged writes.
  */
-export function findFrames(part: Uint8Array, uuid: Uint8Array, after: number, version = frameVersion): Frame[] {
+export function findFrames(
+  part: Uint8Array,
+  uuid: Uint8Array,
+  after: number,
+  version = frameVersion,
+  onBroken?: (frame: FramePlace) => void,
+): Frame[] {
   const bytes = Buffer.from(part.buffer, part.byteOffset, part.byteLength)
   const frames: Frame[] = []
   for (let at = 0; at + frameHeaderBytes <= bytes.length; at += blockBytes) {
@@ -76,9 +88,13 @@ export function findFrames(part: Uint8Array, uuid: Uint8Array, after: number, ve
     const count = bytes.readUInt32LE(at + 28)
     const data = at + frameHeaderBytes + bodyBytes
     const body = bytes.subarray(at + frameHeaderBytes, data)
-    if (data + count * blockBytes > bytes.length || xxh64(body) !== bytes.readBigUInt64LE(at + 32)) continue
-    frames.push({ seq, body, blocks: bytes.subarray(data, data + count * blockBytes) })
-    at += (frameBlocks(bodyBytes, count) - 1) * blockBytes
+    const place = { seq, at: at / blockBytes, count: frameBlocks(bodyBytes, count) }
+    if (data + count * blockBytes > bytes.length || xxh64(body) !== bytes.readBigUInt64LE(at + 32)) {
+      onBroken?.(place)
+      continue
+    }
+    frames.push({ ...place, body, blocks: bytes.subarray(data, data + count * blockBytes) })
+    at += (place.count - 1) * blockBytes
   }
   return frames
 }
@@ -104,4 +120,4 @@ export function sequenceOf<T extends { readonly seq: number }>(found: readonly T
 }
 
 export const damagedLog = ({ missing, lastSeq }: Sequence<unknown>): string =>
-  `frame ${missing} is unreadable, but the later frame ${lastSeq} is intact`
+  `frame ${missing} is unreadable, but the log continues to frame ${lastSeq}`

@@ -45,6 +45,14 @@ export const statsKey: BinaryKey = 'Sstats'
 export const checkpointKey: BinaryKey = 'Scheckpoint'
 export const metaPrefix: BinaryKey = 'M'
 export const metaKey = (name: string): BinaryKey => metaPrefix + binary(name)
+/** Copies of blocks (copies.ts) are stored among the meta values, where earlier releases ignore them. */
+export const copyPrefix: BinaryKey = `${metaPrefix}\0`
+export const copyKey = (onode: BinaryKey, index: number): BinaryKey => copyPrefix + onode + u32(index)
+export const parseCopyKey = (key: BinaryKey): { key: BinaryKey; index: number } => ({
+  key: key.slice(copyPrefix.length, -4),
+  index: readU32(key, key.length - 4),
+})
+export const sweptKey: BinaryKey = metaKey('copies_swept')
 export const collectionPrefix: BinaryKey = 'C'
 export const collectionKey = (cid: string): BinaryKey => collectionPrefix + binary(cid)
 /** The prefix of records for parts, or ranges of parts, that belong to no collection and still have to be purged. */
@@ -90,6 +98,9 @@ export const onodeKey = (collection: number, oid: ObjectKey): BinaryKey =>
   ordered(oid.namespace) +
   ordered(oid.name) +
   (oid.snap === 0 ? headSnap : u64(oid.snap))
+
+/** Returns the position of the object's name in an onode key. */
+export const nameStart = (key: BinaryKey): number => key.indexOf('\0\0', 13) + 2
 
 /** @returns undefined if the key is not a valid onode key. */
 export function parseOnodeKey(key: BinaryKey): { collection: number; oid: ObjectKey } | undefined {

@@ -1,22 +1,26 @@
-// Mounts a block store: loads the state at the last checkpoint, replays the log after it, and writes a new checkpoint.
+// Mounts a block store: loads the state at the last checkpoint, replays the log after it, and writes a new checkpoint. If a frame
+// that is still needed is damaged, it keeps the transactions before that frame and reports the loss. Later transactions may depend on the frame.
 import type { pb } from '../../../proto/mod.ts'
-import { type Logger, SepiolaError } from '../../base/mod.ts'
+import type { Logger } from '../../base/mod.ts'
 import type { Disk } from '../../env/mod.ts'
-import { lostCollection } from '../damage.ts'
+import { Damage, lostCollection, UNRECORDED_LOSS } from '../damage.ts'
+import { zerosOf } from './block-file.ts'
 import { deleteRanges, kvOp, rangesOfCheckpoint, writeCheckpoint } from './checkpoint.ts'
 import { readCheckpoint, type StoreFiles } from './files.ts'
 import { damagedLog, type Sequence } from './frame.ts'
-import { collectionKey } from './keys.ts'
-import type { StoreTunables } from './layout.ts'
+import { collectionKey, metaKey } from './keys.ts'
+import { files as fileNames, type StoreTunables } from './layout.ts'
 import { type LoadResult, loadState } from './load.ts'
 import { encodeCollection, wholePart } from './parts.ts'
-import { type ReadFrame, readLog, replay } from './replay.ts'
+import { type LogContents, type ReadFrame, readLog, replay } from './replay.ts'
 import type { StoreState } from './state.ts'
 import { upgrade } from './upgrade/upgrade.ts'
 
 export interface MountResult {
   /** See ObjectStore.flaws. */
   readonly flaws: readonly string[]
+  /** Descriptions of the damage that the mount has repaired. */
+  readonly repairs: readonly string[]
   readonly state: StoreState
   /** The sequence number of the checkpoint, which covers all frames in the log. */
   readonly seq: number
@@ -61,6 +65,41 @@ export async function checkpointReplayed(
   await writeCheckpoint(state, from.seq, cut, async () => {})
 }
 
+function lossIn(found: LogContents): string | undefined {
+  if (found.missing !== undefined)
+    return `the write-ahead log is damaged (${damagedLog(found)}), so the last writes before a crash are lost`
+  if (found.endsAtBadSector) return 'the write-ahead log ends at a bad sector, so the last writes before a crash may be lost'
+  const damaged = found.frames.reduce((sum, frame) => sum + frame.damaged, 0)
+  return damaged > 0 ? `${damaged} data blocks in the write-ahead log are damaged, so their objects cannot be read` : undefined
+}
+
+/**
+ * Stores a loss from the log with the checkpoint that removes its traces. @returns the description of this loss, or of an earlier loss that
+ * the OSD has not recorded yet, or ''.
+ */
+function noteLoss({ view, log }: StoreState, found: LogContents): string {
+  const key = metaKey(UNRECORDED_LOSS)
+  const loss = lossIn(found)
+  if (loss !== undefined) {
+    log.error({ loss }, 'the store has lost logged changes')
+    view.put(key, Buffer.from(loss))
+  }
+  try {
+    return Buffer.from(view.get(key) ?? []).toString()
+  } catch (error) {
+    if (!(error instanceof Damage)) throw error
+    return error.message
+  }
+}
+
+/** A write makes the disk replace a bad sector. It also keeps a discarded frame from returning if the sector becomes readable again. */
+async function rewriteBadSectors({ file }: StoreState, path: string, { unreadable }: LogContents): Promise<string[]> {
+  if (unreadable.length === 0) return []
+  for (const block of unreadable) await file.write(block, 1, zerosOf(1))
+  await file.sync()
+  return [`${unreadable.length} unreadable blocks of the write-ahead log in ${path}/${fileNames.block}, from block ${unreadable[0]}`]
+}
+
 /** @throws SepiolaError EIO, ENOSPC. */
 export async function mountState(disk: Disk, opened: StoreFiles, tunables: StoreTunables, log: Logger): Promise<MountResult> {
   const files = { ...opened, superblock: await upgrade(disk, opened, log) }
@@ -68,15 +107,15 @@ export async function mountState(disk: Disk, opened: StoreFiles, tunables: Store
   const loaded = await loadState(disk, files, tunables, log)
   const { state } = loaded
   const found = await readLog(state, checkpoint)
-  const { frames, lastSeq } = found
-  if (found.missing !== undefined)
-    throw new SepiolaError('EIO', `the log is damaged: ${damagedLog(found)}; run 'sepiola objectstore fsck' on this store`)
+  const { frames, lastSeq, torn } = found
   const flaws = await acceptLosses(loaded)
   const skipped = await replay(state, frames)
   if (skipped.length > 0) flaws.push(`${skipped.length} logged changes could not be replayed: ${skipped[0]}`)
-  for (const { seq, damaged } of frames)
-    if (damaged > 0) log.error({ seq, blocks: damaged }, 'data blocks in the log are damaged and cannot be read')
+  if (torn !== undefined)
+    log.warn({ seq: torn }, 'discarded the incomplete last frame of the log; its write was interrupted, or the disk has damaged it')
+  const loss = noteLoss(state, found)
+  if (loss !== '') flaws.push(loss)
   await checkpointReplayed(state, checkpoint, found)
   if (frames.length > 0) log.info({ frames: frames.length, seq: lastSeq }, 'replayed the log')
-  return { state, seq: lastSeq, flaws }
+  return { state, seq: lastSeq, flaws, repairs: await rewriteBadSectors(state, opened.path, found) }
 }

@@ -4,10 +4,9 @@ import { pb } from '../../../proto/mod.ts'
 import { hashPieces, joinChunks, SepiolaError } from '../../base/mod.ts'
 import { Damage } from '../damage.ts'
 import { numbersOf, type Run } from './allocator.ts'
-import type { BlockFile } from './block-file.ts'
 import { blockChecksum, splitBlocks } from './checksum.ts'
 import { Execution } from './execution.ts'
-import { type Frame, findFrames, recordsOf, type Sequence, sequenceOf } from './frame.ts'
+import { type Frame, type FramePlace, findFrames, frameVersion, recordsOf, type Sequence, sequenceOf } from './frame.ts'
 import { blockBytes } from './layout.ts'
 import { type LogRecord, recordFromPb, spanFromPb } from './record.ts'
 import type { Span } from './span.ts'
@@ -23,15 +22,17 @@ export interface ReadFrame {
   readonly damaged: number
 }
 
+type ReadBlocks = (start: number, count: number) => Promise<Uint8Array>
+
 const checkedBlocksMax = 1024
 
 /** Reads a directly written span and passes each piece to `each`. @returns false at the first checksum mismatch. */
-async function readPlaced(file: BlockFile, { runs = [], sums }: Span, each?: (bytes: Uint8Array) => void): Promise<boolean> {
+async function readPlaced(read: ReadBlocks, { runs = [], sums }: Span, each?: (bytes: Uint8Array) => void): Promise<boolean> {
   let at = 0
   for (const { start, count } of runs) {
     for (let done = 0; done < count; done += checkedBlocksMax) {
       const some = Math.min(checkedBlocksMax, count - done)
-      const bytes = await file.read(start + done, some)
+      const bytes = await read(start + done, some)
       if (bytes.length < some * blockBytes || hashPieces(bytes).some((sum, i) => sum !== sums[at + i])) return false
       each?.(bytes)
       at += some
@@ -41,7 +42,7 @@ async function readPlaced(file: BlockFile, { runs = [], sums }: Span, each?: (by
 }
 
 /** Decodes a frame. Returns undefined if one of its spilled records is damaged. */
-async function readFrame(file: BlockFile, frame: Frame): Promise<ReadFrame | undefined> {
+async function readFrame(read: ReadBlocks, frame: Frame): Promise<ReadFrame | undefined> {
   const blocks = splitBlocks([frame.blocks])
   const take = (count: number): Uint8Array[] => blocks.splice(0, count)
   const records: LogRecord[] = []
@@ -53,7 +54,7 @@ async function readFrame(file: BlockFile, frame: Frame): Promise<ReadFrame | und
     if (stored.spilled) {
       const span = spanFromPb(stored.spilled, take)
       const pieces: Uint8Array[] = []
-      if (!(await readPlaced(file, span, (piece) => pieces.push(piece)))) return undefined
+      if (!(await readPlaced(read, span, (piece) => pieces.push(piece)))) return undefined
       for (const run of span.runs ?? []) spilled.push(run)
       stored = pb.StoreRecord.decode(joinChunks(pieces).subarray(0, span.end))
     }
@@ -69,33 +70,61 @@ async function readFrame(file: BlockFile, frame: Frame): Promise<ReadFrame | und
   return { seq: frame.seq, records, placed, spilled, damaged }
 }
 
-async function hasAllData(file: BlockFile, { records, damaged }: ReadFrame): Promise<boolean> {
-  for (const { spans } of records) for (const span of spans) if (!(await readPlaced(file, span))) return false
+async function hasAllData(read: ReadBlocks, { records, damaged }: ReadFrame): Promise<boolean> {
+  for (const { spans } of records) for (const span of spans) if (!(await readPlaced(read, span))) return false
   return damaged === 0
+}
+
+export interface LogContents extends Sequence<ReadFrame> {
+  /** The number of the last frame, if it is incomplete. A crash during its write and later damage look the same. */
+  readonly torn: number | undefined
+  /** The blocks of the log that the disk cannot read. */
+  readonly unreadable: readonly number[]
+  /** Whether a bad sector lies where the frame after `frames` is or would be, or under its data. */
+  readonly endsAtBadSector: boolean
+}
+
+/** Finds the frames after the checkpoint. Their positions are block numbers of the file. */
+async function scanLog({ superblock }: StoreState, read: ReadBlocks, after: number): Promise<{ intact: Frame[]; broken: FramePlace[] }> {
+  const half = superblock.logBytes / blockBytes / 2
+  const intact: Frame[] = []
+  const broken: FramePlace[] = []
+  for (const start of [superblock.logStart, superblock.logStart + half]) {
+    const onBroken = (frame: FramePlace): void => void broken.push({ ...frame, at: start + frame.at })
+    for (const frame of findFrames(await read(start, half), superblock.uuid, after, frameVersion, onBroken))
+      intact.push({ ...frame, at: start + frame.at })
+  }
+  return { intact, broken }
 }
 
 /**
  * Reads the frames after the checkpoint. One sync covers a frame and its data, so the last frame may lack some of its data. It is then
  * discarded, and only its sequence number is consumed. All earlier frames were durable, so a mismatch in their data is damage, which later
- * reads report.
+ * reads report. An unreadable block counts as a block of zeros.
  * @throws SepiolaError EIO if the log has transactions of another version.
  */
-export async function readLog({ file, superblock }: StoreState, checkpoint: pb.StoreCheckpoint): Promise<Sequence<ReadFrame>> {
-  const half = superblock.logBytes / blockBytes / 2
-  const found: Frame[] = []
-  for (const start of [superblock.logStart, superblock.logStart + half]) {
-    for (const frame of findFrames(await file.read(start, half), superblock.uuid, checkpoint.seq)) found.push(frame)
-  }
-  const { frames: whole, missing, lastSeq } = sequenceOf(found, checkpoint.seq)
+export async function readLog(state: StoreState, checkpoint: pb.StoreCheckpoint): Promise<LogContents> {
+  const bad: number[] = []
+  const read: ReadBlocks = (start, count) => state.file.read(start, count, (block) => void bad.push(block))
+  const { intact, broken } = await scanLog(state, read, checkpoint.seq)
+  const unreadable = bad.splice(0)
+  const sequence = sequenceOf(intact, checkpoint.seq)
+  const lastSeq = broken.reduce((last, { seq }) => Math.max(last, seq), sequence.lastSeq)
   const frames: ReadFrame[] = []
-  for (const one of whole) {
-    const frame = await readFrame(file, one)
+  for (const one of sequence.frames) {
+    const frame = await readFrame(read, one)
     const mayBeTorn = one.seq === lastSeq && one.seq > checkpoint.whole
-    if (mayBeTorn && !(frame && (await hasAllData(file, frame)))) break
-    if (!frame) return { frames, missing: one.seq, lastSeq }
+    if (!frame || (mayBeTorn && !(await hasAllData(read, frame)))) break
     frames.push(frame)
   }
-  return { frames, missing, lastSeq }
+  const next = checkpoint.seq + frames.length + 1
+  const wasDurable = next < lastSeq || next <= checkpoint.whole
+  const torn = next === lastSeq && !wasDurable ? next : undefined
+  const last = sequence.frames[frames.length - 1]
+  const rest = [...intact, ...broken].find(({ seq }) => seq === next) ?? (last && { at: last.at + last.count, count: 1 })
+  const endsAtBadSector =
+    (torn !== undefined && bad.length > 0) || (!!rest && unreadable.some((at) => at >= rest.at && at < rest.at + rest.count))
+  return { frames, missing: wasDurable ? next : undefined, lastSeq: Math.max(lastSeq, checkpoint.whole), torn, unreadable, endsAtBadSector }
 }
 
 /** @returns the errors of the ops that could not be replayed because a record is damaged or missing. @throws SepiolaError EIO, ENOSPC. */

@@ -7,6 +7,7 @@ import { type Allocator, largeBlocks, type Run } from './allocator.ts'
 import type { BlockFile } from './block-file.ts'
 import { OnodeCache } from './cache.ts'
 import { blocksOf } from './checksum.ts'
+import { BlockCopies } from './copies.ts'
 import { type DeferredBlock, DeferredBlocks } from './deferred-blocks.ts'
 import type { BinaryKey } from './keys.ts'
 import type { KeyRange, KvView } from './kv-view.ts'
@@ -58,6 +59,7 @@ export class StoreState {
   readonly cache: OnodeCache
   readonly allocator: Allocator
   readonly totals: StoreTotals
+  readonly copies: BlockCopies = new BlockCopies(this)
   /** The reference count of each block that more than one object maps. */
   readonly shared = new Map<number, number>()
   /** The reference count of each omap layer. */
@@ -101,7 +103,8 @@ export class StoreState {
   get freedBlocks(): number {
     return this.open.freed.length + (this.closed?.freed.length ?? 0)
   }
-  #deferred(block: number): DeferredBlock | undefined {
+  /** Returns a block that waits in memory for a checkpoint. */
+  deferred(block: number): DeferredBlock | undefined {
     return this.open.blocks.get(block) ?? this.closed?.blocks.get(block)
   }
 
@@ -130,7 +133,7 @@ export class StoreState {
     return written
   }
 
-  /** Reads and verifies blocks of an object. @throws SepiolaError EIO, with the object and offset, on a checksum mismatch. */
+  /** Reads and verifies blocks of an object. @throws DamagedBlock; SepiolaError EIO if the disk as a whole cannot be read. */
   readBlocks(onode: Onode, first: number, count: number, what: () => string): MaybePromise<Uint8Array> {
     const runs: PlacedRun[] = []
     let out: Uint8Array | undefined
@@ -141,7 +144,7 @@ export class StoreState {
         whole().fill(0, i * blockBytes, (i + 1) * blockBytes)
         continue
       }
-      const pending = this.#deferred(block)
+      const pending = this.deferred(block)
       if (pending) {
         // A mismatch here means that a damaged block was partly overwritten.
         if (pending.checksum !== onode.checksums[first + i]) throw mismatch(what(), first + i, block)
@@ -160,7 +163,7 @@ export class StoreState {
   }
 
   async #readWhole(onode: Onode, first: number, run: Run, what: () => string): Promise<Uint8Array> {
-    const bytes = await this.file.read(run.start, run.count)
+    const bytes = await this.file.read(run.start, run.count, refuseUnreadable(what, first, run))
     const sums = verifiedSums(bytes, onode, first, run, what)
     if (run.count >= NOTED_BLOCKS_MIN) noteSums(bytes, sums)
     return markExclusive(bytes)
@@ -178,7 +181,7 @@ export class StoreState {
     const sums = new Uint32Array(buffer.length / blockBytes)
     const read = async ({ at, run }: PlacedRun): Promise<void> => {
       const place = buffer.subarray(at * blockBytes, (at + run.count) * blockBytes)
-      const bytes = await this.file.read(run.start, run.count, place)
+      const bytes = await this.file.read(run.start, run.count, refuseUnreadable(what, first + at, run), place)
       sums.set(verifiedSums(bytes, onode, first + at, run, what), at)
       if (bytes !== place) place.set(bytes)
     }
@@ -197,6 +200,21 @@ function verifiedSums(bytes: Uint8Array, onode: Onode, first: number, { start, c
   return sums
 }
 
-export class DamagedBlock extends Damage {}
+/** A block that does not match its checksum, or that lies in a bad sector. */
+export class DamagedBlock extends Damage {
+  /** The block's position in its object. */
+  readonly index: number
+
+  constructor(message: string, index: number) {
+    super(message)
+    this.index = index
+  }
+}
+const refuseUnreadable =
+  (what: () => string, first: number, { start }: Run) =>
+  (block: number): never => {
+    const at = first + block - start
+    throw new DamagedBlock(`the disk cannot read object ${what()} at offset ${at * blockBytes} (block ${block})`, at)
+  }
 const mismatch = (what: string, at: number, block: number): DamagedBlock =>
-  new DamagedBlock(`checksum mismatch in object ${what} at offset ${at * blockBytes} (block ${block})`)
+  new DamagedBlock(`checksum mismatch in object ${what} at offset ${at * blockBytes} (block ${block})`, at)

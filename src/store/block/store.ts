@@ -18,6 +18,7 @@ import { ReadErrors } from '../read-errors.ts'
 import { openWithReserve } from '../space-reserve.ts'
 import type {
   CollectionId,
+  CopyRule,
   ObjectKey,
   ObjectStat,
   ObjectStore,
@@ -29,11 +30,14 @@ import type {
   Transaction,
   WireBytes,
 } from '../types.ts'
+import { headroomBytes } from './block-file.ts'
+import { objectName } from './cache.ts'
+import { Copier } from './copier.ts'
 import type { Execution } from './execution.ts'
 import { openFiles, repairSuperblock, type StoreFiles } from './files.ts'
 import { FreeSpace } from './free-space.ts'
 import { type BinaryKey, binary, metaKey, onodeKey, parseOnodeKey, unbinary } from './keys.ts'
-import { blockBytes, defaultTunables, type StoreTunables } from './layout.ts'
+import { blockBytes, defaultTunables, files, type StoreTunables } from './layout.ts'
 import { type MountResult, mountState } from './mount.ts'
 import { omapPacked, omapPairs, omapValues } from './omap-reads.ts'
 import { mappedRanges, type Onode } from './onode.ts'
@@ -41,7 +45,7 @@ import { keyIn, keysOf, within } from './parts.ts'
 import { KvSweeper } from './reclaim/kv-sweeper.ts'
 import { Shrinker } from './reclaim/shrinker.ts'
 import type { InternalOp } from './record.ts'
-import type { StoreState } from './state.ts'
+import { DamagedBlock, type StoreState } from './state.ts'
 import { type QueuedTransaction, Transactions } from './transactions.ts'
 
 export interface BlockStoreOptions {
@@ -87,7 +91,8 @@ async function openOnce(env: Env, path: string, options: BlockStoreOptions): Pro
     const slices = env.rare('store.small slices') ? { sliceRecords: 3 } : {}
     const shrinks = env.rare('store.shrinks eagerly') ? { shrinkMinBytes: 0, shrinkDelayMs: 200 } : {}
     const mounted = await mountState(env.disk, opened, { ...defaultTunables, ...layers, ...slices, ...shrinks, ...options.tunables }, log)
-    store = new BlockStore(env, opened, mounted, options)
+    for (const what of mounted.repairs) onRepair(what)
+    store = new BlockStore(env, opened, mounted, { ...options, onRepair })
     return store
   } catch (error) {
     await opened.close()
@@ -101,8 +106,9 @@ export class BlockStore implements ObjectStore {
   readonly #freeSpace: FreeSpace
   readonly #state: StoreState
   readonly #transactions: Transactions
-  /** The tasks that return space to the file system. */
-  readonly #reclaimers: readonly (Shrinker | KvSweeper)[]
+  readonly #copier: Copier
+  /** The background tasks that follow checkpoints. */
+  readonly #tasks: readonly (Shrinker | KvSweeper | Copier)[]
   readonly #staging = new Set<Promise<unknown>>()
   #purging = false
   #carrying = false
@@ -125,16 +131,24 @@ export class BlockStore implements ObjectStore {
       failStop: this.#failStop,
       onCleanupNeeded: () => this.#cleanUp(),
       beforeCheckpoint: () => this.#freeSpace.beforeCheckpoint(),
-      afterCheckpoint: () => this.#reclaim(),
+      afterCheckpoint: () => this.#considerTasks(),
       onFailure: (error) => {
         this.#log.error({ error: error.message, path: opened.path }, 'the object store failed and now rejects all transactions')
         options.onFailure?.(error)
       },
     })
     const host = { state, transactions: this.#transactions, queue: (op: InternalOp) => this.#queueOwn(op) }
-    this.#reclaimers = [new Shrinker(host, env, () => this.#freeSpace.trimReserve()), new KvSweeper(state, env, opened.path)]
+    const hasSpace = async (): Promise<boolean> => (await env.disk.space(opened.path)).freeBytes > headroomBytes
+    this.#copier = new Copier({ ...host, hasSpace }, env, flaws.length === 0 ? seq : undefined)
+    this.#tasks = [new Shrinker(host, env, () => this.#freeSpace.trimReserve()), new KvSweeper(state, env, opened.path), this.#copier]
+    state.copies.onRestored = (key, index, block) => {
+      void this.#transactions.requestCheckpoint()
+      options.onRepair?.(
+        `block ${block} of ${opened.path}/${files.block} from its copy (object ${objectName(key)}, offset ${index * blockBytes})`,
+      )
+    }
     this.#cleanUp()
-    this.#reclaim()
+    this.#considerTasks()
   }
 
   /** The error with which the store rejects transactions, or undefined if it is healthy. */
@@ -161,8 +175,10 @@ export class BlockStore implements ObjectStore {
   }
   async #close(): Promise<void> {
     try {
-      await Promise.allSettled([...this.#staging, ...this.#reclaimers.map((task) => task.stop())])
+      await Promise.allSettled([...this.#staging, ...this.#tasks.map((task) => task.stop())])
       await this.#transactions.close()
+      // Without the record, the next mount only repeats a sweep.
+      await this.#copier.recordProgress().catch(() => {})
     } finally {
       await this.#freeSpace.close()
       await this.#opened.close()
@@ -221,8 +237,8 @@ export class BlockStore implements ObjectStore {
     }
   }
 
-  #reclaim(): void {
-    for (const task of this.#reclaimers) task.consider()
+  #considerTasks(): void {
+    for (const task of this.#tasks) task.consider()
   }
 
   #cleanUp(): void {
@@ -341,7 +357,7 @@ export class BlockStore implements ObjectStore {
   }
   async read(cid: CollectionId, oid: ObjectKey, offset: number, length: number): Promise<Uint8Array> {
     this.#readErrors.check(cid, oid)
-    for (let tries = 0; ; tries++) {
+    for (let tries = 0, restored = 0; ; tries++) {
       const found = this.#find(cid, oid)
       const onode = isPromise(found) ? await found : found
       if (!onode) throw absent(cid, oid)
@@ -349,15 +365,29 @@ export class BlockStore implements ObjectStore {
         return await this.#readData(onode, cid, oid, offset, length)
       } catch (error) {
         // The blocks may have been overwritten or reused during the read. A mismatch proves damage only if the onode has not changed.
-        if (!(error instanceof SepiolaError) || error.code !== 'EIO' || (await this.#find(cid, oid)) === onode) throw error
+        if (!(error instanceof SepiolaError) || error.code !== 'EIO') throw error
+        await this.#ready()
+        if (this.#findNow(cid, oid) === onode && (restored++ > onode.blocks || !this.#restore(cid, oid, onode, error))) throw error
       }
-      if (tries < readTries) continue
-      return this.#transactions.runExclusive(async () => {
-        const current = this.#findNow(cid, oid)
-        if (!current) throw absent(cid, oid)
-        return this.#readData(current, cid, oid, offset, length)
-      })
+      if (tries - restored >= readTries) return this.#transactions.runExclusive(() => this.#readAlone(cid, oid, offset, length))
     }
+  }
+  /** Reads an object that changes too often for a read between transactions. */
+  async #readAlone(cid: CollectionId, oid: ObjectKey, offset: number, length: number): Promise<Uint8Array> {
+    const onode = this.#findNow(cid, oid)
+    if (!onode) throw absent(cid, oid)
+    for (let restored = 0; ; restored++) {
+      try {
+        return await this.#readData(onode, cid, oid, offset, length)
+      } catch (error) {
+        if (restored > onode.blocks || !this.#restore(cid, oid, onode, error)) throw error
+      }
+    }
+  }
+  /** Restores the block that failed a read of the object's current state. @returns false if the block has no copy. */
+  #restore(cid: CollectionId, oid: ObjectKey, onode: Onode, error: unknown): boolean {
+    const collection = this.#state.collections.get(cid)
+    return error instanceof DamagedBlock && !!collection && this.#state.copies.restore(keyIn(collection, oid), onode, error.index)
   }
 
   #readData(onode: Onode, cid: CollectionId, oid: ObjectKey, offset: number, length: number): MaybePromise<Uint8Array> {
@@ -404,6 +434,10 @@ export class BlockStore implements ObjectStore {
   }
   async omapPacked(cid: CollectionId, oid: ObjectKey, range: OmapRange): Promise<PackedOmapPage | undefined> {
     return omapPacked(this.#state.view, this.#find(cid, oid), range)
+  }
+
+  keepCopies(rules: readonly CopyRule[]): void {
+    this.#copier.setRules(rules)
   }
 
   async space(): Promise<StoreSpace> {

@@ -74,6 +74,12 @@ export class Transactions {
     return this.#checkpoints.make()
   }
 
+  /** Logs an empty transaction, so that a checkpoint follows for changes that are not logged. Resolves when it is durable or rejected. */
+  requestCheckpoint(): Promise<void> {
+    const empty = { ops: [], bytes: 0, dataBytes: 0, wireBytes: undefined, releaseBuffers: undefined, onApplied: undefined }
+    return new Promise((resolve) => this.queue({ ...empty, settled: () => resolve() }))
+  }
+
   /** Shuts down cleanly, with all transactions durable and checkpointed. */
   async close(): Promise<void> {
     await this.taken()

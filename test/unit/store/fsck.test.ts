@@ -231,14 +231,13 @@ describe('fsck', () => {
     }
   })
 
-  it('finds a damaged frame in the log, and mounting refuses to lose what follows', async () => {
+  it('finds a damaged frame in the log, and a repair discards what follows', async () => {
     for (const at of [0, 20, 46, 50, 60]) {
       await on(
         crashed,
         (world) => world.machine('osd').corrupt(blockFile, logAt + at),
         async (env) => {
           expect(await kindsOf(env)).toContain('log')
-          await expect(openBlockStore(env, path)).rejects.toMatchObject({ code: 'EIO', message: expect.stringContaining('frame 1') })
           const { errors } = await fsckBlockStore(env, path, { repair: true })
           expect(errors.find(({ kind }) => kind === 'log')?.repaired).toBe(true)
           const store = await openBlockStore(env, path)

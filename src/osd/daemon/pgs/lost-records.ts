@@ -3,7 +3,7 @@
 // replica still needs a check (CopyDoubt).
 import { compareEversion, type Logger, type PgId, ZERO_VERSION } from '../../../base/mod.ts'
 import type { OSDMap } from '../../../maps/mod.ts'
-import { isLostCollection } from '../../../store/mod.ts'
+import { isLostCollection, UNRECORDED_LOSS } from '../../../store/mod.ts'
 import type { ObjectStore } from '../../../store/types.ts'
 import { blankInfo, CopyDoubt, emptyInfo, lastCompleteOf, loggedObjects, type ObjectKey, type PgInfo } from '../../core/mod.ts'
 import type { Pg } from '../../pg/pg.ts'
@@ -67,6 +67,7 @@ export class LostRecords {
     log.error({ why: this.why }, 'this OSD has lost records from its store; its replicas will be checked against those on other OSDs')
     // The store reports its problems only once, so persist them in case of a crash before all replicas are marked.
     await this.#note(false)
+    if (store.flaws?.length) await store.setMeta(UNRECORDED_LOSS, '')
     for (const pg of pgs.values()) {
       const left = await compareWithLog(pg)
       const { info, log } = pg.core

@@ -1,0 +1,55 @@
+// Reads around bad sectors. An I/O error alone does not show that data is lost, because the whole disk may be failing for a while. A block
+// counts as unreadable only if it fails repeatedly while other blocks of the file can be read.
+import { SepiolaError } from '../../base/mod.ts'
+import type { DiskFile } from '../../env/mod.ts'
+import { blockBytes } from './layout.ts'
+
+const attempts = 3
+/** The number of blocks at the start of the file that are read after each failed attempt. */
+const probeBlocks = 8
+
+export function isReadError(error: unknown): boolean {
+  return error instanceof SepiolaError && ['EIO', 'ENODATA', 'EBADMSG', 'EILSEQ'].includes(error.code)
+}
+
+/**
+ * Reads a range in which a read has failed, by halving it until the unreadable blocks are found. Those blocks are returned as zeros.
+ * @param onUnreadable is called for each of them, and may throw to end the read.
+ * @throws the disk's error if other blocks cannot be read either.
+ */
+export async function readAround(
+  file: Pick<DiskFile, 'read'>,
+  start: number,
+  count: number,
+  onUnreadable: (block: number) => void,
+): Promise<Uint8Array> {
+  const bytes = new Uint8Array(count * blockBytes)
+  let length = 0
+  const readInto = async (first: number, blocks: number): Promise<boolean> => {
+    try {
+      const piece = await file.read(first * blockBytes, blocks * blockBytes)
+      bytes.set(piece, (first - start) * blockBytes)
+      if (piece.length > 0) length = (first - start) * blockBytes + piece.length
+      return true
+    } catch (error) {
+      if (!isReadError(error)) throw error
+      return false
+    }
+  }
+  const retry = async (block: number): Promise<void> => {
+    for (let attempt = 0; attempt < attempts; attempt++) {
+      if (await readInto(block, 1)) return
+      for (let other = 0; other < probeBlocks; other++) if (other !== block) await file.read(other * blockBytes, blockBytes)
+    }
+    length = (block + 1 - start) * blockBytes
+    onUnreadable(block)
+  }
+  const search = async (first: number, blocks: number): Promise<void> => {
+    if (blocks === 1) return retry(first)
+    const half = blocks >> 1
+    if (!(await readInto(first, half))) await search(first, half)
+    if (!(await readInto(first + half, blocks - half))) await search(first + half, blocks - half)
+  }
+  await search(start, count)
+  return bytes.subarray(0, length)
+}

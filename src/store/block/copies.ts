@@ -1,0 +1,129 @@
+// BlockCopies: second copies of the data of system records, which are kept in the KV store. A copy is used only if it matches the checksum in
+// its object's block map, so an outdated copy is harmless. The copies of small writes become durable in the same checkpoint as the blocks.
+// All other copies are made in the background (copier.ts).
+import { Damage } from '../damage.ts'
+import type { CopyRule } from '../types.ts'
+import { blockChecksum } from './checksum.ts'
+import type { DeferredBlock } from './deferred-blocks.ts'
+import { type BinaryKey, copyKey, nameStart, onodePrefix, readU64 } from './keys.ts'
+import type { KvView } from './kv-view.ts'
+import { blockBytes } from './layout.ts'
+import type { Onode } from './onode.ts'
+import type { Collection } from './parts.ts'
+
+/** A larger object is not treated as a system record. */
+const recordBytesMax = 16 << 20
+/** The memory overhead of a change, in addition to its key and value. */
+const changeBytes = 128
+
+interface Host {
+  readonly view: KvView
+  readonly collections: ReadonlyMap<string, Collection>
+  readonly open: { bytes: number; readonly blocks: { set(number: number, block: DeferredBlock): void } }
+  deferred(block: number): DeferredBlock | undefined
+}
+
+const isMapped = (onode: Onode | null, index: number): onode is Onode => onode !== null && index < onode.mapped && onode.map[index] !== 0
+
+/** Returns the copy of a block of the object with this key, if the copy is intact and current. */
+export function findCopy(view: Pick<KvView, 'get'>, key: BinaryKey, onode: Onode, index: number): Uint8Array | undefined {
+  let stored: Uint8Array | undefined
+  try {
+    stored = view.get(copyKey(key, index))
+  } catch (error) {
+    if (!(error instanceof Damage)) throw error
+  }
+  if (!stored || stored.length > blockBytes) return undefined
+  const bytes = new Uint8Array(blockBytes)
+  bytes.set(stored)
+  return blockChecksum(bytes) === onode.checksums[index] ? bytes : undefined
+}
+
+export class BlockCopies {
+  readonly #host: Host
+  #rules: readonly CopyRule[] | undefined
+  /** The rule of each collection part that has been looked up, or null if it has none. */
+  readonly #ruleOfPart = new Map<number, CopyRule | null>()
+  /** The blocks that have to be read from the block file for their copies, by object key. */
+  readonly uncopied = new Map<BinaryKey, Set<number>>()
+  /** Whether an object's data has changed before the rules were set, for example in a replay. */
+  hasMissedChanges = false
+  /** Called when a block has been restored. The block reaches the disk with the next checkpoint. */
+  onRestored: ((key: BinaryKey, index: number, block: number) => void) | undefined
+
+  constructor(host: Host) {
+    this.#host = host
+  }
+
+  setRules(rules: readonly CopyRule[]): void {
+    this.#rules = rules
+    this.#ruleOfPart.clear()
+  }
+
+  /** Returns the rule that selects an object by its collection and name. */
+  ruleFor(key: BinaryKey): CopyRule | undefined {
+    const part = readU64(key, onodePrefix.length)
+    let rule = this.#ruleOfPart.get(part)
+    if (rule === undefined) {
+      const collections = [...this.#host.collections.values()]
+      const cid = collections.find(({ parts }) => parts.some(({ id }) => id === part))?.cid
+      rule = this.#rules?.find(({ collections }) => cid?.startsWith(collections)) ?? null
+      this.#ruleOfPart.set(part, rule)
+    }
+    if (!rule?.names) return rule ?? undefined
+    const at = nameStart(key)
+    return rule.names.some((name) => key.startsWith(name, at)) ? rule : undefined
+  }
+  /** Returns the onode if it is a system record under its rule. */
+  asRecord(rule: CopyRule | undefined, onode: Onode | null): Onode | null {
+    return rule && onode?.blocks && onode.size <= recordBytesMax && (rule.attrs?.(onode.attrs) ?? true) ? onode : null
+  }
+
+  /** Updates the copies of an object that a transaction has changed. Its logged blocks must already be in the state. */
+  changed(key: BinaryKey, before: Onode | null, after: Onode | null): void {
+    if (!before?.blocks && !after?.blocks) return
+    if (!this.#rules) {
+      this.hasMissedChanges = true
+      return
+    }
+    const rule = this.ruleFor(key)
+    const old = this.asRecord(rule, before)
+    const now = this.asRecord(rule, after)
+    for (let index = 0; index < Math.max(old?.mapped ?? 0, now?.mapped ?? 0); index++) {
+      const hadCopy = isMapped(old, index)
+      if (!isMapped(now, index)) {
+        if (hadCopy) this.remove(copyKey(key, index))
+      } else if (!hadCopy || old.checksums[index] !== now.checksums[index]) this.#copy(key, now, index)
+    }
+  }
+  #copy(key: BinaryKey, onode: Onode, index: number): void {
+    const logged = this.#host.deferred(onode.map[index] as number)
+    if (logged) this.put(key, index, logged.bytes)
+    else this.uncopied.set(key, (this.uncopied.get(key) ?? new Set<number>()).add(index))
+  }
+
+  /** Stores a copy without its trailing zeros. */
+  put(key: BinaryKey, index: number, block: Uint8Array): void {
+    let end = block.length
+    while (end > 0 && block[end - 1] === 0) end--
+    this.#host.view.put(copyKey(key, index), new Uint8Array(block.subarray(0, end)))
+    this.#host.open.bytes += changeBytes + key.length + end
+  }
+  remove(recordKey: BinaryKey): void {
+    this.#host.view.put(recordKey, undefined)
+    this.#host.open.bytes += changeBytes + recordKey.length
+  }
+
+  /** Replaces a damaged block with its copy. `onode` must be the object's current state. @returns false if there is no usable copy. */
+  restore(key: BinaryKey, onode: Onode, index: number): boolean {
+    const bytes = findCopy(this.#host.view, key, onode, index)
+    if (!bytes) return false
+    const block = onode.map[index] as number
+    const checksum = onode.checksums[index] as number
+    // A concurrent read may have restored the block already.
+    if (this.#host.deferred(block)?.checksum === checksum) return true
+    this.#host.open.blocks.set(block, { bytes, checksum })
+    this.onRestored?.(key, index, block)
+    return true
+  }
+}
