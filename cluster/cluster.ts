@@ -11,6 +11,7 @@ import { type DaemonState, isAlive } from '../src/datadir/daemon-state.ts'
 import { type DirectoryLock, lockDirectory } from '../src/datadir/directory-lock.ts'
 import type { AdminCommand } from '../src/datadir/keys.ts'
 import { type ClusterLayout, daemonsOf, followLayout, hasCluster, parseDaemonId } from '../src/datadir/layout.ts'
+import { mendDirectory } from '../src/datadir/mend.ts'
 import { disown, own } from '../src/datadir/owner-process.ts'
 import { freeSpaceToStart } from '../src/datadir/reserves.ts'
 import { daemonTls } from '../src/datadir/tls.ts'
@@ -172,6 +173,7 @@ export class Cluster implements AsyncDisposable {
     try {
       await freeSpaceToStart(env.disk, dir)
       lock = await lockDirectory(env.disk, dir)
+      mendDirectory(dir, options.onWarning ?? emitWarning)
       origin = options.from === undefined ? undefined : await makeFromState(env, dir, options.from, options)
       prepared = await prepare(env, dir, options)
       cluster = new Cluster(dir, prepared, options)
@@ -187,6 +189,7 @@ export class Cluster implements AsyncDisposable {
       await dashboard
       await upgradeClusterImages(dir, cluster.layout, options.onWarning ?? emitWarning)
       writeCephFiles(dir, cluster.layout)
+      if (options.dir !== undefined) mendDirectory(dir, options.onWarning ?? emitWarning)
       if (result.status) await cluster.#snapshots.started(origin?.source, result.status.health.status === 'HEALTH_OK')
       cluster.#keepAlive.touch()
       cluster.startedInMs = performance.now() - startedAt

@@ -1,6 +1,7 @@
 // S3Access: the endpoint and credentials of a cluster's S3 gateway.
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { SepiolaError } from '../src/base/mod.ts'
+import { readSmallFile } from '../src/datadir/copies/small-files.ts'
 import { type ClusterLayout, paths } from '../src/datadir/layout.ts'
 
 /** The client configuration for the AWS SDK: `new S3Client(cluster.s3.client)`. */
@@ -47,7 +48,7 @@ export function s3Access(dir: string, { rgws: [gateway], s3 }: ClusterLayout): S
     region,
     credentials: { accessKeyId, secretAccessKey },
     forcePathStyle: true,
-    ...(isOwnAuthority ? { requestHandler: { httpsAgent: { ca: readFileSync(caFile, 'utf8') } }, expectContinueHeader: false } : {}),
+    ...(isOwnAuthority ? { requestHandler: { httpsAgent: { ca: readSmallFile(caFile).toString() } }, expectContinueHeader: false } : {}),
   }
   const users = Object.fromEntries((s3.users ?? []).map(({ uid, ...credentials }) => [uid, { ...client, credentials }]))
   return { ...client, client, users, accessKeyId, secretAccessKey, ...(isOwnAuthority ? { caFile } : {}) }

@@ -1,9 +1,10 @@
 // The settings of a cluster's S3 endpoint. This module validates them, merges them with the saved settings, and generates or installs the
 // certificate.
 import { randomBytes, X509Certificate } from 'node:crypto'
-import { readFileSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { hostname, networkInterfaces } from 'node:os'
+import { removeWithCopy } from '../../src/datadir/copies/copy-file.ts'
+import { readSmallFile } from '../../src/datadir/copies/small-files.ts'
 import { makeFolderDurably, writeFileDurably } from '../../src/datadir/files.ts'
 import {
   adminUidOf,
@@ -16,7 +17,6 @@ import {
 } from '../../src/datadir/layout.ts'
 import { isHostName, whyS3NamesInvalid } from '../../src/datadir/s3-names.ts'
 import { ownAuthority, s3Tls } from '../../src/datadir/tls.ts'
-import { removeFile } from '../../src/env/node/mod.ts'
 import { isAnyAddress, isLoopback } from './addresses.ts'
 import { type ClusterOptions, invalid, type S3TlsChoice, type S3User } from './options.ts'
 
@@ -176,7 +176,7 @@ export async function useS3Tls(dir: string, layout: ClusterLayout, choice: S3Tls
   // Use the cluster's CA, so that one file lets clients trust the gateways of all machines.
   const authority = layout.machine && layout.tls ? ownAuthority(dir) : undefined
   const isGood = (): boolean =>
-    covers(s3Tls(dir, layout)?.cert ?? '', names) && (!authority || authority.ca === readFileSync(paths.s3TlsFile(dir, 'ca'), 'utf8'))
+    covers(s3Tls(dir, layout)?.cert ?? '', names) && (!authority || authority.ca === readSmallFile(paths.s3TlsFile(dir, 'ca')).toString())
   if (!files && tls === 'own' && isGood()) return layout
   const { issue, makeAuthority } = await import('../../src/datadir/certificates.ts')
   const made = files ? await readFiles(files) : issue(authority ?? makeAuthority(`${layout.fsid} S3`), names)
@@ -184,7 +184,7 @@ export async function useS3Tls(dir: string, layout: ClusterLayout, choice: S3Tls
   for (const name of ['cert', 'key'] as const) writeFileDurably(paths.s3TlsFile(dir, name), made[name])
   // Clients already trust public CAs, so no CA file is written for those.
   if (!files || files.ca !== undefined || isSelfSigned(made.cert)) writeFileDurably(paths.s3TlsFile(dir, 'ca'), made.ca)
-  else removeFile(paths.s3TlsFile(dir, 'ca'))
+  else removeWithCopy(paths.s3TlsFile(dir, 'ca'))
   const next = { ...layout, s3: { ...s3, tls: files ? ('given' as const) : ('own' as const) } }
   writeLayout(dir, next)
   return next

@@ -3,9 +3,9 @@ import { existsSync, readFileSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { SepiolaError, textOf } from '../../src/base/mod.ts'
 import { anchorOf, checkCertificates, isFor, isMadeFor, issue, makeAuthority, type TlsFiles } from '../../src/datadir/certificates.ts'
+import { removeWithCopy } from '../../src/datadir/copies/copy-file.ts'
 import { type ClusterLayout, hostOf, paths, writeLayout } from '../../src/datadir/layout.ts'
 import { daemonTls, ownAuthority, writeTlsFiles } from '../../src/datadir/tls.ts'
-import { removeFile } from '../../src/env/node/mod.ts'
 
 /** `true` generates a CA and a certificate. An object gives the paths of the user's PEM files. */
 export type TlsChoice = true | { readonly cert: string; readonly key: string; readonly ca: string }
@@ -60,7 +60,7 @@ export function useTls(dir: string, layout: ClusterLayout, choice: TlsChoice, fo
   const kept = ownAuthority(dir)
   if (choice !== true) {
     const files = readTlsFiles(choice)
-    removeFile(paths.tlsFile(dir, 'ca-key'))
+    removeWithCopy(paths.tlsFile(dir, 'ca-key'))
     writeTlsFiles(dir, files)
   } else {
     const there = daemonTls(dir, layout)

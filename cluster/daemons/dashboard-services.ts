@@ -1,6 +1,6 @@
 // The URLs that `mgr services` reports: those of the dashboard's server on this machine, while it runs.
-import { readFileSync } from 'node:fs'
 import { hostPort } from '../../src/base/mod.ts'
+import { readSmallFile } from '../../src/datadir/copies/small-files.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
 import { DASHBOARD, paths } from '../../src/datadir/layout.ts'
 
@@ -11,7 +11,7 @@ export const inlineDashboards = new Set<string>()
 export function dashboardServices(dir: string, ownHost = '127.0.0.1'): Record<string, string> {
   try {
     if (!inlineDashboards.has(dir) && !isAlive(daemonState(dir, DASHBOARD))) return {}
-    const { host, port } = JSON.parse(readFileSync(paths.dashboard(dir), 'utf8')) as { host: string; port: number }
+    const { host, port } = JSON.parse(readSmallFile(paths.dashboard(dir)).toString()) as { host: string; port: number }
     const url = `http://${hostPort({ host: host === '0.0.0.0' || host === '::' ? ownHost : host, port })}/`
     return { dashboard: url, prometheus: url }
   } catch {

@@ -1,13 +1,16 @@
 // Store creation (mkfs) for new monitors and OSDs. Each daemon creates its own store at its first start, so stores are created in parallel
 // and no other process loads that code. The file `mkfs.json` in the daemon's directory requests this. If a store is missing without that
 // file, it has been lost and is not re-created.
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { join } from 'node:path'
 import { daemonContents, MARK } from '../../src/datadir/contents.ts'
+import { removeWithCopy } from '../../src/datadir/copies/copy-file.ts'
+import { withCopies } from '../../src/datadir/copies/names.ts'
+import { readSmallFile } from '../../src/datadir/copies/small-files.ts'
 import { writeFileDurably } from '../../src/datadir/files.ts'
 import { type ClusterLayout, type DaemonId, paths } from '../../src/datadir/layout.ts'
 import type { Env } from '../../src/env/mod.ts'
-import { removeContents, removeFile } from '../../src/env/node/mod.ts'
+import { removeContents } from '../../src/env/node/mod.ts'
 import type { MonMapSeed } from '../../src/mon/mod.ts'
 import { parseKeyring } from '../../src/msg/mod.ts'
 
@@ -21,7 +24,12 @@ export interface MonitorSeed {
 }
 
 /** Requests that the daemon create its store at its next start. */
-export function requestMkfs(dir: string, daemon: string, write = writeFileDurably, seed?: MonitorSeed): void {
+export function requestMkfs(
+  dir: string,
+  daemon: string,
+  write: (path: string, text: string) => void = writeFileDurably,
+  seed?: MonitorSeed,
+): void {
   write(paths.mkfs(dir, daemon), JSON.stringify(seed ?? {}))
 }
 
@@ -31,9 +39,9 @@ export async function mkfsIfNew(env: Env, dir: string, layout: ClusterLayout, { 
   if (!existsSync(request)) return
   const dataDir = paths.data(dir, name)
   // Remove the remains of an interrupted attempt.
-  removeContents(dataDir, daemonContents[kind], [paths.daemonKeyring(dir, name), request, join(dataDir, MARK)])
+  removeContents(dataDir, daemonContents[kind], withCopies([paths.daemonKeyring(dir, name), request, join(dataDir, MARK)]))
   if (kind === 'mon') {
-    const { monmap, keyring, hasForgotten } = JSON.parse(readFileSync(request, 'utf8')) as MonitorSeed
+    const { monmap, keyring, hasForgotten } = JSON.parse(readSmallFile(request).toString()) as MonitorSeed
     const { mkfsMonitor } = await import('../../src/mon/mod.ts')
     // In the monitors' configuration, these options would override the marks of the next restore.
     const { mon_restored_ms: _mon, mds_restored_ms: _mds, ...initialConfig } = layout.options
@@ -45,7 +53,7 @@ export async function mkfsIfNew(env: Env, dir: string, layout: ClusterLayout, { 
     const sizeBytes = Number(layout.options['bluestore_block_size_bytes'] ?? 0)
     await mkfsOsd({ env, dataDir, id: osd.id, fsid: layout.fsid, uuid: osd.uuid, store: layout.store, sizeBytes })
   }
-  removeFile(request)
+  removeWithCopy(request)
   // The request must not reappear after a power failure, because the store will hold acknowledged data by then.
   await env.disk.syncDirectory(dataDir)
 }

@@ -1,9 +1,11 @@
 // The dashboard's address and password. They are chosen at its first start, can be changed by options, and are stored in dashboard.json.
 import { randomBytes } from 'node:crypto'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { isIP } from 'node:net'
 import { checkOptions, hostPort, parseJsonFile, SepiolaError } from '../../src/base/mod.ts'
+import { readSmallFile } from '../../src/datadir/copies/small-files.ts'
 import { type ClusterLayout, paths } from '../../src/datadir/layout.ts'
+import { fileError } from '../../src/env/node/mod.ts'
 import { checkRange, DASHBOARD_OPTIONS, type DashboardOptions, invalid } from '../config/options.ts'
 import { freePorts, isFree, portsOf } from '../config/ports.ts'
 import { ANY_ORIGIN } from './starter.ts'
@@ -51,11 +53,12 @@ export function readSettings(dir: string): DashboardSettings {
       origins = [],
       rootUser,
       s3Url,
-    } = parseJsonFile(readFileSync(path), 'it') as DashboardOptions
+    } = parseJsonFile(readSmallFile(path), 'it') as DashboardOptions
     const settings = { host, port, password, origins, rootUser, s3Url }
     checkDashboard(settings)
     return settings
   } catch (cause) {
+    if ((cause as NodeJS.ErrnoException).code === 'EACCES') throw fileError(`cannot read ${path}`, cause, dir)
     throw new SepiolaError(
       'EIO',
       `cannot read ${path} (${(cause as Error).message}): delete the file, and the dashboard creates it again`,

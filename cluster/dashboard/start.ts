@@ -1,8 +1,9 @@
 // Starts a cluster's dashboard in the same way as its daemons: inside this process, or in its own process.
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
+import { removeWithCopy } from '../../src/datadir/copies/copy-file.ts'
+import { readSmallFile } from '../../src/datadir/copies/small-files.ts'
 import { writeFileDurably } from '../../src/datadir/files.ts'
 import { DASHBOARD, paths } from '../../src/datadir/layout.ts'
-import { removeFile } from '../../src/env/node/mod.ts'
 import { inlineDashboards } from '../daemons/dashboard-services.ts'
 import { spawnDaemon, stopDaemon } from '../daemons/processes.ts'
 import { accessBy, type DashboardAccess, type DashboardSettings } from './settings.ts'
@@ -23,13 +24,13 @@ async function startWith(
   start: () => Promise<RunningDashboard['stop']>,
 ): Promise<RunningDashboard> {
   const path = paths.dashboard(dir)
-  const before = existsSync(path) ? readFileSync(path, 'utf8') : undefined
+  const before = existsSync(path) ? readSmallFile(path).toString() : undefined
   const text = `${JSON.stringify({ formatVersion: 1, ...settings }, null, 2)}\n`
   if (text !== before) writeFileDurably(path, text)
   try {
     return { access: accessBy(settings), stop: await start() }
   } catch (error) {
-    if (before === undefined) removeFile(path)
+    if (before === undefined) removeWithCopy(path)
     else writeFileDurably(path, before)
     throw error
   }

@@ -1,7 +1,7 @@
 // The daemons of a machine that has joined. The machine requests them from the monitors and stores the reply.
 import { createHash, createPublicKey } from 'node:crypto'
-import { readFileSync } from 'node:fs'
 import { SepiolaError } from '../../src/base/mod.ts'
+import { readSmallFile } from '../../src/datadir/copies/small-files.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
 import { unlinkDisk } from '../../src/datadir/disk-links.ts'
 import { formatDisk, isOsdPresent, unlinkUnusedDisks } from '../../src/datadir/disks.ts'
@@ -89,7 +89,7 @@ export async function planFor(layout: JoinedLayout, wanted: DaemonRequest): Prom
 export function applicationFor(dir: string, { machine, osds, mdss, rgws, tls }: PlannedLayout, key: Uint8Array, mons = 0): JoinRequest {
   const { name, host, joined } = machine
   // The private key never leaves this machine.
-  const secret = tls && !joined.bringsCertificate ? readFileSync(paths.tlsFile(dir, 'key')) : undefined
+  const secret = tls && !joined.bringsCertificate ? readSmallFile(paths.tlsFile(dir, 'key')) : undefined
   const publicKey = secret && (createPublicKey(secret).export({ type: 'spki', format: 'pem' }) as string)
   return {
     uuid: joined.uuid,

@@ -1,9 +1,10 @@
 // Commands that are sent with the key that all monitors share. A machine that runs a monitor has this key, and its monitor's store holds every
 // other key, so it needs nothing from the cluster's first machine.
 import { randomBytes } from 'node:crypto'
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { entity, errorCodeOf, fromUtf8, Options, parseMonHosts, SepiolaError, silentLogger, textOf } from '../../src/base/mod.ts'
 import { writeCephFiles } from '../../src/datadir/ceph-files.ts'
+import { readSmallFile } from '../../src/datadir/copies/small-files.ts'
 import { writeFileDurably } from '../../src/datadir/files.ts'
 import { paths, readLayout } from '../../src/datadir/layout.ts'
 import { clientTls, noteAuthority } from '../../src/datadir/tls.ts'
@@ -71,7 +72,7 @@ export async function fetchAdminKey(dir: string): Promise<string> {
   })
   const path = paths.keyring(dir)
   await withDirectoryLock(dir, async () => {
-    const before = existsSync(path) ? parseKeyring(textOf(readFileSync(path))) : []
+    const before = existsSync(path) ? parseKeyring(textOf(readSmallFile(path))) : []
     writeFileDurably(path, formatKeyring(new Map([...before, ...parseKeyring(fetched)])))
     noteAuthority(dir, layout)
     writeCephFiles(dir, layout)

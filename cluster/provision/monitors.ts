@@ -1,10 +1,11 @@
 // Adds and removes monitors in a running cluster. A new monitor is only prepared here. Once started, it copies the store from the others
 // and asks to be added.
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { pb } from '../../proto/mod.ts'
 import { checkOptions, hostPort, SepiolaError, textOf } from '../../src/base/mod.ts'
 import { writeCephFiles } from '../../src/datadir/ceph-files.ts'
+import { readSmallFile } from '../../src/datadir/copies/small-files.ts'
 import { daemonState, isAlive, REMOVED } from '../../src/datadir/daemon-state.ts'
 import { writeFileDurably } from '../../src/datadir/files.ts'
 import { assertReplaceable, isOwned, writeDaemonKeyring } from '../../src/datadir/folder-ownership.ts'
@@ -39,7 +40,7 @@ export function monitorsKey(dir: string): Uint8Array {
   const removed = entriesOf(dir).flatMap(({ name }) => (name.startsWith('mon.') && isOwned(dir, name) ? name : []))
   for (const name of [...readLayout(dir).mons.map(({ id }) => `mon.${id}`), ...removed]) {
     try {
-      const entry = parseKeyring(textOf(readFileSync(paths.daemonKeyring(dir, name)))).get(MON_KEY)
+      const entry = parseKeyring(textOf(readSmallFile(paths.daemonKeyring(dir, name)))).get(MON_KEY)
       if (entry) return entry.key
     } catch {
       // The keyring is damaged. Every other monitor's keyring has the same key.

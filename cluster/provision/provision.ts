@@ -9,6 +9,7 @@ import { replaceFile, syncAll, syncFolder } from '../../src/datadir/files.ts'
 import { ensureDaemonFolder } from '../../src/datadir/folder-ownership.ts'
 import { entityOf, makeKeys } from '../../src/datadir/keys.ts'
 import { type ClusterLayout, daemonsOf, finishCreation, paths } from '../../src/datadir/layout.ts'
+import { mendDirectory } from '../../src/datadir/mend.ts'
 import type { Env } from '../../src/env/mod.ts'
 import type { MonMapSeed } from '../../src/mon/mod.ts'
 import { formatKeyring, type KeyringEntry } from '../../src/msg/mod.ts'
@@ -134,7 +135,9 @@ export async function provision(env: Env, dir: string, options: ProvisionOptions
   // may not have done.
   if (!options.temporary) await syncAll([...written, dir])
   finishCreation(dir, layout, !options.temporary)
-  if (!options.temporary) syncFolder(dirname(dir))
+  if (options.temporary) return layout
+  syncFolder(dirname(dir))
+  mendDirectory(dir, (text) => env.log.warn({}, text))
   return layout
 }
 

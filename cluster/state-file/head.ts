@@ -1,6 +1,6 @@
 // The head of a snapshot: everything except the daemons' stores.
-import { readFileSync } from 'node:fs'
 import { SepiolaError } from '../../src/base/mod.ts'
+import { readSmallFile } from '../../src/datadir/copies/small-files.ts'
 import { crushLocation } from '../../src/datadir/identity.ts'
 import { type ClusterLayout, daemonsOf, paths } from '../../src/datadir/layout.ts'
 import { readRecords } from './file.ts'
@@ -25,10 +25,10 @@ export interface StateSource {
 
 /** Returns the head for the current state of a data directory. */
 export function headOf(dir: string, layout: ClusterLayout, clockOffsetMs = 0): StateHead {
-  const keyrings: Record<string, string> = { [ADMIN]: readFileSync(paths.keyring(dir), 'utf8') }
+  const keyrings: Record<string, string> = { [ADMIN]: readSmallFile(paths.keyring(dir)).toString() }
   for (const { name } of daemonsOf(layout)) {
     try {
-      keyrings[name] = readFileSync(paths.daemonKeyring(dir, name), 'utf8')
+      keyrings[name] = readSmallFile(paths.daemonKeyring(dir, name)).toString()
     } catch {
       // The monitors provide the key again at the next start.
     }

@@ -4,6 +4,7 @@ import { basename, join } from 'node:path'
 import { SepiolaError } from '../base/mod.ts'
 import { DAEMON_FOLDER, daemonContents, MARK } from '../datadir/contents.ts'
 import { osdFolderOn } from '../datadir/disks.ts'
+import { checkSmallFiles } from '../datadir/mend.ts'
 import { assertPermitted } from '../datadir/permissions.ts'
 import { createNodeEnv } from '../env/node/mod.ts'
 import { checkMonitorStore, isMonitorFolder } from '../mon/mod.ts'
@@ -54,16 +55,21 @@ export async function runObjectstore(argv: readonly string[], io: Io): Promise<n
   assertNotRootFor(`${path}/keyring`)
   const isOfDaemon = DAEMON_FOLDER.test(basename(path)) || existsSync(join(path, MARK))
   if (isOfDaemon) for (const contents of [daemonContents.osd, daemonContents.mon]) assertPermitted(path, contents)
+  const ofFiles = verb === 'fsck' ? checkSmallFiles(path, repair).map((problem) => ({ kind: 'file', ...problem })) : []
   if (await isMonitorFolder(env, path)) {
     if (verb !== 'fsck')
       throw new SepiolaError('EINVAL', `${path} is a monitor's directory and contains no objects; only fsck can be used on it`)
     const { problems, repaired } = await checkMonitorStore(env, path, { repair })
-    return report({ errors: problems.map((detail) => ({ kind: 'monitor', detail, repaired })) }, '', io)
+    return report({ errors: [...ofFiles, ...problems.map((detail) => ({ kind: 'monitor', detail, repaired }))] }, '', io)
   }
   if (verb === 'fsck') {
     const found = await fsckBlockStore(env, path, { repair })
     const { collections, objects, bytes, omapKeys, blocks } = found
-    return report(found, `${collections} collections, ${objects} objects, ${bytes} bytes, ${omapKeys} omap keys, ${blocks} blocks\n`, io)
+    return report(
+      { ...found, errors: [...ofFiles, ...found.errors] },
+      `${collections} collections, ${objects} objects, ${bytes} bytes, ${omapKeys} omap keys, ${blocks} blocks\n`,
+      io,
+    )
   }
   if (verb === 'expand') {
     const { fromBytes, toBytes } = await expandBlockStore(env, path, size)

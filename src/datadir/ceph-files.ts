@@ -1,8 +1,9 @@
 // The files ceph.conf and ceph.client.admin.keyring, with which Ceph's own tools find the cluster. They are generated from the layout and
 // the client.admin key at every start.
-import { existsSync, readFileSync, statSync } from 'node:fs'
+import { existsSync, statSync } from 'node:fs'
 import { hostPort, Options, parseAddress, parseMonHosts, SepiolaError, textOf } from '../base/mod.ts'
 import { cephKeyOf, formatKey, formatKeyring } from '../msg/mod.ts'
+import { inspect, readSmallFile } from './copies/small-files.ts'
 import { replaceFile, writeFileDurably } from './files.ts'
 import { hasAdminKey, readKey } from './identity.ts'
 import { type ClusterLayout, paths } from './layout.ts'
@@ -80,7 +81,7 @@ function confText(dir: string, layout: ClusterLayout, key: Uint8Array): string {
 /** Whether ceph.conf has lines that Sepiola did not write. */
 export function hasUserSettings(dir: string): boolean {
   const path = paths.cephConf(dir)
-  return statSync(path, { throwIfNoEntry: false })?.isFile() === true && /[^\s\0]/.test(userPart(textOf(readFileSync(path))))
+  return statSync(path, { throwIfNoEntry: false })?.isFile() === true && /[^\s\0]/.test(userPart(textOf(readSmallFile(path))))
 }
 function userPart(conf: string): string {
   return MARKERS.reduce((rest, [begin, end]) => {
@@ -92,9 +93,11 @@ function userPart(conf: string): string {
 export function writeCephFiles(dir: string, layout: ClusterLayout): void {
   if (!speaksCeph(layout) || !hasAdminKey(dir, layout)) return
   const key = adminKey(dir)
-  replaceFile(paths.cephKeyring(dir), formatKeyring(new Map([['client.admin', { key, caps: {} }]])))
+  const keyring = formatKeyring(new Map([['client.admin', { key, caps: {} }]]))
+  if (inspect(paths.cephKeyring(dir)).kind !== 'intact' || readSmallFile(paths.cephKeyring(dir)).toString() !== keyring)
+    replaceFile(paths.cephKeyring(dir), keyring)
   const path = paths.cephConf(dir)
-  const before = existsSync(path) ? textOf(readFileSync(path)) : ''
+  const before = existsSync(path) ? textOf(readSmallFile(path)) : ''
   const kept = userPart(before)
   const text = confText(dir, layout, key) + kept
   if (text === before) return

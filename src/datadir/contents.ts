@@ -10,7 +10,7 @@ export const MARK = 'directory.id'
 export const HOME = 'directory.path'
 export const DAEMON_FOLDER = /^(mon|osd|mds|rgw)\.[\w-]{1,64}$/
 
-/** A file is first written under its name with a UUID appended (files.ts). */
+/** A file is first written under its name with a UUID appended (files.ts). Its copy has such a name too (copies/names.ts). */
 const TEMPORARY_SUFFIX = /\.[0-9a-f]{8}-[0-9a-f-]{27}$/
 function named(...names: (string | RegExp)[]): FolderContents['files'] {
   return {

@@ -5,6 +5,7 @@ import { SepiolaError } from '../base/mod.ts'
 import { entriesOf, mayBeLockFile, removeContents, removeEmptyFolder, removeFile, surveyFolder } from '../env/node/mod.ts'
 import { hasUserSettings } from './ceph-files.ts'
 import { DAEMON_FOLDER, directoryContents, MARK } from './contents.ts'
+import { removeWithCopy } from './copies/copy-file.ts'
 import { makePrivateFolder, replaceFile, syncFolder, writeFileDurably } from './files.ts'
 import {
   assertReplaceable,
@@ -67,7 +68,7 @@ export function beginCreation(dir: string, write: (path: string, text: string) =
 /** Discards a cluster that has never run, so that the next cluster is created in its place. Its logs are kept until then. */
 export function abandonCreation(dir: string): void {
   writeFileDurably(paths.provisioning(dir), '')
-  removeFile(paths.layout(dir))
+  removeWithCopy(paths.layout(dir))
   syncFolder(dir)
 }
 

@@ -1,7 +1,8 @@
 // disks.json: the paths at which this data directory has had disks, and the replacement that is in progress. The links to the disks do not
 // depend on this file. It lets Sepiola find swapped disks, and tell an empty mount point from an empty disk.
-import { readFileSync, realpathSync, statSync } from 'node:fs'
+import { realpathSync, statSync } from 'node:fs'
 import { dirname, join } from 'node:path'
+import { readSmallFile } from './copies/small-files.ts'
 import { writeFileDurably } from './files.ts'
 import type { ClusterLayout } from './layout.ts'
 
@@ -26,7 +27,7 @@ const fileOf = (dir: string): string => join(dir, 'disks.json')
 /** A missing or damaged file counts as empty, because the next start records the disks that are in use again. */
 export function readDiskRecords(dir: string): DiskRecords {
   try {
-    const { disks, replacing } = JSON.parse(readFileSync(fileOf(dir), 'utf8')) as DiskRecords
+    const { disks, replacing } = JSON.parse(readSmallFile(fileOf(dir)).toString()) as DiskRecords
     return {
       disks: disks.filter(({ path, mount }) => typeof path === 'string' && typeof mount === 'string'),
       replacing: replacing.filter(({ osd }) => Number.isInteger(osd.id) && typeof osd.uuid === 'string'),

@@ -15,6 +15,7 @@ import {
   syncFolder as syncNames,
   syncOpenFile,
 } from '../env/node/mod.ts'
+import { hasCopy, writeCopy } from './copies/copy-file.ts'
 
 const reasons: Partial<Record<ErrorCode, string>> = {
   ENOSPC: 'its file system is full',
@@ -40,9 +41,9 @@ export function linksToSame(path: string, content: Buffer | string): boolean {
 /**
  * Replaces a file atomically. Only its owner can read it. Without `durably` it may be empty after a power failure.
  * The target of a link is never written, because it may belong to the user or to another cluster. The link is replaced instead, unless its
- * target already has this text.
+ * target already has this text. If the file has a copy (copies/), the copy is updated.
  */
-export function replaceFile(path: string, text: string, durably = false): void {
+export function replaceFile(path: string, text: string | Buffer, durably = false): void {
   if (linksToSame(path, text)) return
   const temporary = `${path}.${randomUUID()}`
   try {
@@ -62,8 +63,9 @@ export function replaceFile(path: string, text: string, durably = false): void {
       cause: error,
     })
   }
+  if (hasCopy(path)) writeCopy(path, Buffer.from(text))
 }
-export function writeFileDurably(path: string, text: string): void {
+export function writeFileDurably(path: string, text: string | Buffer): void {
   replaceFile(path, text, true)
   syncFolder(dirname(path))
 }

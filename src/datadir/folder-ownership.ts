@@ -4,11 +4,13 @@
 // - Files are removed only from a folder with this mark, and only if contents.ts lists their names.
 // - A folder is used in place. A user's link or a mount point is never replaced.
 import { randomUUID } from 'node:crypto'
-import { existsSync, lstatSync, readFileSync, readlinkSync, statSync } from 'node:fs'
+import { existsSync, lstatSync, readlinkSync, statSync } from 'node:fs'
 import { basename, dirname, join, relative, sep } from 'node:path'
 import { SepiolaError } from '../base/mod.ts'
 import { entriesOf, type FolderSurvey, makePrivate, removeContents, removeEmptyFolder, removeFile, surveyFolder } from '../env/node/mod.ts'
 import { DAEMON_FOLDER, daemonContents, directoryContents, HOME, MARK } from './contents.ts'
+import { withCopies } from './copies/names.ts'
+import { readSmallFile } from './copies/small-files.ts'
 import { linkedDisk, linkTarget, unlinkDisk } from './disk-links.ts'
 import { isUnmounted } from './disk-records.ts'
 import { makeFolderDurably, makePrivateFolder, replaceFile, writeFileDurably } from './files.ts'
@@ -20,7 +22,7 @@ const WELL_FORMED_MARK = /^[0-9a-f-]{36}( [\w.-]{1,68})?$/
 /** Returns the folder's mark, or '' if it has none or the mark was damaged by a power failure or a failing disk. */
 export function readMark(folder: string): string {
   try {
-    const mark = readFileSync(join(folder, MARK), 'utf8').trim()
+    const mark = readSmallFile(join(folder, MARK)).toString().trim()
     return WELL_FORMED_MARK.test(mark) ? mark : ''
   } catch {
     return ''
@@ -59,7 +61,7 @@ export interface OsdIdentity {
 }
 export function osdIdentity(folder: string): OsdIdentity | undefined {
   try {
-    return JSON.parse(readFileSync(join(folder, 'osd.json'), 'utf8')) as OsdIdentity
+    return JSON.parse(readSmallFile(join(folder, 'osd.json')).toString()) as OsdIdentity
   } catch {
     return undefined
   }
@@ -168,7 +170,7 @@ export function writeDaemonKeyring(dir: string, name: string, keyring: string): 
 export function emptyDaemonFolder(dir: string, name: string, kept: readonly string[] = [], write: Writer = writeFileDurably): void {
   const folder = paths.data(dir, name)
   ensureDaemonFolder(dir, name, write)
-  removeContents(folder, contentsOf(name), [join(folder, MARK), join(folder, HOME), ...kept])
+  removeContents(folder, contentsOf(name), withCopies([join(folder, MARK), join(folder, HOME), ...kept]))
 }
 
 /**

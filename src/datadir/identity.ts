@@ -1,17 +1,18 @@
 // The identity of a daemon or client: its key, read from a keyring file, and its default CRUSH location.
 
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { hostname } from 'node:os'
 import { entity, machineEntity, SepiolaError, textOf } from '../base/mod.ts'
 import { fileError } from '../env/node/mod.ts'
 import { parseKeyring } from '../msg/mod.ts'
+import { readSmallFile } from './copies/small-files.ts'
 import { type ClusterLayout, hasJoined, paths } from './layout.ts'
 
 /** Reads an entity's key from a keyring file. @throws SepiolaError ENOENT, EACCES, EIO or EINVAL, with the file's name. */
 export function readKey(path: string, name: string): Uint8Array {
   let text: string
   try {
-    text = textOf(readFileSync(path))
+    text = textOf(readSmallFile(path))
   } catch (cause) {
     throw fileError(`cannot read keyring ${path}`, cause)
   }

@@ -14,13 +14,16 @@
 //   log/                a log file per daemon, and its rotated files
 //   restoring/          a snapshot that is being restored (restore-staging.ts)
 //   starting            the lock of the program that is starting or changing the cluster (directory-lock.ts)
+// Most of these files have a checksummed copy beside them (copies/small-files.ts).
 // A new name must also be listed in contents.ts, or it is never removed.
-import { existsSync, readFileSync, statSync } from 'node:fs'
+import { statSync } from 'node:fs'
 import { join } from 'node:path'
 import { hostPort, parseJsonFile, SepiolaError, textOf } from '../base/mod.ts'
 import { commandWord, fileError, removeFile } from '../env/node/mod.ts'
+import { readSmallFile } from './copies/small-files.ts'
 import { replaceFile, syncFolder, writeFileDurably } from './files.ts'
 import { hasOtherMachines, recordedMonHosts } from './other-machines.ts'
+import { holdsCluster } from './server-folder.ts'
 
 /** An S3 user other than the admin user. */
 export interface S3UserRecord {
@@ -194,16 +197,16 @@ export const paths = {
 /** Whether a name is the directory's lock file or one of its temporary files. */
 export const isLock = (name: string): boolean => /^starting(\.[0-9a-f-]{36})?$/.test(name)
 
-export const hasCluster = (dir: string): boolean => existsSync(paths.layout(dir))
+export const hasCluster = holdsCluster
 
 /** Whether cluster.json is from a release without metadata servers. Later releases write an empty `mdss` list. */
-export const isBeforeMds = (dir: string): boolean => !('mdss' in (JSON.parse(textOf(readFileSync(paths.layout(dir)))) as object))
+export const isBeforeMds = (dir: string): boolean => !('mdss' in (JSON.parse(textOf(readSmallFile(paths.layout(dir)))) as object))
 
 /** Reads cluster.json. @throws SepiolaError ENOENT if there is no cluster, EIO if the file is damaged, EACCES or similar. */
 export function readLayout(dir: string): ClusterLayout {
   let text: string
   try {
-    text = textOf(readFileSync(paths.layout(dir)))
+    text = textOf(readSmallFile(paths.layout(dir)))
   } catch (cause) {
     if ((cause as NodeJS.ErrnoException).code === 'ENOENT') {
       throw new SepiolaError(

@@ -1,10 +1,11 @@
 // Protects symlinked daemon data from being used by two data directories. A copy of a directory has the same id and the same links as the
 // original. A daemon's folder that is a link, or whose store or block file is a link, therefore records the directory from which the daemon
 // last started. Another directory may use the data only when that directory no longer links to it.
-import { lstatSync, readFileSync, realpathSync } from 'node:fs'
+import { lstatSync, realpathSync } from 'node:fs'
 import { join, relative } from 'node:path'
 import { SepiolaError } from '../base/mod.ts'
 import { HOME } from './contents.ts'
+import { readSmallFile } from './copies/small-files.ts'
 import { isSameFile } from './disk-links.ts'
 import { replaceFile } from './files.ts'
 import { daemonFoldersIn, hasMark, readMark, whyNoFolder } from './folder-ownership.ts'
@@ -23,7 +24,7 @@ function linksOf(dir: string, name: string): string[] {
 
 function readHome(folder: string): string {
   try {
-    return readFileSync(join(folder, HOME), 'utf8').replace(/\n$/, '')
+    return readSmallFile(join(folder, HOME)).toString().replace(/\n$/, '')
   } catch {
     return ''
   }

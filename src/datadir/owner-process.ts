@@ -4,7 +4,7 @@ import { readFileSync, realpathSync, statSync } from 'node:fs'
 import { clearInterval, setInterval } from 'node:timers'
 import { isRunning, type ProcessName, pidNamespace, removeFile, thisProcess } from '../env/node/mod.ts'
 import { replaceFile } from './files.ts'
-import { paths } from './layout.ts'
+import { hasCluster, paths } from './layout.ts'
 
 interface Owner extends ProcessName {
   /** The directory is removed when the owner exits. */
@@ -42,7 +42,7 @@ const POLL_MS = 500
 /** Whether the directory was moved or removed. Its daemons then cannot find their files, and commands cannot find the daemons. */
 export function isMoved(dir: string): boolean {
   try {
-    return statSync(paths.layout(dir), { throwIfNoEntry: false }) === undefined
+    return statSync(paths.layout(dir), { throwIfNoEntry: false }) === undefined && !hasCluster(dir)
   } catch {
     return false // unknown
   }

@@ -22,6 +22,7 @@ import {
   syncFileSync,
 } from '../env/node/mod.ts'
 import { daemonContents, MARK, stagingContents } from './contents.ts'
+import { hasCopy, writeCopy } from './copies/copy-file.ts'
 import { linksToSame, makePrivateFolder, replaceFile, syncFolder, writeFileDurably } from './files.ts'
 import {
   assertReplaceable,
@@ -150,8 +151,10 @@ function moveIn(dir: string, from: string, durably: boolean): void {
   for (const path of [paths.keyring(from), paths.layout(from)]) {
     if (!existsSync(path)) continue
     const target = join(dir, basename(path))
-    if (linksToSame(target, readFileSync(path))) removeFile(path)
+    const content = readFileSync(path)
+    if (linksToSame(target, content)) removeFile(path)
     else moveFile(path, target, sync)
+    if (hasCopy(target)) writeCopy(target, content)
     sync(dir)
   }
 }

@@ -1,8 +1,9 @@
 // The folder of `sepiola server DIR`, and how other commands find its cluster. The cluster is in a hidden subfolder, so that the other
-// names in DIR remain free for buckets. Every command loads this file, so it imports no other module.
+// names in DIR remain free for buckets. Every command loads this file, so it imports almost nothing.
 import { existsSync, readFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
+import { copyPathOf } from './copies/names.ts'
 
 export const SERVER_FOLDER = '.sepiola'
 
@@ -15,7 +16,11 @@ function isVisible(path: string): boolean {
   }
 }
 
-export const holdsCluster = (dir: string): boolean => isVisible(join(dir, 'cluster.json'))
+/** A lost cluster.json counts while its copy exists, unless the creation of the cluster has been abandoned. */
+export function holdsCluster(dir: string): boolean {
+  const layout = join(dir, 'cluster.json')
+  return isVisible(layout) || (isVisible(copyPathOf(layout)) && !isVisible(join(dir, 'provisioning')))
+}
 
 /** Returns the data directory of the server in `dir` if there is one, and otherwise `dir` itself. */
 export const dataDirectoryIn = (dir: string): string =>

@@ -1,8 +1,9 @@
 // The TLS files of a data directory (Ceph's ms_cluster_mode and ms_client_mode `secure`). Every daemon uses tls/ca.pem, tls/cert.pem and
 // tls/key.pem for the messenger and gRPC. Clients need only tls/ca.pem. tls/ca-key.pem exists if the cluster created its own CA.
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { textOf } from '../base/mod.ts'
 import { fileError, type TlsSettings } from '../env/node/mod.ts'
+import { readSmallFile } from './copies/small-files.ts'
 import { makeFolderDurably, writeFileDurably } from './files.ts'
 import { type ClusterLayout, paths } from './layout.ts'
 
@@ -10,7 +11,7 @@ type TlsFile = Parameters<typeof paths.tlsFile>[1]
 
 const readFile = (path: string): string => {
   try {
-    return readFileSync(path, 'utf8')
+    return readSmallFile(path).toString()
   } catch (cause) {
     throw fileError(`this cluster uses TLS, but ${path} cannot be read`, cause)
   }
@@ -42,13 +43,13 @@ const AUTHORITY_LINE = /^# tls-ca = (\S+)\s*/m
 export function noteAuthority(dir: string, layout: ClusterLayout): void {
   const path = paths.keyring(dir)
   if (!layout.machine || !existsSync(path)) return
-  const before = textOf(readFileSync(path))
+  const before = textOf(readSmallFile(path))
   const line = layout.tls ? `# tls-ca = ${Buffer.from(read(dir, 'ca')).toString('base64')}\n` : ''
   const text = `${before.replace(AUTHORITY_LINE, '').trimEnd()}\n${line}`
   if (text !== before) writeFileDurably(path, text)
 }
 /** Returns the PEM of the CA embedded in a keyring, if there is one. */
-export const authorityInKeyring = (path: string): string | undefined => authorityIn(textOf(readFileSync(path)))
+export const authorityInKeyring = (path: string): string | undefined => authorityIn(textOf(readSmallFile(path)))
 /** Like `authorityInKeyring`, for the text of a keyring. */
 export function authorityIn(keyring: string): string | undefined {
   const [, base64] = AUTHORITY_LINE.exec(keyring) ?? []

@@ -4,6 +4,7 @@ import { createServer } from 'node:net'
 import { join } from 'node:path'
 import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest'
 import type { DashboardAccess } from '../../cluster/mod.ts'
+import { removeCopy } from '../../src/datadir/copies/copy-file.ts'
 import { daemonState } from '../../src/datadir/daemon-state.ts'
 import { apiCaller } from '../support/dashboard.ts'
 import { UpCluster } from '../support/program.ts'
@@ -59,7 +60,8 @@ test('it exits automatically when all daemons have died and no browser is connec
   await expect.poll(() => daemonState(cluster.dir, 'dashboard').state, { timeout: 30_000 }).toBe('stopped')
 })
 
-test('a cluster starts without it where its file is damaged', async () => {
+test('a cluster starts without it where its file is damaged and has no copy', async () => {
+  removeCopy(join(cluster.dir, 'dashboard.json'))
   writeFileSync(join(cluster.dir, 'dashboard.json'), '{')
   expect(await cluster.run('up', '--detach')).toMatchObject({ code: 0, stderr: expect.stringMatching(/cannot read .*dashboard\.json/) })
 })

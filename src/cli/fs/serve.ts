@@ -6,6 +6,8 @@ import { hasCluster } from '../../../cluster/mod.ts'
 import { type Logger, SepiolaError, textOf } from '../../base/mod.ts'
 import type { FileSystem } from '../../cephfs/mod.ts'
 import { fingerprintOf, generateHostKey, serveSftp } from '../../cephfs/sftp/mod.ts'
+import { hasCopy, writeCopy } from '../../datadir/copies/copy-file.ts'
+import { readSmallFile } from '../../datadir/copies/small-files.ts'
 import type { Timers } from '../../env/mod.ts'
 import { type Globals, parseFlags, wholeNumber } from '../common/globals.ts'
 import { type CliIo, type Connect, UsageError } from '../common/io.ts'
@@ -35,7 +37,7 @@ const EVICTION_CHECK_MS = 5000
 /** Reads a secret from a file. If the file does not exist, creates it with a new secret and mode 0600. */
 async function loadOrCreateSecret(file: string, make: () => string): Promise<string> {
   try {
-    return textOf(await readFile(file))
+    return textOf(readSmallFile(file))
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw cannotRead(file, error)
   }
@@ -43,6 +45,7 @@ async function loadOrCreateSecret(file: string, make: () => string): Promise<str
   await mkdir(dirname(file), { recursive: true, mode: 0o700 })
   try {
     await writeFile(file, secret, { mode: 0o600, flag: 'wx' })
+    if (hasCopy(file)) writeCopy(file, Buffer.from(secret))
     return secret
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'EEXIST') return readFile(file, 'utf8')

@@ -6,6 +6,7 @@ import { tmpdir } from 'node:os'
 import { dirname, join } from 'node:path'
 import { afterEach, beforeEach, expect, test } from 'vitest'
 import { provision } from '../../../cluster/provision/provision.ts'
+import { copyPathOf } from '../../../src/datadir/copies/names.ts'
 import { lockDirectory } from '../../../src/datadir/directory-lock.ts'
 import { makeFolderDurably, writeFileDurably } from '../../../src/datadir/files.ts'
 import { hasCluster, paths } from '../../../src/datadir/layout.ts'
@@ -70,6 +71,7 @@ afterEach(() => {
 function losable(dir: string): string[] {
   const all = [dir, ...readdirSync(dir, { recursive: true, encoding: 'utf8' }).map((name) => join(dir, name))]
   return all.filter((path) => {
+    if (path.endsWith(copyPathOf(''))) return false // The next start writes a lost copy again.
     const isNamed = (synced.get(dirname(path)) ?? 0) > (named.get(path) ?? Number.POSITIVE_INFINITY)
     return !isNamed || (statSync(path).isFile() && (synced.get(path) ?? 0) < (written.get(path) ?? 0))
   })

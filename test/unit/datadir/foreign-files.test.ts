@@ -16,6 +16,7 @@ import {
 import { tmpdir } from 'node:os'
 import { basename, join } from 'node:path'
 import { afterAll, afterEach, beforeAll, describe, expect, test } from 'vitest'
+import { copyPathOf } from '../../../src/datadir/copies/names.ts'
 import { Cluster, type ClusterOptions } from '../../../src/entry/library.ts'
 import { createNodeEnv } from '../../../src/env/node/mod.ts'
 import { mkfsBlockStore } from '../../../src/store/mod.ts'
@@ -114,7 +115,10 @@ describe.each(rows.filter(({ name }) => isLong || IN_EVERY_RUN.includes(name)))(
       const state = running[0]?.daemons().find(({ name }) => name === daemon)?.state
       expect([planted.look(), state], disk).toEqual([before, removes ? undefined : 'running'])
       if (removes) expect(readdirSync(join(dir, daemon))).toEqual(['lost+found'])
-      else expect(readdirSync(join(dir, daemon)).filter((name) => /keyring|restor/.test(name))).toEqual(['keyring'])
+      else
+        expect(readdirSync(join(dir, daemon)).filter((name) => /keyring|restor/.test(name) && name !== copyPathOf('keyring'))).toEqual([
+          'keyring',
+        ])
     } finally {
       await stopAll()
       planted.uproot()

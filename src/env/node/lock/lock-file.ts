@@ -2,6 +2,7 @@
 //
 // The kernel's lock (kernel.ts) decides. The file also names its holder, for messages, for older releases, and so that a process in the holder's own
 // pid namespace can check it cheaply. Where the kernel offers no lock, that name is the lock.
+import { isUtf8 } from 'node:buffer'
 import { randomUUID } from 'node:crypto'
 import {
   type BigIntStats,
@@ -16,7 +17,7 @@ import {
   statSync,
   writeSync,
 } from 'node:fs'
-import { dirname, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../../base/mod.ts'
 import { fileError } from '../errors.ts'
@@ -85,9 +86,27 @@ export function mayBeLockFile(path: string): boolean {
   }
 }
 
-/** In an OSD's folder the file is the lock whatever it holds: damage to it must not keep the store from being opened or repaired. */
-const isLockOfOsd = (path: string): boolean =>
-  existsSync(join(dirname(path), 'osd.json')) && lstatSync(path, { throwIfNoEntry: false })?.isFile() !== false
+const SECTOR_BYTES = 4096
+/**
+ * Damage to a lock file must not keep a cluster from starting, or a store from being repaired. In an OSD's folder and in run/ the file is
+ * the lock whatever it holds. Beside cluster.json, where users keep files too, it is the lock if it is small and is not text.
+ */
+function isDamagedLock(path: string): boolean {
+  const found = lstatSync(path, { throwIfNoEntry: false })
+  if (!found?.isFile()) return found === undefined
+  const has = (name: string): boolean => existsSync(join(dirname(path), name))
+  if (has('osd.json') || (basename(dirname(path)) === 'run' && has('../cluster.json'))) return true
+  return has('cluster.json') && found.size <= SECTOR_BYTES && !isUserText(path)
+}
+function isUserText(path: string): boolean {
+  try {
+    const bytes = readFileSync(path)
+    // A number alone is a truncated record.
+    return isUtf8(bytes) && !bytes.includes(0) && bytes.some((byte) => byte < 0x30 || byte > 0x39)
+  } catch {
+    return false
+  }
+}
 
 /** @returns a function that releases the lock, or undefined if the lock was not free. */
 function tryLock(path: string): (() => void) | undefined {
@@ -138,7 +157,7 @@ export function describeHolder(holder: LockHolder | undefined): string {
 
 /** @throws SepiolaError EBUSY, EEXIST (another file has that name), and the errors of the file system. */
 export async function takeLock(path: string): Promise<HeldLock> {
-  if (!mayBeLockFile(path) && !isLockOfOsd(path))
+  if (!mayBeLockFile(path) && !isDamagedLock(path))
     throw new SepiolaError('EEXIST', `${path} is not a Sepiola lock file, but Sepiola needs that name. Move it away, then try again.`)
   for (let attempt = 1; ; attempt++) {
     let release: (() => void) | undefined

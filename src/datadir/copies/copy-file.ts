@@ -1,0 +1,75 @@
+// The checksummed copy of a small file (proto/FORMATS.md, "Copies of small files"). A copy is written after its original and is not synced:
+// a copy that a crash leaves torn or outdated is recognised, and the next start writes it again.
+import { createHash } from 'node:crypto'
+import { type BigIntStats, closeSync, fstatSync, lstatSync, openSync, readFileSync, statSync, writeFileSync } from 'node:fs'
+import { removeFile } from '../../env/node/mod.ts'
+import { copyPathOf } from './names.ts'
+
+/** Identifies a file and its last write. A file that replaces it, or a copy of it, has another identity. */
+export interface Stamp {
+  readonly identity: string
+  readonly modified: string
+}
+const identityOf = ({ ino, birthtimeNs }: BigIntStats): string => `${ino}:${birthtimeNs}`
+export const stampOf = (stats: BigIntStats): Stamp => ({ identity: identityOf(stats), modified: String(stats.mtimeNs) })
+
+export interface Copy {
+  readonly content: Buffer
+  /** The original when it had this content. Undefined if the folder has been copied since, which gives every file a new identity. */
+  readonly original: Stamp | undefined
+}
+interface Header {
+  readonly formatVersion: 1
+  readonly identity: string
+  readonly original: Stamp
+}
+
+const CHECKSUM_LINE_BYTES = 65
+const checksumLine = (bytes: Buffer): string => `${createHash('sha256').update(bytes).digest('hex')}\n`
+
+export const hasCopy = (path: string): boolean => lstatSync(copyPathOf(path), { throwIfNoEntry: false })?.isFile() === true
+
+/** Returns undefined if the copy is missing, unreadable or damaged. */
+export function readCopy(path: string): Copy | undefined {
+  try {
+    if (!hasCopy(path)) return undefined
+    const bytes = readFileSync(copyPathOf(path))
+    const body = bytes.subarray(CHECKSUM_LINE_BYTES)
+    if (bytes.toString('latin1', 0, CHECKSUM_LINE_BYTES) !== checksumLine(body)) return undefined
+    const end = body.indexOf('\n')
+    const { formatVersion, identity, original } = JSON.parse(body.toString('utf8', 0, end)) as Header
+    if (formatVersion !== 1) return undefined
+    const isInPlace = identity === identityOf(statSync(copyPathOf(path), { bigint: true }))
+    return { content: body.subarray(end + 1), original: isInPlace ? original : undefined }
+  } catch {
+    return undefined
+  }
+}
+
+export function removeCopy(path: string): void {
+  if (hasCopy(path)) removeFile(copyPathOf(path))
+}
+
+/** Records the content that a file has now. If the disk is full or failing, the file is left without a valid copy until the next start. */
+export function writeCopy(path: string, content: Buffer): void {
+  try {
+    removeCopy(path)
+    const original = stampOf(statSync(path, { bigint: true }))
+    const fd = openSync(copyPathOf(path), 'wx', 0o600)
+    try {
+      const header: Header = { formatVersion: 1, identity: identityOf(fstatSync(fd, { bigint: true })), original }
+      const body = Buffer.concat([Buffer.from(`${JSON.stringify(header)}\n`), content])
+      writeFileSync(fd, Buffer.concat([Buffer.from(checksumLine(body)), body]))
+    } finally {
+      closeSync(fd)
+    }
+  } catch {
+    // The original is durable, and the caller's work must not fail for lack of a copy.
+  }
+}
+
+/** Removes a small file for good. Its copy goes first, because a copy without its original means that the original was lost. */
+export function removeWithCopy(path: string): void {
+  removeCopy(path)
+  removeFile(path)
+}
