@@ -22,6 +22,8 @@ import { regressions } from './regressions.ts'
 import { laboratoryLine, mixed, workloadNames as ofLaboratory, replayOf, runJob } from './workloads.ts'
 
 const workloadNames: readonly WorkloadName[] = [...ofLaboratory, ...nodeWorkloads]
+/** The laboratory shares the mixture, and cannot run a server. */
+const ofAll = (seed: number): WorkloadName => (seed % 20 === 12 ? 'server' : mixed(seed))
 const USAGE = `usage: npm run sim -- --seed N | --seeds COUNT [--from FIRST] [--workers W] [--workload ${workloadNames.join('|')}|all] [--out FILE] [--twice-every N] [--seconds-max S] [--until-failure]\n`
 /** The interval between the seeds that run twice to check determinism. */
 const TWICE_EVERY = '50'
@@ -67,7 +69,7 @@ if (values.workload !== 'all' && !workloadNames.includes(values.workload as Work
 }
 
 const jobOf = (seed: number): Job => ({
-  workload: values.workload === 'all' ? mixed(seed) : (values.workload as WorkloadName),
+  workload: values.workload === 'all' ? ofAll(seed) : (values.workload as WorkloadName),
   seed,
   ...(values['no-snapshots'] ? { snapshots: false } : {}),
   ...(values.plain ? { plain: true } : {}),

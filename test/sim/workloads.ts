@@ -27,6 +27,7 @@ export { workloadNames }
 /** The paths are variables, so that the laboratory's bundle leaves these workloads out. */
 const BACKUP_RUN = './runs/backup/run.ts'
 const MIGRATION_RUN = './runs/migration.ts'
+const SERVER_RUN = './runs/server/run.ts'
 
 /** The workload of each seed in a mixed campaign. Most seeds run `objects`, because everything else is built on objects. */
 const mixture: readonly (WorkloadName | undefined)[] = [undefined, 'erasure', undefined, 'rbd', undefined, 'poolsnaps', undefined, 'cephfs']
@@ -94,6 +95,7 @@ async function runOnce({ workload, seed, snapshots, plain, pgNum }: Job, log?: L
     monrecovery: () => counted(runMonitorRecoverySeed, seed, common),
     backup: async () => counted((await import(BACKUP_RUN)).runBackupSeed, seed, common),
     migration: async () => counted((await import(MIGRATION_RUN)).runMigrationSeed, seed, common),
+    server: async () => counted((await import(SERVER_RUN)).runServerSeed, seed, common),
     upgrade: () => counted(runUpgradeSeed, seed, common),
     manager: () => counted(runManagerSeed, seed, common),
     'ceph-objects': () => objects(seed, { ...ofObjects, ceph: 'independent' }),

@@ -15,7 +15,7 @@ export interface RgwRados {
   readonly fsid?: string
   /** The protocol of the connection. Default: sepiola. */
   readonly protocol?: 'sepiola' | 'ceph'
-  /** With these two, other gateways can fence this gateway after it has exited, and release its leases at once. */
+  /** With these two, other gateways can fence this gateway after it has exited, and release its leases early. */
   readonly addr?: string
   blocklistAdd?(addr: string): Promise<unknown>
   createPool(name: string, options?: CreatePoolOptions): Promise<unknown>

@@ -1,0 +1,230 @@
+// The `server` workload: the configuration of `sepiola server`, in which no second replica hides a fault. In each round, S3 clients run
+// while the whole process crashes, the disk fills up, or sectors of the block file go bad. The rounds end with the checks of model.ts.
+// After a restart, no interrupted upload may hold space. After everything has been deleted, the space must be usable again.
+import { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
+import { type LogSink, SimRandom, SimStorage, SimVolume } from '../../../../src/env/sim/mod.ts'
+import { collectEarly } from '../../../../src/rgw/bucket/gc-early.ts'
+import type { Counts } from '../../job.ts'
+import { reportFailure, runScenario, step, type Verdict } from '../../scenario.ts'
+import { Clients, LARGE_BYTES } from './clients.ts'
+import type { Content } from './contents.ts'
+import { BadSectors } from './damage.ts'
+import { describe, isOk, Model, PLAIN, VERSIONED } from './model.ts'
+import { LOG_BYTES, SERVER, SimServer } from './server.ts'
+
+const MIB = 1 << 20
+const ROUNDS = 4
+const OBJECT_CLIENTS = 4
+const BUCKET_CLIENTS = 3
+const STEPS_PER_CLIENT = 10
+const DATA_BYTES = 12 * MIB
+/** What the file system loses to the store's headroom and to the daemons' reserves. */
+const OVERHEAD_BYTES = 29 * MIB + LOG_BYTES
+const CHECKPOINT_MS = 3000
+const RELEASE_MS = 5000
+const RUN_MS = 900_000
+const OPTIONS = {
+  osd_pool_default_size: 1,
+  mon_warn_on_pool_no_redundancy: false,
+  osd_stats_interval_ms: 500,
+  rgw_obj_stripe_size_bytes: 128 << 10,
+}
+
+export interface ServerSeedResult extends Verdict {
+  readonly operations: Counts
+  readonly faultCounts: Counts
+  readonly rare: Counts
+}
+
+class ServerRun {
+  readonly faultCounts: Record<string, number> = {}
+  readonly clients: Clients
+  readonly #cluster: SimCluster
+  readonly #random: SimRandom
+  readonly #volume = new SimVolume(OVERHEAD_BYTES + DATA_BYTES, 'shared')
+  readonly #server: SimServer
+  readonly #model: Model
+  readonly #badSectors = new BadSectors()
+
+  constructor(cluster: SimCluster, seed: number) {
+    const violation = (what: string): void => cluster.violation(what)
+    cluster.world.setStorage(SERVER, new SimStorage(this.#volume))
+    this.#cluster = cluster
+    this.#random = new SimRandom(seed, 'plan')
+    this.#server = new SimServer(cluster, OPTIONS)
+    this.#model = new Model(this.#server, violation)
+    this.clients = new Clients(this.#server, this.#model, new SimRandom(seed, 'clients'), violation)
+  }
+
+  async run(): Promise<void> {
+    await this.#server.create()
+    for (const bucket of [PLAIN, VERSIONED]) await this.clients.createBucket(bucket)
+    const enabled = Buffer.from('<VersioningConfiguration><Status>Enabled</Status></VersioningConfiguration>')
+    if (!isOk(await this.#server.request('PUT', `/${VERSIONED}?versioning=`, enabled))) throw new Error('versioning was not enabled')
+    const crash = (): Promise<void> => this.#underLoad(() => this.#crash())
+    const rounds = [crash, crash, () => this.#damage(), () => this.#fill(), () => this.#fillFromOutside()]
+    for (let round = 0; round < ROUNDS; round++) {
+      await this.#random.pick(rounds)()
+      await this.#check()
+    }
+    await this.#checkSpaceReturns()
+  }
+
+  /** The clients stop at a restart, so that the checks find what the crash has left. */
+  async #underLoad(fault: () => Promise<void>): Promise<void> {
+    const { starts } = this.#server
+    const client = async (act: () => Promise<void>): Promise<void> => {
+      for (let n = 0; n < STEPS_PER_CLIENT && this.#server.starts === starts && this.#cluster.world.alive(SERVER); n++) await act()
+    }
+    await Promise.all([
+      fault(),
+      ...Array.from({ length: OBJECT_CLIENTS }, (_, n) => client(() => this.clients.useObject(n))),
+      ...Array.from({ length: BUCKET_CLIENTS }, (_, n) => client(() => this.clients.useBucket(n))),
+    ])
+  }
+
+  /** Crashes the process at one of its next writes, and sometimes again while it starts or cleans up. */
+  async #crash(): Promise<void> {
+    const { world } = this.#cluster
+    const machine = world.machine(SERVER)
+    do {
+      const { starts } = this.#server
+      const options = { powerLoss: this.#random.chance(0.6) }
+      this.#cluster.countFault(this.faultCounts, options.powerLoss ? 'powerLoss' : 'kill -9')
+      machine.crashAt(1 + this.#random.below(this.#random.pick([40, 400])), options)
+      for (const untilMs = world.nowMs + 1000; this.#server.starts === starts; await world.sleep(20))
+        if (world.nowMs > untilMs) this.#server.kill(options)
+      machine.crashAtPoint = undefined
+    } while (this.#random.chance(0.3))
+  }
+
+  /** Writes until the disk is full. The server must then survive a crash, and accept deletions. */
+  async #fill(): Promise<void> {
+    this.#cluster.countFault(this.faultCounts, 'fullDisk')
+    const urls: string[] = []
+    const filler = async (): Promise<void> => {
+      do urls.push(`/${PLAIN}/filler-${urls.length}`)
+      while (await this.clients.put(urls.at(-1) as string, 2 * LARGE_BYTES))
+    }
+    await Promise.all([filler(), filler()])
+    await this.#underLoad(async () => (this.#random.chance(0.7) ? this.#crash() : undefined))
+    await this.#removeAll(urls)
+    await this.#collectGarbage()
+  }
+
+  async #fillFromOutside(): Promise<void> {
+    const { world } = this.#cluster
+    this.#cluster.countFault(this.faultCounts, 'foreignFiller')
+    await this.#underLoad(async () => {
+      await world.sleep(this.#random.below(100))
+      this.#volume.fill()
+      await world.sleep(this.#random.below(2000))
+      if (this.#random.chance(0.5)) await this.#crash()
+      await world.sleep(this.#random.below(3000))
+      this.#volume.foreignBytes = 0
+    })
+  }
+
+  /** The store is idle first, because a crash together with damage to the log may lose writes. */
+  async #damage(): Promise<void> {
+    const { world } = this.#cluster
+    await this.#underLoad(async () => {})
+    await world.sleep(CHECKPOINT_MS)
+    const contentsOf = (url: string): Content[] => [...(this.#model.objects.get(url) ?? [])].filter((content) => content !== undefined)
+    const live = new Set([...this.#model.objects.keys()].flatMap(contentsOf).map(({ id }) => id))
+    for (const kind of this.#badSectors.inflict(world.machine(SERVER), live, this.#random)) this.#cluster.countFault(this.faultCounts, kind)
+    if (this.#random.chance(0.5)) await this.#restart()
+    await this.#model.checkBuckets()
+    const failed = await this.#model.checkObjects()
+    for (const [url, answer] of failed)
+      if (!contentsOf(url).some((content) => this.#badSectors.holds(content)))
+        this.#cluster.violation(`${url} has no data in a bad sector, but cannot be read: ${describe(answer)}`)
+    const damaged = [...this.#model.objects.keys()].filter((url) => contentsOf(url).some((one) => this.#badSectors.holds(one)))
+    for (const url of damaged) {
+      const isOverwritten = url.startsWith(`/${PLAIN}/`) && this.#random.chance(0.5) && (await this.clients.put(url))
+      if (!isOverwritten) await this.#removeAll([url])
+    }
+  }
+
+  async #restart(): Promise<void> {
+    this.#server.kill({ powerLoss: this.#random.chance(0.5) })
+    await this.#server.inside('the start', async () => {})
+  }
+
+  async #removeAll(urls: readonly string[]): Promise<void> {
+    for (const url of urls) if (!(await this.clients.remove(url))) this.#cluster.violation(`the deletion of ${url} was refused`)
+  }
+
+  /** Runs `gc process --include-all`. */
+  async #collectGarbage(): Promise<void> {
+    await this.#cluster.world.sleep(1500)
+    await this.#server.inside('garbage collection', ({ rgw: { store } }) => collectEarly(store.context, store.gc))
+  }
+
+  /** Waits until `problem` returns undefined. */
+  async #eventually(limitMs: number, problem: () => Promise<string | undefined>): Promise<void> {
+    const { world } = this.#cluster
+    for (const untilMs = world.nowMs + limitMs; ; await world.sleep(250)) {
+      const found = await problem()
+      if (found === undefined) return
+      if (world.nowMs > untilMs) throw new Error(`after ${limitMs} ms, ${found}`)
+    }
+  }
+
+  async #check(): Promise<void> {
+    await this.#model.checkBuckets()
+    for (const [name, states] of this.#model.buckets)
+      if (name.startsWith('bucket-') && states.has(true) && this.#random.chance(0.5)) await this.clients.removeBucket(name)
+    for (const [url, answer] of await this.#model.checkObjects()) this.#cluster.violation(`${url} cannot be read: ${describe(answer)}`)
+    await this.#eventually(RELEASE_MS, async () =>
+      this.#server.inside('gc list', async ({ rgw, rados }) => {
+        const held = (await Array.fromAsync(rgw.store.gc.entries())).find(({ entry }) => !entry.garbage && entry.gateway !== rados.addr)
+        return held && `an interrupted upload of '${held.entry.key}' still holds its space`
+      }),
+    )
+  }
+
+  async #checkSpaceReturns(): Promise<void> {
+    await this.#crash()
+    await this.#removeAll([...this.#model.objects.keys()])
+    for (const bucket of [PLAIN, VERSIONED]) await this.clients.abortUploads(bucket)
+    await this.#eventually(RELEASE_MS, async () => {
+      await this.#collectGarbage()
+      const left = await this.#server.inside('rados ls', ({ rgw }) =>
+        Array.fromAsync(rgw.store.context.pools.data.list(), ({ oid }) => oid),
+      )
+      return left?.length === 0 ? undefined : `the data pool of an empty server still has ${left}`
+    })
+    await this.#eventually(30_000, async () => {
+      const { status, checks } = await this.#server.health()
+      return status === 'HEALTH_OK' ? undefined : `an empty server reports ${JSON.stringify(checks)}`
+    })
+    if (!(await this.clients.put(`/${PLAIN}/last`, DATA_BYTES / 3))) this.#cluster.violation('an empty server refuses a large object')
+  }
+}
+
+export async function runServerSeed(seed: number, { log }: { log?: LogSink } = {}): Promise<ServerSeedResult> {
+  const cluster = new SimCluster({
+    seed,
+    mons: 0,
+    osds: 0,
+    store: 'block',
+    commitMs: 0,
+    rareSites: seed % 2 === 0 ? 0.2 : 0,
+    options: {},
+    log,
+  })
+  const run = new ServerRun(cluster, seed)
+  let isOver = false
+  const scenario = (): Promise<void> => {
+    run
+      .run()
+      .catch(reportFailure(cluster, 'the run'))
+      .finally(() => {
+        isOver = true
+      })
+    return step(cluster, 'the rounds', () => isOver, RUN_MS)
+  }
+  const verdict = await runScenario(seed, cluster, scenario, () => cluster.world.logLines.slice(-20).join('\n'))
+  return { ...verdict, operations: run.clients.counts, faultCounts: run.faultCounts, rare: cluster.world.rareCounts }
+}

@@ -1,0 +1,139 @@
+// A simulated `sepiola server`: one monitor, one OSD and the gateway in one process, on one file system and with local connections.
+import type { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
+import { type EntityName, fromUtf8, Options } from '../../../../src/base/mod.ts'
+import { type Env, LocalNetwork } from '../../../../src/env/mod.ts'
+import type { KillOptions } from '../../../../src/env/sim/mod.ts'
+import { Rados } from '../../../../src/librados/mod.ts'
+import { mkfsMonitor, startMonitor } from '../../../../src/mon/mod.ts'
+import { generateKey } from '../../../../src/msg/mod.ts'
+import { mkfsOsd, startOsd } from '../../../../src/osd/mod.ts'
+import { type InProcessResponse, type Rgw, startRgw } from '../../../../src/rgw/mod.ts'
+import { signedHeaders } from '../../../bench/s3-sign.ts'
+
+export const SERVER = 'server'
+export const BLOCK_FILE = '/data/osd.0/block'
+export const LOG_BYTES = 1 << 20
+
+/** The status is 0 if the process died before it answered. */
+export interface Answer extends InProcessResponse {
+  readonly text: string
+}
+export interface Health {
+  readonly status: string
+  readonly checks: object
+}
+interface Life {
+  readonly env: Env
+  readonly started: Promise<{ readonly rgw: Rgw; readonly rados: Rados }>
+  readonly ended: PromiseWithResolvers<undefined>
+}
+
+const FSID = '5e91a000-0000-4000-8000-000000000002'
+const HOST = '10.1.0.1'
+const MONITOR = { host: HOST, port: 6789 }
+const KEYS = { endpoint: 'http://localhost', region: 'us-east-1', accessKeyId: 'SIMULATED', secretAccessKey: 'simulated-secret-key' }
+const ROOT = { uid: 'admin', displayName: 'Admin', accessKey: KEYS.accessKeyId, secretKey: KEYS.secretAccessKey }
+const DIED: Answer = { status: 0, headers: {}, body: new Uint8Array(0), text: '' }
+/** Few PGs, because even an idle PG costs time in every run. */
+const PG_NUM = 2
+/** A server answers within this time, if only with 503. */
+const ANSWER_MS = 30_000
+const RESTART_MS = 100
+
+export class SimServer {
+  readonly #cluster: SimCluster
+  readonly #options: Readonly<Record<string, string | number | boolean>>
+  readonly #key: Uint8Array
+  #life: Life | undefined
+  /** The number of times that the process has been started. */
+  starts = 0
+
+  /** @param cluster has no daemons. It provides the world, and collects the violations. */
+  constructor(cluster: SimCluster, options: Readonly<Record<string, string | number | boolean>>) {
+    this.#cluster = cluster
+    this.#options = options
+    this.#key = generateKey(cluster.world.random)
+  }
+
+  /** Creates the stores and starts the server. From then on, it is restarted whenever it dies. */
+  async create(): Promise<void> {
+    const { world } = this.#cluster
+    const env = world.process(SERVER)
+    const entry = (mon: string) => ({ key: this.#key, caps: { mon, osd: 'allow *' } })
+    const entries = { 'mon.': entry('allow *'), 'osd.0': entry('allow profile osd'), 'client.rgw.a': entry('allow rw') }
+    const keyring = new Map(Object.entries(entries).map(([name, value]) => [name as EntityName, value]))
+    const monmap = { fsid: FSID, mons: [{ name: 'a', rank: 0, addr: MONITOR }] }
+    await mkfsMonitor({ env, dataDir: '/data/mon.a', name: 'a', monmap, keyring, initialConfig: { ...this.#options } })
+    await mkfsOsd({ env, dataDir: '/data/osd.0', id: 0, fsid: FSID, uuid: FSID, store: 'block', logBytes: LOG_BYTES, sizeBytes: 0 })
+    world.machine(SERVER).storage.settle()
+    world.kill(SERVER, { powerLoss: false })
+    world.onDeath(() => {
+      this.#life?.ended.resolve(undefined)
+      this.#life = undefined
+      void world.sleep(RESTART_MS).then(() => this.#start())
+    })
+    this.#start()
+  }
+
+  #start(): void {
+    this.starts++
+    const own = this.#cluster.world.process(SERVER)
+    const env = { ...own, network: new LocalNetwork(own.network, own.timers.soon) }
+    const started = this.#startDaemons(env)
+    started.catch((error: Error) => this.#cluster.violation(`the server did not start: ${error.stack}`))
+    this.#life = { env, started, ended: Promise.withResolvers() }
+  }
+
+  async #startDaemons(env: Env): Life['started'] {
+    const partsOf = (daemon: string) => ({
+      env,
+      dataDir: `/data/${daemon}`,
+      options: new Options(this.#options),
+      log: env.log.child({ daemon }),
+      onFatal: (error: Error) => this.#cluster.violation(`${daemon} exited: ${error.stack}`),
+    })
+    await startMonitor({ ...partsOf('mon.a'), name: 'a' })
+    const place = { host: HOST, port: 6800, crushLocation: { root: 'default', host: 'server' } }
+    await startOsd({ ...partsOf('osd.0'), ...place, id: 0, store: 'block', monHosts: [MONITOR], secret: this.#key })
+    const access = { monHosts: [`${HOST}:${MONITOR.port}`], name: 'client.rgw.a', key: this.#key }
+    const rados = await Rados.connect({ ...access, options: this.#options, log: env.log, timeoutMs: 0 }, { env })
+    const createPool = rados.createPool.bind(rados)
+    rados.createPool = (name, shape) => createPool(name, { ...shape, pgNum: PG_NUM })
+    const { options, log } = partsOf('rgw.a')
+    const rgw = await startRgw({ env, rados, name: 'rgw.a', host: HOST, port: 'none', options, log, initialUser: ROOT })
+    return { rgw, rados }
+  }
+
+  kill(options: KillOptions): void {
+    this.#cluster.world.kill(SERVER, options)
+  }
+
+  /** Runs work inside the process, once that has started. @returns undefined if the process dies first. */
+  async inside<T>(what: string, work: (daemons: Awaited<Life['started']>, env: Env) => Promise<T>): Promise<T | undefined> {
+    while (!this.#life) await this.#cluster.world.sleep(RESTART_MS)
+    const { env, started, ended } = this.#life
+    const timer = env.timers.after(ANSWER_MS, () => this.#cluster.violation(`${what} has had no answer for ${ANSWER_MS} ms`))
+    return Promise.race([ended.promise, started.then((daemons) => work(daemons, env))]).finally(() => timer.cancel())
+  }
+
+  /** @param url has its query in canonical order. */
+  async request(method: string, url: string, body: Uint8Array = new Uint8Array(0)): Promise<Answer> {
+    const response = await this.inside(`${method} ${url}`, ({ rgw }, { clock }) => {
+      const headers = { ...signedHeaders(KEYS, method, url, new Date(clock.now())), 'content-length': String(body.length) }
+      return rgw.answer({ method, url, headers, body, signal: new AbortController().signal })
+    })
+    return response ? { ...response, text: response.headers['content-type'] === 'application/xml' ? fromUtf8(response.body) : '' } : DIED
+  }
+
+  async health(): Promise<Health> {
+    const reply = await this.inside('health', ({ rados }) => rados.monCommand({ prefix: 'health', detail: 'detail', format: 'json' }))
+    return reply ? (JSON.parse(fromUtf8(reply.out)) as Health) : this.health()
+  }
+}
+
+/** Returns the text of every element with this name. */
+export const elements = (xml: string, name: string): string[] =>
+  xml
+    .split(`<${name}>`)
+    .slice(1)
+    .map((rest) => rest.slice(0, rest.indexOf(`</${name}>`)))
