@@ -11,7 +11,6 @@ import { type DaemonState, isAlive } from '../src/datadir/daemon-state.ts'
 import { type DirectoryLock, lockDirectory } from '../src/datadir/directory-lock.ts'
 import type { AdminCommand } from '../src/datadir/keys.ts'
 import { type ClusterLayout, daemonsOf, followLayout, hasCluster, parseDaemonId } from '../src/datadir/layout.ts'
-import { mendDirectory } from '../src/datadir/mend.ts'
 import { disown, own } from '../src/datadir/owner-process.ts'
 import { freeSpaceToStart } from '../src/datadir/reserves.ts'
 import { daemonTls } from '../src/datadir/tls.ts'
@@ -44,6 +43,7 @@ import { type S3Access, s3Access } from './s3.ts'
 import type { SeedsOptions, SimulatedRun, Simulation, SimulationOptions } from './simulation/types.ts'
 import { SnapshotManager } from './snapshots/snapshot-manager.ts'
 import { makeFromState, type Origin } from './snapshots/start-from.ts'
+import { checkDirectory, protectDirectory } from './startup/directory.ts'
 import { startCluster } from './startup/startup.ts'
 import type { ClusterStatus } from './startup/status.ts'
 import type { StartingCluster } from './startup/types.ts'
@@ -173,7 +173,7 @@ export class Cluster implements AsyncDisposable {
     try {
       await freeSpaceToStart(env.disk, dir)
       lock = await lockDirectory(env.disk, dir)
-      mendDirectory(dir, options.onWarning ?? emitWarning)
+      await checkDirectory(dir, options)
       origin = options.from === undefined ? undefined : await makeFromState(env, dir, options.from, options)
       prepared = await prepare(env, dir, options)
       cluster = new Cluster(dir, prepared, options)
@@ -189,7 +189,7 @@ export class Cluster implements AsyncDisposable {
       await dashboard
       await upgradeClusterImages(dir, cluster.layout, options.onWarning ?? emitWarning)
       writeCephFiles(dir, cluster.layout)
-      if (options.dir !== undefined) mendDirectory(dir, options.onWarning ?? emitWarning)
+      protectDirectory(dir, options)
       if (result.status) await cluster.#snapshots.started(origin?.source, result.status.health.status === 'HEALTH_OK')
       cluster.#keepAlive.touch()
       cluster.startedInMs = performance.now() - startedAt

@@ -4,7 +4,9 @@ import { type ErrorCode, INJECTED, SepiolaError } from '../../src/base/mod.ts'
 import { REMOVED } from '../../src/datadir/daemon-state.ts'
 import { isOsdPresent, whyDiskMissing } from '../../src/datadir/disks.ts'
 import { hasCluster, parseDaemonId, paths, readLayout } from '../../src/datadir/layout.ts'
+import { MixedFiles } from '../../src/env/mod.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
+import { mixtureAdvice } from './mixture-advice.ts'
 
 export interface MissingDaemon {
   readonly name: string
@@ -70,7 +72,8 @@ export function describeMissing(
   const lines = [`${name} ${/^(exited|was) /.test(reason) ? '' : 'could not start: '}${reason}${where}`]
   if (kind === 'mon' && reason.includes(REMOVED)) return lines.join('')
   const isThere = existsSync(data) && (kind !== 'osd' || !hasCluster(dir) || isOsdPresent(dir, name, readLayout(dir)))
-  if (!isDamaged || (kind !== 'mon' && kind !== 'osd')) lines.push(`fix the cause, then start it with ${start}`)
+  if (MixedFiles.isIn(reason)) lines.push(...mixtureAdvice(dir, [data]))
+  else if (!isDamaged || (kind !== 'mon' && kind !== 'osd')) lines.push(`fix the cause, then start it with ${start}`)
   else if (!isThere) lines.push(`restore its directory, then start it with ${start}`)
   else if (reason.includes('objectstore fsck')) lines.push(`then start it with ${start}`)
   else lines.push(`to repair it, run 'sepiola objectstore fsck --repair ${commandWord(data)}', then start it with ${start}`)
@@ -91,7 +94,7 @@ export function describeMissing(
  */
 export function withAdvice(context: AdviceContext, name: string, error: Error, faults: readonly string[]): Error {
   const { code } = error as { code?: ErrorCode }
-  if (code !== 'EIO' && code !== 'ETIMEDOUT') return error
+  if (!code || (code !== 'EIO' && code !== 'ETIMEDOUT' && !MixedFiles.isIn(error.message))) return error
   const [, ...advice] = describeMissing(context, missingFor(context.dir, name, error), 'some').split('\n')
   return new SepiolaError(code, [error.message, ...faults.map((line) => `  ${line}`), ...advice].join('\n'), { cause: error })
 }

@@ -52,6 +52,7 @@ const runFiles = named(
   /^((mon|osd|mds|rgw)\.[\w-]{1,64}|dashboard)\.(json|json\.lock|json\.stopped|json\.SIG[A-Z0-9]{1,8}|ended|paused|fault-uses|keep-memory)$/,
   /^(owner|partition|faults)\.json$/,
   'inline.lock',
+  'stores',
 )
 
 /** The files of the data directory itself, excluding the folders that have an ownership mark. */

@@ -9,7 +9,7 @@
 //   dashboard.json      the dashboard's address and password (0600)
 //   mon.a/ osd.0/ ...   each daemon's data and keyring
 //   run/                a JSON pid file per running daemon, exit statuses, the owning process (owner-process.ts), and the current
-//                       partition and injected faults
+//                       partition and injected faults, and the identities of the stores' files (store-stamps.ts)
 //   tls/                the CA, certificate and key of the cluster and of the S3 endpoint, if TLS is enabled
 //   log/                a log file per daemon, and its rotated files
 //   restoring/          a snapshot that is being restored (restore-staging.ts)

@@ -4,6 +4,8 @@ export { expandBlockStore } from './block/expand.ts'
 export { type FsckError, type FsckKind, type FsckReport, fsckBlockStore } from './block/fsck/fsck.ts'
 export { logPlace, type StoreTunables } from './block/layout.ts'
 export { type MkfsOptions, mkfsBlockStore } from './block/mkfs.ts'
+/** @internal */
+export { peekOmap } from './block/peek.ts'
 export { BlockStore, type BlockStoreOptions, openBlockStore } from './block/store.ts'
 export { type Change, changesFromPb, changesToPb, pairsFromPb, pairsToPb, toStoreOps } from './changes.ts'
 /** @internal */

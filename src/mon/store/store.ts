@@ -55,7 +55,7 @@ export class MonStore implements StoreReader, PaxosStorage {
   }
 
   /** Opens or creates a store. @throws SepiolaError EIO if it is damaged, EBUSY if another process has it open. */
-  static async open(env: Env, path: string, onFatal: (error: Error) => void): Promise<MonStore> {
+  static async open(env: Pick<Env, 'kv'>, path: string, onFatal: (error: Error) => void): Promise<MonStore> {
     const store = await MonStore.openDamaged(env, path, onFatal)
     const [problem] = store.problems()
     if (problem === undefined) return store

@@ -7,13 +7,13 @@ import { Damage } from '../../store/mod.ts'
 import type { ObjectStore, StoreOp } from '../../store/types.ts'
 import { systemRecords } from './system-records.ts'
 
-const META = 'meta'
-const MAPS = { hash: 0, namespace: '', name: 'osdmaps', snap: 0 } as const
-const SUPERBLOCK = 'superblock'
+export const META = 'meta'
+export const MAPS = { hash: 0, namespace: '', name: 'osdmaps', snap: 0 } as const
+export const SUPERBLOCK = 'superblock'
 /** The superblock's version until the cluster is finalized. It then has the cluster's format, which earlier releases refuse. */
 const FIRST_VERSION = 1
 const RECENT_MAX = 32
-const mapKey = (epoch: number): string => `full.${epoch.toString().padStart(10, '0')}`
+export const mapKey = (epoch: number): string => `full.${epoch.toString().padStart(10, '0')}`
 
 const touched: StoreOp = { op: 'touch', cid: META, oid: MAPS }
 export const mkfsMetaOps = (): StoreOp[] => [{ op: 'createCollection', cid: META }, touched]

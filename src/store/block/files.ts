@@ -2,7 +2,7 @@
 import { pb } from '../../../proto/mod.ts'
 import { SepiolaError } from '../../base/mod.ts'
 import { shellWord } from '../../base/text/shell-word.ts'
-import type { DiskFile, Env, Kv, KvOpenOptions } from '../../env/mod.ts'
+import { type DiskFile, type Env, type Kv, type KvOpenOptions, MixedFiles } from '../../env/mod.ts'
 import { type BinaryKey, checkpointKey, keyBytes, statsKey, uuidKey } from './keys.ts'
 import { blockBytes, files } from './layout.ts'
 import { decodeRecord } from './onode.ts'
@@ -40,13 +40,13 @@ export async function openFiles(env: Pick<Env, 'disk' | 'kv'>, path: string, opt
     if (lost) throw new SepiolaError('EIO', `${lost}: ${way}`)
     const uuid = await readSealed(kv, uuidKey)
     if (!Buffer.from(uuid).equals(superblock.uuid))
-      throw new SepiolaError('EIO', 'the block file and the KV store belong to different stores')
+      throw new MixedFiles(`${path}/${files.block} and ${path}/${files.kv} belong to different stores`)
     return { path, superblock, damagedCopies: damaged, blockFile, kv, close }
   } catch (error) {
     await close()
     const what = `opening the store in ${path}`
     // The KV store's errors already have this prefix.
-    if (!(error instanceof SepiolaError) || error.message.startsWith(what)) throw error
+    if (!(error instanceof SepiolaError) || error instanceof MixedFiles || error.message.startsWith(what)) throw error
     throw new SepiolaError(error.code, `${what}: ${error.message}`, { cause: error })
   }
 }

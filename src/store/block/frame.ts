@@ -60,6 +60,18 @@ export function recordsOf({ body }: Frame): Uint8Array[] {
   return records
 }
 
+/** Returns the sequence number of the frame at an offset, or undefined if no intact header of this store is there. */
+function seqAt(bytes: Buffer, at: number, uuid: Uint8Array): number | undefined {
+  if (bytes.readUInt32LE(at) !== magic || bytes.readUInt32LE(at + 44) !== xxh32(bytes.subarray(at, at + 44))) return undefined
+  return bytes.subarray(at + 8, at + 16).equals(uuid.subarray(0, 8)) ? Number(bytes.readBigUInt64LE(at + 16)) : undefined
+}
+
+/** Returns the result of `seqAt` for each block in a part of the log. */
+export function seqsIn(part: Uint8Array, uuid: Uint8Array): (number | undefined)[] {
+  const bytes = Buffer.from(part.buffer, part.byteOffset, part.byteLength)
+  return Array.from({ length: Math.floor(bytes.length / blockBytes) }, (_, block) => seqAt(bytes, block * blockBytes, uuid))
+}
+
 /**
  * Finds this store's frames in a part of the log that have an intact header and body and a sequence number above `after`.
  * @param onBroken is called for each such frame of which only the header is intact.
@@ -75,9 +87,8 @@ export function findFrames(
   const bytes = Buffer.from(part.buffer, part.byteOffset, part.byteLength)
   const frames: Frame[] = []
   for (let at = 0; at + frameHeaderBytes <= bytes.length; at += blockBytes) {
-    if (bytes.readUInt32LE(at) !== magic || bytes.readUInt32LE(at + 44) !== xxh32(bytes.subarray(at, at + 44))) continue
-    const seq = Number(bytes.readBigUInt64LE(at + 16))
-    if (seq <= after || !bytes.subarray(at + 8, at + 16).equals(uuid.subarray(0, 8))) continue
+    const seq = seqAt(bytes, at, uuid)
+    if (seq === undefined || seq <= after) continue
     if (bytes.readUInt16LE(at + 6) !== version) {
       throw new SepiolaError(
         'EIO',

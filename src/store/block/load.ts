@@ -41,7 +41,7 @@ export interface LoadResult extends Omit<ScanResult, 'parts'> {
   readonly lostParts: readonly number[]
 }
 
-async function* records(kv: Kv, prefix: BinaryKey): AsyncGenerator<[BinaryKey, Uint8Array]> {
+export async function* records(kv: Kv, prefix: BinaryKey): AsyncGenerator<[BinaryKey, Uint8Array]> {
   for await (const [key, value] of kv.iterate({ gte: keyBytes(prefix), lt: keyBytes(afterPrefix(prefix)) }))
     yield [fromKeyBytes(key), value]
 }

@@ -11,6 +11,7 @@ import { damagedLog, type Sequence } from './frame.ts'
 import { collectionKey, metaKey } from './keys.ts'
 import { files as fileNames, type StoreTunables } from './layout.ts'
 import { type LoadResult, loadState } from './load.ts'
+import { findMixture } from './mixture.ts'
 import { encodeCollection, wholePart } from './parts.ts'
 import { type LogContents, type ReadFrame, readLog, replay } from './replay.ts'
 import type { StoreState } from './state.ts'
@@ -100,13 +101,15 @@ async function rewriteBadSectors({ file }: StoreState, path: string, { unreadabl
   return [`${unreadable.length} unreadable blocks of the write-ahead log in ${path}/${fileNames.block}, from block ${unreadable[0]}`]
 }
 
-/** @throws SepiolaError EIO, ENOSPC. */
+/** @throws MixedFiles, SepiolaError EIO, ENOSPC. */
 export async function mountState(disk: Disk, opened: StoreFiles, tunables: StoreTunables, log: Logger): Promise<MountResult> {
   const files = { ...opened, superblock: await upgrade(disk, opened, log) }
   const checkpoint = await readCheckpoint(files.kv)
   const loaded = await loadState(disk, files, tunables, log)
   const { state } = loaded
   const found = await readLog(state, checkpoint)
+  const mixture = await findMixture(state, files.path, checkpoint, found)
+  if (mixture) throw mixture
   const { frames, lastSeq, torn } = found
   const flaws = await acceptLosses(loaded)
   const skipped = await replay(state, frames)

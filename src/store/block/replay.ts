@@ -6,7 +6,7 @@ import { Damage } from '../damage.ts'
 import { numbersOf, type Run } from './allocator.ts'
 import { blockChecksum, splitBlocks } from './checksum.ts'
 import { Execution } from './execution.ts'
-import { type Frame, type FramePlace, findFrames, frameVersion, recordsOf, type Sequence, sequenceOf } from './frame.ts'
+import { type Frame, type FramePlace, findFrames, frameVersion, recordsOf, type Sequence, seqsIn, sequenceOf } from './frame.ts'
 import { blockBytes } from './layout.ts'
 import { type LogRecord, recordFromPb, spanFromPb } from './record.ts'
 import type { Span } from './span.ts'
@@ -82,19 +82,30 @@ export interface LogContents extends Sequence<ReadFrame> {
   readonly unreadable: readonly number[]
   /** Whether a bad sector lies where the frame after `frames` is or would be, or under its data. */
   readonly endsAtBadSector: boolean
+  /** The numbers of all frames with an intact header, including those that the checkpoint covers. */
+  readonly seqs: readonly number[]
+  /** The number of the frame at the start of the log, if its header is intact. */
+  readonly firstSeq: number | undefined
+}
+
+interface Scan extends Pick<LogContents, 'seqs' | 'firstSeq'> {
+  readonly intact: Frame[]
+  readonly broken: FramePlace[]
 }
 
 /** Finds the frames after the checkpoint. Their positions are block numbers of the file. */
-async function scanLog({ superblock }: StoreState, read: ReadBlocks, after: number): Promise<{ intact: Frame[]; broken: FramePlace[] }> {
+async function scanLog({ superblock }: StoreState, read: ReadBlocks, after: number): Promise<Scan> {
   const half = superblock.logBytes / blockBytes / 2
   const intact: Frame[] = []
   const broken: FramePlace[] = []
+  const halves: (number | undefined)[][] = []
   for (const start of [superblock.logStart, superblock.logStart + half]) {
     const onBroken = (frame: FramePlace): void => void broken.push({ ...frame, at: start + frame.at })
-    for (const frame of findFrames(await read(start, half), superblock.uuid, after, frameVersion, onBroken))
-      intact.push({ ...frame, at: start + frame.at })
+    const part = await read(start, half)
+    halves.push(seqsIn(part, superblock.uuid))
+    for (const frame of findFrames(part, superblock.uuid, after, frameVersion, onBroken)) intact.push({ ...frame, at: start + frame.at })
   }
-  return { intact, broken }
+  return { intact, broken, seqs: halves.flat().filter((seq) => seq !== undefined), firstSeq: halves[0]?.[0] }
 }
 
 /**
@@ -106,7 +117,7 @@ async function scanLog({ superblock }: StoreState, read: ReadBlocks, after: numb
 export async function readLog(state: StoreState, checkpoint: pb.StoreCheckpoint): Promise<LogContents> {
   const bad: number[] = []
   const read: ReadBlocks = (start, count) => state.file.read(start, count, (block) => void bad.push(block))
-  const { intact, broken } = await scanLog(state, read, checkpoint.seq)
+  const { intact, broken, ...headers } = await scanLog(state, read, checkpoint.seq)
   const unreadable = bad.splice(0)
   const sequence = sequenceOf(intact, checkpoint.seq)
   const lastSeq = broken.reduce((last, { seq }) => Math.max(last, seq), sequence.lastSeq)
@@ -124,7 +135,15 @@ export async function readLog(state: StoreState, checkpoint: pb.StoreCheckpoint)
   const rest = [...intact, ...broken].find(({ seq }) => seq === next) ?? (last && { at: last.at + last.count, count: 1 })
   const endsAtBadSector =
     (torn !== undefined && bad.length > 0) || (!!rest && unreadable.some((at) => at >= rest.at && at < rest.at + rest.count))
-  return { frames, missing: wasDurable ? next : undefined, lastSeq: Math.max(lastSeq, checkpoint.whole), torn, unreadable, endsAtBadSector }
+  return {
+    frames,
+    missing: wasDurable ? next : undefined,
+    lastSeq: Math.max(lastSeq, checkpoint.whole),
+    torn,
+    unreadable,
+    endsAtBadSector,
+    ...headers,
+  }
 }
 
 /** @returns the errors of the ops that could not be replayed because a record is damaged or missing. @throws SepiolaError EIO, ENOSPC. */

@@ -9,6 +9,7 @@ import { statsKey } from '../keys.ts'
 import { type KeyRange, KvView } from '../kv-view.ts'
 import { defaultTunables } from '../layout.ts'
 import { loadState } from '../load.ts'
+import { acceptMixture, findMixture } from '../mixture.ts'
 import { checkpointReplayed } from '../mount.ts'
 import { readLog, replay } from '../replay.ts'
 import { encodeTotals } from '../state.ts'
@@ -40,9 +41,14 @@ export async function overlayLog(disk: Disk, files: StoreFiles, repair: boolean)
   const checkpoint = await readCheckpoint(files.kv)
   const { state } = await loadState(disk, files, defaultTunables, silentLogger)
   const log = await readLog(state, checkpoint)
-  const lost = [...gapIn(log), ...(await replay(state, log.frames)).map((why) => `cannot replay a logged change: ${why}`)]
+  const mixture = await findMixture(state, files.path, checkpoint, log)
+  const lost = [
+    ...(mixture ? [mixture.message] : gapIn(log)),
+    ...(await replay(state, log.frames)).map((why) => `cannot replay a logged change: ${why}`),
+  ]
   if (repair) {
     await checkpointReplayed(state, checkpoint, log)
+    if (mixture) await acceptMixture(state, log)
     return { ...emptyOverlay(files), lost }
   }
   state.cache.makeRecords()

@@ -1,0 +1,70 @@
+// Refuses a data directory whose stores come from different points in time or from different clusters, before anything is written to it.
+// Damage is not its subject: a store that cannot be read gives no verdict, and its daemon repairs or reports it.
+import { existsSync } from 'node:fs'
+import { SepiolaError } from '../../src/base/mod.ts'
+import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
+import { whyDiskMissing } from '../../src/datadir/disks.ts'
+import { osdIdentity } from '../../src/datadir/folder-ownership.ts'
+import { type ClusterLayout, daemonsOf, paths } from '../../src/datadir/layout.ts'
+import { MixedFiles } from '../../src/env/mod.ts'
+import { onTrial } from '../../src/env/node/trial.ts'
+import { peekMonitor } from '../../src/mon/store/peek.ts'
+import { peekOsd } from '../../src/osd/disk/peek.ts'
+import { mixtureAdvice } from './mixture-advice.ts'
+
+interface Finding {
+  readonly folder: string
+  /** The epoch of the newest OSD map, if the store can be read and is consistent in itself. */
+  readonly epoch?: number | undefined
+  readonly evidence?: string
+  /** No repair can make the store a part of this cluster. */
+  readonly isForeign?: boolean
+}
+
+async function examine(dir: string, layout: ClusterLayout, name: string): Promise<Finding> {
+  const folder = paths.data(dir, name)
+  const foreign = (fsid: string): Finding => ({
+    folder,
+    evidence: `${folder} belongs to cluster ${fsid}, but ${paths.layout(dir)} describes cluster ${layout.fsid}`,
+    isForeign: true,
+  })
+  try {
+    if (existsSync(paths.mkfs(dir, name)) || whyDiskMissing(dir, name, layout) !== undefined) return { folder }
+    const { fsid, epoch } = await (name.startsWith('mon.') ? peekMonitor : peekOsd)(onTrial, folder)
+    const other = [fsid, osdIdentity(folder)?.ceph_fsid].find((one) => one !== undefined && one !== layout.fsid)
+    return other === undefined ? { folder, epoch } : foreign(other)
+  } catch (error) {
+    return error instanceof MixedFiles ? { folder, evidence: error.evidence } : { folder }
+  }
+}
+
+const isMixed = ({ evidence }: Finding): boolean => evidence !== undefined
+
+/** A monitor stores each map before an OSD receives it. */
+function olderMonitors(mons: readonly Finding[], osd: Finding | undefined): Finding[] {
+  const { epoch: ofOsd = 0, folder: other } = osd ?? {}
+  if (!mons.every(({ epoch }) => epoch !== undefined && epoch < ofOsd)) return []
+  return mons.map(({ folder, epoch }) => ({
+    folder,
+    evidence: `${folder} is older than ${other} (the monitor is at epoch ${epoch}, and the OSD at epoch ${ofOsd})`,
+  }))
+}
+
+/**
+ * A cluster that can start without the affected daemons is not refused. Those daemons then refuse their own stores.
+ * @throws SepiolaError EINVAL, with the remedies.
+ */
+export async function assertNoMixture(dir: string, layout: ClusterLayout): Promise<void> {
+  if (daemonsOf(layout).some(({ name }) => isAlive(daemonState(dir, name)))) return
+  const mons = await Promise.all(layout.mons.map(({ id }) => examine(dir, layout, `mon.${id}`)))
+  const osds: Finding[] = []
+  for (const { id } of layout.osds) if (osds.every(isMixed)) osds.push(await examine(dir, layout, `osd.${id}`))
+  const older = olderMonitors(mons, osds.at(-1))
+  const hasNoQuorum = mons.filter(isMixed).length * 2 >= mons.length
+  // The OSDs come first, because a monitor is repaired from their maps.
+  const mixed = [...osds, ...mons, ...older].filter(isMixed)
+  if (mixed.length === 0 || !(hasNoQuorum || osds.every(isMixed) || older.length > 0)) return
+  const repairable = mixed.some(({ isForeign }) => isForeign) ? [] : mixed.map(({ folder }) => folder)
+  const what = `${dir} mixes files from different points in time or from different clusters, as when an archive is unpacked over existing files. Nothing was changed.`
+  throw new SepiolaError('EINVAL', [what, ...mixed.map(({ evidence }) => evidence), ...mixtureAdvice(dir, repairable)].join('\n  '))
+}

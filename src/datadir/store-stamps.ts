@@ -1,0 +1,45 @@
+// run/stores: the identities that the files of the stores had at the last start. It shows cheaply whether another program has replaced any
+// of them since. A wrong answer costs only time: the daemons check their own stores too.
+import { existsSync, readFileSync, statSync } from 'node:fs'
+import { join } from 'node:path'
+import { entriesOf } from '../env/node/mod.ts'
+import { replaceFile } from './files.ts'
+import { type ClusterLayout, daemonsOf, paths } from './layout.ts'
+
+const fileOf = (dir: string): string => join(paths.run(dir), 'stores')
+const statOf = (path: string) => statSync(path, { bigint: true, throwIfNoEntry: false })
+
+/** LevelDB writes CURRENT only when it opens a store. */
+function stampsOf(dir: string, layout: ClusterLayout): string {
+  const lines = daemonsOf(layout).flatMap(({ name }) => {
+    const store = paths.orderedStore(dir, name)
+    if (store === undefined) return []
+    const [current, block] = [statOf(join(store, 'CURRENT')), statOf(join(paths.data(dir, name), 'block'))]
+    return `${name} ${current?.ctimeNs ?? 0} ${block?.ino ?? 0}\n`
+  })
+  return lines.join('')
+}
+
+/** An OSD that stops gracefully writes its metadata last, and removes its lock file. */
+function isBlockFileTouched(dir: string, osd: string): boolean {
+  const [folder, store] = [paths.data(dir, osd), paths.orderedStore(dir, osd) as string]
+  const block = statOf(join(folder, 'block'))
+  if (!block || existsSync(join(folder, 'lock'))) return false
+  return entriesOf(store).every(({ name }) => (statOf(join(store, name))?.ctimeNs ?? 0n) < block.ctimeNs)
+}
+
+export function recordStores(dir: string, layout: ClusterLayout): void {
+  try {
+    if (layout.store === 'block') replaceFile(fileOf(dir), stampsOf(dir, layout))
+  } catch {
+    // A disk is full or failing. The next start examines the stores.
+  }
+}
+
+export function mayBeReplaced(dir: string, layout: ClusterLayout): boolean {
+  try {
+    return readFileSync(fileOf(dir), 'utf8') !== stampsOf(dir, layout) || layout.osds.some(({ id }) => isBlockFileTouched(dir, `osd.${id}`))
+  } catch {
+    return true
+  }
+}
