@@ -140,7 +140,7 @@ export interface PackedOmapPage {
   readonly more: boolean
 }
 
-/** Selects objects of whose data a store keeps a second copy, from which it repairs a bad sector. */
+/** @internal Selects objects of whose data a store keeps a second copy, from which it repairs a bad sector. */
 export interface CopyRule {
   /** Identifies the selection. Two rules of the same kind for the same collections must select the same objects. */
   readonly kind: string
@@ -198,7 +198,7 @@ export interface ObjectStore {
   /** Like `omapRange`, in one buffer. @returns undefined if the caller must use `omapRange` for this page. */
   omapPacked?(cid: CollectionId, oid: ObjectKey, range: OmapRange): Promise<PackedOmapPage | undefined>
 
-  /** Sets the rules for second copies. Existing objects get their copies in the background. */
+  /** @internal Sets the rules for second copies. Existing objects get their copies in the background. */
   keepCopies?(rules: readonly CopyRule[]): void
 
   space(): Promise<StoreSpace>

@@ -80,7 +80,7 @@ export interface LogContents extends Sequence<ReadFrame> {
   readonly torn: number | undefined
   /** The blocks of the log that the disk cannot read. */
   readonly unreadable: readonly number[]
-  /** Whether a bad sector lies where the frame after `frames` is or would be, or under its data. */
+  /** Whether a bad sector is where the frame after `frames` is or would be, or under its data. */
   readonly endsAtBadSector: boolean
   /** The numbers of all frames with an intact header, including those that the checkpoint covers. */
   readonly seqs: readonly number[]

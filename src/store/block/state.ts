@@ -200,7 +200,7 @@ function verifiedSums(bytes: Uint8Array, onode: Onode, first: number, { start, c
   return sums
 }
 
-/** A block that does not match its checksum, or that lies in a bad sector. */
+/** A block that does not match its checksum, or that is stored in a bad sector. */
 export class DamagedBlock extends Damage {
   /** The block's position in its object. */
   readonly index: number

@@ -436,6 +436,7 @@ export class BlockStore implements ObjectStore {
     return omapPacked(this.#state.view, this.#find(cid, oid), range)
   }
 
+  /** @internal */
   keepCopies(rules: readonly CopyRule[]): void {
     this.#copier.setRules(rules)
   }

@@ -3,8 +3,10 @@
 import { beforeAll, expect, test } from 'vitest'
 import { DATA, SimCluster } from '../../../cluster/simulation/sim-cluster.ts'
 import { Options, silentLogger } from '../../../src/base/mod.ts'
+import { FileSystem } from '../../../src/cephfs/mod.ts'
 import { SimRandom, type SimStorage } from '../../../src/env/sim/mod.ts'
 import type { Rados } from '../../../src/librados/mod.ts'
+import { Image, RBD } from '../../../src/rbd/mod.ts'
 import { defaultLimits } from '../../../src/rgw/bucket/context.ts'
 import { allVersions } from '../../../src/rgw/bucket/list-versions.ts'
 import { ensurePools } from '../../../src/rgw/common/rados.ts'
@@ -44,9 +46,9 @@ const objects: S3Object[] = USERS.flatMap((bucket) => [
 const byteOf = (object: S3Object): number => 0xe0 + objects.indexOf(object)
 const contentOf = (object: S3Object): Buffer => Buffer.alloc(object.size, byteOf(object))
 
-async function newCluster(): Promise<SimCluster> {
+async function newCluster(mdss = 0): Promise<SimCluster> {
   const options = { osd_pool_default_size: 1, osd_pool_default_min_size: 1 }
-  const cluster = new SimCluster({ seed: 1, mons: 1, osds: 1, store: 'block', commitMs: 1, logBytes: LOG_BYTES, options })
+  const cluster = new SimCluster({ seed: 1, mons: 1, osds: 1, mdss, store: 'block', commitMs: 1, logBytes: LOG_BYTES, options })
   await cluster.mkfs()
   return cluster
 }
@@ -113,19 +115,19 @@ async function checkRemoval(store: Store, damaged: S3Object | undefined): Promis
   expect((await store.context.pools.data.listPage({})).objects).toEqual([])
 }
 
-type Image = ReadonlyMap<string, SimStorage>
-const imageOf = ({ world, daemons }: SimCluster): Image => new Map(daemons.map((name) => [name, world.machine(name).storage.copy()]))
+type Disks = ReadonlyMap<string, SimStorage>
+const disksOf = ({ world, daemons }: SimCluster): Disks => new Map(daemons.map((name) => [name, world.machine(name).storage.copy()]))
 
-/** Starts a cluster from an image with one bad block, and runs `check` as a gateway. */
+/** Starts a cluster from copies of its disks with one bad block, and runs `check` as a gateway. */
 async function withDamage(
-  image: Image,
+  disks: Disks,
   block: number,
   fault: SectorFault,
   check: (store: Store, rados: Rados) => Promise<void>,
 ): Promise<void> {
   const cluster = await newCluster()
   const { world } = cluster
-  for (const [name, storage] of image) world.setStorage(name, storage.copy())
+  for (const [name, storage] of disks) world.setStorage(name, storage.copy())
   damageBlock(world.machine(OSD).storage, BLOCKS, block, fault, new SimRandom(block, fault))
   await world.run(60_000)
   cluster.startAll()
@@ -141,18 +143,18 @@ async function withDamage(
   }
 }
 const answerOf = async (rados: Rados, command: object): Promise<string> =>
-  JSON.stringify(await rados.monCommand({ ...command, format: 'json' }).then(({ out }) => Buffer.from(out).toString()))
+  Buffer.from((await rados.monCommand({ ...command, format: 'json' })).out).toString()
 
 const log = logPlace(LOG_BYTES)
 const isInLog = (block: number): boolean => block * 4096 >= log.from && block * 4096 < log.to
-let stopped: Image
-let crashed: Image
+let stopped: Disks
+let crashed: Disks
 beforeAll(async () => {
   const cluster = await newCluster()
   const { world } = cluster
   await boot(cluster, 'objects', fill)
   await world.run(cluster.stop(OSD))
-  stopped = imageOf(cluster)
+  stopped = disksOf(cluster)
   cluster.start(OSD)
   await step(cluster, 'the restart', () => cluster.unconverged === undefined, 60_000)
   await world.run(5000)
@@ -163,7 +165,7 @@ beforeAll(async () => {
   }
   await world.run(cluster.connect('client.late').then(lastWrites))
   cluster.kill(OSD)
-  crashed = imageOf(cluster)
+  crashed = disksOf(cluster)
 })
 
 test('a bad sector costs exactly the S3 object whose data it holds', { timeout: 900_000 }, async () => {
@@ -205,4 +207,42 @@ test('after a crash, a bad sector in the log costs at most the last writes, and 
     })
   }
   expect(reported).toBeGreaterThan(0)
+})
+
+test('a file system and an image survive damage to every block except those of their data', async () => {
+  const cluster = await newCluster(1)
+  const { world } = cluster
+  const content = Buffer.alloc(5000, 0xee)
+  const names = Array.from({ length: 30 }, (_, i) => `/file${i}`)
+  await boot(cluster, 'file system', (rados) => rados.monCommand({ prefix: 'fs volume create', name: 'cephfs' }))
+  const write = async (rados: Rados): Promise<void> => {
+    const fs = await FileSystem.mount(rados)
+    for (const name of names) await fs.writeFile(name, content)
+    await fs.unmount()
+    await rados.createPool('rbd', { pgNum: 1 })
+    const io = await rados.openPool('rbd')
+    await RBD.create(io, 'disk', 1 << 20, { features: ['layering', 'exclusive-lock', 'object-map'] })
+    await using image = await Image.open(io, 'disk')
+    await image.write(0, content)
+  }
+  await world.run(cluster.connect('client.writer').then(write))
+  cluster.kill('mds.a')
+  await world.run(cluster.stop(OSD))
+  const { storage } = world.machine(OSD)
+  for (const [block, bytes] of writtenBlocks(storage, BLOCKS))
+    if (block > 0 && bytes[0] !== content[0]) damageBlock(storage, BLOCKS, block, 'garbage', world.random)
+  cluster.startAll()
+  await step(cluster, 'the restart', () => cluster.unconverged === undefined, 120_000)
+  const read = async (rados: Rados): Promise<string> => {
+    const fs = await FileSystem.mount(rados)
+    for (const name of names) expect(content.equals(await fs.readFile(name))).toBe(true)
+    await using image = await Image.open(await rados.openPool('rbd'), 'disk')
+    expect(content.equals(await image.read(0, content.length))).toBe(true)
+    await image.write(0, content)
+    await world.sleep(2000)
+    return answerOf(rados, { prefix: 'log last', num: 200 })
+  }
+  const clusterLog = await world.run(cluster.connect('client.reader').then(read))
+  for (const name of ['200.00000000', '200.00000001', 'rbd_id.disk', 'rbd_object_map.'])
+    expect(clusterLog).toContain(`from its copy (object ${name}`)
 })
