@@ -1,5 +1,6 @@
 // The availability of a gateway's pools, for its health routes. The OSD map shows whether each PG has enough OSDs. A read from each
-// primary shows whether the map is current, because a failed OSD stays in it until the monitors notice.
+// primary shows whether the map is current, because a failed OSD stays in it until the monitors notice. The monitors' health
+// checks show whether objects are damaged or writes are refused.
 import { fromUtf8, SepiolaError } from '../../src/base/mod.ts'
 import type { ClusterLayout } from '../../src/datadir/layout.ts'
 import type { Rados } from '../../src/librados/mod.ts'
@@ -46,12 +47,27 @@ async function hasRejoined(rados: Rados, { mons, osds }: ClusterLayout, signal: 
   return local.every((id) => map.isUp(id)) && ![...map.pools.values()].some(isMissed)
 }
 
-export const availabilityCheck =
-  (rados: Rados, layout: () => ClusterLayout): Check =>
-  async (signal, wanted) => {
+/** The routes must answer without a quorum too, so they wait no longer than this for the monitors. */
+const HEALTH_TIMEOUT_MS = 1000
+
+/** Returns the codes of the health checks that are raised and not muted, or undefined if the monitors do not answer. */
+async function raisedChecks(rados: Rados, signal: AbortSignal): Promise<string[] | undefined> {
+  const command = { prefix: 'health', format: 'json' }
+  const reply = await rados.monCommand(command, undefined, { signal, timeoutMs: HEALTH_TIMEOUT_MS }).catch(() => undefined)
+  if (!reply || reply.rc < 0) return undefined
+  const { checks } = JSON.parse(fromUtf8(reply.out)) as { checks: Record<string, { muted: boolean }> }
+  return Object.keys(checks).filter((code) => !checks[code]?.muted)
+}
+
+export function availabilityCheck(rados: Rados, layout: () => ClusterLayout): Check {
+  let lastRaised: readonly string[] = []
+  return async (signal, wanted) => {
+    const asking = wanted?.health ? raisedChecks(rados, signal) : undefined
     const pools = [...rados.osdMap.pools.values()].filter(isOfGateway)
     // Also fetches the map: a client learns of a change only when it sends a request.
     await readFromPrimaries(rados, pools, signal)
+    lastRaised = (await asking) ?? lastRaised
+    const raised = wanted?.health ? lastRaised : []
     const map = rados.osdMap
     const { osds, mons, monHosts } = layout()
     const local = new Set(osds.map(({ id }) => id))
@@ -69,8 +85,10 @@ export const availabilityCheck =
     return {
       reads,
       hasRejoined: wanted?.hasRejoined === true && (await hasRejoined(rados, layout(), signal)),
-      writes: reads && !isFull && !map.hasFlag('pausewr'),
+      writes: reads && !isFull && !map.hasFlag('pausewr') && !raised.includes('WRITES_REFUSED'),
+      isDamaged: raised.includes('OBJECT_UNREADABLE') || raised.includes('OBJECT_UNFOUND'),
       withoutThisMachine:
         mons.length * 2 < monHosts.length && pgs.every(({ up, minSize }) => up.filter((osd) => !local.has(osd)).length >= minSize),
     }
   }
+}

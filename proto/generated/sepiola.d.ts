@@ -972,6 +972,7 @@ export namespace sepiola {
     omapKeys: number
     snaptrimqLen: number
     scrub?: PgScrubInfo.$Properties | null
+    unreadable: number
     constructor(properties?: PgStat.$Properties)
     static encode(message: PgStat.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -1016,6 +1017,7 @@ export namespace sepiola {
       omapKeys?: number | null
       snaptrimqLen?: number | null
       scrub?: PgScrubInfo.$Properties | null
+      unreadable?: number | null
     }
   }
   class OsdStat {
@@ -1038,6 +1040,7 @@ export namespace sepiola {
     fileSystemClaimBytes: number
     lostRecords: string
     doubtfulPgs: number
+    refusedWrites: number
     constructor(properties?: OsdStat.$Properties)
     static encode(message: OsdStat.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -1064,6 +1067,7 @@ export namespace sepiola {
       fileSystemClaimBytes?: number | null
       lostRecords?: string | null
       doubtfulPgs?: number | null
+      refusedWrites?: number | null
     }
   }
   class PgStats {
@@ -1712,6 +1716,9 @@ export namespace sepiola {
     omapBytes: number
     omapKeys: number
     largeOmapObjects: number
+    unreadable: UnreadableObject.$Properties[]
+    unreadableOverflow: boolean
+    unreadableRevision: number
     constructor(properties?: PgScrubInfo.$Properties)
     static encode(message: PgScrubInfo.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -1730,6 +1737,29 @@ export namespace sepiola {
       omapBytes?: number | null
       omapKeys?: number | null
       largeOmapObjects?: number | null
+      unreadable?: UnreadableObject.$Properties[] | null
+      unreadableOverflow?: boolean | null
+      unreadableRevision?: number | null
+    }
+  }
+  class UnreadableObject {
+    oid?: ObjectId.$Properties | null
+    offset: number
+    length: number
+    shallowErrors: number
+    deepErrors: number
+    constructor(properties?: UnreadableObject.$Properties)
+    static encode(message: UnreadableObject.$Properties): Uint8Array
+    /** @throws RangeError if the bytes are invalid. */
+    static decode(bytes: Uint8Array): UnreadableObject
+  }
+  namespace UnreadableObject {
+    interface $Properties {
+      oid?: ObjectId.$Properties | null
+      offset?: number | null
+      length?: number | null
+      shallowErrors?: number | null
+      deepErrors?: number | null
     }
   }
   class OsdScrub {

@@ -2077,6 +2077,7 @@ class PgStat {
     this.recoveredKeys = 0
     this.omapKeys = 0
     this.scrub = null
+    this.unreadable = 0
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writePgStat, m) }
@@ -2153,6 +2154,8 @@ function writePgStat(m, b, p) {
   if (v != null && v !== 0) { b[p++] = 200; b[p++] = 2; p = w.writeU64(b, p, v) }
   v = m.scrub
   if (v != null) { b[p++] = 146; b[p++] = 3; s = p++; p = writePgScrubInfo(v, b, p); p = w.writeLength(b, s, p) }
+  v = m.unreadable
+  if (v != null && v !== 0) { b[p++] = 152; b[p++] = 3; p = w.writeU64(b, p, v) }
   return p
 }
 function readPgStat(b, p, to) {
@@ -2202,6 +2205,7 @@ function readPgStat(b, p, to) {
       case 320: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.recoveredKeys = v; continue
       case 328: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.omapKeys = v; continue
       case 402: e = w.readEnd(b, p, to); v = readPgScrubInfo(b, w.readTo, e); p = e; m.scrub = v; continue
+      case 408: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.unreadable = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -2229,6 +2233,7 @@ class OsdStat {
     this.fileSystemClaimBytes = 0
     this.lostRecords = ''
     this.doubtfulPgs = 0
+    this.refusedWrites = 0
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeOsdStat, m) }
@@ -2273,6 +2278,8 @@ function writeOsdStat(m, b, p) {
   if (v != null && v !== '') { b[p++] = 194; b[p++] = 1; p = w.writeText(b, p, v) }
   v = m.doubtfulPgs
   if (v != null && v !== 0) { b[p++] = 200; b[p++] = 1; p = w.writeU32(b, p, v) }
+  v = m.refusedWrites
+  if (v != null && v !== 0) { b[p++] = 192; b[p++] = 2; p = w.writeU64(b, p, v) }
   return p
 }
 function readOsdStat(b, p, to) {
@@ -2302,6 +2309,7 @@ function readOsdStat(b, p, to) {
       case 184: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.fileSystemClaimBytes = v; continue
       case 194: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.lostRecords = v; continue
       case 200: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.doubtfulPgs = v; continue
+      case 320: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.refusedWrites = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -3690,6 +3698,9 @@ class PgScrubInfo {
     this.omapBytes = 0
     this.omapKeys = 0
     this.largeOmapObjects = 0
+    this.unreadable = w.NONE
+    this.unreadableOverflow = false
+    this.unreadableRevision = 0
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writePgScrubInfo, m) }
@@ -3719,6 +3730,11 @@ function writePgScrubInfo(m, b, p) {
   if (v != null && v !== 0) { b[p++] = 80; p = w.writeU64(b, p, v) }
   v = m.largeOmapObjects
   if (v != null && v !== 0) { b[p++] = 88; p = w.writeU64(b, p, v) }
+  { const list = m.unreadable; if (list != null) for (let i = 0; i < list.length; i++) { v = list[i]; b[p++] = 98; s = p++; p = writeUnreadableObject(v, b, p); p = w.writeLength(b, s, p) } }
+  v = m.unreadableOverflow
+  if (v != null && v !== false) { b[p++] = 104; p = w.writeU32(b, p, v ? 1 : 0) }
+  v = m.unreadableRevision
+  if (v != null && v !== 0) { b[p++] = 112; p = w.writeU64(b, p, v) }
   return p
 }
 function readPgScrubInfo(b, p, to) {
@@ -3739,6 +3755,53 @@ function readPgScrubInfo(b, p, to) {
       case 72: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.omapBytes = v; continue
       case 80: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.omapKeys = v; continue
       case 88: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.largeOmapObjects = v; continue
+      case 98: e = w.readEnd(b, p, to); v = readUnreadableObject(b, w.readTo, e); p = e; w.countItem(); if (m.unreadable === w.NONE) m.unreadable = [v]; else m.unreadable.push(v); continue
+      case 104: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; v = v !== 0; m.unreadableOverflow = v; continue
+      case 112: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.unreadableRevision = v; continue
+    }
+    p = w.skip(b, p, to, t)
+  }
+  w.checkEnd(p, to)
+  return m
+}
+class UnreadableObject {
+  constructor(m) {
+    this.oid = null
+    this.offset = 0
+    this.length = 0
+    this.shallowErrors = 0
+    this.deepErrors = 0
+    if (m !== undefined) w.assign(this, m)
+  }
+  static encode(m) { return w.encode(writeUnreadableObject, m) }
+  static decode(b) { return w.decode(readUnreadableObject, b) }
+}
+function writeUnreadableObject(m, b, p) {
+  let v, s
+  v = m.oid
+  if (v != null) { b[p++] = 10; s = p++; p = writeObjectId(v, b, p); p = w.writeLength(b, s, p) }
+  v = m.offset
+  if (v != null && v !== 0) { b[p++] = 16; p = w.writeU64(b, p, v) }
+  v = m.length
+  if (v != null && v !== 0) { b[p++] = 24; p = w.writeU64(b, p, v) }
+  v = m.shallowErrors
+  if (v != null && v !== 0) { b[p++] = 32; p = w.writeU32(b, p, v) }
+  v = m.deepErrors
+  if (v != null && v !== 0) { b[p++] = 40; p = w.writeU32(b, p, v) }
+  return p
+}
+function readUnreadableObject(b, p, to) {
+  const m = new UnreadableObject()
+  let v, e
+  while (p < to) {
+    let t = b[p++]
+    if (t > 127) { t = w.readU32(b, p, t); p = w.readTo }
+    switch (t) {
+      case 10: e = w.readEnd(b, p, to); v = readObjectId(b, w.readTo, e); p = e; m.oid = v; continue
+      case 16: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.offset = v; continue
+      case 24: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.length = v; continue
+      case 32: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.shallowErrors = v; continue
+      case 40: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.deepErrors = v; continue
     }
     p = w.skip(b, p, to, t)
   }
@@ -14651,4 +14714,4 @@ function readStoreOmapLayer(b, p, to) {
   w.checkEnd(p, to)
   return m
 }
-export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdMapOffer, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, MonRecovery, PoolSnap, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, BackupPool, BackupSecret, BackupAttributes, BackupRadosObject, BackupBucket, BucketRestore, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonJoin, MonRefusal, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredAnswer, StoredLogEntries, StoredLogEntry, HealthWebhookState, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgLogSegment, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwStorageClass, RgwAccessKey, RgwServiceAccount, RgwQuota, RgwUser, RgwSwiftItem, RgwTableHeader, RgwAccount, RgwMember, RgwGroup, RgwManagedPolicy, RgwPolicyVersion, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwBucketChange, RgwGateway, RgwChecksum, RgwDirEntry, RgwVersion, RgwLock, RgwPending, RgwWriterSession, RgwPiece, RgwManifest, RgwMetadata, RgwLargeObject, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwUsage, RgwUsageCategory, RgwTopic, RgwEvent, RgwReplication, RgwDestinationState, RgwReplicationTarget, RgwReplicationEntry, RgwReplicationScan, RgwReplica, RgwMigration, RgwMigratedSetting, RgwPushedVersion, StateHead, StatePair, StateRecord, StoreSuperblock, StoreStats, StoreCheckpoint, StoreRecord, StoreTravelled, StoreSpan, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }
+export const sepiola = { CommandRequest, CommandReply, SubscribeRequest, MapUpdate, StatusRequest, StatusReply, Op, OsdOp, OpResult, AllocHint, OsdOpReply, OsdCommand, OsdCommandReply, SnapSet, SnapClone, WatchNotify, WatcherInfo, WatcherList, NotifyAck, NotifyResult, PgList, PgListReply, CopyQuery, CopyReply, Subscription, MonSubscribe, OsdMaps, MonMaps, ConfigUpdate, MonCommand, MonCommandReply, MonGetVersion, MonGetVersionReply, AuthGetTickets, Ticket, ServiceSecret, AuthTickets, ServiceSecrets, OsdBoot, OsdBeacon, OsdFailure, OsdMapOffer, OsdAlive, OsdPgReadyToMerge, OsdPgTemp, OsdMarkMeDown, PgStat, OsdStat, PgStats, PgStatsAck, LogEntry, ServiceBeacon, ClusterLog, ClusterLogAck, DumpFrame, Addr, PgId, Eversion, ReqId, ObjectId, KeyValue, MonInfo, MonMap, MonRecovery, PoolSnap, PoolInfo, PgMerge, ErasureProfile, OsdInfo, PgOsds, PgPrimary, UpmapItems, BlocklistEntry, OsdMap, OsdMapIncremental, PgScrubInfo, UnreadableObject, OsdScrub, ScrubReserve, ScrubMapRequest, ScrubObject, ScrubAttr, ScrubLogged, ScrubMap, BackupPool, BackupSecret, BackupAttributes, BackupRadosObject, BackupBucket, BucketRestore, LockLocker, LockState, LockLockOp, LockUnlockOp, LockBreakOp, LockGetInfoOp, LockAssertOp, LockSetCookieOp, LockNames, RefcountOp, RefcountRefs, RefcountState, NumopsOp, VersionState, VersionCond, VersionConds, ClsLogEntry, LogHeader, LogAddOp, LogListOp, LogListReply, LogTrimOp, CasRef, CasRefs, CasOp, RgwPrepareOp, RgwCompleteOp, RgwListOp, RgwIndexEntry, RgwListReply, MdsInfo, MdsMap, FsMap, FsMaps, MdsBeacon, MdsFailure, MdsBeaconReply, FileLayout, TimeSpec, RStat, MdsSnapContext, InodeStat, CapGrant, DentryStat, ClientSession, ClientReconnect, ReconnectCap, ClientRequest, CapRelease, ClientReply, SnapInfo, FsStat, FileLock, ClientCaps, ClientCapRelease, ClientSnap, ClientSnapAck, ClientQuota, MdsCommand, MdsCommandReply, MdsLink, MdsLinks, MdsInode, MdsDentry, MdsFnode, MdsUpdate, MdsEvent, MdsJournalHeader, MdsSessionRecord, MdsCompleted, MdsCounter, MdsVoucher, MdsVoucherKey, MdsPurgeItem, MdsOpenFile, MdsSnapRecord, StoreEntry, MonPaxos, MonJoin, MonRefusal, MonForward, MonForwardReply, MonRoute, MonMemory, StoreWriteRecord, MonTransaction, MonIdentity, PaxosPending, AuthEntity, AuthServiceSecrets, AuthServiceSecret, StoredAnswer, StoredLogEntries, StoredLogEntry, HealthWebhookState, PgMapMemory, MsgrHello, MsgrChallenge, MsgrProof, MsgrReady, MsgrRefuse, MsgrBye, TicketContents, SealedTicket, ObjectInfo, ObjectSnaps, ObjectClone, PgHistory, PgInfo, PgFastInfo, PgLogEntry, PgLogDup, PgLogSegment, PgMissingItem, PastInterval, PastIntervals, PgRecord, OsdSuperblock, PgQuery, PgNotify, PgLogMsg, PgInfoMsg, PgRemove, LeaseItem, PgLease, PgLeaseAck, StoreChange, RepOp, EcRead, EcReadReply, EcRollForward, RepOpReply, PgPull, PgPush, PgPushReply, PgScan, ScanItem, PgScanReply, PgBackfillProgress, BackfillReserve, OsdPing, CopyGet, CopyGetReply, CopyPiece, RgwPair, RgwZone, RgwStorageClass, RgwAccessKey, RgwServiceAccount, RgwQuota, RgwUser, RgwSwiftItem, RgwTableHeader, RgwAccount, RgwMember, RgwGroup, RgwManagedPolicy, RgwPolicyVersion, RgwRole, RgwOidcProvider, RgwSecret, RgwBucket, RgwGrant, RgwAcl, RgwSetting, RgwUserBuckets, RgwUserBucket, RgwBucketChange, RgwGateway, RgwChecksum, RgwDirEntry, RgwVersion, RgwLock, RgwPending, RgwWriterSession, RgwPiece, RgwManifest, RgwMetadata, RgwLargeObject, RgwCrypt, RgwHead, RgwUpload, RgwPart, RgwGcEntry, RgwUsage, RgwUsageCategory, RgwTopic, RgwEvent, RgwReplication, RgwDestinationState, RgwReplicationTarget, RgwReplicationEntry, RgwReplicationScan, RgwReplica, RgwMigration, RgwMigratedSetting, RgwPushedVersion, StateHead, StatePair, StateRecord, StoreSuperblock, StoreStats, StoreCheckpoint, StoreRecord, StoreTravelled, StoreSpan, StoreCollection, StorePart, StoreAttr, StoreExtents, StoreOnode, StoreOmapLayer }

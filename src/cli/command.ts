@@ -50,6 +50,7 @@ const handlers: Record<string, () => Promise<Handler>> = {
   test: async () => (await import('./lifecycle/test.ts')).runTest,
   thrash: async () => (await import('./thrash.ts')).runThrash,
   locate: async () => (await import('./locate.ts')).runLocate,
+  damage: async () => (await import('./damage.ts')).runDamage,
   migrate: async () => (await import('./migrate/run.ts')).runMigrate,
   objectstore: async () => {
     const { runObjectstore } = await import('./objectstore.ts')

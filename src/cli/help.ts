@@ -46,6 +46,7 @@ Store data
   rgw serve          run an S3 gateway in the foreground, also on Ceph
   migrate FROM TO    move a cluster to Ceph and back, or buckets from or to MinIO, radosgw or any S3 server
   locate             trace an S3 object, image, file or RADOS object to the OSDs that store it
+  damage ls|scan     list the S3 objects, files and images that cannot be read
 
 Tools that need no running cluster
   lab                explore simulated clusters in the browser, with lessons
@@ -104,6 +105,7 @@ const own: Readonly<Record<OwnCommand, () => Promise<string>>> = {
   test: async () => (await import('./lifecycle/test.ts')).testHelp,
   thrash: async () => (await import('./thrash.ts')).thrashHelp,
   locate: async () => (await import('./locate.ts')).locateHelp,
+  damage: async () => (await import('./damage.ts')).damageHelp,
   migrate: async () => (await import('./migrate/help.ts')).migrateHelp,
   rgw: async () => (await import('./rgw/serve-help.ts')).rgwHelp,
   objectstore: async () => (await import('./objectstore.ts')).objectstoreHelp,

@@ -1,10 +1,11 @@
 // `sepiola locate`: prints the path from a name to each replica of its data. It computes no layout itself. Each module resolves its own
 // names and the OSDs report their replicas, so no layout is implemented twice.
 
-import { SepiolaError } from '../base/mod.ts'
+import { pgIdString, SepiolaError } from '../base/mod.ts'
 import { ITEM_NONE } from '../crush/mod.ts'
 import type { IoCtx, ObjectPlacement, Rados } from '../librados/mod.ts'
-import { type LocateResult, locate, type ObjectRange, parseTarget } from '../locate/mod.ts'
+import { knownUnreadable } from '../librados/unreadable.ts'
+import { damageText, type LocateResult, listDamage, locate, type ObjectRange, parseTarget } from '../locate/mod.ts'
 import { type Globals, parseFlags } from './common/globals.ts'
 import type { CliIo, Connect } from './common/io.ts'
 
@@ -12,6 +13,7 @@ const locateUsage = 'sepiola locate NAME [--trace] [--all] [--fs NAME] [-N NAMES
 export const locateHelp = `usage: ${locateUsage}
 
 Shows where data is stored: the indexes and headers that lead to it, its RADOS objects and their extents, their PGs, and each replica.
+It also names the known damage in them.
 On Ceph, it shows the OSDs of each PG but not the state of their replicas.
 
 NAME has one of these forms:
@@ -64,15 +66,34 @@ export async function runLocate(argv: readonly string[], _globals: Globals, io: 
     const ranges = values.all ? found.objects : found.objects.slice(0, DEFAULT_OBJECTS_SHOWN)
     const shown: PlacedRange[] = []
     for (const range of ranges) shown.push(await describeRange(rados, range, values.trace ?? false, io.signal))
+    const damage = await damageOf(rados, found, found.target.kind === 'rados', io.signal)
     io.out(
       io.format === 'plain'
-        ? plain(rados, found, shown, hops)
-        : `${JSON.stringify(json(rados, found, shown, hops), undefined, io.format === 'json' ? 0 : 2)}\n`,
+        ? plain(rados, found, shown, hops) + damage.map((line, i) => `${i === 0 ? '\n' : ''}damaged: ${line}\n`).join('')
+        : `${JSON.stringify({ ...json(rados, found, shown, hops), ...(damage.length > 0 ? { damage } : {}) }, undefined, io.format === 'json' ? 0 : 2)}\n`,
     )
     return 0
   } finally {
     await found.close?.()
   }
+}
+
+/** Describes the known damage in the objects that were found. @param isRados whether to name the S3 object, file or image that is affected. */
+async function damageOf(rados: Rados, { name, objects }: LocateResult, isRados: boolean, signal: AbortSignal): Promise<string[]> {
+  const keyOf = (pgid: string, { namespace, oid }: Pick<ObjectRange, 'namespace' | 'oid'>): string => JSON.stringify([pgid, namespace, oid])
+  const placed = objects.map((range) => ({ range, pgid: pgIdString(rados.locate(range.pool, range.oid, range.namespace).pg) }))
+  const pgids = new Set(placed.map(({ pgid }) => pgid))
+  const known = (await knownUnreadable(rados, signal, (pgid) => pgids.has(pgid))).filter(({ snap }) => snap === 0)
+  const states = new Map(known.map((object) => [keyOf(object.pgid, object), object.state]))
+  const damaged = placed.filter(({ pgid, range }) => range.snap === 0 && states.has(keyOf(pgid, range)))
+  if (!isRados || damaged.length === 0)
+    return damaged.map(
+      ({ pgid, range }) =>
+        `${name}  ${states.get(keyOf(pgid, range))}: in bytes ${range.at} to ${range.at + range.length}, object ${range.oid}`,
+    )
+  const keys = new Set(damaged.map(({ pgid, range }) => keyOf(pgid, range)))
+  const { damage } = await listDamage(rados, { signal, only: (object) => keys.has(keyOf(object.pgid, object)) })
+  return damage.map((entry) => `${entry.name}  ${damageText(entry)}`)
 }
 
 async function timed(rados: Rados, run: () => Promise<unknown>): Promise<number> {

@@ -4,6 +4,7 @@ import { checkOptions, checkOverrides, type Logger, Options, SepiolaError, silen
 import type { Env } from '../env/mod.ts'
 import type { Tracer } from '../trace/mod.ts'
 import { defaultLimits, type StoreContext, type StoreLimits, sleep } from './bucket/context.ts'
+import { DamagedGarbage } from './bucket/gc-damaged.ts'
 import { Leftovers } from './bucket/leftovers.ts'
 import { Roster } from './bucket/roster.ts'
 import { MemoryBudget } from './common/memory-budget.ts'
@@ -220,6 +221,7 @@ class GatewayInstance {
   readonly #logs: LogBatcher
   readonly #leftovers: Leftovers
   #replicator: { stop(): Promise<void> } | undefined
+  #damagedGarbage: DamagedGarbage | undefined
   #isGivenUp = false
   #stopping: Promise<void> | undefined
 
@@ -253,6 +255,7 @@ class GatewayInstance {
           store.lifecycle.start()
           store.expirer.start()
           if (!this.#stopping) this.#replicator ??= startReplicator({ store, keys, region })
+          if (!this.#stopping) this.#damagedGarbage ??= DamagedGarbage.start(context, store.gc, given.rados)
           await store.events.start(given.onEvent)
           const domains = [...new Set([...(given.domains ?? []), 'localhost'])]
           const unsigned = given.unsignedIsInitialUser ? given.initialUser?.accessKey : undefined
@@ -295,6 +298,7 @@ class GatewayInstance {
   /** Stops background work, and flushes access logs and index updates. */
   stop(): Promise<void> {
     if (this.#stopping) return this.#stopping
+    this.#damagedGarbage?.stop()
     this.#stopping = Promise.all([this.store.lifecycle.stop(), this.store.expirer.stop(), this.#replicator?.stop()]).then(async () => {
       await this.#logs.stop()
       const stopped = this.store.stop()

@@ -28,6 +28,7 @@ export { workloadNames }
 const BACKUP_RUN = './runs/backup/run.ts'
 const MIGRATION_RUN = './runs/migration.ts'
 const SERVER_RUN = './runs/server/run.ts'
+const UNREADABLE_RUN = './runs/unreadable.ts'
 
 /** The workload of each seed in a mixed campaign. Most seeds run `objects`, because everything else is built on objects. */
 const mixture: readonly (WorkloadName | undefined)[] = [undefined, 'erasure', undefined, 'rbd', undefined, 'poolsnaps', undefined, 'cephfs']
@@ -89,6 +90,7 @@ async function runOnce({ workload, seed, snapshots, plain, pgNum }: Job, log?: L
     poolsnaps: () => poolSnaps(seed, common),
     lostrecords: () => counted(runLostRecordsSeed, seed, common),
     lostpgs: () => counted(runLostPgsSeed, seed, common),
+    unreadable: async () => counted((await import(UNREADABLE_RUN)).runUnreadableSeed, seed, common),
     states: () => counted(runStatesSeed, seed, common),
     membership: () => counted(runMembershipSeed, seed, common),
     grow: () => counted(runGrowSeed, seed, common),

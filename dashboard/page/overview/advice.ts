@@ -97,6 +97,16 @@ export const advices = {
     en: 'A scrub has found bad replicas. List them, then repair their placement group.',
     zh: '洗刷（scrub）发现了损坏的副本。请先列出它们，再修复所在的归置组。',
   },
+  unreadable: {
+    codes: ['OBJECT_UNREADABLE'],
+    en: 'Some data cannot be read, and no intact replica is left. Overwrite each object from a backup, or delete it. Then check the disk.',
+    zh: '部分数据无法读取，且已没有完好的副本。请用备份覆盖每个对象，或将其删除，然后检查磁盘。',
+  },
+  writesRefused: {
+    codes: ['WRITES_REFUSED'],
+    en: 'The cluster refuses some or all writes. The details give the cause and the remedy.',
+    zh: '集群正在拒绝部分或全部写入。详情中列出了原因和解决办法。',
+  },
   unfound: {
     codes: ['OBJECT_UNFOUND'],
     en: 'No OSD that is up has the latest version of an object. Start every OSD that stored it. Mark the object as lost only if those OSDs cannot be recovered.',

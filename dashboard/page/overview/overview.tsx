@@ -8,6 +8,7 @@ import { Connecting } from '../live/status.tsx'
 import { events, picture } from '../live/store.ts'
 import { PgCells } from '../pgs/cells.tsx'
 import { Daemons } from './daemons.tsx'
+import { DamageCard } from './damage.tsx'
 import { Figures } from './figures.tsx'
 import { HealthCard } from './health.tsx'
 import { text } from './texts.ts'
@@ -35,6 +36,7 @@ export function Overview() {
           </Card>
         </div>
       </div>
+      <DamageCard picture={shown} />
       <Charts subject="cluster" spanMs={CHART_MS} isBrief />
       <Card title={text.recent} actions={<a href={href('timeline')}>{text.allEvents}</a>}>
         <EventList events={recent.slice(-RECENT_EVENTS)} />

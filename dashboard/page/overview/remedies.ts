@@ -58,6 +58,7 @@ const remedies: Readonly<Partial<Record<HealthProblem, (picture: Picture, check:
   damaged: (picture) => inconsistent(picture).map((pg) => click('repair', pg, `pg repair ${pg}`)),
   scrubErrors: (picture) => typed(`rados list-inconsistent-obj ${inconsistent(picture)[0] ?? 'PGID'}`),
   unfound: (_, check) => pgsIn(check).flatMap((pg) => typed(`pg ${pg} list_unfound`, `pg ${pg} mark_unfound_lost revert`)),
+  unreadable: () => typed('damage ls', 'damage scan'),
   badDisk: (_, check) => osdsIn(check).flatMap((osd) => typed(`tell ${osd} clear_shards_repaired`)),
   lateScrub: (_, check) => pgsIn(check).map((pg) => click('scrub', pg, `pg deep-scrub ${pg}`)),
   slow: (_, check) => osdsIn(check).flatMap((osd) => typed(`tell ${osd} dump_ops_in_flight`)),

@@ -4,6 +4,18 @@ import { texts } from '../kit/mod.ts'
 export const text = texts(
   {
     health: 'Health',
+    damage: {
+      title: 'Damaged data',
+      name: 'Name',
+      state: 'State',
+      extent: 'Damaged part or bytes',
+      unreadable: 'Unreadable',
+      unfound: 'Unfound',
+      whole: 'All',
+      refresh: 'Refresh',
+      none: 'No current data is known to be damaged.',
+      more: 'More objects are damaged than can be listed. They appear when these have been overwritten or deleted.',
+    },
     allIsWell: 'All health checks pass.',
     noQuorum:
       'More than half of the monitors must be running and able to communicate. Until then, the maps cannot change and new clients cannot connect.',
@@ -59,6 +71,18 @@ export const text = texts(
   },
   {
     health: '健康状况',
+    damage: {
+      title: '损坏的数据',
+      name: '名称',
+      state: '状态',
+      extent: '损坏的部分或字节',
+      unreadable: '无法读取',
+      unfound: '未找到',
+      whole: '全部',
+      refresh: '刷新',
+      none: '当前数据中没有已知的损坏。',
+      more: '损坏的对象过多，无法全部列出。覆盖或删除这些对象后，其余对象才会显示。',
+    },
     allIsWell: '所有健康检查均已通过。',
     noQuorum: '必须有过半数的监视器在运行且能互相通信。在此之前，集群图无法更新，新客户端也无法接入。',
     notRecorded: '当时没有记录。',

@@ -15,6 +15,7 @@ const allowed: readonly string[] = [
   'config dump',
   'config set|rm osd osd_recovery_sleep_ms',
   'df',
+  'damage ls',
   'disk ls',
   'backup status',
   'auth ls|get|get-or-create|caps|rm',

@@ -29,6 +29,7 @@ export async function scrapeHealth(scrape: Scrape, seen: Map<string, string>): P
   for (const [name, severity] of seen)
     out.gauge('ceph_health_detail', 'Whether a health check is raised', { name, severity }, Number(name in checks))
   out.gauge('ceph_healthcheck_slow_ops', 'Number of slow operations', {}, checks['SLOW_OPS']?.summary.count ?? 0)
+  out.gauge('sepiola_objects_unreadable', 'RADOS objects without an intact replica', {}, checks['OBJECT_UNREADABLE']?.summary.count ?? 0)
 }
 
 /** Queries each monitor directly. A lost quorum is exported as HEALTH_ERR, although no monitor can report that. */

@@ -20,6 +20,7 @@ const plain: ReadonlySet<string> = new Set([
   'test',
   'rados',
   'locate',
+  'damage',
   'migrate',
   'objectstore',
   'crushtool',

@@ -17,6 +17,7 @@ export const ownCommands = [
   'thrash',
   'lab',
   'locate',
+  'damage',
   'migrate',
   'rgw',
   'objectstore',

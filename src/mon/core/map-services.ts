@@ -12,6 +12,7 @@ import { osdCommands } from './commands/osd/osds.ts'
 import { reweightCommands } from './commands/osd/reweight.ts'
 import { osdSafetyCommands } from './commands/osd/safety.ts'
 import { treeCommands } from './commands/osd/tree.ts'
+import { unreadablePgsCommand } from './commands/pg/damaged.ts'
 import { pgCommands } from './commands/pg/pgs.ts'
 import { repeerCommand } from './commands/pg/repeer.ts'
 import { scrubCommands } from './commands/pg/scrub.ts'
@@ -66,6 +67,7 @@ export function createMapServices(manager?: ManagerDescription): MapServices {
   pgmap.commands = [
     ...statusCommands({ osdmap, pgmap, fsmap, health, servicemap, upgrades, mgrmap }),
     ...pgCommands(osdmap, pgmap),
+    unreadablePgsCommand(pgmap),
     ...scrubCommands(osdmap),
   ]
   fsmap.commands = [...fsCommands(fsmap, osdmap, pgmap), ...mdsCommands(fsmap)]

@@ -1,16 +1,15 @@
 // A PG's scrub history. It is part of the PG history, so every member has it and the newest one takes precedence.
 import type { pb } from '../../../proto/mod.ts'
 import { type Eversion, ZERO_VERSION } from '../../base/mod.ts'
+import { type UnreadableList, unreadableFromPb, withinLimits } from './unreadable.ts'
 
-export interface ScrubHistory {
+export interface ScrubHistory extends UnreadableList {
   readonly lastScrub: Eversion
   readonly lastScrubMs: number
   readonly lastDeepScrub: Eversion
   readonly lastDeepScrubMs: number
   /** The time of the last scrub that found no errors. */
   readonly lastCleanScrubMs: number
-  readonly shallowErrors: number
-  readonly deepErrors: number
   /** The number of objects repaired by scrubs and reads. */
   readonly repaired: number
   /** The omap totals from the last deep scrub. They are not updated between deep scrubs. */
@@ -30,6 +29,9 @@ export const NEVER_SCRUBBED: ScrubHistory = {
   omapBytes: 0,
   omapKeys: 0,
   largeOmapObjects: 0,
+  unreadable: [],
+  unreadableOverflow: false,
+  unreadableRevision: 0,
 }
 /** Returns the scrub times for a PG that was never scrubbed, so that its first scrub is scheduled from now. */
 export function scrubTimesFrom(nowMs: number): Pick<ScrubHistory, 'lastScrubMs' | 'lastDeepScrubMs' | 'lastCleanScrubMs'> {
@@ -37,9 +39,9 @@ export function scrubTimesFrom(nowMs: number): Pick<ScrubHistory, 'lastScrubMs' 
   return { lastScrubMs: atMs, lastDeepScrubMs: atMs, lastCleanScrubMs: atMs }
 }
 export const scrubErrors = (scrub: ScrubHistory): number => scrub.shallowErrors + scrub.deepErrors
-/** Whether `a` records a later scrub than `b`, or more repairs since the same scrub. */
+/** Whether `a` records a later scrub than `b`, or more repairs and changes of the unreadable objects since the same scrub. */
 export const isLaterScrub = (a: ScrubHistory, b: ScrubHistory): boolean =>
-  a.lastScrubMs !== b.lastScrubMs ? a.lastScrubMs > b.lastScrubMs : a.repaired > b.repaired
+  a.lastScrubMs !== b.lastScrubMs ? a.lastScrubMs > b.lastScrubMs : a.repaired + a.unreadableRevision > b.repaired + b.unreadableRevision
 
 /**
  * Divides the history among the `parts` PGs of a split. Each child gets `part`, with an equal share of the counts, and the parent keeps
@@ -69,5 +71,8 @@ export const scrubFromPb = (p: pb.PgScrubInfo.$Properties | null | undefined): S
         omapBytes: p.omapBytes ?? 0,
         omapKeys: p.omapKeys ?? 0,
         largeOmapObjects: p.largeOmapObjects ?? 0,
+        unreadable: withinLimits((p.unreadable ?? []).map(unreadableFromPb)),
+        unreadableOverflow: p.unreadableOverflow ?? false,
+        unreadableRevision: p.unreadableRevision ?? 0,
       }
     : NEVER_SCRUBBED

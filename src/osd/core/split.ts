@@ -7,8 +7,9 @@ import type { MapView } from './intervals.ts'
 import { lastCompleteOf } from './log.ts'
 import { MissingSet } from './missing.ts'
 import type { PgState } from './pg-state.ts'
-import { splitHistory } from './scrub-history.ts'
+import { type ScrubHistory, splitHistory } from './scrub-history.ts'
 import { type BackfillCursor, cloneInfo, type PgInfo, sameVersion } from './types.ts'
+import { withUnreadable } from './unreadable.ts'
 
 /** The number of dups that a merged PG keeps from each of the two PGs. */
 const MERGED_DUPS_MAX = 1500
@@ -25,6 +26,13 @@ function clipped(cursor: BackfillCursor, seed: number, bits: number): BackfillCu
   const place = reversed(cursor.hash)
   const from = reversed(seed)
   return place < from ? 'min' : place >= from + 2 ** (32 - bits) ? 'max' : cursor
+}
+
+/** Keeps only the unreadable objects that belong to one PG of a split. */
+function clippedUnreadable(scrub: ScrubHistory, seed: number, pgNum: number): ScrubHistory {
+  const bits = pgBits(seed, pgNum)
+  const own = scrub.unreadable.filter(({ oid }) => isOfPg(oid.hash, seed, bits))
+  return withUnreadable(scrub, own)
 }
 
 /** Splits the children off a replica that has just entered the interval of the split. The object counts are estimates from then on. */
@@ -58,14 +66,14 @@ export function splitCore(parent: PgState, children: readonly PgId[], pgNum: num
       sameUpSince: epoch,
       sameIntervalSince: epoch,
       samePrimarySince: epoch,
-      scrub: scrubs.part,
+      scrub: clippedUnreadable(scrubs.part, pg.seed, pgNum),
     })
     return { ...parent.options, pg, map, info: child, log, missing, past: parent.past, leaseHorizon: parent.leaseGiven }
   })
   info.objects -= share.objects * children.length
   info.bytes -= share.bytes * children.length
   info.statsInvalid = guessed
-  info.history.scrub = scrubs.rest
+  info.history.scrub = clippedUnreadable(scrubs.rest, parent.pg.seed, pgNum)
   info.lastBackfill = clipped(info.lastBackfill, parent.pg.seed, pgBits(parent.pg.seed, pgNum))
   info.lastComplete = lastCompleteOf(info, parent.missing)
   return born
@@ -98,9 +106,11 @@ export function mergeCore(target: PgState, source: PgState, epoch: number, at: {
   info.objects += from.objects
   info.bytes += from.bytes
   const { scrub } = info.history
-  const { omapBytes, omapKeys, largeOmapObjects } = from.history.scrub
+  const { omapBytes, omapKeys, largeOmapObjects, unreadable, unreadableOverflow } = from.history.scrub
+  const merged = withUnreadable(scrub, [...scrub.unreadable, ...unreadable])
   info.history.scrub = {
-    ...scrub,
+    ...merged,
+    unreadableOverflow: merged.unreadableOverflow || unreadableOverflow,
     omapBytes: scrub.omapBytes + omapBytes,
     omapKeys: scrub.omapKeys + omapKeys,
     largeOmapObjects: scrub.largeOmapObjects + largeOmapObjects,

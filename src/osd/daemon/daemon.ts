@@ -337,6 +337,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
     for (const pg of this.pgs.values()) {
       pg.step({ type: 'retry' })
       pg.scrubber.tick()
+      pg.unreadable.tick()
     }
     this.look()
     this.#reports.sendStatsIfDue()

@@ -3,9 +3,13 @@ import type { pb } from '../../../proto/mod.ts'
 import { countCopies, osdOf, osdsOf } from '../core/mod.ts'
 import type { Pg } from '../pg/pg.ts'
 
+/** The number of unreadable objects that a report names. `pg PGID list_unreadable` returns all of them. */
+const NAMED_MAX = 3
+
 export function pgStat(pg: Pg, epoch: number, nowMs: number): pb.PgStat.$Properties {
   const { core, counters } = pg
   const { info } = core
+  const { scrub } = info.history
   const state = pg.recovery.states()
   const { unfound } = pg.recovery
   if (unfound > 0) state.push('recovery_unfound')
@@ -54,6 +58,7 @@ export function pgStat(pg: Pg, epoch: number, nowMs: number): pb.PgStat.$Propert
     sameIntervalSince: info.history.sameIntervalSince,
     purgedSnaps: [...pg.trimmer.purged],
     snaptrimqLen: pg.trimmer.queueLength,
-    scrub: info.history.scrub,
+    scrub: scrub.unreadable.length > NAMED_MAX ? { ...scrub, unreadable: scrub.unreadable.slice(0, NAMED_MAX) } : scrub,
+    unreadable: scrub.unreadable.length,
   }
 }

@@ -19,6 +19,7 @@ export interface ReportsHost {
   readonly options: Options
   readonly whoami: number
   readonly epoch: number
+  readonly map: OSDMap
   readonly isRunning: boolean
   readonly isActive: boolean
   readonly pgs: ReadonlyMap<string, Pg>
@@ -140,6 +141,7 @@ export class Reports {
         commitLatencyUs: Math.round(1000 * this.#host.commits.average(nowMs)),
         seq: this.#statsSeq,
         shardsRepaired: this.#host.scrubs.repaired,
+        refusedWrites: this.#host.disk.refused.count(nowMs, this.#host.map, this.#host.disk.usedRatio),
         lostRecords: this.#host.lostRecords.why,
         doubtfulPgs: this.#host.lostRecords.doubtfulPgs,
         fileSystem: space?.shared?.fileSystem ?? '',

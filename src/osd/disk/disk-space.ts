@@ -13,6 +13,7 @@
 import { chunksLength } from '../../base/mod.ts'
 import { type OSDMap, PoolFlag } from '../../maps/mod.ts'
 import type { StoreOp, StoreSpace, Transaction } from '../../store/types.ts'
+import { RefusedWrites } from './refused-writes.ts'
 
 /**
  * How an operation is treated on a full disk. `'room'` is an ordinary write and is rejected. `frees` only removes data and is always
@@ -109,6 +110,7 @@ export const withoutFreeSpace = ({ shared: _, ...space }: StoreSpace): StoreSpac
 })
 
 export class DiskSpace {
+  readonly refused = new RefusedWrites()
   readonly #context: DiskContext
   #space: StoreSpace | undefined
   /** The bytes queued since the start of the measurement in `#space`. */

@@ -1,5 +1,6 @@
 // Reads of erasure-coded objects on the primary. Each shard is read from any OSD that has the right version, and unavailable shards are
-// reconstructed from k others. A shard that is damaged or has another version is reported and is not tried again in the same read.
+// reconstructed from k others. A shard that is damaged or has another version is not tried again in the same read. It is reported
+// only if the read succeeds, because a shard that cannot be rebuilt must not be marked as missing.
 import type { MessageBody } from '../../../proto/mod.ts'
 import { type Eversion, errno, SepiolaError } from '../../base/mod.ts'
 import { pairsFromPb, pairsToPb } from '../../store/mod.ts'
@@ -22,6 +23,13 @@ interface PendingRead {
 
 const NO_DATA = new Uint8Array(0)
 const failed = (result: number): ShardPiece => ({ result, data: NO_DATA, attrs: [] })
+
+/** Too few shards of an object can be read, and at least one of the others is damaged. */
+export class DamagedShards extends SepiolaError {
+  constructor() {
+    super('EIO', 'too few shards of the object are intact')
+  }
+}
 
 export class ShardReads {
   readonly #pg: ShardsHost
@@ -81,7 +89,7 @@ export class ShardReads {
     return out
   }
 
-  /** Reads the same range of each wanted shard, padded with zeros beyond its end. @throws SepiolaError EIO. */
+  /** Reads the same range of each wanted shard, padded with zeros beyond its end. @throws DamagedShards, SepiolaError EIO. */
   async pieces(
     oid: ObjectKey,
     version: Eversion,
@@ -93,12 +101,18 @@ export class ShardReads {
   ): Promise<Map<number, Uint8Array>> {
     const bad = new Set(without)
     const have = new Map<number, Uint8Array>()
+    const failures = new Map<number, number>()
     for (;;) {
       const sources = this.sources(oid, version, bad)
       const direct = wanted.every((shard) => have.has(shard) || sources.has(shard))
       const others = [...sources.keys()].filter((shard) => !have.has(shard)).sort((a, b) => a - b)
       const ask = direct ? wanted.filter((shard) => !have.has(shard)) : others.slice(0, Math.max(0, this.#code.k - have.size))
-      if (ask.length === 0) return this.#code.decode(have, wanted)
+      if (ask.length === 0) {
+        if (!direct && have.size < this.#code.k && [...failures.values()].includes(-errno.EIO)) throw new DamagedShards()
+        const chunks = this.#code.decode(have, wanted)
+        for (const member of failures.keys()) this.#damaged(member, oid, version)
+        return chunks
+      }
       await Promise.all(
         ask.map(async (shard) => {
           const member = sources.get(shard) as number
@@ -108,7 +122,7 @@ export class ShardReads {
             return
           }
           bad.add(member)
-          if (result !== -errno.ENOTCONN) this.#damaged(member, oid, version)
+          if (result !== -errno.ENOTCONN) failures.set(member, result)
         }),
       )
     }

@@ -28,6 +28,7 @@ import { PgShards, restoreOps } from '../ec/shards.ts'
 import { dropTemps } from '../recovery/pieces.ts'
 import { Recovery } from '../recovery/recovery.ts'
 import { Scrubber } from '../scrub/scrubber.ts'
+import { UnreadableObjects } from '../scrub/unreadable.ts'
 import { reindexSnapshots } from '../snaps/reindex.ts'
 import { SnapTrimmer } from '../snaps/trim.ts'
 import type { PgHost } from './host.ts'
@@ -54,6 +55,7 @@ export class Pg {
   readonly recovery: Recovery
   readonly trimmer: SnapTrimmer
   readonly scrubber: Scrubber
+  readonly unreadable: UnreadableObjects
   readonly watches: PgWatches
   readonly counter: ObjectCounter
   /** Partly received objects, by the omap key that records them. */
@@ -92,6 +94,7 @@ export class Pg {
     this.recovery = new Recovery(this)
     this.trimmer = new SnapTrimmer(this)
     this.scrubber = new Scrubber(this)
+    this.unreadable = new UnreadableObjects(this)
     this.counter = new ObjectCounter(this)
     this.watches = new PgWatches(watchHost(this))
   }
@@ -222,6 +225,7 @@ export class Pg {
     this.shards?.reset()
     this.trimmer.reset()
     this.scrubber.reset()
+    this.unreadable.reset()
     this.watches.reset()
     this.ops.stop()
   }
@@ -250,7 +254,9 @@ export class Pg {
   refusal(need: SpacePolicy, bytes: number): 'ENOSPC' | 'EDQUOT' | undefined {
     const { core, host } = this
     const poolFlags = (host.map.pools.get(core.pg.pool)?.flags ?? 0) | (host.map.hasFlag('full') ? PoolFlag.full : 0)
-    return host.disk.refusal(need, bytes, poolFlags, core.actingBackfill.map(osdOf), host.whoami)
+    const refusal = host.disk.refusal(need, bytes, poolFlags, core.actingBackfill.map(osdOf), host.whoami)
+    if (refusal === 'ENOSPC') host.disk.refused.note(host.env.clock.monotonic(), host.map)
+    return refusal
   }
 
   /** Returns the object's state as the next write will see it. */

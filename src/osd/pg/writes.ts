@@ -18,6 +18,7 @@ export interface WritesHost extends ReplicatingPg {
   // The components that are notified of each submitted write and of its effect on the PG's counts.
   readonly counter: { note(oid: ObjectKey, objects: number, bytes: number): void }
   readonly scrubber: { noteWrite(oid: ObjectKey, objects: number, bytes: number): void }
+  readonly unreadable: { noteWrite(plan: WritePlan): void }
   readonly recovery: { noteWrite(oid: ObjectKey): void }
 }
 
@@ -87,6 +88,7 @@ export class PgWrites {
     else pg.counter.note(oid, plan.objects, plan.bytes)
     if (!aside && entry.op !== LogOp.unchanged) pg.recovery.noteWrite(oid)
     pg.scrubber.noteWrite(oid, plan.objects, plan.bytes)
+    pg.unreadable.noteWrite(plan)
 
     const head = new pb.RepOp()
     head.epoch = core.map.epoch

@@ -3,6 +3,7 @@ import type { MessageBody } from '../../../proto/mod.ts'
 import { type Eversion, SepiolaError } from '../../base/mod.ts'
 import { pairsToPb } from '../../store/mod.ts'
 import { decodeObjectInfo, keyOf, OBJECT_INFO_ATTR, type ObjectKey, shardOf } from '../core/mod.ts'
+import { DamagedShards } from '../ec/reads.ts'
 import type { PgShards } from '../ec/shards.ts'
 import type { ObjectCopier } from './copier.ts'
 import type { PendingReplies } from './exchange.ts'
@@ -49,9 +50,11 @@ export class ShardCopier implements ObjectCopier {
   ): Promise<Map<number, Uint8Array> | undefined> {
     const wanted = [...new Set(members.map(shardOf))]
     if (length === 0) return new Map(wanted.map((shard) => [shard, NO_BYTES]))
+    const { interval } = this.#pg
     try {
       return await this.#shards.reads.pieces(oid, version, offset, length, wanted, new Set(members))
     } catch (error) {
+      if (error instanceof DamagedShards && interval === this.#pg.interval) this.#pg.unreadable.addUnrecoverable(oid)
       if (error instanceof SepiolaError && error.code === 'EIO') return undefined
       throw error
     }

@@ -1,7 +1,7 @@
-// Commands that start scrubs and return their results: `pg PGID scrub|deep-scrub|repair` and `rados list-inconsistent-obj`.
+// Commands that start scrubs and return their results: `pg PGID scrub|deep-scrub|repair|list_unreadable` and `rados list-inconsistent-obj`.
 import { SepiolaError } from '../../base/mod.ts'
 import type { PgCommand } from '../common/pg-command.ts'
-import type { PgCore } from '../core/mod.ts'
+import { keyOf, type PgCore, unfoundItems, withinLimits } from '../core/mod.ts'
 import { objectsJson, snapsetsJson } from './report.ts'
 import type { Scrubber, ScrubKind } from './scrubber.ts'
 
@@ -23,10 +23,33 @@ function found(pg: ScrubbablePg, json: (pg: ScrubbablePg) => object | undefined)
   return { json: answer }
 }
 
+/** Lists the objects that have no intact replica, and then the unfound objects, within the limits of one list. */
+function listUnreadable({ cid, core, scrubber }: ScrubbablePg): object {
+  if (core.phase !== 'active') throw new SepiolaError('EAGAIN', `pg ${cid} is not active`)
+  const { unreadable, unreadableOverflow, lastDeepScrubMs } = core.info.history.scrub
+  const unfound = new Map(unfoundItems(core).map(({ oid }) => [keyOf(oid), { oid, offset: 0, length: 0, shallowErrors: 0, deepErrors: 0 }]))
+  const all = [...unreadable.filter(({ oid }) => !unfound.has(keyOf(oid))), ...unfound.values()]
+  const listed = withinLimits(all)
+  return {
+    objects: listed.map(({ oid, offset, length }) => ({
+      oid: oid.name,
+      namespace: oid.namespace,
+      snap: oid.snap,
+      state: unfound.has(keyOf(oid)) ? 'unfound' : 'unreadable',
+      offset,
+      length,
+    })),
+    more: unreadableOverflow || listed.length < all.length,
+    last_deep_scrub_ms: lastDeepScrubMs,
+    scrub: scrubber.progress,
+  }
+}
+
 export const scrubCommands: Readonly<Record<string, PgCommand<ScrubbablePg>>> = {
   scrub: command('scrub'),
   'deep-scrub': command('deep-scrub'),
   repair: command('repair'),
+  list_unreadable: { permission: 'r', run: (pg) => ({ json: listUnreadable(pg) }) },
   'list-inconsistent-obj': {
     permission: 'r',
     run: (pg) => found(pg, ({ scrubber, core }) => scrubber.report && objectsJson(scrubber.report, core.whoami)),

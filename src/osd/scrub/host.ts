@@ -2,7 +2,7 @@
 
 import type { ClientOp } from '../common/client-op.ts'
 import type { PgOsd, RunningPg } from '../common/running-pg.ts'
-import type { ObjectKey } from '../core/mod.ts'
+import type { ObjectKey, ObjectVerdict } from '../core/mod.ts'
 import type { PgShards } from '../ec/shards.ts'
 import type { ScrubExchange } from './exchange.ts'
 import type { OsdScrubs } from './osd-scrubs.ts'
@@ -11,12 +11,31 @@ import type { OsdScrubs } from './osd-scrubs.ts'
 export interface RepairHost
   extends Pick<
     RunningPg,
-    'cid' | 'contextOf' | 'core' | 'interval' | 'objects' | 'persist' | 'publish' | 'readObjectInfo' | 'removed' | 'run' | 'writes'
+    | 'cid'
+    | 'contextOf'
+    | 'core'
+    | 'interval'
+    | 'objects'
+    | 'persist'
+    | 'publish'
+    | 'readObjectInfo'
+    | 'removed'
+    | 'run'
+    | 'whenDurable'
+    | 'writes'
   > {
   readonly host: PgOsd & { readonly scrubs: OsdScrubs }
   /** Set in an erasure-coded pool. */
   readonly shards: PgShards | undefined
   readonly scrubber: { readonly exchange: ScrubExchange }
+  /** The list of objects that have no intact replica (unreadable.ts). */
+  readonly unreadable: {
+    readonly overflows: number
+    add(verdict: ObjectVerdict): Promise<void>
+    addUnrecoverable(oid: ObjectKey): void
+    remove(oid: ObjectKey): void
+    noteScrub(verdicts: readonly ObjectVerdict[], isScrubbed: (oid: ObjectKey) => boolean): Promise<ObjectVerdict[]>
+  }
   readonly recovery: {
     kick(): void
     /** Resolves when every member that should have the object does. Never resolves if the interval ends first. */

@@ -1,10 +1,11 @@
 // Read repair. When an operation finds a damaged object, all replicas are compared, the bad ones are recovered from a good one, and the
-// operation is retried. The client sees only a delay, and the object is repaired before the reply is sent.
+// operation is retried. The client sees only a delay, and the object is repaired before the reply is sent. An object without an
+// intact replica is listed as unreadable before the operation fails.
 import { OpCode } from '../../../proto/mod.ts'
 import { compareEversion, type MaybePromise, ZERO_VERSION } from '../../base/mod.ts'
 import type { ClientOp } from '../common/client-op.ts'
-import { atSnapshot, cloneKey, infoOf, keyOf, NO_SNAPSHOTS, type ObjectKey, type ScrubCopy, shardName, soid } from '../core/mod.ts'
-import { compareObject } from './compare-object.ts'
+import { atSnapshot, cloneKey, infoOf, NO_SNAPSHOTS, type ObjectKey, type ScrubCopy, shardName, soid } from '../core/mod.ts'
+import { compareStoredObject } from './compare-object.ts'
 import type { RepairHost } from './host.ts'
 import { repairReplicas } from './repair.ts'
 
@@ -24,15 +25,13 @@ async function repairObject(pg: RepairHost, oid: ObjectKey): Promise<boolean> {
   // A read can fail merely because some shards have not been recovered yet.
   if (await pg.shards?.repaired(oid)) return interval === pg.interval
   for (let tries = 0; ; tries++) {
-    const found = await pg.scrubber.exchange.ask({ range: { after: undefined, until: undefined }, objects: [oid], deep: true })
+    const { copies, verdict, members } = await compareStoredObject(pg, oid)
     if (interval !== pg.interval) return false
-    const copies = found?.copies.get(keyOf(oid))
     if (!copies) return true
-    // Ignore members that have not received the newest version yet.
-    const members = [core.whoami, ...core.now.acting.filter((osd) => osd !== core.whoami && !core.peerMissing.get(osd)?.has(oid))]
-    const verdict = await compareObject(pg, oid, members, copies, found?.logged.get(keyOf(oid)))
-    if (interval !== pg.interval) return false
-    if (!verdict) return true
+    if (!verdict) {
+      pg.unreadable.remove(oid)
+      return true
+    }
     const bad = verdict.shards.filter(({ errors }) => errors.length > 0).map(({ member }) => member)
     const remade = verdict.remade?.filter((member) => bad.includes(member))
     const good = members.filter((osd) => !bad.includes(osd))
@@ -43,11 +42,14 @@ async function repairObject(pg: RepairHost, oid: ObjectKey): Promise<boolean> {
         host.scrubs.clog('error', `${cid} missing primary copy of ${soid(core.pg, oid)}, will try copies on ${others}`)
       // Differences between self-consistent replicas are left for a scrub to report.
       const { doubtful: _, ...decided } = verdict
+      pg.unreadable.remove(oid)
       await repairReplicas(pg, [{ ...decided, contested: false, ...(remade ? { remade } : {}) }])
       return interval === pg.interval
     }
     if (tries === 0)
       host.scrubs.clog('error', `${cid} soid ${soid(core.pg, oid)} : ${pg.shards ? 'too few shards are' : 'no replica is'} intact`)
+    await pg.unreadable.add(verdict)
+    if (interval !== pg.interval) return false
     if (!pg.shards && (await fromStrays(pg, oid, copies))) return true
     if (interval !== pg.interval || allHoldersQueried(pg, oid)) return false
     await new Promise<void>((resolve) => void host.env.timers.after(RETRY_MS, resolve))
@@ -82,6 +84,7 @@ async function fromStrays(pg: RepairHost, oid: ObjectKey, copies: ReadonlyMap<nu
   core.clean = false
   pg.persist()
   await pg.recovery.recovered(oid)
+  if (interval === pg.interval) pg.unreadable.remove(oid)
   return interval === pg.interval
 }
 

@@ -9,6 +9,7 @@ import {
   badMembers,
   checkSnapsets,
   countErrors,
+  errorsOf,
   isBackfilled,
   type ObjectKey,
   type ObjectVerdict,
@@ -39,8 +40,11 @@ interface Job extends ScrubRequest {
   running: boolean
   /** The last object that has been scrubbed. */
   done: BackfillCursor
+  /** The errors, without those that the list of unreadable objects counts. */
   shallow: number
   deepErrors: number
+  /** The list's `overflows` when the scrub was requested. */
+  readonly overflows: number
   fixed: number
   found: number
   missing: number
@@ -90,11 +94,15 @@ export class Scrubber {
       ...(job?.deep ? ['deep'] : []),
       ...(scrubErrors(this.#history) > 0 ? ['inconsistent'] : []),
       ...(job?.kind === 'repair' ? ['repair'] : []),
-      ...(this.#failedRepair ? ['failed_repair'] : []),
+      ...(this.#failedRepair && scrubErrors(this.#history) > 0 ? ['failed_repair'] : []),
     ]
   }
   get idle(): boolean {
     return this.#job === undefined && this.#request === undefined
+  }
+  /** Whether a scrub is requested or running, whether the PG's state allows a scrub, and the number of objects that have been compared. */
+  get progress(): { pending: boolean; possible: boolean; objects: number } {
+    return { pending: !this.idle, possible: this.#job !== undefined || mayBegin(this.#pg), objects: this.#job?.objects ?? 0 }
   }
   get #history(): ScrubHistory {
     return this.#pg.core.info.history.scrub
@@ -126,10 +134,11 @@ export class Scrubber {
 
   /**
    * Returns the automatic scrub that is due. A PG with a member that has lost records is repaired promptly, regardless of flags and
-   * intervals.
+   * intervals. Likewise, a list of unreadable objects that had overflowed is refilled once it is empty.
    */
   #due(): ScrubRequest | undefined {
     if (this.#pg.core.doubtful.length > 0) return { kind: 'repair', auto: true }
+    if (this.#history.unreadableOverflow && this.#history.unreadable.length === 0) return { kind: 'deep-scrub', auto: true }
     const due = dueNow(this.#pg)
     return due && { kind: due === 'deep' ? 'deep-scrub' : 'scrub', auto: true }
   }
@@ -145,6 +154,7 @@ export class Scrubber {
       done: 'min',
       shallow: 0,
       deepErrors: 0,
+      overflows: pg.unreadable.overflows,
       fixed: 0,
       found: 0,
       missing: 0,
@@ -322,12 +332,13 @@ export class Scrubber {
       }
       noteLost(pg, verdicts)
     }
-    for (const verdict of verdicts) {
-      const { shallow, deep } = countErrors(verdict)
+    const unlisted = await pg.unreadable.noteScrub(verdicts, (oid) => job.deep && isInRange(oid, gate.range))
+    if (interval !== pg.interval) return
+    for (const { shallow, deep } of unlisted.map(countErrors)) {
       job.shallow += shallow
       job.deepErrors += deep
-      if (job.verdicts.length < VERDICTS_MAX) job.verdicts.push(verdict)
     }
+    job.verdicts.push(...verdicts.slice(0, VERDICTS_MAX - job.verdicts.length))
     const snapsets = checkSnapsets(objects)
     for (const verdict of snapsets.verdicts) {
       job.found += verdict.errors.length
@@ -388,7 +399,8 @@ export class Scrubber {
         if (interval !== pg.interval) return
       } else job.shallow++
     }
-    const left = job.shallow + job.deepErrors
+    const listed = errorsOf(this.#history.unreadable)
+    const left = job.shallow + job.deepErrors + sumOf(listed)
     if (job.lines > LOG_LINES_MAX) host.scrubs.clog('error', `${cid} ${job.kind} : ${job.lines - LOG_LINES_MAX} more lines`)
     if (job.missing + job.inconsistent > 0)
       host.scrubs.clog('error', `${cid} ${job.kind} ${job.missing} missing, ${job.inconsistent} inconsistent objects`)
@@ -411,11 +423,12 @@ export class Scrubber {
                 omapBytes: job.omapBytes,
                 omapKeys: job.omapKeys,
                 largeOmapObjects: job.largeOmaps,
+                unreadableOverflow: pg.unreadable.overflows > job.overflows,
               }
             : {}),
           ...(left === 0 ? { lastCleanScrubMs: nowMs } : {}),
-          shallowErrors: job.shallow,
-          deepErrors: job.deep ? job.deepErrors : before.deepErrors,
+          shallowErrors: job.shallow + listed.shallow,
+          deepErrors: job.deep ? job.deepErrors + listed.deep : before.deepErrors,
         },
         job.deep,
       ),

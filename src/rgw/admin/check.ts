@@ -9,6 +9,7 @@ import { type Bucket, type DirEntry, decodeRecord, historyName, keyOfHead } from
 import { readAll } from '../bucket/shards/read.ts'
 import type { Store } from '../store.ts'
 import type { BulkOptions } from './buckets.ts'
+import { damageInBucket } from './damage.ts'
 import { inBucket } from './open-store.ts'
 import { count, newTally, objectsOf, type Tally, uploadsOf, uploadUsage, usageJson } from './usage.ts'
 
@@ -17,7 +18,7 @@ const CONCURRENCY = 32
 export interface CheckOptions extends BulkOptions {
   /** Whether to repair the problems that are found. */
   readonly fix: boolean
-  /** Whether to check every head object, including unindexed ones. This lists all objects in the data pool. */
+  /** Whether to check every head object, including unindexed ones. This lists all objects in the data pool, and names known damage. */
   readonly heads: boolean
 }
 
@@ -38,10 +39,12 @@ export async function checkBucket(store: Store, name: string, options: CheckOpti
     const calculated = newTally()
     const wrong = options.heads ? await compareHeads(store, bucket, indexed, calculated, options) : undefined
     if (!wrong) for await (const { entry } of objectsOf(store, bucket)) count(calculated, entry.size)
+    const damaged = options.heads ? await damageInBucket(store, bucket, options.signal) : []
     const usage = (main: Tally): object => ({ usage: usageJson({ main, uploads }) })
     return {
       invalid_multipart_entries: invalid,
       ...(wrong ? { objects: wrong } : {}),
+      ...(damaged.length > 0 ? { damaged_objects: damaged } : {}),
       check_result: { existing_header: usage(existing), calculated_header: usage(calculated) },
     }
   })

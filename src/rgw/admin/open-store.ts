@@ -9,10 +9,14 @@ import { Store } from '../store.ts'
 
 /** Opens the store on a RADOS connection, without background garbage collection. Call `stop` to flush pending index updates. */
 export async function openStore(env: Pick<Env, 'clock' | 'timers' | 'random' | 'processes'>, rados: RgwRados): Promise<Store> {
-  const context = { env, pools: await ensurePools(rados), options: new Options(), log: silentLogger, limits: defaultLimits }
-  const store = new Store({ ...context, roster: new Roster(context) })
+  const store = await openUnchecked(env, rados)
   await store.checkZone()
   return store
+}
+/** Like `openStore`, but without reading the zone record, which may be damaged. */
+export async function openUnchecked(env: Pick<Env, 'clock' | 'timers' | 'random' | 'processes'>, rados: RgwRados): Promise<Store> {
+  const context = { env, pools: await ensurePools(rados), options: new Options(), log: silentLogger, limits: defaultLimits }
+  return new Store({ ...context, roster: new Roster(context) })
 }
 
 const codes: Partial<Record<S3Code, ErrorCode>> = {

@@ -8,7 +8,7 @@ import type { pb } from '../../../proto/mod.ts'
 import { isCode } from '../common/errors.ts'
 import { objectExists } from '../common/rados.ts'
 import { findGone, isGone, type StoreContext } from './context.ts'
-import { type Piece, pendingKey, pendingName, uploadName } from './layout.ts'
+import { headName, type Piece, pendingKey, pendingName, stripePrefix, stripePrefixOf, uploadName, versionHeadName } from './layout.ts'
 import { Directory } from './shards/directory.ts'
 import { isIndexRemoved } from './shards/lifetime.ts'
 import { readFirst } from './shards/read.ts'
@@ -64,8 +64,11 @@ async function isUnused(context: StoreContext, gc: GarbageLog, { entry }: GcLogE
   if (!entry.garbage) return false
   if (uploadId !== '' && (await objectExists(context.pools.nonEc, uploadName(bucketId, key, uploadId)))) return false
   if (await isPending(context, bucketId, key)) return false
+  return !(await isReferred(gc, entry))
+}
+async function isReferred(gc: GarbageLog, entry: pb.RgwGcEntry): Promise<boolean> {
   const inUse = await gc.inUse(entry)
-  return !(entry.pieces ?? []).some(inUse) && !(entry.version && inUse({ tag: entry.headTag }))
+  return (entry.pieces ?? []).some(inUse) || (entry.version && inUse({ tag: entry.headTag }))
 }
 
 /** Abandoned changes count as pending, because their gateways may still apply them. */
@@ -79,3 +82,30 @@ async function isPending(context: StoreContext, bucketId: string, key: string): 
     throw error
   }
 }
+
+/**
+ * Lists the log entries that may cover one of these RADOS objects, and whose data nothing refers to now.
+ * @param isForRemoval whether to leave out data that a pending change may yet refer to.
+ */
+export async function* garbageAmong(
+  context: StoreContext,
+  gc: GarbageLog,
+  oids: readonly string[],
+  isForRemoval: boolean,
+): AsyncGenerator<GcLogEntry> {
+  const wanted = new Set(oids.map((oid) => stripePrefixOf(oid) ?? oid))
+  for await (const logged of gc.entries()) {
+    const { entry } = logged
+    if (!namesIn(entry).some((name) => wanted.has(name))) continue
+    const isGarbage = async (): Promise<boolean> =>
+      (await isIndexRemoved(context, entry.bucketId)) ||
+      (isForRemoval ? isUnused(context, gc, logged) : entry.garbage && !(await isReferred(gc, entry)))
+    // Data whose head cannot be read may still be in use.
+    if (await isGarbage().catch((error: unknown) => (isCode(error, 'EIO') ? false : Promise.reject(error)))) yield logged
+  }
+}
+/** Returns the prefixes of an entry's stripes, and the names that its version's head may have. */
+export const namesIn = ({ bucketId, key, headTag, version, pieces }: pb.RgwGcEntry): string[] => [
+  ...(pieces ?? []).map(({ tag }) => stripePrefix(bucketId, tag ?? '')),
+  ...(version ? [versionHeadName(bucketId, key, headTag), headName(bucketId, key)] : []),
+]

@@ -84,6 +84,8 @@ class SharedWriter {
 
 export class GarbageCollector {
   readonly pressure: SpacePressure
+  /** The number of times that this gateway has logged garbage. */
+  deferrals = 0
   readonly #context: StoreContext
   readonly #writers = new Map(shardNames.map((name) => [name, undefined as SharedWriter | undefined]))
   #timer: { cancel(): void } | undefined
@@ -183,6 +185,7 @@ export class GarbageCollector {
       writes.push(this.#writer(this.#pickShard()).write((op) => op.omapSet([[name, value]])))
     }
     await Promise.all(writes)
+    this.deferrals++
     this.pressure.noteGarbage()
   }
 
@@ -194,6 +197,7 @@ export class GarbageCollector {
     const dueMs = this.#context.env.clock.now() + this.#context.limits.gcWaitMs
     const value = encodeRecord(pb.RgwGcEntry, { ...owner, pieces: [...pieces], garbage: true, version: true })
     await this.#writer(this.#pickShard()).write((op) => op.omapSet([[entryName(dueMs, newTag(this.#context)), value]]))
+    this.deferrals++
     this.pressure.noteGarbage()
   }
 

@@ -17,6 +17,8 @@ export interface OpenedObject {
   readonly pieces: readonly Piece[]
   /** The parts as they were uploaded. Empty unless the object came from a multipart upload. */
   readonly parts: readonly Piece[]
+  /** Set if the manifest cannot be read. `pieces` and `parts` then throw that error, so the object can only be described or removed. */
+  readonly isManifestLost?: true
   /** The requested bytes of the head's data, starting at `dataOffset`. */
   readonly data: Uint8Array
   readonly dataOffset: number
@@ -42,6 +44,23 @@ function piecesOf(head: Head, parts: readonly Piece[]): readonly Piece[] {
   return [{ number: 1, size: head.size - head.headSize, tag: head.tag, stripeSize: head.stripeSize }]
 }
 
+const damageOnly = (error: unknown): Error | Promise<never> => (isCode(error, 'EIO') ? (error as Error) : Promise.reject(error))
+function withoutManifest(opened: Omit<OpenedObject, 'pieces' | 'parts'>, damage: Error): OpenedObject {
+  return {
+    ...opened,
+    isManifestLost: true,
+    get pieces(): never {
+      throw damage
+    },
+    get parts(): never {
+      throw damage
+    },
+  }
+}
+/** Returns the pieces to remove with an object. Only the manifest names the parts of an upload, so they stay if it is lost. */
+export const removablePieces = (opened: OpenedObject): readonly Piece[] =>
+  opened.isManifestLost ? piecesOf(opened.head, []) : opened.pieces
+
 /** Reads a head and, if `want` is given, a range of its data in the same operation. Returns undefined if the head does not exist. */
 export async function openHead(
   { pools: { data: pool } }: StoreContext,
@@ -62,7 +81,8 @@ export async function openHead(
       const whole = want?.offset === 0 && data.byteLength >= size
       const manifest = whole
         ? data.subarray(0, size)
-        : (await pool.operateRead(oid, (op) => op.assertVersion(stat.version).read(0, size), { signal }))[0]
+        : await pool.operateRead(oid, (op) => op.assertVersion(stat.version).read(0, size), { signal }).then(([read]) => read, damageOnly)
+      if (manifest instanceof Error) return withoutManifest({ key, oid, head, version, data: new Uint8Array(0), dataOffset }, manifest)
       const parts = decodeRecord(pb.RgwManifest, manifest, 'a manifest').pieces ?? []
       return { key, oid, head, version, data: new Uint8Array(0), dataOffset, pieces: piecesOf(head, parts), parts }
     } catch (error) {

@@ -51,6 +51,12 @@ export const versionHeadName = (bucketId: string, key: string, tag: string): str
 /** The object in the index pool that lists a key's versions. */
 export const historyName = (bucketId: string, key: string): string => `.ver.${bucketId}_${key}`
 export const stripeName = (bucketId: string, tag: string, stripe: number): string => `${bucketId}__shadow_${tag}_${stripe}`
+/** Returns the name that all stripes of a piece begin with, given one of their names. Returns undefined for other names. */
+export function stripePrefixOf(oid: string): string | undefined {
+  const at = oid.indexOf('_')
+  return oid.startsWith('__shadow_', at) ? oid.slice(0, oid.lastIndexOf('_') + 1) : undefined
+}
+export const stripePrefix = (bucketId: string, tag: string): string => stripeName(bucketId, tag, 0).slice(0, -1)
 export const uploadName = (bucketId: string, key: string, uploadId: string): string => `${bucketId}_${escaped(key)}.${uploadId}`
 
 /** The object whose omap lists a user's buckets. It cannot collide with a user record, because a user ID cannot contain '/'. */

@@ -9,7 +9,7 @@ import { EVEN_IF_FULL, type WriteOp } from '../common/rados.ts'
 import { newTag, type StoreContext, sleep } from './context.ts'
 import type { GarbageCollector, Intent } from './gc.ts'
 import { type ExpectedHead, HeadWriter } from './head-writer.ts'
-import { type OpenedObject, openHead, type ReadRange, readObject, tagValue } from './heads.ts'
+import { type OpenedObject, openHead, type ReadRange, readObject, removablePieces, tagValue } from './heads.ts'
 import { isVersionId } from './history.ts'
 import type { BucketIndex, PendingEntry } from './index.ts'
 import { VersioningStartedError } from './index-pending.ts'
@@ -282,7 +282,7 @@ export class S3Objects {
             this.#index.complete(bucket, pending, { kind: 'unchanged' })
             return { head, refused }
           }
-          if (current && current.pieces.length > 0) await this.#deferTails(bucket, key, current)
+          if (current) await this.#deferTails(bucket, key, current)
           expected = current ? { kind: 'tag', tag: tagValue(current.head) } : { kind: 'absent' }
         }
         if (this.#index.isAging(pending)) pending = await this.#renew(bucket, pending, 'put')
@@ -320,7 +320,9 @@ export class S3Objects {
     this.#index.reconcile(bucket, pending.key, pending.tag).catch(() => {})
   }
 
-  async #deferTails(bucket: Bucket, key: string, { head, pieces }: OpenedObject): Promise<void> {
+  async #deferTails(bucket: Bucket, key: string, current: OpenedObject): Promise<void> {
+    const [{ head }, pieces] = [current, removablePieces(current)]
+    if (pieces.length === 0) return
     await this.#gc.defer({ bucketId: bucket.id, key, headTag: head.tag, uploadId: head.uploadId || undefined }, pieces)
   }
 
@@ -422,7 +424,7 @@ export class S3Objects {
             throw Object.assign(new ConditionRefusal(), { refused })
           }
           if (!current) return this.#index.complete(bucket, pending, { kind: 'unchanged' })
-          if (current.pieces.length > 0) await this.#deferTails(bucket, key, current)
+          await this.#deferTails(bucket, key, current)
           expected = tagValue(current.head)
         }
         if (this.#index.isAging(pending)) pending = await this.#renew(bucket, pending, 'delete')

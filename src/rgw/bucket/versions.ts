@@ -9,7 +9,7 @@ import { pb } from '../../../proto/mod.ts'
 import { S3Error } from '../common/errors.ts'
 import { newTag, type StoreContext, sleep } from './context.ts'
 import type { GarbageCollector } from './gc.ts'
-import { type OpenedObject, openHead, tagValue } from './heads.ts'
+import { type OpenedObject, openHead, removablePieces, tagValue } from './heads.ts'
 import {
   changeHistory,
   clientVersionId,
@@ -298,7 +298,10 @@ export class Versions {
    */
   async #defer(bucket: Bucket, key: string, version: Version): Promise<void> {
     const opened = version.marker ? undefined : await openHead(this.#context, headOf(bucket.id, key, version), key)
-    await this.#gc.deferVersion({ bucketId: bucket.id, key, headTag: tagOf(version), uploadId: version.uploadId }, opened?.pieces ?? [])
+    await this.#gc.deferVersion(
+      { bucketId: bucket.id, key, headTag: tagOf(version), uploadId: version.uploadId },
+      opened ? removablePieces(opened) : [],
+    )
   }
 
   /** For an operation with an unknown outcome, logs its head so that the collector removes it unless the history refers to it, and queues its key for replication. */

@@ -1,6 +1,6 @@
 // The gateway's view of a RADOS connection, and of the kind of cluster that it reaches.
 import { type FormatSource, fromUtf8, negativeErrno, SepiolaError, UNNAMED_FORMAT } from '../../base/mod.ts'
-import type { CommandResult, CreatePoolOptions, IoCtx } from '../../librados/mod.ts'
+import type { CommandResult, CreatePoolOptions, IoCtx, Rados } from '../../librados/mod.ts'
 
 /** A pool in the OSD map. */
 export interface PoolFacts {
@@ -22,6 +22,8 @@ export interface RgwRados {
   openPool(name: string): Promise<IoCtx>
   /** Required for Ceph's protocol, and for server-side encryption, which stores its master keys on the monitors. */
   monCommand?(args: Readonly<Record<string, unknown>>): Promise<CommandResult>
+  /** With this and `monCommand`, the gateway removes deleted data without delay if it is damaged. */
+  tellPg?: Rados['tellPg']
   /** With these two, the gateway refuses the features that the cluster's format does not allow yet. */
   readonly osdMap?: { readonly format: number; poolByName?(name: string): PoolFacts | undefined }
   waitForLatestOsdMap?(): Promise<unknown>

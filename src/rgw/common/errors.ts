@@ -127,6 +127,7 @@ export class S3Error extends Error {
 }
 
 const LACKS_CAPABILITY = "The gateway's key for the storage cluster lacks a capability. The gateway's log has the details."
+const UNREADABLE = "Stored data that this request needs cannot be read. 'sepiola damage ls' lists the damaged objects."
 
 /** Converts any error to an S3 error. A slow or unavailable cluster yields a retryable error, and an unknown error yields InternalError. */
 export function s3ErrorOf(error: unknown): S3Error {
@@ -136,6 +137,7 @@ export function s3ErrorOf(error: unknown): S3Error {
     if (error.code === 'ENOSPC' || error.code === 'EDQUOT')
       return new S3Error('ServiceUnavailable', 'The cluster is full. Delete data or add capacity, then try again.', {}, { cause: error })
     if (error.code === 'EPERM' || error.code === 'EACCES') return new S3Error('InternalError', LACKS_CAPABILITY, {}, { cause: error })
+    if (error.code === 'EIO') return new S3Error('InternalError', UNREADABLE, {}, { cause: error })
     if (error.retriable) return new S3Error('SlowDown', 'The request to the storage cluster timed out. Try again.', {}, { cause: error })
   }
   return new S3Error('InternalError', undefined, {}, { cause: error })

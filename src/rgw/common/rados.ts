@@ -58,8 +58,8 @@ export interface Pools {
   check(name: string): void
   /** Prepares a pool for object data, and creates it if it does not exist. @throws like `check`. */
   ensure(name: string): Promise<unknown>
-  /** For commands about pools, and for fencing. */
-  readonly monitors: Pick<RgwRados, 'monCommand' | 'protocol' | 'addr' | 'blocklistAdd'>
+  /** For commands about pools and their damage, and for fencing. */
+  readonly monitors: Pick<RgwRados, 'monCommand' | 'protocol' | 'addr' | 'blocklistAdd' | 'tellPg'>
 }
 
 export async function objectExists(pool: IoCtx, oid: string): Promise<boolean> {

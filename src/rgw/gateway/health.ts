@@ -17,9 +17,14 @@ export interface Availability {
   readonly withoutThisMachine: boolean
   /** Whether the machine's monitors are in quorum and its OSDs serve their PGs, so that another machine may stop. */
   readonly hasRejoined?: boolean
+  /** Whether some objects cannot be read. The others are still served. */
+  readonly isDamaged?: boolean
 }
 /** It must settle soon after the signal aborts. A rejection counts as unavailable. */
-export type AvailabilityCheck = (signal: AbortSignal, wanted?: { readonly hasRejoined: boolean }) => Promise<Availability>
+export type AvailabilityCheck = (
+  signal: AbortSignal,
+  wanted?: { readonly hasRejoined: boolean; readonly health?: boolean },
+) => Promise<Availability>
 
 export interface HealthOptions {
   readonly timers: Timers
@@ -28,6 +33,9 @@ export interface HealthOptions {
   readyStore(): Store | undefined
   readonly check: AvailabilityCheck | undefined
 }
+
+/** What a route asks the monitors: nothing, whether the machine has rejoined, or the cluster's health. */
+type Question = 'none' | 'hasRejoined' | 'health'
 
 const PREFIX = '/minio/health/'
 const ROUTES = ['health/live', 'health/ready', 'health/cluster', 'health/cluster/read', 'health/machine']
@@ -49,7 +57,7 @@ export class HealthRoutes implements Handler {
   readonly #next: Handler
   readonly #options: HealthOptions
   /** Concurrent requests share one check and one lookup, so that probes cannot queue up work in a stalled cluster. */
-  readonly #checking = new Map<boolean, Promise<Availability>>()
+  readonly #checking = new Map<Question, Promise<Availability>>()
   #lookingUp: Promise<boolean> | undefined
 
   constructor(next: Handler, options: HealthOptions) {
@@ -74,30 +82,31 @@ export class HealthRoutes implements Handler {
 
   async #statusOf(route: string, isMaintenance: boolean): Promise<number> {
     if (route === 'health/live') return 200
-    const { reads, writes, withoutThisMachine, hasRejoined } = await this.#availability(route === 'health/machine')
+    const question = route === 'health/machine' ? 'hasRejoined' : route === 'health/ready' || isMaintenance ? 'none' : 'health'
+    const { reads, writes, withoutThisMachine, hasRejoined, isDamaged } = await this.#availability(question)
     if (route === 'health/machine') return reads && hasRejoined ? 200 : 503
     const isServed = route === 'health/cluster' ? writes : reads
     if (isMaintenance && route !== 'health/ready') return isServed && withoutThisMachine ? 200 : 412
-    return isServed ? 200 : 503
+    return isServed && !(isDamaged && question === 'health') ? 200 : 503
   }
 
-  /** @param hasRejoined whether to ask the monitors too. The other routes do not depend on a quorum. */
-  async #availability(hasRejoined: boolean): Promise<Availability> {
+  async #availability(question: Question): Promise<Availability> {
     const { timers, check, readyStore } = this.#options
     const store = readyStore()
     if (!store) return UNAVAILABLE
-    const shared = this.#checking.get(hasRejoined)
+    const shared = this.#checking.get(question)
     if (shared) return shared
     const timeout = new AbortController()
     const timer = timers.after(CHECK_TIMEOUT_MS, () => timeout.abort())
-    const checking = (check ? check(timeout.signal, { hasRejoined }) : readEachPool(store.context.pools, timeout.signal))
+    const wanted = { hasRejoined: question === 'hasRejoined', health: question === 'health' }
+    const checking = (check ? check(timeout.signal, wanted) : readEachPool(store.context.pools, timeout.signal))
       .catch(() => UNAVAILABLE)
       .finally(() => {
         timer.cancel()
         timeout.abort()
-        this.#checking.delete(hasRejoined)
+        this.#checking.delete(question)
       })
-    this.#checking.set(hasRejoined, checking)
+    this.#checking.set(question, checking)
     return checking
   }
 

@@ -78,18 +78,27 @@ export const modules: Readonly<Record<string, Module>> = {
   'src/osd': { imports: [...COMMON, ...MAPS, 'src/msg', 'src/ceph', 'src/store'], publicFiles: ['disk/peek.ts', 'pg/pg.ts'] },
   'src/librados': {
     imports: [...COMMON, ...MAPS, 'src/msg', 'src/ceph', 'src/datadir'],
-    publicFiles: ['types.ts', 'objecter/cookies.ts', 'objecter/missing-pool.ts', 'pool/locks.ts', 'pool/stream-reader.ts'],
+    publicFiles: ['types.ts', 'objecter/cookies.ts', 'objecter/missing-pool.ts', 'pool/locks.ts', 'pool/stream-reader.ts', 'unreadable.ts'],
   },
   'src/mds': { imports: [...COMMON, 'src/ceph', 'src/librados', 'src/maps', 'src/msg'] },
   'src/rbd': {
     imports: [...COMMON, 'src/ceph', 'src/librados'],
-    publicFiles: ['pool/remove.ts', 'pool/rename.ts', 'pool/snapshot-objects.ts', 'records/directory.ts', 'records/trash.ts', 'stored.ts'],
+    publicFiles: [
+      'pool/owners.ts',
+      'pool/remove.ts',
+      'pool/rename.ts',
+      'pool/snapshot-objects.ts',
+      'records/directory.ts',
+      'records/trash.ts',
+      'stored.ts',
+    ],
   },
   'src/rgw': {
     imports: [...COMMON, 'src/maps', 'src/librados'],
     publicFiles: [
       'access/accounts.ts',
       'access/duplicate-keys.ts',
+      'admin/damage.ts',
       'admin/mod.ts',
       'access/own-keys.ts',
       'admin/objects.ts',

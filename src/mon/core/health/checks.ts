@@ -4,6 +4,7 @@ import type { MonContext } from '../common/service.ts'
 import { bytesText } from '../common/text.ts'
 import { autoscaleMode, poolTargets } from '../osdmap/autoscale.ts'
 import { locationText } from '../osdmap/reports.ts'
+import { checkRefusedWrites, checkUnreadable } from './data-checks.ts'
 import { checkFilesystems } from './fs-checks.ts'
 import { checkPgs } from './pg-checks.ts'
 import { type Check, check, type HealthInputs, plural } from './result.ts'
@@ -40,6 +41,8 @@ export function checkHealth(inputs: HealthInputs): Check[] {
     ...checkPgs(inputs),
     ...checkFilesystems(inputs.fsmap),
     ...checkScrubs(inputs),
+    checkUnreadable(inputs),
+    checkRefusedWrites(inputs),
   ]
   return found.filter((check) => check !== undefined).sort((a, b) => (a.code < b.code ? -1 : a.code > b.code ? 1 : 0))
 }

@@ -2,6 +2,7 @@
 import type { FSMap, OSDMap } from '../../../maps/mod.ts'
 import type { MonContext } from '../common/service.ts'
 import type { PgMapService } from '../pgmap/service.ts'
+import type { PgView } from '../pgmap/types.ts'
 
 export type Severity = 'HEALTH_WARN' | 'HEALTH_ERR'
 export interface Check {
@@ -16,6 +17,8 @@ export interface HealthInputs {
   readonly fsmap: FSMap | undefined
   readonly pgmap: PgMapService
   readonly context: MonContext
+  /** PGs that have been inactive for too long. */
+  readonly stuckPgs?: readonly PgView[]
 }
 
 export const DETAIL_MAX = 50

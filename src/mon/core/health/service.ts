@@ -6,6 +6,7 @@ import type { FsMapService } from '../fsmap/service.ts'
 import type { OsdMapService } from '../osdmap/service.ts'
 import type { PgMapService } from '../pgmap/service.ts'
 import { checkHealth } from './checks.ts'
+import { StuckPgs } from './data-checks.ts'
 import type { Check, Severity } from './result.ts'
 
 interface Mute {
@@ -28,6 +29,7 @@ export class HealthService implements MonService {
   readonly #osdmap: OsdMapService
   readonly #pgmap: PgMapService
   readonly #fsmap: FsMapService
+  readonly #stuckPgs = new StuckPgs()
   #mutes: readonly Mute[] = []
   #pending: readonly Mute[] | undefined
   #logged: ReadonlyMap<string, Check> | undefined
@@ -63,7 +65,8 @@ export class HealthService implements MonService {
 
   health(context: MonContext): Health {
     const muted = new Set(this.#mutes.map((mute) => mute.code))
-    const found = checkHealth({ map: this.#osdmap.map, fsmap: this.#fsmap.map, pgmap: this.#pgmap, context })
+    const stuckPgs = this.#stuckPgs.find(this.#osdmap.map, this.#pgmap, context.monotonicMs)
+    const found = checkHealth({ map: this.#osdmap.map, fsmap: this.#fsmap.map, pgmap: this.#pgmap, context, stuckPgs })
     const checks = found.map((check) => ({ ...check, muted: muted.has(check.code) }))
     const counted = checks.filter((check) => !check.muted)
     const worst = counted.some(({ severity }) => severity === 'HEALTH_ERR')

@@ -10,6 +10,8 @@ export const sumsOf = (report: PgReport | undefined) => ({
   degraded: report?.degraded ?? 0,
   misplaced: report?.misplaced ?? 0,
   unfound: report?.unfound ?? 0,
+  unreadable: report?.unreadable ?? 0,
+  unreadableOverflows: Number(report?.scrub?.unreadableOverflow ?? false),
   missingOnPrimary: report?.missingOnPrimary ?? 0,
   copies: report?.copies ?? 0,
   reads: report?.reads ?? 0,

@@ -107,6 +107,7 @@ describe('health', () => {
       PG_DAMAGED: 'Possible data damage: 1 pg inconsistent',
       POOL_FULL: '1 pool(s) full',
       SLOW_OPS: '3 slow ops, oldest one blocked for 31 sec, osd.0 has slow ops.',
+      WRITES_REFUSED: 'Writes are refused: no space is left',
     })
     expect(checks['MON_DOWN']?.detail).toEqual([{ message: 'mon.c (rank 2) addr 127.0.0.1:6791/0 is down (out of quorum)' }])
     expect(driver.json<{ osds: { state: string[] }[] }>('osd dump').osds.map(({ state }) => state.slice(2))).toEqual([

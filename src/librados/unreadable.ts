@@ -1,0 +1,88 @@
+// Lists the RADOS objects that cannot be read. The monitors know which PGs have such objects, and each PG's primary knows their names.
+import { forEachLimit, fromUtf8, SepiolaError } from '../base/mod.ts'
+import type { Rados } from './client.ts'
+import { isCode } from './pool/errors.ts'
+import { RadosError } from './types.ts'
+
+export interface UnreadableObject {
+  readonly pgid: string
+  readonly namespace: string
+  readonly oid: string
+  /** The ID of the clone, or 0 for the head. */
+  readonly snap: number
+  /** `unreadable` if every replica is damaged, and `unfound` if no running OSD has the current version. */
+  readonly state: 'unreadable' | 'unfound'
+  /** The part of the data that contains all damage. A length of 0 means the whole object. */
+  readonly offset: number
+  readonly length: number
+}
+/** The reply to `pg PGID list_unreadable`. */
+export interface PgDamage {
+  readonly objects: readonly Omit<UnreadableObject, 'pgid'>[]
+  /** Whether the PG has more such objects than it can list. */
+  readonly more: boolean
+  readonly last_deep_scrub_ms: number
+  readonly scrub: { readonly pending: boolean; readonly possible: boolean; readonly objects: number }
+}
+/** The reply to `pg ls-unreadable`. */
+export interface DamagedPgs {
+  readonly pgs: readonly { readonly pgid: string; readonly unreadable: number; readonly unfound: number; readonly revision: number }[]
+  /** The number of PGs that have not reported to the monitors yet. */
+  readonly num_unknown: number
+}
+export interface UnreadableObjects {
+  readonly objects: readonly UnreadableObject[]
+  readonly more: boolean
+  /** The PGs that did not answer. */
+  readonly silent: readonly string[]
+}
+
+const TIMEOUT_MS = 10_000
+const PGS_AT_A_TIME = 64
+
+/** @throws RadosError ETIMEDOUT, EACCES, or EINVAL if the monitors run an earlier release. */
+export async function damagedPgs(rados: Pick<Rados, 'monCommand'>, signal: AbortSignal): Promise<DamagedPgs> {
+  const { rc, out, outs } = await rados.monCommand({ prefix: 'pg ls-unreadable', format: 'json' }, undefined, {
+    signal,
+    timeoutMs: TIMEOUT_MS,
+  })
+  if (rc < 0) throw RadosError.of(rc, `cannot list the PGs that have unreadable objects: ${outs}`)
+  return JSON.parse(fromUtf8(out)) as DamagedPgs
+}
+
+/** Returns undefined if the PG is not active or does not answer in time. @throws RadosError EACCES. */
+export async function damageOfPg(rados: Pick<Rados, 'tellPg'>, pgid: string, signal: AbortSignal): Promise<PgDamage | undefined> {
+  try {
+    return (await rados.tellPg(pgid, { prefix: 'list_unreadable' }, { signal, timeoutMs: TIMEOUT_MS })).json as PgDamage
+  } catch (error) {
+    signal.throwIfAborted()
+    if (!(error instanceof SepiolaError) || error.code === 'EACCES') throw error
+    return undefined
+  }
+}
+
+/** Collects the lists of these PGs, in their order. */
+export async function unreadableObjects(
+  rados: Pick<Rados, 'tellPg'>,
+  pgids: readonly string[],
+  signal: AbortSignal,
+): Promise<UnreadableObjects> {
+  const replies = new Map<string, PgDamage | undefined>()
+  await forEachLimit(pgids, PGS_AT_A_TIME, async (pgid) => void replies.set(pgid, await damageOfPg(rados, pgid, signal)))
+  return {
+    objects: pgids.flatMap((pgid) => replies.get(pgid)?.objects.map((object) => ({ ...object, pgid })) ?? []),
+    more: pgids.some((pgid) => replies.get(pgid)?.more),
+    silent: pgids.filter((pgid) => !replies.get(pgid)),
+  }
+}
+
+/** Returns the unreadable objects that the monitors know of. Ceph and earlier releases keep no such list, so it is empty there. */
+export async function knownUnreadable(
+  rados: Pick<Rados, 'monCommand' | 'tellPg'> & { readonly protocol?: string },
+  signal: AbortSignal,
+  isWanted: (pgid: string) => boolean = () => true,
+): Promise<readonly UnreadableObject[]> {
+  if (rados.protocol === 'ceph') return []
+  const { pgs } = await damagedPgs(rados, signal).catch((error: unknown) => (isCode(error, 'EINVAL') ? { pgs: [] } : Promise.reject(error)))
+  return (await unreadableObjects(rados, pgs.map(({ pgid }) => pgid).filter(isWanted), signal)).objects
+}

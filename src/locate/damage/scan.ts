@@ -1,0 +1,61 @@
+// Deep-scrubs every PG and waits for the results, so that the lists of unreadable objects are complete. It waits for as long as a scrub makes
+// progress.
+import { forEachLimit, pgIdString, SepiolaError } from '../../base/mod.ts'
+import type { Rados } from '../../librados/mod.ts'
+import { damageOfPg } from '../../librados/unreadable.ts'
+
+/** The time, in all, for which the scan waits for PGs that are not active and clean. */
+const BLOCKED_MS = 30_000
+/** The scan gives up a PG if no scrub has advanced for this long. */
+const STALLED_MS = 10 * 60_000
+const [POLL_MIN_MS, POLL_MAX_MS] = [5, 500]
+/** A scrub occupies all OSDs of its PG. More scrubs at a time would mostly refuse each other. */
+const OSDS_PER_SCRUB = 4
+
+export interface ScanOptions {
+  readonly signal: AbortSignal
+  readonly onProgress?: ((done: number, total: number) => void) | undefined
+}
+
+/** @returns the PGs that were scrubbed, and those that could not be. @throws RadosError EACCES. */
+export async function scanAll(rados: Rados, { signal, onProgress }: ScanOptions): Promise<{ pgids: string[]; skipped: string[] }> {
+  await rados.waitForLatestOsdMap()
+  const { osdMap, env } = rados
+  const pgs = [...osdMap.pools.keys()].flatMap((pool) => [...osdMap.pgsOfPool(pool)])
+  let advancedMs = env.clock.monotonic()
+  let blockedMs = 0
+
+  const request = (pgid: string): Promise<unknown> =>
+    rados.tellPg(pgid, { prefix: 'deep-scrub' }, { signal }).catch((error: unknown) => {
+      if (!(error instanceof SepiolaError) || error.code === 'EACCES') throw error
+    })
+  const scrub = async (pg: (typeof pgs)[number]): Promise<boolean> => {
+    const pgid = pgIdString(pg)
+    let [beforeMs, objects] = [undefined as number | undefined, 0]
+    for (let pollMs = POLL_MIN_MS; env.clock.monotonic() - advancedMs < STALLED_MS; pollMs = Math.min(POLL_MAX_MS, pollMs * 1.5)) {
+      const askedMs = env.clock.monotonic()
+      const hasPrimary = rados.osdMap.pgToUpActing(pg).actingPrimary >= 0
+      const state = hasPrimary || blockedMs < BLOCKED_MS ? await damageOfPg(rados, pgid, signal) : undefined
+      if (state && beforeMs !== undefined && !state.scrub.pending && state.last_deep_scrub_ms !== beforeMs) return true
+      // A request is lost when the primary restarts or changes.
+      if (state?.scrub.possible && (beforeMs === undefined || !state.scrub.pending)) {
+        beforeMs ??= state.last_deep_scrub_ms
+        await request(pgid)
+      }
+      if (state && state.scrub.objects !== objects) [objects, advancedMs] = [state.scrub.objects, env.clock.monotonic()]
+      if (!state?.scrub.possible && blockedMs >= BLOCKED_MS) return false
+      await new Promise<void>((resolve) => env.timers.after(pollMs, resolve))
+      if (!state?.scrub.possible) blockedMs += env.clock.monotonic() - askedMs
+    }
+    return false
+  }
+
+  const skipped: string[] = []
+  let done = 0
+  await forEachLimit(pgs, Math.ceil(Math.max(1, osdMap.osds.length) / OSDS_PER_SCRUB), async (pg) => {
+    if (await scrub(pg)) advancedMs = env.clock.monotonic()
+    else skipped.push(pgIdString(pg))
+    onProgress?.(++done, pgs.length)
+  })
+  return { pgids: pgs.map(pgIdString).filter((pgid) => !skipped.includes(pgid)), skipped }
+}

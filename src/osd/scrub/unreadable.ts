@@ -1,0 +1,205 @@
+// Keeps a PG's list of unreadable objects (core/unreadable.ts) true, on its primary. An entry is removed only after a comparison of the
+// object's replicas under its lock: by a read repair, by a scrub, or by a check here. An entry is checked after a write to its object and
+// in each new interval, so a crash between a write and its check leaves no stale entry.
+import { SepiolaError } from '../../base/mod.ts'
+import type { WritePlan } from '../common/write-plan.ts'
+import {
+  cloneKey,
+  countErrors,
+  infoOf,
+  keyOf,
+  type ObjectKey,
+  type ObjectVerdict,
+  type ScrubHistory,
+  type UnreadableObject,
+  withinLimits,
+  withUnreadable,
+} from '../core/mod.ts'
+import { compareStoredObject } from './compare-object.ts'
+import { damagedRange } from './damaged-range.ts'
+import { SharedLocks } from './gate.ts'
+import type { RepairHost } from './host.ts'
+
+/** The least time between two checks of an object, so that a stream of writes to a damaged object does not cause a stream of reads. */
+const CHECK_PERIOD_MS = 1000
+
+const isSame = (a: UnreadableObject, b: UnreadableObject): boolean =>
+  a.offset === b.offset && a.length === b.length && a.shallowErrors === b.shallowErrors && a.deepErrors === b.deepErrors
+
+export class UnreadableObjects {
+  readonly #pg: RepairHost
+  /** The list by `keyOf`, and the entries that it was built from. */
+  #index: { readonly of: readonly UnreadableObject[]; readonly byKey: ReadonlyMap<string, UnreadableObject> } | undefined
+  /** The objects to check. Undefined until the PG can serve reads in this interval. */
+  #due: Map<string, ObjectKey> | undefined
+  /** When each object was last checked, for as long as that delays its next check. */
+  readonly #checkedMs = new Map<string, number>()
+  #isChecking = false
+  /** The number of times that an object was left out of a full list. */
+  overflows = 0
+
+  constructor(pg: RepairHost) {
+    this.#pg = pg
+  }
+  reset(): void {
+    this.#due = undefined
+    this.#checkedMs.clear()
+    this.#isChecking = false
+  }
+
+  get #history(): ScrubHistory {
+    return this.#pg.core.info.history.scrub
+  }
+  get #listed(): ReadonlyMap<string, UnreadableObject> {
+    const { unreadable } = this.#history
+    if (this.#index?.of !== unreadable) this.#index = { of: unreadable, byKey: new Map(unreadable.map((one) => [keyOf(one.oid), one])) }
+    return this.#index.byKey
+  }
+  has(oid: ObjectKey): boolean {
+    return this.#listed.has(keyOf(oid))
+  }
+
+  /** Records that a read found no intact replica. Resolves when the entry is durable on this OSD. */
+  async add(verdict: ObjectVerdict): Promise<void> {
+    if (!this.has(verdict.oid)) await this.#record([verdict], [], false)
+    await new Promise<void>((resolve) => this.#pg.whenDurable(resolve))
+  }
+  /** Records that damage keeps a shard from being rebuilt. The object is checked once recovery has succeeded. */
+  addUnrecoverable(oid: ObjectKey): void {
+    if (this.has(oid)) return
+    this.#change([{ oid, offset: 0, length: 0, shallowErrors: 0, deepErrors: 0 }], [])
+    this.#due?.set(keyOf(oid), oid)
+  }
+  /** Records that an object has an intact replica, or no longer exists. */
+  remove(oid: ObjectKey): void {
+    if (this.has(oid)) this.#change([], [oid])
+  }
+  /**
+   * Records the result of a scrub of one chunk. @param isScrubbed whether the scrub has read all of an object.
+   * @returns the verdicts whose errors the list does not count.
+   */
+  async noteScrub(verdicts: readonly ObjectVerdict[], isScrubbed: (oid: ObjectKey) => boolean): Promise<ObjectVerdict[]> {
+    // An ambiguous object may be the remains of a deletion, which the end of a repair decides.
+    const unreadable = new Set(verdicts.filter((verdict) => this.#isUnreadable(verdict) && !(verdict.doubtful && verdict.info)))
+    await this.#record([...unreadable], this.#history.unreadable.map(({ oid }) => oid).filter(isScrubbed), true)
+    return verdicts.filter((verdict) => !unreadable.has(verdict) || !this.has(verdict.oid))
+  }
+
+  #isUnreadable({ removed, shards }: ObjectVerdict): boolean {
+    return !removed && shards.filter(({ errors }) => errors.length === 0).length < (this.#pg.core.dataChunks ?? 1)
+  }
+  /** @param intact the objects to drop, unless they have a verdict. @param isScrub whether the errors count as scrub errors. */
+  async #record(verdicts: readonly ObjectVerdict[], intact: readonly ObjectKey[], isScrub: boolean): Promise<void> {
+    const { interval } = this.#pg
+    const entries: UnreadableObject[] = []
+    for (const verdict of verdicts) {
+      const { oid } = verdict
+      const known = this.#listed.get(keyOf(oid))
+      const counted = { shallow: known?.shallowErrors ?? 0, deep: known?.deepErrors ?? 0 }
+      const { shallow, deep } = isScrub ? countErrors(verdict) : counted
+      const range = (await this.#rangeOf(verdict)) ?? { offset: 0, length: 0 }
+      if (interval !== this.#pg.interval) return
+      entries.push({ oid, ...range, shallowErrors: shallow, deepErrors: deep })
+    }
+    this.#change(entries, intact)
+  }
+  /** Returns the range if only data is damaged. The ranges of shards do not correspond to ranges of the object. */
+  async #rangeOf({ oid, shards }: ObjectVerdict): Promise<{ offset: number; length: number } | undefined> {
+    const { core, host, cid } = this.#pg
+    const { copy, errors = [] } = shards.find(({ member }) => member === core.whoami) ?? {}
+    if (this.#pg.shards || errors.join() !== 'read_error' || copy?.omapDigest === undefined) return undefined
+    return damagedRange((offset, length) => host.store.read(cid, oid, offset, length), copy.size)
+  }
+  #change(entries: readonly UnreadableObject[], intact: readonly ObjectKey[]): void {
+    if (entries.length + intact.length === 0) return
+    const history = this.#history
+    const dropped = new Set(intact.map(keyOf))
+    const byKey = new Map(this.#listed)
+    for (const entry of entries) {
+      dropped.delete(keyOf(entry.oid))
+      byKey.set(keyOf(entry.oid), entry)
+    }
+    for (const key of dropped) byKey.delete(key)
+    const kept = withinLimits([...byKey.values()])
+    const isOver = kept.length < byKey.size
+    if (isOver) this.overflows++
+    const isKnown = (entry: UnreadableObject, i: number): boolean => {
+      const was = history.unreadable[i]
+      return was !== undefined && keyOf(was.oid) === keyOf(entry.oid) && isSame(was, entry)
+    }
+    if (kept.length === history.unreadable.length && kept.every(isKnown) && (history.unreadableOverflow || !isOver)) return
+    this.#pg.run(this.#pg.core.noteScrub({ ...withUnreadable(history, kept), unreadableOverflow: history.unreadableOverflow || isOver }))
+  }
+
+  /** Schedules a check of the listed objects that a submitted write changes. */
+  noteWrite({ oid, before }: WritePlan): void {
+    if (this.#history.unreadable.length === 0 || !this.#due) return
+    const listed = [oid, ...before.map((entry) => entry.oid)].filter((one) => this.has(one))
+    for (const one of listed) this.#due.set(keyOf(one), one)
+    if (listed.length > 0) this.#pg.host.env.timers.soon(() => this.tick())
+  }
+
+  /** Starts the checks that are due. Called once per second. */
+  tick(): void {
+    const pg = this.#pg
+    const { core, interval } = pg
+    if (this.#isChecking || pg.removed || !core.isPrimary || !core.isReadable()) return
+    this.#due ??= new Map(this.#history.unreadable.map(({ oid }) => [keyOf(oid), oid]))
+    if (this.#due.size === 0) return
+    this.#isChecking = true
+    this.#checkAll(this.#due).then(
+      () => {
+        if (interval === pg.interval) this.#isChecking = false
+      },
+      (error: unknown) => {
+        if (interval !== pg.interval) return
+        this.#isChecking = false
+        if (error instanceof SepiolaError) pg.host.log.warn({ pg: pg.cid, error: String(error) }, 'cannot check an unreadable object')
+        else pg.host.fatal(error)
+      },
+    )
+  }
+  async #checkAll(due: Map<string, ObjectKey>): Promise<void> {
+    const pg = this.#pg
+    const { core, interval } = pg
+    const { clock, timers } = pg.host.env
+    for (const [key, atMs] of this.#checkedMs) if (clock.monotonic() - atMs >= CHECK_PERIOD_MS) this.#checkedMs.delete(key)
+    for (const [key, oid] of due) {
+      if (this.#checkedMs.has(key) || !core.isEverywhere(oid)) continue
+      this.#checkedMs.set(key, clock.monotonic())
+      const head = pg.objects.get({ ...oid, snap: 0 })
+      const lock = new SharedLocks([head])
+      try {
+        // A backfill keeps the lock of a damaged object, which must not hold up the other checks.
+        const isHeld = await new Promise<boolean>((resolve) => {
+          const timer = timers.after(CHECK_PERIOD_MS, () => resolve(false))
+          void lock.held.then(() => {
+            timer.cancel()
+            resolve(true)
+          })
+        })
+        if (isHeld && interval === pg.interval && due.delete(key)) await this.#check(oid)
+      } finally {
+        if (interval === pg.interval) lock.release()
+      }
+      if (interval !== pg.interval) return
+    }
+  }
+  /** Checks a listed object whose lock is held. If a head has become readable, a clone may have inherited its damaged blocks. */
+  async #check(oid: ObjectKey): Promise<void> {
+    const pg = this.#pg
+    const { interval } = pg
+    const bad: ObjectVerdict[] = []
+    const compare = async (one: ObjectKey) => {
+      const { verdict, copies } = await compareStoredObject(pg, one)
+      if (verdict && this.#isUnreadable(verdict)) bad.push(verdict)
+      return verdict ? verdict.info : infoOf(copies?.get(pg.core.whoami))
+    }
+    const info = await compare(oid)
+    for (const clone of bad.length === 0 ? (info?.snapshots?.clones ?? []) : []) {
+      const key = cloneKey(oid, clone)
+      if (interval === pg.interval && !pg.core.missing.has(key)) await compare(key)
+    }
+    if (interval === pg.interval) await this.#record(bad, [oid], false)
+  }
+}
