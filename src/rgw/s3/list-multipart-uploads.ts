@@ -1,5 +1,6 @@
 // ListMultipartUploads: GET /bucket?uploads
 
+import { forEachLimit } from '../../base/mod.ts'
 import { plainBucketName } from '../access/accounts.ts'
 import { listUploads } from '../bucket/list.ts'
 import { classOf } from '../bucket/storage-classes.ts'
@@ -11,6 +12,7 @@ import { initiatorOf } from './multipart-access.ts'
 import { encodeKey, encodingType, isoTime, type Operation, ownerNode } from './operation.ts'
 
 const LAST_ID = '\u{10ffff}'
+const AT_A_TIME = 16
 
 export const listMultipartUploads: Operation = async (call) => {
   const { store, query } = call
@@ -22,7 +24,13 @@ export const listMultipartUploads: Operation = async (call) => {
   const encoding = encodingType(query)
   const bucket = await ownBucket(call)
   const after = keyMarker === '' ? '' : `${keyMarker}\u0000${idMarker || LAST_ID}`
-  const { uploads, commonPrefixes, truncated, last } = await listUploads(store.context, bucket, { prefix, delimiter, after, max })
+  const { uploads: indexed, commonPrefixes, truncated, last } = await listUploads(store.context, bucket, { prefix, delimiter, after, max })
+  // A crash during the creation or the end of an upload can leave its index entry without a record.
+  const existing = new Set(indexed)
+  await forEachLimit(indexed, AT_A_TIME, async (one) => {
+    if (!(await store.multipart.has(bucket, one.key, one.uploadId))) existing.delete(one)
+  })
+  const uploads = [...existing]
   const encode = (text: string): string => encodeKey(text, encoding)
   const owners = await ownerNames(
     call,

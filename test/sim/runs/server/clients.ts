@@ -111,8 +111,14 @@ export class Clients {
     this.#model.bucketChanged(name, false, await this.#server.request('DELETE', `/${name}`))
   }
 
+  /** Aborts the listed uploads, each of which must exist. */
   async abortUploads(bucket: string): Promise<void> {
-    for (const upload of elements((await this.#server.request('GET', `/${bucket}?uploads=`)).text, 'Upload'))
-      await this.#server.request('DELETE', `/${bucket}/${elements(upload, 'Key')}?uploadId=${elements(upload, 'UploadId')}`)
+    for (const upload of elements((await this.#server.request('GET', `/${bucket}?uploads=`)).text, 'Upload')) {
+      const url = `/${bucket}/${elements(upload, 'Key')}?uploadId=${elements(upload, 'UploadId')}`
+      for (const method of ['GET', 'DELETE']) {
+        const answer = await this.#server.request(method, url)
+        if (!isOk(answer)) this.#violation(`the upload is listed, but ${method} ${url} was answered with ${describe(answer)}`)
+      }
+    }
   }
 }
