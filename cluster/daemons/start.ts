@@ -10,8 +10,8 @@ import { diskOf, whyDiskMissing } from '../../src/datadir/disks.ts'
 import { crushLocation, readKey } from '../../src/datadir/identity.ts'
 import { adminUidOf, type ClusterLayout, type DaemonId, followLayout, hasJoined, isAmongOthers, paths } from '../../src/datadir/layout.ts'
 import { recordHome } from '../../src/datadir/linked-folders.ts'
-import { mendDaemonFolder } from '../../src/datadir/mend.ts'
 import { assertPermitted } from '../../src/datadir/permissions.ts'
+import { repairDaemonFiles } from '../../src/datadir/repair-files.ts'
 import { daemonTls, s3Tls } from '../../src/datadir/tls.ts'
 import type { Env } from '../../src/env/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
@@ -121,7 +121,7 @@ async function startOne(
   if (missing !== undefined) throw new SepiolaError('EIO', missing)
   await mkfsIfNew(env, dir, layout, daemon)
   recordHome(dir, daemon.name)
-  mendDaemonFolder(dir, daemon, (text) => log.warn({}, text))
+  repairDaemonFiles(dir, daemon, (text) => log.warn({}, text))
   switch (daemon.kind) {
     case 'mon': {
       const [{ startMonitor }, { managerProgram }] = await Promise.all([import('../../src/mon/mod.ts'), import('../../src/mgr/mod.ts')])

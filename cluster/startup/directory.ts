@@ -1,6 +1,6 @@
 // The care of the data directory before and after a start. The caller must hold the directory lock.
 import { hasCluster, isAmongOthers, readLayout } from '../../src/datadir/layout.ts'
-import { mendDirectory } from '../../src/datadir/mend.ts'
+import { repairFiles } from '../../src/datadir/repair-files.ts'
 import { mayBeReplaced, recordStores } from '../../src/datadir/store-stamps.ts'
 import type { ClusterOptions } from '../config/options.ts'
 import { emitWarning } from './warnings.ts'
@@ -12,12 +12,12 @@ export async function checkDirectory(dir: string, { onWarning = emitWarning }: C
   // With other machines, this directory alone does not show whether the cluster can start.
   if (layout.store === 'block' && !isAmongOthers(dir, layout) && mayBeReplaced(dir, layout))
     await (await import('./mixture.ts')).assertNoMixture(dir, layout)
-  mendDirectory(dir, onWarning)
+  repairFiles(dir, onWarning)
 }
 
 /** Protects the files that the start has created, unless the directory is temporary. */
 export function protectDirectory(dir: string, { dir: given, onWarning = emitWarning }: ClusterOptions): void {
   if (given === undefined) return
-  mendDirectory(dir, onWarning)
+  repairFiles(dir, onWarning)
   recordStores(dir, readLayout(dir))
 }

@@ -10,6 +10,6 @@ export function mixtureAdvice(dir: string, folders: readonly string[]): string[]
   return [
     `to restore an archive, move ${dir} away${hidden}, then unpack the whole archive again`,
     `without an archive, copy out the objects that are still readable with 'sepiola salvage ${commandWord(dir)} OUT'`,
-    ...(repairs.length > 0 ? [`to go on with what fits together, and lose the rest, run ${repairs.join(', then ')}`] : []),
+    ...(repairs.length > 0 ? [`to continue with what fits together, and lose the rest, run ${repairs.join(', then ')}`] : []),
   ]
 }

@@ -35,9 +35,11 @@ describe.runIf(canBeUser)('for a user other than root', () => {
     'owned by user 0': (path: string) => chownSync(path, 0, 0),
     'has the mode 0000': (path: string) => chmodSync(path, 0),
   }
-  /** One path of each kind below a folder, including the folder. */
+  /** One path of each kind below a folder, including the folder. The tables in `recovery` are second names of other paths. */
   function pathsIn(folder: string): string[] {
-    const all = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter((name) => !name.endsWith(copyPathOf('')))
+    const all = readdirSync(folder, { recursive: true, encoding: 'utf8' }).filter(
+      (name) => !name.endsWith(copyPathOf('')) && !/recovery.*ldb$/.test(name),
+    )
     const kinds = new Map(all.map((name) => [name.replaceAll(/\d/g, ''), join(folder, name)]))
     return [
       folder,
@@ -61,11 +63,13 @@ describe.runIf(canBeUser)('for a user other than root', () => {
   })
 
   test('the start and other commands name them too, and the remedies work', async () => {
-    const closed = ['.', 'cluster.json', 'run', 'mon.a/store.db/CURRENT', 'osd.0']
+    const closed = ['.', 'cluster.json', 'run', 'mon.a/store.db/CURRENT', 'mon.a', 'keyring']
     for (const [n, name] of closed.entries()) await expectNamed(join(dir, name), n, ...UP, '--dir', dir)
-    await expectNamed(join(dir, 'keyring'), 0, ...UP, '--dir', dir)
     await expectNamed(join(dir, 'cluster.json'), 0, 'status', '--dir', dir)
-    expect(await asUser(...UP, '--dir', dir)).toMatchObject({ code: 0, stderr: expect.not.stringMatching(BLAMES_DATA) })
+    chownSync(join(dir, 'osd.0'), 0, 0)
+    const { code, stderr } = await asUser(...UP, '--dir', dir)
+    expect([code, stderr]).toEqual([0, expect.stringMatching(/osd\.0 could not start: .*osd\.0 is owned by user 0/)])
+    expect(stderr).not.toMatch(BLAMES_DATA)
   })
 })
 

@@ -38,6 +38,7 @@ const exceptions: Readonly<Record<string, string>> = {
   'src/cli/migrate/mount.ts: has all of node:fs': '`migrate --mount` removes only the entries that its ledger records, one by one',
   'src/env/node/vfs.ts: has all of node:fs': "it redirects a program's own calls to CephFS",
   'dashboard/server/commands/allowed.ts: removes a tree': 'it lists `fs rm -r`, a command for CephFS',
+  'cluster/startup/mixture-advice.ts: removes a tree': 'a message explains why that command leaves a hidden folder',
   'src/mgr/volumes/purge.ts: removes a tree': 'it purges removed subvolumes inside CephFS, and touches no local path',
   ...Object.fromEntries(
     ['src/env/types.ts', 'src/env/node/disk/disk.ts', 'src/env/sim/disk.ts', 'src/env/sim/storage.ts']

@@ -68,7 +68,7 @@ export function writeCopy(path: string, content: Buffer): void {
   }
 }
 
-/** Removes a small file for good. Its copy goes first, because a copy without its original means that the original was lost. */
+/** Removes a small file permanently. Its copy goes first, because a copy without its original means that the original was lost. */
 export function removeWithCopy(path: string): void {
   removeCopy(path)
   removeFile(path)

@@ -1,5 +1,5 @@
 // The small files of a data directory that have a copy, and how they are read. A reader gets the copy's content in place of a damaged file,
-// and changes nothing. The start repairs the file (mend.ts).
+// and changes nothing. The start repairs the file (repair-files.ts).
 import { closeSync, existsSync, fstatSync, lstatSync, openSync, readFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
 import { type Copy, readCopy, type Stamp, stampOf } from './copy-file.ts'

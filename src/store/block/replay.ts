@@ -82,7 +82,7 @@ export interface LogContents extends Sequence<ReadFrame> {
   readonly unreadable: readonly number[]
   /** Whether a bad sector is where the frame after `frames` is or would be, or under its data. */
   readonly endsAtBadSector: boolean
-  /** The numbers of all frames with an intact header, including those that the checkpoint covers. */
+  /** The numbers of all frames with an intact header, whether or not the checkpoint covers them. */
   readonly seqs: readonly number[]
   /** The number of the frame at the start of the log, if its header is intact. */
   readonly firstSeq: number | undefined

@@ -21,7 +21,7 @@ import { runObjectstore } from '../../../src/cli/objectstore.ts'
 import { copyPathOf, keptPathOf } from '../../../src/datadir/copies/names.ts'
 import { readSmallFile, SMALL_FILES } from '../../../src/datadir/copies/small-files.ts'
 import { hasCluster, paths, readLayout, writeLayout } from '../../../src/datadir/layout.ts'
-import { mendDirectory } from '../../../src/datadir/mend.ts'
+import { repairFiles } from '../../../src/datadir/repair-files.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 
 const parent = mkdtempSync(join(tmpdir(), 'sepiola-test-'))
@@ -48,7 +48,7 @@ beforeAll(async () => {
   const added = { 'disks.json': json, 'dashboard.json': json, 'osd.0/directory.path': `${dir}\n`, 'sftp/password': '0123456789abcdef\n' }
   for (const [name, text] of Object.entries(added)) writeFileSync(join(dir, name), text, { mode: 0o600 })
   writeFileSync(paths.cephConf(dir), '[client]\nrbd cache = false\n', { flag: 'a' })
-  mend()
+  repair()
   for (const name of filesIn(dir)) {
     if (!isUncopied(name) && !name.endsWith(copyPathOf(''))) originals.set(join(dir, name), readFileSync(join(dir, name)))
   }
@@ -59,9 +59,9 @@ afterEach(() => {
 })
 afterAll(() => rmSync(parent, { recursive: true, force: true }))
 
-function mend(folder = dir): string[] {
+function repair(folder = dir): string[] {
   const reports: string[] = []
-  mendDirectory(folder, (text) => reports.push(text))
+  repairFiles(folder, (text) => reports.push(text))
   return reports
 }
 
@@ -114,15 +114,15 @@ describe.each(Object.entries(DAMAGE))('%s', (kind, damage) => {
     for (const [path, content] of victims()) {
       damage(path)
       expect(readSmallFile(path), path).toEqual(content)
-      expect(mend(), path).toEqual([expect.stringContaining(`${path} `)])
+      expect(repair(), path).toEqual([expect.stringContaining(`${path} `)])
       expect([readFileSync(path), statSync(path).mode & 0o777], path).toEqual([content, 0o600])
-      expect(mend(), path).toEqual([])
+      expect(repair(), path).toEqual([])
     }
   })
 
   test('in any copy leaves the file as it is, and the file is protected again', () => {
     for (const [path] of originals) damage(copyPathOf(path))
-    mend()
+    repair()
     vi.restoreAllMocks()
     syncBuiltinESMExports()
     for (const [path, content] of originals) {
@@ -130,7 +130,7 @@ describe.each(Object.entries(DAMAGE))('%s', (kind, damage) => {
       writeFileSync(path, '')
       expect(readSmallFile(path), path).toEqual(content)
     }
-    mend()
+    repair()
   })
 
   test('in the files, the locks and the run files does not keep the cluster from starting', async () => {
@@ -189,7 +189,7 @@ describe('a deliberate change', () => {
   afterEach(() => {
     rmSync(paths.provisioning(dir), { force: true })
     replace(edited('', ''))
-    mend()
+    repair()
   })
 
   test.each([
@@ -197,7 +197,7 @@ describe('a deliberate change', () => {
     ['an older release', replace],
   ])('by %s is used, and is protected from then on', (_who, write) => {
     write(edited('us-east-1', 'eu-central-1'))
-    expect([readLayout(dir).s3.region, mend()]).toEqual(['eu-central-1', []])
+    expect([readLayout(dir).s3.region, repair()]).toEqual(['eu-central-1', []])
     DAMAGE['zeros']?.(path)
     expect(readLayout(dir).s3.region).toBe('eu-central-1')
   })
@@ -210,27 +210,27 @@ describe('a deliberate change', () => {
 
   test('of one bit is used and reported if the file was replaced', () => {
     replace(edited('us-east-1', 'us-east-3'))
-    expect([mend(), readLayout(dir).s3.region]).toEqual([[expect.stringContaining('is used as it is')], 'us-east-3'])
+    expect([repair(), readLayout(dir).s3.region]).toEqual([[expect.stringContaining('is used as it is')], 'us-east-3'])
   })
 
   test('of one bit in place is set aside, and the reported command brings it back', () => {
     writeFileSync(path, edited('us-east-1', 'us-east-3'))
-    expect([mend(), readLayout(dir).s3.region]).toEqual([[expect.stringContaining(`mv ${keptPathOf(path)} ${path}`)], 'us-east-1'])
+    expect([repair(), readLayout(dir).s3.region]).toEqual([[expect.stringContaining(`mv ${keptPathOf(path)} ${path}`)], 'us-east-1'])
     renameSync(keptPathOf(path), path)
-    mend()
+    repair()
     expect(readLayout(dir).s3.region).toBe('us-east-3')
   })
 
   test('with a syntax error is refused with its place, and stays', () => {
     const text = edited('"us-east-1",', '"eu-central-1"')
     writeFileSync(path, text)
-    expect(mend).toThrow(/not valid JSON: line/)
+    expect(repair).toThrow(/not valid JSON: line/)
     expect(readFileSync(path, 'utf8')).toBe(text)
   })
 
   test('to a newer format is refused, not reverted', () => {
     replace(edited('"formatVersion": 1', '"formatVersion": 2'))
-    expect(mend).toThrow(/format version 2/)
+    expect(repair).toThrow(/format version 2/)
   })
 
   test('that abandons the creation of the cluster does not bring cluster.json back', () => {
@@ -244,7 +244,7 @@ describe('a deliberate change', () => {
     rmSync(password)
     renameSync(keyring, join(parent, 'keyring'))
     symlinkSync(join(parent, 'keyring'), keyring)
-    expect(mend()).toEqual([])
+    expect(repair()).toEqual([])
     expect([password, copyPathOf(password), copyPathOf(keyring)].filter((one) => existsSync(one))).toEqual([])
   })
 })

@@ -1,5 +1,5 @@
 // Classifies LevelDB's errors. Only damage gets the code EIO, because callers answer that code with a repair.
-import { type ErrorCode, SepiolaError } from '../../../base/mod.ts'
+import { type ErrorCode, isError, SepiolaError } from '../../../base/mod.ts'
 import { fileError } from '../errors.ts'
 import { codeOf } from '../system.ts'
 
@@ -45,7 +45,7 @@ const isTable = (path: string): boolean => path.endsWith('.ldb') || path.endsWit
 /** @param what the operation that failed, such as "cannot read PATH". */
 export function kvError(what: string, cause: unknown): SepiolaError {
   if (cause instanceof SepiolaError) return cause
-  const inner = (cause as Error).cause instanceof Error ? ((cause as Error).cause as Error) : (cause as Error)
+  const inner = isError((cause as Error).cause) ? ((cause as Error).cause as Error) : (cause as Error)
   const failure = (code: ErrorCode, text = inner.message): SepiolaError =>
     new SepiolaError(code, `${what}: ${text}`, { cause, retriable: false })
   if (inner.message.startsWith('Corruption: ')) return failure('EIO')

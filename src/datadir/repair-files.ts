@@ -53,7 +53,7 @@ function adopt(path: string, { isDoubtful, copy, found }: Finding & { kind: 'cha
   writeCopy(path, found)
 }
 
-function mendFile(path: string, isValid: (content: Buffer) => boolean, report: Report): void {
+function repairFile(path: string, isValid: (content: Buffer) => boolean, report: Report): void {
   const finding = inspect(path)
   if (finding.kind === 'unprotected') makeCopy(path, isValid, report)
   else if (finding.kind === 'damaged') restore(path, finding, report)
@@ -62,40 +62,40 @@ function mendFile(path: string, isValid: (content: Buffer) => boolean, report: R
   else if (finding.kind === 'intact' && !isDeepStrictEqual(finding.stamp, finding.copy.original)) writeCopy(path, finding.found)
 }
 
-function mendFolder(folder: string, contents: FolderContents, report: Report): void {
+function repairFolder(folder: string, contents: FolderContents, report: Report): void {
   const entries = entriesOf(folder)
   const names = new Set(entries.map(({ name }) => name))
   for (const [name, { form }] of SMALL_FILES) {
     if (!contents.files.test(name) || !(names.has(name) || names.has(copyPathOf(name)))) continue
     try {
-      mendFile(join(folder, name), (content) => isWellFormed(content, form), report)
+      repairFile(join(folder, name), (content) => isWellFormed(content, form), report)
     } catch {
       // The file is closed to this user, or is unreadable and has no copy. The code that needs it reports that.
     }
   }
   for (const [pattern, inner] of contents.folders ?? []) {
     if (inner.mayBeLinked) continue
-    for (const entry of entries) if (entry.isDirectory() && pattern.test(entry.name)) mendFolder(join(folder, entry.name), inner, report)
+    for (const entry of entries) if (entry.isDirectory() && pattern.test(entry.name)) repairFolder(join(folder, entry.name), inner, report)
   }
 }
 
-/** Mends the folder of a daemon, if it belongs to the directory. Temporary directories have no copies, and get none. */
-export function mendDaemonFolder(dir: string, { name, kind }: DaemonId, report: Report): void {
+/** Repairs the small files of a daemon, if its folder belongs to the directory. Temporary directories have no copies, and get none. */
+export function repairDaemonFiles(dir: string, { name, kind }: DaemonId, report: Report): void {
   const folder = paths.data(dir, name)
   try {
-    if (hasCopy(join(dir, MARK)) && hasMark(dir, folder)) mendFolder(folder, daemonContents[kind], report)
+    if (hasCopy(join(dir, MARK)) && hasMark(dir, folder)) repairFolder(folder, daemonContents[kind], report)
   } catch {
     // The disk fails, which the daemon reports when it starts.
   }
 }
 
-/** Mends a data directory and the folders of its daemons. The caller must hold the directory lock. */
-export function mendDirectory(dir: string, report: Report): void {
+/** Repairs the small files of a data directory and of its daemons. The caller must hold the directory lock. */
+export function repairFiles(dir: string, report: Report): void {
   if (!hasCluster(dir)) return
   // An invalid layout must not replace the copy of the last valid layout.
   const layout = readLayout(dir)
-  mendFolder(dir, directoryContents, report)
-  for (const daemon of daemonsOf(layout)) mendDaemonFolder(dir, daemon, report)
+  repairFolder(dir, directoryContents, report)
+  for (const daemon of daemonsOf(layout)) repairDaemonFiles(dir, daemon, report)
 }
 
 /** Returns a sentence for each damaged small file in a daemon's folder, and repairs the files if asked to. */
