@@ -33,6 +33,12 @@ export function requestMkfs(
   write(paths.mkfs(dir, daemon), JSON.stringify(seed ?? {}))
 }
 
+/** Leaves out the marks of a restore, which in the monitors' configuration would override those of the next restore. */
+export function initialConfigOf({ options }: ClusterLayout): ClusterLayout['options'] {
+  const { mon_restored_ms: _mon, mds_restored_ms: _mds, ...config } = options
+  return config
+}
+
 /** Creates the store if that was requested and has not been completed. */
 export async function mkfsIfNew(env: Env, dir: string, layout: ClusterLayout, { kind, id, name }: DaemonId): Promise<void> {
   const request = paths.mkfs(dir, name)
@@ -43,8 +49,7 @@ export async function mkfsIfNew(env: Env, dir: string, layout: ClusterLayout, { 
   if (kind === 'mon') {
     const { monmap, keyring, hasForgotten } = JSON.parse(readSmallFile(request).toString()) as MonitorSeed
     const { mkfsMonitor } = await import('../../src/mon/mod.ts')
-    // In the monitors' configuration, these options would override the marks of the next restore.
-    const { mon_restored_ms: _mon, mds_restored_ms: _mds, ...initialConfig } = layout.options
+    const initialConfig = initialConfigOf(layout)
     await mkfsMonitor({ env, dataDir, name: id, monmap, keyring: parseKeyring(keyring), initialConfig, hasForgotten })
   }
   const osd = kind === 'osd' ? layout.osds.find((one) => String(one.id) === id) : undefined

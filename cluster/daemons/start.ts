@@ -10,6 +10,7 @@ import { diskOf, whyDiskMissing } from '../../src/datadir/disks.ts'
 import { crushLocation, readKey } from '../../src/datadir/identity.ts'
 import { adminUidOf, type ClusterLayout, type DaemonId, followLayout, hasJoined, isAmongOthers, paths } from '../../src/datadir/layout.ts'
 import { recordHome } from '../../src/datadir/linked-folders.ts'
+import { masterKeyCopier } from '../../src/datadir/master-keys.ts'
 import { assertPermitted } from '../../src/datadir/permissions.ts'
 import { repairDaemonFiles } from '../../src/datadir/repair-files.ts'
 import { daemonTls, s3Tls } from '../../src/datadir/tls.ts'
@@ -140,10 +141,16 @@ async function startOne(
         certify,
         manager: { ...managerProgram, services: () => dashboardServices(dir, places.find(({ name }) => name === daemon.id)?.host) },
         postJson,
+        onConfigKeys: masterKeyCopier(dir, layout, daemon.name),
         onFatal,
       })
       return stoppingFirst(trackMonitorsAsMonitor(env, dir, layout, monitor), {
-        inside: { mon: monitor.daemon, options },
+        inside: {
+          get mon() {
+            return monitor.daemon
+          },
+          options,
+        },
         stop: monitor.stop,
         abandon: monitor.abandon,
       })

@@ -74,8 +74,8 @@ export function describeMissing(
   const isThere = existsSync(data) && (kind !== 'osd' || !hasCluster(dir) || isOsdPresent(dir, name, readLayout(dir)))
   if (MixedFiles.isIn(reason)) lines.push(...mixtureAdvice(dir, [data]))
   else if (!isDamaged || (kind !== 'mon' && kind !== 'osd')) lines.push(`fix the cause, then start it with ${start}`)
-  else if (!isThere) lines.push(`restore its directory, then start it with ${start}`)
   else if (reason.includes('objectstore fsck')) lines.push(`then start it with ${start}`)
+  else if (!isThere) lines.push(`restore its directory, then start it with ${start}`)
   else lines.push(`to repair it, run 'sepiola objectstore fsck --repair ${commandWord(data)}', then start it with ${start}`)
   if (isDamaged && kind === 'osd' && serves === 'all') {
     const purge = `${command(`osd purge ${id} --yes-i-really-mean-it`)}, then cluster.addOsd()`

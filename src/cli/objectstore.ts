@@ -1,13 +1,13 @@
 // `sepiola objectstore ...`: checks, lists, exports and expands the store of a stopped OSD.
 import { existsSync } from 'node:fs'
 import { basename, join } from 'node:path'
+import { fsckMonitor, isMonitorPath } from '../../cluster/internal.ts'
 import { SepiolaError } from '../base/mod.ts'
 import { DAEMON_FOLDER, daemonContents, MARK } from '../datadir/contents.ts'
 import { osdFolderOn } from '../datadir/disks.ts'
 import { assertPermitted } from '../datadir/permissions.ts'
 import { checkSmallFiles } from '../datadir/repair-files.ts'
 import { createNodeEnv } from '../env/node/mod.ts'
-import { checkMonitorStore, isMonitorFolder } from '../mon/mod.ts'
 import { type BlockStore, expandBlockStore, fsckBlockStore, type ObjectKey, openBlockStore } from '../store/mod.ts'
 import { type CliIo, UsageError } from './common/io.ts'
 import { assertNotRootFor } from './common/owner.ts'
@@ -56,11 +56,12 @@ export async function runObjectstore(argv: readonly string[], io: Io): Promise<n
   const isOfDaemon = DAEMON_FOLDER.test(basename(path)) || existsSync(join(path, MARK))
   if (isOfDaemon) for (const contents of [daemonContents.osd, daemonContents.mon]) assertPermitted(path, contents)
   const ofFiles = verb === 'fsck' ? checkSmallFiles(path, repair).map((problem) => ({ kind: 'file', ...problem })) : []
-  if (await isMonitorFolder(env, path)) {
+  if (await isMonitorPath(env, path)) {
     if (verb !== 'fsck')
       throw new SepiolaError('EINVAL', `${path} is a monitor's directory and contains no objects; only fsck can be used on it`)
-    const { problems, repaired } = await checkMonitorStore(env, path, { repair })
-    return report({ errors: [...ofFiles, ...problems.map((detail) => ({ kind: 'monitor', detail, repaired }))] }, '', io)
+    const { problems, repaired, losses = [] } = await fsckMonitor(env, path, repair)
+    const found = { errors: [...ofFiles, ...problems.map((detail) => ({ kind: 'monitor', detail, repaired }))], losses }
+    return report(found, losses.map((loss) => `${loss}\n`).join(''), io)
   }
   if (verb === 'fsck') {
     const found = await fsckBlockStore(env, path, { repair })

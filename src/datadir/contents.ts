@@ -29,7 +29,7 @@ const orderedStore: FolderContents = {
 const OF_EVERY_DAEMON = [MARK, HOME, 'keyring']
 
 export const daemonContents: Readonly<Record<DaemonKind, FolderContents>> = {
-  mon: { files: named(...OF_EVERY_DAEMON, 'mkfs.json', 'reserve'), folders: [[/^store\.db$/, orderedStore]] },
+  mon: { files: named(...OF_EVERY_DAEMON, 'mkfs.json', 'reserve'), folders: [[/^store\.db(\.replaced-\d{1,9})?$/, orderedStore]] },
   osd: {
     // Stores of the first format have their write-ahead log in the file `log`.
     files: named(...OF_EVERY_DAEMON, 'mkfs.json', 'osd.json', 'block', 'block.new', 'lock', 'log', 'memory.state', 'reserve'),
@@ -59,7 +59,7 @@ const runFiles = named(
 export const directoryContents: FolderContents = {
   files: named(
     MARK,
-    /^(cluster|joining|others|dashboard|disks)\.json$/,
+    /^(cluster|joining|others|dashboard|disks|master-keys)\.json$/,
     /^(machine\.|ceph\.client\.admin\.)?keyring$/,
     'ceph.conf',
     'provisioning',

@@ -20,13 +20,14 @@ export function entityOf(daemon: string): string {
   return kind === 'mon' ? 'mon.' : kind === 'rgw' ? `client.rgw.${id}` : daemon
 }
 
+export const ADMIN_CAPS = { mon: 'allow *', osd: 'allow *', mds: 'allow *', mgr: 'allow *' }
+
 /** Generates the initial keys of a cluster: one for each daemon, and client.admin's. */
 export function makeKeys(env: Env, layout: ClusterLayout): Map<string, KeyringEntry> {
   const keys = new Map<string, KeyringEntry>()
   const add = (name: string, caps: Readonly<Record<string, string>>): void => void keys.set(name, { key: generateKey(env.random), caps })
   add('mon.', DAEMON_CAPS.mon)
-  const caps = { mon: 'allow *', osd: 'allow *', mds: 'allow *', mgr: 'allow *' }
-  keys.set('client.admin', { key: cephKeyOf(generateKey(env.random)), caps })
+  keys.set('client.admin', { key: cephKeyOf(generateKey(env.random)), caps: ADMIN_CAPS })
   for (const { name, kind } of daemonsOf(layout)) if (kind !== 'mon') add(entityOf(name), DAEMON_CAPS[kind])
   return keys
 }

@@ -6,6 +6,7 @@
 //   others.json         the monitor addresses, while the cluster has other machines (other-machines.ts)
 //   ceph.conf           for Ceph's own tools, with ceph.client.admin.keyring (ceph-files.ts)
 //   disks.json          the paths at which the OSDs have had disks (disk-records.ts)
+//   master-keys.json    a copy of the S3 master keys, if the cluster has one monitor (master-keys.ts)
 //   dashboard.json      the dashboard's address and password (0600)
 //   mon.a/ osd.0/ ...   each daemon's data and keyring
 //   run/                a JSON pid file per running daemon, exit statuses, the owning process (owner-process.ts), and the current

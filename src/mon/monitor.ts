@@ -6,7 +6,7 @@ import type { MessageName } from '../../proto/mod.ts'
 import { EMPTY_BYTES, type EntityName, entity, type Logger, MANAGER_ENTITY, type Options, parseEntity, SepiolaError } from '../base/mod.ts'
 import type { Endpoint, Env, TimerHandle } from '../env/mod.ts'
 import { createMessenger, type Dispatcher, type Message, type Messenger, type Session } from '../msg/mod.ts'
-import type { PaxosNode } from '../paxos/mod.ts'
+import { NO_RANK, type PaxosNode } from '../paxos/mod.ts'
 import { Background } from './background.ts'
 import { createCephListener } from './ceph/listener.ts'
 import type { Entity } from './core/auth/entities.ts'
@@ -31,6 +31,7 @@ import { Subscriptions } from './sessions/subscriptions.ts'
 import { issueTickets } from './sessions/tickets.ts'
 import type { OpenedStore } from './store/mkfs.ts'
 import type { MonStore } from './store/store.ts'
+import { scrubStore } from './store-scrubber.ts'
 
 const TICK_MS = 1000
 /** A monitor that has been out of quorum for this long closes its client sessions, so that the clients use another monitor. */
@@ -130,6 +131,8 @@ export class MonitorDaemon {
     this.#subscriptions = new Subscriptions(services.all)
     this.#publisher = new Publisher({ timers, subscriptions: this.#subscriptions, readable, guarded })
     this.#background = new Background({ timers, services: services.all, guarded, finished: () => this.#dispatch.wake() })
+    services.scrub.onRound = (round) =>
+      void scrubStore(store, round, this.#context(), this.#background, (state) => this.#reportScrub(state))
     const tickable = (): MonContext | undefined => (!this.#leadership.isLeading || this.#isWriteable() ? readable() : undefined)
     this.#ticks = new ServiceTicks({ timers, services, guarded, context: tickable, finished: (context) => this.#afterTicks(context) })
     this.#clients = new ClientSessions({
@@ -156,7 +159,10 @@ export class MonitorDaemon {
     this.#mdsProbe = new MdsProbe(
       env,
       (gid) => services.fsmap.map?.daemon(gid) !== undefined,
-      ({ gid }) => this.#report('MdsFailure', { gid, reporter: `mon.${parts.name}` }),
+      ({ gid }) => {
+        const request = reportRequest(parts.name, 'MdsFailure', { gid, reporter: self })
+        if (request && !this.#stopped) this.#dispatch.handle(request)
+      },
     )
     this.#dispatch = new Dispatch(this.#dispatchHost(), services.all, log)
     this.#localCommands = new LocalCommands(`${self}/${this.#messenger.nonce}/${Math.floor(env.clock.now())}`)
@@ -311,10 +317,6 @@ export class MonitorDaemon {
     for (const service of this.#services.all) service.refresh(this.#store, context)
     this.#formats.refresh()
     this.#clients.checkKeys()
-    this.#applyConfig()
-  }
-
-  #applyConfig(): void {
     this.#options.configure(this.#services.config.valuesFor(`mon.${this.name}`), (option, why) =>
       this.#log.warn({ option, error: why }, 'ignoring an invalid option in the central configuration'),
     )
@@ -347,6 +349,11 @@ export class MonitorDaemon {
     }
   }
 
+  #reportScrub(state: Uint8Array): void {
+    if (this.isLeader) this.#services.scrub.importMemory(state)
+    else this.#members.links.send(this.#node.leader ?? NO_RANK, 'MonMemory', { service: 'scrub', state })
+  }
+
   #afterTicks(context: MonContext): void {
     if (this.#leadership.isLeading) for (const mds of this.#services.fsmap.suspects(context)) this.#mdsProbe.suspect(mds)
     this.#background.resume()
@@ -360,7 +367,7 @@ export class MonitorDaemon {
   }
 
   #context(): MonContext {
-    const { env, node } = { env: this.#env, node: this.#node }
+    const [env, node] = [this.#env, this.#node]
     return {
       nowMs: env.clock.now(),
       isClockMoved: env.clock.isMoved,
@@ -414,11 +421,6 @@ export class MonitorDaemon {
     const mds = this.#services.fsmap.map?.daemonByName(peer.slice('mds.'.length))
     if (mds) this.#mdsProbe.suspect(mds)
   }
-  /** Dispatches a failure that this monitor has detected, like any other report. */
-  #report(type: 'MdsFailure', body: { gid: number; reporter: string }): void {
-    const request = reportRequest(this.name, type, body)
-    if (request && !this.#stopped) this.#dispatch.handle(request)
-  }
 
   #onPeerMessage(rank: number | undefined, message: Message): void {
     // Sent before the monitor was removed.
@@ -451,6 +453,9 @@ export class MonitorDaemon {
 
   #dispatchHost(): ConstructorParameters<typeof Dispatch>[0] {
     const daemon = this
+    const toQuorum = (type: MessageName, body: object, data: Uint8Array): void => {
+      for (const rank of this.#node.quorum) if (rank !== this.#node.config.rank) this.#toPeer(rank, type, body, data)
+    }
     return {
       get isInQuorum() {
         return daemon.#node.quorum.length > 0
@@ -480,15 +485,10 @@ export class MonitorDaemon {
       toLeader: (type, body, data) => {
         if (this.#node.leader !== undefined) this.#toPeer(this.#node.leader, type, body, data)
       },
-      toQuorum: (type, body, data) => {
-        for (const rank of this.#node.quorum) if (rank !== this.#node.config.rank) this.#toPeer(rank, type, body, data)
-      },
+      toQuorum,
       route: (to, type, body, data) => {
         const encoded = encodeMessage(type, body)
-        if (this.#clients.deliver(to, encoded.type, encoded.body, data)) return
-        for (const rank of this.#node.quorum) {
-          if (rank !== this.#node.config.rank) this.#toPeer(rank, 'MonRoute', { to, ...encoded }, data)
-        }
+        if (!this.#clients.deliver(to, encoded.type, encoded.body, data)) toQuorum('MonRoute', { to, ...encoded }, data)
       },
       tickets: (who, tid, services) =>
         issueTickets(this.#env, this.#services, who, this.lookupKey(who.name), { tid, services }, this.#options),

@@ -9,6 +9,7 @@ import type { ManagerProgram } from './manager/types.ts'
 import { MonitorDaemon } from './monitor.ts'
 import type { Reply } from './requests/local-requests.ts'
 import { openMonitorStore } from './store/mkfs.ts'
+import { discardReplicatedState } from './store/recover.ts'
 import { type PostJson, WebhookSender } from './webhook-sender.ts'
 
 const WEBHOOK_POLL_MS = 250
@@ -33,6 +34,8 @@ export interface StartMonitorOptions {
   readonly manager?: ManagerProgram | undefined
   /** Calls the health webhook. Without it, this monitor delivers no events. */
   readonly postJson?: PostJson | undefined
+  /** @internal Receives all config-key values at startup and after each change, before the change is acknowledged. */
+  readonly onConfigKeys?: ((values: ReadonlyMap<string, Uint8Array>) => void) | undefined
   /** Called after the monitor has stopped because of a disk failure, a broken invariant or its removal. The process must then exit. */
   readonly onFatal?: (error: Error) => void
 }
@@ -76,8 +79,62 @@ export async function startMonitor(options: StartMonitorOptions): Promise<Monito
     certify: 'function',
     manager: 'object',
     postJson: 'function',
+    onConfigKeys: 'function',
     onFatal: 'function',
   })
+  let run: Run
+  let isStopped = false
+  let restarted = Promise.resolve()
+  const copyStoreAgain = async (): Promise<void> => {
+    const { env, name, dataDir, log } = options
+    log.error({}, `the other monitors contradict the store of mon.${name}, so it discards the store and copies theirs`)
+    await run.stop()
+    await discardReplicatedState(env, dataDir)
+    // The services keep what they have read from the store, so the daemon is replaced as a whole.
+    if (!isStopped) run = await startRun(options, onOutvoted)
+  }
+  const onOutvoted = (): void => {
+    restarted = restarted.then(() => (isStopped ? undefined : copyStoreAgain())).catch((error) => options.onFatal?.(error))
+  }
+  run = await startRun(options, onOutvoted)
+  return {
+    name: options.name,
+    addr: run.daemon.addr,
+    get grpcAddr() {
+      return run.grpcAddr
+    },
+    get daemon() {
+      return run.daemon
+    },
+    get isLeader() {
+      return run.daemon.isLeader
+    },
+    get electionEpoch() {
+      return run.daemon.electionEpoch
+    },
+    get quorum() {
+      return run.daemon.quorum
+    },
+    command: (args, data = EMPTY_BYTES) => run.daemon.handleCommand('client.admin' as EntityName, { mon: 'allow *' }, args, data),
+    async stop(): Promise<void> {
+      isStopped = true
+      await restarted
+      await run.stop()
+    },
+    abandon(): Promise<void> {
+      isStopped = true
+      return run.abandon()
+    },
+  }
+}
+
+/** A daemon with its gRPC server and webhook. */
+interface Run extends Pick<Monitor, 'grpcAddr' | 'stop' | 'abandon'> {
+  readonly daemon: MonitorDaemon
+}
+
+/** @param onOutvoted called at most once, if `mon scrub` finds that a majority contradicts this monitor's store. */
+async function startRun(options: StartMonitorOptions, onOutvoted: () => void): Promise<Run> {
   const { env, name, log } = options
   let daemon: MonitorDaemon | undefined
   let grpc: GrpcServer | undefined
@@ -93,6 +150,17 @@ export async function startMonitor(options: StartMonitorOptions): Promise<Monito
     if (isStarted) options.onFatal?.(error)
   }
   const opened = await openMonitorStore(options, onFatal)
+  opened.services.scrub.onOutvoted = () => {
+    opened.services.scrub.onOutvoted = () => {}
+    onOutvoted()
+  }
+  opened.services.configKey.onChange = (values) => {
+    try {
+      options.onConfigKeys?.(values)
+    } catch (error) {
+      log.error({ error: (error as Error).message }, 'cannot update the copy of the S3 master keys; the next start tries again')
+    }
+  }
   try {
     daemon = new MonitorDaemon({ env, name, ...opened, manager: options.manager, options: options.options, log, onFatal })
     await daemon.start()
@@ -116,20 +184,8 @@ export async function startMonitor(options: StartMonitorOptions): Promise<Monito
     }
   }
   return {
-    name,
-    addr: running.addr,
-    grpcAddr: grpc?.endpoint,
     daemon: running,
-    get isLeader() {
-      return running.isLeader
-    },
-    get electionEpoch() {
-      return running.electionEpoch
-    },
-    get quorum() {
-      return running.quorum
-    },
-    command: (args, data = EMPTY_BYTES) => running.handleCommand('client.admin' as EntityName, { mon: 'allow *' }, args, data),
+    grpcAddr: grpc?.endpoint,
     async stop(): Promise<void> {
       stopWebhook?.()
       await grpc?.close()

@@ -22,7 +22,7 @@ if (previous.whyNot) console.warn(`the tests of upgrades are skipped: ${previous
 const programs = { old: join(previous.folder, 'dist/sepiola.js'), new: program }
 type Release = keyof typeof programs
 const MACHINES = ['a', 'b', 'c']
-const OUTDATED = /supports only format 2, but the cluster has been finalized at format 3/
+const OUTDATED = /supports only format 3, but the cluster has been finalized at format 4/
 
 describe.skipIf(previous.whyNot)('a cluster of the previous release', () => {
   let folder: string
@@ -104,15 +104,15 @@ describe.skipIf(previous.whyNot)('a cluster of the previous release', () => {
   })
 
   test('shows mixed versions while it is upgraded, also through old monitors, and is not finalized early', async () => {
-    expect(await survey()).toMatchObject({ format: 2, finalized: false, mixed: false, releases: [{ format: 2, daemons: 12 }] })
+    expect(await survey()).toMatchObject({ format: 3, finalized: false, mixed: false, releases: [{ format: 3, daemons: 12 }] })
     await restart('c', 'new')
-    const mixed = /versions: mixed: \S+ \(format 2\) on 8 daemons, \S+ \(format 3\) on 4 daemons/
+    const mixed = /versions: mixed: \S+ \(format 3\) on 8 daemons, \S+ \(format 4\) on 4 daemons/
     for (const host of JSON.parse(readFileSync(join(dirOf('c'), 'cluster.json'), 'utf8')).monHosts as string[]) {
       const through = (...words: string[]) => commandsInside([...words, '--mon', host, '--keyring', join(dirOf('a'), 'keyring')])
       await vi.waitFor(async () => expect(outputOf(await through('status'))).toMatch(mixed), { timeout: 60_000, interval: 500 })
       expect(await through('upgrade', 'finalize')).toMatchObject({ code: 16, stderr: expect.stringContaining('mon.a on a') })
-      const { stdout, stderr } = await through('disk', 'ls')
-      expect(stdout + stderr).toMatch(/osd\.0|a monitor still runs the previous release/)
+      const { stdout, stderr } = await through('mon', 'scrub')
+      expect(stdout + stderr).toMatch(/needs format 4|a monitor still runs the previous release/)
     }
   })
 
@@ -144,27 +144,26 @@ describe.skipIf(previous.whyNot)('a cluster of the previous release', () => {
     expect(await refusal()).toMatch(/EBUSY.*older release: .*osd\.1 on b/)
     await expect.poll(refusal, { interval: 500 }).toMatch(/older release: osd\.1 on b\..*not running.*mon\.b/)
     await up('b', 'new')
-    await expect.poll(survey).toMatchObject({ format: 2, mixed: false, blocked_by: [] })
+    await expect.poll(survey).toMatchObject({ format: 3, mixed: false, blocked_by: [] })
   })
 
   test('refuses what the previous release could not read, and rolls back with all data and users', async () => {
-    const refused = [
-      await admin('account', 'create', '--account-name', 'acme'),
-      await admin('quota', 'set', '--bucket', 'plain', '--quota-scope', 'bucket', '--max-objects', '5'),
-      await admin('config', 'set', 'global', 'rgw_enable_usage_log', 'false'),
-    ]
-    for (const { stderr } of refused) expect(stderr).toMatch(/needs format 3.*sepiola upgrade finalize/)
+    const refused = [await admin('mon', 'scrub'), await admin('config', 'set', 'mon', 'mon_scrub_interval_ms', '60000')]
+    for (const { stderr } of refused) expect(stderr).toMatch(/needs format 4.*sepiola upgrade finalize/)
+    expect(outputOf(await admin('status'))).toContain("waiting:  checksums on the monitors' records")
+    outputOf(await admin('account', 'create', '--account-name', 'acme'))
     for (const machine of MACHINES) await restart(machine, 'old')
     await must(iam('c', 'GetUser', { UserName: 'new' }))
-    expect(await survey()).toMatchObject({ format: 2, releases: [{ format: 2 }] })
+    expect(await survey()).toMatchObject({ format: 3, releases: [{ format: 3 }] })
   })
 
   test('is upgraded again and finalized, and then has the new features', async () => {
     for (const machine of MACHINES) await restart(machine, 'new')
     await expect.poll(survey).toMatchObject({ blocked_by: [] })
-    expect(await admin('upgrade', 'finalize')).toMatchObject({ code: 0, stderr: 'the cluster now uses format 3\n' })
+    expect(await admin('upgrade', 'finalize')).toMatchObject({ code: 0, stderr: 'the cluster now uses format 4\n' })
     expect(outputOf(await admin('status'))).not.toContain('upgrade:')
-    outputOf(await admin('account', 'create', '--account-name', 'acme'))
+    outputOf(await admin('mon', 'scrub'))
+    await expect.poll(async () => outputOf(await admin('log', 'last', '100'))).toMatch(/the stores of mon\.a, .* are equal/)
     await load.progress()
   })
 
@@ -178,8 +177,8 @@ describe.skipIf(previous.whyNot)('a cluster of the previous release', () => {
     await down('c')
     expect(await on('c', 'old', 'up', '--detach')).toMatchObject({ code: 1, stderr: expect.stringMatching(OUTDATED) })
     const [monitor, osd] = await Promise.all(['mon.c-a', 'osd.2'].map(startOld))
-    expect(monitor).toContain('has an unknown version')
-    expect(osd).toContain('written by a newer version (format 3)')
+    expect(monitor).toContain('has the unknown format 4')
+    expect(osd).toContain('written by a newer version of Sepiola (format 4)')
     await up('c', 'new')
     await load.stop()
     expect(load.failures).toEqual([])

@@ -17,6 +17,11 @@ export const advices = {
     en: 'A monitor’s file system is nearly full. A monitor that cannot write stops serving until space is available. Delete other files from that file system, or enlarge it.',
     zh: '监视器所在的文件系统即将写满。无法写入的监视器会暂停服务，直到有可用空间。请删除该文件系统上的其他文件，或扩大其容量。',
   },
+  monitorStoreDiffers: {
+    codes: ['MON_STORE_INCONSISTENT'],
+    en: 'A monitor’s store differs from the others, or cannot be read. If a majority of the monitors agrees, that monitor copies their store by itself. Otherwise, follow the advice in the details.',
+    zh: '有监视器的存储与其他监视器不一致，或无法读取。如果过半数的监视器一致，该监视器会自动复制它们的存储。否则，请按详情中的建议处理。',
+  },
   osdDown: {
     codes: ['OSD_DOWN'],
     en: 'An OSD is down, and other replicas serve its data in the meantime. Bring the OSD back, or mark it out so that its data is recovered on other OSDs. By default, the monitors mark it out after 10 minutes.',

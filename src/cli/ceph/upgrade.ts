@@ -1,6 +1,6 @@
-// `status` and `upgrade` through a monitor of the previous release, which knows nothing of formats. The command line then builds the answer
-// from commands that both releases have.
-import { fromUtf8, negativeErrno, utf8 } from '../../base/mod.ts'
+// `status` and `upgrade` through a monitor of an earlier release, which does not know the newest format. The command line then builds the
+// answer from commands that all releases have.
+import { fromUtf8, NEWEST_FORMAT, negativeErrno, utf8 } from '../../base/mod.ts'
 import type { CommandResult, Rados } from '../../librados/mod.ts'
 import type { MachineRow } from '../../mon/types.ts'
 import { type DaemonSighting, finalizeRefusal, statusSection, surveyOf, surveyText, type UpgradeSurvey } from '../../mon/upgrade.ts'
@@ -40,6 +40,17 @@ async function survey(rados: Rados, signal: AbortSignal): Promise<UpgradeSurvey>
   return surveyOf(rados.osdMap.format, [...daemons.values()])
 }
 
+/** A monitor of format 2 does not know `upgrade`. A later monitor takes its own format for the newest, and so finds nothing to finalize. */
+async function isFromEarlierRelease(rados: Rados, prefix: string, { rc }: CommandResult, signal: AbortSignal): Promise<boolean> {
+  if (rc !== 0) return rc === negativeErrno('EINVAL')
+  if (prefix === 'upgrade finalize') {
+    await rados.waitForLatestOsdMap()
+    return rados.osdMap.format < NEWEST_FORMAT
+  }
+  const { rc: again, out } = await rados.monCommand({ prefix, format: 'json' }, undefined, { signal })
+  return again !== 0 || (JSON.parse(fromUtf8(out)) as UpgradeSurvey).newest_format < NEWEST_FORMAT
+}
+
 /** Completes or replaces a reply if it comes from a monitor of the previous release. */
 export async function withUpgradeState(
   rados: Rados,
@@ -50,13 +61,15 @@ export async function withUpgradeState(
   const json = (value: object): string => JSON.stringify(value, undefined, format === 'json-pretty' ? 4 : 0)
   if (prefix === 'status') {
     const text = fromUtf8(reply.out)
-    if (reply.rc < 0 || (format === 'plain' ? text.includes('\n  upgrade:\n') : 'upgrade' in JSON.parse(text))) return reply
+    if (reply.rc < 0) return reply
+    const parsed = format === 'plain' ? undefined : JSON.parse(text)
+    if (parsed ? parsed.upgrade?.newest_format >= NEWEST_FORMAT : text.includes('\n    waiting:  ')) return reply
     const section = statusSection(await survey(rados, signal))
-    const out = format === 'plain' ? [text, ...(section?.lines ?? [])].join('\n') : json({ ...JSON.parse(text), upgrade: section?.json })
+    const [others] = text.split('\n  upgrade:\n')
+    const out = parsed ? json({ ...parsed, upgrade: section?.json }) : [others, ...(section?.lines ?? [])].join('\n')
     return { ...reply, out: utf8(out) }
   }
-  // Older monitors answer an unknown command with EINVAL.
-  if (reply.rc !== negativeErrno('EINVAL')) return reply
+  if (!(await isFromEarlierRelease(rados, prefix, reply, signal))) return reply
   const found = await survey(rados, signal)
   if (prefix === 'upgrade finalize') return { ...reply, rc: negativeErrno('EBUSY'), outs: finalizeRefusal(found) }
   return { rc: 0, outs: '', out: utf8(format === 'plain' ? surveyText(found) : json(found)) }

@@ -10,6 +10,7 @@ import { type ConfigKeyService, createConfigKeyService } from './cluster/config-
 import { createLogService, type LogService } from './cluster/log.ts'
 import type { MonMapRecord, SeatedPlace } from './cluster/mon-addresses.ts'
 import { createMonMapService, type MonMapService } from './cluster/monmap.ts'
+import { StoreScrubService } from './cluster/store-scrub.ts'
 import { balancerCommands } from './commands/balancer.ts'
 import { fsAuthorizeCommand } from './commands/fs/authorize.ts'
 import { reportCommand } from './commands/report.ts'
@@ -42,6 +43,7 @@ export interface Services extends MapServices {
   readonly log: LogService
   readonly machines: MachineService
   readonly recovery: RecoveryService
+  readonly scrub: StoreScrubService
   readonly webhook: WebhookService
 }
 
@@ -80,6 +82,8 @@ export function createServices(seeds: ServiceSeeds): Services {
   })
   maps.upgrades.machines = () => machines.all
   const recovery = new RecoveryService(monmap, maps.osdmap, maps.fsmap)
+  const scrub = new StoreScrubService(maps.osdmap)
+  maps.health.storeCheck = (context) => scrub.healthCheck(context)
   const webhook = new WebhookService(maps.health)
   // The log service comes last, so that entries that other services write are committed with their changes.
   maps.monmeta.commands = [...maps.monmeta.commands, reportCommand(() => all), fsAuthorizeCommand(auth, maps.fsmap, format)]
@@ -97,6 +101,7 @@ export function createServices(seeds: ServiceSeeds): Services {
     machines,
     balancer,
     recovery,
+    scrub,
     webhook,
     answers,
     log,
@@ -114,6 +119,7 @@ export function createServices(seeds: ServiceSeeds): Services {
     log,
     machines,
     recovery,
+    scrub,
     webhook,
   }
 }

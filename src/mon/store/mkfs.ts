@@ -20,7 +20,8 @@ import { applicablePlaces, type MonPlace } from '../core/cluster/mon-addresses.t
 import type { Certify } from '../core/machines/types.ts'
 import type { ManagerDescription } from '../core/manager/types.ts'
 import { createServices, type Services } from '../core/services.ts'
-import { lostPromisesEntry, MON_PREFIX, MonStore, seatEntry, storePath } from './store.ts'
+import { MON_PREFIX, SEALED_FORMAT } from './records.ts'
+import { lostPromisesEntry, MonStore, seatEntry, storePath } from './store.ts'
 import { MonVolume } from './volume.ts'
 
 const IDENTITY_VERSION = 1
@@ -119,11 +120,12 @@ export async function mkfsMonitor(options: MkfsMonitorOptions): Promise<void> {
   }
 }
 
-/** Raises the version of the store's identity to the cluster's format, so that earlier releases refuse to open the store. */
+/** Raises the version of the store's identity to the cluster's format, so that earlier releases refuse to open it, and seals it. */
 export function markFormat(store: MonStore, format: number): void {
   const identity = pb.MonIdentity.decode(store.get(MON_PREFIX, 'identity') as Uint8Array)
   if (format > UNNAMED_FORMAT && format > identity.version)
     void store.seed([{ prefix: MON_PREFIX, key: 'identity', value: pb.MonIdentity.encode({ ...identity, version: format }) }])
+  if (format >= SEALED_FORMAT) store.seal()
 }
 
 export interface OpenedStore {
@@ -150,17 +152,19 @@ export async function openMonitorStore(
   onFatal: (error: Error) => void,
 ): Promise<OpenedStore> {
   const { env, dataDir, name } = options
-  if (!(await env.disk.stat(dataDir))) throw new SepiolaError('ENOENT', `the monitor data directory ${dataDir} does not exist`)
+  const way = `run 'sepiola objectstore fsck ${shellWord(dataDir)} --repair' to recover it from its remaining data and the other daemons`
+  // Opening a store creates it, and an empty monitor must not take the place of a lost one.
+  if (!(await env.disk.stat(dataDir))) throw new SepiolaError('ENOENT', `the monitor data directory ${dataDir} does not exist; ${way}`)
+  if (!(await env.disk.stat(storePath(dataDir)))) throw new SepiolaError('ENOENT', `the monitor store in ${dataDir} is missing; ${way}`)
   const store = await openWithReserve(env.disk, dataDir, () => MonStore.open(env, storePath(dataDir), onFatal)).catch((error) => {
     if (!(error instanceof SepiolaError) || error.code !== 'EIO') throw error
-    const way = `run 'sepiola objectstore fsck ${shellWord(dataDir)} --repair' to recover it from its remaining data and the other monitors`
     throw new SepiolaError('EIO', `${error.message}; ${way}`, { cause: error, retriable: false })
   })
   store.surviveFullDisk(new MonVolume(env, dataDir, storePath(dataDir), options.log))
   try {
     const read = (key: string): Uint8Array => {
       const bytes = store.get(MON_PREFIX, key)
-      if (!bytes) throw new SepiolaError(key === 'identity' ? 'ENOENT' : 'EIO', `the monitor store in ${dataDir} has no ${key}`)
+      if (!bytes) throw new SepiolaError(key === 'identity' ? 'ENOENT' : 'EIO', `the monitor store in ${dataDir} has no ${key}; ${way}`)
       return bytes
     }
     const decoded = <T>(what: string, decode: () => T): T => {
@@ -168,7 +172,7 @@ export async function openMonitorStore(
         return decode()
       } catch (cause) {
         if (cause instanceof SepiolaError && cause.code === 'ENOENT') throw cause
-        throw new SepiolaError('EIO', `the monitor store in ${dataDir} is damaged: its ${what} cannot be read`, { cause })
+        throw new SepiolaError('EIO', `the monitor store in ${dataDir} is damaged: its ${what} cannot be read; ${way}`, { cause })
       }
     }
     const identity = decoded('identity', () => pb.MonIdentity.decode(read('identity')))

@@ -2,7 +2,8 @@
 import { pb } from '../../../proto/mod.ts'
 import { fromUtf8 } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
-import { decodeTransaction, MON_PREFIX, MonStore, storePath } from './store.ts'
+import { MON_PREFIX } from './records.ts'
+import { decodeTransaction, MonStore, storePath } from './store.ts'
 
 /** The epoch is undefined while the monitor still collects its maps from other daemons. @throws MixedFiles, SepiolaError EIO. */
 export async function peekMonitor(env: Pick<Env, 'kv'>, dataDir: string): Promise<{ fsid?: string; epoch?: number }> {

@@ -8,10 +8,10 @@ import { entryOf } from '../core/cluster/mon-addresses.ts'
 import { isCollectingMaps, LATEST_MONMAP, monMapWrites } from '../core/cluster/monmap.ts'
 import type { StoreWrite } from '../core/common/service.ts'
 import { isMonitorFolder } from './check.ts'
-import { decodeTransaction, encodeTransaction, MON_PREFIX, MonStore, removedEntry, storePath } from './store.ts'
+import { VERSIONS_SKIPPED } from './rebuild.ts'
+import { MON_PREFIX } from './records.ts'
+import { decodeTransaction, encodeTransaction, MonStore, removedEntry, storePath } from './store.ts'
 
-/** Daemons ignore a version that is not above the one they have, so versions skip more than the lost monitors can have used. */
-const VERSIONS_SKIPPED = 1_000_000
 const MAP_SERVICES = ['monmap', 'osdmap', 'fsmap']
 
 /**
@@ -67,4 +67,11 @@ export async function recoverMonitorStore(env: Env, dataDir: string, name: strin
   } finally {
     await store.close()
   }
+}
+
+/** Erases a stopped monitor's copy of the cluster's state. The other monitors must have a quorum without it. @throws SepiolaError EIO. */
+export async function discardReplicatedState(env: Env, dataDir: string): Promise<void> {
+  const failed = Promise.withResolvers<never>()
+  const store = await MonStore.open(env, storePath(dataDir), failed.reject)
+  await Promise.race([failed.promise, store.discardReplicatedState()]).finally(() => store.close())
 }

@@ -2,16 +2,18 @@
 // on every read.
 import { allocateBytes, xxh32, xxh32OfLatin1 } from '../../base/mod.ts'
 import { Damage } from '../damage.ts'
-import type { BinaryKey } from './keys.ts'
+import { type BinaryKey, fromKeyBytes } from './keys.ts'
 
 export type SealedValue = Uint8Array
 export const SEAL_BYTES = 4
+
+export const checksumOf = (key: Uint8Array, value: Uint8Array): number => xxh32(value, xxh32(key))
 
 /** Appends the checksum to a value. @param key the key as stored in the KV store. */
 export function seal(key: Uint8Array, value: Uint8Array): SealedValue {
   const sealed = allocateBytes(value.length + SEAL_BYTES)
   sealed.set(value)
-  const sum = xxh32(value, xxh32(key))
+  const sum = checksumOf(key, value)
   for (let i = 0; i < SEAL_BYTES; i++) sealed[value.length + i] = sum >>> (8 * i)
   return sealed
 }
@@ -24,6 +26,10 @@ export function isSealed(prefix: BinaryKey, rest: BinaryKey, sealed: SealedValue
   for (let i = 0; i < SEAL_BYTES; i++) sum |= (sealed[length + i] as number) << (8 * i)
   return sum >>> 0 === xxh32(sealed, xxh32OfLatin1(prefix, rest), length)
 }
+
+/** Like `unseal`, for a key in bytes. @returns undefined if the value is damaged. */
+export const openSealed = (key: Uint8Array, sealed: SealedValue): Uint8Array | undefined =>
+  isSealed(fromKeyBytes(key), '', sealed) ? sealed.subarray(0, sealed.length - SEAL_BYTES) : undefined
 
 /** Verifies and strips the checksum. @throws Damage if the value is not what was written under this key. */
 export function unseal(key: BinaryKey, sealed: SealedValue): Uint8Array {

@@ -60,7 +60,7 @@ export const modules: Readonly<Record<string, Module>> = {
     imports: [...COMMON, ...MAPS, 'src/msg'],
     publicFiles: ['client.ts', 'encoding/mod.ts', 'messenger/frames.ts', 'messenger/crc-mode.ts'],
   },
-  'src/store': { imports: COMMON, publicFiles: ['types.ts'] },
+  'src/store': { imports: COMMON, publicFiles: ['block/seal.ts', 'types.ts'] },
   'src/datadir': { imports: ['src/base', 'src/env', 'src/msg', 'src/store'], publicFiles: 'all' },
   'src/mon': {
     imports: [...COMMON, 'src/paxos', 'src/maps', 'src/msg', 'src/ceph', 'src/store'],
@@ -71,11 +71,15 @@ export const modules: Readonly<Record<string, Module>> = {
       'core/common/text.ts',
       'core/machines/disk-row.ts',
       'requests/nested-messages.ts',
+      'store/check.ts',
       'store/peek.ts',
       'store/recover.ts',
     ],
   },
-  'src/osd': { imports: [...COMMON, ...MAPS, 'src/msg', 'src/ceph', 'src/store'], publicFiles: ['disk/peek.ts', 'pg/pg.ts'] },
+  'src/osd': {
+    imports: [...COMMON, ...MAPS, 'src/msg', 'src/ceph', 'src/store'],
+    publicFiles: ['disk/map-store.ts', 'disk/peek.ts', 'pg/pg.ts'],
+  },
   'src/librados': {
     imports: [...COMMON, ...MAPS, 'src/msg', 'src/ceph', 'src/datadir'],
     publicFiles: ['types.ts', 'objecter/cookies.ts', 'objecter/missing-pool.ts', 'pool/locks.ts', 'pool/stream-reader.ts', 'unreadable.ts'],

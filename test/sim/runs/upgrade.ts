@@ -1,7 +1,7 @@
 // The `upgrade` workload. Daemons are upgraded and rolled back in any order, under faults, while an operator keeps trying to finalize. A
 // daemon of the previous release is simulated by the format that it announces.
 // The format must not rise while one daemon stays behind, must never fall, and must keep older daemons out once it has risen.
-import { errno, NEWEST_FORMAT, supportedFormat } from '../../../src/base/mod.ts'
+import { errno, NEWEST_FORMAT, supportedFormat, UNNAMED_FORMAT } from '../../../src/base/mod.ts'
 import { type LogSink, SimRandom } from '../../../src/env/sim/mod.ts'
 import type { Monitor } from '../../../src/mon/mod.ts'
 import { Owners } from '../clients/owners.ts'
@@ -18,7 +18,8 @@ export async function runUpgradeSeed(
 ): Promise<Verdict & { readonly operations: Counts; readonly faultCounts: Counts }> {
   const random = new SimRandom(seed, 'upgrade')
   const drawn = planOf(seed, new SimRandom(seed, 'plan'), { snapshots: false, coordination: false, changePgNum: false, plain: true })
-  const plan = { ...drawn, options: { ...drawn.options, mon_initial_format: PREVIOUS } }
+  // Some clusters have skipped the previous release's finalize.
+  const plan = { ...drawn, options: { ...drawn.options, mon_initial_format: seed % 2 === 0 ? UNNAMED_FORMAT : PREVIOUS } }
   const cluster = clusterOf(seed, plan, log)
   const { world, daemons } = cluster
   const owners = new Owners(cluster, { seed, pool: POOL, clients: 1, objects: 6 })

@@ -13,7 +13,10 @@ export class SimMonitors {
   readonly monitors = new Map<string, Monitor>()
   readonly fatal: string[] = []
 
-  constructor(seed: number) {
+  readonly #options: Record<string, number>
+
+  constructor(seed: number, options: Record<string, number> = {}) {
+    this.#options = options
     this.world = new SimWorld({ seed })
   }
 
@@ -36,7 +39,7 @@ export class SimMonitors {
     const env = this.world.process(`mon.${name}`, { clockSkewMs: rank * 5000, clockDriftPpm: (rank - 1) * 200 })
     if (freeBytes) env.disk.space = async () => ({ totalBytes: 2 ** 40, freeBytes: freeBytes() })
     const onFatal = (error: Error): void => void this.fatal.push(`${name}: ${error.stack}`)
-    return startMonitor({ env, name, dataDir: '/mon', options: new Options(), log: silentLogger, onFatal }).then(
+    return startMonitor({ env, name, dataDir: '/mon', options: new Options(this.#options), log: silentLogger, onFatal }).then(
       (monitor) => void this.monitors.set(name, monitor),
       (error) => void (error.code !== 'EBUSY' && onFatal(error)),
     )
@@ -85,8 +88,8 @@ export class SimMonitors {
 }
 
 /** Creates the monitors' stores and starts all three. */
-export async function started(seed: number): Promise<SimMonitors> {
-  const cluster = new SimMonitors(seed)
+export async function started(seed: number, options?: Record<string, number>): Promise<SimMonitors> {
+  const cluster = new SimMonitors(seed, options)
   await cluster.mkfs()
   await cluster.world.run(Promise.all(names.map((name) => cluster.start(name))))
   return cluster

@@ -78,6 +78,15 @@ export const monOptions = {
       'The balancer and a change in the number of PGs move data in steps. This is the largest fraction of replicas that may be waiting to move.',
     takesEffect: 'immediately',
   },
+  mon_scrub_interval_ms: {
+    type: 'number',
+    default: 86_400_000,
+    min: 0,
+    max: 365 * 86_400_000,
+    description: "The time between two runs of 'mon scrub', which checks and compares the monitors' stores. 0 turns the periodic runs off.",
+    takesEffect: 'immediately',
+    format: 4,
+  },
   mon_balancer_active: {
     type: 'boolean',
     default: true,

@@ -7,7 +7,7 @@ import { type Entity, type KeyringCodec, sortedCaps } from './entities.ts'
 import { lifetimeOf, rotated, type ServiceSecretRecord } from './service-secrets.ts'
 
 /** This store key marks that all MDS capabilities list their rights explicitly. */
-const RIGHTS_NAMED = 'mds_rights_named'
+export const RIGHTS_NAMED = 'mds_rights_named'
 /** In a store without that marker, `rw` also covers quotas, layouts and snapshots. Rewriting it as `rwps` preserves those rights. */
 const withAllRights = (mdsCaps: string): string => mdsCaps.replace(/((?:^|[,;])\s*allow\s+)rw(?=\s*(?:[,;]|$)|\s)/g, '$1rwps')
 

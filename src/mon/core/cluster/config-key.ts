@@ -13,6 +13,8 @@ const PREFIX = 'config-key'
 export interface ConfigKeyService extends MonService {
   /** Whether a committed key begins with `prefix`. */
   hasKeysUnder(prefix: string): boolean
+  /** Called with all values at startup and after each change, before the change is acknowledged. */
+  onChange?: (values: ReadonlyMap<string, Uint8Array>) => void
 }
 
 export function createConfigKeyService(): ConfigKeyService {
@@ -88,6 +90,7 @@ export function createConfigKeyService(): ConfigKeyService {
       version = newest
       values.clear()
       for (const key of store.keys(PREFIX)) if (key.startsWith('=')) values.set(key.slice(1), store.get(PREFIX, key) as Uint8Array)
+      this.onChange?.(values)
     },
     onDeposed() {
       pending = new Map()

@@ -51,7 +51,6 @@ export const unsupportedCommandHints: Readonly<Record<string, string>> = {
   'mon set-rank': 'ranks cannot be set; they follow the order in which the monitors were added',
   'mon set-weight': 'monitors have no weights; clients use the first monitor that responds',
   'mon set': elections,
-  'mon scrub': "every record is verified when it is read; use 'sepiola health detail' to check for damage",
   'mon enable-msgr2': "msgr2 is always enabled unless the cluster was started with 'sepiola up --no-ceph-protocol'",
   'mon feature': released,
   'mon enable_stretch_mode': stretch,

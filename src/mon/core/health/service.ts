@@ -25,6 +25,8 @@ export interface Health {
 
 export class HealthService implements MonService {
   readonly name = 'health'
+  /** Returns the check of `mon scrub`. */
+  storeCheck: (context: MonContext) => Check | undefined = () => undefined
   readonly commands: readonly Command[]
   readonly #osdmap: OsdMapService
   readonly #pgmap: PgMapService
@@ -66,7 +68,10 @@ export class HealthService implements MonService {
   health(context: MonContext): Health {
     const muted = new Set(this.#mutes.map((mute) => mute.code))
     const stuckPgs = this.#stuckPgs.find(this.#osdmap.map, this.#pgmap, context.monotonicMs)
-    const found = checkHealth({ map: this.#osdmap.map, fsmap: this.#fsmap.map, pgmap: this.#pgmap, context, stuckPgs })
+    const found = checkHealth(
+      { map: this.#osdmap.map, fsmap: this.#fsmap.map, pgmap: this.#pgmap, context, stuckPgs },
+      this.storeCheck(context),
+    )
     const checks = found.map((check) => ({ ...check, muted: muted.has(check.code) }))
     const counted = checks.filter((check) => !check.muted)
     const worst = counted.some(({ severity }) => severity === 'HEALTH_ERR')

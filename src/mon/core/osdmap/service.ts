@@ -11,16 +11,12 @@ import { MetadataCache } from './metadata.ts'
 import { encodeIncremental, encodeMetadata, type OsdMetadata, PendingMap } from './pending.ts'
 import { PoolPgs } from './pool-pgs.ts'
 import { OsdReports } from './reports.ts'
+import { erase, FULL_EVERY, put, storedMap, writesOfMaps } from './stored-maps.ts'
 import { OsdTicker } from './tick.ts'
 
 const EPOCHS_PER_MESSAGE_MAX = 40
 /** The maximum number of old epochs that one commit trims. */
 const TRIM_PER_COMMIT_MAX = 200
-/**
- * The interval between full maps, and the unit of trimming. Both take longer in a larger cluster, and clients wait for the new epoch
- * meanwhile. The oldest stored epoch is always a full map.
- */
-const FULL_EVERY = 32
 const DEFAULT_RATIOS = { full: 950_000, backfillfull: 900_000, nearfull: 850_000 }
 
 const CHOOSELEAF_TYPES = ['osd', 'host', 'chassis', 'rack', 'row', 'pdu', 'pod', 'room', 'datacenter', 'zone', 'region']
@@ -200,13 +196,9 @@ export class OsdMapService implements MonService {
   writesToAdopt(maps: readonly OSDMap[]): StoreWrite[] {
     const last = this.#map?.epoch ?? 0
     const first = maps[0]?.epoch === last + 1 ? this.#oldest : (maps[0]?.epoch ?? this.#oldest)
-    const writes = [put('first', utf8(String(first))), put('last', utf8(String(maps.at(-1)?.epoch ?? last)))]
+    const writes: StoreWrite[] = []
     for (let gone = this.#oldest; gone < first && gone <= last; gone++) writes.push(erase(`full_${gone}`), erase(String(gone)))
-    for (const map of maps) {
-      if (map.epoch === first || map.epoch % FULL_EVERY === 0) writes.push(put(`full_${map.epoch}`, map.encode()))
-      writes.push(put(String(map.epoch), encodeIncremental({ fsid: map.fsid, epoch: map.epoch, full: map.toPb() })))
-    }
-    return writes
+    return writes.concat(writesOfMaps(maps, first))
   }
   /**
    * Returns the oldest epoch to keep. Keeps the configured number of epochs, and all that an unclean PG may need for its past intervals.
@@ -265,21 +257,6 @@ export class OsdMapService implements MonService {
   }
 }
 
-/** Rebuilds an epoch from the nearest earlier full map. */
-function storedMap(store: StoreReader, epoch: number): OSDMap | undefined {
-  let at = epoch
-  while (at > epoch - FULL_EVERY && !store.get('osdmap', `full_${at}`)) at--
-  const full = store.get('osdmap', `full_${at}`)
-  let map = full && OSDMap.decode(full)
-  while (map && map.epoch < epoch) {
-    const bytes = store.get('osdmap', String(map.epoch + 1))
-    map = bytes && map.apply(pb.OsdMapIncremental.decode(bytes))
-  }
-  return map
-}
-
-const put = (key: string, value: Uint8Array): StoreWrite => ({ op: 'put', prefix: 'osdmap', key, value })
-const erase = (key: string): StoreWrite => ({ op: 'erase', prefix: 'osdmap', key })
 const numberAt = (store: StoreReader, key: string): number => {
   const bytes = store.get('osdmap', key)
   return bytes ? Number(fromUtf8(bytes)) : 0

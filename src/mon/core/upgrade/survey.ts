@@ -31,6 +31,8 @@ export interface UpgradeSurvey {
 }
 
 const NAMES_MAX = 10
+/** The protection that a cluster lacks below a format. */
+const PROTECTIONS = [{ format: 4, what: "checksums on the monitors' records, and the comparison of the monitors' stores" }]
 
 export function surveyOf(format: number, sightings: readonly DaemonSighting[]): UpgradeSurvey {
   const daemons = sightings.map(
@@ -104,11 +106,13 @@ export function statusSection(survey: UpgradeSurvey): { readonly json: object; r
     ({ version, format, daemons }) => `${version} (format ${format}) on ${daemons} daemon${daemons === 1 ? '' : 's'}`,
   )
   const next = survey.blocked_by.length > 0 ? "see 'sepiola upgrade status'" : "run 'sepiola upgrade finalize'"
+  const waiting = PROTECTIONS.filter(({ format }) => survey.format < format).map(({ what }) => what)
   const lines = [
     '  upgrade:',
     `    versions: ${survey.mixed ? 'mixed: ' : ''}${releases.join(', ')}`,
     `    format:   ${survey.format}${survey.finalized ? '' : `, not finalized; ${next}`}`,
+    ...waiting.map((what) => `    waiting:  ${what}`),
     ' ',
   ]
-  return { json, lines }
+  return { json: { ...json, waiting_for_finalize: waiting }, lines }
 }

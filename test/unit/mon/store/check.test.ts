@@ -52,7 +52,7 @@ describe('a damaged monitor', () => {
     const { world, env, open } = await damaged(['a'])
     expect(await world.run(checkMonitorStore(env, '/mon', { repair: true }))).toMatchObject({ repaired: true })
     const store = await world.run(open())
-    expect(store.paxosState()).toMatchObject({ forgot: false, firstCommitted: 1, lastCommitted: 5 })
+    expect(store.paxosState()).toMatchObject({ forgot: false, firstCommitted: 7, lastCommitted: 7 })
     expect(store.keys('s')).toEqual(['k1', 'k2', 'k3', 'k4', 'k5'])
     await world.run(store.close())
     expect(await world.run(checkMonitorStore(env, '/mon'))).toEqual({ problems: [], repaired: false })

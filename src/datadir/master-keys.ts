@@ -1,0 +1,55 @@
+// master-keys.json: a copy of the S3 master keys, for a cluster whose only monitor could take them with it. No other record of a monitor
+// is needed to read the OSDs' data. A monitor on a disk of its own gets no copy, because that would put the keys beside the data.
+import { readFileSync } from 'node:fs'
+import { join } from 'node:path'
+import { fromUtf8, utf8, xxh32 } from '../base/mod.ts'
+import { removeFile } from '../env/node/mod.ts'
+import { writeFileDurably } from './files.ts'
+import { isOnOwnDisk } from './folder-ownership.ts'
+import { type ClusterLayout, paths } from './layout.ts'
+
+const PREFIX = 'rgw/keys/'
+type Keys = ReadonlyMap<string, Uint8Array>
+
+export const masterKeysPath = (dir: string): string => join(dir, 'master-keys.json')
+
+function textOf(fsid: string, keys: Keys): string {
+  const pairs = [...keys].map(([name, value]) => [name, fromUtf8(value)]).sort()
+  const checksum = xxh32(utf8(JSON.stringify([fsid, pairs])))
+  return `${JSON.stringify({ version: 1, fsid, keys: Object.fromEntries(pairs), checksum }, null, 2)}\n`
+}
+
+/** Returns the config-key values in the copy. @returns undefined if it is damaged or unreadable, or belongs to another cluster. */
+export function readMasterKeys(dir: string, fsid: string): Keys | undefined {
+  try {
+    const text = readFileSync(masterKeysPath(dir), 'utf8')
+    const keys = new Map(Object.entries<string>(JSON.parse(text).keys).map(([name, value]) => [name, utf8(value)]))
+    return textOf(fsid, keys) === text ? keys : undefined
+  } catch (error) {
+    return (error as NodeJS.ErrnoException).code === 'ENOENT' ? new Map() : undefined
+  }
+}
+
+/**
+ * Returns a function that updates the copy from all of a monitor's config-key values. It drops only keys whose removal it has seen, so a
+ * monitor that has lost keys does not destroy their copy. The function throws the errors of the disk.
+ */
+export function masterKeyCopier(dir: string, { fsid, monHosts }: ClusterLayout, monitor: string): (values: Keys) => void {
+  let before: Keys = new Map()
+  let beforeText: string | undefined
+  return (values) => {
+    const now: Keys = new Map([...values].filter(([name]) => name.startsWith(PREFIX)))
+    const nowText = textOf(fsid, now)
+    if (nowText === beforeText) return
+    const copied = readMasterKeys(dir, fsid)
+    const isWanted = monHosts.length === 1 && !isOnOwnDisk(paths.data(dir, monitor))
+    const keys = new Map([...[...(copied ?? [])].filter(([name]) => !before.has(name)), ...(isWanted ? now : [])])
+    if (!isWanted) for (const name of now.keys()) keys.delete(name)
+    if (!copied || textOf(fsid, keys) !== textOf(fsid, copied)) {
+      if (keys.size > 0) writeFileDurably(masterKeysPath(dir), textOf(fsid, keys))
+      else if (copied) removeFile(masterKeysPath(dir))
+    }
+    before = now
+    beforeText = nowText
+  }
+}

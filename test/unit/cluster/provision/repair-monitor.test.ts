@@ -1,0 +1,135 @@
+// The only monitor of a cluster is damaged in many ways. It never starts from what is left, and `fsck --repair` brings all data back.
+import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync, truncateSync } from 'node:fs'
+import { tmpdir } from 'node:os'
+import { join } from 'node:path'
+import { S3 } from '@aws-sdk/client-s3'
+import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { Cluster } from '../../../../cluster/mod.ts'
+import { fromUtf8 } from '../../../../src/base/mod.ts'
+import { FileSystem } from '../../../../src/cephfs/mod.ts'
+import { createNodeEnv } from '../../../../src/env/node/mod.ts'
+import { runCommandInside } from '../../../support/run-command.ts'
+
+const parent = mkdtempSync(join(tmpdir(), 'sepiola-test-'))
+const [dir, whole, early] = ['cluster', 'whole', 'early'].map((name) => join(parent, name)) as [string, string, string]
+const monitor = join(dir, 'mon.a')
+const store = join(monitor, 'store.db')
+const start = (options = {}): Promise<Cluster> => Cluster.start({ mode: 'inline', store: 'block', dir, ...options })
+const fsck = (...flags: string[]) => runCommandInside(['objectstore', 'fsck', monitor, ...flags])
+const remove = (path: string): void => rmSync(path, { recursive: true, force: true })
+async function cli(line: string): Promise<string> {
+  const { code, stdout, stderr } = await runCommandInside([...line.split(' '), '--dir', dir])
+  expect(code, stderr).toBe(0)
+  return stdout
+}
+
+beforeAll(async () => {
+  await (await start({ mons: 1, osds: 1, mds: 1, options: { paxos_max_versions: 10, bluestore_block_size_bytes: 256 << 20 } })).stop()
+  cpSync(store, early, { recursive: true })
+  await using cluster = await start()
+  const s3 = new S3(cluster.s3.client)
+  await s3.createBucket({ Bucket: 'photos' })
+  await s3.putObject({ Bucket: 'photos', Key: 'plain', Body: 'plain' })
+  await s3.putObject({ Bucket: 'photos', Key: 'AES256', Body: 'AES256', ServerSideEncryption: 'AES256' })
+  await s3.putObject({ Bucket: 'photos', Key: 'kms', Body: 'kms', ServerSideEncryption: 'aws:kms', SSEKMSKeyId: 'mine' })
+  s3.destroy()
+  await cli('user create --uid alice --display-name Alice')
+  await cli('auth get-or-create client.app')
+  for (let i = 0; i < 30; i++) await cli(`config-key set k${i} ${i}`)
+  {
+    await using rados = await cluster.connect()
+    await using fs = await FileSystem.mount(rados)
+    await fs.writeFile('/file', 'file')
+  }
+  await cluster.stop()
+  cpSync(dir, whole, { recursive: true })
+}, 120_000)
+beforeEach(() => {
+  remove(dir)
+  cpSync(whole, dir, { recursive: true })
+})
+afterAll(() => remove(parent))
+
+async function expectAllData(): Promise<void> {
+  await using cluster = await start()
+  const s3 = new S3(cluster.s3.client)
+  for (const Key of ['plain', 'AES256', 'kms'])
+    expect(await (await s3.getObject({ Bucket: 'photos', Key })).Body?.transformToString()).toBe(Key)
+  await s3.putObject({ Bucket: 'photos', Key: 'new', Body: 'new', ServerSideEncryption: 'AES256' })
+  s3.destroy()
+  expect(await cli('user list')).toContain('alice')
+  await using rados = await cluster.connect()
+  await using fs = await FileSystem.mount(rados)
+  expect(await fs.readFile('/file', 'utf8')).toBe('file')
+}
+/** @returns what the repair has printed. */
+async function repair(): Promise<string> {
+  expect((await fsck()).code).toBe(1)
+  const { code, stdout, stderr } = await fsck('--repair')
+  expect(code, stderr).toBe(0)
+  expect(await fsck()).toMatchObject({ code: 0, stdout: 'fsck success\n' })
+  return stdout
+}
+async function eraseRecords(isLost: (key: string) => boolean): Promise<void> {
+  const kv = await createNodeEnv().kv.open(store)
+  const lost = (await Array.fromAsync(kv.iterate({}))).filter(([key]) => isLost(fromUtf8(key)))
+  await kv.batch(
+    lost.map(([key]) => ({ type: 'del', key })),
+    { sync: true },
+  )
+  await kv.close()
+}
+
+test.each([
+  ['folder', monitor],
+  ['store', store],
+])('a monitor that has lost its %s is not created anew, and is rebuilt from the OSD', async (_what, path) => {
+  remove(path)
+  await expect(start()).rejects.toThrow(`run 'sepiola objectstore fsck ${monitor} --repair'`)
+  expect(existsSync(store)).toBe(false)
+  const printed = await repair()
+  for (const line of ['lost: client keys', 'lost: options', 'lost: config-key', "file system 'cephfs'", 'restored: the S3 master keys'])
+    expect(printed).toContain(line)
+  await expectAllData()
+})
+
+test('a store from an earlier time adopts the newer maps and the master keys', async () => {
+  remove(store)
+  cpSync(early, store, { recursive: true })
+  expect(await repair()).toMatch(/but an OSD has epoch.*lost: the monitor's latest changes/s)
+  await expectAllData()
+})
+
+test.each([1, 2, 3])('a store that has lost a third of its records keeps the others, and the originals (part %i)', async (part) => {
+  let count = 0
+  await eraseRecords(() => ++count % 3 === part - 1)
+  await expect(start()).rejects.toThrow(/damaged.*objectstore fsck/)
+  expect(await repair()).toMatch(/possibly lost or outdated: config-key values.*kept: .*store\.db\.replaced-1/s)
+  await expectAllData()
+})
+
+test('the loss of one service is not blamed on the others, which keep everything', async () => {
+  await eraseRecords((key) => key.startsWith('#osdmap'))
+  expect(await repair()).not.toContain('lost')
+  await using _cluster = await start()
+  expect([await cli('config-key get k3'), await cli('auth ls')]).toEqual([
+    expect.stringMatching(/^3/),
+    expect.stringContaining('client.app'),
+  ])
+})
+
+test('a repair refuses to create an empty cluster while the OSD cannot be read', async () => {
+  remove(monitor)
+  truncateSync(join(dir, 'osd.0', 'block'))
+  expect((await fsck('--repair')).stderr).toMatch(/neither the monitor nor an OSD has an OSD map; osd\.0 cannot be read/)
+  await expect(start()).rejects.toThrow('objectstore fsck')
+})
+
+test('a master key that is removed from the monitor leaves the copy too', async () => {
+  const copy = join(dir, 'master-keys.json')
+  const names = (): string[] => Object.keys(JSON.parse(readFileSync(copy, 'utf8')).keys)
+  const [first, ...others] = names()
+  await using _cluster = await start()
+  await cli(`config-key rm ${first}`)
+  expect([names(), statSync(copy).mode & 0o077]).toEqual([others, 0])
+})
