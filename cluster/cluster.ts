@@ -24,7 +24,6 @@ import { Connections } from './connections.ts'
 import { type InlineListeners, inlineRunner, isInlineRunner } from './daemons/inline-runner.ts'
 import { processRunner } from './daemons/process-runner.ts'
 import { type Runner, stopAll } from './daemons/runner.ts'
-import { gatewayThreadsOf } from './daemons/thread/protocol.ts'
 import { checkDashboard, chooseSettings, type DashboardAccess } from './dashboard/settings.ts'
 import { launchDashboard, type RunningDashboard } from './dashboard/start.ts'
 import { type Variables, variablesOf } from './environment.ts'
@@ -102,7 +101,7 @@ export class Cluster implements AsyncDisposable {
       },
     }
     this.#runner = clock
-      ? inlineRunner((kind) => clock.lane(env, LANES[kind]), dir, this.#layout, listeners, gatewayThreadsOf(options))
+      ? inlineRunner((kind) => clock.lane(env, LANES[kind]), dir, this.#layout, listeners, options)
       : processRunner(dir, this.#layout)
     const host = { dir, layout: this.#layout, signal: this.#shutdown.signal, clock }
     this.#connections = new Connections({ ...host, keepAlive })

@@ -127,7 +127,7 @@ export interface ClusterOptions {
    * removes it. It does not include the data of the memory store, and does not change the heap settings of this program.
    */
   memoryBytes?: number
-  /** The timeout for reaching HEALTH_OK, in milliseconds. Default: 60,000. */
+  /** The timeout for reaching HEALTH_OK, in milliseconds. By default, the start waits until it has made no progress for 60 seconds. */
   timeoutMs?: number
   /** Receives progress messages during startup. */
   onProgress?: (message: string) => void

@@ -9,7 +9,7 @@ import type { RgwOptions } from '../../src/rgw/mod.ts'
 
 type Check = NonNullable<RgwOptions['availability']>
 
-const isOfGateway = ({ name }: Pool): boolean => name === '.rgw.root' || name.startsWith('default.rgw.')
+export const isOfGateway = ({ name }: Pool): boolean => name === '.rgw.root' || name.startsWith('default.rgw.')
 /** The number of object names that are tried in each pool to find a name for each primary. */
 const NAMES_PER_POOL = 256
 

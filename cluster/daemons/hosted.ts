@@ -6,7 +6,8 @@ import type { S3Fault } from '../../src/rgw/mod.ts'
 import { type Faults, injectable } from '../faults/injected.ts'
 import { killable } from '../faults/killable.ts'
 import { type Partition, partitionable } from '../faults/partitions.ts'
-import { type DaemonInternals, type InlineParts, startDaemon } from './start.ts'
+import type { DaemonInternals } from './running-daemon.ts'
+import { type InlineParts, startDaemon } from './start.ts'
 
 /** A daemon inside this process. Its controls return promises if it runs on another thread. */
 export interface HostedDaemon {
@@ -27,6 +28,8 @@ export interface Hosting {
   /** The faults and the partition at the start. */
   readonly faults: Faults
   readonly partition: Partition
+  /** Set if the daemon belongs to a server (server-notice.ts). */
+  readonly notice: SharedArrayBuffer | undefined
   /** Cancels the start. */
   readonly signal: AbortSignal | undefined
   /** Called when the daemon cannot continue. `ended` resolves when it has released its resources. */
@@ -45,7 +48,11 @@ export async function hostDaemon(env: Env, hosting: Hosting, parts: InlineParts 
   control.set(hosting.partition)
   const onFatal = (error: Error): void => hosting.onFatal(error, life.kill())
   const daemonEnv = { ...injected.env, network: control.network }
-  const starting = startDaemon(daemonEnv, dir, layout(), parseDaemonId(name), onFatal, { ...parts, givenUp: signal })
+  const starting = startDaemon(daemonEnv, dir, layout(), parseDaemonId(name), onFatal, {
+    ...parts,
+    notice: hosting.notice,
+    givenUp: signal,
+  })
   const running = await unlessAborted(name, starting, signal).catch(async (error: unknown) => {
     await life.kill()
     throw error

@@ -12,8 +12,10 @@ import { remainingFaults, stored, usesWith } from '../faults/s3-faults.ts'
 import { type HostedDaemon, type Hosting, hostDaemon, unlessAborted } from './hosted.ts'
 import { InlineLock, type LockShare } from './inline-lock.ts'
 import type { Runner } from './runner.ts'
-import type { DaemonInternals, InlineParts } from './start.ts'
-import type { ThreadSettings } from './thread/protocol.ts'
+import type { DaemonInternals } from './running-daemon.ts'
+import { noticeOf } from './server-notice.ts'
+import type { InlineParts } from './start.ts'
+import { gatewayThreadsOf } from './thread/protocol.ts'
 
 interface InlineDaemon {
   readonly hosted: HostedDaemon
@@ -42,14 +44,15 @@ function sharedNetwork(network: Network): LocalNetwork {
   return new LocalNetwork(network, (callback) => void setImmediate(inOwnContext, callback))
 }
 
-/** @param gatewayThreads runs each gateway on a thread of its own, without the listeners and with the machine's clock. */
+/** @param options the cluster's options. A server's may run each gateway on a thread of its own, without the listeners and with the machine's clock. */
 export function inlineRunner(
   envOf: (kind: DaemonKind) => Env,
   dir: string,
   layout: () => ClusterLayout,
   listeners: InlineListeners,
-  gatewayThreads?: ThreadSettings,
+  options: object,
 ): InlineRunner {
+  const gatewayThreads = gatewayThreadsOf(options)
   const daemons = new Map<string, InlineDaemon>()
   /** The exit causes of daemons that failed, by name. */
   const failed = new Map<string, string>()
@@ -70,6 +73,7 @@ export function inlineRunner(
     layout,
     faults: faults.get(name) ?? {},
     partition,
+    notice: noticeOf(options),
     signal,
     onFatal(error, ended): void {
       failed.set(name, `exited: ${error.message}`)

@@ -31,7 +31,8 @@ import { limitBuffers, tuneHeap } from '../memory/tune.ts'
 import { BoundedLog } from './bounded-log.ts'
 import { becomeDaemon, notifyParent, wakePaused } from './processes.ts'
 import { logUnhandledRejections } from './rejections.ts'
-import { type RunningDaemon, startDaemon } from './start.ts'
+import type { RunningDaemon } from './running-daemon.ts'
+import { startDaemon } from './start.ts'
 
 /**
  * The delay between becoming ready and setting V8 flags. The flags stop the loading and caching of compiled code, so the startup code must

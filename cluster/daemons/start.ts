@@ -16,44 +16,30 @@ import { repairDaemonFiles } from '../../src/datadir/repair-files.ts'
 import { daemonTls, s3Tls } from '../../src/datadir/tls.ts'
 import type { Env } from '../../src/env/mod.ts'
 import type { Rados } from '../../src/librados/mod.ts'
-import type { Mds } from '../../src/mds/mod.ts'
-import type { Rewinder } from '../../src/osd/mod.ts'
-import type { Rgw, RgwOptions } from '../../src/rgw/mod.ts'
+import type { Front, RgwOptions } from '../../src/rgw/mod.ts'
 import type { DiskImage, MemoryDisk } from '../../src/store/mod.ts'
 import { isLoopback } from '../config/addresses.ts'
 import { type MemoryPlan, memoryPlanOf } from '../memory/plan.ts'
 import { dashboardServices } from './dashboard-services.ts'
 import { mkfsIfNew } from './mkfs.ts'
 import { postJson } from './post-json.ts'
+import type { RunningDaemon } from './running-daemon.ts'
 import { trackMonitorsAsClient, trackMonitorsAsMonitor } from './track-monitors.ts'
-
-/** The parts of an in-process daemon that snapshots and the clock need, by kind of daemon. */
-export interface DaemonInternals {
-  readonly mon?: { readonly lastCommitted: number }
-  /** Set for monitors. */
-  readonly options?: Options
-  /** Set for OSDs with the memory store. */
-  readonly osd?: Rewinder
-  readonly mds?: Pick<Mds, 'hasHadClients' | 'isJournaled' | 'journalNow' | 'state' | 'daemon'>
-  readonly rgw?: Pick<Rgw, 'isReady' | 'comeToRest' | 'renew' | 'store'>
-}
 
 /** Additional settings for an in-process daemon. */
 export interface InlineParts extends Pick<RgwOptions, 'onEvent' | 'beforeRequest' | 'givenUp'> {
   /** The initial data of an OSD with the memory store. */
   readonly image?: DiskImage | undefined
+  /** Set if the daemon belongs to a server (server-notice.ts). */
+  readonly notice?: SharedArrayBuffer | undefined
 }
 
-export interface RunningDaemon {
-  readonly inside: DaemonInternals
-  /** Stops gracefully: accepted writes are durable, and peers are notified. */
-  stop(): Promise<void>
-  /** Reloads the keyring file and switches to its key. @throws SepiolaError if the file cannot be read. */
-  useKey?(): void
-  /** Replaces the injected S3 faults of a gateway. */
-  setS3Faults?: Rgw['setFaults']
-  /** Immediately releases the resources that do not go through the Env. Called before that Env is killed. */
-  abandon?(): Promise<void>
+interface StartParts extends InlineParts {
+  readonly options?: Options
+  readonly memory?: MemoryPlan
+  /** For a server's gateway. */
+  readonly front?: Front
+  readonly onConnected?: (rados: Rados) => void
 }
 
 /**
@@ -78,6 +64,9 @@ async function memoryDiskOf(dir: string, osd: string, image: DiskImage | undefin
   if (image) return MemoryDisk.from(image)
   return existsSync(paths.memory(dir, osd)) ? (await memoryFiles()).takeMemoryFile(dir, osd) : new MemoryDisk()
 }
+
+/** These are not stored, so an earlier release can still open the server's directory. */
+const SERVER_DEFAULTS = { rgw_stall_timeout_ms: 20_000 }
 
 const OSDS_WAIT_MS = 3000
 /** Briefly delays the first pools of a new cluster until its OSDs are up. Otherwise their PGs would peer again for each OSD that boots. */
@@ -106,12 +95,14 @@ async function startOne(
   layout: ClusterLayout,
   daemon: DaemonId,
   onFatal: (error: Error) => void,
-  parts: InlineParts & { readonly options?: Options; readonly memory?: MemoryPlan } = {},
+  parts: StartParts = {},
 ): Promise<RunningDaemon> {
   const {
     image,
     memory = memoryPlanOf(layout, 'inline'),
-    options = new Options(layout.options, memory.optionDefaults),
+    options = new Options(layout.options, { ...memory.optionDefaults, ...(parts.notice && SERVER_DEFAULTS) }),
+    notice,
+    onConnected,
     ...ofGateway
   } = parts
   const log = env.log.child({ daemon: daemon.name })
@@ -203,7 +194,22 @@ async function startOne(
     case 'rgw': {
       const self = layout.rgws.find((r) => r.id === daemon.id)
       if (!self) throw new SepiolaError('ENOENT', `${daemon.name} does not exist in this cluster`)
+      const { region, domains, anonymous, buckets, publicBuckets, users, revokedKeys, anyCredentials, webhooks } = layout.s3
+      const initialUser = {
+        uid: adminUidOf(layout.s3),
+        displayName: 'Admin',
+        accessKey: layout.s3.accessKeyId,
+        secretKey: layout.s3.secretAccessKey,
+      }
+      const limits = { memoryBytesMax: memory.gatewayBytes, uploadBytesMax: memory.uploadBytes }
+      const ofFront = { env, host: self.host, port: self.port, tls: s3Tls(dir, layout), region, domains, log, initialUser, limits }
       const name = `client.rgw.${daemon.id}`
+      if (notice && !parts.front) {
+        const [{ Front }, { ServerGateway }] = await Promise.all([import('../../src/rgw/mod.ts'), import('./server-gateway.ts')])
+        const front = await Front.open({ ...ofFront, beforeRequest: parts.beforeRequest })
+        const start = (onConnected: (rados: Rados) => void) => startOne(env, dir, layout, daemon, onFatal, { ...parts, front, onConnected })
+        return ServerGateway.start({ dir, timers: env.timers, log, front, notice, entity: name, givenUp: parts.givenUp, start })
+      }
       const key = readKey(paths.daemonKeyring(dir, daemon.name), name)
       const [{ Rados }, { followConfig }, { startRgw }, { Tracer }, { availabilityCheck }] = await Promise.all([
         import('../../src/librados/mod.ts'),
@@ -219,35 +225,21 @@ async function startOne(
         { monHosts: [...layout.monHosts], name, key, options: layout.options, ...patience },
         { env, tracer },
       )
+      onConnected?.(rados)
       followConfig(rados.monClient, options, log)
-      const initialUser = {
-        uid: adminUidOf(layout.s3),
-        displayName: 'Admin',
-        accessKey: layout.s3.accessKeyId,
-        secretKey: layout.s3.secretAccessKey,
-      }
-      const { region, domains, anonymous, buckets, publicBuckets, users, revokedKeys, anyCredentials, webhooks } = layout.s3
       await waitForOsds(rados, layout)
       const rgw = await startRgw({
-        env,
+        ...ofFront,
         rados,
         name: daemon.name,
-        host: self.host,
-        port: self.port,
-        tls: s3Tls(dir, layout),
-        region,
-        domains,
-        log,
         options,
         tracer,
-        initialUser,
         unsignedIsInitialUser: anonymous,
         anyCredentials: anyCredentials === 'everywhere' || (anyCredentials && isLoopback(self.host)),
         revokedKeys,
         publicBuckets,
         webhooks,
         availability: availabilityCheck(rados, followLayout(dir, layout)),
-        limits: { memoryBytesMax: memory.gatewayBytes, uploadBytesMax: memory.uploadBytes },
         ...ofGateway,
         buckets: typeof anonymous === 'object' ? [...(buckets ?? []), ...anonymous] : buckets,
         users: users?.map(({ uid, accessKeyId, secretAccessKey }) => ({

@@ -111,7 +111,10 @@ export async function forgetPurged(dir: string, layout: ClusterLayout, command: 
   // Only machines that have joined have a key of their own.
   const machines = isAmongOthers(dir, layout) ? await askMonitors<MachineRow[]>(command, { prefix: 'machine ls' }) : []
   const elsewhere = machines.flatMap(({ name, daemons }) => (known.has(machineEntity(name)) ? daemons : []))
-  const osds = layout.osds.filter(({ id }) => known.has(`osd.${id}`) && !elsewhere.includes(`osd.${id}`))
+  // An OSD that has lost only its key still has its data, and works again with a new key.
+  const mapped = layout.osds.every(({ id }) => known.has(`osd.${id}`)) ? [] : await mappedOsds(command)
+  const exists = ({ id, uuid }: ClusterLayout['osds'][number]): boolean => known.has(`osd.${id}`) || mapped.includes(uuid)
+  const osds = layout.osds.filter((osd) => exists(osd) && !elsewhere.includes(`osd.${osd.id}`))
   if (osds.length === layout.osds.length) return layout
   const running = layout.osds.find((osd) => !osds.includes(osd) && isAlive(daemonState(dir, `osd.${osd.id}`)))
   if (running)
@@ -123,4 +126,10 @@ export async function forgetPurged(dir: string, layout: ClusterLayout, command: 
   writeLayout(dir, next)
   unlinkUnusedDisks(dir, next)
   return next
+}
+
+/** Returns the UUIDs of the OSDs in the map that have not been destroyed. */
+async function mappedOsds(command: AdminCommand): Promise<string[]> {
+  const { osds } = await askMonitors<{ osds: { uuid: string; state: string[] }[] }>(command, { prefix: 'osd dump' })
+  return osds.filter(({ state }) => !state.includes('destroyed')).map(({ uuid }) => uuid)
 }

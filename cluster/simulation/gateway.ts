@@ -64,6 +64,8 @@ export class GatewayProcess {
           monCommand: (args) => rados.monCommand(args),
           addr: rados.addr,
           blocklistAdd: (addr) => rados.blocklistAdd(addr),
+          limitWaits: (...limit) => rados.limitWaits(...limit),
+          oldestWait: () => rados.oldestWait(),
         },
         name: GATEWAY,
         host: GATEWAY,

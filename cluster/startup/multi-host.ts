@@ -7,6 +7,7 @@ import { askMonitors, ensureKey } from '../../src/datadir/keys.ts'
 import { daemonsOf, hasJoined, parseDaemonId } from '../../src/datadir/layout.ts'
 import type { MachineRow } from '../../src/mon/types.ts'
 import { changesS3 } from '../config/machine-settings.ts'
+import { noticeOf } from '../daemons/server-notice.ts'
 import { addOsdAtStart } from '../machines/add-daemon.ts'
 import { announce } from '../machines/announce.ts'
 import { type DaemonRequest, updateMembership } from '../machines/membership.ts'
@@ -18,7 +19,8 @@ import { awaitMonitor, makeMonitor, settleMonitors } from '../provision/monitors
 import type { PreparedCluster } from '../provision/prepare.ts'
 import { applyChanges, makeFileSystem } from './apply-changes.ts'
 import { cannotServe, type MissingDaemon, missingFor } from './missing-daemons.ts'
-import { allActive, allClean, type ClusterStatus, describe } from './status.ts'
+import { Patience, STUCK_MS } from './patience.ts'
+import { allActive, allClean, type ClusterStatus, describe, isHeldBack, progressOf } from './status.ts'
 import type { StartingCluster, StartupOptions, StartupResult } from './types.ts'
 import { emitWarning } from './warnings.ts'
 
@@ -36,7 +38,7 @@ export class MultiHostStartup {
   readonly #cluster: StartingCluster
   readonly #prepared: PreparedCluster
   readonly #options: StartupOptions & DaemonRequest
-  readonly #deadline: number
+  readonly #patience: Patience
   readonly #missing = new Map<string, MissingDaemon>()
   readonly #tried = new Set<string>()
 
@@ -44,7 +46,7 @@ export class MultiHostStartup {
     this.#cluster = cluster
     this.#prepared = prepared
     this.#options = options
-    this.#deadline = performance.now() + (options.timeoutMs ?? 60_000)
+    this.#patience = new Patience(options.timeoutMs)
   }
 
   async run(ran: () => void): Promise<StartupResult> {
@@ -88,6 +90,7 @@ export class MultiHostStartup {
       this.#missing.set(name, missingFor(this.#cluster.dir, name, error as Error))
     }
     this.#tried.add(name)
+    this.#patience.note(name)
   }
 
   /** Whether the options change something that the monitors must apply before the daemons start. */
@@ -123,7 +126,7 @@ export class MultiHostStartup {
         if ((error as SepiolaError).code !== 'ETIMEDOUT') throw error
       }
       if (monHosts.length > failures.length || this.#hasChanges) waitMs = QUORUM_MS
-      if (performance.now() >= Math.min(began + waitMs, this.#deadline)) break
+      if (performance.now() >= began + waitMs || this.#patience.isOver) break
     }
     const why = `the monitors have no quorum${failures.length > 0 ? ` (${failures.join('; ')})` : ''}`
     if (!this.#hasChanges) return why
@@ -196,7 +199,11 @@ export class MultiHostStartup {
       if (text !== held.text) held = { text, since: now }
       onProgress?.(text)
       if (placedAt === undefined) {
-        if (now > this.#deadline)
+        this.#patience.note(`${late.join()} ${progressOf(status)}`)
+        // The monitors have to keep running, so that they accept the command that lets the daemons join.
+        const staysUp = noticeOf(this.#options) !== undefined || (this.#options.timeoutMs === undefined && isHeldBack(status))
+        if (staysUp && this.#patience.idleMs > STUCK_MS && late.every((name) => this.#tried.has(name))) return status
+        if (!staysUp && this.#patience.isOver)
           throw new SepiolaError('ETIMEDOUT', `timed out waiting for ${late.join(', ')} to join the cluster: ${text}`)
         continue
       }

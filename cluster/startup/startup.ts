@@ -5,9 +5,10 @@ import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
 import { isOsdPresent } from '../../src/datadir/disks.ts'
-import { askMonitors, ensureKey } from '../../src/datadir/keys.ts'
+import { type AdminCommand, askMonitors, ensureKey } from '../../src/datadir/keys.ts'
 import { daemonsOf, isAmongOthers, parseDaemonId } from '../../src/datadir/layout.ts'
 import type { ClusterOptions } from '../config/options.ts'
+import { noticeOf } from '../daemons/server-notice.ts'
 import { addOsdAtStart } from '../machines/add-daemon.ts'
 import { announce } from '../machines/announce.ts'
 import { awaitMonitor, makeMonitor, settleMonitors } from '../provision/monitors.ts'
@@ -15,8 +16,9 @@ import type { PreparedCluster } from '../provision/prepare.ts'
 import { recreateFileSystems } from '../provision/recreate-file-systems.ts'
 import { applyChanges, makeFileSystem } from './apply-changes.ts'
 import { cannotServe, describeMissing, type MissingDaemon, missingFor } from './missing-daemons.ts'
+import { despiteTimeouts, Patience, STUCK_MS } from './patience.ts'
 import { isServing, type PgView, type Readiness, readinessOf } from './readiness.ts'
-import { allActive, allClean, type ClusterStatus, describe } from './status.ts'
+import { allActive, allClean, type ClusterStatus, describe, isHeldBack, progressOf } from './status.ts'
 import type { StartingCluster, StartupOptions, StartupResult } from './types.ts'
 import { emitWarning } from './warnings.ts'
 
@@ -26,13 +28,16 @@ const SETTLED_MS = 2000
 /** The time to wait for a quorum when most of the directory's monitors are missing. They may have been removed from the cluster. */
 const QUORUM_MS = 5000
 
+const NO_DATA = 'the cluster cannot serve any data'
+
 const FAST_POLLS = 25
 /** The delay between status polls. The first polls are fast because most startups finish within a few of them. */
 const pause = (polls: number): Promise<void> => sleep(polls < FAST_POLLS ? 4 : 25)
 
 /**
  * Starts all daemons and resolves at HEALTH_OK. An existing cluster also counts as started if it serves data and its status is stable, even
- * with missing daemons or health warnings. In a new cluster every daemon must start.
+ * with missing daemons or health warnings. In a new cluster every daemon must start. A server counts as started once its monitors accept
+ * commands, unless none of its OSDs can open its store.
  * @param ran called once the cluster has run. From then on a failed startup must not be rolled back.
  * @throws SepiolaError EIO (required daemons are missing), ETIMEDOUT, ECANCELED, EINVAL.
  */
@@ -55,7 +60,8 @@ class Startup {
   readonly #cluster: StartingCluster
   readonly #prepared: PreparedCluster
   readonly #options: StartupOptions
-  readonly #deadline: number
+  readonly #patience: Patience
+  readonly #isServer: boolean
   /** The daemons that became ready during this startup. */
   readonly #ready = new Set<string>()
   readonly #missing = new Map<string, MissingDaemon>()
@@ -67,7 +73,20 @@ class Startup {
     this.#cluster = cluster
     this.#prepared = prepared
     this.#options = options
-    this.#deadline = performance.now() + (options.timeoutMs ?? 60_000)
+    this.#patience = new Patience(options.timeoutMs)
+    this.#isServer = noticeOf(options) !== undefined
+  }
+
+  /** A monitor that is still opening its store cannot show progress. */
+  readonly #mayRepeat = (): boolean => {
+    const isOpening = this.#cluster.layout.mons.some(({ id }) => !this.#ready.has(`mon.${id}`) && !this.#missing.has(`mon.${id}`))
+    return !this.#isOver && (this.#isServer || (isOpening && this.#options.timeoutMs === undefined) || !this.#patience.isOver)
+  }
+  /** Sends a command that may be repeated. */
+  readonly #command: AdminCommand = async (args, data) => {
+    const reply = await despiteTimeouts(() => this.#cluster.command(args, data), this.#mayRepeat)
+    this.#patience.note(String(args['prefix']))
+    return reply
   }
 
   async run(ran: () => void): Promise<StartupResult> {
@@ -110,9 +129,11 @@ class Startup {
   async #watch(): Promise<never> {
     for (; !this.#isOver; await sleep(POLL_MS)) {
       if (this.#options.signal?.aborted) throw new SepiolaError('ECANCELED', 'interrupted before the cluster was healthy')
+      this.#patience.tick()
       const absent = this.#absent()
       if (!this.#prepared.before && absent[0]) throw new SepiolaError('EIO', `${absent[0].name} ${absent[0].reason}`)
       if (this.#quorumBy !== undefined && performance.now() >= this.#quorumBy) this.#assertQuorum(absent)
+      if (this.#isServer) this.#assertStore(absent)
     }
     return new Promise(() => {})
   }
@@ -124,12 +145,18 @@ class Startup {
     if (lost.length > 0 && (count - lost.length) * 2 <= count) throw cannotServe(this.#cluster, lost, 'the monitors have no quorum')
   }
 
+  /** A server whose store does not open has to end, because a repair of the store needs it stopped. */
+  #assertStore(absent: readonly MissingDaemon[]): void {
+    const { osds } = this.#cluster.layout
+    if (osds.length > 0 && osds.every(({ id }) => this.#missing.has(`osd.${id}`))) throw cannotServe(this.#cluster, absent, NO_DATA)
+  }
+
   /** Monitors may have been removed since the last start. */
   async #followMonitors(): Promise<void> {
     const cluster = this.#cluster
     const mayAnswer = this.#missing.size < cluster.layout.monHosts.length
     this.#quorumBy = performance.now() + (mayAnswer ? QUORUM_MS : 0)
-    await settleMonitors(cluster.dir, cluster.command, QUORUM_MS)
+    await settleMonitors(cluster.dir, this.#command, QUORUM_MS)
   }
 
   /**
@@ -155,9 +182,10 @@ class Startup {
     try {
       const { kind } = parseDaemonId(name)
       // Do not create a key for an OSD whose disk is missing: it cannot start anyway.
-      if (kind !== 'mon' && (kind !== 'osd' || isOsdPresent(dir, name, this.#cluster.layout))) await ensureKey(dir, name, command)
-      await this.#cluster.start(name)
+      if (kind !== 'mon' && (kind !== 'osd' || isOsdPresent(dir, name, this.#cluster.layout))) await ensureKey(dir, name, this.#command)
+      await despiteTimeouts(() => this.#cluster.start(name), this.#mayRepeat)
       this.#ready.add(name)
+      this.#patience.note(name)
     } catch (error) {
       if (!this.#prepared.before || this.#isOver) throw withDaemonName(name, error)
       this.#missing.set(name, missingFor(dir, name, error as Error))
@@ -174,7 +202,7 @@ class Startup {
     if (before) {
       await Promise.all(mons)
       await this.#followMonitors()
-      await applyChanges(cluster, this.#prepared, cluster.command)
+      await applyChanges(cluster, this.#prepared, this.#command)
       if (before.store === 'memory' && !this.#prepared.isRestored) await recreateFileSystems(cluster.command)
     }
     const there = new Set(daemonsOf(cluster.layout).map(({ name }) => name))
@@ -182,11 +210,16 @@ class Startup {
     const started = new Map(others.map(({ name }) => [name, this.#start(name)]))
     const osds = cluster.layout.osds.map(({ id }) => started.get(`osd.${id}`))
     const forPools = before ? Promise.resolve() : Promise.all(osds).then(() => this.#osdsUp())
-    const told = [
-      forPools.then(() => makeFileSystem(cluster.layout, cluster.command)),
-      announce(cluster.dir, cluster.layout, cluster.command, this.#options),
-    ]
+    const told = [forPools.then(() => this.#makeFileSystem()), announce(cluster.dir, cluster.layout, this.#command, this.#options)]
     await Promise.all([...mons, ...started.values(), ...told])
+  }
+
+  /** A stored limit can refuse the pools, and a server has to run so that the limit can be changed. */
+  async #makeFileSystem(): Promise<void> {
+    await makeFileSystem(this.#cluster.layout, this.#command).catch((error: Error) => {
+      if (!this.#isServer || !this.#prepared.before) throw error
+      ;(this.#options.onWarning ?? emitWarning)(`the file system could not be created: ${error.message}; the next start tries again`)
+    })
   }
 
   /**
@@ -194,10 +227,10 @@ class Startup {
    * only once.
    */
   async #osdsUp(): Promise<void> {
-    const { command, layout } = this.#cluster
-    const upNow = async (): Promise<number> => (await askMonitors<{ num_up_osds: number }>(command, { prefix: 'osd stat' })).num_up_osds
-    for (let polls = 0; performance.now() < this.#deadline && !this.#isOver; polls++) {
-      if ((await upNow()) >= layout.osds.length) return
+    for (let polls = 0; !this.#patience.isOver && !this.#isOver; polls++) {
+      const { num_up_osds: up } = await askMonitors<{ num_up_osds: number }>(this.#command, { prefix: 'osd stat' })
+      if (up >= this.#cluster.layout.osds.length) return
+      this.#patience.note(`${up} up`)
       await pause(polls)
     }
   }
@@ -208,24 +241,34 @@ class Startup {
     let last: ClusterStatus | undefined
     let held: { readonly readiness: Readiness; readonly since: number } | undefined
     let polls = 0
-    while (performance.now() < this.#deadline && !this.#isOver) {
-      last = await cluster.status()
+    while ((this.#isServer || !this.#patience.isOver) && !this.#isOver) {
+      last = await despiteTimeouts(() => cluster.status(), this.#mayRepeat)
+      this.#patience.note(progressOf(last))
       const absent = this.#absent()
       const running = daemonsOf(cluster.layout).filter(({ name }) => !absent.some((one) => one.name === name))
-      const readiness = readinessOf(last, running, isRecovered, absent.length > 0 ? await pgViews(cluster) : undefined)
+      const readiness = readinessOf(last, running, isRecovered, absent.length > 0 ? await pgViews(this.#command) : undefined)
       if (readiness === 'healthy') return last
       if (readiness !== held?.readiness) held = { readiness, since: performance.now() }
       if (performance.now() - held.since > SETTLED_MS) {
-        if (readiness === 'serving' || (readiness === 'useless' && this.#options.startsWithoutData)) return last
-        if (readiness === 'useless') throw cannotServe(cluster, absent, 'the cluster cannot serve any data')
+        if (readiness === 'serving' || (readiness === 'useless' && (this.#options.startsWithoutData || this.#isServer))) return last
+        if (readiness === 'useless') throw cannotServe(cluster, absent, NO_DATA)
       }
+      if (this.#patience.idleMs > STUCK_MS && (this.#isServer || (this.#staysUp(absent) && isHeldBack(last)))) return last
       this.#options.onProgress?.(describe(last))
       await pause(polls++)
     }
-    if (last && this.#prepared.before && isServing(last)) return last
     const absent = this.#absent()
-    const why = `timed out waiting for HEALTH_OK: ${last ? describe(last) : 'no reply from the monitors'}; the logs are in ${join(cluster.dir, 'log')}`
+    if (last && this.#prepared.before && (isServing(last) || this.#staysUp(absent))) return last
+    // In-process daemons write no log files.
+    const logs = cluster.isInline ? '' : `; the logs are in ${join(cluster.dir, 'log')}`
+    const why = `timed out waiting for HEALTH_OK: ${last ? describe(last) : 'no reply from the monitors'}${logs}`
     throw new SepiolaError('ETIMEDOUT', [why, ...absent.map((one) => describeMissing(cluster, one, 'none'))].join('\n'))
+  }
+
+  /** Whether a cluster that serves no data keeps running, so that it accepts the command that repairs it. */
+  #staysUp(absent: readonly MissingDaemon[]): boolean {
+    const { timeoutMs, startsWithoutData = false } = this.#options
+    return this.#prepared.before !== undefined && (startsWithoutData || (absent.length === 0 && timeoutMs === undefined))
   }
 }
 
@@ -233,7 +276,7 @@ class Startup {
 const withDaemonName = (name: string, error: unknown): unknown =>
   error instanceof SepiolaError && !error.message.includes(name) ? new SepiolaError(error.code, `${name}: ${error.message}`) : error
 
-async function pgViews({ command }: StartingCluster): Promise<readonly PgView[]> {
+async function pgViews(command: AdminCommand): Promise<readonly PgView[]> {
   const { pg_map } = await askMonitors<{ pg_map: { pg_stats: PgView[] } }>(command, { prefix: 'pg dump', dumpcontents: ['pgs_brief'] })
   return pg_map.pg_stats
 }

@@ -22,3 +22,12 @@ export function describe(status: ClusterStatus): string {
   const checks = Object.values(status.health.checks).map((check) => check.summary.message)
   return `${status.health.status}, ${status.osdmap.num_up_osds}/${status.osdmap.num_osds} OSDs up${pgs ? `, PGs: ${pgs}` : ''}${checks.length ? ` (${checks.join('; ')})` : ''}`
 }
+
+/** The parts of a status that change while a start makes progress. Health messages are left out, because some contain times. */
+export const progressOf = ({ osdmap, pgmap, quorum_names, fsmap }: ClusterStatus): string =>
+  JSON.stringify([osdmap.num_up_osds, osdmap.num_in_osds, pgmap.pgs_by_state, quorum_names, fsmap.by_rank.map(({ status }) => status)])
+
+/** Whether a stored setting keeps the OSDs from serving, so that only a command can help. */
+export const isHeldBack = ({ osdmap, health }: ClusterStatus): boolean =>
+  osdmap.num_in_osds === 0 ||
+  (osdmap.num_up_osds < osdmap.num_osds && (health.checks['OSDMAP_FLAGS']?.summary.message ?? '').includes('noup'))

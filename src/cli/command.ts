@@ -146,6 +146,8 @@ export async function main(
       watchDisk()
       const rados = await connect()
       connected = true
+      // No user can interrupt an embedded command.
+      if (io.cutOff) rados.limitWaits()
       if (rados.protocol === 'ceph') nameOnCeph = rados.name
       onFound(rados)
       return rados

@@ -30,6 +30,8 @@ takes precedence.
   -N NAMESPACE    the namespace of a rados: name`
 
 const DEFAULT_OBJECTS_SHOWN = 8
+/** Longer than the limit for OSDs, whose error is more exact. */
+const MDS_LIMIT_MS = 25_000
 /** The maximum number of bytes that a trace reads from one object. */
 const TRACE_BYTES_MAX = 4 << 20
 
@@ -54,13 +56,14 @@ export async function runLocate(argv: readonly string[], _globals: Globals, io: 
   const text = positionals[0] as string
   parseTarget(text)
   const rados = await connect()
+  rados.limitWaits()
   const options = {
     fs: values.fs,
     namespace: values.namespace ?? '',
-    signal: io.signal,
     shown: values.all ? Number.MAX_SAFE_INTEGER : DEFAULT_OBJECTS_SHOWN,
   }
-  const found = await locate(rados, text, options)
+  const lookup = (signal: AbortSignal) => locate(rados, text, { ...options, signal })
+  const found = await (text.startsWith('cephfs:') ? unlessMdsIsSilent(rados, io.signal, lookup) : lookup(io.signal))
   try {
     const hops = values.trace ? await trace(rados, found) : undefined
     const ranges = values.all ? found.objects : found.objects.slice(0, DEFAULT_OBJECTS_SHOWN)
@@ -94,6 +97,20 @@ async function damageOf(rados: Rados, { name, objects }: LocateResult, isRados: 
   const keys = new Set(damaged.map(({ pgid, range }) => keyOf(pgid, range)))
   const { damage } = await listDamage(rados, { signal, only: (object) => keys.has(keyOf(object.pgid, object)) })
   return damage.map((entry) => `${entry.name}  ${damageText(entry)}`)
+}
+
+/** A file system call waits for a metadata server indefinitely. @throws SepiolaError ETIMEDOUT. */
+function unlessMdsIsSilent<T>(rados: Rados, signal: AbortSignal, lookup: (signal: AbortSignal) => Promise<T>): Promise<T> {
+  const late = new AbortController()
+  return new Promise((resolve, reject) => {
+    const timer = rados.env.timers.after(MDS_LIMIT_MS, () => {
+      late.abort(new SepiolaError('ETIMEDOUT', "timed out waiting for the metadata server; run 'sepiola fs status' to see its state"))
+      reject(late.signal.reason)
+    })
+    void lookup(AbortSignal.any([signal, late.signal]))
+      .then(resolve, reject)
+      .finally(() => timer.cancel())
+  })
 }
 
 async function timed(rados: Rados, run: () => Promise<unknown>): Promise<number> {

@@ -8,6 +8,7 @@ import { Tracer } from '../trace/mod.ts'
 import { type ConnectContext, type ConnectOptions, connectWith } from './connect.ts'
 import { type DescribeOptions, describeObject } from './describe-object.ts'
 import { ClusterLog } from './monitors/cluster-log.ts'
+import { reportedCause } from './monitors/reported-cause.ts'
 import { clusterStats } from './monitors/stats.ts'
 import { NativeMonitors } from './native/monitors.ts'
 import { type Anchor, KeepAlive } from './objecter/keep-alive.ts'
@@ -39,6 +40,8 @@ import {
 
 export type TellCommand = Readonly<Record<string, unknown>> & { readonly prefix: string }
 const TELL_TIMEOUT_MS = 30_000
+/** It leaves a caller 10 of 30 seconds for its cleanup. */
+const WAIT_LIMIT_MS = 20_000
 
 export type PoolVariable = 'size' | 'min_size' | 'pg_num' | 'pgp_num' | 'crush_rule'
 
@@ -419,6 +422,20 @@ export class Rados implements RadosClient, AsyncDisposable {
   /** @internal Returns the targets of the operations that are still waiting for a reply, oldest first. */
   unanswered(): ObjectTarget[] {
     return this.#objecter.unanswered()
+  }
+  /** @internal Returns the oldest operation that a caller waits for, and what it waits for. */
+  oldestWait(): { readonly id: number; readonly cause: string } | undefined {
+    return this.#objecter.oldestWait()
+  }
+  /**
+   * @internal Fails every call that makes no progress for this long with ETIMEDOUT and the cause (objecter/stalls.ts). A limit of 0
+   * restores the default, with which operations wait indefinitely.
+   */
+  limitWaits(limitMs = WAIT_LIMIT_MS, knownCause?: () => string | undefined): void {
+    const hasOwnLimit = this.#options.diff()['rados_mon_op_timeout_ms']?.file !== undefined
+    if (limitMs > 0 && !hasOwnLimit) this.#options.set('rados_mon_op_timeout_ms', limitMs, 'override')
+    else this.#options.unset('rados_mon_op_timeout_ms', 'override')
+    this.#objecter.limitStalls({ limitMs, knownCause, askMonitors: () => reportedCause(this) })
   }
   /** @internal */
   get options(): Options {

@@ -6,6 +6,8 @@ export type { ConnectOptions } from './connect.ts'
 export * from './deprecated.ts'
 export { type Anchor, KeepAlive } from './objecter/keep-alive.ts'
 export { BYTES_IN_FLIGHT_MAX, OPS_IN_FLIGHT_MAX } from './objecter/objecter.ts'
+/** @internal */
+export { obstacleOfPools } from './objecter/obstacles.ts'
 export { OBJECT_NAME_BYTES_MAX, XATTR_NAME_BYTES_MAX } from './pool/checks.ts'
 export { exportObjects, type ImportOptions, importObjects } from './pool/dump.ts'
 export { absent, checkText, isCode } from './pool/errors.ts'

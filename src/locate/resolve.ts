@@ -2,7 +2,7 @@
 // rerun for timing.
 
 import { unmountOnAbort } from '../cephfs/unmount-on-abort.ts'
-import { absent, type Rados, RadosError } from '../librados/mod.ts'
+import { absent, obstacleOfPools, type Rados, RadosError } from '../librados/mod.ts'
 import { parseTarget, splitOffset, type Target } from './target.ts'
 
 export interface Step {
@@ -97,7 +97,12 @@ async function resolveRados(rados: Rados, { pool, oid }: TargetOf<'rados'>, { na
     const { copies } = await rados.describeObject(pool, oid, { namespace, ...(signal && { signal }) })
     const stored = copies.find(({ state }) => state === 'ok')
     if (stored || copies.some(({ state }) => state === 'absent')) return stored
-    throw error
+    const { osdMap } = rados
+    const why = obstacleOfPools(
+      osdMap,
+      [...osdMap.pools.values()].filter(({ id }) => id === io.poolId),
+    )
+    throw why === undefined ? error : new RadosError('ETIMEDOUT', `timed out waiting for the cluster: ${why}`, { cause: error })
   })
   const size = stat?.size ?? 0
   const about = { pool, pool_id: io.poolId, namespace, oid }

@@ -45,6 +45,8 @@ export { isBucketName } from './common/bucket-names.ts'
 export * from './deprecated.ts'
 export type { S3EventListener } from './events/mod.ts'
 export type { S3Event } from './events/record.ts'
+/** @internal */
+export { Front } from './front.ts'
 export { checkFault, type S3Fault } from './gateway/faults.ts'
 export type { InProcessRequest, InProcessResponse } from './gateway/in-process.ts'
 export { providerJson } from './identity/providers.ts'

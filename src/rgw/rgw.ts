@@ -7,20 +7,19 @@ import { defaultLimits, type StoreContext, type StoreLimits, sleep } from './buc
 import { DamagedGarbage } from './bucket/gc-damaged.ts'
 import { Leftovers } from './bucket/leftovers.ts'
 import { Roster } from './bucket/roster.ts'
-import { MemoryBudget } from './common/memory-budget.ts'
+import { isStalled } from './common/errors.ts'
 import { ensurePools, type RgwRados } from './common/rados.ts'
 import type { S3EventListener } from './events/mod.ts'
 import { checkWebhooks, type Webhook } from './events/webhooks.ts'
-import { RgwCounters } from './gateway/counters.ts'
+import { Front } from './front.ts'
+import type { RgwCounters } from './gateway/counters.ts'
 import { FaultPoint, type S3Fault } from './gateway/faults.ts'
 import { Gateway } from './gateway/gateway.ts'
-import { type AvailabilityCheck, HealthRoutes } from './gateway/health.ts'
+import type { AvailabilityCheck } from './gateway/health.ts'
 import { type InProcessRequest, type InProcessResponse, serveInProcess } from './gateway/in-process.ts'
 import { ensureRecords, type InitialRecords } from './gateway/initial-records.ts'
-import { RequestGate } from './gateway/request-gate.ts'
 import { defaultHttpLimits, type HttpLimits } from './http/limits.ts'
 import { fetchProviderJson as fetchJson } from './http/provider-json.ts'
-import { HttpServer } from './http/server.ts'
 import { Vault } from './http/vault.ts'
 import type { UserStore } from './identity/user-store.ts'
 import { MasterKeys } from './kms/master-keys.ts'
@@ -69,6 +68,8 @@ export interface RgwOptions extends InitialRecords {
   /** Called when a request arrives. The request waits for the returned promise. */
   readonly beforeRequest?: (() => Promise<void> | undefined) | undefined
   readonly limits?: Partial<StoreLimits & HttpLimits> | undefined
+  /** @internal A front that is already listening. Its owner reports a failed start. */
+  readonly front?: Front | undefined
 }
 
 export interface Rgw {
@@ -132,6 +133,7 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
     onEvent: 'function',
     beforeRequest: 'function',
     limits: 'object',
+    front: 'object',
   })
   checkOverrides(given.limits, { ...defaultLimits, ...defaultHttpLimits }, 'limit')
   for (const user of [given.initialUser, ...(given.users ?? [])])
@@ -139,21 +141,14 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
   checkWebhooks(given.webhooks ?? [])
   const { env, rados, host, region = 'us-east-1', log = silentLogger, tls, tracer } = given
   const options = given.options ?? new Options()
-  const limits = { ...defaultLimits, ...defaultHttpLimits, ...given.limits }
-  const counters = new RgwCounters()
-  const memory = new MemoryBudget(env, limits.memoryBytesMax)
-  const gate = new RequestGate(given.beforeRequest)
+  const front = given.front ?? (await Front.open(given))
+  const { limits, counters, memory, gate, guard, server, port, handler: gateway } = front
   let readyStore = (): Store | undefined => undefined
-  const gateway = new HealthRoutes(gate, {
-    timers: env.timers,
-    domains: [...(given.domains ?? []), 'localhost'],
-    readyStore: () => readyStore(),
-    check: given.availability,
-  })
-  const wanted = given.port === 'none' ? 0 : given.port
-  const server = new HttpServer({ env, gateway, host, port: wanted, tls, log, limits, counters, tracer, memory })
-  const port = given.port === 'none' ? 0 : await server.listen()
-  const freePort = (): void => void server.stop(0)
+  front.backend = { rados, tracer, check: given.availability, readyStore: () => readyStore() }
+  const limitWaits = (): void => rados.limitWaits?.(options.get('rgw_stall_timeout_ms'), () => front.cause)
+  const unwatch = options.onChange((name) => name === 'rgw_stall_timeout_ms' && limitWaits())
+  limitWaits()
+  const freePort = (): void => void front.server.stop(0)
   given.givenUp?.addEventListener('abort', freePort)
   try {
     given.givenUp?.throwIfAborted()
@@ -162,6 +157,8 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
       faults: new FaultPoint(env.timers),
       region,
       memory,
+      gate,
+      guard,
     }
     let instance = new GatewayInstance(given, parts, true)
     gate.open(instance.ready)
@@ -195,21 +192,29 @@ export async function startRgw(given: RgwOptions): Promise<Rgw> {
         gate.open(instance.ready)
       },
       async stop(): Promise<void> {
+        unwatch()
         instance.giveUp()
-        await server.stop(STOP_GRACE_MS)
+        await front.stop(STOP_GRACE_MS)
         await Promise.race([instance.stop(), sleep(env.timers, STOP_GRACE_MS)])
       },
       async abandon(): Promise<void> {
         instance.giveUp()
-        await server.stop(0)
+        await front.stop(0)
       },
     }
   } catch (error) {
-    await server.stop(0)
+    unwatch()
+    await front.stop(0)
     throw error
   } finally {
     given.givenUp?.removeEventListener('abort', freePort)
   }
+}
+
+interface InstanceParts extends Pick<Front, 'memory' | 'gate' | 'guard'> {
+  readonly context: StoreContext
+  readonly faults: FaultPoint
+  readonly region: string
 }
 
 /** The caches and background tasks of a gateway. `Rgw.renew` replaces the instance. */
@@ -226,11 +231,7 @@ class GatewayInstance {
   #stopping: Promise<void> | undefined
 
   /** @param isFirst whether the zone record, the initial users and their buckets may need to be created. */
-  constructor(
-    given: RgwOptions,
-    { context, faults, region, memory }: { context: StoreContext; faults: FaultPoint; region: string; memory: MemoryBudget },
-    isFirst: boolean,
-  ) {
+  constructor(given: RgwOptions, { context, faults, region, memory, gate, guard }: InstanceParts, isFirst: boolean) {
     const { env, options, log } = context
     const roster = new Roster({ ...context, env: given.env }, { name: given.name ?? '' })
     const store: Store = new Store(
@@ -246,7 +247,7 @@ class GatewayInstance {
     const logs = new LogBatcher(context, (batch) => deliverLog({ store, keys, region }, batch))
     const leftovers = new Leftovers(store)
     const prepare = async (): Promise<Gateway> => {
-      for (;;) {
+      for (let lastError = ''; ; ) {
         try {
           if (isFirst) await ensureRecords(store, given)
           this.isReady = true
@@ -275,10 +276,13 @@ class GatewayInstance {
             unsigned,
             unsignedIn,
             faults,
+            guard,
           })
         } catch (error) {
           if (this.#isGivenUp || !(error instanceof SepiolaError && error.retriable)) throw error
-          log.warn({ err: error.message }, 'waiting for the cluster')
+          if (isStalled(error)) gate.refuse(error.why)
+          if (error.message !== lastError) log.warn({ err: error.message }, 'waiting for the cluster')
+          lastError = error.message
           await sleep(env.timers, 500)
         }
       }
@@ -287,7 +291,7 @@ class GatewayInstance {
     this.#logs = logs
     this.#leftovers = leftovers
     this.ready = prepare()
-    this.ready.catch((error: unknown) => this.#isGivenUp || log.error({ err: String(error) }, 'the gateway failed to start'))
+    this.ready.catch((error: unknown) => this.#isGivenUp || given.front || log.error({ err: String(error) }, 'the gateway failed to start'))
   }
 
   /** Stops waiting for the cluster, and ends the responses that would never end. */

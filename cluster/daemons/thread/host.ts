@@ -19,9 +19,9 @@ function threadScript(): URL {
 
 /** Starts the thread. Terminating it closes its sockets and files, and a gateway has no other state. */
 export async function hostOnThread({ network, log, authorities }: ThreadHosting, hosting: Hosting): Promise<HostedDaemon> {
-  const { name, dir, faults, partition, signal } = hosting
+  const { name, dir, faults, partition, notice, signal } = hosting
   const { port1, port2: bridge } = new MessageChannel()
-  const workerData: ThreadStart = { name, dir, faults, partition, authorities, bridge }
+  const workerData: ThreadStart = { name, dir, faults, partition, notice, authorities, bridge }
   const worker = new Worker(threadScript(), { name, workerData, transferList: [bridge] })
   acceptFromThread(port1, network)
 

@@ -12,7 +12,7 @@ import type { ThreadCall, ThreadEvent, ThreadStart } from './protocol.ts'
 
 type Post = (...event: ThreadEvent) => void
 
-async function start({ name, dir, faults, partition, authorities, bridge }: ThreadStart, post: Post): Promise<HostedDaemon> {
+async function start({ name, dir, faults, partition, notice, authorities, bridge }: ThreadStart, post: Post): Promise<HostedDaemon> {
   // A server reports only warnings and errors.
   const log = warningsLogger((level, fields, message) => post('log', level, JSON.stringify(fields), message))
   logUnhandledRejections(log.child({ daemon: name }))
@@ -29,6 +29,7 @@ async function start({ name, dir, faults, partition, authorities, bridge }: Thre
       layout,
       faults,
       partition,
+      notice,
       signal: undefined,
       onFatal(error): void {
         log.error({ daemon: name, err: error.stack }, 'exiting after a fatal error')

@@ -26,6 +26,7 @@ export interface ThreadStart extends ThreadSettings {
   readonly dir: string
   readonly faults: Faults
   readonly partition: Partition
+  readonly notice: SharedArrayBuffer | undefined
   /** Carries the local connections to the daemons on the main thread. */
   readonly bridge: MessagePort
 }

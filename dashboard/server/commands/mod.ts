@@ -2,9 +2,11 @@
 import { type CommandRequest, shellLine } from '../../contract/commands.ts'
 import type { ClusterHost } from '../host.ts'
 import { type Call, HttpError, jsonBody, type Routes } from '../http/route.ts'
+import { WRITE_MS, withTimeout } from '../timeouts.ts'
 import { isAllowed } from './allowed.ts'
 
 const RUNNING_MAX = 32
+const NO_MDS = 'the command has not finished, and continues in the background; the metadata server may not be responding'
 
 /** Returns the words before `--`. All later words are operands. */
 const beforeNames = (words: readonly string[]): readonly string[] => (words.includes('--') ? words.slice(0, words.indexOf('--')) : words)
@@ -37,7 +39,9 @@ export function routes(host: ClusterHost): Routes {
       const isQuestion = beforeNames(request.words).includes('--format')
       const ran = host.commands.runCommand(host, request, isQuestion ? call.signal : host.signal)
       running.add(ran)
-      const outcome = await ran.finally(() => running.delete(ran))
+      const ended = ran.finally(() => running.delete(ran))
+      // A command limits its own waits for monitors and OSDs, but not those for a metadata server.
+      const outcome = await (request.words[0] === 'fs' ? withTimeout(WRITE_MS, NO_MDS, undefined, () => ended) : ended)
       if (!isQuestion && outcome.code === 0) host.changed(request.words)
       return outcome
     },

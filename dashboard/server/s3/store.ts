@@ -34,5 +34,8 @@ export async function withStore<T>(host: ClusterHost, work: (store: Store) => Pr
   return withTimeout(READ_MS, SILENT, host.signal, () => {
     connection.pending++
     return run().finally(() => connection.pending--)
+  }).catch((error: unknown) => {
+    const cause = error instanceof HttpError && error.message === SILENT ? rados.oldestWait()?.cause : undefined
+    throw cause === undefined ? error : new HttpError(504, `cannot read the gateway's records: ${cause}`)
   })
 }

@@ -16,7 +16,9 @@ export async function runRgw(argv: readonly string[], io: CliIo, connect: Connec
     import('../../rgw/mod.ts'),
     import('./handlers.ts'),
   ])
-  const store = await openStore(createNodeEnv(), await connect())
+  const rados = await connect()
+  rados.limitWaits()
+  const store = await openStore(createNodeEnv(), rados)
   try {
     const answer = await handlers[found.name as Command](store, await withStoredNames(store, given), io)
     if (answer !== undefined) io.out(`${JSON.stringify(answer, null, io.format === 'json' && !given.has('pretty-format') ? 0 : 4)}\n`)

@@ -25,6 +25,7 @@ import type { KeepAlive } from './keep-alive.ts'
 import { MissingPoolError } from './missing-pool.ts'
 import { ObjectOp, type OpReply, OsdQuery, osdInstanceKey, type PendingRequest, type Placement, Placements } from './pending.ts'
 import { ReadOrder } from './read-order.ts'
+import { describeWait, StallLimit, type StallSettings } from './stalls.ts'
 import { type OpTracing, traceOp } from './trace.ts'
 import { Watches } from './watches.ts'
 
@@ -72,6 +73,7 @@ export class Objecter implements OsdEvents {
   #bytesInFlight = 0
   readonly #mapWaiters = new Set<{ epoch: number; resolve: (map: OSDMap) => void; reject: (error: RadosError) => void }>()
   #retry: TimerHandle | undefined
+  #stalls: StallLimit | undefined
   #resends = 0
   #sent = 0
   #completed = 0
@@ -197,9 +199,10 @@ export class Objecter implements OsdEvents {
   /** Lists one page of a PG's objects. */
   list(request: PgListRequest): Promise<ListReply> {
     const { pool, place } = request
+    const pgIn = (map: OSDMap): PgId => ({ pool, seed: pgAtPlace(place, map.pools.get(pool)?.pgNum ?? 1).seed })
     const question = new OsdQuery<ListReply>(
-      { pool, flags: OpFlag.read },
-      (placements) => placements.ofPg({ pool, seed: pgAtPlace(place, placements.map.pools.get(pool)?.pgNum ?? 1).seed }),
+      { pool, flags: OpFlag.read, pgIn },
+      (placements) => placements.ofPg(pgIn(placements.map)),
       (session, envelope) => session.list(request, envelope),
     )
     return this.#query(question, request)
@@ -225,6 +228,19 @@ export class Objecter implements OsdEvents {
     return [...this.#pending.values()].flatMap((op) => (op instanceof ObjectOp ? [op.target] : []))
   }
 
+  /** Returns the oldest operation that a caller waits for. */
+  oldestWait(): { readonly id: number; readonly cause: string } | undefined {
+    for (const op of this.#pending.values()) if (!op.isAbandoned) return { id: op.tid, cause: describeWait(this.#map, op) }
+    return undefined
+  }
+  /** Fails the operations that make no progress from now on. A limit of 0 ends that. */
+  limitStalls(settings: StallSettings): void {
+    const operations = () => [...this.#pending.values(), ...this.#waiting.flatMap(({ op }) => op ?? [])]
+    const host = { timers: this.#context.env.timers, map: () => this.#map, operations, fail: this.#fail.bind(this) }
+    this.#stalls?.stop()
+    this.#stalls = settings.limitMs > 0 && !this.#closed ? new StallLimit(host, settings) : undefined
+  }
+
   /** Sends a command to an OSD or to a PG's current primary. @throws RadosError ENOENT, ETIMEDOUT. */
   command(to: { readonly osd: number } | { readonly pg: PgId }, cmd: string, options: CallOptions): Promise<CommandReply> {
     const question = new OsdQuery<CommandReply>(
@@ -244,6 +260,9 @@ export class Objecter implements OsdEvents {
     signal?.throwIfAborted()
     const limitMs = timeoutMs ?? this.#context.options.get('rados_osd_op_timeout_ms')
     if (!(limitMs >= 0)) throw new RangeError(`invalid timeout ${limitMs}: expected a non-negative number of milliseconds`)
+    op.hasTimeout = limitMs > 0
+    const refusal = op.hasTimeout ? undefined : this.#stalls?.refusalOf(op)
+    if (refusal) throw refusal
     if (signal || limitMs > 0) this.#limit(op, signal, limitMs)
     op.awaited = awaited
     if (awaited) this.#context.awaited?.begin()
@@ -351,6 +370,11 @@ export class Objecter implements OsdEvents {
     const behind = this.#stalled.size > 0 && op.object !== undefined && this.#stalled.has(op.object)
     const placement = behind || this.#isPaused(map, op.flags) ? undefined : op.place(placements)
     if (placement && op.session && !op.session.closed && op.placement?.key === placement.key && !(again && op.object !== undefined)) return
+    // A resend could overwrite what another client has written since the caller saw the error.
+    if (op.isAbandoned) {
+      this.#fail(op, undefined)
+      return
+    }
     const session = placement && this.#sessionAt(map, placement)
     if (!session) {
       this.#stall(op) // a later map with a primary, or without the pause flag, places it
@@ -422,6 +446,7 @@ export class Objecter implements OsdEvents {
     if (!retarget) {
       // This client is blocklisted by a map that it has not received yet.
       if (result === -errno.ESHUTDOWN && epoch > (this.#map?.epoch ?? 0)) this.#context.wantMap(this.#map?.epoch ?? 0)
+      this.#stalls?.answered(op)
       if (this.#settle(op)) op.answer(reply)
       return
     }
@@ -462,6 +487,7 @@ export class Objecter implements OsdEvents {
   close(): void {
     this.#closed = closedError()
     this.#retry?.cancel()
+    this.#stalls?.stop()
     for (const waiter of this.#mapWaiters) waiter.reject(this.#closed)
     this.#mapWaiters.clear()
     this.watches.close(this.#closed)

@@ -75,6 +75,12 @@ export abstract class PendingRequest {
   awaited = false
   /** True while the request is unsent because it waits for an earlier read of its object. */
   isHeld = false
+  /** True if the request has a timeout of its own, which replaces the limit of stalls.ts. */
+  hasTimeout = false
+  /** The number of sweeps without progress (stalls.ts). */
+  idleSweeps = 0
+  /** True if the caller has received an error, but an OSD may still perform the request. */
+  isAbandoned = false
   reject: (reason: unknown) => void = () => {}
   /** Cancels the request's timeout and abort listener. */
   settled: (() => void) | undefined
@@ -86,6 +92,8 @@ export abstract class PendingRequest {
   }
   /** The key that orders operations on one object. Queries have none. */
   abstract readonly object: string | undefined
+  /** Returns the request's PG, even if it has no primary. */
+  abstract pgIn(map: OSDMap): PgId | undefined
   abstract place(placements: Placements): Placement | undefined
   /** @throws RadosError if the session's protocol cannot perform the request. */
   abstract send(session: OsdSession, envelope: Envelope): void
@@ -120,6 +128,10 @@ export class ObjectOp extends PendingRequest {
     const { pool, namespace, name, key = '' } = this.#request.target
     return `${pool}/${namespace}\0${name}\0${key}`
   }
+  pgIn(map: OSDMap): PgId | undefined {
+    const pool = map.pools.get(this.#request.target.pool)
+    return pool && map.hashToPg(pool, this.hash)
+  }
   place(placements: Placements): Placement | undefined {
     return placements.ofHash(this.#request.target.pool, this.hash)
   }
@@ -130,6 +142,14 @@ export class ObjectOp extends PendingRequest {
   override withdraw(): void {
     if (this.session) this.#request.data.forEach(pinBuffer)
     super.withdraw()
+  }
+  /** Rejects the call, and keeps the operation pending. @param settled called when it is answered or withdrawn. */
+  abandon(reason: unknown, settled: () => void): void {
+    this.settled?.()
+    this.settled = settled
+    this.isAbandoned = true
+    this.#request.data.forEach(pinBuffer)
+    this.reject(reason)
   }
   answer({ result, userVersion, epoch, results, data }: OperationReply): void {
     this.resolve({
@@ -148,16 +168,18 @@ export class ObjectOp extends PendingRequest {
 /** A request to an OSD other than an object operation. */
 export class OsdQuery<R extends QueryReply> extends PendingRequest {
   readonly object = undefined
+  readonly pgIn: (map: OSDMap) => PgId | undefined
   readonly place: (placements: Placements) => Placement | undefined
   readonly send: (session: OsdSession, envelope: Envelope) => void
   answer: (reply: R) => void = () => {}
 
   constructor(
-    about: { readonly pool: number | undefined; readonly flags: number },
+    about: { readonly pool: number | undefined; readonly flags: number; readonly pgIn?: OsdQuery<R>['pgIn'] },
     place: OsdQuery<R>['place'],
     send: OsdQuery<R>['send'],
   ) {
     super(about.pool, about.flags, 0)
+    this.pgIn = about.pgIn ?? (() => undefined)
     this.place = place
     this.send = send
   }

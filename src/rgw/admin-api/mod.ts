@@ -5,6 +5,7 @@ import { AdminError } from '../admin/errors.ts'
 import type { Authenticator, Sender } from '../auth/authenticator.ts'
 import { S3Error, s3ErrorOf } from '../common/errors.ts'
 import { ServiceError } from '../common/service-error.ts'
+import type { StallGuard } from '../common/stall-guard.ts'
 import { readParams } from '../iam/call.ts'
 import { bucketOfHost, type ParsedRequest, type WireRequest } from '../request/request.ts'
 import type { S3Response } from '../s3/operation.ts'
@@ -16,7 +17,7 @@ import { isAdminResource, isUnlikeS3, lacksPayloadHash } from './paths.ts'
 import { infoOperations, metadataOperations, usageOperations } from './reports.ts'
 import { userOperations } from './users.ts'
 
-type AdminContext = Pick<AdminCall, 'store' | 'monitors'> & { readonly domains: readonly string[] }
+type AdminContext = Pick<AdminCall, 'store' | 'monitors'> & { readonly domains: readonly string[]; readonly guard: StallGuard }
 
 export const resources: ReadonlyMap<string, AdminOperations> = new Map([
   ['user', userOperations],
@@ -143,7 +144,7 @@ export async function serveAdminApi(
   wire: WireRequest,
 ): Promise<S3Response> {
   try {
-    return json(200, await serve(context, authenticator, request, wire))
+    return json(200, await context.guard.run(() => serve(context, authenticator, request, wire)))
   } catch (error) {
     const { code, status, message } = describe(error, request)
     return json(status, { Code: code, Message: message, RequestId: wire.id, HostId: wire.id })

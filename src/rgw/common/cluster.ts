@@ -27,6 +27,10 @@ export interface RgwRados {
   /** With these two, the gateway refuses the features that the cluster's format does not allow yet. */
   readonly osdMap?: { readonly format: number; poolByName?(name: string): PoolFacts | undefined }
   waitForLatestOsdMap?(): Promise<unknown>
+  /** @internal Required for the option rgw_stall_timeout_ms. */
+  limitWaits?(limitMs: number, knownCause: () => string | undefined): void
+  /** @internal With this, admin calls end with an error if the cluster does not answer. */
+  oldestWait?(): { readonly id: number; readonly cause: string } | undefined
 }
 
 export type ClusterKind = 'sepiola' | 'ceph'

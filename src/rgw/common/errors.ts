@@ -129,15 +129,25 @@ export class S3Error extends Error {
 const LACKS_CAPABILITY = "The gateway's key for the storage cluster lacks a capability. The gateway's log has the details."
 const UNREADABLE = "Stored data that this request needs cannot be read. 'sepiola damage ls' lists the damaged objects."
 
+/** Returns the error for a request whose data cannot be reached. */
+export const unreachable = (why: string, cause?: unknown): S3Error =>
+  new S3Error('ServiceUnavailable', `The data cannot be reached: ${why}.`, {}, { cause, headers: { 'retry-after': '5' } })
+/** Whether an operation failed because it made no progress (`Rados.limitWaits`). */
+export const isStalled = (error: unknown): error is SepiolaError & { readonly why: string } =>
+  error instanceof SepiolaError && error.name === 'StalledError'
+
 /** Converts any error to an S3 error. A slow or unavailable cluster yields a retryable error, and an unknown error yields InternalError. */
 export function s3ErrorOf(error: unknown): S3Error {
   if (error instanceof S3Error) return error
   if (error instanceof FormatTooOld) return new S3Error('NotImplemented', error.message)
+  if (isStalled(error)) return unreachable(error.why, error)
   if (error instanceof SepiolaError) {
+    if (error.code === 'ETIMEDOUT' && error.message.includes('the monitors')) return unreachable('no monitor responds', error)
     if (error.code === 'ENOSPC' || error.code === 'EDQUOT')
       return new S3Error('ServiceUnavailable', 'The cluster is full. Delete data or add capacity, then try again.', {}, { cause: error })
     if (error.code === 'EPERM' || error.code === 'EACCES') return new S3Error('InternalError', LACKS_CAPABILITY, {}, { cause: error })
     if (error.code === 'EIO') return new S3Error('InternalError', UNREADABLE, {}, { cause: error })
+    if (error.code === 'ESHUTDOWN') return unreachable('the gateway is on the blocklist, or its connection is closed', error)
     if (error.retriable) return new S3Error('SlowDown', 'The request to the storage cluster timed out. Try again.', {}, { cause: error })
   }
   return new S3Error('InternalError', undefined, {}, { cause: error })

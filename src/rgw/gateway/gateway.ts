@@ -9,6 +9,7 @@ import type { KeyHolder } from '../auth/key-holder.ts'
 import { isBucketName, isContainerName } from '../common/bucket-names.ts'
 import { S3Error, s3ErrorOf } from '../common/errors.ts'
 import type { RgwRados } from '../common/rados.ts'
+import type { StallGuard } from '../common/stall-guard.ts'
 import { errorOf, isServiceCall, paramsOf, readParams } from '../iam/call.ts'
 import type { FetchJson } from '../identity/provider-keys.ts'
 import { ownerFor } from '../identity/requesters.ts'
@@ -48,6 +49,7 @@ export interface GatewayOptions extends AuthenticatorOptions {
   /** Fetches the configuration and keys of an identity provider. */
   readonly fetchJson: FetchJson
   readonly faults: FaultPoint
+  readonly guard: StallGuard
   readonly monitors: Pick<RgwRados, 'monCommand' | 'fsid'>
   /** The start of the gateway, on the monotonic clock. */
   readonly startedMs: number
@@ -82,27 +84,25 @@ export class Gateway implements Handler {
 
   /** @throws S3Error before an operation was chosen; afterwards `response` rejects. */
   async handle(wire: WireRequest): Promise<PendingResponse> {
-    const { store, keys, logs, region, domains, options } = this.#options
+    const { store, keys, logs, region, domains, options, guard } = this.#options
     const parsed = parseRequest(wire, domains)
     const site = siteOf(parsed, domains)
     const request = site === undefined ? parsed : { ...parsed, bucket: site }
     if (mayBeForSwift(request) && (await isForSwift(request, domains, store))) {
       wire.notes.operation = 'Swift'
       const { serveSwift } = await import('../swift/mod.ts')
-      return { response: serveSwift(this.#options, request, { ...wire, peer: peerOf(wire, request, options) }), slow: false }
+      return { response: serveSwift(this.#options, request, withPeer(wire, request, options)), slow: false }
     }
-    if (mayBeForMinioAdmin(request) && (await isForMinioAdmin(request, domains, store))) {
+    if (mayBeForMinioAdmin(request) && (await guard.run(() => isForMinioAdmin(request, domains, store)))) {
       wire.notes.operation = 'MinioAdmin'
       const { serveMinioAdmin } = await import('../minio/mod.ts')
-      const peer = peerOf(wire, request, options)
-      return { response: serveMinioAdmin(this.#options, this.#authenticator, request, { ...wire, peer }), slow: false }
+      return { response: serveMinioAdmin(this.#options, this.#authenticator, request, withPeer(wire, request, options)), slow: false }
     }
     if (mayBeForAdminApi(request)) {
       const { isForAdminApi, serveAdminApi } = await import('../admin-api/mod.ts')
-      if (await isForAdminApi(this.#options, this.#authenticator, request)) {
+      if (await guard.run(() => isForAdminApi(this.#options, this.#authenticator, request))) {
         wire.notes.operation = 'AdminOps'
-        const peer = peerOf(wire, request, options)
-        return { response: serveAdminApi(this.#options, this.#authenticator, request, { ...wire, peer }), slow: false }
+        return { response: serveAdminApi(this.#options, this.#authenticator, request, withPeer(wire, request, options)), slow: false }
       }
     }
     note(wire, request, site)
@@ -302,6 +302,11 @@ function peerOf({ peer }: WireRequest, { headers }: ParsedRequest, options: Opti
     cipher: peer.cipher,
   }
 }
+
+const withPeer = (wire: WireRequest, request: ParsedRequest, options: Options): WireRequest => ({
+  ...wire,
+  peer: peerOf(wire, request, options),
+})
 
 /** Returns the error response. A HEAD request receives no body. */
 export function errorResponse(error: unknown, wire: Pick<WireRequest, 'id' | 'method' | 'url'>): S3Response {

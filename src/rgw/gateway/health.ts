@@ -32,6 +32,8 @@ export interface HealthOptions {
   /** Returns undefined until the initial users and buckets exist. */
   readyStore(): Store | undefined
   readonly check: AvailabilityCheck | undefined
+  /** Returns why the gateway is not ready, if that is known. */
+  cause(): string | undefined
 }
 
 /** What a route asks the monitors: nothing, whether the machine has rejoined, or the cluster's health. */
@@ -77,7 +79,10 @@ export class HealthRoutes implements Handler {
     Object.assign(wire.notes, { operation: 'Health', bucket: '', key: '' })
     const isMaintenance = request.query.some(([name, value]) => name === 'maintenance' && value === 'true')
     const status = await this.#statusOf(request.key, isMaintenance)
-    return { response: Promise.resolve({ status, length: 0, headers: { 'cache-control': 'no-store' } }), slow: false }
+    const cause = status === 503 ? this.#options.cause() : undefined
+    const body = Buffer.from(cause === undefined ? '' : `${cause}\n`)
+    const headers = { 'cache-control': 'no-store', ...(cause && { 'content-type': 'text/plain; charset=utf-8' }) }
+    return { response: Promise.resolve({ status, length: body.length, body, headers }), slow: false }
   }
 
   async #statusOf(route: string, isMaintenance: boolean): Promise<number> {

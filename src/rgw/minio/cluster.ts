@@ -7,6 +7,7 @@ import { isContainerName } from '../common/bucket-names.ts'
 import { S3Error } from '../common/errors.ts'
 import { webhookArn } from '../events/webhooks.ts'
 import { NO_QUOTA, quotaOf } from '../identity/quota.ts'
+import type { S3Response } from '../s3/operation.ts'
 import { Account } from './account.ts'
 import { accessDenied, permit } from './authorize.ts'
 import {
@@ -45,6 +46,10 @@ async function usageOf(call: AdminCall) {
   return { buckets, size: sum('size'), objects: sum('objects') }
 }
 
+interface ServerFacts extends Pick<AdminCall, 'monitors' | 'headers' | 'region'> {
+  readonly uptimeMs: number
+}
+
 interface OsdUsage {
   readonly nodes: readonly {
     readonly name: string
@@ -55,7 +60,7 @@ interface OsdUsage {
   }[]
 }
 /** Returns no drives for a gateway that has no connection to monitors. */
-async function drivesOf({ monitors }: AdminCall) {
+async function drivesOf({ monitors }: ServerFacts) {
   const result = await monitors.monCommand?.({ prefix: 'osd df', format: 'json' })
   if (result && result.rc !== 0) throw new S3Error('ServiceUnavailable', `The monitors did not report the OSDs: ${result.outs}`)
   const { nodes }: OsdUsage = result ? JSON.parse(fromUtf8(result.out)) : { nodes: [] }
@@ -72,19 +77,15 @@ async function drivesOf({ monitors }: AdminCall) {
   }))
 }
 
-async function serverInfo(call: AdminCall): Promise<object> {
-  const { store, headers, region } = call
-  const [drives, usage] = await Promise.all([drivesOf(call), usageOf(call)])
+async function serverInfo(facts: ServerFacts): Promise<object> {
+  const { headers, region } = facts
+  const drives = await drivesOf(facts)
   const onlineDisks = drives.filter(({ state }) => state === 'ok').length
   const endpoint = headers.get('host') ?? ''
-  const uptime = Math.floor((store.context.env.clock.monotonic() - call.startedMs) / 1000)
+  const uptime = Math.floor(facts.uptimeMs / 1000)
   return {
     mode: 'online',
     region,
-    sqsARN: store.events.webhooks.map(({ id }) => webhookArn(id, region)),
-    buckets: { count: usage.buckets.length },
-    objects: { count: usage.objects },
-    usage: { size: usage.size },
     backend: {
       backendType: 'Erasure',
       onlineDisks,
@@ -107,13 +108,31 @@ async function serverInfo(call: AdminCall): Promise<object> {
   }
 }
 
+async function infoWithUsage(call: AdminCall): Promise<object> {
+  const { store, region } = call
+  const uptimeMs = store.context.env.clock.monotonic() - call.startedMs
+  const [info, usage] = await Promise.all([serverInfo({ ...call, uptimeMs }), usageOf(call)])
+  return {
+    ...info,
+    sqsARN: store.events.webhooks.map(({ id }) => webhookArn(id, region)),
+    buckets: { count: usage.buckets.length },
+    objects: { count: usage.objects },
+    usage: { size: usage.size },
+  }
+}
+
+/** The answer to `mc admin info` while the data cannot be reached. As in MinIO, each missing figure has an error. */
+export async function infoWithoutUsage(facts: ServerFacts, error: string): Promise<S3Response> {
+  return json({ ...(await serverInfo(facts)), buckets: { count: 0, error }, objects: { count: 0, error }, usage: { size: 0, error } })
+}
+
 export const clusterOperations: AdminOperations = {
   'GET info': {
     takes: ['metrics'],
     async run(call) {
       await permitOperator(call, 'ServerInfo')
       oneOf('metrics', optional(call, 'metrics'), ['', 'false'])
-      return json(await serverInfo(call))
+      return json(await infoWithUsage(call))
     },
   },
   'GET datausageinfo': {

@@ -5,6 +5,7 @@ import type { Authenticator } from '../auth/authenticator.ts'
 import { holderOf, tokenOf } from '../auth/key-holder.ts'
 import { S3Error, s3ErrorOf } from '../common/errors.ts'
 import { ServiceError } from '../common/service-error.ts'
+import type { StallGuard } from '../common/stall-guard.ts'
 import type { ParsedRequest, WireRequest } from '../request/request.ts'
 import { readDocument } from '../request/verified-body.ts'
 import type { S3Response } from '../s3/operation.ts'
@@ -24,7 +25,7 @@ export const adminOperations: ReadonlyMap<string, AdminOperation> = new Map(
 const PREFIX = 'admin/v3/'
 const BODY_MAX_BYTES = 256 << 10
 
-type AdminContext = Pick<AdminCall, 'store' | 'region' | 'monitors' | 'startedMs'>
+type AdminContext = Pick<AdminCall, 'store' | 'region' | 'monitors' | 'startedMs'> & { readonly guard: StallGuard }
 
 function notImplemented(name: string): ServiceError {
   const advice = "It supports users, groups, policies, access keys, quotas and info. For other tasks, see 'sepiola --help'."
@@ -88,9 +89,10 @@ export async function serveMinioAdmin(
   wire: WireRequest,
 ): Promise<S3Response> {
   try {
-    return await serve(context, authenticator, request, wire)
+    return await context.guard.run(() => serve(context, authenticator, request, wire))
   } catch (error) {
     const { code, status, message } = describe(error)
+    if (status === 503) wire.notes.error = s3ErrorOf(error)
     const detail = error instanceof AdminRefusal ? error.detail : undefined
     return json({ Code: code, Message: message, Detail: detail, Resource: request.rawPath, RequestId: wire.id, HostId: wire.id }, status)
   }

@@ -3,7 +3,7 @@
 import { forEachLimit } from '../../base/mod.ts'
 import { isForeignId } from '../bucket/history.ts'
 import type { Bucket } from '../bucket/layout.ts'
-import { S3Error, s3ErrorOf } from '../common/errors.ts'
+import { isStalled, S3Error, s3ErrorOf } from '../common/errors.ts'
 import { metadataToRemove } from '../events/removals.ts'
 import { KEY_MAX_BYTES } from '../request/request.ts'
 import { readDocument } from '../request/verified-body.ts'
@@ -75,6 +75,8 @@ export const deleteObjects: Operation = async (call) => {
       const marker = removed.marker ? { DeleteMarker: true, DeleteMarkerVersionId: removed.versionId } : {}
       results[n] = { Deleted: { Key: key, VersionId: versionId, ...marker } }
     } catch (error) {
+      // Each further key would wait too. A deletion can be repeated, so the whole request fails.
+      if (isStalled(error)) throw error
       const { code, message } = s3ErrorOf(error)
       logTouch(call, bucket, { ...touch, ...failureOf(error) })
       results[n] = { Error: { Key: key, VersionId: versionId, Code: code, Message: message } }

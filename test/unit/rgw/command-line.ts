@@ -39,7 +39,7 @@ export function commandLine(rados = testRados()): CommandLine {
       writeFile: () => Promise.reject(new Error('no files')),
     }
     const argv = words.length === 1 ? (words[0] as string).split(' ') : words
-    expect(await runRgw(argv, io, (async () => rados) as unknown as Connect)).toBe(0)
+    expect(await runRgw(argv, io, (async () => Object.assign(rados, { limitWaits() {} })) as unknown as Connect)).toBe(0)
     return printed
   }
   const run = async (...words: readonly string[]): Promise<unknown> => {

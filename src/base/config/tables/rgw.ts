@@ -10,6 +10,16 @@ export const rgwOptions = {
     description: 'The maximum size of a single S3 PUT.',
     takesEffect: 'immediately',
   },
+  rgw_stall_timeout_ms: {
+    type: 'number',
+    default: 0,
+    min: 0,
+    max: 3_600_000,
+    format: 4,
+    description:
+      'The time without progress after which a gateway answers 503 with the cause, when it cannot reach its data. 0 waits indefinitely. Under `sepiola server` the default is 20000.',
+    takesEffect: 'immediately',
+  },
   rgw_lc_debug_interval: {
     type: 'number',
     default: -1,

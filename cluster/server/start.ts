@@ -2,24 +2,25 @@
 // than a process for each daemon, and uses less memory. docs/internals/local-transport.md describes its threads.
 import { availableParallelism } from 'node:os'
 import { setTimeout } from 'node:timers'
-import { setTimeout as sleep } from 'node:timers/promises'
-import { type Logger, SepiolaError } from '../src/base/mod.ts'
-import { daemonState, isAlive } from '../src/datadir/daemon-state.ts'
-import { daemonsOf, hasCluster, readLayout } from '../src/datadir/layout.ts'
-import { disown, isMoved, movedText, own } from '../src/datadir/owner-process.ts'
-import { createReserve } from '../src/datadir/reserves.ts'
-import { arenaAllowance } from '../src/env/node/disk/arena-allowance.ts'
-import { limitYoungGeneration, postponeKeepingCode } from '../src/env/node/heap.ts'
-import { createNodeEnv, createPrivateFiles, hasSemiSpaceOption, shrinkAtRest } from '../src/env/node/mod.ts'
-import { thisRuntime } from '../src/env/node/runtime.ts'
-import { Cluster } from './cluster.ts'
-import type { ClusterOptions } from './config/options.ts'
-import { freePorts } from './config/ports.ts'
-import { stopDaemon } from './daemons/processes.ts'
-import { logUnhandledRejections } from './daemons/rejections.ts'
-import { type ThreadSettings, withGatewayThreads } from './daemons/thread/protocol.ts'
-import { memoryPlanOf } from './memory/plan.ts'
-import { limitBuffers, tuneHeap } from './memory/tune.ts'
+import { type Logger, SepiolaError } from '../../src/base/mod.ts'
+import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
+import { daemonsOf, hasCluster, readLayout } from '../../src/datadir/layout.ts'
+import { disown, own } from '../../src/datadir/owner-process.ts'
+import { createReserve } from '../../src/datadir/reserves.ts'
+import { arenaAllowance } from '../../src/env/node/disk/arena-allowance.ts'
+import { limitYoungGeneration, postponeKeepingCode } from '../../src/env/node/heap.ts'
+import { createNodeEnv, createPrivateFiles, hasSemiSpaceOption, shrinkAtRest } from '../../src/env/node/mod.ts'
+import { thisRuntime } from '../../src/env/node/runtime.ts'
+import { Cluster } from '../cluster.ts'
+import type { ClusterOptions } from '../config/options.ts'
+import { freePorts } from '../config/ports.ts'
+import { stopDaemon } from '../daemons/processes.ts'
+import { logUnhandledRejections } from '../daemons/rejections.ts'
+import { asServer, newNotice } from '../daemons/server-notice.ts'
+import { type ThreadSettings, withGatewayThreads } from '../daemons/thread/protocol.ts'
+import { memoryPlanOf } from '../memory/plan.ts'
+import { limitBuffers, tuneHeap } from '../memory/tune.ts'
+import { Supervisor } from './supervisor.ts'
 
 export interface Server extends AsyncDisposable {
   readonly cluster: Cluster
@@ -27,7 +28,6 @@ export interface Server extends AsyncDisposable {
   supervise(signal: AbortSignal): Promise<void>
 }
 
-const CHECK_EVERY_MS = 1000
 /** V8 flags stop the caching of compiled code, so they are set after startup. */
 const TUNE_AFTER_MS = 1500
 
@@ -51,7 +51,10 @@ async function startOnFreePorts(options: ClusterOptions & { readonly dir: string
   }
 }
 
-/** Starts the daemons. Disposing of the result stops them. @throws SepiolaError as `Cluster.start` does, or EIO if S3 is not served. */
+/**
+ * Starts the daemons, and resolves when the monitors accept commands, even if no data can be served. Disposing of the result stops them.
+ * @throws SepiolaError as `Cluster.start` does, or EIO if the gateway cannot listen.
+ */
 export async function startServer(
   options: ClusterOptions & { readonly dir: string; readonly log: Logger },
   threadSettings: ThreadSettings,
@@ -60,7 +63,8 @@ export async function startServer(
   createPrivateFiles()
   postponeKeepingCode()
   logUnhandledRejections(log)
-  const inline = { ...options, mode: 'inline', keepAlive: true } as const
+  const notice = newNotice()
+  const inline = asServer({ ...options, mode: 'inline', keepAlive: true } as const, notice)
   const hasThreads = canUseThreads()
   const cluster = await startOnFreePorts(hasThreads ? withGatewayThreads(inline, threadSettings) : inline)
   const gateways = cluster.daemons().filter(({ name }) => name.startsWith('rgw.'))
@@ -85,7 +89,7 @@ export async function startServer(
   shrinkAtRest()
   return {
     cluster,
-    supervise: (signal) => supervise(cluster, log, signal),
+    supervise: (signal) => new Supervisor(cluster, log, notice, signal).run(),
     async [Symbol.asyncDispose](): Promise<void> {
       await reserves
       await cluster.stop()
@@ -93,27 +97,5 @@ export async function startServer(
       await Promise.all(added.map(({ name }) => stopDaemon(dir, name)))
       disown(dir)
     },
-  }
-}
-
-async function supervise(cluster: Cluster, log: Logger, signal: AbortSignal): Promise<void> {
-  const restarting = new Set<string>()
-  const reported = new Map<string, string>()
-  const restart = async (daemon: string): Promise<void> => {
-    restarting.add(daemon)
-    try {
-      await cluster.start(daemon)
-      reported.delete(daemon)
-      log.warn({ daemon }, 'restarted a daemon that had failed')
-    } catch (error) {
-      const err = (error as Error).message
-      if (reported.get(daemon) !== err && !signal.aborted) log.error({ daemon, err }, 'cannot restart a daemon; retrying')
-      reported.set(daemon, err)
-    }
-    restarting.delete(daemon)
-  }
-  while (await sleep(CHECK_EVERY_MS, true, { signal }).catch(() => false)) {
-    if (isMoved(cluster.dir)) throw new SepiolaError('ENOENT', movedText(cluster.dir))
-    for (const { name, state } of cluster.daemons()) if (state === 'dead' && !restarting.has(name)) void restart(name)
   }
 }

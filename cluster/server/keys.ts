@@ -1,0 +1,48 @@
+// Compares the keys of a server's daemons with the monitors' records, which `auth` commands can remove or change.
+import { DAEMON_CAPS } from '../../src/base/mod.ts'
+import { writeFileDurably } from '../../src/datadir/files.ts'
+import { readKey } from '../../src/datadir/identity.ts'
+import { type AdminCommand, askMonitors, entityOf } from '../../src/datadir/keys.ts'
+import { type ClusterLayout, type DaemonId, daemonsOf, paths } from '../../src/datadir/layout.ts'
+import { parseKey } from '../../src/msg/mod.ts'
+
+interface AuthRecord {
+  readonly entity: string
+  readonly key: string
+  readonly caps: Readonly<Record<string, string>>
+}
+
+const capsWords = ({ kind }: DaemonId): string =>
+  Object.entries(DAEMON_CAPS[kind])
+    .map(([service, caps]) => `${service} "${caps}"`)
+    .join(' ')
+
+function hasKey(dir: string, { name }: DaemonId, { entity, key }: AuthRecord): boolean {
+  try {
+    return Buffer.compare(readKey(paths.daemonKeyring(dir, name), entity), parseKey(key)) === 0
+  } catch {
+    return false
+  }
+}
+
+/**
+ * Copies each changed key into its daemon's keyring. A removed key and changed capabilities are left to the operator.
+ * @returns the problem and its repair command, by the name of the daemon.
+ */
+export async function checkKeys(dir: string, layout: ClusterLayout, command: AdminCommand): Promise<Map<string, string>> {
+  const { auth_dump: records } = await askMonitors<{ auth_dump: AuthRecord[] }>(command, { prefix: 'auth ls' })
+  const problems = new Map<string, string>()
+  for (const daemon of daemonsOf(layout).filter(({ kind }) => kind !== 'mon')) {
+    const entity = entityOf(daemon.name)
+    const record = records.find((one) => one.entity === entity)
+    if (!record) {
+      problems.set(daemon.name, `the key ${entity} has been removed; run 'sepiola auth get-or-create ${entity} ${capsWords(daemon)}'`)
+      continue
+    }
+    if (Object.entries(DAEMON_CAPS[daemon.kind]).some(([service, caps]) => ![caps, 'allow *'].includes(record.caps[service] ?? '')))
+      problems.set(daemon.name, `the capabilities of ${entity} have been changed; run 'sepiola auth caps ${entity} ${capsWords(daemon)}'`)
+    if (!hasKey(dir, daemon, record))
+      writeFileDurably(paths.daemonKeyring(dir, daemon.name), new TextDecoder().decode(await command({ prefix: 'auth get', entity })))
+  }
+  return problems
+}

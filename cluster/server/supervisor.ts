@@ -1,0 +1,103 @@
+// The supervisor of a running server. It restarts daemons that fail, and tells the gateway why a daemon is not working.
+import { setTimeout as sleep } from 'node:timers/promises'
+import { type Logger, SepiolaError } from '../../src/base/mod.ts'
+import { isMoved, movedText } from '../../src/datadir/owner-process.ts'
+import { RadosError } from '../../src/librados/mod.ts'
+import type { Cluster } from '../cluster.ts'
+import { writeNotice } from '../daemons/server-notice.ts'
+import { checkKeys } from './keys.ts'
+
+const CHECK_EVERY_MS = 1000
+/** The number of checks between two comparisons of the keys, while nothing is wrong. */
+const KEYS_EVERY_CHECKS = 30
+/** A failure is forgotten when its daemon has run for this many checks. A daemon that keeps failing runs briefly after each restart. */
+const STABLE_CHECKS = 3
+
+export class Supervisor {
+  readonly #cluster: Cluster
+  readonly #log: Logger
+  readonly #notice: SharedArrayBuffer
+  readonly #signal: AbortSignal
+  readonly #restarting = new Set<string>()
+  /** The last failure of each daemon, and the check that saw it. */
+  readonly #failures = new Map<string, { readonly text: string; readonly check: number }>()
+  readonly #reported = new Map<string, string>()
+  #keyProblems = new Map<string, string>()
+  #isCheckingKeys = false
+  #check = 0
+
+  constructor(cluster: Cluster, log: Logger, notice: SharedArrayBuffer, signal: AbortSignal) {
+    this.#cluster = cluster
+    this.#log = log
+    this.#notice = notice
+    this.#signal = signal
+  }
+
+  /** Runs until the signal aborts. @throws SepiolaError ENOENT if the data directory is moved or removed. */
+  async run(): Promise<void> {
+    const signal = this.#signal
+    const { dir } = this.#cluster
+    do {
+      if (isMoved(dir)) throw new SepiolaError('ENOENT', movedText(dir))
+      this.#checkDaemons()
+      if (this.#check++ % KEYS_EVERY_CHECKS === 0 || this.#failures.size + this.#keyProblems.size > 0) void this.#checkKeys()
+      this.#publish()
+    } while (await sleep(CHECK_EVERY_MS, true, { signal }).catch(() => false))
+  }
+
+  #checkDaemons(): void {
+    for (const { name, state, ended } of this.#cluster.daemons()) {
+      if (this.#restarting.has(name)) continue
+      if (state === 'dead') {
+        this.#failures.set(name, { text: `${name} ${ended}`, check: this.#check })
+        if (!this.#keyProblems.has(name) || this.#check % KEYS_EVERY_CHECKS === 0) void this.#restart(name)
+      } else if (this.#check - (this.#failures.get(name)?.check ?? 0) >= STABLE_CHECKS) this.#failures.delete(name)
+    }
+  }
+
+  #publish(): void {
+    const failures = [...this.#failures].flatMap(([name, { text }]) => (this.#keyProblems.has(name) ? [] : text))
+    writeNotice(this.#notice, [...this.#keyProblems.values(), ...failures].join('; ') || undefined)
+  }
+
+  async #restart(daemon: string): Promise<void> {
+    this.#restarting.add(daemon)
+    try {
+      await this.#cluster.stopDaemon(daemon)
+      if (!this.#signal.aborted) await this.#cluster.start(daemon)
+      this.#reported.delete(daemon)
+      this.#log.warn({ daemon }, 'restarted a daemon that had failed')
+    } catch (error) {
+      const err = (error as Error).message
+      if (this.#reported.get(daemon) !== err && !this.#signal.aborted) this.#log.error({ daemon, err }, 'cannot restart a daemon; retrying')
+      this.#reported.set(daemon, err)
+    }
+    this.#restarting.delete(daemon)
+  }
+
+  async #checkKeys(): Promise<void> {
+    if (this.#isCheckingKeys) return
+    this.#isCheckingKeys = true
+    // Without a monitor nothing is known, and a later check tries again.
+    const problems = await this.#askAboutKeys().catch(() => this.#keyProblems)
+    this.#isCheckingKeys = false
+    if (this.#signal.aborted) return
+    const before = this.#keyProblems
+    this.#keyProblems = problems
+    for (const [daemon, text] of problems) if (before.get(daemon) !== text) this.#log.warn({ daemon }, text)
+    // A daemon's sessions keep the capabilities with which they began. The gateway reconnects by itself.
+    for (const daemon of before.keys())
+      if (!problems.has(daemon) && !daemon.startsWith('rgw.') && !this.#restarting.has(daemon)) void this.#restart(daemon)
+    this.#publish()
+  }
+
+  async #askAboutKeys(): Promise<Map<string, string>> {
+    const { dir, layout } = this.#cluster
+    await using rados = await this.#cluster.connect()
+    return await checkKeys(dir, layout, async (args) => {
+      const { rc, outs, out } = await rados.monCommand(args, undefined, { signal: this.#signal })
+      if (rc < 0) throw RadosError.of(rc, outs)
+      return out
+    })
+  }
+}

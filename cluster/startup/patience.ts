@@ -1,0 +1,63 @@
+// Patience: decides when a start has waited long enough. A slow machine is not a failure, so only time without progress counts.
+import { performance } from 'node:perf_hooks'
+import { SepiolaError } from '../../src/base/mod.ts'
+
+const IDLE_MS = 60_000
+/** The time without progress after which a cluster that keeps running anyway is reported as started. */
+export const STUCK_MS = 3000
+/** A longer gap between two checks means that this process was suspended or starved, and so were its daemons. */
+const GAP_MS_MAX = 1000
+/** The number of recent states that are remembered. A cluster that alternates between them makes no progress. */
+const STATES_MAX = 1000
+
+export class Patience {
+  readonly #now: () => number
+  readonly #deadline: number | undefined
+  readonly #seen = new Set<string>()
+  #checkedAt: number
+  #idleMs = 0
+
+  /** @param timeoutMs a fixed limit for the whole start, which replaces the limit on time without progress. */
+  constructor(timeoutMs: number | undefined, now = (): number => performance.now()) {
+    this.#now = now
+    this.#checkedAt = now()
+    this.#deadline = timeoutMs === undefined ? undefined : now() + timeoutMs
+  }
+
+  /** Records the state of the start. A state that has not been seen before is progress. */
+  note(state: string): void {
+    if (this.#seen.has(state)) return
+    if (this.#seen.size >= STATES_MAX) this.#seen.clear()
+    this.#seen.add(state)
+    this.#checkedAt = this.#now()
+    this.#idleMs = 0
+  }
+
+  /** Must be called at least once a second. */
+  tick(): void {
+    const now = this.#now()
+    this.#idleMs += Math.min(now - this.#checkedAt, GAP_MS_MAX)
+    this.#checkedAt = now
+  }
+  /** The time since the last progress. */
+  get idleMs(): number {
+    this.tick()
+    return this.#idleMs
+  }
+  get isOver(): boolean {
+    return this.#deadline === undefined ? this.idleMs >= IDLE_MS : this.#now() >= this.#deadline
+  }
+}
+
+/** Repeats a step of the start after each timeout, for as long as `mayRepeat` allows. */
+export async function despiteTimeouts<T>(step: () => Promise<T>, mayRepeat: () => boolean): Promise<T> {
+  for (;;) {
+    try {
+      return await step()
+    } catch (error) {
+      // `daemonCode` is set for a daemon in its own process.
+      const code = error instanceof SepiolaError ? ((error as { daemonCode?: unknown }).daemonCode ?? error.code) : undefined
+      if (code !== 'ETIMEDOUT' || !mayRepeat()) throw error
+    }
+  }
+}
