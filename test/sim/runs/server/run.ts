@@ -1,5 +1,6 @@
 // The `server` workload: the configuration of `sepiola server`, in which no second replica hides a fault. In each round, S3 clients run
 // while the whole process crashes, the disk fills up, or sectors of the block file go bad. The rounds end with the checks of model.ts.
+// Health must report a failed read until the damaged objects are gone.
 // After a restart, no interrupted upload may hold space. After everything has been deleted, the space must be usable again.
 import { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
 import { type LogSink, SimRandom, SimStorage, SimVolume } from '../../../../src/env/sim/mod.ts'
@@ -10,7 +11,7 @@ import { Clients, LARGE_BYTES } from './clients.ts'
 import type { Content } from './contents.ts'
 import { BadSectors } from './damage.ts'
 import { describe, isOk, Model, PLAIN, VERSIONED } from './model.ts'
-import { LOG_BYTES, SERVER, SimServer } from './server.ts'
+import { type Health, LOG_BYTES, SERVER, SimServer } from './server.ts'
 
 const MIB = 1 << 20
 const ROUNDS = 4
@@ -22,6 +23,9 @@ const DATA_BYTES = 12 * MIB
 const OVERHEAD_BYTES = 29 * MIB + LOG_BYTES
 const CHECKPOINT_MS = 3000
 const RELEASE_MS = 5000
+const REPORT_MS = 5000
+const CLEAR_MS = 90_000
+const UNREADABLE = 'OBJECT_UNREADABLE'
 const RUN_MS = 900_000
 const OPTIONS = {
   osd_pool_default_size: 1,
@@ -139,11 +143,18 @@ class ServerRun {
     for (const [url, answer] of failed)
       if (!contentsOf(url).some((content) => this.#badSectors.holds(content)))
         this.#cluster.violation(`${url} has no data in a bad sector, but cannot be read: ${describe(answer)}`)
+    if (failed.size > 0) {
+      await this.#expectHealth('a read has failed', REPORT_MS, ({ status, checks }) => status === 'HEALTH_ERR' && UNREADABLE in checks)
+      if (this.#random.chance(0.5)) await this.#restart()
+      await this.#expectHealth('a read has failed', 0, ({ status }) => status !== 'HEALTH_OK')
+      await this.#expectHealth('a read has failed', REPORT_MS, ({ checks }) => UNREADABLE in checks)
+    }
     const damaged = [...this.#model.objects.keys()].filter((url) => contentsOf(url).some((one) => this.#badSectors.holds(one)))
     for (const url of damaged) {
       const isOverwritten = url.startsWith(`/${PLAIN}/`) && this.#random.chance(0.5) && (await this.clients.put(url))
       if (!isOverwritten) await this.#removeAll([url])
     }
+    await this.#expectHealth('the damaged objects are gone', CLEAR_MS, ({ checks }) => !(UNREADABLE in checks))
   }
 
   async #restart(): Promise<void> {
@@ -171,6 +182,13 @@ class ServerRun {
     }
   }
 
+  #expectHealth(when: string, limitMs: number, isExpected: (health: Health) => boolean): Promise<void> {
+    return this.#eventually(limitMs, async () => {
+      const health = await this.#server.health()
+      return isExpected(health) ? undefined : `${when}, but the health is ${JSON.stringify(health)}`
+    })
+  }
+
   async #check(): Promise<void> {
     await this.#model.checkBuckets()
     for (const [name, states] of this.#model.buckets)
@@ -195,10 +213,7 @@ class ServerRun {
       )
       return left?.length === 0 ? undefined : `the data pool of an empty server still has ${left}`
     })
-    await this.#eventually(30_000, async () => {
-      const { status, checks } = await this.#server.health()
-      return status === 'HEALTH_OK' ? undefined : `an empty server reports ${JSON.stringify(checks)}`
-    })
+    await this.#expectHealth('the server is empty', CLEAR_MS, ({ status }) => status === 'HEALTH_OK')
     if (!(await this.clients.put(`/${PLAIN}/last`, DATA_BYTES / 3))) this.#cluster.violation('an empty server refuses a large object')
   }
 }
