@@ -304,6 +304,8 @@ export interface KvOpenOptions {
    * and `onDamage` receives a description of the loss. An intact store opens as it is.
    */
   readonly salvage?: boolean
+  /** After a salvage, receives each key whose value may be outdated, because a newer record of the key may have been lost. */
+  readonly onOutdated?: (key: Uint8Array) => void
 }
 export interface KvProvider {
   /**

@@ -1,5 +1,5 @@
-// The file names in the folder of an ordered store: LevelDB's own (db/filename.cc), and the DAMAGED marker that Sepiola adds.
-export const KV_FILE = /^(CURRENT|LOCK|LOG|LOG\.old|MANIFEST-\d+|\d{6,}\.(log|ldb|sst|dbtmp)|DAMAGED)$/
+// The file names in the folder of an ordered store: LevelDB's own (db/filename.cc), and the markers that Sepiola adds.
+export const KV_FILE = /^(CURRENT|LOCK|LOG|LOG\.old|MANIFEST-\d+|\d{6,}\.(log|ldb|sst|dbtmp)|DAMAGED|SALVAGE-(MOVING|REBUILDING|REPORT))$/
 /** The subfolder from which a store repairs itself. Its files have LevelDB's names, or are parity files. */
 export const RECOVERY_FOLDER = 'recovery'
 export const isRecoveryFile = (name: string): boolean =>

@@ -16,6 +16,7 @@ import { logName, logNumbers } from './leveldb/names.ts'
 import { StoreFolder } from './leveldb/protection/folder.ts'
 import { Protector } from './leveldb/protection/protector.ts'
 import { type Inspection, repairStore } from './leveldb/protection/repair.ts'
+import { openOrSalvage } from './leveldb/salvage/salvage.ts'
 import { reserveStore } from './lock/leveldb.ts'
 import { makePrivate } from './modes.ts'
 import { unlinkFile } from './removal.ts'
@@ -210,7 +211,7 @@ export const nodeKv: KvProvider = {
     const release = await guard(what, reserveStore(path))
     if (!release) throw new SepiolaError('EBUSY', `${what}: it is already open in this or another process`, { retriable: false })
     try {
-      const [db, found] = await openDb(path, what, options)
+      const [db, found] = await openOrSalvage(path, what, options, (given) => openDb(path, what, given))
       return await wrap(db, path, found, options, release)
     } catch (error) {
       // LevelDB must write in order to open. The next attempt has the space of the recovery point.

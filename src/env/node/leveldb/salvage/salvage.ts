@@ -1,0 +1,164 @@
+// Salvages a store that does not open: moves its files to a folder beside it, and writes their readable records to a new store.
+//
+// A marker in the store's folder names the current step, so an interrupted salvage resumes, and nothing else opens the store meanwhile.
+// The last marker holds the report until the loss is accepted: the keys that may be outdated in hexadecimal, and then the description.
+import { appendFileSync, createReadStream, existsSync, mkdirSync, writeFileSync } from 'node:fs'
+import { basename, dirname } from 'node:path'
+import { createInterface } from 'node:readline'
+import { SepiolaError } from '../../../../base/mod.ts'
+import { isRecoveryFile, KV_FILE, RECOVERY_FOLDER } from '../../../kv/files.ts'
+import type { KvOpenOptions } from '../../../types.ts'
+import { syncFile, syncFolder } from '../../files.ts'
+import { entriesOf, removeFile, renameOverSync } from '../../removal.ts'
+import { codeOf } from '../../system.ts'
+import { guard } from '../errors.ts'
+import { logName, logNumbers } from '../names.ts'
+import { StoreFolder } from '../protection/folder.ts'
+import { readAround } from '../sectors.ts'
+import { survivorsOf } from './merge.ts'
+import { surveyStore } from './survey.ts'
+
+type NamePattern = Pick<RegExp, 'test'>
+
+const MOVING = 'SALVAGE-MOVING'
+const REBUILDING = 'SALVAGE-REBUILDING'
+const REPORT = 'SALVAGE-REPORT'
+const RECOVERY_FILE = { test: isRecoveryFile }
+const BATCH_BYTES = 1 << 20
+const LOSSES_NAMED = 10
+
+const originalsAt = (path: string, number: number): string => `${path}.damaged-${number}`
+function lastOriginals(path: string): number {
+  const prefix = basename(originalsAt(path, 0)).slice(0, -1)
+  const numbers = entriesOf(dirname(path)).map(({ name }) => (name.startsWith(prefix) ? Number(name.slice(prefix.length)) : 0))
+  return Math.max(0, ...numbers.filter(Number.isSafeInteger))
+}
+
+const filesIn = (folder: string, names: NamePattern): string[] =>
+  entriesOf(folder).flatMap(({ name }) => (names.test(name) && ![MOVING, REBUILDING, 'LOCK'].includes(name) ? [name] : []))
+
+/** Copies the readable bytes of a store's files. Unreadable pages become zeros. */
+export function copyStore(path: string, to: string): void {
+  for (const [inner, names] of [['', KV_FILE] as const, [`/${RECOVERY_FOLDER}`, RECOVERY_FILE] as const]) {
+    mkdirSync(to + inner, { recursive: true, mode: 0o700 })
+    for (const name of filesIn(path + inner, names)) copyReadable(`${path}${inner}/${name}`, `${to}${inner}/${name}`)
+  }
+}
+const copyReadable = (from: string, to: string): void => writeFileSync(to, readAround(from)?.bytes ?? '', { mode: 0o600 })
+
+async function moveFiles(folder: string, names: NamePattern, to: string): Promise<void> {
+  if (!existsSync(folder)) return
+  mkdirSync(to, { recursive: true, mode: 0o700 })
+  for (const name of filesIn(folder, names)) {
+    try {
+      renameOverSync(`${folder}/${name}`, `${to}/${name}`)
+    } catch (error) {
+      if (codeOf(error) !== 'EXDEV') throw error
+      copyReadable(`${folder}/${name}`, `${to}/${name}`)
+      await syncFile(`${to}/${name}`)
+      await syncFolder(to)
+      removeFile(`${folder}/${name}`)
+    }
+  }
+  for (const changed of [to, dirname(to), folder]) await syncFolder(changed)
+}
+
+/** Writes the survivors to a new store, and the report to the marker. */
+async function rebuild(path: string, originals: string): Promise<void> {
+  const marker = `${path}/${REBUILDING}`
+  for (const name of filesIn(path, KV_FILE)) removeFile(`${path}/${name}`)
+  const earlier = readAround(`${originals}/${REPORT}`)?.bytes
+  writeFileSync(marker, earlier ? `${earlier}\n` : '')
+  const survey = surveyStore(new StoreFolder(originals))
+  const { ClassicLevel } = await import('classic-level')
+  const db = new ClassicLevel<Uint8Array, Uint8Array>(path, { keyEncoding: 'view', valueEncoding: 'view' })
+  await db.open()
+  const counts = { kept: 0, outdated: 0 }
+  try {
+    let [batch, bytes, outdated] = [db.batch(), 0, '']
+    const flush = async (): Promise<void> => {
+      await batch.write()
+      appendFileSync(marker, outdated)
+      ;[batch, bytes, outdated] = [db.batch(), 0, '']
+    }
+    for (const { key, value, mayBeOutdated } of survivorsOf(survey)) {
+      batch.put(key, value)
+      counts.kept++
+      counts.outdated += Number(mayBeOutdated)
+      if (mayBeOutdated) outdated += `${key.toString('hex')}\n`
+      bytes += key.length + value.length
+      if (bytes >= BATCH_BYTES) await flush()
+    }
+    await flush()
+  } finally {
+    await db.close()
+  }
+  const more = survey.losses.length - LOSSES_NAMED
+  const losses = [...survey.losses.slice(0, LOSSES_NAMED), ...(more > 0 ? [`${more} more files are damaged`] : [])]
+  if (counts.outdated > 0) losses.push(`${counts.outdated} records may be outdated`)
+  const text = `the database was rebuilt from ${counts.kept} readable records: ${losses.join('; ') || 'no loss was found'}`
+  appendFileSync(marker, JSON.stringify(`${text}; the damaged files are in ${originals}`))
+  for (const name of [REBUILDING, ...logNumbers(path).map(logName)]) await syncFile(`${path}/${name}`)
+  await syncFolder(path)
+}
+
+async function salvage(path: string): Promise<void> {
+  const has = (marker: string): boolean => existsSync(`${path}/${marker}`)
+  const advance = async (from: string, to: string): Promise<void> => {
+    renameOverSync(`${path}/${from}`, `${path}/${to}`)
+    await syncFolder(path)
+  }
+  if (!has(MOVING) && !has(REBUILDING)) {
+    mkdirSync(originalsAt(path, lastOriginals(path) + 1), { mode: 0o700 })
+    await syncFolder(dirname(path))
+    writeFileSync(`${path}/${MOVING}`, '', { mode: 0o600 })
+    await syncFolder(path)
+  }
+  const originals = originalsAt(path, lastOriginals(path))
+  if (has(MOVING)) {
+    await moveFiles(path, KV_FILE, originals)
+    await moveFiles(`${path}/${RECOVERY_FOLDER}`, RECOVERY_FILE, `${originals}/${RECOVERY_FOLDER}`)
+    await advance(MOVING, REBUILDING)
+  }
+  await rebuild(path, originals)
+  await advance(REBUILDING, REPORT)
+}
+
+async function report(path: string, { onDamage, onOutdated }: KvOpenOptions): Promise<void> {
+  for await (const line of createInterface({ input: createReadStream(`${path}/${REPORT}`) })) {
+    if (/^[0-9a-f]+$/.test(line)) onOutdated?.(Buffer.from(line, 'hex'))
+    else if (line.startsWith('"') && line.endsWith('"')) onDamage?.(JSON.parse(line))
+  }
+}
+
+/**
+ * Opens a store, and salvages it first if it is damaged and the options allow that.
+ * @param what the operation, for errors. @param open opens the store as it is.
+ */
+export async function openOrSalvage<T>(
+  path: string,
+  what: string,
+  options: KvOpenOptions,
+  open: (options: KvOpenOptions) => Promise<T>,
+): Promise<T> {
+  const refusal = (why: string): SepiolaError => new SepiolaError('EIO', `${what}: ${why}`, { retriable: false })
+  const finish = async (given: KvOpenOptions): Promise<T> => {
+    const hasReport = existsSync(`${path}/${REPORT}`)
+    if (hasReport && !options.onDamage && !options.salvage) throw refusal('it has been salvaged, but the loss has not been accepted')
+    const opened = await open(given)
+    if (hasReport) await guard(what, report(path, options))
+    if (hasReport && options.acceptDamage) removeFile(`${path}/${REPORT}`)
+    return opened
+  }
+  const isInterrupted = [MOVING, REBUILDING].some((marker) => existsSync(`${path}/${marker}`))
+  if (isInterrupted && !options.salvage) throw refusal('its salvage was interrupted')
+  if (!options.salvage) return finish(options)
+  try {
+    // LevelDB would open a store with a gap in its log, but would drop readable records and remove the log.
+    if (!isInterrupted) return await finish({ ...options, onDamage: undefined })
+  } catch (error) {
+    if (!(error instanceof SepiolaError) || error.code !== 'EIO') throw error
+  }
+  await guard(what, salvage(path))
+  return finish(options)
+}
