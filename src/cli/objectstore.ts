@@ -1,14 +1,17 @@
 // `sepiola objectstore ...`: checks, lists, exports and expands the store of a stopped OSD.
 import { existsSync } from 'node:fs'
-import { basename, join } from 'node:path'
+import { basename, join, resolve } from 'node:path'
 import { fsckMonitor, isMonitorPath } from '../../cluster/internal.ts'
 import { SepiolaError } from '../base/mod.ts'
 import { DAEMON_FOLDER, daemonContents, MARK } from '../datadir/contents.ts'
 import { osdFolderOn } from '../datadir/disks.ts'
 import { assertPermitted } from '../datadir/permissions.ts'
 import { checkSmallFiles } from '../datadir/repair-files.ts'
+import { dataDirectoryIn } from '../datadir/server-folder.ts'
+import { daemonsWithStores } from '../datadir/stored-daemons.ts'
 import { createNodeEnv } from '../env/node/mod.ts'
-import { type BlockStore, expandBlockStore, fsckBlockStore, type ObjectKey, openBlockStore } from '../store/mod.ts'
+import { fsckOsd } from '../osd/mod.ts'
+import { type BlockStore, expandBlockStore, type ObjectKey, openBlockStore } from '../store/mod.ts'
 import { type CliIo, UsageError } from './common/io.ts'
 import { assertNotRootFor } from './common/owner.ts'
 import { parseSize } from './common/sizes.ts'
@@ -19,13 +22,14 @@ const objectstoreUsage = `usage: sepiola objectstore fsck DATA-DIR [--repair]
        sepiola objectstore expand DATA-DIR [--size SIZE]`
 export const objectstoreHelp = `${objectstoreUsage}
 
-Inspects or expands the store of a stopped OSD. DATA-DIR is the OSD's own directory, or its disk. fsck also accepts a monitor's directory.
+Inspects or expands the store of a stopped OSD. DATA-DIR is the OSD's own directory, or its disk. fsck also accepts a monitor's directory,
+a whole data directory, and the folder of a server.
 
   fsck        check all metadata and data; the exit code is 1 if any error remains unrepaired
   list        list the objects, optionally of one collection (a PG ID, or meta)
   export      print objects as JSON lines, with values in base64
   expand      raise the OSD's capacity to what its file system now offers
-  --repair    let fsck repair the errors that it can
+  --repair    let fsck make the store usable again; it keeps every readable record and the damaged files, and lists what is lost
   -o FILE     let export write the data of the object NAME to a file
   --size SIZE let expand raise the capacity to this size instead, such as 500G`
 
@@ -50,6 +54,8 @@ export async function runObjectstore(argv: readonly string[], io: Io): Promise<n
   if (output !== undefined && (verb !== 'export' || name === undefined))
     throw new UsageError('-o can be used only when exporting a single object')
   if (verb !== 'expand' && size !== undefined) throw new UsageError('--size can be used only with expand')
+  const daemons = verb === 'fsck' ? daemonsWithStores(dataDirectoryIn(given)) : []
+  if (daemons.length > 0) return fsckAll(dataDirectoryIn(given), daemons, repair, io)
   const env = createNodeEnv()
   const path = osdFolderOn(given)
   assertNotRootFor(`${path}/keyring`)
@@ -64,7 +70,7 @@ export async function runObjectstore(argv: readonly string[], io: Io): Promise<n
     return report(found, losses.map((loss) => `${loss}\n`).join(''), io)
   }
   if (verb === 'fsck') {
-    const found = await fsckBlockStore(env, path, { repair })
+    const found = await fsckOsd(env, path, repair)
     const { collections, objects, bytes, omapKeys, blocks } = found
     return report(
       { ...found, errors: [...ofFiles, ...found.errors] },
@@ -88,6 +94,29 @@ export async function runObjectstore(argv: readonly string[], io: Io): Promise<n
     await store.close()
   }
   return 0
+}
+
+/** Checks each store of a data directory. The OSDs come first, because a lost monitor is rebuilt from them. */
+async function fsckAll(dir: string, daemons: readonly string[], repair: boolean, io: Io): Promise<number> {
+  const reports: Record<string, unknown> = {}
+  let code = 0
+  for (const name of daemons) {
+    const isPlain = io.format === 'plain'
+    if (isPlain) io.out(`${name}:\n`)
+    const collect = (text: string | Uint8Array): void => {
+      reports[name] = JSON.parse(String(text))
+    }
+    const own = isPlain ? io : { ...io, out: collect }
+    const result = await runObjectstore(['fsck', join(resolve(dir), name), ...(repair ? ['--repair'] : [])], own).catch(
+      (error: unknown) => {
+        if (!(error instanceof SepiolaError) || !['ENOENT', 'EIO'].includes(error.code)) throw error
+        return report({ errors: [{ kind: 'store', detail: error.message, repaired: false }] }, '', own)
+      },
+    )
+    code = Math.max(code, result)
+  }
+  if (io.format !== 'plain') io.out(json(reports, io))
+  return code
 }
 
 function parse(argv: readonly string[]): { words: string[]; repair: boolean; output: string | undefined; size: number | undefined } {
@@ -122,7 +151,8 @@ function report(found: { readonly errors: readonly Problem[] }, contents: string
   const left = found.errors.filter(({ repaired }) => !repaired).length
   if (io.format === 'plain') {
     for (const { kind, object, detail, repaired } of found.errors) {
-      io.out(`${kind}: ${object === undefined ? '' : `${object}: `}${detail}${repaired ? ' (repaired)' : ''}\n`)
+      const outcome = !repaired ? '' : kind === 'lost' || kind === 'outdated' ? ' (accepted)' : ' (repaired)'
+      io.out(`${kind}: ${object === undefined ? '' : `${object}: `}${detail}${outcome}\n`)
     }
     io.out(contents)
     io.out(

@@ -29,7 +29,10 @@ const orderedStore: FolderContents = {
 const OF_EVERY_DAEMON = [MARK, HOME, 'keyring']
 
 export const daemonContents: Readonly<Record<DaemonKind, FolderContents>> = {
-  mon: { files: named(...OF_EVERY_DAEMON, 'mkfs.json', 'reserve'), folders: [[/^store\.db(\.(replaced|damaged)-\d{1,9})?$/, orderedStore]] },
+  mon: {
+    files: named(...OF_EVERY_DAEMON, 'mkfs.json', 'reserve'),
+    folders: [[/^store\.db(\.(replaced|damaged)-\d{1,9})?$/, orderedStore]],
+  },
   osd: {
     // A repair keeps the damaged originals under numbered names.
     // Stores of the first format have their write-ahead log in the file `log`.

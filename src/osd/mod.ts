@@ -10,3 +10,8 @@ export { mkfsMetaOps } from './disk/map-store.ts'
 export { registerClass, registerModule } from './ops/classes/registry.ts'
 export type { ClassMethod, ClassObject, ObjectClass } from './ops/classes/types.ts'
 export type { OpEvent } from './stats/stopwatch.ts'
+
+// For other modules of Sepiola only.
+
+/** @internal */
+export { fsckOsd } from './offline/fsck.ts'

@@ -18,3 +18,6 @@ const LOST = 'lost-'
 /** Returns the name of the collection that holds objects whose collection record is missing. */
 export const lostCollection = (part: number): string => LOST + part
 export const isLostCollection = (cid: string): boolean => cid.startsWith(LOST)
+
+/** The store-wide value in which a repair describes the loss that it has accepted. The store's owner empties it. */
+export const REPAIRED_LOSS = 'repaired_loss'

@@ -1,7 +1,8 @@
 // The object store: the ObjectStore interface (types.ts), MemoryStore for simulation and temporary clusters, and BlockStore for disks.
 /** @internal */
 export { expandBlockStore } from './block/expand.ts'
-export { type FsckError, type FsckKind, type FsckReport, fsckBlockStore } from './block/fsck/fsck.ts'
+export { fsckBlockStore } from './block/fsck/fsck.ts'
+export type { FsckError, FsckKind, FsckReport } from './block/fsck/report.ts'
 export { logPlace, type StoreTunables } from './block/layout.ts'
 export { type MkfsOptions, mkfsBlockStore } from './block/mkfs.ts'
 /** @internal */
@@ -17,3 +18,10 @@ export * from './order.ts'
 /** @internal */
 export { isOutOfSpace, MON_RESERVE_BYTES, OSD_RESERVE_BYTES, openWithReserve, releaseReserve, SpaceReserve } from './space-reserve.ts'
 export * from './types.ts'
+
+// For other modules of Sepiola only.
+
+/** @internal */
+export { type FsckResult, runFsck } from './block/fsck/fsck.ts'
+/** @internal */
+export { REPAIRED_LOSS } from './damage.ts'

@@ -256,10 +256,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
   }
 
   #useMaps(body: MessageBody<'OsdMaps'>): void {
-    if (this.#map && this.#loading.isDue) {
-      this.#loading.keep(body)
-      return
-    }
+    if (this.#loading.isLoading) return void this.#loading.keep(body)
     const { fresh, gap } = newerMaps(this.#map, body)
     if (fresh.length === 0) {
       // The message lacks the next epoch that is needed, so subscribe again from there.
@@ -273,6 +270,7 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
       return
     }
     this.#map = fresh.at(-1) as OSDMap
+    if (this.epoch < body.newest) return
     this.#loading.late(this.#map).then(
       (later) => {
         if (this.isRunning) this.guard(() => this.#usePgs())

@@ -130,8 +130,7 @@ export interface StoredPg {
 }
 
 /** @returns the PG, or the reason why its record cannot be loaded. @throws SepiolaError EIO if a newer release wrote the record. */
-export async function loadPg(store: ObjectStore, cid: string): Promise<StoredPg | string> {
-  const pg = parsePgId(cid)
+export async function loadPg(store: ObjectStore, cid: string, pg = parsePgId(cid)): Promise<StoredPg | string> {
   if (!pg) throw new SepiolaError('EIO', `the OSD's store contains the unexpected collection ${cid}, whose name is not a PG id`)
   const records = await readRecords(store, cid)
   const record = records.values.get('record')
@@ -144,6 +143,12 @@ export async function loadPg(store: ObjectStore, cid: string): Promise<StoredPg 
       `PG ${cid} was written by a newer version of Sepiola (format ${decoded.compat}); upgrade Sepiola to use it`,
     )
   return readable(() => decodePg(pg, decoded, records)) ?? 'its records make no sense'
+}
+
+/** Returns the PG whose record is in a collection, if the record can be read. */
+export async function recordedPg(store: ObjectStore, cid: string): Promise<PgId | undefined> {
+  const record = (await readRecords(store, cid)).values.get('record')
+  return record && readable(() => infoFromPb(pb.PgRecord.decode(record).info).pg)
 }
 
 /** Returns undefined if decoding fails. */

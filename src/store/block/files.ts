@@ -19,6 +19,9 @@ export interface StoreFiles {
   close(): Promise<void>
 }
 
+const repairAdvice = (path: string): string =>
+  `run 'sepiola objectstore fsck ${shellWord(path)} --repair', which keeps what is readable and lists what is lost`
+
 /** Locks the directory and opens its files. @throws SepiolaError ENOENT, EINVAL (not a Sepiola store), EIO (damaged), EBUSY (in use). */
 export async function openFiles(env: Pick<Env, 'disk' | 'kv'>, path: string, options?: KvOpenOptions): Promise<StoreFiles> {
   const { disk } = env
@@ -33,11 +36,8 @@ export async function openFiles(env: Pick<Env, 'disk' | 'kv'>, path: string, opt
     const blockFile = await disk.open(`${path}/${files.block}`, 'rw')
     undo.push(() => blockFile.close())
     const { superblock, damaged } = await readSuperblock(blockFile)
-    let lost = ''
-    const kv = await env.kv.open(`${path}/${files.kv}`, { onDamage: (what) => (lost = what), ...options })
+    const kv = await env.kv.open(`${path}/${files.kv}`, options)
     undo.push(() => kv.close())
-    const way = `run 'sepiola objectstore fsck ${shellWord(path)} --repair' to accept the loss; the OSD then recovers the missing data from other OSDs`
-    if (lost) throw new SepiolaError('EIO', `${lost}: ${way}`)
     const uuid = await readSealed(kv, uuidKey)
     if (!Buffer.from(uuid).equals(superblock.uuid))
       throw new MixedFiles(`${path}/${files.block} and ${path}/${files.kv} belong to different stores`)
@@ -46,8 +46,10 @@ export async function openFiles(env: Pick<Env, 'disk' | 'kv'>, path: string, opt
     await close()
     const what = `opening the store in ${path}`
     // The KV store's errors already have this prefix.
-    if (!(error instanceof SepiolaError) || error instanceof MixedFiles || error.message.startsWith(what)) throw error
-    throw new SepiolaError(error.code, `${what}: ${error.message}`, { cause: error })
+    if (!(error instanceof SepiolaError) || error instanceof MixedFiles || (error.message.startsWith(what) && error.code !== 'EIO'))
+      throw error
+    const text = error.message.startsWith(what) ? error.message : `${what}: ${error.message}`
+    throw new SepiolaError(error.code, error.code === 'EIO' ? `${text}; ${repairAdvice(path)}` : text, { cause: error })
   }
 }
 

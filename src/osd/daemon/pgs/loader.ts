@@ -1,13 +1,16 @@
 // The timing of PG loading. PGs are normally loaded at startup. If the OSD has lost maps that they need, they are loaded once the monitors
-// have sent maps. Maps that arrive during loading are queued.
+// have sent their newest map. The same holds if fsck has accepted a loss and PGs may have no other replica. Maps that arrive during loading
+// are queued.
 import type { MessageBody } from '../../../../proto/mod.ts'
 import { SepiolaError } from '../../../base/mod.ts'
 import type { OSDMap } from '../../../maps/mod.ts'
+import { REPAIRED_LOSS } from '../../../store/mod.ts'
 import type { CommonOptions } from '../../core/mod.ts'
 import type { MapStore } from '../../disk/map-store.ts'
 import type { PgsHost } from './advance.ts'
 import { loadPgs } from './load.ts'
 import type { LostRecords } from './lost-records.ts'
+import { hasSoleReplicas, rebuildSoleReplicas } from './sole-replicas.ts'
 
 interface Host extends PgsHost {
   readonly ofCores: CommonOptions
@@ -19,6 +22,10 @@ export class PgLoader {
   readonly #host: Host
   readonly #maps: MapStore
   #waiting: Maps[] | undefined
+  /** The loss that fsck has accepted since the last start, or ''. */
+  #loss = ''
+  /** Whether the postponed loading has begun. */
+  isLoading = false
 
   constructor(host: Host, maps: MapStore) {
     this.#host = host
@@ -33,9 +40,12 @@ export class PgLoader {
    * Loads the PGs. Returns false if they need maps that are missing, in which case the stored maps are dropped. @throws SepiolaError EIO.
    */
   async atStart(newest: OSDMap | undefined): Promise<boolean> {
-    const { lostRecords, log, ofCores } = this.#host
-    const flaws = await loadPgs(this.#host, this.#maps, newest, ofCores)
-    if (flaws) await lostRecords.check(flaws)
+    const { store, log, ofCores } = this.#host
+    this.#loss = (await store.getMeta(REPAIRED_LOSS)) ?? ''
+    // The stored maps may be outdated as well.
+    const needsMonitors = this.#loss !== '' && (!newest || hasSoleReplicas(newest))
+    const flaws = needsMonitors ? undefined : await loadPgs(this.#host, this.#maps, newest, ofCores)
+    if (flaws) await this.#report(flaws)
     else {
       log.error(
         { epoch: newest?.epoch ?? 0 },
@@ -46,17 +56,24 @@ export class PgLoader {
     }
     return flaws !== undefined
   }
+  async #report(flaws: readonly string[]): Promise<void> {
+    await this.#host.lostRecords.check(this.#loss === '' ? flaws : [`fsck has accepted a loss: ${this.#loss}`, ...flaws])
+    if (this.#loss !== '') await this.#host.store.setMeta(REPAIRED_LOSS, '')
+  }
   /** Queues maps that arrive during loading. */
   keep(body: Maps): void {
     this.#waiting?.push(body)
   }
-  /** Loads the PGs after the first maps have arrived. @returns the maps that arrived meanwhile. @throws SepiolaError EIO. */
+  /** Loads the PGs after the newest map has arrived. @returns the maps that arrived meanwhile. @throws SepiolaError EIO. */
   async late(newest: OSDMap): Promise<readonly Maps[]> {
+    this.isLoading = true
+    if (this.#loss !== '') await rebuildSoleReplicas(this.#host, this.#maps, newest, this.#host.ofCores)
     const flaws = await loadPgs(this.#host, this.#maps, newest, this.#host.ofCores)
     if (!flaws) throw new SepiolaError('EIO', "cannot load this OSD's PGs: their map epoch is newer than the monitors' latest map")
-    await this.#host.lostRecords.check(['maps that PGs need were gone', ...flaws])
+    await this.#report(this.#loss === '' ? ['maps that PGs need were gone', ...flaws] : flaws)
     const waiting = this.#waiting ?? []
     this.#waiting = undefined
+    this.isLoading = false
     return waiting
   }
 }

@@ -3,18 +3,17 @@
 
 import { pb } from '../../../../proto/mod.ts'
 import { checkOptions, type Logger, SepiolaError, silentLogger, xxh32 } from '../../../base/mod.ts'
-import type { Disk, Env } from '../../../env/mod.ts'
+import type { Disk, Env, KvOp } from '../../../env/mod.ts'
 import { describeObject, reverseBits } from '../../order.ts'
 import type { ObjectKey } from '../../types.ts'
 import { Allocator } from '../allocator.ts'
+import { kvOp } from '../checkpoint.ts'
 import { openFiles, readTotals, type StoreFiles } from '../files.ts'
-import { emptyOverlay, type LogOverlay, overlayLog } from './log.ts'
 import {
   type BinaryKey,
   checkpointKey,
   collectionPrefix,
   garbagePrefix,
-  keyBytes,
   metaPrefix,
   omapPrefix,
   onodePrefix,
@@ -27,51 +26,24 @@ import {
   unbinary,
   uuidKey,
 } from '../keys.ts'
-import { blockBytes, firstDataBlock } from '../layout.ts'
+import { blockBytes, files, firstDataBlock } from '../layout.ts'
 import { decodeOnode, loadShards, type Onode } from '../onode.ts'
 import { decodeCollection, type PartRange, rangesOf } from '../parts.ts'
-import { printable, seal } from '../seal.ts'
+import { printable } from '../seal.ts'
 import { encodeTotals, type StoreTotals } from '../state.ts'
 import { encodeSuperblock, logRun, totalBlocks } from '../superblock.ts'
-
-export type FsckKind =
-  | 'superblock' // a copy is damaged, or the files do not belong together
-  | 'log' // acknowledged frames cannot be read
-  | 'record' // a metadata record is damaged or of an unknown kind
-  | 'onode' // an object's record is inconsistent with itself or with other records
-  | 'extent' // a block map points outside the store, or to another object's block
-  | 'data' // data does not match its checksum
-  | 'collection' // an object has no collection, or two collections have the same ID
-  | 'orphan' // omap keys or block maps belong to no object
-  | 'totals' // the records do not add up to the stored totals, so something was lost or leaked
-
-export interface FsckError {
-  readonly kind: FsckKind
-  /** The collection, namespace and name of the affected object, if the error concerns one object. */
-  readonly object?: string
-  readonly detail: string
-  readonly repaired: boolean
-}
-export interface FsckReport {
-  readonly errors: FsckError[]
-  readonly collections: number
-  readonly objects: number
-  /** The sum of the objects' sizes. */
-  readonly bytes: number
-  /** The number of blocks in use. A shared block is counted once. */
-  readonly blocks: number
-  readonly omapKeys: number
-  /** The number of log frames that the next mount will replay. */
-  readonly logFrames: number
-}
+import { damageOf } from './data.ts'
+import { lostCollectionOp } from './homeless.ts'
+import { emptyOverlay, type LogOverlay, overlayLog } from './log.ts'
+import { type FsckError, type FsckKind, type FsckReport, lossNote } from './report.ts'
+import { type RepairEnv, restoreStore } from './restore.ts'
 
 const maxErrors = 10_000
-const readBlocksMax = 256
 
 /**
  * Checks the store in the directory `path`. The store must not be open.
- * `repair` fixes a damaged superblock copy, the log, orphans and totals. It leaves damaged objects unchanged; they are repaired from other
- * replicas.
+ * `repair` makes the store open again with every record that is still readable. It leaves objects with damaged data unchanged; they are
+ * repaired from other replicas.
  * @throws SepiolaError ENOENT (no store), EBUSY (in use).
  */
 export async function fsckBlockStore(
@@ -80,20 +52,44 @@ export async function fsckBlockStore(
   options: { repair?: boolean; log?: Logger } = {},
 ): Promise<FsckReport> {
   checkOptions(options, { repair: 'boolean', log: 'object' })
-  let opened: StoreFiles
-  const repair = options.repair ?? false
-  const lost: string[] = []
+  return (await runFsck(env, path, options)).report
+}
+
+export interface FsckOptions {
+  readonly repair?: boolean
+  readonly log?: Logger
+  /** Other files show that the directory held a store. */
+  readonly isKnown?: boolean
+  /** Checks the metadata only. */
+  readonly skipsData?: boolean
+}
+export interface FsckResult {
+  readonly report: FsckReport
+  /** The objects whose records may have had newer versions. */
+  readonly outdated: readonly { readonly name: string; readonly oid: ObjectKey }[]
+}
+
+export async function runFsck(env: RepairEnv, path: string, options: FsckOptions): Promise<FsckResult> {
+  const { repair = false, isKnown = false } = options
+  const errors: FsckError[] = []
   try {
-    opened = await openFiles(env, path, { onDamage: (what) => void lost.push(what), acceptDamage: repair })
+    const restored = repair ? await restoreStore(env, path, isKnown) : undefined
+    errors.push(...(restored?.errors ?? []))
+    // A check must not let LevelDB open a damaged store, because LevelDB drops what it cannot replay.
+    const onDamage = repair ? (): void => {} : undefined
+    for (;;) {
+      const opened = await openFiles(env, path, { onDamage })
+      const fsck = new Fsck(opened, options, errors, restored?.outdated ?? new Set())
+      const result = await fsck.run(env.disk).finally(() => opened.close())
+      if (!result) continue
+      if (restored?.isLossPending) await (await env.kv.open(`${path}/${files.kv}`, { onDamage, acceptDamage: true })).close()
+      return result
+    }
   } catch (error) {
-    if (!(error instanceof SepiolaError) || (error.code !== 'EIO' && error.code !== 'EINVAL')) throw error
-    const errors: FsckError[] = [{ kind: 'superblock', detail: error.message, repaired: false }]
-    return { errors, collections: 0, objects: 0, bytes: 0, blocks: 0, omapKeys: 0, logFrames: 0 }
-  }
-  try {
-    return await new Fsck(opened, repair, options.log ?? silentLogger).run(env.disk, lost)
-  } finally {
-    await opened.close()
+    const isOfStore = error instanceof SepiolaError && (['EIO', 'EINVAL'].includes(error.code) || (isKnown && error.code === 'ENOENT'))
+    if (!isOfStore) throw error
+    errors.push({ kind: 'superblock', detail: error.message, repaired: false })
+    return { report: { errors, collections: 0, objects: 0, bytes: 0, blocks: 0, omapKeys: 0, logFrames: 0 }, outdated: [] }
   }
 }
 
@@ -103,12 +99,18 @@ class Fsck {
   readonly #log: Logger
   #overlay: LogOverlay
   readonly #allocator: Allocator
-  readonly #errors: FsckError[] = []
+  readonly #errors: FsckError[]
+  readonly #skipsData: boolean
+  readonly #outdated: ReadonlySet<BinaryKey>
+  /** The earlier records of objects, which have returned and claim blocks or an ID that another object has now. */
+  readonly #superseded = new Set<BinaryKey>()
+  /** The parts that have objects outside any collection. */
+  readonly #homeless = new Set<number>()
   /** The collection that owns each range, by part ID. An empty name means a removed collection. */
   readonly #parts = new Map<number, (PartRange & { readonly cid: string })[]>()
   #collections = 0
   /** The declared shard count and the name of each onode, by ID. */
-  readonly #onodes = new Map<number, { shards: number; name: string }>()
+  readonly #onodes = new Map<number, { shards: number; name: string; key: BinaryKey }>()
   readonly #omaps = new Map<number, string>()
   /** The name of one object that uses each omap layer, by layer ID. */
   readonly #layers = new Map<number, string>()
@@ -120,7 +122,12 @@ class Fsck {
   #maxId = 0
   #orphans: BinaryKey[] = []
 
-  constructor(files: StoreFiles, repair: boolean, log: Logger) {
+  /** @param errors receives the errors. */
+  constructor(files: StoreFiles, options: FsckOptions, errors: FsckError[], outdated: ReadonlySet<BinaryKey>) {
+    const { repair = false, log = silentLogger, skipsData = false } = options
+    this.#errors = errors
+    this.#skipsData = skipsData
+    this.#outdated = outdated
     this.#files = files
     this.#repair = repair
     this.#log = log
@@ -129,30 +136,40 @@ class Fsck {
   }
 
   #error(kind: FsckKind, detail: string, object?: string, repaired = false): void {
-    if (this.#errors.length >= maxErrors) return
+    // The totals come last, and their repair must not go unreported.
+    if (this.#errors.length >= maxErrors && kind !== 'totals') return
     this.#errors.push({ kind, ...(object === undefined ? {} : { object }), detail, repaired })
     this.#log.warn({ kind, object, detail, repaired }, 'fsck')
   }
 
-  /** @param lost descriptions of the data that the KV store has lost. */
-  async run(disk: Disk, lost: readonly string[]): Promise<FsckReport> {
-    for (const detail of lost) this.#error('log', detail, undefined, this.#repair)
+  /** @returns undefined if the repair has removed objects, after which the check must start again. */
+  async run(disk: Disk): Promise<FsckResult | undefined> {
     await this.#superblocks()
     await this.#readLog(disk)
+    const lasting = this.#errors.length
     await this.#records()
     await this.#onodeRecords()
     if (this.#sharedBlocks.size > 0) await this.#sharing()
+    if (this.#repair && this.#superseded.size > 0) {
+      this.#errors.length = lasting
+      for (const key of this.#superseded) this.#error('onode', 'only an outdated record is left; it was removed', this.#name(key), true)
+      await this.#write([...this.#superseded].map((key) => kvOp(key, undefined)))
+      return undefined
+    }
     await this.#shardRecords()
     await this.#omapRecords()
-    await this.#removeOrphans()
-    await this.#totals()
-    const { objects, bytes, blocks, omapKeys } = {
-      objects: this.#objects,
-      bytes: this.#bytes,
-      blocks: this.#blocks,
-      omapKeys: this.#omapKeys,
-    }
-    return { errors: this.#errors, collections: this.#collections, objects, bytes, blocks, omapKeys, logFrames: this.#overlay.frames }
+    const homes = [...this.#homeless].map((id) => lostCollectionOp(id, this.#parts.get(id) ?? [], () => ++this.#maxId))
+    const totals = await this.#totals()
+    if (this.#repair) await this.#write([...this.#orphans.map((key) => kvOp(key, undefined)), ...homes, ...totals])
+    const counts = { collections: this.#collections, objects: this.#objects, bytes: this.#bytes, blocks: this.#blocks }
+    const report = { errors: this.#errors, ...counts, omapKeys: this.#omapKeys, logFrames: this.#overlay.frames }
+    const outdated = [...this.#onodes.values()].filter(({ key }) => this.#outdated.has(key))
+    return { report, outdated: outdated.flatMap(({ key, name }) => [parseOnodeKey(key) ?? []].flat().map(({ oid }) => ({ name, oid }))) }
+  }
+
+  async #write(changes: readonly KvOp[]): Promise<void> {
+    const ops = [...changes, ...lossNote(this.#errors)]
+    if (ops.length > 0) await this.#files.kv.batch(ops, { sync: true })
   }
 
   async #superblocks(): Promise<void> {
@@ -243,18 +260,23 @@ class Fsck {
       const name = this.#name(key)
       const parsed = parseOnodeKey(key)
       if (!parsed) this.#error('onode', `the key ${printable(key)} is not a valid object key`)
-      else if (this.#owner(parsed) === undefined) this.#error('collection', `collection ${parsed.collection} does not exist`, name)
-      const onode = value && (await this.#loadOnode(value, name))
+      else if (this.#owner(parsed) === undefined && !this.#homeless.has(parsed.collection)) {
+        this.#homeless.add(parsed.collection)
+        this.#maxId = Math.max(this.#maxId, parsed.collection)
+        this.#error('collection', `collection ${parsed.collection} has objects but no record`, undefined, this.#repair)
+      }
+      const onode = value && (await this.#loadOnode(key, value, name))
       if (!onode) continue
       this.#checkOnode(onode, name)
-      await this.#checkData(onode, name)
+      const damage = this.#skipsData ? undefined : await damageOf(onode, this.#files.blockFile, this.#overlay.blocks, this.#allocator)
+      if (damage !== undefined) this.#error('data', damage, name)
     }
   }
 
-  async #loadOnode(value: Uint8Array, name: string): Promise<Onode | undefined> {
+  async #loadOnode(key: BinaryKey, value: Uint8Array, name: string): Promise<Onode | undefined> {
     try {
       const { onode, shards } = decodeOnode(value, () => name)
-      this.#remember(onode, shards, name)
+      this.#remember(key, onode, shards, name)
       return this.#wholeOnode(value, name)
     } catch (error) {
       this.#error('onode', (error as Error).message, name)
@@ -268,16 +290,22 @@ class Fsck {
       () => name,
     )
   }
-  #remember(onode: Onode, shards: number, name: string): void {
+  #remember(key: BinaryKey, onode: Onode, shards: number, name: string): void {
     const other = this.#onodes.get(onode.id)
     if (other) this.#error('onode', `has the same id ${onode.id} as ${other.name}`, name)
-    this.#onodes.set(onode.id, { shards, name })
+    if (other) this.#supersede(key, other.key)
+    this.#onodes.set(onode.id, { shards, name, key })
     if (onode.omapId > 0) {
       if (this.#omaps.has(onode.omapId)) this.#error('onode', `has the same omap as ${this.#omaps.get(onode.omapId)}`, name)
       this.#omaps.set(onode.omapId, name)
     }
     for (const { id } of onode.omapLayers) this.#layers.set(id, name)
     this.#maxId = Math.max(this.#maxId, onode.id, onode.omapId, onode.shareGroup, ...onode.omapLayers.map(({ id }) => id))
+  }
+
+  /** Of two records that conflict, gives up the record that may be outdated. */
+  #supersede(a: BinaryKey, b: BinaryKey): void {
+    if (this.#outdated.has(a) !== this.#outdated.has(b)) this.#superseded.add(this.#outdated.has(a) ? a : b)
   }
 
   #checkOnode(onode: Onode, name: string): void {
@@ -296,42 +324,6 @@ class Fsck {
         )
       } else if (this.#allocator.markUsed(block)) this.#blocks++
       else this.#sharedBlocks.add(block)
-    }
-  }
-
-  async #checkData(onode: Onode, name: string): Promise<void> {
-    for (let i = 0; i < onode.mapped; ) {
-      const start = onode.map[i] as number
-      let count = 1
-      while (start !== 0 && count < readBlocksMax && i + count < onode.mapped && onode.map[i + count] === start + count) count++
-      if (start !== 0 && this.#allocator.isValid(start) && this.#allocator.isValid(start + count - 1))
-        await this.#checkRun(onode, i, start, count, name)
-      i += count
-    }
-    await this.#checkTail(onode, name)
-  }
-  async #checkRun(onode: Onode, first: number, start: number, count: number, name: string): Promise<void> {
-    let bytes: Uint8Array
-    try {
-      bytes = await this.#files.blockFile.read(start * blockBytes, count * blockBytes)
-    } catch (error) {
-      this.#error('data', `offset ${first * blockBytes}: ${(error as Error).message}`, name)
-      return
-    }
-    for (let i = 0; i < count; i++) {
-      const block = this.#overlay.blocks.get(start + i)?.bytes ?? bytes.subarray(i * blockBytes, (i + 1) * blockBytes)
-      if (block.length === blockBytes && xxh32(block) === onode.checksums[first + i]) continue
-      this.#error('data', `offset ${(first + i) * blockBytes}: checksum mismatch in block ${start + i}`, name)
-    }
-  }
-  /** The last block must be zero past the end of the object. Otherwise a write that extends the object would expose old data. */
-  async #checkTail(onode: Onode, name: string): Promise<void> {
-    const last = Math.floor(onode.size / blockBytes)
-    const block = last < onode.mapped ? (onode.map[last] as number) : 0
-    if (block === 0 || !this.#allocator.isValid(block)) return
-    const bytes = this.#overlay.blocks.get(block)?.bytes ?? (await this.#files.blockFile.read(block * blockBytes, blockBytes))
-    if (xxh32(bytes) === onode.checksums[last] && bytes.subarray(onode.size % blockBytes).some((byte) => byte !== 0)) {
-      this.#error('data', 'the last block is not zero past the end of the object', name)
     }
   }
 
@@ -354,9 +346,18 @@ class Fsck {
         if (!other) users.set(block, mine)
         else if (other.key === key || mine.group === 0 || mine.group !== other.group || mine.checksum !== other.checksum) {
           this.#error('extent', `offset ${i * blockBytes}: block ${block} is also used by ${other.name}`, name)
+          if (mine.checksum === other.checksum) this.#supersede(key, other.key)
+          else await this.#keepWriterOf(block, [mine, other])
         }
       }
     }
+  }
+
+  /** A block was freed and reused. Its content shows which object has it now. */
+  async #keepWriterOf(block: number, users: readonly { key: BinaryKey; checksum: number }[]): Promise<void> {
+    const bytes = await this.#files.blockFile.read(block * blockBytes, blockBytes).catch(() => undefined)
+    const stale = users.filter(({ checksum }) => bytes && checksum !== xxh32(bytes))
+    if (stale.length === 1) for (const { key } of stale) this.#superseded.add(key)
   }
 
   async #shardRecords(): Promise<void> {
@@ -389,15 +390,8 @@ class Fsck {
     }
   }
 
-  async #removeOrphans(): Promise<void> {
-    if (!this.#repair || this.#orphans.length === 0) return
-    await this.#files.kv.batch(
-      this.#orphans.map((key) => ({ type: 'del', key: keyBytes(key) })),
-      { sync: true },
-    )
-  }
-
-  async #totals(): Promise<void> {
+  /** @returns the change that corrects the totals, if they are wrong. */
+  async #totals(): Promise<KvOp[]> {
     let recorded: StoreTotals | undefined
     try {
       const stored = this.#overlay.view.get(statsKey)
@@ -411,11 +405,8 @@ class Fsck {
       this.#error('totals', detail, undefined, this.#repair)
     } else if (recorded && recorded.nextId <= this.#maxId) {
       this.#error('totals', `the next id is ${recorded.nextId}, but ${this.#maxId} is in use`, undefined, this.#repair)
-    } else if (recorded) return
-    if (!this.#repair) return
+    } else if (recorded) return []
     const totals = { ...found, nextId: Math.max(this.#maxId + 1, recorded?.nextId ?? 1) }
-    await this.#files.kv.batch([{ type: 'put', key: keyBytes(statsKey), value: seal(keyBytes(statsKey), encodeTotals(totals)) }], {
-      sync: true,
-    })
+    return [kvOp(statsKey, encodeTotals(totals))]
   }
 }

@@ -1,0 +1,23 @@
+// Finds the OSDs and monitors of a data directory that may be damaged, so that cluster.json cannot be relied on.
+import { statSync } from 'node:fs'
+import { SepiolaError } from '../base/mod.ts'
+import { entriesOf } from '../env/node/mod.ts'
+import { DAEMON_FOLDER } from './contents.ts'
+import { daemonsOf, readLayout } from './layout.ts'
+
+function listedIn(dir: string): string[] {
+  try {
+    return daemonsOf(readLayout(dir)).map(({ name }) => name)
+  } catch (error) {
+    if (error instanceof SepiolaError) return []
+    throw error
+  }
+}
+
+/** Returns the names of the OSDs and then of the monitors, whether or not their folders exist. It changes nothing. */
+export function daemonsWithStores(dir: string): string[] {
+  if (!statSync(dir, { throwIfNoEntry: false })?.isDirectory()) return []
+  const folders = entriesOf(dir).flatMap((entry) => (DAEMON_FOLDER.test(entry.name) && !entry.isFile() ? entry.name : []))
+  const names = [...new Set([...listedIn(dir), ...folders])].sort((a, b) => a.localeCompare(b, 'en', { numeric: true }))
+  return ['osd.', 'mon.'].flatMap((kind) => names.filter((name) => name.startsWith(kind)))
+}

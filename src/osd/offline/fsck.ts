@@ -1,0 +1,117 @@
+// fsck for a stopped OSD. After the store's own repair, it restores the OSD's identity and names the objects that are lost. The OSD finishes
+// the repair at its next start, when the monitors' maps show which PGs have no other replica (daemon/pgs/sole-replicas.ts).
+import { SepiolaError, silentLogger } from '../../base/mod.ts'
+import type { Env } from '../../env/mod.ts'
+import {
+  describeObject,
+  type FsckError,
+  type FsckReport,
+  isLostCollection,
+  openBlockStore,
+  REPAIRED_LOSS,
+  runFsck,
+} from '../../store/mod.ts'
+import type { ObjectStore } from '../../store/types.ts'
+import { CopyDoubt, type LoggedObject } from '../core/mod.ts'
+import { MAPS, META } from '../disk/map-store.ts'
+import { isMember } from '../disk/pg-store.ts'
+import { infoIn, isSuperseded, newestChanges, objectsIn, type PgRemains, remainsIn } from '../disk/survivors.ts'
+
+/** An OSD that is being examined keeps its blocks where they are. */
+export const WITHOUT_SHRINKING = { log: silentLogger, tunables: { shrinkMinBytes: Number.MAX_SAFE_INTEGER } } as const
+
+export interface OsdFsckReport extends Omit<FsckReport, 'errors'> {
+  readonly errors: (Omit<FsckError, 'kind'> & { readonly kind: FsckError['kind'] | 'identity' | 'pg' | 'lost' | 'outdated' })[]
+}
+type Errors = OsdFsckReport['errors']
+
+/** Returns the content of osd.json, or undefined if the file is missing or damaged. */
+async function identityIn({ disk }: Env, dataDir: string): Promise<Record<string, unknown> | undefined> {
+  try {
+    const file = await disk.open(`${dataDir}/osd.json`, 'r')
+    return JSON.parse(new TextDecoder().decode(await file.read(0, 65_536).finally(() => file.close()))) ?? undefined
+  } catch (error) {
+    if (error instanceof SyntaxError || (error instanceof SepiolaError && ['ENOENT', 'EIO'].includes(error.code))) return undefined
+    throw error
+  }
+}
+
+async function restoreIdentity(store: ObjectStore, identity: Record<string, unknown>, errors: Errors): Promise<void> {
+  for (const key of ['whoami', 'ceph_fsid', 'osd_fsid']) {
+    if (identity[key] === undefined || (await store.getMeta(key)) !== undefined) continue
+    await store.setMeta(key, String(identity[key]))
+    errors.push({ kind: 'identity', detail: `the store had lost the value '${key}', which osd.json has too`, repaired: true })
+  }
+}
+
+/** Gives the collection of the OSD's maps its name again. */
+export async function restoreMeta(store: ObjectStore): Promise<void> {
+  if (await store.collectionExists(META)) return
+  for (const cid of (await store.listCollections()).filter(isLostCollection)) {
+    if (!(await store.stat(cid, MAPS).catch(() => undefined))) continue
+    const rename = { op: 'splitCollection', cid, to: META, bits: 0, seed: 0 } as const
+    return store.queueTransaction([rename, { op: 'removeCollection', cid }])
+  }
+}
+
+/** Says how an object differs from its newest logged change. @param cids the collections that may hold the object. */
+async function lossOf(store: ObjectStore, cids: readonly string[], logged: LoggedObject): Promise<string | undefined> {
+  for (const cid of cids) {
+    const info = await infoIn(store, cid, logged.oid)
+    if (!info) continue
+    if (info === 'damaged' || !isSuperseded(info, logged)) return undefined
+    return logged.removed ? undefined : 'its newest version is lost, and its older version will not be served'
+  }
+  return logged.removed ? undefined : 'its record is lost'
+}
+
+function flawsOf({ stored }: PgRemains): readonly string[] {
+  if (typeof stored === 'string') return [stored]
+  if (stored.info.blankSince > 0) return ['its record was lost earlier']
+  return stored.info.doubt === CopyDoubt.lacking ? [...stored.flaws, 'it has lost records earlier'] : stored.flaws
+}
+
+async function checkPgs(store: ObjectStore, errors: Errors): Promise<void> {
+  const remains = await remainsIn(store)
+  const nameless = (await store.listCollections()).filter(isLostCollection)
+  for (const one of remains) {
+    for (const flaw of flawsOf(one)) errors.push({ kind: 'pg', detail: `PG ${one.cid}: ${flaw}`, repaired: true })
+    const isRecovering = typeof one.stored !== 'string' && one.stored.info.doubt === CopyDoubt.none && one.stored.missing.size > 0
+    if (isRecovering || (typeof one.stored !== 'string' && one.stored.info.lastBackfill !== 'max')) continue
+    for (const logged of newestChanges([one]).values()) {
+      const detail = await lossOf(store, [one.cid, ...nameless], logged)
+      if (detail !== undefined) errors.push({ kind: 'lost', object: describeObject(one.cid, logged.oid), detail, repaired: true })
+    }
+  }
+  for (const cid of nameless.filter((name) => !remains.some((one) => one.cid === name))) {
+    let objects = 0
+    for await (const oid of objectsIn(store, cid)) objects += Number(isMember(oid))
+    const detail = `the ${objects} objects in ${cid} belong to an unknown pool; 'sepiola salvage' and 'objectstore export' can read them`
+    if (objects > 0) errors.push({ kind: 'pg', detail, repaired: false })
+  }
+}
+
+/** Checks the directory of a stopped OSD. @throws SepiolaError ENOENT (no store), EBUSY (in use). */
+export async function fsckOsd(env: Env, dataDir: string, repair: boolean): Promise<OsdFsckReport> {
+  const identity = await identityIn(env, dataDir)
+  const { report, outdated } = await runFsck(env, dataDir, { repair, isKnown: identity?.['store'] === 'block' })
+  if (!repair || report.errors.some(({ kind, repaired }) => kind === 'superblock' && !repaired)) return report
+  const errors: Errors = []
+  const store = await openBlockStore(env, dataDir, WITHOUT_SHRINKING)
+  try {
+    await restoreIdentity(store, identity ?? {}, errors)
+    await restoreMeta(store)
+    if (identity) await checkPgs(store, errors)
+    const found = errors.find(({ repaired }) => repaired)
+    if (found && !(await store.getMeta(REPAIRED_LOSS)))
+      await store.setMeta(REPAIRED_LOSS, [found.object ?? [], found.detail].flat().join(': '))
+  } finally {
+    await store.close()
+  }
+  const named = new Set(errors.map(({ object }) => object))
+  for (const { name, oid } of outdated) {
+    const detail = 'a newer version or a deletion may have been lost'
+    if (isMember(oid) && oid.name !== MAPS.name && !named.has(name)) errors.push({ kind: 'outdated', object: name, detail, repaired: true })
+  }
+  return { ...report, errors: [...report.errors, ...errors] }
+}

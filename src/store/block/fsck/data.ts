@@ -1,0 +1,42 @@
+// The data phase of fsck. It reads the blocks of an object and verifies their checksums.
+import { xxh32 } from '../../../base/mod.ts'
+import type { DiskFile } from '../../../env/mod.ts'
+import type { Allocator } from '../allocator.ts'
+import type { BlocksByNumber } from '../deferred-blocks.ts'
+import { blockBytes } from '../layout.ts'
+import type { Onode } from '../onode.ts'
+
+const readBlocksMax = 256
+
+/** Yields the runs of an object that are contiguous in the file. `first` counts the object's blocks. */
+function* runsOf({ map, mapped }: Onode): Generator<{ first: number; start: number; count: number }> {
+  for (let first = 0, count = 1; first < mapped; first += count, count = 1) {
+    const start = map[first] as number
+    if (start === 0) continue
+    while (count < readBlocksMax && first + count < mapped && map[first + count] === start + count) count++
+    yield { first, start, count }
+  }
+}
+
+/** Describes the damage of an object's data, if there is any. @param logged the blocks that are only in the log. */
+export async function damageOf(onode: Onode, file: DiskFile, logged: BlocksByNumber, allocator: Allocator): Promise<string | undefined> {
+  let description: string | undefined
+  let damaged = 0
+  const note = (index: number, what: string, blocks = 1): void => {
+    description ??= `offset ${index * blockBytes}: ${what}`
+    damaged += blocks
+  }
+  for (const { first, start, count } of runsOf(onode)) {
+    if (!allocator.isValid(start) || !allocator.isValid(start + count - 1)) continue
+    const bytes = await file.read(start * blockBytes, count * blockBytes).catch((error: Error) => note(first, error.message, count))
+    for (let i = 0; bytes && i < count; i++) {
+      const block = logged.get(start + i)?.bytes ?? bytes.subarray(i * blockBytes, (i + 1) * blockBytes)
+      if (block.length < blockBytes) note(first + i, `block ${start + i} is beyond the end of the block file`)
+      else if (xxh32(block) !== onode.checksums[first + i]) note(first + i, `checksum mismatch in block ${start + i}`)
+      // A write that extends the object would expose these bytes.
+      else if (block.subarray(Math.max(0, onode.size - (first + i) * blockBytes)).some((byte) => byte !== 0))
+        note(first + i, 'the last block is not zero past the end of the object')
+    }
+  }
+  return damaged > 1 ? `${description}, and ${damaged - 1} more blocks are damaged` : description
+}
