@@ -25,7 +25,8 @@ async function measure(path: string): Promise<number[]> {
     own.spawn(process.execPath, [path, 'server', 'data', '--address', own.address], keys)
   })
   // A compaction may remove a file while du runs. du counts a file with two names once.
-  const diskMiB = (): number => Number.parseInt(execFileSync('sh', ['-c', 'du -sk data 2>/dev/null; true'], { cwd: server.dir, encoding: 'utf8' }), 10) / 1024
+  const diskMiB = (): number =>
+    Number.parseInt(execFileSync('sh', ['-c', 'du -sk data 2>/dev/null; true'], { cwd: server.dir, encoding: 'utf8' }), 10) / 1024
   try {
     await (await prepareLoad(server.s3, 'put', { prefix: 'a', keys: WARM_UP_KEYS, bytes: BYTES }, 0))()
     const load = await prepareLoad(server.s3, 'put', { prefix: 'b', keys: KEYS, bytes: BYTES }, 0)
@@ -48,8 +49,13 @@ for (let round = 0; round < ROUNDS; round++) {
   for (const side of order) results[side].push(await measure(programs[side]))
 }
 for (const [row, name] of ROWS.entries()) {
-  const [before, now] = [results.previous, results.current].map((rounds) => rounds.map((figures) => figures[row] as number)) as [number[], number[]]
+  const [before, now] = [results.previous, results.current].map((rounds) => rounds.map((figures) => figures[row] as number)) as [
+    number[],
+    number[],
+  ]
   const ratios = now.map((value, round) => value / (before[round] as number))
   const range = `${Math.min(...ratios).toFixed(3)} to ${Math.max(...ratios).toFixed(3)}`
-  console.log(`${name}: previous ${median(before).toFixed(0)}, current ${median(now).toFixed(0)}, ratio ${median(ratios).toFixed(3)} (${range})`)
+  console.log(
+    `${name}: previous ${median(before).toFixed(0)}, current ${median(now).toFixed(0)}, ratio ${median(ratios).toFixed(3)} (${range})`,
+  )
 }
