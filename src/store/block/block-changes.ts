@@ -365,7 +365,7 @@ export class BlockChanges {
     try {
       return await this.#state.readBlocks(onode, block, 1, name)
     } catch (error) {
-      if (!(error instanceof DamagedBlock) || !this.#state.copies.restore(this.#keyOf(onode), onode, block)) throw error
+      if (!(error instanceof DamagedBlock) || !this.#state.copies.restore(this.#keyOf(onode), onode, error)) throw error
       return this.#state.readBlocks(onode, block, 1, name)
     }
   }

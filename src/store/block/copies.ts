@@ -33,9 +33,14 @@ export function findCopy(view: Pick<KvView, 'get'>, key: BinaryKey, onode: Onode
   } catch (error) {
     if (!(error instanceof Damage)) throw error
   }
-  if (!stored || stored.length > blockBytes) return undefined
+  return stored && blockFrom(stored, onode, index)
+}
+
+/** Pads the start of a block with zeros. @returns undefined unless the result is that block. */
+function blockFrom(start: Uint8Array, onode: Onode, index: number): Uint8Array | undefined {
+  if (start.length > blockBytes) return undefined
   const bytes = new Uint8Array(blockBytes)
-  bytes.set(stored)
+  bytes.set(start)
   return blockChecksum(bytes) === onode.checksums[index] ? bytes : undefined
 }
 
@@ -114,9 +119,13 @@ export class BlockCopies {
     this.#host.open.bytes += changeBytes + recordKey.length
   }
 
-  /** Replaces a damaged block with its copy. `onode` must be the object's current state. @returns false if there is no usable copy. */
-  restore(key: BinaryKey, onode: Onode, index: number): boolean {
-    const bytes = findCopy(this.#host.view, key, onode, index)
+  /**
+   * Replaces a damaged block with its copy. Damage past the end of an object needs no copy, because that part of its last block is zeros.
+   * @param onode the object's current state. @returns false if the block cannot be restored.
+   */
+  restore(key: BinaryKey, onode: Onode, { index, found }: { index: number; found: Uint8Array | undefined }): boolean {
+    const used = found?.subarray(0, onode.size - index * blockBytes)
+    const bytes = findCopy(this.#host.view, key, onode, index) ?? (used && blockFrom(used, onode, index))
     if (!bytes) return false
     const block = onode.map[index] as number
     const checksum = onode.checksums[index] as number

@@ -195,7 +195,10 @@ export class StoreState {
 function verifiedSums(bytes: Uint8Array, onode: Onode, first: number, { start, count }: Run, what: () => string): Uint32Array {
   const sums = hashPieces(bytes)
   for (let i = 0; i < count; i++) {
-    if ((i + 1) * blockBytes > bytes.length || sums[i] !== onode.checksums[first + i]) throw mismatch(what(), first + i, start + i)
+    if ((i + 1) * blockBytes <= bytes.length && sums[i] === onode.checksums[first + i]) continue
+    const error = mismatch(what(), first + i, start + i)
+    error.found = Uint8Array.from(bytes.subarray(i * blockBytes, (i + 1) * blockBytes))
+    throw error
   }
   return sums
 }
@@ -204,6 +207,8 @@ function verifiedSums(bytes: Uint8Array, onode: Onode, first: number, { start, c
 export class DamagedBlock extends Damage {
   /** The block's position in its object. */
   readonly index: number
+  /** What the disk returned, if anything. */
+  found: Uint8Array | undefined
 
   constructor(message: string, index: number) {
     super(message)

@@ -143,9 +143,7 @@ export class BlockStore implements ObjectStore {
     this.#tasks = [new Shrinker(host, env, () => this.#freeSpace.trimReserve()), new KvSweeper(state, env, opened.path), this.#copier]
     state.copies.onRestored = (key, index, block) => {
       void this.#transactions.requestCheckpoint()
-      options.onRepair?.(
-        `block ${block} of ${opened.path}/${files.block} from its copy (object ${objectName(key)}, offset ${index * blockBytes})`,
-      )
+      options.onRepair?.(`block ${block} of ${opened.path}/${files.block} (object ${objectName(key)}, offset ${index * blockBytes})`)
     }
     this.#cleanUp()
     this.#considerTasks()
@@ -387,7 +385,7 @@ export class BlockStore implements ObjectStore {
   /** Restores the block that failed a read of the object's current state. @returns false if the block has no copy. */
   #restore(cid: CollectionId, oid: ObjectKey, onode: Onode, error: unknown): boolean {
     const collection = this.#state.collections.get(cid)
-    return error instanceof DamagedBlock && !!collection && this.#state.copies.restore(keyIn(collection, oid), onode, error.index)
+    return error instanceof DamagedBlock && !!collection && this.#state.copies.restore(keyIn(collection, oid), onode, error)
   }
 
   #readData(onode: Onode, cid: CollectionId, oid: ObjectKey, offset: number, length: number): MaybePromise<Uint8Array> {

@@ -121,6 +121,12 @@ test('parity rebuilds any page, and any run of pages as long as the number of gr
   expect(encodeParity(Buffer.alloc(2 << 20)).length / (2 << 20)).toBeLessThan(0.033)
 })
 
+test('the parity file has the documented bytes', () => {
+  const parity = encodeParity(Buffer.from('abc'))
+  expect(parity.toString('hex', 0, 24)).toBe('79c1bd20535052310300000000000000ff53d13261626300')
+  expect(parity.length).toBe(20 + 4096)
+})
+
 describe.each([
   { state: 'closed', hasNoLinks: false },
   { state: 'killed', hasNoLinks: false },

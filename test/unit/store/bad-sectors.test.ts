@@ -143,7 +143,7 @@ test.each(Array.from({ length: 25 }, (_, i) => i + 1))(
       store = await rig.open(rules)
       for (const { cid, name, bytes } of records) expect(Buffer.compare(await store.read(cid, oid(name), 0, 1 << 20), bytes)).toBe(0)
       await store.close()
-      expect(rig.repairs[0]).toMatch(/^block \d+ of \/osd\/block from its copy/)
+      expect(rig.repairs[0]).toMatch(/^block \d+ of \/osd\/block \(object/)
       expect((await fsckBlockStore(rig.env, path)).errors).toEqual([])
     }),
 )
@@ -170,6 +170,20 @@ test('an outdated copy is never returned', () =>
     }
     rig.damage(block, 'garbage')
     expect([await rig.countCopies(), await valuesOf(await rig.open(rules), RECORDS, 'a')]).toEqual([1, 'EIO'])
+  }))
+
+test('damage after the end of an object loses nothing, and damage to its last byte is found', () =>
+  inRig(1, async (rig) => {
+    const before = await rig.open(undefined)
+    await before.queueTransaction(['a', 'b'].map((name) => write(DATA, name, BLOCK + 1000, 1)))
+    const [a, b] = [await rig.blockOf(before, DATA, 'a', 1), await rig.blockOf(before, DATA, 'b', 1)]
+    await before.close()
+    for (const offset of [a * BLOCK + 1000, b * BLOCK + 999]) rig.storage.inode(`${path}/block`).corrupt(offset)
+    const store = await rig.open(undefined)
+    expect([await valuesOf(store, DATA, 'a'), await valuesOf(store, DATA, 'b')]).toEqual([[1], 'EIO'])
+    expect(rig.repairs).toHaveLength(1)
+    await store.close()
+    expect((await fsckBlockStore(rig.env, path)).errors.map(({ object }) => object)).toEqual([expect.stringContaining('b')])
   }))
 
 test('a store that was closed with all its copies does not search its objects again', () =>
