@@ -19,9 +19,13 @@ import { Patrol } from './patrol.ts'
 import type { Inspection } from './repair.ts'
 
 const TICK_MS = 1000
-/** The point moves when the store is idle. Under load it waits for either limit, because most new tables are soon compacted again. */
+/**
+ * The point moves when the store is idle. Under load it waits, because most new tables are soon compacted again. It waits at most for this
+ * long, or until the copies and the replaced tables take this many bytes and this part of the live tables' size.
+ */
 const POINT_AGE_MS_MAX = 30_000
-const COPIED_BYTES_MAX = 32 << 20
+const HELD_BYTES = 8 << 20
+const HELD_PART = 0.25
 /** With less free space the point moves immediately, so that replaced tables are freed. */
 const LOW_SPACE_BYTES = 1 << 30
 /** With less free space the copies would take what LevelDB needs in order to delete anything. */
@@ -143,9 +147,7 @@ export class Protector {
       this.#suspension = undefined
       await flush()
     }
-    const { atMs, copiedBytes } = this.#moved
-    const isOverdue = performance.now() - atMs > POINT_AGE_MS_MAX || this.#copies.bytes - copiedBytes > COPIED_BYTES_MAX
-    if (wasIdle || isOverdue || !this.#point || freeBytes < LOW_SPACE_BYTES) await this.#move()
+    if (wasIdle || freeBytes < LOW_SPACE_BYTES || this.#isOverdue()) await this.#move()
     else await this.#inTurn(async () => this.#release())
   }
 
@@ -164,6 +166,14 @@ export class Protector {
     this.#moving = this.#suspension.catch(() => {})
   }
 
+  #isOverdue(): boolean {
+    if (!this.#point || performance.now() - this.#moved.atMs > POINT_AGE_MS_MAX) return true
+    const { tables } = this.#tables.version
+    let [liveBytes, heldBytes] = [0, this.#copies.bytes - this.#moved.copiedBytes]
+    for (const { size } of tables.values()) liveBytes += size
+    for (const { number, size } of this.#point.tables.values()) if (!tables.has(number)) heldBytes += size
+    return heldBytes > Math.max(HELD_BYTES, HELD_PART * liveBytes)
+  }
   #isBehind(): boolean {
     const { log, tables } = this.#tables.version
     const point = this.#point
