@@ -1,8 +1,9 @@
 // Checks and repairs a stopped monitor with the help of its data directory. What the only monitor of a cluster has lost is rebuilt: the OSD
 // maps from the OSDs' stores, the keys from the keyring files and from master-keys.json, and the rest from cluster.json.
-import { existsSync, readFileSync } from 'node:fs'
+import { existsSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
 import { DAEMON_CAPS, type EntityName, SepiolaError, textOf } from '../../src/base/mod.ts'
+import { readSmallFile } from '../../src/datadir/copies/small-files.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
 import { ensureDaemonFolder, writeDaemonKeyring } from '../../src/datadir/folder-ownership.ts'
 import { ADMIN_CAPS, entityOf } from '../../src/datadir/keys.ts'
@@ -84,7 +85,7 @@ function keysIn(dir: string, layout: ClusterLayout): Map<string, KeyringEntry> {
   const keys = new Map<string, KeyringEntry>()
   for (const { path, entity, caps } of files) {
     try {
-      const entry = parseKeyring(textOf(readFileSync(path))).get(entity as EntityName)
+      const entry = parseKeyring(textOf(readSmallFile(path))).get(entity as EntityName)
       if (entry) keys.set(entity, { key: entry.key, caps })
     } catch {
       // A daemon whose keyring is lost gets a new key at the next start.

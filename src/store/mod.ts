@@ -16,6 +16,8 @@ export { type DiskImage, MemoryDisk } from './memory/disk.ts'
 export { MemoryStore, type MemoryStoreOptions } from './memory/store.ts'
 export * from './order.ts'
 /** @internal */
+export { isResolvedByReopening, StoreRepairs, warnOfNoProtection } from './repairs.ts'
+/** @internal */
 export { isOutOfSpace, MON_RESERVE_BYTES, OSD_RESERVE_BYTES, openWithReserve, releaseReserve, SpaceReserve } from './space-reserve.ts'
 export * from './types.ts'
 

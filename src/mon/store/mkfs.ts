@@ -14,7 +14,7 @@ import {
 import { shellWord } from '../../base/text/shell-word.ts'
 import type { Env } from '../../env/mod.ts'
 import { cephKeyOf, formatKey, formatKeyring, type KeyringEntry, MON_KEY, parseKeyring } from '../../msg/mod.ts'
-import { openWithReserve } from '../../store/mod.ts'
+import { openWithReserve, StoreRepairs, warnOfNoProtection } from '../../store/mod.ts'
 import { newSeat } from '../core/cluster/membership.ts'
 import { applicablePlaces, type MonPlace } from '../core/cluster/mon-addresses.ts'
 import type { Certify } from '../core/machines/types.ts'
@@ -156,11 +156,19 @@ export async function openMonitorStore(
   // Opening a store creates it, and an empty monitor must not take the place of a lost one.
   if (!(await env.disk.stat(dataDir))) throw new SepiolaError('ENOENT', `the monitor data directory ${dataDir} does not exist; ${way}`)
   if (!(await env.disk.stat(storePath(dataDir)))) throw new SepiolaError('ENOENT', `the monitor store in ${dataDir} is missing; ${way}`)
-  const store = await openWithReserve(env.disk, dataDir, () => MonStore.open(env, storePath(dataDir), onFatal)).catch((error) => {
+  const repairs = new StoreRepairs(options.log)
+  let opened: MonStore | undefined
+  const hooks = {
+    onRepair: repairs.add,
+    onUnprotected: warnOfNoProtection(options.log, dataDir),
+    onNeedsRepair: () => void opened?.rewrite(),
+  }
+  const store = await openWithReserve(env.disk, dataDir, () => MonStore.open(env, storePath(dataDir), onFatal, hooks)).catch((error) => {
     if (!(error instanceof SepiolaError) || error.code !== 'EIO') throw error
     throw new SepiolaError('EIO', `${error.message}; ${way}`, { cause: error, retriable: false })
   })
-  store.surviveFullDisk(new MonVolume(env, dataDir, storePath(dataDir), options.log))
+  store.surviveFullDisk(new MonVolume(env, dataDir, storePath(dataDir), options.log, hooks))
+  opened = store
   try {
     const read = (key: string): Uint8Array => {
       const bytes = store.get(MON_PREFIX, key)
@@ -198,6 +206,7 @@ export async function openMonitorStore(
       config,
       codec: { parse: parseKeyring, format: formatKeyring, formatKey, cephKeyOf },
     })
+    repairs.sendTo((text) => services.log.add(`mon.${name}`, 'warn', text, 'cluster', env.clock.now()))
     return { store, services, monSecret: monKey.key, seat, place: options.places?.find((one) => one.name === name) }
   } catch (error) {
     await store.close()

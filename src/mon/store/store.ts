@@ -8,9 +8,9 @@
 // only committed values modify them.
 import { pb } from '../../../proto/mod.ts'
 import { assert, SepiolaError, utf8 } from '../../base/mod.ts'
-import type { Env, Kv, KvOp } from '../../env/mod.ts'
+import type { Env, Kv, KvOp, KvOpenOptions } from '../../env/mod.ts'
 import { INITIAL_STATE, type PaxosStorage, type PersistedState, type PersistWrite, type StoreEntry } from '../../paxos/mod.ts'
-import { isOutOfSpace } from '../../store/mod.ts'
+import { isResolvedByReopening } from '../../store/mod.ts'
 import { LATEST_MONMAP } from '../core/cluster/monmap.ts'
 import type { StoreReader, StoreWrite } from '../core/common/service.ts'
 import {
@@ -92,8 +92,8 @@ export class MonStore implements StoreReader, PaxosStorage {
   }
 
   /** Opens or creates a store. @throws SepiolaError EIO if it is damaged, EBUSY if another process has it open. */
-  static async open(env: Pick<Env, 'kv'>, path: string, onFatal: (error: Error) => void): Promise<MonStore> {
-    const kv = await env.kv.open(path)
+  static async open(env: Pick<Env, 'kv'>, path: string, onFatal: (error: Error) => void, hooks?: KvOpenOptions): Promise<MonStore> {
+    const kv = await env.kv.open(path, hooks)
     try {
       const contents = await readRecords(kv)
       const [problem] = problemsOf(contents)
@@ -120,20 +120,25 @@ export class MonStore implements StoreReader, PaxosStorage {
   seal(): void {
     if (this.#isSealed) return
     this.#isSealed = true
-    void this.#write([], true, true)
+    void this.rewrite()
+  }
+
+  /** Rewrites the disk from memory. The write opens LevelDB again if its files need a repair. */
+  rewrite(): Promise<void> {
+    return this.#write([], true, true)
   }
 
   /** Reads the disk again, and rewrites it from memory if it is damaged. @returns the damage. @throws the errors of the disk. */
   async scrubDisk(): Promise<string[]> {
     const problems = problemsOf(await readRecords(this.#kv))
-    if (problems.length > 0) await this.#write([], true, true)
+    if (problems.length > 0) await this.rewrite()
     return problems
   }
 
   /** Erases the replicated state, so that the monitor copies it again at its next start. The monitor must have stopped. */
   discardReplicatedState(): Promise<void> {
     forgetReplicatedState(this.#records)
-    return this.#write([], true, true)
+    return this.rewrite()
   }
 
   get(prefix: string, key: string): Uint8Array | undefined {
@@ -243,12 +248,12 @@ export class MonStore implements StoreReader, PaxosStorage {
       this.#queued = undefined
       try {
         // Nothing else is queued, so the records in memory are what the disk will hold after this batch.
-        if (isWhole) await this.#batch(await replacementOf(this.#kv, this.#records, this.#isSealed), sync)
+        if (isWhole) await this.#batch('whole', sync)
         else if (writes.length > 0) await this.#batch(batchOf(writes, this.#isSealed ? this.#records.sums : undefined), sync)
       } catch (error) {
         // Waiters are never resolved, because their writes did not happen and never will in this process.
         this.#failed = true
-        if (isOutOfSpace(error) && this.#volume?.isClosed) return
+        if (isResolvedByReopening(error) && this.#volume?.isClosed) return
         this.#onFatal(new SepiolaError('EIO', `writing the monitor store failed: ${(error as Error).message}`, { cause: error }))
         return
       }
@@ -258,12 +263,12 @@ export class MonStore implements StoreReader, PaxosStorage {
   }
 
   /** LevelDB accepts no write after a failed one until it is opened again. A batch holds only puts and deletes, so it can be repeated. */
-  async #batch(ops: KvOp[], sync: boolean): Promise<void> {
+  async #batch(ops: KvOp[] | 'whole', sync: boolean): Promise<void> {
     for (;;) {
       try {
-        return await this.#kv.batch(ops, { sync })
+        return await this.#kv.batch(ops === 'whole' ? await replacementOf(this.#kv, this.#records, this.#isSealed) : ops, { sync })
       } catch (error) {
-        if (!this.#volume || !isOutOfSpace(error)) throw error
+        if (!this.#volume || !isResolvedByReopening(error)) throw error
         await this.#kv.close()
         this.#kv = await this.#volume.reopen(error)
       }

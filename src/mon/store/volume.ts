@@ -1,6 +1,7 @@
-// The volume that holds a monitor's store. Keeps a reserve file on it, and reopens LevelDB after a write fails on a full file system.
+// The volume that holds a monitor's store. Keeps a reserve file on it, and reopens LevelDB after a write has failed on a full file system,
+// or for the repair of its files.
 import type { Logger } from '../../base/mod.ts'
-import type { Env, Kv, TimerHandle } from '../../env/mod.ts'
+import type { Env, Kv, KvOpenOptions, TimerHandle } from '../../env/mod.ts'
 import { isOutOfSpace, MON_RESERVE_BYTES, openWithReserve, releaseReserve, SpaceReserve } from '../../store/mod.ts'
 
 const RELEASE_BYTES = 256 << 10
@@ -12,13 +13,15 @@ export class MonVolume {
   readonly #directory: string
   readonly #storePath: string
   readonly #log: Logger
+  readonly #hooks: KvOpenOptions
   readonly #reserve: SpaceReserve
   readonly #timer: TimerHandle
   #endPause: (() => void) | undefined
   #isClosed = false
   #freeBytes = Number.POSITIVE_INFINITY
 
-  constructor(env: Env, directory: string, storePath: string, log: Logger) {
+  constructor(env: Env, directory: string, storePath: string, log: Logger, hooks: KvOpenOptions) {
+    this.#hooks = hooks
     this.#env = env
     this.#directory = directory
     this.#storePath = storePath
@@ -45,8 +48,9 @@ export class MonVolume {
   /** Opens LevelDB as soon as there is space. @throws `cause` if the volume is closed first. */
   async reopen(cause: unknown): Promise<Kv> {
     const { disk, kv, timers } = this.#env
-    this.#log.warn({ path: this.#storePath }, 'the file system of the monitor store is full: changes wait until there is space')
-    for (let mustPause = (await releaseReserve(disk, this.#directory, RELEASE_BYTES)) === 0; ; mustPause = true) {
+    const isFull = isOutOfSpace(cause)
+    if (isFull) this.#log.warn({ path: this.#storePath }, 'the file system of the monitor store is full: changes wait until there is space')
+    for (let mustPause = isFull && (await releaseReserve(disk, this.#directory, RELEASE_BYTES)) === 0; ; mustPause = true) {
       if (mustPause && !this.#isClosed) {
         await new Promise<void>((resolve) => {
           this.#endPause = resolve
@@ -55,7 +59,7 @@ export class MonVolume {
       }
       if (this.#isClosed) throw cause
       try {
-        return await openWithReserve(disk, this.#directory, () => kv.open(this.#storePath))
+        return await openWithReserve(disk, this.#directory, () => kv.open(this.#storePath, this.#hooks))
       } catch (error) {
         if (!isOutOfSpace(error)) throw error
       }

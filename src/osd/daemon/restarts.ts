@@ -3,13 +3,10 @@
 // - The file system can fill up under writes that were already admitted, for example because another program took the space. The store
 //   cannot skip a transaction, and waiting would block the deletions queued after it. The new instance rejects writes until there is space.
 // - LevelDB's files can be repaired only while the store is closed.
-import { needsRepair } from '../../env/mod.ts'
-import { isOutOfSpace } from '../../store/mod.ts'
+import { isOutOfSpace, isResolvedByReopening } from '../../store/mod.ts'
 import type { Osd, StartOsdOptions } from './start-options.ts'
 
 const RETRY_MS = 1000
-
-export const isResolvedByRestart = (error: unknown): boolean => isOutOfSpace(error) || needsRepair(error)
 
 /** @param start starts one instance of the OSD. */
 export async function startRestarting(options: StartOsdOptions, start: (options: StartOsdOptions) => Promise<Osd>): Promise<Osd> {
@@ -34,7 +31,7 @@ export async function startRestarting(options: StartOsdOptions, start: (options:
     return instance
   }
   const onFatal = (error: Error): void => {
-    if (!isResolvedByRestart(error)) options.onFatal?.(error)
+    if (!isResolvedByReopening(error)) options.onFatal?.(error)
     else if (!isStopping) restarting = restart(error).catch((cause) => options.onFatal?.(cause as Error))
   }
   const pause = (): Promise<void> =>
@@ -56,7 +53,7 @@ export async function startRestarting(options: StartOsdOptions, start: (options:
         restarting = undefined
         return
       } catch (error) {
-        if (!isResolvedByRestart(error)) throw error
+        if (!isResolvedByReopening(error)) throw error
       }
     }
   }
@@ -91,7 +88,7 @@ export async function startRestarting(options: StartOsdOptions, start: (options:
       if (restarting) return
       // The final checkpoint may fail for lack of space. Every acknowledged write is already in the log.
       await current.stop().catch((error) => {
-        if (!isResolvedByRestart(error)) throw error
+        if (!isResolvedByReopening(error)) throw error
       })
     },
   }

@@ -2,14 +2,20 @@
 
 import { checkOptions, type EntityName, SepiolaError } from '../../base/mod.ts'
 import { createMessenger, MonClient, randomNonce } from '../../msg/mod.ts'
-import { type BlockStoreOptions, MemoryStore, type ObjectStore, openBlockStore } from '../../store/mod.ts'
+import {
+  type BlockStoreOptions,
+  isResolvedByReopening,
+  MemoryStore,
+  type ObjectStore,
+  openBlockStore,
+  StoreRepairs,
+} from '../../store/mod.ts'
 import { createCephListener } from '../ceph/listener.ts'
 import { OsdDaemon } from './daemon.ts'
 import { initializeStore, readIdentity } from './data-dir.ts'
 import { MonitorRecovery } from './monitor-recovery.ts'
-import { isResolvedByRestart, startRestarting } from './restarts.ts'
+import { startRestarting } from './restarts.ts'
 import type { Osd, StartOsdOptions } from './start-options.ts'
-import { StoreRepairs } from './store-repairs.ts'
 import type { OsdIdentity } from './types.ts'
 
 export type { Osd, StartOsdOptions }
@@ -114,7 +120,7 @@ async function startOnce(options: StartOsdOptions): Promise<Osd> {
         await messenger.close()
         await mon.stop()
         if (!fatal) await store.close()
-        else if (isResolvedByRestart(fatal)) await store.close().catch(() => {})
+        else if (isResolvedByReopening(fatal)) await store.close().catch(() => {})
         await daemon.tracer.close()
       },
     }

@@ -15,6 +15,7 @@ import {
 import type { Env } from '../../env/mod.ts'
 import { checkTransaction, describeObject, reverseBits } from '../order.ts'
 import { ReadErrors } from '../read-errors.ts'
+import { warnOfNoProtection } from '../repairs.ts'
 import { openWithReserve } from '../space-reserve.ts'
 import type {
   CollectionId,
@@ -83,7 +84,7 @@ async function openOnce(env: Env, path: string, options: BlockStoreOptions): Pro
   const opened = await openFiles(env, path, {
     onRepair,
     onNeedsRepair: (error) => store?.fail(error),
-    onUnprotected: (cause) => log.warn({ path, cause }, 'for now, the store cannot protect its newest metadata against bad sectors'),
+    onUnprotected: warnOfNoProtection(log, path),
   })
   try {
     await repairSuperblock(opened, onRepair)
