@@ -159,6 +159,21 @@ test.each(SECTOR_FAULTS)('a write to part of a damaged record keeps the rest of 
   }),
 )
 
+test.each(SECTOR_FAULTS)('fsck names the one bad block of each object, and a repair restores records: %s', (fault) =>
+  inRig(1, async (rig) => {
+    const store = await rig.open(rules)
+    await store.queueTransaction([RECORDS, DATA].map((cid) => write(cid, 'a', 20 * BLOCK, 1)))
+    const blocks = [await rig.blockOf(store, RECORDS, 'a', 7), await rig.blockOf(store, DATA, 'a', 7)]
+    await store.close()
+    for (const block of blocks) rig.damage(block, fault)
+    const record = { object: `${RECORDS}/space/a`, detail: expect.stringContaining(`block ${blocks[0]}; a second copy is intact`) }
+    const data = { object: `${DATA}/space/a`, detail: expect.stringMatching(/^offset 28672: [a-z ]+ \d+$/), repaired: false }
+    for (const repair of [false, true])
+      expect((await fsckBlockStore(rig.env, path, { repair })).errors).toMatchObject([{ ...record, repaired: repair }, data])
+    expect((await fsckBlockStore(rig.env, path)).errors).toMatchObject([data])
+  }),
+)
+
 test('an outdated copy is never returned', () =>
   inRig(1, async (rig) => {
     let block = 0

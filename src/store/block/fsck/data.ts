@@ -2,6 +2,7 @@
 import { xxh32 } from '../../../base/mod.ts'
 import type { DiskFile } from '../../../env/mod.ts'
 import type { Allocator } from '../allocator.ts'
+import { isReadError, readAround } from '../bad-sectors.ts'
 import type { BlocksByNumber } from '../deferred-blocks.ts'
 import { blockBytes } from '../layout.ts'
 import type { Onode } from '../onode.ts'
@@ -18,25 +19,50 @@ function* runsOf({ map, mapped }: Onode): Generator<{ first: number; start: numb
   }
 }
 
-/** Describes the damage of an object's data, if there is any. @param logged the blocks that are only in the log. */
-export async function damageOf(onode: Onode, file: DiskFile, logged: BlocksByNumber, allocator: Allocator): Promise<string | undefined> {
+export interface DataDamage {
+  readonly detail: string
+  /** The positions of the damaged blocks in the object. */
+  readonly indexes: readonly number[]
+}
+
+/** Reads a run, and adds its unreadable blocks to `unreadable`. @throws SepiolaError if the disk as a whole cannot be read. */
+async function readRun(file: DiskFile, start: number, count: number, unreadable: Set<number>): Promise<Uint8Array> {
+  try {
+    return await file.read(start * blockBytes, count * blockBytes)
+  } catch (error) {
+    if (!isReadError(error)) throw error
+    return readAround(file, start, count, (block) => void unreadable.add(block))
+  }
+}
+
+/** Finds the damage of an object's data, if there is any. @param logged the blocks that are only in the log. */
+export async function damageOf(
+  onode: Onode,
+  file: DiskFile,
+  logged: BlocksByNumber,
+  allocator: Allocator,
+): Promise<DataDamage | undefined> {
   let description: string | undefined
-  let damaged = 0
+  const indexes: number[] = []
   const note = (index: number, what: string, blocks = 1): void => {
     description ??= `offset ${index * blockBytes}: ${what}`
-    damaged += blocks
+    for (let i = 0; i < blocks; i++) indexes.push(index + i)
   }
+  const unreadable = new Set<number>()
   for (const { first, start, count } of runsOf(onode)) {
     if (!allocator.isValid(start) || !allocator.isValid(start + count - 1)) continue
-    const bytes = await file.read(start * blockBytes, count * blockBytes).catch((error: Error) => note(first, error.message, count))
+    const bytes = await readRun(file, start, count, unreadable).catch((error: Error) => note(first, error.message, count))
     for (let i = 0; bytes && i < count; i++) {
-      const block = logged.get(start + i)?.bytes ?? bytes.subarray(i * blockBytes, (i + 1) * blockBytes)
-      if (block.length < blockBytes) note(first + i, `block ${start + i} is beyond the end of the block file`)
+      const pending = logged.get(start + i)?.bytes
+      const block = pending ?? bytes.subarray(i * blockBytes, (i + 1) * blockBytes)
+      if (!pending && unreadable.has(start + i)) note(first + i, `the disk cannot read block ${start + i}`)
+      else if (block.length < blockBytes) note(first + i, `block ${start + i} is beyond the end of the block file`)
       else if (xxh32(block) !== onode.checksums[first + i]) note(first + i, `checksum mismatch in block ${start + i}`)
       // A write that extends the object would expose these bytes.
       else if (block.subarray(Math.max(0, onode.size - (first + i) * blockBytes)).some((byte) => byte !== 0))
         note(first + i, 'the last block is not zero past the end of the object')
     }
   }
-  return damaged > 1 ? `${description}, and ${damaged - 1} more blocks are damaged` : description
+  if (description === undefined) return undefined
+  return { detail: indexes.length > 1 ? `${description}, and ${indexes.length - 1} more blocks are damaged` : description, indexes }
 }

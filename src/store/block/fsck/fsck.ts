@@ -8,6 +8,7 @@ import { describeObject, reverseBits } from '../../order.ts'
 import type { ObjectKey } from '../../types.ts'
 import { Allocator } from '../allocator.ts'
 import { kvOp } from '../checkpoint.ts'
+import { findCopy } from '../copies.ts'
 import { openFiles, readTotals, type StoreFiles } from '../files.ts'
 import {
   type BinaryKey,
@@ -32,7 +33,7 @@ import { decodeCollection, type PartRange, rangesOf } from '../parts.ts'
 import { printable } from '../seal.ts'
 import { encodeTotals, type StoreTotals } from '../state.ts'
 import { encodeSuperblock, logRun, totalBlocks } from '../superblock.ts'
-import { damageOf } from './data.ts'
+import { type DataDamage, damageOf } from './data.ts'
 import { lostCollectionOp } from './homeless.ts'
 import { emptyOverlay, type LogOverlay, overlayLog } from './log.ts'
 import { type FsckError, type FsckKind, type FsckReport, lossNote } from './report.ts'
@@ -269,8 +270,23 @@ class Fsck {
       if (!onode) continue
       this.#checkOnode(onode, name)
       const damage = this.#skipsData ? undefined : await damageOf(onode, this.#files.blockFile, this.#overlay.blocks, this.#allocator)
-      if (damage !== undefined) this.#error('data', damage, name)
+      if (damage !== undefined) await this.#damagedData(key, onode, damage, name)
     }
+  }
+  /** Reports damaged data. A repair restores it if all damaged blocks have second copies. */
+  async #damagedData(key: BinaryKey, onode: Onode, { detail, indexes }: DataDamage, name: string): Promise<void> {
+    const copies = new Map<number, Uint8Array>()
+    for (const index of indexes) {
+      const copy = findCopy(this.#overlay.view, key, onode, index)
+      if (!copy) return this.#error('data', detail, name)
+      copies.set(onode.map[index] as number, copy)
+    }
+    if (this.#repair) {
+      const { blockFile } = this.#files
+      for (const [block, copy] of copies) await blockFile.write(block * blockBytes, [copy])
+      await blockFile.sync()
+    }
+    this.#error('data', `${detail}; a second copy is intact, so nothing is lost`, name, this.#repair)
   }
 
   async #loadOnode(key: BinaryKey, value: Uint8Array, name: string): Promise<Onode | undefined> {
