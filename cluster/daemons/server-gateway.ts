@@ -53,7 +53,6 @@ export class ServerGateway implements RunningDaemon {
   /** Ends the current connection. */
   #giveUp: ((cause: string) => void) | undefined
   #obstacle: { readonly map: OSDMap; readonly text: string | undefined } | undefined
-  #hadKeyProblem = false
   #failedChecks = 0
   #reported: string | undefined
   #isStopped = false
@@ -122,6 +121,8 @@ export class ServerGateway implements RunningDaemon {
 
   /** Starts a gateway. @returns why its connection has to be replaced. */
   async #serve(): Promise<string> {
+    const keyProblem = this.#keyProblem()
+    if (keyProblem) return keyProblem
     const daemon = await this.#host.start((rados) => void (this.#rados = rados))
     this.#daemon = daemon
     this.#failure = undefined
@@ -129,6 +130,11 @@ export class ServerGateway implements RunningDaemon {
     this.#started.resolve()
     await daemon.inside.rgw?.whenReady()
     return new Promise((resolve) => (this.#giveUp = resolve))
+  }
+
+  #keyProblem(): string | undefined {
+    const notice = readNotice(this.#host.notice)
+    return notice?.includes(this.#host.entity) ? notice : undefined
   }
 
   async #disconnect(): Promise<void> {
@@ -149,17 +155,16 @@ export class ServerGateway implements RunningDaemon {
   }
 
   /** A new connection is a new instance, which a blocklist entry does not cover, and it has the key's current capabilities. */
-  #reconnectIfNeeded(notice: string | undefined): void {
+  #reconnectIfNeeded(): void {
     if (this.#rados?.osdMap.isBlocklisted(this.#rados.addr)) this.#giveUp?.(BLOCKLISTED)
-    const hasKeyProblem = notice?.includes(this.#host.entity) === true
-    if (this.#hadKeyProblem && !hasKeyProblem) this.#giveUp?.('the gateway is reconnecting with its repaired key')
-    this.#hadKeyProblem = hasKeyProblem
+    const keyProblem = this.#keyProblem()
+    if (keyProblem) this.#giveUp?.(keyProblem)
   }
 
   #check(): void {
     const { front, log, dir } = this.#host
     const notice = readNotice(this.#host.notice)
-    this.#reconnectIfNeeded(notice)
+    this.#reconnectIfNeeded()
     const cause = this.#cause()
     front.cause = cause ?? notice
     this.#failedChecks = cause === undefined ? 0 : this.#failedChecks + 1

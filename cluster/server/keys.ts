@@ -1,6 +1,6 @@
 // Compares the keys of a server's daemons with the monitors' records, which `auth` commands can remove or change.
-import { DAEMON_CAPS } from '../../src/base/mod.ts'
-import { writeFileDurably } from '../../src/datadir/files.ts'
+import { DAEMON_CAPS, OsdCaps } from '../../src/base/mod.ts'
+import { writeDaemonKeyring } from '../../src/datadir/folder-ownership.ts'
 import { readKey } from '../../src/datadir/identity.ts'
 import { type AdminCommand, askMonitors, entityOf } from '../../src/datadir/keys.ts'
 import { type ClusterLayout, type DaemonId, daemonsOf, paths } from '../../src/datadir/layout.ts'
@@ -16,6 +16,13 @@ const capsWords = ({ kind }: DaemonId): string =>
   Object.entries(DAEMON_CAPS[kind])
     .map(([service, caps]) => `${service} "${caps}"`)
     .join(' ')
+
+/** An operator may have limited a gateway to its own pools. */
+function hasRights({ kind }: DaemonId, { caps }: AuthRecord): boolean {
+  if (kind !== 'rgw') return Object.entries(DAEMON_CAPS[kind]).every(([service, usual]) => [usual, 'allow *'].includes(caps[service] ?? ''))
+  const access = { pool: 'default.rgw.buckets.data', applications: { rgw: '' }, namespace: '', read: true, write: true, host: '127.0.0.1' }
+  return caps['mon'] !== undefined && new OsdCaps(caps['osd'] ?? '').allows(access)
+}
 
 function hasKey(dir: string, { name }: DaemonId, { entity, key }: AuthRecord): boolean {
   try {
@@ -39,10 +46,10 @@ export async function checkKeys(dir: string, layout: ClusterLayout, command: Adm
       problems.set(daemon.name, `the key ${entity} has been removed; run 'sepiola auth get-or-create ${entity} ${capsWords(daemon)}'`)
       continue
     }
-    if (Object.entries(DAEMON_CAPS[daemon.kind]).some(([service, caps]) => ![caps, 'allow *'].includes(record.caps[service] ?? '')))
+    if (!hasRights(daemon, record))
       problems.set(daemon.name, `the capabilities of ${entity} have been changed; run 'sepiola auth caps ${entity} ${capsWords(daemon)}'`)
     if (!hasKey(dir, daemon, record))
-      writeFileDurably(paths.daemonKeyring(dir, daemon.name), new TextDecoder().decode(await command({ prefix: 'auth get', entity })))
+      writeDaemonKeyring(dir, daemon.name, new TextDecoder().decode(await command({ prefix: 'auth get', entity })))
   }
   return problems
 }

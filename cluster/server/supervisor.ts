@@ -1,6 +1,7 @@
 // The supervisor of a running server. It restarts daemons that fail, and tells the gateway why a daemon is not working.
 import { setTimeout as sleep } from 'node:timers/promises'
 import { type Logger, SepiolaError } from '../../src/base/mod.ts'
+import type { AdminCommand } from '../../src/datadir/keys.ts'
 import { isMoved, movedText } from '../../src/datadir/owner-process.ts'
 import { RadosError } from '../../src/librados/mod.ts'
 import type { Cluster } from '../cluster.ts'
@@ -71,6 +72,9 @@ export class Supervisor {
       const err = (error as Error).message
       if (this.#reported.get(daemon) !== err && !this.#signal.aborted) this.#log.error({ daemon, err }, 'cannot restart a daemon; retrying')
       this.#reported.set(daemon, err)
+      // No other OSD may be there to report it, and the monitors would show it as up until its beacon is overdue.
+      if (daemon.startsWith('osd.'))
+        await this.#asAdmin((command) => command({ prefix: 'osd down', ids: [daemon.slice(4)] })).catch(() => {})
     }
     this.#restarting.delete(daemon)
   }
@@ -79,7 +83,8 @@ export class Supervisor {
     if (this.#isCheckingKeys) return
     this.#isCheckingKeys = true
     // Without a monitor nothing is known, and a later check tries again.
-    const problems = await this.#askAboutKeys().catch(() => this.#keyProblems)
+    const { dir, layout } = this.#cluster
+    const problems = await this.#asAdmin((command) => checkKeys(dir, layout, command)).catch(() => this.#keyProblems)
     this.#isCheckingKeys = false
     if (this.#signal.aborted) return
     const before = this.#keyProblems
@@ -91,10 +96,9 @@ export class Supervisor {
     this.#publish()
   }
 
-  async #askAboutKeys(): Promise<Map<string, string>> {
-    const { dir, layout } = this.#cluster
+  async #asAdmin<T>(work: (command: AdminCommand) => Promise<T>): Promise<T> {
     await using rados = await this.#cluster.connect()
-    return await checkKeys(dir, layout, async (args) => {
+    return await work(async (args) => {
       const { rc, outs, out } = await rados.monCommand(args, undefined, { signal: this.#signal })
       if (rc < 0) throw RadosError.of(rc, outs)
       return out

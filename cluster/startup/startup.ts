@@ -11,6 +11,7 @@ import type { ClusterOptions } from '../config/options.ts'
 import { noticeOf } from '../daemons/server-notice.ts'
 import { addOsdAtStart } from '../machines/add-daemon.ts'
 import { announce } from '../machines/announce.ts'
+import { restoreAdminKey } from '../provision/admin-key.ts'
 import { awaitMonitor, makeMonitor, settleMonitors } from '../provision/monitors.ts'
 import type { PreparedCluster } from '../provision/prepare.ts'
 import { recreateFileSystems } from '../provision/recreate-file-systems.ts'
@@ -151,6 +152,19 @@ class Startup {
     if (osds.length > 0 && osds.every(({ id }) => this.#missing.has(`osd.${id}`))) throw cannotServe(this.#cluster, absent, NO_DATA)
   }
 
+  async #ensureAdminKey(): Promise<void> {
+    if (this.#missing.size > 0) return
+    try {
+      await this.#command({ prefix: 'auth get', entity: 'client.admin' })
+    } catch (error) {
+      if (!(error instanceof SepiolaError && error.code === 'EACCES')) throw error
+      await despiteTimeouts(() => restoreAdminKey(this.#cluster.dir, this.#cluster.layout), this.#mayRepeat)
+      ;(this.#options.onWarning ?? emitWarning)(
+        'the key client.admin had been removed or changed, and has been restored because the server needs it',
+      )
+    }
+  }
+
   /** Monitors may have been removed since the last start. */
   async #followMonitors(): Promise<void> {
     const cluster = this.#cluster
@@ -201,6 +215,7 @@ class Startup {
     const mons = all.filter(({ kind }) => kind === 'mon').map(({ name }) => this.#start(name))
     if (before) {
       await Promise.all(mons)
+      if (this.#isServer) await this.#ensureAdminKey()
       await this.#followMonitors()
       await applyChanges(cluster, this.#prepared, this.#command)
       if (before.store === 'memory' && !this.#prepared.isRestored) await recreateFileSystems(cluster.command)

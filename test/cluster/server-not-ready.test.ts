@@ -90,6 +90,13 @@ const settings: Readonly<Record<string, Setting>> = {
     repair: `auth caps ${gatewayCaps}`,
     isRare: true,
   },
+  'a gateway that may only read': {
+    commands: ['auth caps client.rgw.a mon "allow rw" osd "allow r"'],
+    repair: `auth caps ${gatewayCaps}`,
+    isRare: true,
+  },
+  "the administrator's key removed": { commands: ['? auth rm client.admin'] },
+  "the administrator's capabilities changed": { commands: ['auth caps client.admin mon "allow r"'], isRare: true },
   "the OSD's key removed": { commands: ['auth rm osd.0'], repair: `auth get-or-create ${osdCaps}` },
   "the OSD's capabilities changed": { commands: ['auth caps osd.0 mon "allow r"'], repair: `auth caps ${osdCaps}`, isRare: true },
   'both keys changed': {
@@ -187,6 +194,7 @@ test.each(Object.entries(settings).filter(([, { isRare }]) => isRelease || !isRa
       expect([ready.status, await ready.text()]).toEqual([503, expect.stringContaining(repair)])
       await expect(read()).rejects.toMatchObject({ name: 'ServiceUnavailable', message: expect.stringContaining(repair) })
     } else if (!isPartial) await untilServed()
+    await admin('auth ls')
     for (const command of undo) await admin(command)
     await untilServed()
     if (repair) await expect.poll(() => server.errors()).toContain('the server is ready again')

@@ -1,4 +1,5 @@
 // `sepiola server DIR`: runs a single-node cluster in this process until it is interrupted, as `minio server` does.
+import { performance } from 'node:perf_hooks'
 import { startServer } from '../../../cluster/internal.ts'
 import { type Cluster, checkDashboard, replaceFile } from '../../../cluster/mod.ts'
 import { hostPort, type Logger, SepiolaError, warningsLogger } from '../../base/mod.ts'
@@ -15,8 +16,22 @@ import { type ServerSettings, serverSettings } from './settings.ts'
 
 type Report = (level: 'warning' | 'error', message: string) => void
 
-const loggerOf = (report: Report): Logger =>
-  warningsLogger((level, fields, message) => report(level === 'warn' ? 'warning' : level, `${message} ${JSON.stringify(fields)}`))
+const OUTAGE_REPEAT_MS = 60_000
+const OUTAGE_ERRORS = ['timed out waiting for the cluster', 'The data cannot be reached']
+
+/** While the data cannot be reached, every request and every background task fails. Only one such failure is printed each minute. */
+function loggerOf(report: Report): Logger {
+  let quietUntil = 0
+  return warningsLogger((level, fields, message) => {
+    const details = JSON.stringify(fields)
+    const { err } = fields as { err?: unknown }
+    if (typeof err === 'string' && OUTAGE_ERRORS.some((text) => err.includes(text))) {
+      if (performance.now() < quietUntil) return
+      quietUntil = performance.now() + OUTAGE_REPEAT_MS
+    }
+    report(level === 'warn' ? 'warning' : level, `${message} ${details}`)
+  })
+}
 
 function recordForOtherCommands({ options }: ServerSettings, report: Report): void {
   try {

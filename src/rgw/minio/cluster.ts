@@ -48,6 +48,8 @@ async function usageOf(call: AdminCall) {
 
 interface ServerFacts extends Pick<AdminCall, 'monitors' | 'headers' | 'region'> {
   readonly uptimeMs: number
+  /** Why the data cannot be reached. An OSD that it names is offline, even if the monitors have not noticed that yet. */
+  readonly error?: string
 }
 
 interface OsdUsage {
@@ -60,14 +62,14 @@ interface OsdUsage {
   }[]
 }
 /** Returns no drives for a gateway that has no connection to monitors. */
-async function drivesOf({ monitors }: ServerFacts) {
+async function drivesOf({ monitors, error = '' }: ServerFacts) {
   const result = await monitors.monCommand?.({ prefix: 'osd df', format: 'json' })
   if (result && result.rc !== 0) throw new S3Error('ServiceUnavailable', `The monitors did not report the OSDs: ${result.outs}`)
   const { nodes }: OsdUsage = result ? JSON.parse(fromUtf8(result.out)) : { nodes: [] }
   return nodes.map(({ name, status, kb, kb_used: used, kb_avail: available }, index) => ({
     endpoint: name,
     path: name,
-    state: status === 'up' ? 'ok' : 'offline',
+    state: status === 'up' && !error.includes(`${name} `) ? 'ok' : 'offline',
     totalspace: kb * 1024,
     usedspace: used * 1024,
     availspace: available * 1024,
@@ -123,7 +125,12 @@ async function infoWithUsage(call: AdminCall): Promise<object> {
 
 /** The answer to `mc admin info` while the data cannot be reached. As in MinIO, each missing figure has an error. */
 export async function infoWithoutUsage(facts: ServerFacts, error: string): Promise<S3Response> {
-  return json({ ...(await serverInfo(facts)), buckets: { count: 0, error }, objects: { count: 0, error }, usage: { size: 0, error } })
+  return json({
+    ...(await serverInfo({ ...facts, error })),
+    buckets: { count: 0, error },
+    objects: { count: 0, error },
+    usage: { size: 0, error },
+  })
 }
 
 export const clusterOperations: AdminOperations = {
