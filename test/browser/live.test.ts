@@ -107,6 +107,19 @@ describe.skipIf(!hasChromium)('the live views', () => {
       await sees('tr', row)
   })
 
+  test('list damaged data by its name, until it is deleted', async () => {
+    await tab.show('overview')
+    await pool.writeFull(MARKUP, new Uint8Array(5000).fill(1))
+    for (const osd of rados.locate('disks', MARKUP).acting)
+      await rados.tellOsd(osd, { prefix: 'injectdataerr', pool: 'disks', objname: MARKUP })
+    await expect(pool.read(MARKUP)).rejects.toMatchObject({ code: 'EIO' })
+    await sees('.overview-check', 'OBJECT_UNREADABLE')
+    await sees('table[aria-label="Damaged data"] tr', `rados:disks/${MARKUP}Unreadable0–4999`)
+    expect(await barriers(tab.page)).toEqual([])
+    await pool.remove(MARKUP)
+    await tab.page.getByRole('table', { name: 'Damaged data' }).waitFor({ state: 'detached' })
+  })
+
   test('list the disks, and say what to do about an OSD that is down', async () => {
     await tab.show('disks')
     await sees('tr', /^osd\.2.*up.*% .*GiB/)

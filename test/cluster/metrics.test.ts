@@ -88,6 +88,17 @@ test('a health check is shown by its code, and falls to 0 when it clears', async
   await comesToShow('ceph_health_detail{name="OSDMAP_FLAGS",severity="HEALTH_WARN"} 0')
 })
 
+test('an unreadable object is an error, and is counted', async () => {
+  const pool = await rados.openPool('disks')
+  await pool.writeFull('bad', new Uint8Array(100))
+  for (const osd of rados.locate('disks', 'bad').acting)
+    await rados.tellOsd(osd, { prefix: 'injectdataerr', pool: 'disks', objname: 'bad' })
+  await expect(pool.read('bad')).rejects.toMatchObject({ code: 'EIO' })
+  await comesToShow('ceph_health_status 2', 'sepiola_objects_unreadable 1')
+  await pool.remove('bad')
+  await comesToShow('sepiola_objects_unreadable 0')
+})
+
 test('an erasure-coded pool is described by its code', async () => {
   await rados.monCommand({ prefix: 'osd pool create', pool: 'coded', pg_num: 1, pool_type: 'erasure' })
   await expect.poll(() => scrape(), soon).toContain('name="coded",type="erasure",description="ec:2+2"')

@@ -70,6 +70,7 @@ export const forceCommandDescriptions: CommandDescriptions = {
 export const pgCommandDescriptions: CommandDescriptions = {
   query: ['', "Shows the PG's detailed state, from its primary."],
   list_unfound: ['offset?', 'Lists the objects that have no available replica.'],
+  list_unreadable: ['', "Lists the objects that have no intact replica. 'sepiola damage ls' lists them for all PGs."],
   mark_unfound_lost: ['mulcmd', 'Gives up on unfound objects: revert rolls them back to an older version, and delete removes them.'],
   ...forceCommandDescriptions,
   scrub: ['', "Compares the metadata of the PG's replicas."],

@@ -27,11 +27,12 @@ import type { PgShards } from '../ec/shards.ts'
 import type { OpOutcome } from '../ops/mod.ts'
 import type { OpResultData } from '../ops/result.ts'
 import type { RepairHost } from '../scrub/host.ts'
-import { repairAndRetry } from '../scrub/read-repair.ts'
+import { isDamage, repairAndRetry } from '../scrub/read-repair.ts'
 import { snapContextOf } from '../snaps/context.ts'
 import type { ClonesHost } from '../snaps/host.ts'
 import { objectAtSnapshot, recoverRollbackSource } from '../snaps/reads.ts'
 import { bytesToRead, LARGE_BYTES } from '../throttling/large-reads.ts'
+import { mayDiscard, planDiscard } from './discard.ts'
 import type { PgHost } from './host.ts'
 import { type OpPg, runOp } from './run-op.ts'
 import type { PgWatches } from './watches.ts'
@@ -155,6 +156,10 @@ export class PgOps {
   }
   #failed(op: ClientOp, state: ObjectState, interval: object, error: unknown): void {
     if (interval !== this.#pg.interval) return
+    if (isDamage(error) && mayDiscard(this.#pg, op)) {
+      this.#discard(op, state)
+      return
+    }
     state.context = undefined
     const rval =
       typeof error === 'object' && error !== null && 'code' in error ? -(errno[error.code as keyof typeof errno] ?? errno.EIO) : undefined
@@ -165,6 +170,13 @@ export class PgOps {
     this.#pg.host.log.error({ pg: this.#pg.cid, object: op.oid.name, error: String(error) }, 'operation failed')
     state.release(op.isWrite)
     this.answer(op, rval, undefined, [])
+  }
+  #discard(op: ClientOp, state: ObjectState): void {
+    if (!this.#refuseFenced(op)) {
+      const plan = planDiscard(this.#pg, op)
+      this.#pg.writes.submit(state, plan, () => this.answerVersion(op, 0, plan.entry.version, plan.entry.userVersion, []))
+    }
+    state.release(true)
   }
 
   /** Whether the stored object has the same name and hash as the operation's, but a different locator key. */

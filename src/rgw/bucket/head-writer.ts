@@ -60,7 +60,11 @@ export class HeadWriter {
     const build = (op: WriteOp): WriteOp =>
       (tag === undefined ? op.assertExists().cmpXattr(TAG_XATTR, 'lt', 't') : op.assertExists().cmpXattr(TAG_XATTR, 'eq', tag)).remove()
     try {
-      const { version } = await this.#context.pools.data.operate(name, build, EVEN_IF_FULL)
+      const { data } = this.#context.pools
+      // A guard cannot be checked if the head's attributes are unreadable. An unconditional DELETE then removes the head anyway.
+      const { version } = await data
+        .operate(name, build, EVEN_IF_FULL)
+        .catch((error: unknown) => (tag === undefined && isCode(error, 'EIO') ? data.remove(name, EVEN_IF_FULL) : Promise.reject(error)))
       return { kind: 'delete', version }
     } catch (error) {
       if (isCode(error, 'ENOENT')) return { kind: 'unchanged' }
