@@ -99,7 +99,7 @@ function byRadosName({ pool, namespace, oid, snap, offset, length }: DamagedObje
   }
 }
 
-/** Sorts ranges, and joins those that touch. */
+/** Sorts ranges, and joins adjacent ranges. */
 function joinedRanges(ranges: readonly ByteRange[]): ByteRange[] {
   const joined: ByteRange[] = []
   for (const { offset, length } of ranges.toSorted((a, b) => a.offset - b.offset)) {

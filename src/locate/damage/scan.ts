@@ -17,7 +17,7 @@ export interface ScanOptions {
   readonly onProgress?: ((done: number, total: number) => void) | undefined
 }
 
-/** @returns the PGs that were scrubbed, and those that could not be. @throws RadosError EACCES. */
+/** @returns the PGs that were scrubbed, and the PGs that were skipped. @throws RadosError EACCES. */
 export async function scanAll(rados: Rados, { signal, onProgress }: ScanOptions): Promise<{ pgids: string[]; skipped: string[] }> {
   await rados.waitForLatestOsdMap()
   const { osdMap, env } = rados

@@ -40,7 +40,7 @@ interface Job extends ScrubRequest {
   running: boolean
   /** The last object that has been scrubbed. */
   done: BackfillCursor
-  /** The errors, without those that the list of unreadable objects counts. */
+  /** The errors, without the errors that the list of unreadable objects counts. */
   shallow: number
   deepErrors: number
   /** The list's `overflows` when the scrub was requested. */
