@@ -2,7 +2,6 @@
 // written is discarded: it is kept beside the file, and the report names it.
 import { lstatSync, readFileSync } from 'node:fs'
 import { join } from 'node:path'
-import { isDeepStrictEqual } from 'node:util'
 import type { FolderContents } from '../env/node/mod.ts'
 import { commandWord, entriesOf } from '../env/node/mod.ts'
 import { daemonContents, directoryContents, MARK } from './contents.ts'
@@ -59,7 +58,8 @@ function repairFile(path: string, isValid: (content: Buffer) => boolean, report:
   else if (finding.kind === 'damaged') restore(path, finding, report)
   else if (finding.kind === 'changed') adopt(path, finding, report)
   // A current stamp lets the next change be told from damage.
-  else if (finding.kind === 'intact' && !isDeepStrictEqual(finding.stamp, finding.copy.original)) writeCopy(path, finding.found)
+  else if (finding.kind === 'intact' && JSON.stringify(finding.stamp) !== JSON.stringify(finding.copy.original))
+    writeCopy(path, finding.found)
 }
 
 function repairFolder(folder: string, contents: FolderContents, report: Report): void {

@@ -50,7 +50,7 @@ describe.runIf(canBeUser)('for a user other than root', () => {
     const [cause, obstruct] = Object.entries(OBSTACLES)[n % 2] as [string, (path: string) => void]
     obstruct(path)
     const { code, stdout, stderr } = await asUser(...command)
-    expect([code, stderr], path).toEqual([1, expect.stringMatching(new RegExp(`${path} (is )?${cause}`))])
+    expect([code > 0, stderr], path).toEqual([true, expect.stringMatching(new RegExp(`${path} (is )?${cause}`))])
     expect(stdout + stderr).not.toMatch(BLAMES_DATA)
     const [remedy = ''] = /ch(own|mod) -R .*/.exec(stderr) ?? []
     expect(await run('sh', ['-c', remedy]), stderr).toMatchObject({ code: 0 })

@@ -107,7 +107,7 @@ test.each(rows)('$part of the archive $from over the files $files', async ({ fil
   expect(states).toContainEqual(all)
 })
 
-describe.each(['osd.0/block', 'osd.0/db/'])('after %s was put back', (part) => {
+describe.each(['.', 'mon.a/', 'osd.0/block', 'osd.0/db/'])('after %s was put back', (part) => {
   test('the commands in the refusal lead to a cluster that starts and stores new objects', async () => {
     mix('last', 'first', part)
     for (let refusals = 0; ; refusals++) {
