@@ -113,11 +113,14 @@ describe.each(['.', 'mon.a/', 'osd.0/block', 'osd.0/db/'])('after %s was put bac
     for (let refusals = 0; ; refusals++) {
       const outcome = await start().catch((error: Error) => error)
       if (!(outcome instanceof Error)) {
-        await using rados = await outcome.connect()
+        await using cluster = outcome
+        // The block file is the archive's, so all objects of the archive can be recovered.
+        if (part === '.') expect(await readAll(cluster)).toEqual(new Map(namesOf('first').map((name) => [name, true])))
+        await using rados = await cluster.connect()
         const io = await rados.openPool('data')
         await io.writeFull('new', contentOf('new'))
         expect([refusals > 0, contentOf('new').equals(await io.read('new'))]).toEqual([true, true])
-        return outcome.stop()
+        return
       }
       expect(refusals, outcome.message).toBeLessThan(2)
       for (const [, command = ''] of outcome.message.matchAll(/'sepiola (objectstore [^']*)'/g)) await runCommandInside(command.split(' '))

@@ -57,14 +57,22 @@ function readCurrent(folder: StoreFolder): number | undefined {
 }
 
 /** A crash can leave a manifest that is newer than CURRENT, but LevelDB writes to the log after it only once CURRENT names it. */
-function refuseMixture(folder: StoreFolder, current: number | undefined): void {
+export function findMixture(
+  folder: StoreFolder,
+  current = readCurrent(folder),
+): { current: number; newer: number; log: number } | undefined {
   const manifests = folder.liveNumbers(manifestName)
   const newer = current !== undefined && manifests.includes(current) ? manifests.find((number) => number > current) : undefined
-  if (newer === undefined) return
+  if (current === undefined || newer === undefined) return undefined
   const log = folder.liveNumbers(logName).find((number) => number > newer && readAround(folder.live(logName(number)))?.bytes.length)
-  if (log !== undefined)
+  return log === undefined ? undefined : { current, newer, log }
+}
+
+function refuseMixture(folder: StoreFolder, current: number | undefined): void {
+  const found = findMixture(folder, current)
+  if (found)
     throw new MixedFiles(
-      `${folder.path} holds ${manifestName(current as number)} beside the newer files ${manifestName(newer)} and ${logName(log)}`,
+      `${folder.path} holds ${manifestName(found.current)} beside the newer files ${manifestName(found.newer)} and ${logName(found.log)}`,
     )
 }
 

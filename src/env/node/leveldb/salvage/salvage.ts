@@ -7,6 +7,7 @@ import { basename, dirname } from 'node:path'
 import { createInterface } from 'node:readline'
 import { SepiolaError } from '../../../../base/mod.ts'
 import { isRecoveryFile, KV_FILE, RECOVERY_FOLDER } from '../../../kv/files.ts'
+import { MixedFiles } from '../../../kv/mixed-files.ts'
 import type { KvOpenOptions } from '../../../types.ts'
 import { syncFile, syncFolder } from '../../files.ts'
 import { entriesOf, removeFile, renameOverSync } from '../../removal.ts'
@@ -157,7 +158,7 @@ export async function openOrSalvage<T>(
     // LevelDB would open a store with a gap in its log, but would drop readable records and remove the log.
     if (!isInterrupted) return await finish({ ...options, onDamage: undefined })
   } catch (error) {
-    if (!(error instanceof SepiolaError) || error.code !== 'EIO') throw error
+    if (!(error instanceof SepiolaError) || (error.code !== 'EIO' && !(error instanceof MixedFiles))) throw error
   }
   await guard(what, salvage(path))
   return finish(options)

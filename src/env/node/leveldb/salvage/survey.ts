@@ -8,6 +8,7 @@ import { type LogRecord, mergeCopies, readRecords } from '../log.ts'
 import { readManifest, type Version } from '../manifest.ts'
 import { logName, manifestName, tableName } from '../names.ts'
 import type { StoreFolder } from '../protection/folder.ts'
+import { findMixture } from '../protection/repair.ts'
 import { readAround } from '../sectors.ts'
 import { logSource, type Source, surveyTable, type TableSurvey, tableSource } from './sources.ts'
 
@@ -72,7 +73,28 @@ function describe({ number, isMissing, records, lost }: TableSurvey): string {
   return `the table ${tableName(number)} has lost ${lost.length === 1 ? 'a range' : `${lost.length} ranges`} of records`
 }
 
+/**
+ * After an archive has been unpacked over newer files, CURRENT names the archive's version. That version is kept, because the archive has
+ * also replaced the files beside the store.
+ */
+function surveyArchive(folder: StoreFolder): Survey | undefined {
+  const mixture = findMixture(folder)
+  const version = mixture && readManifest(bytesAt(folder.live(manifestName(mixture.current)))).version
+  if (!mixture || !version || version.log === 0) return undefined
+  const tables = [...version.tables].map(([number, info]) => surveyTable(folder, number, info))
+  const damaged = tables.filter(({ lost }) => lost.length > 0)
+  const losses = [
+    `the changes after ${manifestName(mixture.current)}, which was restored over newer files, are left out`,
+    ...damaged.map(describe),
+  ]
+  const logs = folder.liveNumbers(logName).filter((log) => log >= version.log && log < mixture.newer)
+  const sources = tables.flatMap((table) => tableSource(folder, table, version.tables.get(table.number)) ?? [])
+  return { current: [...sources, ...surveyLogs(folder, logs, losses)], spare: [], damaged, losses }
+}
+
 export function surveyStore(folder: StoreFolder): Survey {
+  const ofArchive = surveyArchive(folder)
+  if (ofArchive) return ofArchive
   const version = newestVersion(folder)
   const losses: string[] = version ? [] : ['no manifest is readable, so a missing table would go unnoticed']
   const survey = (number: number): TableSurvey => surveyTable(folder, number, version?.tables.get(number))
