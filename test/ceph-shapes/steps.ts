@@ -18,7 +18,7 @@ const REPORTS = list(`
   ${SETTLE}
   status; df; df detail; health; health detail; report; fsid; version; versions; time-sync-status; quorum_status; mon_status; progress
   node ls; node ls osd; service dump; service perf; log hello; log last 5
-  mon stat; mon dump; mon getmap; mon metadata; mon metadata a; mon metadata z; mon versions; mon count-metadata arch
+  mon stat; mon dump; mon getmap; mon metadata; mon metadata a; mon metadata z; mon versions; mon count-metadata arch; mon scrub
   mon ok-to-stop a; mon ok-to-rm a; mon ok-to-rm z; mon ok-to-add-offline; mon rm z; mon remove z; mon rm a; mon add a 127.0.0.1:1
   osd tree; osd tree up; osd tree-from default; osd tree-from nowhere; osd ls-tree default; osd ls-tree nowhere
   osd df; osd df tree; osd stat; osd dump; osd ls; osd info; osd info 0; osd info 9; osd getmap; osd getmaxosd
