@@ -209,7 +209,7 @@ describe("a monitor's data directory", () => {
     await c.run({ prefix: 'config set', who: 'osd', name: 'osd_max_backfills', value: '5' })
     await c.stop('a')
     const dir = join(c.dataDir('a'), 'store.db')
-    for (const file of readdirSync(dir)) {
+    for (const file of readdirSync(dir, { recursive: true, encoding: 'utf8' })) {
       const path = join(dir, file)
       if (statSync(path).isDirectory()) continue
       if (/^(CURRENT|MANIFEST)/.test(file)) writeFileSync(path, 'this is not what was here before\n')

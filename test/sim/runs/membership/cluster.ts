@@ -1,10 +1,12 @@
 // A simulated cluster in which monitors are added and removed. Each monitor store has its own process and address, so two monitors may have
 // the same name. Two invariants are checked before every event: no two monitors have committed different values for one version, and no
 // readable monitor lacks a committed version.
+
 import { DATA, SimCluster, type SimClusterOptions } from '../../../../cluster/simulation/sim-cluster.ts'
 import { type EntityName, equalBytes, Options, parseMonHosts } from '../../../../src/base/mod.ts'
 import type { Endpoint } from '../../../../src/env/mod.ts'
 import { type Monitor, type MonPlace, mkfsMonitor, startMonitor } from '../../../../src/mon/mod.ts'
+import { versionKey } from '../../../../src/mon/store/records.ts'
 import type { KeyringEntry } from '../../../../src/msg/mod.ts'
 
 export type CommittedMonMap = Monitor['daemon']['services']['monmap']['map']
@@ -122,11 +124,11 @@ export class ChangingCluster extends SimCluster {
     this.members = map.mons.flatMap(({ addr }) => this.processAt(addr as Endpoint) ?? [])
     this.onMonMap?.()
   }
-  /** Compares a monitor's committed values with those of the others, once they have reached its disk. */
+  /** Compares a monitor's committed values with those of the others, once they have reached its disk and are sealed. */
   #compareValues(process: string, monitor: Monitor): void {
     const [medium] = this.world.machine(process).storage.stores.values()
     const { lastCommitted } = monitor.daemon
-    const stored = (version: number): Uint8Array | undefined => medium?.current.get(`%value\0${String(version).padStart(16, '0')}`)
+    const stored = (version: number): Uint8Array | undefined => medium?.current.get(`#%value\0${versionKey(version)}`)
     if (!stored(lastCommitted)) return
     for (let version = (this.#checkedUpTo.get(monitor) ?? 0) + 1; version <= lastCommitted; version++) {
       const [own, first] = [stored(version), this.#values.get(version)]
