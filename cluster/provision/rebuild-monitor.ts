@@ -4,7 +4,8 @@ import { SepiolaError } from '../../src/base/mod.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
 import { assertStoresClosed } from '../../src/datadir/in-use.ts'
 import type { AdminCommand } from '../../src/datadir/keys.ts'
-import { parseDaemonId, readLayout } from '../../src/datadir/layout.ts'
+import { parseDaemonId, paths, readLayout } from '../../src/datadir/layout.ts'
+import { commandWord } from '../../src/env/node/mod.ts'
 import { fetchMonMap, monitorsKey, requestMonitorStore } from './monitors.ts'
 
 /**
@@ -19,7 +20,7 @@ export async function rebuildMonitor(dir: string, daemon: string, command: Admin
   if (readLayout(dir).monHosts.length === 1)
     throw new SepiolaError(
       'EINVAL',
-      `cannot rebuild ${name}: it is the only monitor, so there is no other copy of its data; restore the cluster from a backup`,
+      `cannot rebuild ${name}: it is the only monitor, so there is no other copy of its data; stop the cluster and run 'sepiola objectstore fsck ${commandWord(paths.data(dir, name))} --repair'`,
     )
   if (isAlive(daemonState(dir, name)))
     throw new SepiolaError('EBUSY', `${name} is running: stop it first with 'sepiola cluster kill ${name}'`)

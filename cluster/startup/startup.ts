@@ -5,7 +5,7 @@ import { performance } from 'node:perf_hooks'
 import { setTimeout as sleep } from 'node:timers/promises'
 import { SepiolaError } from '../../src/base/mod.ts'
 import { isOsdPresent } from '../../src/datadir/disks.ts'
-import { type AdminCommand, askMonitors, ensureKey } from '../../src/datadir/keys.ts'
+import { type AdminCommand, askMonitors, ensureKey, offerKey } from '../../src/datadir/keys.ts'
 import { daemonsOf, isAmongOthers, parseDaemonId } from '../../src/datadir/layout.ts'
 import type { ClusterOptions } from '../config/options.ts'
 import { noticeOf } from '../daemons/server-notice.ts'
@@ -225,8 +225,20 @@ class Startup {
     const started = new Map(others.map(({ name }) => [name, this.#start(name)]))
     const osds = cluster.layout.osds.map(({ id }) => started.get(`osd.${id}`))
     const forPools = before ? Promise.resolve() : Promise.all(osds).then(() => this.#osdsUp())
-    const told = [forPools.then(() => this.#makeFileSystem()), announce(cluster.dir, cluster.layout, this.#command, this.#options)]
+    const told = [forPools.then(() => this.#makeFileSystem()), this.#announce()]
     await Promise.all([...mons, ...started.values(), ...told])
+  }
+
+  /** A rebuilt monitor accepts no changes until the OSDs, which are starting, have sent it their maps. It may lack their keys. */
+  async #announce(): Promise<void> {
+    for (let attempt = 0; ; attempt++, await sleep(POLL_MS)) {
+      try {
+        return await announce(this.#cluster.dir, this.#cluster.layout, this.#command, this.#options)
+      } catch (error) {
+        if (!(error instanceof SepiolaError) || error.code !== 'EAGAIN' || !this.#mayRepeat()) throw error
+      }
+      if (attempt === 0) for (const { id } of this.#cluster.layout.osds) await offerKey(this.#cluster.dir, `osd.${id}`, this.#command)
+    }
   }
 
   /** A stored limit can refuse the pools, and a server has to run so that the limit can be changed. */

@@ -1,7 +1,7 @@
 // `sepiola objectstore ...`: checks, lists, exports and expands the store of a stopped OSD.
 import { existsSync } from 'node:fs'
 import { basename, join, resolve } from 'node:path'
-import { fsckMonitor, isMonitorPath } from '../../cluster/internal.ts'
+import { fsckMonitor, isMonitorPath } from '../../cluster/provision/repair-monitor.ts'
 import { SepiolaError } from '../base/mod.ts'
 import { DAEMON_FOLDER, daemonContents, MARK } from '../datadir/contents.ts'
 import { osdFolderOn } from '../datadir/disks.ts'

@@ -1,4 +1,5 @@
 // The keys of a cluster's daemons, with their capabilities and keyring files.
+import { readFileSync } from 'node:fs'
 import { DAEMON_CAPS } from '../base/mod.ts'
 import type { Env } from '../env/mod.ts'
 import { cephKeyOf, generateKey, type KeyringEntry } from '../msg/mod.ts'
@@ -47,5 +48,15 @@ export async function ensureKey(dir: string, daemon: string, command: AdminComma
     assertPermitted(paths.data(dir, daemon), daemonContents[parseDaemonId(daemon).kind], dir)
     ensureDaemonFolder(dir, daemon)
     writeFileDurably(path, await requestKey(daemon, command))
+  }
+}
+
+/** Gives the monitors a daemon's key, unless they have a key for it. If this fails, the daemon reports that it cannot authenticate. */
+export async function offerKey(dir: string, daemon: string, command: AdminCommand): Promise<void> {
+  const caps = Object.entries(DAEMON_CAPS[parseDaemonId(daemon).kind]).flat()
+  try {
+    await command({ prefix: 'auth add', entity: entityOf(daemon), caps }, readFileSync(paths.daemonKeyring(dir, daemon)))
+  } catch {
+    // The monitors have another key, or the daemon's disk is missing.
   }
 }

@@ -186,7 +186,7 @@ function restoreMonMap(records: Records, map: OSDMap, osds: OsdFacts): string[] 
   if (unread.length === 0) return []
   const names = unread.map((id) => `osd.${id}`).join(', ')
   return [
-    `not read: the maps of ${names}. The monitor accepts no changes until these OSDs have sent them. Run 'sepiola cluster recover-monitor ${shellWord(`mon.${monmap.mons[0]?.name}`)}', with --lost-osds if OSDs are lost`,
+    `not read: the maps of ${names}. The monitor accepts no changes until these OSDs have sent them. If they are lost, run 'sepiola cluster recover-monitor ${shellWord(`mon.${monmap.mons[0]?.name}`)} --lost-osds ${shellWord(unread.join())}'`,
   ]
 }
 

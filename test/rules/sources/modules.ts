@@ -132,6 +132,8 @@ export const modules: Readonly<Record<string, Module>> = {
     imports: SERVICES,
     publicFiles: [
       'internal.ts',
+      // Not in internal.ts, because it loads the monitor and the OSD's store.
+      'provision/repair-monitor.ts',
       // The main functions of background processes.
       'daemons/main.ts',
       'daemons/sweeper.ts',

@@ -1,5 +1,5 @@
 // The only monitor of a cluster is damaged in many ways. It never starts from what is left, and `fsck --repair` brings all data back.
-import { cpSync, existsSync, mkdtempSync, readFileSync, rmSync, statSync, truncateSync } from 'node:fs'
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, statSync, truncateSync } from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { S3 } from '@aws-sdk/client-s3'
@@ -132,4 +132,32 @@ test('a master key that is removed from the monitor leaves the copy too', async 
   await using _cluster = await start()
   await cli(`config-key rm ${first}`)
   expect([names(), statSync(copy).mode & 0o077]).toEqual([others, 0])
+})
+
+test.each([
+  ['lost', remove],
+  ['cut short', (path: string) => truncateSync(path, statSync(path).size >> 1)],
+])('a store whose tables, logs and recovery files are all %s is repaired', async (_how, damage) => {
+  const files = readdirSync(store, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile())
+  for (const { parentPath, name } of files) if (/\d/.test(name)) damage(join(parentPath, name))
+  await repair()
+  await expectAllData()
+})
+
+test('an OSD that could not be read sends its maps before the rebuilt monitor changes anything', async () => {
+  await (await start({ osds: 2 })).stop()
+  remove(monitor)
+  renameSync(join(dir, 'osd.1'), join(parent, 'away'))
+  expect(await repair()).toContain('not read: the maps of osd.1.')
+  renameSync(join(parent, 'away'), join(dir, 'osd.1'))
+  await expectAllData()
+})
+
+test('a lost monitor among others is not rebuilt from the OSDs, but copies their store', async () => {
+  await (await start({ mons: 3 })).stop()
+  remove(monitor)
+  expect(await repair()).not.toContain('lost')
+  await using cluster = await start()
+  await expect.poll(async () => (await cluster.status()).quorum_names, { timeout: 60_000 }).toEqual(['a', 'b', 'c'])
+  expect(await cli('auth ls')).toContain('client.app')
 })
