@@ -56,6 +56,10 @@ const handlers: Record<string, () => Promise<Handler>> = {
     const { runObjectstore } = await import('./objectstore.ts')
     return (argv, _globals, io) => runObjectstore(argv, io)
   },
+  salvage: async () => {
+    const { runSalvage } = await import('./salvage/run.ts')
+    return (argv, _globals, io) => runSalvage(argv, io)
+  },
   crushtool: async () => {
     const { runCrushtool } = await import('./crushtool.ts')
     return (argv, _globals, io) => runCrushtool(argv, io)
@@ -82,6 +86,7 @@ const localCommands: ReadonlySet<string> = new Set([
   'dashboard',
   'lab',
   'objectstore',
+  'salvage',
   'crushtool',
 ])
 /** Commands that accept `help` and `--version` after their name, as Ceph's separate programs do. */

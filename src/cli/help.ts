@@ -51,7 +51,8 @@ Store data
 Tools that need no running cluster
   lab                explore simulated clusters in the browser, with lessons
   crushtool          compile, decompile and test CRUSH maps
-  objectstore        check, list, export or expand the store of a stopped OSD
+  objectstore        check, repair, list, export or expand the store of a stopped OSD
+  salvage DIR OUT    write the buckets of a stopped or damaged server as plain files
   completion         print a shell completion script: source <(sepiola completion)
 
 Global options
@@ -108,6 +109,7 @@ const own: Readonly<Record<OwnCommand, () => Promise<string>>> = {
   damage: async () => (await import('./damage.ts')).damageHelp,
   migrate: async () => (await import('./migrate/help.ts')).migrateHelp,
   rgw: async () => (await import('./rgw/serve-help.ts')).rgwHelp,
+  salvage: async () => (await import('./salvage/help.ts')).salvageHelp,
   objectstore: async () => (await import('./objectstore.ts')).objectstoreHelp,
   crushtool: async () => (await import('./crushtool.ts')).crushtoolHelp,
 }

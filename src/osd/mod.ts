@@ -14,4 +14,10 @@ export type { OpEvent } from './stats/stopwatch.ts'
 // For other modules of Sepiola only.
 
 /** @internal */
+export { Catalog, type StoppedOsd } from './offline/catalog.ts'
+/** @internal */
 export { fsckOsd } from './offline/fsck.ts'
+/** @internal */
+export { openCopy } from './offline/open-copy.ts'
+/** @internal */
+export type { StoredObject } from './offline/stored-object.ts'

@@ -23,6 +23,7 @@ const plain: ReadonlySet<string> = new Set([
   'damage',
   'migrate',
   'objectstore',
+  'salvage',
   'crushtool',
   'rbd serve',
   'fs serve',

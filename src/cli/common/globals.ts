@@ -96,7 +96,7 @@ const programs: ReadonlySet<string> = new Set(['rados', 'rbd', 'radosgw-admin'])
 const clientCommands: ReadonlySet<string> = new Set(['rados', 'rbd', 'rgw', 'locate'])
 /** The commands that do not connect through --conf, and refuse it after their name. All others accept it anywhere. */
 const WITHOUT_CONF =
-  /^(up|down|join|leave|cluster|thrash|server|migrate|mc|lab|dashboard|objectstore|crushtool|completion) |^service (?!dump|perf|status)/
+  /^(up|down|join|leave|cluster|thrash|server|migrate|mc|lab|dashboard|objectstore|salvage|crushtool|completion) |^service (?!dump|perf|status)/
 
 /** All flags that are accepted before a command. Used for "did you mean" suggestions. */
 export const globalFlags: readonly string[] = [...valueFlags.keys(), ...earlyValueFlags.keys(), ...earlySwitches.keys()]

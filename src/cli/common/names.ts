@@ -21,6 +21,7 @@ export const ownCommands = [
   'migrate',
   'rgw',
   'objectstore',
+  'salvage',
   'crushtool',
 ] as const
 export type OwnCommand = (typeof ownCommands)[number]

@@ -60,6 +60,10 @@ export { linkFolder } from './files.ts'
 /** @internal */
 export { addBallast } from './heap.ts'
 /** @internal */
+export { copyReadable, copyStore } from './leveldb/salvage/salvage.ts'
+/** @internal */
+export { overlayOn } from './overlay-file.ts'
+/** @internal */
 export { hasSemiSpaceOption, MALLOC_SETTINGS, semiSpaceOption } from './process/memory-settings.ts'
 /** @internal */
 export { acceptFromThread, connectingToMainThread } from './thread-bridge.ts'

@@ -38,7 +38,7 @@ const ATTEMPTS = 20
 export const tagValue = (head: pb.RgwHead.$Properties): string =>
   `${(head.parts ?? 0) > 0 || (head.size ?? 0) > (head.headSize ?? 0) ? 't' : 's'}${head.tail?.tag ?? head.tag ?? ''}`
 
-function piecesOf(head: Head, parts: readonly Piece[]): readonly Piece[] {
+export function piecesOf(head: Head, parts: readonly Piece[]): readonly Piece[] {
   if (head.tail) return [head.tail]
   if (head.parts > 0 || head.size <= head.headSize) return parts
   return [{ number: 1, size: head.size - head.headSize, tag: head.tag, stripeSize: head.stripeSize }]

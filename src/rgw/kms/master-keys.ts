@@ -29,6 +29,13 @@ export interface KeyService {
 /** The key for aws:kms requests that name no key. The monitors store it, like an AWS managed key. */
 export const DEFAULT_KEY_ID = 'alias/aws/s3'
 
+/** Decrypts an object's key. @throws if the sealed key fails authentication. */
+export function unsealKey(masterKey: Uint8Array, sealed: Uint8Array, context: string): Uint8Array {
+  const decipher = createDecipheriv('aes-256-gcm', masterKey, sealed.subarray(0, NONCE))
+  decipher.setAAD(Buffer.from(context, 'utf8')).setAuthTag(sealed.subarray(-TAG))
+  return Buffer.concat([decipher.update(sealed.subarray(NONCE, -TAG)), decipher.final()])
+}
+
 export class MasterKeys {
   readonly #random: Env['random']
   readonly #rados: Pick<RgwRados, 'monCommand'>
@@ -57,10 +64,9 @@ export class MasterKeys {
   /** Decrypts an object's key. @throws S3Error InternalError if the sealed key fails authentication. */
   async open({ sealed, master, vault }: Omit<SealedKey, 'key'>, context: string): Promise<Uint8Array> {
     if (vault) return this.#vault.open({ sealed, master, vault }, context)
-    const decipher = createDecipheriv('aes-256-gcm', await this.#master(master), sealed.subarray(0, NONCE))
-    decipher.setAAD(Buffer.from(context, 'utf8')).setAuthTag(sealed.subarray(-TAG))
+    const masterKey = await this.#master(master)
     try {
-      return Buffer.concat([decipher.update(sealed.subarray(NONCE, -TAG)), decipher.final()])
+      return unsealKey(masterKey, sealed, context)
     } catch (cause) {
       throw new S3Error('InternalError', undefined, {}, { cause })
     }

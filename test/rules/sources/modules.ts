@@ -73,6 +73,7 @@ export const modules: Readonly<Record<string, Module>> = {
       'requests/nested-messages.ts',
       'store/check.ts',
       'store/peek.ts',
+      'store/records.ts',
       'store/recover.ts',
     ],
   },

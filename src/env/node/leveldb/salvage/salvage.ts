@@ -45,7 +45,7 @@ export function copyStore(path: string, to: string): void {
     for (const name of filesIn(path + inner, names)) copyReadable(`${path}${inner}/${name}`, `${to}${inner}/${name}`)
   }
 }
-const copyReadable = (from: string, to: string): void => writeFileSync(to, readAround(from)?.bytes ?? '', { mode: 0o600 })
+export const copyReadable = (from: string, to: string): void => writeFileSync(to, readAround(from)?.bytes ?? '', { mode: 0o600 })
 
 async function moveFiles(folder: string, names: NamePattern, to: string): Promise<void> {
   if (!existsSync(folder)) return

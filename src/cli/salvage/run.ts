@@ -1,0 +1,191 @@
+// `sepiola salvage DIR OUT`: writes the buckets of a stopped server or cluster as plain files, and lists what it could not read.
+import { hash } from 'node:crypto'
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs'
+import { basename, dirname, join, resolve, sep } from 'node:path'
+import { SepiolaError } from '../../base/mod.ts'
+import { dataDirectoryIn } from '../../datadir/server-folder.ts'
+import { daemonsWithStores } from '../../datadir/stored-daemons.ts'
+import { entriesOf, isStoreOpen } from '../../env/node/mod.ts'
+import type { Pool } from '../../maps/mod.ts'
+import { Catalog } from '../../osd/mod.ts'
+import { gatewayApplication, splitBucketName } from '../../rgw/stored.ts'
+import { type CliIo, UsageError } from '../common/io.ts'
+import { Buckets, type LostVersion, type ReadableVersion } from './buckets.ts'
+import { type Chunk, Content, type Keys } from './content.ts'
+import { salvageUsage } from './help.ts'
+import { ALL_LIST, EXTRAS, Output, PROBLEM_LIST } from './output.ts'
+import { Sources } from './sources.ts'
+
+const PARTIAL = 3
+const KEY_BYTES = 32
+const RANGES_LISTED = 1000
+const PROBLEMS_PRINTED = 20
+
+type Status = 'complete' | 'unverified' | 'partial' | 'unreadable'
+interface Outcome {
+  readonly status: Status
+  readonly file?: string
+  readonly reason?: string
+  /** The first unreadable ranges, as offsets and lengths. */
+  readonly holes?: readonly (readonly number[])[]
+}
+
+function parse(argv: readonly string[]): { given: string; out: string; ofClients: Map<string, Uint8Array> } {
+  const words: string[] = []
+  const ofClients = new Map<string, Uint8Array>()
+  for (let i = 0; i < argv.length; i++) {
+    const word = argv[i] as string
+    if (word === '--client-key') {
+      const file = argv[++i]
+      if (file === undefined) throw new UsageError('--client-key requires a file name')
+      const bytes = readFileSync(file)
+      const key = bytes.length === KEY_BYTES ? bytes : Buffer.from(bytes.toString(), 'base64')
+      if (key.length !== KEY_BYTES) throw new UsageError(`${file} is not a key: expected ${KEY_BYTES} bytes, or their base64`)
+      ofClients.set(hash('md5', key, 'base64'), key)
+    } else if (word.startsWith('-')) throw new UsageError(`unknown option '${word}'\n${salvageUsage}`)
+    else words.push(word)
+  }
+  const [given, out] = words
+  if (!given || !out || words.length > 2)
+    throw new UsageError(`salvage requires the folder to read and the folder to write\n${salvageUsage}`)
+  return { given, out, ofClients }
+}
+
+/** Resolves the symbolic links in the part of a path that exists. */
+const realPath = (path: string): string => (existsSync(path) ? realpathSync(path) : join(realPath(dirname(path)), basename(path)))
+
+/** @param folders the given folder, and the folders of its daemons, which may be on other disks. */
+async function assertUsable(given: string, folders: readonly string[], out: string): Promise<void> {
+  const target = realPath(resolve(out)) + sep
+  const around = [given, ...folders].find((folder) => target.startsWith(join(realPath(resolve(folder)), sep)))
+  if (around !== undefined)
+    throw new SepiolaError('EINVAL', `${out} is inside ${around}, which salvage never changes; choose another folder`)
+  if (existsSync(out) && (!statSync(out).isDirectory() || entriesOf(out).length > 0))
+    throw new SepiolaError('EEXIST', `${out} is not an empty folder; choose a new or empty folder`)
+  for (const store of folders.flatMap((folder) => [join(folder, 'db'), join(folder, 'store.db')]))
+    if (await isStoreOpen(store)) throw new SepiolaError('EBUSY', `${dirname(store)} is in use; stop the server or the cluster first`)
+}
+
+/** The pool of a storage class need not have the gateway's tag. */
+const mayHoldObjects = ({ application }: Pool): boolean =>
+  gatewayApplication('sepiola') in application || !['rbd', 'cephfs', 'mgr'].some((other) => other in application)
+
+function folderOf(bucket: string): string {
+  const { tenant, name } = splitBucketName(bucket)
+  return tenant === '' ? name : `${name}@${tenant}`
+}
+
+interface Job {
+  readonly catalog: Catalog
+  readonly keys: Keys
+  readonly output: Output
+  /** Records are lost, so the data is also compared with its ETag. */
+  readonly hasLosses: boolean
+  readonly signal: AbortSignal
+}
+
+async function write({ catalog, keys, output, hasLosses, signal }: Job, version: ReadableVersion): Promise<Outcome> {
+  const { head, key, versionId, isCurrent } = version
+  const content = await Content.open(catalog, version, keys)
+  const holes: [offset: number, length: number][] = []
+  let [lostBytes, cause] = [0, '']
+  async function* noted(): AsyncGenerator<Chunk> {
+    for await (const chunk of content.chunks(hasLosses)) {
+      signal.throwIfAborted()
+      yield chunk
+      if (typeof chunk.bytes !== 'string') continue
+      const last = holes.at(-1)
+      if (last && last[0] + last[1] === chunk.offset) last[1] += chunk.length
+      else if (holes.length < RANGES_LISTED) holes.push([chunk.offset, chunk.length])
+      lostBytes += chunk.length
+      cause ||= chunk.bytes
+    }
+  }
+  await output.receive(noted(), head.size, head.mtimeMs)
+  if (lostBytes > 0 && lostBytes === head.size) return { status: 'unreadable', reason: cause }
+  const keep = (...base: string[]): Promise<string> => output.keep(base, folderOf(version.bucket), isCurrent ? key : `${key}@${versionId}`)
+  if (lostBytes > 0)
+    return { status: 'partial', file: await keep(EXTRAS, 'partial'), reason: `${lostBytes} bytes are lost: ${cause}`, holes }
+  const doubt = content.contradictsEtag ? 'its data does not match its ETag' : version.doubt
+  if (doubt !== undefined) return { status: 'unverified', file: await keep(EXTRAS, 'unverified'), reason: doubt }
+  return { status: 'complete', file: await (isCurrent ? keep() : keep(EXTRAS, 'versions')) }
+}
+
+async function outcomeOf(job: Job, version: ReadableVersion | LostVersion): Promise<Outcome> {
+  if ('error' in version) return { status: 'unreadable', reason: version.error }
+  return write(job, version).catch((error: unknown) => {
+    if (!(error instanceof SepiolaError) || error.code !== 'EIO') throw error
+    return { status: 'unreadable', reason: error.message }
+  })
+}
+
+function detailsOf({ head: { size, etag, mtimeMs, metadata } }: ReadableVersion): object {
+  const pairs = (list: NonNullable<typeof metadata>['user']): object | undefined =>
+    list?.length ? Object.fromEntries(list.map(({ name, value }) => [name, value])) : undefined
+  return {
+    size,
+    etag,
+    last_modified: new Date(mtimeMs).toISOString(),
+    content_type: metadata?.contentType || undefined,
+    content_encoding: metadata?.contentEncoding || undefined,
+    metadata: pairs(metadata?.user),
+    tags: pairs(metadata?.tags),
+    swift_manifest: metadata?.large ? true : undefined,
+  }
+}
+
+/** @returns the exit code. @throws UsageError, SepiolaError. */
+export async function runSalvage(argv: readonly string[], io: CliIo): Promise<number> {
+  const { given, out, ofClients } = parse(argv)
+  const dir = dataDirectoryIn(given)
+  const daemons = daemonsWithStores(dir)
+  const [osds, monitors] = ['osd.', 'mon.'].map((kind) => daemons.flatMap((name) => (name.startsWith(kind) ? join(dir, name) : []))) as [
+    string[],
+    string[],
+  ]
+  if (!osds.some((folder) => existsSync(join(folder, 'block'))))
+    throw new SepiolaError('ENOENT', `no OSD with a block file was found in ${given}; name the folder of a server, or a data directory`)
+  await assertUsable(given, [...osds, ...monitors], out)
+
+  await using sources = new Sources(monitors)
+  for (const folder of osds) await sources.addOsd(folder)
+  const catalog = await Catalog.read(sources.osds, await sources.newStore('catalog'), mayHoldObjects)
+  const pools = catalog.incompletePools()
+  const hasLosses = !catalog.map || pools.length > 0
+  const buckets = new Buckets(catalog, await sources.newStore('notes'), hasLosses)
+  const output = new Output(resolve(out))
+  const job = { catalog, output, hasLosses, signal: io.signal, keys: { ofClients, master: (name: string) => sources.configKey(name) } }
+
+  const counts: Record<Status, number> = { complete: 0, unverified: 0, partial: 0, unreadable: 0 }
+  let problems = 0
+  for await (const version of buckets.versions()) {
+    io.signal.throwIfAborted()
+    const { bucket, key, versionId, isCurrent } = version
+    const outcome = await outcomeOf(job, version)
+    const line = { bucket, key, version_id: versionId, current: isCurrent, ...outcome, ...('head' in version && detailsOf(version)) }
+    output.list(ALL_LIST, line)
+    counts[outcome.status]++
+    io.progress(`${counts.complete} objects written`)
+    if (outcome.status === 'complete') continue
+    output.list(PROBLEM_LIST, line)
+    if (++problems <= PROBLEMS_PRINTED)
+      io.err(`${outcome.status}: ${JSON.stringify(`${bucket}/${key}`)}: ${JSON.stringify(outcome.reason).slice(1, -1)}`)
+  }
+  for (const bucket of buckets.names.values()) output.folder([], [folderOf(bucket)])
+
+  const unknown = `objects that are not listed may be missing, because ${catalog.map ? `no complete copy of ${pools.join(', ')} is here` : 'no OSD map is left'}`
+  const damage = [...(hasLosses ? [...sources.losses, unknown] : []), ...buckets.losses]
+  for (const reason of damage) output.list(PROBLEM_LIST, { status: 'damage', reason })
+  for (const reason of damage.slice(0, PROBLEMS_PRINTED)) io.err(`damage: ${JSON.stringify(reason).slice(1, -1)}`)
+  await output.finish()
+  io.progress('')
+  const isComplete = problems + damage.length === 0
+  const { complete, unverified, partial, unreadable } = counts
+  const rest = `; ${unverified} unverified, ${partial} partial, ${unreadable} unreadable; see ${join(out, PROBLEM_LIST)}`
+  io.out(
+    io.format === 'plain'
+      ? `wrote ${complete} complete objects to ${out}${isComplete ? '' : rest}\n`
+      : `${JSON.stringify({ ...counts, damage })}\n`,
+  )
+  return isComplete ? 0 : PARTIAL
+}
