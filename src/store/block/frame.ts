@@ -8,6 +8,7 @@ export const frameHeaderBytes = 48
 /** The size of the length prefix of each record in a body. */
 export const lengthBytes = 4
 const magic = 0x31474c53 // "SLG1"
+const receiptMagic = 0x31524c53 // "SLR1"
 export const frameVersion = 3
 
 export interface FramePlace {
@@ -50,6 +51,17 @@ export function encodeFrame(uuid: Uint8Array, seq: number, records: Chunks, bloc
   return odd === 0 ? [head, ...blocks] : [head, ...blocks, zeroBlock.subarray(odd)]
 }
 
+/**
+ * Encodes the block that follows a synced frame until the next frame replaces it. Without this receipt, damage to the last frame would look
+ * like a write that a crash has interrupted.
+ */
+export function encodeReceipt(uuid: Uint8Array, seq: number): Chunks {
+  const [head, ...padding] = encodeFrame(uuid, seq, [], []) as [Buffer, ...Uint8Array[]]
+  head.writeUInt32LE(receiptMagic, 0)
+  head.writeUInt32LE(xxh32(head.subarray(0, 44)), 44)
+  return [head, ...padding]
+}
+
 export function recordsOf({ body }: Frame): Uint8Array[] {
   const records: Uint8Array[] = []
   for (let at = 0; at < body.length; ) {
@@ -61,16 +73,19 @@ export function recordsOf({ body }: Frame): Uint8Array[] {
 }
 
 /** Returns the sequence number of the frame at an offset, or undefined if no intact header of this store is there. */
-function seqAt(bytes: Buffer, at: number, uuid: Uint8Array): number | undefined {
-  if (bytes.readUInt32LE(at) !== magic || bytes.readUInt32LE(at + 44) !== xxh32(bytes.subarray(at, at + 44))) return undefined
+function seqAt(bytes: Buffer, at: number, uuid: Uint8Array, wanted = magic): number | undefined {
+  if (bytes.readUInt32LE(at) !== wanted || bytes.readUInt32LE(at + 44) !== xxh32(bytes.subarray(at, at + 44))) return undefined
   return bytes.subarray(at + 8, at + 16).equals(uuid.subarray(0, 8)) ? Number(bytes.readBigUInt64LE(at + 16)) : undefined
 }
 
 /** Returns the result of `seqAt` for each block in a part of the log. */
-export function seqsIn(part: Uint8Array, uuid: Uint8Array): (number | undefined)[] {
+export function seqsIn(part: Uint8Array, uuid: Uint8Array, wanted = magic): (number | undefined)[] {
   const bytes = Buffer.from(part.buffer, part.byteOffset, part.byteLength)
-  return Array.from({ length: Math.floor(bytes.length / blockBytes) }, (_, block) => seqAt(bytes, block * blockBytes, uuid))
+  return Array.from({ length: Math.floor(bytes.length / blockBytes) }, (_, block) => seqAt(bytes, block * blockBytes, uuid, wanted))
 }
+/** Returns the highest frame number that a receipt in a part of the log confirms, or 0. */
+export const confirmedIn = (part: Uint8Array, uuid: Uint8Array): number =>
+  seqsIn(part, uuid, receiptMagic).reduce((last: number, seq) => Math.max(last, seq ?? 0), 0)
 
 /**
  * Finds this store's frames in a part of the log that have an intact header and body and a sequence number above `after`.
@@ -131,4 +146,4 @@ export function sequenceOf<T extends { readonly seq: number }>(found: readonly T
 }
 
 export const damagedLog = ({ missing, lastSeq }: Sequence<unknown>): string =>
-  `frame ${missing} is unreadable, but the log continues to frame ${lastSeq}`
+  `frame ${missing} is unreadable, but ${missing === lastSeq ? 'it had been synced' : `the log continues to frame ${lastSeq}`}`

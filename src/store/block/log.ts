@@ -4,7 +4,7 @@
 import { assert, isError, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { Run } from './allocator.ts'
-import { encodeFrame, frameBlocks, lengthBytes } from './frame.ts'
+import { encodeFrame, encodeReceipt, frameBlocks, lengthBytes } from './frame.ts'
 import { blockBytes } from './layout.ts'
 import type { Span } from './span.ts'
 import type { StoreState } from './state.ts'
@@ -169,12 +169,21 @@ export class Log {
       this.fail(error)
     }
     if (this.#failure) return
+    this.#confirm(seq, start + count)
     this.#groups.shift()
     if (this.#groups.length > 0) this.#writeSoon()
     else this.#writing = false
     for (const settled of group.settled) settled()
     const end = this.#start + 2 * this.#halfBlocks
     file.keepAhead(Math.min(end, start + count + aheadBlocks), end)
+  }
+
+  /** The receipt is never synced, and the next frame overwrites the same page, so it costs no disk write under load. */
+  #confirm(seq: number, at: number): void {
+    const { file, superblock } = this.#state
+    if ((at - this.#start) % this.#halfBlocks === 0 || at >= file.blocks) return
+    // The frame is durable without it. A disk that has failed also fails the next frame.
+    file.write(at, 1, encodeReceipt(superblock.uuid, seq)).catch(() => {})
   }
 
   /** Fails the log permanently and rejects all records that are not durable yet. */

@@ -6,7 +6,17 @@ import { Damage } from '../damage.ts'
 import { numbersOf, type Run } from './allocator.ts'
 import { blockChecksum, splitBlocks } from './checksum.ts'
 import { Execution } from './execution.ts'
-import { type Frame, type FramePlace, findFrames, frameVersion, recordsOf, type Sequence, seqsIn, sequenceOf } from './frame.ts'
+import {
+  confirmedIn,
+  type Frame,
+  type FramePlace,
+  findFrames,
+  frameVersion,
+  recordsOf,
+  type Sequence,
+  seqsIn,
+  sequenceOf,
+} from './frame.ts'
 import { blockBytes } from './layout.ts'
 import { type LogRecord, recordFromPb, spanFromPb } from './record.ts'
 import type { Span } from './span.ts'
@@ -76,7 +86,7 @@ async function hasAllData(read: ReadBlocks, { records, damaged }: ReadFrame): Pr
 }
 
 export interface LogContents extends Sequence<ReadFrame> {
-  /** The number of the last frame, if it is incomplete. A crash during its write and later damage look the same. */
+  /** The number of the last frame, if it is incomplete and has no receipt. A crash during its write and later damage look the same. */
   readonly torn: number | undefined
   /** The blocks of the log that the disk cannot read. */
   readonly unreadable: readonly number[]
@@ -91,6 +101,8 @@ export interface LogContents extends Sequence<ReadFrame> {
 interface Scan extends Pick<LogContents, 'seqs' | 'firstSeq'> {
   readonly intact: Frame[]
   readonly broken: FramePlace[]
+  /** The last frame that a receipt shows to have been durable. */
+  readonly confirmed: number
 }
 
 /** Finds the frames after the checkpoint. Their positions are block numbers of the file. */
@@ -99,13 +111,15 @@ async function scanLog({ superblock }: StoreState, read: ReadBlocks, after: numb
   const intact: Frame[] = []
   const broken: FramePlace[] = []
   const halves: (number | undefined)[][] = []
+  let confirmed = 0
   for (const start of [superblock.logStart, superblock.logStart + half]) {
     const onBroken = (frame: FramePlace): void => void broken.push({ ...frame, at: start + frame.at })
     const part = await read(start, half)
     halves.push(seqsIn(part, superblock.uuid))
+    confirmed = Math.max(confirmed, confirmedIn(part, superblock.uuid))
     for (const frame of findFrames(part, superblock.uuid, after, frameVersion, onBroken)) intact.push({ ...frame, at: start + frame.at })
   }
-  return { intact, broken, seqs: halves.flat().filter((seq) => seq !== undefined), firstSeq: halves[0]?.[0] }
+  return { intact, broken, confirmed, seqs: halves.flat().filter((seq) => seq !== undefined), firstSeq: halves[0]?.[0] }
 }
 
 /**
@@ -117,19 +131,20 @@ async function scanLog({ superblock }: StoreState, read: ReadBlocks, after: numb
 export async function readLog(state: StoreState, checkpoint: pb.StoreCheckpoint): Promise<LogContents> {
   const bad: number[] = []
   const read: ReadBlocks = (start, count) => state.file.read(start, count, (block) => void bad.push(block))
-  const { intact, broken, ...headers } = await scanLog(state, read, checkpoint.seq)
+  const { intact, broken, confirmed, ...headers } = await scanLog(state, read, checkpoint.seq)
+  const durable = Math.max(checkpoint.whole, confirmed)
   const unreadable = bad.splice(0)
   const sequence = sequenceOf(intact, checkpoint.seq)
   const lastSeq = broken.reduce((last, { seq }) => Math.max(last, seq), sequence.lastSeq)
   const frames: ReadFrame[] = []
   for (const one of sequence.frames) {
     const frame = await readFrame(read, one)
-    const mayBeTorn = one.seq === lastSeq && one.seq > checkpoint.whole
+    const mayBeTorn = one.seq === lastSeq && one.seq > durable
     if (!frame || (mayBeTorn && !(await hasAllData(read, frame)))) break
     frames.push(frame)
   }
   const next = checkpoint.seq + frames.length + 1
-  const wasDurable = next < lastSeq || next <= checkpoint.whole
+  const wasDurable = next < lastSeq || next <= durable
   const torn = next === lastSeq && !wasDurable ? next : undefined
   const last = sequence.frames[frames.length - 1]
   const rest = [...intact, ...broken].find(({ seq }) => seq === next) ?? (last && { at: last.at + last.count, count: 1 })
@@ -138,7 +153,7 @@ export async function readLog(state: StoreState, checkpoint: pb.StoreCheckpoint)
   return {
     frames,
     missing: wasDurable ? next : undefined,
-    lastSeq: Math.max(lastSeq, checkpoint.whole),
+    lastSeq: Math.max(lastSeq, durable),
     torn,
     unreadable,
     endsAtBadSector,

@@ -265,14 +265,15 @@ test.each(SECTOR_FAULTS)(
       await inRig(1, async (rig) => {
         let store = await rig.open(undefined, unhurried)
         for (const name of names) await store.queueTransaction([write(DATA, name, BLOCK, 7)])
+        // The receipt of the last frame reaches the disk.
+        await rig.world.sleep(100)
+        rig.storage.settle()
         rig.crash()
         expect(writtenBlocks(rig.storage, `${path}/block`).has(FIRST_LOG_BLOCK + at)).toBe(true)
         rig.damage(FIRST_LOG_BLOCK + at, fault)
         const [frame, isHeader] = [at >> 1, at % 2 === 0]
-        const isLast = frame === names.length - 1
-        const expected = names.map((_, i) => (i < frame ? [7] : isHeader || isLast ? 'ENOENT' : i === frame ? 'EIO' : [7]))
-        // A damaged last frame looks like a torn write, unless the disk reports the sector.
-        const flaws = !isLast || fault === 'unreadable' ? [expect.stringContaining('write-ahead log')] : []
+        const expected = names.map((_, i) => (i < frame ? [7] : isHeader ? 'ENOENT' : i === frame ? 'EIO' : [7]))
+        const flaws = [expect.stringContaining('write-ahead log')]
         for (let life = 0; life < 3; life++) {
           store = await rig.open(undefined)
           expect([store.flaws, await Promise.all(names.map((name) => valuesOf(store, DATA, name)))]).toEqual([
@@ -282,7 +283,6 @@ test.each(SECTOR_FAULTS)(
           if (life === 1) await store.setMeta(UNRECORDED_LOSS, '')
           rig.crash()
         }
-        if (isLast && !isHeader) expect(rig.world.logLines.join('\n')).toContain('discarded the incomplete last frame')
       })
     }
   },

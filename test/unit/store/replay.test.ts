@@ -32,7 +32,7 @@ async function made(env: Env): Promise<void> {
   await store.close()
 }
 
-/** A store that was killed with these in its log, a frame each, and the bytes of one value then changed on the disk. */
+/** A store with a frame for each transaction, whose last frame has no receipt, and in which the bytes of one value have changed. */
 async function killed(frames: StoreOp[][], value: number, change: 'none' | 'missing' | 'torn'): Promise<SimWorld> {
   const world = new SimWorld({ seed: 1 })
   const env = world.process('osd')
@@ -45,6 +45,9 @@ async function killed(frames: StoreOp[][], value: number, change: 'none' | 'miss
   const at = Buffer.from(inode.read(0, inode.size)).indexOf(Buffer.alloc(BLOCK, value))
   expect(at).toBeGreaterThan(0)
   if (change !== 'none') inode.write(at + 512, [new Uint8Array(change === 'torn' ? 512 : BLOCK - 512)])
+  const receipt = Buffer.from(inode.read(0, inode.size)).indexOf('SLR1')
+  expect(receipt).toBeGreaterThan(0)
+  inode.write(receipt, [new Uint8Array(BLOCK)])
   storage.settle()
   return world
 }
