@@ -1,5 +1,5 @@
 // The `server` workload: the configuration of `sepiola server`, in which no second replica hides a fault. In each round, S3 clients run
-// while the whole process crashes, the disk fills up, or sectors of the block file go bad. The rounds end with the checks of model.ts.
+// while the whole process crashes, the disk fills up, the OSD stays down, or sectors of the block file go bad. The rounds end with the checks of model.ts.
 // Health must report a failed read until the damaged objects are gone.
 // After a restart, no interrupted upload may hold space. After everything has been deleted, the space must be usable again.
 import { SimCluster } from '../../../../cluster/simulation/sim-cluster.ts'
@@ -26,6 +26,8 @@ const RELEASE_MS = 5000
 const REPORT_MS = 5000
 const CLEAR_MS = 90_000
 const UNREADABLE = 'OBJECT_UNREADABLE'
+/** A stall is rare, because it lasts half a minute of virtual time. */
+const STALL_CHANCE = 0.06
 const RUN_MS = 900_000
 const OPTIONS = {
   osd_pool_default_size: 1,
@@ -68,7 +70,7 @@ class ServerRun {
     const crash = (): Promise<void> => this.#underLoad(() => this.#crash())
     const rounds = [crash, crash, () => this.#damage(), () => this.#fill(), () => this.#fillFromOutside()]
     for (let round = 0; round < ROUNDS; round++) {
-      await this.#random.pick(rounds)()
+      await (this.#random.chance(STALL_CHANCE) ? this.#stall() : this.#random.pick(rounds)())
       await this.#check()
     }
     await this.#checkSpaceReturns()
@@ -127,6 +129,28 @@ class ServerRun {
       await world.sleep(this.#random.below(3000))
       this.#volume.foreignBytes = 0
     })
+  }
+
+  /** While the OSD stays down, requests are answered with 503. The server accepts the command that repairs it, even after a restart. */
+  async #stall(): Promise<void> {
+    this.#cluster.countFault(this.faultCounts, 'osdDown')
+    await this.#server.command({ prefix: 'osd set', key: 'noup' })
+    await this.#underLoad(async () => {
+      await this.#cluster.world.sleep(this.#random.below(100))
+      await this.#server.command({ prefix: 'osd down', ids: ['0'] })
+      if (this.#random.chance(0.5)) await this.#restart()
+      const answer = await this.#server.request('GET', `/${PLAIN}/any`)
+      if (answer.status !== 503) this.#cluster.violation(`without an OSD, a read was answered with ${describe(answer)}`)
+      await this.#expectHealth('the OSD is down', 0, ({ status }) => status !== 'HEALTH_OK')
+      await this.#server.command({ prefix: 'osd unset', key: 'noup' })
+    })
+    await this.#eventually(CLEAR_MS, async () => {
+      const answer = await this.#server.request('GET', `/${PLAIN}`)
+      return isOk(answer) ? undefined : `the OSD may start, but a listing is answered with ${describe(answer)}`
+    })
+    await this.#checkAllReadable()
+    // While their gateway runs, writes with an unknown outcome keep their leases.
+    await this.#restart()
   }
 
   /** The store is idle first, because a crash together with damage to the log may lose writes. */
@@ -189,11 +213,15 @@ class ServerRun {
     })
   }
 
+  async #checkAllReadable(): Promise<void> {
+    for (const [url, answer] of await this.#model.checkObjects()) this.#cluster.violation(`${url} cannot be read: ${describe(answer)}`)
+  }
+
   async #check(): Promise<void> {
     await this.#model.checkBuckets()
     for (const [name, states] of this.#model.buckets)
       if (name.startsWith('bucket-') && states.has(true) && this.#random.chance(0.5)) await this.clients.removeBucket(name)
-    for (const [url, answer] of await this.#model.checkObjects()) this.#cluster.violation(`${url} cannot be read: ${describe(answer)}`)
+    await this.#checkAllReadable()
     await this.#eventually(RELEASE_MS, async () =>
       this.#server.inside('gc list', async ({ rgw, rados }) => {
         const held = (await Array.fromAsync(rgw.store.gc.entries())).find(({ entry }) => !entry.garbage && entry.gateway !== rados.addr)

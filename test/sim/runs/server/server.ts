@@ -38,6 +38,7 @@ const DIED: Answer = { status: 0, headers: {}, body: new Uint8Array(0), text: ''
 const PG_NUM = 2
 /** A server answers within this time, if only with 503. */
 const ANSWER_MS = 30_000
+const SERVER_DEFAULTS = { rgw_stall_timeout_ms: 20_000 }
 const RESTART_MS = 100
 
 export class SimServer {
@@ -88,7 +89,7 @@ export class SimServer {
     const partsOf = (daemon: string) => ({
       env,
       dataDir: `/data/${daemon}`,
-      options: new Options(this.#options),
+      options: new Options(this.#options, SERVER_DEFAULTS),
       log: env.log.child({ daemon }),
       onFatal: (error: Error) => this.#cluster.violation(`${daemon} exited: ${error.stack}`),
     })
@@ -125,9 +126,14 @@ export class SimServer {
     return response ? { ...response, text: response.headers['content-type'] === 'application/xml' ? fromUtf8(response.body) : '' } : DIED
   }
 
+  async command(args: Readonly<Record<string, unknown>>): Promise<string> {
+    const reply = await this.inside(JSON.stringify(args), ({ rados }) => rados.monCommand(args))
+    if (reply && reply.rc < 0) throw new Error(`${JSON.stringify(args)} was refused: ${reply.outs}`)
+    return reply ? fromUtf8(reply.out) : this.command(args)
+  }
+
   async health(): Promise<Health> {
-    const reply = await this.inside('health', ({ rados }) => rados.monCommand({ prefix: 'health', detail: 'detail', format: 'json' }))
-    return reply ? (JSON.parse(fromUtf8(reply.out)) as Health) : this.health()
+    return JSON.parse(await this.command({ prefix: 'health', detail: 'detail', format: 'json' })) as Health
   }
 }
 
