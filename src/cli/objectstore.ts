@@ -34,6 +34,8 @@ a whole data directory, and the folder of a server.
   --size SIZE let expand raise the capacity to this size instead, such as 500G`
 
 type Io = Pick<CliIo, 'out' | 'err' | 'writeFile' | 'format'>
+const AFTER_LOSS =
+  "Records were lost. If this OSD has the only replica of S3 data, start it and run 'sepiola bucket check --check-objects --fix'.\n"
 const pageObjects = 256
 
 /** @returns the exit code. @throws UsageError, SepiolaError. */
@@ -72,9 +74,10 @@ export async function runObjectstore(argv: readonly string[], io: Io): Promise<n
   if (verb === 'fsck') {
     const found = await fsckOsd(env, path, repair)
     const { collections, objects, bytes, omapKeys, blocks } = found
+    const hasLoss = found.errors.some(({ kind, repaired }) => repaired && kind !== 'superblock' && kind !== 'data')
     return report(
       { ...found, errors: [...ofFiles, ...found.errors] },
-      `${collections} collections, ${objects} objects, ${bytes} bytes, ${omapKeys} omap keys, ${blocks} blocks\n`,
+      `${collections} collections, ${objects} objects, ${bytes} bytes, ${omapKeys} omap keys, ${blocks} blocks\n${hasLoss ? AFTER_LOSS : ''}`,
       io,
     )
   }

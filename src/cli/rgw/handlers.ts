@@ -11,6 +11,7 @@ import {
   qualifiedBucket,
   qualifiedUid,
   removeUser,
+  repairBuckets,
   splitBucketName,
   statsOfBuckets,
   storedTopicName,
@@ -195,7 +196,9 @@ const buckets = {
   },
   'bucket check': (store, given, io) =>
     withObjectProgress(given, io, 'checking', (work) =>
-      checkBucket(store, given.must('bucket'), { ...work, fix: given.has('fix'), heads: given.has('check-objects') }),
+      given.get('bucket') === undefined && given.has('fix') && given.has('check-objects')
+        ? repairBuckets(store, work)
+        : checkBucket(store, given.must('bucket'), { ...work, fix: given.has('fix'), heads: given.has('check-objects') }),
     ),
   'bucket link': async (store, given) =>
     void (await linkBucket(store, given.must('bucket'), await newOwner(store, given), given.get('bucket-new-name'))),

@@ -117,7 +117,10 @@ const commands = {
   ],
   'bucket stats': ['[--bucket BUCKET | --uid UID | --account-id ID]', 'Shows the owner, size and object count of buckets.'],
   'bucket limit check': ['[--uid UID] [--warnings-only]', 'Shows how full the bucket index shards are.'],
-  'bucket check': [`${ofBucket} [--check-objects] [--fix]`, "Checks a bucket's index against its objects."],
+  'bucket check': [
+    `${ofBucket} [--check-objects] [--fix]\n--check-objects --fix`,
+    "Checks a bucket's index against its objects. Without --bucket, repairs all buckets and restores lost bucket records.",
+  ],
   'bucket link': [
     forms(owners, `${ofBucket} [--bucket-new-name NAME]`),
     'Links a bucket to another user or account, and optionally renames it.',

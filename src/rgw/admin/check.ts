@@ -6,6 +6,7 @@ import { newTag } from '../bucket/context.ts'
 import { olderVersions, readHistory } from '../bucket/history.ts'
 import { readEntry } from '../bucket/index.ts'
 import { type Bucket, type DirEntry, decodeRecord, historyName, keyOfHead } from '../bucket/layout.ts'
+import { restoreIndex } from '../bucket/shards/lifetime.ts'
 import { readAll } from '../bucket/shards/read.ts'
 import type { Store } from '../store.ts'
 import type { BulkOptions } from './buckets.ts'
@@ -27,6 +28,7 @@ export async function checkBucket(store: Store, name: string, options: CheckOpti
   checkOptions(options, { fix: 'boolean', heads: 'boolean', atOnce: 'number', signal: 'signal', onProgress: 'function' })
   return inBucket(name, async () => {
     const bucket = await store.buckets.get(name)
+    if (options.fix && options.heads) await restoreIndex(store.context, bucket)
     if (options.fix) await store.index.recover(bucket).then(() => store.index.tidy(bucket))
     const invalid = await danglingUploads(store, bucket, options.fix)
     const uploads = await uploadUsage(store, bucket)

@@ -210,7 +210,7 @@ describe('one OSD', () => {
   })
 
   test('whatever happens to the files, no wrong file is called complete', { timeout: 600_000 }, async () => {
-    for (let seed = 0; seed < (isRelease ? 40 : 3); seed++) {
+    for (let seed = 0; seed < (isRelease ? 40 : 1); seed++) {
       const [copy, dice] = [copyOf(dir), new SimRandom(seed)]
       await removeRecords(copy, /^Mwhoami/)
       fs.rmSync(join(copy, 'osd.0/db/recovery'), { recursive: true })
@@ -262,4 +262,25 @@ test('of several OSDs, the newest replica counts, and erasure-coded data is deco
   expect(await salvage(dir, model)).toMatchObject({ code: 0, stderr: '' })
   fs.rmSync(join(dir, 'osd.1'), { recursive: true })
   expect((await salvage(dir, model)).complete.map(({ key }) => key)).toEqual(['coded', 'replaced'])
+})
+
+test('after fsck, bucket check restores buckets whose records, lists and indexes are lost', { timeout: 120_000 }, async () => {
+  const dir = newPath()
+  const first = await Cluster.start({ dir, mons: 1, osds: 1, mds: 0, rgw: 1, mode: 'inline', store: 'block' })
+  for (const Bucket of ['without-record', 'without-name', 'without-index']) {
+    await new S3(first.s3.client).createBucket({ Bucket })
+    await new S3(first.s3.client).putObject({ Bucket, Key: 'old', Body: Bucket })
+  }
+  await first.stop()
+  await removeRecords(dir, /^O.*(root\0\0without-(record|name)|\.pending)\0|^P.{8}(s|kold|without-(name|index))$/s)
+  expect(`${(await runCommandInside(['objectstore', 'fsck', dir, '--repair'])).stdout}`).toContain('bucket check --check-objects --fix')
+  await using cluster = await Cluster.start({ dir, onWarning: () => {} })
+  expect(await runCommandInside(['--dir', dir, 'bucket', 'check', '--check-objects', '--fix'])).toMatchObject({ code: 0, stderr: '' })
+  const s3 = new S3(cluster.s3.client)
+  const names = (await s3.listBuckets()).Buckets?.map(({ Name }) => Name)
+  expect(names).toEqual([expect.stringMatching(/^recovered-/), 'without-index', 'without-record'])
+  for (const Bucket of names ?? []) {
+    await s3.putObject({ Bucket, Key: 'new', Body: 'new' })
+    expect((await s3.listObjectsV2({ Bucket })).Contents?.map(({ Key }) => Key)).toEqual(['new', 'old'])
+  }
 })

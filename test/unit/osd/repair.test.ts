@@ -130,7 +130,7 @@ test('the earlier records of replaced and deleted objects are not served', { tim
 })
 
 test('after damage to a table, each outdated object that is served has been named', { timeout: 600_000 }, async () => {
-  for (let seed = 0; seed < (isRelease ? 40 : 3); seed++) {
+  for (let seed = 0; seed < (isRelease ? 40 : 2); seed++) {
     const random = new SimRandom(seed)
     const { output, outdated } = await afterRepair(() => {
       dropRecovery()

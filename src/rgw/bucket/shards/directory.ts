@@ -5,7 +5,7 @@
 //
 // The last range of a bucket from before format 3 is hashed: its keys are spread over 11 objects. Such a bucket has no directory until its
 // conversion begins.
-import { compareUtf8, fromUtf8, range } from '../../../base/mod.ts'
+import { compareUtf8, fromUtf8, range, SepiolaError } from '../../../base/mod.ts'
 import { isCode } from '../../common/errors.ts'
 import type { StoreContext } from '../context.ts'
 import { directoryName, FROZEN_XATTR, HASHED_SHARDS, indexObjectName, shardOf, sortable } from '../layout.ts'
@@ -73,7 +73,9 @@ async function readList({ pools }: StoreContext, bucketId: string): Promise<Shar
       const id = fromUtf8(value)
       shards.push({ low: name.slice(1), id, step: id.startsWith(HASHED) ? Number(id.slice(HASHED.length)) : 0 })
     }
-    if (!more) return { shards, version }
+    if (more) continue
+    if (shards[0]?.low === '') return { shards, version }
+    throw new SepiolaError('EIO', `the index of the bucket ${bucketId} has lost records; run 'sepiola bucket check --check-objects --fix'`)
   }
 }
 

@@ -65,8 +65,22 @@ async function noneExists({ pools }: StoreContext, names: readonly string[]): Pr
 
 /** Creates the index of a new bucket, or the objects that an interrupted deletion has removed. Safe to repeat. */
 export async function createIndex(context: StoreContext, bucket: IndexedBucket, options?: typeof EVEN_IF_FULL): Promise<void> {
+  if (!(await objectExists(context.pools.index, pendingName(bucket.id)))) await createMissing(context, bucket, options)
+}
+
+/** Creates the objects of an index that an OSD has lost, and the first range of its directory. The entries must be rebuilt afterwards. */
+export async function restoreIndex(context: StoreContext, bucket: IndexedBucket): Promise<void> {
   const { index } = context.pools
-  if (await objectExists(index, pendingName(bucket.id))) return
+  const [name, first] = [directoryName(bucket.id), directoryKey({ low: '' })]
+  if (await objectExists(index, name)) {
+    const [{ version }, found] = await index.operateRead(name, (op) => op.stat().omapGetByKeys([first]))
+    if (!found.has(first)) await index.operate(name, (op) => op.assertVersion(version).omapSet([[first, newTag(context)]]))
+  }
+  await createMissing(context, bucket)
+}
+
+async function createMissing(context: StoreContext, bucket: IndexedBucket, options?: typeof EVEN_IF_FULL): Promise<void> {
+  const { index } = context.pools
   const directory = new Directory(context, bucket.id)
   const { shards, version } = await directory.get()
   if (version === undefined && bucket.ranged) {
