@@ -21,7 +21,7 @@ export const DIFFERENCES: readonly Difference[] = [
     commands: [
       ...['machine ls', 'machine drain', 'machine rm', 'machine announce', 'machine join', 'machine update'],
       ...['machine token create', 'machine token ls', 'machine token rm', 'disk ls', 'upgrade status', 'upgrade finalize'],
-      ...['mon recovery status', 'mon recovery finish', 'service perf', 'osd pool set-replicas'],
+      ...['mon recovery status', 'mon recovery finish', 'service perf', 'osd pool set-replicas', 'pg ls-unreadable'],
       ...['health webhook set', 'health webhook show', 'health webhook test', 'health webhook rm'],
       ...['osd pool selfmanaged-snap create', 'osd pool selfmanaged-snap rm'],
     ],
