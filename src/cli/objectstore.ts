@@ -9,6 +9,7 @@ import { assertPermitted } from '../datadir/permissions.ts'
 import { checkSmallFiles } from '../datadir/repair-files.ts'
 import { dataDirectoryIn } from '../datadir/server-folder.ts'
 import { daemonsWithStores } from '../datadir/stored-daemons.ts'
+import type { Env } from '../env/mod.ts'
 import { createNodeEnv } from '../env/node/mod.ts'
 import { fsckOsd } from '../osd/mod.ts'
 import { type BlockStore, expandBlockStore, type ObjectKey, openBlockStore } from '../store/mod.ts'
@@ -58,12 +59,15 @@ export async function runObjectstore(argv: readonly string[], io: Io): Promise<n
   if (verb !== 'expand' && size !== undefined) throw new UsageError('--size can be used only with expand')
   const daemons = verb === 'fsck' ? daemonsWithStores(dataDirectoryIn(given)) : []
   if (daemons.length > 0) return fsckAll(dataDirectoryIn(given), daemons, repair, io)
-  const env = createNodeEnv()
   const path = osdFolderOn(given)
   assertNotRootFor(`${path}/keyring`)
   const isOfDaemon = DAEMON_FOLDER.test(basename(path)) || existsSync(join(path, MARK))
   if (isOfDaemon) for (const contents of [daemonContents.osd, daemonContents.mon]) assertPermitted(path, contents)
   const ofFiles = verb === 'fsck' ? checkSmallFiles(path, repair).map((problem) => ({ kind: 'file', ...problem })) : []
+  const env = reportingRepairs((what) => {
+    if (verb === 'fsck') ofFiles.push({ kind: 'file', detail: `${what} was damaged or missing, and nothing is lost`, repaired: true })
+    else io.err(`warning: the store repaired ${what}`)
+  })
   if (await isMonitorPath(env, path)) {
     if (verb !== 'fsck')
       throw new SepiolaError('EINVAL', `${path} is a monitor's directory and contains no objects; only fsck can be used on it`)
@@ -97,6 +101,12 @@ export async function runObjectstore(argv: readonly string[], io: Io): Promise<n
     await store.close()
   }
   return 0
+}
+
+/** Opening a store repairs its files if that loses nothing, even without `--repair`. */
+function reportingRepairs(onRepair: (what: string) => void): Env {
+  const env = createNodeEnv()
+  return { ...env, kv: { open: (path, options) => env.kv.open(path, { ...options, onRepair }) } }
 }
 
 /** Checks each store of a data directory. The OSDs come first, because a lost monitor is rebuilt from them. */

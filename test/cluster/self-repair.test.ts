@@ -45,6 +45,17 @@ describe.each(['osd.0/db', 'mon.a/store.db'])('a bad sector in a table of %s', (
     await expectRepairOf(table)
   })
 
+  test('is repaired by fsck, which names it', async () => {
+    await server.stop('SIGTERM')
+    const table = damageLargestTable(store)
+    const { code, stdout } = await server.command('objectstore', 'fsck', server.dir)
+    expect([code, stdout]).toEqual([
+      0,
+      expect.stringContaining(`file: the table ${table} was damaged or missing, and nothing is lost (repaired)`),
+    ])
+    expect(await server.start()).toBe(true)
+  })
+
   test('is repaired while the server runs, and no request fails', async () => {
     server.errors = ''
     const table = damageLargestTable(store)

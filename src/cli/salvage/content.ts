@@ -33,7 +33,8 @@ async function objectKey(crypt: pb.RgwCrypt.$Properties, keys: Keys): Promise<Ui
   }
   if (crypt.vault) throw unavailable(`with the key ${crypt.master} in Vault, which only a running gateway can use`)
   const master = await keys.master(crypt.master ?? '')
-  if (master === undefined) throw unavailable(`with the master key ${crypt.master}, which no monitor's store has`)
+  if (master === undefined)
+    throw unavailable(`with the master key ${crypt.master}, which is neither in a monitor's store nor in master-keys.json`)
   try {
     return unsealKey(Buffer.from(master, 'base64'), crypt.sealed ?? new Uint8Array(0), crypt.context ?? '')
   } catch {

@@ -2,7 +2,8 @@
 import { hash } from 'node:crypto'
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve, sep } from 'node:path'
-import { SepiolaError } from '../../base/mod.ts'
+import { fromUtf8, SepiolaError } from '../../base/mod.ts'
+import { readMasterKeys } from '../../datadir/master-keys.ts'
 import { dataDirectoryIn } from '../../datadir/server-folder.ts'
 import { daemonsWithStores } from '../../datadir/stored-daemons.ts'
 import { entriesOf, isStoreOpen } from '../../env/node/mod.ts'
@@ -154,7 +155,12 @@ export async function runSalvage(argv: readonly string[], io: CliIo): Promise<nu
   const hasLosses = !catalog.map || pools.length > 0
   const buckets = new Buckets(catalog, await sources.newStore('notes'), hasLosses)
   const output = new Output(resolve(out))
-  const job = { catalog, output, hasLosses, signal: io.signal, keys: { ofClients, master: (name: string) => sources.configKey(name) } }
+  const copied = readMasterKeys(dir, catalog.map?.fsid ?? '')
+  const master = async (name: string): Promise<string | undefined> => {
+    const key = copied?.get(name)
+    return key ? fromUtf8(key) : sources.configKey(name)
+  }
+  const job = { catalog, output, hasLosses, signal: io.signal, keys: { ofClients, master } }
 
   const counts: Record<Status, number> = { complete: 0, unverified: 0, partial: 0, unreadable: 0 }
   let problems = 0
