@@ -1,9 +1,11 @@
 // Error messages and repair advice for daemons that could not start with their cluster.
 import { existsSync } from 'node:fs'
+import { basename, dirname } from 'node:path'
 import { type ErrorCode, INJECTED, SepiolaError } from '../../src/base/mod.ts'
 import { REMOVED } from '../../src/datadir/daemon-state.ts'
 import { isOsdPresent, whyDiskMissing } from '../../src/datadir/disks.ts'
 import { hasCluster, parseDaemonId, paths, readLayout } from '../../src/datadir/layout.ts'
+import { SERVER_FOLDER } from '../../src/datadir/server-folder.ts'
 import { MixedFiles } from '../../src/env/mod.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
 import { mixtureAdvice } from './mixture-advice.ts'
@@ -60,7 +62,8 @@ export function describeMissing(
   const { kind, id } = parseDaemonId(name)
   const data = paths.data(dir, name)
   const command = (words: string): string => `'sepiola ${words} --dir ${commandWord(dir)}'`
-  const start = serves === 'none' ? command('up') : isInline ? `cluster.start('${name}')` : command(`cluster start ${name}`)
+  const up = basename(dir) === SERVER_FOLDER ? `'sepiola server ${commandWord(dirname(dir))}'` : command('up')
+  const start = serves === 'none' ? up : isInline ? `cluster.start('${name}')` : command(`cluster start ${name}`)
   const replace = command(`cluster replace-osd ${name}`)
   const noDisk = hasCluster(dir) && !reason.startsWith(`cannot use ${data}:`) ? whyDiskMissing(dir, name) : undefined
   if (noDisk !== undefined) {

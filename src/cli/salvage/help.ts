@@ -16,7 +16,7 @@ OUT receives these files:
   _salvage/objects.jsonl                each object's key, version, status, metadata and file, as one JSON line
   _salvage/problems.jsonl               the lines of the objects that are not complete, and the damage that was found
 
-A name that cannot be a file name, or that is taken, gets a suffix that begins with a tilde. Only encrypted objects need a monitor's store,
-because it has their keys. Users, policies, unfinished uploads, images and CephFS are not written.
+A name that cannot be a file name, or that is taken, gets a suffix that begins with a tilde. Only encrypted objects need more than the OSDs:
+their keys are in master-keys.json or in a monitor's store. Users, policies, unfinished uploads, images and CephFS are not written.
 
 The exit code is 0 if everything was written, 3 if something is missing or doubtful, and 1 if the command stopped early.`

@@ -174,6 +174,12 @@ describe('one OSD', () => {
     expect([code, problems.map(({ key, status }) => `${key} ${status}`)]).toEqual([3, ['client unreadable', 'parts unreadable']])
   })
 
+  test('without a monitor, the copy of the master keys decrypts the objects', { timeout: 60_000 }, async () => {
+    const copy = copyOf(dir)
+    fs.rmSync(join(copy, 'mon.a'), { recursive: true })
+    expect(await salvage(copy, model, ...withKey)).toMatchObject({ code: 0, problems: [] })
+  })
+
   test('a bad block costs its range, and the file is kept apart', { timeout: 60_000 }, async () => {
     const copy = copyOf(dir)
     const [block, data] = [join(copy, 'osd.0/block'), model.get(idOf('plain', 'striped')) as Buffer]
