@@ -20,6 +20,7 @@ import { Sources } from './sources.ts'
 const PARTIAL = 3
 const KEY_BYTES = 32
 const RANGES_LISTED = 1000
+const PROGRESS_STEP = 100
 const PROBLEMS_PRINTED = 20
 
 type Status = 'complete' | 'unverified' | 'partial' | 'unreadable'
@@ -171,7 +172,7 @@ export async function runSalvage(argv: readonly string[], io: CliIo): Promise<nu
     const line = { bucket, key, version_id: versionId, current: isCurrent, ...outcome, ...('head' in version && detailsOf(version)) }
     output.list(ALL_LIST, line)
     counts[outcome.status]++
-    io.progress(`${counts.complete} objects written`)
+    if (io.interactive && counts.complete % PROGRESS_STEP === 0) io.progress(`${counts.complete} objects written`)
     if (outcome.status === 'complete') continue
     output.list(PROBLEM_LIST, line)
     if (++problems <= PROBLEMS_PRINTED)
@@ -184,7 +185,7 @@ export async function runSalvage(argv: readonly string[], io: CliIo): Promise<nu
   for (const reason of damage) output.list(PROBLEM_LIST, { status: 'damage', reason })
   for (const reason of damage.slice(0, PROBLEMS_PRINTED)) io.err(`damage: ${JSON.stringify(reason).slice(1, -1)}`)
   await output.finish()
-  io.progress('')
+  if (io.interactive) io.progress('')
   const isComplete = problems + damage.length === 0
   const { complete, unverified, partial, unreadable } = counts
   const rest = `; ${unverified} unverified, ${partial} partial, ${unreadable} unreadable; see ${join(out, PROBLEM_LIST)}`
