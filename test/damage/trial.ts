@@ -99,6 +99,8 @@ async function checkWorseDamage(subject: Subject, mayBeLost: ReadonlySet<number>
       problems.push(`the server does not start after the repair: ${lastLine(server.errors)}; the repair said: ${lastLine(stdout + stderr)}`)
       return { problems, lost: objects.length, neededRepair }
     }
+    const relist = ['bucket', 'check', '--check-objects', '--fix']
+    if ((stdout + stderr).includes(relist.join(' '))) await server.command(...relist)
   }
   const { lost, wrongBytes } = await readBack(server, objects)
   problems.push(...wrongBytes, ...lostBeyond(subject, lost, mayBeLost, 'the server'))
