@@ -191,7 +191,7 @@ async function openDb(path: string, what: string, options: KvOpenOptions): Promi
   // Loaded late: clients open no store, and would pay for it at every start.
   const { ClassicLevel } = await import('classic-level')
   const db: Db = new ClassicLevel(path, { keyEncoding: 'view', valueEncoding: 'view', writeBufferSize: 4 << 20, cacheSize: 8 << 20 })
-  await guard(what, db.open())
+  await new StoreFolder(path).yieldingSpace(() => guard(what, db.open()))
   try {
     makeStorePrivate(path)
     if (damage !== undefined && acceptDamage) await unlinkFile(damageFile(path))
@@ -212,11 +212,12 @@ export const nodeKv: KvProvider = {
     if (!release) throw new SepiolaError('EBUSY', `${what}: it is already open in this or another process`, { retriable: false })
     try {
       const [db, found] = await openOrSalvage(path, what, options, (given) => openDb(path, what, given))
-      return await wrap(db, path, found, options, release)
+      return await wrap(db, path, found, options, release).catch(async (cause) => {
+        await db.close().catch(() => {})
+        throw kvError(what, cause)
+      })
     } catch (error) {
-      // LevelDB must write in order to open. The next attempt has the space of the recovery point.
-      if (codeOf(error) === 'ENOSPC') await new StoreFolder(path).dropPoint().finally(release)
-      else release()
+      release()
       throw error
     }
   },

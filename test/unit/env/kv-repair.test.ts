@@ -18,8 +18,10 @@ const faults = {
   unreadable: undefined as { ino: number; birthtimeMs: number; offset: number } | undefined,
   hasNoLinks: false,
   isFull: false,
+  /** The number of listings of a recovery folder that will fail. */
+  failingListings: 0,
 }
-const real = { readSync: fs.readSync, linkSync: fs.linkSync, writeFileSync: fs.writeFileSync }
+const real = { readSync: fs.readSync, readdirSync: fs.readdirSync, linkSync: fs.linkSync, writeFileSync: fs.writeFileSync }
 const fail = (code: string): never => {
   throw Object.assign(new Error(`${code}: injected`), { code })
 }
@@ -29,6 +31,11 @@ const faulty = {
     const bad = faults.unreadable
     if (bad?.ino === ino && bad.birthtimeMs === birthtimeMs && position <= bad.offset && bad.offset < position + length) fail('EIO')
     return real.readSync(fd, into, at, length, position)
+  },
+  readdirSync(...all: Parameters<typeof fs.readdirSync>) {
+    if (faults.failingListings === 0 || !String(all[0]).endsWith('recovery')) return real.readdirSync(...all)
+    faults.failingListings--
+    return fail('EMFILE')
   },
   linkSync: (from: string, to: string) => (faults.hasNoLinks ? fail('EPERM') : real.linkSync(from, to)),
   writeFileSync: (...all: Parameters<typeof fs.writeFileSync>) => (faults.isFull ? fail('ENOSPC') : real.writeFileSync(...all)),
@@ -259,6 +266,61 @@ describe('an open store', () => {
     fs.rmSync(join(killed, 'CURRENT'))
     await expect(reopened(killed)).rejects.toMatchObject({ code: 'EIO', message: expect.stringContaining('CURRENT is damaged or missing') })
     expect(tablesOf(killed)).not.toEqual([])
+    expect(await reopened(path)).toEqual({ content: model, repairs: [] })
+  })
+})
+
+describe('an unlucky sequence', () => {
+  const put = (name: string, value: Uint8Array = Uint8Array.of(1)) => [{ type: 'put', key: Buffer.from(name), value }] as const
+  async function killed(kv: Kv, path: string): Promise<string> {
+    // This waits for LevelDB's own threads.
+    await kv.compact?.({ gte: Uint8Array.of(254), lt: Uint8Array.of(255) })
+    const copy = copyOf(path)
+    await kv.close()
+    return copy
+  }
+
+  test('a repair that does not fit on the disk can be repeated', async () => {
+    const { path, kv, model } = await busyStore(11)
+    await kv.close()
+    fs.rmSync(join(path, 'CURRENT'))
+    faults.isFull = true
+    await expect(reopened(path)).rejects.toMatchObject({ code: 'ENOSPC' })
+    faults.isFull = false
+    expect((await reopened(path)).content).toEqual(model)
+  })
+
+  test('a store is protected again after a kill that followed logs without a synced batch', async () => {
+    const first = await busyStore(12)
+    for (let i = 0; i < 14; i++) await first.kv.batch(put(`large${i}`, Buffer.alloc(1 << 20, i)), { sync: false })
+    const path = await killed(first.kv, first.path)
+    const kv = await nodeKv.open(path)
+    await kv.batch(put('last'), { sync: true })
+    const again = copyOf(path)
+    await kv.close()
+    fs.rmSync(join(again, 'CURRENT'))
+    const { content, repairs } = await reopened(again)
+    expect([content.has('last'), repairs]).toEqual([true, [expect.stringContaining('CURRENT')]])
+  })
+
+  test('a kill after the deletion of one record is not reported as damage', async () => {
+    const { path, kv } = await busyStore(13)
+    await kv.batch(put('only'), { sync: true })
+    await kv.deleteRange({ gte: Buffer.from('only'), lt: Buffer.from('onlz') })
+    const copy = copyOf(path)
+    await kv.close()
+    expect((await reopened(copy)).repairs).toEqual([])
+  })
+
+  test('writes continue when the recovery point could not be removed at the first attempt', async () => {
+    const { path, kv: first, model } = await busyStore(14)
+    await first.close()
+    const kv = await nodeKv.open(path)
+    Object.assign(faults, { isFull: true, failingListings: 1 })
+    await change(kv, model, new SimRandom(14), 10)
+    expect(faults.failingListings).toBe(0)
+    faults.isFull = false
+    await kv.close()
     expect(await reopened(path)).toEqual({ content: model, repairs: [] })
   })
 })

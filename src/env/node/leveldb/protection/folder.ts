@@ -5,7 +5,7 @@
 //   N.ldb        a second name of a table, which keeps the table after a compaction has replaced it
 //   N.parity     the parity of a table
 //   N.log        a copy of the durable part of a log, for each log since the recovery point
-import { linkSync, statSync } from 'node:fs'
+import { existsSync, linkSync, statSync } from 'node:fs'
 import { RECOVERY_FOLDER } from '../../../kv/files.ts'
 import { syncFolder } from '../../files.ts'
 import { entriesOf, removeFile, renameOverSync } from '../../removal.ts'
@@ -82,11 +82,19 @@ export class StoreFolder {
   }
   /** Removes the recovery point and the copies of the logs. The parity still protects the live tables. */
   async dropPoint(): Promise<void> {
-    if (this.keptNumbers(manifestName).length > 0) {
-      this.removeKept(manifestName)
-      await syncFolder(this.recovery)
-    }
+    if (!existsSync(this.recovery)) return
+    this.removeKept(manifestName)
+    await syncFolder(this.recovery)
     this.removeKept(logName)
+  }
+  /** Runs a step of opening a store whose own files are intact. If the disk is full, the next attempt has the space of the point. */
+  async yieldingSpace<T>(step: () => Promise<T>): Promise<T> {
+    try {
+      return await step()
+    } catch (error) {
+      if (codeOf(error) === 'ENOSPC') await this.dropPoint()
+      throw error
+    }
   }
 }
 

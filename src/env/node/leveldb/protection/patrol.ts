@@ -9,7 +9,9 @@ import type { KeptTables } from './kept-tables.ts'
 const RUN_MS = 3
 /** The pause after a run, as a multiple of its length. */
 const PAUSE_FACTOR = 200
-/** The same for a run over all tables, which a record that stays damaged could otherwise cause at every read. */
+/** That pause is limited, because a run may have waited for a slow disk or for the CPU. */
+const PAUSE_MS_MAX = 10_000
+/** The pause after a run over all tables, which a record that stays damaged could otherwise cause at every read. */
 const FULL_PAUSE_FACTOR = 10
 
 export class Patrol {
@@ -33,7 +35,7 @@ export class Patrol {
       if (this.#round.length === 0) this.#beginRound()
       this.#verifyUntil(startMs + RUN_MS)
     } finally {
-      this.#nextRunMs = after(startMs, PAUSE_FACTOR)
+      this.#nextRunMs = after(startMs, PAUSE_FACTOR, PAUSE_MS_MAX)
     }
   }
 
@@ -60,9 +62,7 @@ export class Patrol {
   }
 }
 
-/** A pause is limited, because a run may have waited for a slow disk or for the CPU. */
-const PAUSE_MS_MAX = 10_000
-function after(startMs: number, factor: number): number {
+function after(startMs: number, factor: number, maxMs = Number.POSITIVE_INFINITY): number {
   const now = performance.now()
-  return now + Math.min(PAUSE_MS_MAX, (now - startMs) * factor)
+  return now + Math.min(maxMs, (now - startMs) * factor)
 }

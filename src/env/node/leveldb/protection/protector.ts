@@ -33,6 +33,8 @@ const SUSPEND_BELOW_BYTES = 4 << 20
 const RESUME_ABOVE_BYTES = 12 << 20
 /** Once in this many ticks an idle store patrols, and a suspended store tries to resume. */
 const SLOW_TICKS = 10
+/** A large store gets its first point over several ticks, so that it can be closed meanwhile. */
+const FIRST_TABLES_IN_TURN = 64
 
 export class Protector {
   readonly #folder: StoreFolder
@@ -78,10 +80,11 @@ export class Protector {
       const [before] = folder.keptNumbers(manifestName)
       if (before !== undefined) renameOverSync(folder.kept(manifestName(before)), folder.kept(manifestName(this.#manifest)))
       await this.#copies.update(folder.liveNumbers(logName))
-      if (this.#point) this.#copies.completeFrom = this.#point.log
       this.#tables.follow()
     })
-    if (!this.#point) void this.#move()
+    // The copies may lack unsynced batches that LevelDB has kept, so no batch may follow the point from before the start.
+    const moved = this.#move()
+    if (this.#point) await moved
   }
 
   /** Called before each read. @throws NeedsRepair. */
@@ -107,7 +110,7 @@ export class Protector {
       this.throwIfDamaged()
       this.#suspend(new Error('it changes faster than its files can be copied'))
     }
-    await this.#suspension
+    await this.#suspended()
   }
   #copy(logs: readonly number[]): Promise<void> {
     this.#copying = this.#attempt(async () => {
@@ -143,7 +146,7 @@ export class Protector {
     const { freeBytes } = await nodeDisk.space(this.#folder.path)
     if (freeBytes < SUSPEND_BELOW_BYTES) this.#suspend(new Error('its file system is full'))
     if (this.#suspension && isSlowTick && freeBytes >= RESUME_ABOVE_BYTES) {
-      await this.#suspension
+      await this.#suspended()
       this.#suspension = undefined
       await flush()
     }
@@ -156,14 +159,19 @@ export class Protector {
     if (this.#suspension) return
     if (!this.#hasWarned) this.#options.onUnprotected?.(cause.message)
     this.#hasWarned = true
-    this.#suspension = Promise.all([this.#copying, this.#moving]).then(async () => {
-      this.#point = undefined
-      this.#copies.close()
-      await this.#folder.dropPoint()
-      this.#release()
-    })
-    // The next synced batch reports a failure.
+    this.#suspension = Promise.all([this.#copying, this.#moving]).then(() => this.#dropPoint())
     this.#moving = this.#suspension.catch(() => {})
+  }
+  /** Waits until a suspended store has no point. A removal that has failed is tried again. */
+  async #suspended(): Promise<void> {
+    this.#suspension = this.#suspension?.catch(() => this.#dropPoint())
+    await this.#suspension
+  }
+  async #dropPoint(): Promise<void> {
+    this.#point = undefined
+    this.#copies.close()
+    await this.#folder.dropPoint()
+    this.#release()
   }
 
   #isOverdue(): boolean {
@@ -194,7 +202,10 @@ export class Protector {
       if (this.#damage) return
       this.#tables.follow()
       const next = this.#tables.version
-      if (!this.#suspension && this.#isBehind() && next.log >= this.#copies.completeFrom && (await this.#prepare(next))) {
+      const hasLogs = (): boolean => next.log >= this.#copies.completeFrom
+      if (!this.#suspension && this.#isBehind() && hasLogs() && (await this.#prepare(next)) && hasLogs()) {
+        // A batch that is synced meanwhile must already heed the first point.
+        this.#point ??= next
         await replaceDurably(this.#folder.kept(manifestName(this.#manifest)), encodeManifest(next))
         this.#point = next
         this.#hasWarned = false
@@ -204,12 +215,13 @@ export class Protector {
       this.#release()
     })
   }
-  /** Makes everything durable that a version needs as a recovery point. @returns false if one of its tables is already gone. */
+  /** Makes everything durable that a version needs as a recovery point. @returns false if a table is already gone, or is left for later. */
   async #prepare(next: Version): Promise<boolean> {
     await this.#verifyReplaced()
-    let isWhole = true
-    for (const table of next.tables.keys()) {
-      if (this.#tables.isProtected(table)) continue
+    const unprotected = [...next.tables.keys()].filter((table) => !this.#tables.isProtected(table))
+    const inTurn = this.#point ? unprotected : unprotected.slice(0, FIRST_TABLES_IN_TURN)
+    let isWhole = inTurn.length === unprotected.length
+    for (const table of inTurn) {
       const written = this.#tables.protect(table)
       isWhole &&= written !== undefined
       await Promise.all((written ?? []).map((path) => syncFile(path)))

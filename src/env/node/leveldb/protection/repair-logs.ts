@@ -58,7 +58,9 @@ export async function completeCopies(folder: StoreFolder, first: number, report:
     const records = readRecords(live?.bytes ?? EMPTY)
     await replaceDurably(folder.kept(logName(log)), live?.bytes.subarray(0, records.at(-1)?.end ?? 0) ?? EMPTY)
     // A crash can tear a copy, but a store that was closed ends with an empty batch.
-    const wasClosed = batchOf(records.at(-1)?.bytes ?? EMPTY)?.operations === 1
-    if (wasClosed) report(`the copy of a log, ${folder.kept(logName(log))}`)
+    const last = batchOf(records.at(-1)?.bytes ?? EMPTY)
+    const wasClosed = last?.operations === 1 && last.uncovered !== undefined
+    const isOnlyShort = !copy || (copy.unreadableUntil === 0 && copy.bytes.equals(live?.bytes.subarray(0, copy.bytes.length) ?? EMPTY))
+    if (wasClosed && !isOnlyShort) report(`the copy of a log, ${folder.kept(logName(log))}`)
   }
 }

@@ -18,7 +18,7 @@ export interface Inspection {
   readonly point: Version | undefined
   /** The tables whose parity is intact. */
   readonly withParity: readonly TableInfo[]
-  /** A description of durable batches that the logs have lost. The store can still be opened without them. */
+  /** A description of durable records that may be lost. The store can still be opened without them. */
   readonly lost: string | undefined
 }
 
@@ -34,15 +34,18 @@ export async function repairStore(folder: StoreFolder, report: Report): Promise<
   const version = hasReturned ? point : live.version
   if (!version)
     throw new SepiolaError('EIO', `${live.damaged} is damaged or missing, and no copy or parity can replace it`, { retriable: false })
-  const lost = await cutLogs(folder.path, version.log)
+  const beyondRepair = hasReturned || live.damaged === undefined ? undefined : `${live.damaged}, is damaged, so records may be missing`
+  const lost = (await cutLogs(folder.path, version.log)) ?? beyondRepair
   if (lost !== undefined || isBehind(version, point)) point = undefined
-  if (point && !hasReturned && (live.damaged !== undefined || !isComplete(folder, point, version))) {
+  if (point && !hasReturned && !isComplete(folder, point, version)) {
     report(`the recovery point in ${folder.recovery}`)
     point = undefined
   }
-  if (point) await completeCopies(folder, version.log, report)
-  else await folder.dropPoint()
-  return { point, withParity: await tidyTables(folder, version, point, report), lost }
+  return folder.yieldingSpace(async () => {
+    if (point) await completeCopies(folder, version.log, report)
+    else await folder.dropPoint()
+    return { point, withParity: await tidyTables(folder, version, point, report), lost }
+  })
 }
 
 /** Without CURRENT, LevelDB would create an empty store and remove every table. */
