@@ -4,6 +4,7 @@ import { writeDaemonKeyring } from '../../src/datadir/folder-ownership.ts'
 import { readKey } from '../../src/datadir/identity.ts'
 import { type AdminCommand, askMonitors, entityOf } from '../../src/datadir/keys.ts'
 import { type ClusterLayout, type DaemonId, daemonsOf, paths } from '../../src/datadir/layout.ts'
+import { commandWord } from '../../src/env/node/mod.ts'
 import { parseKey } from '../../src/msg/mod.ts'
 
 interface AuthRecord {
@@ -12,10 +13,11 @@ interface AuthRecord {
   readonly caps: Readonly<Record<string, string>>
 }
 
-const capsWords = ({ kind }: DaemonId): string =>
-  Object.entries(DAEMON_CAPS[kind])
-    .map(([service, caps]) => `${service} "${caps}"`)
-    .join(' ')
+/** The words of an `auth` command that gives a daemon its usual capabilities, which are constants. */
+function authWords(verb: string, { kind, name }: DaemonId): string {
+  const caps = Object.entries(DAEMON_CAPS[kind]).map(([service, usual]) => `${service} "${usual}"`)
+  return ['auth', verb, commandWord(entityOf(name)), ...caps].join(' ')
+}
 
 /** An operator may have limited a gateway to its own pools. */
 function hasRights({ kind }: DaemonId, { caps }: AuthRecord): boolean {
@@ -43,11 +45,12 @@ export async function checkKeys(dir: string, layout: ClusterLayout, command: Adm
     const entity = entityOf(daemon.name)
     const record = records.find((one) => one.entity === entity)
     if (!record) {
-      problems.set(daemon.name, `the key ${entity} has been removed; run 'sepiola auth get-or-create ${entity} ${capsWords(daemon)}'`)
+      const words = authWords('get-or-create', daemon)
+      problems.set(daemon.name, `the key ${entity} has been removed; run 'sepiola ${words}'`)
       continue
     }
-    if (!hasRights(daemon, record))
-      problems.set(daemon.name, `the capabilities of ${entity} have been changed; run 'sepiola auth caps ${entity} ${capsWords(daemon)}'`)
+    const words = authWords('caps', daemon)
+    if (!hasRights(daemon, record)) problems.set(daemon.name, `the capabilities of ${entity} have been changed; run 'sepiola ${words}'`)
     if (!hasKey(dir, daemon, record))
       writeDaemonKeyring(dir, daemon.name, new TextDecoder().decode(await command({ prefix: 'auth get', entity })))
   }

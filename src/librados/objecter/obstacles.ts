@@ -3,7 +3,7 @@ import { OpFlag } from '../../../proto/mod.ts'
 import type { PgId } from '../../base/mod.ts'
 import type { OSDMap, Pool } from '../../maps/mod.ts'
 
-const run = (command: string): string => `run 'sepiola ${command}'`
+const run = (words: string): string => `run 'sepiola ${words}'`
 /** A name that a shell would interpret is replaced by a placeholder, so that the command is safe to paste. */
 const poolWord = ({ name }: Pool): string => (/^[\w.][\w.-]*$/.test(name) ? name : 'POOL')
 

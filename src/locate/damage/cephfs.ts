@@ -1,6 +1,6 @@
 // Names damaged RADOS objects by their file and range. An object's name holds only the inode number. The metadata server knows the paths of
 // the inodes in its cache, and the tree is searched for the others.
-import { fromUtf8 } from '../../base/mod.ts'
+import { fromUtf8, isError } from '../../base/mod.ts'
 import type { FileSystem } from '../../cephfs/mod.ts'
 import { unmountOnAbort } from '../../cephfs/unmount-on-abort.ts'
 import { objectBytes, objectToFile, type Rados } from '../../librados/mod.ts'
@@ -18,7 +18,7 @@ function parseName(oid: string): { ino: number; index: number } | undefined {
 const joined = (directory: string, name: string): string => `${directory === '/' ? '' : directory}/${name}`
 /** A path that has vanished or cannot be read is skipped. */
 const orNothing = <T>(call: Promise<T>): Promise<T | undefined> =>
-  call.catch((error: unknown) => (error instanceof Error && 'code' in error ? undefined : Promise.reject(error)))
+  call.catch((error: unknown) => (isError(error) && 'code' in error ? undefined : Promise.reject(error)))
 
 export async function searchCephfs(rados: Rados, objects: readonly DamagedObject[], search: Search): Promise<void> {
   const named = objects.filter(({ oid }) => parseName(oid))

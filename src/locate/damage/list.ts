@@ -1,6 +1,6 @@
 // The damage list: the RADOS objects that cannot be read, grouped by the S3 object, file or image that they belong to. An object that no
 // search resolves keeps its RADOS name, so nothing is left out. No step waits without a limit.
-import { SepiolaError } from '../../base/mod.ts'
+import { isError, SepiolaError } from '../../base/mod.ts'
 import type { Rados } from '../../librados/mod.ts'
 import { damagedPgs, unreadableObjects } from '../../librados/unreadable.ts'
 import { searchCephfs } from './cephfs.ts'
@@ -85,7 +85,7 @@ async function runSearch(
     return undefined
   } catch (error) {
     outer.throwIfAborted()
-    return error instanceof Error ? error.message : String(error)
+    return isError(error) ? error.message : String(error)
   } finally {
     watchdog.cancel()
   }

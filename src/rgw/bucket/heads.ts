@@ -1,6 +1,6 @@
 // Reads head objects, which hold an S3 object's metadata, its first bytes and the location of the remaining bytes.
 import { pb } from '../../../proto/mod.ts'
-import { SepiolaError } from '../../base/mod.ts'
+import { isError, SepiolaError } from '../../base/mod.ts'
 import { isCode, S3Error } from '../common/errors.ts'
 import type { StoreContext } from './context.ts'
 import { decodeRecord, HEAD_XATTR, type Head, type Piece } from './layout.ts'
@@ -82,7 +82,7 @@ export async function openHead(
       const manifest = whole
         ? data.subarray(0, size)
         : await pool.operateRead(oid, (op) => op.assertVersion(stat.version).read(0, size), { signal }).then(([read]) => read, damageOnly)
-      if (manifest instanceof Error) return withoutManifest({ key, oid, head, version, data: new Uint8Array(0), dataOffset }, manifest)
+      if (isError(manifest)) return withoutManifest({ key, oid, head, version, data: new Uint8Array(0), dataOffset }, manifest)
       const parts = decodeRecord(pb.RgwManifest, manifest, 'a manifest').pieces ?? []
       return { key, oid, head, version, data: new Uint8Array(0), dataOffset, pieces: piecesOf(head, parts), parts }
     } catch (error) {

@@ -8,7 +8,8 @@ import { fromUtf8, requireFormat, utf8 } from '../../../base/mod.ts'
 import { shellWord } from '../../../base/text/shell-word.ts'
 import { committed } from '../common/command-output.ts'
 import type { Command, MonContext, MonService, StoreReader, StoreWrite } from '../common/service.ts'
-import { type Check, check } from '../health/result.ts'
+import type { Check } from '../health/result.ts'
+import { checkMonitorStores } from '../health/scrub-checks.ts'
 import type { OsdMapService } from '../osdmap/service.ts'
 
 const SCRUB_FORMAT = 4
@@ -163,9 +164,7 @@ export class StoreScrubService implements MonService {
     return this.#result?.findings.filter(({ monitor }) => mons.some(({ name }) => name === monitor)) ?? []
   }
   healthCheck(context: MonContext): Check | undefined {
-    const findings = this.#findings(context)
-    const names = findings.map(({ monitor }) => `mon.${monitor}`).join(', ')
-    return check('MON_STORE_INCONSISTENT', 'HEALTH_ERR', `inconsistent monitor store on ${names}`, findings.map(textOf))
+    return checkMonitorStores(this.#findings(context).map((finding) => ({ monitor: finding.monitor, text: textOf(finding) })))
   }
 
   onDeposed(): void {

@@ -6,6 +6,13 @@ import { type Check, check, DETAIL_MAX, type HealthInputs } from './result.ts'
 
 const LARGE_OMAP_HINT = "Search the cluster log for 'Large omap object found' for more details."
 
+/** @param findings the monitors whose stores `mon scrub` has found to differ. */
+export function checkMonitorStores(findings: readonly { monitor: string; text: string }[]): Check | undefined {
+  const names = findings.map(({ monitor }) => `mon.${monitor}`).join(', ')
+  const detail = findings.map(({ text }) => text)
+  return check('MON_STORE_INCONSISTENT', 'HEALTH_ERR', `inconsistent monitor store on ${names}`, detail)
+}
+
 export function* checkScrubs({ map, pgmap, context }: HealthInputs): Generator<Check | undefined> {
   if (!map) return
   const { shallowErrors, deepErrors } = pgmap.sum()
