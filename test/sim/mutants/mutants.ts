@@ -373,8 +373,8 @@ export const mutants: readonly Mutant[] = [
   atMonitors(
     "the monitors' store is not synced",
     'src/mon/store/store.ts',
-    'await this.#kv.batch(ops, { sync })',
-    'await this.#kv.batch(ops, { sync: sync && false })',
+    ': ops, { sync })',
+    ': ops, { sync: sync && false })',
   ),
   onPoorDisks(
     'a block with a transient read error is treated as damaged',

@@ -100,8 +100,8 @@ const bugs: readonly Mutant[] = [
     if (part) return this.#apply({ ...op, data: [part] })
 `,
   ),
-  inReplays('the last frame is accepted without its data', at('replay'), 'if (mayBeTorn &&', 'if (false &&'),
-  inReplays('any frame with damaged data is treated as torn', at('replay'), 'one.seq === lastSeq && one.seq > checkpoint.whole', 'true'),
+  inReplays('the last frame is accepted without its data', at('replay'), '(mayBeTorn &&', '(false &&'),
+  inReplays('any frame with damaged data is treated as torn', at('replay'), 'one.seq === lastSeq && one.seq > durable', 'true'),
   inReplays('a last frame whose data was overwritten is treated as torn', at('checkpoint'), 'if (isOverwritten) await', 'if (false) await'),
   inReplays(
     'no space is reserved for deferred writes',

@@ -204,7 +204,7 @@ export class Protector {
       const next = this.#tables.version
       const hasLogs = (): boolean => next.log >= this.#copies.completeFrom
       if (!this.#suspension && this.#isBehind() && hasLogs() && (await this.#prepare(next)) && hasLogs()) {
-        // A batch that is synced meanwhile must already heed the first point.
+        // A batch that is synced meanwhile must already honour the first point.
         this.#point ??= next
         await replaceDurably(this.#folder.kept(manifestName(this.#manifest)), encodeManifest(next))
         this.#point = next
