@@ -23,6 +23,7 @@ export interface CopierHost {
 
 const pageKeys = 256
 const retryMs = 30_000
+const spacePollMs = 1000
 const idOf = ({ collections, kind }: CopyRule): string => `${collections} ${kind}`
 
 export class Copier {
@@ -33,6 +34,8 @@ export class Copier {
   readonly #swept = new Set<string>()
   #mayHaveOrphans = true
   #delayMs = 0
+  /** Whether a sweep has stopped for lack of space. It starts again as soon as there is space. */
+  #awaitsSpace = false
   /** Whether copies have changed since a checkpoint was last requested. */
   #hasChanges = false
 
@@ -102,11 +105,13 @@ export class Copier {
     this.#delayMs = 0
     try {
       await this.#copyChanged()
+      this.#awaitsSpace &&= !(await this.#host.hasSpace())
       const rule = this.#unsweptRule()
-      if (rule) await this.#sweep(rule)
+      if (this.#awaitsSpace) this.#delayMs = spacePollMs
+      else if (rule) await this.#sweep(rule)
       else if (this.#mayHaveOrphans) await this.#removeOrphans()
     } catch (error) {
-      this.#delayMs = retryMs
+      this.#delayMs = this.#awaitsSpace ? spacePollMs : retryMs
       this.#host.state.log.warn({ error: String(error) }, 'failed to make the second copies of system records; the store will try again')
     }
   }
@@ -138,7 +143,8 @@ export class Copier {
     if (this.#rules?.some((current) => idOf(current) === idOf(rule))) this.#swept.add(idOf(rule))
   }
   async #addCopies(key: BinaryKey, indexes: readonly number[]): Promise<void> {
-    if (!(await this.#host.hasSpace())) throw new Error('the file system is nearly full')
+    this.#awaitsSpace = !(await this.#host.hasSpace())
+    if (this.#awaitsSpace) throw new Error('the file system is nearly full')
     await this.#copyBlocks(key, indexes)
     if (indexes.length >= pageKeys) await this.#copyChanged()
   }

@@ -10,6 +10,8 @@ const BUCKETS_PER_CLIENT = 3
 export const LARGE_BYTES = 400 << 10
 
 export class Clients {
+  /** A response that has begun cannot become a 503, so it is cut off instead. */
+  isOsdDown = false
   readonly counts = { written: 0, multipart: 0, refused: 0, deleted: 0, buckets: 0 }
   readonly #server: SimServer
   readonly #model: Model
@@ -85,7 +87,8 @@ export class Clients {
     else if (action === 'remove') await this.remove(random.pick(existing))
     else {
       const failed = await this.#model.read(random.pick(existing))
-      if (failed && failed.status !== 0 && failed.status !== 503) this.#violation(`a read was answered with ${describe(failed)}`)
+      const isExpected = !failed || failed.status === 0 || failed.status === 503 || (failed.cut && this.isOsdDown)
+      if (!isExpected) this.#violation(`a read was answered with ${describe(failed)}`)
     }
   }
 

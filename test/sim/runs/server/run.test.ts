@@ -3,7 +3,7 @@ import { test } from 'vitest'
 import { isRelease } from '../../../support/length.ts'
 import { pass } from '../../pass.ts'
 
-test.for(isRelease ? [1, 2, 3, 4, 5, 6, 7, 8, 9, 10] : [1, 2, 3, 4])(
+test.for(isRelease ? [1, 2, 3, 4, 5, 6, 7, 8, 45, 256] : [1, 2, 45, 256])(
   'seed %i of a server survives crashes, a full disk and bad sectors',
   { timeout: 240_000 },
   async (seed) => void (await pass({ workload: 'server', seed })),

@@ -135,6 +135,7 @@ class ServerRun {
   async #stall(): Promise<void> {
     this.#cluster.countFault(this.faultCounts, 'osdDown')
     await this.#server.command({ prefix: 'osd set', key: 'noup' })
+    this.clients.isOsdDown = true
     await this.#underLoad(async () => {
       await this.#cluster.world.sleep(this.#random.below(100))
       await this.#server.command({ prefix: 'osd down', ids: ['0'] })
@@ -144,6 +145,7 @@ class ServerRun {
       await this.#expectHealth('the OSD is down', 0, ({ status }) => status !== 'HEALTH_OK')
       await this.#server.command({ prefix: 'osd unset', key: 'noup' })
     })
+    this.clients.isOsdDown = false
     await this.#eventually(CLEAR_MS, async () => {
       const answer = await this.#server.request('GET', `/${PLAIN}`)
       return isOk(answer) ? undefined : `the OSD may start, but a listing is answered with ${describe(answer)}`
