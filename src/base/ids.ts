@@ -78,3 +78,6 @@ export function parseMonHosts(texts: readonly string[]): { host: string; port: n
     return { host: (m[1] ?? m[2]) as string, port }
   })
 }
+
+/** An object in this namespace stands for data that a client has found missing. The OSDs list it as unreadable for as long as it exists. */
+export const LOSS_NAMESPACE = 'sepiola.lost'

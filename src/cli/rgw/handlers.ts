@@ -1,5 +1,6 @@
 // The handlers of the `radosgw-admin` commands.
 
+import { SepiolaError } from '../../base/mod.ts'
 import {
   bucketNames,
   createUser,
@@ -86,6 +87,21 @@ async function withObjectProgress<T>(given: ParsedFlags, io: CliIo, what: string
   } finally {
     if (io.interactive) io.progress('')
   }
+}
+
+export const printAnswer = (answer: unknown, given: ParsedFlags, io: CliIo): void =>
+  void io.out(`${JSON.stringify(answer, null, io.format === 'json' && !given.has('pretty-format') ? 0 : 4)}\n`)
+
+/** Fails after printing the result if some buckets could not be repaired. */
+async function repairAll(store: Store, work: BulkOptions, given: ParsedFlags, io: CliIo): Promise<object | undefined> {
+  const result = await repairBuckets(store, work)
+  const failed = Object.entries(result.buckets).flatMap(([name, checked]) => ('error' in checked ? [JSON.stringify(name)] : []))
+  if (failed.length === 0) return result
+  printAnswer(result, given, io)
+  throw new SepiolaError(
+    'EIO',
+    `cannot repair the buckets ${failed.join(', ')}; their field "error" gives the cause. All other buckets were repaired`,
+  )
 }
 
 /** Returns the flags with user IDs and bucket names in their stored form. A bucket's default tenant is that of the user or account. */
@@ -197,7 +213,7 @@ const buckets = {
   'bucket check': (store, given, io) =>
     withObjectProgress(given, io, 'checking', (work) =>
       given.get('bucket') === undefined && given.has('fix') && given.has('check-objects')
-        ? repairBuckets(store, work)
+        ? repairAll(store, work, given, io)
         : checkBucket(store, given.must('bucket'), { ...work, fix: given.has('fix'), heads: given.has('check-objects') }),
     ),
   'bucket link': async (store, given) =>

@@ -11,7 +11,7 @@ export async function runRgw(argv: readonly string[], io: CliIo, connect: Connec
   const found = findCommand(tool, argv)
   if (!found) throw unknownCommand(tool, argv)
   const given = readFlags(found.name as Command, found.args)
-  const [{ createNodeEnv }, { openStore }, { handlers, withStoredNames }] = await Promise.all([
+  const [{ createNodeEnv }, { openStore }, { handlers, printAnswer, withStoredNames }] = await Promise.all([
     import('../../env/node/mod.ts'),
     import('../../rgw/mod.ts'),
     import('./handlers.ts'),
@@ -21,7 +21,7 @@ export async function runRgw(argv: readonly string[], io: CliIo, connect: Connec
   const store = await openStore(createNodeEnv(), rados)
   try {
     const answer = await handlers[found.name as Command](store, await withStoredNames(store, given), io)
-    if (answer !== undefined) io.out(`${JSON.stringify(answer, null, io.format === 'json' && !given.has('pretty-format') ? 0 : 4)}\n`)
+    if (answer !== undefined) printAnswer(answer, given, io)
   } finally {
     await store.stop()
   }

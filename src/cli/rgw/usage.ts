@@ -119,7 +119,7 @@ const commands = {
   'bucket limit check': ['[--uid UID] [--warnings-only]', 'Shows how full the bucket index shards are.'],
   'bucket check': [
     `${ofBucket} [--check-objects] [--fix]\n--check-objects --fix`,
-    "Checks a bucket's index against its objects. Without --bucket, repairs all buckets and restores lost bucket records.",
+    "Checks a bucket's index against its objects, and names lost and damaged objects. Without --bucket, repairs all buckets and restores lost ones.",
   ],
   'bucket link': [
     forms(owners, `${ofBucket} [--bucket-new-name NAME]`),

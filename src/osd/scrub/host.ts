@@ -34,7 +34,11 @@ export interface RepairHost
     add(verdict: ObjectVerdict): Promise<void>
     addUnrecoverable(oid: ObjectKey): void
     remove(oid: ObjectKey): void
-    noteScrub(verdicts: readonly ObjectVerdict[], isScrubbed: (oid: ObjectKey) => boolean): Promise<ObjectVerdict[]>
+    noteScrub(
+      verdicts: readonly ObjectVerdict[],
+      isScrubbed: (oid: ObjectKey) => boolean,
+      objects: readonly { readonly oid: ObjectKey }[],
+    ): Promise<ObjectVerdict[]>
   }
   readonly recovery: {
     kick(): void

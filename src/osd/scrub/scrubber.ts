@@ -332,7 +332,7 @@ export class Scrubber {
       }
       noteLost(pg, verdicts)
     }
-    const unlisted = await pg.unreadable.noteScrub(verdicts, (oid) => job.deep && isInRange(oid, gate.range))
+    const unlisted = await pg.unreadable.noteScrub(verdicts, (oid) => job.deep && isInRange(oid, gate.range), objects)
     if (interval !== pg.interval) return
     for (const { shallow, deep } of unlisted.map(countErrors)) {
       job.shallow += shallow

@@ -1,7 +1,8 @@
 // Keeps a PG's list of unreadable objects (core/unreadable.ts) true, on its primary. An entry is removed only after a comparison of the
 // object's replicas under its lock: by a read repair, by a scrub, or by a check here. An entry is checked after a write to its object and
 // in each new interval, so a crash between a write and its check leaves no stale entry.
-import { SepiolaError } from '../../base/mod.ts'
+// An object in LOSS_NAMESPACE stands for data that a client has found missing. It is listed for as long as it exists.
+import { LOSS_NAMESPACE, SepiolaError } from '../../base/mod.ts'
 import type { WritePlan } from '../common/write-plan.ts'
 import {
   cloneKey,
@@ -25,6 +26,9 @@ const CHECK_PERIOD_MS = 1000
 
 const isSame = (a: UnreadableObject, b: UnreadableObject): boolean =>
   a.offset === b.offset && a.length === b.length && a.shallowErrors === b.shallowErrors && a.deepErrors === b.deepErrors
+
+const isLoss = ({ namespace, snap }: ObjectKey): boolean => namespace === LOSS_NAMESPACE && snap === 0
+const withoutErrors = (oid: ObjectKey): UnreadableObject => ({ oid, offset: 0, length: 0, shallowErrors: 0, deepErrors: 0 })
 
 export class UnreadableObjects {
   readonly #pg: RepairHost
@@ -67,7 +71,7 @@ export class UnreadableObjects {
   /** Records that damage keeps a shard from being rebuilt. The object is checked once recovery has succeeded. */
   addUnrecoverable(oid: ObjectKey): void {
     if (this.has(oid)) return
-    this.#change([{ oid, offset: 0, length: 0, shallowErrors: 0, deepErrors: 0 }], [])
+    this.#change([withoutErrors(oid)], [])
     this.#due?.set(keyOf(oid), oid)
   }
   /** Records that an object has an intact replica, or no longer exists. */
@@ -78,10 +82,19 @@ export class UnreadableObjects {
    * Records the result of a scrub of one chunk. @param isScrubbed whether the scrub has read all of an object.
    * @returns the verdicts whose errors the list does not count.
    */
-  async noteScrub(verdicts: readonly ObjectVerdict[], isScrubbed: (oid: ObjectKey) => boolean): Promise<ObjectVerdict[]> {
+  async noteScrub(
+    verdicts: readonly ObjectVerdict[],
+    isScrubbed: (oid: ObjectKey) => boolean,
+    objects: readonly { readonly oid: ObjectKey }[],
+  ): Promise<ObjectVerdict[]> {
+    for (const { oid } of objects) if (isLoss(oid) && !this.has(oid)) this.#dueNow().set(keyOf(oid), oid)
     // An ambiguous object may be the remains of a deletion, which the end of a repair decides.
     const unreadable = new Set(verdicts.filter((verdict) => this.#isUnreadable(verdict) && !(verdict.doubtful && verdict.info)))
-    await this.#record([...unreadable], this.#history.unreadable.map(({ oid }) => oid).filter(isScrubbed), true)
+    await this.#record(
+      [...unreadable],
+      this.#history.unreadable.map(({ oid }) => oid).filter((oid) => isScrubbed(oid) && !isLoss(oid)),
+      true,
+    )
     return verdicts.filter((verdict) => !unreadable.has(verdict) || !this.has(verdict.oid))
   }
 
@@ -133,10 +146,15 @@ export class UnreadableObjects {
 
   /** Schedules a check of the listed objects that a submitted write changes. */
   noteWrite({ oid, before }: WritePlan): void {
-    if (this.#history.unreadable.length === 0 || !this.#due) return
-    const listed = [oid, ...before.map((entry) => entry.oid)].filter((one) => this.has(one))
-    for (const one of listed) this.#due.set(keyOf(one), one)
+    if (this.#history.unreadable.length === 0 && !isLoss(oid)) return
+    const listed = [oid, ...before.map((entry) => entry.oid)].filter((one) => this.has(one) || isLoss(one))
+    for (const one of listed) this.#dueNow().set(keyOf(one), one)
     if (listed.length > 0) this.#pg.host.env.timers.soon(() => this.tick())
+  }
+
+  #dueNow(): Map<string, ObjectKey> {
+    this.#due ??= new Map(this.#history.unreadable.map(({ oid }) => [keyOf(oid), oid]))
+    return this.#due
   }
 
   /** Starts the checks that are due. Called once per second. */
@@ -144,10 +162,10 @@ export class UnreadableObjects {
     const pg = this.#pg
     const { core, interval } = pg
     if (this.#isChecking || pg.removed || !core.isPrimary || !core.isReadable()) return
-    this.#due ??= new Map(this.#history.unreadable.map(({ oid }) => [keyOf(oid), oid]))
-    if (this.#due.size === 0) return
+    const due = this.#dueNow()
+    if (due.size === 0) return
     this.#isChecking = true
-    this.#checkAll(this.#due).then(
+    this.#checkAll(due).then(
       () => {
         if (interval === pg.interval) this.#isChecking = false
       },
@@ -200,6 +218,8 @@ export class UnreadableObjects {
       const key = cloneKey(oid, clone)
       if (interval === pg.interval && !pg.core.missing.has(key)) await compare(key)
     }
-    if (interval === pg.interval) await this.#record(bad, [oid], false)
+    if (interval !== pg.interval) return
+    if (bad.length === 0 && isLoss(oid) && info && !info.whiteout) this.#change([withoutErrors(oid)], [])
+    else await this.#record(bad, [oid], false)
   }
 }

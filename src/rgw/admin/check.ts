@@ -1,18 +1,21 @@
-// `radosgw-admin bucket check`: compares a bucket index with the head objects, and repairs the index from them.
+// `radosgw-admin bucket check`: compares a bucket index with the head objects, and repairs the index and the histories from them.
 
 import { pb } from '../../../proto/mod.ts'
 import { checkOptions, forEachLimit } from '../../base/mod.ts'
 import { newTag } from '../bucket/context.ts'
 import { olderVersions, readHistory } from '../bucket/history.ts'
 import { readEntry } from '../bucket/index.ts'
-import { type Bucket, type DirEntry, decodeRecord, historyName, keyOfHead } from '../bucket/layout.ts'
+import { type Bucket, type DirEntry, decodeRecord, historyName, splitHeadName, uploadName } from '../bucket/layout.ts'
 import { restoreIndex } from '../bucket/shards/lifetime.ts'
 import { readAll } from '../bucket/shards/read.ts'
 import type { Store } from '../store.ts'
 import type { BulkOptions } from './buckets.ts'
 import { damageInBucket } from './damage.ts'
+import { DataCheck } from './data-check.ts'
+import { Findings, settledEntry } from './findings.ts'
 import { inBucket } from './open-store.ts'
 import { count, newTally, objectsOf, type Tally, uploadsOf, uploadUsage, usageJson } from './usage.ts'
+import { repairVersions } from './version-repair.ts'
 
 const CONCURRENCY = 32
 
@@ -29,24 +32,25 @@ export async function checkBucket(store: Store, name: string, options: CheckOpti
   return inBucket(name, async () => {
     const bucket = await store.buckets.get(name)
     if (options.fix && options.heads) await restoreIndex(store.context, bucket)
-    if (options.fix) await store.index.recover(bucket).then(() => store.index.tidy(bucket))
-    const invalid = await danglingUploads(store, bucket, options.fix)
+    const findings = new Findings(options.signal)
+    if (options.fix) await findings.attempt('', () => store.index.recover(bucket).then(() => store.index.tidy(bucket)))
+    const invalid = await danglingUploads(store, bucket, options.fix, findings)
     const uploads = await uploadUsage(store, bucket)
     const indexed = new Map<string, DirEntry>()
     const existing = newTally()
     for await (const [key, entry] of indexEntries(store, bucket)) {
-      await countKey(store, bucket, existing, key, entry)
+      await findings.attempt(key, () => countKey(store, bucket, existing, key, entry))
       if (options.heads) indexed.set(key, entry)
     }
     const calculated = newTally()
-    const wrong = options.heads ? await compareHeads(store, bucket, indexed, calculated, options) : undefined
+    const wrong = options.heads ? await compareHeads(store, bucket, indexed, calculated, findings, options) : undefined
     if (!wrong) for await (const { entry } of objectsOf(store, bucket)) count(calculated, entry.size)
-    const damaged = options.heads ? await damageInBucket(store, bucket, options.signal) : []
+    if (options.heads) findings.addDamage(await damageInBucket(store, bucket, options.signal))
     const usage = (main: Tally): object => ({ usage: usageJson({ main, uploads }) })
     return {
       invalid_multipart_entries: invalid,
       ...(wrong ? { objects: wrong } : {}),
-      ...(damaged.length > 0 ? { damaged_objects: damaged } : {}),
+      ...findings.toJSON(),
       check_result: { existing_header: usage(existing), calculated_header: usage(calculated) },
     }
   })
@@ -78,53 +82,89 @@ async function countKey(
 }
 
 /** Finds uploads that are in the index but have no record, which can happen after a crash. */
-async function danglingUploads(store: Store, bucket: Bucket, fix: boolean): Promise<string[]> {
+async function danglingUploads(store: Store, bucket: Bucket, fix: boolean, findings: Findings): Promise<string[]> {
   const found: string[] = []
   for await (const { key, uploadId } of uploadsOf(store, bucket)) {
-    if (await store.multipart.has(bucket, key, uploadId)) continue
+    const exists = await findings.attempt(key, () => store.multipart.has(bucket, key, uploadId), uploadName(bucket.id, key, uploadId))
+    if (exists !== false) continue
     found.push(`_multipart_${key}.${uploadId}.meta`)
     if (fix) await store.multipart.abort(bucket, key, uploadId)
   }
   return found
 }
 
+/** Returns every key that has a head, a history or an index entry, with the names of its heads. */
+async function headsByKey({ context }: Store, bucket: Bucket, indexed: Iterable<string>, signal: AbortSignal | undefined) {
+  const heads = new Map<string, string[]>([...indexed].map((key) => [key, []]))
+  let hasVersions = false
+  for await (const { oid } of context.pools.data.list()) {
+    signal?.throwIfAborted()
+    const { key, tag } = splitHeadName(bucket.id, oid) ?? {}
+    if (key === undefined) continue
+    hasVersions ||= tag !== undefined
+    if (!heads.get(key)?.push(oid)) heads.set(key, [oid])
+  }
+  const histories = historyName(bucket.id, '')
+  if (bucket.versioning !== '' || hasVersions) {
+    for await (const { oid } of context.pools.index.list()) {
+      const key = oid.slice(histories.length)
+      if (oid.startsWith(histories) && !heads.has(key)) heads.set(key, [])
+    }
+  }
+  return { heads, hasVersions }
+}
+
 /** @returns the sorted keys whose index entry differs from the head. */
 async function compareHeads(
   store: Store,
-  bucket: Bucket,
+  given: Bucket,
   indexed: ReadonlyMap<string, DirEntry>,
   calculated: Tally,
+  findings: Findings,
   { fix, atOnce = CONCURRENCY, signal, onProgress }: CheckOptions,
 ): Promise<string[]> {
-  const keys = new Set(indexed.keys())
-  for await (const { oid } of store.context.pools.data.list()) {
-    signal?.throwIfAborted()
-    const key = keyOfHead(bucket.id, oid)
-    if (key !== undefined) keys.add(key)
-  }
-  const histories = historyName(bucket.id, '')
-  if (bucket.versioning !== '') {
-    for await (const { oid } of store.context.pools.index.list()) if (oid.startsWith(histories)) keys.add(oid.slice(histories.length))
-  }
+  const { heads, hasVersions } = await headsByKey(store, given, indexed.keys(), signal)
+  // The OSD may have returned to a record from before versioning was enabled.
+  const bucket = fix && hasVersions && given.versioning === '' ? await restoreVersioning(store, given.name) : given
+  if (bucket.versioning !== '') await repairVersions(store, bucket, { heads, indexed, fix, atOnce, findings })
+  const data = new DataCheck(store, bucket, fix, findings)
   const wrong: string[] = []
   let done = 0
-  await forEachLimit(keys, atOnce, async (key) => {
-    signal?.throwIfAborted()
-    const head = await readEntry(store.context, bucket, key)
-    if (head?.entry) await countKey(store, bucket, calculated, key, head.entry)
-    if (!isSame(indexed.get(key), head?.entry)) {
-      wrong.push(key)
-      if (fix) await store.index.reconcile(bucket, key, newTag(store.context))
-    }
+  await forEachLimit(heads.keys(), atOnce, async (key) => {
+    await findings.attempt(key, async () => {
+      const head = await readEntry(store.context, bucket, key)
+      const entry = indexed.get(key)
+      if (!head && entry?.versionId === '' && (await isLost(store, bucket, key))) findings.lost.push({ name: key, instance: '' })
+      if (head?.entry) await countKey(store, bucket, calculated, key, head.entry)
+      if (!isSame(entry, head?.entry)) {
+        wrong.push(key)
+        // The entry of a busy key may be the last trace of its newest version.
+        if (fix && !findings.busy.has(key)) await store.index.reconcile(bucket, key, newTag(store.context))
+      }
+      if (head?.entry) await data.check(key, head.head)
+    })
     done++
     onProgress?.(done)
   })
+  if (fix) await data.removeOutdated()
   return wrong.sort()
+}
+
+async function restoreVersioning({ buckets, context }: Store, name: string): Promise<Bucket> {
+  const enabled = { versioning: 'Enabled', versionedMs: context.env.clock.now() }
+  await buckets.update(name, (bucket) => (bucket.versioning === '' ? { ...bucket, ...enabled } : bucket))
+  return buckets.get(name)
+}
+
+/** Tells a lost head from a head that a client has just deleted. */
+async function isLost(store: Store, bucket: Bucket, key: string): Promise<boolean> {
+  return (await settledEntry(store, bucket, key))?.entry !== undefined && !(await readEntry(store.context, bucket, key))
 }
 
 function isSame(entry: DirEntry | undefined, head: pb.RgwDirEntry.$Properties | undefined): boolean {
   if (!entry || !head) return !entry === !head
-  const isSameVersion = entry.versionId === (head.versionId ?? '') && entry.marker === (head.marker ?? false)
+  const isSameVersion =
+    entry.versionId === (head.versionId ?? '') && entry.marker === (head.marker ?? false) && entry.more === (head.more ?? false)
   const isSameData = entry.size === (head.size ?? 0) && entry.etag === (head.etag ?? '')
   return isSameVersion && isSameData && entry.mtimeMs === head.mtimeMs && entry.owner === head.owner
 }

@@ -5,11 +5,13 @@ import type { Rados } from '../../librados/mod.ts'
 import { knownUnreadable, type UnreadableObject } from '../../librados/unreadable.ts'
 import { garbageAmong, namesIn } from '../bucket/gc-early.ts'
 import { clientVersionId, namedIn, readHistory } from '../bucket/history.ts'
-import { type Bucket, keyOfHead, stripePrefix, stripePrefixOf } from '../bucket/layout.ts'
+import { type Bucket, keyOfHead, splitHeadName, stripePrefix, stripePrefixOf } from '../bucket/layout.ts'
 import type { ListedVersion } from '../bucket/list-versions.ts'
+import { type Loss, lossOf, versionOfLoss } from '../bucket/losses.ts'
 import { extentsOf } from '../bucket/stripes.ts'
 import { S3Error } from '../common/errors.ts'
 import type { Store } from '../store.ts'
+import { type DamagedVersion, UNREADABLE } from './findings.ts'
 import { objectsOf, uploadsOf } from './usage.ts'
 
 export interface RadosObject extends Pick<UnreadableObject, 'namespace' | 'oid' | 'offset' | 'length' | 'state'> {
@@ -38,7 +40,7 @@ const AT_A_TIME = 32
 const PARTS_MAX = 10_000
 /** Most objects with stripes are larger than this, so they are searched first. */
 const LARGE_BYTES = 1 << 20
-const [TAG_CHARS, UPLOAD_ID_CHARS] = [24, 24]
+const UPLOAD_ID_CHARS = 24
 
 /** Runs one step of the search. A step that fails for damage, or because its object is gone, finds nothing. */
 async function attempt(search: OwnerSearch<never>, step: () => Promise<unknown>): Promise<void> {
@@ -67,7 +69,7 @@ export async function findS3Owners<T extends RadosObject>(
   for (const object of objects) {
     const { pool, namespace, oid } = object
     if (pool === records.poolName && namespace === records.namespace) search.found(object, { bucket: oid, part: 'bucket record' })
-    if (namespace !== '') continue
+    if (namespace !== '' && !lossOf(object)) continue
     const own = byBucket.get(bucketIdOf(oid)) ?? []
     byBucket.set(bucketIdOf(oid), own)
     own.push(object)
@@ -92,13 +94,17 @@ export async function findS3Owners<T extends RadosObject>(
 }
 
 /** Lists the objects of a bucket that reads and scrubs have found unreadable, in the form that `bucket check` prints. */
-export async function damageInBucket(store: Store, bucket: Bucket, signal: AbortSignal = new AbortController().signal): Promise<object[]> {
+export async function damageInBucket(
+  store: Store,
+  bucket: Bucket,
+  signal: AbortSignal = new AbortController().signal,
+): Promise<DamagedVersion[]> {
   const { monitors, index, data, nonEc } = store.context.pools
   if (!monitors.monCommand || !monitors.tellPg) return []
   const poolOf = (pgid: string): string => [index, data, nonEc].find(({ poolId }) => poolId === Number.parseInt(pgid, 10))?.poolName ?? ''
   const known = await knownUnreadable(monitors as Rados, signal)
   const objects = known
-    .filter(({ oid, snap }) => snap === 0 && bucketIdOf(oid) === bucket.id)
+    .filter(({ namespace, oid, snap }) => namespace === '' && snap === 0 && bucketIdOf(oid) === bucket.id)
     .map((one) => ({ ...one, pool: poolOf(one.pgid) }))
   const owners = new Map<RadosObject, S3Owner | 'deleted'>()
   if (objects.length > 0)
@@ -106,7 +112,15 @@ export async function damageInBucket(store: Store, bucket: Bucket, signal: Abort
   return objects.flatMap((object) => {
     const owner = owners.get(object)
     if (owner === 'deleted') return []
-    return [{ name: owner?.key ?? '', instance: owner?.versionId ?? '', upload_id: owner?.uploadId ?? '', rados_object: object.oid }]
+    return [
+      {
+        name: owner?.key ?? '',
+        instance: owner?.versionId ?? '',
+        upload_id: owner?.uploadId ?? '',
+        rados_object: object.oid,
+        reason: UNREADABLE,
+      },
+    ]
   })
 }
 
@@ -152,6 +166,8 @@ class BucketSearch<T extends RadosObject> {
     const { pools } = this.#store.context
     const { id } = this.#bucket
     const { oid, pool } = object
+    const loss = lossOf(object)
+    if (loss) return this.#byLoss(object, loss)
     if (pool === pools.index.poolName) {
       const isHistory = oid.startsWith('.ver.')
       return this.#found(object, isHistory ? { key: oid.slice(`.ver.${id}_`.length), part: 'list of versions' } : { part: 'bucket index' })
@@ -161,15 +177,21 @@ class BucketSearch<T extends RadosObject> {
       return key === undefined ? undefined : this.#found(object, { key, uploadId: oid.slice(-UPLOAD_ID_CHARS), part: 'unfinished upload' })
     }
     if (pool !== pools.data.poolName) return
-    const version = oid.startsWith(`${id}__ver_`) ? oid.slice(`${id}__ver_`.length) : undefined
-    const key = version?.slice(TAG_CHARS + 1) ?? keyOfHead(id, oid)
+    const { key, tag } = splitHeadName(id, oid) ?? {}
     if (key === undefined) return
     // The key is reported even if its history cannot be read.
     this.#found(object, { key })
-    if (version === undefined && this.#bucket.versioning === '') return
-    const versionId = await this.#versionOfHead(key, version?.slice(0, TAG_CHARS))
+    if (tag === undefined && this.#bucket.versioning === '') return
+    const versionId = await this.#versionOfHead(key, tag)
     if (versionId !== undefined) this.#found(object, { key, versionId })
     else if (this.#garbage.has(oid)) this.#search.found(object, 'deleted')
+  }
+  async #byLoss(object: T, loss: Loss): Promise<void> {
+    const owner = { key: loss.key, part: loss.kind === 'key' ? 'missing master key' : 'missing data' }
+    this.#found(object, owner)
+    const versionId = await versionOfLoss(this.#store.context, loss)
+    if (versionId === undefined) this.#search.found(object, 'deleted')
+    else if (this.#bucket.versioning !== '') this.#found(object, { ...owner, versionId })
   }
   /** Returns undefined if no version has this head. @param tag undefined for the head from before versioning. */
   async #versionOfHead(key: string, tag: string | undefined): Promise<string | undefined> {

@@ -54,7 +54,7 @@ const isGone = (error: unknown): boolean =>
   error instanceof S3Error && ['NoSuchKey', 'NoSuchVersion', 'MethodNotAllowed'].includes(error.code)
 /** Whether an error concerns only one object: a client changed it in the meantime, or its data is damaged. */
 const isAboutObject = (error: unknown): error is Error =>
-  error instanceof S3Error ? ['OperationAborted', 'SlowDown'].includes(error.code) : isCode(error, 'ENOENT', 'EIO')
+  error instanceof S3Error ? ['OperationAborted', 'SlowDown', 'InternalError'].includes(error.code) : isCode(error, 'ENOENT', 'EIO')
 
 class BucketMove {
   readonly #store: Store

@@ -3,12 +3,15 @@
 import { pb } from '../../../proto/mod.ts'
 import { openHead } from '../bucket/heads.ts'
 import { readHistory } from '../bucket/history.ts'
-import { decodeRecord, encodeBucket, historyName, keyOfHead, userBuckets } from '../bucket/layout.ts'
+import { BUCKET_CHANGES, decodeRecord, encodeBucket, historyName, splitHeadName, userBuckets } from '../bucket/layout.ts'
 import { newIndexFields } from '../bucket/shards/lifetime.ts'
-import { isCode } from '../common/errors.ts'
+import { isCode, S3Error } from '../common/errors.ts'
+import { allEntries } from '../common/rados.ts'
 import type { Store } from '../store.ts'
 import type { BulkOptions } from './buckets.ts'
 import { checkBucket } from './check.ts'
+import { Findings } from './findings.ts'
+import { deletedTags } from './version-repair.ts'
 
 /** What the objects of a bucket show about its lost record. */
 interface Traces {
@@ -19,30 +22,41 @@ interface Traces {
 const ID = /^(?:\.ver\.)?(default\.[0-9a-f]+)_/
 
 /** Finds the buckets that have objects, but whose IDs are not known. */
-async function tracesOf({ context }: Store, known: ReadonlySet<string>): Promise<Map<string, Traces>> {
-  const found = new Map<string, Traces>()
-  const unknownIn = (oid: string): string | undefined => [ID.exec(oid)?.[1]].find((id) => id && !known.has(id) && !found.has(id))
+async function tracesOf(store: Store, known: ReadonlySet<string>, findings: Findings): Promise<Map<string, Traces>> {
+  const { context } = store
+  // The versions of a deleted bucket keep their heads until they are collected.
+  const deleted = await deletedTags(store)
+  const [owners, versioned] = [new Map<string, string>(), new Set(deleted.values())]
+  const unknownIn = (oid: string): string | undefined => [ID.exec(oid)?.[1]].find((id) => id && !known.has(id))
   for await (const { oid } of context.pools.index.list()) {
     const id = unknownIn(oid)
-    const newest = id && (await readHistory(context, id, oid.slice(historyName(id, '').length)))?.newest[0]
-    if (id && newest) found.set(id, { owner: newest.entry?.owner ?? '', isVersioned: true })
+    if (!id || owners.has(id)) continue
+    versioned.add(id)
+    const history = await findings.attempt('', () => readHistory(context, id, oid.slice(historyName(id, '').length)), oid)
+    if (history?.newest[0]) owners.set(id, history.newest[0].entry?.owner ?? '')
   }
   for await (const { oid } of context.pools.data.list()) {
     const id = unknownIn(oid)
-    const key = id && keyOfHead(id, oid)
-    const opened = key && (await openHead(context, oid, key))
-    if (id && opened) found.set(id, { owner: opened.head.owner, isVersioned: false })
+    const name = id && splitHeadName(id, oid)
+    if (!id || !name) continue
+    if (name.tag !== undefined) versioned.add(id)
+    const opened = owners.has(id) ? undefined : await findings.attempt('', () => openHead(context, oid, name.key), oid)
+    if (opened && !deleted.has(opened.head.tag)) owners.set(id, opened.head.owner)
   }
-  return found
+  return new Map([...owners].map(([id, owner]) => [id, { owner, isVersioned: versioned.has(id) }]))
 }
 
 /** Returns the entries of all users' bucket lists with these IDs. */
-async function listed({ context }: Store, ids: ReadonlyMap<string, unknown>): Promise<Map<string, pb.RgwBucket.$Properties>> {
+async function listed(
+  { context }: Store,
+  ids: ReadonlyMap<string, unknown>,
+  findings: Findings,
+): Promise<Map<string, pb.RgwBucket.$Properties>> {
   const { users } = context.pools
   const found = new Map<string, pb.RgwBucket.$Properties>()
   for await (const { oid } of users.list()) {
-    if (!oid.endsWith(userBuckets(''))) continue
-    for await (const [name, value] of users.omapEntries(oid)) {
+    if (!oid.endsWith(userBuckets('')) || oid === BUCKET_CHANGES) continue
+    for (const [name, value] of (await findings.attempt('', () => allEntries(users, oid), oid)) ?? []) {
       const { id, createdMs } = decodeRecord(pb.RgwUserBucket, value, "an entry of a user's bucket list")
       if (ids.has(id)) found.set(id, { name, createdMs, owner: oid.slice(0, -userBuckets('').length) })
     }
@@ -68,26 +82,43 @@ async function restoreRecord(store: Store, id: string, traces: Traces, entry: pb
   return name
 }
 
-/** A restored bucket has lost its settings, such as its policy and its lifecycle rules. */
-export async function repairBuckets(store: Store, options: BulkOptions): Promise<object> {
-  const names = new Map<string, string>()
-  for await (const { oid } of store.context.pools.buckets.list()) {
-    const bucket = await store.buckets.find(oid)
-    if (bucket) names.set(bucket.id, bucket.name)
+/**
+ * A restored bucket has lost its settings, such as its policy and its lifecycle rules. A bucket that cannot be repaired has only the field
+ * `error` in the result.
+ */
+export async function repairBuckets(store: Store, options: BulkOptions) {
+  const buckets = new Map<string, object>()
+  const attempt = async (name: string, act: () => Promise<unknown>): Promise<void> => {
+    try {
+      await act()
+    } catch (error) {
+      options.signal?.throwIfAborted()
+      // ENOENT means that the bucket was deleted meanwhile.
+      if (!(error instanceof S3Error || isCode(error, 'EIO', 'ENOENT', 'EAGAIN', 'EINVAL'))) throw error
+      buckets.set(name, { error: (error as Error).message })
+    }
   }
-  const lost = await tracesOf(store, new Set(names.keys()))
-  const entries = await listed(store, lost)
-  const restored: string[] = []
-  for (const [id, traces] of lost) restored.push(await restoreRecord(store, id, traces, entries.get(id)))
-  const buckets: Record<string, object> = {}
-  for (const name of [...names.values(), ...restored].sort()) {
-    const bucket = await store.buckets.find(name)
-    if (bucket && !bucket.unlinked) await store.buckets.relist(bucket)
-    buckets[name] = await checkBucket(store, name, { ...options, fix: true, heads: true }).catch((error: Error) => {
-      // The bucket was deleted meanwhile.
-      if (!isCode(error, 'ENOENT')) throw error
-      return { error: error.message }
+  const names = new Map<string, string>()
+  for (const name of await store.buckets.names()) {
+    await attempt(name, async () => {
+      const bucket = await store.buckets.find(name)
+      if (bucket) names.set(bucket.id, bucket.name)
     })
   }
-  return { restored_without_settings: restored, buckets }
+  const findings = new Findings(options.signal)
+  const lost = await tracesOf(store, new Set(names.keys()), findings)
+  const entries = await listed(store, lost, findings)
+  const restored: string[] = []
+  for (const [id, traces] of lost) {
+    const entry = entries.get(id)
+    await attempt(entry?.name ?? id, async () => restored.push(await restoreRecord(store, id, traces, entry)))
+  }
+  for (const name of [...names.values(), ...restored].sort()) {
+    await attempt(name, async () => {
+      buckets.set(name, await checkBucket(store, name, { ...options, fix: true, heads: true }))
+      const bucket = await store.buckets.find(name)
+      if (bucket && !bucket.unlinked) await findings.attempt('', () => store.buckets.relist(bucket), userBuckets(bucket.owner))
+    })
+  }
+  return { restored_without_settings: restored, buckets: Object.fromEntries(buckets), ...findings.toJSON() }
 }

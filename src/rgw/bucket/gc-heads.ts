@@ -12,15 +12,16 @@ import { headName, historyName, TAG_XATTR, versionHeadName } from './layout.ts'
 export async function referringHead(context: StoreContext, entry: pb.RgwGcEntry): Promise<OpenedObject | undefined> {
   const { bucketId, key, headTag, uploadId } = entry
   const tokens = [headTag, uploadId].filter((token) => token !== '')
-  for (;;) {
+  for (let headless: string | undefined; ; ) {
     const named = await namedIn(context, bucketId, key, tokens)
     if (!named) return openHead(context, headName(bucketId, key), key)
     const id = named.get(headTag) ?? named.get(uploadId)
-    if (id === undefined) return undefined
+    if (id === undefined || id === headless) return undefined
     const version = (await readHistory(context, bucketId, key, { id }, 1))?.named
     const opened = version && (await openHead(context, headOf(bucketId, key, version), key))
     if (opened) return opened
-    // The version was removed concurrently. The next read of the history shows that.
+    // The version was removed concurrently. The next read of the history shows that, unless the head is lost.
+    headless = id
   }
 }
 

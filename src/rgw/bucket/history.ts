@@ -39,7 +39,7 @@ export const isForeignId = (text: string): boolean => /^[\w.+/=~:-]{1,255}$/.tes
 export const versionId = (order: number, tag: string): string =>
   (Number.MAX_SAFE_INTEGER - order).toString(16).padStart(ORDER_DIGITS, '0') + tag
 export const tagOf = ({ id }: Pick<Version, 'id'>): string => id.slice(ORDER_DIGITS)
-const orderOf = ({ id }: Pick<Version, 'id'>): number => Number.MAX_SAFE_INTEGER - Number.parseInt(id.slice(0, ORDER_DIGITS), 16)
+export const orderOf = ({ id }: Pick<Version, 'id'>): number => Number.MAX_SAFE_INTEGER - Number.parseInt(id.slice(0, ORDER_DIGITS), 16)
 /** Returns the version ID that clients see. */
 export const clientVersionId = (version: Version): string => (version.isNull ? 'null' : version.foreignId || version.id)
 export const headOf = (bucketId: string, key: string, version: Version): string =>
@@ -64,7 +64,7 @@ export interface HistoryQuery {
   readonly uploadId?: string | undefined
 }
 
-const decodeVersion = (bytes: Uint8Array): Version => decodeRecord(pb.RgwVersion, bytes, 'a version')
+export const decodeVersion = (bytes: Uint8Array): Version => decodeRecord(pb.RgwVersion, bytes, 'a version')
 const encodeVersion = (version: Version): Uint8Array => encodeRecord(pb.RgwVersion, version)
 
 /** Reads a key's history. Returns undefined if the key has none. */
@@ -196,7 +196,7 @@ const namesOf = (version: Version): string[] => [
   ...(version.foreignId ? [foreignName(version.foreignId)] : []),
   ...(version.replication?.destinations?.some(({ status }) => status === 'PENDING') ? [pendingName(version.id)] : []),
 ]
-const pairsOf = (version: Version): [string, Uint8Array | string][] =>
+export const pairsOf = (version: Version): [string, Uint8Array | string][] =>
   namesOf(version).map((name) => [name, name.startsWith('t') ? version.id : name.startsWith('q') ? '' : encodeVersion(version)])
 
 /** Applies a change atomically. @returns the key's new state, or undefined if the history changed concurrently. */

@@ -48,6 +48,13 @@ export function keyOfHead(bucketId: string, oid: string): string | undefined {
 }
 /** The head of one version. */
 export const versionHeadName = (bucketId: string, key: string, tag: string): string => `${bucketId}__ver_${tag}_${key}`
+/** Returns the key of any head, and the tag of a version's head. Returns undefined for other objects. */
+export function splitHeadName(bucketId: string, oid: string): { key: string; tag?: string } | undefined {
+  const [key, prefix] = [keyOfHead(bucketId, oid), `${bucketId}__ver_`]
+  if (!oid.startsWith(prefix)) return key === undefined ? undefined : { key }
+  const end = oid.indexOf('_', prefix.length)
+  return { key: oid.slice(end + 1), tag: oid.slice(prefix.length, end) }
+}
 /** The object in the index pool that lists a key's versions. */
 export const historyName = (bucketId: string, key: string): string => `.ver.${bucketId}_${key}`
 export const stripeName = (bucketId: string, tag: string, stripe: number): string => `${bucketId}__shadow_${tag}_${stripe}`

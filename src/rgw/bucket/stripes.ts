@@ -2,6 +2,7 @@
 // are read ahead of the client. Memory use stays within the window and the memory budget, regardless of the object size.
 import { releaseBuffer, SepiolaError } from '../../base/mod.ts'
 import { ChunkList } from '../common/chunk-list.ts'
+import { isCode, lostData } from '../common/errors.ts'
 import { type MemoryAccount, MINIMUM_BYTES } from '../common/memory-budget.ts'
 import type { StoreContext } from './context.ts'
 import { type Piece, stripeName, stripesOf } from './layout.ts'
@@ -314,7 +315,7 @@ export interface Pacing {
 export const takePiece = (pacing: Pacing | undefined, bytes: number): number =>
   pacing?.memory.takePiece(Math.min(bytes, pacing.pieceBytes ?? bytes)) ?? bytes
 
-/** Reads extents in order, a window of them ahead while memory is plentiful. @throws SepiolaError EIO when data is missing. */
+/** Reads extents in order, a window of them ahead while memory is plentiful. @throws S3Error or SepiolaError EIO when data is missing. */
 export async function* readExtents(
   context: StoreContext,
   extents: Iterator<Extent, void>,
@@ -330,7 +331,9 @@ export async function* readExtents(
       const length = reads.length > 0 ? whole : takePiece(pacing, whole)
       next = length < whole ? { pool, oid, offset: offset + length, length: whole - length } : extents.next().value
       const bytes = context.pools.ofStripes(pool).then(async (data) => {
-        const read = await data.read(oid, { offset, length, signal })
+        const read = await data.read(oid, { offset, length, signal }).catch((error: unknown) => {
+          throw isCode(error, 'ENOENT') ? lostData(oid) : error
+        })
         if (read.byteLength !== length)
           throw new SepiolaError(
             'EIO',

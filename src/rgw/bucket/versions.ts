@@ -6,7 +6,7 @@
 // A crash leaves a pending entry. The gateway that finds it logs the corresponding head, and the collector removes that head if no history
 // refers to it (gc.ts). A gateway serialises its changes to each key, so conflicts arise only between gateways.
 import { pb } from '../../../proto/mod.ts'
-import { S3Error } from '../common/errors.ts'
+import { lostData, S3Error } from '../common/errors.ts'
 import { newTag, type StoreContext, sleep } from './context.ts'
 import type { GarbageCollector } from './gc.ts'
 import { type OpenedObject, openHead, removablePieces, tagValue } from './heads.ts'
@@ -337,6 +337,7 @@ export class Versions {
     versionId: string | undefined,
   ): Promise<OpenedObject | undefined> {
     const byId = versionId !== undefined && versionId !== 'null'
+    let headless: string | undefined
     for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
       const history = await readHistory(this.#context, bucket.id, key, { id: byId ? versionId : undefined }, 1)
       if (!history) {
@@ -349,7 +350,9 @@ export class Versions {
       const opened = await openHead(this.#context, headOf(bucket.id, key, version), key, want, signal)
       if (opened)
         return { ...opened, versionId: clientVersionId(version), lock: version.lock ?? undefined, replication: version.replication }
-      // The version was removed concurrently.
+      // A head is removed only after its history has dropped it. The next read of the history shows whether that has happened.
+      if (headless === version.id) throw lostData(headOf(bucket.id, key, version))
+      headless = version.id
     }
     throw new S3Error('SlowDown')
   }

@@ -74,14 +74,9 @@ export class MasterKeys {
 
   #master(name: string): Promise<Uint8Array> {
     return remembered(this.#keys, name, async () => {
-      const text = await this.#get(name)
+      const text = await readConfigKey(this.#rados, name)
       if (text === undefined)
-        throw new S3Error(
-          'InternalError',
-          undefined,
-          {},
-          { cause: new Error(`the master encryption key '${name}' does not exist on the monitors`) },
-        )
+        throw new S3Error('InternalError', `The master encryption key '${name}' does not exist on the monitors. Restore it from a backup.`)
       return Buffer.from(text, 'base64')
     })
   }
@@ -89,7 +84,7 @@ export class MasterKeys {
   /** Concurrent gateways may each create a key. It does not matter which of them becomes current. */
   async #currentOf(id: string): Promise<string> {
     const pointer = `${PREFIX}${Buffer.from(id, 'utf8').toString('base64url')}`
-    const there = await this.#get(pointer)
+    const there = await readConfigKey(this.#rados, pointer)
     if (there !== undefined) return there
     const name = `${pointer}/${Buffer.from(this.#random.bytes(8)).toString('hex')}`
     await this.#set(name, Buffer.from(this.#random.bytes(32)).toString('base64'))
@@ -97,30 +92,32 @@ export class MasterKeys {
     return name
   }
 
-  async #get(key: string): Promise<string | undefined> {
-    const { rc, outs, out } = await this.#command({ prefix: 'config-key get', key })
-    if (rc === ENOENT) return undefined
-    if (rc !== 0) throw refused(outs)
-    return new TextDecoder().decode(out)
-  }
   async #set(key: string, val: string): Promise<void> {
-    const { rc, outs } = await this.#command({ prefix: 'config-key set', key, val })
+    const { rc, outs } = await command(this.#rados, { prefix: 'config-key set', key, val })
     if (rc !== 0) throw refused(outs)
   }
-  async #command(args: Readonly<Record<string, unknown>>): Promise<CommandResult> {
-    if (!this.#rados.monCommand)
-      throw new SepiolaError(
-        'EOPNOTSUPP',
-        "server-side encryption requires access to the monitors, but the gateway's connection has no monCommand method",
-      )
-    const result = await this.#rados.monCommand(args)
-    if (result.rc === negativeErrno('EACCES'))
-      throw new SepiolaError(
-        'EACCES',
-        `server-side encryption requires a mon capability for '${args['prefix']}' with the key prefix ${PREFIX}`,
-      )
-    return result
-  }
+}
+
+/** Reads an entry of the monitors' config-key store, such as a master key. Returns undefined if it does not exist. */
+export async function readConfigKey(rados: Pick<RgwRados, 'monCommand'>, key: string): Promise<string | undefined> {
+  const { rc, outs, out } = await command(rados, { prefix: 'config-key get', key })
+  if (rc === ENOENT) return undefined
+  if (rc !== 0) throw refused(outs)
+  return new TextDecoder().decode(out)
+}
+async function command(rados: Pick<RgwRados, 'monCommand'>, args: Readonly<Record<string, unknown>>): Promise<CommandResult> {
+  if (!rados.monCommand)
+    throw new SepiolaError(
+      'EOPNOTSUPP',
+      "server-side encryption requires access to the monitors, but the gateway's connection has no monCommand method",
+    )
+  const result = await rados.monCommand(args)
+  if (result.rc === negativeErrno('EACCES'))
+    throw new SepiolaError(
+      'EACCES',
+      `server-side encryption requires a mon capability for '${args['prefix']}' with the key prefix ${PREFIX}`,
+    )
+  return result
 }
 
 const refused = (outs: string): S3Error =>

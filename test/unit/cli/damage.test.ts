@@ -173,6 +173,33 @@ test('an overwrite or a deletion clears an S3 entry at once, before the garbage 
   await expect.poll(ofS3, patience).toEqual([])
 })
 
+test('a repair lists a missing stripe and a missing master key, until they are overwritten or restored', slow, async () => {
+  const ofS3 = async () => (await sepiola('damage', 'ls')).stdout.split('\n').filter((line) => line.startsWith('s3:'))
+  const repair = async () => expect(await sepiola('bucket', 'check', '--check-objects', '--fix')).toMatchObject({ code: 0 })
+  const data = await rados.openPool('default.rgw.buckets.data')
+  const before = new Set((await Array.fromAsync(data.list())).map(({ oid }) => oid))
+  await put('plain', 'holed', marked('intact', 5 * MiB))
+  for await (const { oid } of data.list()) if (oid.includes('__shadow_') && !before.has(oid)) await data.remove(oid)
+  for (const Key of ['secret', 'small'])
+    await s3.send(new PutObjectCommand({ Bucket: 'plain', Key, Body: 'x', ServerSideEncryption: 'AES256' }))
+  const key = (await sepiola('config-key', 'get', 'rgw/keys/')).stdout.trim()
+  const value = (await sepiola('config-key', 'get', key)).stdout.trim()
+  await sepiola('config-key', 'rm', key)
+  await repair()
+  const lines = ['holed  unreadable: missing data', 'secret  unreadable: missing master key', 'small  unreadable: missing master key']
+  await expect.poll(ofS3, patience).toEqual(lines.map((line) => `s3://plain/${line}`))
+  await cluster.kill('osd.0')
+  await cluster.start('osd.0')
+  await expect.poll(async () => (await listed('scan')).damage.filter(({ type }) => type === 's3'), patience).toHaveLength(3)
+
+  for (const name of ['holed', 'small']) await put('plain', name, marked('intact', 9000))
+  expect(await ofS3()).toEqual([`s3://plain/${lines[1]}`])
+  await expect.poll(async () => (await listed()).deleted_objects, patience).toBe(0)
+  await sepiola('config-key', 'set', key, value)
+  await repair()
+  await expect.poll(ofS3, patience).toEqual([])
+})
+
 test('the health returns to OK with the last entry, without scrub errors', slow, async () => {
   await disks.write('bare', marked('intact', 4096), 4096)
   await using image = await Image.open(disks, 'vm')
