@@ -244,5 +244,5 @@ test('a file system and an image survive damage to every block except those of t
   }
   const clusterLog = await world.run(cluster.connect('client.reader').then(read))
   for (const name of ['200.00000000', '200.00000001', 'rbd_id.disk', 'rbd_object_map.'])
-    expect(clusterLog).toContain(`from its copy (object ${name}`)
+    expect(clusterLog).toContain(`of /data/block (object ${name}`)
 })
