@@ -5,7 +5,7 @@ import { Damage } from '../damage.ts'
 import { KeyFilter } from './key-filter.ts'
 import { type BinaryKey, parseOnodeKey, shardKey } from './keys.ts'
 import type { KvView } from './kv-view.ts'
-import { encodeOnode, encodeShard, loadShards, type Onode, onodeWeight } from './onode.ts'
+import { encodeOnode, encodeShard, loadRemains, loadShards, type Onode, onodeWeight } from './onode.ts'
 import { printable } from './seal.ts'
 
 export interface Slot {
@@ -32,6 +32,17 @@ export function loadOnode(view: KvView, key: BinaryKey): Onode | null {
     (shard) => view.get(shard),
     () => `object ${objectName(key)}`,
   )
+}
+
+/** Returns what is left of a damaged object, or undefined if its own record is unreadable. */
+export function remainsOf(view: KvView, key: BinaryKey): ReturnType<typeof loadRemains> | undefined {
+  try {
+    const record = view.get(key)
+    return record && loadRemains(record, (shard) => view.get(shard))
+  } catch (error) {
+    if (error instanceof SepiolaError) return undefined
+    throw error
+  }
 }
 
 export function objectName(key: BinaryKey): string {

@@ -6,6 +6,7 @@ import { assert, chunksLength, type MaybePromise, SepiolaError } from '../../bas
 import { describeObject } from '../order.ts'
 import type { CollectionId, ObjectKey, StoreOp } from '../types.ts'
 import { BlockChanges } from './block-changes.ts'
+import { remainsOf } from './cache.ts'
 import { type BinaryKey, binary, collectionKey, copyPrefix, garbageKey, metaKey, shardKey } from './keys.ts'
 import type { KeyRange } from './kv-view.ts'
 import { blockBytes, shardBlocks } from './layout.ts'
@@ -31,6 +32,8 @@ import type { StoreState } from './state.ts'
 interface WorkingObject {
   /** The reason why the object cannot be read. */
   readonly damage: SepiolaError | undefined
+  /** What is left of a damaged object. Its removal frees these blocks and records. */
+  readonly remains: ReturnType<typeof remainsOf>
   /** The object before this execution, if it existed and was readable. */
   readonly before: Onode | null
   onode: Onode | null
@@ -329,10 +332,15 @@ export class Execution {
     let work = this.#works.get(key)
     if (!work) {
       const { onode, damage } = this.#state.cache.slot(key)
-      work = { damage, before: onode, onode, changed: false, isNew: false }
+      work = { damage, remains: damage && this.#freeableRemains(key), before: onode, onode, changed: false, isNew: false }
       this.#works.set(key, work)
     }
     return usable(work, evenDamaged)
+  }
+  #freeableRemains(key: BinaryKey): WorkingObject['remains'] {
+    const { view, allocator } = this.#state
+    const remains = remainsOf(view, key)
+    return remains?.onode.map.every((block) => block === 0 || (allocator.isValid(block) && allocator.isUsed(block))) ? remains : undefined
   }
   #work(cid: CollectionId, oid: ObjectKey, evenDamaged = false): WorkingObject {
     let found = this.#last
@@ -376,10 +384,12 @@ export class Execution {
   }
 
   #remove(work: WorkingObject): void {
-    const { onode } = work
+    const remains = work.changed ? undefined : work.remains
+    const onode = work.onode ?? remains?.onode
     if (onode) {
       this.blocks.dropAll(onode)
-      for (let shard = 1; shard < shardCount(onode); shard++) this.#changes.set(shardKey(onode.id, shard), undefined)
+      const shards = remains?.shards ?? shardCount(onode)
+      for (let shard = 1; shard < shards; shard++) this.#changes.set(shardKey(onode.id, shard), undefined)
       for (const shard of this.blocks.dirtyShards(onode)) this.#changes.set(shardKey(onode.id, shard), undefined)
       for (const shard of this.#state.cache.changedShards(onode.id)) this.#changes.set(shardKey(onode.id, shard), undefined)
       this.#omaps.drop(onode)

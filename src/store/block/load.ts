@@ -29,6 +29,8 @@ import { logRun, totalBlocks } from './superblock.ts'
 interface ScanResult {
   /** The number of damaged object records. */
   readonly damaged: number
+  /** Whether the block map of some object is incomplete. */
+  readonly lacksShards: boolean
   readonly objects: number
   readonly blocks: number
   /** The IDs of the collection parts that contain objects. */
@@ -64,7 +66,9 @@ async function rebuildSpace(state: StoreState): Promise<ScanResult> {
   let objects = 0
   let blocks = 0
   let damaged = 0
+  let unmapped = 0
   const mark = (onode: Onode): void => {
+    unmapped -= onode.blocks
     for (let i = 0; i < onode.mapped; i++) {
       const block = onode.map[i] as number
       if (block === 0) continue
@@ -87,7 +91,8 @@ async function rebuildSpace(state: StoreState): Promise<ScanResult> {
     parts.add(readU64(key, onodePrefix.length))
     cache.noteExists(key)
     tolerant(key, () => {
-      const { onode } = decodeOnode(unseal(key, value), () => printable(key))
+      const { onode, blocks: declared } = decodeOnode(unseal(key, value), () => printable(key))
+      unmapped += declared
       mark(onode)
       for (const { id } of onode.omapLayers) omapUsers.set(id, (omapUsers.get(id) ?? 0) + 1)
       if (onode.omapId !== 0 && onode.omapLayers.length > 0) layered.add(key)
@@ -100,7 +105,7 @@ async function rebuildSpace(state: StoreState): Promise<ScanResult> {
       mark(onode)
     })
   }
-  return { damaged, objects, blocks, parts }
+  return { damaged, lacksShards: unmapped > 0, objects, blocks, parts }
 }
 
 /** @throws SepiolaError EIO. */

@@ -28,7 +28,8 @@ export interface MountResult {
 }
 
 /** Adjusts the state to the records that survive. @returns descriptions of the damage. */
-async function acceptLosses({ state, damaged, damagedCollections, lostParts, objects, blocks }: LoadResult): Promise<string[]> {
+async function acceptLosses(loaded: LoadResult): Promise<string[]> {
+  const { state, damaged, lacksShards, damagedCollections, lostParts, objects, blocks } = loaded
   const { totals, log, view } = state
   const flaws: string[] = []
   if (damaged > 0) flaws.push(`${damaged} metadata records are damaged`)
@@ -40,7 +41,7 @@ async function acceptLosses({ state, damaged, damagedCollections, lostParts, obj
     )
     Object.assign(totals, { objects, blocks })
   }
-  state.cache.hasSeenDamage = flaws.length > 0
+  state.cache.hasSeenDamage = lacksShards || flaws.length > 0
   const changes = damagedCollections.map((cid) => kvOp(collectionKey(cid), undefined))
   for (const id of lostParts) {
     const collection = { cid: lostCollection(id), parts: wholePart(id) }

@@ -221,6 +221,24 @@ export function loadShards(record: Uint8Array, read: (key: BinaryKey) => Uint8Ar
   return onode
 }
 
+/**
+ * Decodes what is left of an onode whose shards may be lost or damaged. It maps the blocks that a mount marks as used.
+ * @throws SepiolaError EIO if the onode's own record cannot be decoded.
+ */
+export function loadRemains(record: Uint8Array, read: (key: BinaryKey) => Uint8Array | undefined): { onode: Onode; shards: number } {
+  const what = (): string => 'the object'
+  const { onode, shards } = decodeOnode(record, what)
+  for (let i = 1; i < shards; i++) {
+    try {
+      const shard = read(shardKey(onode.id, i))
+      if (shard) decodeShard(onode, i, shard, what)
+    } catch (error) {
+      if (!(error instanceof Damage)) throw error
+    }
+  }
+  return { onode, shards }
+}
+
 export function decodeRecord<T>(decode: () => T, what: () => string): T {
   try {
     return decode()

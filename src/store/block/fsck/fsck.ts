@@ -7,6 +7,7 @@ import type { Disk, Env, KvOp } from '../../../env/mod.ts'
 import { describeObject, reverseBits } from '../../order.ts'
 import type { ObjectKey } from '../../types.ts'
 import { Allocator } from '../allocator.ts'
+import { remainsOf } from '../cache.ts'
 import { kvOp } from '../checkpoint.ts'
 import { findCopy } from '../copies.ts'
 import { openFiles, readTotals, type StoreFiles } from '../files.ts'
@@ -267,8 +268,10 @@ class Fsck {
         this.#error('collection', `collection ${parsed.collection} has objects but no record`, undefined, this.#repair)
       }
       const onode = value && (await this.#loadOnode(key, value, name))
+      // An object that has lost a part of its block map still holds its other blocks.
+      const holder = onode ?? remainsOf(this.#overlay.view, key)?.onode
+      if (holder) this.#checkOnode(holder, name)
       if (!onode) continue
-      this.#checkOnode(onode, name)
       const damage = this.#skipsData ? undefined : await damageOf(onode, this.#files.blockFile, this.#overlay.blocks, this.#allocator)
       if (damage !== undefined) await this.#damagedData(key, onode, damage, name)
     }
@@ -293,18 +296,15 @@ class Fsck {
     try {
       const { onode, shards } = decodeOnode(value, () => name)
       this.#remember(key, onode, shards, name)
-      return this.#wholeOnode(value, name)
+      return loadShards(
+        value,
+        (shard) => this.#overlay.view.get(shard),
+        () => 'the object',
+      )
     } catch (error) {
       this.#error('onode', (error as Error).message, name)
       return undefined
     }
-  }
-  #wholeOnode(value: Uint8Array, name: string): Onode {
-    return loadShards(
-      value,
-      (key) => this.#overlay.view.get(key),
-      () => name,
-    )
   }
   #remember(key: BinaryKey, onode: Onode, shards: number, name: string): void {
     const other = this.#onodes.get(onode.id)
@@ -346,14 +346,10 @@ class Fsck {
   /** Checks the blocks that several onodes map. The onodes must be in the same share group and agree on the checksum. */
   async #sharing(): Promise<void> {
     const users = new Map<number, { key: BinaryKey; group: number; checksum: number; name: string }>()
-    for await (const { key, value } of this.#overlay.view.under(onodePrefix)) {
+    for await (const { key } of this.#overlay.view.under(onodePrefix)) {
       const name = this.#name(key)
-      let onode: Onode
-      try {
-        onode = this.#wholeOnode(value(), name)
-      } catch {
-        continue // already reported
-      }
+      const onode = remainsOf(this.#overlay.view, key)?.onode
+      if (!onode) continue // already reported
       for (let i = 0; i < onode.mapped; i++) {
         const block = onode.map[i] as number
         if (!this.#sharedBlocks.has(block)) continue
