@@ -50,13 +50,16 @@ export async function damagedPgs(rados: Pick<Rados, 'monCommand'>, signal: Abort
   return JSON.parse(fromUtf8(out)) as DamagedPgs
 }
 
-/** Returns undefined if the PG is not active or does not answer in time. @throws RadosError EACCES. */
+/** A key without any OSD capabilities gets EPERM, and a key with too few gets EACCES. */
+export const isDenied = (error: unknown): boolean => isCode(error, 'EACCES') || isCode(error, 'EPERM')
+
+/** Returns undefined if the PG is not active or does not answer in time. @throws RadosError EACCES, EPERM. */
 export async function damageOfPg(rados: Pick<Rados, 'tellPg'>, pgid: string, signal: AbortSignal): Promise<PgDamage | undefined> {
   try {
     return (await rados.tellPg(pgid, { prefix: 'list_unreadable' }, { signal, timeoutMs: TIMEOUT_MS })).json as PgDamage
   } catch (error) {
     signal.throwIfAborted()
-    if (!(error instanceof SepiolaError) || error.code === 'EACCES') throw error
+    if (!(error instanceof SepiolaError) || isDenied(error)) throw error
     return undefined
   }
 }

@@ -2,7 +2,7 @@
 // progress.
 import { forEachLimit, pgIdString, SepiolaError } from '../../base/mod.ts'
 import type { Rados } from '../../librados/mod.ts'
-import { damageOfPg } from '../../librados/unreadable.ts'
+import { damageOfPg, isDenied } from '../../librados/unreadable.ts'
 
 /** The time, in all, for which the scan waits for PGs that are not active and clean. */
 const BLOCKED_MS = 30_000
@@ -17,7 +17,7 @@ export interface ScanOptions {
   readonly onProgress?: ((done: number, total: number) => void) | undefined
 }
 
-/** @returns the PGs that were scrubbed, and the PGs that were skipped. @throws RadosError EACCES. */
+/** @returns the PGs that were scrubbed, and the PGs that were skipped. @throws SepiolaError EACCES. */
 export async function scanAll(rados: Rados, { signal, onProgress }: ScanOptions): Promise<{ pgids: string[]; skipped: string[] }> {
   await rados.waitForLatestOsdMap()
   const { osdMap, env } = rados
@@ -27,7 +27,7 @@ export async function scanAll(rados: Rados, { signal, onProgress }: ScanOptions)
 
   const request = (pgid: string): Promise<unknown> =>
     rados.tellPg(pgid, { prefix: 'deep-scrub' }, { signal }).catch((error: unknown) => {
-      if (!(error instanceof SepiolaError) || error.code === 'EACCES') throw error
+      if (!(error instanceof SepiolaError) || isDenied(error)) throw error
     })
   const scrub = async (pg: (typeof pgs)[number]): Promise<boolean> => {
     const pgid = pgIdString(pg)
@@ -50,10 +50,16 @@ export async function scanAll(rados: Rados, { signal, onProgress }: ScanOptions)
     return false
   }
 
+  const explain = (error: unknown): never => {
+    if (!isDenied(error)) throw error
+    const remedy = "a scan needs the capability osd 'allow *'; use the admin key, or add it with 'sepiola auth caps'"
+    throw new SepiolaError('EACCES', `${(error as Error).message}; ${remedy}`, { cause: error })
+  }
+
   const skipped: string[] = []
   let done = 0
   await forEachLimit(pgs, Math.ceil(Math.max(1, osdMap.osds.length) / OSDS_PER_SCRUB), async (pg) => {
-    if (await scrub(pg)) advancedMs = env.clock.monotonic()
+    if (await scrub(pg).catch(explain)) advancedMs = env.clock.monotonic()
     else skipped.push(pgIdString(pg))
     onProgress?.(++done, pgs.length)
   })

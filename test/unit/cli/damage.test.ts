@@ -1,5 +1,6 @@
 // Damage on the only disk, from the first failed read to its removal: the health, the routes, and the list by the users' names. The tests
 // follow one cluster, in order.
+import { rmSync } from 'node:fs'
 import {
   AbortMultipartUploadCommand,
   CompleteMultipartUploadCommand,
@@ -227,4 +228,13 @@ test('a pause, and an only OSD that is out, are errors', slow, async () => {
     await sepiola(...accept.split(' '))
     await expect.poll(codes, patience).toEqual([])
   }
+})
+
+test.each([[[]], [['osd', 'allow r']]])('a scan with the OSD capabilities %j names the capability that it needs', slow, async (caps) => {
+  const [name, keyring] = [`client.weak${caps.length}`, `${cluster.dir}/weak${caps.length}.keyring`]
+  await sepiola('auth', 'get-or-create', name, 'mon', 'allow r', ...caps, '-o', keyring)
+  const { code, stderr } = await sepiola('--name', name, '--keyring', keyring, 'damage', 'scan')
+  rmSync(keyring)
+  expect(code).not.toBe(0)
+  expect(stderr).toContain("a scan needs the capability osd 'allow *'")
 })
