@@ -14,10 +14,18 @@ const OBSTACLES = ['EACCES', 'EPERM', 'EROFS', 'ENOTCONN', 'ESTALE']
  * @throws SepiolaError EACCES, EROFS or similar, with the remedy.
  */
 export function assertPermitted(folder: string, contents: FolderContents, own = folder): void {
+  assertAccess(folder, contents, own, FULL_ACCESS)
+}
+/** Like `assertPermitted`, for a folder that is only read. */
+export function assertReadable(folder: string, contents: FolderContents, own: string): void {
+  assertAccess(folder, contents, own, R_OK | X_OK)
+}
+
+function assertAccess(folder: string, contents: FolderContents, own: string, ofFolders: number): void {
   try {
-    accessSync(folder, FULL_ACCESS)
+    accessSync(folder, ofFolders)
     const { files, folders } = surveyFolder(folder, contents)
-    for (const path of folders) accessSync(path, FULL_ACCESS)
+    for (const path of folders) accessSync(path, ofFolders)
     for (const path of files) accessSync(path, R_OK)
   } catch (cause) {
     if (OBSTACLES.includes((cause as NodeJS.ErrnoException).code ?? '')) throw fileError(`cannot use ${folder}`, cause, own)

@@ -62,6 +62,10 @@ describe.runIf(canBeUser)('for a user other than root', () => {
     expect(await asUser('objectstore', 'fsck', folder)).toMatchObject({ code: 0 })
   })
 
+  test('salvage names every closed file and folder of an OSD', async () => {
+    for (const [n, path] of pathsIn(join(dir, 'osd.0')).entries()) await expectNamed(path, n, 'salvage', dir, join(parent, 'out'))
+  })
+
   test('the start and other commands name them too, and the remedies work', async () => {
     const closed = ['.', 'cluster.json', 'run', 'mon.a/store.db/CURRENT', 'mon.a', 'keyring']
     for (const [n, name] of closed.entries()) await expectNamed(join(dir, name), n, ...UP, '--dir', dir)

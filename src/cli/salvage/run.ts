@@ -3,7 +3,9 @@ import { hash } from 'node:crypto'
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs'
 import { basename, dirname, join, resolve, sep } from 'node:path'
 import { fromUtf8, SepiolaError } from '../../base/mod.ts'
+import { daemonContents } from '../../datadir/contents.ts'
 import { readMasterKeys } from '../../datadir/master-keys.ts'
+import { assertReadable } from '../../datadir/permissions.ts'
 import { dataDirectoryIn } from '../../datadir/server-folder.ts'
 import { daemonsWithStores } from '../../datadir/stored-daemons.ts'
 import { entriesOf, isStoreOpen } from '../../env/node/mod.ts'
@@ -140,11 +142,13 @@ function detailsOf({ head: { size, etag, mtimeMs, metadata } }: ReadableVersion)
 export async function runSalvage(argv: readonly string[], io: CliIo): Promise<number> {
   const { given, out, ofClients } = parse(argv)
   const dir = dataDirectoryIn(given)
+  assertReadable(dir, { files: { test: (name) => name === 'master-keys.json' } }, dir)
   const daemons = daemonsWithStores(dir)
   const [osds, monitors] = ['osd.', 'mon.'].map((kind) => daemons.flatMap((name) => (name.startsWith(kind) ? join(dir, name) : []))) as [
     string[],
     string[],
   ]
+  for (const folder of osds) assertReadable(folder, daemonContents.osd, dir)
   if (!osds.some((folder) => existsSync(join(folder, 'block'))))
     throw new SepiolaError('ENOENT', `no OSD with a block file was found in ${given}; name the folder of a server, or a data directory`)
   await assertUsable(given, [...osds, ...monitors], out)

@@ -2,9 +2,10 @@
 // block files are only read, and what a replay of the write-ahead log writes to them stays in memory.
 import { existsSync, mkdirSync, mkdtempSync, writeFileSync } from 'node:fs'
 import { tmpdir } from 'node:os'
-import { basename, join } from 'node:path'
+import { basename, dirname, join } from 'node:path'
 import { fromUtf8, SepiolaError } from '../../base/mod.ts'
 import { daemonContents } from '../../datadir/contents.ts'
+import { assertReadable } from '../../datadir/permissions.ts'
 import type { DiskFile, Env, Kv } from '../../env/mod.ts'
 import { copyReadable, copyStore, createNodeEnv, overlayOn, removeContents, removeEmptyFolder } from '../../env/node/mod.ts'
 import { readRecords } from '../../mon/store/records.ts'
@@ -85,6 +86,7 @@ export class Sources implements AsyncDisposable {
   async #readConfigKeys(): Promise<Map<string, string>> {
     const values = new Map<string, string>()
     for (const folder of this.#monitors) {
+      assertReadable(folder, daemonContents.mon, dirname(folder))
       const copy = join(this.#newFolder(basename(folder), 'mon'), 'store.db')
       copyStore(join(folder, 'store.db'), copy)
       const kv = await this.#env.kv.open(copy, { salvage: true, acceptDamage: true })
