@@ -11,7 +11,7 @@ import { dataDirectoryIn } from '../datadir/server-folder.ts'
 import { daemonsWithStores } from '../datadir/stored-daemons.ts'
 import type { Env } from '../env/mod.ts'
 import { createNodeEnv } from '../env/node/mod.ts'
-import { fsckOsd } from '../osd/mod.ts'
+import { fsckOsd, hasLoss } from '../osd/mod.ts'
 import { type BlockStore, expandBlockStore, type ObjectKey, openBlockStore } from '../store/mod.ts'
 import { type CliIo, UsageError } from './common/io.ts'
 import { assertNotRootFor } from './common/owner.ts'
@@ -30,13 +30,20 @@ a whole data directory, and the folder of a server.
   list        list the objects, optionally of one collection (a PG ID, or meta)
   export      print objects as JSON lines, with values in base64
   expand      raise the OSD's capacity to what its file system now offers
-  --repair    let fsck make the store usable again; it keeps every readable record and the damaged files, and lists what is lost
+  --repair    let fsck make the store usable again; it keeps every readable record and the damaged files, and lists the losses that it can name
   -o FILE     let export write the data of the object NAME to a file
   --size SIZE let expand raise the capacity to this size instead, such as 500G`
 
 type Io = Pick<CliIo, 'out' | 'err' | 'writeFile' | 'format'>
-const AFTER_LOSS =
-  "Records were lost. If this OSD has the only replica of S3 data, start it and run 'sepiola bucket check --check-objects --fix'.\n"
+const INCOMPLETE_LIST =
+  'This list may be incomplete: fsck can name a lost object only while the log of its PG survives and mentions it. Compare your data with a backup.\n'
+/** Damaged files alone do not prove that a record is lost. */
+function afterLoss(errors: readonly Problem[]): string {
+  const isProven = errors.some(({ kind, repaired }) => repaired && !['superblock', 'data', 'log', 'outdated'].includes(kind))
+  const remedy = "If this OSD has the only replica of S3 data, start it and run 'sepiola bucket check --check-objects --fix'."
+  return `${isProven ? 'Records were lost.' : 'Records may have been lost.'} ${remedy}\n`
+}
+const SUCCESS = 'fsck success\n'
 const pageObjects = 256
 
 /** @returns the exit code. @throws UsageError, SepiolaError. */
@@ -78,10 +85,10 @@ export async function runObjectstore(argv: readonly string[], io: Io): Promise<n
   if (verb === 'fsck') {
     const found = await fsckOsd(env, path, repair)
     const { collections, objects, bytes, omapKeys, blocks } = found
-    const hasLoss = found.errors.some(({ kind, repaired }) => repaired && kind !== 'superblock' && kind !== 'data')
+    const advice = (found.isLossListIncomplete ? INCOMPLETE_LIST : '') + (hasLoss(found.errors) ? afterLoss(found.errors) : '')
     return report(
       { ...found, errors: [...ofFiles, ...found.errors] },
-      `${collections} collections, ${objects} objects, ${bytes} bytes, ${omapKeys} omap keys, ${blocks} blocks\n${hasLoss ? AFTER_LOSS : ''}`,
+      `${collections} collections, ${objects} objects, ${bytes} bytes, ${omapKeys} omap keys, ${blocks} blocks\n${advice}`,
       io,
     )
   }
@@ -112,24 +119,30 @@ function reportingRepairs(onRepair: (what: string) => void): Env {
 /** Checks each store of a data directory. The OSDs come first, because a lost monitor is rebuilt from them. */
 async function fsckAll(dir: string, daemons: readonly string[], repair: boolean, io: Io): Promise<number> {
   const reports: Record<string, unknown> = {}
-  let code = 0
+  const [failed, damaged]: [string[], string[]] = [[], []]
   for (const name of daemons) {
     const isPlain = io.format === 'plain'
     if (isPlain) io.out(`${name}:\n`)
+    let isClean = false
     const collect = (text: string | Uint8Array): void => {
-      reports[name] = JSON.parse(String(text))
+      isClean = text === SUCCESS
+      if (isPlain) io.out(text)
+      else reports[name] = JSON.parse(String(text))
     }
-    const own = isPlain ? io : { ...io, out: collect }
+    const own = { ...io, out: collect }
     const result = await runObjectstore(['fsck', join(resolve(dir), name), ...(repair ? ['--repair'] : [])], own).catch(
       (error: unknown) => {
         if (!(error instanceof SepiolaError) || !['ENOENT', 'EIO'].includes(error.code)) throw error
         return report({ errors: [{ kind: 'store', detail: error.message, repaired: false }] }, '', own)
       },
     )
-    code = Math.max(code, result)
+    if (result !== 0) failed.push(name)
+    else if (!isClean) damaged.push(name)
   }
   if (io.format !== 'plain') io.out(json(reports, io))
-  return code
+  else if (failed.length > 0) io.out(`fsck failed: errors remain in ${failed.join(', ')}\n`)
+  else if (damaged.length > 0) io.out(`fsck repaired ${damaged.join(', ')}\n`)
+  return failed.length > 0 ? 1 : 0
 }
 
 function parse(argv: readonly string[]): { words: string[]; repair: boolean; output: string | undefined; size: number | undefined } {
@@ -168,9 +181,7 @@ function report(found: { readonly errors: readonly Problem[] }, contents: string
       io.out(`${kind}: ${object === undefined ? '' : `${object}: `}${detail}${outcome}\n`)
     }
     io.out(contents)
-    io.out(
-      found.errors.length === 0 ? 'fsck success\n' : `fsck found ${found.errors.length} errors, ${found.errors.length - left} repaired\n`,
-    )
+    io.out(found.errors.length === 0 ? SUCCESS : `fsck found ${found.errors.length} errors, ${found.errors.length - left} repaired\n`)
   } else io.out(json(found, io))
   return left > 0 ? 1 : 0
 }

@@ -33,6 +33,10 @@ export async function remainsIn(store: ObjectStore): Promise<PgRemains[]> {
   return found
 }
 
+/** The store-wide value that lists the collections whose pools a repair could not identify. */
+export const UNPLACED = 'unplaced_collections'
+export const unplacedIn = async (store: ObjectStore): Promise<string[]> => (await store.getMeta(UNPLACED))?.split(' ') ?? []
+
 export async function* objectsIn(store: ObjectStore, cid: string): AsyncGenerator<ObjectKey> {
   for (let after: ObjectKey | undefined; ; ) {
     const { objects, end } = await store.listObjects(cid, { after, max: PAGE })

@@ -15,15 +15,21 @@ import type { ObjectStore } from '../../store/types.ts'
 import { CopyDoubt, type LoggedObject } from '../core/mod.ts'
 import { MAPS, META } from '../disk/map-store.ts'
 import { isMember } from '../disk/pg-store.ts'
-import { infoIn, isSuperseded, newestChanges, objectsIn, type PgRemains, remainsIn } from '../disk/survivors.ts'
+import { infoIn, isSuperseded, newestChanges, objectsIn, type PgRemains, remainsIn, unplacedIn } from '../disk/survivors.ts'
 
 /** An OSD that is being examined keeps its blocks where they are. */
 export const WITHOUT_SHRINKING = { log: silentLogger, tunables: { shrinkMinBytes: Number.MAX_SAFE_INTEGER } } as const
 
 export interface OsdFsckReport extends Omit<FsckReport, 'errors'> {
+  /** Set after a repair if objects may be lost that `errors` does not name. */
+  readonly isLossListIncomplete?: true
   readonly errors: (Omit<FsckError, 'kind'> & { readonly kind: FsckError['kind'] | 'identity' | 'pg' | 'lost' | 'outdated' })[]
 }
 type Errors = OsdFsckReport['errors']
+
+/** Whether a repair has accepted a loss of records. */
+export const hasLoss = (errors: Errors): boolean =>
+  errors.some(({ kind, repaired }) => repaired && kind !== 'superblock' && kind !== 'data')
 
 /** Returns the content of osd.json, or undefined if the file is missing or damaged. */
 async function identityIn({ disk }: Env, dataDir: string): Promise<Record<string, unknown> | undefined> {
@@ -71,7 +77,12 @@ function flawsOf({ stored }: PgRemains): readonly string[] {
   return stored.info.doubt === CopyDoubt.lacking ? [...stored.flaws, 'it has lost records earlier'] : stored.flaws
 }
 
-async function checkPgs(store: ObjectStore, errors: Errors): Promise<void> {
+/** Whether a PG's log goes back to the PG's creation, so that it names every object. */
+const namesAllObjects = (one: PgRemains): boolean =>
+  typeof one.stored !== 'string' && flawsOf(one).length === 0 && one.stored.info.logTail.version === 0
+
+/** @returns whether the logs name every object of every PG that is left. */
+async function checkPgs(store: ObjectStore, errors: Errors): Promise<boolean> {
   const remains = await remainsIn(store)
   const nameless = (await store.listCollections()).filter(isLostCollection)
   for (const one of remains) {
@@ -83,12 +94,18 @@ async function checkPgs(store: ObjectStore, errors: Errors): Promise<void> {
       if (detail !== undefined) errors.push({ kind: 'lost', object: describeObject(one.cid, logged.oid), detail, repaired: true })
     }
   }
+  const unplaced = await unplacedIn(store)
+  let waiting = 0
   for (const cid of nameless.filter((name) => !remains.some((one) => one.cid === name))) {
     let objects = 0
     for await (const oid of objectsIn(store, cid)) objects += Number(isMember(oid))
     const detail = `the ${objects} objects in ${cid} belong to an unknown pool; 'sepiola salvage' and 'objectstore export' can read them`
-    if (objects > 0) errors.push({ kind: 'pg', detail, repaired: false })
+    if (unplaced.includes(cid)) errors.push({ kind: 'pg', detail, repaired: false })
+    else waiting += objects
   }
+  const plan = 'if this OSD has their only replica, its next start returns them to the pools that their names and hashes identify'
+  if (waiting > 0) errors.push({ kind: 'pg', detail: `${waiting} objects have lost their PGs; ${plan}`, repaired: true })
+  return waiting === 0 && remains.length > 0 && remains.every(namesAllObjects)
 }
 
 /** Checks the directory of a stopped OSD. @throws SepiolaError ENOENT (no store), EBUSY (in use). */
@@ -97,11 +114,12 @@ export async function fsckOsd(env: Env, dataDir: string, repair: boolean): Promi
   const { report, outdated } = await runFsck(env, dataDir, { repair, isKnown: identity?.['store'] === 'block' })
   if (!repair || report.errors.some(({ kind, repaired }) => kind === 'superblock' && !repaired)) return report
   const errors: Errors = []
+  let namesAll = false
   const store = await openBlockStore(env, dataDir, WITHOUT_SHRINKING)
   try {
     await restoreIdentity(store, identity ?? {}, errors)
     await restoreMeta(store)
-    if (identity) await checkPgs(store, errors)
+    if (identity) namesAll = await checkPgs(store, errors)
     const found = errors.find(({ repaired }) => repaired)
     if (found && !(await store.getMeta(REPAIRED_LOSS)))
       await store.setMeta(REPAIRED_LOSS, [found.object ?? [], found.detail].flat().join(': '))
@@ -113,5 +131,8 @@ export async function fsckOsd(env: Env, dataDir: string, repair: boolean): Promi
     const detail = 'a newer version or a deletion may have been lost'
     if (isMember(oid) && oid.name !== MAPS.name && !named.has(name)) errors.push({ kind: 'outdated', object: name, detail, repaired: true })
   }
-  return { ...report, errors: [...report.errors, ...errors] }
+  const all = [...report.errors, ...errors]
+  // Only the logs name lost objects. A lost frame or range of records can take a log's newest entries, or a whole PG, without a trace.
+  const isIncomplete = hasLoss(all) && (!namesAll || all.some(({ kind }) => kind === 'log' || kind === 'orphan'))
+  return { ...report, errors: all, ...(isIncomplete && { isLossListIncomplete: true }) }
 }

@@ -7,6 +7,7 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { Cluster } from '../../../cluster/mod.ts'
 import { createNodeEnv } from '../../../src/env/node/mod.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
+import { openBlockStore } from '../../../src/store/mod.ts'
 import { isRelease } from '../../support/length.ts'
 import { runCommandInside } from '../../support/run-command.ts'
 import { damageSector } from '../../support/sector-damage.ts'
@@ -121,6 +122,35 @@ test('an object whose record is lost is named, and does not hang', { timeout: 90
   const { output, ...found } = await afterRepair(() => change((key) => key.startsWith('O') && key.includes('object-55\0')))
   expect(found).toEqual({ lost: ['object-55'], outdated: [] })
   expect(output).toMatch(/^lost: \S+\/object-55: its record is lost/m)
+})
+
+test('deleting the objects that have lost a part of their block maps leaves a sound store', { timeout: 90_000 }, async () => {
+  const { output, lost } = await afterRepair(() => change(startsWith('X')))
+  expect(lost).toEqual(['object-100'])
+  expect(output).toMatch(/object-100: the object has 128 blocks in its block map.*fsck failed: errors remain in osd.0\n$/s)
+  const flaws = async (): Promise<readonly string[]> => {
+    const store = await openBlockStore(env, osd)
+    await store.close()
+    return store.flaws
+  }
+  expect(await flaws()).toEqual([])
+  {
+    await using cluster = await Cluster.start({ dir, onWarning: () => {} })
+    const rados = await cluster.connect()
+    await (await rados.openPool('data')).remove('object-100')
+    await rados.close()
+  }
+  expect(await flaws()).toEqual([])
+  expect(await runCommandInside(['objectstore', 'fsck', osd])).toMatchObject({ code: 0, stdout: expect.stringContaining('fsck success') })
+})
+
+test('a repair that finds no lost record does not claim a loss', { timeout: 90_000 }, async () => {
+  const { output, lost } = await afterRepair(() => {
+    dropRecovery()
+    for (const name of fs.readdirSync(db)) if (/^(CURRENT|MANIFEST)/.test(name)) fs.rmSync(join(db, name))
+  })
+  expect(lost).toEqual([])
+  expect(output).toContain('Records may have been lost.')
 })
 
 test('the earlier records of replaced and deleted objects are not served', { timeout: 90_000 }, async () => {

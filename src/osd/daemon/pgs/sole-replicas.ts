@@ -13,6 +13,7 @@ import type { MapStore } from '../../disk/map-store.ts'
 import { createOps, isMember, PG_META, persistOps } from '../../disk/pg-store.ts'
 import { infoIn, isSuperseded, newestChanges, objectsIn, type PgRemains, remainsIn } from '../../disk/survivors.ts'
 import type { PgsHost } from './advance.ts'
+import { placeNameless } from './nameless.ts'
 
 /** Holds objects during one transaction, on their way to another collection. */
 const IN_TRANSIT = 'in-transit'
@@ -179,7 +180,8 @@ class PoolRebuild {
 
 /** Runs before the PGs are loaded. @param newest the monitors' newest map, up to which `maps` has all their maps. */
 export async function rebuildSoleReplicas(host: PgsHost, maps: MapStore, newest: OSDMap, common: CommonOptions): Promise<void> {
-  const byPool = Map.groupBy(await remainsIn(host.store), ({ pg }) => pg.pool)
+  const remains = await remainsIn(host.store)
+  const byPool = Map.groupBy([...remains, ...(await placeNameless(host.store, newest, remains))], ({ pg }) => pg.pool)
   for (const pool of newest.pools.values())
     if (isSole(newest, pool)) await new PoolRebuild(host, maps, newest, pool, common).run(byPool.get(pool.id) ?? [])
 }

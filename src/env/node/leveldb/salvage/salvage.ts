@@ -97,7 +97,7 @@ async function rebuild(path: string, originals: string): Promise<void> {
   const more = survey.losses.length - LOSSES_NAMED
   const losses = [...survey.losses.slice(0, LOSSES_NAMED), ...(more > 0 ? [`${more} more files are damaged`] : [])]
   if (counts.outdated > 0) losses.push(`${counts.outdated} records may be outdated`)
-  const text = `the database was rebuilt from ${counts.kept} readable records: ${losses.join('; ') || 'no loss was found'}`
+  const text = `the database was rebuilt from ${counts.kept} readable records: ${losses.join('; ') || 'the files that are left show no damage, but cannot prove that they are complete'}`
   appendFileSync(marker, JSON.stringify(`${text}; the damaged files are in ${originals}`))
   for (const name of [REBUILDING, ...logNumbers(path).map(logName)]) await syncFile(`${path}/${name}`)
   await syncFolder(path)
