@@ -322,6 +322,7 @@ function faultyDisk(env: Env, faults: () => DiskFaults): { disk: Disk; kv: Env['
     sync: () => (isIdle() ? file.sync() : before(path, () => file.sync())),
     truncate: (size) => before(path, () => file.truncate(size)),
     size: () => before(path, () => file.size()),
+    isDetached: async () => (await file.isDetached?.()) ?? false,
     close: () => file.close(),
   })
   async function grow(path: string, file: DiskFile, offset: number, chunks: readonly Uint8Array[]): Promise<void> {
@@ -345,6 +346,7 @@ function faultyDisk(env: Env, faults: () => DiskFaults): { disk: Disk; kv: Env['
     approximateSize: (range) => before(path, () => kv.approximateSize(range)),
     compact: (range) => before(path, async () => kv.compact?.(range)),
     verify: () => kv.verify?.(),
+    isDetached: async () => (await kv.isDetached?.()) ?? false,
     close: () => kv.close(),
   })
   const { disk } = env

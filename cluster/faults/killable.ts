@@ -95,6 +95,7 @@ export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused
       sync: () => whileAlive(() => file.sync()),
       truncate: (size) => whileAlive(() => file.truncate(size)),
       size: () => whileAlive(() => file.size()),
+      isDetached: () => whileAlive(async () => (await file.isDetached?.()) ?? false),
       close: () => {
         cleanups.delete(close)
         return holding(close)
@@ -108,6 +109,7 @@ export function killable(env: Env): { env: Env; kill(): Promise<void>; setPaused
     return {
       get: (key) => kv.get(key),
       verify: () => kv.verify?.(),
+      isDetached: () => whileAlive(async () => (await kv.isDetached?.()) ?? false),
       getMany: (keys) => whileAlive(() => kv.getMany(keys)),
       batch: (ops, options) => whileAlive(() => kv.batch(ops, options)),
       async *iterate(range) {

@@ -1041,6 +1041,7 @@ export namespace sepiola {
     lostRecords: string
     doubtfulPgs: number
     refusedWrites: number
+    detachedFile: string
     constructor(properties?: OsdStat.$Properties)
     static encode(message: OsdStat.$Properties): Uint8Array
     /** @throws RangeError if the bytes are invalid. */
@@ -1068,6 +1069,7 @@ export namespace sepiola {
       lostRecords?: string | null
       doubtfulPgs?: number | null
       refusedWrites?: number | null
+      detachedFile?: string | null
     }
   }
   class PgStats {

@@ -2234,6 +2234,7 @@ class OsdStat {
     this.lostRecords = ''
     this.doubtfulPgs = 0
     this.refusedWrites = 0
+    this.detachedFile = ''
     if (m !== undefined) w.assign(this, m)
   }
   static encode(m) { return w.encode(writeOsdStat, m) }
@@ -2280,6 +2281,8 @@ function writeOsdStat(m, b, p) {
   if (v != null && v !== 0) { b[p++] = 200; b[p++] = 1; p = w.writeU32(b, p, v) }
   v = m.refusedWrites
   if (v != null && v !== 0) { b[p++] = 192; b[p++] = 2; p = w.writeU64(b, p, v) }
+  v = m.detachedFile
+  if (v != null && v !== '') { b[p++] = 202; b[p++] = 2; p = w.writeText(b, p, v) }
   return p
 }
 function readOsdStat(b, p, to) {
@@ -2310,6 +2313,7 @@ function readOsdStat(b, p, to) {
       case 194: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.lostRecords = v; continue
       case 200: v = b[p++]; if (v > 127) { v = w.readU32(b, p, v); p = w.readTo }; m.doubtfulPgs = v; continue
       case 320: v = b[p++]; if (v > 127) { v = w.readU64(b, p, v); p = w.readTo }; m.refusedWrites = v; continue
+      case 330: e = w.readEnd(b, p, to); v = w.readText(b, w.readTo, e); p = e; m.detachedFile = v; continue
     }
     p = w.skip(b, p, to, t)
   }

@@ -248,6 +248,8 @@ export interface DiskFile {
   sync(): Promise<void>
   truncate(size: number): Promise<void>
   size(): Promise<number>
+  /** Whether the file has been removed or replaced since it was opened, so that its path no longer leads to it. */
+  isDetached?(): Promise<boolean>
   close(): Promise<void>
 }
 
@@ -283,6 +285,8 @@ export interface Kv {
   compact?(range: { gte: Uint8Array; lt: Uint8Array }): Promise<void>
   /** Verifies the store's files now, because a record looks wrong. @throws SepiolaError EIO if they need a repair (`onNeedsRepair`). */
   verify?(): void
+  /** Whether the store's files have been removed or replaced since it was opened, beyond what it can repair. */
+  isDetached?(): Promise<boolean>
   close(): Promise<void>
 }
 export interface KvOpenOptions {
@@ -290,6 +294,8 @@ export interface KvOpenOptions {
   readonly onRepair?: ((what: string) => void) | undefined
   /** Called when the open store finds damage in its files. Every later call fails with this error. Opening the store again repairs it. */
   readonly onNeedsRepair?: ((error: Error) => void) | undefined
+  /** Keeps the store readable if its files are removed while it is open. The caller must watch `isDetached`, and stop writing. */
+  readonly outlivesFiles?: boolean
   /** Called when the store stops keeping the copies from which it repairs itself, as on a full disk. It resumes by itself. */
   readonly onUnprotected?: ((cause: string) => void) | undefined
   /**

@@ -126,6 +126,8 @@ export interface StoreSpace {
   readonly limitBytes?: number
   /** The random ID that the store got when it was created. */
   readonly storeId?: string
+  /** The path of a file of the store that has been removed or replaced while it is open. Further writes would not survive a restart. */
+  readonly detachedFile?: string
 }
 export interface OmapRange {
   readonly after?: string // exclusive

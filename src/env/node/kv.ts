@@ -83,8 +83,24 @@ async function readText(db: Db, range: KvRange): Promise<[string, Uint8Array][]>
   }
 }
 
+/** After the folder has been removed, LevelDB continues to write to the log that it has open. */
+function lastKnown(list: LogEngine['logs']): LogEngine['logs'] {
+  let logs: readonly number[] = []
+  return () => {
+    try {
+      const found = list()
+      if (found.length > 0) logs = found
+    } catch (error) {
+      if (codeOf(error) !== 'ENOENT') throw error
+    }
+    return logs
+  }
+}
+
 async function wrap(db: Db, path: string, found: Inspection, options: KvOpenOptions, release: () => void): Promise<Kv> {
-  const writes: OrderedWrites = new OrderedWrites({ ...engineOf(db, path), afterSync: (logs) => protector.afterSync(logs) })
+  const engine = engineOf(db, path)
+  const logs = options.outlivesFiles ? lastKnown(engine.logs) : engine.logs
+  const writes: OrderedWrites = new OrderedWrites({ ...engine, logs, afterSync: (synced) => protector.afterSync(synced) })
   const protector = new Protector(new StoreFolder(path), found, options, () => writes.batch([], true))
   await protector.start()
   /** Damage that LevelDB has noticed may be repairable. */
@@ -139,6 +155,7 @@ async function wrap(db: Db, path: string, found: Inspection, options: KvOpenOpti
     approximateSize: ({ gte, lt }) => guard(`cannot read ${path}`, db.approximateSize(gte, lt)),
     compact: ({ gte, lt }) => guarded('compact', () => db.compactRange(gte, lt)),
     verify: () => protector.verify(),
+    isDetached: () => protector.isDetached(),
     close: () => (closed ??= close()),
   }
 }

@@ -101,7 +101,6 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
   #messenger: Messenger | undefined
   #mon: MonLink | undefined
   readonly #boot = new Boot(this)
-  #isReportedFull = false
   #leaseHorizon = 0
   readonly clientSessions = new ClientSessions()
   readonly #mapWaiters = new MapWaiters((epoch) => epoch <= this.epoch && !this.#loading.isDue)
@@ -341,14 +340,10 @@ export class OsdDaemon implements BootHost, CreateHost, PeerHost, FailureDetecto
     this.#reports.sendStatsIfDue()
   }
 
-  /** Refreshes the free space of the disk. The monitors are notified immediately if the disk has become full or is no longer full. */
+  /** Refreshes the free space of the disk. It also shows whether the store's files are still in place. */
   look(): void {
     this.disk.look().then(
-      () => {
-        if (this.disk.full === this.#isReportedFull) return
-        this.#isReportedFull = this.disk.full
-        this.guard(() => this.#reports.sendStats(false))
-      },
+      () => this.guard(() => this.#reports.diskMeasured()),
       (error) => this.fatal(error),
     )
   }

@@ -1,7 +1,7 @@
 // Reports to the monitors: beacons, PG statistics, disk usage, and the up_thru and pg_temp requests of peering. Requests from one
 // event-loop turn are batched.
 import type { MessageBody, MessageName } from '../../../proto/mod.ts'
-import { type Options, type PgId, pgIdString } from '../../base/mod.ts'
+import { type Logger, type Options, type PgId, pgIdString } from '../../base/mod.ts'
 import type { Env, TimerHandle } from '../../env/mod.ts'
 import type { OSDMap } from '../../maps/mod.ts'
 import { slowOps } from '../clients/op-tracker.ts'
@@ -27,6 +27,7 @@ export interface ReportsHost {
   readonly commits: CommitLatency
   readonly heartbeatPeers: number[]
   readonly scrubs: OsdScrubs
+  readonly log: Logger
   readonly lostRecords: LostRecords
   guard(run: () => void): void
   report<N extends MessageName>(type: N, body: MessageBody<N> | object, options?: { keep?: string }): void
@@ -37,6 +38,7 @@ export class Reports {
   readonly #host: ReportsHost
   #dirtyStats = new Set<Pg>()
   #statsTimer: TimerHandle | undefined
+  #reportedDisk: Pick<DiskSpace, 'full' | 'detachedFile'> = { full: false, detachedFile: undefined }
   #statsSeq = 0
   /** The time of the last report of all PGs. Reports of single PGs must not postpone the next. */
   #lastFullStatsMs = 0
@@ -106,6 +108,17 @@ export class Reports {
       this.#host.guard(() => this.sendStats(false))
     })
   }
+  /** Notifies the monitors immediately when the disk begins or ceases to refuse writes. */
+  diskMeasured(): void {
+    const { full, detachedFile } = this.#host.disk
+    if (full === this.#reportedDisk.full && detachedFile === this.#reportedDisk.detachedFile) return
+    if (detachedFile !== undefined && detachedFile !== this.#reportedDisk.detachedFile) {
+      const advice = 'writes are refused; copy the objects out before you stop this process, because its data is lost when it ends'
+      this.#host.log.error({ path: detachedFile }, `a file of the store was removed or replaced; ${advice}`)
+    }
+    this.#reportedDisk = { full, detachedFile }
+    this.sendStats(false)
+  }
   sendStatsIfDue(): void {
     const { env, options } = this.#host
     if (env.clock.monotonic() - this.#lastFullStatsMs >= options.get('osd_stats_interval_ms')) this.sendStats(true)
@@ -142,6 +155,7 @@ export class Reports {
         seq: this.#statsSeq,
         shardsRepaired: this.#host.scrubs.repaired,
         refusedWrites: this.#host.disk.refused.count(nowMs, this.#host.map, this.#host.disk.usedRatio),
+        detachedFile: space?.detachedFile ?? '',
         lostRecords: this.#host.lostRecords.why,
         doubtfulPgs: this.#host.lostRecords.doubtfulPgs,
         fileSystem: space?.shared?.fileSystem ?? '',

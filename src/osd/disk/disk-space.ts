@@ -167,8 +167,17 @@ export class DiskSpace {
     const space = this.#space
     return space && Math.max(0, (space.cleanupBytes ?? space.availBytes) - CLEANUP_FLOOR_BYTES - this.#queued - this.#staging)
   }
+  /** See StoreSpace. */
+  get detachedFile(): string | undefined {
+    return this.#space?.detachedFile
+  }
+  /** The free space that other primaries may use. A replica cannot refuse a write, so a store that would lose it offers none. */
+  get offered(): number | undefined {
+    return this.detachedFile === undefined ? this.left : 0
+  }
   get report(): DiskReport {
-    return { roomBytes: this.left, cleanupBytes: this.#cleanupLeft, fileSystem: this.#space?.shared?.fileSystem ?? '' }
+    const cleanupBytes = this.detachedFile === undefined ? this.#cleanupLeft : 0
+    return { roomBytes: this.offered, cleanupBytes, fileSystem: this.#space?.shared?.fileSystem ?? '' }
   }
   /** Whether this many more bytes fit below the failsafe ratio. */
   fits(bytes: number): boolean {

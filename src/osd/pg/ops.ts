@@ -334,6 +334,7 @@ export class PgOps {
       this.#leaveUnchanged(op, state, context, outcome)
       return
     }
+    if (changes && pg.host.disk.detachedFile !== undefined) return this.#refuse(op, state, context, 'EROFS')
     const bytes = transactionBytes(outcome.changes as readonly Change[] as readonly StoreOp[])
     const delay = pg.host.holds.delay(core.pg.pool) ?? pg.host.disk.delay(op.need, bytes, core.actingBackfill.map(osdOf), pg.host.whoami)
     if (delay) return delay.then(() => (interval === pg.interval ? this.#order(op, state, context, ran, shardData) : undefined))

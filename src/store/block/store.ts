@@ -34,6 +34,7 @@ import type {
 import { headroomBytes } from './block-file.ts'
 import { objectName } from './cache.ts'
 import { Copier } from './copier.ts'
+import { checkingFiles } from './detached.ts'
 import type { Execution } from './execution.ts'
 import { openFiles, repairSuperblock, type StoreFiles } from './files.ts'
 import { FreeSpace } from './free-space.ts'
@@ -84,6 +85,7 @@ async function openOnce(env: Env, path: string, options: BlockStoreOptions): Pro
   const opened = await openFiles(env, path, {
     onRepair,
     onNeedsRepair: (error) => store?.fail(error),
+    outlivesFiles: true,
     onUnprotected: warnOfNoProtection(log, path),
   })
   try {
@@ -105,6 +107,7 @@ export class BlockStore implements ObjectStore {
   readonly #readErrors = new ReadErrors()
   readonly #opened: StoreFiles
   readonly #freeSpace: FreeSpace
+  readonly #measure: () => Promise<StoreSpace>
   readonly #state: StoreState
   readonly #transactions: Transactions
   readonly #copier: Copier
@@ -124,6 +127,7 @@ export class BlockStore implements ObjectStore {
   constructor(env: Env, opened: StoreFiles, { state, seq, flaws }: MountResult, options: BlockStoreOptions) {
     this.#opened = opened
     this.#freeSpace = new FreeSpace(state, env, opened.path)
+    this.#measure = checkingFiles(opened, () => this.#freeSpace.measure())
     this.#state = state
     this.flaws = flaws
     this.#log = state.log
@@ -443,7 +447,7 @@ export class BlockStore implements ObjectStore {
   async space(): Promise<StoreSpace> {
     await this.#ready()
     this.#transactions.deferredApply.applyAll()
-    return this.#freeSpace.measure()
+    return this.#measure()
   }
   async getMeta(key: string): Promise<string | undefined> {
     await this.#ready()

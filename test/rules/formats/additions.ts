@@ -12,5 +12,6 @@ export const ignorable: Readonly<Record<string, string>> = {
   'the previous release trusts the bucket lists, which are audited at every start until the upgrade is finalized':
     'RgwBucketChange RgwBucket.unlinked',
   'Only health checks read these. After a rollback, a scrub finds the damage again and counts it as scrub errors.': `UnreadableObject
-    PgScrubInfo.unreadable PgScrubInfo.unreadable_overflow PgScrubInfo.unreadable_revision PgStat.unreadable OsdStat.refused_writes`,
+    PgScrubInfo.unreadable PgScrubInfo.unreadable_overflow PgScrubInfo.unreadable_revision PgStat.unreadable OsdStat.refused_writes
+    OsdStat.detached_file`,
 }

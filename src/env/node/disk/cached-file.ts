@@ -6,6 +6,7 @@ import { promisify } from 'node:util'
 import { allocateForDisk, chunksLength } from '../../../base/mod.ts'
 import type { DiskFile } from '../../types.ts'
 import { fileError, guard } from '../errors.ts'
+import { PathCheck } from './detached.ts'
 import { LatencyEstimator } from './latency-estimator.ts'
 
 const fs = { close: promisify(close), fdatasync: promisify(fdatasync), fstat: promisify(fstat), ftruncate: promisify(ftruncate) }
@@ -23,10 +24,12 @@ export class CachedFile implements DiskFile {
   readonly #path: string
   readonly #reads = new LatencyEstimator(QUICK_READ_MS)
   readonly #syncs = new LatencyEstimator(QUICK_SYNC_MS)
+  readonly #pathCheck: PathCheck
   #unsyncedBytes = 0
   constructor(fd: number, path: string) {
     this.#fd = fd
     this.#path = path
+    this.#pathCheck = new PathCheck(fd, path)
   }
 
   read(offset: number, length: number, into?: Uint8Array): Promise<Uint8Array> {
@@ -99,6 +102,9 @@ export class CachedFile implements DiskFile {
   }
   async size(): Promise<number> {
     return (await guard(`cannot check the size of ${this.#path}`, fs.fstat(this.#fd))).size
+  }
+  async isDetached(): Promise<boolean> {
+    return ['other', 'nowhere'].includes(await this.#pathCheck.destination())
   }
   close(): Promise<void> {
     return guard(`cannot close ${this.#path}`, fs.close(this.#fd))

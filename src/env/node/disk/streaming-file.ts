@@ -102,6 +102,9 @@ export class StreamingFile implements DiskFile {
   size(): Promise<number> {
     return this.#cached.size()
   }
+  isDetached(): Promise<boolean> {
+    return this.#cached.isDetached()
+  }
   async close(): Promise<void> {
     await Promise.allSettled(this.#streaming)
     await this.#lock.take('closing', () => this.#direct.close().finally(() => this.#cached.close()))

@@ -30,6 +30,7 @@ export function checkRefusedWrites({ map, pgmap, stuckPgs = [] }: HealthInputs):
   if (!map) return undefined
   const causes: (readonly [string, readonly string[]])[] = [
     ['I/O is paused', map.hasFlag('pausewr') || map.hasFlag('pauserd') ? ["the cluster is paused: run 'sepiola osd unpause'"] : []],
+    ["a store's file is gone", detachedLines(map, pgmap)],
     ['no space is left', spaceLines(map, pgmap)],
     ['PGs are inactive', stuckPgs.map(({ id, state }) => `pg ${id} is ${state} and serves no requests: check that its OSDs are up and in`)],
   ]
@@ -37,6 +38,15 @@ export function checkRefusedWrites({ map, pgmap, stuckPgs = [] }: HealthInputs):
   const summary = `Writes are refused: ${found.map(([cause]) => cause).join(', ')}`
   const detail = found.flatMap(([, lines]) => lines)
   return check('WRITES_REFUSED', 'HEALTH_ERR', summary, detail, found.length)
+}
+
+function detachedLines(map: OSDMap, pgmap: PgMapService): string[] {
+  const copyOut = 'copy the objects out before you stop it, because its data is readable only while it runs'
+  const remedy = map.osds.length > 1 ? `stop the OSD if other OSDs have all its data; otherwise ${copyOut}` : copyOut
+  return pgmap
+    .osdStatsUp(map)
+    .filter(({ detachedFile }) => detachedFile)
+    .map(({ osd, detachedFile }) => `${JSON.stringify(detachedFile)} was removed or replaced while osd.${osd} was using it: ${remedy}`)
 }
 
 /** A pool that has reached its quota is left out, because that is a limit which an administrator has chosen for the pool's users. */

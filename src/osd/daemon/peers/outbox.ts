@@ -13,7 +13,7 @@ type Reply = pb.RepOpReply.$Properties
 interface OutboxHost {
   readonly env: Env
   readonly whoami: number
-  readonly disk: { readonly left: number | undefined }
+  readonly disk: { readonly offered: number | undefined }
 }
 
 export class Outbox {
@@ -64,6 +64,6 @@ export class Outbox {
   }
   #sendReplies(osd: number, replies: Reply[]): void {
     const { epoch, pg, version } = replies.shift() as Reply
-    this.#send(osd, 'RepOpReply', { epoch, pg, version, roomBytes: this.#host.disk.left, more: replies })
+    this.#send(osd, 'RepOpReply', { epoch, pg, version, roomBytes: this.#host.disk.offered, more: replies })
   }
 }

@@ -1,11 +1,12 @@
 // Keeps an open store recoverable: at every moment, the recovery point and the copies of the logs hold everything that is durable. Damage
 // that it finds is repaired when the store is opened again (repair.ts). A failure to protect, as on a full disk, never fails a write.
-import { mkdirSync } from 'node:fs'
+import { closeSync, existsSync, mkdirSync, openSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
 import { clearInterval, setInterval } from 'node:timers'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import { NeedsRepair } from '../../../kv/needs-repair.ts'
 import type { KvOpenOptions } from '../../../types.ts'
+import { PathCheck } from '../../disk/detached.ts'
 import { nodeDisk } from '../../disk/disk.ts'
 import { syncFile, syncFolder } from '../../files.ts'
 import { renameOverSync } from '../../removal.ts'
@@ -40,6 +41,8 @@ export class Protector {
   readonly #folder: StoreFolder
   readonly #options: KvOpenOptions
   readonly #manifest: number
+  readonly #manifestFd: number
+  readonly #manifestCheck: PathCheck
   readonly #tables: KeptTables
   readonly #copies: LogCopies
   readonly #patrol: Patrol
@@ -62,6 +65,9 @@ export class Protector {
     this.#folder = folder
     this.#options = options
     this.#manifest = folder.liveNumbers(manifestName).at(-1) as number
+    const path = folder.live(manifestName(this.#manifest))
+    this.#manifestFd = openSync(path, 'r')
+    this.#manifestCheck = new PathCheck(this.#manifestFd, path)
     this.#point = point
     this.#tables = new KeptTables(folder, this.#manifest, withParity)
     this.#copies = new LogCopies(folder)
@@ -101,6 +107,16 @@ export class Protector {
     if (this.#damage) throw this.#damage
   }
 
+  async isDetached(): Promise<boolean> {
+    const destination = await this.#manifestCheck.destination()
+    return destination === 'other' || (destination === 'nowhere' && this.#isGone)
+  }
+  /** Whether the manifest and the recovery point have both been removed, so that the store could not be opened again. */
+  get #isGone(): boolean {
+    const name = manifestName(this.#manifest)
+    return !existsSync(this.#folder.live(name)) && !existsSync(this.#folder.kept(name))
+  }
+
   /** Called after a batch has been synced, and before the next write. The batch is protected when this resolves. @throws NeedsRepair. */
   async afterSync(logs: readonly number[]): Promise<void> {
     this.#isIdle = false
@@ -126,6 +142,7 @@ export class Protector {
   /** Protects what the last writes have left. @param lastWrite runs when no tick can write any more. */
   async close(lastWrite: () => Promise<void>): Promise<void> {
     clearInterval(this.#timer)
+    closeSync(this.#manifestFd)
     await this.#ticking
     await lastWrite()
     // A damaged store may have refused the last write, and the repair must find the unsynced batches too.
@@ -251,6 +268,8 @@ export class Protector {
     }
   }
   #failed(error: Error): void {
+    // A repair would close the files, which hold the only remaining copy of the records.
+    if (this.#options.outlivesFiles && this.#isGone) return
     if (!(error instanceof DamagedFile)) this.#suspend(error)
     else if (!this.#damage) {
       this.#damage = new NeedsRepair(this.#folder.live(error.message))

@@ -1,0 +1,41 @@
+// The files of a running OSD are removed or replaced. It must refuse writes, name the cause in the health, and keep serving reads.
+import fs from 'node:fs'
+import { join } from 'node:path'
+import { afterAll, beforeAll, expect, test } from 'vitest'
+import { Cluster } from '../../../cluster/mod.ts'
+import type { IoCtx } from '../../../src/librados/mod.ts'
+
+const patience = { timeout: 60_000, interval: 100 }
+const data = Buffer.alloc(200_000, 'data')
+let cluster: Cluster
+let io: IoCtx
+const refusal = async (): Promise<string> => JSON.stringify((await cluster.status()).health.checks['WRITES_REFUSED'] ?? '')
+
+beforeAll(async () => {
+  cluster = await Cluster.start({ mons: 1, osds: 1, mds: 0, rgw: 0, store: 'block' })
+  const rados = await cluster.connect()
+  await rados.createPool('data', { pgNum: 1 })
+  io = await rados.openPool('data')
+  await io.writeFull('kept', data)
+}, 60_000)
+afterAll(() => cluster.stop())
+
+test.each([
+  ['block', 'removed'],
+  ['block', 'replaced'],
+  ['db', 'removed'],
+  ['db', 'replaced'],
+])('while %s is %s, writes are refused and reads continue', { timeout: 180_000 }, async (name, how) => {
+  const path = join(cluster.dir, 'osd.0', name)
+  const aside = join(cluster.dir, 'aside')
+  fs.renameSync(path, aside)
+  if (how === 'replaced') fs.cpSync(aside, path, { recursive: true })
+  await expect.poll(refusal, patience).toContain("a store's file is gone")
+  await expect(io.writeFull('new', data)).rejects.toMatchObject({ code: 'EROFS' })
+  await expect(io.remove('kept')).rejects.toMatchObject({ code: 'EROFS' })
+  expect(data.equals(await io.read('kept'))).toBe(true)
+  fs.rmSync(path, { recursive: true, force: true })
+  fs.renameSync(aside, path)
+  await expect.poll(refusal, patience).toBe('""')
+  await io.writeFull('new', data)
+})
