@@ -13,6 +13,7 @@ const RETRY_MS = 1000
 export class ObjectCounter {
   readonly #pg: RunningPg
   #running = false
+  #loggedError = ''
   #retry: { cancel(): void } | undefined
   /** The last object that has been counted or is being counted. */
   #cursor: ObjectKey | undefined
@@ -45,8 +46,9 @@ export class ObjectCounter {
         host.fatal(error)
         return
       }
-      // An object info is damaged. The next read of that object repairs it.
-      host.log.error({ pg: this.#pg.cid, error: String(error) }, 'counting objects failed')
+      // An object info is damaged. The next read of that object repairs it. Without another replica it stays damaged until it is deleted.
+      if (this.#loggedError !== String(error)) host.log.error({ pg: this.#pg.cid, error: String(error) }, 'counting objects failed')
+      this.#loggedError = String(error)
       this.#running = false
       this.#retry = host.env.timers.after(RETRY_MS, () => {
         this.#retry = undefined
