@@ -150,6 +150,8 @@ export function s3ErrorOf(error: unknown): S3Error {
     if (error.code === 'ETIMEDOUT' && error.message.includes('the monitors')) return unreachable('no monitor responds', error)
     if (error.code === 'ENOSPC' || error.code === 'EDQUOT')
       return new S3Error('ServiceUnavailable', 'The cluster is full. Delete data or add capacity, then try again.', {}, { cause: error })
+    if (error.code === 'EROFS')
+      return new S3Error('ServiceUnavailable', "Writes are refused. 'sepiola health detail' gives the cause.", {}, { cause: error })
     if (error.code === 'EPERM' || error.code === 'EACCES') return new S3Error('InternalError', LACKS_CAPABILITY, {}, { cause: error })
     if (error.code === 'EIO') return new S3Error('InternalError', UNREADABLE, {}, { cause: error })
     if (error.code === 'ESHUTDOWN') return unreachable('the gateway is on the blocklist, or its connection is closed', error)

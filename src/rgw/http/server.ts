@@ -205,7 +205,7 @@ export class HttpServer implements ConnectionHost {
     wire.notes.error = known
     if (known.status >= 500) {
       const cause = error instanceof S3Error ? error.cause : error
-      const isRefusal = isCode(cause, 'ENOSPC', 'EDQUOT', 'EPERM', 'EACCES', 'ETIMEDOUT')
+      const isRefusal = isCode(cause, 'ENOSPC', 'EDQUOT', 'EROFS', 'EPERM', 'EACCES', 'ETIMEDOUT')
       const err = isError(cause) && !isRefusal ? (cause.stack ?? String(cause)) : String(cause ?? error)
       // The query string can hold secret keys and tokens.
       this.#options.log.error({ id: wire.id, method: wire.method, url: wire.url.split('?', 1)[0], code: known.code, err }, 'request failed')
