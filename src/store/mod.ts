@@ -9,8 +9,7 @@ export { type MkfsOptions, mkfsBlockStore } from './block/mkfs.ts'
 export { peekOmap } from './block/peek.ts'
 export { BlockStore, type BlockStoreOptions, openBlockStore } from './block/store.ts'
 export { type Change, changesFromPb, changesToPb, pairsFromPb, pairsToPb, toStoreOps } from './changes.ts'
-/** @internal */
-export { Damage, isLostCollection, UNRECORDED_LOSS } from './damage.ts'
+export { Damage, isLostCollection } from './damage.ts'
 export * from './deprecated.ts'
 export { type DiskImage, MemoryDisk } from './memory/disk.ts'
 export { MemoryStore, type MemoryStoreOptions } from './memory/store.ts'
@@ -26,4 +25,4 @@ export * from './types.ts'
 /** @internal */
 export { type FsckResult, runFsck } from './block/fsck/fsck.ts'
 /** @internal */
-export { REPAIRED_LOSS } from './damage.ts'
+export { REPAIRED_LOSS, UNRECORDED_LOSS } from './damage.ts'
