@@ -165,7 +165,8 @@ test.runIf(isLong)('join, add-osd and leave refuse foreign files by name, and ke
     ofAnotherCluster: join(cluster.dir, 'osd.0'),
   })
   const expectRefused = async (line: string, daemon: string): Promise<void> => {
-    const look = async () => [treeOf(dir, /^(run|log|osd\.1)$/), (await cluster.status()).osdmap.num_osds]
+    // The copy of a small file changes whenever the file is written, even with the same content.
+    const look = async () => [treeOf(dir, /^(run|log|osd\.1)$|\.00000000-/), (await cluster.status()).osdmap.num_osds]
     for (const [obstacle, plant] of Object.entries(obstacles)) {
       const planted = plant(siteOf(daemon))
       try {

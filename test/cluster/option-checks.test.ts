@@ -30,6 +30,7 @@ const SKIPPED_FUNCTIONS: Readonly<Record<string, string>> = {
   checkS3Faults: 'one step of the check of Cluster#inject',
   checkWords: 'one step of the check of Cluster.start',
   mountVfs: 'it needs node:vfs, and hands its options to FileSystem.mount',
+  'RgwOptions#availability': 'a callback, which only the gateway calls',
   'new RadosError': "as Error's constructor",
   'new CrushError': "as Error's constructor",
   'new Store': 'exported as a type; openStore creates it',

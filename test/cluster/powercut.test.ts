@@ -4,9 +4,11 @@ import { expect, test } from 'vitest'
 import { openDirect } from '../../src/env/node/disk/direct-file.ts'
 import { cutAll } from '../powercut/campaign.ts'
 import { type ApiName, largeApis, serverApis, smallApis } from '../powercut/content.ts'
+import { NothingToAimAt } from '../powercut/moments.ts'
 import { canRecord, directBytesOf, makeWorkFolder, type Recording, record } from '../powercut/recording.ts'
 import { isRelease } from '../support/length.ts'
 
+const SECONDS_MAX = 64
 const isRecordable = await canRecord()
 
 async function expectNoLoss(
@@ -28,6 +30,10 @@ async function expectNoLoss(
     expect(lost.map(({ seconds, why, result }) => ({ seconds, why, problems: result.problems }))).toEqual([])
     // Every interface had acknowledged a write before the last cut.
     expect(Object.keys(cuts.at(-1)?.result.promised ?? {}).sort()).toEqual([...apis].sort())
+  } catch (error) {
+    // A store begins a new file after a fixed amount of writes, which takes longer on a busy machine.
+    if (!(error instanceof NothingToAimAt) || seconds >= SECONDS_MAX) throw error
+    await expectNoLoss(mons, apis, 4 * seconds, aimed, check)
   } finally {
     rmSync(folder, { recursive: true, force: true })
   }

@@ -73,6 +73,9 @@ export interface Span {
   readonly last: number
 }
 
+/** The recording is too short for aimed cuts. */
+export class NothingToAimAt extends Error {}
+
 /** Each store gets as many, however often it begins new files. */
 export function aimedMoments(root: string, notes: readonly Note[], { first, last }: Span, count: number, random: SimRandom): Moment[] {
   const windows = findWindows(root, notes).filter(({ from, to }) => to > first && from < last)
@@ -91,7 +94,7 @@ export function aimedMoments(root: string, notes: readonly Note[], { first, last
     return { at: at + 1, why: `the name of ${relative(root, path)} has just changed`, isAimed: true }
   }
   if (byStore.length === 0 || names.length === 0)
-    throw new Error('no store began a new file while the cluster was recorded: record for longer (--seconds)')
+    throw new NothingToAimAt('no store began a new file while the cluster was recorded: record for longer (--seconds)')
   return Array.from({ length: count }, (_, i) => (i % 4 === 3 ? afterName() : inWindow(byStore[i % byStore.length] as Window[])))
 }
 
