@@ -370,12 +370,7 @@ export const mutants: readonly Mutant[] = [
 
   // --- stores ---
   ...storeMutants,
-  atMonitors(
-    "the monitors' store is not synced",
-    'src/mon/store/store.ts',
-    ': ops, { sync })',
-    ': ops, { sync: sync && false })',
-  ),
+  atMonitors("the monitors' store is not synced", 'src/mon/store/store.ts', ': ops, { sync })', ': ops, { sync: sync && false })'),
   onPoorDisks(
     'a block with a transient read error is treated as damaged',
     'src/store/block/block-changes.ts',
