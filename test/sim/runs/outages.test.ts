@@ -129,7 +129,7 @@ const adminCalls: Requests = [
   ),
 ]
 
-/** Sends all requests, each at a random time. @returns those that did not end with 503 and the cause within the limit. */
+/** Sends all requests, each at a random time. @returns the requests that did not end with 503 and the cause within the limit. */
 async function unexplained(site: Site, requests: Requests, cause: RegExp, random: SimRandom): Promise<unknown[]> {
   const answers = requests.map(async ([name, ...request]) => {
     await site.cluster.world.sleep(random.below(15_000))

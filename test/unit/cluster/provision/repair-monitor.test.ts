@@ -83,7 +83,7 @@ async function eraseRecords(isLost: (key: string) => boolean): Promise<void> {
 test.each([
   ['folder', monitor],
   ['store', store],
-])('a monitor that has lost its %s is not created anew, and is rebuilt from the OSD', async (_what, path) => {
+])('a monitor that has lost its %s does not start empty, and is rebuilt from the OSD', async (_what, path) => {
   remove(path)
   await expect(start()).rejects.toThrow(`run 'sepiola objectstore fsck ${monitor} --repair'`)
   expect(existsSync(store)).toBe(false)
