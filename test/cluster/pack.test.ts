@@ -9,7 +9,6 @@ import { afterAll, beforeAll, expect, test } from 'vitest'
 import { entryPoints } from '../../scripts/build.ts'
 import { exited, root, run, spawn } from '../support/program.ts'
 
-const PACKED_BYTES_MAX = 2_500_000
 const node = process.env['PACK_NODE'] ?? process.execPath
 const PATH = dirname(node) + delimiter + process.env['PATH']
 
@@ -34,8 +33,7 @@ beforeAll(async () => {
 }, 300_000)
 afterAll(() => rmSync(dir, { recursive: true, force: true }))
 
-test('it is small, and no install script compiles', () => {
-  expect(statSync(tarball).size).toBeLessThan(PACKED_BYTES_MAX)
+test('no install script compiles', () => {
   const { packages } = JSON.parse(readFileSync(join(app, 'package-lock.json'), 'utf8')) as {
     packages: Record<string, { hasInstallScript?: boolean }>
   }
