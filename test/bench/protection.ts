@@ -1,5 +1,6 @@
 // `npm run bench:protection [-- ROUNDS]` measures what the protection against bad sectors costs a server, beside the previous release in
 // the same run. Small objects are the worst case, because they have the most metadata for their size.
+// A shared machine changes its speed by tens of percent within a minute, so the two servers take short turns.
 import { execFileSync } from 'node:child_process'
 import { join } from 'node:path'
 import { previousRelease } from '../support/previous-release.ts'
@@ -8,45 +9,84 @@ import { cpuOf, quietMachine, sleep } from './cpu.ts'
 import { SingleServer } from './sides/single-server.ts'
 import { prepareLoad } from './works/s3-requests.ts'
 
-const ROUNDS = Number(process.argv[2] ?? 9)
-const [WARM_UP_KEYS, KEYS, BYTES] = [20_000, 80_000, 4096]
+const ROUNDS = Number(process.argv[2] ?? 5)
+const [WARM_UP_TURNS, TURNS, KEYS_IN_TURN, BYTES] = [5, 20, 4000, 4096]
 /** A store has finished its compactions and moved its recovery point by then. */
 const REST_MS = 5000
 
 const previous = await previousRelease()
 if (previous.whyNot) throw new Error(previous.whyNot)
-const programs = { previous: join(previous.folder, 'dist/sepiola.js'), current: program }
+const previousProgram = join(previous.folder, 'dist/sepiola.js')
 
 const ROWS = ['PUTs per second', 'CPU per PUT (µs)', 'disk after the load (MiB)', 'disk at rest (MiB)'] as const
 
-async function measure(path: string): Promise<number[]> {
-  const server = await SingleServer.start('sepiola', (own) => {
-    const keys = { MINIO_ROOT_USER: own.s3.accessKeyId, MINIO_ROOT_PASSWORD: own.s3.secretAccessKey }
-    own.spawn(process.execPath, [path, 'server', 'data', '--address', own.address], keys)
-  })
-  // A compaction may remove a file while du runs. du counts a file with two names once.
-  const diskMiB = (): number =>
-    Number.parseInt(execFileSync('sh', ['-c', 'du -sk data 2>/dev/null; true'], { cwd: server.dir, encoding: 'utf8' }), 10) / 1024
-  try {
-    await (await prepareLoad(server.s3, 'put', { prefix: 'a', keys: WARM_UP_KEYS, bytes: BYTES }, 0))()
-    const load = await prepareLoad(server.s3, 'put', { prefix: 'b', keys: KEYS, bytes: BYTES }, 0)
-    await quietMachine()
-    const cpuBefore = cpuOf(server.pid).self
-    const { ops, seconds } = await load()
-    const loadedMiB = diskMiB()
-    await sleep(REST_MS)
-    return [ops / seconds, ((cpuOf(server.pid).self - cpuBefore) * 1e6) / ops, loadedMiB, diskMiB()]
-  } finally {
-    await server.end()
+/** A server that is paused between its turns. */
+class Side {
+  readonly #server: SingleServer
+  readonly #total = { ops: 0, seconds: 0, cpuSeconds: 0 }
+
+  private constructor(server: SingleServer) {
+    this.#server = server
   }
+  static async start(path: string): Promise<Side> {
+    const server = await SingleServer.start('sepiola', (own) => {
+      const keys = { MINIO_ROOT_USER: own.s3.accessKeyId, MINIO_ROOT_PASSWORD: own.s3.secretAccessKey }
+      own.spawn(process.execPath, [path, 'server', 'data', '--address', own.address], keys)
+    })
+    await server.pause()
+    return new Side(server)
+  }
+
+  async takeTurn(turn: number): Promise<void> {
+    const server = this.#server
+    const load = await prepareLoad(server.s3, 'put', { prefix: `${1000 + turn}/`, keys: KEYS_IN_TURN, bytes: BYTES }, 0)
+    const cpuBefore = cpuOf(server.pid).self
+    await server.resume()
+    const { ops, seconds } = await load()
+    await server.pause()
+    if (turn < WARM_UP_TURNS) return
+    this.#total.ops += ops
+    this.#total.seconds += seconds
+    this.#total.cpuSeconds += cpuOf(server.pid).self - cpuBefore
+  }
+
+  /** Returns a figure for each row. */
+  async finish(): Promise<number[]> {
+    const { ops, seconds, cpuSeconds } = this.#total
+    const loadedMiB = this.#diskMiB()
+    await this.#server.resume()
+    await sleep(REST_MS)
+    return [ops / seconds, (cpuSeconds * 1e6) / ops, loadedMiB, this.#diskMiB()]
+  }
+  /** A compaction may remove a file while du runs. du counts a file with two names once. */
+  #diskMiB(): number {
+    const text = execFileSync('sh', ['-c', 'du -sk data 2>/dev/null; true'], { cwd: this.#server.dir, encoding: 'utf8' })
+    return Number.parseInt(text, 10) / 1024
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.#server.end()
+  }
+}
+
+/** Returns the figures of the previous release and of the current source. */
+async function measure(round: number): Promise<[number[], number[]]> {
+  await using before = await Side.start(previousProgram)
+  await using now = await Side.start(program)
+  await quietMachine()
+  for (let turn = 0; turn < WARM_UP_TURNS + TURNS; turn++)
+    for (const side of (turn + round) % 2 === 0 ? [before, now] : [now, before]) await side.takeTurn(turn)
+  return await Promise.all([before.finish(), now.finish()])
 }
 
 const median = (values: number[]): number => values.toSorted((a, b) => a - b)[values.length >> 1] as number
 
 const results = { previous: [] as number[][], current: [] as number[][] }
 for (let round = 0; round < ROUNDS; round++) {
-  const order = round % 2 === 0 ? (['previous', 'current'] as const) : (['current', 'previous'] as const)
-  for (const side of order) results[side].push(await measure(programs[side]))
+  const [before, now] = await measure(round)
+  results.previous.push(before)
+  results.current.push(now)
+  console.error(`round ${round + 1}: ratios ${now.map((value, row) => (value / (before[row] as number)).toFixed(3)).join(', ')}`)
 }
 for (const [row, name] of ROWS.entries()) {
   const [before, now] = [results.previous, results.current].map((rounds) => rounds.map((figures) => figures[row] as number)) as [
