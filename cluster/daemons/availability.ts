@@ -60,7 +60,7 @@ async function raisedChecks(rados: Rados, signal: AbortSignal): Promise<string[]
 }
 
 export function availabilityCheck(rados: Rados, layout: () => ClusterLayout): Check {
-  let lastRaised: readonly string[] = []
+  let lastRaised: readonly string[] | undefined
   return async (signal, wanted) => {
     const asking = wanted?.health ? raisedChecks(rados, signal) : undefined
     const pools = [...rados.osdMap.pools.values()].filter(isOfGateway)
@@ -68,6 +68,7 @@ export function availabilityCheck(rados: Rados, layout: () => ClusterLayout): Ch
     await readFromPrimaries(rados, pools, signal)
     lastRaised = (await asking) ?? lastRaised
     const raised = wanted?.health ? lastRaised : []
+    if (!raised) throw new SepiolaError('ETIMEDOUT', 'the health is unknown, because the monitors have not answered yet')
     const map = rados.osdMap
     const { osds, mons, monHosts } = layout()
     const local = new Set(osds.map(({ id }) => id))

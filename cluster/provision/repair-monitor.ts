@@ -3,12 +3,14 @@
 import { existsSync } from 'node:fs'
 import { basename, dirname, resolve } from 'node:path'
 import { DAEMON_CAPS, type EntityName, SepiolaError, textOf } from '../../src/base/mod.ts'
+import { daemonContents, directoryContents } from '../../src/datadir/contents.ts'
 import { readSmallFile } from '../../src/datadir/copies/small-files.ts'
 import { daemonState, isAlive } from '../../src/datadir/daemon-state.ts'
 import { ensureDaemonFolder, writeDaemonKeyring } from '../../src/datadir/folder-ownership.ts'
 import { ADMIN_CAPS, entityOf } from '../../src/datadir/keys.ts'
 import { type ClusterLayout, daemonsOf, hasCluster, paths, readLayout } from '../../src/datadir/layout.ts'
 import { masterKeysPath, readMasterKeys } from '../../src/datadir/master-keys.ts'
+import { assertReadable } from '../../src/datadir/permissions.ts'
 import { dataDirectoryIn } from '../../src/datadir/server-folder.ts'
 import type { Env } from '../../src/env/mod.ts'
 import type { OSDMap } from '../../src/maps/mod.ts'
@@ -40,6 +42,7 @@ export async function fsckMonitor(env: Env, path: string, repair: boolean): Prom
   const folder = paths.data(dir, name)
   // The monitor creates its store at its next start.
   if (existsSync(paths.mkfs(dir, name))) return { problems: [], repaired: false }
+  assertKeysReadable(dir, layout)
   if (!(await isMonitorFolder(env, folder))) {
     if (!repair) return { problems: ['the store is missing'], repaired: false }
     if (isAlive(daemonState(dir, name))) throw new SepiolaError('EBUSY', `${name} is running: stop it before you repair it`)
@@ -50,8 +53,14 @@ export async function fsckMonitor(env: Env, path: string, repair: boolean): Prom
   if (!result.losses?.some((loss) => loss.includes('config-key'))) return result
   const ofMasterKeys = masterKeys?.size
     ? `restored: the S3 master keys, from ${masterKeysPath(dir)}`
-    : `not restored: the S3 master keys, if there were any, because ${masterKeysPath(dir)} is ${masterKeys ? 'absent' : 'damaged'}; objects with SSE-S3 or SSE-KMS need them`
+    : `not restored: the S3 master keys, if there were any, because ${masterKeysPath(dir)} is ${masterKeys ? 'absent' : 'damaged'}; objects with SSE-S3 or SSE-KMS need them, and 'sepiola bucket check --check-objects --fix' names those objects`
   return { ...result, losses: [...result.losses, ofMasterKeys] }
+}
+
+/** A key that is only closed to this user must not be replaced as if it were lost. */
+function assertKeysReadable(dir: string, layout: ClusterLayout): void {
+  assertReadable(dir, { files: directoryContents.files }, dir)
+  for (const { name, kind } of daemonsOf(layout)) assertReadable(paths.data(dir, name), { files: daemonContents[kind].files }, dir)
 }
 
 function factsOf(env: Env, dir: string, layout: ClusterLayout, name: string, configKeys: MonitorFacts['configKeys']): MonitorFacts {

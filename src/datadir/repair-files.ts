@@ -31,6 +31,13 @@ function restore(path: string, { how, copy, found }: Finding & { kind: 'damaged'
   report(`${path} ${how}, and has been repaired from its copy${undo}`)
 }
 
+/** @returns whether the copy has been written. */
+function renewCopy(path: string, content: Buffer, report: Report): boolean {
+  const failure = writeCopy(path, content)
+  if (failure) report(`${path} has no copy to repair it from, because the copy could not be written: ${failure.message}`)
+  return !failure
+}
+
 function makeCopy(path: string, isValid: (content: Buffer) => boolean, report: Report): void {
   const hadCopy = hasCopy(path)
   const content = lstatSync(path, { throwIfNoEntry: false })?.isFile() ? readFileSync(path) : undefined
@@ -40,8 +47,7 @@ function makeCopy(path: string, isValid: (content: Buffer) => boolean, report: R
   }
   // An empty copy is the normal result of a full disk or a power failure.
   const wasDamaged = hadCopy && lstatSync(copyPathOf(path)).size > 0
-  writeCopy(path, content)
-  if (wasDamaged) report(`the copy of ${path} was damaged, and has been written again`)
+  if (renewCopy(path, content, report) && wasDamaged) report(`the copy of ${path} was damaged, and has been written again`)
 }
 
 function adopt(path: string, { isDoubtful, copy, found }: Finding & { kind: 'changed' }, report: Report): void {
@@ -49,7 +55,7 @@ function adopt(path: string, { isDoubtful, copy, found }: Finding & { kind: 'cha
     replaceFile(keptPathOf(path), copy.content)
     report(`${path} has changed, and is used as it is. If you did not edit it, restore the previous version with: ${undoing(path)}`)
   }
-  writeCopy(path, found)
+  renewCopy(path, found, report)
 }
 
 function repairFile(path: string, isValid: (content: Buffer) => boolean, report: Report): void {
@@ -59,7 +65,7 @@ function repairFile(path: string, isValid: (content: Buffer) => boolean, report:
   else if (finding.kind === 'changed') adopt(path, finding, report)
   // A current stamp lets the next change be told from damage.
   else if (finding.kind === 'intact' && JSON.stringify(finding.stamp) !== JSON.stringify(finding.copy.original))
-    writeCopy(path, finding.found)
+    renewCopy(path, finding.found, report)
 }
 
 function repairFolder(folder: string, contents: FolderContents, report: Report): void {

@@ -50,8 +50,11 @@ export function removeCopy(path: string): void {
   if (hasCopy(path)) removeFile(copyPathOf(path))
 }
 
-/** Records the content that a file has now. If the disk is full or failing, the file is left without a valid copy until the next start. */
-export function writeCopy(path: string, content: Buffer): void {
+/**
+ * Records the content that a file has now. The original is durable, so the caller's work does not fail for lack of a copy.
+ * @returns the error that has left the file without a valid copy. The next start tries again, and reports a failure.
+ */
+export function writeCopy(path: string, content: Buffer): Error | undefined {
   try {
     removeCopy(path)
     const original = stampOf(statSync(path, { bigint: true }))
@@ -63,8 +66,9 @@ export function writeCopy(path: string, content: Buffer): void {
     } finally {
       closeSync(fd)
     }
-  } catch {
-    // The original is durable, and the caller's work must not fail for lack of a copy.
+    return undefined
+  } catch (error) {
+    return error as Error
   }
 }
 

@@ -1,5 +1,5 @@
 // Platform-specific helpers for syncing files and validating file names.
-import { closeSync, fsyncSync, openSync, symlinkSync } from 'node:fs'
+import { closeSync, fsyncSync, openSync, statSync, symlinkSync } from 'node:fs'
 import { open } from 'node:fs/promises'
 import { resolve } from 'node:path'
 import { SepiolaError } from '../../base/mod.ts'
@@ -10,6 +10,9 @@ const flagsToSync = (system: System): string => (system === 'windows' ? 'r+' : '
 /** NTFS can flush a folder. Other Windows file systems and network shares refuse to open or flush it. */
 const isFolderRefused = (error: unknown, system: System): boolean =>
   system === 'windows' && ['EPERM', 'EACCES', 'EISDIR', 'EINVAL', 'ENOTSUP', 'EBADF'].includes(codeOf(error))
+
+/** Unlike `existsSync`, this does not take an error for absence. @throws the system's error. */
+export const isPresent = (path: string): boolean => statSync(path, { throwIfNoEntry: false }) !== undefined
 
 export const syncOpenFile = (fd: number): void => fsyncSync(fd)
 

@@ -1,7 +1,7 @@
 // The Kv interface on LevelDB.
 
 import { existsSync, readdirSync } from 'node:fs'
-import { open, readFile } from 'node:fs/promises'
+import { open } from 'node:fs/promises'
 import { dirname } from 'node:path'
 import { setImmediate as nextTurn } from 'node:timers/promises'
 import type { ClassicLevel } from 'classic-level'
@@ -17,6 +17,7 @@ import { StoreFolder } from './leveldb/protection/folder.ts'
 import { Protector } from './leveldb/protection/protector.ts'
 import { type Inspection, repairStore } from './leveldb/protection/repair.ts'
 import { openOrSalvage } from './leveldb/salvage/salvage.ts'
+import { readAround } from './leveldb/sectors.ts'
 import { reserveStore } from './lock/leveldb.ts'
 import { makePrivate } from './modes.ts'
 import { unlinkFile } from './removal.ts'
@@ -164,8 +165,9 @@ async function wrap(db: Db, path: string, found: Inspection, options: KvOpenOpti
 const damageFile = (path: string): string => `${path}/DAMAGED`
 
 async function knownDamage(path: string, found: string | undefined): Promise<string | undefined> {
-  const known = await readFile(damageFile(path), 'utf8').catch(() => undefined)
-  if (known !== undefined) return known
+  const known = readAround(damageFile(path))
+  if (known?.unreadableUntil === 0 && known.bytes.length > 0) return known.bytes.toString()
+  if (known) return found ?? `records were lost earlier, and ${damageFile(path)}, which describes the loss, is damaged`
   if (found === undefined) return undefined
   const file = await open(damageFile(path), 'w', 0o600)
   try {

@@ -3,6 +3,7 @@
 import { SepiolaError, silentLogger } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import {
+  compareObjectKeys,
   describeObject,
   type FsckError,
   type FsckReport,
@@ -50,11 +51,17 @@ async function restoreIdentity(store: ObjectStore, identity: Record<string, unkn
   }
 }
 
+/** A listing reads only keys, so it also finds an object whose record is damaged. */
+async function holdsMaps(store: ObjectStore, cid: string): Promise<boolean> {
+  for await (const oid of objectsIn(store, cid)) if (compareObjectKeys(oid, MAPS) === 0) return true
+  return false
+}
+
 /** Gives the collection of the OSD's maps its name again. */
 export async function restoreMeta(store: ObjectStore): Promise<void> {
   if (await store.collectionExists(META)) return
   for (const cid of (await store.listCollections()).filter(isLostCollection)) {
-    if (!(await store.stat(cid, MAPS).catch(() => undefined))) continue
+    if (!(await holdsMaps(store, cid))) continue
     const rename = { op: 'splitCollection', cid, to: META, bits: 0, seed: 0 } as const
     return store.queueTransaction([rename, { op: 'removeCollection', cid }])
   }

@@ -71,6 +71,7 @@ export class Log {
   #otherSeq = 0
   #checkpointed: number
   #writing = false
+  #hasWarned = false
   #failure: SepiolaError | undefined
 
   /** @param seq the sequence number of the checkpoint, which must cover all existing frames. */
@@ -180,10 +181,14 @@ export class Log {
 
   /** The receipt is never synced, and the next frame overwrites the same page, so it costs no disk write under load. */
   #confirm(seq: number, at: number): void {
-    const { file, superblock } = this.#state
+    const { file, superblock, log } = this.#state
     if ((at - this.#start) % this.#halfBlocks === 0 || at >= file.blocks) return
     // The frame is durable without it. A disk that has failed also fails the next frame.
-    file.write(at, 1, encodeReceipt(superblock.uuid, seq)).catch(() => {})
+    file.write(at, 1, encodeReceipt(superblock.uuid, seq)).catch((error) => {
+      if (this.#hasWarned || this.#failure) return
+      this.#hasWarned = true
+      log.warn({ error: String(error) }, "failed to write the receipt of the log's last frame; damage to that frame may go unreported")
+    })
   }
 
   /** Fails the log permanently and rejects all records that are not durable yet. */

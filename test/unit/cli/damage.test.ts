@@ -13,9 +13,11 @@ import {
   S3Client,
   UploadPartCommand,
 } from '@aws-sdk/client-s3'
-import { afterAll, beforeAll, expect, test } from 'vitest'
+import { afterAll, beforeAll, expect, test, vi } from 'vitest'
+import { availabilityCheck } from '../../../cluster/daemons/availability.ts'
 import { Cluster } from '../../../cluster/mod.ts'
 import { FileSystem } from '../../../src/cephfs/mod.ts'
+import { readLayout } from '../../../src/datadir/layout.ts'
 import type { IoCtx, Rados } from '../../../src/librados/mod.ts'
 import type { DamageList } from '../../../src/locate/mod.ts'
 import { Image, RBD } from '../../../src/rbd/mod.ts'
@@ -113,6 +115,20 @@ test('the first failed read raises an error, and only the routes that report the
   expect((await sepiola('health', 'detail')).stdout).toMatch(/^HEALTH_ERR 1 object cannot be read\n.*\n.*sepiola damage ls.*\n.*odd\\n/)
   expect(await routes()).toEqual({ ...SERVING, cluster: 503, 'cluster/read': 503 })
   expect((await sepiola('damage', 'ls')).stdout).toBe('"s3://plain/_odd\\n\\u001b[31m key"  unreadable\n')
+})
+
+test('the routes never take silent monitors for a healthy cluster', slow, async () => {
+  const check = availabilityCheck(rados, () => readLayout(cluster.dir))
+  const ask = (health = true) => check(AbortSignal.timeout(patience.timeout), { hasRejoined: false, health })
+  const silence = () => vi.spyOn(rados, 'monCommand').mockRejectedValue(new Error('no quorum'))
+  {
+    using _silence = silence()
+    await expect(ask()).rejects.toThrow('the health is unknown')
+    expect(await ask(false)).toMatchObject({ reads: true })
+  }
+  await expect.poll(() => ask(), patience).toMatchObject({ isDamaged: true })
+  using _silence = silence()
+  expect(await ask()).toMatchObject({ isDamaged: true })
 })
 
 test('the error survives a kill of the OSD and of the monitor', slow, async () => {

@@ -107,6 +107,15 @@ test('every small file has a private copy', () => {
   }
 })
 
+test('a copy that cannot be written is reported at each start, until it has been written', () => {
+  const copy = copyPathOf(paths.keyring(dir))
+  rmSync(copy)
+  mkdirSync(copy)
+  for (let start = 0; start < 2; start++) expect(repair()).toEqual([expect.stringMatching(/keyring has no copy .*EEXIST/)])
+  rmSync(copy, { recursive: true })
+  expect([repair(), statSync(copy).isFile()]).toEqual([[], true])
+})
+
 describe.each(Object.entries(DAMAGE))('%s', (kind, damage) => {
   const victims = (): [string, Buffer][] => [...originals].filter(([path]) => !isReset(path, kind))
 

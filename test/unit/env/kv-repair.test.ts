@@ -20,8 +20,11 @@ const faults = {
   isFull: false,
   /** The number of listings of a recovery folder that will fail. */
   failingListings: 0,
+  /** The file that cannot be examined. */
+  unexaminable: undefined as string | undefined,
 }
-const real = { readSync: fs.readSync, readdirSync: fs.readdirSync, linkSync: fs.linkSync, writeFileSync: fs.writeFileSync }
+const { readSync, readdirSync, linkSync, writeFileSync, statSync, existsSync } = fs
+const real = { readSync, readdirSync, linkSync, writeFileSync, statSync, existsSync }
 const fail = (code: string): never => {
   throw Object.assign(new Error(`${code}: injected`), { code })
 }
@@ -37,6 +40,8 @@ const faulty = {
     faults.failingListings--
     return fail('EMFILE')
   },
+  statSync: (...all: Parameters<typeof fs.statSync>) => (all[0] === faults.unexaminable ? fail('EIO') : real.statSync(...all)),
+  existsSync: (path: string) => path !== faults.unexaminable && real.existsSync(path),
   linkSync: (from: string, to: string) => (faults.hasNoLinks ? fail('EPERM') : real.linkSync(from, to)),
   writeFileSync: (...all: Parameters<typeof fs.writeFileSync>) => (faults.isFull ? fail('ENOSPC') : real.writeFileSync(...all)),
 }
@@ -49,7 +54,7 @@ afterAll(() => install(real))
 
 const root = fs.mkdtempSync(join(tmpdir(), 'sepiola-kv-repair-'))
 afterAll(() => fs.rmSync(root, { recursive: true }))
-afterEach(() => Object.assign(faults, { unreadable: undefined, hasNoLinks: false, isFull: false }))
+afterEach(() => Object.assign(faults, { unreadable: undefined, unexaminable: undefined, hasNoLinks: false, isFull: false }))
 let stores = 0
 const newPath = (): string => join(root, String(stores++))
 /** Keeps hard links. The copy of an open store that is idle is what a kill would leave. */
@@ -310,6 +315,30 @@ describe('an unlucky sequence', () => {
     const copy = copyOf(path)
     await kv.close()
     expect((await reopened(copy)).repairs).toEqual([])
+  })
+
+  test('a file that cannot be examined never counts as missing', async () => {
+    const { path, kv, model } = await busyStore(15)
+    await kv.close()
+    for (const name of [...filesOf(path), 'recovery']) {
+      const copy = copyOf(path)
+      faults.unexaminable = join(copy, name)
+      const outcome = await reopened(copy).catch((error) => error.code)
+      if (outcome !== 'EIO') expect(outcome, name).toEqual({ content: model, repairs: [] })
+      faults.unexaminable = undefined
+      expect(await reopened(copy), name).toEqual({ content: model, repairs: [] })
+    }
+  })
+
+  test.each(['unreadable', 'empty'])('a loss stays known while the file that describes it is %s', async (state) => {
+    const { path, kv, model } = await busyStore(16)
+    await kv.close()
+    const note = join(path, 'DAMAGED')
+    fs.writeFileSync(note, state === 'empty' ? '' : 'committed changes are missing')
+    faults.unreadable = { ...fs.statSync(note), offset: 0 }
+    await expect(reopened(path)).rejects.toThrow('records were lost earlier')
+    expect((await reopened(path, { onDamage: () => {}, acceptDamage: true })).content).toEqual(model)
+    expect((await reopened(path)).content).toEqual(model)
   })
 
   test('writes continue when the recovery point could not be removed at the first attempt', async () => {

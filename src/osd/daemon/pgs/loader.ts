@@ -47,10 +47,9 @@ export class PgLoader {
     const flaws = needsMonitors ? undefined : await loadPgs(this.#host, this.#maps, newest, ofCores)
     if (flaws) await this.#report(flaws)
     else {
-      log.error(
-        { epoch: newest?.epoch ?? 0 },
-        "maps required by this OSD's PGs are missing from its store; waiting for maps from the monitors",
-      )
+      const fields = { epoch: newest?.epoch ?? 0 }
+      if (needsMonitors) log.warn(fields, 'fsck has repaired the store; waiting for maps from the monitors to finish the repair')
+      else log.error(fields, "maps required by this OSD's PGs are missing from its store; waiting for maps from the monitors")
       await this.#maps.forget()
       this.#waiting = []
     }

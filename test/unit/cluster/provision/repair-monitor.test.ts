@@ -1,9 +1,10 @@
 // The only monitor of a cluster is damaged in many ways. It never starts from what is left, and `fsck --repair` brings all data back.
-import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, statSync, truncateSync } from 'node:fs'
+import fs, { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, statSync, truncateSync } from 'node:fs'
+import { syncBuiltinESMExports } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { S3 } from '@aws-sdk/client-s3'
-import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest'
+import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest'
 import { Cluster } from '../../../../cluster/mod.ts'
 import { fromUtf8 } from '../../../../src/base/mod.ts'
 import { FileSystem } from '../../../../src/cephfs/mod.ts'
@@ -38,8 +39,8 @@ beforeAll(async () => {
   for (let i = 0; i < 30; i++) await cli(`config-key set k${i} ${i}`)
   {
     await using rados = await cluster.connect()
-    await using fs = await FileSystem.mount(rados)
-    await fs.writeFile('/file', 'file')
+    await using files = await FileSystem.mount(rados)
+    await files.writeFile('/file', 'file')
   }
   await cluster.stop()
   cpSync(dir, whole, { recursive: true })
@@ -59,8 +60,8 @@ async function expectAllData(): Promise<void> {
   s3.destroy()
   expect(await cli('user list')).toContain('alice')
   await using rados = await cluster.connect()
-  await using fs = await FileSystem.mount(rados)
-  expect(await fs.readFile('/file', 'utf8')).toBe('file')
+  await using files = await FileSystem.mount(rados)
+  expect(await files.readFile('/file', 'utf8')).toBe('file')
 }
 /** @returns what the repair has printed. */
 async function repair(): Promise<string> {
@@ -123,6 +124,23 @@ test('a repair refuses to create an empty cluster while the OSD cannot be read',
   truncateSync(join(dir, 'osd.0', 'block'))
   expect((await fsck('--repair')).stderr).toMatch(/neither the monitor nor an OSD has an OSD map; osd\.0 cannot be read/)
   await expect(start()).rejects.toThrow('objectstore fsck')
+})
+
+test.each(['keyring', 'master-keys.json', 'rgw.a/keyring'])('a repair does not take a closed %s for a lost key', async (name) => {
+  remove(monitor)
+  // Root can read any file, so the refusal is injected.
+  const [path, access] = [join(dir, name), fs.accessSync]
+  const spy = vi.spyOn(fs, 'accessSync').mockImplementation((file, mode) => {
+    if (file === path) throw Object.assign(new Error(`EACCES: permission denied, access '${path}'`), { code: 'EACCES', path })
+    access(file, mode)
+  })
+  syncBuiltinESMExports()
+  const { code, stderr } = await fsck('--repair').finally(() => {
+    spy.mockRestore()
+    syncBuiltinESMExports()
+  })
+  expect([code === 0, existsSync(monitor)]).toEqual([false, false])
+  expect(stderr).toContain(path)
 })
 
 test('a master key that is removed from the monitor leaves the copy too', async () => {

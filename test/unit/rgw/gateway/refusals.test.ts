@@ -24,6 +24,7 @@ async function restartedWith(code: ErrorCode) {
 
 test.for([
   ['EDQUOT', 'The cluster is full'],
+  ['EROFS', 'Writes are refused'],
   ['EPERM', 'lacks a capability'],
 ] as const)('a gateway and the admin commands start and read while writes fail with %s', async ([code, message]) => {
   const { rados, s3, errors } = await restartedWith(code)

@@ -5,9 +5,9 @@
 //   N.ldb        a second name of a table, which keeps the table after a compaction has replaced it
 //   N.parity     the parity of a table
 //   N.log        a copy of the durable part of a log, for each log since the recovery point
-import { existsSync, linkSync, statSync } from 'node:fs'
+import { linkSync, statSync } from 'node:fs'
 import { RECOVERY_FOLDER } from '../../../kv/files.ts'
-import { syncFolder } from '../../files.ts'
+import { isPresent, syncFolder } from '../../files.ts'
 import { entriesOf, removeFile, renameOverSync } from '../../removal.ts'
 import { codeOf } from '../../system.ts'
 import type { TableInfo } from '../manifest.ts'
@@ -82,7 +82,7 @@ export class StoreFolder {
   }
   /** Removes the recovery point and the copies of the logs. The parity still protects the live tables. */
   async dropPoint(): Promise<void> {
-    if (!existsSync(this.recovery)) return
+    if (!isPresent(this.recovery)) return
     this.removeKept(manifestName)
     await syncFolder(this.recovery)
     this.removeKept(logName)

@@ -1,6 +1,8 @@
 // Follows the tables of an open store. Each new table gets a second name, so that it can still be verified after a compaction has read and
 // removed it. A compaction does not verify its input, and would give damaged bytes a valid checksum.
-import { existsSync, writeFileSync } from 'node:fs'
+
+import { writeFileSync } from 'node:fs'
+import { isPresent } from '../../files.ts'
 import { removeFile } from '../../removal.ts'
 import { EMPTY_MANIFEST, type Manifest, readManifest, resumeOffset, type TableInfo, type Version } from '../manifest.ts'
 import { manifestName, tableName } from '../names.ts'
@@ -54,7 +56,7 @@ export class KeptTables {
   }
 
   #add(info: TableInfo): KeptTable {
-    const hasSecondName = existsSync(this.#folder.kept(tableName(info.number))) || this.#folder.link(info.number)
+    const hasSecondName = isPresent(this.#folder.kept(tableName(info.number))) || this.#folder.link(info.number)
     const table = { info, hasSecondName, hasParity: false }
     this.#tables.set(info.number, table)
     return table

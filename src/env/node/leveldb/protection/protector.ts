@@ -1,6 +1,6 @@
 // Keeps an open store recoverable: at every moment, the recovery point and the copies of the logs hold everything that is durable. Damage
 // that it finds is repaired when the store is opened again (repair.ts). A failure to protect, as on a full disk, never fails a write.
-import { closeSync, existsSync, mkdirSync, openSync } from 'node:fs'
+import { closeSync, mkdirSync, openSync } from 'node:fs'
 import { performance } from 'node:perf_hooks'
 import { clearInterval, setInterval } from 'node:timers'
 import { setImmediate as nextTurn } from 'node:timers/promises'
@@ -8,7 +8,7 @@ import { NeedsRepair } from '../../../kv/needs-repair.ts'
 import type { KvOpenOptions } from '../../../types.ts'
 import { PathCheck } from '../../disk/detached.ts'
 import { nodeDisk } from '../../disk/disk.ts'
-import { syncFile, syncFolder } from '../../files.ts'
+import { isPresent, syncFile, syncFolder } from '../../files.ts'
 import { renameOverSync } from '../../removal.ts'
 import { encodeManifest, type Version } from '../manifest.ts'
 import { logName, manifestName } from '../names.ts'
@@ -114,7 +114,12 @@ export class Protector {
   /** Whether the manifest and the recovery point have both been removed, so that the store could not be opened again. */
   get #isGone(): boolean {
     const name = manifestName(this.#manifest)
-    return !existsSync(this.#folder.live(name)) && !existsSync(this.#folder.kept(name))
+    try {
+      return !isPresent(this.#folder.live(name)) && !isPresent(this.#folder.kept(name))
+    } catch {
+      // A folder that cannot be examined has not been removed. The store's own reads and writes report its error.
+      return false
+    }
   }
 
   /** Called after a batch has been synced, and before the next write. The batch is protected when this resolves. @throws NeedsRepair. */

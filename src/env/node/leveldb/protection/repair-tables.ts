@@ -1,5 +1,5 @@
 // Verifies the tables of a closed store, and repairs each from its parity or from its copy.
-import { existsSync } from 'node:fs'
+import { isPresent } from '../../files.ts'
 import { removeFile } from '../../removal.ts'
 import type { TableInfo } from '../manifest.ts'
 import { tableName } from '../names.ts'
@@ -38,8 +38,8 @@ export const isRecoverable = (folder: StoreFolder, table: TableInfo): boolean =>
 /** Gives an intact live table its second name. Without hard links, a damaged copy is written again. */
 export async function keepLive(folder: StoreFolder, table: TableInfo): Promise<void> {
   const kept = folder.kept(tableName(table.number))
-  if (!existsSync(folder.recovery) || folder.isLinked(table.number) || folder.relink(table.number)) return
-  if (existsSync(kept) && !isIntactAt(kept, table)) await replaceDurably(kept, recover(folder, table) as Buffer)
+  if (!isPresent(folder.recovery) || folder.isLinked(table.number) || folder.relink(table.number)) return
+  if (isPresent(kept) && !isIntactAt(kept, table)) await replaceDurably(kept, recover(folder, table) as Buffer)
 }
 
 /**

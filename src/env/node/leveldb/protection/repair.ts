@@ -1,9 +1,10 @@
 // Verifies every file of a store before LevelDB opens it, and repairs what the folder `recovery` allows. A table is rebuilt from its parity,
 // and a log from its copy. All other damage has one remedy: the store returns to its recovery point, and LevelDB replays the logs since.
 // Every step replaces one file atomically, so a repair can be interrupted and repeated.
-import { existsSync } from 'node:fs'
+
 import { SepiolaError } from '../../../../base/mod.ts'
 import { MixedFiles } from '../../../kv/mixed-files.ts'
+import { isPresent } from '../../files.ts'
 import { removeFile } from '../../removal.ts'
 import { cutLogs, truncateFile } from '../cut-logs.ts'
 import { encodeManifest, type Manifest, readManifest, type TableInfo, type Version } from '../manifest.ts'
@@ -50,7 +51,7 @@ export async function repairStore(folder: StoreFolder, report: Report): Promise<
 
 /** Without CURRENT, LevelDB would create an empty store and remove every table. */
 const isNew = (folder: StoreFolder): boolean =>
-  !existsSync(folder.live('CURRENT')) &&
+  !isPresent(folder.live('CURRENT')) &&
   [tableName, logName].every((nameOf) => folder.liveNumbers(nameOf).length + folder.keptNumbers(nameOf).length === 0)
 
 /** Returns the number of the manifest that CURRENT names, or undefined if CURRENT is damaged. */
@@ -126,7 +127,7 @@ const isBehind = (version: Version, point: Version | undefined): boolean =>
   point !== undefined && (version.nextFile < point.nextFile || version.log < point.log)
 
 const lacksFiles = (folder: StoreFolder, { log, tables }: Version): boolean =>
-  (log > 0 && !existsSync(folder.live(logName(log)))) || [...tables.keys()].some((table) => !existsSync(folder.live(tableName(table))))
+  (log > 0 && !isPresent(folder.live(logName(log)))) || [...tables.keys()].some((table) => !isPresent(folder.live(tableName(table))))
 
 /** Finds a damaged table that a compaction has replaced. The compaction may have copied the damage into tables that look intact. */
 function damagedInput(folder: StoreFolder, { version, added }: Manifest, point: Version | undefined): TableInfo | undefined {
@@ -153,7 +154,7 @@ async function returnTo(folder: StoreFolder, point: Version): Promise<boolean> {
 
 /** Whether the store could return to the point. */
 function isComplete(folder: StoreFolder, point: Version, version: Version): boolean {
-  const hasTables = [...point.tables.keys()].every((table) => version.tables.has(table) || existsSync(folder.kept(tableName(table))))
+  const hasTables = [...point.tables.keys()].every((table) => version.tables.has(table) || isPresent(folder.kept(tableName(table))))
   return hasTables && (point.log === version.log || holdAllBatches(folder, point.log))
 }
 

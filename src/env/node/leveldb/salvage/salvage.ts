@@ -2,17 +2,17 @@
 //
 // A marker in the store's folder names the current step, so an interrupted salvage resumes, and nothing else opens the store meanwhile.
 // The last marker holds the report until the loss is accepted: the keys that may be outdated in hexadecimal, and then the description.
-import { appendFileSync, createReadStream, existsSync, mkdirSync, writeFileSync } from 'node:fs'
+import { appendFileSync, createReadStream, mkdirSync, writeFileSync } from 'node:fs'
 import { basename, dirname } from 'node:path'
 import { createInterface } from 'node:readline'
 import { SepiolaError } from '../../../../base/mod.ts'
 import { isRecoveryFile, KV_FILE, RECOVERY_FOLDER } from '../../../kv/files.ts'
 import { MixedFiles } from '../../../kv/mixed-files.ts'
 import type { KvOpenOptions } from '../../../types.ts'
-import { syncFile, syncFolder } from '../../files.ts'
+import { isPresent, syncFile, syncFolder } from '../../files.ts'
 import { entriesOf, removeFile, renameOverSync } from '../../removal.ts'
 import { codeOf } from '../../system.ts'
-import { guard } from '../errors.ts'
+import { guard, kvError } from '../errors.ts'
 import { logName, logNumbers } from '../names.ts'
 import { StoreFolder } from '../protection/folder.ts'
 import { readAround } from '../sectors.ts'
@@ -48,7 +48,7 @@ export function copyStore(path: string, to: string): void {
 export const copyReadable = (from: string, to: string): void => writeFileSync(to, readAround(from)?.bytes ?? '', { mode: 0o600 })
 
 async function moveFiles(folder: string, names: NamePattern, to: string): Promise<void> {
-  if (!existsSync(folder)) return
+  if (!isPresent(folder)) return
   mkdirSync(to, { recursive: true, mode: 0o700 })
   for (const name of filesIn(folder, names)) {
     try {
@@ -104,7 +104,7 @@ async function rebuild(path: string, originals: string): Promise<void> {
 }
 
 async function salvage(path: string): Promise<void> {
-  const has = (marker: string): boolean => existsSync(`${path}/${marker}`)
+  const has = (marker: string): boolean => isPresent(`${path}/${marker}`)
   const advance = async (from: string, to: string): Promise<void> => {
     renameOverSync(`${path}/${from}`, `${path}/${to}`)
     await syncFolder(path)
@@ -143,15 +143,22 @@ export async function openOrSalvage<T>(
   open: (options: KvOpenOptions) => Promise<T>,
 ): Promise<T> {
   const refusal = (why: string): SepiolaError => new SepiolaError('EIO', `${what}: ${why}`, { retriable: false })
+  const hasMarker = (marker: string): boolean => {
+    try {
+      return isPresent(`${path}/${marker}`)
+    } catch (cause) {
+      throw kvError(what, cause)
+    }
+  }
   const finish = async (given: KvOpenOptions): Promise<T> => {
-    const hasReport = existsSync(`${path}/${REPORT}`)
+    const hasReport = hasMarker(REPORT)
     if (hasReport && !options.onDamage && !options.salvage) throw refusal('it has been salvaged, but the loss has not been accepted')
     const opened = await open(given)
     if (hasReport) await guard(what, report(path, options))
     if (hasReport && options.acceptDamage) removeFile(`${path}/${REPORT}`)
     return opened
   }
-  const isInterrupted = [MOVING, REBUILDING].some((marker) => existsSync(`${path}/${marker}`))
+  const isInterrupted = [MOVING, REBUILDING].some(hasMarker)
   if (isInterrupted && !options.salvage) throw refusal('its salvage was interrupted')
   if (!options.salvage) return finish(options)
   try {
