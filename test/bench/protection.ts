@@ -10,7 +10,7 @@ import { SingleServer } from './sides/single-server.ts'
 import { prepareLoad } from './works/s3-requests.ts'
 
 const ROUNDS = Number(process.argv[2] ?? 5)
-const [WARM_UP_TURNS, TURNS, KEYS_IN_TURN, BYTES] = [5, 20, 4000, 4096]
+const [WARM_UP_TURNS, TURNS, KEYS_IN_TURN, BYTES] = [20, 80, 1000, 4096]
 /** A store has finished its compactions and moved its recovery point by then. */
 const REST_MS = 5000
 

@@ -3,7 +3,7 @@
 
 import { writeFileSync } from 'node:fs'
 import { isPresent } from '../../files.ts'
-import { removeFile } from '../../removal.ts'
+import { removeFile, unlinkFile } from '../../removal.ts'
 import { EMPTY_MANIFEST, type Manifest, readManifest, resumeOffset, type TableInfo, type Version } from '../manifest.ts'
 import { manifestName, tableName } from '../names.ts'
 import { readAround, readBriefly } from '../sectors.ts'
@@ -105,11 +105,14 @@ export class KeptTables {
     return [...files.keys()]
   }
 
-  /** Removes the replaced tables that have been verified, unless a recovery point needs them. */
-  release(isNeeded: (table: number) => boolean): void {
-    for (const number of this.#tables.keys()) {
+  /** Removes the replaced tables that have been verified, unless a recovery point needs them. Freeing a table takes too long to block on. */
+  async release(isNeeded: (table: number) => boolean): Promise<void> {
+    for (const number of [...this.#tables.keys()]) {
       if (this.version.tables.has(number) || this.#replaced.has(number) || isNeeded(number)) continue
-      for (const name of [tableName(number), parityName(number)]) removeFile(this.#folder.kept(name))
+      const table = this.#folder.kept(tableName(number))
+      // `removeFile` accepts a missing file, and waits for a file that Windows holds.
+      await unlinkFile(table).catch(() => removeFile(table))
+      removeFile(this.#folder.kept(parityName(number)))
       this.#tables.delete(number)
     }
   }

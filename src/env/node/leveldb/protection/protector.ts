@@ -173,7 +173,7 @@ export class Protector {
       await flush()
     }
     if (wasIdle || freeBytes < LOW_SPACE_BYTES || this.#isOverdue()) await this.#move()
-    else await this.#inTurn(async () => this.#release())
+    else await this.#inTurn(() => this.#release())
   }
 
   /** No batch may count as durable while a point exists that lacks it, because a repair would return to that point. */
@@ -193,7 +193,7 @@ export class Protector {
     this.#point = undefined
     this.#copies.close()
     await this.#folder.dropPoint()
-    this.#release()
+    await this.#release()
   }
 
   #isOverdue(): boolean {
@@ -214,8 +214,8 @@ export class Protector {
   async #verifyReplaced(): Promise<void> {
     while (this.#tables.verifyReplaced()) await nextTurn()
   }
-  #release(): void {
-    this.#tables.release((table) => this.#point?.tables.has(table) ?? false)
+  #release(): Promise<void> {
+    return this.#tables.release((table) => this.#point?.tables.has(table) ?? false)
   }
 
   /** Makes the current version the recovery point. */
@@ -234,7 +234,7 @@ export class Protector {
         this.#moved = { atMs: performance.now(), copiedBytes: this.#copies.bytes }
         this.#folder.removeKept(logName, (log) => log >= next.log)
       }
-      this.#release()
+      await this.#release()
     })
   }
   /** Makes everything durable that a version needs as a recovery point. @returns false if a table is already gone, or is left for later. */
