@@ -92,9 +92,14 @@ async function withObjectProgress<T>(given: ParsedFlags, io: CliIo, what: string
 export const printAnswer = (answer: unknown, given: ParsedFlags, io: CliIo): void =>
   void io.out(`${JSON.stringify(answer, null, io.format === 'json' && !given.has('pretty-format') ? 0 : 4)}\n`)
 
+const printLoss =
+  (io: CliIo) =>
+  ({ bucket, name, instance }: { bucket: string; name: string; instance: string }): void =>
+    io.err(`lost: ${JSON.stringify(`s3://${bucket}/${name}${instance && `?versionId=${instance}`}`)}`)
+
 /** Fails after printing the result if some buckets could not be repaired. */
 async function repairAll(store: Store, work: BulkOptions, given: ParsedFlags, io: CliIo): Promise<object | undefined> {
-  const result = await repairBuckets(store, work)
+  const result = await repairBuckets(store, { ...work, onLoss: printLoss(io) })
   const failed = Object.entries(result.buckets).flatMap(([name, checked]) => ('error' in checked ? [JSON.stringify(name)] : []))
   if (failed.length === 0) return result
   printAnswer(result, given, io)
@@ -214,7 +219,12 @@ const buckets = {
     withObjectProgress(given, io, 'checking', (work) =>
       given.get('bucket') === undefined && given.has('fix') && given.has('check-objects')
         ? repairAll(store, work, given, io)
-        : checkBucket(store, given.must('bucket'), { ...work, fix: given.has('fix'), heads: given.has('check-objects') }),
+        : checkBucket(store, given.must('bucket'), {
+            ...work,
+            onLoss: printLoss(io),
+            fix: given.has('fix'),
+            heads: given.has('check-objects'),
+          }),
     ),
   'bucket link': async (store, given) =>
     void (await linkBucket(store, given.must('bucket'), await newOwner(store, given), given.get('bucket-new-name'))),

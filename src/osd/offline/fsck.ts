@@ -14,6 +14,7 @@ import {
 } from '../../store/mod.ts'
 import type { ObjectStore } from '../../store/types.ts'
 import { CopyDoubt, type LoggedObject } from '../core/mod.ts'
+import { noteSuspects } from '../daemon/pgs/suspects.ts'
 import { MAPS, META } from '../disk/map-store.ts'
 import { isMember } from '../disk/pg-store.ts'
 import { infoIn, isSuperseded, newestChanges, objectsIn, type PgRemains, remainsIn, unplacedIn } from '../disk/survivors.ts'
@@ -118,7 +119,7 @@ async function checkPgs(store: ObjectStore, errors: Errors): Promise<boolean> {
 /** Checks the directory of a stopped OSD. @throws SepiolaError ENOENT (no store), EBUSY (in use). */
 export async function fsckOsd(env: Env, dataDir: string, repair: boolean): Promise<OsdFsckReport> {
   const identity = await identityIn(env, dataDir)
-  const { report, outdated } = await runFsck(env, dataDir, { repair, isKnown: identity?.['store'] === 'block' })
+  const { report, outdated, damaged } = await runFsck(env, dataDir, { repair, isKnown: identity?.['store'] === 'block' })
   if (!repair || report.errors.some(({ kind, repaired }) => kind === 'superblock' && !repaired)) return report
   const errors: Errors = []
   let namesAll = false
@@ -127,6 +128,7 @@ export async function fsckOsd(env: Env, dataDir: string, repair: boolean): Promi
     await restoreIdentity(store, identity ?? {}, errors)
     await restoreMeta(store)
     if (identity) namesAll = await checkPgs(store, errors)
+    if (identity && damaged.length > 0) await noteSuspects(store, damaged)
     const found = errors.find(({ repaired }) => repaired)
     if (found && !(await store.getMeta(REPAIRED_LOSS)))
       await store.setMeta(REPAIRED_LOSS, [found.object ?? [], found.detail].flat().join(': '))

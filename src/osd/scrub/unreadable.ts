@@ -38,6 +38,8 @@ export class UnreadableObjects {
   #due: Map<string, ObjectKey> | undefined
   /** When each object was last checked, for as long as that delays its next check. */
   readonly #checkedMs = new Map<string, number>()
+  /** The objects that are checked once although they are not listed, with the callback for the end of that check. */
+  readonly #suspects = new Map<string, { readonly oid: ObjectKey; readonly onChecked: () => void }>()
   #isChecking = false
   /** The number of times that an object was left out of a full list. */
   overflows = 0
@@ -73,6 +75,11 @@ export class UnreadableObjects {
     if (this.has(oid)) return
     this.#change([withoutErrors(oid)], [])
     this.#due?.set(keyOf(oid), oid)
+  }
+  /** Lists an object if it turns out to be unreadable. Resolves when it has been checked, in this or a later interval. */
+  suspect(oid: ObjectKey): Promise<void> {
+    this.#due?.set(keyOf(oid), oid)
+    return new Promise((onChecked) => void this.#suspects.set(keyOf(oid), { oid, onChecked }))
   }
   /** Records that an object has an intact replica, or no longer exists. */
   remove(oid: ObjectKey): void {
@@ -153,7 +160,7 @@ export class UnreadableObjects {
   }
 
   #dueNow(): Map<string, ObjectKey> {
-    this.#due ??= new Map(this.#history.unreadable.map(({ oid }) => [keyOf(oid), oid]))
+    this.#due ??= new Map([...this.#history.unreadable, ...this.#suspects.values()].map(({ oid }) => [keyOf(oid), oid]))
     return this.#due
   }
 
@@ -221,5 +228,7 @@ export class UnreadableObjects {
     if (interval !== pg.interval) return
     if (bad.length === 0 && isLoss(oid) && info && !info.whiteout) this.#change([withoutErrors(oid)], [])
     else await this.#record(bad, [oid], false)
+    const suspect = interval === pg.interval && this.#suspects.get(keyOf(oid))
+    if (suspect && this.#suspects.delete(keyOf(oid))) pg.whenDurable(suspect.onChecked)
   }
 }

@@ -19,7 +19,11 @@ import { repairVersions } from './version-repair.ts'
 
 const CONCURRENCY = 32
 
-export interface CheckOptions extends BulkOptions {
+export interface RepairOptions extends BulkOptions {
+  /** Called for each lost object or version, before a repair removes it from the listings. `instance` is the version ID, or empty. */
+  readonly onLoss?: ((loss: { readonly bucket: string; readonly name: string; readonly instance: string }) => void) | undefined
+}
+export interface CheckOptions extends RepairOptions {
   /** Whether to repair the problems that are found. */
   readonly fix: boolean
   /** Whether to check every head object, including unindexed ones. This lists all objects in the data pool, and names known damage. */
@@ -28,11 +32,18 @@ export interface CheckOptions extends BulkOptions {
 
 /** Returns the totals in the index and the calculated totals, as `radosgw-admin bucket check` prints them. @throws SepiolaError ENOENT. */
 export async function checkBucket(store: Store, name: string, options: CheckOptions): Promise<object> {
-  checkOptions(options, { fix: 'boolean', heads: 'boolean', atOnce: 'number', signal: 'signal', onProgress: 'function' })
+  checkOptions(options, {
+    fix: 'boolean',
+    heads: 'boolean',
+    atOnce: 'number',
+    signal: 'signal',
+    onProgress: 'function',
+    onLoss: 'function',
+  })
   return inBucket(name, async () => {
     const bucket = await store.buckets.get(name)
     if (options.fix && options.heads) await restoreIndex(store.context, bucket)
-    const findings = new Findings(options.signal)
+    const findings = new Findings(options.signal, (version) => options.onLoss?.({ bucket: name, ...version }))
     if (options.fix) await findings.attempt('', () => store.index.recover(bucket).then(() => store.index.tidy(bucket)))
     const invalid = await danglingUploads(store, bucket, options.fix, findings)
     const uploads = await uploadUsage(store, bucket)
@@ -134,7 +145,10 @@ async function compareHeads(
     await findings.attempt(key, async () => {
       const head = await readEntry(store.context, bucket, key)
       const entry = indexed.get(key)
-      if (!head && entry?.versionId === '' && (await isLost(store, bucket, key))) findings.lost.push({ name: key, instance: '' })
+      if (!head && entry?.versionId === '' && (await isLost(store, bucket, key))) {
+        findings.lost.push({ name: key, instance: '' })
+        if (fix) findings.beforeRemoval({ name: key, instance: '' })
+      }
       if (head?.entry) await countKey(store, bucket, calculated, key, head.entry)
       if (!isSame(entry, head?.entry)) {
         wrong.push(key)

@@ -3,6 +3,7 @@ import { LOSS_NAMESPACE } from '../../base/mod.ts'
 import { type OpenedObject, openHead, tagValue } from '../bucket/heads.ts'
 import { clientVersionId, headOf, tagOf } from '../bucket/history.ts'
 import { readWholeHistory } from '../bucket/history-records.ts'
+import { readEntry } from '../bucket/index.ts'
 import { type Bucket, type Head, headName } from '../bucket/layout.ts'
 import { type Loss, lossName, lossOf, lossRecords, removeLoss, versionOfLoss } from '../bucket/losses.ts'
 import { extentsOf } from '../bucket/stripes.ts'
@@ -10,7 +11,7 @@ import { isCode } from '../common/errors.ts'
 import { EVEN_IF_FULL } from '../common/rados.ts'
 import { readConfigKey } from '../kms/master-keys.ts'
 import type { Store } from '../store.ts'
-import type { Findings } from './findings.ts'
+import { Findings } from './findings.ts'
 
 interface Missing {
   readonly kind: Loss['kind']
@@ -93,4 +94,11 @@ export class DataCheck {
       if (loss?.bucketId === this.#bucket.id && !this.#confirmed.has(oid)) await removeLoss(context, loss)
     }
   }
+}
+
+/** Writes the loss records of one key. */
+export async function recordLosses(store: Store, name: string, key: string): Promise<void> {
+  const bucket = await store.buckets.get(name)
+  const found = await readEntry(store.context, bucket, key)
+  if (found?.entry) await new DataCheck(store, bucket, true, new Findings(undefined)).check(key, found.head)
 }

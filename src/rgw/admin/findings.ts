@@ -30,10 +30,13 @@ export class Findings {
   /** The keys that may need a repair, but that a client was changing. */
   readonly busy = new Set<string>()
   readonly #damaged = new Map<string, DamagedVersion>()
+  /** Called before a repair removes the last trace of a lost version, because an interrupted repair returns nothing. */
+  readonly beforeRemoval: (version: NamedVersion) => void
   readonly #signal: AbortSignal | undefined
 
-  constructor(signal: AbortSignal | undefined) {
+  constructor(signal: AbortSignal | undefined, beforeRemoval: Findings['beforeRemoval'] = () => {}) {
     this.#signal = signal
+    this.beforeRemoval = beforeRemoval
   }
 
   /** A later finding about the same RADOS object replaces an earlier finding. */

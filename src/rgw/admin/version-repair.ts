@@ -147,7 +147,9 @@ async function repairKey(
   // Only a history hides the object from before versioning once it has been deleted.
   const mustHide = history.version === undefined && strays.some(({ first, head }) => first && deleted.has(head.tag))
   const isChanged = mustHide || restored.length > 0 || removed.some(({ id }) => had.has(id)) || !isComplete(history)
+  const losses = removed.map((version) => ({ name: key, instance: clientVersionId(version) }))
+  if (fix) for (const loss of losses) findings.beforeRemoval(loss)
   if (fix && isChanged && !(await replaceHistory(context, bucket.id, key, history, kept))) return void findings.busy.add(key)
   for (const version of restored) findings.restored.push({ name: key, instance: clientVersionId(version) })
-  for (const version of removed) findings.lost.push({ name: key, instance: clientVersionId(version) })
+  for (const loss of losses) findings.lost.push(loss)
 }

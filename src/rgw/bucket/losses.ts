@@ -1,5 +1,6 @@
-// Loss records. An OSD cannot know that a stripe, a head or a master key is missing, so the repair of a bucket writes an empty object for each
-// listed version that cannot be read for such a reason. The OSDs list these objects as unreadable, which raises the health error.
+// Loss records. An OSD cannot know that a stripe, a head or a master key is missing, so a failed read or the repair of a bucket writes an
+// empty object for each listed version that cannot be read for such a reason. The OSDs list these objects as unreadable, which raises the
+// health error.
 import { LOSS_NAMESPACE } from '../../base/mod.ts'
 import { isCode } from '../common/errors.ts'
 import { EVEN_IF_FULL, type IoCtx } from '../common/rados.ts'

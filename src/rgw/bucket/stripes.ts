@@ -1,8 +1,8 @@
 // Striped object data, with one RADOS object per stripe. Several writes are in flight while the client is still sending, and a few stripes
 // are read ahead of the client. Memory use stays within the window and the memory budget, regardless of the object size.
-import { releaseBuffer, SepiolaError } from '../../base/mod.ts'
+import { releaseBuffer } from '../../base/mod.ts'
 import { ChunkList } from '../common/chunk-list.ts'
-import { isCode, lostData } from '../common/errors.ts'
+import { isCode, lostData, MissingData } from '../common/errors.ts'
 import { type MemoryAccount, MINIMUM_BYTES } from '../common/memory-budget.ts'
 import type { StoreContext } from './context.ts'
 import { type Piece, stripeName, stripesOf } from './layout.ts'
@@ -335,8 +335,7 @@ export async function* readExtents(
           throw isCode(error, 'ENOENT') ? lostData(oid) : error
         })
         if (read.byteLength !== length)
-          throw new SepiolaError(
-            'EIO',
+          throw new MissingData(
             `the object is damaged: RADOS object '${oid}' is shorter than its manifest specifies; upload the object again`,
           )
         return read

@@ -131,9 +131,15 @@ const LOST =
   "Stored data of this object no longer exists. Unless the object was just replaced or deleted, 'sepiola bucket check --check-objects --fix' lists the loss."
 const UNREADABLE = "Stored data that this request needs cannot be read. 'sepiola damage ls' lists the damaged objects."
 
+/** The cause of a failed read whose head, stripe or master key does not exist. */
+export class MissingData extends SepiolaError {
+  constructor(message: string) {
+    super('EIO', message)
+  }
+}
 /** Returns the error for an object whose head or stripe does not exist. */
 export const lostData = (oid: string): S3Error =>
-  new S3Error('InternalError', LOST, {}, { cause: new Error(`RADOS object '${oid}' does not exist`) })
+  new S3Error('InternalError', LOST, {}, { cause: new MissingData(`RADOS object '${oid}' does not exist`) })
 /** Returns the error for a request whose data cannot be reached. */
 export const unreachable = (why: string, cause?: unknown): S3Error =>
   new S3Error('ServiceUnavailable', `The data cannot be reached: ${why}.`, {}, { cause, headers: { 'retry-after': '5' } })

@@ -16,7 +16,15 @@ export interface Observers {
 }
 
 export class Observation {
-  readonly notes: RequestNotes = { operation: '', bucket: '', key: '', error: undefined, sentBytes: 0, usage: undefined }
+  readonly notes: RequestNotes = {
+    operation: '',
+    bucket: '',
+    key: '',
+    error: undefined,
+    sentBytes: 0,
+    usage: undefined,
+    onMissingData: undefined,
+  }
   readonly #observers: Observers
   readonly #exchange: Exchange
   readonly #startMs: number

@@ -6,7 +6,7 @@ import { createCipheriv, createDecipheriv } from 'node:crypto'
 import { negativeErrno, SepiolaError } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import type { CommandResult } from '../../librados/mod.ts'
-import { S3Error } from '../common/errors.ts'
+import { MissingData, S3Error } from '../common/errors.ts'
 import type { RgwRados } from '../common/rados.ts'
 
 const PREFIX = 'rgw/keys/'
@@ -75,9 +75,9 @@ export class MasterKeys {
   #master(name: string): Promise<Uint8Array> {
     return remembered(this.#keys, name, async () => {
       const text = await readConfigKey(this.#rados, name)
-      if (text === undefined)
-        throw new S3Error('InternalError', `The master encryption key '${name}' does not exist on the monitors. Restore it from a backup.`)
-      return Buffer.from(text, 'base64')
+      if (text !== undefined) return Buffer.from(text, 'base64')
+      const message = `The master encryption key '${name}' does not exist on the monitors. Restore it from a backup.`
+      throw new S3Error('InternalError', message, {}, { cause: new MissingData(`the master key '${name}' does not exist`) })
     })
   }
 

@@ -217,6 +217,28 @@ test('a repair lists a missing stripe and a missing master key, until they are o
   await expect.poll(ofS3, patience).toEqual([])
 })
 
+test('a read that misses a stripe or a master key lists the object without a repair', slow, async () => {
+  const ofS3 = async () => (await sepiola('damage', 'ls')).stdout.split('\n').filter((line) => line.startsWith('s3:'))
+  const data = await rados.openPool('default.rgw.buckets.data')
+  const before = new Set((await Array.fromAsync(data.list())).map(({ oid }) => oid))
+  const id = await put('kept', 'holed', marked('intact', 5 * MiB))
+  for await (const { oid } of data.list()) if (oid.includes('__shadow_') && !before.has(oid)) await data.remove(oid)
+  await s3.send(new PutObjectCommand({ Bucket: 'plain', Key: 'locked', Body: 'x', ServerSideEncryption: 'aws:kms', SSEKMSKeyId: 'own' }))
+  await sepiola('config-key', 'rm', (await sepiola('config-key', 'get', 'rgw/keys/b3du')).stdout.trim())
+  // The gateway caches master keys.
+  await cluster.stopDaemon('rgw.a')
+  await cluster.start('rgw.a')
+  const get = async (Bucket: string, Key: string) => (await s3.send(new GetObjectCommand({ Bucket, Key }))).Body?.transformToByteArray()
+  await expect(get('kept', 'holed')).rejects.toThrow()
+  await expect(get('plain', 'locked')).rejects.toThrow('master encryption key')
+  await expect
+    .poll(ofS3, patience)
+    .toEqual([`s3://kept/holed?versionId=${id}  unreadable: missing data`, 's3://plain/locked  unreadable: missing master key'])
+  await remove('kept', 'holed', id)
+  await remove('plain', 'locked')
+  await expect.poll(ofS3, patience).toEqual([])
+})
+
 test('the health returns to OK with the last entry, without scrub errors', slow, async () => {
   await disks.write('bare', marked('intact', 4096), 4096)
   await using image = await Image.open(disks, 'vm')
@@ -230,6 +252,18 @@ test('the health returns to OK with the last entry, without scrub errors', slow,
   await fs.rmdir('/home/.snap/friday')
   await expect.poll(codes, patience).toEqual([])
   expect(await routes()).toEqual(SERVING)
+})
+
+test('the damage that fsck has seen raises the error without a read', slow, async () => {
+  await put('plain', 'unseen', marked('seen by fsck', 9000))
+  await damageMarked(cluster, ['seen by fsck'])
+  await cluster.stopDaemon('osd.0')
+  expect(await runCommandInside(['objectstore', 'fsck', `${cluster.dir}/osd.0`, '--repair'])).toMatchObject({ code: 1 })
+  await cluster.start('osd.0')
+  await expect.poll(codes, patience).toEqual(['OBJECT_UNREADABLE'])
+  expect(await names()).toEqual(['s3://plain/unseen'])
+  await remove('plain', 'unseen')
+  await expect.poll(codes, patience).toEqual([])
 })
 
 test('a pause, and an only OSD that is out, are errors', slow, async () => {

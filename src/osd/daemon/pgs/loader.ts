@@ -11,6 +11,7 @@ import type { PgsHost } from './advance.ts'
 import { loadPgs } from './load.ts'
 import type { LostRecords } from './lost-records.ts'
 import { hasSoleReplicas, rebuildSoleReplicas } from './sole-replicas.ts'
+import { checkSuspects } from './suspects.ts'
 
 interface Host extends PgsHost {
   readonly ofCores: CommonOptions
@@ -45,7 +46,7 @@ export class PgLoader {
     // The stored maps may be outdated as well.
     const needsMonitors = this.#loss !== '' && (!newest || hasSoleReplicas(newest))
     const flaws = needsMonitors ? undefined : await loadPgs(this.#host, this.#maps, newest, ofCores)
-    if (flaws) await this.#report(flaws)
+    if (flaws) await this.#report(flaws, newest)
     else {
       const fields = { epoch: newest?.epoch ?? 0 }
       if (needsMonitors) log.warn(fields, 'fsck has repaired the store; waiting for maps from the monitors to finish the repair')
@@ -55,9 +56,12 @@ export class PgLoader {
     }
     return flaws !== undefined
   }
-  async #report(flaws: readonly string[]): Promise<void> {
+  async #report(flaws: readonly string[], map: OSDMap | undefined): Promise<void> {
     await this.#host.lostRecords.check(this.#loss === '' ? flaws : [`fsck has accepted a loss: ${this.#loss}`, ...flaws])
     if (this.#loss !== '') await this.#host.store.setMeta(REPAIRED_LOSS, '')
+    const warn = (error: unknown): void =>
+      this.#host.log.warn({ error: String(error) }, 'cannot check the objects that fsck could not read')
+    if (map) checkSuspects(this.#host, map).catch(warn)
   }
   /** Queues maps that arrive during loading. */
   keep(body: Maps): void {
@@ -69,7 +73,7 @@ export class PgLoader {
     if (this.#loss !== '') await rebuildSoleReplicas(this.#host, this.#maps, newest, this.#host.ofCores)
     const flaws = await loadPgs(this.#host, this.#maps, newest, this.#host.ofCores)
     if (!flaws) throw new SepiolaError('EIO', "cannot load this OSD's PGs: their map epoch is newer than the monitors' latest map")
-    await this.#report(this.#loss === '' ? ['maps that PGs need were gone', ...flaws] : flaws)
+    await this.#report(this.#loss === '' ? ['maps that PGs need were gone', ...flaws] : flaws, newest)
     const waiting = this.#waiting ?? []
     this.#waiting = undefined
     this.isLoading = false

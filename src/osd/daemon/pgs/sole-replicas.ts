@@ -24,7 +24,7 @@ const IN_TRANSIT = 'in-transit'
 const USER_VERSION_STEP = 2 ** 30
 const EPOCH_IN_VERSION_MAX = 2 ** 20
 
-const isSole = (map: OSDMap, pool: Pool): boolean => pool.type !== PoolType.erasure && (pool.size === 1 || map.osds.length === 1)
+export const isSole = (map: OSDMap, pool: Pool): boolean => pool.type !== PoolType.erasure && (pool.size === 1 || map.osds.length === 1)
 export const hasSoleReplicas = (map: OSDMap): boolean => map.osds.length === 1 || map.pools.values().some((pool) => isSole(map, pool))
 
 /** The hashes that agree with `sample` in all bits that are not in `differing`. */

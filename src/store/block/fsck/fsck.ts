@@ -69,6 +69,8 @@ export interface FsckResult {
   readonly report: FsckReport
   /** The objects whose records may have had newer versions. */
   readonly outdated: readonly { readonly name: string; readonly oid: ObjectKey }[]
+  /** The objects with damaged data. The list has the same limit as the errors. */
+  readonly damaged: readonly ObjectKey[]
 }
 
 export async function runFsck(env: RepairEnv, path: string, options: FsckOptions): Promise<FsckResult> {
@@ -91,7 +93,7 @@ export async function runFsck(env: RepairEnv, path: string, options: FsckOptions
     const isOfStore = error instanceof SepiolaError && (['EIO', 'EINVAL'].includes(error.code) || (isKnown && error.code === 'ENOENT'))
     if (!isOfStore) throw error
     errors.push({ kind: 'superblock', detail: error.message, repaired: false })
-    return { report: { errors, collections: 0, objects: 0, bytes: 0, blocks: 0, omapKeys: 0, logFrames: 0 }, outdated: [] }
+    return { report: { errors, collections: 0, objects: 0, bytes: 0, blocks: 0, omapKeys: 0, logFrames: 0 }, outdated: [], damaged: [] }
   }
 }
 
@@ -123,6 +125,7 @@ class Fsck {
   #omapKeys = 0
   #maxId = 0
   #orphans: BinaryKey[] = []
+  readonly #damaged: ObjectKey[] = []
 
   /** @param errors receives the errors. */
   constructor(files: StoreFiles, options: FsckOptions, errors: FsckError[], outdated: ReadonlySet<BinaryKey>) {
@@ -166,7 +169,11 @@ class Fsck {
     const counts = { collections: this.#collections, objects: this.#objects, bytes: this.#bytes, blocks: this.#blocks }
     const report = { errors: this.#errors, ...counts, omapKeys: this.#omapKeys, logFrames: this.#overlay.frames }
     const outdated = [...this.#onodes.values()].filter(({ key }) => this.#outdated.has(key))
-    return { report, outdated: outdated.flatMap(({ key, name }) => [parseOnodeKey(key) ?? []].flat().map(({ oid }) => ({ name, oid }))) }
+    return {
+      report,
+      damaged: this.#damaged,
+      outdated: outdated.flatMap(({ key, name }) => [parseOnodeKey(key) ?? []].flat().map(({ oid }) => ({ name, oid }))),
+    }
   }
 
   async #write(changes: readonly KvOp[]): Promise<void> {
@@ -281,7 +288,11 @@ class Fsck {
     const copies = new Map<number, Uint8Array>()
     for (const index of indexes) {
       const copy = findCopy(this.#overlay.view, key, onode, index)
-      if (!copy) return this.#error('data', detail, name)
+      if (!copy) {
+        const parsed = parseOnodeKey(key)
+        if (parsed && this.#damaged.length < maxErrors) this.#damaged.push(parsed.oid)
+        return this.#error('data', detail, name)
+      }
       copies.set(onode.map[index] as number, copy)
     }
     if (this.#repair) {

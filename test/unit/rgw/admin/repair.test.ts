@@ -183,6 +183,19 @@ test('a lost head is named, and older data never takes its place', () =>
     await store.index.flush()
     const { objects } = gateways.rados.pools.get(DATA) ?? {}
     for (const name of objects?.keys() ?? []) if (name.endsWith('gone') || name.includes(newer.tag)) objects?.delete(name)
+    // A repair that is interrupted while it reports a loss has not removed the entry yet.
+    const told: object[] = []
+    for (const name of ['plain', 'versioned']) {
+      const onLoss = (loss: object): never => {
+        told.push(loss)
+        throw new Error('interrupted')
+      }
+      await expect(checkBucket(store, name, { fix: true, heads: true, onLoss })).rejects.toThrow('interrupted')
+    }
+    expect(told).toEqual([
+      { bucket: 'plain', name: 'gone', instance: '' },
+      { bucket: 'versioned', name: 'gone', instance: only.versionId },
+    ])
     expect((await repairBuckets(store, {})).buckets).toMatchObject({
       plain: { lost_objects: [{ name: 'gone', instance: '' }] },
       versioned: {
