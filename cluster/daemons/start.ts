@@ -132,7 +132,7 @@ async function startOne(
         certify,
         manager: { ...managerProgram, services: () => dashboardServices(dir, places.find(({ name }) => name === daemon.id)?.host) },
         postJson,
-        onConfigKeys: masterKeyCopier(dir, layout, daemon.name),
+        onConfigKeys: masterKeyCopier(dir, layout, daemon.name, (text) => log.warn({}, text)),
         onFatal,
       })
       return stoppingFirst(trackMonitorsAsMonitor(env, dir, layout, monitor), {

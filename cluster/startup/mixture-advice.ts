@@ -8,8 +8,8 @@ export function mixtureAdvice(dir: string, folders: readonly string[]): string[]
   const hidden = basename(dir) === SERVER_FOLDER ? ` (the folder is hidden, so 'rm -rf ${commandWord(dirname(dir))}/*' leaves it)` : ''
   const repairs = folders.map((folder) => `'sepiola objectstore fsck --repair ${commandWord(folder)}'`)
   return [
-    `to restore an archive, move ${dir} away${hidden}, then unpack the whole archive again`,
-    `without an archive, copy out the objects that are still readable with 'sepiola salvage ${commandWord(dir)} OUT'`,
+    `if an archive was unpacked here, move ${dir} away${hidden}, then unpack the whole archive again`,
+    `otherwise, copy out the objects that are still readable with 'sepiola salvage ${commandWord(dir)} OUT'`,
     ...(repairs.length > 0 ? [`to continue with what fits together, and lose the rest, run ${repairs.join(', then ')}`] : []),
   ]
 }

@@ -3,10 +3,12 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fromUtf8, utf8, xxh32 } from '../base/mod.ts'
-import { removeFile } from '../env/node/mod.ts'
+import { removeFile, renameOverSync } from '../env/node/mod.ts'
+import { keptPathOf } from './copies/names.ts'
 import { writeFileDurably } from './files.ts'
 import { isOnOwnDisk } from './folder-ownership.ts'
 import { type ClusterLayout, paths } from './layout.ts'
+import type { Report } from './repair-files.ts'
 
 const PREFIX = 'rgw/keys/'
 type Keys = ReadonlyMap<string, Uint8Array>
@@ -30,11 +32,18 @@ export function readMasterKeys(dir: string, fsid: string): Keys | undefined {
   }
 }
 
+/** The damaged file is kept, because it may hold a key that the monitor has lost. */
+function replaceDamaged(path: string, text: string, report: Report): void {
+  renameOverSync(path, keptPathOf(path))
+  writeFileDurably(path, text)
+  report(`${path} was damaged, and has been repaired from the monitor's keys. The damaged file is ${keptPathOf(path)}`)
+}
+
 /**
  * Returns a function that updates the copy from all of a monitor's config-key values. It drops only keys whose removal it has seen, so a
  * monitor that has lost keys does not destroy their copy. The function throws the errors of the disk.
  */
-export function masterKeyCopier(dir: string, { fsid, monHosts }: ClusterLayout, monitor: string): (values: Keys) => void {
+export function masterKeyCopier(dir: string, { fsid, monHosts }: ClusterLayout, monitor: string, report: Report): (values: Keys) => void {
   let before: Keys = new Map()
   let beforeText: string | undefined
   return (values) => {
@@ -46,7 +55,8 @@ export function masterKeyCopier(dir: string, { fsid, monHosts }: ClusterLayout, 
     const keys = new Map([...[...(copied ?? [])].filter(([name]) => !before.has(name)), ...(isWanted ? now : [])])
     if (!isWanted) for (const name of now.keys()) keys.delete(name)
     if (!copied || textOf(fsid, keys) !== textOf(fsid, copied)) {
-      if (keys.size > 0) writeFileDurably(masterKeysPath(dir), textOf(fsid, keys))
+      if (keys.size > 0 && !copied) replaceDamaged(masterKeysPath(dir), textOf(fsid, keys), report)
+      else if (keys.size > 0) writeFileDurably(masterKeysPath(dir), textOf(fsid, keys))
       else if (copied) removeFile(masterKeysPath(dir))
     }
     before = now

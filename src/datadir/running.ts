@@ -1,10 +1,13 @@
 // Detects immediately that the cluster in a directory is not running or cannot be reached from this container.
+
 import { connect } from 'node:net'
+import { basename, dirname } from 'node:path'
 import { parseMonHosts, SepiolaError } from '../base/mod.ts'
 import { commandWord } from '../env/node/mod.ts'
 import { daemonState, isAlive, isStarting, REMOVED } from './daemon-state.ts'
 import { assertStatesKnown } from './in-use.ts'
 import { type ClusterLayout, daemonsOf } from './layout.ts'
+import { SERVER_FOLDER } from './server-folder.ts'
 
 /** Whether a server may be listening at the address. Only a refused connection proves that there is none. */
 function mayAnswer(host: string, port: number): Promise<boolean> {
@@ -50,8 +53,6 @@ export async function assertRunning(dir: string, layout: ClusterLayout): Promise
       'ESHUTDOWN',
       `no monitor is running (${down.join('; ')}): start one with 'sepiola cluster start ${name} --dir ${commandWord(dir)}'`,
     )
-  throw new SepiolaError(
-    'ESHUTDOWN',
-    `the cluster in ${dir} is not running${ended ? ` (${ended})` : ''}: start it with 'sepiola up --dir ${commandWord(dir)}'`,
-  )
+  const start = basename(dir) === SERVER_FOLDER ? `server ${commandWord(dirname(dir))}` : `up --dir ${commandWord(dir)}`
+  throw new SepiolaError('ESHUTDOWN', `the cluster in ${dir} is not running${ended ? ` (${ended})` : ''}: start it with 'sepiola ${start}'`)
 }

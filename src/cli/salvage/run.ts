@@ -1,6 +1,7 @@
 // `sepiola salvage DIR OUT`: writes the buckets of a stopped server or cluster as plain files, and lists what it could not read.
 import { hash } from 'node:crypto'
 import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs'
+import { tmpdir } from 'node:os'
 import { basename, dirname, join, resolve, sep } from 'node:path'
 import { fromUtf8, SepiolaError } from '../../base/mod.ts'
 import { daemonContents } from '../../datadir/contents.ts'
@@ -140,7 +141,15 @@ function detailsOf({ head: { size, etag, mtimeMs, metadata } }: ReadableVersion)
 
 /** @returns the exit code. @throws UsageError, SepiolaError. */
 export async function runSalvage(argv: readonly string[], io: CliIo): Promise<number> {
-  const { given, out, ofClients } = parse(argv)
+  const request = parse(argv)
+  return salvage(request, io).catch((cause: NodeJS.ErrnoException) => {
+    if (cause.code !== 'ENOSPC' && cause.code !== 'EDQUOT') throw cause
+    const needs = `${request.out} must hold all objects, and ${tmpdir()} a copy of the metadata`
+    throw new SepiolaError(cause.code, `a file system is full: ${needs}; choose another folder, or set TMPDIR`, { cause })
+  })
+}
+
+async function salvage({ given, out, ofClients }: ReturnType<typeof parse>, io: CliIo): Promise<number> {
   const dir = dataDirectoryIn(given)
   assertReadable(dir, { files: { test: (name) => name === 'master-keys.json' } }, dir)
   const daemons = daemonsWithStores(dir)
@@ -149,8 +158,11 @@ export async function runSalvage(argv: readonly string[], io: CliIo): Promise<nu
     string[],
   ]
   for (const folder of osds) assertReadable(folder, daemonContents.osd, dir)
-  if (!osds.some((folder) => existsSync(join(folder, 'block'))))
-    throw new SepiolaError('ENOENT', `no OSD with a block file was found in ${given}; name the folder of a server, or a data directory`)
+  if (!osds.some((folder) => existsSync(join(folder, 'block')))) {
+    const advice =
+      osds.length > 0 ? 'the block files hold all data, so restore a backup' : 'name the folder of a server, or a data directory'
+    throw new SepiolaError('ENOENT', `no OSD with a block file was found in ${given}; ${advice}`)
+  }
   await assertUsable(given, [...osds, ...monitors], out)
 
   await using sources = new Sources(monitors)

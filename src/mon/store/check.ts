@@ -4,7 +4,7 @@ import { checkOptions, fromUtf8, NEWEST_FORMAT, SepiolaError, UNNAMED_FORMAT, ut
 import type { Env, Kv, KvOp } from '../../env/mod.ts'
 import { formatKeyring, type KeyringEntry, MON_KEY } from '../../msg/mod.ts'
 import { LATEST_MONMAP } from '../core/cluster/monmap.ts'
-import { newestEpochIn, newestEpochOf, type OsdFacts, rebuildAlone } from './rebuild.ts'
+import { absentConfigKeys, newestEpochIn, newestEpochOf, type OsdFacts, rebuildAlone } from './rebuild.ts'
 import { type DiskContents, MON_PREFIX, type Records, readRecords, replacementOf, SEALED_FORMAT } from './records.ts'
 import { forgetReplicatedState, newestMonMapIn, problemsOf, storePath } from './store.ts'
 
@@ -69,7 +69,7 @@ export async function checkWithFacts(
     assertUsable(records, dataDir, facts)
     const isAlone = isOnlyMonitor(records, facts)
     const osds = (isAlone && (await facts?.readOsds())) || NO_OSDS
-    problems.push(...problemsOf(contents), ...whatIsMissing(records, osds))
+    problems.push(...problemsOf(contents), ...whatIsMissing(records, osds, isAlone ? facts : undefined))
     if (problems.length === 0 || !repair) return { problems: [...new Set(problems)], repaired: false }
     const losses = repairRecords(contents, isAlone, osds, facts, dataDir)
     const kept = await keepCopy(env, kv, dataDir)
@@ -104,12 +104,15 @@ function isOnlyMonitor(records: Records, facts: MonitorFacts | undefined): boole
   return countIn(newestMonMapIn(records)) === 1 && (facts?.monitorCount ?? 1) <= Math.max(1, ...counts)
 }
 
-function whatIsMissing(records: Records, osds: OsdFacts): string[] {
+function whatIsMissing(records: Records, osds: OsdFacts, facts: MonitorFacts | undefined): string[] {
   if (records.prefixes().length === 0) return ['the store is missing or empty']
   const [own, ofOsds] = [newestEpochIn(records), newestEpochOf(osds.maps)]
   return [
     ...OF_MKFS.flatMap((key) => (records.get(MON_PREFIX, key) ? [] : `it has no ${key}`)),
     ...(ofOsds > own ? [`its newest OSD map has epoch ${own}, but an OSD has epoch ${ofOsds}`] : []),
+    ...absentConfigKeys(records, facts?.configKeys.keys() ?? []).map(
+      (name) => `it lacks '${name}', of which the data directory has a copy`,
+    ),
   ]
 }
 

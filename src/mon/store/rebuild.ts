@@ -56,6 +56,12 @@ export function newestEpochIn(records: Records): number {
 }
 export const newestEpochOf = (maps: ReadonlyMap<number, OSDMap>): number => maps.keys().reduce((a, b) => Math.max(a, b), 0)
 
+/** Returns the config-key names that the monitor has neither committed nor accepted. */
+export function absentConfigKeys(records: Records, names: Iterable<string>): string[] {
+  const accepted = new Set(acceptedWrites(records).flatMap(({ prefix, key }) => (prefix === 'config-key' ? key : [])))
+  return [...names].filter((name) => !records.get('config-key', `=${name}`) && !accepted.has(`=${name}`))
+}
+
 /** A single monitor is its own majority, so the value that it has accepted is chosen. */
 function acceptedWrites(records: Records): ReturnType<typeof decodeTransaction> {
   const bytes = records.get(PAXOS_PREFIX, 'pending')

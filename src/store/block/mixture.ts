@@ -76,7 +76,7 @@ export async function findMixture(
   if (age === undefined) return undefined
   const last = log.seqs.reduce((a, b) => Math.max(a, b))
   return new MixedFiles(
-    `${path}/${files.block} is ${age} than ${path}/${files.kv} (the file is at change ${last}, and the metadata at change ${seq})`,
+    `${path}/${files.block} is ${age} than ${path}/${files.kv} (the file is at change ${last}, and the metadata at change ${seq})${age === 'older' ? ', or many of its sectors are damaged' : ''}`,
   )
 }
 

@@ -1,5 +1,16 @@
 // The only monitor of a cluster is damaged in many ways. It never starts from what is left, and `fsck --repair` brings all data back.
-import fs, { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, renameSync, rmSync, statSync, truncateSync } from 'node:fs'
+import fs, {
+  cpSync,
+  existsSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+  truncateSync,
+  writeFileSync,
+} from 'node:fs'
 import { syncBuiltinESMExports } from 'node:module'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
@@ -8,6 +19,7 @@ import { afterAll, beforeAll, beforeEach, expect, test, vi } from 'vitest'
 import { Cluster } from '../../../../cluster/mod.ts'
 import { fromUtf8 } from '../../../../src/base/mod.ts'
 import { FileSystem } from '../../../../src/cephfs/mod.ts'
+import { keptPathOf } from '../../../../src/datadir/copies/names.ts'
 import { createNodeEnv } from '../../../../src/env/node/mod.ts'
 import { runCommandInside } from '../../../support/run-command.ts'
 
@@ -141,6 +153,24 @@ test.each(['keyring', 'master-keys.json', 'rgw.a/keyring'])('a repair does not t
   })
   expect([code === 0, existsSync(monitor)]).toEqual([false, false])
   expect(stderr).toContain(path)
+})
+
+test('master keys that return after a rebuild are restored by another repair', async () => {
+  const copy = join(dir, 'master-keys.json')
+  for (const path of [monitor, copy]) remove(path)
+  expect(await repair()).toContain('not restored: the S3 master keys')
+  await (await start()).stop()
+  cpSync(join(whole, 'master-keys.json'), copy)
+  expect(await repair()).toMatch(/it lacks 'rgw\/keys\//)
+  await expectAllData()
+})
+
+test('a damaged copy of the master keys is written again, and is kept', async () => {
+  const copy = join(dir, 'master-keys.json')
+  const intact = readFileSync(copy, 'utf8')
+  writeFileSync(copy, intact.slice(1))
+  await (await start()).stop()
+  expect([copy, keptPathOf(copy)].map((path) => readFileSync(path, 'utf8'))).toEqual([intact, intact.slice(1)])
 })
 
 test('a master key that is removed from the monitor leaves the copy too', async () => {
