@@ -11,7 +11,7 @@ export async function checkDirectory(dir: string, { onWarning = emitWarning }: C
   const layout = readLayout(dir)
   // With other machines, this directory alone does not show whether the cluster can start.
   if (layout.store === 'block' && !isAmongOthers(dir, layout) && mayBeReplaced(dir, layout))
-    await (await import('./mixture.ts')).assertNoMixture(dir, layout)
+    await (await import('./mixture.ts')).assertNoMixture(dir, layout, onWarning)
   repairFiles(dir, onWarning)
 }
 

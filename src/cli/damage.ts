@@ -9,7 +9,8 @@ const damageUsage = 'sepiola damage ls|scan [--format json]'
 export const damageHelp = `usage: ${damageUsage}
 
 Lists the data that cannot be read because no intact replica is left, with one line for each S3 object, file or image. Other data is listed by its
-RADOS name. To clear an entry, overwrite or delete what it names.
+RADOS name. To clear an entry, overwrite or delete what it names. A damaged replica of data that is still readable is not listed: the
+health reports it as a scrub error, and 'sepiola pg repair' repairs it.
 
   damage ls       list the damage that reads and scrubs have found so far
   damage scan     read all data with a deep scrub of every PG, and then list the damage
@@ -25,7 +26,7 @@ const printable = (text: string): string =>
 function notes({ damage, more, deleted_objects: deleted, warnings }: DamageList, isScan: boolean): string[] {
   const isClean = damage.length === 0 && warnings.length === 0 && !more
   return [
-    ...(isClean ? [isScan ? 'no damage was found' : "no damage is known; 'sepiola damage scan' reads all data"] : []),
+    ...(isClean ? [isScan ? 'no unreadable data was found' : "no damage is known; 'sepiola damage scan' reads all data"] : []),
     ...(more ? ['note: more objects are damaged than can be listed; they appear when these have been overwritten or deleted'] : []),
     ...(deleted > 0
       ? [`note: ${deleted} damaged RADOS objects hold only deleted S3 data, and a running gateway removes them shortly`]

@@ -127,6 +127,9 @@ export class S3Error extends Error {
 }
 
 const LACKS_CAPABILITY = "The gateway's key for the storage cluster lacks a capability. The gateway's log has the details."
+const FULL =
+  "The cluster is full. 'sepiola health detail' names the OSD that has no usable space. If its disk is full, delete data or add capacity."
+const AT_QUOTA = 'The cluster is full. A pool has reached its quota. Raise the quota or delete data, then try again.'
 const LOST =
   "Stored data of this object no longer exists. Unless the object was just replaced or deleted, 'sepiola bucket check --check-objects --fix' lists the loss."
 const UNREADABLE = "Stored data that this request needs cannot be read. 'sepiola damage ls' lists the damaged objects."
@@ -154,8 +157,8 @@ export function s3ErrorOf(error: unknown): S3Error {
   if (isStalled(error)) return unreachable(error.why, error)
   if (error instanceof SepiolaError) {
     if (error.code === 'ETIMEDOUT' && error.message.includes('the monitors')) return unreachable('no monitor responds', error)
-    if (error.code === 'ENOSPC' || error.code === 'EDQUOT')
-      return new S3Error('ServiceUnavailable', 'The cluster is full. Delete data or add capacity, then try again.', {}, { cause: error })
+    if (error.code === 'ENOSPC') return new S3Error('ServiceUnavailable', FULL, {}, { cause: error })
+    if (error.code === 'EDQUOT') return new S3Error('ServiceUnavailable', AT_QUOTA, {}, { cause: error })
     if (error.code === 'EROFS')
       return new S3Error('ServiceUnavailable', "Writes are refused. 'sepiola health detail' gives the cause.", {}, { cause: error })
     if (error.code === 'EPERM' || error.code === 'EACCES') return new S3Error('InternalError', LACKS_CAPABILITY, {}, { cause: error })

@@ -5,8 +5,9 @@ import fs from 'node:fs'
 import { tmpdir } from 'node:os'
 import { join } from 'node:path'
 import { S3 } from '@aws-sdk/client-s3'
-import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest'
 import { Cluster } from '../../../cluster/mod.ts'
+import { Output } from '../../../src/cli/salvage/output.ts'
 import { createNodeEnv } from '../../../src/env/node/mod.ts'
 import { SimRandom } from '../../../src/env/sim/mod.ts'
 import { isRelease } from '../../support/length.ts'
@@ -239,6 +240,18 @@ describe('one OSD', () => {
       })
     expect((await runCommandInside(['salvage', dir])).code).toBe(2)
     expect((await runCommandInside(['salvage', newPath(), newPath()])).stderr).toContain('no OSD')
+  })
+
+  test('a lost block file and a full disk are named', async () => {
+    const copy = copyOf(dir)
+    fs.rmSync(join(copy, 'osd.0/block'))
+    expect((await runCommandInside(['salvage', copy, newPath()])).stderr).toContain('restore a backup')
+    using _full = vi.spyOn(Output.prototype, 'receive').mockRejectedValue(Object.assign(new Error('ENOSPC'), { code: 'ENOSPC' }))
+    const out = newPath()
+    expect(await runCommandInside(['salvage', dir, out])).toMatchObject({
+      code: 1,
+      stderr: expect.stringContaining(`full: ${out} must hold`),
+    })
   })
 })
 

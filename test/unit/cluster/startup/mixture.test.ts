@@ -17,7 +17,8 @@ afterAll(() => rmSync(parent, { recursive: true, force: true }))
 
 const contentOf = (name: string): Buffer => Buffer.alloc(name.endsWith('0') ? 200_000 : 6000, name)
 const namesOf = (state: string): string[] => [0, 1, 2].map((n) => `${state}-${n}`)
-const start = (): Promise<Cluster> => Cluster.start({ dir, osds: 1, rgw: 0, store: 'block', timeoutMs: 30_000, onWarning() {} })
+const start = (onWarning = (_text: string): void => {}): Promise<Cluster> =>
+  Cluster.start({ dir, osds: 1, rgw: 0, store: 'block', timeoutMs: 30_000, onWarning })
 function copy(from: string, to: string): void {
   try {
     cpSync(from, to, { recursive: true, filter: (path) => !path.endsWith('reserve') })
@@ -126,6 +127,19 @@ describe.each(['.', 'mon.a/', 'osd.0/block', 'osd.0/db/'])('after %s was put bac
       for (const [, command = ''] of outcome.message.matchAll(/'sepiola (objectstore [^']*)'/g)) await runCommandInside(command.split(' '))
     }
   })
+})
+
+test.each([
+  ['second', 'first', 1],
+  ['last', 'running', 1],
+  ['last', 'last', 0],
+  ['running', 'running', 0],
+])('the files %s with the OSD of the archive %s start with %i warnings about an earlier copy', async (files, from, count) => {
+  mix(files, from, 'osd.0/')
+  const warnings: string[] = []
+  await using cluster = await start((text) => void warnings.push(text))
+  expect(warnings.filter((text) => text.includes('osd.0 appears to be an earlier copy'))).toHaveLength(count)
+  expect([...(await readAll(cluster)).keys()].sort()).toEqual(namesOf(from))
 })
 
 test('the stores are examined only after their files were replaced', async () => {

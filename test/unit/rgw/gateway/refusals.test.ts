@@ -23,7 +23,8 @@ async function restartedWith(code: ErrorCode) {
 }
 
 test.for([
-  ['EDQUOT', 'The cluster is full'],
+  ['ENOSPC', 'The cluster is full'],
+  ['EDQUOT', 'has reached its quota'],
   ['EROFS', 'Writes are refused'],
   ['EPERM', 'lacks a capability'],
 ] as const)('a gateway and the admin commands start and read while writes fail with %s', async ([code, message]) => {
