@@ -19,11 +19,9 @@ import { repairVersions } from './version-repair.ts'
 
 const CONCURRENCY = 32
 
-export interface RepairOptions extends BulkOptions {
+export interface CheckOptions extends BulkOptions {
   /** Called for each lost object or version, before a repair removes it from the listings. `instance` is the version ID, or empty. */
   readonly onLoss?: ((loss: { readonly bucket: string; readonly name: string; readonly instance: string }) => void) | undefined
-}
-export interface CheckOptions extends RepairOptions {
   /** Whether to repair the problems that are found. */
   readonly fix: boolean
   /** Whether to check every head object, including unindexed ones. This lists all objects in the data pool, and names known damage. */

@@ -8,7 +8,7 @@ import { newIndexFields } from '../bucket/shards/lifetime.ts'
 import { isCode, S3Error } from '../common/errors.ts'
 import { allEntries } from '../common/rados.ts'
 import type { Store } from '../store.ts'
-import { checkBucket, type RepairOptions } from './check.ts'
+import { type CheckOptions, checkBucket } from './check.ts'
 import { Findings } from './findings.ts'
 import { deletedTags } from './version-repair.ts'
 
@@ -85,7 +85,7 @@ async function restoreRecord(store: Store, id: string, traces: Traces, entry: pb
  * A restored bucket has lost its settings, such as its policy and its lifecycle rules. A bucket that cannot be repaired has only the field
  * `error` in the result.
  */
-export async function repairBuckets(store: Store, options: RepairOptions) {
+export async function repairBuckets(store: Store, options: Omit<CheckOptions, 'fix' | 'heads'>) {
   const buckets = new Map<string, object>()
   const attempt = async (name: string, act: () => Promise<unknown>): Promise<void> => {
     try {
