@@ -53,6 +53,7 @@ export async function assertRunning(dir: string, layout: ClusterLayout): Promise
       'ESHUTDOWN',
       `no monitor is running (${down.join('; ')}): start one with 'sepiola cluster start ${name} --dir ${commandWord(dir)}'`,
     )
-  const start = basename(dir) === SERVER_FOLDER ? `server ${commandWord(dirname(dir))}` : `up --dir ${commandWord(dir)}`
-  throw new SepiolaError('ESHUTDOWN', `the cluster in ${dir} is not running${ended ? ` (${ended})` : ''}: start it with 'sepiola ${start}'`)
+  const isOfServer = basename(dir) === SERVER_FOLDER
+  const start = isOfServer ? `'sepiola server ${commandWord(dirname(dir))}'` : `'sepiola up --dir ${commandWord(dir)}'`
+  throw new SepiolaError('ESHUTDOWN', `the cluster in ${dir} is not running${ended ? ` (${ended})` : ''}: start it with ${start}`)
 }
