@@ -88,4 +88,10 @@ export const regressions: readonly Regression[] = [
   { workload: 'backup', seed: 63, found: 'the model treated an unsynced unlink as durable' },
   { workload: 'backup', seed: 6, heldBy: 'test/unit/backup/images.test.ts', found: 'a restore was killed while it renamed an image' },
   { workload: 'migration', seed: 2, found: 'a write whose response was lost was repeated, which left a duplicate version' },
+  {
+    workload: 'server',
+    seed: 259,
+    heldBy: 'test/unit/rgw/gateway/refusals.test.ts',
+    found: 'pending entries that a full disk had left behind kept an empty bucket from being deleted',
+  },
 ]

@@ -18,13 +18,13 @@ const GATHER_LINGERS = 10
 export class EntryWriter {
   readonly #context: StoreContext
   readonly #shards: Shards
-  readonly #pendings: Pick<PendingWriter, 'end' | 'begun'>
+  readonly #pendings: Pick<PendingWriter, 'end' | 'giveUp' | 'begun'>
   #completes: Completion[] = []
   readonly #progress = new Progress()
   #flying = false
   #timer: { cancel(): void } | undefined
 
-  constructor(context: StoreContext, shards: Shards, pendings: Pick<PendingWriter, 'end' | 'begun'>) {
+  constructor(context: StoreContext, shards: Shards, pendings: Pick<PendingWriter, 'end' | 'giveUp' | 'begun'>) {
     this.#context = context
     this.#shards = shards
     this.#pendings = pendings
@@ -74,6 +74,7 @@ export class EntryWriter {
       await this.#shards.apply(bucket, [...newest.values()])
       for (const { pending } of batch) this.#pendings.end(pending.key, pending.tag)
     } catch (error) {
+      for (const { pending } of batch) this.#pendings.giveUp(pending.key, pending.tag, error)
       // The entries remain pending. Listings read their heads, and repair the entries once they are stale.
       this.#context.log.warn(
         { bucket: bucket.id, entries: batch.length, err: String(error) },

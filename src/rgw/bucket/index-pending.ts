@@ -117,7 +117,11 @@ export class Progress {
   }
 }
 
+/** Entries that are given up beyond this number wait until they are stale. */
+const GIVEN_UP_MAX = 10_000
+
 export class PendingWriter {
+  readonly #givenUp = new Map<string, unknown>()
   readonly #context: StoreContext
   readonly #bucketId: string
   readonly #onRefused: (error: unknown) => void
@@ -213,7 +217,20 @@ export class PendingWriter {
 
   /** Removes a pending entry. The index must already reflect the result of its operation. */
   end(key: string, tag: string): void {
-    this.#remove(pendingKey(key, tag))
+    const name = pendingKey(key, tag)
+    if (this.#givenUp.size > 0) this.#givenUp.delete(name)
+    this.#remove(name)
+  }
+  /** Notes that an entry stays although its operation has ended. */
+  giveUp(key: string, tag: string, error: unknown): void {
+    this.#giveUp(pendingKey(key, tag), error)
+  }
+  #giveUp(name: string, error: unknown): void {
+    if (this.#givenUp.size < GIVEN_UP_MAX) this.#givenUp.set(name, error)
+  }
+  /** Returns the error because of which this gateway has left an entry behind, if it has. */
+  whyGivenUp(key: string, tag: string): unknown {
+    return this.#givenUp.get(pendingKey(key, tag))
   }
   #remove(name: string): void {
     this.#ended.push(name)
@@ -351,6 +368,7 @@ export class PendingWriter {
         for (const name of sessions) this.#remove(name)
       })
     }
+    for (const name of ended) if (!name.startsWith(SESSION_PREFIX)) this.#giveUp(name, error)
     // The entries remain. Listings read their heads, and remove the entries once they are stale.
     if (ended.length > sessions.length)
       this.#context.log.warn(

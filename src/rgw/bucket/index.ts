@@ -184,6 +184,11 @@ export class BucketIndex {
     }
   }
 
+  /** Returns the error that kept this gateway from completing a pending entry. Such an entry may be reconciled before it is stale. */
+  whyGivenUp(bucket: Bucket, key: string, tag: string): unknown {
+    return this.#of(bucket).pendings.whyGivenUp(key, tag)
+  }
+
   /** Whether another gateway, whose clock may be ahead, could soon treat the entry as abandoned. */
   isAging({ startedMs }: PendingEntry): boolean {
     return this.#context.env.clock.now() - startedMs > this.#context.limits.pendingStaleMs / 2

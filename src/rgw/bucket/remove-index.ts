@@ -12,17 +12,22 @@ const ATTEMPTS = 20
 const UNFINISHED =
   'The bucket has unfinished writes. If a gateway exited while it wrote to the bucket, they expire after two minutes. Try again later.'
 
-/** @returns whether this call removed the object. @throws S3Error BucketNotEmpty. */
+/** @returns whether this call removed the object. @throws S3Error BucketNotEmpty, or the error that keeps the index from changing. */
 async function removePending(context: StoreContext, index: BucketIndex, bucket: Bucket, abortUpload: AbortUpload): Promise<boolean> {
   const { env, limits, pools } = context
   const oid = pendingName(bucket.id)
+  let failure: unknown
   for (let attempt = 0; attempt < ATTEMPTS; attempt++) {
+    failure = undefined
     try {
       const { version } = await pools.index.stat(oid)
       let pending = 0
       for await (const { key, tag, startedMs, gateway } of pendingEntries(context, bucket.id)) {
         pending++
-        if (hasLapsed(context, gateway, startedMs)) await index.reconcile(bucket, key, tag, { abandoned: !isGone(context, gateway) })
+        const cause = index.whyGivenUp(bucket, key, tag)
+        failure ??= cause
+        if (cause) await index.reconcile(bucket, key, tag)
+        else if (hasLapsed(context, gateway, startedMs)) await index.reconcile(bucket, key, tag, { abandoned: !isGone(context, gateway) })
         else if ((await readEntry(context, bucket, key))?.entry) throw notEmpty(bucket)
       }
       if (pending === 0) await checkEmpty(index.directoryOf(bucket), bucket, abortUpload)
@@ -41,7 +46,7 @@ async function removePending(context: StoreContext, index: BucketIndex, bucket: 
       if (!isCode(error, 'ERANGE', 'EOVERFLOW')) throw error
     }
   }
-  throw new S3Error('BucketNotEmpty', UNFINISHED, { BucketName: bucket.name })
+  throw failure ?? new S3Error('BucketNotEmpty', UNFINISHED, { BucketName: bucket.name })
 }
 
 /** `abortUpload` is called for each incomplete multipart upload. @throws S3Error BucketNotEmpty. */

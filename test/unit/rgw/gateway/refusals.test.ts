@@ -48,3 +48,25 @@ test('the log names the capability that encryption needs', async () => {
   await expect(s3.putObject({ Bucket, Key: 'new', Body: 'data', ServerSideEncryption: 'AES256' })).rejects.toThrow('lacks a capability')
   expect(errors).toMatchObject([{ err: expect.stringContaining("a mon capability for 'config-key get'") }])
 })
+
+test.for([
+  ['shard', (oid: string) => oid.startsWith('.dir.') && !oid.endsWith('.pending')],
+  ['pending entries', (oid: string) => oid.endsWith('.pending')],
+] as const)('a deletion whose %s could not be written does not keep its bucket from being deleted', async ([, isRefused]) => {
+  const rados = new MemoryRados()
+  const { s3, stop } = await startFixture({ rados, rgw: { buckets: [Bucket] } })
+  onTestFinished(stop)
+  await s3.putObject({ Bucket, Key: 'key', Body: 'data' })
+  await s3.listObjectsV2({ Bucket })
+  let isDeleted = false
+  rados.fault = ({ kind, oid }) => {
+    if (kind !== 'write') return
+    if (isDeleted && isRefused(oid)) fail('ENOSPC', oid)
+    isDeleted ||= oid.endsWith('_key')
+  }
+  await s3.deleteObject({ Bucket, Key: 'key' })
+  await expect(s3.deleteBucket({ Bucket })).rejects.toThrow('The cluster is full')
+  rados.fault = undefined
+  await s3.deleteBucket({ Bucket })
+  expect((await s3.listBuckets()).Buckets ?? []).toEqual([])
+})
