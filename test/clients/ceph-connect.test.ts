@@ -62,8 +62,12 @@ describe.skipIf(await lacks('ceph', 'rados'))("Ceph's programs", () => {
 
     test('are refused immediately with a key that has no mon caps, as in Ceph', async () => {
       const key = await sepiolaOk(['-c', cluster.ceph.conf, 'auth', 'get-or-create-key', 'client.blind', 'osd', 'allow rw'])
-      expect(await refusal(cluster.dir, '--keyring', '/dev/null', '--id', 'blind', '--key', key.trim())).toContain('handle_auth_bad_method')
-      expect(warnings).toContain("rejected a Ceph client: client.blind has no mon caps; give it at least mon 'allow r'")
+      const blind = ['--keyring', '/dev/null', '--id', 'blind', '--key', key.trim()]
+      expect(await refusal(cluster.dir, ...blind)).toContain('handle_auth_bad_method')
+      // The log's rate is limited, so an earlier rejection can suppress this warning.
+      await expect
+        .poll(() => refusal(cluster.dir, ...blind).then(() => warnings), { timeout: 60_000, interval: 500 })
+        .toContain("rejected a Ceph client: client.blind has no mon caps; give it at least mon 'allow r'")
     })
 
     test("share ceph.conf, keys and capabilities with Sepiola's own", async () => {

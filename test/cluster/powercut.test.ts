@@ -28,8 +28,10 @@ async function expectNoLoss(
     expect(cuts).toHaveLength(numbers?.size ?? aimed + 1)
     const lost = cuts.filter(({ result }) => result.problems.length > 0)
     expect(lost.map(({ seconds, why, result }) => ({ seconds, why, problems: result.problems }))).toEqual([])
-    // Every interface had acknowledged a write before the last cut.
-    expect(Object.keys(cuts.at(-1)?.result.promised ?? {}).sort()).toEqual([...apis].sort())
+    // Every interface must have acknowledged a write before the last cut. On a busy machine, that needs a longer recording.
+    const covered = Object.keys(cuts.at(-1)?.result.promised ?? {}).sort()
+    if (covered.length < apis.length && seconds < SECONDS_MAX) await expectNoLoss(mons, apis, 4 * seconds, aimed, check)
+    else expect(covered).toEqual([...apis].sort())
   } catch (error) {
     // A store begins a new file after a fixed amount of writes, which takes longer on a busy machine.
     if (!(error instanceof NothingToAimAt) || seconds >= SECONDS_MAX) throw error
