@@ -13,7 +13,7 @@ import { readDiskRecords, recordReplacement } from '../../src/datadir/disk-recor
 import { assertLinkable, diskOf, formatDisk, isOsdPresent } from '../../src/datadir/disks.ts'
 import { assertReplaceable, emptyDaemonFolder, writeDaemonKeyring } from '../../src/datadir/folder-ownership.ts'
 import { assertStoresClosed } from '../../src/datadir/in-use.ts'
-import type { AdminCommand } from '../../src/datadir/keys.ts'
+import { type AdminCommand, askMonitors } from '../../src/datadir/keys.ts'
 import { type ClusterLayout, daemonsOf, paths, readLayout, writeLayout } from '../../src/datadir/layout.ts'
 import { commandWord } from '../../src/env/node/mod.ts'
 import { requestMkfs } from '../daemons/mkfs.ts'
@@ -37,7 +37,7 @@ export interface ReplaceOptions {
 }
 
 const QUORUM_MS = 30_000
-/** The time for the OSD to be marked down, and for the PGs to peer without it. */
+/** The time for the PGs to peer and to report, before the OSD is stopped and again afterwards. */
 const SETTLE_MS = 90_000
 const POLL_MS = 200
 
@@ -70,39 +70,72 @@ async function checkTarget(dir: string, layout: ClusterLayout, osd: Osd, path: s
 const refusal = (name: string, why: string, advice: string): SepiolaError =>
   new SepiolaError('EBUSY', `cannot replace ${name}: ${why}. ${advice}`)
 
-/** Stops an OSD that still runs, if it gets another disk and the cluster can do without it. */
-async function stopOld(dir: string, name: string, path: string | undefined, runner: Runner, force: boolean, command: AdminCommand) {
-  const current = diskOf(dir, name)
-  if (path === undefined || (current !== undefined && isSameFile(current, path)))
-    throw refusal(name, 'it is running', `Name the new disk with --disk, or stop the OSD with 'sepiola cluster kill ${name}' to erase it.`)
-  if (!force) {
-    await command({ prefix: 'osd ok-to-stop', ids: [name] }).catch((error: Error) => {
-      const advice = "Add the new disk with 'sepiola cluster add-osd --disk PATH' and drain this OSD instead."
-      throw codeOf(error) === 'EBUSY' ? refusal(name, `it is running, and without it ${error.message}`, advice) : error
-    })
-  }
-  await runner.stop(name)
-}
-
-/** Repeats the request until the monitors can decide. @returns the new keyring. */
-async function askMonitors(layout: ClusterLayout, osd: Osd, options: ReplaceOptions, command: AdminCommand): Promise<string> {
-  const { force = false, signal, onProgress } = options
-  const change = { kind: 'replace', id: osd.id, uuid: osd.uuid, successor: successorOf(osd), force } as const
+/**
+ * Repeats a request until the monitors can decide it, which they cannot while they answer EAGAIN.
+ * @param refuse returns the error for a request that is refused with EBUSY, or is still undecided after SETTLE_MS.
+ */
+async function whenDecided<T>(
+  request: () => Promise<T>,
+  refuse: (why: string) => Error,
+  { signal, onProgress }: ReplaceOptions,
+): Promise<T> {
   for (const until = performance.now() + SETTLE_MS; ; await sleep(POLL_MS, undefined, { signal })) {
     try {
-      return await changeOsd(layout, change, command)
+      return await request()
     } catch (error) {
       const { message } = error as Error
       if (codeOf(error) === 'EAGAIN' && performance.now() < until) onProgress(`waiting: ${message}`)
-      else if (codeOf(error) !== 'EAGAIN' && codeOf(error) !== 'EBUSY') throw error
-      else
-        throw refusal(
-          `osd.${osd.id} without losing data`,
-          message,
-          'Start the OSDs that are down, and try again. If this disk is beyond repair, pass --force to give up the data that only it had.',
-        )
+      else throw codeOf(error) === 'EAGAIN' || codeOf(error) === 'EBUSY' ? refuse(message) : error
     }
   }
+}
+
+interface Status {
+  readonly osdmap: { readonly epoch: number }
+  readonly pgmap: { readonly pgs_by_state: readonly { readonly state_name: string }[] }
+}
+const PEERING = ['creating', 'unknown', 'peering', 'activating']
+/** A stale PG has no running OSD, so it keeps its last state. */
+const isPeering = (states: readonly string[]): boolean => !states.includes('stale') && states.some((state) => PEERING.includes(state))
+
+/** `ok-to-stop` counts a PG that is peering as unavailable. @throws SepiolaError EBUSY, or EAGAIN if peering may change the answer. */
+async function assertOkToStop(name: string, command: AdminCommand): Promise<void> {
+  const status = (): Promise<Status> => askMonitors(command, { prefix: 'status' })
+  const before = await status()
+  await command({ prefix: 'osd ok-to-stop', ids: [name] }).catch(async (cause: Error) => {
+    if (codeOf(cause) !== 'EBUSY') throw cause
+    // Peering begins only with a new map, so no PG was peering at the refusal if none was before it and the map is the same.
+    const wasPeering = before.pgmap.pgs_by_state.some(({ state_name }) => isPeering(state_name.split('+')))
+    if (!wasPeering && (await status()).osdmap.epoch === before.osdmap.epoch) throw cause
+    throw new SepiolaError('EAGAIN', 'some PGs have not finished peering', { cause })
+  })
+}
+
+/** Stops an OSD that still runs, if it gets another disk and the cluster can do without it. */
+async function stopOld(
+  dir: string,
+  name: string,
+  path: string | undefined,
+  runner: Runner,
+  options: ReplaceOptions,
+  command: AdminCommand,
+) {
+  const current = diskOf(dir, name)
+  if (path === undefined || (current !== undefined && isSameFile(current, path)))
+    throw refusal(name, 'it is running', `Name the new disk with --disk, or stop the OSD with 'sepiola cluster kill ${name}' to erase it.`)
+  const advice = "Add the new disk with 'sepiola cluster add-osd --disk PATH' and drain this OSD instead."
+  const refuse = (why: string): Error => refusal(name, `it is running, and without it some data might be unavailable (${why})`, advice)
+  if (!options.force) await whenDecided(() => assertOkToStop(name, command), refuse, options)
+  await runner.stop(name)
+}
+
+/** @returns the new keyring. */
+function requestSuccessor(layout: ClusterLayout, osd: Osd, options: ReplaceOptions, command: AdminCommand): Promise<string> {
+  const change = { kind: 'replace', id: osd.id, uuid: osd.uuid, successor: successorOf(osd), force: options.force === true } as const
+  const advice =
+    'Start the OSDs that are down, and try again. If this disk is beyond repair, pass --force to give up the data that only it had.'
+  const refuse = (why: string): Error => refusal(`osd.${osd.id} without losing data`, why, advice)
+  return whenDecided(() => changeOsd(layout, change, command), refuse, options)
 }
 
 async function prepareSuccessor(dir: string, name: string, runner: Runner, options: ReplaceOptions): Promise<number> {
@@ -125,10 +158,10 @@ async function prepareSuccessor(dir: string, name: string, runner: Runner, optio
   await using session = await openSession(layout.monHosts, ownCaller(dir, layout), QUORUM_MS, options.signal)
   const { command } = session
   await checkTarget(dir, layout, osd, path, command)
-  if (isRunning) await stopOld(dir, name, path, runner, options.force === true, command)
+  if (isRunning) await stopOld(dir, name, path, runner, options, command)
   await assertStoresClosed(dir, isOsdPresent(dir, name, layout) ? [name] : [])
   recordReplacement(dir, osd.id, { osd, disk: path })
-  const keyring = await askMonitors(layout, osd, options, command).catch((error: Error) => {
+  const keyring = await requestSuccessor(layout, osd, options, command).catch((error: Error) => {
     // After any other error, the monitors may have made the change.
     if (['EBUSY', 'ENOENT', 'EACCES', 'EINVAL'].includes(codeOf(error) as string)) recordReplacement(dir, osd.id, undefined)
     if (isRunning) options.onWarning(`${name} has been stopped; start it with 'sepiola cluster start ${name} --dir ${commandWord(dir)}'`)

@@ -231,6 +231,28 @@ test('a replacement continues after an interruption, and the old disk is erased 
   expect(await cluster.addOsd({ disk: old })).toBe('osd.2')
 })
 
+test.for<[string, (cluster: Cluster) => Promise<unknown>]>([
+  ['a new pool', (cluster) => ask(cluster, { prefix: 'osd pool create', pool: 'new', pg_num: 16, size: 2 })],
+  ['a restart of the monitor', (cluster) => cluster.stopDaemon('mon.a').then(() => cluster.start('mon.a'))],
+  [
+    'a restart of the other OSD',
+    async (cluster) => {
+      await cluster.stopDaemon('osd.0')
+      await cluster.start('osd.0')
+      await expect.poll(async () => (await cluster.status()).osdmap.num_up_osds, { interval: 1 }).toBe(2)
+    },
+  ],
+  ['a split of PGs', (cluster) => ask(cluster, { prefix: 'osd pool set', pool: 'data', var: 'pg_num', val: '16' })],
+])('the replacement of a running OSD waits for the PGs to peer after %s', async ([, unsettle]) => {
+  const [kept, fresh] = [newFolder(), newFolder()]
+  const cluster = await start({ mons: 1, disks: [kept, newFolder()] })
+  await write(cluster, 2)
+  await cluster.waitForClean()
+  await unsettle(cluster)
+  await replace(cluster, 'osd.1', { disk: fresh })
+  expect([diskPathsOf(cluster.dir), await read(cluster)]).toEqual([[kept, fresh], 'hello'])
+})
+
 test('the only copy of some data is given up only by force, and its pool then works again', async () => {
   const disk = newFolder()
   const cluster = await start({ disks: [disk] })

@@ -59,7 +59,7 @@ export function osdSafetyCommands(osdmap: OsdMapService, pgmap: PgMapService): C
     const wanted = new Set(ids)
     const touched = pgmap.views().filter(({ placed }) => placed.acting.some((id) => wanted.has(id)))
     const unknown = countPgs(pgmap.groups(), ({ states }) => states.has('unknown'))
-    if (unknown > 0) throw new SepiolaError('EBUSY', `${unknown} pgs have unknown state; cannot draw any conclusions`)
+    if (unknown > 0) throw new SepiolaError('EAGAIN', `${unknown} pgs have unknown state; cannot draw any conclusions`)
     const inactive = touched.filter(({ pg, placed, states }) => {
       const left = placed.acting.filter((id) => map.isUp(id) && !ids.includes(id)).length
       return !states.has('active') || left < (map.pools.get(pg.pool)?.minSize ?? 1)

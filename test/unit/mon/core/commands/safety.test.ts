@@ -24,6 +24,13 @@ describe('ok-to-stop', () => {
     expect(driver.run('osd ok-to-stop 1')).toMatchObject({ rc: EBUSY })
     expect(driver.run('osd ok-to-stop 9').rc).toBe(ENOENT)
   })
+  it('answers EAGAIN until every PG has reported, as Ceph does', () => {
+    const driver = threeOsds()
+    driver.run('osd pool create data 8')
+    expect(driver.run('osd ok-to-stop 1')).toMatchObject({ rc: EAGAIN, outs: expect.stringContaining('8 pgs have unknown state') })
+    driver.report()
+    expect(driver.run('osd ok-to-stop 1').rc).toBe(0)
+  })
 })
 
 describe('safe-to-destroy', () => {
