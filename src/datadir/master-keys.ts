@@ -3,7 +3,8 @@
 import { readFileSync } from 'node:fs'
 import { join } from 'node:path'
 import { fromUtf8, utf8, xxh32 } from '../base/mod.ts'
-import { removeFile, renameOverSync } from '../env/node/mod.ts'
+import { fileError, removeFile, renameOverSync } from '../env/node/mod.ts'
+import { isBadSector } from './bad-sector.ts'
 import { keptPathOf } from './copies/names.ts'
 import { writeFileDurably } from './files.ts'
 import { isOnOwnDisk } from './folder-ownership.ts'
@@ -21,14 +22,26 @@ function textOf(fsid: string, keys: Keys): string {
   return `${JSON.stringify({ version: 1, fsid, keys: Object.fromEntries(pairs), checksum }, null, 2)}\n`
 }
 
-/** Returns the config-key values in the copy. @returns undefined if it is damaged or unreadable, or belongs to another cluster. */
-export function readMasterKeys(dir: string, fsid: string): Keys | undefined {
+function keysIn(text: string, fsid: string): Keys | undefined {
   try {
-    const text = readFileSync(masterKeysPath(dir), 'utf8')
     const keys = new Map(Object.entries<string>(JSON.parse(text).keys).map(([name, value]) => [name, utf8(value)]))
     return textOf(fsid, keys) === text ? keys : undefined
+  } catch {
+    return undefined
+  }
+}
+
+/**
+ * Returns the config-key values in the copy. @returns undefined if it is damaged, or belongs to another cluster.
+ * @throws SepiolaError if the file cannot be read for another reason than a bad sector.
+ */
+export function readMasterKeys(dir: string, fsid: string): Keys | undefined {
+  try {
+    return keysIn(readFileSync(masterKeysPath(dir), 'utf8'), fsid)
   } catch (error) {
-    return (error as NodeJS.ErrnoException).code === 'ENOENT' ? new Map() : undefined
+    if ((error as NodeJS.ErrnoException).code === 'ENOENT') return new Map()
+    if (isBadSector(error)) return undefined
+    throw fileError(`cannot read ${masterKeysPath(dir)}`, error, dir)
   }
 }
 

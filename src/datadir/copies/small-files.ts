@@ -2,6 +2,7 @@
 // and changes nothing. The start repairs the file (repair-files.ts).
 import { closeSync, existsSync, fstatSync, lstatSync, openSync, readFileSync } from 'node:fs'
 import { basename, dirname, join } from 'node:path'
+import { isBadSector } from '../bad-sector.ts'
 import { type Copy, readCopy, type Stamp, stampOf } from './copy-file.ts'
 import { type Form, judge, type Verdict } from './judge.ts'
 
@@ -78,9 +79,7 @@ export function inspect(path: string): Finding {
     const [stamp, found] = [stampOf(fstatSync(fd, { bigint: true })), readFileSync(fd)]
     return { ...(found.equals(copy.content) ? { kind: 'intact' } : judge(found, stamp, copy, kind.form)), copy, found, stamp }
   } catch (error) {
-    // File systems with checksums report a bad sector with codes of their own, of which Node knows only some.
-    const { code = '' } = error as NodeJS.ErrnoException
-    if (code === 'EIO' || code === 'EBADMSG' || code === 'EILSEQ' || code.toUpperCase().startsWith('UNKNOWN')) return gone('was unreadable')
+    if (isBadSector(error)) return gone('was unreadable')
     throw error
   } finally {
     if (fd !== undefined) closeSync(fd)

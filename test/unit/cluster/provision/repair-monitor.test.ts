@@ -173,6 +173,27 @@ test('a damaged copy of the master keys is written again, and is kept', async ()
   expect([copy, keptPathOf(copy)].map((path) => readFileSync(path, 'utf8'))).toEqual([intact, intact.slice(1)])
 })
 
+test.each([
+  ['EACCES', false],
+  ['EMFILE', false],
+  ['EIO', true],
+])('after %s, the copy of the master keys counts as damaged: %s', async (code, isDamaged) => {
+  const [copy, read] = [join(dir, 'master-keys.json'), fs.readFileSync]
+  const intact = readFileSync(copy, 'utf8')
+  const spy = vi.spyOn(fs, 'readFileSync').mockImplementation((file, options) => {
+    if (file === copy) throw Object.assign(new Error(`${code}: cannot read '${copy}'`), { code, path: copy })
+    return read(file, options)
+  })
+  syncBuiltinESMExports()
+  try {
+    await (await start()).stop()
+  } finally {
+    spy.mockRestore()
+    syncBuiltinESMExports()
+  }
+  expect([readFileSync(copy, 'utf8'), existsSync(keptPathOf(copy))]).toEqual([intact, isDamaged])
+})
+
 test('a master key that is removed from the monitor leaves the copy too', async () => {
   const copy = join(dir, 'master-keys.json')
   const names = (): string[] => Object.keys(JSON.parse(readFileSync(copy, 'utf8')).keys)
