@@ -38,8 +38,8 @@ export class UnreadableObjects {
   #due: Map<string, ObjectKey> | undefined
   /** When each object was last checked, for as long as that delays its next check. */
   readonly #checkedMs = new Map<string, number>()
-  /** The objects that are checked once although they are not listed, with the callback for the end of that check. */
-  readonly #suspects = new Map<string, { readonly oid: ObjectKey; readonly onChecked: () => void }>()
+  /** The objects that are checked once although they are not listed, with the promise for the end of that check. */
+  readonly #suspects = new Map<string, { readonly oid: ObjectKey; readonly checked: PromiseWithResolvers<void> }>()
   #isChecking = false
   /** The number of times that an object was left out of a full list. */
   overflows = 0
@@ -78,8 +78,10 @@ export class UnreadableObjects {
   }
   /** Lists an object if it turns out to be unreadable. Resolves when it has been checked, in this or a later interval. */
   suspect(oid: ObjectKey): Promise<void> {
+    const suspect = this.#suspects.get(keyOf(oid)) ?? { oid, checked: Promise.withResolvers<void>() }
+    this.#suspects.set(keyOf(oid), suspect)
     this.#due?.set(keyOf(oid), oid)
-    return new Promise((onChecked) => void this.#suspects.set(keyOf(oid), { oid, onChecked }))
+    return suspect.checked.promise
   }
   /** Records that an object has an intact replica, or no longer exists. */
   remove(oid: ObjectKey): void {
@@ -229,6 +231,6 @@ export class UnreadableObjects {
     if (bad.length === 0 && isLoss(oid) && info && !info.whiteout) this.#change([withoutErrors(oid)], [])
     else await this.#record(bad, [oid], false)
     const suspect = interval === pg.interval && this.#suspects.get(keyOf(oid))
-    if (suspect && this.#suspects.delete(keyOf(oid))) pg.whenDurable(suspect.onChecked)
+    if (suspect && this.#suspects.delete(keyOf(oid))) pg.whenDurable(suspect.checked.resolve)
   }
 }
