@@ -13,6 +13,7 @@ import type { S3EventListener } from './events/mod.ts'
 import { checkWebhooks, type Webhook } from './events/webhooks.ts'
 import { Front } from './front.ts'
 import type { RgwCounters } from './gateway/counters.ts'
+import { FailedReads } from './gateway/failed-reads.ts'
 import { FaultPoint, type S3Fault } from './gateway/faults.ts'
 import { Gateway } from './gateway/gateway.ts'
 import type { AvailabilityCheck } from './gateway/health.ts'
@@ -235,7 +236,7 @@ class GatewayInstance {
     const { env, options, log } = context
     const roster = new Roster({ ...context, env: given.env }, { name: given.name ?? '' })
     const store: Store = new Store(
-      { ...context, roster },
+      { ...context, roster, onMissingData: (bucket, key) => failedReads.note(bucket, key) },
       {
         addLogRecord: (bucket, record) => logs.add(bucket, record),
         region,
@@ -243,6 +244,7 @@ class GatewayInstance {
         memory,
       },
     )
+    const failedReads = new FailedReads(store)
     const keys = new MasterKeys(env.random, given.rados, new Vault(options))
     const logs = new LogBatcher(context, (batch) => deliverLog({ store, keys, region }, batch))
     const leftovers = new Leftovers(store)

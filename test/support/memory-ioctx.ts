@@ -119,7 +119,7 @@ export class MemoryRados implements RadosClient {
     })
   }
   async waitForLatestOsdMap(): Promise<void> {}
-  /** Supports only `config-key get` and `config-key set`. */
+  /** Supports only `config-key get`, `set` and `rm`. */
   async monCommand(args: Readonly<Record<string, unknown>>): Promise<CommandResult> {
     if (args['prefix'] === 'pg ls-by-pool') return { rc: 0, outs: '', out: Buffer.from('{"pg_stats":[{"state":"active+clean"}]}') }
     if (args['prefix'] === 'osd pool application enable') return { rc: 0, outs: '', out: new Uint8Array(0) }
@@ -127,6 +127,7 @@ export class MemoryRados implements RadosClient {
     const [key, value] = [String(args['key']), args['val']]
     if (args['prefix'] === 'config-key set') configKeys.set(key, String(value))
     const there = configKeys.get(key)
+    if (args['prefix'] === 'config-key rm') configKeys.delete(key)
     return there === undefined
       ? { rc: -2, outs: `no such key '${key}'`, out: new Uint8Array(0) }
       : { rc: 0, outs: '', out: new TextEncoder().encode(there) }

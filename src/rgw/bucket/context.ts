@@ -14,6 +14,8 @@ export interface StoreContext {
   readonly limits: StoreLimits
   /** Without it, every lease lasts until it expires. */
   readonly roster?: Roster | undefined
+  /** @internal Called when a read misses a head, a stripe or the master key of an object. */
+  readonly onMissingData?: ((bucket: string, key: string) => void) | undefined
   /** Carries the requests to replication targets. Default: HTTP or HTTPS. */
   readonly openTransport?: ((endpoint: S3Endpoint) => Transport) | undefined
 }

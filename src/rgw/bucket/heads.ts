@@ -1,9 +1,9 @@
 // Reads head objects, which hold an S3 object's metadata, its first bytes and the location of the remaining bytes.
 import { pb } from '../../../proto/mod.ts'
 import { isError, SepiolaError } from '../../base/mod.ts'
-import { isCode, S3Error } from '../common/errors.ts'
+import { isCode, isMissingData, S3Error } from '../common/errors.ts'
 import type { StoreContext } from './context.ts'
-import { decodeRecord, HEAD_XATTR, type Head, type Piece } from './layout.ts'
+import { type Bucket, decodeRecord, HEAD_XATTR, type Head, type Piece } from './layout.ts'
 import type { Lock } from './locks.ts'
 import { extentsOf, type Pacing, readExtents, takePiece } from './stripes.ts'
 
@@ -96,14 +96,16 @@ export async function openHead(
 /** Bytes [from, to) of an opened object, in order, in chunks of up to a stripe. */
 export async function* readObject(
   context: StoreContext,
-  bucketId: string,
+  bucket: Bucket,
   opened: OpenedObject,
   from: number,
   to: number,
   signal?: AbortSignal,
   pacing?: Pacing,
 ): AsyncGenerator<Uint8Array> {
-  const { head, data, dataOffset, pieces } = opened
+  const { head, data, dataOffset } = opened
+  let { pieces } = opened
+  let piecesFrom = head.headSize
   let at = from
   const inHead = Math.min(to, head.headSize)
   if (at < inHead) {
@@ -121,11 +123,20 @@ export async function* readObject(
       } finally {
         pacing?.memory.release(length)
       }
-      if ('tail' in found) return yield* readExtents(context, extentsOf(bucketId, [found.tail], 0, at, to), signal, pacing)
+      if ('tail' in found) {
+        pieces = [found.tail]
+        piecesFrom = 0
+        break
+      }
       at += length
     }
   }
-  if (at < to) yield* readExtents(context, extentsOf(bucketId, pieces, head.headSize, at, to), signal, pacing)
+  try {
+    if (at < to) yield* readExtents(context, extentsOf(bucket.id, pieces, piecesFrom, at, to), signal, pacing)
+  } catch (error) {
+    if (isMissingData(error)) context.onMissingData?.(bucket.name, opened.key)
+    throw error
+  }
 }
 
 /**

@@ -387,7 +387,7 @@ export class S3Objects {
     key?: Uint8Array,
     pacing?: Pacing,
   ): AsyncGenerator<Uint8Array> {
-    const chunks = readObject(this.#context, bucket.id, opened, from, to, signal, pacing)
+    const chunks = readObject(this.#context, bucket, opened, from, to, signal, pacing)
     return key ? decrypted(chunks, opened, from, key) : chunks
   }
 

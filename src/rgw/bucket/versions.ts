@@ -351,7 +351,10 @@ export class Versions {
       if (opened)
         return { ...opened, versionId: clientVersionId(version), lock: version.lock ?? undefined, replication: version.replication }
       // A head is removed only after its history has dropped it. The next read of the history shows whether that has happened.
-      if (headless === version.id) throw lostData(headOf(bucket.id, key, version))
+      if (headless === version.id) {
+        this.#context.onMissingData?.(bucket.name, key)
+        throw lostData(headOf(bucket.id, key, version))
+      }
       headless = version.id
     }
     throw new S3Error('SlowDown')

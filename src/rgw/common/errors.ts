@@ -140,6 +140,7 @@ export class MissingData extends SepiolaError {
     super('EIO', message)
   }
 }
+export const isMissingData = (error: unknown): boolean => (error instanceof S3Error ? error.cause : error) instanceof MissingData
 /** Returns the error for an object whose head or stripe does not exist. */
 export const lostData = (oid: string): S3Error =>
   new S3Error('InternalError', LOST, {}, { cause: new MissingData(`RADOS object '${oid}' does not exist`) })

@@ -39,7 +39,6 @@ import { usageNoteOf } from '../s3/usage-note.ts'
 import { serveWebsite, siteBucketOf } from '../s3/website-endpoint.ts'
 import { isForSwift, mayBeForSwift } from '../swift/paths.ts'
 import { xmlDocument } from '../xml/mod.ts'
-import { FailedReads } from './failed-reads.ts'
 import type { FaultPoint } from './faults.ts'
 
 export interface GatewayOptions extends AuthenticatorOptions {
@@ -77,12 +76,10 @@ const isListing = (operation: string): boolean => operation.startsWith('List')
 export class Gateway implements Handler {
   readonly #options: GatewayOptions
   readonly #authenticator: Authenticator
-  readonly #failedReads: FailedReads
 
   constructor(options: GatewayOptions) {
     this.#options = options
     this.#authenticator = new Authenticator(options)
-    this.#failedReads = new FailedReads(options.store)
   }
 
   /** @throws S3Error before an operation was chosen; afterwards `response` rejects. */
@@ -173,7 +170,6 @@ export class Gateway implements Handler {
       region,
       options,
     }
-    wire.notes.onMissingData = () => this.#failedReads.note(bucket, key)
     const response = this.#perform(asked.operation, call, wire, site === undefined ? 'REST' : 'WEBSITE')
     response.catch(() => {})
     return { response, slow: asked.slow }

@@ -52,7 +52,7 @@ export async function serveInProcess(
     addHeaders,
     isBuffered: true,
     peer: { address: '127.0.0.1', secure: false },
-    notes: { operation: '', bucket: '', key: '', error: undefined, sentBytes: 0, usage: undefined, onMissingData: undefined },
+    notes: { operation: '', bucket: '', key: '', error: undefined, sentBytes: 0, usage: undefined },
   }
   let answer: S3Response
   try {

@@ -16,15 +16,7 @@ export interface Observers {
 }
 
 export class Observation {
-  readonly notes: RequestNotes = {
-    operation: '',
-    bucket: '',
-    key: '',
-    error: undefined,
-    sentBytes: 0,
-    usage: undefined,
-    onMissingData: undefined,
-  }
+  readonly notes: RequestNotes = { operation: '', bucket: '', key: '', error: undefined, sentBytes: 0, usage: undefined }
   readonly #observers: Observers
   readonly #exchange: Exchange
   readonly #startMs: number

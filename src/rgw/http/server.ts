@@ -9,7 +9,7 @@ import { createServer as createTlsServer } from 'node:tls'
 import { EMPTY_BYTES, isBytes, isError, type Logger, otherLoopback, releaseBuffer, SepiolaError, utf8 } from '../../base/mod.ts'
 import type { Env } from '../../env/mod.ts'
 import { admitClient } from '../../env/node/descriptors.ts'
-import { isCode, MissingData, S3Error, s3ErrorOf } from '../common/errors.ts'
+import { isCode, S3Error, s3ErrorOf } from '../common/errors.ts'
 import { type MemoryAccount, type MemoryBudget, MINIMUM_BYTES } from '../common/memory-budget.ts'
 import { errorResponse, type Handler } from '../gateway/gateway.ts'
 import type { RequestNotes, WireRequest } from '../request/request.ts'
@@ -205,7 +205,6 @@ export class HttpServer implements ConnectionHost {
     wire.notes.error = known
     if (known.status >= 500) {
       const cause = error instanceof S3Error ? error.cause : error
-      if (cause instanceof MissingData) wire.notes.onMissingData?.()
       const isRefusal = isCode(cause, 'ENOSPC', 'EDQUOT', 'EROFS', 'EPERM', 'EACCES', 'ETIMEDOUT')
       const err = isError(cause) && !isRefusal ? (cause.stack ?? String(cause)) : String(cause ?? error)
       // The query string can hold secret keys and tokens.

@@ -11,7 +11,7 @@ import { serviceCause } from '../events/record.ts'
 import { mayReplicate } from '../replication/authority.ts'
 import { isAboutTarget } from '../replication/remote.ts'
 import { type DestinationState, revised, stateFor, withState } from '../replication/states.ts'
-import { objectKey } from '../s3/encryption.ts'
+import { storedKey } from '../s3/encryption.ts'
 import type { S3Call } from '../s3/operation.ts'
 import { RemoteS3Error } from '../s3-client/mod.ts'
 import { type Outgoing, Refusal, type Sender, SMALL_BYTES } from './outgoing.ts'
@@ -126,7 +126,7 @@ export class KeyDelivery {
     const opened = version.marker ? undefined : await openHead(store.context, headOf(bucket.id, key, version), key, want, signal)
     if (!version.marker && !opened) return undefined
     if (opened) this.#checkReadable(actor, opened)
-    const cryptKey = await objectKey({ headers: new Map(), keys }, opened?.head.crypt)
+    const cryptKey = opened && (await storedKey({ headers: new Map(), keys, store }, bucket, opened))
     async function* read(from: number, to: number): AsyncGenerator<Uint8Array> {
       if (opened) yield* store.objects.read(bucket, opened, from, to, signal, cryptKey)
     }

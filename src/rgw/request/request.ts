@@ -44,8 +44,6 @@ export interface RequestNotes {
   sentBytes: number
   /** Set once an operation has run. The HTTP server adds the request to the usage log when the response has been sent. */
   usage: UsageNote | undefined
-  /** Called if the request fails with MissingData, which can happen while the response is being sent. */
-  onMissingData: (() => void) | undefined
 }
 export interface Peer {
   /** Undefined if the client has already disconnected. */

@@ -8,7 +8,7 @@ import { S3Error } from '../common/errors.ts'
 import { strictText } from '../request/request.ts'
 import { percentDecode } from '../signatures/canonical.ts'
 import { readAction, sourceBucket } from './authorize.ts'
-import { COPY_SOURCE, objectKey } from './encryption.ts'
+import { COPY_SOURCE, storedKey } from './encryption.ts'
 import { failureOf, logTouch } from './log-touch.ts'
 import { type ObjectData, openData } from './object-data.ts'
 import type { Operation, S3Call } from './operation.ts'
@@ -83,7 +83,7 @@ async function readSource(call: S3Call, bucket: Bucket, key: string, versionId: 
   const { opened } = data
   checkCopySource(call.headers, opened.head)
   checkReadable(call, opened.head)
-  const cryptKey = await objectKey(call, opened.head.crypt, COPY_SOURCE)
+  const cryptKey = await storedKey(call, bucket, opened, COPY_SOURCE)
   return { bucket, opened, data, cryptKey, versionId }
 }
 

@@ -3,10 +3,11 @@
 
 import { createHash } from 'node:crypto'
 import type { pb } from '../../../proto/mod.ts'
+import type { OpenedObject } from '../bucket/heads.ts'
 import type { ObjectCrypt } from '../bucket/key-stream.ts'
 import type { Bucket } from '../bucket/layout.ts'
 import { parsedSetting } from '../bucket/settings.ts'
-import { S3Error } from '../common/errors.ts'
+import { isMissingData, S3Error } from '../common/errors.ts'
 import { isHeaderText } from '../common/header-text.ts'
 import { DEFAULT_KEY_ID } from '../kms/master-keys.ts'
 import { parseTrustedXml, type XmlElement } from '../xml/mod.ts'
@@ -153,6 +154,21 @@ export async function objectKey(call: Pick<S3Call, 'headers' | 'keys'>, crypt: C
   if (own.md5 !== crypt.keyMd5)
     throw new S3Error('InvalidRequest', 'The provided encryption parameters did not match the ones used originally.')
   return own.key
+}
+
+/** Like `objectKey`, for an object that has been opened. A missing master key is reported as the loss of that object. */
+export function storedKey(
+  call: Pick<S3Call, 'headers' | 'keys' | 'store'>,
+  bucket: Bucket,
+  { head, key }: OpenedObject,
+  prefix = CUSTOMER,
+): Promise<Uint8Array | undefined> {
+  const opening = objectKey(call, head.crypt, prefix)
+  if (!head.crypt) return opening
+  return opening.catch((error: unknown) => {
+    if (isMissingData(error)) call.store.context.onMissingData?.(bucket.name, key)
+    throw error
+  })
 }
 
 /** Earlier releases stored key ids that no header can hold. Responses percent-encode the offending characters. */

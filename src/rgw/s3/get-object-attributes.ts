@@ -7,7 +7,7 @@ import { S3Error } from '../common/errors.ts'
 import { wholeNumber } from '../request/request.ts'
 import { type XmlNode, xmlDocument } from '../xml/mod.ts'
 import { openObject, ownBucket, permit, readAction } from './authorize.ts'
-import { objectKey } from './encryption.ts'
+import { storedKey } from './encryption.ts'
 import { httpTime, type Operation } from './operation.ts'
 import { versionHeaders, versionOf } from './version-ids.ts'
 
@@ -43,7 +43,7 @@ export const getObjectAttributes: Operation = async (call) => {
   const opened = await openObject(call, bucket, undefined)
   const { head, versionId } = opened
   permit(call, bucket, { action: readAction(versionOf(call.query)) }, head)
-  await objectKey(call, head.crypt)
+  await storedKey(call, bucket, opened)
   const { checksum } = head
   return {
     status: 200,

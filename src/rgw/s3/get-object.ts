@@ -8,7 +8,7 @@ import { S3Error } from '../common/errors.ts'
 import { statusOf } from '../replication/states.ts'
 import { actionFor } from './actions.ts'
 import { isAllowed, openObject, ownBucket } from './authorize.ts'
-import { cryptHeaders, objectKey } from './encryption.ts'
+import { cryptHeaders, storedKey } from './encryption.ts'
 import { expirationHeader } from './lifecycle.ts'
 import { applyOverrides, objectHeaders } from './metadata.ts'
 import { announceRead } from './notifications.ts'
@@ -136,7 +136,7 @@ export const getObject: Operation = async (call) => {
   const { head } = opened
   if (checkRead(headers, head) === 'not modified') return { status: 304, headers: notModifiedHeaders(head) }
   checkReadable(call, head)
-  const key = await objectKey(call, head.crypt)
+  const key = await storedKey(call, bucket, opened)
   const span = spanFor(call, opened, partNumber)
   const length = span.to - span.from
   const answer = responseHeaders(call, bucket, opened, span, partNumber)
@@ -167,7 +167,7 @@ export const headObject: Operation = async (call): Promise<S3Response> => {
   const opened = await openObject(call, bucket, undefined).catch(withMarkerHeader)
   const { head } = opened
   if (checkRead(headers, head) === 'not modified') return { status: 304, headers: notModifiedHeaders(head) }
-  await objectKey(call, head.crypt)
+  await storedKey(call, bucket, opened)
   const span = spanFor(call, opened, partNumber)
   const length = span.to - span.from
   const answer = responseHeaders(call, bucket, opened, span, partNumber)

@@ -4,7 +4,7 @@ import { type MemoryAccount, memoryExhausted } from '../common/memory-budget.ts'
 import { readDocument } from '../request/verified-body.ts'
 import type { ReportMemory } from '../select/limits.ts'
 import { ownBucket } from './authorize.ts'
-import { cryptHeaders, objectKey } from './encryption.ts'
+import { cryptHeaders, storedKey } from './encryption.ts'
 import { openData } from './object-data.ts'
 import type { Operation } from './operation.ts'
 import { checkReadable } from './restore-object.ts'
@@ -44,7 +44,7 @@ export const selectObjectContent: Operation = async (call) => {
   data.keep()
   checkReadable(call, opened.head)
   const { size, crypt } = opened.head
-  const key = await objectKey(call, crypt)
+  const key = await storedKey(call, bucket, opened)
   const { body } = await readDocument(call.body, call.headers, call.verified, DOCUMENT_MAX_BYTES)
   await memory.reserve(QUERY_BYTES)
   // Most gateways never see a query, and need not load the engine.

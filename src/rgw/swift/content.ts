@@ -4,7 +4,7 @@ import { hash } from 'node:crypto'
 import type { Head } from '../bucket/layout.ts'
 import { S3Error } from '../common/errors.ts'
 import { hasExpired } from '../lifecycle/expirer.ts'
-import { objectKey } from '../s3/encryption.ts'
+import { storedKey } from '../s3/encryption.ts'
 import { type ExpectedRange, openData } from '../s3/object-data.ts'
 import { checkReadable } from '../s3/restore-object.ts'
 import { asS3, enter, type SwiftCall } from './call.ts'
@@ -36,7 +36,7 @@ export async function open(call: SwiftCall, want?: ExpectedRange, rereads = fals
     throw new S3Error('NoSuchKey')
   }
   if (call.method !== 'HEAD' && call.method !== 'DELETE') checkReadable(s3, head)
-  const key = await objectKey(s3, head.crypt)
+  const key = await storedKey(s3, bucket, data.opened)
   const read: Content['read'] = (from, to) => (rereads ? data.readPieces(from, to, key) : data.read(from, to, key))
   return { head, versionId, size: head.size, etag: head.etag, read, close: () => data.close() }
 }
