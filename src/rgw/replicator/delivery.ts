@@ -124,7 +124,7 @@ export class KeyDelivery {
     const isLarge = (version.entry?.size ?? 0) > SMALL_BYTES
     const want = isLarge || state.copied ? undefined : { offset: 0, length: undefined }
     const opened = version.marker ? undefined : await openHead(store.context, headOf(bucket.id, key, version), key, want, signal)
-    if (!version.marker && !opened) return undefined
+    if (!version.marker && !opened) return this.#assertRemoved(version)
     if (opened) this.#checkReadable(actor, opened)
     const cryptKey = opened && (await storedKey({ headers: new Map(), keys, store }, bucket, opened))
     async function* read(from: number, to: number): AsyncGenerator<Uint8Array> {
@@ -143,6 +143,14 @@ export class KeyDelivery {
     if (!isLarge) return sender.copy(outgoing)
     await largeObjects.take(1)
     return sender.copy(outgoing).finally(() => largeObjects.give(1))
+  }
+
+  /** A head is removed only after its history has dropped it, so a listed version without a head is lost. */
+  async #assertRemoved({ id }: Version): Promise<undefined> {
+    const { context } = this.#services.store
+    if (!(await readHistory(context, this.#bucket.id, this.#key, { id }, 1))?.named) return
+    context.onMissingData?.(this.#bucket.name, this.#key)
+    throw new Refusal("the version's stored data no longer exists")
   }
 
   #checkReadable(actor: Requester, { head }: OpenedObject): void {

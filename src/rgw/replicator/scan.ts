@@ -34,9 +34,9 @@ async function versionsOf({ context }: Store, bucket: Bucket, key: string): Prom
 async function markKey(store: Store, bucket: Bucket, configuration: ReplicationConfiguration, key: string, all: boolean): Promise<void> {
   for (const version of (await versionsOf(store, bucket, key)).reverse()) {
     if (version.replication?.expiry || (version.replication?.replica && !all)) continue
-    const opened = version.marker ? undefined : await openHead(store.context, headOf(bucket.id, key, version), key)
-    if (!version.marker && !opened) continue
-    const rules = selectRules(configuration, key, opened?.head).filter(
+    // A version without a head counts as untagged. Its delivery finds out whether it has been removed or lost.
+    const head = version.marker ? undefined : ((await openHead(store.context, headOf(bucket.id, key, version), key))?.head ?? {})
+    const rules = selectRules(configuration, key, head).filter(
       ({ existing, destination }) => all || (existing && !stateFor(version, destination.arn)),
     )
     if (rules.length === 0) continue

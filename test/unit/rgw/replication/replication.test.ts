@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto'
 import type { ReplicationRule, S3 } from '@aws-sdk/client-s3'
 import { afterAll, beforeAll, describe, expect, test } from 'vitest'
+import { lossOf, lossRecords } from '../../../../src/rgw/bucket/losses.ts'
 import { credentials, refusal } from '../harness.ts'
 import { OFF, ON, ruleTo, type Site, setRules, startSites, statusOf, untilStatus, versionedBucket, versionsIn } from './harness.ts'
 
@@ -100,6 +101,20 @@ describe.each(['other', 'plain', ''])("to the target '%s'", (target) => {
     await untilStatus(here, Bucket, { pending: 0, failed: 0 })
     expect([await statusOf(s3, Bucket, Key, VersionId), (await far.headObject({ Bucket: copy, Key })).ETag]).toEqual(['COMPLETED', ETag])
   })
+})
+
+test('a version whose head is lost fails and is recorded as a loss, and later versions arrive', async () => {
+  const { s3, rgw } = here
+  const { Bucket, copy, far, destination } = await pairOf('other')
+  const { VersionId } = await s3.putObject({ Bucket, Key, Body: 'lost' })
+  const { oid } = await rgw.store.objects.open(await rgw.store.buckets.get(Bucket), Key, undefined)
+  const { ETag } = await s3.putObject({ Bucket, Key, Body: 'intact' })
+  await rgw.store.context.pools.data.remove(oid)
+  await setRules(s3, Bucket, [ruleTo(destination, { ExistingObjectReplication: ON })])
+  await untilStatus(here, Bucket, { pending: 0, failed: 1, scanning: false })
+  expect(await here.admin.run(`replication failures --bucket ${Bucket}`)).toMatchObject([{ key: Key, version_id: VersionId }])
+  expect(await versionsIn(far, copy, ['ETag'])).toEqual([[ETag]])
+  await expect.poll(() => Array.fromAsync(lossRecords(rgw.store.context).list(), lossOf)).toMatchObject([{ key: Key, kind: 'data' }])
 })
 
 test('filters, priorities and encryption select the destinations, and deletes are sent only when asked', async () => {
